@@ -3,6 +3,7 @@ package actiontest
 import (
 	"context"
 	"database/sql"
+	"slices"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -22,12 +23,15 @@ func LabUser(name string) func(address string) (*mysql.Config, error) {
 	}
 }
 
-// LabConsole is a console on a real cluster of three.
+// LabConsole is a console that sees all members of a real cluster. It may show other servers too:
+// an idle source keeps the connection of a replica long after that one has stopped.
 func LabConsole(t *testing.T, c *cluster.Cluster, user string, session actions.Session) *Console {
 	t.Helper()
 	out := OpenConsole(t, c.Addresses(), LabUser(user), session)
-	out.Until("three members", func(s *model.Snapshot) bool {
-		return len(s.Nodes) == 3 && s.Nodes[0].Up() && s.Nodes[1].Up() && s.Nodes[2].Up()
+	out.Until("all members", func(s *model.Snapshot) bool {
+		return !slices.ContainsFunc(c.Nodes(), func(member *cluster.Node) bool {
+			return !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Name == member.Name && n.Up() })
+		})
 	})
 	return out
 }
