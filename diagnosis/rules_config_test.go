@@ -107,8 +107,8 @@ func TestSettingsThatDifferAreFound(t *testing.T) {
 			},
 		},
 		{rule: "settings-differ", title: "gcs.fc_limit differs: db1 and db3 have 16, db2 has 200", level: model.LevelNotice, bad: sets("wsrep_provider_options", "gcs.fc_limit = 200; gcs.fc_single_primary = NO"), near: sets("wsrep_slave_threads", "8")},
-		{rule: "versions-differ", title: "Mixed versions, server version: db1 and db3 have 10.11.19-MariaDB-log, db2 has 10.6.5-MariaDB; db2 is old", level: model.LevelNotice, bad: upgrade("10.6.5-MariaDB", "4.9"), near: upgrade("10.11.19-MariaDB-log", "4.23")},
-		{rule: "versions-differ", title: "Mixed versions, server version: db1 and db3 have 10.11.19-MariaDB-log, db2 has 11.4.2-MariaDB; db1 and db3 are old", level: model.LevelNotice, bad: upgrade("11.4.2-MariaDB", "4.23")},
+		{rule: "versions-differ", title: "Mixed versions, server version: db1 and db3 have 10.11.19-MariaDB, db2 has 10.6.5-MariaDB; db2 is old", level: model.LevelNotice, bad: upgrade("10.6.5-MariaDB", "4.9"), near: upgrade("10.11.19-MariaDB-log", "4.23")},
+		{rule: "versions-differ", title: "Mixed versions, server version: db1 and db3 have 10.11.19-MariaDB, db2 has 11.4.2-MariaDB; db1 and db3 are old", level: model.LevelNotice, bad: upgrade("11.4.2-MariaDB", "4.23"), near: upgrade("10.11.19-MariaDB", "4.23")},
 		{rule: "versions-differ", title: "Mixed versions, Galera library: db1 and db3 have 4.23, db2 has 4.16", level: model.LevelNotice, bad: upgrade("10.11.19-MariaDB-log", "4.16")},
 	})
 }

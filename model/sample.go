@@ -269,3 +269,6 @@ func (s *Slow) Take(subject Subject, from *Slow) {
 		s.Registry = from.Registry
 	}
 }
+
+// Build is the version without the suffix -log, which only says that the server writes a binary, general or slow log.
+func (s *Server) Build() string { return strings.TrimSuffix(s.Version, "-log") }

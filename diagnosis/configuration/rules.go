@@ -250,7 +250,7 @@ func cutValue(value string) string { return model.Printable(value, 60) }
 // versionsDiffer finds a mixed group: an upgrade under way, or one that was never
 // finished.
 func versionsDiffer(v *rule.View) []model.Finding {
-	servers, kinds := grouped(v, func(n *model.Node) string { return n.Sample.Server.Version })
+	servers, kinds := grouped(v, func(n *model.Node) string { return n.Sample.Server.Build() })
 	providers, builds := grouped(v, func(n *model.Node) string { return n.Status().ProviderVersion })
 	what, values, order := "server version", servers, kinds
 	if len(kinds) < 2 {

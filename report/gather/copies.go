@@ -30,7 +30,7 @@ func (v *Survey) copies(ctx context.Context, name string, from []*Server, out *r
 // mixed reports whether the servers are of several versions.
 func (v *Survey) mixed() bool {
 	return slices.ContainsFunc(v.Servers, func(s *Server) bool {
-		return s.session != nil && v.Servers[0].session != nil && s.session.Server.Version != v.Servers[0].session.Server.Version
+		return s.session != nil && v.Servers[0].session != nil && s.session.Server.Build() != v.Servers[0].session.Server.Build()
 	})
 }
 
