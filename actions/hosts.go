@@ -195,11 +195,12 @@ func (h *Hosts) LogEnd(ctx context.Context, n *model.Node) (*host.History, error
 func (h *Hosts) read(ctx context.Context, n *model.Node, log func(context.Context, host.Way, string, host.Facts) (*host.History, error)) (*host.History, error) {
 	name, facts := h.Of(n)
 	if facts.Flavour == "" {
-		installed, err := host.Installed(ctx, h.Way, name)
-		if err != nil {
+		switch installed, err := host.Installed(ctx, h.Way, name); {
+		case err == nil:
+			facts.Flavour = installed.Flavour
+		case !h.Way.Contained(): // a stopped container runs no command, and still has a log
 			return nil, err
 		}
-		facts.Flavour = installed.Flavour
 	}
 	return log(ctx, h.Way, name, facts)
 }

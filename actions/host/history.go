@@ -36,16 +36,30 @@ const historyLines = `WSREP[]:]+ ={9}|View:|Recovered view from SST|^ +(id|statu
 // ReadHistory reads the logs of the node's server.
 func ReadHistory(ctx context.Context, w Way, name string, facts Facts) (*History, error) {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+	return r.readLog(r.history)
+}
+
+// readLog reads the log where the server writes it: to a file, the journal, or the output of its container.
+func (r *reader) readLog(read func(kind, source string) (*History, error)) (*History, error) {
 	kind, source, err := r.logSource()
+	if kind != "file" {
+		if h := r.containerLog(); h != nil && strings.Contains(h.Text, "WSREP") {
+			return h, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
+	return read(kind, source)
+}
+
+func (r *reader) history(kind, source string) (_ *History, err error) {
 	read := r.asServer
 	if kind == "journal" {
 		read = r.run
 	}
 	var zone, rest string
-	_, noShell := shellless.Load(name)
+	_, noShell := shellless.Load(r.host)
 	if !noShell {
 		var text string
 		text, err = read("sh", "-c", historyScript, "sh", kind, source, historyLines)
@@ -56,7 +70,7 @@ func ReadHistory(ctx context.Context, w Way, name string, facts Facts) (*History
 		// allow one: then it is the end of the log, as it is.
 		r.dead = nil
 		if refused == Denied {
-			shellless.Store(name, true) // each refusal is a line in someone's security log
+			shellless.Store(r.host, true) // each refusal is a line in someone's security log
 		}
 		return r.logEnd(kind, source)
 	}
@@ -69,11 +83,7 @@ func ReadHistory(ctx context.Context, w Way, name string, facts Facts) (*History
 // ReadLog reads the end of the log of the node's server, up to 900,000 bytes, with every line.
 func ReadLog(ctx context.Context, w Way, name string, facts Facts) (*History, error) {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
-	kind, source, err := r.logSource()
-	if err != nil {
-		return nil, err
-	}
-	return r.logEnd(kind, source)
+	return r.readLog(r.logEnd)
 }
 
 func (r *reader) logEnd(kind, source string) (*History, error) {

@@ -1,0 +1,79 @@
+package host
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A server in a container usually writes its error log to the standard error, which the runtime keeps: also while the
+// container is stopped, when no command can be run in it.
+
+// execValues are the options of docker exec that take the next word.
+var execValues = []string{"-u", "--user", "-e", "--env", "--env-file", "-w", "--workdir", "--detach-keys"}
+
+// container splits a way into a container into the way to its runtime and the words that name it there; none for
+// other ways.
+func (w Way) container() (runtime Way, target []string) {
+	at := slices.Index(w.Prefix, "exec")
+	runs := func(programs ...string) bool {
+		return slices.ContainsFunc(w.Prefix[:max(at, 0)], func(word string) bool { return slices.Contains(programs, path.Base(word)) })
+	}
+	rest := w.Prefix[at+1:]
+	switch {
+	case runs("kubectl", "oc"):
+		target = slices.DeleteFunc(slices.Clone(rest[:max(0, slices.Index(rest, "--"))]), func(word string) bool {
+			return slices.Contains([]string{"-i", "--stdin", "-q", "--quiet"}, word)
+		})
+	case runs("docker", "podman", "nerdctl"):
+		for i := 0; i < len(rest) && target == nil; i++ {
+			if slices.Contains(execValues, rest[i]) {
+				i++
+			} else if !strings.HasPrefix(rest[i], "-") {
+				target = []string{rest[i]}
+			}
+		}
+	}
+	return Way{Prefix: w.Prefix[:max(at, 0)], Through: w.Through}, target
+}
+
+// Contained reports whether the way leads into a container.
+func (w Way) Contained() bool {
+	_, target := w.container()
+	return len(target) > 0
+}
+
+// containerLog is the end of what the node's container has printed; nil where there is no container, or no answer.
+func (r *reader) containerLog() *History {
+	runtime, target := r.way.container()
+	if len(target) == 0 || badName(r.host) != "" {
+		return nil
+	}
+	for i := range target {
+		target[i] = fill(target[i], r.host, DefaultLimit)
+	}
+	at := r.host
+	if !runtime.Names() {
+		at = "" // the runtime is on this host
+	}
+	for lines := endLines; lines > 100; lines /= 4 {
+		out, err := runtime.Run(r.ctx, at, Command{Argv: append([]string{"logs", "--tail=" + strconv.Itoa(lines)}, target...)})
+		if err != nil {
+			return nil
+		}
+		if out.Cut {
+			continue // the newest lines are missing
+		}
+		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the zone of the usual images
+		h.Cut = strings.Count(h.Text, "\n") >= lines
+		if zone, err := r.run("date", "+%z"); err == nil {
+			if told, err := historyOf("", zone); err == nil {
+				h.Zone = told.Zone
+			}
+		}
+		return h
+	}
+	return nil
+}

@@ -1,0 +1,35 @@
+package host
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
+	dir := t.TempDir()
+	const runtime = "#!/bin/sh\ncase \"$*\" in *logs*) echo \"WSREP: $*\" >&2;; *) echo 'container is not running' >&2; exit 1;; esac\n"
+	for _, name := range []string{"docker", "kubectl"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(runtime), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", dir)
+	for prefix, want := range map[string]string{
+		"docker exec {host} timeout -k 5 {limit}":      "logs --tail=6000 db1",
+		"docker exec -i -u mysql shop-{host}":          "logs --tail=6000 shop-db1",
+		"docker -H ssh://{host} exec mariadb":          "-H ssh://db1 logs --tail=6000 mariadb",
+		"kubectl -n shop exec -i {host} -c mariadb --": "-n shop logs --tail=6000 db1 -c mariadb",
+	} {
+		way, facts := Way{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
+		if h, err := ReadHistory(t.Context(), way, "db1", facts); err != nil || h.Text != "WSREP: "+want+"\n" {
+			t.Errorf("%s: %+v, %v", prefix, h, err)
+		}
+		if _, err := ReadHistory(t.Context(), way, "--follow", facts); err == nil {
+			t.Errorf("%s: an option was taken for a container", prefix)
+		}
+	}
+}
