@@ -262,3 +262,6 @@ func later(a, b time.Time) time.Time {
 	}
 	return b
 }
+
+// Traced reports whether the log shows where any of the node's write-sets came from.
+func (l *Log) Traced() bool { return l != nil && len(l.held) > 0 }

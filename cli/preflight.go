@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/gather"
+	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
@@ -152,8 +153,9 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 			return nil, err.Error()
 		}
 		defer stop()
-		// A second look finds the members that the first one named, and gives the rates.
-		for s.Tick < 4 && ctx.Err() == nil {
+		// A second look finds the members that the first one named, and gives the rates. The error logs
+		// take longer, and only they may show that the node wrote apart from the others.
+		for began := s.At; ctx.Err() == nil && (s.Tick < 4 || s.Looking && s.At.Sub(began) < collector.SettleLimit); {
 			select {
 			case s = <-col.Snapshots():
 			case <-ctx.Done():

@@ -22,10 +22,11 @@ type logReader struct {
 
 // logState is how far the log of one node is known.
 type logState struct {
-	place string    // of the node in the group, when the log was last asked for
-	due   time.Time // when to ask for it; zero: not
-	busy  bool
-	mute  bool // its host did not tell it: nobody waits for that
+	place  string    // of the node in the group, when the log was last asked for
+	due    time.Time // when to ask for it; zero: not
+	busy   bool
+	traced bool // when it was last read, it showed the node's views
+	mute   bool // its host did not tell it: nobody waits for that
 }
 
 type logResult struct {
@@ -55,6 +56,11 @@ func place(n *model.Node) string {
 // follow asks for the logs that are due. Their content may change the verdict and the
 // advice, so decisions on a snapshot wait for them, but not forever.
 func (r *logReader) follow(s *model.Snapshot) {
+	for _, n := range s.Nodes {
+		if l := r.nodes[n.ID]; l == nil || !l.traced {
+			s.Untraced = append(s.Untraced, n.ID)
+		}
+	}
 	if r.latest = s; r.read == nil {
 		return
 	}
@@ -110,7 +116,7 @@ func (r *logReader) ask(ctx context.Context, n *model.Node) {
 
 func (a *assembler) takeLog(r logResult) {
 	l := a.logs.nodes[r.id]
-	l.busy = false
+	l.busy, l.traced = false, r.log.Traced()
 	if l.mute = r.log == nil; l.mute && l.due.IsZero() {
 		l.due = time.Now().Add(logAgain)
 	}

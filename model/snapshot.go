@@ -30,6 +30,8 @@ type Snapshot struct {
 	// Partings are times at which the writes went on in several places, while the data
 	// still differ for it.
 	Partings []Parting `json:"partings,omitempty"`
+	// Untraced are the nodes of which no error log is at hand that shows the views they went through.
+	Untraced []string  `json:"-"`
 	Founded  *Founding `json:"founded,omitempty"` // the history began lately, without the writes of others
 	Headline Headline  `json:"headline"`          // the verdict
 	Findings []Finding `json:"findings"`          // confirmed, the worst first

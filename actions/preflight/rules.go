@@ -219,6 +219,9 @@ func joining(c *look) *Verdict {
 	switch f.Kind {
 	case galera.ProspectIST:
 		v.Kind, v.Do = JoinIST, []string{"Start it."}
+		if galera.Untraced(c.Snapshot, c.Self) {
+			v.Do = append(v.Do, "It is unknown "+galera.UnknownLineage+".")
+		}
 		if f.Apart != "" {
 			v.Code, v.Do = CodeHarm, []string{"Do not let it come back by IST: stop it, keep a copy of its data, and remove grastate.dat so that it gets a full copy."}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -137,7 +138,11 @@ func joinsTruthfully(c *hostCase) actions.Check {
 	if head == nil {
 		return actions.Unproven(text, "no Primary node reports its position")
 	}
-	return actions.Judged(true, text, "its history is that of "+head.Name+", and it is not ahead")
+	found := "its history is that of " + head.Name + ", and it is not ahead"
+	if galera.Untraced(c.Snapshot, c.node.ID) {
+		found = "by its position only, which is no proof: " + found
+	}
+	return actions.Judged(true, text, found)
 }
 
 // head is the most advanced node of the Primary Component; nil: none tells.

@@ -77,6 +77,9 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 			p.Unknowns = append(slices.Clone(p.Unknowns), "what a run left half done when its console died: "+run)
 		}
 	}
+	if known && row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
+		p.Unknowns = append(slices.Clone(p.Unknowns), galera.UnknownLineage)
+	}
 	if known && row.grave != nil && row.grave(c) {
 		p.Level = actions.LevelCluster
 	}
