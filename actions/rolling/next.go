@@ -248,6 +248,9 @@ func (t *turn) goAway() Move {
 	if calm.Kind != Act {
 		return calm
 	}
+	if len(t.Snapshot.Partings) > 0 {
+		return t.broken("the data of the members has diverged: a node that is stopped now may not come back by IST")
+	}
 	if lost := galera.WayBack(t.Snapshot, t.node.ID); lost != "" && !t.order.Upgrade {
 		return Move{Kind: Refused, Node: t.member.Name, Why: lost + ": a restart is not enough, it needs a rolling upgrade"}
 	}
@@ -309,7 +312,7 @@ func (t *turn) drained() *actions.PastRun {
 // calmOr is the move, once all nodes are Synced with nothing to apply, nobody is
 // being served, and whoever came last is settled.
 func (t *turn) calmOr(m Move) Move {
-	for _, n := range t.Snapshot.Nodes {
+	for _, n := range t.Snapshot.Members().Nodes {
 		queue := n.Status().RecvQueue
 		switch {
 		case n.Nowhere():

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -97,6 +98,15 @@ func (s *stage) stop() {
 	}
 }
 
+// replica adds a server without Galera that replicates from a member.
+func (s *stage) replica(of string) {
+	n := &model.Node{ID: "reports", Name: "reports", Address: "reports:3306", Link: model.LinkUp, Sample: &model.Sample{At: noon}}
+	n.Sample.Server.Flavour = model.FlavourMariaDB
+	n.Sample.Slow.Variables = &model.Variables{}
+	n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{{Host: of, Receives: model.On, Applies: model.On}}}
+	s.Snapshot.Nodes = append(s.Snapshot.Nodes, n)
+}
+
 // provider sets the versions of the Galera library on db3 and on the others.
 func (s *stage) provider(db3, others string) {
 	for i, version := range []string{others, others, db3} {
@@ -170,6 +180,10 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_cluster_status", "Disconnected")
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "0")
 		}, Wait, "", "db1 is outside the Primary Component: all nodes must be in the cluster before one is stopped. If this"},
+		"a replica beside the cluster is no member": {func(s *stage) { s.replica("db3") }, Act, "drain", ""},
+		"the members' data has diverged": {func(s *stage) {
+			s.Snapshot.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}}}
+		}, Wait, "", "galeratop recover"},
 		"another console is busy": {func(s *stage) { s.Others = &actions.Others{Busy: []string{"a run"}} }, Wait, "", "a run"},
 		"nobody could serve it by IST": {func(s *stage) {
 			for _, n := range s.Snapshot.Nodes {
@@ -285,5 +299,20 @@ func TestOneRollingRestartAtATimeAndItCanBeTakenUpAgain(t *testing.T) {
 	}
 	if _, err := Begin(a, "shop", Order{}, noon); err == nil {
 		t.Error("a restart of nobody begins")
+	}
+}
+
+func TestAStartSaysSoIfNoLogShowsWhereTheNodeWrote(t *testing.T) {
+	for _, c := range []struct {
+		untraced []string
+		doubt    bool
+	}{{nil, false}, {[]string{"db1"}, false}, {[]string{"db3"}, true}, {[]string{"db1", "db2"}, true}} {
+		s := newStage()
+		s.did(service.Stop, "db3", "done", time.Minute)
+		s.stop()
+		s.Snapshot.Untraced = c.untraced
+		if p := s.next(t).Plan; slices.Contains(p.Unknowns, galera.UnknownLineage) != c.doubt {
+			t.Errorf("without the logs of %v: %q", c.untraced, p.Unknowns)
+		}
 	}
 }
