@@ -49,7 +49,7 @@ func (m *filterMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 func (m *filterMode) Body(*console.Console, int, int) []string { return nil }
 
 func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "/").Put("", string(m.Text)).Put(s.St.Accent, s.G.Cursor)
+	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "/"))
 	l.To(l.At + 2)
 	switch {
 	case m.err != nil:

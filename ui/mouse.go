@@ -54,11 +54,10 @@ func (s *shell) release(c *console.Console) {
 	c.Say("the wheel scrolls and tabs can be clicked")
 }
 
-// pasted types what was pasted into a filter, the palette or the time to go to. Nothing else takes it, and says so: a
-// clipboard must not confirm anything.
+// pasted types what was pasted into the input that is open, unless that confirms something.
 func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
 	switch s.Mode.(type) {
-	case *filterMode, *paletteMode, *timeMode, *columnsMode:
+	case console.Paster:
 	case nil:
 		s.Say("pasted text ignored: press / first to filter by it")
 		return nil

@@ -79,6 +79,6 @@ func (m *paletteMode) Body(_ *console.Console, width, height int) []string {
 }
 
 func (m *paletteMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, ":").Put("", string(m.Text)).Put(s.St.Accent, s.G.Cursor)
+	m.Draw(s.Kit, l.To(1).Put(s.St.Key, ":"))
 	l.To(l.At+2).Put(s.St.Dim, "type to search, Up Down select, Enter runs, Esc cancels")
 }

@@ -180,7 +180,7 @@ func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 
 // Footer is where the time is typed.
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "@").Put("", string(m.Text)).Put(s.St.Accent, s.G.Cursor).To(l.At + 2)
+	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
 		l.Put(s.St.Crit, "no such time: 14:32, 14:32:10, or 3m for three minutes ago")
 		return

@@ -2,58 +2,65 @@ package console
 
 import (
 	"slices"
-	"strings"
+
+	"charm.land/bubbles/v2/key"
+	"charm.land/bubbles/v2/textinput"
+	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/ui/draw"
-
-	tea "charm.land/bubbletea/v2"
 )
 
-// Mode is a state in which keys do not go to the pane. Each mode is a type of its
-// own.
-type Mode interface {
-	Press(*Console, tea.KeyPressMsg) tea.Cmd
-	// body covers the pane; nil leaves it visible.
-	Body(s *Console, width, height int) []string
-	Footer(*Console, *draw.Line)
+// Input is one line of text being typed, with the editing keys of a shell.
+type Input struct {
+	Text  []rune
+	after int // characters behind the cursor
 }
 
-// Input is one line of text being typed.
-type Input struct{ Text []rune }
+// Paster is a mode that takes pasted text: one that embeds an Input. Confirmations keep theirs in a field, since a
+// clipboard must not confirm anything.
+type Paster interface{ takesPaste() }
 
-// Press edits the text; it reports whether it used the key.
+func (*Input) takesPaste() {}
+
+// mostTyped bounds a line, whatever is in the clipboard.
+const mostTyped = 1000
+
+func (i *Input) cursor() int { return max(0, len(i.Text)-i.after) }
+
+// Press edits the text or moves the cursor; it reports whether the text has changed.
 func (i *Input) Press(k tea.KeyPressMsg) bool {
-	switch k.String() {
-	case "backspace", "ctrl+h":
-		i.Text = i.Text[:max(0, len(i.Text)-1)]
-	case "ctrl+u":
-		i.Text = nil
-	case "ctrl+w":
-		text := strings.TrimRight(string(i.Text), " ")
-		i.Text = []rune(text[:strings.LastIndexByte(text, ' ')+1])
-	default:
-		if k.Text == "" || k.Mod&^tea.ModShift != 0 {
-			return false
-		}
-		i.Text = append(i.Text, []rune(k.Text)...)
+	editor := textinput.New()
+	editor.CharLimit = mostTyped
+	editor.SetVirtualCursor(false)
+	editor.Focus()
+	editor.SetValue(string(i.Text))
+	editor.SetCursor(i.cursor())
+	if i.cursor() == len(i.Text)-1 && key.Matches(k, editor.KeyMap.DeleteWordForward) {
+		k = tea.KeyPressMsg{Code: tea.KeyDelete} // the editor would look beyond the end
 	}
-	return true
+	editor, _ = editor.Update(k)
+	before := i.Text
+	i.Text = []rune(editor.Value())
+	i.after = len(i.Text) - editor.Position()
+	return !slices.Equal(before, i.Text)
 }
 
-// Reply is the answer to a request made outside of Update: it knows where
-// it belongs, and whether the screen has to be redrawn.
-type Reply interface {
-	Reach(s *Console) bool
+// Draw appends the text to a line, scrolled so that the cursor is in sight.
+func (i *Input) Draw(k draw.Kit, l *draw.Line) *draw.Line {
+	before, after := i.Text[:i.cursor()], i.Text[i.cursor():]
+	for len(before) > 0 && draw.Wider(string(before), l.Left()-3) {
+		before = before[1:]
+	}
+	l.Put(k.St.Text, string(before))
+	if len(after) == 0 {
+		return l.Put(k.St.Accent, k.G.Cursor)
+	}
+	return l.Put(k.St.Selection, string(after[0])).Put(k.St.Text, string(after[1:]))
 }
 
-// Taker is a mode that follows the newest snapshot also while the frame is
-// frozen.
-type Taker interface{ Take(*Console) }
-
-// HasAll reports whether a text has all words, which are in lower case.
-func HasAll(text string, words []string) bool {
-	text = strings.ToLower(text)
-	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
+// Marked is the text with a mark at the cursor, for where it is wrapped.
+func (i *Input) Marked(mark string) string {
+	return string(i.Text[:i.cursor()]) + mark + string(i.Text[i.cursor():])
 }
 
 // Typed begins the footer of a list that letters narrow: with what was typed, or with a message, after which there is
@@ -65,7 +72,7 @@ func (i *Input) Typed(s *Console, l *draw.Line) (room bool) {
 		return false
 	}
 	if len(i.Text) > 0 {
-		l.Put(s.St.Text, string(i.Text)).Put(s.St.Accent, s.G.Cursor).Put("", " ")
+		i.Draw(s.Kit, l).Put("", " ")
 	}
 	return true
 }

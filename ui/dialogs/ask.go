@@ -79,7 +79,7 @@ func (m *askMode) choose(k string) {
 		at = len(all)
 	}
 	if to := moved(k, at, len(all)); to >= 0 {
-		m.Text, m.wrong = []rune(all[to].Value), ""
+		m.Input, m.wrong = console.Input{Text: []rune(all[to].Value)}, ""
 	}
 }
 
@@ -121,7 +121,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 		prompt = strings.ToUpper(about[:1]) + about[1:]
 	}
 	l := e.Line(width).Put(e.St.Alert, " "+prompt+": ").Put("", " ")
-	lines = append(lines, l.Put(e.St.Text, string(m.Text)).Put(e.St.Accent, e.G.Cursor).String())
+	lines = append(lines, m.Draw(e.Kit, l).String())
 	put(e.St.Dim, "Nothing changes yet: Enter shows the plan, which you then confirm.")
 	put(e.St.Crit, m.wrong)
 	return e.Fit(lines, width, height)

@@ -267,7 +267,7 @@ func (m *DialogMode) asking(s *console.Console, width int) []string {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was run", m.wrong, m.word)).String())
 	}
 	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, m.word).Put(e.St.Alert, " and Enter to run this: ")
-	return append(lines, l.Put("", " ").Put(e.St.Text, string(m.typed.Text)).Put(e.St.Accent, e.G.Cursor).String())
+	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
 }
 
 // Footer draws the keys that it has.

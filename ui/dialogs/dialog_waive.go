@@ -73,5 +73,5 @@ func (m *DialogMode) waiving(e *console.Env, width int) []string {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was declared", m.wrong, w.Words)).String())
 	}
 	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, w.Words).Put(e.St.Alert, " and Enter to declare it: ")
-	return append(lines, l.Put("", " ").Put(e.St.Text, string(m.typed.Text)).Put(e.St.Accent, e.G.Cursor).String())
+	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
 }

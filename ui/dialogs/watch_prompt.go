@@ -63,7 +63,7 @@ func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
 		lines = append(lines, e.Line(width).String())
 	}
 	lines = append(lines, e.Rule(width, "The rule", "Enter starts the preview, Ctrl-U clears, Esc cancels", "", ""))
-	for _, part := range draw.Wrap(string(m.Text)+e.G.Cursor, width-2, 0) {
+	for _, part := range draw.Wrap(m.Marked(e.G.Cursor), width-2, 0) {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, part).String())
 	}
 	if m.err != nil {

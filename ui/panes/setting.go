@@ -131,7 +131,7 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 	}
 	lines = append(lines, e.Line(width).String())
 	l := e.Line(width).Put(e.St.Alert, " New value: ").Put("", " ")
-	lines = append(lines, l.Put(e.St.Text, string(m.Text)).Put(e.St.Accent, e.G.Cursor).String())
+	lines = append(lines, m.Draw(e.Kit, l).String())
 	put(e.St.Dim, "Nothing is changed yet: Enter shows the plan, which you then confirm.")
 	put(e.St.Crit, m.wrong)
 	return e.Fit(lines, width, height)

@@ -231,12 +231,12 @@ func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	if w.wrong != "" {
 		put(e.St.Crit, e.Planned(w.wrong), fewLost)
 	}
-	return append(lines, prompted(e, t.prompt, t.quiet, t.types, w.typed.Text, width)...)
+	return append(lines, prompted(e, t.prompt, t.quiet, t.types, &w.typed, width)...)
 }
 
 // prompted is what to press or to type, highlighted unless there is nothing to do but
 // wait; typed text is always visible.
-func prompted(e *console.Env, prompt string, quiet, types bool, typed []rune, width int) []string {
+func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
 	var lines []string
 	for _, part := range console.Prose(prompt, width-2) {
 		l := e.Line(width)
@@ -250,10 +250,7 @@ func prompted(e *console.Env, prompt string, quiet, types bool, typed []rune, wi
 	if !types {
 		return lines
 	}
-	for draw.Wider(string(typed), width-4) {
-		typed = typed[1:]
-	}
-	return append(lines, e.Line(width).To(1).Put(e.St.Key, ">").To(3).Put(e.St.Text, string(typed)).Put(e.St.Accent, e.G.Cursor).String())
+	return append(lines, typed.Draw(e.Kit, e.Line(width).To(1).Put(e.St.Key, ">").To(3)).String())
 }
 
 // kindNames are what a step wants, in a word.
