@@ -72,7 +72,9 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 		return err
 	}
 	b := &bench{binary: filepath.Join(dir, "galeratop"), seconds: seconds, kind: load}
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", b.binary, ".").CombinedOutput(); err != nil {
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
+	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("build: %w: %s", err, out)
 	}
 	var chosen []measurement

@@ -32,7 +32,7 @@ func firstFrame(ctx context.Context, b *bench) error {
 		times = append(times, float64(at.Sub(begin).Milliseconds()))
 	}
 	slices.Sort(times)
-	row("first useful frame, median of 10", times[len(times)/2], 300, "ms")
+	row("first useful frame, median of 10", times[len(times)/2], 200, "ms")
 	return nil
 }
 
@@ -51,9 +51,9 @@ func console(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	row("bytes to the terminal a second", u.bytesPerSecond/1000, 2.5, "KB")
-	row("CPU of the console, of a core", u.cpuPercent, 1.2, "%")
-	row("peak RSS", u.peakMB, 40, "MB")
+	row("bytes to the terminal a second", u.bytesPerSecond/1000, 1.5, "KB")
+	row("CPU of the console, of a core", u.cpuPercent, 1, "%")
+	row("peak RSS", u.peakMB, 32, "MB")
 	return nil
 }
 
@@ -89,8 +89,8 @@ func server(ctx context.Context, b *bench) error {
 		return err
 	}
 	row("statements a tick on a node", (after.questions-before.questions)/n, 2, "")
-	row("bytes a tick with a node, few processes", (after.bytes-before.bytes)/n/1000, 4, "KB")
-	row("server CPU a tick on a node", (after.cpu-before.cpu)/n*1000, 0.6, "ms")
+	row("bytes a tick with a node, few processes", (after.bytes-before.bytes)/n/1000, 3.5, "KB")
+	row("server CPU a tick on a node", (after.cpu-before.cpu)/n*1000, 1.3*alone.server, "ms")
 	fmt.Printf("%-44s %9.2f ms, of which the tick is %.2f times\n", "  SHOW GLOBAL STATUS LIKE 'wsrep%' as often",
 		alone.server, (after.cpu-before.cpu)/n*1000/alone.server)
 	return nil
@@ -213,8 +213,8 @@ func many(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	row("100 nodes: CPU of the console, of a core", u.cpuPercent, 25, "%")
-	row("100 nodes: peak RSS", u.peakMB, 150, "MB")
+	row("100 nodes: CPU of the console, of a core", u.cpuPercent, 10, "%")
+	row("100 nodes: peak RSS", u.peakMB, 100, "MB")
 	fmt.Printf("%-44s %9.2f KB\n", "100 nodes: bytes to the terminal a second", u.bytesPerSecond/1000)
 	return nil
 }
