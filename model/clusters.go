@@ -96,7 +96,7 @@ func (s *Snapshot) groupOf(n *Node) string {
 // Only is the snapshot with the nodes that are wanted, and what stands for them.
 func (s *Snapshot) Only(wanted func(*Node) bool) *Snapshot {
 	out := *s
-	out.Nodes, out.Components, out.Arbitrators = nil, nil, 0
+	out.Nodes, out.Components, out.Arbitrators, out.whole = nil, nil, 0, s.Whole()
 	for _, n := range s.Nodes {
 		if wanted(n) {
 			out.Nodes = append(out.Nodes, n)

@@ -98,10 +98,13 @@ type Source struct {
 	DoneGTID string `json:"done_gtid,omitempty"` // applied
 	// FailedGTID is the transaction that an error stopped it at, where the server names it (MySQL).
 	FailedGTID string `json:"failed_gtid,omitempty"`
-	// RelayPos is where in its relay log it goes on.
-	RelayPos Num  `json:"relay_pos,omitzero"`
-	Waiting  Num  `json:"relay_bytes,omitzero"` // relay logs on the replica's disk
-	Filtered bool `json:"filtered,omitempty"`   // it takes a part of what the source writes
+	// Failed are the first statements and row events of that transaction, where the relay log can be read.
+	Failed []string `json:"failed,omitempty"`
+	// RelayFile and RelayPos are where in its relay log it goes on.
+	RelayFile string `json:"relay_file,omitempty"`
+	RelayPos  Num    `json:"relay_pos,omitzero"`
+	Waiting   Num    `json:"relay_bytes,omitzero"` // relay logs on the replica's disk
+	Filtered  bool   `json:"filtered,omitempty"`   // it takes a part of what the source writes
 	// Filters are the options that say which part, such as Replicate_Ignore_DB=test.
 	Filters   string `json:"filters,omitempty"`
 	Encrypted Flag   `json:"encrypted,omitzero"` // it asks its source for TLS

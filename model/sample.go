@@ -121,7 +121,9 @@ type Files struct {
 // Variables are the global variables that a pane shows, by lower-case name.
 type Variables struct {
 	Reading
-	Values map[string]string `json:"values"`
+	// SemiSync says whether commits wait for a replica; unknown unless the settings ask for that.
+	SemiSync Flag              `json:"semi_sync,omitzero"`
+	Values   map[string]string `json:"values"`
 }
 
 // Provider returns one option out of wsrep_provider_options, "" when absent.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -41,7 +42,12 @@ type Snapshot struct {
 	Suspected Level `json:"-"`
 	// Private says that literals of statements and names of clients were taken out.
 	Private bool `json:"private,omitempty"`
+
+	whole *Snapshot // that Only took a part of
 }
+
+// Whole is the snapshot with all servers, also if this is a part of it.
+func (s *Snapshot) Whole() *Snapshot { return cmp.Or(s.whole, s) }
 
 // ReadSnapshot reads the JSON form of a snapshot, of this version only.
 func ReadSnapshot(data []byte) (*Snapshot, error) {

@@ -211,6 +211,10 @@ func (r *Redactor) slow(s *model.Slow) {
 			l := &p.Sources[i]
 			l.User = r.User(l.User)
 			l.IOError.Text, l.SQLError.Text = r.Error(l.IOError.Text), r.Error(l.SQLError.Text)
+			l.Failed = slices.Clone(l.Failed)
+			for j := range l.Failed {
+				l.Failed[j] = r.Query(l.Failed[j])
+			}
 			l.Workers = slices.Clone(l.Workers)
 			for j := range l.Workers {
 				l.Workers[j].State = r.Query(l.Workers[j].State)

@@ -1,7 +1,9 @@
 package ui
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,7 +34,11 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 	s := onScreen(t, 80, 24, filepath.Join(t.TempDir(), "audit.jsonl"), []string{source.Address, heir.Address, replica.Address},
 		actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
 	s.shows("CRITICAL  "+replica.Address, ": it already has a row").Press(":", "skip-transaction "+replica.Address, "Enter")
-	s.shows("Skip the transaction", "Type "+replica.Address+" and Enter").Press(replica.Address, "Enter").shows("Finished  1 done")
+	s.shows("Skip the transaction", "Type "+replica.Address+" and Enter")
+	s.Press(replica.Address, "Enter").shows("Finished  1 done")
+	if log, err := os.ReadFile(s.audit); err != nil || !strings.Contains(string(log), "row changes in shop.t") {
+		t.Errorf("the plan does not name what was skipped: %v", err)
+	}
 	s.Press("Esc").shows(source.Address+" feeds 2 replicas").Press(":", "move-replica "+replica.Address, "Enter")
 	s.shows("New source:").Press("Down", "Enter").shows("Make "+replica.Address+" replicate from "+heir.Address).Press(replica.Address, "Enter").shows("Finished  2 done")
 	s.Press("Esc").shows(heir.Address + " ──▶ " + replica.Address)

@@ -14,6 +14,9 @@ func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sampl
 		if st.Dirty && IsServerError(err, notReady) {
 			err = s.askDirty(ctx, st, sample, rows)
 		}
+		if err == nil && st.Then != nil {
+			err = st.Then(s, ctx, sample)
+		}
 		return err
 	}
 	st.Start(sample)

@@ -204,7 +204,7 @@ var commits = &Statement{
 }
 
 // firstFilter is from where on the columns of a link are what it leaves out.
-const firstFilter = 25
+const firstFilter = 26
 
 // linkColumns are the columns of a link as servers name them: by master and slave, or by
 // source and replica. Filters are the last.
@@ -215,6 +215,7 @@ func linkColumns(name, gtid, got, done, source, replica string) []string {
 		replica + "_SQL_Running_State", "Seconds_Behind_" + source, "SQL_Delay",
 		source + "_Log_File", "Read_" + source + "_Log_Pos", "Relay_" + source + "_Log_File", "Exec_" + source + "_Log_Pos",
 		gtid, got, done, "Relay_Log_Space", "Relay_Log_Pos", source + "_SSL_Allowed", "Retried_transactions", // MariaDB's
+		"Relay_Log_File",
 	}, filterNames[:commonFilters]...)
 }
 
@@ -243,6 +244,6 @@ func linkOf(r Row) model.Source {
 		Received: model.LogAt{File: r.Text(14, 256), Pos: r.Num(15).Or(0)}, Executed: model.LogAt{File: r.Text(16, 256), Pos: r.Num(17).Or(0)},
 		GTID:    !strings.EqualFold(r.Raw(18), "No") && r.Raw(18) != "0" && r.Raw(18) != "",
 		GotGTID: gtids(r.Text(19, gtidLimit)), DoneGTID: gtids(r.Text(20, gtidLimit)), Waiting: r.Num(21),
-		RelayPos: r.Num(22), Encrypted: model.ParseFlag(r.Raw(23)), Filtered: len(filters) > 0, Filters: strings.Join(filters, "; "), Retried: r.Num(24),
+		RelayFile: r.Text(25, 256), RelayPos: r.Num(22), Encrypted: model.ParseFlag(r.Raw(23)), Filtered: len(filters) > 0, Filters: strings.Join(filters, "; "), Retried: r.Num(24),
 	}
 }

@@ -1,6 +1,8 @@
 package ask
 
 import (
+	"cmp"
+	"context"
 	"strings"
 	"time"
 
@@ -14,7 +16,8 @@ var shownVariables = []string{
 	"default_storage_engine", "expire_logs_days", "gtid_domain_id", "gtid_ignore_duplicates", "gtid_mode", "gtid_purged", "gtid_slave_pos", "innodb_autoinc_lock_mode",
 	"innodb_buffer_pool_size", "innodb_flush_log_at_trx_commit", "innodb_flush_neighbors", "innodb_io_capacity", "innodb_log_file_size", "log_bin",
 	"log_error", "log_output", "log_replica_updates", "log_slave_updates", "max_connections", "max_user_connections", "pxc_maint_mode",
-	"pxc_strict_mode", "read_only", "replica_parallel_workers", "replica_preserve_commit_order", "server_id", "slave_connections_needed_for_purge",
+	"pxc_strict_mode", "read_only", "replica_parallel_workers", "replica_preserve_commit_order", "rpl_semi_sync_master_enabled",
+	"rpl_semi_sync_source_enabled", "server_id", "slave_connections_needed_for_purge",
 	"slave_parallel_threads", "sql_mode", "super_read_only", "sync_binlog", "version",
 }
 
@@ -29,6 +32,29 @@ var Variables = &Statement{
 	Row: func(s *model.Sample, r Row) {
 		s.Slow.Variables.Values[strings.ToLower(r.Text(0, 64))] = secretless(r.Raw(0), r.Text(1, 8192))
 	},
+	Then: (*Session).readSemiSync,
+}
+
+var semiSync = &Statement{
+	Name: "semi-synchronous replication",
+	Forms: []Form{{
+		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_status', 'Rpl_semi_sync_source_status')",
+		Columns: []string{"Variable_name", "Value"},
+	}},
+	Start: func(*model.Sample) {},
+	Row:   func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
+}
+
+// readSemiSync asks a source that is set to wait for its replicas whether it still does.
+func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error {
+	values := sample.Slow.Variables.Values
+	if model.ParseFlag(cmp.Or(values["rpl_semi_sync_source_enabled"], values["rpl_semi_sync_master_enabled"])) != model.On {
+		return nil
+	}
+	if err := s.Ask(ctx, semiSync, sample, 0); Broken(err) {
+		return err
+	}
+	return nil
 }
 
 // secretless hides values that are credentials: wsrep_sst_auth is a user and a

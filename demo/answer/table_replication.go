@@ -66,7 +66,7 @@ func linkColumns(dialect *strings.Replacer) []column {
 	}, fault("Last_IO", true), fault("Last_SQL", false))
 	for name := range strings.FieldsSeq("Gtid_IO_Pos Gtid_Slave_Pos Retrieved_Gtid_Set Executed_Gtid_Set Replicate_Do_DB Replicate_Ignore_DB " +
 		"Replicate_Do_Table Replicate_Ignore_Table Replicate_Wild_Do_Table Replicate_Wild_Ignore_Table Replicate_Do_Domain_Ids " +
-		"Replicate_Ignore_Domain_Ids Relay_Log_Pos") {
+		"Replicate_Ignore_Domain_Ids Relay_Log_Pos Relay_Log_File") {
 		out = append(out, constant(name, null))
 	}
 	for i := range out {

@@ -164,9 +164,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.Failed(f.err.Text), St: e.St.Crit})
 			}
 		}
-		if l.GTID {
-			s.Facts = append(s.Facts, e.Plain("GTIDs received", l.GotGTID), e.Plain("GTIDs applied", l.DoneGTID))
-		}
+		s.Facts = append(s.Facts, linkPosition(e, l)...)
 		out = append(out, s)
 	}
 	out = append(out, applierSections(e, n)...)
@@ -194,6 +192,21 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 		out = append(out, s)
 	}
 	return out
+}
+
+// linkPosition is what a link has stopped at, and the GTIDs at both of its ends.
+func linkPosition(e *console.Env, l *model.Source) (facts []draw.Fact) {
+	for _, does := range l.Failed {
+		facts = append(facts, e.Plain("stopped at", e.Query(does)))
+	}
+	if !l.GTID {
+		return facts
+	}
+	if from := e.Snap.SourceOf(l); from != nil && from.Up() && from.Sample.Slow.Replication != nil {
+		there := from.Sample.Slow.Replication
+		facts = append(facts, e.Plain("GTIDs of source", there.Position+", at "+there.At.Local().Format(time.TimeOnly)))
+	}
+	return append(facts, e.Plain("GTIDs received", l.GotGTID), e.Plain("GTIDs applied", l.DoneGTID))
 }
 
 // keptLogs are the binary logs that replicas can still get.
