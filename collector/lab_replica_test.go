@@ -46,6 +46,24 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 			return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule && f.Level >= model.LevelWarning })
 		}
 	}
+	must(t, source.Exec(ctx, "SET GLOBAL rpl_semi_sync_master_timeout = 100, GLOBAL rpl_semi_sync_master_enabled = ON", "UPDATE moved.t SET v = 2"))
+	watch(t, options).within(8, "semi-sync that no replica acknowledges", found("semi-sync-off"))
+	must(t, source.Exec(ctx, "SET GLOBAL rpl_semi_sync_master_enabled = OFF"))
+
+	const large, small = "INSERT INTO moved.t VALUES (50, LENGTH('%s'))", "INSERT INTO moved.t VALUES (51, 2)"
+	for i, statement := range []string{fmt.Sprintf(large, strings.Repeat("x", 10<<20)), small} {
+		id := strconv.Itoa(50 + i)
+		must(t, replica.Exec(ctx, "SET STATEMENT sql_log_bin = 0 FOR INSERT INTO moved.t VALUES ("+id+", 1)"))
+		must(t, source.Exec(ctx, statement))
+		watch(t, options).within(20, "the statement that it stopped at, or at least that it did", func(s *model.Snapshot) bool {
+			return found("link-broken")(s) && (statement != small || slices.ContainsFunc(s.Nodes, func(n *model.Node) bool {
+				return len(n.Links()) == 1 && slices.Equal(n.Links()[0].Failed, []string{small})
+			}))
+		})
+		must(t, replica.Exec(ctx, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM moved.t WHERE id = "+id, "START SLAVE"))
+		counts(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t WHERE id = "+id)
+	}
+
 	must(t, replica.Exec(ctx, "INSERT INTO moved.t VALUES (100, 1)"))
 	w.within(14, "a write of its own", found("errant-writes"))
 	watch(t, options).within(8, "a write of its own, to who comes late", found("errant-writes"))

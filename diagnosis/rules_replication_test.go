@@ -168,7 +168,7 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 		"commits that wait for a replica":                                     {[]*model.Node{semiSynced(6 * time.Second)}, "semi-sync-stall", "Commits on db1 wait for a replica: 1 thread", model.LevelCritical},
 		"commits that a replica confirms":                                     {[]*model.Node{semiSynced(time.Second)}, "", "", 0},
 		"an account without REPLICATION SLAVE":                                {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1597, "Master command COM_REGISTER_SLAVE failed: Access denied"))}, "link-broken", "rejects its account", model.LevelCritical},
-		"a writable ring of three":                                            {[]*model.Node{ring("db1", "db3"), ring("db2", "db1"), ring("db3", "db2")}, "", "", 0},
+		"a writable ring of three":                                            {[]*model.Node{ring("db1", "db3"), ring("db2", "db1"), ring("db3", "db2")}, "ring-writable", "db1, db2 and db3", model.LevelNotice},
 		"a member that died with its link": {
 			[]*model.Node{longDead(linked("db2", "7-1-5", from("old"))), modeltest.Synced("db3", "db3"), writing("7-1-9")}, "link-lost", "The cluster gets no writes from old: db2", model.LevelCritical,
 		},
@@ -232,6 +232,7 @@ func TestAReplicaIsOfferedAnotherSourceOnlyWhereItCanGoOn(t *testing.T) {
 		want  string
 	}{
 		"another replica has all":             {[]*model.Node{dead, plain("db2", lost), logs(plain("db3", lost), "0-1-7")}, "move-replica"},
+		"another replica logs its own only":   {[]*model.Node{dead, plain("db2", lost), modeltest.With(logs(plain("db3", lost), "0-1-7"), "log_slave_updates", "OFF", "log_bin", "ON")}, ""},
 		"another replica has less":            {[]*model.Node{dead, plain("db2", lost), logs(plain("db3"), "0-1-6")}, ""},
 		"another replica logs nothing":        {[]*model.Node{dead, plain("db2", lost), plain("db3")}, ""},
 		"the other one replicates from it":    {[]*model.Node{dead, plain("db2", lost), logs(plain("db3", below), "0-1-7")}, ""},

@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -192,4 +193,15 @@ func Upstream(s *model.Snapshot, n *model.Node) []*model.Node {
 		}
 	}
 	return out
+}
+
+// Unlogged says why a server's binary log does not have all that a replica needs; "" where nothing shows that.
+func Unlogged(n *model.Node) string {
+	switch {
+	case model.ParseFlag(n.Setting("log_bin")) != model.On:
+		return "log_bin is not ON on " + n.Name
+	case model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.Off:
+		return "log_slave_updates is OFF on " + n.Name
+	}
+	return ""
 }

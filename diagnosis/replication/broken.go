@@ -122,8 +122,7 @@ func (l *link) successors(v *rule.View) []string {
 		if lost, known := galera.Purged(l.on, n); known && lost != "" {
 			continue
 		}
-		logs, _ := n.Variable("log_bin")
-		if at := galera.GoesOn(v.Whole, l.on, l.Source, n); at.Why == "" && at.Lacks == "" && model.ParseFlag(logs) == model.On {
+		if at := galera.GoesOn(v.Whole, l.on, l.Source, n); at.Why == "" && at.Lacks == "" && galera.Unlogged(n) == "" {
 			out = append(out, n.Name)
 		}
 	}

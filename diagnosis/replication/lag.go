@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -75,6 +76,9 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 		Evidence: append(l.proven(),
 			rule.Said(l.on, "Seconds_Behind", l.Behind.Word()), rule.Said(l.on, "wanted delay", l.Delay.Word()), rule.Said(l.on, "applier", rule.OrNone(l.State)),
 			rule.Said(l.on, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
+	}
+	if trend.Growth.Known {
+		f.Evidence = append(f.Evidence, rule.Said(l.on, "change of the lag", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
 	}
 	if !l.othersLag() {
 		l.heldUp(f)

@@ -33,6 +33,18 @@ var Rules = []rule.Rule{
 		Source: "documentation of semi-synchronous replication", Find: semiSync,
 	},
 	{
+		ID: "semi-sync-off", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
+		Source: "documentation of rpl_semi_sync_master_timeout", Find: semiSyncOff,
+	},
+	{
+		ID: "links-unread", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 2, Clear: 2,
+		Source: "privileges of SHOW REPLICA STATUS", Find: unreadLinks,
+	},
+	{
+		ID: "link-parallel", Level: model.LevelWarning, Kind: model.KindStanding, Confirm: 2, Clear: 2,
+		Source: "documentation of MariaDB replication with Galera", Find: eachLink(parallelLink),
+	},
+	{
 		ID: "link-stopped", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "STOP SLAVE", Find: eachLink(stoppedLink),
 	},

@@ -2,13 +2,10 @@ package replication
 
 import (
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // connectingLink finds a link that gets no connection, and has no error yet: whoever drops its
@@ -73,38 +70,6 @@ func sameIDs(v *rule.View, l *link) *model.Finding {
 	return nil
 }
 
-// semiSyncWait is from when it matters that a commit waits for a replica.
-const semiSyncWait = 5 * time.Second
-
-// semiSync finds sources whose commits wait for a replica that does not answer.
-func semiSync(v *rule.View) []model.Finding {
-	var out []model.Finding
-	for _, n := range v.Whole.Nodes {
-		if !n.Up() {
-			continue
-		}
-		waiting, longest := 0, time.Duration(0)
-		for i := range n.Sample.Processes.Rows {
-			if p := &n.Sample.Processes.Rows[i]; strings.HasPrefix(p.State, "Waiting for semi-sync ACK") {
-				waiting, longest = waiting+1, max(longest, p.Time)
-			}
-		}
-		if longest >= semiSyncWait {
-			out = append(out, model.Finding{
-				About: n.ID, Nodes: []string{n.ID}, Timed: true,
-				Title: "Commits on " + n.Name + " wait for a replica: " + phrase.Count(waiting, "thread") + ", up to " + phrase.Span(longest),
-				Why:   "With semi-synchronous replication, a commit returns only once a replica has it. No replica is acknowledging.",
-				Do: []string{
-					"Find out why the replicas are not receiving: start their replication, or fix the network.",
-					"If the writers cannot wait, set rpl_semi_sync_master_enabled=OFF (MySQL 8.0.26 and later: rpl_semi_sync_source_enabled) on " + n.Name + ". Until it is ON again, a crash there may lose commits.",
-				},
-				Evidence: []model.Evidence{rule.Said(n, "threads waiting for a replica", phrase.Int(int64(waiting)))},
-			})
-		}
-	}
-	return out
-}
-
 // lostLink finds links into a cluster that went down with their member, while no other member has
 // one: those that do say so themselves.
 func lostLink(v *rule.View) []model.Finding {
@@ -125,9 +90,10 @@ func lostLink(v *rule.View) []model.Finding {
 				Why:   "No other member has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name + " is back, or another member replicates from it.",
 				Do: l.withLink([]string{
 					"If {replica} comes back soon with its data, it resumes on its own. If it needs a state transfer, start it with skip_slave_start: its position may be lost.",
-					"If not, set up a link on another member, from the last position below.",
+					"If not, set up a link by GTID on another member and leave it stopped. Take over replication (a) finds the cluster's position, or says why it cannot.",
+					"Do not start a link from the position below: {replica} may have applied more after it was last seen, and that would be applied twice.",
 				}),
-				Evidence: []model.Evidence{rule.Said(n, "last applied up to", l.Executed.String()), rule.Said(n, "last applied GTIDs", rule.OrNone(l.DoneGTID))},
+				Evidence: []model.Evidence{rule.Said(n, "last seen at", l.Executed.String()), rule.Said(n, "last seen GTIDs", rule.OrNone(l.DoneGTID))},
 			})
 		}
 	}

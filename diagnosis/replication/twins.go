@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // returnedSources finds servers that were a source once and are back beside the one that took over:
@@ -102,42 +104,55 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 
 // writableRing finds servers that replicate from one another and all take writes.
 func writableRing(v *rule.View, l *link) *model.Finding {
-	if l.into() || l.from == nil || !l.from.Up() || l.from.ID < l.on.ID || !slices.Contains(galera.Upstream(v.Whole, l.from), l.on) || v.Whole.LinkFrom(l.on, l.from) == nil {
-		return nil // said once, of the first of two
+	if l.into() || !l.feedsBack(v) {
+		return nil
 	}
-	for _, n := range []*model.Node{l.on, l.from} {
-		if value, known := n.Variable("read_only"); !known || model.ParseFlag(value) != model.Off {
-			return nil
-		}
+	writers := slices.DeleteFunc(galera.Upstream(v.Whole, l.from), func(n *model.Node) bool {
+		return !n.Up() || model.ParseFlag(n.Setting("read_only")) != model.Off || !slices.Contains(galera.Upstream(v.Whole, n), l.on)
+	})
+	slices.SortFunc(writers, func(a, b *model.Node) int { return cmp.Compare(a.ID, b.ID) })
+	if len(writers) < 2 || writers[0] != l.on {
+		return nil // said once, of the first
+	}
+	names, all := make([]string, len(writers)), "both"
+	for i, n := range writers {
+		names[i] = n.Name
+	}
+	if len(writers) > 2 {
+		all = "all"
 	}
 	f := &model.Finding{
-		Title: l.on.Name + " and " + l.name + " replicate from one another, and both accept writes",
-		Why:   "If clients change the same row on both at about the same time, the two differ from then on, often without an error.",
+		Title: phrase.Some(names) + " replicate from one another, and " + all + " accept writes",
+		Why:   "If clients change the same row on two of them at about the same time, the two differ from then on, often without an error.",
 		Do: l.withLink([]string{
-			"Let clients write to one of them only, and set read_only=ON on the other.",
-			"If both have to take writes, keep their tables or rows apart.",
+			"Let clients write to one of them only, and set read_only=ON on the rest.",
+			"If several have to take writes, keep their tables or rows apart.",
 		}),
-		Evidence: []model.Evidence{rule.Said(l.on, "read_only", "OFF"), rule.Said(l.from, "read_only", "OFF")},
+		Evidence: values(writers, "read_only"),
 	}
-	if l.on.Setting("auto_increment_increment") == "1" || l.from.Setting("auto_increment_increment") == "1" {
-		f.Why += " Both give out the same auto-increment values, and the next rows with one stop the replication."
-		f.Do = append(f.Do, "Give them values of their own: auto_increment_increment=2 on both, and auto_increment_offset 1 and 2.")
-		f.Evidence = append(f.Evidence, rule.Said(l.on, "auto_increment_increment", l.on.Setting("auto_increment_increment")), rule.Said(l.from, "auto_increment_increment", l.from.Setting("auto_increment_increment")))
+	if slices.ContainsFunc(writers, func(n *model.Node) bool { return n.Setting("auto_increment_increment") == "1" }) {
+		f.Why += " They give out the same auto-increment values, and the next rows with one stop the replication."
+		f.Do = append(f.Do, "Give them values of their own: auto_increment_increment="+strconv.Itoa(len(writers))+" on "+all+", and a different auto_increment_offset on each.")
+		f.Evidence = append(f.Evidence, values(writers, "auto_increment_increment")...)
 	}
 	return f
 }
 
 // filteredLink finds replicas that take a part of what their source writes.
-func filteredLink(_ *rule.View, l *link) *model.Finding {
-	if !l.Filtered || l.into() { // members may have a part each
+func filteredLink(v *rule.View, l *link) *model.Finding {
+	if !l.Filtered || l.into() && (l.Idle() || slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)) { // members may have a part each
 		return nil
+	}
+	repair := "rebuild {replica} from a backup"
+	if l.into() {
+		repair = "copy what is missing into the cluster"
 	}
 	return &model.Finding{
 		Title: l.on.Name + " takes only a part of what " + l.name + " writes",
 		Why:   "What its filters leave out is missing there without an error, and no GTID tells.",
 		Do: l.withLink([]string{
 			"If that is wanted, nothing is wrong. Do not let {replica} take over from {source}.",
-			"If not, remove the filters and rebuild {replica} from a backup: what was left out does not come later.",
+			"If not, remove the filters and " + repair + ": what was left out does not come later.",
 		}),
 		Evidence: []model.Evidence{rule.Said(l.on, "filters", l.Filters)},
 	}

@@ -14,12 +14,15 @@ import (
 // writableReplica finds replicas that take writes of their own.
 func writableReplica(v *rule.View, l *link) *model.Finding {
 	value, ok := l.on.Variable("read_only")
-	if !ok || l.into() || model.ParseFlag(value) != model.Off || len(l.on.Links()) > 1 || v.Whole.Feeds(l.on) {
+	if !ok || l.into() || model.ParseFlag(value) != model.Off || l.Source != &l.on.Links()[0] {
 		return nil
+	}
+	if v.Whole.Feeds(l.on) && (!l.Running() || slices.ContainsFunc(galera.Upstream(v.Whole, l.on), func(n *model.Node) bool { return v.Whole.LinkFrom(l.on, n) != nil })) {
+		return nil // it has taken over from its source, or is part of a ring
 	}
 	return &model.Finding{
 		Title: l.on.Name + " is a replica but accepts writes",
-		Why:   "A write there reaches no other server, and the next change to the same row from " + l.name + " stops replication.",
+		Why:   "A write there never reaches its source, and the next change to the same row from " + l.name + " stops replication.",
 		Do:    l.withLink([]string{"Set read_only=ON on {replica}, in its option file too.", "If clients are meant to write there, nothing is wrong."}),
 		Evidence: []model.Evidence{
 			rule.Said(l.on, "read_only", value),
@@ -27,21 +30,20 @@ func writableReplica(v *rule.View, l *link) *model.Finding {
 	}
 }
 
-// partialLog finds members that others replicate from and whose binary log has only what
+// partialLog finds members and relays that others replicate from and whose binary log has only what
 // was written on them.
 func partialLog(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
 		value, ok := n.Running("log_slave_updates")
-		if replicas := v.Whole.Replicas(n); ok && model.ParseFlag(value) == model.Off && n.InGroup() && len(replicas) > 0 {
-			names := make([]string, len(replicas))
-			for i, r := range replicas {
-				names[i] = r.Name
-			}
+		if !ok || model.ParseFlag(value) != model.Off {
+			continue
+		}
+		if names := dependents(v.Whole, n); len(names) > 0 {
 			out = append(out, model.Finding{
 				About: n.ID, Nodes: []string{n.ID},
 				Title: phrase.And(names) + " " + phrase.Agree(len(names), "misses", "miss") + " the writes of other nodes: " + n.Name + " logs only its own",
-				Why:   "Without log_slave_updates, a Galera node leaves the write-sets of the others out of its binary log. Its replicas diverge from the cluster without an error.",
+				Why:   "Without log_slave_updates, a server leaves what it receives from others out of its binary log. Its replicas diverge without an error.",
 				Do: []string{
 					"Set log_slave_updates=ON in the option file of " + n.Name + " and restart it, one node at a time if others lack it too.",
 					"Then rebuild " + phrase.And(names) + ": the missed writes will not arrive later.",
@@ -51,6 +53,20 @@ func partialLog(v *rule.View) []model.Finding {
 		}
 	}
 	return out
+}
+
+// dependents are the replicas of a server that get the writes of others only through it.
+func dependents(s *model.Snapshot, n *model.Node) (names []string) {
+	for _, r := range s.Replicas(n) {
+		relayed := func(l model.Source) bool {
+			from := s.SourceOf(&l)
+			return l.Running() && from != nil && from != r && s.LinkFrom(from, r) == nil
+		}
+		if n.InGroup() || slices.ContainsFunc(n.Links(), relayed) {
+			names = append(names, r.Name)
+		}
+	}
+	return names
 }
 
 // errantWrites finds transactions that a replica made by itself among those of its source.

@@ -1,0 +1,68 @@
+package replication
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// unreadLinks finds servers in or beside a cluster that do not show their links to this account: a broken one would
+// pass for none. Without a cluster the headline says so.
+func unreadLinks(v *rule.View) []model.Finding {
+	if v.Whole.PlainOnly() {
+		return nil
+	}
+	var f model.Finding
+	var names, halted []string
+	grant := ""
+	for _, n := range v.Whole.Nodes {
+		if !n.Up() || n.Sample.Slow.Replication == nil || n.Sample.Slow.Replication.Grant == "" {
+			continue
+		}
+		r := n.Sample.Slow.Replication
+		grant, names, f.Nodes = r.Grant, append(names, n.Name), append(f.Nodes, n.ID)
+		f.Evidence = append(f.Evidence, rule.Said(n, "replica status", r.Error))
+		if receivesOnly(n) {
+			halted = append(halted, n.Name)
+			f.Evidence = append(f.Evidence, rule.Said(n, "process list", "a Slave_IO thread, and no Slave_SQL thread"))
+		}
+	}
+	if grant == "" {
+		return nil
+	}
+	f.Title = "Asynchronous replication is not checked on " + phrase.Some(names) + ": the account lacks " + grant
+	f.Why = "If one of them replicates from another server, this account cannot see whether that link has stopped, or why."
+	f.Do = []string{"GRANT " + grant + " ON *.* to the account of galeratop, and start it again."}
+	if len(halted) > 0 {
+		f.Level, f.Kind = model.LevelWarning, model.KindFault
+		f.Title = "Replication on " + phrase.Some(halted) + " receives but applies nothing; to see why, the account needs " + grant
+	}
+	return []model.Finding{f}
+}
+
+// receivesOnly reports whether a MariaDB server has a thread that receives from a source, and none that applies.
+func receivesOnly(n *model.Node) bool {
+	has := func(command string) bool {
+		return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return p.Command == command })
+	}
+	return n.Sample.Slow.Replication.Applies == model.Off && has("Slave_IO") && !has("Slave_SQL")
+}
+
+// parallelSafe is the first MariaDB release whose members can apply a link in parallel.
+const parallelSafe model.Release = 120101
+
+// parallelLink finds members that apply a link with several threads where that is unsafe.
+func parallelLink(_ *rule.View, l *link) *model.Finding {
+	server, threads := &l.on.Sample.Server, l.on.Setting("slave_parallel_threads")
+	if !l.into() || l.Idle() || server.Flavour != model.FlavourMariaDB || server.Release >= parallelSafe || model.ParseNum(threads).V < 2 {
+		return nil
+	}
+	return &model.Finding{
+		Title:    l.on.Name + " applies the writes of " + l.name + " in parallel, which is unsafe on a member before MariaDB " + parallelSafe.String(),
+		Why:      "The link commits in the order of its source and Galera in that of the cluster. Where the two disagree, the appliers can deadlock and stall the node.",
+		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread applies less."}),
+		Evidence: []model.Evidence{rule.Said(l.on, "slave_parallel_threads", threads), rule.Said(l.on, "version", server.Version)},
+	}
+}
