@@ -4,14 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 )
 
 // TestALinkIntoARealClusterIsTakenOver kills the member that replicates from outside while
@@ -50,14 +53,21 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 	}
 	do(c.Node(2), "START SLAVE")
 	written := make(chan error, 1)
+	var moved atomic.Bool
 	go func() {
 		var err error
-		for i := 0; i < 1500 && err == nil; i++ {
+		for i := 0; !moved.Load() && err == nil; i++ {
+			time.Sleep(5 * time.Millisecond)
 			err = source.Exec(ctx, fmt.Sprintf("INSERT INTO moved.t (v) VALUES (%d)", i), "UPDATE moved.t SET v = v + 1 WHERE id = 1")
 		}
 		written <- err
 	}()
-	time.Sleep(time.Second)
+	before := actiontest.OpenConsole(t, c.Addresses(), actiontest.LabUser("lab"), actions.Session{})
+	before.Until("who could take over, said before a stop", func(s *model.Snapshot) bool {
+		return slices.ContainsFunc(s.Nodes, func(n *model.Node) bool {
+			return n.Name == "db2" && strings.Contains(strings.Join(LinkEffects(CaseOf(s, n, nil)), "\n"), "db3 can take over")
+		})
+	})
 	c.Node(2).Crash()
 	x := actiontest.OpenConsole(t, []string{c.Node(1).Address}, actiontest.LabUser("lab"), actions.Session{Cluster: "lab"})
 	for {
@@ -70,6 +80,7 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 			t.Fatalf("%+v", r)
 		}
 	}
+	moved.Store(true)
 	if err := <-written; err != nil {
 		t.Fatal(err)
 	}

@@ -329,19 +329,3 @@ func LinkReturns(c *Case) []string {
 	}
 	return nil
 }
-
-// LinkEffects are what a server's end does to replication from and to it.
-func LinkEffects(c *Case) []string {
-	var out []string
-	if links := c.node.Links(); len(links) > 0 {
-		text := "replication from " + phrase.And(c.Follows(c.node)) + " stops until " + c.node.Name + " is back"
-		if !c.node.WithoutGalera() {
-			text += ": no other node takes its place, and the cluster gets no writes from there meanwhile"
-		}
-		out = append(out, text)
-	}
-	if replicas := append(c.Replicas(c.node), c.Unmet(c.node)...); len(replicas) > 0 {
-		out = append(out, actions.Names(replicas)+" "+phrase.Agree(len(replicas), "replicates", "replicate")+" from it and "+phrase.Agree(len(replicas), "gets", "get")+" nothing until it is back")
-	}
-	return out
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -47,7 +48,7 @@ func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"
-		out.Will = append(promises(&o), "first: "+m.Why)
+		out.Will = slices.Concat(promises(&o), linkEffects(s), []string{"first: " + m.Why})
 		out.Question = a.question("restart all of them in this order", a.word(s))
 	case !a.leads:
 		out.Kind, out.Means = steps.Ask, "It was started at "+a.proc.At.Local().Format(time.DateTime)+", and is not being run from here."
@@ -134,4 +135,12 @@ func promises(o *Order) []string {
 		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
 		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can give it IST",
 		"if a step fails, the restart stops until you tell it to go on")
+}
+
+// linkEffects is what the restarts do to asynchronous replication. It is said at the start: nobody confirms the single steps.
+func linkEffects(s *model.Snapshot) (out []string) {
+	for _, n := range s.Members().Nodes {
+		out = append(out, nodes.LinkEffects(nodes.CaseOf(s, n, nil))...)
+	}
+	return out
 }

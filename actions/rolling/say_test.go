@@ -2,6 +2,7 @@ package rolling
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -57,5 +58,14 @@ func TestTurnsSayWhatBecameOfTheNodes(t *testing.T) {
 	}
 	if want := []steps.TurnState{steps.Over, steps.Dearly, steps.Now}; !slices.Equal(got, want) {
 		t.Errorf("%v, not %v", got, want)
+	}
+}
+
+func TestReplicasAreNamedBeforeTheRestartBegins(t *testing.T) {
+	st := newStage()
+	st.replica("db1")
+	m := (&Assistant{Wish: st.order}).said(st.Snapshot.Members(), Move{Kind: Wait})
+	if about := slices.DeleteFunc(m.Will, func(line string) bool { return !strings.HasPrefix(line, "reports ") }); len(about) != 2 {
+		t.Errorf("what it loses, and where it could go: %q", about)
 	}
 }

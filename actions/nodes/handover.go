@@ -1,0 +1,79 @@
+package nodes
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// LinkEffects are what a server's end does to replication from and to it, and where that could go on.
+func LinkEffects(c *Case) []string {
+	var out []string
+	s, n := c.Whole(), c.node
+	links := n.Links()
+	for i := range links {
+		l := &links[i]
+		if l.Idle() {
+			continue
+		}
+		text := "replication from " + s.SourceName(l) + " stops until " + n.Name + " is back"
+		if !n.WithoutGalera() {
+			text += ", and the cluster gets no writes from there meanwhile; " + standIn(s, n, l)
+		}
+		out = append(out, text)
+	}
+	replicas := s.Replicas(n)
+	if all := slices.Concat(replicas, s.Unmet(n)); len(all) > 0 {
+		out = append(out, actions.Names(all)+" "+phrase.Agree(len(all), "replicates", "replicate")+" from "+n.Name+" and "+phrase.Agree(len(all), "gets", "get")+" nothing until it is back")
+	}
+	const mostNamed = 3
+	for _, r := range replicas[:min(len(replicas), mostNamed)] {
+		out = append(out, otherSource(s, r, n))
+	}
+	return out
+}
+
+// standIn says which member could take over a link, or why none can.
+func standIn(s *model.Snapshot, n *model.Node, l *model.Source) string {
+	why := "no other Synced member has a link to it"
+	for _, o := range galera.Counterparts(s, n, l) {
+		if !o.Synced() {
+			continue
+		}
+		var at gtid.Position
+		if at, why = galera.AppliedHere(s, o, galera.LinkTo(o, l)); why == "" {
+			return o.Name + " can take over (Take over replication): its binary log is at " + at.String() + " now"
+		}
+	}
+	return "nobody can take over: " + why
+}
+
+// otherSource says where a replica could go on without its source, by the preconditions of that move.
+func otherSource(s *model.Snapshot, replica, source *model.Node) string {
+	if !replica.Up() {
+		return replica.Name + " does not answer, and cannot be moved to another source"
+	}
+	why, l := "", s.LinkFrom(source, replica)
+	for _, to := range s.Nodes {
+		if to == replica || to == source || !to.Up() || source.InGroup() && !to.Synced() {
+			continue
+		}
+		refused := ""
+		for _, check := range moveRows[0].checks {
+			if found := check(&Case{Snapshot: s, node: replica, value: moveTo(replica, l, to)}); found.Verdict != actions.Met {
+				refused = found.Evidence
+				break
+			}
+		}
+		if refused == "" {
+			return replica.Name + " can replicate from " + to.Name + " instead (Change source), from " + place(l)
+		}
+		why = cmp.Or(why, refused)
+	}
+	return replica.Name + " cannot be moved to another source: " + cmp.Or(why, "no other server answers")
+}
