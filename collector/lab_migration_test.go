@@ -33,12 +33,16 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	must(t, old.Stop(ctx))
 	must(t, old.Launch(ctx))
 	must(t, old.WaitStatus(ctx, "Slave_running", "OFF"))
+	slave, err := c.Plain(ctx)
+	must(t, err)
+	must(t, slave.Exec(ctx, "SET GLOBAL server_id = 98"))
+	must(t, slave.Follow(ctx, old))
 	must(t, old.Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY AUTO_INCREMENT, v INT)", "INSERT INTO shop.t (v) VALUES (1), (2)"))
 	servers := map[string]*cluster.Node{"old-master": old, "db1": c.Node(1), "db2": c.Node(2)}
 	m := &mover{t: t, ctx: ctx, servers: servers}
 
 	blocks := block.FindAllStringSubmatch(string(page), -1)
-	if len(blocks) != 9 {
+	if len(blocks) != 10 {
 		t.Fatalf("%d blocks of commands on the page", len(blocks))
 	}
 	for _, b := range blocks[:2] {
@@ -52,19 +56,22 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	}
 	w := watch(t, Options{Seeds: []string{c.Node(1).Address}, Driver: credentials("mon")})
 	w.within(14, "what the page promises", func(s *model.Snapshot) bool {
-		return s.Headline.Level == model.LevelOK && strings.Contains(s.Headline.Text, "3 of 3 nodes Synced, Primary, with 1 source outside")
+		return s.Headline.Level == model.LevelOK && strings.HasPrefix(s.Headline.Text, "3 of 3 nodes Synced, Primary, with ") && strings.Contains(s.Headline.Text, "1 source outside")
 	})
 	stop()
 	if n := <-written; n < 10 {
 		t.Fatalf("only %d writes", n)
 	}
 	m.does(blocks[5])
-	m.equal(old, c.Node(1), c.Node(3))
-	for _, b := range blocks[6:] {
+	m.equal(old, slave, c.Node(1), c.Node(3))
+	for _, b := range blocks[6:9] {
 		m.does(b)
 	}
 	must(t, c.Node(3).Exec(ctx, "INSERT INTO shop.t (v) VALUES (77)"))
-	m.equal(c.Node(3), old)
+	m.equal(c.Node(3), old, slave)
+	m.does(blocks[9])
+	must(t, old.Exec(ctx, "INSERT INTO shop.t (v) VALUES (78)"))
+	m.equal(old, slave)
 }
 
 // mover follows a page.
