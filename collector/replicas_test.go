@@ -291,3 +291,26 @@ func TestTheConnectionOfAKnownReplicaIsNoFurtherOne(t *testing.T) {
 		}
 	})
 }
+
+func TestTheSimulatorShowsLagAndErrantWrites(t *testing.T) {
+	for rule, play := range map[string]struct {
+		scenario string
+		actions  []demo.Action
+	}{
+		"errant-writes": {scenario: "errant-write"},
+		// By address: the resolver does not work in a bubble.
+		"replica-lags": {actions: []demo.Action{{Do: demo.Follow, Node: "db2", Text: "192.0.2.1"}, {Do: demo.PaceLink, Node: "db2"}}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, err := demo.Start(t.Context(), demo.Options{Threads: 4, Scenario: play.scenario, Portless: true})
+			must(t, err)
+			t.Cleanup(func() { _ = c.Close() })
+			for _, a := range play.actions {
+				must(t, c.Do(a))
+			}
+			watch(t, Options{Seeds: c.Addresses(), Interval: time.Second, Driver: c.Driver}).within(90, rule, func(s *model.Snapshot) bool {
+				return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule })
+			})
+		})
+	}
+}

@@ -581,6 +581,8 @@ func ExampleScenarios() {
 	// flush-status
 	// replicas
 	// broken-link
+	// lagging-link
+	// errant-write
 	// full-crash
 	// full-crash-lost
 	// no-primary

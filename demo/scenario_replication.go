@@ -21,4 +21,20 @@ var replicationScenarios = []Scenario{
 			{85 * second, Action{Do: Follow, Node: "db2", Text: "old-master"}, "the old master is back"},
 		},
 	},
+	{
+		Name: "lagging-link", About: "the link into the cluster falls behind, is named after a minute, and catches up", Every: 160 * second,
+		Steps: []Step{
+			{0, Action{Do: Follow, Node: "db2", Text: "old-master"}, "db2: replicates from the old master"},
+			{second, Action{Do: PaceLink, Node: "db2", Value: 0.02}, "db2: a batch job on the old master writes more than the link can apply"},
+			{100 * second, Action{Do: PaceLink, Node: "db2", Value: 3}, "db2: the job is over, and the link catches up"},
+		},
+	},
+	{
+		Name: "errant-write", About: "db3 leaves the cluster to serve as a MariaDB replica, and somebody writes to it",
+		Steps: []Step{
+			{6 * second, Action{Do: Stop, Node: "db3"}, "db3: is stopped"},
+			{10 * second, Action{Do: Demote, Node: "db3"}, "db3: starts without Galera, as a replica of db1"},
+			{25 * second, Action{Do: Errant, Node: "db3"}, "db3: a client writes to it"},
+		},
+	},
 }

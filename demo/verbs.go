@@ -50,6 +50,9 @@ const (
 	HaltLink   Verb = "halt link"   // STOP REPLICA
 	Feed       Verb = "feed"        // the server Text, outside of the cluster, replicates from the node
 	Abandon    Verb = "abandon"     // it no longer does
+	PaceLink   Verb = "pace link"   // that replication applies Value times as fast as its source writes
+	Demote     Verb = "demote"      // a stopped node starts without Galera, as a replica of the first
+	Errant     Verb = "errant"      // a client writes to that replica
 	BreakLink  Verb = "break link"  // that replication stops with the error Value
 	Configure  Verb = "configure"   // Text ("name=value") into the node's option file; "name" takes it out again
 	MarkSafe   Verb = "mark safe"   // safe_to_bootstrap: 1 in a stopped node's grastate.dat
@@ -82,6 +85,7 @@ type verb struct {
 
 func running(n *group.Node) bool   { return n.Life == group.LifeRunning && !n.Hung }
 func receiving(n *group.Node) bool { return n.Join != nil && n.Join.Donor != nil }
+func linked(n *group.Node) bool    { return running(n) && n.Link != nil }
 func stopped(n *group.Node) bool   { return n.Life == group.LifeStopped }
 func old(n *group.Node) bool       { return stopped(n) && n.History != "" }
 
@@ -117,6 +121,9 @@ var verbs = map[Verb]verb{
 	HaltLink:   {when: running, do: func(e *group.Engine, n *group.Node, _ Action) { n.Link.Halt(true, e.Now) }},
 	Feed:       {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Feed(a.Text) }},
 	Abandon:    {do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Abandon(a.Text) }},
+	PaceLink:   {when: linked, do: func(e *group.Engine, n *group.Node, a Action) { n.Link.Pace(a.Value, e.Now) }},
+	Demote:     {when: stopped, do: func(e *group.Engine, n *group.Node, _ Action) { n.Demote(e.Nodes[0]) }},
+	Errant:     {when: linked, do: func(_ *group.Engine, n *group.Node, _ Action) { n.WriteErrant() }},
 	BreakLink:  {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.BreakLink(int(a.Value)) }},
 	Desync:     {when: (*group.Node).Ready, do: func(_ *group.Engine, n *group.Node, _ Action) { n.SetDesync(true) }},
 	Resync:     {when: (*group.Node).Ready, do: func(_ *group.Engine, n *group.Node, _ Action) { n.SetDesync(false) }},

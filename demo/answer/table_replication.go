@@ -2,6 +2,7 @@ package answer
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -39,7 +40,7 @@ func linkColumns(dialect *strings.Replacer) []column {
 		constant("Channel_Name", textValue("")),
 		constant("Connection_name", textValue("")),
 		of("Source_Host", func(n *group.Node) value { return textValue(n.Link.Host) }),
-		constant("Source_Port", intValue(3306)),
+		of("Source_Port", func(n *group.Node) value { return intValue(n.Link.Port) }),
 		constant("Source_User", textValue("repl")),
 		constant("Source_SSL_Allowed", textValue("Yes")),
 		constant("Retried_transactions", intValue(0)),
@@ -52,7 +53,9 @@ func linkColumns(dialect *strings.Replacer) []column {
 			}
 			return textValue("Slave has read all relay log; waiting for more updates")
 		}),
-		of("Seconds_Behind_Source", func(n *group.Node) value { return value{"0", n.Link.Code == 0 && !n.Link.Halted} }),
+		of("Seconds_Behind_Source", func(n *group.Node) value {
+			return value{strconv.Itoa(int(n.Link.Behind(n.Engine.Now).Seconds())), n.Link.Code == 0 && !n.Link.Halted}
+		}),
 		constant("Source_Log_File", textValue("binlog.000042")),
 		constant("Relay_Source_Log_File", textValue("binlog.000042")),
 		of("Read_Source_Log_Pos", func(n *group.Node) value { return binlogAt(n.Engine.Now) }),
@@ -62,9 +65,16 @@ func linkColumns(dialect *strings.Replacer) []column {
 		}),
 		constant("SQL_Delay", intValue(0)),
 		constant("Auto_Position", intValue(0)),
-		constant("Using_Gtid", textValue("No")),
+		of("Using_Gtid", func(n *group.Node) value {
+			if n.Link.GTID == "" {
+				return textValue("No")
+			}
+			return textValue("Slave_Pos")
+		}),
+		of("Gtid_IO_Pos", func(n *group.Node) value { return textValue(n.Link.GTID) }),
+		of("Gtid_Slave_Pos", func(n *group.Node) value { return textValue(n.Link.GTID) }),
 	}, fault("Last_IO", true), fault("Last_SQL", false))
-	for name := range strings.FieldsSeq("Gtid_IO_Pos Gtid_Slave_Pos Retrieved_Gtid_Set Executed_Gtid_Set Replicate_Do_DB Replicate_Ignore_DB " +
+	for name := range strings.FieldsSeq("Retrieved_Gtid_Set Executed_Gtid_Set Replicate_Do_DB Replicate_Ignore_DB " +
 		"Replicate_Do_Table Replicate_Ignore_Table Replicate_Wild_Do_Table Replicate_Wild_Ignore_Table Replicate_Do_Domain_Ids " +
 		"Replicate_Ignore_Domain_Ids Relay_Log_Pos Relay_Log_File") {
 		out = append(out, constant(name, null))

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"fmt"
+	"net"
 	"strconv"
 	"time"
 )
@@ -14,6 +16,12 @@ type upstream struct {
 	since  time.Duration // when it stopped
 	Halted bool          // by STOP REPLICA
 	skips  bool          // the event that stopped it, with the next START
+	Port   int
+	GTID   string // that it has received and applied; "": it follows by position
+
+	// From paced on, when it was late by so much, its lag grows by drift seconds a second.
+	paced, late time.Duration
+	drift       float64
 }
 
 // ErrNetwork stops what receives, all other errors what applies.
@@ -46,13 +54,37 @@ func (u *upstream) Applies() string {
 // AppliedUntil is up to when the node has what its source wrote.
 func (u *upstream) AppliedUntil(now time.Duration) time.Duration {
 	if u.Code == 0 && !u.Halted {
-		return now
+		return now - u.Behind(now)
 	}
 	return u.since
 }
 
 // Follows makes the node replicate from a server outside.
-func (n *Node) Follows(host string) { n.Link = &upstream{Host: host} }
+func (n *Node) Follows(host string) { n.Link = &upstream{Host: host, Port: 3306} }
+
+// Behind is the lag of a link that runs.
+func (u *upstream) Behind(now time.Duration) time.Duration {
+	return max(0, u.late+time.Duration(u.drift*float64(now-u.paced)))
+}
+
+// Pace lets the link apply so many times as fast as its source writes.
+func (u *upstream) Pace(speed float64, now time.Duration) {
+	u.late, u.paced, u.drift = u.Behind(now), now, 1-speed
+}
+
+// Demote starts a stopped node without Galera, as a replica of a member.
+func (n *Node) Demote(source *Node) {
+	n.Disk.options["wsrep_on"] = "OFF"
+	n.Start()
+	host, port, _ := net.SplitHostPort(source.Address)
+	n.Link = &upstream{Host: host, GTID: fmt.Sprintf("0-%d-%d", source.Index+1, source.Committed)}
+	n.Link.Port, _ = strconv.Atoi(port)
+}
+
+// WriteErrant commits a transaction on a replica itself.
+func (n *Node) WriteErrant() {
+	n.variables["gtid_binlog_pos"] = fmt.Sprintf("0-%d-%d", n.Index+1, n.Engine.Nodes[0].Committed+1)
+}
 
 // BreakLink stops the replication from outside with an error.
 func (n *Node) BreakLink(code int) {
