@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 )
@@ -14,8 +15,9 @@ import (
 type definition struct {
 	kind    string // BASE TABLE, VIEW, SEQUENCE, SYSTEM VERSIONED
 	engine  string
-	rows    int64  // an estimate
-	made    string // when its files were: a change that was taken back, and TRUNCATE, leave no other trace
+	rows    int64     // an estimate
+	made    string    // when its files were: a change that was taken back, and TRUNCATE, leave no other trace
+	written time.Time // when it last was, by the server's clock; zero: not since the server started, or unknown
 	columns []column
 	indexes []index
 }
@@ -43,8 +45,11 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 			}
 		})
 	}
-	err := list("TABLE_TYPE, ENGINE, TABLE_ROWS, CREATE_TIME", "TABLES", "", 4, func(d *definition, row ask.Row) {
+	err := list("TABLE_TYPE, ENGINE, TABLE_ROWS, CREATE_TIME, UNIX_TIMESTAMP(UPDATE_TIME) AS WRITTEN", "TABLES", "", 5, func(d *definition, row ask.Row) {
 		d.kind, d.engine, d.rows, d.made = row.Text(0, 64), row.Text(1, 64), row.Num(2).Or(0), row.Text(3, 64)
+		if at := row.Num(4); at.Known {
+			d.written = time.Unix(at.V, 0)
+		}
 	})
 	names = slices.DeleteFunc(slices.Clone(names), func(n name) bool { return all[n.table].kind == "" || all[n.table].kind == view })
 	if err != nil || len(names) == 0 {

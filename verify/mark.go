@@ -75,7 +75,7 @@ func (t *table) fingerprint() string {
 	h := sha256.New()
 	for i, s := range t.servers {
 		d := *t.defs[i]
-		d.rows = 0
+		d.rows, d.written = 0, time.Time{}
 		_, _ = fmt.Fprintf(h, "%s %+v\n", s.node.Sample.Server.UUID, d)
 	}
 	if t.key != nil {

@@ -1,6 +1,10 @@
 package verify
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // odd are the servers that differ from the majority, by all that differs. Members of the cluster outvote replicas; where
 // members are at odds in equal numbers, nobody knows who is right.
@@ -26,11 +30,11 @@ func (r *run) odd() []string {
 	return slices.Compact(out)
 }
 
-// majority is the side of most servers that do not get their rows from another; -1: there is none.
+// majority is the side of most servers that do not get their rows from another, and whose data nobody has given up; -1: there is none.
 func (r *run) majority(sides []Side) int {
 	votes, all := make([]int, len(sides)), 0
 	for _, s := range r.servers {
-		if r.replica(s) {
+		if r.replica(s) || slices.ContainsFunc(r.first.Partings, func(p model.Parting) bool { return p.GaveUp(s.node.ID) }) {
 			continue
 		}
 		for i := range sides {
@@ -41,4 +45,11 @@ func (r *run) majority(sides []Side) int {
 		}
 	}
 	return slices.IndexFunc(votes, func(v int) bool { return 2*v > all })
+}
+
+// undecided reports whether a split brain is on record, and no side of it was given up.
+func (r *run) undecided() bool {
+	return slices.ContainsFunc(r.first.Partings, func(p model.Parting) bool {
+		return !slices.ContainsFunc(p.Sides, func(s model.PartedSide) bool { return s.GivenUp })
+	})
 }

@@ -142,7 +142,7 @@ func strained(n *model.Node) bool {
 	for i := range links {
 		late = late || links[i].Lag().Or(0) > lateSeconds
 	}
-	return late || s.ThreadsRunning.Or(0) > busyThreads || n.Rates.Paused.V > pausedShare || s.RecvQueue.Or(0) > queueLong
+	return late || s.ThreadsRunning.Or(0) > busyThreads || n.Rates.Paused.V > pausedShare || max(s.RecvQueue.Or(0), s.SendQueue.Or(0)) > queueLong
 }
 
 // A server this far behind is not read at all.

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
@@ -22,8 +23,7 @@ type table struct {
 	missing []string      // what cannot be compared
 }
 
-// plan reads the definitions on all servers, notes where they differ, and says what can be compared. The small tables
-// come first: most tables are done soon.
+// plan reads the definitions on all servers, notes where they differ, and says what can be compared.
 func (r *run) plan(ctx context.Context) ([]*table, error) {
 	names, err := r.names(ctx)
 	if err != nil {
@@ -53,8 +53,26 @@ func (r *run) plan(ctx context.Context) ([]*table, error) {
 			return out, err
 		}
 	}
-	slices.SortStableFunc(out, func(a, b *table) int { return cmp.Compare(a.rows, b.rows) })
+	r.order(out)
 	return out, nil
+}
+
+// order puts small tables first, so that most are done soon; then those written in the last day, or since a split brain.
+func (r *run) order(tables []*table) {
+	const small = 100_000 // rows
+	since := r.began.Add(-24 * time.Hour)
+	for i, p := range r.first.Partings {
+		if i == 0 || p.Since.Before(since) {
+			since = p.Since
+		}
+	}
+	rank := func(t *table) int {
+		if t.rows <= small || slices.ContainsFunc(t.defs, func(d *definition) bool { return d.written.After(since) }) {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(tables, func(a, b *table) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a.rows, b.rows)) })
 }
 
 // doubts looks again at definitions that differ: a schema change may be on its way.

@@ -17,6 +17,8 @@ type Result struct {
 	Rows   int64        `json:"rows"` // compared, on each server
 	// Odd are the servers that differ from the majority; none where nothing differs, or no side has one.
 	Odd []string `json:"odd_ones_out"`
+	// Split says that a split brain is on record of which nobody has chosen a side: the majority need not be the one to keep.
+	Split bool `json:"after_split_brain,omitempty"`
 	// Hidden says that the account has no right to read all tables: there may be some that it does not see.
 	Hidden bool `json:"tables_may_be_hidden"`
 	// Some says that only some of the tables were asked for.

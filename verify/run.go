@@ -68,7 +68,7 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	for _, s := range r.servers {
 		r.result.Servers = append(r.result.Servers, Server{ID: s.node.ID, Name: s.node.Name, Version: version(s.node), Left: s.left})
 	}
-	r.result.Odd = r.odd()
+	r.result.Odd, r.result.Split = r.odd(), r.undecided()
 	r.result.Ended = time.Now()
 	return r.result, err
 }
@@ -167,7 +167,8 @@ func (r *run) table(ctx context.Context, t *table) error {
 				return again
 			}
 			if t == nil {
-				return nil // it was dropped
+				r.open(n, "dropped meanwhile")
+				return nil
 			}
 			r.progress.Rows, r.progress.Taken = rows, taken
 			continue

@@ -247,3 +247,31 @@ func TestRowsWithoutAValueBelongToTheFirstRange(t *testing.T) {
 		}
 	}
 }
+
+func TestLargeTablesThatWereWrittenSinceASplitBrainComeBeforeOthers(t *testing.T) {
+	now := time.Now()
+	of := func(rows int64, ago time.Duration) *table {
+		return &table{rows: rows, defs: []*definition{{written: now.Add(-ago)}}}
+	}
+	small, before, since := of(10, 99*time.Hour), of(1e6, 2*time.Hour), of(9e6, time.Minute)
+	all := []*table{before, since, small}
+	(&run{began: now, first: &model.Snapshot{Partings: []model.Parting{{Since: now.Add(-time.Hour)}}}}).order(all)
+	if !slices.Equal(all, []*table{small, since, before}) {
+		t.Errorf("by rows: %d, %d, %d", all[0].rows, all[1].rows, all[2].rows)
+	}
+}
+
+func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
+	r := &run{first: &model.Snapshot{}, result: &Result{Schema: []Difference{{Sides: []Side{{Servers: []string{"db1", "db2"}}, {Servers: []string{"db3"}}}}}}}
+	for _, name := range []string{"db1", "db2", "db3"} {
+		r.servers = append(r.servers, &server{node: &model.Node{ID: name, Name: name}})
+	}
+	r.first.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}}}
+	if !r.undecided() {
+		t.Error("the majority is taken for the side to keep")
+	}
+	r.first.Partings[0].Sides[0].GivenUp = true
+	if odd := r.odd(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
+		t.Errorf("the odd ones out are %v", odd)
+	}
+}

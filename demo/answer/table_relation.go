@@ -31,6 +31,7 @@ var relationColumns = []column{
 		return intValue(r.next)
 	}),
 	constant("CREATE_OPTIONS", textValue("")),
+	constant("WRITTEN", null),
 	constant("CREATE_TIME", textValue("2026-02-03 09:41:07")),
 	{"AGE", func(s *Session, row any) value {
 		n := s.Node

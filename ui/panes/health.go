@@ -262,3 +262,11 @@ func (p *health) full(width, height int) []string {
 	}
 	return lines
 }
+
+// PickedNode is the node that the selected finding is about, if it is about one alone.
+func (p *health) PickedNode() string {
+	if f := p.List.Current(); f != nil && len(f.Nodes) == 1 {
+		return f.Nodes[0]
+	}
+	return ""
+}

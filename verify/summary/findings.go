@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -54,7 +55,14 @@ func Findings(r *verify.Result) []model.Finding {
 		}
 		out = append(out, f)
 	}
+	var odd []string
+	for _, s := range r.Servers {
+		if !r.Split && slices.Contains(r.Odd, s.Name) {
+			odd = append(odd, s.ID)
+		}
+	}
 	for i := range out {
+		out[i].Nodes = odd
 		out[i].Title = model.Printable(out[i].Title, 300)
 		for j := range out[i].Evidence {
 			out[i].Evidence[j].Value = model.Printable(out[i].Evidence[j].Value, 500)

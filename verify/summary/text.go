@@ -179,6 +179,10 @@ func rowText(row *verify.Row, several bool) string {
 
 // remedy says how the servers become equal again.
 func remedy(r *verify.Result) string {
+	if r.Split {
+		return "A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.\n" +
+			"galeratop recover (R in the console) shows what each side would lose, and rebuilds the one that you give up."
+	}
 	if len(r.Odd) == 0 {
 		return "No side has a majority: find out which one is right before you change anything."
 	}
