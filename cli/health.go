@@ -19,7 +19,7 @@ func healthChecks(to driver, private bool, col *collector.Collector, kept func(*
 		{
 			Key: "c", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
-				found, err := survey(ctx, to, private, s, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
+				found, err := survey(ctx, to, private, s, nil, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
 				if err != nil {
 					return nil, err
 				}
@@ -42,7 +42,14 @@ func healthChecks(to driver, private bool, col *collector.Collector, kept func(*
 				if err != nil && r.Rows == 0 && !r.Differs() {
 					return nil, err
 				}
-				return &console.Health{Findings: summary.Findings(r), Summary: summary.Line(r), Values: !private}, nil
+				found := summary.Findings(r)
+				if endsParting(s, r) {
+					found = append(found, model.Finding{
+						Rule: "rows-equal", Level: model.LevelNotice, Title: "The split brain on record left no different rows",
+						Why: "All tables were compared on all of its sides.", Do: []string{"galeratop equal takes it off the record."},
+					})
+				}
+				return &console.Health{Findings: found, Summary: summary.Line(r), Values: !private}, nil
 			},
 		},
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
+	"github.com/galeratop/galeratop/report"
 )
 
 // How much of a recording a console takes over, and how old its end may be: the last minute is not written yet.
@@ -39,4 +41,33 @@ func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) i
 			}
 		}
 	}, ""
+}
+
+// addIncidents adds to a report what the configured recording has since the earlier one, and says what it lacks.
+func addIncidents(ctx context.Context, t *config.Target, r *report.Report) {
+	missing := func(why string) {
+		r.Checked.Gaps = append(r.Checked.Gaps, report.Gap{What: "incidents since the earlier report", Why: model.Printable(why, 300), Checks: []string{"incidents"}})
+	}
+	if t.Recording == "" {
+		missing("no recording is configured")
+		return
+	}
+	file, err := record.Open(t.Recording)
+	if err != nil {
+		missing(err.Error())
+		return
+	}
+	defer file.Close()
+	if from, to := file.Span(); from.After(r.Since.At) || r.At.Sub(to) > fresh {
+		missing("the recording covers only " + from.Local().Format(time.DateTime) + " to " + to.Local().Format(time.DateTime))
+	}
+	shown, damage := shownBy(t), file.Cut
+	for s := range file.Eventful(ctx, r.Since.At, false, func(err error) { damage = err }) {
+		for _, e := range shown(s).Events {
+			r.Since.Saw(e)
+		}
+	}
+	if err := cmp.Or(ctx.Err(), damage); err != nil {
+		missing("not all of the recording was read: " + err.Error())
+	}
 }

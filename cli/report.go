@@ -16,8 +16,11 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/report"
@@ -32,7 +35,10 @@ what was read, and lists what was not.
 
 Save a report as JSON and pass it to a later one with --since, to see what is new, worse, gone and growing.`
 
-type reportOptions struct{ format, output, since string }
+type reportOptions struct {
+	format, output, since string
+	resume                bool
+}
 
 // writers are the forms of a report.
 var writers = map[string]func(*report.Report, io.Writer) error{
@@ -68,6 +74,7 @@ func (a *app) health() *cobra.Command {
 	c.Flags().StringVar(&o.format, "format", "", "html, md or json (default: by the name of the file, else md)")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
 	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
+	c.Flags().BoolVar(&o.resume, "resume", false, "do not read the schemas again that a cancelled report has read")
 	c.Flags().StringSliceVar(&schemas, "schema", nil, "only these schemas; * and ? stand for any characters")
 	privacyFlag(c.Flags(), &f)
 	return c
@@ -93,27 +100,57 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	if err != nil {
 		return 0, err
 	}
-	s, err := look(ctx, t)
+	r, err := a.gatherReport(ctx, t, o, schemas)
 	if err != nil {
 		return 0, err
 	}
-	began := time.Now()
-	r := report.Of(shownBy(t)(s))
-	r.Cluster = cmp.Or(r.Cluster, strings.Join(t.Seeds, ","))
+	if earlier != nil {
+		r.Compare(earlier)
+		addIncidents(ctx, t, r)
+	}
+	return r.Worst(), a.writeReport(r, write, o.output)
+}
+
+// gatherReport reads the schemas while it goes on watching the cluster: some findings of the console take time to confirm.
+func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
+	t.Refresh = 500 * time.Millisecond
+	col := collectorOf(t, hostsOf(t))
+	s, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		return nil, err
+	}
+	defer stop()
+	s = col.Settle(ctx, s)
+	began, name := time.Now(), cmp.Or(s.Cluster, strings.Join(t.Seeds, ","))
+	part := gather.Unfinished{Of: fmt.Sprint(name, t.Seeds, t.Privacy), Began: began, Done: map[string]*report.Checked{}}
+	if o.resume && !part.Resume() {
+		return nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
+	}
 	progress := a.progress()
-	found, err := survey(ctx, t.Driver, t.Privacy, s, schemas, func(name string, done, all int) {
+	found, err := survey(ctx, t.Driver, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
 		progress.show(fmt.Sprintf("reading schema %d of %d: %s", done+1, all, name))
 	})
 	progress.clear()
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	r.Checked = *found
-	r.Took = time.Since(began)
-	if earlier != nil {
-		r.Compare(earlier)
+	if o.resume {
+		found.Gaps = append(found.Gaps, report.Gap{What: "changes since " + part.Began.Format(time.DateTime) + " to the schemas that were read then", Why: "the report was resumed"})
 	}
-	return r.Worst(), a.writeReport(r, write, o.output)
+	if ctx.Err() != nil && len(part.Done) > 0 {
+		text := "cancelled; the same command with --resume goes on from here"
+		if err := part.Keep(); err != nil {
+			text = "the progress cannot be saved: " + err.Error()
+		}
+		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+text)
+	}
+	s = col.Confirm(ctx, s)
+	inspector := inspect.NewInspector(t.Driver)
+	inspector.Texts = t.ExplainDriver()
+	gather.Plans(ctx, inspector, s, found.Queries)
+	r := report.Of(shownBy(t)(diagnosis.Acknowledged(s, actions.KeptAcks().Of(s))))
+	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
+	return r, nil
 }
 
 func readReport(name string) (*report.Report, error) {
@@ -149,12 +186,12 @@ func surveyed(s *model.Snapshot) []*model.Node {
 type driver = func(address string) (*mysql.Config, error)
 
 // survey reads the schemas of a cluster; with no patterns all. private: accounts get pseudonyms.
-func survey(ctx context.Context, to driver, private bool, s *model.Snapshot, schemas []string, progress func(name string, done, all int)) (*report.Checked, error) {
+func survey(ctx context.Context, to driver, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
 	nodes := surveyed(s)
 	if len(nodes) == 0 {
 		return &report.Checked{Gaps: []report.Gap{{What: "all schemas", Why: "no server answers"}}}, nil
 	}
-	v := gather.Survey{Replicas: !s.PlainOnly(), Progress: progress}
+	v := gather.Survey{Replicas: !s.PlainOnly(), Progress: progress, Done: done}
 	server := func(n *model.Node) *gather.Server {
 		return &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)

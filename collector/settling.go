@@ -50,3 +50,19 @@ func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapsh
 	}
 	return s
 }
+
+// slowestRule is after how many ticks every rule has confirmed what was there from the start.
+const slowestRule = 34
+
+// Confirm is the newest snapshot once notices too are confirmed, or s if the context ends before there is a newer one.
+func (c *Collector) Confirm(ctx context.Context, s *model.Snapshot) *model.Snapshot {
+	for next := range c.Snapshots() {
+		if ctx.Err() != nil {
+			break
+		}
+		if s = next; s.Suspected == model.LevelOK || s.Tick >= slowestRule {
+			break
+		}
+	}
+	return s
+}

@@ -2,12 +2,14 @@ package record
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"os"
+	"slices"
 	"sort"
 	"time"
 
@@ -188,6 +190,34 @@ func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model
 					failed(err)
 				case s.At.Before(from) || s.At.After(to):
 				case !yield(s):
+					return
+				}
+			}
+		}
+	}
+}
+
+// Eventful are the snapshots with new events after a time, or before it, the nearest first. It decodes only the parts that
+// have any.
+func (r *Reader) Eventful(ctx context.Context, at time.Time, back bool, failed func(error)) iter.Seq[*model.Snapshot] {
+	step := 1
+	if back {
+		step = -1
+	}
+	return func(yield func(*model.Snapshot) bool) {
+		for i := r.Find(at); i >= 0 && i < len(r.parts) && ctx.Err() == nil; i += step {
+			if text, err := r.text(&r.parts[i]); err == nil && !bytes.Contains(text, []byte(`"events":[`)) {
+				continue
+			}
+			all, err := r.Part(i)
+			if err != nil {
+				failed(err)
+			}
+			if back {
+				slices.Reverse(all)
+			}
+			for _, s := range all {
+				if len(s.Events) > 0 && s.At.Compare(at) == step && !yield(s) {
 					return
 				}
 			}

@@ -14,11 +14,15 @@ import (
 
 // Change is what became of an earlier report.
 type Change struct {
-	At     time.Time       `json:"at"`     // when the earlier one was made
-	New    []string        `json:"new"`    // keys of findings that it did not have
-	Worse  []string        `json:"worse"`  // keys of those that were milder
-	Gone   []model.Finding `json:"gone"`   // what it had and is over
-	Growth []Growth        `json:"growth"` // of the tables that grew most
+	At     time.Time       `json:"at"`               // when the earlier one was made
+	New    []string        `json:"new"`              // keys of findings that it did not have
+	Worse  []string        `json:"worse"`            // keys of those that were milder
+	Gone   []model.Finding `json:"gone"`             // what it had and is over
+	Growth []Growth        `json:"growth"`           // of the tables that grew most
+	Trends []Trend         `json:"trends,omitempty"` // of the costliest statements
+	// Incidents are the warnings that a recorder saw since then, the newest last; Earlier counts those before them.
+	Incidents []model.Event `json:"incidents,omitempty"`
+	Earlier   int           `json:"earlier_incidents,omitempty"`
 }
 
 // Growth is how much a table has grown.
@@ -58,7 +62,13 @@ func (r *Report) Compare(with *Report) {
 	}
 	was, is := common(with.Checked.Sizes, r.Checked.Sizes)
 	c.Growth = growth(was, is)
+	c.Trends = trends(with.Checked.Queries, r.Checked.Queries)
 	r.Since = c
+	if len(r.Checked.Free) == 0 {
+		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
+			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with its plugin disks and the FILE privilege", Checks: []string{changeKinds[0].ID},
+		})
+	}
 	r.Checked.Findings = append(r.Checked.Findings, r.fills(with.At, total(is)-total(was))...)
 }
 
@@ -108,13 +118,13 @@ func (r *Report) fills(since time.Time, grown int64) []model.Finding {
 	var out []model.Finding
 	k := &changeKinds[0]
 	for _, f := range r.Checked.Free {
-		left := time.Duration(float64(f.Bytes) / float64(grown) * float64(span))
-		if left > near {
+		left := float64(f.Bytes) / float64(grown) * float64(span) // may be more than a Duration holds
+		if left > float64(near) {
 			continue
 		}
 		out = append(out, model.Finding{
 			Rule: k.ID, About: f.Node, Level: k.Level, Kind: model.KindForecast, Why: k.Why,
-			Title: "The disk of " + f.Node + " will be full around " + r.At.Add(left).Format(time.DateOnly),
+			Title: "The disk of " + f.Node + " will be full around " + r.At.Add(time.Duration(left)).Format(time.DateOnly),
 			Evidence: []model.Evidence{
 				{Node: f.Node, Variable: "free", Value: phrase.Bytes(f.Bytes)},
 				{Variable: "growth of all tables a day", Value: phrase.Bytes(int64(float64(grown) / span.Hours() * 24))},

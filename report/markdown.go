@@ -21,6 +21,7 @@ func (r *Report) Markdown(out io.Writer) error {
 	for _, n := range r.Nodes {
 		row(&b, n.Name, n.Version, n.State, phrase.Roughly(n.Uptime))
 	}
+	bullets(&b, r.Topology)
 	if now := r.Now(); len(now) > 0 {
 		b.WriteString("\n## The cluster\n")
 		for i := range now {
@@ -39,6 +40,7 @@ func (r *Report) Markdown(out io.Writer) error {
 	if len(fine) > 0 {
 		fmt.Fprintf(&b, "\n%s: %s.\n", r.Absence(), strings.Join(fine, "; "))
 	}
+	r.capacity(&b)
 	if sizes := r.Largest(largest); len(sizes) > 0 {
 		b.WriteString("\n## Largest tables\n\n| table | size | rows, about |\n|---|--:|--:|\n")
 		for _, s := range sizes {
@@ -46,10 +48,10 @@ func (r *Report) Markdown(out io.Writer) error {
 		}
 	}
 	if len(r.Checked.Queries) > 0 {
-		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read a call | statement |\n|--:|--:|--:|--:|---|\n")
+		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read a call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
 		for i := range r.Checked.Queries {
 			q := &r.Checked.Queries[i]
-			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), brief(q.Average()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text))
+			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), brief(q.Average()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
 		}
 	}
 	r.since(&b)
@@ -93,6 +95,38 @@ func (r *Report) since(b *strings.Builder) {
 	}
 	for _, g := range r.Since.Growth {
 		fmt.Fprintf(b, "- %s grew by %s to %s\n", cell(g.Table), phrase.Bytes(g.Bytes), phrase.Bytes(g.Now))
+	}
+	for _, t := range r.Since.Trends {
+		fmt.Fprintf(b, "- %s: %s\n", t.Words(), code(t.Text))
+	}
+	if r.Since.Earlier > 0 {
+		fmt.Fprintf(b, "- %d incidents before these\n", r.Since.Earlier)
+	}
+	for _, e := range r.Since.Incidents {
+		fmt.Fprintf(b, "- %s, %s: %s\n", e.At.Format(time.DateTime), e.Level, cell(e.Text))
+	}
+}
+
+func (r *Report) capacity(b *strings.Builder) {
+	if len(r.Checked.Figures) == 0 {
+		return
+	}
+	b.WriteString("\n## Capacity\n\n")
+	for i, cells := range r.Figures() {
+		for _, c := range cells {
+			b.WriteString("| " + cell(c) + " ")
+		}
+		if b.WriteString("|\n"); i == 0 {
+			b.WriteString(strings.Repeat("|---", len(cells)) + "|\n")
+		}
+	}
+	bullets(b, r.Caveats())
+}
+
+func bullets(b *strings.Builder, lines []string) {
+	b.WriteString("\n")
+	for _, line := range lines {
+		b.WriteString("- " + cell(line) + "\n")
 	}
 }
 

@@ -24,6 +24,7 @@ type Report struct {
 	Took     time.Duration   `json:"took_ns"`
 	Headline model.Headline  `json:"headline"`
 	Nodes    []Node          `json:"nodes"`
+	Topology []string        `json:"topology,omitempty"`
 	Findings []model.Finding `json:"findings"` // about the cluster and its servers, as the console has them
 	Checked  Checked         `json:"checked"`
 	Since    *Change         `json:"since,omitempty"`
@@ -39,14 +40,21 @@ type Node struct {
 
 // Checked is what was read and judged beyond what the console watches: schemas, and what servers have counted.
 type Checked struct {
-	Findings []model.Finding `json:"findings"`
-	Sizes    []Size          `json:"sizes"`
-	Free     []Free          `json:"free,omitempty"`    // where the data is, as far as servers tell
-	Queries  []servers.Query `json:"queries,omitempty"` // those that cost most
-	Schemas  int             `json:"schemas"`           // that were read in full
-	Tables   int             `json:"tables"`
-	Cluster  bool            `json:"cluster"` // they are those of a cluster
-	Gaps     []Gap           `json:"gaps"`
+	Findings []model.Finding  `json:"findings"`
+	Sizes    []Size           `json:"sizes"`
+	Free     []Free           `json:"free,omitempty"`    // where the data is, as far as servers tell
+	Queries  []servers.Query  `json:"queries,omitempty"` // those that cost most
+	Figures  []model.Evidence `json:"figures,omitempty"` // of each server, that are no fault by themselves
+	Schemas  int              `json:"schemas"`           // that were read in full
+	Tables   int              `json:"tables"`
+	Cluster  bool             `json:"cluster"` // they are those of a cluster
+	Gaps     []Gap            `json:"gaps"`
+}
+
+// Add adds what was found in more schemas.
+func (c *Checked) Add(more *Checked) {
+	c.Findings, c.Sizes, c.Gaps = append(c.Findings, more.Findings...), append(c.Sizes, more.Sizes...), append(c.Gaps, more.Gaps...)
+	c.Schemas, c.Tables = c.Schemas+more.Schemas, c.Tables+more.Tables
 }
 
 // Size is how large a table is.
@@ -73,7 +81,7 @@ type Gap struct {
 
 // Of makes a report of a snapshot; what was found in schemas is added by the caller.
 func Of(s *model.Snapshot) *Report {
-	r := &Report{V: Version, Cluster: s.Cluster, At: s.At, Headline: s.Headline, Findings: slices.Clone(s.Findings)}
+	r := &Report{V: Version, Cluster: s.Cluster, At: s.At, Headline: s.Headline, Topology: topology(s), Findings: slices.Clone(s.Findings)}
 	for _, n := range s.Nodes {
 		out := Node{Name: n.Name, State: "no answer"}
 		if n.Sample != nil {

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/report/servers"
 )
 
 func finding(rule, about string, level model.Level) model.Finding {
@@ -123,5 +124,21 @@ func TestTheDayOnWhichADiskIsFullIsReckonedFromTwoReports(t *testing.T) {
 	now.Compare(before)
 	if found := now.Checked.Findings; len(found) != 1 || found[0].About != "db1" || !strings.Contains(found[0].Title, "2026-12-23") {
 		t.Errorf("got %+v", found)
+	}
+}
+
+func TestADiskThatLastsForCenturiesDoesNotFill(t *testing.T) {
+	r := reported()
+	r.Checked.Free = []Free{{Node: "db1", Bytes: 500 << 30}}
+	if found := r.fills(r.At.AddDate(0, -1, 0), 100<<20); len(found) > 0 {
+		t.Error(found[0].Title)
+	}
+}
+
+func TestAStatementThatGotSlowerIsNotHiddenByItsPast(t *testing.T) {
+	before := []servers.Query{{Text: "slower", Calls: 1000, Total: 1000 * time.Second}, {Text: "same", Calls: 10, Total: 10 * time.Second}}
+	now := []servers.Query{{Text: "slower", Calls: 1010, Total: 1050 * time.Second}, {Text: "same", Calls: 2, Total: 2 * time.Second}, {Text: "new", Calls: 1, Total: time.Second}}
+	if got := trends(before, now); !slices.Equal(got, []Trend{{"slower", time.Second, 5 * time.Second}, {"new", 0, time.Second}}) {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -118,7 +118,7 @@ func init() {
 		"triggers":                              {columns: texts("TRIGGER_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: nothing},
 		"events":                                {columns: texts("EVENT_SCHEMA", "EVENT_NAME", "DEFINER", "RUNS", "BODY"), rows: nothing},
 		"user":                                  {columns: accountColumns, rows: accountRows},
-		"user_privileges":                       {columns: texts("PRIVILEGE_TYPE", "GRANTEE"), rows: func(*Session) []any { return list("SELECT") }},
+		"user_privileges":                       {columns: texts("PRIVILEGE_TYPE", "GRANTEE"), rows: func(*Session) []any { return list("SELECT", "SHOW VIEW", "TRIGGER", "EVENT") }},
 
 		"show grants": {columns: texts("Grants"), rows: func(*Session) []any { // of an account that may use data only
 			return list("GRANT SELECT, INSERT, UPDATE, DELETE ON `shop`.* TO `plans`@`%`")

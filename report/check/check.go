@@ -67,6 +67,15 @@ func Kinds[T any](checks []Check[T]) []Kind {
 	return out
 }
 
+// IDs are those of checks.
+func IDs[T any](checks []Check[T]) []string {
+	out := make([]string, len(checks))
+	for i := range checks {
+		out[i] = checks[i].ID
+	}
+	return out
+}
+
 // printable has nothing that a terminal would obey: names are kept as the server has them, to be
 // quoted in statements.
 func printable(f model.Finding) model.Finding {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -15,7 +16,6 @@ import (
 )
 
 func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
-	t.Parallel()
 	for _, flavour := range []model.Flavour{model.FlavourMariaDB, model.FlavourPXC} {
 		c, err := demo.Start(t.Context(), demo.Options{Nodes: 3, Scenario: "calm", Flavour: flavour})
 		if err != nil {
@@ -41,6 +41,20 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 			if !slices.Equal(g.Checks, []string{"unused-index"}) { // its servers have not run for a week
 				t.Errorf("%s: %s is not checked: %s", flavour, g.What, g.Why)
 			}
+		}
+		t.Setenv("XDG_STATE_HOME", t.TempDir())
+		delete(v.Done, "inventory") // as if it was cancelled there
+		v.Done["shop"].Tables += 1000
+		if err := (&Unfinished{Of: "demo", Began: time.Now(), Done: v.Done}).Keep(); err != nil {
+			t.Fatal(err)
+		}
+		same, other := Unfinished{Of: "demo"}, Unfinished{Of: "other"}
+		if !same.Resume() || other.Resume() {
+			t.Fatal("it is resumed for the wrong cluster")
+		}
+		v.Done = same.Done
+		if again, err := v.Run(t.Context()); err != nil || again.Tables != found.Tables+1000 || again.Schemas != found.Schemas {
+			t.Errorf("%s, resumed: %+v, %v", flavour, again, err)
 		}
 		var got []string
 		for i := range found.Findings {

@@ -60,7 +60,7 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	if got := keys(found); !slices.Equal(got, want) {
 		t.Errorf("found %s\nnot   %s", strings.Join(got, ", "), strings.Join(want, ", "))
 	}
-	if len(found.Gaps) > 1 { // nobody has counted reads of indexes for a week
+	if len(found.Gaps) != 3 { // nobody has counted reads of indexes for a week, and neither server has run for an hour
 		t.Errorf("not read: %+v", found.Gaps)
 	}
 
@@ -79,11 +79,11 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	if !strings.Contains(definition, "`id` bigint(20) unsigned NOT NULL INVISIBLE AUTO_INCREMENT COMMENT 'it''s, `id` too',") {
 		t.Errorf("on the other node it is now %s", definition)
 	}
-	run(2, "SET SESSION wsrep_on = OFF", "ALTER TABLE sound.keyed ADD COLUMN only_here INT")
+	run(2, "SET SESSION wsrep_on = OFF", "ALTER TABLE sound.keyed ADD COLUMN only_here INT", "CREATE DATABASE lonely", "CREATE TABLE lonely.t (id INT PRIMARY KEY)")
 	found = survey(ctx, t, c)
 	want = []string{
 		"cascades faulty.child.down", "collations faulty.code", "definer-gone faulty.view1", "duplicate-index faulty.parent.n", // now that it is unique
-		"no-primary-key faulty.bare", "partitions-end faulty.days", "schema-differs sound.keyed",
+		"no-primary-key faulty.bare", "partitions-end faulty.days", "schema-differs lonely.t", "schema-differs sound.keyed",
 	}
 	if got := keys(found); mended < 6 || !slices.Equal(got, want) {
 		t.Errorf("after %d statements: %s\nnot %s", mended, strings.Join(got, ", "), strings.Join(want, ", "))
@@ -93,7 +93,7 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 // survey reads the schemas of the test.
 func survey(ctx context.Context, t *testing.T, c *cluster.Cluster) *report.Checked {
 	t.Helper()
-	v := Survey{Replicas: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" }}
+	v := Survey{Replicas: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" || name == "lonely" }}
 	for _, n := range c.Nodes() {
 		v.Servers = append(v.Servers, &Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			cfg := mysql.NewConfig()
@@ -114,7 +114,7 @@ func keys(found *report.Checked) []string {
 	var out []string
 	for i := range found.Findings {
 		f := &found.Findings[i]
-		if strings.HasPrefix(f.About, "faulty.") || strings.HasPrefix(f.About, "sound.") {
+		if strings.HasPrefix(f.About, "faulty.") || strings.HasPrefix(f.About, "sound.") || strings.HasPrefix(f.About, "lonely.") {
 			out = append(out, report.Key(f))
 		}
 	}

@@ -20,7 +20,7 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 	sums, silent := map[key]*servers.Query{}, false
 	for _, s := range v.Servers {
 		err := s.rows(ctx, `SELECT SCHEMA_NAME, LEFT(DIGEST_TEXT, 1000) AS DIGEST_TEXT, COUNT_STAR, SUM_TIMER_WAIT, SUM_ROWS_EXAMINED, SUM_ROWS_SENT,
- SUM_NO_INDEX_USED, SUM_CREATED_TMP_DISK_TABLES, SUM_ERRORS FROM performance_schema.events_statements_summary_by_digest
+ SUM_NO_INDEX_USED, SUM_CREATED_TMP_DISK_TABLES, SUM_ERRORS, SUM_ROWS_AFFECTED FROM performance_schema.events_statements_summary_by_digest
  WHERE DIGEST_TEXT IS NOT NULL ORDER BY SUM_TIMER_WAIT DESC LIMIT 1000`, func(r ask.Row) {
 			k := key{r.Text(0, 64), sqltext.Normalise(sqltext.HideSecrets(r.Text(1, 1000)))}
 			q := sums[k]
@@ -30,16 +30,16 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 			}
 			q.Calls, q.Total = q.Calls+r.Num(2).V, q.Total+ask.Timer(r.Real(3))
 			q.Examined, q.Sent, q.Scans = q.Examined+r.Num(4).V, q.Sent+r.Num(5).V, q.Scans+r.Num(6).V
-			q.OnDisk, q.Errors = q.OnDisk+r.Num(7).V, q.Errors+r.Num(8).V
+			q.OnDisk, q.Errors, q.Changed = q.OnDisk+r.Num(7).V, q.Errors+r.Num(8).V, q.Changed+r.Num(9).V
 		})
 		if err != nil {
 			silent = true
-			out.Gaps = append(out.Gaps, gap("the cost of statements on "+s.Name, err, "GRANT SELECT ON performance_schema.*", "full-scans", "failing"))
+			out.Gaps = append(out.Gaps, gap("the cost of statements on "+s.Name, err, "GRANT SELECT ON performance_schema.*", check.IDs(servers.QueryChecks)...))
 		}
 	}
 	if len(sums) == 0 {
 		if !silent {
-			out.Gaps = append(out.Gaps, report.Gap{What: "the cost of statements", Why: "no server has performance_schema on", Checks: []string{"full-scans", "failing"}})
+			out.Gaps = append(out.Gaps, report.Gap{What: "the cost of statements", Why: "no server has performance_schema on", Checks: check.IDs(servers.QueryChecks)})
 		}
 		return
 	}
@@ -49,6 +49,7 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 			all = append(all, *q)
 		}
 	}
-	out.Queries = servers.Costly(all, costly)
-	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, out.Queries, v.Replicas, "")...)
+	all = servers.Costly(all, len(all))
+	out.Queries = all[:min(len(all), costly)]
+	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, all, v.Replicas, "")...)
 }

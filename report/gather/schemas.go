@@ -26,6 +26,8 @@ type Survey struct {
 	Replicas bool // the servers are a cluster
 	// Account is how an account is written; nil: as it is.
 	Account func(user, host string) string
+	// Done are the schemas that were read in full, by name. Those that it has at the start are not read again.
+	Done map[string]*report.Checked
 
 	common schema.Scope // what all schemas are judged with
 }
@@ -46,18 +48,14 @@ var own = []string{"information_schema", "performance_schema", "mysql", "sys"}
 // Run reads and judges one schema after the other. What was read until the context ends is the result, and what was
 // not is in its gaps.
 func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
-	lead := v.Servers[0]
-	var names []string
-	err := lead.rows(ctx, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", func(r ask.Row) {
-		if name := strings.Clone(r.Raw(0)); !slices.Contains(own, strings.ToLower(name)) && (v.Wanted == nil || v.Wanted(name)) {
-			names = append(names, name)
-		}
-	})
+	out := &report.Checked{Cluster: v.Replicas}
+	names, err := v.names(ctx, out)
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(names)
-	out := &report.Checked{Cluster: v.Replicas}
+	if v.Done == nil {
+		v.Done = map[string]*report.Checked{}
+	}
 	v.learn(ctx, out)
 	v.servers(ctx, out)
 	v.queries(ctx, out)
@@ -71,9 +69,35 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		if v.Progress != nil {
 			v.Progress(model.Printable(name, 64), i, len(names))
 		}
-		v.schema(ctx, name, out)
+		one := v.Done[name]
+		if one == nil {
+			one = &report.Checked{}
+			if v.schema(ctx, name, one); ctx.Err() == nil && one.Schemas == 1 {
+				v.Done[name] = one
+			}
+		}
+		out.Add(one)
 	}
 	return out, nil
+}
+
+// names are the schemas that any of the servers has.
+func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string, err error) {
+	for i, s := range v.Servers {
+		err := s.rows(ctx, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", func(r ask.Row) {
+			if name := strings.Clone(r.Raw(0)); !slices.Contains(own, strings.ToLower(name)) && (v.Wanted == nil || v.Wanted(name)) {
+				names = append(names, name)
+			}
+		})
+		if err != nil && i == 0 {
+			return nil, err
+		}
+		if err != nil {
+			out.Gaps = append(out.Gaps, gap("which schemas "+s.Name+" has", err, "", schema.Differs))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
 }
 
 // learn finds out what all schemas are judged with.
@@ -97,11 +121,17 @@ func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 		s.Accounts = accounts
 	}
 	// A server shows what the account may read, and says nothing of the rest.
-	sees := false
-	err = lead.rows(ctx, `SELECT 1 FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'SELECT'
- AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`, func(ask.Row) { sees = true })
-	if s.Hidden = err != nil || !sees; s.Hidden {
+	has := map[string]bool{}
+	err = lead.rows(ctx, `SELECT PRIVILEGE_TYPE FROM information_schema.USER_PRIVILEGES
+ WHERE GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`, func(r ask.Row) { has[r.Text(0, 64)] = true })
+	if s.Hidden = err != nil || !has["SELECT"]; s.Hidden {
 		out.Gaps = append(out.Gaps, report.Gap{What: "schemas and tables that the account may not see, and whether the parents of foreign keys exist", Why: "it lacks SELECT on all tables", Grant: "GRANT SELECT ON *.*", Checks: []string{"parent-missing"}})
+	}
+	if lacks := slices.DeleteFunc([]string{"SHOW VIEW", "TRIGGER", "EVENT"}, func(p string) bool { return has[p] }); len(lacks) > 0 {
+		out.Gaps = append(out.Gaps, report.Gap{
+			What: "views, triggers and events that the account may not see", Why: "it lacks " + phrase.And(lacks),
+			Grant: "GRANT " + strings.Join(lacks, ", ") + " ON *.*", Checks: []string{"definer-gone", "event-twice", schema.Differs},
+		})
 	}
 	s.Watched = v.watched(ctx, out)
 	v.common = s

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/report"
+	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
 )
 
@@ -22,13 +23,17 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 			err = s.rows(ctx, "SHOW GLOBAL VARIABLES", into(c.Variables))
 		}
 		if err != nil {
-			out.Gaps = append(out.Gaps, gap("the counters of "+s.Name, err, ""))
+			out.Gaps = append(out.Gaps, gap("the counters of "+s.Name, err, "", check.IDs(servers.Checks)...))
 			continue
 		}
 		if i == 0 {
 			c.Accounts = v.accounts(ctx, out)
 		}
 		out.Findings = append(out.Findings, servers.Judge(c, v.Replicas)...)
+		out.Figures = append(out.Figures, servers.Figures(c)...)
+		if checks := c.TooEarly(); checks != nil {
+			out.Gaps = append(out.Gaps, report.Gap{What: "whether the caches, logs and appliers of " + s.Name + " suffice", Why: "it has run for less than an hour", Checks: checks})
+		}
 		if free, known := s.free(ctx, c.Variables["datadir"]); known {
 			out.Free = append(out.Free, report.Free{Node: s.Name, Bytes: free})
 		}

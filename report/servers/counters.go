@@ -22,7 +22,7 @@ type Server struct {
 }
 
 // Checks are all of them.
-var Checks = slices.Concat(limitChecks, cacheChecks, trustChecks)
+var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, trustChecks)
 
 type (
 	scan  = check.Check[*Server]
@@ -34,6 +34,14 @@ func Judge(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s
 
 // settled is how long a server has to run before its averages mean something.
 const settled = time.Hour
+
+// TooEarly are the checks that cannot run yet, since the server has not been counting for long enough.
+func (s *Server) TooEarly() []string {
+	if s.up() >= settled {
+		return nil
+	}
+	return append(check.IDs(cacheChecks), "few-appliers")
+}
 
 func (s *Server) status(name string) model.Num   { return model.ParseNum(s.Status[name]) }
 func (s *Server) variable(name string) model.Num { return model.ParseNum(s.Variables[name]) }
@@ -127,10 +135,10 @@ func redoLog(s *Server) []fault {
 	if size <= 0 || !rate.Known || rate.V <= 0 {
 		return nil
 	}
-	holds := time.Duration(float64(size) / rate.V * float64(time.Second))
-	if holds >= time.Hour {
+	if float64(size) >= rate.V*time.Hour.Seconds() {
 		return nil
 	}
+	holds := time.Duration(float64(size) / rate.V * float64(time.Second))
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("The redo log of %s holds %s of writes", s.Node, phrase.Roughly(holds)),
 		Proof: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "written an hour, on average", phrase.Bytes(int64(rate.V*3600)))},

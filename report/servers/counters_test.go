@@ -6,21 +6,27 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/report/check"
 )
 
 func TestServersThatAreTooSmallOrTooOpenAreFound(t *testing.T) {
 	well := map[string]string{
 		"uptime": "864000", "max_used_connections": "40", "open_files": "100", "innodb_os_log_written": "864000000", "opened_tables": "2000", "open_tables": "500",
 		"created_tmp_disk_tables": "1000", "created_tmp_tables": "90000", "innodb_buffer_pool_reads": "90000", "innodb_buffer_pool_read_requests": "9000000000",
-		"ssl_server_not_after": "Jan  2 00:00:00 2036 GMT",
+		"ssl_server_not_after":         "Jan  2 00:00:00 2036 GMT",
+		"wsrep_flow_control_paused_ns": "1000000000", "wsrep_flow_control_sent": "9", "wsrep_cert_deps_distance": "23.5", "wsrep_local_commits": "900000", "wsrep_local_bf_aborts": "200",
 	}
 	set := map[string]string{
-		"max_connections": "151", "open_files_limit": "32768", "innodb_log_file_size": "100663296", "table_open_cache": "2000", "have_ssl": "YES",
+		"max_connections": "151", "open_files_limit": "32768", "innodb_log_file_size": "100663296", "table_open_cache": "2000", "have_ssl": "YES", "wsrep_slave_threads": "1",
 		"wsrep_provider_options": "base_port = 4567; socket.ssl = YES",
 	}
 	for _, c := range []struct{ name, key, value, want string }{
 		{"all is well", "", "", ""},
 		{"many clients once", "max_used_connections", "140", "connections-peak"},
+		{"a redo log for ever", "innodb_os_log_written", "1", ""},
+		{"paused for a day with one applier", "wsrep_flow_control_paused_ns", "86400000000000", "few-appliers"},
+		{"many conflicts", "wsrep_local_bf_aborts", "20000", "hot-rows"},
 		{"many files", "open_files", "30000", "files-peak"},
 		{"a small redo log", "innodb_os_log_written", "86400000000", "redo-log"},
 		{"the same just after the start", "uptime", "60", ""},
@@ -60,5 +66,21 @@ func TestTheCostliestStatementsHaveTheirShareOfAll(t *testing.T) {
 	all := []Query{{Text: "a", Total: time.Minute}, {Text: "b", Total: 3 * time.Minute}, {Text: "c"}}
 	if got := Costly(all, 1); len(got) != 1 || got[0].Text != "b" || got[0].Share != 0.75 {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestStatementsThatHurtAClusterAreFound(t *testing.T) {
+	for want, q := range map[string]Query{
+		"":             {Text: "alter table t force", Calls: 1, Changed: 1e6},
+		"large-writes": {Text: "delete from t", Calls: 2, Changed: 1e6},
+		"spills":       {Text: "select a from t group by a", Calls: 200, OnDisk: 200, Share: 0.5},
+	} {
+		var got []string
+		for _, f := range check.Run(QueryChecks, []Query{q}, true, "") {
+			got = append(got, f.Rule)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: found %v", q.Text, got)
+		}
 	}
 }

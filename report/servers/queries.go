@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -22,7 +23,9 @@ type Query struct {
 	Scans    int64         `json:"without_index"` // calls that used no index
 	OnDisk   int64         `json:"disk_tables"`
 	Errors   int64         `json:"errors"`
-	Share    float64       `json:"share"` // of the time of all statements
+	Changed  int64         `json:"rows_changed"`
+	Plan     []string      `json:"plan,omitempty"` // of a call that was seen running, a line for each table
+	Share    float64       `json:"share"`          // of the time of all statements
 }
 
 // Average is how long one call takes.
@@ -58,6 +61,39 @@ var QueryChecks = []check.Check[[]Query]{
 			return &fault{
 				Title: fmt.Sprintf("A statement takes %s of all statement time and reads %d rows per call without an index", phrase.Percent(q.Share), q.Examined/max(q.Calls, 1)),
 				Do:    []string{"Check its plan in Top queries, and add an index for its WHERE clause."},
+			}
+		}),
+	},
+	{
+		Kind: check.Kind{
+			ID: "spills", Name: "Costly statements that write temporary tables to disk", Level: model.LevelNotice,
+			Why: "They compete with the appliers for the disk, and a slow node slows the whole cluster.",
+		},
+		Find: perQuery(func(q *Query) *fault {
+			const some, share = 100, 0.05
+			if q.OnDisk < some || q.OnDisk*2 < q.Calls || q.Share < share || strings.Contains(q.Text, "information_schema") {
+				return nil
+			}
+			return &fault{
+				Title: fmt.Sprintf("%d calls of a statement wrote %d temporary tables to disk", q.Calls, q.OnDisk),
+				Do:    []string{"Add an index for its GROUP BY or ORDER BY, or leave TEXT and BLOB columns out of it."},
+			}
+		}),
+	},
+	{
+		Kind: check.Kind{
+			ID: "large-writes", Name: "Statements that change very many rows at once", Level: model.LevelNotice, Group: true,
+			Why: "A transaction is one write-set. While the others apply it, later commits wait; above wsrep_max_ws_size it is rolled back.",
+		},
+		Find: perQuery(func(q *Query) *fault {
+			const many = 100_000
+			verb, _, _ := strings.Cut(q.Text, " ")
+			if q.Changed/max(q.Calls, 1) < many || !slices.Contains([]string{"insert", "update", "delete", "replace", "load"}, verb) {
+				return nil
+			}
+			return &fault{
+				Title: fmt.Sprintf("A statement changes %d rows per call", q.Changed/max(q.Calls, 1)),
+				Do:    []string{"Split it into transactions of some thousand rows, by ranges of the primary key."},
 			}
 		}),
 	},

@@ -1,0 +1,79 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// topology says what the cluster survives, which transfers run, and who replicates from whom.
+func topology(s *model.Snapshot) (out []string) {
+	for i := range s.Components {
+		c := &s.Components[i]
+		text := phrase.Count(int(c.Size.V), "member")
+		switch q := c.Quorum; {
+		case !c.Primary:
+			text = "Without quorum: " + text
+		case q == nil:
+			text = "A Primary Component of " + text + ", whose weights are unknown"
+		default:
+			text = fmt.Sprintf("A Primary Component of %s, with a weight of %d, survives %s at once", text, q.Total, phrase.Number(q.Crashes, "crash", "crashes"))
+			if q.EvenSplit {
+				text += ", and no cut into equal halves"
+			}
+		}
+		out = append(out, text)
+	}
+	for i := range s.Transfers {
+		out = append(out, "A state transfer runs from "+cmp.Or(s.Transfers[i].Donor, "an unknown donor")+" to "+cmp.Or(s.Transfers[i].Joiner, "an unknown joiner"))
+	}
+	for _, n := range s.Nodes {
+		for _, l := range n.Links() {
+			state := "not running"
+			switch {
+			case !n.Up():
+				state = "no answer"
+			case l.Running():
+				state = l.Lag().Word() + " s behind"
+			}
+			out = append(out, n.Name+" replicates from "+s.SourceName(&l)+": "+state)
+		}
+	}
+	return out
+}
+
+// Figures are the servers' figures as the rows of a table, with a column for each server. The first is its head.
+func (r *Report) Figures() [][]string {
+	rows := [][]string{{"since the start of"}}
+	for _, f := range r.Checked.Figures {
+		if !slices.Contains(rows[0][1:], f.Node) {
+			rows[0] = append(rows[0], f.Node)
+		}
+	}
+	for _, f := range r.Checked.Figures {
+		i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == f.Variable })
+		if i < 0 {
+			i, rows = len(rows), append(rows, make([]string, len(rows[0])))
+		}
+		rows[i][0], rows[i][1+slices.Index(rows[0][1:], f.Node)] = f.Variable, f.Value
+	}
+	return rows
+}
+
+// Caveats are what the figures do not show, and where we disagree with common tuning advice.
+func (r *Report) Caveats() []string {
+	out := []string{
+		"Compare the memory with that of the hosts, which servers do not report.",
+		"Backups are seen by their locks only: dumps in one transaction, snapshots and backups of replicas take none.",
+	}
+	if !r.Checked.Cluster {
+		return out
+	}
+	return append(out,
+		"Whether an SST is encrypted is set in the [sst] group of the option files, which is not checked.",
+		"Tuning guides often raise gcs.fc_limit. That rides out short bursts, but makes no node faster: it lets one fall further behind, with staler reads and more conflicts.",
+		"They also set innodb_flush_log_at_trx_commit=0, since the other nodes have the data. If nodes crash together, as in a power failure, confirmed commits are lost.")
+}

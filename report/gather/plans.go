@@ -1,0 +1,49 @@
+package gather
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/report/servers"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Plans adds a plan to the costly statements of which a snapshot has a call. A digest has no values to explain it with.
+func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, queries []servers.Query) {
+	asked := map[int]bool{}
+	for _, n := range s.Nodes {
+		if !n.Up() {
+			continue
+		}
+		for _, p := range n.Sample.Processes.Rows {
+			text := sqltext.Normalise(p.Query)
+			i := slices.IndexFunc(queries, func(q servers.Query) bool { return q.Text == text && q.Schema == p.DB })
+			if i < 0 || asked[i] {
+				continue
+			}
+			asked[i] = true
+			if x, err := by.Explain(ctx, n.Address, &n.Sample.Server, p, false); err == nil {
+				queries[i].Plan = steps(x)
+			}
+		}
+	}
+}
+
+// steps is a plan without anything that could hold a client's values.
+func steps(x *model.Explanation) (out []string) {
+	for _, row := range x.Rows {
+		var cells []string
+		for i, name := range x.Columns {
+			if i < len(row) && row[i] != "" && slices.Contains([]string{"table", "type", "key", "rows"}, name) {
+				cells = append(cells, name+" "+row[i])
+			}
+		}
+		if cells != nil {
+			out = append(out, strings.Join(cells, ", "))
+		}
+	}
+	return out
+}

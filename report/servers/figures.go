@@ -1,0 +1,53 @@
+package servers
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/report/check"
+)
+
+// Figures are what a person needs to plan, and what only a person can judge.
+func Figures(s *Server) (out []model.Evidence) {
+	add := func(known bool, what, value string) {
+		if known {
+			out = append(out, check.Fact(s.Node, what, value))
+		}
+	}
+	shared := sum(s.variable, "innodb_buffer_pool_size", "innodb_log_buffer_size", "key_buffer_size", "aria_pagecache_buffer_size", "query_cache_size")
+	each := sum(s.variable, "sort_buffer_size", "join_buffer_size", "read_buffer_size", "read_rnd_buffer_size", "thread_stack", "binlog_cache_size")
+	peak, most := s.status("max_used_connections"), s.variable("max_connections")
+	add(peak.Known, "connections at the peak", peak.Word()+" of "+most.Word())
+	add(peak.Known, "memory for buffers at that peak, about", phrase.Bytes(shared.V+each.V*peak.V))
+	add(most.Known, "memory for buffers with all connections, about", phrase.Bytes(shared.V+each.V*most.V))
+	locks := sum(s.status, "com_backup", "com_lock_instance", "com_lock_tables_for_backup")
+	add(locks.Known, "statements that lock for a backup", locks.Word())
+	add(true, "innodb_flush_log_at_trx_commit", s.Variables["innodb_flush_log_at_trx_commit"])
+
+	paused := s.status("wsrep_flow_control_paused_ns")
+	if !paused.Known {
+		return out
+	}
+	add(true, "writers paused by flow control", phrase.Span(time.Duration(paused.V))+" of "+phrase.Span(s.up()))
+	add(true, "appliers", fmt.Sprintf("%s; the load allows %.0f", s.appliers().Word(), model.ParseReal(s.Status["wsrep_cert_deps_distance"]).V))
+	sent, limit := s.status("wsrep_replicated").V, s.variable("wsrep_max_ws_size")
+	add(sent > 0 && limit.Known, "average write-set", phrase.Bytes(s.status("wsrep_replicated_bytes").V/max(sent, 1))+"; limit "+phrase.Bytes(limit.V))
+	first, rate := s.status("wsrep_local_cached_downto").V, s.rate("wsrep_replicated").V+s.rate("wsrep_received").V
+	if cached := float64(s.status("wsrep_last_committed").V - first); first > 0 && cached > 0 && rate > 0 {
+		add(true, "gcache at the average rate of writes", phrase.Roughly(time.Duration(min(cached/rate, 1e9))*time.Second))
+	}
+	add(true, "SST method", s.Variables["wsrep_sst_method"])
+	return out
+}
+
+// sum adds up those of the values that the server has.
+func sum(value func(string) model.Num, names ...string) (all model.Num) {
+	for _, name := range names {
+		if n := value(name); n.Known {
+			all = model.N(all.V + n.V)
+		}
+	}
+	return all
+}
