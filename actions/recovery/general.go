@@ -109,3 +109,14 @@ func (n *node) donates() bool {
 	byHand, known := n.Running("wsrep_desync")
 	return n.Status().State() == model.StateDonor && known && !strings.EqualFold(byHand, "ON")
 }
+
+// justStopped waits for the next sample of a server that its host has seen stopped since the last one: by that one it
+// would still be a member, and be stopped again.
+func justStopped(w *world) *steps.Move {
+	for _, n := range w.members {
+		if n.Up() && n.silentStand() == isStopped && n.reading.At.After(n.Sample.At) {
+			return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
+		}
+	}
+	return nil
+}

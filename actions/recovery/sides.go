@@ -1,8 +1,10 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -62,10 +64,10 @@ func (w *world) ask(c *contest) *steps.Move {
 	if !c.fork.Known && c.lost == "" {
 		c.fork, c.since = w.forkOf(c.sides)
 	}
-	for _, nodes := range c.sides {
+	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		if s.Own = c.lost; s.Own == "" {
-			s.Own = written(c.fork, c.since, s.Seqno)
+		if s.Own = cmp.Or(c.lost, c.own(i)); c.hollow != nil && len(c.hollow[i]) > 0 {
+			s.Own += "; that includes what clients wrote to " + names(c.hollow[i])
 		}
 		m.Sides = append(m.Sides, s)
 		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.Own)
@@ -76,6 +78,25 @@ func (w *world) ask(c *contest) *steps.Move {
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
 	return m
+}
+
+// own is what only one of the sides has. The fork is a seqno of one history, and says nothing of a side that counts in
+// another: that one may stand far below it and still have taken writes all the while.
+func (c *contest) own(side int) string {
+	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
+	s, shared, foreign := sideOf(c.sides[side]), false, false
+	for i, nodes := range c.sides {
+		if other := sideOf(nodes).History; i != side && named(other) {
+			shared, foreign = shared || other == s.History, foreign || other != s.History
+		}
+	}
+	switch {
+	case !c.fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
+		return written(c.fork, c.since, s.Seqno)
+	case shared:
+		return written(c.fork, c.since, s.Seqno) + "; possibly more if a side of another history is kept"
+	}
+	return written(model.Num{}, time.Time{}, s.Seqno)
 }
 
 // forkOf is where the data of sides parted, by their error logs.

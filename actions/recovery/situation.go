@@ -14,6 +14,7 @@ type Situation struct {
 // about the whole cluster comes before what is about one node.
 var Situations = []Situation{
 	{"blind", "Too little is known to decide anything", blind},
+	{"just-stopped", "A server has just stopped", justStopped},
 	{"locked-out", "Servers run but refuse this console", lockedOut},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{"rival", "Somebody else is working on the cluster", rival},

@@ -2,9 +2,11 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
@@ -127,5 +129,34 @@ func TestTwoWhoKeepDifferentSidesAreToldOfOneAnother(t *testing.T) {
 		c.change(w)
 		galera.Complete(w.Snapshot)
 		expect(t, c.name, Next(w.Evidence), c.begins)
+	}
+}
+
+func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
+	for _, other := range []string{foreign, zero} {
+		town := newTown(3)
+		town.status(1, "wsrep_cluster_state_uuid", other, "wsrep_local_state_uuid", other, "wsrep_last_committed", "512")
+		w := newWorld(town.Evidence)
+		m := w.ask(&contest{sides: [][]*node{w.members[:1], w.members[1:2], w.members[2:]}, fork: model.N(550)})
+		if unknown := written(model.Num{}, time.Time{}, model.Num{}); m.Sides[0].Own != unknown || !strings.Contains(m.Sides[1].Own, "550") {
+			t.Errorf("%q", m.Lost)
+		}
+	}
+}
+
+func TestWhatASideLosesIncludesTheWritesOfItsNodesWithoutData(t *testing.T) {
+	w := newWorld(newTown(3).Evidence)
+	m := w.ask(&contest{sides: [][]*node{w.members[1:2], w.members[2:]}, hollow: [][]*node{nil, w.members[:1]}})
+	if strings.Contains(m.Lost[0], "db1") || !strings.Contains(m.Lost[1], "db1") {
+		t.Errorf("%q", m.Lost)
+	}
+}
+
+func TestAServerThatHasStoppedSinceItsLastSampleIsNotStoppedAgain(t *testing.T) {
+	town := split()
+	town.Choices.Keep, town.Choices.Losers = "db1:3306", []string{"db3:3306"}
+	town.read(3, 1100).At = town.node(3).Sample.At.Add(time.Second / 2)
+	if m := town.next(); m.Kind != steps.Watch {
+		t.Error(say(m))
 	}
 }
