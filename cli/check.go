@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -85,6 +86,7 @@ func (a *app) check() *cobra.Command {
 	var f config.Flags
 	var watch bool
 	format := "text"
+	var timeout time.Duration
 	c := &cobra.Command{
 		Use:     "check [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Print the state of the cluster once, or whenever it changes; exit 0 ok, 1 warning, 2 critical, 3 unknown",
@@ -100,10 +102,15 @@ func (a *app) check() *cobra.Command {
 			}
 			return nil
 		}
+		if timeout > 0 {
+			var stop context.CancelFunc
+			ctx, stop = context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no verdict within %v: raise --timeout", timeout))
+			defer stop()
+		}
 		v, err := a.runCheck(ctx, f, format)
 		switch {
 		case err != nil:
-			return &exitError{exitUnknown, err}
+			return &exitError{exitUnknown, cmp.Or(context.Cause(ctx), err)}
 		case v.code != exitOK:
 			return &exitError{v.code, errSilent}
 		}
@@ -115,6 +122,7 @@ func (a *app) check() *cobra.Command {
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVar(&format, "format", format, "text, json or nagios")
 	c.Flags().BoolVar(&watch, "watch", false, "stay, and print a line whenever the verdict changes")
+	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
 	return c
 }
@@ -129,7 +137,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 		return verdict{}, err
 	}
 	s, err := look(ctx, t)
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil { // a look that was cut short may not have seen what is wrong
 		return verdict{}, err
 	}
 	s = shownBy(t)(s)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -182,7 +183,26 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	if values["synced"] != "3;;;0;3" || values["problems"] != "0;;;0" || values["paused"] == "" || values["recv_queue"] == "" {
 		t.Errorf("%v", values)
 	}
+	if os.Getenv("GALERATOP_LAB") != "" { // the parser of the monitoring plugins themselves
+		const count = `print scalar(() = Monitoring::Plugin::Performance->parse_perfstring($ARGV[0]))`
+		out, err := exec.Command("perl", "-MMonitoring::Plugin::Performance", "-e", count, data).CombinedOutput()
+		if err != nil || string(out) != strconv.Itoa(len(values)) {
+			t.Errorf("of %d values it reads %s: %v", len(values), out, err)
+		}
+	}
 }
 
 // performanceForm is that of the guidelines for plugins: label=value[unit];[warn];[crit];[min];[max].
 var performanceForm = regexp.MustCompile(`^[a-z_]+=-?[0-9.]+(s|us|ms|%|B|KB|MB|TB|c)?(;[0-9.]*){0,4}$`)
+
+func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
+	sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = sim.Close() })
+	// A verdict takes three samples, half a second apart.
+	if got := command(t, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
+		t.Errorf("%+v", got)
+	}
+}
