@@ -1,10 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +25,7 @@ type recordOptions struct {
 	output string
 	most   int // MB
 	oldest time.Duration
+	full   bool
 }
 
 // record prints every snapshot as a line of JSON, without a screen.
@@ -49,6 +49,7 @@ func (a *app) record() *cobra.Command {
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write a recording to this file, or append to it")
 	c.Flags().IntVar(&o.most, "max-mb", 1000, "with -o: start a new file at this size, and keep the previous one as FILE.old")
 	c.Flags().DurationVar(&o.oldest, "max-age", 0, "with -o: also start a new file after this time, such as 24h")
+	c.Flags().BoolVar(&o.full, "full", false, "also record all settings and the digests of performance_schema, which take much more room")
 	privacyFlag(c.Flags(), &f)
 	return c
 }
@@ -62,7 +63,7 @@ func shownBy(t *config.Target) func(*model.Snapshot) *model.Snapshot {
 	return func(s *model.Snapshot) *model.Snapshot { return s }
 }
 
-func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) error {
+func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (failed error) {
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return err
@@ -74,10 +75,13 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) er
 		if err := file.open(); err != nil {
 			return err
 		}
-		defer func() { _ = file.Close() }()
+		defer func() { failed = cmp.Or(failed, file.Close()) }()
 		keep = file.add
 	}
 	col := collectorOf(t, hostsOf(t))
+	if o.full {
+		col.Demand(model.SubjectDigests | model.SubjectSettings)
+	}
 	_, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return err
@@ -125,8 +129,5 @@ func (r *recording) add(s *model.Snapshot) error {
 	if late := r.oldest > 0 && s.At.Sub(r.Begun()) >= r.oldest; !late && r.Size() < r.most {
 		return nil
 	}
-	if err := errors.Join(r.Close(), os.Rename(r.path, record.Old(r.path))); err != nil {
-		return err
-	}
-	return r.open()
+	return r.Rotate()
 }

@@ -18,6 +18,7 @@ func TestARecordingKeepsBetweenOneAndTwoOfItsAges(t *testing.T) {
 	const minutes = 5*60 + 30
 	for i := range minutes {
 		s := &model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon.Add(time.Duration(i) * time.Minute), Nodes: modeltest.Calm(i)}
+		s.Events = []model.Event{{Number: 1, At: modeltest.Noon}}
 		if err := file.add(s); err != nil {
 			t.Fatal(err)
 		}
@@ -30,6 +31,9 @@ func TestARecordingKeepsBetweenOneAndTwoOfItsAges(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close()
+	for s := range r.Eventful(t.Context(), time.Time{}, false, func(err error) { t.Error(err) }) {
+		t.Errorf("the event of noon is there again at %v", s.At)
+	}
 	from, to := r.Span()
 	if kept := to.Sub(from); kept < time.Hour || kept > 2*time.Hour || !to.Equal(modeltest.Noon.Add((minutes-1)*time.Minute)) {
 		t.Errorf("from %v to %v", from, to)

@@ -1,8 +1,10 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -71,9 +73,39 @@ func readHead(in io.ReaderAt, at int64) (h head, part int64, err error) {
 		return h, 0, fmt.Errorf("there is no recording at byte %d", at)
 	}
 	if h.Version > formatVersion {
-		return h, 0, fmt.Errorf("it has version %d, and this galeratop reads version %d", h.Version, formatVersion)
+		return h, 0, fmt.Errorf("%w: it has version %d, and this galeratop reads version %d", errNewer, h.Version, formatVersion)
 	}
 	return h, at + 8 + size, nil
+}
+
+var errNewer = errors.New("a newer galeratop wrote it")
+
+// beginsAsRecording reports whether a file has the mark of a head at its start, or else its first word. An archive may
+// have a recording inside, and is none.
+func beginsAsRecording(in io.ReaderAt) bool {
+	var start [20]byte
+	n, _ := in.ReadAt(start[:], 0)
+	return bytes.HasPrefix(binary.LittleEndian.AppendUint32(nil, skippable), start[:min(n, 4)]) || string(start[8:]) == `{"galeratop"`
+}
+
+// nextHead finds the first head from an offset on; -1: there is none.
+func nextHead(in io.ReaderAt, from int64) int64 {
+	mark := binary.LittleEndian.AppendUint32(nil, skippable)
+	for buf := make([]byte, 64<<10); ; {
+		n, _ := in.ReadAt(buf, from)
+		i := bytes.Index(buf[:n], mark)
+		switch {
+		case i >= 0:
+			if _, _, err := readHead(in, from+int64(i)); err == nil || errors.Is(err, errNewer) {
+				return from + int64(i)
+			}
+			from += int64(i) + 1
+		case n < len(buf):
+			return -1
+		default:
+			from += int64(n - len(mark))
+		}
+	}
 }
 
 func newDecoder() (*zstd.Decoder, error) {

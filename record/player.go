@@ -47,6 +47,14 @@ func (p *Player) Seek(to time.Time) {
 	}
 }
 
+// Event is when the next event after a time was recorded, or the last one before it; zero: there is none. It reads the file.
+func (p *Player) Event(ctx context.Context, from time.Time, back bool) time.Time {
+	for s := range p.reader.Eventful(ctx, from, back, p.failed) {
+		return s.At
+	}
+	return time.Time{}
+}
+
 // Span is from when to when the recording goes.
 func (p *Player) Span() (from, to time.Time) { return p.reader.Span() }
 

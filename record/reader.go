@@ -2,6 +2,7 @@ package record
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +27,7 @@ type Reader struct {
 	files []*os.File
 	parts []place
 	unzip *zstd.Decoder
-	// Cut says why the recording ends before the file does; nil: it does not.
+	// Cut says why some of the file is left out; nil: nothing is.
 	Cut error
 }
 
@@ -71,32 +72,43 @@ func (r *Reader) open(path string) error {
 	// A file that was just begun has nothing yet.
 	if before, err := os.Open(Old(path)); err == nil {
 		r.files = append(r.files, before)
-		old, _, _ := scan(before)
+		old, _, cut := scan(before)
 		if n := len(old); n > 0 && (len(parts) == 0 || !old[n-1].To.After(parts[0].From)) {
-			parts = append(old, parts...)
+			parts, r.Cut = append(old, parts...), cmp.Or(r.Cut, cut)
 		}
 	}
 	r.parts = parts
 	return nil
 }
 
-// scan finds the parts that are there as a whole.
+// scan finds the parts that are there as a whole, also behind damage. end is where the last of them ends, and cut the
+// last thing that was wrong.
 func scan(file *os.File) (parts []place, end int64, cut error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, 0, err
 	}
-	for end < info.Size() {
-		h, at, err := readHead(file, end)
-		switch {
-		case errors.Is(err, io.EOF), err == nil && at+h.Size > info.Size():
-			return parts, end, errCut
-		case err != nil:
+	searched := int64(0) // up to here there is no head that was not tried
+	for next := int64(0); next < info.Size(); {
+		h, at, err := readHead(file, next)
+		if errors.Is(err, io.EOF) || err == nil && h.Size > info.Size()-at {
+			err = errCut
+		}
+		if err == nil {
+			parts, end, next, searched = append(parts, place{h, at, file}), at+h.Size, at+h.Size, at
+			continue
+		}
+		// From within the part before: its size may be what is wrong.
+		found := nextHead(file, searched)
+		if found == next {
+			found = nextHead(file, next+1)
+		}
+		if found < 0 {
 			return parts, end, err
 		}
-		parts, end = append(parts, place{h, at, file}), at+h.Size
+		cut, next, searched = fmt.Errorf("a part before byte %d is damaged", found), found, found+1
 	}
-	return parts, end, nil
+	return parts, end, cut
 }
 
 // Close closes the file.

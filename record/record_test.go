@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -141,7 +142,8 @@ func TestDamageIsSaidAndTheRestIsRead(t *testing.T) {
 
 func TestNothingElseIsOverwritten(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "letter.txt")
-	if err := os.WriteFile(path, []byte("dear reader, this is no recording"), 0o600); err != nil {
+	enclosed, _ := os.ReadFile(written(t, 1))
+	if err := os.WriteFile(path, append([]byte("dear reader, this is no recording, but here is one: "), enclosed...), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Append(path); err == nil {
@@ -153,12 +155,12 @@ func TestNothingElseIsOverwritten(t *testing.T) {
 }
 
 func TestOtherToolsCanReadARecording(t *testing.T) {
-	if _, err := exec.LookPath("zstdcat"); err != nil {
-		t.Skip("zstd is not installed")
+	if os.Getenv("GALERATOP_LAB") == "" {
+		t.Skip("it needs zstd and jq: GALERATOP_LAB=1")
 	}
-	text, err := exec.CommandContext(t.Context(), "zstdcat", written(t, 70)).Output()
-	if lines := bytes.Count(text, []byte("\n")); err != nil || lines != 70 {
-		t.Errorf("%d lines, %v", lines, err)
+	text, err := exec.CommandContext(t.Context(), "sh", "-c", `zstdcat "$0" | jq -r '.nodes[0].name'`, written(t, 70)).Output()
+	if err != nil || string(text) != strings.Repeat(recorded(0).Nodes[0].Name+"\n", 70) {
+		t.Errorf("%q, %v", text, err)
 	}
 }
 
@@ -347,5 +349,38 @@ func TestThreadsThatGoOnAsBeforeAreWrittenOnce(t *testing.T) {
 		if want := asleep(i).Nodes; !reflect.DeepEqual(s.Nodes[1].Sample.Processes, want[1].Sample.Processes) {
 			t.Fatalf("second %d: %v\n%v", i, s.Nodes[1].Sample.Processes.Rows, want[1].Sample.Processes.Rows)
 		}
+	}
+}
+
+func TestADamagedHeadCostsItsOwnPartOnly(t *testing.T) {
+	path := written(t, 130)
+	whole, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, damage := range [][2]string{{"\x50\x2a", "\x51\x2a"}, {`"lines"`, `"lines#`}, {`"galeratop":3`, `"galeratop":7`}, {`"lines":61,"size":`, `"lines":6,"size":9`}} {
+		if err := os.WriteFile(path, bytes.Replace(whole, []byte(damage[0]), []byte(damage[1]), 1), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		w, err := Append(path)
+		if err == nil {
+			err = errors.Join(w.Add(recorded(500)), w.Close())
+		}
+		if got, troubles := all(t, path); err != nil || len(got) != 130-61+1 || troubles == 0 {
+			t.Errorf("%q: %d snapshots, %d troubles, %v", damage[1], len(got), troubles, err)
+		}
+	}
+}
+
+func TestWhatANewerVersionWroteIsNotCutOff(t *testing.T) {
+	path := written(t, 70)
+	whole, _ := os.ReadFile(path)
+	whole[bytes.LastIndex(whole, []byte(`"galeratop":`))+len(`"galeratop":`)] = '9'
+	if err := os.WriteFile(path, whole, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := Append(path)
+	if after, _ := os.ReadFile(path); err == nil || !bytes.Equal(after, whole) {
+		t.Errorf("%d of %d bytes are left, %v", len(after), len(whole), err)
 	}
 }

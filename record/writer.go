@@ -44,7 +44,10 @@ func Append(path string) (*Writer, error) {
 		return fail(fmt.Errorf("%s: another galeratop is writing it", path))
 	}
 	parts, end, cut := scan(file)
-	if info, err := file.Stat(); err != nil || len(parts) == 0 && info.Size() > 0 && end == 0 && !errors.Is(cut, errCut) {
+	if errors.Is(cut, errNewer) {
+		return fail(fmt.Errorf("%s was left unchanged: %w", path, cut))
+	}
+	if info, err := file.Stat(); err != nil || info.Size() > 0 && (!beginsAsRecording(file) || len(parts) == 0 && !errors.Is(cut, errCut)) {
 		return fail(fmt.Errorf("%s is not a recording, and was left unchanged", path))
 	}
 	if err := file.Truncate(end); err != nil {
@@ -137,6 +140,24 @@ func (w *Writer) Size() int64 {
 		return 0
 	}
 	return info.Size()
+}
+
+// Rotate keeps the file as the old one, and goes on in a new one without repeating events.
+func (w *Writer) Rotate() error {
+	path := w.file.Name()
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	if err := os.Rename(path, Old(path)); err != nil {
+		return err
+	}
+	next, err := Append(path)
+	if err != nil {
+		return err
+	}
+	old := w.file
+	w.file, w.begun = next.file, time.Time{}
+	return old.Close()
 }
 
 // Close writes what is left.
