@@ -47,6 +47,9 @@ const (
 // time since the last tick to the statement's digest. Prepared statements, which
 // digests leave out, are sampled everywhere. It is not safe for concurrent use.
 type Top struct {
+	// Past says that digests which a snapshot lacks will never be read: its threads are all there is.
+	Past bool
+
 	tick    uint64
 	now     time.Time
 	started time.Time // the first snapshot
@@ -252,7 +255,7 @@ func (t *Top) look(tn *topNode, n *model.Node) {
 	}
 	tn.whole = s.Server.Flavour != "" && s.Server.Flavour != model.FlavourMariaDB
 	tn.uuid, tn.uptime = s.Server.UUID, s.Status.Uptime
-	tn.become(sourceOf(s))
+	tn.become(t.sourceOf(s))
 	if s.At.After(tn.last) {
 		t.watch(tn, s)
 		tn.last = s.At
@@ -264,9 +267,11 @@ func (t *Top) look(tn *topNode, n *model.Node) {
 }
 
 // sourceOf says what a node's numbers come from, and why nothing better.
-func sourceOf(s *model.Sample) (source Source, why, grant string) {
+func (t *Top) sourceOf(s *model.Sample) (source Source, why, grant string) {
 	digests, p := s.Slow.Digests, &s.Processes
 	switch {
+	case s.Server.PerfSchema == model.On && digests == nil && t.Past:
+		return FromSamples, "the digests of that time were not kept", ""
 	case s.Server.PerfSchema == model.On && digests == nil:
 		return Nothing, "its digests are being read", ""
 	case s.Server.PerfSchema == model.On && digests.Error == "" && len(digests.Rows) > 0:

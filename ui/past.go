@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/record"
+	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -34,11 +37,15 @@ func (s *shell) rewindKeys() []console.Action {
 		}
 		return empty()
 	}
+	ahead := live
+	if _, replay := s.Feed.(player); replay {
+		ahead = nowhere
+	}
 	return []console.Action{
 		console.Do("rewind: one snapshot back", plain(func() { s.step(-1) }), "[").Unless(empty),
 		console.Do("one snapshot forward, up to the present", plain(func() { s.step(1) }), "]").Unless(live),
-		console.Do("rewind to the event before", plain(func() { s.toEvent(-1) }), "{").Unless(empty),
-		console.Do("forward to the next event", plain(func() { s.toEvent(1) }), "}").Unless(live),
+		console.Act("rewind to the event before", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
+		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time: 14:32, or 3m for three minutes ago", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").Unless(nowhere),
 		console.Do("what changed from the moment shown until now", plain(s.between), "Z").Unless(empty),
 		console.Act("bundle for the post-mortem: what is remembered, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
@@ -76,9 +83,19 @@ func (s *shell) show(i int) {
 	p := s.past.At(i)
 	s.Paused, s.Rewound = true, true
 	s.Snap, s.Arrived, s.Behind, s.visited = p.Snapshot, p.Arrived, p.Ago, p.At
-	s.Then = nil
+	s.Then, s.TopThen = nil, sync.OnceValue(func() *topsql.Top { return topAt(&s.past, p.At) })
 	s.hindsight()
 	s.Refresh()
+}
+
+// topAt samples the remembered threads of the time before a moment.
+func topAt(past *record.Memory, at time.Time) *topsql.Top {
+	top := topsql.New()
+	top.Past = true
+	for i := past.Find(at.Add(-topsql.Window)); i < past.Len() && !past.Time(i).After(at); i++ {
+		top.Add(past.At(i).Snapshot)
+	}
+	return top
 }
 
 // hindsight gives the graphs the time before an old snapshot when the history of the present no longer has it.
@@ -112,12 +129,33 @@ func (s *shell) remembered() string {
 	return fmt.Sprintf("%s are remembered, in %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
 }
 
-// toEvent goes to the event before or after what is shown.
-func (s *shell) toEvent(by int) {
-	switch e := eventFrom(&s.Console, s.Snap.At, by < 0); {
+// toEvent goes to the event before or after what is shown. A recording may have one that has not been played.
+func (s *shell) toEvent(back bool) tea.Cmd {
+	ctx, from := s.Ctx, s.Snap.At
+	p, replay := s.Feed.(player)
+	switch e := eventFrom(&s.Console, from, back); {
 	case e != nil:
 		s.goTo(e.At)
-	case by < 0:
+	case replay:
+		s.Say("searching the recording")
+		return func() tea.Msg { return eventMsg{p.Event(ctx, from, back), back} }
+	default:
+		s.reached(eventMsg{back: back})
+	}
+	return nil
+}
+
+// eventMsg is when the event was that somebody looked for; zero: there is none.
+type eventMsg struct {
+	at   time.Time
+	back bool
+}
+
+func (s *shell) reached(m eventMsg) {
+	switch {
+	case !m.at.IsZero():
+		s.goTo(m.at)
+	case m.back:
 		s.Say("no event before")
 	default:
 		s.Say("no event after")

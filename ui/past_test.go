@@ -1,9 +1,11 @@
 package ui
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -88,5 +90,20 @@ func TestGraphsReachAsFarBackAsTheConsoleRemembers(t *testing.T) {
 	watch(t, cluster(1), console.Options{}, 120, 70, func(s *screen) {
 		s.Tick(200).Press("2", "z").Past(1800).Lacks("nothing yet").Row(0).Has("12:03:20")
 		s.Has("up to 3m").Press("z", "@", "12:15", "Enter").Has("up to 15m").Press("[", "@", "12:03", "Enter").Has("up to 3m")
+	})
+}
+
+func TestTopQueriesAreThoseOfTheMomentShown(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
+		for _, table := range []string{"earlier_table", "later_table"} {
+			for range 40 {
+				snap := s.world.Next()
+				rows := &snap.Nodes[0].Sample.Processes.Rows
+				*rows = append(slices.Clone(*rows), model.Process{ID: 999, User: "app", Command: "Query", Query: "SELECT 1 FROM " + table})
+				s.feed.ch <- snap
+				time.Sleep(5 * time.Millisecond)
+			}
+		}
+		s.Press("5", "@", "45s", "Enter").Has("PAST", "earlier_table").Lacks("later_table")
 	})
 }

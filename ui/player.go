@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"context"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -16,6 +17,7 @@ import (
 type player interface {
 	Seek(time.Time)
 	Span() (from, to time.Time)
+	Event(ctx context.Context, from time.Time, back bool) time.Time
 	Over() bool
 	Trouble() error
 }
@@ -74,6 +76,7 @@ func (s *shell) rewind(next *model.Snapshot) tea.Cmd {
 	}
 	s.sought = time.Time{}
 	s.past, s.Hist, s.Log, s.Top = record.Memory{}, metrics.NewHistory(depth), &console.EventLog{}, topsql.New()
+	s.Top.Past = true
 	return s.recall
 }
 

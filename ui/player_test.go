@@ -21,7 +21,10 @@ func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
 	}
 	for shop := cluster(3); shop.tick < 1800; {
 		s := shop.Next()
-		s.Version = model.SnapshotVersion
+		s.Version, s.Events = model.SnapshotVersion, nil
+		if shop.tick == 1200 {
+			s.Events = []model.Event{{Number: 1, At: s.At, Text: "db2 left"}}
+		}
 		if err := w.Add(s); err != nil {
 			t.Fatal(err)
 		}
@@ -53,6 +56,8 @@ func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		s.settle().Lacks("END").Row(0).Has("12:10:0")
 		s.Press("@", "Home").settle().Lacks("PAST").Row(0).Has("12:00:0")
+		s.Press("}").settle().Has("db2 left").Row(0).Has("12:20:0") // which has not been played
+		s.Press("}").Row(-1).Has("no event after")
 		s.Press("@", "End")
 		time.Sleep(2 * time.Second)
 		s.settle().Has("END").Row(0).Has("12:30:00")

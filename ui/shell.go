@@ -103,6 +103,7 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	s.Hist, s.Day = metrics.NewHistory(depth), metrics.NewDay()
 	s.Log = &console.EventLog{}
 	s.Top = topsql.New()
+	_, s.Top.Past = feed.(player)
 	s.St = &draw.Styles{}
 	s.restyle()
 	for name, look := range opt.Looks {
@@ -241,6 +242,9 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case procedures.Then:
 		return msg(&s.Console), true
+	case eventMsg:
+		s.reached(msg)
+		return nil, true
 	case recalledMsg:
 		s.recalled(&msg)
 		return nil, true
@@ -283,7 +287,7 @@ func (s *shell) act(snap *model.Snapshot) tea.Cmd {
 
 // resume shows the newest snapshot.
 func (s *shell) resume() {
-	s.Behind, s.Rewound, s.Then = 0, false, nil
+	s.Behind, s.Rewound, s.Then, s.TopThen = 0, false, nil, nil
 	if s.Latest != nil {
 		s.Snap, s.Arrived = s.Latest, s.Newest
 	}

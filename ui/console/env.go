@@ -27,7 +27,9 @@ type Env struct {
 	// display is paused.
 	Behind int
 	// Then is the history up to the snapshot, where Hist does not go back that far; else nil.
-	Then    *metrics.History
+	Then *metrics.History
+	// TopThen is what statements cost just before the snapshot, while that is of the past; else nil.
+	TopThen func() *topsql.Top
 	Privacy bool
 	private *privacy.Redactor // nil before the first snapshot
 	learned *model.Snapshot   // whose clients it knows

@@ -58,7 +58,10 @@ func (p *top) Refresh() {
 }
 
 func (p *top) fill() {
-	p.from, p.ahead = p.sum.Sources(), p.e.Behind > 0
+	if p.sum = p.e.Top; p.e.TopThen != nil {
+		p.sum = p.e.TopThen()
+	}
+	p.from, p.ahead = p.sum.Sources(), p.e.Behind > 0 && p.e.TopThen == nil
 	from := p.sum.Rows(p.all())
 	rows := make([]topRow, len(from))
 	for i := range from {
@@ -118,6 +121,8 @@ func (p *top) View(width, height int) []string {
 func (p *top) rule(width int) string {
 	detail := "live, over the last " + draw.Interval(topsql.Window) + " (t: since the start)"
 	switch {
+	case p.e.TopThen != nil:
+		detail = "over the " + draw.Interval(topsql.Window) + " before the moment shown"
 	case p.since:
 		detail = "since the start (t: live)"
 	case p.all():
