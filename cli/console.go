@@ -29,23 +29,23 @@ import (
 
 // screen is how the console looks.
 type screen struct {
-	cluster, theme, demo, notice                  string
-	interval                                      time.Duration
-	noColor, ascii, readOnly, privacy, production bool
-	driver                                        func(address string) (*mysql.Config, error) // to change the cluster
-	inspector                                     console.Inspector                           // nil for recordings
-	hosts                                         actions.Hosts                               // how commands get to the nodes' hosts
-	apart                                         *apart.Book                                 // of data that parted
-	past                                          func(context.Context) iter.Seq[*model.Snapshot]
-	history                                       *history.Server        // nil: there is none
-	commands                                      []console.OwnCommand   // the user's own
-	health                                        []*console.HealthCheck // none for recordings
+	cluster, theme, demo, notice                        string
+	interval                                            time.Duration
+	noColor, ascii, bell, readOnly, privacy, production bool
+	driver                                              func(address string) (*mysql.Config, error) // to change the cluster
+	inspector                                           console.Inspector                           // nil for recordings
+	hosts                                               actions.Hosts                               // how commands get to the nodes' hosts
+	apart                                               *apart.Book                                 // of data that parted
+	past                                                func(context.Context) iter.Seq[*model.Snapshot]
+	history                                             *history.Server        // nil: there is none
+	commands                                            []console.OwnCommand   // the user's own
+	health                                              []*console.HealthCheck // none for recordings
 }
 
 func (a *app) console(ctx context.Context, feed console.Feed, s screen) error {
 	opt := console.Options{
 		Acks:    s.acks(),
-		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii,
+		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundle(nil), Commands: s.commands, HostOf: s.hosts.Name,
 		Input: a.in, Output: a.out,
 	}

@@ -44,6 +44,7 @@ func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 	fs.StringVar(&f.Theme, "theme", "", "auto, dark, light, contrast, colourblind, terminal, or the path of a theme file")
 	fs.BoolVar(&f.NoColor, "no-color", false, "use no colours (also: NO_COLOR)")
 	fs.BoolVar(&f.ASCII, "ascii", false, "draw with ASCII only")
+	fs.BoolVar(&f.Bell, "bell", false, "ring the bell and notify when the verdict gets worse")
 	fs.BoolVar(&f.ReadOnly, "read-only", false, "disable everything that changes a server")
 	privacyFlag(fs, f)
 }

@@ -73,6 +73,6 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, path, from string, 
 	go p.Run(ctx)
 	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(recalled) }
 	return a.console(ctx, p, screen{
-		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
+		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
 	})
 }

@@ -58,7 +58,7 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.Texts = t.ExplainDriver()
 	return a.console(ctx, c, screen{
-		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII,
+		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
 		hosts: hostsOf(t), apart: apart.Usual(),
 		health: healthChecks(t.Driver, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: ownPrograms(t),

@@ -30,9 +30,9 @@ type Flags struct {
 
 	ConfigFile string // instead of the usual config.toml
 
-	Refresh                           time.Duration
-	Theme                             string
-	NoColor, ASCII, ReadOnly, Privacy bool
+	Refresh                                 time.Duration
+	Theme                                   string
+	NoColor, ASCII, Bell, ReadOnly, Privacy bool
 }
 
 // layer returns the flags that were given as options.
@@ -51,7 +51,7 @@ func (f *Flags) layer() layer {
 	}
 	for name, given := range map[string]bool{
 		"ssl": f.SSL, "ssl-verify-server-cert": f.SSLVerifyServerCert,
-		"no-color": f.NoColor, "ascii": f.ASCII, "read-only": f.ReadOnly, "privacy": f.Privacy,
+		"no-color": f.NoColor, "ascii": f.ASCII, "bell": f.Bell, "read-only": f.ReadOnly, "privacy": f.Privacy,
 	} {
 		put(name, "1", given)
 	}

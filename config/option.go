@@ -55,6 +55,7 @@ var options = []option{
 	{name: "theme", own: true},
 	{name: "read-only", own: true, isFlag: true},
 	{name: "privacy", own: true, isFlag: true},
+	{name: "bell", own: true, isFlag: true},
 	{name: "ascii", own: true, isFlag: true},
 	{name: "no-color", own: true, isFlag: true, env: "NO_COLOR"},
 }

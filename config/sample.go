@@ -22,6 +22,8 @@ read_only = false
 #privacy = true
 # Draw with ASCII only.
 #ascii = true
+# Ring the bell and send a desktop notification when the verdict gets worse.
+#bell = true
 
 # A program that galeratop check --watch runs when a finding appears or ends, with JSON on its standard input.
 #on_finding = ["/usr/local/bin/page-dba"]

@@ -30,6 +30,7 @@ type Target struct {
 	Theme   string        // a name or a path; "" means auto
 	NoColor bool
 	ASCII   bool
+	Bell    bool
 
 	HostCommand []string // prefix of a command on a node's host; nil: there is no way, empty: run it here
 	// HostNames are what {host} is for a node, by its address as "host:port" or by its host; see HostOf.
@@ -228,6 +229,7 @@ func (r *resolver) fill() {
 	t.ReadOnly, _ = m.flag("read-only")
 	t.Commands, t.OnFinding = r.doc.config.Commands, r.doc.config.OnFinding
 	t.Privacy, _ = m.flag("privacy")
+	t.Bell, _ = m.flag("bell")
 	t.ASCII, _ = m.flag("ascii")
 	t.NoColor, _ = m.flag("no-color")
 	t.cleartext, _ = m.flag("enable-cleartext-plugin")

@@ -25,6 +25,7 @@ type fileConfig struct {
 	Theme     *string                   `toml:"theme"`
 	ReadOnly  *bool                     `toml:"read_only"`
 	Privacy   *bool                     `toml:"privacy"`
+	Bell      *bool                     `toml:"bell"`
 	ASCII     *bool                     `toml:"ascii"`
 	Clusters  map[string]*clusterConfig `toml:"clusters"`
 	Commands  []Command                 `toml:"commands"`
@@ -326,6 +327,7 @@ func (d *document) topLayer() layer {
 	d.put(l, "theme", c.Theme, "theme")
 	d.putBool(l, "read-only", c.ReadOnly, "read_only")
 	d.putBool(l, "privacy", c.Privacy, "privacy")
+	d.putBool(l, "bell", c.Bell, "bell")
 	d.putBool(l, "ascii", c.ASCII, "ascii")
 	return l
 }

@@ -32,6 +32,8 @@ func (s *shell) listKeys() []console.Action {
 			c.Say(of + " " + list.Reverse())
 			return s.keepLooks()
 		}, "S"),
+		console.Act("copy the row; Y: the list, as Markdown", copyRow, "y"),
+		console.Act("copy the list, as Markdown", copyList, "Y"),
 	}
 }
 

@@ -40,6 +40,19 @@ func (s *shell) explainWorst() {
 	}
 }
 
+// next goes to the next or previous row that a filter has left; without a filter, to the finding after or before the verdict.
+func (s *shell) next(by int) {
+	list, moves := s.Pane().(interface{ Move(by int) })
+	switch all := s.Snap.Findings; {
+	case moves && s.Pane().Filtered() != nil:
+		list.Move(by)
+	case len(all) > 0:
+		s.Mode = newExplain(s, &all[(len(all)+by)%len(all)], s.Snap.At)
+	default:
+		s.Say("no filter, and no finding")
+	}
+}
+
 // unexplained is why there is nothing to explain; empty when there is.
 func (s *shell) unexplained() string {
 	if len(s.Snap.Findings) == 0 {
@@ -82,9 +95,9 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	by := 0
 	if len(list) > 1 {
 		switch k.String() {
-		case "down", "j", "tab":
+		case "down", "j", "tab", "n":
 			by = 1
-		case "up", "k", "shift+tab":
+		case "up", "k", "shift+tab", "N":
 			by = -1
 		}
 	}

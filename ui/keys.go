@@ -84,6 +84,8 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("explain the verdict: meaning, evidence, what to do", plain(s.explainWorst), "v").Always("why").Unless(s.unexplained),
 		console.Act("acknowledge the verdict: not the headline for 8h, 1h if critical; press again in its explanation (v) to undo", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").Unless(s.unacknowledged),
 		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").Footed("filter"),
+		console.Do("next finding or match; N: previous", plain(func() { s.next(1) }), "n"),
+		console.Do("previous finding or match", plain(func() { s.next(-1) }), "N"),
 		console.Do("pause: freeze the screen", plain(s.pause), "z").Spare(pause),
 		console.Do("help: all keys of this pane", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").Always("help"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").Spare("commands"),

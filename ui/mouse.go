@@ -29,16 +29,27 @@ func (s *shell) turned(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 	return cmd
 }
 
-// clicked opens the pane whose tab was clicked.
-func (s *shell) clicked(m tea.MouseClickMsg) {
-	if m.Button != tea.MouseLeft || s.Mode != nil || m.Y != len(s.header())-1 {
-		return
+// clicked opens a tab, selects a row or sorts by a column. No click confirms anything.
+func (s *shell) clicked(m tea.MouseClickMsg) tea.Cmd {
+	switch y := m.Y - len(s.header()); {
+	case m.Button != tea.MouseLeft || s.Mode != nil || m.Y >= s.Height-1:
+	case y == -1:
+		clickTab(&s.Console, m.X)
+	case y >= 0:
+		if order := s.Pane().Click(m.X, y); order != "" {
+			s.Say(order)
+			return s.keepLooks()
+		}
 	}
-	name, between := tabNames(&s.Console)
+	return nil
+}
+
+func clickTab(s *console.Console, x int) {
+	name, between := tabNames(s)
 	for i, at := 0, tabsFrom; i < len(s.Panes); i++ {
 		end := at + draw.Cells(name(i)) + 2
-		if m.X >= at && m.X < end {
-			turnTo(&s.Console, i)
+		if x >= at && x < end {
+			turnTo(s, i)
 			return
 		}
 		at = end + between
@@ -51,7 +62,7 @@ func (s *shell) release(c *console.Console) {
 		c.Say("the mouse selects text now; M gives it back to galeratop")
 		return
 	}
-	c.Say("the wheel scrolls and tabs can be clicked")
+	c.Say("the wheel scrolls; tabs, rows and column heads can be clicked")
 }
 
 // pasted types what was pasted into the input that is open, unless that confirms something.

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -8,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/sahilm/fuzzy"
 )
 
 // paletteMode finds an action by the words of its description.
@@ -17,16 +19,32 @@ type paletteMode struct {
 	at int
 }
 
-// matches are the actions whose description contains all typed words.
+// matches are the actions whose description contains all typed words, or else their letters in order. Until something is
+// typed, those that were used last come first: the same words always lead to the same command.
 func (m *paletteMode) matches() []console.Action {
 	s, words := m.of, strings.Fields(strings.ToLower(string(m.Text)))
+	all := s.actions()
+	if len(words) == 0 {
+		slices.SortStableFunc(all, func(a, b console.Action) int {
+			return slices.Index(s.used, b.Binding.Help().Desc) - slices.Index(s.used, a.Binding.Help().Desc)
+		})
+		return all
+	}
 	var out []console.Action
-	for _, a := range s.actions() {
-		if console.HasAll(a.Binding.Help().Desc, words) {
+	names := make([]string, len(all))
+	for i, a := range all {
+		desc := a.Binding.Help().Desc
+		if names[i], _, _ = strings.Cut(desc, ":"); console.HasAll(desc, words) {
 			out = append(out, a)
 		}
 	}
-	return append(out, dialogs.NodeCommands(&s.Console, words)...)
+	if out = append(out, dialogs.NodeCommands(&s.Console, words)...); len(out) > 0 {
+		return out
+	}
+	for _, near := range fuzzy.Find(strings.Join(words, ""), names) {
+		out = append(out, all[near.Index])
+	}
+	return out
 }
 
 func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
@@ -49,6 +67,8 @@ func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			s.Say(a.Binding.Help().Desc + ": " + why)
 			return nil
 		}
+		desc := a.Binding.Help().Desc
+		m.of.used = append(slices.DeleteFunc(m.of.used, func(d string) bool { return d == desc }), desc)
 		return a.Run(s)
 	default:
 		if m.Input.Press(k) {

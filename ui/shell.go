@@ -55,6 +55,9 @@ type shell struct {
 	sought    time.Time                             // where a recording was sent to; zero: it has come there
 	chosen    atomic.Pointer[map[string]table.Look] // for lists, to be remembered
 
+	used  []string // commands that were run from the palette, the oldest first
+	alarm alarm
+
 	content string
 	err     error
 	stack   []byte
@@ -195,7 +198,7 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 		rewound := s.rewind(s.raw)
 		cmd := s.take(diagnosis.Acknowledged(s.raw, s.acks))
 		s.past.Add(s.Latest, msg.threads, s.Newest)
-		return tea.Batch(s.wait, cmd, rewound, s.lookBack()), true
+		return tea.Batch(s.wait, cmd, rewound, s.lookBack(), s.alarm.ring(&s.Console)), true
 	case secondMsg:
 		before := s.Said
 		played(&s.Console)
@@ -222,8 +225,7 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	case tea.MouseWheelMsg:
 		return s.turned(msg), true
 	case tea.MouseClickMsg:
-		s.clicked(msg)
-		return nil, true
+		return s.clicked(msg), true
 	case tea.PasteMsg:
 		return s.pasted(msg), true
 	}
@@ -323,7 +325,7 @@ func (s *shell) useTheme(name string) {
 // View gives the screen that Update drew.
 func (s *shell) View() tea.View {
 	v := tea.NewView(s.content)
-	v.AltScreen = true
+	v.AltScreen, v.WindowTitle = true, windowTitle(&s.Console)
 	if !s.mouseless {
 		v.MouseMode = tea.MouseModeCellMotion
 	}

@@ -57,6 +57,7 @@ var keyNames = map[string]string{
 	"enter": "Enter", "esc": "Esc", "tab": "Tab", "shift+tab": "Shift-Tab", "up": "Up", "down": "Down",
 	"left": "Left", "right": "Right", "pgup": "PgUp", "pgdown": "PgDn", "home": "Home", "end": "End",
 	"ctrl+z": "Ctrl-Z", "space": "Space", "ctrl+c": "Ctrl-C", "ctrl+k": "Ctrl-K", "ctrl+x": "Ctrl-X",
+	"ctrl+d": "Ctrl-D", "ctrl+u": "Ctrl-U",
 }
 
 // KeyName is what a key is called on the screen.
@@ -81,7 +82,15 @@ func Moves(m mover) []Action {
 		Do("one row up", func(*Console) { m.Move(-1) }, "up", "k"),
 		Do("one page down", func(*Console) { m.Page(1) }, "pgdown", "ctrl+f"),
 		Do("one page up", func(*Console) { m.Page(-1) }, "pgup", "ctrl+b"),
+		Do("half a page down", func(s *Console) { m.Move(halfPage(s)) }, "ctrl+d"),
+		Do("half a page up", func(s *Console) { m.Move(-halfPage(s)) }, "ctrl+u"),
 		Do("first row", func(*Console) { m.End(false) }, "home", "g"),
 		Do("last row", func(*Console) { m.End(true) }, "end", "G"),
 	}
+}
+
+func halfPage(s *Console) int {
+	_, list := s.Pane().Columns()
+	_, height := list.Extent()
+	return max(1, height/2)
 }

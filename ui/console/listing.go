@@ -28,6 +28,12 @@ func (p *Listing[T]) End(last bool) {
 	p.List.Pick(0)
 }
 
+// Click selects a row, or sorts by a column.
+func (p *Listing[T]) Click(x, y int) (order string) {
+	_, order = p.List.Click(x, y)
+	return order
+}
+
 // SetFilter narrows the list, and says how much is left.
 func (p *Listing[T]) SetFilter(f *table.Filter) (shown, all int) {
 	p.List.Filter = f

@@ -24,6 +24,7 @@ type Options struct {
 	Theme      string        // a built-in name, a path, or "auto": by the terminal's background
 	NoColor    bool
 	ASCII      bool
+	Bell       bool // ring and notify when the verdict gets worse
 	ReadOnly   bool
 	Production bool
 	Privacy    bool   // literals in statements are hidden from the start

@@ -21,6 +21,8 @@ type Pane interface {
 	Filtered() *table.Filter
 	// Columns are those of the list that the cursor is in, or the main one, and what it is of.
 	Columns() (of string, list Columned)
+	// Click takes a click at one of its cells. If that sorts a list, it says how.
+	Click(x, y int) (order string)
 	// back undoes one step inside of the pane; false when there is none.
 	Back() bool
 }
@@ -33,6 +35,8 @@ type Columned interface {
 	Reverse() string
 	Toggle(title string) // shows or hides a column
 	Reset()
+	Cells(all bool) [][]string
+	Extent() (rows, height int)
 }
 
 // nodeShower is a pane that shows everything about one node.

@@ -24,6 +24,10 @@ func (m *Scroller) Press(s *Console, k tea.KeyPressMsg) {
 		by = max(1, m.Height-1)
 	case "pgup", "ctrl+b":
 		by = -max(1, m.Height-1)
+	case "ctrl+d":
+		by = max(1, m.Height/2)
+	case "ctrl+u":
+		by = -max(1, m.Height/2)
 	case "home", "g":
 		by = -m.Lines
 	case "end", "G":

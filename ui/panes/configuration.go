@@ -176,7 +176,7 @@ func (p *Configuration) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.well()).String())
 	}
 	about := p.About(width, height)
-	lines = append(lines, p.List.View(p.e.Kit, width, height-len(lines)-len(about))...)
+	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
 	return p.e.Fit(append(lines, about...), width, height)
 }
 

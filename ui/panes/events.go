@@ -128,7 +128,7 @@ func (p *events) View(width, height int) []string {
 		return p.e.Fit(lines, width, height)
 	}
 	full := p.full(width, height)
-	lines = append(lines, p.List.View(p.e.Kit, width, height-1-len(full))...)
+	lines = p.List.Append(lines, p.e.Kit, width, height-1-len(full))
 	return p.e.Fit(append(lines, full...), width, height)
 }
 

@@ -70,7 +70,7 @@ func (p *flowControl) View(width, height int) []string {
 	lines = append(lines, p.line(width))
 	lines = append(lines, p.timeLine(width, rows, senders)...)
 	lines = append(lines, p.nodeRule(width, nodes-1))
-	lines = append(lines, p.List.View(p.e.Kit, width, nodes)...)
+	lines = p.List.Append(lines, p.e.Kit, width, nodes)
 	lines = append(lines, words...)
 	lines = append(lines, p.episodes(width, height-len(lines))...)
 	return p.e.Fit(lines, width, height)

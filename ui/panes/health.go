@@ -122,12 +122,9 @@ func (p *health) Keys() []console.Action {
 	for _, c := range p.e.Health {
 		keys = append(keys, console.Act(c.Desc, func(s *console.Console) tea.Cmd { return check(s, c) }, c.Key).Footed("check "+c.Word))
 	}
-	keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").Footed("copy SQL").Unless(func() string {
-		if f := p.List.Current(); f == nil || f.SQL == "" {
-			return "no finding with a statement is selected"
-		}
-		return ""
-	}))
+	if f := p.List.Current(); f != nil && f.SQL != "" { // else y copies the row, as everywhere
+		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").Footed("copy SQL"))
+	}
 	return append(keys, console.Moves(p)...)
 }
 
@@ -199,7 +196,7 @@ func (p *health) View(width, height int) []string {
 		}
 		return p.e.Fit(append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String()), width, height)
 	}
-	lines = append(lines, p.List.View(p.e.Kit, width, height-len(lines)-len(full))...)
+	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(full))
 	return p.e.Fit(append(lines, full...), width, height)
 }
 

@@ -132,11 +132,11 @@ func (p *nodes) View(width, height int) []string {
 	listWidth := 30
 	switch {
 	case width < 60:
-		return p.narrow(width, height)
+		return p.List.Append(p.narrow(width, height), p.e.Kit, 0, 0) // no row can be clicked
 	case width < 110:
 		listWidth = 22
 	}
-	list := p.List.View(p.e.Kit, listWidth, height)
+	list := p.List.Append(nil, p.e.Kit, listWidth, height)
 	detail := p.detail(width-listWidth-3, height)
 	lines := make([]string, height)
 	for i := range lines {

@@ -118,6 +118,19 @@ func (o *Overview) Move(by int) {
 	}
 }
 
+// Click moves the one cursor to a row of either list, or sorts that.
+func (o *Overview) Click(x, y int) (order string) {
+	node, ofNodes := o.nodes.Click(x, y)
+	query, ofQueries := o.queries.Click(x, y)
+	switch {
+	case node:
+		o.queries.Unselect()
+	case query:
+		o.nodes.Unselect()
+	}
+	return ofNodes + ofQueries
+}
+
 // Page moves the cursor by a screen.
 func (o *Overview) Page(by int) {
 	height := o.nodes.Height
@@ -164,14 +177,14 @@ func (o *Overview) View(width, height int) []string {
 		o.nodes.Height = nodes - 1
 		lines = append(lines, o.nodeRule(width))
 	}
-	lines = append(lines, o.nodes.View(o.e.Kit, width, nodes)...)
+	lines = o.nodes.Append(lines, o.e.Kit, width, nodes)
 	lines = append(lines, o.queryRule(width))
 	queries := height - len(lines)
 	if rest := queries - o.room() - 1; rest >= leastBelow {
 		queries -= rest
 	}
 	if o.room() > 0 && len(o.queries.Rows) > 0 {
-		lines = append(lines, o.queries.View(o.e.Kit, width, queries)...)
+		lines = o.queries.Append(lines, o.e.Kit, width, queries)
 	} else if o.room() > 0 { // their room is kept for a while
 		lines = append(lines, o.e.Fit(nil, width, queries)...)
 	}

@@ -196,7 +196,7 @@ func (p *Locks) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Warn, strings.Join(limits, "; ")).String())
 	}
 	about := p.About(width, height)
-	lines = append(lines, p.List.View(p.e.Kit, width, height-len(lines)-len(about))...)
+	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
 	return p.e.Fit(append(lines, about...), width, height)
 }
 

@@ -321,7 +321,7 @@ type lister interface {
 	Scroll(by int) bool
 	console.Columned
 	Leave() bool
-	Extent() (rows, height int)
+	Click(x, y int) (selected bool, order string)
 	ChosenRow() bool
 	Describe() [][2]string
 }
@@ -336,6 +336,12 @@ func (q *Queries) rows() lister {
 
 // Move moves the cursor by some rows.
 func (q *Queries) Move(by int) { q.rows().Move(by) }
+
+// Click selects a row, or sorts by a column.
+func (q *Queries) Click(x, y int) (order string) {
+	_, order = q.rows().Click(x, y)
+	return order
+}
 
 // Page moves the cursor by a screen.
 func (q *Queries) Page(by int) {

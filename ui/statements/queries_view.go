@@ -84,10 +84,10 @@ func (q *Queries) View(width, height int) []string {
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Warn, warning).String())
 	}
 	if q.grouped() {
-		lines = append(lines, q.Groups.View(q.e.Kit, width, height-len(lines))...)
+		lines = q.Groups.Append(lines, q.e.Kit, width, height-len(lines))
 	} else {
 		rest := below(q.List.Current() != nil, height)
-		lines = append(lines, q.List.View(q.e.Kit, width, height-len(lines)-rest)...)
+		lines = q.List.Append(lines, q.e.Kit, width, height-len(lines)-rest)
 		lines = append(lines, threadBelow(q.e, q.List.Current(), width, rest)...)
 	}
 	lines[0] = q.head(width) // which says which columns did not fit

@@ -114,7 +114,7 @@ func (p *top) View(width, height int) []string {
 		return p.e.Fit(lines, width, height)
 	}
 	rest := below(p.List.Current() != nil, height)
-	lines = append(lines, p.List.View(p.e.Kit, width, height-len(lines)-rest)...)
+	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-rest)
 	return p.e.Fit(append(lines, p.digestBelow(p.List.Current(), width, rest)...), width, height)
 }
 

@@ -81,6 +81,7 @@ type Table[T any] struct {
 	cursor   RowKey
 	At, Top  int
 	place[T]
+	drawn    drawn
 	seen     []int  // columns on the screen
 	Height   int    // rows on the screen when it was last drawn
 	Widths   []int  // per column, grown to the content since the last resize

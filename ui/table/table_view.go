@@ -14,10 +14,10 @@ type shown struct {
 // measured is how many rows count for the width of columns.
 const measured = 200
 
-// View draws the column heads and the rows that fit, in exactly height lines.
-func (t *Table[T]) View(k draw.Kit, width, height int) []string {
-	if height <= 0 {
-		return nil
+// Append draws the column heads and the rows that fit below the lines of a pane, in exactly height more lines.
+func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []string {
+	if t.drawn = (drawn{}); height <= 0 {
+		return above
 	}
 	gap := 1
 	if width >= 110 {
@@ -28,7 +28,7 @@ func (t *Table[T]) View(k draw.Kit, width, height int) []string {
 	}
 	t.Clamp()
 	cols := t.layout(width, gap)
-	t.seen = t.seen[:0]
+	t.drawn, t.seen = drawn{len(above), width, gap, cols}, t.seen[:0]
 	for _, c := range cols {
 		t.seen = append(t.seen, c.index)
 	}
@@ -41,7 +41,7 @@ func (t *Table[T]) View(k draw.Kit, width, height int) []string {
 	for len(lines) < height {
 		lines = append(lines, k.Line(width).String())
 	}
-	return lines
+	return append(above, lines...)
 }
 
 func (t *Table[T]) head(k draw.Kit, cols []shown, width, gap int) string {

@@ -1,0 +1,56 @@
+package ui
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// Titles and notifications show outside of the terminal, and stay in lists there: they have the level and the cluster's
+// name, and nothing of its clients.
+
+// windowTitle says how the cluster is now, also while the screen shows the past.
+func windowTitle(s *console.Console) string {
+	if s.Latest == nil {
+		return "galeratop"
+	}
+	word := levelWords[min(int(s.Latest.Headline.Level), len(levelWords)-1)]
+	if s.Silence() != "" {
+		word = "NO DATA"
+	}
+	// ASCII only: some terminals take a byte of another character for the end of the sequence.
+	name := strings.Map(func(r rune) rune {
+		if r < ' ' || r > '~' {
+			return '?'
+		}
+		return r
+	}, model.Printable(cmp.Or(s.Latest.Cluster, s.Opt.Cluster), 60))
+	return strings.TrimSpace(word+" "+name) + " - galeratop"
+}
+
+// alarm calls somebody who looks elsewhere when the verdict gets worse.
+type alarm struct {
+	seen [len(levelWords)]time.Time // when the verdict was last at least that bad
+}
+
+// rearm is how long a level has to be over before it rings again: a verdict may come and go.
+const rearm = time.Minute
+
+// ring takes the newest verdict; the first one rings no bell.
+func (a *alarm) ring(s *console.Console) tea.Cmd {
+	level, now := min(s.Latest.Headline.Level, model.LevelCritical), s.Now()
+	worse := !a.seen[model.LevelOK].IsZero() && level >= model.LevelWarning && a.seen[model.LevelOK].Sub(a.seen[level]) > rearm
+	for l := range level + 1 {
+		a.seen[l] = now
+	}
+	if !worse || !s.Opt.Bell {
+		return nil
+	}
+	return tea.Raw("\a" + ansi.Notify(windowTitle(s)))
+}

@@ -1,0 +1,40 @@
+package table
+
+// drawn is where in its pane the table was last drawn.
+type drawn struct {
+	line, width, gap int
+	cols             []shown
+}
+
+// Click takes a click at a cell of the pane. One on a row selects it; one on a head sorts by that column, and says how.
+func (t *Table[T]) Click(x, y int) (selected bool, order string) {
+	line := y - t.drawn.line - 1
+	switch {
+	case len(t.Rows) == 0 || x >= t.drawn.width || line < -1 || line >= t.Height:
+		return false, ""
+	case line == -1:
+		return false, t.clickHead(x)
+	}
+	i, between := t.Top+line, t.blank // lines above the row at At that are no rows
+	if t.gone {
+		between++
+	}
+	if i >= t.At {
+		if i -= between; i < t.At {
+			return false, ""
+		}
+	}
+	t.Pick(i)
+	return i < len(t.Rows), ""
+}
+
+func (t *Table[T]) clickHead(x int) (order string) {
+	at := t.gutter()
+	for _, c := range t.drawn.cols {
+		if col := &t.Columns[c.index]; x >= at && x < at+c.width && col.sorts() {
+			return t.SortOn(col.Title)
+		}
+		at += c.width + t.drawn.gap
+	}
+	return ""
+}
