@@ -52,6 +52,10 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 		n := &s.Flow.Nodes[i]
 		n.Trend = TrendOf(queue(n.ID))
 		judge(n, s.Node(n.ID), s.Flow.Paused)
+		// Flow control holds such a queue at its limit, and each further writer lets it swing more.
+		if n.Brake != "" && n.Trend.Empty.V > 0 && math.Abs(float64(n.Queue.V)-n.Limit.V) <= n.Limit.V/5 {
+			n.Trend.Empty, n.Trend.Hovers = model.Real{}, true
+		}
 	}
 }
 

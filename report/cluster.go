@@ -72,8 +72,9 @@ func (r *Report) Caveats() []string {
 	if !r.Checked.Cluster {
 		return out
 	}
-	return append(out,
+	return slices.Concat(out, []string{
 		"Whether an SST is encrypted is set in the [sst] group of the option files, which is not checked.",
 		"Tuning guides often raise gcs.fc_limit. That rides out short bursts, but makes no node faster: it lets one fall further behind, with staler reads and more conflicts.",
-		"They also set innodb_flush_log_at_trx_commit=0, since the other nodes have the data. If nodes crash together, as in a power failure, confirmed commits are lost.")
+		"They also set innodb_flush_log_at_trx_commit=0, since the other nodes have the data. If nodes crash together, as in a power failure, confirmed commits are lost.",
+	})
 }

@@ -283,7 +283,7 @@ func (t *Top) sourceOf(s *model.Sample) (source Source, why, grant string) {
 	case s.Server.PerfSchema == model.On && digests.Error != "":
 		return FromSamples, digests.Error, digests.Grant
 	case s.Server.PerfSchema == model.On:
-		return FromSamples, "performance_schema is on but has no digests: the consumer statements_digest is off", ""
+		return FromSamples, "performance_schema has no digests yet, or its consumer statements_digest is off", ""
 	case s.Server.PerfSchema == model.Off:
 		return FromSamples, "performance_schema is off", ""
 	}

@@ -14,7 +14,7 @@ import (
 
 // listKeys are those of every list.
 func (s *shell) listKeys() []console.Action {
-	choose := console.Do("sort, and choose the columns", func(c *console.Console) { c.Mode = newColumnsMode(s) }, "s")
+	choose := console.Do("sort and columns; S reverses", func(c *console.Console) { c.Mode = newColumnsMode(s) }, "s")
 	_, list := s.Pane().Columns()
 	sorts := 0
 	for _, h := range list.Heads() {

@@ -10,11 +10,12 @@ import (
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/panes"
+	"github.com/galeratop/galeratop/ui/procedures"
 )
 
 // header is three lines: the cluster, its health, the panes. A watch rule adds one.
 func (s *shell) header() []string {
-	lines := []string{identityLine(&s.Console), verdictLine(&s.Console)}
+	lines := []string{identityLine(&s.Console), verdictLine(&s.Console, s.verdictKeys())}
 	lines = append(lines, s.watch.Bar(&s.Console)...)
 	return append(lines, tabs(&s.Console))
 }
@@ -91,7 +92,7 @@ var levelWords = [...]string{"OK", "NOTICE", "WARNING", "CRITICAL"}
 
 // verdictLine says how the cluster is, in words. A critical verdict colours the
 // whole line, to be seen from afar.
-func verdictLine(s *console.Console) string {
+func verdictLine(s *console.Console, keys string) string {
 	h := s.Snap.Headline
 	level := min(int(h.Level), len(levelWords)-1)
 	word := " " + s.G.Level[level] + " " + levelWords[level] + " "
@@ -129,8 +130,24 @@ func verdictLine(s *console.Console) string {
 	l.Clip(text, verdict, left).Clip(text, more, room-l.At).Clip(faint, since, room-l.At)
 	if age != "" {
 		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
+	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {
+		l.Fill(back, " ", spare).Put(cmp.Or(back, s.St.Key), keys)
 	}
 	return l.Done(back)
+}
+
+// verdictKeys lead from a bad verdict to what can be done about it.
+func (s *shell) verdictKeys() string {
+	if s.Mode != nil || len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
+		return ""
+	}
+	switch f := &s.Snap.Findings[0]; {
+	case procedures.Recoverable(*f) && s.recovery.Unguided(&s.Console) == "":
+		return "v why  R recover "
+	case s.Powerless() == "" && dialogs.Remedied(&s.Console, f) != nil:
+		return "v why, then a acts "
+	}
+	return "v why "
 }
 
 // headline is the verdict in three parts, only the first of which may be cut: the worst

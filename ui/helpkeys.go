@@ -18,7 +18,7 @@ type keyGroup struct {
 }
 
 // Keys that everybody tries anyway, or that stand on one line with others.
-var familiar = []string{"down", "up", "pgdown", "pgup", "home", "end", "tab", "shift+tab", "esc", "ctrl+z", "?", "[", "]", "{", "}", "+", "-", "ctrl+d", "ctrl+u", "N", "Y"}
+var familiar = []string{"down", "up", "pgdown", "pgup", "home", "end", "tab", "shift+tab", "esc", "ctrl+z", "?", "[", "]", "{", "}", "+", "-", "ctrl+d", "ctrl+u", "N", "S", "Y"}
 
 // timely keys are about the past.
 var timely = []string{"z", "@", "Z", "H", "w"}
@@ -44,9 +44,9 @@ func (s *shell) groups() []keyGroup {
 	return slices.DeleteFunc([]keyGroup{
 		group("Your own", nil, s.ownKeys()),
 		group(s.Names[s.Current], [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
-		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}, {"+ -", "refresh less, more often"}}, everywhere),
+		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}}, everywhere),
 		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
-		group("The past", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "to the event before, after"}}, past),
+		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "to the event before, after"}, {"+ -", "refresh less, more often"}}, past),
 	}, func(g keyGroup) bool { return len(g.keys)+len(g.more) == 0 })
 }
 

@@ -27,7 +27,7 @@ type filmed struct {
 	frames []film.Frame
 }
 
-// shoot plays a scenario, and draws what was kept of it.
+// shoot plays a scenario, and draws what was kept of it, if that has a name.
 func shoot(t *testing.T, name, scenario string, width, height int, play func(*filmed)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -40,7 +40,7 @@ func shoot(t *testing.T, name, scenario string, width, height int, play func(*fi
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
 		s := &filmed{labScreen: onScreen(t, width, height, filepath.Join(t.TempDir(), "audit.jsonl"), sim.Addresses()[:1], sim.Driver, hosts, opt)}
 		play(s)
-		if *filmedInto == "" || t.Failed() {
+		if *filmedInto == "" || name == "" || t.Failed() {
 			return
 		}
 		f, err := os.Create(filepath.Join(*filmedInto, name+".svg"))

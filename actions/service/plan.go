@@ -72,14 +72,7 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 		p.GivenUp = []string{c.node.Name}
 	}
 	known := c.checkAll(p, from)
-	if o := c.subject.order.Others; o != nil {
-		for _, run := range o.CutOff {
-			p.Unknowns = append(slices.Clone(p.Unknowns), "what a run left half done when its console died: "+run)
-		}
-	}
-	if known && row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
-		p.Unknowns = append(slices.Clone(p.Unknowns), galera.UnknownLineage)
-	}
+	p.Unknowns = slices.Concat(p.Unknowns, c.doubts(known))
 	if known && row.grave != nil && row.grave(c) {
 		p.Level = actions.LevelCluster
 	}
@@ -194,4 +187,17 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 		lines[i] = model.Printable(host.Line(command.Argv), 1000)
 	}
 	return lines, nil
+}
+
+// doubts are what is unknown of this case besides what always is; read says that its host has been read.
+func (c *hostCase) doubts(read bool) (out []string) {
+	if o := c.subject.order.Others; o != nil {
+		for _, run := range o.CutOff {
+			out = append(out, "what a run left half done when its console died: "+run)
+		}
+	}
+	if read && c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
+		out = append(out, galera.UnknownLineage)
+	}
+	return out
 }

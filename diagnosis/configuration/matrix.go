@@ -65,10 +65,10 @@ func (r *Row) Notable() bool {
 // SideBySide puts the settings of all nodes side by side, those that are wrong or
 // dangerous first, then by name.
 func SideBySide(s *model.Snapshot) Matrix {
-	m := Matrix{Nodes: s.Nodes}
+	m := Matrix{Nodes: slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)} // those were never asked
 	names := make(map[string]bool, 800)
-	columns := make([]map[string]model.Assignment, len(s.Nodes))
-	for i, n := range s.Nodes {
+	columns := make([]map[string]model.Assignment, len(m.Nodes))
+	for i, n := range m.Nodes {
 		columns[i] = assignments(n)
 		for name := range columns[i] {
 			names[name] = true
@@ -80,7 +80,7 @@ func SideBySide(s *model.Snapshot) Matrix {
 		for i := range columns {
 			row.Cells[i].Assignment, row.Cells[i].Known = get(columns[i], name)
 		}
-		row.judge(s.Nodes)
+		row.judge(m.Nodes)
 		m.Rows = append(m.Rows, row)
 	}
 	slices.SortStableFunc(m.Rows, func(a, b Row) int { return cmp.Compare(b.Level(), a.Level()) })

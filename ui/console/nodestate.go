@@ -34,6 +34,9 @@ func (e *Env) Condition(n *model.Node) Condition {
 		return level(model.LevelNotice, e.G.Connecting, "connecting")
 	case n.WithoutGalera():
 		if c, ok := e.plainCondition(n); ok {
+			if f := e.trouble(n); f != nil && c.Level == model.LevelOK && f.Level >= model.LevelWarning {
+				return level(f.Level, e.G.Level[f.Level], cmp.Or(troubles[f.Rule], "in trouble"))
+			}
 			return c
 		}
 		return level(model.LevelCritical, e.G.Down, "no Galera")
@@ -112,7 +115,8 @@ var troubles = map[string]string{
 	"binlog-format": "wrong setting", "autoinc-lock": "wrong setting", "storage-engine": "wrong setting", "same-server-id": "same server_id",
 	"send-queue": "sends slowly", "clock-skew": "wrong clock", "semi-sync-stall": "commits wait", "source-returned": "writable",
 	"link-connecting": "link down", "link-twice": "writes twice", "writes-twice": "writes twice", "partial-log": "partial binlog",
-	"logs-expire": "needs old logs", "logs-purged": "logs purged",
+	"logs-expire": "needs old logs", "logs-purged": "logs purged", "errant-writes": "errant writes", "semi-sync-off": "no semi-sync",
+	"link-parallel": "wrong setting", "links-unread": "link stopped",
 }
 
 // trouble is the worst finding about a node itself; nil: none.

@@ -6,6 +6,7 @@ import "strings"
 type Fact struct {
 	Name, Value string
 	St          Style
+	Whole       bool // it is never cut, however many lines it takes
 }
 
 // Section is a titled block of the Nodes pane. Narrow ones stand side by side.
@@ -39,7 +40,11 @@ func (s *Section) Lines(k Kit, width int) []string {
 	}
 	name = min(name, mostName, width/2)
 	for _, f := range s.Facts {
-		for i, part := range Wrap(f.Value, width-name-2, wrapLimit) {
+		limit := wrapLimit
+		if f.Whole {
+			limit = 0
+		}
+		for i, part := range Wrap(f.Value, width-name-2, limit) {
 			l := k.Line(width).To(1)
 			if i == 0 {
 				l.Field(k.St.Dim, f.Name, name, false)

@@ -177,6 +177,7 @@ func (p *Configuration) View(width, height int) []string {
 	}
 	about := p.About(width, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
+	lines[0] = p.rule(width) // only now it is known what fits
 	return p.e.Fit(append(lines, about...), width, height)
 }
 

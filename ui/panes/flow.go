@@ -32,7 +32,8 @@ func (p *flowControl) Demand() model.Subject {
 }
 
 func (p *flowControl) Refresh() {
-	rows := flowRows(p.e)
+	members := p.e.Snap.Members() // sources and replicas take no part in flow control
+	rows := slices.DeleteFunc(flowRows(p.e), func(r flowRow) bool { return members.Node(r.ID) == nil && !r.InGroup() })
 	p.brakes, p.behind = p.brakes[:0], p.behind[:0]
 	for i := range rows {
 		switch {

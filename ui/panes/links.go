@@ -161,7 +161,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			err  model.ReplicationError
 		}{{"receive error", l.IOError}, {"apply error", l.SQLError}} {
 			if f.err.Code != 0 {
-				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.Failed(f.err.Text), St: e.St.Crit})
+				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.Failed(f.err.Text), St: e.St.Crit, Whole: true})
 			}
 		}
 		s.Facts = append(s.Facts, linkPosition(e, l)...)
@@ -202,7 +202,7 @@ func linkPosition(e *console.Env, l *model.Source) (facts []draw.Fact) {
 	if !l.GTID {
 		return facts
 	}
-	if from := e.Snap.SourceOf(l); from != nil && from.Up() && from.Sample.Slow.Replication != nil {
+	if from := e.Snap.SourceOf(l); from != nil && from.Up() && from.Sample.Slow.Replication != nil && from.Sample.Slow.Replication.Position != "" {
 		there := from.Sample.Slow.Replication
 		facts = append(facts, e.Plain("GTIDs of source", there.Position+", at "+there.At.Local().Format(time.TimeOnly)))
 	}

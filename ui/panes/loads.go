@@ -29,7 +29,7 @@ type load struct {
 const (
 	fades     = 1 - 1.0/30 // how much of a look counts a tick later
 	mostLooks = 100        // at threads a tick
-	loadTicks = 5          // between two lists
+	loadTicks = 15         // between two lists
 )
 
 // learn takes in the statements that run now.
@@ -56,7 +56,7 @@ func (c *loads) learn(e *console.Env, rows []statements.BusyRow) {
 			c.of[e.Top.Form(q)] += float64(step)
 		}
 	}
-	if c.list == nil || missed > 1 || c.tick%loadTicks == 0 {
+	if c.list == nil || missed > 1 || c.tick%loadTicks == 0 || c.tick == loadTicks/3 {
 		c.sum()
 	}
 }

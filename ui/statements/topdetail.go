@@ -177,7 +177,7 @@ func (p *top) onNodes(r *topRow, width int) []string {
 			l.Field(st, c, widths[i], i > 0)
 		}
 	}
-	put(head, e.St.Title, "node", "share", "busy", "calls/s", "mean", "max", "exam/s", "ex/sent")
+	put(head, e.St.Title, "node", "share", "busy", "calls/s", "mean", "max", "rows/s", "per hit")
 	lines = append(lines, head.String())
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
