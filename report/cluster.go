@@ -53,6 +53,7 @@ func (r *Report) Figures() [][]string {
 			rows[0] = append(rows[0], f.Node)
 		}
 	}
+	slices.SortFunc(rows[0][1:], phrase.CompareNatural)
 	for _, f := range r.Checked.Figures {
 		i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == f.Variable })
 		if i < 0 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )
 
@@ -62,6 +63,9 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	}
 	if len(found.Gaps) != 3 { // nobody has counted reads of indexes for a week, and neither server has run for an hour
 		t.Errorf("not read: %+v", found.Gaps)
+	}
+	if !slices.ContainsFunc(found.Figures, func(e model.Evidence) bool { return e.Value == "rsync" }) {
+		t.Errorf("the servers' settings were not read: %+v", found.Figures)
 	}
 
 	mended := 0

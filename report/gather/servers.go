@@ -16,7 +16,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	for i, s := range v.Servers {
 		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account}
 		into := func(m map[string]string) func(ask.Row) {
-			return func(r ask.Row) { m[strings.ToLower(r.Raw(0))] = r.Text(1, 4096) }
+			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 4096) }
 		}
 		err := s.rows(ctx, "SHOW GLOBAL STATUS", into(c.Status))
 		if err == nil {

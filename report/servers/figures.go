@@ -20,7 +20,7 @@ func Figures(s *Server) (out []model.Evidence) {
 	each := sum(s.variable, "sort_buffer_size", "join_buffer_size", "read_buffer_size", "read_rnd_buffer_size", "thread_stack", "binlog_cache_size")
 	peak, most := s.status("max_used_connections"), s.variable("max_connections")
 	add(peak.Known, "connections at the peak", peak.Word()+" of "+most.Word())
-	add(peak.Known, "memory for buffers at that peak, about", phrase.Bytes(shared.V+each.V*peak.V))
+	add(peak.Known && shared.Known, "memory for buffers at that peak, about", phrase.Bytes(shared.V+each.V*peak.V))
 	add(most.Known, "memory for buffers with all connections, about", phrase.Bytes(shared.V+each.V*most.V))
 	locks := sum(s.status, "com_backup", "com_lock_instance", "com_lock_tables_for_backup")
 	add(locks.Known, "statements that lock for a backup", locks.Word())
