@@ -119,7 +119,7 @@ type slowPoller struct {
 	wake    chan *model.Sample
 	again   chan model.Subject
 	results chan<- slowResult
-	failed  map[string][]string // what links have stopped at, by their place and error
+	failed  map[string]failure // what links have stopped at, by their place and error
 }
 
 // slowResult is one subject, read or failed to be read.
@@ -214,30 +214,39 @@ func (p *slowPoller) read(ctx context.Context, s **ask.Session, c *cadence, wait
 	return &r.sample.Slow, true
 }
 
-// readFailed adds to broken links what they have stopped at. It asks once for each stop: a statement in a relay log may
+// readFailed adds to broken links what they have stopped at. It gives up after a few attempts: a statement in a relay log may
 // be too large for the connection, and that must not cost the reading.
 func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []model.Source) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	before := p.failed
-	p.failed = map[string][]string{}
+	p.failed = map[string]failure{}
 	for i := range links {
 		l := &links[i]
 		if l.SQLError.Code == 0 || l.Applies != model.Off {
 			continue
 		}
 		stop := l.Connection + l.Executed.String() + l.SQLError.Text
-		var asked bool
-		if l.Failed, asked = before[stop]; !asked && *s != nil {
+		f := before[stop]
+		if f.does == nil && f.attempts < mostAttempts && *s != nil {
 			var err error
-			if l.Failed, err = (*s).Failed(ctx, l); ask.Broken(err) {
+			f.attempts++
+			if f.does, err = (*s).Failed(ctx, l); ask.Broken(err) {
 				(*s).Close()
 				*s = nil
 			}
 		}
-		p.failed[stop] = l.Failed
+		l.Failed, p.failed[stop] = f.does, f
 	}
 }
+
+// failure is what a link has stopped at, and how often that was asked.
+type failure struct {
+	does     []string
+	attempts int
+}
+
+const mostAttempts = 3
 
 // errElsewhere is for an address that leads now to one server and now to another.
 var errElsewhere = errors.New("a different server answers at this address")

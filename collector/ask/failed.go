@@ -35,7 +35,11 @@ func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error)
 		},
 		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r Row) {
-			all = append(all, logged{kind: r.Text(0, 40), info: sqltext.HideSecrets(r.Text(1, 300)), end: r.Num(2).Word()})
+			kind, info := r.Text(0, 40), r.Text(1, 300)
+			if kind == "Rows_query" { // MySQL shows it as a comment; in any other, that mark is the client's
+				info = strings.TrimPrefix(info, "# ")
+			}
+			all = append(all, logged{kind, sqltext.HideSecrets(info), r.Num(2).Word()})
 		},
 	}, &model.Sample{}, relayEvents)
 	return failedAmong(all, l), err
@@ -50,29 +54,37 @@ var endPosition = regexp.MustCompile(`end_log_pos (\d+)`)
 // one. An error that names no position is that of a statement, which it quotes itself.
 func failedAmong(all []logged, l *model.Source) (does []string) {
 	named := endPosition.FindStringSubmatch(l.SQLError.Text)
-	found, annotated := false, false
-	for _, e := range all {
-		if e.kind == "Gtid" || e.kind == "Anonymous_Gtid" {
-			if found {
-				break
-			}
-			does, annotated = nil, false
-		}
-		found = found || named != nil && e.end == named[1]
-		switch _, table, _ := strings.Cut(e.info, " ("); {
-		case e.kind == "Annotate_rows" || e.kind == "Rows_query":
-			does, annotated = append(does, strings.TrimPrefix(e.info, "# ")), true
-		case e.kind == "Query" && e.info != "BEGIN" && e.info != "COMMIT":
-			does = append(does, e.info)
-		case e.kind == "Table_map" && !annotated:
-			does = append(does, "row changes in "+strings.TrimSuffix(table, ")"))
-		}
-	}
-	if !found {
+	first := slices.IndexFunc(all, func(e logged) bool { return named != nil && e.end == named[1] })
+	if first < 0 {
 		return nil
 	}
-	if does = slices.Compact(does); len(does) > mostFailed {
-		does = append(does[:mostFailed], "and more")
+	for first > 0 && !all[first].begins() {
+		first--
 	}
-	return does
+	annotated, whole := false, false
+	for _, e := range all[first+1:] {
+		if whole = e.begins() || e.kind == "Xid" || e.info == "COMMIT"; whole {
+			break
+		}
+		if text := e.does(); text != "" && (e.kind != "Table_map" || !annotated) {
+			does, annotated = append(does, text), e.kind != "Table_map"
+		}
+	}
+	if !whole || len(does) > mostFailed {
+		does = append(does[:min(len(does), mostFailed)], "and more")
+	}
+	return slices.Compact(does)
+}
+
+func (e *logged) begins() bool { return e.kind == "Gtid" || e.kind == "Anonymous_Gtid" }
+
+// does is the statement of an event, or the table whose rows follow.
+func (e *logged) does() string {
+	switch _, table, _ := strings.Cut(e.info, " ("); {
+	case e.kind == "Table_map":
+		return "row changes in " + strings.TrimSuffix(table, ")")
+	case e.kind == "Annotate_rows", e.kind == "Rows_query", e.kind == "Query" && e.info != "BEGIN":
+		return e.info
+	}
+	return ""
 }
