@@ -27,6 +27,9 @@ func TestWhatIsWrongAroundALinkThatShowsNoErrorIsFound(t *testing.T) {
 		}
 		return n
 	}
+	writer := func(name string, links ...model.Source) *model.Node {
+		return set(plain(name, links...), "read_only", "OFF")
+	}
 	unlogged := func() *model.Node { return set(plain("db2", from("db1")), "log_slave_updates", "OFF") }
 	for name, c := range map[string]struct {
 		nodes servers
@@ -41,9 +44,12 @@ func TestWhatIsWrongAroundALinkThatShowsNoErrorIsFound(t *testing.T) {
 		"the applier is missing besides":         {servers{denied("Slave_IO")}, "warning links-unread"},
 		"both threads are there":                 {servers{denied("Slave_IO", "Slave_SQL")}, "notice links-unread"},
 		"a filter on the way into a cluster":     {servers{linked("db2", "", part())}, "notice link-filtered"},
-		"a relay logs its own only":              {servers{plain("db1"), unlogged(), plain("db3", from("db2"))}, "warning partial-log"},
+		"a relay logs its own only":              {servers{writer("db1"), unlogged(), plain("db3", from("db2"))}, "warning partial-log"},
 		"one of two that follow each other does": {servers{plain("db1", from("db2")), unlogged()}, ""},
-		"a relay is writable":                    {servers{plain("db1"), set(plain("db2", from("db1")), "read_only", "OFF"), plain("db3", from("db2"))}, "notice replica-writable"},
+		"a relay is writable":                    {servers{writer("db1"), writer("db2", from("db1")), plain("db3", from("db2"))}, "notice replica-writable"},
+		"it has taken over from its source":      {servers{plain("db1"), writer("db2", from("db1")), plain("db3", from("db2"))}, ""},
+		"the active one of two feeds a third":    {servers{plain("db1", from("db2")), set(unlogged(), "read_only", "OFF"), plain("db3", from("db2"))}, ""},
+		"threads that are not used":              {servers{set(parallel(110803), "slave_parallel_mode", "none")}, ""},
 		"a ring has one writer":                  {servers{ring("db1", "db3"), circular("db2", "db1"), circular("db3", "db2")}, ""},
 	} {
 		if got := ids(linksOf(8, c.nodes...)); got != c.want {

@@ -200,6 +200,7 @@ func Unlogged(n *model.Node) string {
 	switch {
 	case model.ParseFlag(n.Setting("log_bin")) != model.On:
 		return "log_bin is not ON on " + n.Name
+	case n.WithoutGalera() && len(n.Links()) == 0: // it receives nothing that it could leave out
 	case model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.Off:
 		return "log_slave_updates is OFF on " + n.Name
 	}

@@ -18,7 +18,7 @@ var shownVariables = []string{
 	"log_error", "log_output", "log_replica_updates", "log_slave_updates", "max_connections", "max_user_connections", "pxc_maint_mode",
 	"pxc_strict_mode", "read_only", "replica_parallel_workers", "replica_preserve_commit_order", "rpl_semi_sync_master_enabled",
 	"rpl_semi_sync_source_enabled", "server_id", "slave_connections_needed_for_purge",
-	"slave_parallel_threads", "sql_mode", "super_read_only", "sync_binlog", "version",
+	"slave_parallel_mode", "slave_parallel_threads", "sql_mode", "super_read_only", "sync_binlog", "version",
 }
 
 // Variables reads the settings that the collector needs on each server.

@@ -2,6 +2,7 @@ package replication
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -56,7 +57,8 @@ const parallelSafe model.Release = 120101
 // parallelLink finds members that apply a link with several threads where that is unsafe.
 func parallelLink(_ *rule.View, l *link) *model.Finding {
 	server, threads := &l.on.Sample.Server, l.on.Setting("slave_parallel_threads")
-	if !l.into() || l.Idle() || server.Flavour != model.FlavourMariaDB || server.Release >= parallelSafe || model.ParseNum(threads).V < 2 {
+	if !l.into() || l.Idle() || server.Flavour != model.FlavourMariaDB || server.Release >= parallelSafe || model.ParseNum(threads).V < 2 ||
+		strings.EqualFold(l.on.Setting("slave_parallel_mode"), "none") {
 		return nil
 	}
 	return &model.Finding{

@@ -17,8 +17,8 @@ func writableReplica(v *rule.View, l *link) *model.Finding {
 	if !ok || l.into() || model.ParseFlag(value) != model.Off || l.Source != &l.on.Links()[0] {
 		return nil
 	}
-	if v.Whole.Feeds(l.on) && (!l.Running() || slices.ContainsFunc(galera.Upstream(v.Whole, l.on), func(n *model.Node) bool { return v.Whole.LinkFrom(l.on, n) != nil })) {
-		return nil // it has taken over from its source, or is part of a ring
+	if fed := v.Whole.Replicas(l.on); len(fed) > 0 && (!l.Running() || l.from == nil || l.feedsBack(v) || !writtenAbove(v.Whole, l.from, fed...)) {
+		return nil // it may have taken over from its source, or is part of a ring
 	}
 	return &model.Finding{
 		Title: l.on.Name + " is a replica but accepts writes",
@@ -55,12 +55,21 @@ func partialLog(v *rule.View) []model.Finding {
 	return out
 }
 
+// writtenAbove reports whether clients can write to a source or to one of its own sources, apart from some servers and
+// their cluster.
+func writtenAbove(s *model.Snapshot, source *model.Node, but ...*model.Node) bool {
+	return slices.ContainsFunc(galera.Upstream(s, source), func(n *model.Node) bool {
+		same := func(o *model.Node) bool { return o == n || !o.WithoutGalera() && !n.WithoutGalera() }
+		return model.ParseFlag(n.Setting("read_only")) == model.Off && !slices.ContainsFunc(but, same)
+	})
+}
+
 // dependents are the replicas of a server that get the writes of others only through it.
 func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 	for _, r := range s.Replicas(n) {
 		relayed := func(l model.Source) bool {
 			from := s.SourceOf(&l)
-			return l.Running() && from != nil && from != r && s.LinkFrom(from, r) == nil
+			return l.Running() && from != nil && s.LinkFrom(from, r) == nil && writtenAbove(s, from, n, r)
 		}
 		if n.InGroup() || slices.ContainsFunc(n.Links(), relayed) {
 			names = append(names, r.Name)
