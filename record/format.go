@@ -89,19 +89,22 @@ func beginsAsRecording(in io.ReaderAt) bool {
 }
 
 // nextHead finds the first head from an offset on; -1: there is none.
-func nextHead(in io.ReaderAt, from int64) int64 {
+func nextHead(in io.ReaderAt, from int64) (int64, error) {
 	mark := binary.LittleEndian.AppendUint32(nil, skippable)
 	for buf := make([]byte, 64<<10); ; {
-		n, _ := in.ReadAt(buf, from)
+		n, err := in.ReadAt(buf, from)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return -1, err
+		}
 		i := bytes.Index(buf[:n], mark)
 		switch {
 		case i >= 0:
 			if _, _, err := readHead(in, from+int64(i)); err == nil || errors.Is(err, errNewer) {
-				return from + int64(i)
+				return from + int64(i), nil
 			}
 			from += int64(i) + 1
 		case n < len(buf):
-			return -1
+			return -1, nil
 		default:
 			from += int64(n - len(mark))
 		}

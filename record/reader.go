@@ -99,12 +99,12 @@ func scan(file *os.File) (parts []place, end int64, cut error) {
 			continue
 		}
 		// From within the part before: its size may be what is wrong.
-		found := nextHead(file, searched)
+		found, unread := nextHead(file, searched)
 		if found == next {
-			found = nextHead(file, next+1)
+			found, unread = nextHead(file, next+1)
 		}
 		if found < 0 {
-			return parts, end, err
+			return parts, end, cmp.Or(unread, err)
 		}
 		cut, next, searched = fmt.Errorf("a part before byte %d is damaged", found), found, found+1
 	}

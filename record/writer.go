@@ -44,7 +44,7 @@ func Append(path string) (*Writer, error) {
 		return fail(fmt.Errorf("%s: another galeratop is writing it", path))
 	}
 	parts, end, cut := scan(file)
-	if errors.Is(cut, errNewer) {
+	if _, unread := errors.AsType[*os.PathError](cut); unread || errors.Is(cut, errNewer) {
 		return fail(fmt.Errorf("%s was left unchanged: %w", path, cut))
 	}
 	if info, err := file.Stat(); err != nil || info.Size() > 0 && (!beginsAsRecording(file) || len(parts) == 0 && !errors.Is(cut, errCut)) {
