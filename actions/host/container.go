@@ -36,6 +36,9 @@ func (w Way) container() (runtime Way, target []string) {
 			}
 		}
 	}
+	if target != nil && runs("compose") {
+		target = append([]string{"--no-log-prefix"}, target...)
+	}
 	return Way{Prefix: w.Prefix[:max(at, 0)], Through: w.Through}, target
 }
 

@@ -21,6 +21,7 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 	for prefix, want := range map[string]string{
 		"docker exec {host} timeout -k 5 {limit}":      "logs --tail=6000 db1",
 		"docker exec -i -u mysql shop-{host}":          "logs --tail=6000 shop-db1",
+		"docker compose exec -T {host}":                "compose logs --tail=6000 --no-log-prefix db1",
 		"docker -H ssh://{host} exec mariadb":          "-H ssh://db1 logs --tail=6000 mariadb",
 		"kubectl -n shop exec -i {host} -c mariadb --": "-n shop logs --tail=6000 db1 -c mariadb",
 	} {
