@@ -60,6 +60,9 @@ func TestThePaletteFindsAbbreviationsAndOffersWhatWasUsedLast(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press(":", "prvcy", "Enter").Row(0).Has("PRIVACY")
 		s.Press(":", "Enter").Row(0).Lacks("PRIVACY")
+		for _, word := range []string{"alert", "oldest"} {
+			s.Press(":", word, "Enter").Row(-1).Has("no such command")
+		}
 	})
 }
 

@@ -42,7 +42,10 @@ func (m *paletteMode) matches() []console.Action {
 		return out
 	}
 	for _, near := range fuzzy.Find(strings.Join(words, ""), names) {
-		out = append(out, all[near.Index])
+		// Scattered letters are no abbreviation: "alert" must not acknowledge the verdict.
+		if at := near.MatchedIndexes; at[len(at)-1]-at[0] < 2*len(at) {
+			out = append(out, all[near.Index])
+		}
 	}
 	return out
 }
