@@ -11,7 +11,7 @@ func TestReplicasThatWereNeverAskedTakeNoRoomFromMembers(t *testing.T) {
 		s.shows("report-db")
 		for key, title := range map[string]string{"3": "Receive queues", "7": "settings compared"} {
 			s.Press(key)
-			if text := s.shows(title, "db3").text(); strings.Contains(text[strings.Index(text, title):], "report-db") {
+			if _, text, _ := strings.Cut(s.shows(title, "db3").text(), title); strings.Contains(text, "report-db") {
 				t.Errorf("pane %s:\n%s", key, text)
 			}
 		}

@@ -1,9 +1,12 @@
 package ui
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -48,4 +51,51 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 			time.Sleep(100 * time.Millisecond)
 		}
 	}
+}
+
+// The console starts when the member that replicated has died, while the source is being written.
+func TestTheLinkOfADeadMemberIsTakenOverKeyByKey(t *testing.T) {
+	t.Parallel()
+	c := lab.Start(t, 3, lab.WithOption("log_bin", "binlog"), lab.WithOption("log_slave_updates", "ON"))
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	source, err := c.Plain(ctx)
+	actiontest.Must(t, err)
+	source.SetOption("server_id", "99")
+	source.SetOption("gtid_domain_id", "7")
+	actiontest.Must(t, errors.Join(source.Stop(ctx), source.Launch(ctx), source.WaitStatus(ctx, "Slave_running", "OFF")))
+	for _, n := range []*lab.Node{source, c.Node(3)} {
+		does(t, n, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY AUTO_INCREMENT)")
+	}
+	host, port, _ := strings.Cut(source.Address, ":")
+	for _, n := range c.Nodes()[1:] {
+		does(t, n, "SET GLOBAL gtid_slave_pos = '"+actiontest.Scalar(t, source, "SELECT @@gtid_binlog_pos")+"'",
+			"CHANGE MASTER TO MASTER_HOST='"+host+"', MASTER_PORT="+port+", MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos")
+	}
+	actiontest.Must(t, c.Node(2).WaitStatus(ctx, "wsrep_last_committed",
+		actiontest.Scalar(t, c.Node(3), "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'wsrep_last_committed'")))
+	does(t, c.Node(2), "START SLAVE")
+	writing, stop := context.WithCancel(ctx)
+	defer stop()
+	var writer sync.WaitGroup
+	writer.Go(func() {
+		for writing.Err() == nil && source.Exec(ctx, "INSERT INTO moved.t VALUES ()") == nil {
+			time.Sleep(20 * time.Millisecond)
+		}
+	})
+	await := func(query, want string) {
+		for ; actiontest.Scalar(t, c.Node(3), query) != want; time.Sleep(100 * time.Millisecond) {
+			actiontest.Must(t, ctx.Err())
+		}
+	}
+	await("SELECT COUNT(*) > 20 FROM moved.t", "1")
+	c.Node(2).Crash()
+	actiontest.Must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_size", "2"))
+
+	s := onScreen(t, 120, 40, filepath.Join(t.TempDir(), "audit.jsonl"), []string{c.Node(1).Address}, actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
+	s.shows("▶ db3").Press(":", "take-over-replication db3", "Enter").shows("Type db3 and Enter").Press("db3", "Enter").shows("Finished  2 done")
+	stop()
+	writer.Wait()
+	const rows = "SELECT CONCAT(COUNT(*), ' ', SUM(id)) FROM moved.t"
+	await(rows, actiontest.Scalar(t, source, rows))
 }

@@ -94,16 +94,55 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	}
 }
 
+func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
+	t.Parallel()
+	c := cluster.Start(t, 1)
+	planted := func() (out []string) {
+		found := survey(t.Context(), t, c)
+		for i := range found.Findings {
+			if f := &found.Findings[i]; f.Rule == "connections-peak" || strings.HasPrefix(f.About, "faulty") {
+				out = append(out, f.Rule)
+			}
+		}
+		slices.Sort(out)
+		return out
+	}
+	if got := planted(); got != nil {
+		t.Errorf("before: %v", got)
+	}
+	var clients []*ask.Session
+	for range 20 {
+		s, err := dial(t.Context(), c.Node(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		clients = append(clients, s)
+	}
+	for _, s := range clients {
+		s.Close()
+	}
+	if err := c.Node(1).Exec(t.Context(), "CREATE USER faulty@'%'", "GRANT ALL ON *.* TO faulty@'%' WITH GRANT OPTION", "CREATE DATABASE faulty",
+		"SET STATEMENT foreign_key_checks = 0 FOR CREATE TABLE faulty.orphan (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES faulty.gone (id))",
+		"SET GLOBAL max_connections = 23"); err != nil {
+		t.Fatal(err)
+	}
+	if got := planted(); !slices.Equal(got, []string{"all-from-anywhere", "connections-peak", "no-password", "parent-missing"}) {
+		t.Errorf("found %v", got)
+	}
+}
+
+func dial(ctx context.Context, n *cluster.Node) (*ask.Session, error) {
+	cfg := mysql.NewConfig()
+	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.Timeout = "lab", "lab", "tcp", n.Address, 5*time.Second
+	return ask.Open(ctx, cfg)
+}
+
 // survey reads the schemas of the test.
 func survey(ctx context.Context, t *testing.T, c *cluster.Cluster) *report.Checked {
 	t.Helper()
 	v := Survey{Replicas: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" || name == "lonely" }}
 	for _, n := range c.Nodes() {
-		v.Servers = append(v.Servers, &Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
-			cfg := mysql.NewConfig()
-			cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.Timeout = "lab", "lab", "tcp", n.Address, 5*time.Second
-			return ask.Open(ctx, cfg)
-		}})
+		v.Servers = append(v.Servers, &Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) { return dial(ctx, n) }})
 	}
 	defer v.Close()
 	found, err := v.Run(ctx)
