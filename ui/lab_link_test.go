@@ -83,8 +83,9 @@ func TestTheLinkOfADeadMemberIsTakenOverKeyByKey(t *testing.T) {
 			time.Sleep(20 * time.Millisecond)
 		}
 	})
+	answer := func(query string) string { return actiontest.Scalar(t, c.Node(3), query) }
 	await := func(query, want string) {
-		for ; actiontest.Scalar(t, c.Node(3), query) != want; time.Sleep(100 * time.Millisecond) {
+		for ; answer(query) != want; time.Sleep(100 * time.Millisecond) {
 			actiontest.Must(t, ctx.Err())
 		}
 	}
