@@ -1,6 +1,7 @@
 package kill
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -155,7 +156,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		seen.Evidence, seen.Verdict = early, actions.Failed
 	}
 	p := &actions.Plan{
-		Action: "arm-watch-rule", Title: "Arm the watch rule: " + w.Rule.Text, Cluster: s.Cluster,
+		Action: "arm-watch-rule", Title: "Arm the watch rule: " + w.Rule.Text, Cluster: cmp.Or(sess.Cluster, s.Cluster),
 		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen},
 		Effects: []string{
 			"While it is armed, this console kills every match without asking.",
@@ -170,7 +171,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
 	p.Tick = s.Tick
 	if p.Level == actions.LevelCluster {
-		p.Word = s.Cluster
+		p.Word = p.Cluster
 	}
 	if sess.ReadOnly {
 		p.Refused = actions.ReadOnly

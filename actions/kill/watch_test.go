@@ -156,6 +156,9 @@ func TestArmingIsTypedAndInProductionWithTheClustersName(t *testing.T) {
 	if p := PlanWatch(s, actions.Session{}, watch); p.Level != actions.LevelNode || p.Word != "arm" {
 		t.Errorf("level %d, word %q", p.Level, p.Word)
 	}
+	if p := PlanWatch(s, actions.Session{Production: true, Cluster: "ours"}, watch); p.Word != "ours" || p.Cluster != "ours" {
+		t.Errorf("with a configured name: word %q, logged for %q", p.Word, p.Cluster)
+	}
 	if p := PlanWatch(s, actions.Session{Production: true}, watch); p.Level != actions.LevelCluster || p.Word != "shop-prod" {
 		t.Errorf("in production level %d, word %q", p.Level, p.Word)
 	}
