@@ -39,3 +39,9 @@ func (w *Written) Setting(name string) settings.FileSetting {
 	}
 	return settings.FileSettingOf(w.Written.Value.Values, name)
 }
+
+// Capacity reads the memory, disk and SST options of a node's host.
+func (h *Hosts) Capacity(ctx context.Context, n *model.Node) host.Capacity {
+	name, facts := h.Of(n)
+	return host.ReadCapacity(ctx, h.Way, name, facts)
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -14,12 +15,12 @@ import (
 
 // healthChecks are what galeratop report and galeratop verify do, for the Health pane. kept is where a comparison that
 // was left goes on.
-func healthChecks(to driver, private bool, col *collector.Collector, kept func(*model.Snapshot) *verify.Store) []*console.HealthCheck {
+func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.Collector, kept func(*model.Snapshot) *verify.Store) []*console.HealthCheck {
 	return []*console.HealthCheck{
 		{
 			Key: "c", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
-				found, err := survey(ctx, to, private, s, nil, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
+				found, err := survey(ctx, to, hosts, private, s, nil, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
 				if err != nil {
 					return nil, err
 				}

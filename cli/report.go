@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
@@ -114,7 +115,8 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 // gatherReport reads the schemas while it goes on watching the cluster: some findings of the console take time to confirm.
 func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
-	col := collectorOf(t, hostsOf(t))
+	hosts := hostsOf(t)
+	col := collectorOf(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
@@ -127,7 +129,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 		return nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
 	}
 	progress := a.progress()
-	found, err := survey(ctx, t.Driver, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
+	found, err := survey(ctx, t.Driver, &hosts, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
 		progress.show(fmt.Sprintf("reading schema %d of %d: %s", done+1, all, name))
 	})
 	progress.clear()
@@ -186,16 +188,20 @@ func surveyed(s *model.Snapshot) []*model.Node {
 type driver = func(address string) (*mysql.Config, error)
 
 // survey reads the schemas of a cluster; with no patterns all. private: accounts get pseudonyms.
-func survey(ctx context.Context, to driver, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
+func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
 	nodes := surveyed(s)
 	if len(nodes) == 0 {
 		return &report.Checked{Gaps: []report.Gap{{What: "all schemas", Why: "no server answers"}}}, nil
 	}
 	v := gather.Survey{Replicas: !s.PlainOnly(), Progress: progress, Done: done}
 	server := func(n *model.Node) *gather.Server {
-		return &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
+		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)
 		}}
+		if hosts.Known() {
+			one.Host = func(ctx context.Context) host.Capacity { return hosts.Capacity(ctx, n) }
+		}
+		return one
 	}
 	for _, n := range nodes {
 		v.Servers = append(v.Servers, server(n))

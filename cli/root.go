@@ -47,7 +47,8 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	if err != nil {
 		return err
 	}
-	c := collectorOf(t, hostsOf(t))
+	hosts := hostsOf(t)
+	c := collectorOf(t, hosts)
 	first, stop, err := start(ctx, c, t, wait)
 	if err != nil {
 		return err
@@ -60,8 +61,8 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	return a.console(ctx, c, screen{
 		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hostsOf(t), apart: apart.Usual(),
-		health: healthChecks(t.Driver, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: ownPrograms(t),
+		hosts: hosts, apart: apart.Usual(),
+		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: ownPrograms(t),
 		past: past, notice: notice, history: t.History,
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
+	"github.com/galeratop/galeratop/report/servers"
 )
 
 func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
@@ -38,7 +39,7 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, g := range found.Gaps {
-			if !slices.Equal(g.Checks, []string{"unused-index"}) { // its servers have not run for a week
+			if !slices.Equal(g.Checks, []string{"unused-index"}) && !slices.Contains(g.Checks, servers.MemoryShort) { // no week of uptime, and no way to the hosts
 				t.Errorf("%s: %s is not checked: %s", flavour, g.What, g.Why)
 			}
 		}

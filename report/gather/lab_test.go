@@ -10,7 +10,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
@@ -45,13 +47,7 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema())
 	ctx, enough := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(enough)
-	run := func(n int, statements ...string) { // on one connection
-		t.Helper()
-		if err := c.Node(n).Exec(ctx, statements...); err != nil {
-			t.Fatal(err)
-		}
-	}
-	run(1, faulty...)
+	run(t, c.Node(1), faulty...)
 	found := survey(ctx, t, c)
 	want := []string{
 		"cascades faulty.child.down", "collations faulty.code", "definer-gone faulty.view1", "duplicate-index faulty.child.twice", "ids-run-out faulty.history", "ids-run-out faulty.ids",
@@ -71,7 +67,7 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	mended := 0
 	for _, f := range found.Findings {
 		if f.SQL != "" && strings.HasPrefix(f.About, "faulty.") {
-			run(1, f.SQL)
+			run(t, c.Node(1), f.SQL)
 			mended++
 		}
 	}
@@ -83,7 +79,7 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	if !strings.Contains(definition, "`id` bigint(20) unsigned NOT NULL INVISIBLE AUTO_INCREMENT COMMENT 'it''s, `id` too',") {
 		t.Errorf("on the other node it is now %s", definition)
 	}
-	run(2, "SET SESSION wsrep_on = OFF", "ALTER TABLE sound.keyed ADD COLUMN only_here INT", "CREATE DATABASE lonely", "CREATE TABLE lonely.t (id INT PRIMARY KEY)")
+	run(t, c.Node(2), "SET SESSION wsrep_on = OFF", "ALTER TABLE sound.keyed ADD COLUMN only_here INT", "CREATE DATABASE lonely", "CREATE TABLE lonely.t (id INT PRIMARY KEY)")
 	found = survey(ctx, t, c)
 	want = []string{
 		"cascades faulty.child.down", "collations faulty.code", "definer-gone faulty.view1", "duplicate-index faulty.parent.n", // now that it is unique
@@ -94,55 +90,27 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
-	t.Parallel()
-	c := cluster.Start(t, 1)
-	planted := func() (out []string) {
-		found := survey(t.Context(), t, c)
-		for i := range found.Findings {
-			if f := &found.Findings[i]; f.Rule == "connections-peak" || strings.HasPrefix(f.About, "faulty") {
-				out = append(out, f.Rule)
-			}
-		}
-		slices.Sort(out)
-		return out
-	}
-	if got := planted(); got != nil {
-		t.Errorf("before: %v", got)
-	}
-	var clients []*ask.Session
-	for range 20 {
-		s, err := dial(t.Context(), c.Node(1))
-		if err != nil {
-			t.Fatal(err)
-		}
-		clients = append(clients, s)
-	}
-	for _, s := range clients {
-		s.Close()
-	}
-	if err := c.Node(1).Exec(t.Context(), "CREATE USER faulty@'%'", "GRANT ALL ON *.* TO faulty@'%' WITH GRANT OPTION", "CREATE DATABASE faulty",
-		"SET STATEMENT foreign_key_checks = 0 FOR CREATE TABLE faulty.orphan (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES faulty.gone (id))",
-		"SET GLOBAL max_connections = 23"); err != nil {
-		t.Fatal(err)
-	}
-	if got := planted(); !slices.Equal(got, []string{"all-from-anywhere", "connections-peak", "no-password", "parent-missing"}) {
-		t.Errorf("found %v", got)
-	}
-}
-
 func dial(ctx context.Context, n *cluster.Node) (*ask.Session, error) {
 	cfg := mysql.NewConfig()
 	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.Timeout = "lab", "lab", "tcp", n.Address, 5*time.Second
+	cfg.TLSConfig = "preferred"
 	return ask.Open(ctx, cfg)
 }
 
 // survey reads the schemas of the test.
-func survey(ctx context.Context, t *testing.T, c *cluster.Cluster) *report.Checked {
+func survey(ctx context.Context, t *testing.T, c *cluster.Cluster, changes ...func(*Survey)) *report.Checked {
 	t.Helper()
 	v := Survey{Replicas: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" || name == "lonely" }}
 	for _, n := range c.Nodes() {
-		v.Servers = append(v.Servers, &Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) { return dial(ctx, n) }})
+		v.Servers = append(v.Servers, &Server{
+			Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) { return dial(ctx, n) },
+			Host: func(ctx context.Context) host.Capacity {
+				return actiontest.LabHosts(c).Capacity(ctx, &model.Node{Address: n.Address, Sample: &model.Sample{Server: model.Server{Flavour: model.FlavourMariaDB}}})
+			},
+		})
+	}
+	for _, change := range changes {
+		change(&v)
 	}
 	defer v.Close()
 	found, err := v.Run(ctx)

@@ -2,6 +2,7 @@ package gather
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -45,11 +46,11 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 	}
 	all := make([]servers.Query, 0, len(sums))
 	for _, q := range sums {
-		if q.Total > time.Second {
+		if q.Total > time.Second || q.Errors > 0 { // failing is quick
 			all = append(all, *q)
 		}
 	}
 	all = servers.Costly(all, len(all))
-	out.Queries = all[:min(len(all), costly)]
+	out.Queries = slices.DeleteFunc(slices.Clone(all[:min(len(all), costly)]), func(q servers.Query) bool { return q.Total <= time.Second })
 	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, all, v.Replicas, "")...)
 }

@@ -29,7 +29,8 @@ type Survey struct {
 	// Done are the schemas that were read in full, by name. Those that it has at the start are not read again.
 	Done map[string]*report.Checked
 
-	common schema.Scope // what all schemas are judged with
+	common  schema.Scope  // what all schemas are judged with
+	settled time.Duration // see servers.Server; tests cannot wait an hour
 }
 
 // Close ends all connections.
@@ -110,7 +111,7 @@ func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 	if err != nil {
 		out.Gaps = append(out.Gaps, gap("auto_increment_increment", err, ""))
 	}
-	server := &lead.session.Server
+	server := lead.is()
 	s.MariaDB = server.Flavour == model.FlavourMariaDB
 	s.Invisible = s.MariaDB && server.Release >= 100600 || !s.MariaDB && server.Release >= 80023
 	accounts := map[string]bool{}

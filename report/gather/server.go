@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
@@ -17,6 +18,7 @@ import (
 type Server struct {
 	Name string
 	Dial func(context.Context) (*ask.Session, error)
+	Host func(context.Context) host.Capacity // nil: no command can be run there
 
 	session *ask.Session
 }

@@ -1,10 +1,13 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
@@ -14,9 +17,9 @@ import (
 func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	now := v.common.Now
 	for i, s := range v.Servers {
-		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account}
+		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, Settled: v.settled}
 		into := func(m map[string]string) func(ask.Row) {
-			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 4096) }
+			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 16<<10) }
 		}
 		err := s.rows(ctx, "SHOW GLOBAL STATUS", into(c.Status))
 		if err == nil {
@@ -29,14 +32,46 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 		if i == 0 {
 			c.Accounts = v.accounts(ctx, out)
 		}
+		v.host(ctx, s, c, out)
 		out.Findings = append(out.Findings, servers.Judge(c, v.Replicas)...)
 		out.Figures = append(out.Figures, servers.Figures(c)...)
+		if c.HidesCertificate() {
+			out.Gaps = append(out.Gaps, report.Gap{What: "when the certificate of " + s.Name + " expires", Why: "the connection to it is not encrypted", Checks: []string{"certificate-ends"}})
+		}
 		if checks := c.TooEarly(); checks != nil {
 			out.Gaps = append(out.Gaps, report.Gap{What: "whether the caches, logs and appliers of " + s.Name + " suffice", Why: "it has run for less than an hour", Checks: checks})
 		}
-		if free, known := s.free(ctx, c.Variables["datadir"]); known {
-			out.Free = append(out.Free, report.Free{Node: s.Name, Bytes: free})
-		}
+	}
+}
+
+// host adds what only the host of a server knows, and lists the rest as not checked.
+func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *report.Checked) {
+	const none = "no host_command is configured"
+	c.Host = &host.Capacity{}
+	c.Host.Memory.Unknown, c.Host.Disk.Unknown, c.Host.SST.Unknown = none, none, none
+	if s.Host != nil {
+		*c.Host = s.Host(ctx)
+	}
+	var what, checks []string
+	why := c.Host.Memory.Unknown
+	if why != "" {
+		what, checks = append(what, "memory"), append(checks, servers.MemoryShort)
+	}
+	free, known := c.Host.Disk.Value.Free, c.Host.Disk.Known()
+	if !known {
+		free, known = s.free(ctx, c.Variables["datadir"])
+	}
+	if known {
+		out.Free = append(out.Free, report.Free{Node: s.Name, Bytes: free})
+	} else {
+		what, why = append(what, "free disk space"), cmp.Or(why, c.Host.Disk.Unknown)
+	}
+	if _, known := c.SSTEncrypted(); v.Replicas && !known {
+		what, checks = append(what, "SST encryption"), append(checks, servers.SSTInClear)
+		why = cmp.Or(why, c.Host.SST.Unknown, "galeratop does not know the options of its SST method")
+	}
+	if what != nil {
+		out.Gaps = append(out.Gaps, report.Gap{What: phrase.And(what) + " on " + s.Name, Why: why, Checks: checks})
 	}
 }
 

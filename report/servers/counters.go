@@ -1,11 +1,13 @@
 package servers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -19,10 +21,12 @@ type Server struct {
 	Variables map[string]string              // the same
 	Accounts  []Account                      // nil: not read
 	Account   func(user, host string) string // how an account is written; nil: as it is
+	Host      *host.Capacity                 // nil: not read
+	Settled   time.Duration                  // the uptime from which its averages count; 0: an hour
 }
 
 // Checks are all of them.
-var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, trustChecks)
+var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, hostChecks, trustChecks)
 
 type (
 	scan  = check.Check[*Server]
@@ -32,12 +36,12 @@ type (
 // Judge runs all checks over a server.
 func Judge(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s, cluster, "") }
 
-// settled is how long a server has to run before its averages mean something.
-const settled = time.Hour
+// settled reports whether the server has run long enough for its averages to mean something.
+func (s *Server) settled() bool { return s.up() >= cmp.Or(s.Settled, time.Hour) }
 
 // TooEarly are the checks that cannot run yet, since the server has not been counting for long enough.
 func (s *Server) TooEarly() []string {
-	if s.up() >= settled {
+	if s.settled() {
 		return nil
 	}
 	return append(check.IDs(cacheChecks), "few-appliers")
@@ -51,7 +55,7 @@ func (s *Server) up() time.Duration { return time.Duration(s.status("uptime").Or
 // rate is how fast a counter has grown since the start, a second; unknown until that is long ago.
 func (s *Server) rate(name string) model.Real {
 	n := s.status(name)
-	if !n.Known || s.up() < settled {
+	if !n.Known || !s.settled() {
 		return model.Real{}
 	}
 	return model.R(float64(n.V) / s.up().Seconds())

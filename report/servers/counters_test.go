@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -19,7 +20,7 @@ func TestServersThatAreTooSmallOrTooOpenAreFound(t *testing.T) {
 	}
 	set := map[string]string{
 		"max_connections": "151", "open_files_limit": "32768", "innodb_log_file_size": "100663296", "table_open_cache": "2000", "have_ssl": "YES", "wsrep_slave_threads": "1",
-		"wsrep_provider_options": "base_port = 4567; socket.ssl = YES",
+		"wsrep_provider_options": "base_port = 4567; socket.checksum = 2; socket.ssl = YES",
 	}
 	for _, c := range []struct{ name, key, value, want string }{
 		{"all is well", "", "", ""},
@@ -33,7 +34,7 @@ func TestServersThatAreTooSmallOrTooOpenAreFound(t *testing.T) {
 		{"tables on disk", "created_tmp_disk_tables", "9000000", "disk-tables"},
 		{"a certificate for another week", "ssl_server_not_after", "Dec 25 00:00:00 2026 GMT", "certificate-ends"},
 		{"no encryption", "have_ssl", "DISABLED", "no-tls"},
-		{"the group in clear", "wsrep_provider_options", "socket.ssl = NO", "group-in-clear"},
+		{"the group in clear", "wsrep_provider_options", "socket.checksum = 2", "group-in-clear"},
 	} {
 		s := &Server{Node: "db1", Now: time.Date(2026, 12, 18, 0, 0, 0, 0, time.UTC), Status: maps.Clone(well), Variables: maps.Clone(set)}
 		if _, counted := well[c.key]; counted {
@@ -81,6 +82,28 @@ func TestStatementsThatHurtAClusterAreFound(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: found %v", q.Text, got)
+		}
+	}
+}
+
+func TestEachSSTMethodHasItsOwnWayToEncrypt(t *testing.T) {
+	for _, c := range []struct {
+		method    string
+		options   host.SSTEncryption
+		is, known bool
+	}{
+		{"rsync", host.SSTEncryption{}, false, true},
+		{"rsync", host.SSTEncryption{Keyed: true}, true, true},
+		{"rsync", host.SSTEncryption{Keyed: true, Mode: "DISABLED"}, false, true},
+		{"mariabackup", host.SSTEncryption{Keyed: true}, false, true},
+		{"mariabackup", host.SSTEncryption{Keyed: true, Mode: "VERIFY_CA"}, true, true},
+		{"xtrabackup-v2", host.SSTEncryption{Encrypt: true}, true, true},
+		{"clone", host.SSTEncryption{}, false, false},
+	} {
+		s := &Server{Variables: map[string]string{"wsrep_sst_method": c.method}, Host: &host.Capacity{}}
+		s.Host.SST.Value = c.options
+		if is, known := s.SSTEncrypted(); is != c.is || known != c.known {
+			t.Errorf("%s with %+v: encrypted %v, known %v", c.method, c.options, is, known)
 		}
 	}
 }

@@ -16,12 +16,14 @@ func Figures(s *Server) (out []model.Evidence) {
 			out = append(out, check.Fact(s.Node, what, value))
 		}
 	}
-	shared := sum(s.variable, "innodb_buffer_pool_size", "innodb_log_buffer_size", "key_buffer_size", "aria_pagecache_buffer_size", "query_cache_size")
-	each := sum(s.variable, "sort_buffer_size", "join_buffer_size", "read_buffer_size", "read_rnd_buffer_size", "thread_stack", "binlog_cache_size")
 	peak, most := s.status("max_used_connections"), s.variable("max_connections")
 	add(peak.Known, "connections at the peak", peak.Word()+" of "+most.Word())
-	add(peak.Known && shared.Known, "memory for buffers at that peak, about", phrase.Bytes(shared.V+each.V*peak.V))
-	add(most.Known, "memory for buffers with all connections, about", phrase.Bytes(shared.V+each.V*most.V))
+	add(s.buffers(peak).Known, "memory for buffers at that peak, about", phrase.Bytes(s.buffers(peak).V))
+	add(s.buffers(most).Known, "memory for buffers with all connections, about", phrase.Bytes(s.buffers(most).V))
+	if h := s.Host; h != nil {
+		add(h.Memory.Known(), "memory of the host", phrase.Bytes(h.Memory.Value))
+		add(h.Disk.Known(), "free disk space", phrase.Bytes(h.Disk.Value.Free)+" of "+phrase.Bytes(h.Disk.Value.Size))
+	}
 	locks := sum(s.status, "com_backup", "com_lock_instance", "com_lock_tables_for_backup")
 	add(locks.Known, "statements that lock for a backup", locks.Word())
 	add(true, "innodb_flush_log_at_trx_commit", s.Variables["innodb_flush_log_at_trx_commit"])

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,6 +57,11 @@ var trustChecks = []scan{
 		},
 		Find: groupInClear,
 	},
+}
+
+// HidesCertificate reports whether the server has one, but did not show it: it does on encrypted connections only.
+func (s *Server) HidesCertificate() bool {
+	return s.Variables["ssl_cert"] != "" && s.Variables["have_ssl"] == "YES" && s.Status["ssl_server_not_after"] == ""
 }
 
 func certificateEnds(s *Server) []fault {
@@ -114,8 +120,8 @@ func noTLS(s *Server) []fault {
 
 func groupInClear(s *Server) []fault {
 	options := model.ProviderOptions(s.Variables["wsrep_provider_options"])
-	value, known := options["socket.ssl"]
-	if !known || !slices.Contains([]string{"no", "0", "false", "off"}, strings.ToLower(value)) {
+	value := cmp.Or(options["socket.ssl"], "not set") // Galera lists it only once it is configured
+	if options["socket.checksum"] == "" || !slices.Contains([]string{"not set", "no", "0", "false", "off"}, strings.ToLower(value)) {
 		return nil
 	}
 	return []fault{{

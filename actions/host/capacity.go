@@ -1,0 +1,60 @@
+package host
+
+import (
+	"context"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Capacity is what the health report asks of a host, because no server knows it.
+type Capacity struct {
+	Memory Part[int64] // bytes
+	Disk   Part[Disk]
+	SST    Part[SSTEncryption]
+}
+
+// SSTEncryption is what the option files tell the SST scripts about encryption.
+type SSTEncryption struct {
+	Mode    string // ssl-mode in upper case; "": not set
+	Encrypt bool   // the backup tool's option of that name
+	Keyed   bool   // a certificate is named
+}
+
+// ReadCapacity reads a host. It changes nothing there.
+func ReadCapacity(ctx context.Context, w Way, name string, facts Facts) Capacity {
+	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+	return Capacity{Memory: r.memory(), Disk: r.disk(r.dataDir(r.options())), SST: r.sstEncryption()}
+}
+
+func (r *reader) memory() Part[int64] {
+	text, err := r.run("cat", "/proc/meminfo")
+	if err != nil {
+		return because[int64](err)
+	}
+	if words := strings.Fields(text); len(words) > 1 && words[0] == "MemTotal:" {
+		if kb := model.ParseNum(words[1]).V; kb > 0 && kb < 1<<50 {
+			return known(kb << 10)
+		}
+	}
+	return unknown[int64]("/proc/meminfo has no MemTotal")
+}
+
+func (r *reader) sstEncryption() Part[SSTEncryption] {
+	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", "mysqld", "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
+	if err != nil {
+		return because[SSTEncryption](err)
+	}
+	var e SSTEncryption
+	eachOption(text, func(name, value string) {
+		switch name {
+		case "ssl_mode":
+			e.Mode = strings.ToUpper(model.Printable(value, 32))
+		case "encrypt":
+			e.Encrypt = value != "0"
+		case "tcert", "ssl_cert", "ssl_server_cert":
+			e.Keyed = e.Keyed || value != ""
+		}
+	})
+	return known(e)
+}

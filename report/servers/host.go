@@ -1,0 +1,88 @@
+package servers
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/report/check"
+)
+
+// The checks that need a server's host.
+const (
+	MemoryShort = "memory-short"
+	SSTInClear  = "sst-in-clear"
+)
+
+var hostChecks = []scan{
+	{
+		Kind: check.Kind{
+			ID: MemoryShort, Name: "Servers that may need more memory than their hosts have", Level: model.LevelWarning,
+			Why: "A node that swaps slows all writers through flow control. If the kernel kills it, its clients move to the next node, which has the same settings.",
+		},
+		Find: memoryShort,
+	},
+	{
+		Kind: check.Kind{
+			ID: SSTInClear, Name: "State transfers without encryption", Level: model.LevelNotice, Group: true,
+			Why: "An SST sends all data over the network, password hashes included. Encrypting the group traffic does not cover it.",
+		},
+		Find: sstInClear,
+	},
+}
+
+// buffers is roughly the memory that the server takes with so many busy connections.
+func (s *Server) buffers(connections model.Num) model.Num {
+	shared := sum(s.variable, "innodb_buffer_pool_size", "innodb_log_buffer_size", "key_buffer_size", "aria_pagecache_buffer_size", "query_cache_size")
+	each := sum(s.variable, "sort_buffer_size", "join_buffer_size", "read_buffer_size", "read_rnd_buffer_size", "thread_stack", "binlog_cache_size")
+	return model.Num{V: shared.V + each.V*connections.V, Known: shared.Known && connections.Known}
+}
+
+// memoryShort goes by the peak that was seen: max_connections is often set far above any use.
+func memoryShort(s *Server) []fault {
+	needs := s.buffers(s.status("max_used_connections"))
+	if s.Host == nil || !s.Host.Memory.Known() || !needs.Known || needs.V <= s.Host.Memory.Value {
+		return nil
+	}
+	return []fault{{
+		Object: s.Node, Title: fmt.Sprintf("The buffers of %s can take %s; its host has %s", s.Node, phrase.Bytes(needs.V), phrase.Bytes(s.Host.Memory.Value)),
+		Proof: s.proof("Max_used_connections", "innodb_buffer_pool_size"),
+		Do:    []string{"Lower innodb_buffer_pool_size or the per-connection buffers (sort, join, read), or add memory."},
+	}}
+}
+
+// SSTEncrypted follows the SST scripts: rsync uses any certificate it finds, the backup tools only when told to.
+func (s *Server) SSTEncrypted() (is, known bool) {
+	if on, _ := model.ParseBool(s.Variables["pxc_encrypt_cluster_traffic"]); on {
+		return true, true
+	}
+	if s.Host == nil || !s.Host.SST.Known() {
+		return false, false
+	}
+	e, method := s.Host.SST.Value, s.Variables["wsrep_sst_method"]
+	required := e.Mode != "" && e.Mode != "DISABLED"
+	switch {
+	case strings.HasPrefix(method, "rsync"):
+		return required || e.Mode == "" && (e.Keyed || s.Variables["ssl_cert"] != ""), true
+	case method == "mariabackup":
+		return required || e.Encrypt, true
+	case strings.HasPrefix(method, "xtrabackup"):
+		return e.Encrypt, true
+	}
+	return false, false
+}
+
+func sstInClear(s *Server) []fault {
+	if is, known := s.SSTEncrypted(); is || !known {
+		return nil
+	}
+	return []fault{{
+		Object: s.Node, Title: "An SST to or from " + s.Node + " is not encrypted",
+		Proof: []model.Evidence{check.Fact(s.Node, "wsrep_sst_method", s.Variables["wsrep_sst_method"])},
+		Do: []string{
+			"Under [sst], set ssl-ca, ssl-cert, ssl-key and ssl-mode=VERIFY_CA (xtrabackup: encrypt=4); rsync also needs stunnel.",
+			"Change all nodes before the next SST: it fails if donor and joiner disagree.",
+		},
+	}}
+}
