@@ -117,7 +117,7 @@ func (h *History) add(line *AuditLine, at map[string]int) {
 	if line.Event == "intent" && line.Plan != nil {
 		r := PastRun{ID: line.Run, Action: line.Action, Title: line.Plan.Title, Part: line.Plan.Part, Began: line.At, Last: line.At}
 		if c := line.Console; c != nil {
-			r.User, r.Host, r.PID = c.User, c.Host, c.PID
+			r.User, r.Host, r.PID = cmp.Or(c.Sudo, c.User), c.Host, c.PID
 		}
 		for _, s := range line.Plan.Steps {
 			r.Steps = append(r.Steps, PastStep{Node: s.Node, Text: s.Text, Stage: Waiting.String()})

@@ -140,3 +140,26 @@ func TestAProcedureIsReadAsItWasToldLast(t *testing.T) {
 		t.Errorf("%+v", h.Procedures)
 	}
 }
+
+func TestTheLogIsFollowedThroughHalfLinesAndRotation(t *testing.T) {
+	a := auditIn(t)
+	tail, other := Tail{Path: a.Path, Cluster: "shop"}, Tail{Path: a.Path, Cluster: "another"}
+	run := begun(t, a, "restart")
+	line, err := os.ReadFile(a.Path)
+	must(t, err)
+	must(t, os.WriteFile(a.Path, line[:20], 0o600))
+	if got := tail.Runs(); got != nil {
+		t.Fatalf("of half a line: %+v", got)
+	}
+	must(t, os.WriteFile(a.Path, line, 0o600))
+	first := tail.Runs()
+	if len(first) != 1 || tail.Runs() != nil || other.Runs() != nil {
+		t.Fatalf("of one line: %+v", first)
+	}
+	must(t, os.Rename(a.Path, a.Path+".1"))
+	must(t, run.end(Result{Stage: Done}, time.Second))
+	begun(t, a, "start")
+	if got := tail.Runs(); len(got) != 2 || !got[0].Ended || got[1].Ended || first[0].Ended {
+		t.Errorf("after the rotation: %+v", got)
+	}
+}

@@ -122,6 +122,7 @@ func (s *screen) changes(o *console.Options) (notice string) {
 	o.Recovery = &recovery.Assistant{Runner: o.Runner, Hosts: &s.hosts, Session: session}
 	o.Rolling = &rolling.Assistant{Runner: o.Runner, Hosts: &s.hosts, Audit: audit, Session: session}
 	o.Bundle = s.bundle(audit)
+	o.Audited = (&actions.Tail{Path: audit.Path, Cluster: s.cluster}).Runs
 	return ""
 }
 

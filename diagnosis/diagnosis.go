@@ -37,6 +37,7 @@ type sighting struct {
 	missing int // snapshots in a row that did not, since it was confirmed
 	said    bool
 	told    bool // of, as an event
+	peak    model.Level
 }
 
 // NewDiagnosis follows a cluster by all rules.
@@ -120,7 +121,7 @@ func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 		d.seen[f.ID()] = x
 	}
 	f.Since = x.Since
-	x.Finding = f
+	x.Finding, x.peak = f, max(x.peak, f.Level)
 	x.shown++
 	x.missing = 0
 	if !x.said && x.shown >= max(r.Confirm, 1) {
@@ -128,7 +129,7 @@ func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 	if x.said && !x.told && !d.covered(x) {
 		x.told = true
-		d.tell(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes})
+		d.tell(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes, Rule: f.Rule})
 	}
 }
 
@@ -155,7 +156,7 @@ func (d *Diagnosis) forget(found map[model.FindingID]bool, now time.Time) {
 		delete(d.seen, key)
 		if x.told {
 			d.tell(model.Event{
-				At: now, Kind: model.EventCleared, Level: model.LevelOK, Nodes: x.Nodes,
+				At: now, Kind: model.EventCleared, Level: model.LevelOK, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
 				Text: "over after " + phrase.Span(now.Sub(x.Since)) + ": " + x.Title, Lasted: now.Sub(x.Since),
 			})
 		}

@@ -13,6 +13,8 @@ type Event struct {
 	Text   string        `json:"text"`
 	Nodes  []string      `json:"nodes,omitempty"`     // IDs
 	Lasted time.Duration `json:"lasted_ns,omitempty"` // of what ended
+	Rule   string        `json:"rule,omitempty"`      // of a finding that appeared or was cleared
+	Peak   Level         `json:"peak,omitempty"`      // the worst level of a finding that was cleared
 }
 
 // EventKind groups events, for filters.
@@ -30,4 +32,9 @@ const (
 	EventConfig   EventKind = "config"   // a variable changed
 	EventLink     EventKind = "link"     // a node stopped or began to answer
 	EventConsole  EventKind = "console"  // this console itself
+
+	// These are not in snapshots: the console adds them.
+	EventAction   EventKind = "action"   // from the audit log
+	EventCheck    EventKind = "check"    // of schemas or rows, when it ends
+	EventIncident EventKind = "incident" // stands for several events
 )

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -140,6 +141,7 @@ type (
 		*model.Snapshot
 		acks    []diagnosis.Ack
 		threads record.Threads
+		audited []actions.PastRun // nil: as before
 	}
 	endedMsg  struct{}
 	secondMsg struct{}
@@ -152,7 +154,11 @@ func (s *shell) wait() tea.Msg {
 		if !ok {
 			return endedMsg{}
 		}
-		return snapshotMsg{snap, acksOf(s.Opt.Acks, snap), record.Pack(snap)}
+		msg := snapshotMsg{Snapshot: snap, acks: acksOf(s.Opt.Acks, snap), threads: record.Pack(snap)}
+		if s.Opt.Audited != nil {
+			msg.audited = s.Opt.Audited()
+		}
+		return msg
 	case <-s.clock.C:
 		return secondMsg{}
 	case <-s.Ctx.Done():
@@ -195,6 +201,9 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	switch msg := msg.(type) {
 	case snapshotMsg:
 		s.raw, s.acks = msg.Snapshot, msg.acks
+		if msg.audited != nil {
+			s.Audited = msg.audited
+		}
 		rewound := s.rewind(s.raw)
 		cmd := s.take(diagnosis.Acknowledged(s.raw, s.acks))
 		s.past.Add(s.Latest, msg.threads, s.Newest)

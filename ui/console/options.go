@@ -32,6 +32,8 @@ type Options struct {
 	Notice     string // one line shown at the start until a key is pressed
 	// Acks stores which findings were acknowledged; nil for a recording.
 	Acks Acks
+	// Audited are the latest runs in the audit log, nil while it has nothing new. It reads a file. None for a recording.
+	Audited func() []actions.PastRun
 	// Inspector examines single threads; nil where there is no server to
 	// ask, as in a recording.
 	Inspector Inspector

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,20 +16,22 @@ import (
 // events is the eighth pane: what happened to the cluster, the newest at the
 // bottom. It follows the newest unless a row is selected.
 type events struct {
-	console.Listing[model.Event]
-	e *console.Env
+	console.Listing[eventRow]
+	e        *console.Env
+	unfolded map[int64]bool // incidents, by when they began
 }
 
 // NewEvents makes the Events pane.
 func NewEvents(e *console.Env) console.Pane {
-	p := &events{e: e}
-	p.Of, p.List = "events", &table.Table[model.Event]{
-		Columns: eventColumns(e),
+	p := &events{e: e, unfolded: map[int64]bool{}}
+	p.Of, p.List = "events", &table.Table[eventRow]{
+		Columns: p.columns(),
+		Hide:    p.hidden,
 		Look:    e.Look("events"),
 		Ordered: true,
-		Key:     func(v *model.Event) table.RowKey { return table.RowKey{Thread: v.Number} },
-		Text: func(v *model.Event) string {
-			return strings.Join([]string{eventTime(e, v), string(v.Kind), v.Level.String(), eventNodes(e, v), e.Told(v.Text)}, " ")
+		Key:     eventKey,
+		Text: func(v *eventRow) string {
+			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.Told(v.Text)}, " ")
 		},
 	}
 	return p
@@ -37,8 +40,43 @@ func NewEvents(e *console.Env) console.Pane {
 func (p *events) Demand() model.Subject { return 0 }
 
 func (p *events) Refresh() {
-	p.List.Set(p.e.Log.Until(p.e.Snap))
+	rows := outline(p.e.Timeline(console.EventsKept), p.e.Snap)
+	if p.List.Selected { // nothing folds under the eyes of somebody who reads
+		shown := make(map[table.RowKey]bool, p.List.Height)
+		for _, v := range p.List.Rows[min(p.List.Top, len(p.List.Rows)):min(p.List.Top+max(p.List.Height, 1), len(p.List.Rows))] {
+			shown[eventKey(v)] = true
+		}
+		for i := range rows {
+			if v := &rows[i]; v.Kind != model.EventIncident && p.hidden(v) && shown[eventKey(v)] {
+				p.unfolded[v.within.UnixNano()] = true
+			}
+		}
+	}
+	p.List.Set(rows)
 	p.bottom()
+}
+
+// eventKey goes by time for the rows that the console adds, which have no number.
+func eventKey(v *eventRow) table.RowKey {
+	return table.RowKey{Node: string(v.Kind), Thread: cmp.Or(v.Number, uint64(v.At.UnixNano()))} //nolint:gosec // only a name
+}
+
+// hidden reports whether a row is folded away. A filter searches the events themselves.
+func (p *events) hidden(v *eventRow) bool {
+	if v.Kind == model.EventIncident {
+		return p.List.Filter != nil
+	}
+	return p.List.Filter == nil && !v.within.IsZero() && !p.unfolded[v.within.UnixNano()]
+}
+
+// fold folds or unfolds the incident of the selected row.
+func (p *events) fold(*console.Console) {
+	began := p.List.Current().within
+	p.unfolded[began.UnixNano()] = !p.unfolded[began.UnixNano()]
+	p.List.Arrange()
+	p.List.Find(eventKey(&eventRow{Event: model.Event{Kind: model.EventIncident, At: began}}))
+	p.List.Top = p.List.At
+	p.List.Clamp()
 }
 
 // bottom shows the newest rows as long as none is selected.
@@ -50,7 +88,18 @@ func (p *events) bottom() {
 }
 
 func (p *events) Keys() []console.Action {
+	const desc = "fold or unfold the incident"
+	v := p.List.Current()
+	if v != nil && v.Kind == model.EventIncident {
+		return append([]console.Action{console.Do(desc, p.fold, "enter", "space").Footed("fold/unfold")}, console.Moves(p)...)
+	}
 	return slices.Concat([]console.Action{
+		console.Do(desc, p.fold, "space").Unless(func() string {
+			if v == nil || v.within.IsZero() || p.List.Filter != nil {
+				return "no incident selected"
+			}
+			return ""
+		}),
 		console.Do("open the event's node", p.open, "enter").Footed("open").Unless(func() string {
 			if v := p.List.Current(); v != nil && p.About(v) == "" {
 				return "the event has no known node"
@@ -61,7 +110,7 @@ func (p *events) Keys() []console.Action {
 }
 
 // About is the first node of an event that the snapshot knows.
-func (p *events) About(v *model.Event) string {
+func (p *events) About(v *eventRow) string {
 	for _, id := range v.Nodes {
 		if p.e.Snap.Node(id) != nil {
 			return id
@@ -142,7 +191,7 @@ func (p *events) full(width, height int) []string {
 	if len(text) < 2 && draw.Cells(v.Text) < width/2 {
 		return nil
 	}
-	lines := []string{p.e.Rule(width, "Selected", strings.Join([]string{string(v.Kind), v.Level.String(), eventNodes(p.e, v)}, ", "), "", "")}
+	lines := []string{p.e.Rule(width, "Selected", strings.Join([]string{string(v.Kind), v.Level.String(), eventNodes(p.e, &v.Event)}, ", "), "", "")}
 	for _, part := range text[:min(len(text), 4)] {
 		lines = append(lines, p.e.Line(width).To(3).Put(p.e.St.Text, part).String())
 	}
@@ -184,37 +233,51 @@ func eventNodes(e *console.Env, v *model.Event) string {
 	return strings.Join(names, ", ")
 }
 
-func eventColumns(e *console.Env) []table.Column[model.Event] {
-	return []table.Column[model.Event]{
+// mark shows what a row has to do with an incident.
+func (p *events) mark(v *eventRow) string {
+	switch {
+	case v.within.IsZero() || p.List.Filter != nil:
+		return ""
+	case v.Kind != model.EventIncident:
+		return p.e.G.Box[5] + " "
+	case p.unfolded[v.within.UnixNano()]:
+		return p.e.G.More + " "
+	}
+	return p.e.G.To + " "
+}
+
+func (p *events) columns() []table.Column[eventRow] {
+	e := p.e
+	return []table.Column[eventRow]{
 		{
 			Title: "time", About: "when it was seen", Min: 8, Max: 12,
-			Cell: func(v *model.Event) (string, draw.Style) { return eventTime(e, v), e.St.Dim },
+			Cell: func(v *eventRow) (string, draw.Style) { return eventTime(e, &v.Event), e.St.Dim },
 		},
 		{
 			Title: " ", About: "severity: " + levels(e), Min: 1, Max: 1,
-			Cell: func(v *model.Event) (string, draw.Style) { return e.G.Level[min(int(v.Level), 3)], e.St.Level(v.Level) },
+			Cell: func(v *eventRow) (string, draw.Style) { return e.G.Level[min(int(v.Level), 3)], e.St.Level(v.Level) },
 		},
 		{
-			Title: "kind", About: "finding, cleared, state, view, restart, flow, transfer, config or link", Min: 8, Max: 8, Priority: 1,
-			Cell: func(v *model.Event) (string, draw.Style) { return string(v.Kind), e.St.Dim },
+			Title: "kind", About: "finding, cleared, state, view, restart, flow, transfer, config, link, action, check or incident", Min: 8, Max: 8, Priority: 1,
+			Cell: func(v *eventRow) (string, draw.Style) { return string(v.Kind), e.St.Dim },
 		},
 		{
 			Title: "node", About: "the nodes concerned; Enter opens the first", Min: 4, Max: 16, Priority: 3,
-			Cell: func(v *model.Event) (string, draw.Style) { return eventNodes(e, v), e.St.Accent },
+			Cell: func(v *eventRow) (string, draw.Style) { return eventNodes(e, &v.Event), e.St.Accent },
 		},
 		{
 			Title: "what happened", About: "the selected row is shown in full below", Min: 52,
-			Cell: func(v *model.Event) (string, draw.Style) {
+			Cell: func(v *eventRow) (string, draw.Style) {
 				st := e.St.Text
-				if v.Level >= model.LevelCritical {
+				if v.Level >= model.LevelCritical && v.Kind != model.EventIncident {
 					st = e.St.Crit
 				}
-				return e.Told(v.Text), st
+				return p.mark(v) + e.Told(v.Text), st
 			},
 		},
 		{
 			Title: "lasted", About: "for events that end something: how long it lasted", Min: 7, Max: 7, Right: true, Priority: 4,
-			Cell: func(v *model.Event) (string, draw.Style) {
+			Cell: func(v *eventRow) (string, draw.Style) {
 				if v.Lasted <= 0 {
 					return "", ""
 				}

@@ -44,10 +44,11 @@ func (o *Overview) costliest(width, height int) []string {
 // newest are the latest events, the newest first.
 func (o *Overview) newest(width, height int) []string {
 	lines := []string{o.e.Rule(width, "Events", "newest first", "", "")}
-	all := o.e.Log.Until(o.e.Snap)
+	const enough = 200 // for some incidents
+	all := slices.DeleteFunc(outline(o.e.Timeline(enough), o.e.Snap), func(v eventRow) bool { return !v.within.IsZero() && v.Kind != model.EventIncident })
 	for i := len(all) - 1; i >= 0 && len(lines) < height; i-- {
 		v := &all[i]
-		l := o.e.Line(width).To(1).Put(o.e.St.Dim, eventTime(o.e, v)).Fill("", " ", 2)
+		l := o.e.Line(width).To(1).Put(o.e.St.Dim, eventTime(o.e, &v.Event)).Fill("", " ", 2)
 		l.Put(o.e.St.Level(v.Level), o.e.G.Level[min(int(v.Level), 3)]).Fill("", " ", 2)
 		lines = append(lines, l.Put(o.e.St.Text, o.e.Told(v.Text)).String())
 	}

@@ -1,0 +1,69 @@
+package actions
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"slices"
+)
+
+// Tail follows the audit log, to show what any console of this account does to a cluster. Not for concurrent use.
+type Tail struct {
+	Path, Cluster string
+
+	file os.FileInfo
+	read int64 // up to here
+	seen History
+}
+
+// Bounds for a log of years.
+const (
+	tailBytes = 512 << 10
+	tailRuns  = 500
+)
+
+// Runs are the latest runs, the oldest first; nil when the log has nothing new or cannot be read.
+func (t *Tail) Runs() []PastRun {
+	text := t.more()
+	if len(text) == 0 {
+		return nil
+	}
+	at := map[string]int{}
+	for i := range t.seen.Runs {
+		at[t.seen.Runs[i].ID] = i
+	}
+	for text := range bytes.Lines(text) {
+		var line AuditLine
+		// Steps are left out: they would change runs that were handed out before.
+		if json.Unmarshal(text, &line) == nil && line.Version == AuditVersion && line.Cluster == t.Cluster && line.Step == nil {
+			t.seen.add(&line, at)
+		}
+	}
+	t.seen.Runs = t.seen.Runs[max(0, len(t.seen.Runs)-tailRuns):]
+	return slices.Clone(t.seen.Runs)
+}
+
+// more are the lines that were completed since the last call.
+func (t *Tail) more() []byte {
+	info, err := os.Stat(t.Path)
+	if err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	if !os.SameFile(info, t.file) || info.Size() < t.read { // rotated
+		t.file, t.read = info, 0
+	}
+	if info.Size() == t.read {
+		return nil
+	}
+	f, err := os.Open(t.Path)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = f.Close() }()
+	t.read = max(t.read, info.Size()-tailBytes)
+	text := make([]byte, info.Size()-t.read)
+	n, _ := f.ReadAt(text, t.read)
+	text = text[:bytes.LastIndexByte(text[:n], '\n')+1]
+	t.read += int64(len(text))
+	return text
+}

@@ -1,0 +1,70 @@
+package ui
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// shortCut is a cluster with an event in each of its first seconds, and what it left behind.
+func shortCut(left ...model.Finding) *world {
+	all := []model.Event{
+		{Kind: model.EventLink, Text: "the cause"},
+		{Kind: model.EventFinding, Level: model.LevelWarning, Text: "the lesser"},
+		{Kind: model.EventFinding, Level: model.LevelCritical, Text: "the worst"},
+		{Kind: model.EventConfig, Text: "a setting"},
+		{Kind: model.EventCleared, Peak: model.LevelCritical, Lasted: 2 * time.Second},
+		{Kind: model.EventCleared, Peak: model.LevelWarning, Lasted: 4 * time.Second},
+	}
+	w, n := cluster(3), 0
+	w.tell = func(s *model.Snapshot) {
+		if n < len(all) {
+			all[n].Number, all[n].At = uint64(n+1), s.At
+			n++
+		}
+		s.Events = all[:n]
+		for _, f := range left {
+			f.Since = all[0].At
+			s.Findings = append(s.Findings, f)
+		}
+	}
+	return w
+}
+
+func TestAnIncidentThatIsOverIsOneLineThatUnfolds(t *testing.T) {
+	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(8).Press("8").Has("the cause")
+		s.Tick(12).Has("5 events: the worst", "a setting").Lacks("the cause", "the lesser")
+		s.Press("Home", "Enter").Has("the cause", "the lesser").Tick(1).Has("the cause")
+		s.Press("Down", " ").Lacks("the cause").Tick(1).Lacks("the cause")
+		s.Press("/", "l", "e", "s", "s", "Enter").Has("the lesser")
+	})
+}
+
+func TestAnIncidentStaysOpenForWhoeverReadsItAndWhileAnythingIsLeftOfIt(t *testing.T) {
+	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(8).Press("8", "Up").Tick(12).Has("the lesser")
+	})
+	watch(t, shortCut(model.Finding{Level: model.LevelCritical, Title: "rows differ"}), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(20).Press("8").Has("the cause").Lacks("5 events")
+	})
+}
+
+func TestWhoeverComesLateSeesWhatWasDoneAndByWhom(t *testing.T) {
+	began := happened(1)[0].At.Add(-time.Hour)
+	audited := func() []actions.PastRun {
+		return []actions.PastRun{
+			{Title: "last week", Began: began.AddDate(0, 0, -7)},
+			{Action: "kill-query", Title: "Kill the query of payroll", User: "ann", Began: began, Last: began, Ended: true, Stage: actions.Wrong.String()},
+		}
+	}
+	watch(t, cluster(3), console.Options{Audited: audited}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("8").Has("FAILED (ann): Kill the query of payroll").Lacks("last week")
+	})
+	watch(t, cluster(3), console.Options{Audited: audited, Privacy: true}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("8").Has("FAILED: kill-query").Lacks("payroll", "(ann)")
+	})
+}
