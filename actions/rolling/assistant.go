@@ -82,8 +82,7 @@ func (a *Assistant) Want(o Order) {
 	}
 }
 
-// Freshen reads the log, and the hosts of which something new may be told. It ends in the log what
-// has come to its end.
+// Freshen reads the log, and the hosts of which something new may be told.
 func (a *Assistant) Freshen(ctx context.Context) {
 	a.looking.Lock()
 	defer a.looking.Unlock()
@@ -103,9 +102,6 @@ func (a *Assistant) Freshen(ctx context.Context) {
 	}
 	a.view, a.readings = v, v.Readings
 	a.follow(v.History)
-	if a.begun && a.proc.State == Begun && !a.Audit.ReadOnly && a.decide().Kind == Finished {
-		a.wrong = a.set(Ended)
-	}
 }
 
 // look makes a new view; what hosts told before counts a while.
@@ -163,7 +159,7 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	return err
 }
 
-// Next is the next step as the world is now.
+// Next is the next step as the world is now. The end is in the log before it is shown.
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -181,6 +177,12 @@ func (a *Assistant) Next() *steps.Move {
 		return a.named(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
 	m := a.decide()
+	if m.Kind == Finished && a.begun && a.proc.State == Begun && !a.Audit.ReadOnly {
+		if err := a.set(Ended); err != nil {
+			a.leads = false
+			return a.named(&steps.Move{Kind: steps.Refused, Title: "All nodes were restarted, but that cannot be logged", Means: model.Printable(err.Error(), 300)})
+		}
+	}
 	a.leads = a.leads && (m.Kind == Act || m.Kind == Wait)
 	return a.named(a.said(s, m))
 }

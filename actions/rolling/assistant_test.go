@@ -1,0 +1,38 @@
+package rolling
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/galera"
+)
+
+// The last node may calm down between two readings of the log.
+func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
+	s, clock := newStage(), func() time.Time { return noon }
+	a := &Assistant{
+		Runner: actions.NewRunner(actions.Options{Clock: clock}), Audit: &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")},
+		Session: s.Session, Clock: clock, view: s.View, begun: true, leads: true,
+	}
+	var err error
+	if a.proc, err = Begin(a.Audit, "shop", s.order, noon.Add(-time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range s.order.Nodes {
+		back(s, m.Name, time.Minute)
+	}
+	for i := range s.History.Runs {
+		s.History.Runs[i].Part = a.proc.ID
+	}
+	galera.Complete(s.Snapshot)
+	a.Runner.Observe(s.Snapshot)
+	if m := a.Next(); m.Kind != steps.Done {
+		t.Fatalf("%+v", m)
+	}
+	if open, err := a.Unfinished(); open != nil || err != nil {
+		t.Errorf("unfinished: %+v, %v", open, err)
+	}
+}
