@@ -2,13 +2,13 @@ package record
 
 import (
 	"bytes"
-	"compress/flate"
 	"encoding/json"
 	"io"
 	"maps"
 	"slices"
-	"sync"
 	"time"
+
+	"github.com/klauspost/compress/flate"
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -141,20 +141,13 @@ func share(s, before *model.Sample) (size int) {
 	return size
 }
 
-// packers are used again: each takes more than a megabyte.
-var packers = sync.Pool{New: func() any {
-	w, _ := flate.NewWriter(nil, flate.BestSpeed)
-	return w
-}}
-
+// pack keeps no compressor: each would take more than a megabyte, for a few rows.
 func pack(rows []model.Process) []byte {
 	if len(rows) == 0 {
 		return nil
 	}
 	var out bytes.Buffer
-	w := packers.Get().(*flate.Writer) //nolint:forcetypeassert // nothing else is in there
-	defer packers.Put(w)
-	w.Reset(&out)
+	w := flate.NewStatelessWriter(&out)
 	if json.NewEncoder(w).Encode(rows) != nil || w.Close() != nil {
 		return nil
 	}
