@@ -67,14 +67,13 @@ func (r *Report) Figures() [][]string {
 // Caveats are what the figures do not show, and where we disagree with common tuning advice.
 func (r *Report) Caveats() []string {
 	out := []string{
-		"Compare the memory with that of the hosts, which servers do not report.",
+		"A container may have less memory than its host.",
 		"Backups are seen by their locks only: dumps in one transaction, snapshots and backups of replicas take none.",
 	}
 	if !r.Checked.Cluster {
 		return out
 	}
 	return slices.Concat(out, []string{
-		"Whether an SST is encrypted is set in the [sst] group of the option files, which is not checked.",
 		"Tuning guides often raise gcs.fc_limit. That rides out short bursts, but makes no node faster: it lets one fall further behind, with staler reads and more conflicts.",
 		"They also set innodb_flush_log_at_trx_commit=0, since the other nodes have the data. If nodes crash together, as in a power failure, confirmed commits are lost.",
 	})

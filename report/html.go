@@ -1,41 +1,143 @@
 package report
 
 import (
+	"bufio"
 	_ "embed"
 	"fmt"
-	"html/template"
 	"io"
+	"strings"
 	"time"
 
+	g "maragu.dev/gomponents"
+	h "maragu.dev/gomponents/html"
+
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/report/servers"
 )
 
-//go:embed page.html
-var page string
+var (
+	//go:embed page.css
+	style string
+	//go:embed page.js
+	script string
+)
 
-var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
-	"bytes": phrase.Bytes,
-	"span":  phrase.Roughly,
-	"brief": brief, "percent": phrase.Percent,
-	"each":  func(sum, calls int64) int64 { return sum / max(calls, 1) },
-	"when":  func(t time.Time) string { return t.Format(time.DateTime) },
-	"iso":   func(t time.Time) string { return t.Format(time.RFC3339) },
-	"share": func(part, whole int64) string { return fmt.Sprintf("%.1f", 100*float64(part)/float64(max(whole, 1))) },
-}).Parse(page))
-
-// HTML writes the report as one page that needs nothing else.
+// HTML writes the report as one page that needs nothing else. It does without html/template, which calls methods by
+// name: the linker would keep every method of the program, 3 MB in each console.
 func (r *Report) HTML(out io.Writer) error {
-	groups, fine := r.Groups()
-	sizes := r.Largest(largest)
-	most := int64(0)
-	if len(sizes) > 0 {
-		most = sizes[0].Bytes
+	title, at := "Health of "+r.Cluster, r.At.Format(time.DateTime)
+	page := h.Doctype(h.HTML(h.Lang("en"),
+		h.Head(h.Meta(h.Charset("utf-8")), h.Meta(h.Name("viewport"), h.Content("width=device-width, initial-scale=1")),
+			h.TitleEl(g.Text(title+", "+at)), h.StyleEl(g.Raw(style))),
+		h.Body(
+			h.Header(h.H1(g.Text(title)), h.P(h.Time(h.DateTime(r.At.Format(time.RFC3339)), dim(at)))),
+			h.Main(
+				r.htmlVerdict(),
+				g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.Now(), htmlFinding))),
+				r.htmlChecks(),
+				g.Iff(len(r.Checked.Figures) > 0, r.htmlCapacity),
+				g.Iff(len(r.Checked.Sizes) > 0, r.htmlSizes),
+				g.Iff(len(r.Checked.Queries) > 0, r.htmlQueries),
+				g.Iff(r.Since != nil, r.htmlSince),
+				g.If(len(r.Checked.Gaps) > 0, section("Not checked", h.Ul(g.Map(r.Checked.Gaps, htmlGap)))),
+			),
+			h.Script(g.Raw(script)))))
+	buffered := bufio.NewWriter(out)
+	if err := page.Render(buffered); err != nil {
+		return err
 	}
-	return pageTemplate.Execute(out, struct {
-		*Report
-		Groups []Group
-		Fine   []string
-		Sizes  []Size
-		Most   int64
-	}{r, groups, fine, sizes, most})
+	return buffered.Flush()
+}
+
+func (r *Report) htmlVerdict() g.Node {
+	return g.Group{
+		h.P(h.Class("verdict "+r.Headline.Level.String()), g.Text(r.Headline.Text)),
+		h.P(h.Class("verdict "+r.Worst().String()), g.Text(r.Summary())),
+		table("Nodes", "", g.Group{heads("", "node", "version", "state"), heads("number", "up")}, g.Map(r.Nodes, func(n Node) g.Node {
+			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(phrase.Roughly(n.Uptime)))))
+		})),
+		g.If(len(r.Topology) > 0, h.Ul(items(r.Topology))),
+	}
+}
+
+func htmlEvidence(e model.Evidence) g.Node {
+	return g.Group{g.Text(e.Node + " " + e.Variable + ": "), literal(e.Value)}
+}
+
+func htmlFinding(f Item) g.Node {
+	return folded(f.Level, f.Mark, f.Title,
+		h.Ul(g.Map(f.Evidence, func(e model.Evidence) g.Node { return h.Li(htmlEvidence(e)) })), h.P(g.Text(f.Why)), h.Ol(items(f.Do)))
+}
+
+func (r *Report) htmlChecks() g.Node {
+	groups, fine := r.Groups()
+	var found g.Node
+	switch {
+	case len(groups) > 0:
+		found = g.Map(groups, htmlGroup)
+	case len(fine) > 0:
+		found = h.P(h.Class("ok"), g.Text("Nothing to mend was found"), g.If(len(r.Checked.Gaps) > 0, g.Text(" in what was read")), g.Text("."))
+	default:
+		found = h.P(g.Text("Nothing could be checked."))
+	}
+	return section("Schemas and servers", found, g.If(len(fine) > 0, h.P(dim(r.Absence()+": "+strings.Join(fine, "; ")+"."))))
+}
+
+func htmlGroup(kind Group) g.Node {
+	rows := g.Map(kind.Items, func(f Item) g.Node {
+		return h.Tr(h.Td(level(f.Level, f.Mark)), textCell(f.Title),
+			h.Td(g.Map(f.Evidence, func(e model.Evidence) g.Node { return h.Div(htmlEvidence(e)) })),
+			h.Td(g.Text(strings.Join(f.Do, " ")), g.If(f.SQL != "", g.Group{h.Br(), literal(f.SQL)}), aside(f.Cost)))
+	})
+	return folded(kind.Level, "", fmt.Sprintf("%s (%d)", kind.Name, len(kind.Items)),
+		h.P(g.Text(kind.Why)), table(kind.Name, "findings sortable", heads("", "level", "what", "proof", "what to do"), rows))
+}
+
+func (r *Report) htmlCapacity() g.Node {
+	figures := r.Figures()
+	rows := g.Map(figures[1:], func(row []string) g.Node { return h.Tr(rowHead(row[0]), g.Map(row[1:], textCell)) })
+	return section("Capacity", table("Capacity", "", heads("", figures[0]...), rows), h.Ul(h.Class("dim"), items(r.Caveats())))
+}
+
+func (r *Report) htmlSizes() g.Node {
+	const title = "Largest tables"
+	sizes := r.Largest(largest)
+	rows := g.Map(sizes, func(s Size) g.Node {
+		return h.Tr(rowHead(s.Table), barCell(s.Bytes, sizes[0].Bytes), numberCell(s.Bytes, phrase.Bytes(s.Bytes)), numberCell(s.Rows, phrase.Int(s.Rows)))
+	})
+	return section(title, table(title, "sortable", g.Group{heads("", "table", "share of the largest"), heads("number", "size", "rows, about")}, rows))
+}
+
+func (r *Report) htmlQueries() g.Node {
+	const title = "Costliest statements"
+	rows := g.Map(r.Checked.Queries, func(q servers.Query) g.Node {
+		read := q.Examined / max(q.Calls, 1)
+		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), brief(q.Average())),
+			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Plan, aside)))
+	})
+	return section(title, h.P(dim("On all nodes together, since they started to count.")),
+		table(title, "sortable", g.Group{heads("number", "time", "calls", "average", "rows read a call"), heads("", "statement")}, rows))
+}
+
+func (r *Report) htmlSince() g.Node {
+	c := r.Since
+	return section("Since "+c.At.Format(time.DateTime),
+		h.P(g.Textf("%d new, %d worse, %d gone.", len(c.New), len(c.Worse), len(c.Gone))),
+		h.Ul(
+			g.Map(c.Gone, func(f model.Finding) g.Node { return h.Li(h.Class("ok"), g.Text("gone: "+f.Title)) }),
+			g.Map(c.Growth, func(t Growth) g.Node {
+				return h.Li(g.Textf("%s grew by %s to %s", t.Table, phrase.Bytes(t.Bytes), phrase.Bytes(t.Now)))
+			}),
+			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Words()+": "), literal(t.Text)) })),
+		g.If(len(c.Incidents) > 0, g.Group{
+			h.P(g.Text("Recorded incidents"), g.If(c.Earlier > 0, g.Textf(", after %d earlier ones", c.Earlier)), g.Text(":")),
+			h.Ul(g.Map(c.Incidents, func(e model.Event) g.Node {
+				return h.Li(g.Text(e.At.Format(time.DateTime)+" "), h.Strong(level(e.Level, "")), g.Text(" "+e.Text))
+			})),
+		}))
+}
+
+func htmlGap(gap Gap) g.Node {
+	return h.Li(g.Text(gap.What+": "+gap.Why), g.If(gap.Grant != "", g.Group{g.Text(". It needs "), literal(gap.Grant)}))
 }

@@ -64,7 +64,7 @@ func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *re
 	if known {
 		out.Free = append(out.Free, report.Free{Node: s.Name, Bytes: free})
 	} else {
-		what, why = append(what, "free disk space"), cmp.Or(why, c.Host.Disk.Unknown)
+		what, checks, why = append(what, "free disk space"), append(checks, "disk-fills"), cmp.Or(why, c.Host.Disk.Unknown)
 	}
 	if _, known := c.SSTEncrypted(); v.Replicas && !known {
 		what, checks = append(what, "SST encryption"), append(checks, servers.SSTInClear)
