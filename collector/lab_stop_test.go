@@ -102,7 +102,7 @@ func stopBySchemaChange(t *testing.T, c *cluster.Cluster) {
 // stopByWriteSet changes rows without a primary key: the other nodes search for each, for twelve seconds or more, so that
 // consoles that start late see it too.
 func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 90*time.Second)
+	ctx := limit(t, 3*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE TABLE big.log (a INT, b INT, pad CHAR(100) DEFAULT 'x')", "USE big", "INSERT INTO big.log (a, b) SELECT seq, seq FROM seq_1_to_15000"))
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
@@ -119,6 +119,11 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("nobody applies it: %+v", f.Evidence)
 	}
 	w.hangsNobody()
+	for _, n := range c.Nodes() { // how long that takes depends on the machine
+		for left := 1; left > 0; w.next() {
+			must(t, n.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM big.log WHERE a = b").Scan(&left))
+		}
+	}
 	w.goesOn()
 }
 
