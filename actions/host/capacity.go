@@ -41,7 +41,11 @@ func (r *reader) memory() Part[int64] {
 }
 
 func (r *reader) sstEncryption() Part[SSTEncryption] {
-	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", "mysqld", "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
+	server := "mysqld"
+	if r.facts.Flavour == model.FlavourMariaDB {
+		server = "--mysqld" // all groups that the server reads
+	}
+	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
 	if err != nil {
 		return because[SSTEncryption](err)
 	}

@@ -102,6 +102,7 @@ esac`)
 	if _, err := Installed(t.Context(), way, "db1"); err != nil {
 		t.Error(err)
 	}
+	ReadCapacity(t.Context(), way, "db1", facts)
 	data := Data{Dir: "/var/lib/mysql"}
 	for _, c := range []Change{data.MarkSafe(), data.ForgetState("20261123T120000Z"), data.StayForgotten(), data.ForgetPast(""), data.Abandon(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"sync"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
@@ -15,9 +16,9 @@ import (
 
 // servers reads what each server has counted, and the accounts of the first.
 func (v *Survey) servers(ctx context.Context, out *report.Checked) {
-	now := v.common.Now
+	now, hosts := v.common.Now, v.hosts(ctx)
 	for i, s := range v.Servers {
-		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, Settled: v.settled}
+		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, Settled: v.settled, Host: &hosts[i]}
 		into := func(m map[string]string) func(ask.Row) {
 			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 16<<10) }
 		}
@@ -44,14 +45,24 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	}
 }
 
+// hosts are read side by side: each may hang until its deadline.
+func (v *Survey) hosts(ctx context.Context) []host.Capacity {
+	const none = "no host_command is configured"
+	out := make([]host.Capacity, len(v.Servers))
+	var all sync.WaitGroup
+	for i, s := range v.Servers {
+		if s.Host == nil {
+			out[i].Memory.Unknown, out[i].Disk.Unknown, out[i].SST.Unknown = none, none, none
+			continue
+		}
+		all.Go(func() { out[i] = s.Host(ctx) })
+	}
+	all.Wait()
+	return out
+}
+
 // host adds what only the host of a server knows, and lists the rest as not checked.
 func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *report.Checked) {
-	const none = "no host_command is configured"
-	c.Host = &host.Capacity{}
-	c.Host.Memory.Unknown, c.Host.Disk.Unknown, c.Host.SST.Unknown = none, none, none
-	if s.Host != nil {
-		*c.Host = s.Host(ctx)
-	}
 	var what, checks []string
 	why := c.Host.Memory.Unknown
 	if why != "" {
