@@ -163,3 +163,18 @@ func TestTheLogIsFollowedThroughHalfLinesAndRotation(t *testing.T) {
 		t.Errorf("after the rotation: %+v", got)
 	}
 }
+
+func TestWatchRulesAndDecisionsAreFollowedLikeRuns(t *testing.T) {
+	a := auditIn(t)
+	tail := Tail{Path: a.Path, Cluster: "shop"}
+	rule := NewRunner(Options{Audit: a}).LogWatch(somePlan(), &Preview{})
+	must(t, rule.Armed())
+	must(t, a.Tell("shop", NewProcedure("rolling-restart"), time.Now()))
+	if got := tail.Runs(); len(got) != 2 || got[0].Ended || !got[1].Ended {
+		t.Fatalf("armed: %+v", got)
+	}
+	must(t, rule.Disarmed("by hand", 0))
+	if got := tail.Runs(); len(got) != 2 || !got[0].Ended {
+		t.Errorf("disarmed: %+v", got)
+	}
+}

@@ -36,11 +36,33 @@ func (t *Tail) Runs() []PastRun {
 		var line AuditLine
 		// Steps are left out: they would change runs that were handed out before.
 		if json.Unmarshal(text, &line) == nil && line.Version == AuditVersion && line.Cluster == t.Cluster && line.Step == nil {
-			t.seen.add(&line, at)
+			t.add(&line, at)
 		}
 	}
 	t.seen.Runs = t.seen.Runs[max(0, len(t.seen.Runs)-tailRuns):]
 	return slices.Clone(t.seen.Runs)
+}
+
+// decisions are the lines that have no run, in words.
+var decisions = map[string]string{"given-up": "Give up a side of a split brain", "rows-equal": "Declare the rows equal after a split brain"}
+
+// add takes an armed watch rule for a run until it is disarmed, and a decision for one that ends at once.
+func (t *Tail) add(line *AuditLine, at map[string]int) {
+	title := decisions[line.Event]
+	switch p := line.Procedure; {
+	case p != nil:
+		title, line.Procedure = p.Kind+": "+p.State, nil
+	case line.Event == "armed":
+		line.Event = "intent"
+	case line.Event == "disarmed" && line.Watch != nil:
+		line.Result = &auditResult{Stage: Done.String(), Text: "disarmed: " + line.Watch.Why}
+	}
+	if title != "" {
+		line.Event, line.Plan = "intent", &auditPlan{Title: title}
+		t.seen.add(line, at)
+		line.Event, line.Result = "end", &auditResult{Stage: Done.String()}
+	}
+	t.seen.add(line, at)
 }
 
 // more are the lines that were completed since the last call.

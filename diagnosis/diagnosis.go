@@ -38,6 +38,7 @@ type sighting struct {
 	said    bool
 	told    bool // of, as an event
 	peak    model.Level
+	atPeak  string // its last title at that level
 }
 
 // NewDiagnosis follows a cluster by all rules.
@@ -121,7 +122,9 @@ func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 		d.seen[f.ID()] = x
 	}
 	f.Since = x.Since
-	x.Finding, x.peak = f, max(x.peak, f.Level)
+	if x.Finding = f; f.Level >= x.peak {
+		x.peak, x.atPeak = f.Level, f.Title
+	}
 	x.shown++
 	x.missing = 0
 	if !x.said && x.shown >= max(r.Confirm, 1) {
@@ -157,7 +160,7 @@ func (d *Diagnosis) forget(found map[model.FindingID]bool, now time.Time) {
 		if x.told {
 			d.tell(model.Event{
 				At: now, Kind: model.EventCleared, Level: model.LevelOK, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
-				Text: "over after " + phrase.Span(now.Sub(x.Since)) + ": " + x.Title, Lasted: now.Sub(x.Since),
+				Text: "over after " + phrase.Span(now.Sub(x.Since)) + ": " + x.atPeak, Lasted: now.Sub(x.Since),
 			})
 		}
 	}

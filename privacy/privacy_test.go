@@ -22,7 +22,7 @@ var public = []string{
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",
 	"Assignment.Value", "Assignment.Default", "Assignment.Origin", "Assignment.Path",
 	"Transaction.State", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind", "Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
-	"Finding.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
+	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "Former.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Source.", "Registered.", "GroupMember.",
 }
 

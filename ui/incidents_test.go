@@ -16,7 +16,7 @@ func shortCut(left ...model.Finding) *world {
 		{Kind: model.EventFinding, Level: model.LevelWarning, Text: "the lesser"},
 		{Kind: model.EventFinding, Level: model.LevelCritical, Text: "the worst"},
 		{Kind: model.EventConfig, Text: "a setting"},
-		{Kind: model.EventCleared, Peak: model.LevelCritical, Lasted: 2 * time.Second},
+		{Kind: model.EventCleared, Peak: model.LevelCritical, Lasted: 2 * time.Second, Text: "the worst is over"},
 		{Kind: model.EventCleared, Peak: model.LevelWarning, Lasted: 4 * time.Second},
 	}
 	w, n := cluster(3), 0
@@ -37,7 +37,7 @@ func shortCut(left ...model.Finding) *world {
 func TestAnIncidentThatIsOverIsOneLineThatUnfolds(t *testing.T) {
 	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(8).Press("8").Has("the cause")
-		s.Tick(12).Has("5 events: the worst", "a setting").Lacks("the cause", "the lesser")
+		s.Tick(12).Has("5 events; the worst is over", "a setting").Lacks("the cause", "the lesser")
 		s.Press("Home", "Enter").Has("the cause", "the lesser").Tick(1).Has("the cause")
 		s.Press("Down", " ").Lacks("the cause").Tick(1).Lacks("the cause")
 		s.Press("/", "l", "e", "s", "s", "Enter").Has("the lesser")
@@ -48,7 +48,7 @@ func TestAnIncidentStaysOpenForWhoeverReadsItAndWhileAnythingIsLeftOfIt(t *testi
 	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(8).Press("8", "Up").Tick(12).Has("the lesser")
 	})
-	watch(t, shortCut(model.Finding{Level: model.LevelCritical, Title: "rows differ"}), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, shortCut(model.Finding{Level: model.LevelNotice, Kind: model.KindExposed, Title: "an SST runs"}), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(20).Press("8").Has("the cause").Lacks("5 events")
 	})
 }
@@ -57,12 +57,13 @@ func TestWhoeverComesLateSeesWhatWasDoneAndByWhom(t *testing.T) {
 	began := happened(1)[0].At.Add(-time.Hour)
 	audited := func() []actions.PastRun {
 		return []actions.PastRun{
+			{Title: "Restart db2", Began: began.Add(-time.Minute)},
 			{Title: "last week", Began: began.AddDate(0, 0, -7)},
 			{Action: "kill-query", Title: "Kill the query of payroll", User: "ann", Began: began, Last: began, Ended: true, Stage: actions.Wrong.String()},
 		}
 	}
 	watch(t, cluster(3), console.Options{Audited: audited}, 80, 24, func(s *screen) {
-		s.Tick(2).Press("8").Has("FAILED (ann): Kill the query of payroll").Lacks("last week")
+		s.Tick(2).Press("8").Has("FAILED (ann): Kill the query of payroll", "outcome unknown").Lacks("last week")
 	})
 	watch(t, cluster(3), console.Options{Audited: audited, Privacy: true}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("8").Has("FAILED: kill-query").Lacks("payroll", "(ann)")

@@ -47,8 +47,11 @@ func (e *Env) action(r *actions.PastRun) model.Event {
 		}
 	}
 	outcome, what := "started", r.Title
+	if !r.Ended && !r.Alive(e.Snap.At) {
+		outcome, v.Level = "cut off, outcome unknown", model.LevelWarning
+	}
 	if r.Ended && !r.Last.After(e.Snap.At) {
-		v.Lasted, v.Level, what = r.Last.Sub(r.Began), model.LevelWarning, what+"; "+r.Text
+		v.Lasted, v.Level, what = r.Last.Sub(r.Began), model.LevelWarning, strings.TrimSuffix(what+"; "+r.Text, "; ")
 		for stage, word := range StageWords {
 			if actions.Stage(stage).String() == r.Stage {
 				outcome = word

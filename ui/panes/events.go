@@ -19,6 +19,7 @@ type events struct {
 	console.Listing[eventRow]
 	e        *console.Env
 	unfolded map[int64]bool // incidents, by when they began
+	count    int            // of events
 }
 
 // NewEvents makes the Events pane.
@@ -40,19 +41,25 @@ func NewEvents(e *console.Env) console.Pane {
 func (p *events) Demand() model.Subject { return 0 }
 
 func (p *events) Refresh() {
-	rows := outline(p.e.Timeline(console.EventsKept), p.e.Snap)
+	all := p.e.Timeline(console.EventsKept)
+	rows, selected := outline(all, p.e.Snap), p.List.Current()
+	p.count = len(all)
 	if p.List.Selected { // nothing folds under the eyes of somebody who reads
 		shown := make(map[table.RowKey]bool, p.List.Height)
 		for _, v := range p.List.Rows[min(p.List.Top, len(p.List.Rows)):min(p.List.Top+max(p.List.Height, 1), len(p.List.Rows))] {
 			shown[eventKey(v)] = true
 		}
 		for i := range rows {
-			if v := &rows[i]; v.Kind != model.EventIncident && p.hidden(v) && shown[eventKey(v)] {
+			if v := &rows[i]; p.hidden(v) && shown[eventKey(v)] {
 				p.unfolded[v.within.UnixNano()] = true
 			}
 		}
 	}
 	p.List.Set(rows)
+	if selected != nil && selected.Kind == model.EventIncident && p.List.Current() == nil { // merged, or not over yet at this time
+		p.List.Arrange()
+		p.List.Pick(slices.IndexFunc(p.List.Rows, func(v *eventRow) bool { return !v.At.Before(selected.At) }))
+	}
 	p.bottom()
 }
 
@@ -61,12 +68,9 @@ func eventKey(v *eventRow) table.RowKey {
 	return table.RowKey{Node: string(v.Kind), Thread: cmp.Or(v.Number, uint64(v.At.UnixNano()))} //nolint:gosec // only a name
 }
 
-// hidden reports whether a row is folded away. A filter searches the events themselves.
+// hidden reports whether a row is folded away. A filter searches inside the folds too.
 func (p *events) hidden(v *eventRow) bool {
-	if v.Kind == model.EventIncident {
-		return p.List.Filter != nil
-	}
-	return p.List.Filter == nil && !v.within.IsZero() && !p.unfolded[v.within.UnixNano()]
+	return v.Kind != model.EventIncident && p.List.Filter == nil && !v.within.IsZero() && !p.unfolded[v.within.UnixNano()]
 }
 
 // fold folds or unfolds the incident of the selected row.
@@ -90,7 +94,7 @@ func (p *events) bottom() {
 func (p *events) Keys() []console.Action {
 	const desc = "fold or unfold the incident"
 	v := p.List.Current()
-	if v != nil && v.Kind == model.EventIncident {
+	if v != nil && v.Kind == model.EventIncident && p.List.Filter == nil {
 		return append([]console.Action{console.Do(desc, p.fold, "enter", "space").Footed("fold/unfold")}, console.Moves(p)...)
 	}
 	return slices.Concat([]console.Action{
@@ -199,7 +203,7 @@ func (p *events) full(width, height int) []string {
 }
 
 func (p *events) rule(width int) string {
-	detail := p.Count(p.e, fmt.Sprintf("%d, newest at the bottom", len(p.List.All)))
+	detail := p.Count(p.e, fmt.Sprintf("%d, newest at the bottom", p.count))
 	if n := p.e.Log.Missed; n > 0 {
 		detail += fmt.Sprintf(", %d missed: too many at once", n)
 	}

@@ -158,19 +158,21 @@ func (m checkedMsg) Reach(s *console.Console) bool {
 	run := &m.of.Last
 	run.Stop()
 	run.Stop = nil
+	v := model.Event{At: s.Present().At, Kind: model.EventCheck}
 	if m.err != nil {
 		run.Failed = model.Printable(m.err.Error(), 300)
+		v.Level, v.Text = model.LevelWarning, m.of.Word+": the check failed; Health says why"
 	} else {
 		run.Found, run.At = m.found, s.Present().At
-		v := model.Event{At: run.At, Kind: model.EventCheck, Text: m.of.Word + ": " + m.found.Summary}
+		v.Text = m.of.Word + ": " + m.found.Summary
 		for i := range m.found.Findings {
 			v.Level = max(v.Level, m.found.Findings[i].Level)
 		}
 		if n := len(m.found.Findings); n > 0 {
 			v.Text += "; " + phrase.Count(n, "finding") + " in Health"
 		}
-		s.Checked = append(s.Checked, v)
 	}
+	s.Checked = append(s.Checked, v)
 	s.Pane().Refresh()
 	return true
 }

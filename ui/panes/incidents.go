@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -12,14 +13,17 @@ import (
 // quiet is the calm between two incidents. Causes and after-effects within it belong to the incident.
 const quiet = 10 * time.Second
 
-// incident is a stretch of time with warnings, all of which are over.
+// lingering is how long a finding that is not critical may last before it is background to other incidents.
+const lingering = 10 * time.Minute
+
+// incident is a stretch of time with findings, all of which are over.
 type incident struct{ from, to time.Time }
 
 // incidents are those that are over at a snapshot, the oldest first.
 func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 	for i := range all {
 		v := &all[i]
-		if v.Kind != model.EventCleared || v.Peak < model.LevelWarning {
+		if v.Kind != model.EventCleared || v.Peak < model.LevelCritical && v.Lasted > lingering {
 			continue
 		}
 		x := incident{v.At.Add(-v.Lasted - quiet), v.At.Add(quiet)}
@@ -32,7 +36,7 @@ func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 	}
 	return slices.DeleteFunc(out, func(x incident) bool {
 		return x.to.After(s.At) || slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
-			return f.Level >= model.LevelWarning && !f.Since.Before(x.from) && !f.Since.After(x.to)
+			return f.Kind != model.KindStanding && !f.Since.Before(x.from) && !f.Since.After(x.to)
 		})
 	})
 }
@@ -43,58 +47,70 @@ type eventRow struct {
 	within time.Time // when its incident began; zero: it has none, or is always shown
 }
 
-// folds reports whether an event may be hidden in an incident. What people did and changed is not over when that is.
-func folds(v *model.Event) bool {
-	return v.Kind != model.EventAction && v.Kind != model.EventConfig && v.Kind != model.EventCheck
-}
-
 // outline puts a line before the events of each incident.
 func outline(all []model.Event, s *model.Snapshot) []eventRow {
-	rows := make([]eventRow, 0, len(all)+1)
-	until := func(t time.Time) (some []model.Event) {
-		n := sort.Search(len(all), func(i int) bool { return all[i].At.After(t) })
-		some, all = all[:n], all[n:]
+	rest := make([]eventRow, len(all))
+	for i := range all {
+		rest[i].Event = all[i]
+	}
+	until := func(t time.Time) (some []eventRow) {
+		n := sort.Search(len(rest), func(i int) bool { return rest[i].At.After(t) })
+		some, rest = rest[:n], rest[n:]
 		return some
 	}
-	add := func(some []model.Event, within time.Time) {
-		for i := range some {
-			if rows = append(rows, eventRow{Event: some[i]}); folds(&some[i]) {
-				rows[len(rows)-1].within = within
+	var rows []eventRow
+	for _, x := range incidents(all, s) {
+		rows = append(rows, until(x.from)...)
+		rows = append(rows, x.fold(until(x.to))...)
+	}
+	return append(rows, rest...)
+}
+
+// fold marks the rows that may be hidden, and puts the end of the worst finding before them. Two lines are not worth it.
+func (x incident) fold(rows []eventRow) []eventRow {
+	var worst model.Event
+	ended := map[string]time.Time{} // by rule
+	for i := range rows {
+		if v := &rows[i].Event; x.holds(v) {
+			ended[v.Rule] = v.At
+			if cmp.Or(cmp.Compare(v.Peak, worst.Peak), cmp.Compare(v.Lasted, worst.Lasted)) > 0 {
+				worst = *v
 			}
 		}
 	}
-	for _, x := range incidents(all, s) {
-		add(until(x.from), time.Time{})
-		some := until(x.to)
-		head, worth := summarise(some)
-		if worth {
-			rows = append(rows, eventRow{head, head.At})
+	var hidden []*eventRow
+	for i := range rows {
+		if v := &rows[i]; x.hides(&v.Event, &worst, ended) {
+			hidden = append(hidden, v)
 		}
-		add(some, head.At)
 	}
-	add(all, time.Time{})
-	return rows
+	if len(hidden) <= 2 || worst.Peak < model.LevelWarning {
+		return rows
+	}
+	began := rows[0].At
+	for _, v := range hidden {
+		v.within = began
+	}
+	return append([]eventRow{{model.Event{
+		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: hidden[len(hidden)-1].At.Sub(began),
+		Text: phrase.Count(len(hidden), "event") + "; " + worst.Text,
+	}, began}}, rows...)
 }
 
-// summarise names an incident after its worst finding. Two lines are not worth folding.
-func summarise(events []model.Event) (head model.Event, worth bool) {
-	n, peak := 0, model.LevelOK
-	for i := range events {
-		v := &events[i]
-		if v.Kind == model.EventFinding && v.Level > head.Level {
-			head = *v
-		}
-		if peak = max(peak, v.Peak); folds(v) {
-			n++
-		}
+// holds reports whether an event is the end of a finding that began in the incident.
+func (x incident) holds(v *model.Event) bool {
+	return v.Kind == model.EventCleared && !v.At.Add(-v.Lasted).Before(x.from)
+}
+
+// hides leaves in sight what outlasts the incident, what people did, and what else was critical.
+func (x incident) hides(v, worst *model.Event, ended map[string]time.Time) bool {
+	switch v.Kind {
+	case model.EventAction, model.EventCheck, model.EventConfig, model.EventRestart:
+		return false
+	case model.EventFinding:
+		return !ended[v.Rule].Before(v.At)
+	case model.EventCleared:
+		return x.holds(v) && (v.Peak < model.LevelCritical || v.Rule == worst.Rule)
 	}
-	if n <= 2 || head.Text == "" {
-		return model.Event{}, false
-	}
-	began := events[0].At
-	lasted := events[len(events)-1].At.Sub(began)
-	return model.Event{
-		At: began, Kind: model.EventIncident, Level: peak, Nodes: head.Nodes, Lasted: lasted,
-		Text: "over, " + phrase.Count(n, "event") + ": " + head.Text,
-	}, true
+	return true
 }
