@@ -7,6 +7,7 @@ import (
 	h "maragu.dev/gomponents/html"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // The parts that the page is made of.
@@ -36,7 +37,7 @@ func numberCell[T int64 | float64](value T, text string) g.Node {
 }
 
 func barCell(value, most int64) g.Node {
-	return h.Td(h.Data("value", fmt.Sprint(value)),
+	return h.Td(h.Data("value", phrase.Int(value)),
 		h.SVG(h.Width("160"), h.Height("10"), g.Attr("viewBox", "0 0 100 10"), g.Attr("preserveAspectRatio", "none"), h.Aria("hidden", "true"),
 			g.El("rect", h.Width(fmt.Sprintf("%.1f", 100*float64(value)/float64(max(most, 1)))), h.Height("10"))))
 }

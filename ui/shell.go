@@ -200,14 +200,7 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	switch msg := msg.(type) {
 	case snapshotMsg:
-		s.raw, s.acks = msg.Snapshot, msg.acks
-		if msg.audited != nil {
-			s.Audited = msg.audited
-		}
-		rewound := s.rewind(s.raw)
-		cmd := s.take(diagnosis.Acknowledged(s.raw, s.acks))
-		s.past.Add(s.Latest, msg.threads, s.Newest)
-		return tea.Batch(s.wait, cmd, rewound, s.lookBack(), s.alarm.ring(&s.Console)), true
+		return s.receive(msg), true
 	case secondMsg:
 		before := s.Said
 		played(&s.Console)
@@ -239,6 +232,18 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 		return s.pasted(msg), true
 	}
 	return s.handleResult(msg)
+}
+
+// receive takes a snapshot with what was read beside it, and waits for the next.
+func (s *shell) receive(msg snapshotMsg) tea.Cmd {
+	s.raw, s.acks = msg.Snapshot, msg.acks
+	if msg.audited != nil {
+		s.Audited = msg.audited
+	}
+	rewound := s.rewind(s.raw)
+	cmd := s.take(diagnosis.Acknowledged(s.raw, s.acks))
+	s.past.Add(s.Latest, msg.threads, s.Newest)
+	return tea.Batch(s.wait, cmd, rewound, s.lookBack(), s.alarm.ring(&s.Console))
 }
 
 // handleResult takes the results of background work.
