@@ -42,7 +42,7 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 		if !slices.Contains(told.Checked.Findings, finding{"no-primary-key", "shop.bare"}) {
 			t.Errorf("the table without a key is not found: %+v, %+v", got, told)
 		}
-		if len(told.Checked.Gaps) > 1 { // nobody has counted reads of indexes for a week
+		if len(told.Checked.Gaps) != 3 { // it has run for neither a week nor an hour, and there is no way to its host
 			t.Errorf("not read: %+v", told.Checked.Gaps)
 		}
 	})
