@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -111,6 +112,12 @@ func (w *world) founds(n *node) *steps.Move {
 func (w *world) startNode(n *node) *steps.Move {
 	if m := w.founds(n); m != nil {
 		return m
+	}
+	// Data without a position may lie beside a grastate.dat that claims one. A plain start would go by that.
+	if at := n.reading.Position(); w.positionOf(n).none != "" && !n.reading.Torn() {
+		if why := apart.Why(w.Snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno}); why != "" {
+			return w.bringByCopy(n, why)
+		}
 	}
 	forecast := w.forecast(n)
 	words := forecast.Words(w.Snapshot)

@@ -106,6 +106,10 @@ func TestASingleNode(t *testing.T) {
 		{"only what the next transfer removes by itself is left", without(), func(t town) {
 			t.crashed(3, 990).State.Leftovers.Value = []string{".sst"}
 		}, "stopped act start db3: Start db3, which comes back by SST", nil},
+		{"on half a copy it founded a history of its own", without(), func(t town) {
+			r := t.read(3, -1)
+			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
+		}, "stopped ask copy", []string{foreign}},
 		{"the way between the servers is broken", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: Waiting for db3 to find the Primary Component", []string{"network between the servers", "instead cut-off"}},
 		{"its server runs and does not answer", without(), func(t town) { t.running(3) }, "hung watch: Waiting for db3: its server runs", []string{"keeps its port closed", "instead hung act service-stop db3"}},
 		{"and was told to stop by somebody", without(), func(t town) {
