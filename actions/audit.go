@@ -203,7 +203,7 @@ func planned(p *Plan, tick uint64) *auditPlan {
 	return out
 }
 
-// write appends one line by one write and waits until it is on the disk.
+// write appends one line by one write and waits until it is on the disk, and in the journal.
 func (a *Audit) write(line *AuditLine) error {
 	if a.ReadOnly {
 		return errors.New(ReadOnly) // what stands there changes what other consoles do
@@ -230,7 +230,10 @@ func (a *Audit) write(line *AuditLine) error {
 	if _, err := f.Write(text); err != nil {
 		return err
 	}
-	return f.Sync()
+	if err := f.Sync(); err != nil {
+		return err
+	}
+	return a.enter(line)
 }
 
 // open opens the log again for every line, so that it may be rotated.

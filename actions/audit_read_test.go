@@ -19,7 +19,7 @@ func begun(t *testing.T, a *Audit, id string) *auditRun {
 
 func TestTheLogTellsWhatWasBegunAndHowItEnded(t *testing.T) {
 	a := auditIn(t)
-	if h, err := a.History("shop"); err != nil || h.Runs != nil {
+	if h, err := a.Logged("shop"); err != nil || h.Runs != nil {
 		t.Fatalf("without a log: %+v, %v", h, err)
 	}
 	first := begun(t, a, "restart")
@@ -32,13 +32,13 @@ func TestTheLogTellsWhatWasBegunAndHowItEnded(t *testing.T) {
 	must(t, err)
 	must(t, f.Close())
 	begun(t, a, "start")
-	h, err := a.History("shop")
+	h, err := a.Logged("shop")
 	must(t, err)
 	if len(h.Runs) != 2 || !h.Runs[0].Ended || h.Runs[0].Stage != "done" || h.Runs[0].Steps[0].Words != "Synced" || h.Runs[0].Part != "part" ||
 		h.Runs[1].Ended || h.Runs[1].Steps[0].Stage != "waiting" || h.Runs[1].PID != os.Getpid() {
 		t.Errorf("%+v", h.Runs)
 	}
-	if other, err := a.History("another"); err != nil || other.Runs != nil {
+	if other, err := a.Logged("another"); err != nil || other.Runs != nil {
 		t.Errorf("%+v, %v", other, err)
 	}
 }

@@ -28,15 +28,11 @@ func (t *Tail) Runs() []PastRun {
 	if len(text) == 0 {
 		return nil
 	}
-	at := map[string]int{}
-	for i := range t.seen.Runs {
-		at[t.seen.Runs[i].ID] = i
-	}
 	for text := range bytes.Lines(text) {
 		var line AuditLine
 		// Steps are left out: they would change runs that were handed out before.
 		if json.Unmarshal(text, &line) == nil && line.Version == AuditVersion && line.Cluster == t.Cluster && line.Step == nil {
-			t.add(&line, at)
+			t.add(&line)
 		}
 	}
 	t.seen.Runs = t.seen.Runs[max(0, len(t.seen.Runs)-tailRuns):]
@@ -47,7 +43,7 @@ func (t *Tail) Runs() []PastRun {
 var decisions = map[string]string{"given-up": "Give up a side of a split brain", "rows-equal": "Declare the rows equal after a split brain"}
 
 // add takes an armed watch rule for a run until it is disarmed, and a decision for one that ends at once.
-func (t *Tail) add(line *AuditLine, at map[string]int) {
+func (t *Tail) add(line *AuditLine) {
 	title := decisions[line.Event]
 	switch p := line.Procedure; {
 	case p != nil:
@@ -59,10 +55,10 @@ func (t *Tail) add(line *AuditLine, at map[string]int) {
 	}
 	if title != "" {
 		line.Event, line.Plan = "intent", &auditPlan{Title: title}
-		t.seen.add(line, at)
+		t.seen.add(line)
 		line.Event, line.Result = "end", &auditResult{Stage: Done.String()}
 	}
-	t.seen.add(line, at)
+	t.seen.add(line)
 }
 
 // more are the lines that were completed since the last call.

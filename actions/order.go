@@ -3,7 +3,6 @@ package actions
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -53,7 +52,7 @@ func (r *Runner) Order(ctx context.Context, node string, all bool) (HostOrder, e
 		return o, nil
 	}
 	if err := r.logged(&o, s); err != nil {
-		return o, fmt.Errorf("the audit log cannot be read: %w", err)
+		return o, err
 	}
 	return o, nil
 }

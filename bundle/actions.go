@@ -15,7 +15,7 @@ func (b *bundle) readAudit() error {
 	if b.Audit == nil {
 		return nil
 	}
-	history, err := b.Audit.History(cmp.Or(b.Cluster, b.last.Cluster))
+	history, err := b.Audit.Logged(cmp.Or(b.Cluster, b.last.Cluster))
 	if err != nil {
 		return err
 	}

@@ -130,11 +130,13 @@ func (s *screen) changes(o *console.Options) (notice string) {
 // taken for what was done to a real cluster of the same name, and the next demo
 // begins with a cluster that knows nothing of it.
 func demoAudit(path string) (*actions.Audit, error) {
-	path = filepath.Join(filepath.Dir(path), "demo.jsonl")
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+	audit := &actions.Audit{Path: filepath.Join(filepath.Dir(path), "demo.jsonl")}
+	for _, file := range []string{audit.Path, audit.Journal().Path} {
+		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
 	}
-	return &actions.Audit{Path: path}, nil
+	return audit, nil
 }
 
 // needTerminal refuses to draw where nobody can see it.

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Assistant is the steps.Guide of a rolling restart. All that it knows is in the audit log, except
+// Assistant is the steps.Guide of a rolling restart. All that it knows is in the journal, except
 // who runs it: this console, once somebody has typed the cluster's name here.
 type Assistant struct {
 	Runner  *actions.Runner
@@ -32,7 +32,7 @@ type Assistant struct {
 	view     *View              // nil: not looked yet
 	wrong    error              // why there is no newer one
 	proc     *actions.Procedure // nil: the rates of writes are not known yet
-	begun    bool               // the log has it
+	begun    bool               // the journal has it
 	leads    bool               // this console runs its steps
 }
 
@@ -40,7 +40,7 @@ const (
 	// known is how long it counts what the host of a node tells that answers. To read it all means
 	// some twenty commands there. Before anything is done, it is read again.
 	known = 30 * time.Second
-	// every is how often hosts that do not answer, and the log, are read.
+	// every is how often hosts that do not answer, and the journal, are read.
 	every = 2 * time.Second
 	// Abort is typed to end a rolling restart as it is.
 	Abort = "abort"
@@ -53,7 +53,7 @@ func (a *Assistant) now() time.Time {
 	return time.Now()
 }
 
-// cluster is the cluster's name in the audit log.
+// cluster is the cluster's name in the journal.
 func (a *Assistant) cluster() string {
 	if a.Session.Cluster != "" {
 		return a.Session.Cluster
@@ -82,7 +82,7 @@ func (a *Assistant) Want(o Order) {
 	}
 }
 
-// Freshen reads the log, and the hosts of which something new may be told.
+// Freshen reads the journal, and the hosts of which something new may be told.
 func (a *Assistant) Freshen(ctx context.Context) {
 	a.looking.Lock()
 	defer a.looking.Unlock()
@@ -117,7 +117,7 @@ func (a *Assistant) look(ctx context.Context, s *model.Snapshot, told []*actions
 	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: append(told, a.Hosts.LookAll(ctx, due, a.now)...)}
 	var err error
 	if v.History, err = a.Audit.History(a.cluster()); err != nil {
-		return nil, fmt.Errorf("the audit log cannot be read: %w", err)
+		return nil, err
 	}
 	others, err := a.Audit.Others(a.cluster(), a.now())
 	v.Others = &others
@@ -131,7 +131,7 @@ func (a *Assistant) decide() Move {
 	return Next(&v, a.proc)
 }
 
-// follow takes the procedure from the log: another console may have paused it.
+// follow takes the procedure from the journal: another console may have paused it.
 func (a *Assistant) follow(h *actions.History) {
 	if a.proc == nil || !a.begun {
 		if open := Open(h); open != nil {
@@ -159,7 +159,7 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	return err
 }
 
-// Next is the next step as the world is now. The end is in the log before it is shown.
+// Next is the next step as the world is now. The end is in the journal before it is shown.
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -234,7 +234,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	return nil
 }
 
-// set writes a new state of the procedure into the log.
+// set writes a new state of the procedure into the journal.
 func (a *Assistant) set(state string) error {
 	p := *a.proc
 	if err := Set(a.Audit, a.cluster(), &p, state, a.now()); err != nil {

@@ -52,7 +52,7 @@ func (o Outcome) String() string { return o.Node + ": " + o.Text }
 type View struct {
 	Snapshot *model.Snapshot
 	Session  actions.Session
-	History  *actions.History // of the audit log
+	History  *actions.History // of the journal
 	Now      time.Time
 	Hosts    *actions.Hosts
 	Readings []*actions.Reading
@@ -130,7 +130,7 @@ func (t *turn) of(m Member, ids ...string) []actions.PastRun {
 }
 
 // isBack reports whether a node was stopped and started since the procedure began:
-// by the log, or where that was cut off, by the server's own word.
+// by the journal, or where that was cut off, by the server's own word.
 func (t *turn) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	stops, starts := t.of(m, service.Stop), t.of(m, service.Start)
 	if len(stops) == 0 {

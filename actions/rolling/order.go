@@ -14,10 +14,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Name is the kind of the procedure in the audit log.
+// Name is the kind of the procedure in the journal.
 const Name = "rolling-restart"
 
-// The states of the procedure in the audit log.
+// The states of the procedure in the journal.
 const (
 	Begun   = "begun"
 	Paused  = "paused"
@@ -25,7 +25,7 @@ const (
 	Ended   = "done"
 )
 
-// Order is what was ordered: the details of the procedure in the audit log.
+// Order is what was ordered: the details of the procedure in the journal.
 type Order struct {
 	Nodes   []Member `json:"nodes"` // in the order of their turns
 	Upgrade bool     `json:"upgrade"`
@@ -53,7 +53,7 @@ type Member struct {
 func OrderOf(p *actions.Procedure) (*Order, error) {
 	var o Order
 	if err := json.Unmarshal(p.Details, &o); err != nil || p.Kind != Name || len(o.Nodes) == 0 {
-		return nil, fmt.Errorf("the audit log does not say which nodes procedure %s is about", p.ID)
+		return nil, fmt.Errorf("the journal does not say which nodes procedure %s is about", p.ID)
 	}
 	return &o, nil
 }
@@ -91,7 +91,7 @@ func magnitude(v float64) int { return int(math.Log2(max(v, 0) + 1)) }
 
 func segment(n *model.Node) int64 { return n.Status().Segment.Or(0) }
 
-// Begin writes into the log that a rolling restart begins. Another one that was not
+// Begin writes into the journal that a rolling restart begins. Another one that was not
 // brought to an end is an error: it goes on, or is aborted first.
 func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.Procedure, error) {
 	h, err := a.History(cluster)
@@ -131,7 +131,7 @@ func Open(h *actions.History) *actions.Procedure {
 	return nil
 }
 
-// Set writes a new state into the log: Paused, Begun to go on, Aborted or Ended. To
+// Set writes a new state into the journal: Paused, Begun to go on, Aborted or Ended. To
 // abort leaves everything as it is; a node that is stopped then stays so, which the
 // last move says.
 func Set(a *actions.Audit, cluster string, p *actions.Procedure, state string, now time.Time) error {

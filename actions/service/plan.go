@@ -111,7 +111,7 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		return false
 	}
 	if o := c.subject.order.Others; o != nil && from == 0 && !c.subject.running() {
-		p.Add(actions.Judged(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "according to this machine's audit log")))
+		p.Add(actions.Judged(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")))
 	}
 	for _, check := range checks {
 		p.Add(check(c))
