@@ -37,7 +37,7 @@ func shortCut(left ...model.Finding) *world {
 func TestAnIncidentThatIsOverIsOneLineThatUnfolds(t *testing.T) {
 	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(8).Press("8").Has("the cause")
-		s.Tick(12).Has("5 events; the worst is over", "a setting").Lacks("the cause", "the lesser")
+		s.Tick(12).Has("5 events in 5s; the worst is over", "a setting").Lacks("the cause", "the lesser")
 		s.Press("Home", "Enter").Has("the cause", "the lesser").Tick(1).Has("the cause")
 		s.Press("Down", " ").Lacks("the cause").Tick(1).Lacks("the cause")
 		s.Press("/", "l", "e", "s", "s", "Enter").Has("the lesser")

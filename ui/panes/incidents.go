@@ -88,12 +88,13 @@ func (x incident) fold(rows []eventRow) []eventRow {
 		return rows
 	}
 	began := rows[0].At
+	lasted := hidden[len(hidden)-1].At.Sub(began)
 	for _, v := range hidden {
 		v.within = began
 	}
 	return append([]eventRow{{model.Event{
-		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: hidden[len(hidden)-1].At.Sub(began),
-		Text: phrase.Count(len(hidden), "event") + "; " + worst.Text,
+		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: lasted,
+		Text: phrase.Count(len(hidden), "event") + " in " + phrase.Span(lasted) + "; " + worst.Text,
 	}, began}}, rows...)
 }
 

@@ -27,7 +27,7 @@ func TestAWarningThatStoodAllNightSwallowsNothingCritical(t *testing.T) {
 			shown = append(shown, v.Text)
 		}
 	}
-	if want := []string{"4 events; end of down", "desync", "5 events; end of stall", "end of split", "end of desync"}; !slices.Equal(shown, want) {
+	if want := []string{"4 events in 30s; end of down", "desync", "5 events in 1m40s; end of stall", "end of split", "end of desync"}; !slices.Equal(shown, want) {
 		t.Errorf("shown: %q", shown)
 	}
 }
