@@ -197,7 +197,7 @@ func diagnoseHalf(t *testing.T, c *cluster.Cluster) {
 	}
 	w.tells(incident{
 		rule: "primary-unknown", level: model.LevelCritical, within: 6,
-		title: "db1 and db2 are non-Primary and refuse all queries; db3 and db4 do not answer and may still be Primary",
+		title: "db1 and db2 refuse all queries; db3 and db4 may still be Primary but do not answer",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary",
 			"db3", "connection", "refused", "db4", "connection", "refused"),
 	})

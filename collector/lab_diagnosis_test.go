@@ -219,7 +219,7 @@ func diagnoseEmptyAddress(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(2).Start(ctx))
 	must(t, c.Node(3).Start(ctx))
 	w.tells(incident{
-		rule: "empty-gcomm", level: model.LevelCritical, within: 15, title: "The next restart of db1 may bootstrap a second cluster: its wsrep_cluster_address is gcomm://",
+		rule: "empty-gcomm", level: model.LevelCritical, within: 15, title: "The next restart of db1 may bootstrap a second cluster; its wsrep_cluster_address is gcomm://",
 		proof: rows("db1", "wsrep_cluster_address", "gcomm://"),
 	})
 	c.Node(1).SetOption("wsrep_cluster_address", c.GroupAddress())

@@ -63,7 +63,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	for _, other := range galera.Others(s) {
 		d.look(d.across(other), found)
 	}
-	d.forget(found, s.At)
+	d.forget(found, s)
 	s.Findings, s.Suspected = d.confirmed(), d.suspected()
 	s.Headline = Verdict(s)
 	d.watch(d.before, s)
@@ -147,7 +147,8 @@ func (d *Diagnosis) covered(x *sighting) bool {
 }
 
 // forget clears what is no longer found, as slowly as the rule wants.
-func (d *Diagnosis) forget(found map[model.FindingID]bool, now time.Time) {
+func (d *Diagnosis) forget(found map[model.FindingID]bool, s *model.Snapshot) {
+	now := s.At
 	for key, x := range d.seen {
 		if found[key] {
 			continue
@@ -158,12 +159,26 @@ func (d *Diagnosis) forget(found map[model.FindingID]bool, now time.Time) {
 		}
 		delete(d.seen, key)
 		if x.told {
+			level, word := model.LevelOK, "over after "
+			if d.superseded(x, found, s) {
+				level, word = model.LevelNotice, "superseded after "
+			}
 			d.tell(model.Event{
-				At: now, Kind: model.EventCleared, Level: model.LevelOK, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
-				Text: "over after " + phrase.Span(now.Sub(x.Since)) + ": " + x.atPeak, Lasted: now.Sub(x.Since),
+				At: now, Kind: model.EventCleared, Level: level, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
+				Text: word + phrase.Span(now.Sub(x.Since)) + ": " + x.atPeak, Lasted: now.Sub(x.Since),
 			})
 		}
 	}
+}
+
+// superseded reports whether a finding may have ended because things got worse, which is no good news.
+func (d *Diagnosis) superseded(x *sighting, found map[model.FindingID]bool, s *model.Snapshot) bool {
+	for id, o := range d.seen {
+		if found[id] && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(x.Nodes, func(id string) bool { n := s.Node(id); return n != nil && !n.Up() })
 }
 
 func (d *Diagnosis) rule(id string) *rule.Rule {

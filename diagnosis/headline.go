@@ -96,6 +96,9 @@ func headline(s *model.Snapshot) model.Headline {
 	if t.synced < t.total {
 		return model.Headline{Level: model.LevelWarning, Text: text}
 	}
+	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSState == "GATHER" }) {
+		return model.Headline{Level: model.LevelNotice, Text: text + "; the group is re-forming, writes wait"}
+	}
 	if s.Looking {
 		return model.Headline{Level: model.LevelNotice, Text: text + "; looking for other nodes"}
 	}

@@ -27,7 +27,7 @@ func TestDangerousSettingsAreFound(t *testing.T) {
 	options := func(text string) change { return sets("wsrep_provider_options", text) }
 	checkTroubles(t, []trouble{
 		{
-			rule: "empty-gcomm", title: "The next restart of db2 may bootstrap a second cluster: its wsrep_cluster_address is gcomm://", level: model.LevelCritical,
+			rule: "empty-gcomm", title: "The next restart of db2 may bootstrap a second cluster; its wsrep_cluster_address is gcomm://", level: model.LevelCritical,
 			bad: sets("wsrep_cluster_address", "gcomm://"), near: sets("wsrep_cluster_address", "gcomm://db2"),
 		},
 		{

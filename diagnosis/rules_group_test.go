@@ -182,7 +182,7 @@ func losses() []situation {
 		{
 			"a minority, the rest unknown",
 			[]*model.Node{modeltest.Cut("db1", "db1"), failing("db2", model.LinkDown, model.FailTimeout, 0), failing("db3", model.LinkDown, model.FailTimeout, 0)},
-			"critical primary-unknown", "db1 is non-Primary and refuses all queries; db2 and db3 do not answer and may still be Primary",
+			"critical primary-unknown", "db1 refuses all queries; db2 and db3 may still be Primary but do not answer",
 		},
 		{
 			"nobody",
@@ -231,7 +231,7 @@ func members() []situation {
 		{"hung", append(full[:2:2], failing("db3", model.LinkStale, model.FailTimeout, 0)), "warning silent", "db3 does not answer, but the group still lists it: hung, or unreachable only from here"},
 		{"an SST", []*model.Node{donor, full[1], failing("db3", model.LinkDown, model.FailRefused, 0)}, "notice silent", "db3 has its port closed but is in the group: probably receiving an SST from db1"},
 		{"an SST that the transfers show", []*model.Node{feeding, full[1], failing("db3", model.LinkDown, model.FailRefused, 0)}, "", ""},
-		{"refused but listed", append(full[:2:2], failing("db3", model.LinkDown, model.FailRefused, 0)), "warning silent", "db3 has its port closed but the group still lists it: starting, receiving a transfer, or just crashed"},
+		{"refused but listed", append(full[:2:2], failing("db3", model.LinkDown, model.FailRefused, 0)), "warning silent", "db3 has its port closed but the group still lists it; starting, receiving a transfer, or just crashed"},
 		{
 			"restarting",
 			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), failing("db3", model.LinkDown, model.FailRefused, 5*time.Second)},

@@ -341,11 +341,13 @@ func (f *JoinForecast) margin() string {
 }
 
 // GroupRate is how many write-sets a second the whole group commits, as the
-// member sees it that sees most; unknown while no rate is known.
+// member sees it that sees most; unknown while no rate is known. Time in which flow control pauses the writers does
+// not count: they catch up as soon as the slow node is stopped.
 func GroupRate(s *model.Snapshot) model.Real {
 	var rate model.Real
 	for _, n := range s.Nodes {
-		if r := n.Rates.Committed; n.Up() && r.Known && r.V >= rate.V {
+		r := n.Rates.Committed
+		if r.V /= max(1-n.Rates.Paused.V, 0.1); n.Up() && r.Known && r.V >= rate.V {
 			rate = r
 		}
 	}

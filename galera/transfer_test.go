@@ -1,6 +1,7 @@
 package galera
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/modeltest"
@@ -26,7 +27,7 @@ func TestAWindowIsWriteSetsAndTime(t *testing.T) {
 	if got := Windows(s, model.R(50))[0].Words(); got != "IST still works after a stop of up to 16 minutes" {
 		t.Errorf("%q", got)
 	}
-	if got := Windows(s, model.R(0))[0].Words(); got != "no writes now: IST still works after a stop of any length" {
+	if got := Windows(s, model.R(0))[0].Words(); !strings.HasPrefix(got, "no writes now: IST works until it has missed ") {
 		t.Errorf("%q", got)
 	}
 	if got := Windows(s, model.Real{})[0].Words(); got != "IST still works after a stop of up to 49,609 write-sets" {
@@ -70,5 +71,12 @@ func TestSizesAreReadAsGaleraPrintsThem(t *testing.T) {
 		if got := ParseSize(text); got != want {
 			t.Errorf("%q is %v", text, got)
 		}
+	}
+}
+
+func TestPausedWritersPromiseNoLongerWindow(t *testing.T) {
+	n := &model.Node{Link: model.LinkUp, Sample: &model.Sample{}, Rates: model.Rates{Committed: model.R(50), Paused: model.R(0.75)}}
+	if got := GroupRate(&model.Snapshot{Nodes: []*model.Node{n}}); got.V != 200 {
+		t.Errorf("%v write-sets a second", got.V)
 	}
 }

@@ -193,7 +193,7 @@ type Window struct {
 func (w Window) Words() string {
 	switch {
 	case w.Endless:
-		return "no writes now: IST still works after a stop of any length"
+		return "no writes now: IST works until it has missed " + phrase.Count(int(w.Writesets), "write-set")
 	case w.Rate.Known:
 		return "IST still works after a stop of up to " + phrase.Roughly(w.Span)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -85,3 +86,6 @@ func (s *Snapshot) Sole() *Component {
 	}
 	return found
 }
+
+// Blind reports whether no server answers: what is not seen then may still be there.
+func (s *Snapshot) Blind() bool { return !slices.ContainsFunc(s.Nodes, (*Node).Up) }

@@ -11,7 +11,7 @@ func TestLagIsReckonedWithinANodesOwnGroup(t *testing.T) {
 	w := splitBrain()
 	w.on("db3", 0, func(n *model.Node) { n.Sample.Status.LastCommitted = model.N(9_000_000) })
 	watch(t, w, console.Options{}, 120, 50, func(s *screen) {
-		s.Past(27).Tick(3).Press("Down", "Enter").Has("0 write-sets behind the most advanced").Lacks("k write-sets behind", "M write-sets behind")
+		s.Past(27).Tick(3).Press("Down", "Enter").Has("0 write-sets behind its component").Lacks("k write-sets behind", "M write-sets behind")
 	})
 }
 

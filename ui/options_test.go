@@ -29,7 +29,7 @@ func TestIntervalsGoInSteps(t *testing.T) {
 
 func TestLatencyIsReadFromTheProvidersFiveNumbers(t *testing.T) {
 	for text, want := range map[string]string{
-		"0.00021/0.00043/0.0021/0.0001/830": "430us mean, 210us to 2ms", "0/0/0/0/0": "no writes here in the last minute", "": "", "a/b/c/d/e": "a/b/c/d/e",
+		"0.00021/0.00043/0.0021/0.0001/830": "430us mean, 210us to 2ms", "0/0/0/0/0": "not measured lately", "": "", "a/b/c/d/e": "a/b/c/d/e",
 	} {
 		if got := panes.Latency(text); got != want {
 			t.Errorf("%q: %q, not %q", text, got, want)

@@ -53,7 +53,7 @@ func TestOfManyThatWaitToBeCertifiedTheLongestIsListed(t *testing.T) {
 	})
 	watch(t, w, console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("Running for").Has("longer: 1", "2 more certifying")
-		s.Has("   92").Lacks("   91", "   93", "kill the longest")
+		s.Has("   92").Lacks("   91", "   93", " x kill ")
 	})
 }
 

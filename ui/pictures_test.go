@@ -121,7 +121,7 @@ func TestPicturesTellHowAnIncidentEnds(t *testing.T) {
 		s.sees("Finished").keep(look, "y  and its effect is verified")
 		s.Press("Esc", "Esc")
 		time.Sleep(3 * time.Second)
-		s.sees("x kill the longest").keep(look, "The locks are free. The report still runs")
+		s.sees("x kill report on").keep(look, "The locks are free. The report still runs")
 		s.Press("x")
 		s.sees("Run this?").keep(look, "x  kill the query that has run longest")
 		s.Press("y")

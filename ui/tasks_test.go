@@ -36,7 +36,7 @@ func TestTheFirstScreenNamesTheNodeThatStallsTheWriters(t *testing.T) {
 func TestARunawayReportIsEndedWithTwoKeysFromTheFirstScreen(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {160, 50}} {
 		task(t, "runaway", size[0], size[1], func(s *labScreen, _ *demo.Cluster) {
-			s.showsWithin(time.Minute, "report", " 30s", "x kill the longest").Press("x").shows("Kill the query of thread", "SELECT c.email, COUNT(*) AS n")
+			s.showsWithin(time.Minute, "report", " 30s", "x kill report on").Press("x").shows("Kill the query of thread", "SELECT c.email, COUNT(*) AS n")
 			s.Press("y").shows("Finished", "1 done")
 		})
 	}
@@ -48,5 +48,17 @@ func TestASplitBrainIsUnderstoodWithOneKeyFromTheFirstScreen(t *testing.T) {
 			s.showsWithin(time.Minute, "SPLIT BRAIN: db1+db2 and db3 both accept writ", "2 members", "1 member").Press("v")
 			s.shows("What it means", "What to do").shows("Choose")
 		})
+	}
+}
+
+func TestNoScreenIsReassuringAboutWhatGotWorseOrIsUnknown(t *testing.T) {
+	for _, c := range []struct{ scenario, once, pane, then string }{
+		{"split-brain", "SPLIT BRAIN", "2", "by SST only"},
+		{"split-brain", "SPLIT BRAIN", "8", "superseded after"},
+		{"gcomm", "second cluster", "2", "check its wsrep_cluster_address"},
+		{"full-crash", "Running: unknown", "2", "unknown: no Primary node answers"},
+		{"metadata-lock", "holds up", "1", "kill: select a thread"},
+	} {
+		task(t, c.scenario, 160, 50, func(s *labScreen, _ *demo.Cluster) { s.showsWithin(time.Minute, c.once).Press(c.pane).shows(c.then) })
 	}
 }

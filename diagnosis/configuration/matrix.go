@@ -163,7 +163,7 @@ func (r *Row) judge(nodes []*model.Node) {
 			continue
 		}
 		r.Usual = r.Usual && c.usual(r.Name)
-		if nodes[i].Status().InPrimary() && (class != settings.ConfigOwn || !automatic[c.Value]) {
+		if compared(nodes[i], r.Name) && (class != settings.ConfigOwn || !automatic[c.Value]) {
 			count[settings.Meaning(r.Name, c.Value)]++
 		}
 	}
@@ -215,8 +215,13 @@ func (r *Row) markOdd(nodes []*model.Node, count map[string]int) {
 	for i := range r.Cells {
 		c := &r.Cells[i]
 		n, in := count[settings.Meaning(r.Name, c.Value)]
-		c.Odd = c.Known && nodes[i].Status().InPrimary() && in && (n < most || tie > 1)
+		c.Odd = c.Known && compared(nodes[i], r.Name) && in && (n < most || tie > 1)
 	}
+}
+
+// compared reports whether a node's value counts. Galera deals out auto-increments anew when a member goes.
+func compared(n *model.Node, name string) bool {
+	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 
 // usual reports whether a value is what was compiled in.

@@ -11,7 +11,7 @@ import (
 var risky = []setting{
 	{
 		rule: "empty-gcomm", names: []string{"wsrep_cluster_address"}, level: model.LevelCritical, kind: model.KindExposed, bad: founds,
-		title: "The next restart of {node} may bootstrap a second cluster: its wsrep_cluster_address is {value}",
+		title: "The next restart of {node} may bootstrap a second cluster; its wsrep_cluster_address is {value}",
 		why: "An empty address makes a starting node bootstrap a new cluster instead of joining one. It then takes its own writes, " +
 			"and the two clusters' data can never be merged again.",
 		do: []string{

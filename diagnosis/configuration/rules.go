@@ -146,7 +146,7 @@ func desyncLeft(v *rule.View) []model.Finding {
 				"and if it falls behind the others' gcache, it cannot catch up by IST.",
 			Do: []string{
 				"Ask whether somebody is working on it: a backup, a rolling schema change, a planned SST.",
-				fmt.Sprintf("When its queue is short (now %s), set wsrep_desync to OFF; with a long queue, that would pause all writers until it has caught up.", n.Status().RecvQueue.Word()),
+				fmt.Sprintf("Its queue holds %s write-sets. Set wsrep_desync to OFF once that is near 0; any sooner, all writers pause until it has caught up.", n.Status().RecvQueue.Word()),
 			},
 			Evidence: []model.Evidence{
 				rule.Said(n, "wsrep_desync", value),

@@ -67,7 +67,7 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	}
 	s := n.Status()
 	f := &model.Finding{
-		Title: n.Name + " left the cluster as inconsistent: its data may differ from the others'",
+		Title: n.Name + " left the cluster as inconsistent; its data may differ from the others'",
 		Evidence: []model.Evidence{
 			rule.Said(n, "wsrep_local_state_comment", s.StateComment), rule.Said(n, "wsrep_cluster_status", s.ClusterStatus),
 			rule.Said(n, "wsrep_local_state_uuid", s.LocalStateUUID),
@@ -132,7 +132,7 @@ func quiet(v *rule.View, n *model.Node) *model.Finding {
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
 	case n.Listed && refused:
-		f.Title = n.Name + " has its port closed but the group still lists it: starting, receiving a transfer, or just crashed"
+		f.Title = n.Name + " has its port closed but the group still lists it; starting, receiving a transfer, or just crashed"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
 	case n.Listed:
@@ -176,7 +176,7 @@ func gone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	f.Why = "It left, crashed, or is cut off from both the group and this machine: from outside these look the same. The cluster runs on without it."
 	f.Do = []string{
 		`Check on its host whether the server is running, and read the end of its error log. If that shows "conflicting prims" or "Reversing history", its data has diverged from the group's: do not start it.`,
-		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST.",
+		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST. If it died during an SST, use galeratop recover.",
 	}
 	if n.Failure != nil && n.Failure.Mute && n.Belongs() {
 		f.Why = "The group gave it up and runs on without it. If it wakes up, it rejoins on its own."

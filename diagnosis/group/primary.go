@@ -199,8 +199,8 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 	names, gone := v.InWords(cut), v.InWords(away)
 	return []model.Finding{{
 		Nodes: slices.Concat(cut, away), Evidence: append(standing(v, cut), absence(v, away)...),
-		Title: fmt.Sprintf("%s %s non-Primary and %s all queries; %s %s not answer and may still be Primary",
-			names, phrase.Agree(len(cut), "is", "are"), phrase.Agree(len(cut), "refuses", "refuse"), gone, phrase.Agree(len(away), "does", "do")),
+		Title: fmt.Sprintf("%s %s all queries; %s may still be Primary but %s not answer",
+			names, phrase.Agree(len(cut), "refuses", "refuse"), gone, phrase.Agree(len(away), "does", "do")),
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
 			"behind a broken network; from here there is no way to know. Unreachable does not mean dead.",
 		Do: []string{

@@ -187,7 +187,7 @@ func conflicts(v *rule.View) []model.Finding {
 		failed, aborted = failed+n.Rates.CertFailures.V, aborted+n.Rates.BFAborts.V
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence, rule.Said(n, "lost to conflicts",
-			fmt.Sprintf("%.1f certification failures, %.1f brute-force aborts, %.1f commits a second", n.Rates.CertFailures.V, n.Rates.BFAborts.V, n.Rates.LocalCommits.V),
+			fmt.Sprintf("%.1f certification failures and %.1f brute-force aborts a second; %.1f commits succeed", n.Rates.CertFailures.V, n.Rates.BFAborts.V, n.Rates.LocalCommits.V),
 		))
 		writers(n, where)
 	}

@@ -99,7 +99,8 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 		Why:   "Rows differ already, or will. If " + l.on.Name + " becomes the source, the others fetch these transactions from it, or stop because they are purged.",
 		Do: l.withLink([]string{
 			"Find out what they are: SHOW BINLOG EVENTS or mysqlbinlog on {replica}, from the first of them.",
-			"Repeat the ones you need on {source}, or rebuild {replica} from a backup. Set read_only=ON there.",
+			"Set read_only=ON on {replica}.",
+			"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, so its replication may stop on them.",
 		}),
 		Evidence: []model.Evidence{rule.Said(l.on, "own transactions", own), rule.Said(l.on, "applied GTIDs", rule.OrNone(l.DoneGTID))},
 	}

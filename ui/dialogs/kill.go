@@ -109,7 +109,8 @@ func KillHints(s *console.Console) []console.Hint {
 	chosen := len(chooser(s).Chosen())
 	switch {
 	case len(offered(s)) > 0:
-		return append([]console.Hint{{Keys: "x", Word: "kill the longest"}}, matchHints(s)...)
+		t := offered(s)[0] // not always the first row: backups are passed over
+		return append([]console.Hint{{Keys: "x", Word: "kill " + model.Printable(s.User(t.User), 12) + " on " + t.Node.Name}}, matchHints(s)...)
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
 	case chosen == 0:

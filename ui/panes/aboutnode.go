@@ -1,11 +1,13 @@
 package panes
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -44,12 +46,15 @@ func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	if ago := e.Ago(n.Since); ago != "" {
 		link += " for " + ago
 	}
-	s.Facts = append(s.Facts, e.Plain("link", link))
+	s.Facts = append(s.Facts, e.Plain("our connection", link))
 	if n.Failure != nil {
 		s.Facts = append(s.Facts, draw.Fact{Name: "failure", Value: string(n.Failure.Kind) + ": " + e.Failed(n.Failure.Text), St: e.St.Crit})
 	}
 	if !n.Up() {
 		listed := "no"
+		if !slices.ContainsFunc(e.Snap.Components, func(c model.Component) bool { return c.Primary }) {
+			listed = "unknown: no Primary node answers"
+		}
 		if n.Listed {
 			listed = "yes, still listed: it may be hung, unreachable from here, or receiving an SST"
 		}
@@ -200,13 +205,13 @@ func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	window := "empty or unknown: a joiner would need an SST"
 	if w := istWindow(s); w.Known {
 		window = draw.ShortCount(w) + " write-sets"
-		if per := n.Rates.Committed; per.Known && per.V > 0.1 {
+		if per := writeRate(e, n); per.Known && per.V > 0.1 {
 			window += ", " + draw.Duration(draw.Seconds(float64(w.V)/per.V)) + " at this rate"
 		}
 	}
 	return draw.Section{Title: "Position", Facts: []draw.Fact{
 		e.Plain("last committed", draw.Seqno(s.LastCommitted)),
-		e.Plain("lag", draw.ShortCount(n.lag)+" write-sets behind the most advanced"),
+		e.Plain("lag", draw.ShortCount(n.lag)+" write-sets behind its component"),
 		e.Plain("gcache from", from),
 		e.Plain("IST window", window),
 		e.Plain("if stopped", afterStop(e, n)),
@@ -215,12 +220,27 @@ func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
+// writeRate is the rate of writes now, or their mean if that is higher: a stall must not promise more time.
+func writeRate(e *console.Env, n *nodeRow) model.Real {
+	now, mean := galera.GroupRate(e.Snap), meanWrites(e, n)
+	if mean.V > now.V {
+		return mean
+	}
+	return now
+}
+
 // afterStop says how long the node may be down and still rejoin by IST.
 func afterStop(e *console.Env, n *nodeRow) string {
 	if !n.Synced() || len(e.Snap.Nodes) < 2 {
 		return ""
 	}
-	for _, w := range galera.Windows(e.Snap, galera.GroupRate(e.Snap)) {
+	if address, _ := n.Running("wsrep_cluster_address"); address != "" && settings.FoundsAlone(address) {
+		return "it may bootstrap a second cluster: check its wsrep_cluster_address first"
+	}
+	if e.Snap.Members().Sole() == nil || len(e.Snap.Partings) > 0 {
+		return "the cluster is split: a node may change sides by SST only"
+	}
+	for _, w := range galera.Windows(e.Snap, writeRate(e, n)) {
 		if w.Node == n.ID {
 			return w.Words() + ", from " + e.Snap.Node(w.Donor).Name
 		}
@@ -229,7 +249,7 @@ func afterStop(e *console.Env, n *nodeRow) string {
 }
 
 // Latency reads wsrep_evs_repl_latency: min/avg/max/stddev/samples in seconds,
-// all 0 on a node that did not write in the last minute.
+// all 0 until the node has measured any since the last reset.
 func Latency(text string) string {
 	parts := strings.Split(text, "/")
 	if len(parts) < 5 {
@@ -244,7 +264,7 @@ func Latency(text string) string {
 		v[i] = f
 	}
 	if v[2] == 0 {
-		return "no writes here in the last minute"
+		return "not measured lately"
 	}
 	return draw.Roughly(draw.Seconds(v[1])) + " mean, " + draw.Roughly(draw.Seconds(v[0])) + " to " + draw.Roughly(draw.Seconds(v[2]))
 }

@@ -82,6 +82,9 @@ func story(e *console.Env, n *model.Node) string {
 		return "Enter asks whether it is yours " + e.G.Dot + " " + e.Failed(n.Failure.Text)
 	}
 	parts := []string{e.Absence(n)}
+	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
+		parts[0] = "takes no clients yet" // "refused" would read as if the transfer was
+	}
 	if s := n.Sample; s != nil {
 		parts = append(parts, "last "+s.Status.State().String()+" at seqno "+draw.Seqno(s.Status.LastCommitted))
 	}
@@ -247,16 +250,20 @@ func connectionsColumn(e *console.Env) table.Column[nodeRow] {
 	}
 }
 
+// meanWrites are the write-sets a second that a node has seen, as far back as the console remembers.
+func meanWrites(e *console.Env, n *nodeRow) (perSecond model.Real) {
+	for _, m := range []metrics.Metric{metrics.Replicated, metrics.Received} {
+		if points := e.Bars([]*model.Node{n.Node}, m, 1, max(1, e.Remembered()), false); len(points) > 0 {
+			add(&perSecond, points[len(points)-1])
+		}
+	}
+	return perSecond
+}
+
 // istColumn is how long a node could be down and still get from this one what it missed.
 func istColumn(e *console.Env) table.Column[nodeRow] {
 	of := func(n *nodeRow) (window, perSecond model.Real) {
-		window = console.Real64(istWindow(n.Status()))
-		for _, m := range []metrics.Metric{metrics.Replicated, metrics.Received} {
-			if points := e.Bars([]*model.Node{n.Node}, m, 1, max(1, e.Remembered()), false); len(points) > 0 {
-				add(&perSecond, points[len(points)-1])
-			}
-		}
-		return window, perSecond
+		return console.Real64(istWindow(n.Status())), meanWrites(e, n)
 	}
 	return table.Column[nodeRow]{
 		Title: "IST", About: "how long another node may be down and still get what it missed from this one, without a full copy",

@@ -259,6 +259,9 @@ func add(sum *model.Real, v model.Real) {
 
 func (o *Overview) queryRule(width int) string {
 	title := fmt.Sprintf("Running for 1s or longer: %d", len(o.queries.Rows))
+	if o.e.Snap.Blind() {
+		title = "Running: unknown"
+	}
 	if f := o.queries.Filter; f != nil {
 		title = fmt.Sprintf("Running: %d of %d match /%s/", len(o.queries.Rows), len(o.queries.All), o.e.Typed(f))
 	}

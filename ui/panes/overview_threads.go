@@ -20,10 +20,14 @@ func (o *Overview) Chosen() []threads.Thread {
 // one is; none if none has run for a second. What waits for the group is a victim, and killing it helps nobody.
 func (o *Overview) Longest() []threads.Thread {
 	var longest *statements.BusyRow
+	var holder time.Duration // of the longest that blocks others and is passed over
 	on := o.nodes.Current()
 	for _, b := range o.queries.Rows {
 		if on != nil && on.ID != b.Node.ID {
 			continue
+		}
+		if b.Behind > 0 && (b.Idle() || threads.Dumps(b.Process)) {
+			holder = max(holder, b.Time)
 		}
 		if b.Idle() || b.Phase() != threads.PhaseNone || b.Time < time.Second || (longest != nil && b.Time <= longest.Time) {
 			continue
@@ -32,7 +36,7 @@ func (o *Overview) Longest() []threads.Thread {
 			longest = b
 		}
 	}
-	if longest == nil {
+	if longest == nil || longest.Time < holder { // whoever presses x then means the holder, not a bystander
 		return nil
 	}
 	return []threads.Thread{longest.Thread}

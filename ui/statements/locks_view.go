@@ -202,6 +202,9 @@ func (p *Locks) View(width, height int) []string {
 
 func (p *Locks) head(width int) string {
 	detail := "no lock waits"
+	if p.e.Snap.Blind() {
+		detail = "unknown"
+	}
 	if n := len(p.trees); n > 0 {
 		detail = fmt.Sprintf("%s, %s", phrase.Number(p.waiting, "thread waits", "threads wait"), phrase.Number(n, "root", "roots"))
 	}

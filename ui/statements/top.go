@@ -123,6 +123,8 @@ func (p *top) rule(width int) string {
 	switch {
 	case p.e.TopThen != nil:
 		detail = "over the " + draw.Interval(topsql.Window) + " before the moment shown"
+	case p.e.Snap.Blind():
+		detail = "from before the nodes stopped answering"
 	case p.since:
 		detail = "since the start (t: live)"
 	case p.all():
