@@ -26,9 +26,9 @@ type pace struct {
 	spent   time.Duration // that they worked in all since the last rest
 }
 
-// What is read at most: by default a fifteenth of a processor on each server.
+// What is read at most: by default a twenty-fifth of a processor on each server.
 func paceOf(r *run) *pace {
-	p := &pace{run: r, most: 1.0 / 15, target: 50 * time.Millisecond, size: 1000}
+	p := &pace{run: r, most: 1.0 / 25, target: 50 * time.Millisecond, size: 1000}
 	if r.Fast {
 		p.most, p.target = 1, 200*time.Millisecond
 	}
