@@ -214,7 +214,7 @@ func TestDistanceAndRowsOnTheirWayDoNotMakeRangesSmall(t *testing.T) {
 		p.took(p.size)
 		p.first = 0 // as when the next one begins
 	}
-	if p.size < 5000 || p.size > 20_000 || p.owed > 3*time.Second {
+	if p.size < 5000 || p.size > 20_000 || p.owed.Seconds()*p.share > 0.16 { // it rests for 150 ms of work, not for the distance
 		t.Errorf("it reads %d rows at once, and rests %v", p.size, p.owed)
 	}
 }
