@@ -178,3 +178,16 @@ func TestWatchRulesAndDecisionsAreFollowedLikeRuns(t *testing.T) {
 		t.Errorf("disarmed: %+v", got)
 	}
 }
+
+func TestAConsoleThatDiesIsNoticedWithoutANewLine(t *testing.T) {
+	a := auditIn(t)
+	tail := Tail{Path: a.Path, Cluster: "shop"}
+	begun(t, a, "restart")
+	if got := tail.Runs(); len(got) != 1 || got[0].Died {
+		t.Fatalf("while it lives: %+v", got)
+	}
+	tail.seen.Runs[0].PID = 1 << 30
+	if got := tail.Runs(); len(got) != 1 || !got[0].Died || tail.Runs() != nil {
+		t.Errorf("once it is gone: %+v", got)
+	}
+}

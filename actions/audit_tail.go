@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"time"
 )
 
 // Tail follows the audit log, to show what any console of this account does to a cluster. Not for concurrent use.
@@ -22,12 +23,10 @@ const (
 	tailRuns  = 500
 )
 
-// Runs are the latest runs, the oldest first; nil when the log has nothing new or cannot be read.
+// Runs are the latest runs, the oldest first; nil when nothing is new.
 func (t *Tail) Runs() []PastRun {
 	text := t.more()
-	if len(text) == 0 {
-		return nil
-	}
+	changed := len(text) > 0
 	for text := range bytes.Lines(text) {
 		var line AuditLine
 		// Steps are left out: they would change runs that were handed out before.
@@ -36,6 +35,14 @@ func (t *Tail) Runs() []PastRun {
 		}
 	}
 	t.seen.Runs = t.seen.Runs[max(0, len(t.seen.Runs)-tailRuns):]
+	for i := range t.seen.Runs {
+		r := &t.seen.Runs[i]
+		died := !r.Ended && (r.Died || !r.Alive(time.Now()))
+		changed, r.Died = changed || died != r.Died, died
+	}
+	if !changed {
+		return nil
+	}
 	return slices.Clone(t.seen.Runs)
 }
 

@@ -31,6 +31,7 @@ type PastRun struct {
 	Last   time.Time // when something was last written about it
 	Steps  []PastStep
 	Ended  bool
+	Died   bool   `json:"-"` // its console is gone, and it has no end; only a Tail tells
 	Stage  string // how it ended, in the log's words; "" before
 	Text   string
 	Came   Arrival

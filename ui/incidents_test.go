@@ -57,7 +57,7 @@ func TestWhoeverComesLateSeesWhatWasDoneAndByWhom(t *testing.T) {
 	began := happened(1)[0].At.Add(-time.Hour)
 	audited := func() []actions.PastRun {
 		return []actions.PastRun{
-			{Title: "Restart db2", Began: began.Add(-time.Minute)},
+			{Title: "Restart db2", Died: true, Began: began.Add(-time.Minute)},
 			{Title: "last week", Began: began.AddDate(0, 0, -7)},
 			{Action: "kill-query", Title: "Kill the query of payroll", User: "ann", Began: began, Last: began, Ended: true, Stage: actions.Wrong.String()},
 		}

@@ -47,7 +47,7 @@ func (e *Env) action(r *actions.PastRun) model.Event {
 		}
 	}
 	outcome, what := "started", r.Title
-	if !r.Ended && !r.Alive(e.Snap.At) {
+	if r.Died {
 		outcome, v.Level = "cut off, outcome unknown", model.LevelWarning
 	}
 	if r.Ended && !r.Last.After(e.Snap.At) {
