@@ -1,10 +1,9 @@
 package phrase
 
-// ContainsFold is strings.Contains without regard to the case of ASCII letters;
-// part is in lower case.
+// ContainsFold is strings.Contains, ignoring ASCII case; part must be in lower case.
 func ContainsFold(text, part string) bool {
 	first, last := part[0], len(text)-len(part)
-	var small byte // the bit by which small letters differ
+	var small byte // the ASCII case bit
 	if first >= 'a' && first <= 'z' {
 		small = 'a' - 'A'
 	}
@@ -25,7 +24,7 @@ func sameFold(text, part string) bool {
 	return true
 }
 
-// Lower is the small form of an ASCII letter.
+// Lower returns an ASCII letter in lower case.
 func Lower(c byte) byte {
 	if c >= 'A' && c <= 'Z' {
 		return c + 'a' - 'A'

@@ -1,5 +1,3 @@
-// Package phrase writes counts, lists, sizes and spans of time for sentences, and compares
-// words as people do. Tables have shorter forms of their own. It knows nothing of databases.
 package phrase
 
 import (
@@ -9,10 +7,10 @@ import (
 	"time"
 )
 
-// Count writes so many things: 1 node, 3 nodes.
+// Count formats a number with its noun: 1 node, 3 nodes.
 func Count(n int, one string) string { return Number(n, one, one+"s") }
 
-// Number is Count for what has a plural of its own.
+// Number is Count for irregular plurals.
 func Number(n int, one, many string) string { return grouped(n) + " " + Agree(n, one, many) }
 
 // And joins names as people do: db1, db2 and db3.
@@ -29,7 +27,7 @@ func join(names []string, last string) string {
 	return strings.Join(names[:end], ", ") + last + names[end]
 }
 
-// Agree picks the form of a word that goes with so many.
+// Agree picks the singular or the plural.
 func Agree(n int, one, many string) string {
 	if n == 1 {
 		return one
@@ -40,7 +38,7 @@ func Agree(n int, one, many string) string {
 // Int writes a whole number.
 func Int(n int64) string { return strconv.FormatInt(n, 10) }
 
-// Some is And for a list that may be long: of many it counts the rest.
+// Some is And for long lists: db1, db2, db3 and 6 more.
 func Some(names []string) string {
 	const most = 4
 	if len(names) <= most {
@@ -57,10 +55,10 @@ func Cardinal(n int) string {
 	return Int(int64(n))
 }
 
-// Percent writes a share of 1.
+// Percent formats a fraction as a percentage.
 func Percent(share float64) string { return fmt.Sprintf("%.0f%%", share*100) }
 
-// Roughly writes a span without the seconds that nobody can promise.
+// Roughly formats an estimate in its largest useful unit.
 func Roughly(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:
@@ -114,7 +112,7 @@ func Millis(seconds float64) string {
 	return fmt.Sprintf("%.0f ms", seconds*1000)
 }
 
-// grouped is a number with its thousands apart.
+// grouped formats a number with thousands separators.
 func grouped(n int) string {
 	text := strconv.Itoa(n)
 	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {

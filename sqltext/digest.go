@@ -10,32 +10,27 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// DigestLimit is how much of a statement counts, in bytes. Process lists and
-// digest tables give no more, so that a statement seen in full has the digest of
-// the same one seen cut.
+// DigestLimit is how many bytes of a statement are normalised. Process lists and digest tables hold no more, so a
+// statement has the same digest whether it was read in full or truncated.
 const DigestLimit = 1024
 
-// CutMark ends the normal form of a statement whose end is not known.
+// CutMark ends the normal form of a truncated statement.
 const CutMark = " …"
 
-// Normalise reduces a statement to its normal form, which is the same for all
-// statements that differ in literals, case, blanks and comments only. Lists of
-// values and the rows of an INSERT become one value and one row. performance_schema's digest
-// texts come out as the statements they stand for do. A cut statement, which
-// ends in an ellipsis or is as long as digestLimit, keeps its whole clauses and
-// ends in " …"; a list of rows that was cut ends as if it had been whole.
+// Normalise returns a statement's normal form, which ignores literals, case, white space and comments. Value lists and
+// the rows of an INSERT collapse to one. A performance_schema digest text has the same form as its statement. A
+// truncated statement (one that ends in an ellipsis or reaches DigestLimit) keeps its complete clauses and ends in
+// CutMark; a truncated list of rows is treated as complete.
 func Normalise(sql string) string {
 	return normalised.get(sql)
 }
 
-// IsCut reports whether a normal form is that of a statement with an unknown end.
+// IsCut reports whether a normal form comes from a truncated statement.
 func IsCut(normal string) bool { return strings.HasSuffix(normal, CutMark) }
 
-// tableCollector names the tables of statements.
 var tableCollector = sqllexer.NewNormalizer(sqllexer.WithCollectTables(true))
 
-// StatementTables are the tables that a statement names, sorted; without its end
-// some may be missing.
+// StatementTables returns the tables that a statement names, sorted. Some may be missing if it is truncated.
 func StatementTables(sql string) []string {
 	text, _ := beginning(sql)
 	_, about, err := tableCollector.Normalize(spaced(text), mysqlDialect)
@@ -53,7 +48,7 @@ func StatementTables(sql string) []string {
 	return out
 }
 
-// beginning is the part of a statement that counts, and whether there was more.
+// truncate returns the part of a statement that is normalised, and whether there was more.
 func beginning(sql string) (text string, cut bool) {
 	text = strings.TrimRight(sql, " \t\r\n")
 	for _, mark := range []string{"…", "..."} {
@@ -66,20 +61,18 @@ func beginning(sql string) (text string, cut bool) {
 	}
 	if !model.Plain(text) {
 		text = strings.ToValidUTF8(text, "")
-		text = strings.ReplaceAll(text, "\x00", " ") // the lexer takes it for the end
+		text = strings.ReplaceAll(text, "\x00", " ") // the lexer treats NUL as the end
 	}
 	return text, cut
 }
 
-// normalForms remembers what Normalise found, in two generations: what was not
-// asked for during a whole generation is forgotten.
+// normalForms caches the results of Normalise in two generations: entries unused for a whole generation are dropped.
 type normalForms struct {
 	mu         sync.Mutex
 	young, old map[string]string
 }
 
-// generation is how many statements one generation holds; none is kept that is
-// longer than digestLimit and its ellipsis, by much.
+// generation is the number of entries per cache generation.
 const generation = 2048
 
 var normalised = normalForms{young: make(map[string]string)}

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/DataDog/go-sqllexer"
@@ -8,28 +9,28 @@ import (
 
 var mysqlDialect = sqllexer.WithDBMS(sqllexer.DBMSMySQL)
 
-// mark is one token of a normal form.
+// token is one token of a normal form.
 type mark struct {
 	text  string
-	value bool // something that an operator may follow
+	value bool // an operand: a sign after it is an operator
 }
 
 // placeholder stands for one literal or a list of them.
 const placeholder = "?"
 
-// former writes a normal form token by token.
+// normaliser builds a normal form token by token.
 type former struct {
 	out    []mark
-	open   []int    // where the brackets that are open began
-	rows   [][2]int // at each depth the bracket that was closed last, from its opening to behind its end
-	glued  bool     // nothing stands between the last token and the next
+	open   []int    // positions of the open parentheses
+	rows   [][2]int // per depth, the start and end of the last closed parenthesis
+	glued  bool     // no white space since the last token
 	number bool     // the last token was a number
 }
 
-// normalForm is what Normalise remembers.
+// normalForm is Normalise without the cache.
 func normalForm(sql string) (form string) {
 	defer func() {
-		if recover() != nil { // the lexer is not ours
+		if recover() != nil { // hostile text must not crash us in the lexer
 			form = "unreadable statement"
 		}
 	}()
@@ -47,9 +48,8 @@ func normalForm(sql string) (form string) {
 	return f.String()
 }
 
-// afterComment is where the statement begins in a text whose line breaks are
-// lost, so that a comment up to the end of the line covers all of it; 0 when
-// there is none.
+// afterComment finds where the statement starts when line breaks were stripped, so that a leading line comment swallows
+// all of it. It returns 0 if there is no such comment.
 func afterComment(text string) int {
 	if text = strings.TrimLeft(text, " "); !strings.HasPrefix(text, "--") && !strings.HasPrefix(text, "#") {
 		return 0
@@ -64,7 +64,7 @@ func afterComment(text string) int {
 	return best
 }
 
-// read takes in a text. Tokens are bounded by its bytes.
+// read tokenises text. The loop is bounded in case the lexer makes no progress.
 func (f *former) read(text string) {
 	text = spaced(text)
 	lexer := sqllexer.New(text, mysqlDialect)
@@ -80,8 +80,7 @@ func (f *former) read(text string) {
 	}
 }
 
-// spaced sets apart what the lexer would take into the name before it: strings,
-// divisions, comparisons and comments without a blank.
+// spaced inserts a space where the lexer would merge a string, operator or comment into the preceding name.
 func spaced(text string) string {
 	const joined = "\"/?!#@"
 	if !strings.ContainsAny(text, joined) {
@@ -91,32 +90,23 @@ func spaced(text string) string {
 	b.Grow(len(text) + 16)
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		if i > 0 && strings.IndexByte(joined, c) >= 0 && nameByte(text[i-1]) {
+		if i > 0 && strings.IndexByte(joined, c) >= 0 && WordByte(text[i-1]) {
 			b.WriteByte(' ')
 		}
 		if c != '\'' && c != '"' && c != '`' {
 			b.WriteByte(c)
 			continue
 		}
-		end := i + 1
-		for end < len(text) && text[end] != c {
-			if text[end] == '\\' && c != '`' {
-				end++
-			}
-			end++
+		end := plainQuote(text, i, c != '`')
+		if end < 0 {
+			end = len(text)
 		}
-		end = min(end, len(text)-1)
-		b.WriteString(text[i : end+1])
-		i = end
+		b.WriteString(text[i:end])
+		i = end - 1
 	}
 	return b.String()
 }
 
-func nameByte(c byte) bool {
-	return c == '_' || c == '$' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
-}
-
-// take takes in one token.
 func (f *former) take(t *sqllexer.Token) {
 	glued, number := f.glued, f.number
 	f.glued, f.number = true, false
@@ -157,7 +147,7 @@ func (f *former) take(t *sqllexer.Token) {
 
 func (f *former) put(text string, value bool) { f.out = append(f.out, mark{text, value}) }
 
-// last is the token i before the end, empty before the beginning.
+// last returns the i-th token from the end, or an empty one.
 func (f *former) last(i int) mark {
 	if len(f.out) <= i {
 		return mark{}
@@ -165,7 +155,7 @@ func (f *former) last(i int) mark {
 	return f.out[len(f.out)-1-i]
 }
 
-// name takes in a name; the quotes of those that need none go.
+// name adds an identifier without unnecessary quotes.
 func (f *former) name(text string) {
 	text = strings.ToLower(text)
 	if strings.IndexByte(text, '`') >= 0 && !strings.ContainsAny(text, " ()") {
@@ -178,7 +168,7 @@ func (f *former) name(text string) {
 	f.put(spelt(spellings, text), true)
 }
 
-// signed takes in a number, to which the lexer adds the operator before it.
+// signed adds a number. The lexer includes a preceding + or - in it, even if that is an operator.
 func (f *former) signed(text string) {
 	if text[0] == '-' || text[0] == '+' {
 		if f.last(0).value {
@@ -188,8 +178,7 @@ func (f *former) signed(text string) {
 	f.literal()
 }
 
-// literal takes in a value. The sign before it belongs to it, and values in a
-// list are one.
+// literal adds a placeholder, absorbing its sign and collapsing lists.
 func (f *former) literal() {
 	n := len(f.out)
 	if sign := f.last(0).text; (sign == "-" || sign == "+") && n > 1 && !f.out[n-2].value {
@@ -205,14 +194,14 @@ func (f *former) literal() {
 	f.put(placeholder, true)
 }
 
-// dropPrefix takes away what a string's beginning is: x'4D', _utf8'a'.
+// dropPrefix removes a string's introducer: x'4D', _utf8'a'.
 func (f *former) dropPrefix() {
 	if p := f.last(0).text; p == "x" || p == "b" || p == "n" || (len(p) > 1 && p[0] == '_') {
 		f.out = f.out[:len(f.out)-1]
 	}
 }
 
-// operator takes in an operator, with the placeholder that may be part of it.
+// operator adds an operator, which the lexer may have merged with a placeholder.
 func (f *former) operator(text string) {
 	before, after, found := strings.Cut(text, placeholder)
 	if before != "" {
@@ -226,8 +215,7 @@ func (f *former) operator(text string) {
 	}
 }
 
-// punctuation takes in a bracket, a comma, a point. Rows that look the same are
-// one, and "..." is how digest texts write a list.
+// punctuation adds a parenthesis, comma or dot. Identical rows collapse to one; "..." is how digest texts write a list.
 func (f *former) punctuation(text string) {
 	switch text {
 	case "(":
@@ -263,34 +251,21 @@ func (f *former) closed(from int) {
 		f.rows = append(f.rows, [2]int{})
 	}
 	last := f.rows[depth]
-	if from > 0 && f.out[from-1].text == "," && last[1] == from-1 && same(f.out[last[0]:last[1]], f.out[from:]) {
+	if from > 0 && f.out[from-1].text == "," && last[1] == from-1 && slices.Equal(f.out[last[0]:last[1]], f.out[from:]) {
 		f.out = f.out[:from-1]
 		return
 	}
 	f.rows[depth] = [2]int{from, len(f.out)}
 }
 
-func same(a, b []mark) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			return false
-		}
-	}
-	return true
-}
-
-// clauses are the words at which a cut statement is cut back: how much there is
-// of the last clause depends on the length of literals before it.
+// clauses are the keywords that a truncated statement is cut back to: how much of its last clause survives depends on
+// the length of earlier literals.
 var clauses = map[string]bool{
 	"where": true, "and": true, "or": true, "group": true, "order": true, "having": true, "limit": true, "set": true,
 	"join": true, "left": true, "right": true, "inner": true, "on": true, "union": true, "from": true, "values": true,
 }
 
-// cutBack drops what is not whole at the end; false when the rest is as good as
-// whole.
+// cutBack drops the incomplete tail. It returns false if the rest counts as a complete statement.
 func (f *former) cutBack() bool {
 	if f.cutRows() {
 		return false
@@ -302,13 +277,12 @@ func (f *former) cutBack() bool {
 		}
 	}
 	if n := len(f.out); n > 1 {
-		f.out = f.out[:n-1] // a word that may be half of one
+		f.out = f.out[:n-1] // possibly half a word
 	}
 	return true
 }
 
-// cutRows completes a list of rows that was cut. What may follow one is not
-// known; as a rule nothing does.
+// cutRows completes a truncated list of rows, assuming that no clause follows it.
 func (f *former) cutRows() bool {
 	at := f.firstRow()
 	if at < 0 {
@@ -325,7 +299,7 @@ func (f *former) cutRows() bool {
 		if depth > 0 {
 			continue
 		}
-		// A whole row; behind it nothing is known, or the beginning of another.
+		// The first row is complete; only more rows may follow.
 		if rest := f.out[i+1:]; len(rest) > 0 && rest[0].text != "," {
 			return false
 		}
@@ -339,7 +313,7 @@ func (f *former) cutRows() bool {
 	return true
 }
 
-// firstRow is where the first row of an INSERT begins; -1 when there is none.
+// firstRow returns the position of an INSERT's first row, or -1.
 func (f *former) firstRow() int {
 	if len(f.out) == 0 || (f.out[0].text != "insert" && f.out[0].text != "replace") {
 		return -1
@@ -352,7 +326,7 @@ func (f *former) firstRow() int {
 	return -1
 }
 
-// plainRow reports whether all that is known of a row are literals.
+// plainRow reports whether the known part of a row holds only literals.
 func (f *former) plainRow(from int) bool {
 	for _, m := range f.out[from:] {
 		if m.text != "(" && m.text != "," && m.text != placeholder {
@@ -362,7 +336,7 @@ func (f *former) plainRow(from int) bool {
 	return true
 }
 
-// String writes the tokens as people do.
+// String joins the tokens with conventional spacing.
 func (f *former) String() string {
 	var b strings.Builder
 	for i, m := range f.out {

@@ -1,4 +1,3 @@
-// Package sqltext deals with statements as texts: it hides secrets and literals, and finds the form that
-// they have in common. What makes any text safe to print is package model's. Begin with HideSecrets,
-// MaskLiterals and Normalise.
+// Package sqltext works on statement text: it hides secrets, masks literals and normalises. Making text safe to print
+// belongs in package model. Start with HideSecrets, MaskLiterals and Normalise.
 package sqltext

@@ -7,16 +7,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// MaskLiterals replaces every literal of a statement by "?", so that it can be
-// shown to strangers: numbers, quoted text with its prefix or character set,
-// hexadecimal and bit values, dates. Comments and hints go as a whole, since
-// applications write request and customer numbers into them, and so do the
-// names of accounts (user@host). Names of schemas, tables, columns and of user
-// variables stay. Where it cannot be told whether something is a literal it
-// counts as one: what is in double quotes, and what a cut statement leaves open.
-//
-// Masking twice changes nothing. The result is at most a quarter longer, and
-// eight bytes.
+// MaskLiterals replaces every literal with "?", so that a statement is safe on a shared screen. It also masks account
+// names (user@host), and whole comments and hints, since applications put request and customer IDs there. Identifiers
+// and user variables stay. Anything ambiguous is masked: double-quoted text, and whatever truncation left open. Masking
+// is idempotent, and grows the text by at most a quarter plus eight bytes.
 func MaskLiterals(sql string) string {
 	m := masker{sql: sql, out: make([]byte, 0, len(sql)+8)}
 	for m.at < len(sql) {
@@ -25,19 +19,19 @@ func MaskLiterals(sql string) string {
 	return string(m.out)
 }
 
-// masker is a statement on its way through MaskLiterals.
+// masker scans a statement itself instead of using the lexer, which always treats a backslash as an escape. Under
+// NO_BACKSLASH_ESCAPES that would show the contents of strings as identifiers.
 type masker struct {
 	sql string
 	at  int
 	out []byte
-	// token is where the last name or literal begins in out, and closed where it
-	// ended: an account is two of them around an @.
+	// token and closed are the start and end in out of the last name or literal, which an @ may turn into an account.
 	token, closed int
 	account       bool // what follows is the host of an account
 	settled       bool // backslashes are known to escape
 }
 
-// next takes over one token.
+// next consumes one token.
 func (m *masker) next() {
 	sql, i := m.sql, m.at
 	c := sql[i]
@@ -49,7 +43,7 @@ func (m *masker) next() {
 	case c == '/' && strings.HasPrefix(sql[i:], "/*"):
 		m.put("/*?*/", commentEnd(sql, i))
 	case c == '#' || c == '-' && lineComment(sql[i:]):
-		// One line of text has no end of the comment.
+		// Line breaks were stripped, so the end of the comment is unknown.
 		m.put("-- ?", len(sql))
 	case numeral(sql, i):
 		m.literal(numberEnd(sql, i))
@@ -80,8 +74,7 @@ func (m *masker) literal(next int) {
 // longestName is the longest name that servers allow, in bytes: 64 characters.
 const longestName = 64 * 3
 
-// name writes the name in backticks that ends at next. What is too long for a
-// name, or never ends, is none.
+// name writes the backquoted identifier that ends at next. One that is too long or unterminated is masked.
 func (m *masker) name(next int) {
 	text := m.sql[m.at:next]
 	if m.account || m.cutAt(next) || len(text) < 2 || text[len(text)-1] != '`' || len(text) > longestName+2 {
@@ -93,16 +86,15 @@ func (m *masker) name(next int) {
 	m.closed = len(m.out)
 }
 
-// ellipsis ends a statement that was cut.
+// ellipsis ends a truncated statement.
 const ellipsis = "…"
 
-// cutAt reports whether the statement was cut at a place: the host of an account
-// may have followed.
+// cutAt reports whether the statement was truncated here, where an @host may have followed.
 func (m *masker) cutAt(at int) bool {
 	return m.sql[at:] == ellipsis || at == len(m.sql) && len(m.sql) >= cutFrom
 }
 
-// prefixes are what may stand before a quoted text: hexadecimal, bits, national.
+// prefixes introduce hexadecimal, bit and national strings.
 var prefixes = [256]bool{'x': true, 'X': true, 'b': true, 'B': true, 'n': true, 'N': true}
 
 // word writes a word, or the literal that it is the prefix of: x'4D', n'text',
@@ -145,8 +137,7 @@ func (m *masker) atSign() {
 	m.account = true
 }
 
-// signs reports whether a sign here belongs to the number that follows: nothing
-// that it could be added to is before it.
+// unarySign reports whether a sign here belongs to the following number.
 func (m *masker) signs() bool {
 	before := bytes.TrimRight(m.out, " ")
 	if len(before) == 0 {
@@ -155,9 +146,8 @@ func (m *masker) signs() bool {
 	return strings.IndexByte("=<>(,+-*/%|&^!~", before[len(before)-1]) >= 0 && !bytes.HasSuffix(before, []byte("*/"))
 }
 
-// quoted is where the quoted text that begins at i ends. Whether a backslash
-// escapes a quote depends on sql_mode, which nobody tells: only where the
-// statement is whole and makes sense one way alone is that the way.
+// quoted returns the end of the quoted text at i. Whether a backslash escapes a quote depends on the session's
+// sql_mode, which is unknown: unless the statement is complete and parses only with escapes, all the rest is masked.
 func (m *masker) quoted(i int) int {
 	quote := m.sql[i]
 	for j := i + 1; j < len(m.sql); j++ {
@@ -180,8 +170,7 @@ func (m *masker) quoted(i int) int {
 	return len(m.sql)
 }
 
-// cutFrom is the length from which a statement without an ellipsis may have been
-// cut by the server all the same.
+// cutFrom is the length from which the server may have truncated a statement without an ellipsis.
 const cutFrom = 1000
 
 func whole(sql string) bool {
@@ -189,8 +178,7 @@ func whole(sql string) bool {
 	return len(sql) < cutFrom && !cut("…") && !cut("...") && !cut(blotted)
 }
 
-// closes reports whether all quotes and comments from i on have their ends, with
-// or without backslashes that escape.
+// balanced reports whether all quotes and comments from i on are terminated.
 func closes(sql string, i int, escapes bool) bool {
 	for i < len(sql) {
 		switch c := sql[i]; {
@@ -215,7 +203,7 @@ func closes(sql string, i int, escapes bool) bool {
 	return true
 }
 
-// plainQuote is where the quoted text at i ends; -1 when it does not.
+// quoteEnd returns the end of the quoted text at i, or -1.
 func plainQuote(sql string, i int, escapes bool) int {
 	for j := i + 1; j < len(sql); j++ {
 		switch {
@@ -231,8 +219,8 @@ func plainQuote(sql string, i int, escapes bool) int {
 	return -1
 }
 
-// commentEnd is where the comment at i ends. What is in a versioned comment is
-// executed: its end does not count inside of quotes or of comments in it.
+// commentEnd returns the end of the comment at i. Versioned comments are executed, so a */ within their strings or
+// nested comments does not end them.
 func commentEnd(sql string, i int) int {
 	end := strings.Index(sql[i+2:], "*/")
 	if end < 0 {
@@ -290,7 +278,7 @@ func numberEnd(sql string, i int) int {
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
-// WordByte reports whether a byte may stand in a name without quotes.
+// WordByte reports whether a byte is valid in an unquoted identifier.
 func WordByte(c byte) bool {
 	return isDigit(c) || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == '$' || c >= 0x80
 }

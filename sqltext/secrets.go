@@ -5,13 +5,11 @@ import (
 	"strings"
 )
 
-// blotted stands where a secret stood.
+// hidden replaces a secret.
 const blotted = "********"
 
-// secretText is where a statement begins to hold a secret. The servers hide the
-// same statements from their own logs (MySQL manual, "Passwords and Logging");
-// applications' columns and keys of that name are added, and credentials in
-// addresses. The groups tell what stays: the words up to the secret.
+// secretText matches the text just before a secret. It covers the statements that servers hide from their own logs
+// (MySQL manual, "Passwords and Logging"), plus similarly named columns and keys, and credentials in URLs.
 var secretText = regexp.MustCompile(`(?is)` + strings.Join([]string{
 	// CREATE USER, ALTER USER, GRANT
 	`\bidentified` + gap + `(?:by|via|with|as|using)\b`,
@@ -27,17 +25,16 @@ var secretText = regexp.MustCompile(`(?is)` + strings.Join([]string{
 	`\w://[^\s/'"]*:`,
 }, "|"))
 
-// gap is what may stand between two words.
+// gap matches white space and comments.
 const gap = `(?:\s|/\*.*?\*/)*`
 
-// secretWords begin or are part of everything that secretText finds: most
-// statements have none of them and need no closer look.
+// secretWords is a cheap prefilter: every match of secretText contains one, and most statements contain none.
 var secretWords = byFirst(
 	"identified", "passw", "passphrase", "pwd", "secret", "sst_auth", "auth_string", "_key", "apikey", "accesskey",
 	"privatekey", "encryptionkey", "_encrypt", "_decrypt", "connection", "://",
 )
 
-// byFirst sorts words in lower case by their first letters, in either case.
+// byFirst indexes lower-case words by their first letter, in both cases.
 func byFirst(words ...string) (table [256][]string) {
 	for _, w := range words {
 		table[w[0]] = append(table[w[0]], w)
@@ -48,11 +45,9 @@ func byFirst(words ...string) (table [256][]string) {
 	return table
 }
 
-// HideSecrets cuts a statement off where it begins to hold a secret: a password,
-// a key, credentials in an address. It is applied to all texts of statements
-// when they are read, so that no snapshot, recording or screen ever has one.
-// Values that are listed apart from their columns (INSERT ... VALUES) cannot be
-// told; MaskLiterals hides those.
+// HideSecrets truncates a statement at its first password, key or credential. The collector applies it to every
+// statement it reads, so no snapshot, recording or screen holds one. Secrets listed apart from their column names
+// (INSERT ... VALUES) cannot be recognised; MaskLiterals hides those.
 func HideSecrets(sql string) string {
 	if !mentions(sql, &secretWords) {
 		return sql
@@ -76,7 +71,7 @@ func HideSecrets(sql string) string {
 	return sql
 }
 
-// mentions reports whether a text has one of the words, in whatever case.
+// mentions reports whether text contains one of the words, ignoring case.
 func mentions(text string, words *[256][]string) bool {
 	for i := range len(text) {
 		for _, w := range words[text[i]] {

@@ -2,6 +2,7 @@ package threads
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -9,35 +10,32 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Tree is who holds up whom: a thread that waits for nobody, and all that wait
-// for it, directly or behind others.
+// Tree is a root blocker and all threads that wait for it, directly or indirectly.
 type Tree struct {
 	Root   Branch
-	Holds  int           // threads behind the root, of all nodes
+	Holds  int           // blocked threads, on all nodes
 	Oldest time.Duration // the longest wait among them
 }
 
 // Branch is one thread of a tree.
 type Branch struct {
 	Thread
-	// Known is false when the thread is not among those that were read, so that
-	// nothing but its number is known; with number 0 not even that.
+	// Known is false if the thread is not in the process list, so that only its ID is known; ID 0 is an unidentified
+	// thread.
 	Known bool
-	// Remote says that the thread waits for a thread of another node: its schema
-	// change is finished only when that node's applier has run it.
+	// Remote means that the thread waits for an applier on another node to run its schema change.
 	Remote bool
-	// Deadlock marks the root of waits in a circle. Its own wait is set.
+	// Deadlock marks the root of a wait cycle. Its own Wait is set.
 	Deadlock bool
-	Behind   []Branch // the most held up first
+	Behind   []Branch // biggest blocker first
 	Holds    int
 	oldest   time.Duration
 }
 
-// Protected reports whether ending the root is no way out: it is not a client's.
+// Protected reports whether the root is a system thread, which must not be killed.
 func (t *Tree) Protected() bool { return t.Root.Known && t.Root.System() }
 
-// Forest is all lock waits of a snapshot as trees, the root that holds up the
-// most first. Every thread that waits is in exactly one tree, once.
+// Forest returns a snapshot's lock waits as trees, biggest first. Every waiting thread appears exactly once.
 func Forest(s *model.Snapshot) []Tree {
 	f := forest{behind: make(map[ThreadKey][]ThreadKey), waits: make(map[ThreadKey]*model.LockWait), places: make(map[string]int)}
 	for place, n := range s.Nodes {
@@ -74,7 +72,6 @@ type forest struct {
 	placed  map[ThreadKey]bool
 }
 
-// collect takes in the waits of one node.
 func (f *forest) collect(n *model.Node) {
 	for _, w := range Waits(n) {
 		f.waits[ThreadKey{n.ID, w.Waiter}] = &w
@@ -85,19 +82,13 @@ func (f *forest) order(a, b ThreadKey) int {
 	return cmp.Or(cmp.Compare(f.places[a.Node], f.places[b.Node]), cmp.Compare(a.Thread, b.Thread))
 }
 
-// sorted are the keys of a map in the order of nodes and threads.
+// sortedKeys returns a map's keys, ordered by node and thread.
 func sortedKeys[V any](f *forest, m map[ThreadKey]V) []ThreadKey {
-	keys := make([]ThreadKey, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.SortFunc(keys, f.order)
-	return keys
+	return slices.SortedFunc(maps.Keys(m), f.order)
 }
 
-// link finds which thread waits behind which: by each node's waits, and across nodes by schema
-// changes. A client's schema change that an applier of another node runs,
-// and that waits there, is blocked there.
+// link finds each waiter's blocker. Schema changes link nodes: a client's DDL is blocked wherever an applier waits to
+// run it.
 func (f *forest) link() {
 	f.parent, f.remote = make(map[ThreadKey]ThreadKey), make(map[ThreadKey]bool)
 	for _, k := range sortedKeys(f, f.waits) {
@@ -118,7 +109,7 @@ func (f *forest) link() {
 		for _, applier := range stuck {
 			if applier.Node.ID != k.Node && SameStatement(applier.Query, t.Query) {
 				f.parent[k], f.remote[k] = applier.Key(), true
-				f.waits[k] = &model.LockWait{Waiter: k.Thread, Blocker: applier.ID, Kind: model.LockTOI, Object: first(objects(t.Process)), Age: t.Time, Inferred: true}
+				f.waits[k] = &model.LockWait{Waiter: k.Thread, Blocker: applier.ID, Kind: model.LockTOI, Object: first(Tables(t.Process)), Age: t.Time, Inferred: true}
 				break
 			}
 		}
@@ -131,8 +122,7 @@ func SameStatement(a, b string) bool {
 	return a != "" && b != "" && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a))
 }
 
-// grow makes the trees: from those who wait for nobody, then from what is left,
-// which waits in circles.
+// build makes the trees: first from blockers that do not wait, then from the remaining cycles.
 func (f *forest) grow() []Tree {
 	f.placed = make(map[ThreadKey]bool)
 	roots := make(map[ThreadKey]bool)
@@ -159,8 +149,7 @@ func (f *forest) grow() []Tree {
 	return trees
 }
 
-// cycle is a thread of the circle that a waiter is in or behind: the one whose
-// wait is the longest, since it would be the first to go on.
+// cycle returns the longest waiter of the cycle that k is in or behind, since it would be the first to continue.
 func (f *forest) cycle(k ThreadKey) ThreadKey {
 	seen := make(map[ThreadKey]bool)
 	for !seen[k] {
@@ -181,8 +170,7 @@ func (f *forest) tree(root ThreadKey) Tree {
 	return Tree{Root: b, Holds: b.Holds, Oldest: b.oldest}
 }
 
-// branch is a thread with everything waiting behind it. Threads already placed are left
-// out, so that a circle ends where it began.
+// branch returns a thread with all its waiters. Skipping threads already placed breaks cycles.
 func (f *forest) branch(k ThreadKey) Branch {
 	f.placed[k] = true
 	b := Branch{Remote: f.remote[k]}

@@ -195,7 +195,7 @@ func TestARootTellsWhatItHoldsUp(t *testing.T) {
 	}
 }
 
-// randomNode is a node with locks and states as no server shows them together.
+// randomNode returns a node with arbitrary, even impossible, locks and states.
 func randomNode(r *rand.Rand, name string) *model.Node {
 	states := []string{mdlState, backupState, "Updating", "Waiting for TOI DDL", "Waiting to execute in isolation", "Sending data", ""}
 	queries := []string{"ALTER TABLE a ADD b INT", "SELECT * FROM a", "UPDATE b SET c = 1", "FLUSH TABLES WITH READ LOCK", "LOCK TABLES b WRITE", ""}
@@ -276,7 +276,7 @@ func TestAStatementsTablesAreFound(t *testing.T) {
 		"UPDATE `o` SET a = 1":                "shop.o",
 		"COMMIT":                              "",
 	} {
-		if got := strings.Join(objects(&model.Process{DB: "shop", Query: query}), " "); got != want {
+		if got := strings.Join(Tables(&model.Process{DB: "shop", Query: query}), " "); got != want {
 			t.Errorf("%s: %q, not %q", query, got, want)
 		}
 	}

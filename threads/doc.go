@@ -1,4 +1,3 @@
-// Package threads reads process and lock lists: what a thread does or waits for, who holds
-// it up, and which thread a person must not end. It looks at one snapshot and remembers
-// nothing. Begin with Threads and Waits.
+// Package threads interprets process and lock lists: what a thread does, what blocks it, and whether it may be killed.
+// It sees one snapshot at a time and keeps no history. Start with Threads and Waits.
 package threads

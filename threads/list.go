@@ -6,10 +6,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Of are all threads of one node, with place 0; none while it does not answer.
+// Of returns the threads of one node, with Place 0; none if it is unreachable.
 func Of(n *model.Node) []Thread { return appendThreads(nil, n, 0) }
 
-// AppendThreads is Threads into memory that is there already.
+// AppendThreads is Threads with a reusable buffer.
 func AppendThreads(out []Thread, s *model.Snapshot) []Thread {
 	for place, n := range s.Nodes {
 		out = appendThreads(out, n, place)

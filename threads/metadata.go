@@ -9,20 +9,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// request is a thread that waits for a metadata lock, for a table or for the
-// whole node, and what it asks for as far as that is known.
+// request is a pending metadata lock, on a table or on the whole node.
 type request struct {
 	p       *model.Process
 	kind    model.LockKind
-	objects []string // schema.table that it may wait for; empty for the whole node
+	objects []string // candidates, as schema.table; empty for a global lock
 	mode    string
 }
 
-// whole says that the request is for a lock of the whole node.
 func (r *request) whole() bool { return r.kind == model.LockBackup || r.kind == model.LockGlobal }
 
-// strong reports whether the request holds up those that come after it before it
-// is granted.
+// strong reports whether the request blocks later ones even while it is pending.
 func (r *request) strong() bool {
 	if r.whole() {
 		return Begins(r.p.Query, wholeVerbs)
@@ -30,7 +27,7 @@ func (r *request) strong() bool {
 	return r.mode == "EXCLUSIVE" || r.mode == "SHARED_NO_READ_WRITE" || r.mode == "SHARED_NO_WRITE"
 }
 
-// wholeVerbs begin statements that ask for a lock on the whole node.
+// globalVerbs start statements that take a global lock.
 var wholeVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
 
 // metadata finds the blockers of threads whose state says that they wait for a metadata
@@ -57,7 +54,7 @@ func (f *waitFinder) metadata() {
 			}
 		}
 		if !r.whole() && len(r.objects) == 0 {
-			r.objects, r.mode = objects(p), cmp.Or(r.mode, modeOf(p.Query))
+			r.objects, r.mode = Tables(p), cmp.Or(r.mode, modeOf(p.Query))
 		}
 		f.asks = append(f.asks, r)
 	}
@@ -67,7 +64,7 @@ func (f *waitFinder) metadata() {
 	}
 }
 
-// answer is the wait of one request.
+// resolve finds the blocker of one request.
 func (f *waitFinder) answer(i int) model.LockWait {
 	r := &f.asks[i]
 	w := model.LockWait{Waiter: r.p.ID, Kind: r.kind, Object: first(r.objects), Mode: r.mode, Age: r.p.Time, Inferred: true}
@@ -76,8 +73,8 @@ func (f *waitFinder) answer(i int) model.LockWait {
 		w.Kind = f.kindOf(r, h)
 		return w
 	}
-	// Nothing that is granted holds a weak request up, so a strong one does, also if both seem to be equally old: MySQL
-	// counts in seconds.
+	// No granted lock conflicts, so a pending strong request must be the blocker, even if it seems no older: MySQL
+	// counts in whole seconds.
 	ahead := f.asks
 	if r.strong() {
 		ahead = f.asks[:i]
@@ -108,8 +105,7 @@ func (f *waitFinder) answer(i int) model.LockWait {
 	return w
 }
 
-// holder is the lock that a request waits for: of those at odds with it the one
-// whose thread does not itself wait for such a lock, the oldest.
+// holder returns the oldest conflicting lock, preferring threads that are not waiting themselves.
 func (f *waitFinder) holder(r *request) *model.Lock {
 	var best *model.Lock
 	waits := func(l *model.Lock) bool { p := f.threads[l.Thread]; return p != nil && WaitKind(p) == r.kind }
@@ -118,21 +114,13 @@ func (f *waitFinder) holder(r *request) *model.Lock {
 		if l.Pending || l.Thread == r.p.ID || !r.against(l) {
 			continue
 		}
-		if best == nil || cmp.Or(falseFirst(waits(l), waits(best)), cmp.Compare(b2i(firmer(best, l)), b2i(firmer(l, best)))) < 0 {
+		if best == nil || cmp.Or(falseFirst(waits(l), waits(best)), falseFirst(firmer(best, l), firmer(l, best))) < 0 {
 			best = l
 		}
 	}
 	return best
 }
 
-func b2i(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-// against reports whether a granted lock is at odds with the request.
 func (r *request) against(l *model.Lock) bool {
 	switch {
 	case l.Kind == model.LockRow:
@@ -146,9 +134,8 @@ func (r *request) against(l *model.Lock) bool {
 	return l.Kind == model.LockMetadata && slices.Contains(r.objects, l.Object) && metadataConflict(r.mode, l.Mode)
 }
 
-// wholeLocks are the modes of locks on the whole node that hold up statements:
-// MariaDB's backup lock (sql/mdl.h), and the global lock of other servers.
-// Requests for them wait for the locks of statements.
+// globalModes are the global lock modes that block statements: MariaDB's backup lock (sql/mdl.h) and other servers'
+// global read lock. Requests for them wait for running statements.
 const wholeLocks = " BACKUP_FTWRL1 BACKUP_FTWRL2 BACKUP_FLUSH BACKUP_WAIT_FLUSH BACKUP_WAIT_DDL BACKUP_WAIT_COMMIT" +
 	" BACKUP_BLOCK_DDL SHARED EXCLUSIVE "
 
@@ -159,7 +146,7 @@ func wholeKind(mode string) model.LockKind {
 	return model.LockGlobal
 }
 
-// kindOf says by what the holder has what kind of lock it really is.
+// kindOf refines the kind of a wait from the holder's lock.
 func (f *waitFinder) kindOf(r *request, h *model.Lock) model.LockKind {
 	if r.whole() {
 		if strings.Contains(wholeLocks, " "+h.Mode+" ") {
@@ -174,7 +161,7 @@ func (f *waitFinder) kindOf(r *request, h *model.Lock) model.LockKind {
 	return r.kind
 }
 
-// lockTablesModes are those that LOCK TABLES takes, and ALTER TABLE in passing.
+// lockTablesModes are taken by LOCK TABLES, and briefly by ALTER TABLE.
 var lockTablesModes = map[string]bool{"SHARED_READ_ONLY": true, "SHARED_NO_READ_WRITE": true}
 
 // metadataConflicts are the granted modes that a request for a table has to wait
@@ -208,25 +195,15 @@ func modeOf(query string) string {
 	return "SHARED_WRITE"
 }
 
-// named finds the tables that a statement names: what follows the words that
-// tables follow.
+// tableNames matches a table name after FROM, JOIN and the like.
 var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into|tables?)\\s+(?:(?:if|not|exists|ignore|low_priority|quick)\\s+)*" +
 	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
-// Tables are those that a thread's statement names, as schema.table.
-func Tables(p *model.Process) []string { return objects(p) }
-
-// objects are the tables that a thread's statement names, as schema.table, in
-// order. What the cut of a long statement hides is not among them.
-func objects(p *model.Process) []string {
+// Tables returns the tables named in a thread's possibly truncated statement, in order, as schema.table.
+func Tables(p *model.Process) []string {
 	var out []string
 	for _, m := range tableNames.FindAllStringSubmatch(p.Query, 8) {
-		name := strings.Trim(m[1], "`")
-		if m[2] != "" {
-			name += "." + strings.Trim(m[2], "`")
-		} else if p.DB != "" {
-			name = p.DB + "." + name
-		}
+		name := qualified(p.DB, m[1], m[2])
 		if !slices.Contains(out, name) {
 			out = append(out, name)
 		}

@@ -8,15 +8,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Owner is the thread that holds a lock, as the server's list of locks proves it.
+// Owner is a lock holder confirmed by the server's lock list.
 type Owner struct {
 	ID     uint64
-	Thread *model.Process // nil when it is not among the threads that were read
+	Thread *model.Process // nil if it is not in the process list
 	Object string
 }
 
-// LockOwner is the client that holds what the appliers of a node wait for, or else
-// what its clients wait for; nil unless the server's own lists of locks name it.
+// LockOwner returns the client that blocks a node's appliers, or else its clients. It is nil unless the server's lock
+// list names it.
 func LockOwner(n *model.Node) *Owner {
 	if n.Sample == nil || freshLocks(n.Sample) == nil {
 		return nil
@@ -43,8 +43,7 @@ func LockOwner(n *model.Node) *Owner {
 	return tableOwner(n)
 }
 
-// rootOf follows a wait to the thread that waits for nobody. An inference on the way
-// makes it no proof.
+// rootOf follows a wait to its root blocker. It returns nil if any link is only inferred.
 func rootOf(n *model.Node, waits []model.LockWait, w *model.LockWait) *Owner {
 	for range waits {
 		if w.Inferred || w.Blocker == 0 {
@@ -63,7 +62,7 @@ func rootOf(n *model.Node, waits []model.LockWait, w *model.LockWait) *Owner {
 	return nil
 }
 
-// wholeOwner is who has a lock on the whole node that stops statements or commits.
+// globalOwner returns the holder of a global lock that blocks statements or commits.
 func wholeOwner(n *model.Node) *Owner {
 	if !HeldWhole(n) && n.Status().State() != model.StateDonor {
 		return nil
@@ -85,8 +84,8 @@ func wholeOwner(n *model.Node) *Owner {
 	return &Owner{ID: best.Thread, Thread: n.Process(best.Thread)}
 }
 
-// tableOwner is who locked tables, where appliers wait and do not say for which: they
-// take every other metadata lock away from its holder. Nobody where there are several.
+// tableOwner returns the only session holding LOCK TABLES, if appliers wait without naming a table: they abort the
+// holders of any other metadata lock.
 func tableOwner(n *model.Node) *Owner {
 	if !AppliersHeld(n) {
 		return nil

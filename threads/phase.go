@@ -7,13 +7,12 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Phase is where a thread is on a write-set's way from its client's statement
-// into the data of a node.
+// Phase is a thread's stage in replicating or applying a write-set.
 type Phase uint8
 
-// The phases, in the order of a write-set's way.
+// The phases, in order.
 const (
-	PhaseNone Phase = iota // nothing that has to do with replication, as far as the state tells
+	PhaseNone Phase = iota // the state is unrelated to replication
 	PhaseIsolation
 	PhaseTOI
 	PhaseFlow
@@ -25,7 +24,7 @@ const (
 	PhaseApplying
 	PhaseApplied
 	PhaseStandby
-	PhaseLocked // an applier, by a client's lock
+	PhaseLocked // an applier blocked by a client's lock
 )
 
 var phaseWords = [...]string{
@@ -37,14 +36,13 @@ var phaseWords = [...]string{
 // String is the phase in words, "" for none.
 func (p Phase) String() string { return phaseWords[p] }
 
-// phases translate the states that servers show, MariaDB's first, then PXC's and
-// MySQL's; the first whose text is in the state, case aside, is taken. Numbers
-// of write-sets stand within or behind them. The source is the servers' stage
-// names (PSI_stage_info) and what they set by hand around the provider's calls.
+// phases maps thread states to phases: MariaDB's first, then PXC's and MySQL's. The first case-insensitive substring
+// match wins, since states may embed seqnos. The texts are the servers' stage names (PSI_stage_info) and the states set
+// around provider calls.
 var phases = []struct {
 	text   string
 	phase  Phase
-	system bool // only of the server's own threads
+	system bool // system threads only
 }{
 	{text: "waiting for flow control", phase: PhaseFlow},
 	{text: "wsrep: initiating replication for write set", phase: PhaseReplicating},
@@ -78,13 +76,12 @@ var phases = []struct {
 	{text: "committing", phase: PhaseCommitting},
 }
 
-// commits are states that are whole words elsewhere.
+// commits must match exactly: the words also occur in other states.
 var commits = []string{"Commit", "commit", "Committing"}
 
-// Phase is what the thread's state says about replication. No server has a state
-// for flow control that can be relied on: held clients of MariaDB show "Waiting
-// for certification", those of PXC that they send their write-set. On a node
-// that is paused, or was for much of the last interval, this is taken for flow control.
+// Phase interprets the thread's state. No server reports flow control reliably: paused clients show "Waiting for
+// certification" on MariaDB, and that they are replicating on PXC. On a node that is or was recently paused, these
+// states count as flow control.
 func (t *Thread) Phase() Phase {
 	if appliesIsolated(t.Process) {
 		return PhaseLocked
@@ -97,8 +94,7 @@ func (t *Thread) Phase() Phase {
 	return p
 }
 
-// longestState is how many characters of a state a process list holds; whoever sends more
-// is not to cost more.
+// longestState is the width of the process list's state column. It bounds the cost of a hostile server's answer.
 const longestState = 64
 
 // PhaseOf reads the phase from what a process list says.

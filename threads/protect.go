@@ -7,15 +7,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// protection is a class of threads that nobody may end from a console.
+// protection is a class of threads that must not be killed.
 type protection struct {
 	matches func(*model.Process, *model.Sample) bool
 	reason  string
 }
 
-// protections are looked through in order; the first that matches gives the
-// reason. Servers do not refuse all of them by themselves: MariaDB ends its event
-// scheduler and a replica's dump thread at once.
+// protections are checked in order. Servers do not protect all of these themselves: MariaDB readily kills its event
+// scheduler and binlog dump threads.
 var protections = []protection{
 	{OwnThread, "this console's own connection"},
 	{userIs("mysql.pxc.internal.session"), "an internal session of the cluster software"},
@@ -32,7 +31,7 @@ var protections = []protection{
 		"killing it on one node leaves the nodes different. Kill the sessions that block it instead"},
 }
 
-// Protected says why the thread of a node may not be ended; "" when it may.
+// Protected returns why a thread must not be killed, or "".
 func Protected(p *model.Process, on *model.Sample) string {
 	for i := range protections {
 		if protections[i].matches(p, on) {
@@ -42,7 +41,7 @@ func Protected(p *model.Process, on *model.Sample) string {
 	return ""
 }
 
-// OwnThread reports a thread of this console.
+// OwnThread reports whether the thread is one of this console's connections.
 func OwnThread(p *model.Process, on *model.Sample) bool {
 	return slices.Contains(on.Processes.Own, p.ID)
 }
@@ -70,20 +69,19 @@ var definitions = []string{
 	"SET PASSWORD",
 }
 
-// Definition reports whether the thread runs a statement that changes the schema
-// or accounts. CREATE TEMPORARY TABLE stays on its node.
+// RunsDDL reports whether the thread changes the schema or accounts. Temporary tables are not replicated and do not
+// count.
 func Definition(p *model.Process) bool {
 	query := executed(p.Query)
 	return p.Active() && Begins(query, definitions) && !Begins(query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
-// Dumps reports whether the thread reads a table for a logical backup, which would be worth nothing without it.
+// Dumps reports whether the thread belongs to a logical backup, which killing it would ruin.
 func Dumps(p *model.Process) bool {
 	return strings.HasPrefix(p.Query, "SELECT /*!40001 SQL_NO_CACHE */")
 }
 
-// executed is a statement without the mark of a comment that servers execute,
-// such as mysqldump's /*!40000 ALTER TABLE ... */.
+// unwrapVersioned strips the opening of a versioned comment, as in mysqldump's /*!40000 ALTER TABLE ... */.
 func executed(query string) string {
 	query = strings.TrimLeft(query, " ")
 	for _, mark := range []string{"/*!", "/*M!"} {

@@ -1,7 +1,6 @@
 package threads
 
-// Queues are the threads of a list that wait behind others, each with the client that holds it up in the end: one that
-// waits for nobody. Those in a circle have none.
+// Queues maps each waiting thread to the client at the root of its wait chain. Threads in a cycle have none.
 func Queues(list []Thread) map[ThreadKey]ThreadKey {
 	waits, holds := make(map[ThreadKey]ThreadKey), make(map[ThreadKey]bool)
 	for i := range list {

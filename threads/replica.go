@@ -6,22 +6,22 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Applying is what the appliers of an asynchronous replica are at, as far as its server tells.
+// Applying describes what the appliers of an asynchronous replica are doing.
 type Applying struct {
-	// By is the one that has been at it for longest and waits for no other applier; nil: none.
+	// By is the longest-running applier that is not waiting for another, or nil.
 	By *model.Process
-	// Owner has the lock that it waits for; nil: it waits for none, or nobody proves whose it is.
+	// Owner holds the lock that it waits for; nil if there is none or the holder is unconfirmed.
 	Owner *Owner
 	Trx   *model.Transaction // its transaction, where it is known
-	// Queued is how many others are done and wait for their turn to commit.
+	// Queued counts the appliers that are waiting for their turn to commit.
 	Queued int
 }
 
-// turnStates are those in which an applier waits for another one's commit.
+// commitOrderStates mean that an applier waits for another one's commit.
 var turnStates = []string{"Waiting for prior transaction", "Waiting for preceding transaction"}
 
-// AppliesLinks finds out what the appliers of a replica are at. One that waits for a client's lock
-// comes first: all others wait for it in the end.
+// ReplicaAppliers inspects a replica's appliers. One blocked by a client's lock takes precedence, since all others end
+// up waiting for it.
 func AppliesLinks(n *model.Node) Applying {
 	var out Applying
 	if n.Sample == nil {
@@ -48,8 +48,7 @@ func AppliesLinks(n *model.Node) Applying {
 	return out
 }
 
-// appliesLink reports whether a thread applies what another server has written, or waits to go on
-// with that. Idle ones have no statement.
+// appliesLink reports whether a thread is a busy or blocked replica applier. Idle ones have no statement.
 func appliesLink(p *model.Process) bool {
 	if p.User != model.SystemUser || p.Command == "Slave_IO" || strings.HasSuffix(p.State, "to send event") || PhaseOf(p.State, true) == PhaseStandby {
 		return false
@@ -57,7 +56,7 @@ func appliesLink(p *model.Process) bool {
 	return p.Query != "" || inState(p, turnStates) || WaitsForLock(p) || PhaseOf(p.State, true) == PhaseApplying || strings.HasPrefix(p.State, "Applying batch of row changes")
 }
 
-// ownerFor is the client whose lock a thread waits for, directly or behind others.
+// ownerFor returns the client that blocks a thread, directly or indirectly.
 func ownerFor(n *model.Node, waits []model.LockWait, p *model.Process) *Owner {
 	for i := range waits {
 		if waits[i].Waiter == p.ID {

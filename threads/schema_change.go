@@ -10,13 +10,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// SchemaChange is a statement that changes the schema, on all nodes where it is
-// seen: in a client's thread where it was issued, in appliers elsewhere.
+// SchemaChange is one DDL statement across the cluster: a client thread on its own node, appliers elsewhere.
 type SchemaChange struct {
 	What   string // ALTER TABLE shop.orders
-	author Place  // the client's thread; without a process where it is gone, or its node does not answer
+	author Place  // the client thread; empty if it is gone or its node is unreachable
 	Runs   []Place
-	// blocked are the threads in which it waits for a lock that a client holds.
+	// Blocked are its threads that wait for a client's lock.
 	Blocked []Place
 	Age     time.Duration // the longest of its threads
 }
@@ -27,8 +26,7 @@ type Place struct {
 	Thread *model.Process
 }
 
-// Progress is the percentage that the slowest node has done, unknown where no
-// server counts it.
+// Progress returns the percentage done on the slowest node, if any server reports it.
 func (c *SchemaChange) Progress() model.Real {
 	var least model.Real
 	for _, at := range c.Runs {
@@ -39,7 +37,7 @@ func (c *SchemaChange) Progress() model.Real {
 	return least
 }
 
-// Words name the change, its author and the node that it was issued on.
+// Summary names the change, its user and its node.
 func (c *SchemaChange) Words() string {
 	if c.author.Thread == nil {
 		return c.What
@@ -47,14 +45,13 @@ func (c *SchemaChange) Words() string {
 	return c.What + " by " + c.author.Thread.User + " on " + c.author.Node.Name
 }
 
-// ChangesAlone reports whether a client changes the schema of its node only, as with
-// wsrep_OSU_method=RSU: the node leaves the group's flow for it.
+// RunsRSU reports whether a client runs DDL on a desynced node, as with wsrep_OSU_method=RSU.
 func ChangesAlone(n *model.Node) bool {
 	p := RunningDDL(n)
 	return p != nil && !p.System() && n.Status().State() == model.StateDonor
 }
 
-// SchemaChanges finds those of all nodes that answer, the longest first.
+// SchemaChanges returns the DDL running on reachable nodes, oldest first.
 func SchemaChanges(s *model.Snapshot) []SchemaChange {
 	var out []SchemaChange
 	for _, n := range s.Nodes {
@@ -78,9 +75,7 @@ func SchemaChanges(s *model.Snapshot) []SchemaChange {
 	return out
 }
 
-// ChangesSchema reports whether a client's thread or an applier is at a statement
-// that Galera runs in total order isolation. Appliers show it while they say that
-// they sleep.
+// ChangesSchema reports whether a client or an applier runs a TOI statement. Appliers show it with the command Sleep.
 func ChangesSchema(p *model.Process) bool {
 	return (p.Active() || p.User == model.SystemUser) && DefinesTables(p.Query)
 }
@@ -113,19 +108,17 @@ func (c *SchemaChange) add(at Place) {
 	}
 }
 
-// changedObject finds what a statement changes, behind the words that may stand
-// before its name.
+// changedObject matches the verb, object type and name of a DDL statement.
 var changedObject = regexp.MustCompile("(?is)^(ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE)\\s+" +
 	"(?:(?:OR\\s+REPLACE|ONLINE|OFFLINE|IGNORE|LOCAL|NO_WRITE_TO_BINLOG|UNIQUE|FULLTEXT|SPATIAL|DEFINER\\s*=\\s*\\S+|SQL\\s+SECURITY\\s+\\w+)\\s+)*" +
 	"(TABLES?|INDEX|VIEW|DATABASE|SCHEMA|TRIGGER|PROCEDURE|FUNCTION|EVENT|SEQUENCE|USER|ROLE)?\\s*" +
 	"(?:IF\\s+(?:NOT\\s+)?EXISTS\\s+)?" +
 	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
-// indexedTable is the table that an index is made on or taken from.
+// indexedTable matches the table of CREATE INDEX and DROP INDEX.
 var indexedTable = regexp.MustCompile("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
-// ChangeWords name a schema change by its verb and what it changes, without the
-// rest of the statement.
+// DescribeDDL shortens a schema change to its verb and object.
 func ChangeWords(p *model.Process) string {
 	query := uncommented(executed(uncommented(p.Query)))
 	m := changedObject.FindStringSubmatch(query)
@@ -146,8 +139,7 @@ func ChangeWords(p *model.Process) string {
 	return verb + " " + kind + " " + qualified(p.DB, schema, table)
 }
 
-// qualified is schema.table, the schema out of the thread's where the statement
-// has none.
+// qualified returns schema.table, defaulting to the thread's schema.
 func qualified(db, first, second string) string {
 	name := strings.Trim(first, "`")
 	switch {
@@ -159,7 +151,7 @@ func qualified(db, first, second string) string {
 	return name
 }
 
-// uncommented is a statement without the comments before it.
+// uncommented strips leading comments.
 func uncommented(query string) string {
 	query = strings.TrimSpace(query)
 	for strings.HasPrefix(query, "/*") && !strings.HasPrefix(query, "/*!") && !strings.HasPrefix(query, "/*M!") {

@@ -8,9 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lockStates are the beginnings of the states in which a thread waits for a lock
-// that a client holds on this node. Row locks are not among them: an applier
-// aborts their holders by brute force.
+// lockStates are the state prefixes of a thread that waits for a client's lock. Row locks are left out: an applier
+// brute-force aborts their holders.
 var lockStates = []string{
 	"Waiting for global read lock", "Waiting for backup lock", "Waiting for commit lock",
 	"Waiting for table metadata lock", "Waiting for schema metadata lock", "Waiting for table level lock",
@@ -19,8 +18,7 @@ var lockStates = []string{
 	"Waiting for backup", "Waiting for tables lock",
 }
 
-// globalStates are those of lockStates that a backup or FLUSH TABLES WITH READ
-// LOCK causes, which holds the whole node.
+// globalStates are the lockStates caused by a backup or FLUSH TABLES WITH READ LOCK.
 var globalStates = []string{
 	"Waiting for global read lock", "Waiting for backup lock", "Waiting for commit lock", "Waiting for backup",
 }
@@ -30,7 +28,6 @@ var globalStates = []string{
 // for a client's metadata lock (wsrep_handle_mdl_conflict; seen with LOCK TABLES).
 const Isolated = "Waiting to execute in isolation"
 
-// appliesIsolated reports an applier that shows that state.
 func appliesIsolated(p *model.Process) bool {
 	return p.User == model.SystemUser && strings.HasPrefix(p.State, Isolated)
 }
@@ -57,8 +54,7 @@ func Held(n *model.Node) bool {
 	})
 }
 
-// HeldWhole reports whether clients or appliers wait for a lock on the whole
-// node, as a backup or FLUSH TABLES WITH READ LOCK takes it.
+// HeldGlobally reports whether any thread waits for a backup lock or global read lock.
 func HeldWhole(n *model.Node) bool {
 	return n.Sample != nil && slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return inState(&p, globalStates) })
 }
@@ -66,12 +62,9 @@ func HeldWhole(n *model.Node) bool {
 // lockVerbs begin statements that take locks which appliers cannot break.
 var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 
-// lockHolder is the client thread that most likely holds what others wait for:
-// one that runs a locking statement and does not wait itself, else a client that
-// sleeps inside a transaction, else the sleeper that fell asleep last before the
-// waiting began. Nil when no thread qualifies, or so many that naming one would
-// be a guess. This console's own connections hold nothing. Which lock a thread holds is not visible in a process list, so this
-// is a likelihood, never a proof.
+// likelyHolder guesses which client blocks the others: one that runs a locking statement, else one idle in a
+// transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
+// A process list does not show locks, so the result is never proof.
 func lockHolder(n *model.Node) *model.Process {
 	rows := n.Sample.Processes.Rows
 	waited := longestWait(rows)
@@ -103,10 +96,9 @@ func lockHolder(n *model.Node) *model.Process {
 	return asleep
 }
 
-// fewSleepers is up to how many sleeping clients one of them may be suspected.
+// fewSleepers is the most idle clients among which to pick a suspect.
 const fewSleepers = 3
 
-// longestWait is for how long a statement has waited for a lock.
 func longestWait(rows []model.Process) time.Duration {
 	var waited time.Duration
 	for i := range rows {
@@ -117,7 +109,7 @@ func longestWait(rows []model.Process) time.Duration {
 	return waited
 }
 
-// Longer is the thread that has been at it for longer; a may be nil.
+// Longer returns the longer-running thread; a may be nil.
 func Longer(a, b *model.Process) *model.Process {
 	if a == nil || b.Time > a.Time {
 		return b
@@ -125,7 +117,7 @@ func Longer(a, b *model.Process) *model.Process {
 	return a
 }
 
-// OpenTransaction is the open transaction of a thread, where the list was read.
+// OpenTransaction returns a thread's open transaction, or nil if none is known.
 func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 	t := n.Sample.Slow.Transactions
 	if t == nil {
@@ -145,8 +137,7 @@ var ddlVerbs = []string{"ALTER ", "CREATE ", "DROP ", "TRUNCATE", "RENAME ", "OP
 // for its own turn.
 var toiStates = []string{"Waiting for TOI DDL", Isolated}
 
-// RunningDDL is the schema change that runs on the node for the longest time,
-// for a client or as an applier; nil when none runs longer than a moment.
+// RunningDDL returns the node's longest-running schema change of a second or more, or nil.
 func RunningDDL(n *model.Node) *model.Process {
 	var found *model.Process
 	if n.Sample == nil {
@@ -161,8 +152,7 @@ func RunningDDL(n *model.Node) *model.Process {
 	return found
 }
 
-// Begins reports whether a statement begins with one of the words, comments left
-// out.
+// Begins reports whether a statement starts with one of the words, ignoring comments.
 func Begins(query string, words []string) bool {
 	q := strings.TrimSpace(query)
 	for strings.HasPrefix(q, "/*") && !strings.HasPrefix(q, "/*!") {
@@ -175,11 +165,11 @@ func Begins(query string, words []string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return len(q) >= len(w) && strings.EqualFold(q[:len(w)], w) })
 }
 
-// loads is how long a statement has to run before it may be what loads a node.
+// busyAfter is how long a statement must run before it is blamed for load.
 const loads = 3 * time.Second
 
-// Busiest is the thread whose statement has run longest, for a client or in an applier.
-// What waits is a victim, and idle appliers show no statement.
+// Busiest returns the client or applier with the longest-running statement. Waiting threads are victims, and are
+// skipped.
 func Busiest(n *model.Node) *model.Process {
 	if n.Sample == nil {
 		return nil
@@ -194,8 +184,7 @@ func Busiest(n *model.Node) *model.Process {
 	return found
 }
 
-// AppliersHeld reports whether a client's lock stops the appliers of a node, and
-// with them in the end the group.
+// AppliersHeld reports whether a client's lock blocks the node's appliers, which eventually stalls the cluster.
 func AppliersHeld(n *model.Node) bool {
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return p.System() && WaitsForLock(&p) })
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Thread is one thread of one node with everything that is known of it together.
+// Thread joins a process list row with its node, transaction and lock wait.
 type Thread struct {
 	Node  *model.Node
-	Place int // of the node in the snapshot
+	Place int // index of the node in the snapshot
 	*model.Process
 	Trx    *model.Transaction // its open transaction; nil: none, or not known
-	Wait   *model.LockWait    // what it waits for first; nil: nothing that is known
-	Blocks int                // threads of its node that wait for it, directly or behind others
+	Wait   *model.LockWait    // nil: no known wait
+	Blocks int                // threads on its node that it blocks, directly or indirectly
 }
 
 // ThreadKey identifies one thread in the cluster.
@@ -22,17 +22,16 @@ type ThreadKey struct {
 	Thread uint64
 }
 
-// Key is which thread this is.
+// Key identifies the thread.
 func (t *Thread) Key() ThreadKey { return ThreadKey{t.Node.ID, t.ID} }
 
-// Bare is the thread without the sample that it came from, to be remembered for long.
+// Bare returns a copy that does not keep the whole sample alive.
 func (t *Thread) Bare() Thread {
 	process := *t.Process
 	return Thread{Node: &model.Node{ID: t.Node.ID, Name: t.Node.Name, Address: t.Node.Address}, Process: &process}
 }
 
-// Threads are all threads of all nodes that answer, in the order of the nodes
-// and of their process lists.
+// Threads returns the threads of all reachable nodes, in node and process list order.
 func Threads(s *model.Snapshot) []Thread { return AppendThreads(nil, s) }
 
 // threadFacts are a node's slow readings, by thread.
@@ -66,7 +65,7 @@ func newThreadFacts(n *model.Node) *threadFacts {
 	return f
 }
 
-// Behind is how many threads of a node wait for one of its threads, directly or behind others.
+// Behind counts the threads that one thread blocks, directly or indirectly.
 func Behind(n *model.Node, thread uint64) int { return newThreadFacts(n).blocks[thread] }
 
 func (f *threadFacts) complete(t *Thread) {
@@ -84,8 +83,7 @@ func (t *Thread) Locked() model.Num {
 	return t.ofTrx(func(x *model.Transaction) int64 { return x.Locked })
 }
 
-// ofTrx is 0 for a thread without a transaction and unknown where that is not
-// known.
+// ofTrx returns 0 for a thread without a transaction, and unknown if the transaction list is incomplete.
 func (t *Thread) ofTrx(of func(*model.Transaction) int64) model.Num {
 	if t.Trx != nil {
 		return model.N(of(t.Trx))
@@ -96,7 +94,7 @@ func (t *Thread) ofTrx(of func(*model.Transaction) int64) model.Num {
 	return model.Num{}
 }
 
-// TrxAge is how many seconds its open transaction is old.
+// TrxAge returns the age of its open transaction in seconds.
 func (t *Thread) TrxAge() model.Real {
 	n := t.ofTrx(func(x *model.Transaction) int64 { return int64(x.Age) })
 	return model.Real{V: time.Duration(n.V).Seconds(), Known: n.Known}

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ShowsWaits reports whether a sample's status or process list shows a thread
-// that waits for a lock, or a node that a read lock may have taken out of the flow:
-// then it is worth asking who holds it.
+// ShowsWaits reports whether querying locks is worthwhile: a thread waits for one, or a read lock may have desynced the
+// node.
 func ShowsWaits(s *model.Sample) bool {
 	if s.Status.RowLockWaits.V > 0 || s.Status.State() == model.StateDonor {
 		return true
@@ -19,8 +18,7 @@ func ShowsWaits(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return WaitKind(&p) != "" })
 }
 
-// waitStates are the beginnings of the states in which a thread waits for
-// something that another thread of its node holds, and what that is.
+// waitStates maps state prefixes to the kind of lock being waited for.
 var waitStates = []struct {
 	begin string
 	kind  model.LockKind
@@ -42,8 +40,7 @@ var waitStates = []struct {
 	{"Waiting for event metadata lock", model.LockMetadata},
 }
 
-// WaitKind is what a thread's state says it waits for; empty: nothing. An applier
-// in isolation waits for a client's lock, see isolated.
+// WaitKind returns the kind of lock that a thread waits for, or "". For appliers, see Isolated.
 func WaitKind(p *model.Process) model.LockKind {
 	if !strings.HasPrefix(p.State, "Waiting ") {
 		return ""
@@ -59,21 +56,19 @@ func WaitKind(p *model.Process) model.LockKind {
 	return ""
 }
 
-// The age up to which a reading of locks counts. One that takes long is read
-// seldom.
+// A lock reading stays valid for locksAge plus locksCost times its duration, since slow readings are repeated less
+// often.
 const (
 	locksAge  = 15 * time.Second
 	locksCost = 40
 )
 
-// Fresh reports whether a reading of locks, which may be nil, is young enough to
-// tell of a moment.
+// Fresh reports whether a lock reading, which may be nil, is still valid at the given time.
 func Fresh(l *model.Locks, at time.Time) bool {
 	return l != nil && l.Error == "" && at.Sub(l.At) <= locksAge+locksCost*l.Took
 }
 
-// freshLocks is the newest reading of a node's locks, nil when it is too old to
-// tell of the present.
+// freshLocks returns the latest lock reading, or nil if it is stale.
 func freshLocks(s *model.Sample) *model.Locks {
 	if l := s.Slow.Locks; Fresh(l, s.At) {
 		return l
@@ -81,9 +76,8 @@ func freshLocks(s *model.Sample) *model.Locks {
 	return nil
 }
 
-// Waits are the lock waits of a node, one a waiting thread, the longest first:
-// what the server names, and what follows from the locks that it lists and from
-// what the threads do.
+// Waits returns one wait per blocked thread, longest first: those the server reports, and those inferred from its locks
+// and thread states.
 func Waits(n *model.Node) []model.LockWait {
 	if n.Sample == nil {
 		return nil
@@ -108,12 +102,12 @@ func Waits(n *model.Node) []model.LockWait {
 // waitFinder finds out which thread waits for which on one node.
 type waitFinder struct {
 	n       *model.Node
-	locks   *model.Locks // nil: none that count
+	locks   *model.Locks // nil if stale
 	since   time.Duration
-	known   []model.Lock    // of locks, by thread
+	known   []model.Lock    // sorted by thread
 	rows    []model.Process // by id
 	threads map[uint64]*model.Process
-	asks    []request // for metadata locks and the like, the longest first
+	asks    []request // pending metadata locks, oldest first
 	done    map[uint64]bool
 	out     []model.LockWait
 }
@@ -147,9 +141,8 @@ func (f *waitFinder) add(w model.LockWait) {
 	f.out = append(f.out, w)
 }
 
-// still reports whether a thread that waited when the locks were read may do so
-// yet: it runs, and runs what it ran then. A thread that the bound on the list
-// left out may.
+// mayStillWait reports whether a thread still runs the statement it ran when locks were read. One missing from a
+// truncated process list may.
 func (f *waitFinder) still(thread uint64) bool {
 	p := f.threads[thread]
 	switch {
@@ -161,15 +154,13 @@ func (f *waitFinder) still(thread uint64) bool {
 	return p.Active() && p.Time+2*time.Second >= f.since
 }
 
-// rowWaits is false when the node says, later than the locks were read, that no
-// row lock is waited for.
+// rowWaits is false if a status newer than the lock reading shows no row lock waits.
 func (f *waitFinder) rowWaits() bool {
 	w := f.n.Status().RowLockWaits
 	return !w.Known || w.V > 0 || f.since == 0
 }
 
-// named takes over the pairs that the server names. Of several blockers the one
-// counts that does not wait itself.
+// reported adds the waits that the server lists, preferring a blocker that is not waiting itself.
 func (f *waitFinder) named() {
 	waits := slices.Clone(f.locks.Waits)
 	waiting := make(map[uint64]bool, len(waits))
@@ -210,9 +201,8 @@ func rowConflict(asked, has string) bool {
 	return !known || strings.Contains(against, " "+has+" ")
 }
 
-// records pairs requests for rows with those who have them. Servers list each
-// pair of a queue, which is the square of its length: who has the record, and
-// the request at the head of the queue, say as much.
+// records pairs row lock requests with their holders. The servers' own list of pairs is quadratic in the queue length,
+// and adds nothing.
 func (f *waitFinder) records() {
 	if !f.rowWaits() {
 		return
@@ -244,16 +234,14 @@ func (f *waitFinder) records() {
 	}
 }
 
-// firmer orders locks that hold somebody up: granted before asked for, exclusive
-// before shared, then the older.
+// stronger ranks blocking locks: granted before pending, exclusive before shared, then by age.
 func firmer(a, b *model.Lock) bool {
 	exclusive := func(l *model.Lock) bool { return strings.HasPrefix(l.Mode, "X") }
 	return cmp.Or(falseFirst(a.Pending, b.Pending), falseFirst(exclusive(b), exclusive(a)),
 		cmp.Compare(b.Age, a.Age), cmp.Compare(a.Thread, b.Thread)) < 0
 }
 
-// isolation finds who waits for a statement in total order isolation: the schema
-// change that runs, for a client or in an applier.
+// isolation attributes TOI waits to the running schema change.
 func (f *waitFinder) isolation() {
 	var running *model.Process
 	for i := range f.rows {
@@ -270,14 +258,13 @@ func (f *waitFinder) isolation() {
 		w := model.LockWait{Waiter: p.ID, Kind: model.LockTOI, Age: p.Time, Inferred: true}
 		if running != nil {
 			w.Blocker = running.ID
-			w.Object = first(objects(running))
+			w.Object = first(Tables(running))
 		}
 		f.add(w)
 	}
 }
 
-// commits finds commits that a lock on the whole node stops: they say that they
-// wait for their certification.
+// commits finds commits blocked by a global lock, which show as "Waiting for certification".
 func (f *waitFinder) commits() {
 	var holder *model.Lock
 	for i := range f.known {
@@ -312,7 +299,7 @@ func (f *waitFinder) transactions() {
 			if p.Time+time.Second < since {
 				continue // it runs another statement by now
 			}
-			f.add(model.LockWait{Waiter: r.Thread, Kind: model.LockRow, Object: first(objects(p)), Age: p.Time, Inferred: true})
+			f.add(model.LockWait{Waiter: r.Thread, Kind: model.LockRow, Object: first(Tables(p)), Age: p.Time, Inferred: true})
 		}
 	}
 }

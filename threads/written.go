@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// ChangedTable is the table that a statement changes, "" when it is not plain to see.
+// ChangedTable returns the table that a statement writes to, or "" if it is not obvious.
 func ChangedTable(query string) string {
 	words := strings.Fields(query)
 	skip := map[string]bool{"IGNORE": true, "LOW_PRIORITY": true, "INTO": true, "FROM": true, "QUICK": true, "DELAYED": true, "HIGH_PRIORITY": true}

@@ -1,4 +1,3 @@
-// Package topsql ranks what the servers' time goes to, statement by statement: by the difference of
-// two readings of their digests, or where there are none by looks at the process list. How a
-// statement is brought into its common form is package sqltext's. Begin with Top.Add and Top.Rows.
+// Package topsql ranks statements by the time they cost, from digest counters or else by sampling the process list.
+// Normalising statements belongs in package sqltext. Start with Top.Add and Top.Rows.
 package topsql

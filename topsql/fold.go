@@ -10,22 +10,21 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// topSighting is a statement as it was last seen to run.
+// runningStatement is a statement as last sampled.
 type topSighting struct {
 	*model.Process
 	use *topUse
 }
 
-// sighted is one look at the threads of a node.
+// scan is one pass over a node's process list.
 type sighted struct {
 	slot    int64
-	step    time.Duration // since the look before; 0: nothing is known of the time between
+	step    time.Duration // since the previous scan; 0 after a gap
 	waiting map[uint64]bool
 	seen    map[uint64]topSighting
 	sampled int64
 }
 
-// watch looks at the threads of a node once.
 func (t *Top) watch(n *topNode, s *model.Sample) {
 	g := sighted{slot: slotOf(t.now), step: s.At.Sub(n.last), waiting: waiters(s), seen: n.spare}
 	if n.last.IsZero() || g.step > topGap {
@@ -49,7 +48,7 @@ func (t *Top) watch(n *topNode, s *model.Sample) {
 	n.running, n.spare = g.seen, n.running
 }
 
-// looked closes a look that tells what was in the time before it.
+// finishScan accounts for the time since the previous scan.
 func (n *topNode) looked(g *sighted) {
 	c := n.cover.at(g.slot)
 	c.Samples += g.sampled
@@ -57,20 +56,19 @@ func (n *topNode) looked(g *sighted) {
 		c.Total += g.step
 		n.watched += g.step
 	}
-	for _, was := range n.running { // those that see left have ended
+	for _, was := range n.running { // those not seen again have ended
 		if n.samples(was.Process) {
 			was.use.over(g.slot, was.Time+g.step)
 		}
 	}
 }
 
-// samples reports whether looks are all that tells of a statement. MariaDB's digests leave
-// out what runs by the protocol of prepared statements, MySQL's do not.
+// samples reports whether sampling is the only source for a statement. MariaDB's digests omit prepared statements;
+// MySQL's include them.
 func (n *topNode) samples(p *model.Process) bool {
 	return n.source == FromSamples || n.source == FromDigests && !n.whole && p.Command == "Execute"
 }
 
-// see takes in one thread that runs a statement.
 func (t *Top) see(n *topNode, p *model.Process, g *sighted) {
 	before, again := n.running[p.ID]
 	if again = again && p.Continues(before.Process); again {
@@ -98,8 +96,7 @@ func (t *Top) see(n *topNode, p *model.Process, g *sighted) {
 	}
 }
 
-// waiters are the threads that wait for row locks. Such a statement is held up
-// and not to blame: its time is no work.
+// waiters returns the threads that wait for row locks. Their time does not count as work.
 func waiters(s *model.Sample) map[uint64]bool {
 	if s.Slow.Transactions == nil {
 		return nil
@@ -116,7 +113,7 @@ func waiters(s *model.Sample) map[uint64]bool {
 	return out
 }
 
-// sample counts one look at a thread that runs the digest.
+// sample records one sample of the digest.
 func (u *topUse) sample(slot int64, step time.Duration, p *model.Process, again, waits bool) {
 	m := spent(step, p, waits)
 	if !waits {
@@ -130,8 +127,7 @@ func (u *topUse) sample(slot int64, step time.Duration, p *model.Process, again,
 	u.digest.work(slot, m.Total)
 }
 
-// over counts a sampled statement that is seen no more, and took that much at
-// most.
+// finishSampled records the end of a sampled statement; took is an upper bound.
 func (u *topUse) over(slot int64, took time.Duration) {
 	m := Measure{Finished: 1, Ended: took}
 	u.ring.at(slot).add(&m, 1)
@@ -146,8 +142,7 @@ func spent(step time.Duration, p *model.Process, waits bool) Measure {
 	return Measure{Total: step, Max: p.Time}
 }
 
-// runOn counts the time of a long statement while it runs: its digest will only
-// show it when it is over, all at once.
+// addRunning counts a long statement while it runs, since its digest only shows it once it ends.
 func (u *topUse) runOn(slot int64, step time.Duration, p *model.Process, again, waits bool) {
 	if again {
 		u.owed += step
@@ -161,7 +156,7 @@ func (u *topUse) runOn(slot int64, step time.Duration, p *model.Process, again, 
 	u.digest.work(slot, m.Total)
 }
 
-// learn keeps an example of the statement, a whole one where there is one.
+// keepExample stores an example statement, preferring a complete one.
 func (d *topDigest) learn(n *topNode, query, schema string) {
 	whole := len(query) < sqltext.DigestLimit && !strings.HasSuffix(query, "…")
 	if d.kind == Statement && (d.example == "" || (whole && !d.whole)) {
@@ -170,7 +165,7 @@ func (d *topDigest) learn(n *topNode, query, schema string) {
 	d.in(schema)
 }
 
-// topSchemas is how many schemas are named for a digest.
+// maxSchemas limits the schemas listed per digest.
 const topSchemas = 4
 
 func (d *topDigest) in(schema string) {
@@ -179,10 +174,10 @@ func (d *topDigest) in(schema string) {
 	}
 }
 
-// topCounters bounds how many rows of a digest table are remembered.
+// maxCounters limits the digest rows kept per node.
 const topCounters = 5000
 
-// count takes the differences of a node's digests to the last reading.
+// addDigests records the change in a node's digest counters since the last reading.
 func (t *Top) count(n *topNode, read *model.Digests) {
 	interval := read.At.Sub(n.read)
 	fresh := n.based && interval > 0 && interval <= topGap
@@ -211,7 +206,7 @@ func (t *Top) count(n *topNode, read *model.Digests) {
 			u.ended(slot, delta)
 		}
 		if slot-u.ran > 2 {
-			u.owed = 0 // what ran has ended, and is read
+			u.owed = 0 // the counters now include the finished statement
 		}
 	}
 	if fresh {
@@ -219,8 +214,7 @@ func (t *Top) count(n *topNode, read *model.Digests) {
 	}
 }
 
-// begin drops the live numbers: what was counted while statements ran has no
-// readings beside it.
+// resetWindow drops the live figures, which have no matching readings after a gap.
 func (n *topNode) begin(now time.Time) {
 	n.link(now)
 	n.cover = topRing{}
@@ -239,7 +233,7 @@ func (t *Top) rowDigest(row *model.Digest) *topDigest {
 	return d
 }
 
-// learnRow takes over what is no counter.
+// learnRow copies the fields that are not counters.
 func (u *topUse) learnRow(row *model.Digest) {
 	u.age, u.max, u.p95 = row.Age, max(u.max, row.Max), row.P95
 	if d := u.digest; row.Sample != "" && !d.whole && d.kind == Statement {
@@ -252,9 +246,8 @@ func measureOf(d *model.Digest) Measure {
 	return Measure{Total: d.Total, Ended: d.Total, Finished: d.Calls, Calls: d.Calls, Examined: d.Examined, Sent: d.Sent, Affected: d.Affected}
 }
 
-// difference is what a digest did between two readings. One that was not in the
-// reading before, or whose counters fell, did all of it since then if it is that
-// young; else nothing is known.
+// difference returns a digest's change between two readings. If it is new or its counters were reset, the result is
+// only valid if the digest is younger than the interval.
 func difference(row, before *model.Digest, known bool, interval time.Duration) (m Measure, ok bool) {
 	m = measureOf(row)
 	if known && row.Calls >= before.Calls && row.Total >= before.Total {
@@ -265,7 +258,7 @@ func difference(row, before *model.Digest, known bool, interval time.Duration) (
 	return m, row.Age <= interval+time.Second
 }
 
-// The least for an outlier: readings that make a mean, and how far above that.
+// An outlier needs this many earlier means, and must exceed their average by this ratio.
 const (
 	outlierMeans = 12
 	outlierRatio = 1.2
@@ -292,11 +285,10 @@ func (u *topUse) ended(slot int64, m Measure) {
 	u.digest.work(slot, m.Total)
 }
 
-// likeEnough is how much of a statement must be known to tell which one it is.
+// minPrefix is the shortest prefix that can identify a statement.
 const likeEnough = 24
 
-// like finds the digest that a cut statement belongs to: the one that begins
-// like it, if there is only one.
+// byPrefix returns the digest of a truncated statement, if exactly one matches.
 func (t *Top) like(form string) *topDigest {
 	if d := t.cut[form]; d != nil {
 		return d

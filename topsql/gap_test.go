@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// unread makes a world whose digests are not read any more, as while nobody
-// looks, until the returned function is called.
+// unread stops reading digests, as when the pane is closed, until the returned function is called.
 func (w *topWorld) unread() (again func()) {
 	old := map[string]*model.Digests{}
 	for _, n := range w.last.Nodes {

@@ -17,8 +17,8 @@ type Kind uint8
 // The kinds.
 const (
 	Statement Kind = iota
-	Left           // what a server's digest table had no room for
-	Others         // what there was no room for here
+	Left           // overflow of the server's digest table
+	Others         // overflow of our own table
 )
 
 // Trend is how a digest's load compares with the minutes before.
@@ -31,21 +31,21 @@ const (
 	Rising
 )
 
-// Node is where a node's numbers come from.
+// Node describes the source of a node's figures.
 type Node struct {
 	ID, Name string
 	Source   Source
 	Why      string        // why it is not performance_schema, or why there is nothing
 	Grant    string        // the privilege that is missing, where one is
-	Live     bool          // there are numbers of the window
+	Live     bool          // the window has data
 	Load     float64       // threads busy on average in the window
-	Samples  int64         // looks at running threads in the window; where digests are read, at prepared statements
-	Chain    time.Duration // how long ago the numbers without a gap began
-	Whole    time.Duration // how long ago statements were last read in part only; 0: never
-	Left     model.Real    // 0..1: the share of what the digest table had no room for, since the start
+	Samples  int64         // samples in the window; with digests, of prepared statements only
+	Chain    time.Duration // time since the last gap
+	Whole    time.Duration // time since statements were last read truncated; 0: never
+	Left     model.Real    // 0..1: the share of the digest table's overflow row, since the start
 }
 
-// Numbers are what a digest did, on one node or on all.
+// Numbers are a digest's figures on one node or on all.
 type Numbers struct {
 	Node     string // ID; empty: all nodes
 	Load     float64
@@ -65,7 +65,7 @@ type Numbers struct {
 	Affected model.Real
 	PerSent  model.Real // rows examined for each row sent
 	Outlier  bool       // the last mean is far above the digest's own means before
-	NormalIs model.Real // seconds: the mean of these
+	NormalIs model.Real // seconds: the average of those means
 	Source   Source
 	sampled  int64
 	variance float64 // of Load
@@ -94,7 +94,7 @@ func (r *Row) Key() string {
 	return [...]string{"", "\x00left", "\x00others"}[r.Kind] + r.Text
 }
 
-// Sources says for each node of the newest snapshot where its numbers come from.
+// Sources describes the source of each node's figures.
 func (t *Top) Sources() []Node {
 	slot := slotOf(t.now)
 	out := make([]Node, len(t.nodes))
@@ -137,7 +137,7 @@ func (n *topNode) span() time.Duration {
 	return n.watched
 }
 
-// Live reports whether there is any number of the window yet.
+// Live reports whether the window has any data yet.
 func (t *Top) Live() bool {
 	slot := slotOf(t.now)
 	for _, n := range t.nodes {
@@ -148,12 +148,11 @@ func (t *Top) Live() bool {
 	return false
 }
 
-// Watched is for how long snapshots were taken in.
+// Watched returns the time since the first snapshot.
 func (t *Top) Watched() time.Duration { return t.now.Sub(t.started) }
 
-// Rows are all digests that did something: in the window, or since the start of
-// the counting, which for performance_schema is the server's and for sampling
-// this Top's. The busiest come first.
+// Rows returns the digests active in the window, busiest first. With since, it covers all time: since server start for
+// performance_schema, since the first snapshot for sampling.
 func (t *Top) Rows(since bool) []Row {
 	sums := make(map[*topNode]Measure, len(t.nodes))
 	slot := slotOf(t.now)
@@ -181,7 +180,7 @@ func (t *Top) Rows(since bool) []Row {
 	return out
 }
 
-// sum is what all digests of a node did together.
+// sum totals a node's digests.
 func (n *topNode) sum(slot int64, since bool) Measure {
 	var all Measure
 	for _, u := range n.uses {
@@ -231,7 +230,7 @@ func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measur
 	return r, true
 }
 
-// numbers makes numbers of a measure of a node on which all digests did sum.
+// numbers derives a digest's figures from m; sum is the node's total.
 func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	n := u.node
 	covered := n.cover.sum(slot).Total
@@ -266,7 +265,7 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 		out.sampledToo(m, sum, load(sum, covered, covered, false))
 	}
 	if m.Samples > 0 && m.Sampled >= m.Total {
-		return out // looks know nothing of rows
+		return out // sampling yields no row counts
 	}
 	out.examined, out.sent = m.Examined, m.Sent
 	for _, rows := range []struct {
@@ -281,9 +280,8 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	return out
 }
 
-// sampledToo makes bounds of what was counted, where a part of it was sampled:
-// prepared statements. Of k looks the standard error is the root of k; two are
-// added, as doubt does.
+// sampledToo turns counts into bounds when prepared statements were sampled. The standard error of k samples is √k; two
+// are added, as in margin.
 func (t *Numbers) sampledToo(m, sum *Measure, whole float64) {
 	t.AtLeast, t.AtMost = true, true
 	part := m.Sampled.Seconds() / max(sum.Total.Seconds(), m.Sampled.Seconds())
@@ -292,14 +290,14 @@ func (t *Numbers) sampledToo(m, sum *Measure, whole float64) {
 	t.variance = sigma * sigma
 }
 
-// doubt is two standard errors of the share of k out of n samples. Two hits and
-// two misses are added (Agresti and Coull), so that few samples do not look sure.
+// margin returns two standard errors of the share k/n. Two hits and two misses are added (Agresti and Coull), so that
+// small samples do not look certain.
 func doubt(k, n int64) float64 {
 	p := float64(k+2) / float64(n+4)
 	return 2 * math.Sqrt(p*(1-p)/float64(n+4))
 }
 
-// together adds the numbers of nodes up; all is the load of the cluster.
+// combine sums the figures of all nodes; all is the cluster's load.
 func together(nodes []Numbers, all float64) Numbers {
 	var out Numbers
 	variance, ended := 0.0, time.Duration(0)
@@ -343,8 +341,7 @@ func together(nodes []Numbers, all float64) Numbers {
 	return out
 }
 
-// What makes a trend: the least time before the window, and how much more or
-// less than then.
+// A trend needs this many slots before the window, and a change by this ratio.
 const (
 	trendSlots = 12
 	trendRatio = 1.5
@@ -381,7 +378,7 @@ func (t *Top) trend(r *Row, d *topDigest, slot int64) {
 		return
 	}
 	if k := float64(r.All.sampled); k > 0 && now > 0 {
-		// Within the noise of counting looks nothing is said.
+		// Ignore changes within sampling noise.
 		if expected := before / now * k; math.Abs(k-expected) < 2*math.Sqrt(max(k, expected)+1) {
 			return
 		}
@@ -394,8 +391,8 @@ func (t *Top) trend(r *Row, d *topDigest, slot int64) {
 	}
 }
 
-// newcomer is how long ago a digest was first seen, if that was lately: by the
-// servers where they know, else by what was seen here after the first minute.
+// newcomer returns a digest's age if it is new, else 0. It uses the servers' first-seen time, or else ours after the
+// first minute.
 func (t *Top) newcomer(d *topDigest) time.Duration {
 	age := t.now.Sub(d.first)
 	if d.first.Sub(t.started) < time.Minute {
@@ -405,7 +402,7 @@ func (t *Top) newcomer(d *topDigest) time.Duration {
 		if u.node.source != FromDigests || u.age == 0 {
 			continue
 		}
-		// On a server that began lately everything is new.
+		// Everything is new on a server that has just started.
 		if u.age >= topNew || 2*u.age > u.node.oldest {
 			return 0
 		}
@@ -417,8 +414,7 @@ func (t *Top) newcomer(d *topDigest) time.Duration {
 	return max(age, time.Second)
 }
 
-// Form is the normal form by which a statement counts: of one that was read in
-// part, that of the whole one where it is known.
+// Form returns a statement's normal form; for a truncated one, that of the complete statement if known.
 func (t *Top) Form(query string) string {
 	form := sqltext.Normalise(query)
 	if d := t.cut[form]; d != nil {

@@ -15,29 +15,26 @@ type Source uint8
 const (
 	Nothing     Source = iota // nothing is known, see Node.Why
 	FromDigests               // performance_schema's digests, by the difference of two readings
-	FromSamples               // looks at the process list, one a tick
+	FromSamples               // one sample of the process list per tick
 )
 
-// How long what a Top remembers reaches back.
+// Time spans and size limits.
 const (
 	topSlot   = 5 * time.Second
-	topWindow = 6  // slots that count as now
-	topPast   = 36 // slots that a trend is reckoned from, those of the window included
-	// TopWindow is the time over which live numbers are taken.
+	topWindow = 6  // slots in the live window
+	topPast   = 36 // slots used for the trend, including the window
+	// Window is the time that live figures cover.
 	Window = topWindow * topSlot
-	// topGap is the longest time between two looks that still belong together.
+	// maxGap is the longest interval between samples that still counts as continuous.
 	topGap = Window
-	// topLong is from when a running statement counts on a node whose digests
-	// only know statements that ended.
+	// longRunning is the age from which a statement is counted while it runs; digests only cover finished ones.
 	topLong = 5 * time.Second
-	// topKept is how many digests a Top remembers; topStale is for how long one
-	// must have been away before it makes room.
+	// maxDigests limits the digests kept; one unseen for staleAfter may be evicted.
 	topKept  = 2000
 	topStale = 5 * time.Minute
-	// topUses is how many pairs of digests and nodes a Top remembers, each less
-	// than a kilobyte.
+	// maxUses limits the digest-node pairs kept, each under a kilobyte.
 	topUses = 20_000
-	// topNew is for how long a digest is a newcomer.
+	// newFor is how long a digest is marked as new.
 	topNew = 10 * time.Minute
 )
 
@@ -47,7 +44,7 @@ const (
 // time since the last tick to the statement's digest. Prepared statements, which
 // digests leave out, are sampled everywhere. It is not safe for concurrent use.
 type Top struct {
-	// Past says that digests which a snapshot lacks will never be read: its threads are all there is.
+	// Past means that missing digests will never arrive, as in a replay, so threads are sampled instead.
 	Past bool
 
 	tick    uint64
@@ -56,9 +53,9 @@ type Top struct {
 	swept   time.Time
 	nodes   []*topNode
 	digests map[string]*topDigest
-	cut     map[string]*topDigest // what a cut statement was taken for
-	others  *topDigest            // those that there was no room for here
-	left    *topDigest            // those that there was no room for in a server's table
+	cut     map[string]*topDigest // truncated forms, matched by prefix
+	others  *topDigest            // our own overflow
+	left    *topDigest            // the servers' overflow
 }
 
 // New makes an empty Top.
@@ -69,7 +66,6 @@ func New() *Top {
 	}
 }
 
-// topNode is what is remembered of a node.
 type topNode struct {
 	id, name   string
 	source     Source
@@ -77,14 +73,13 @@ type topNode struct {
 	last       time.Time // the newest sample
 	read       time.Time // the newest reading of digests
 	whole      bool      // its digests have prepared statements too
-	based      bool      // count holds a reading to take differences to
+	based      bool      // count holds a baseline
 	uuid       string
 	uptime     model.Num
-	// cover is the time that was looked at, as Total, and all that was sampled.
+	// cover holds the observed time as Total, and the number of samples.
 	cover   topRing
-	watched time.Duration // the same since the beginning
-	// chain is since when there are numbers without a gap, glanced when statements
-	// were last read in part only.
+	watched time.Duration // observed time since the start
+	// chain is the end of the last gap; glanced is when statements were last read truncated.
 	chain   time.Time
 	chained bool
 	glanced time.Time
@@ -98,7 +93,6 @@ type topNode struct {
 // topKey is one row of a digest table.
 type topKey struct{ schema, id string }
 
-// topDigest is what is remembered of a digest.
 type topDigest struct {
 	kind     Kind
 	text     string
@@ -122,26 +116,26 @@ type topUse struct {
 	owed   time.Duration // counted while the statement ran; its digest will count it again
 	ran    int64         // the slot in which one was last seen to run
 	age    time.Duration // since the server first saw it
-	max    time.Duration // of the server's whole life
+	max    time.Duration // since server start
 	p95    time.Duration
-	// Means of the intervals, after Welford.
+	// Running mean and variance of the interval means (Welford).
 	means    int64
 	mean, m2 float64
 	outlier  bool
 }
 
-// Measure is what a digest did in some time.
+// Measure is a digest's activity over an interval.
 type Measure struct {
-	Total    time.Duration // what it worked
+	Total    time.Duration // time spent working
 	Finished int64         // calls that are over
-	Ended    time.Duration // what these took; where it is sampled, at most
+	Ended    time.Duration // time of the finished calls; an upper bound if sampled
 	Waited   time.Duration // for locks and the group, where that was seen; no part of Total
 	Calls    int64
 	Examined int64
 	Sent     int64
 	Affected int64
-	Samples  int64         // looks at a thread that ran it
-	Sampled  time.Duration // the part of Total that looks told
+	Samples  int64
+	Sampled  time.Duration // the part of Total that comes from sampling
 	Max      time.Duration // the longest that was seen
 }
 
@@ -165,7 +159,7 @@ type topRing struct {
 	cells [topWindow]Measure
 }
 
-// at is the cell of a slot, which is never older than one asked for before.
+// at returns a slot's cell. Slots must not go backwards.
 func (r *topRing) at(slot int64) *Measure {
 	r.forget(slot)
 	return &r.cells[slot%topWindow]
@@ -193,7 +187,7 @@ func (r *topRing) sum(slot int64) Measure {
 
 func slotOf(at time.Time) int64 { return at.UnixNano() / int64(topSlot) }
 
-// Add takes a snapshot in. One that was taken in before changes nothing.
+// Add records a snapshot. Repeated or older ones are ignored.
 func (t *Top) Add(s *model.Snapshot) {
 	if s.Tick == t.tick && s.At.Equal(t.now) || s.At.Before(t.now) {
 		return
@@ -204,7 +198,7 @@ func (t *Top) Add(s *model.Snapshot) {
 	t.tick, t.now = s.Tick, s.At
 	nodes := t.nodes[:0:0]
 	for _, n := range s.Nodes {
-		if n.Found() { // it was never asked, which a finding tells
+		if n.Found() { // never polled, which a finding reports
 			continue
 		}
 		tn := t.node(n)
@@ -235,7 +229,7 @@ func (t *Top) node(n *model.Node) *topNode {
 	}
 }
 
-// leave forgets the numbers of nodes that are no longer there.
+// dropMissing forgets nodes that are gone.
 func (t *Top) leave(now []*topNode) {
 	for _, tn := range t.nodes {
 		if slices.Contains(now, tn) {
@@ -247,7 +241,6 @@ func (t *Top) leave(now []*topNode) {
 	}
 }
 
-// look takes in what a node says now.
 func (t *Top) look(tn *topNode, n *model.Node) {
 	s := n.Sample
 	if tn.uuid != s.Server.UUID || s.Status.Uptime.Or(0) < tn.uptime.Or(0) {
@@ -266,7 +259,7 @@ func (t *Top) look(tn *topNode, n *model.Node) {
 	}
 }
 
-// sourceOf says what a node's numbers come from, and why nothing better.
+// sourceOf picks a node's source, and explains why no better one is available.
 func (t *Top) sourceOf(s *model.Sample) (source Source, why, grant string) {
 	digests, p := s.Slow.Digests, &s.Processes
 	switch {
@@ -312,7 +305,7 @@ func (n *topNode) restart() {
 	clear(n.count)
 }
 
-// digest is what is remembered of a normal form.
+// digest returns the entry for a normal form, creating it if there is room.
 func (t *Top) digest(form string) *topDigest {
 	if d := t.digests[form]; d != nil {
 		d.seen = t.now
@@ -336,10 +329,9 @@ func (t *Top) digest(form string) *topDigest {
 	return d
 }
 
-// link begins the time without a gap anew.
+// markGap starts a new stretch of continuous data.
 func (n *topNode) link(at time.Time) { n.chain, n.chained = at, true }
 
-// pairs is how many pairs of digests and nodes are remembered.
 func (t *Top) pairs() int {
 	pairs := 0
 	for _, n := range t.nodes {
@@ -348,7 +340,7 @@ func (t *Top) pairs() int {
 	return pairs
 }
 
-// use is the digest on a node, or that of the others where there is no room.
+// use returns a digest's entry for a node, or the overflow entry if there is no room.
 func (t *Top) use(d *topDigest, n *topNode) *topUse {
 	if u := d.on(n); u != nil {
 		return u
@@ -389,7 +381,7 @@ func (d *topDigest) forget(slot int64) {
 	}
 }
 
-// expire makes room: digests that were not seen for long go to the others.
+// expire folds stale digests into the overflow entry when space is short.
 func (t *Top) expire() {
 	t.swept = t.now
 	if len(t.digests) < topKept*9/10 && t.pairs() < topUses*9/10 {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// topWorld makes snapshots of nodes whose statements a test decides on.
+// topWorld generates snapshots with scripted statements.
 type topWorld struct {
 	top  *Top
 	at   time.Time
@@ -49,7 +49,7 @@ func (w *topWorld) digest(node, text string, age time.Duration) *model.Digest {
 	return d
 }
 
-// call has statements end on a node.
+// call records finished statements on a node.
 func (w *topWorld) call(node, text string, calls int64, each time.Duration) {
 	d := w.digest(node, text, time.Duration(w.up)*time.Second)
 	d.Calls += calls
@@ -59,7 +59,7 @@ func (w *topWorld) call(node, text string, calls int64, each time.Duration) {
 	d.Sent += calls * 10
 }
 
-// run has a thread run a statement from now on.
+// run starts a statement in a thread.
 func (w *topWorld) run(node string, id uint64, query string) {
 	w.threads[node] = append(w.threads[node], model.Process{
 		ID: id, QueryID: model.N(int64(w.tick)*1000 + int64(id)), User: "app", Host: "h:1", DB: "shop", Command: "Query", Query: query,
@@ -68,7 +68,7 @@ func (w *topWorld) run(node string, id uint64, query string) {
 
 func (w *topWorld) stop() { clear(w.threads) }
 
-// second takes the next snapshot in; digests are read every five.
+// second adds the next snapshot; digests are read every five.
 func (w *topWorld) second() {
 	w.tick++
 	w.up++
