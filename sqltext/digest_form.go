@@ -35,6 +35,10 @@ func normalForm(sql string) (form string) {
 		}
 	}()
 	text, cut := beginning(sql)
+	if whole(sql) && !closes(text, 0, true) && closes(text, 0, false) {
+		// It parses only under NO_BACKSLASH_ESCAPES, which the lexer does not support.
+		text = strings.ReplaceAll(text, `\`, " ")
+	}
 	f := former{out: make([]mark, 0, 64)}
 	f.read(text)
 	if len(f.out) == 0 {

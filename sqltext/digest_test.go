@@ -176,3 +176,15 @@ func TestADigestTextIsTheStatementWhateverTheServerMakesOfItsWords(t *testing.T)
 		t.Errorf("names are not functions: %s", got)
 	}
 }
+
+func TestAStringThatEndsInABackslashLeaksNothingIntoTheDigest(t *testing.T) {
+	want := Normalise(`UPDATE t SET dir = 'x', owner = 'y' WHERE id = 1`)
+	for _, sql := range []string{
+		`UPDATE t SET dir = 'C:\', owner = 'alice' WHERE id = 1`, // NO_BACKSLASH_ESCAPES
+		`UPDATE t SET dir = 'C:\\', owner = 'O\'Brien' WHERE id = 1`,
+	} {
+		if got := Normalise(sql); got != want {
+			t.Errorf("%s: got %q, want %q", sql, got, want)
+		}
+	}
+}
