@@ -9,14 +9,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Acks are the findings that were acknowledged on this machine, by cluster. They
-// change what is shown here and nothing on a server, so that they have a file of
-// their own and are open to read-only consoles.
+// Acks stores the findings acknowledged on this machine, by cluster. They affect only the display, so they have their
+// own file and read-only consoles may change them.
 type Acks struct {
 	File statefile.File[map[string][]diagnosis.Ack]
 }
 
-// KeptAcks are those of all consoles of this user.
+// DefaultAcks returns the store shared by all consoles of this user.
 func KeptAcks() *Acks {
 	var a Acks
 	if dir := statefile.Dir(); dir != "" {
@@ -25,8 +24,7 @@ func KeptAcks() *Acks {
 	return &a
 }
 
-// Of is what holds for a cluster now; nothing where the file cannot be read: then
-// everything is told.
+// Of returns the cluster's acknowledgements. If the file is unreadable it returns none, so every finding is shown.
 func (a *Acks) Of(s *model.Snapshot) []diagnosis.Ack {
 	if a == nil {
 		return nil
@@ -38,8 +36,7 @@ func (a *Acks) Of(s *model.Snapshot) []diagnosis.Ack {
 	return all[groupName(s)]
 }
 
-// Toggle acknowledges a finding of a snapshot, or takes that back. It returns what
-// holds for the cluster from now on.
+// Toggle acknowledges a finding, or revokes its acknowledgement, and returns the cluster's updated list.
 func (a *Acks) Toggle(s *model.Snapshot, f *model.Finding) ([]diagnosis.Ack, error) {
 	name := groupName(s)
 	all, err := a.File.Update(func(all *map[string][]diagnosis.Ack) bool {
@@ -61,8 +58,8 @@ func (a *Acks) Toggle(s *model.Snapshot, f *model.Finding) ([]diagnosis.Ack, err
 	return all[name], err
 }
 
-// groupName is what the servers call their cluster: consoles may know it by other
-// names. Clusters that share one are told apart by the names of their nodes.
+// groupName returns the cluster name the servers report, since consoles may use other names. Clusters that share a name
+// are told apart by their node names.
 func groupName(s *model.Snapshot) string {
 	for _, n := range s.Nodes {
 		if n.Sample != nil && n.Sample.Server.ClusterName != "" && !n.WithoutGalera() {

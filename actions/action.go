@@ -6,45 +6,41 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Action is one kind of change. Its parts are looked up by the name in the plan,
-// so that a plan stays plain data.
+// Action is one kind of change. It is looked up by Plan.Action, so that a plan stays plain data.
 type Action struct {
 	ID string
-	// Independent says that a step which can no longer be run stops only itself:
-	// one of many threads that are killed went away. Otherwise it stops the run.
+	// Independent skips a step that can no longer run, such as the kill of a thread that is gone, instead of stopping
+	// the whole run.
 	Independent bool
-	// Alone says that it waits for nobody and lets nobody beside it: while another
-	// console works on the cluster, it is not begun.
+	// Exclusive refuses to start while another console is working on the cluster.
 	Alone bool
-	// Besides says that the same action on other nodes may go on at the same time.
+	// Concurrent allows the same action to run on other nodes at the same time.
 	Besides bool
-	// Replan works the plan out again, against a newer snapshot, for what its
-	// steps from the given one on are to do. Targets are matched by Step.Target.
+	// Replan rebuilds the plan against a newer snapshot, starting at the given step. Targets are matched by
+	// Step.Target.
 	Replan func(s *model.Snapshot, session Session, p *Plan, from int) *Plan
-	// Anew works the plan out as if it was chosen now; nil: replan does.
+	// PlanAfresh rebuilds the plan as if it had just been chosen. If nil, Replan is used.
 	Anew func(s *model.Snapshot, session Session, p *Plan) *Plan
-	// Undo is the plan that takes it back after it was run; nil: there is none.
+	// Undo returns the plan that reverts a completed one. It is nil if the action cannot be undone.
 	Undo func(s *model.Snapshot, session Session, p *Plan) *Plan
-	// Execute runs one step and reports how far it got: Verifying, or an end.
+	// Execute runs one step. The outcome's stage is Verifying or a final one.
 	Execute func(ctx context.Context, r *Run, step int) Outcome
-	// Verify watches the steps that are Verifying until each has ended. It is
-	// called once, after the last step, or after every step of an action that is
-	// not independent.
+	// Verify watches the Verifying steps until each has ended. It is called once after the last step of an independent
+	// action, otherwise after every step.
 	Verify func(ctx context.Context, r *Run, steps []int)
 }
 
-// Outcome is how a step went.
+// Outcome is the result of executing a step.
 type Outcome struct {
 	Stage Stage
 	Text  string
-	Ran   []string // the statements that were sent, or commands that were begun, exactly
-	Said  []string // the end of what commands printed
+	Ran   []string // the exact statements sent or commands started
+	Said  []string // the tail of the commands' output
 }
 
-// actionTable is every action there is.
 var actionTable []*Action
 
-// Register adds actions; each kind does so where it is declared.
+// Register adds actions. Each package registers its own.
 func Register(all ...*Action) { actionTable = append(actionTable, all...) }
 
 func actionOf(id string) *Action {

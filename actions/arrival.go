@@ -1,12 +1,12 @@
 package actions
 
-// Arrival is how a node that was started got what it lacked.
+// Arrival is how a started node caught up.
 type Arrival string
 
-// The ways in which nodes come back.
+// The ways a node catches up.
 const (
 	CameUnknown Arrival = ""
-	CameCurrent Arrival = "current" // it lacked nothing
+	CameCurrent Arrival = "current" // it had missed nothing
 	CameByIST   Arrival = "ist"
 	CameBySST   Arrival = "sst"
 )

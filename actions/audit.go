@@ -18,22 +18,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// AuditVersion is the version of a line of the audit log, described in
-// docs/audit.md. It grows when a field changes its meaning or goes.
+// AuditVersion is the version of the line format described in docs/audit.md. It is incremented when a field changes
+// meaning or is removed.
 const AuditVersion = 1
 
-// Audit is the log of everything that was done to a cluster: JSON lines, which
-// several consoles may append to at once. It holds no credentials and no text of
-// anybody's statement.
+// Audit logs everything done to a cluster as JSON lines. Several consoles may append concurrently. It contains no
+// credentials and no client query text.
 type Audit struct {
-	ReadOnly bool // nothing is written, and so nothing can be done that has to be
+	ReadOnly bool // rejects all writes, and therefore all actions
 	Path     string
 
 	mutex   sync.Mutex
 	console *auditConsole
 }
 
-// AuditPath is where the log is kept: with everything else that outlives a console.
+// AuditPath returns the path of the log in the state directory.
 func AuditPath() (string, error) {
 	dir := statefile.Dir()
 	if dir == "" {
@@ -51,32 +50,32 @@ type AuditLine struct {
 	Console *auditConsole `json:"console"`
 	Cluster string        `json:"cluster"`
 	Action  string        `json:"action"`
-	Plan    *auditPlan    `json:"plan,omitempty"` // of an intent
-	Step    *auditStep    `json:"step,omitempty"` // of step and verified
+	Plan    *auditPlan    `json:"plan,omitempty"` // for intent
+	Step    *auditStep    `json:"step,omitempty"` // for step and verified
 	Result  *auditResult  `json:"result,omitempty"`
-	Watch   *Preview      `json:"watch,omitempty"` // of armed and disarmed
+	Watch   *Preview      `json:"watch,omitempty"` // for armed and disarmed
 
 	Procedure *Procedure    `json:"procedure,omitempty"`
 	GivenUp   *auditGivenUp `json:"given_up,omitempty"`
-	Equal     *auditGivenUp `json:"equal,omitempty"` // of rows-equal: whose rows somebody has compared
+	Equal     *auditGivenUp `json:"equal,omitempty"` // for rows-equal: the nodes that were compared
 }
 
 // auditConsole is who did it and from where.
 type auditConsole struct {
-	ID   string `json:"id"` // of this console, random
+	ID   string `json:"id"` // random
 	PID  int    `json:"pid"`
 	Host string `json:"host"`
-	User string `json:"user"` // of the operating system
+	User string `json:"user"` // OS user
 	Sudo string `json:"sudo_user,omitempty"`
 }
 
 type auditPlan struct {
 	Title      string           `json:"title"`
-	Part       string           `json:"part,omitempty"` // of a procedure
+	Part       string           `json:"part,omitempty"` // procedure ID
 	Level      int              `json:"level"`
 	Word       string           `json:"word,omitempty"`
 	Production bool             `json:"production"`
-	Tick       uint64           `json:"tick"` // of the snapshot it was checked against last
+	Tick       uint64           `json:"tick"` // of the last snapshot it was checked against
 	Checks     []auditCheck     `json:"checks"`
 	Steps      []auditPlanned   `json:"steps"`
 	Excluded   []auditExclusion `json:"excluded,omitempty"`
@@ -89,11 +88,10 @@ type auditPlan struct {
 }
 
 type auditCheck struct {
-	Text     string `json:"text"`
-	Evidence string `json:"evidence"`
-	Verdict  string `json:"verdict"`
-	// Waivers are the words that override it.
-	Waivers []auditWaiver `json:"waivers,omitempty"`
+	Text     string        `json:"text"`
+	Evidence string        `json:"evidence"`
+	Verdict  string        `json:"verdict"`
+	Waivers  []auditWaiver `json:"waivers,omitempty"`
 }
 
 type auditWaiver struct {
@@ -104,7 +102,7 @@ type auditWaiver struct {
 
 type auditPlanned struct {
 	Node  string `json:"node"`
-	At    string `json:"address"` // of the node; a name is what its server says
+	At    string `json:"address"` // a server can claim any name
 	Text  string `json:"text"`
 	About string `json:"about,omitempty"`
 }
@@ -115,11 +113,11 @@ type auditExclusion struct {
 }
 
 type auditStep struct {
-	Index int           `json:"index"` // in the plan's steps, from 0
+	Index int           `json:"index"` // into the plan's steps
 	Node  string        `json:"node"`
 	At    string        `json:"address"`
-	Ran   []string      `json:"ran,omitempty"`  // the statements that were sent, exactly
-	Said  []string      `json:"said,omitempty"` // the end of what commands printed
+	Ran   []string      `json:"ran,omitempty"`  // the exact statements sent
+	Said  []string      `json:"said,omitempty"` // the tail of the commands' output
 	Stage string        `json:"stage"`
 	Text  string        `json:"text,omitempty"`
 	Took  time.Duration `json:"took_ns"`
@@ -129,17 +127,17 @@ type auditResult struct {
 	Stage string        `json:"stage"`
 	Text  string        `json:"text"`
 	Took  time.Duration `json:"took_ns"`
-	Came  Arrival       `json:"came,omitempty"` // how a node that was started got what it lacked
+	Came  Arrival       `json:"came,omitempty"` // how a started node caught up
 }
 
 var stageNames = [...]string{"waiting", "running", "verifying", "done", "not yet", "stopped", "wrong"}
 
-// String is the stage in the words of the audit log.
+// String returns the stage's name in the audit log.
 func (s Stage) String() string { return stageNames[s] }
 
 var verdictNames = [...]string{"unknown", "met", "failed", "waived"}
 
-// String is the verdict in the words of the audit log.
+// String returns the verdict's name in the audit log.
 func (v Verdict) String() string { return verdictNames[v] }
 
 // auditRun writes the lines of one run.
@@ -149,7 +147,7 @@ type auditRun struct {
 	id    string
 }
 
-// begin writes what a run is going to do.
+// begin logs a run's intent.
 func (a *Audit) begin(r *Run) (*auditRun, error) {
 	out := &auditRun{audit: a, run: r, id: token()}
 	line := out.line("intent")
@@ -203,10 +201,10 @@ func planned(p *Plan, tick uint64) *auditPlan {
 	return out
 }
 
-// write appends one line by one write and waits until it is on the disk, and in the journal.
+// write appends a line in a single write, syncs it and updates the journal.
 func (a *Audit) write(line *AuditLine) error {
 	if a.ReadOnly {
-		return errors.New(ReadOnly) // what stands there changes what other consoles do
+		return errors.New(ReadOnly) // entries affect what other consoles do
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -236,7 +234,7 @@ func (a *Audit) write(line *AuditLine) error {
 	return a.enter(line)
 }
 
-// open opens the log again for every line, so that it may be rotated.
+// open reopens the log for every line, to allow rotation.
 func (a *Audit) open() (*os.File, error) {
 	if a.Path == "" {
 		return nil, errors.New("it has no path")
@@ -255,7 +253,7 @@ func (a *Audit) open() (*os.File, error) {
 	return f, nil
 }
 
-// keep makes sure that the log is a file that nobody else reads or writes.
+// ensurePrivate makes sure the log is a regular file that only its owner can access.
 func (a *Audit) keep(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {
@@ -273,9 +271,8 @@ func (a *Audit) keep(f *os.File) error {
 	return nil
 }
 
-// torn reports whether the last line is not complete: a disk was full, or a
-// console died in the middle. Where another console is just writing, an empty
-// line comes of it, which readers skip.
+// endsMidLine reports whether the last line is incomplete, as after a full disk or a crash. A race with another writer
+// only causes an empty line, which readers skip.
 func torn(f *os.File) bool {
 	var last [1]byte
 	end, err := f.Seek(0, io.SeekEnd)
@@ -295,26 +292,25 @@ func thisConsole() *auditConsole {
 	return c
 }
 
-// token is a random name.
 func token() string {
 	var b [8]byte
 	_, _ = rand.Read(b[:])
 	return hex.EncodeToString(b[:])
 }
 
-// Preview is a watch rule in the audit log.
+// WatchReport describes a watch rule in the audit log.
 type Preview struct {
-	Rule    string        `json:"rule"` // as typed by whoever armed it
+	Rule    string        `json:"rule"` // as typed
 	Watched time.Duration `json:"watched_ns"`
 	Looks   int           `json:"looks"`
-	// Total is what it would have killed in its preview, Would the newest of them;
-	// once it is disarmed Total is what it ordered to be killed.
+	// Total counts the threads the preview would have killed, and Would lists the newest. Once the rule is disarmed,
+	// Total counts the kills it ordered.
 	Total int          `json:"total"`
 	Would []PreviewHit `json:"would_have_killed,omitempty"`
-	Why   string       `json:"why,omitempty"` // it was disarmed
+	Why   string       `json:"why,omitempty"` // the reason for disarming
 }
 
-// PreviewHit is a thread to which a rule applied.
+// WatchHit is a thread that matched a rule.
 type PreviewHit struct {
 	At     time.Time     `json:"time"` // of the snapshot that showed it
 	Node   string        `json:"node"`

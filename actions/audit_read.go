@@ -9,7 +9,8 @@ import (
 	"os"
 )
 
-// Logged reads the log, for people: nothing is decided by it. Lines that are torn are skipped; no log is an empty one.
+// ReadLog reads the log for display; no decision may depend on it. Incomplete lines are skipped, and a missing log
+// counts as empty.
 func (a *Audit) Logged(cluster string) (*History, error) {
 	h := &History{}
 	err := a.Each(func(line *AuditLine) {
@@ -23,7 +24,7 @@ func (a *Audit) Logged(cluster string) (*History, error) {
 	return h, nil
 }
 
-// Each goes through the lines of the log, the oldest first.
+// Each calls do for every line of the log, oldest first.
 func (a *Audit) Each(do func(*AuditLine)) error {
 	f, err := os.Open(a.Path)
 	if errors.Is(err, os.ErrNotExist) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// begun writes the intent of a run of an action into the log.
+// beginRun logs the intent of a run.
 func begun(t *testing.T, a *Audit, id string) *auditRun {
 	t.Helper()
 	p := somePlan()

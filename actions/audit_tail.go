@@ -13,23 +13,23 @@ type Tail struct {
 	Path, Cluster string
 
 	file os.FileInfo
-	read int64 // up to here
+	read int64
 	seen History
 }
 
-// Bounds for a log of years.
+// These limits keep a very long log cheap to follow.
 const (
 	tailBytes = 512 << 10
 	tailRuns  = 500
 )
 
-// Runs are the latest runs, the oldest first; nil when nothing is new.
+// Runs returns the latest runs, oldest first, or nil if nothing changed.
 func (t *Tail) Runs() []PastRun {
 	text := t.more()
 	changed := len(text) > 0
 	for text := range bytes.Lines(text) {
 		var line AuditLine
-		// Steps are left out: they would change runs that were handed out before.
+		// Skip steps: they would modify runs that were already returned.
 		if json.Unmarshal(text, &line) == nil && line.Version == AuditVersion && line.Cluster == t.Cluster && line.Step == nil {
 			t.add(&line)
 		}
@@ -46,10 +46,10 @@ func (t *Tail) Runs() []PastRun {
 	return slices.Clone(t.seen.Runs)
 }
 
-// decisions are the lines that have no run, in words.
+// decisions holds the titles of events that belong to no run.
 var decisions = map[string]string{"given-up": "Give up a side of a split brain", "rows-equal": "Declare the rows equal after a split brain"}
 
-// add takes an armed watch rule for a run until it is disarmed, and a decision for one that ends at once.
+// add treats an armed watch rule as a run that lasts until it is disarmed, and a decision as one that ends immediately.
 func (t *Tail) add(line *AuditLine) {
 	title := decisions[line.Event]
 	switch p := line.Procedure; {
@@ -68,7 +68,7 @@ func (t *Tail) add(line *AuditLine) {
 	t.seen.add(line)
 }
 
-// more are the lines that were completed since the last call.
+// readNew returns the lines completed since the last call.
 func (t *Tail) more() []byte {
 	info, err := os.Stat(t.Path)
 	if err != nil || !info.Mode().IsRegular() {

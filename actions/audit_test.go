@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// loggedRun is a run as far as the audit log needs it.
+// loggedRun returns the minimal run that the audit log needs.
 func loggedRun(p *Plan) *Run {
 	return &Run{Runner: NewRunner(Options{Clock: func() time.Time { return noon }}), Plan: p, rest: p}
 }

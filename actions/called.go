@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Called is what is typed to confirm something on a node: its name, or its address where
-// another node says that it has the same. A server chooses its name itself.
+// ConfirmName returns what the user types to confirm an action on a node: its name, or its address if another node
+// claims the same name. Servers choose their own names.
 func Called(s *model.Snapshot, n *model.Node) string {
 	if slices.ContainsFunc(s.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
 		return n.Address
@@ -16,7 +16,7 @@ func Called(s *model.Snapshot, n *model.Node) string {
 	return n.Name
 }
 
-// Names lists nodes for people: "db1, db2 and db3".
+// Names joins node names: "db1, db2 and db3".
 func Names(nodes []*model.Node) string {
 	out := make([]string, len(nodes))
 	for i, n := range nodes {

@@ -1,17 +1,17 @@
 package actions
 
-// NodeAction is an action that the server of a node knows.
+// NodeAction describes an action available on nodes.
 type NodeAction struct{ ID, Name, About string }
 
-// NodeChoice is an action on a node as it is now, for a menu.
+// NodeChoice is a menu entry for an action on a node in its current state.
 type NodeChoice struct {
 	ID, Name, About string
-	Section         string // actions that belong together
-	Now             string // what it would change is set to now; "" where there is none, or it is not known
-	Level           Level  // production taken into account
-	Refused         string // why it is refused now; "" when it is not
-	Seen            string // that reason, where it is seen to be so and not just unproven
-	Asks            bool   // a value has to be typed first
-	OnHost          bool   // it is an operation on the node's host
-	Everywhere      bool   // it is planned with the hosts of all nodes
+	Section         string // menu heading
+	Now             string // current value of what it changes; "" if none or unknown
+	Level           Level  // already raised for production
+	Refused         string // why it is refused; "" if allowed
+	Seen            string // the reason, if a check failed and is not merely unproven
+	Asks            bool   // the user must type a value first
+	OnHost          bool   // it runs on the node's host
+	Everywhere      bool   // planning needs the hosts of all nodes
 }

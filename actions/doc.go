@@ -1,6 +1,4 @@
-// Package actions carries out everything that changes a cluster: a plan is made from a snapshot,
-// checked and shown with its evidence, confirmed, run step by step, verified from new samples and
-// written to the audit log. What can be done is in packages of its own: kill, nodes (by SQL),
-// variables and service (on hosts), each of which registers its actions here. Begin at run.go,
-// Run.run.
+// Package actions is the engine for every change to a cluster: a plan is built from a snapshot, checked, confirmed, run
+// step by step, verified against new samples and written to the audit log. The actions themselves live in kill, nodes,
+// variables and service, which register them here. Start with Run.run in run.go.
 package actions

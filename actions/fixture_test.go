@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// What these tests share with those of the kinds of actions is in internal/actiontest, which
-// they cannot import.
+// These helpers mirror internal/actiontest, which would be an import cycle here.
 
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 

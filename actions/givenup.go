@@ -10,20 +10,20 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Loser is a node whose side of a split brain was given up, or that was declared lost
-// while it may hold writes, as the audit log names it.
+// Loser identifies, in the audit log, a node whose side of a split brain was given up, or that was declared lost while
+// it may hold writes.
 type Loser struct {
 	Name    string `json:"name,omitempty"`
 	Address string `json:"address,omitempty"`
 }
 
-// auditGivenUp are all nodes that are given up from a decision on.
+// auditGivenUp lists the nodes a decision applies to.
 type auditGivenUp struct {
 	Nodes []Loser `json:"nodes"`
 }
 
-// GiveUp is a person's choice: what these nodes wrote does not count. It takes the place
-// of the choice before, and lasts until an SST has replaced their data.
+// GiveUp records the user's decision to discard these nodes' writes. It replaces any earlier decision and holds until
+// an SST replaces their data.
 func (r *Runner) GiveUp(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)
@@ -48,15 +48,14 @@ func (r *Runner) GiveUp(ids []string) error {
 	return r.Options.Audit.givenUp(cmp.Or(r.Options.Session.Cluster, s.Cluster), losers, now)
 }
 
-// Remembers says why what is known of data that parted cannot be relied on; nil: it can.
+// DivergenceErr returns an error if the record of diverged data is unreliable.
 func (r *Runner) Remembers() error { return r.apart.Trouble() }
 
 func (a *Audit) givenUp(cluster string, losers []Loser, now time.Time) error {
 	return a.write(&AuditLine{Version: AuditVersion, At: now, Event: "given-up", Run: token(), Cluster: cluster, Action: "give-up", GivenUp: &auditGivenUp{losers}})
 }
 
-// settleApart writes down what a run means for the data of its node: that it was given
-// up, or that an SST has replaced it.
+// recordDivergence records that a run gave up its node's data, or replaced it by SST.
 func (r *Runner) settleApart(p *Plan, stage Stage) {
 	s := r.Latest()
 	if s == nil || s.Node(p.Host) == nil {
@@ -65,13 +64,13 @@ func (r *Runner) settleApart(p *Plan, stage Stage) {
 	id := p.Host
 	switch {
 	case p.Replaces && stage == Done:
-		_ = r.apart.Rebuilt(s, id, "", r.Options.Clock()) // its log, and its files, tell it too
+		_ = r.apart.Rebuilt(s, id, "", r.Options.Clock()) // its log and files show this too
 	case len(p.GivenUp) > 0 && !s.GivenUp(id):
 		_ = r.apart.GiveUp(s, append(givenUp(s), id), r.Options.Clock())
 	}
 }
 
-// givenUp are the IDs of all nodes that are given up.
+// givenUp returns the IDs of all given-up nodes.
 func givenUp(s *model.Snapshot) []string {
 	var out []string
 	for _, n := range s.Nodes {
@@ -82,8 +81,8 @@ func givenUp(s *model.Snapshot) []string {
 	return slices.Clip(out)
 }
 
-// Equal is a person's word that the rows of these nodes were compared and are the same.
-// Without a line in the audit log it does not count.
+// DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
+// audit log can be written.
 func (r *Runner) Equal(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)

@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/internal/actiontest"
 )
 
-// The directory of an old transfer may lie beside data that somebody wrote since: it must not be called incomplete, and
-// replaced without a question.
+// An old transfer's directory may remain next to newer data, which must not be called incomplete and replaced without
+// asking.
 func TestDataIsIncompleteUntilAServerHasEndedWithIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		left  []string

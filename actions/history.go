@@ -18,35 +18,35 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// PastRun is one run as the journal or the audit log tells it.
+// PastRun is a run as recorded in the journal or the audit log.
 type PastRun struct {
 	ID     string // random
 	Action string
 	Title  string
-	Part   string // the procedure that it was a part of; "" if none
-	User   string // who began it, and on which machine
+	Part   string // ID of its procedure, if any
+	User   string // who started it
 	Host   string
 	PID    int
-	Began  time.Time // by the clock of the console's machine
-	Last   time.Time // when something was last written about it
+	Began  time.Time // by the console's clock
+	Last   time.Time // time of its latest entry
 	Steps  []PastStep
 	Ended  bool
-	Died   bool   `json:"-"` // its console is gone, and it has no end; only a Tail tells
-	Stage  string // how it ended, in the log's words; "" before
+	Died   bool   `json:"-"` // its console exited mid-run; set only by Tail
+	Stage  string // final stage as logged; "" while running
 	Text   string
 	Came   Arrival
 }
 
-// PastStep is what is known of one step of a past run.
+// PastStep is one step of a PastRun.
 type PastStep struct {
 	Node  string // name
-	Text  string // what was to be run
-	Stage string // in the log's words; "waiting" for one that was not begun
+	Text  string // the planned statement or command
+	Stage string // as logged; "waiting" if never started
 	Words string
 }
 
-// Procedure is something that is made of several runs, such as a rolling restart.
-// The journal tells how far it is, for a console that comes after.
+// Procedure is a sequence of runs, such as a rolling restart. The journal records its progress so that another console
+// can resume it.
 type Procedure struct {
 	ID      string          `json:"id"`   // random; Plan.Part of its runs
 	Kind    string          `json:"kind"` // "rolling-restart"
@@ -100,16 +100,16 @@ func (h *History) add(line *AuditLine) {
 	}
 }
 
-// Open are the runs without an end: their consoles are at work on them, or died.
+// Open returns the unfinished runs, whether or not their consoles are alive.
 func (h *History) Open() []PastRun {
 	return slices.DeleteFunc(slices.Clone(h.Runs), func(r PastRun) bool { return r.Ended })
 }
 
-// silence is how long nothing may be written about a run of a console on another
-// machine, which cannot be looked at from here, before it counts as dead.
+// remoteRunTimeout is how long a run on another machine, whose process cannot be checked, may log nothing before it
+// counts as dead.
 const silence = 10 * time.Minute
 
-// Alive reports whether the console that began the run may still be at work.
+// Alive reports whether the console that started the run may still be running.
 func (r *PastRun) Alive(now time.Time) bool {
 	if name, err := os.Hostname(); err != nil || name != r.Host {
 		return now.Sub(r.Last) < silence
@@ -122,14 +122,13 @@ func processAlive(pid int) bool {
 	if pid <= 0 || errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
 		return false
 	}
-	// A number that was given to another program since is no console. Where there is
-	// no /proc that cannot be told.
+	// The PID may have been reused by another program. Without /proc, assume it was not.
 	theirs, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "comm"))
 	ours, errOurs := os.ReadFile("/proc/self/comm")
 	return err != nil || errOurs != nil || bytes.Equal(theirs, ours)
 }
 
-// Words say a run that has no end for people.
+// Describe summarises an unfinished run in one line.
 func (r *PastRun) Words(now time.Time) string {
 	last := ""
 	for _, s := range r.Steps {
@@ -143,9 +142,8 @@ func (r *PastRun) Words(now time.Time) string {
 
 func orUnknownUser(name string) string { return cmp.Or(name, "an unknown user") }
 
-// busy says which other run keeps one from beginning: one that was begun before it,
-// by a console that lives, and that is not just a kill. "" if none does. Of two that
-// begin at once, the journal's order decides.
+// busy describes an earlier run by a live console that blocks this one, or returns "". Kills block nothing. If two runs
+// start at once, journal order decides.
 func (a *Audit) busy(cluster, id string) string {
 	h, err := a.History(cluster)
 	if err != nil {
@@ -164,15 +162,13 @@ func (a *Audit) busy(cluster, id string) string {
 	return ""
 }
 
-// lets reports whether another run may go on beside this one.
 func (r *PastRun) lets(other *PastRun) bool {
 	kind := actionOf(r.Action)
 	return kind != nil && kind.Besides && r.Action == other.Action && !sameNode(r, other)
 }
 
-// CutOff are the runs whose console died before their end, the newest last: what
-// they left half done has to be looked at. Those after which something else was
-// done on the same node count no more.
+// Interrupted returns the runs whose console died mid-run, oldest first; they may have left work half done. A run is
+// dropped once a later one has ended on the same node.
 func (h *History) CutOff(now time.Time) []PastRun {
 	var out []PastRun
 	for i := range h.Runs {
@@ -191,14 +187,13 @@ func sameNode(a, b *PastRun) bool {
 	})
 }
 
-// Others is what other consoles do to a cluster, or did not bring to an end, each in
-// one line for people.
+// Others describes other consoles' unfinished runs on a cluster, one line each.
 type Others struct {
-	Busy   []string // at work now
-	CutOff []string // died in the middle
+	Busy   []string // still running
+	CutOff []string // their console died
 }
 
-// Others reads from the journal what other runs there are.
+// Others reads the unfinished runs from the journal.
 func (a *Audit) Others(cluster string, now time.Time) (Others, error) {
 	h, err := a.History(cluster)
 	if err != nil {
@@ -216,11 +211,11 @@ func (a *Audit) Others(cluster string, now time.Time) (Others, error) {
 	return o, nil
 }
 
-// Tell writes a line about a procedure.
+// LogProcedure logs the state of a procedure.
 func (a *Audit) Tell(cluster string, p Procedure, now time.Time) error {
 	p.At, p.User = time.Time{}, "" // the line has its own
 	return a.write(&AuditLine{Version: AuditVersion, At: now, Event: "procedure", Run: p.ID, Cluster: cluster, Action: p.Kind, Procedure: &p})
 }
 
-// NewProcedure is a procedure with a name of its own.
+// NewProcedure returns a procedure with a random ID.
 func NewProcedure(kind string) Procedure { return Procedure{ID: token(), Kind: kind} }

@@ -9,14 +9,13 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Written is what the option files on a node's host say.
+// NodeOptions holds the contents of a node's option files.
 type Written struct {
 	Node    string // ID
 	Written host.Part[host.Written]
 }
 
-// Files reads the option files on the hosts of several nodes side by side, in the
-// order of the nodes.
+// Files reads the nodes' option files concurrently and returns them in node order.
 func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []Written {
 	out := make([]Written, len(nodes))
 	var all sync.WaitGroup
@@ -31,8 +30,7 @@ func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []Written {
 	return out
 }
 
-// Setting is what the files say of a setting, or of an option of the provider
-// (those have a dot in their name).
+// Setting looks up a variable or a provider option (a name with a dot) in the files.
 func (w *Written) Setting(name string) settings.FileSetting {
 	if w == nil || !w.Written.Known() {
 		return settings.FileSetting{}

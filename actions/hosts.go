@@ -19,22 +19,20 @@ import (
 // none.
 type Hosts struct {
 	Way host.Way
-	// Name is the host of the node at an address; nil: the address without its port.
+	// Name maps a node's address to its host. If nil, the port is stripped.
 	Name func(address string) string
-	// Own are the configured commands, which replace the usual ones.
+	// Custom holds configured commands that replace the defaults.
 	Own map[host.Operation][]string
-	// DefaultsFile is where the server at an address reads its options instead of
-	// the usual files; nil: nowhere else.
+	// DefaultsFile returns the --defaults-file of the server at an address. It may be nil.
 	DefaultsFile func(address string) string
-	// User is the operating system's user who runs the servers; mysql if "".
+	// User is the OS user the servers run as; mysql if empty.
 	User string
 }
 
 // Known reports whether commands can be run on hosts at all.
 func (h *Hosts) Known() bool { return h != nil && h.Way.Known() }
 
-// Of is the host of a node, and what its server said of itself when it last
-// answered.
+// Of returns a node's host name and the facts its server last reported.
 func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 	if h.Name != nil {
 		name = h.Name(n.Address)
@@ -59,44 +57,38 @@ func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 	return name, facts
 }
 
-// Reading is what a node's host told at one time.
+// Reading is the result of one inspection of a node's host.
 type Reading struct {
 	Node string // ID
 	At   time.Time
 	// State is never nil; all its parts are unknown when Err is set.
 	State *host.State
-	// Recovered is the position that the stopped server recovered; nil: nobody
-	// asked for it, or it cannot be told.
+	// Recovered is the position recovered from the stopped server; nil if recovery was not tried or failed.
 	Recovered *host.Position
-	// Broken is what the stopped server said when it could not read its data; "" where it can, or
-	// where nobody has tried.
+	// Broken is the server's error if position recovery found its data unreadable.
 	Broken string
-	// Hindered is what has just kept the stopped server from recovering its position, other than broken data.
+	// StartFailure is any other error that kept the server from recovering its position.
 	Hindered *host.Failure
-	Outdated string // why a position that was recovered before no longer counts
-	Err      error  // why the host could not be asked
-	// Flavour is the server's, from the server or from the host; "" if neither tells.
+	Outdated string // why an earlier recovered position is no longer valid
+	Err      error  // why the host could not be inspected
+	// Flavour comes from the server or else the host; "" if unknown.
 	Flavour model.Flavour
-	// Service is what starts and stops the server; as far as it is configured where
-	// ServiceErr says why the rest is not known.
+	// Service starts and stops the server. If ServiceErr is set, it has only the configured commands.
 	Service    *host.Service
 	ServiceErr error
-	// Installed is the version that the next start runs, for the reason in
-	// InstalledErr not known.
+	// Installed is the version the next start runs, unless InstalledErr is set.
 	Installed    host.Version
 	InstalledErr error
 }
 
-// Halfway reports whether a state transfer into the node never ended: its data is not whole,
-// and nobody's.
+// IncompleteSST reports whether a state transfer to the node never finished, leaving its data unusable.
 func (r *Reading) Halfway() bool {
-	// A server that has ended in order since had data of its own, whatever an old transfer left beside it.
+	// A clean shutdown proves the data was complete, whatever an old transfer left behind.
 	whole := r.State.Grastate.Value != nil && r.State.Grastate.Value.Exact()
 	return slices.ContainsFunc(r.State.Leftovers.Value, func(f string) bool { return f == "sst_in_progress" || f == ".sst" && !whole })
 }
 
-// Position is where the node stands: as recovered, else as its grastate.dat says;
-// the seqno is -1 where neither tells.
+// Position returns the recovered position, or else the one in grastate.dat. The seqno is -1 if unknown.
 func (r *Reading) Position() host.Position {
 	switch {
 	case r.Recovered != nil:
@@ -107,19 +99,19 @@ func (r *Reading) Position() host.Position {
 	return host.Position{Seqno: -1}
 }
 
-// Torn reports whether grastate.dat has no history that the server could go on with.
+// LacksHistory reports whether grastate.dat is missing or has no history UUID.
 func (r *Reading) Torn() bool {
 	return r.State.Grastate.Value == nil || !r.State.Grastate.Value.History()
 }
 
-// Safe reports whether the server lets itself be the first of a cluster. It takes a
-// missing grastate.dat for that of a new node.
+// SafeToBootstrap reports whether the server would agree to bootstrap. Without a grastate.dat it considers itself a new
+// node, and agrees.
 func (r *Reading) Safe() bool {
 	g := &r.State.Grastate
 	return g.Known() && (g.Value == nil || g.Value.SafeToBootstrap)
 }
 
-// Build is what the next start of the server runs, as far as its host tells.
+// Build returns the server and library versions the next start runs, as far as known.
 func (r *Reading) Build() galera.Build {
 	b := galera.Build{Flavour: r.Flavour, Release: r.Installed.Release}
 	if r.State.Library.Known() {
@@ -128,14 +120,12 @@ func (r *Reading) Build() galera.Build {
 	return b
 }
 
-// Look reads a node's host. What the server of a node that never answered is, is
-// asked there first.
+// Inspect reads a node's host. If the node never answered, it detects the server's flavour first.
 func (h *Hosts) Look(ctx context.Context, n *model.Node, now func() time.Time) *Reading {
 	return h.Glance(ctx, n, nil, now)
 }
 
-// Glance reads a node's host while something is awaited there. It does not count the files of
-// the data that an earlier reading has counted.
+// Poll is like Inspect, but reuses an earlier reading's scan of the data directory.
 func (h *Hosts) Glance(ctx context.Context, n *model.Node, before *Reading, now func() time.Time) *Reading {
 	name, facts := h.Of(n)
 	if before != nil && before.State != nil && before.State.Data.Known() {
@@ -165,8 +155,7 @@ func (h *Hosts) Glance(ctx context.Context, n *model.Node, before *Reading, now 
 	return r
 }
 
-// LookAll reads the hosts of several nodes side by side; the readings are in the
-// order of the nodes.
+// InspectAll inspects the nodes' hosts concurrently and returns the readings in node order.
 func (h *Hosts) LookAll(ctx context.Context, nodes []*model.Node, now func() time.Time) []*Reading {
 	out := make([]*Reading, len(nodes))
 	var all sync.WaitGroup
@@ -177,7 +166,7 @@ func (h *Hosts) LookAll(ctx context.Context, nodes []*model.Node, now func() tim
 	return out
 }
 
-// Log reads what the error logs on a node's host tell of its data.
+// Log parses the history of a node's data from its error logs.
 func (h *Hosts) Log(ctx context.Context, n *model.Node) (*apart.Log, error) {
 	told, err := h.read(ctx, n, host.ReadHistory)
 	if err != nil {
@@ -186,27 +175,26 @@ func (h *Hosts) Log(ctx context.Context, n *model.Node) (*apart.Log, error) {
 	return apart.Read(told.Text, told.Zone), nil
 }
 
-// LogEnd is the end of the error log on a node's host, as it is.
+// LogTail returns the unfiltered end of a node's error log.
 func (h *Hosts) LogEnd(ctx context.Context, n *model.Node) (*host.History, error) {
 	return h.read(ctx, n, host.ReadLog)
 }
 
-// read reads a log; what the server of a node that never answered is, is asked first.
+// readLog calls log, first detecting the flavour if the node never answered.
 func (h *Hosts) read(ctx context.Context, n *model.Node, log func(context.Context, host.Way, string, host.Facts) (*host.History, error)) (*host.History, error) {
 	name, facts := h.Of(n)
 	if facts.Flavour == "" {
 		switch installed, err := host.Installed(ctx, h.Way, name); {
 		case err == nil:
 			facts.Flavour = installed.Flavour
-		case !h.Way.Contained(): // a stopped container runs no command, and still has a log
+		case !h.Way.Contained(): // a stopped container runs no commands, but still has a log
 			return nil, err
 		}
 	}
 	return log(ctx, h.Way, name, facts)
 }
 
-// Size is how many bytes a node's data takes on its host. The flavour is for a node
-// whose server never answered.
+// Size returns the size of a node's data in bytes. flavour is used if the node never answered.
 func (h *Hosts) Size(ctx context.Context, n *model.Node, flavour model.Flavour) (int64, error) {
 	name, facts := h.Of(n)
 	facts.Flavour = cmp.Or(facts.Flavour, flavour)

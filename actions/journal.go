@@ -9,20 +9,20 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 )
 
-// How much the journal keeps of each cluster, besides what is under way.
+// How many entries the journal keeps per cluster, besides those in progress.
 const (
 	journalRuns       = 50
 	journalProcedures = 5
 )
 
-// Journal is what consoles have to know of each other, by cluster: which runs are under way or were cut off, and how far
-// procedures are. It is a file of its own, named so that no pattern for rotating the audit log matches it.
+// Journal returns the state that consoles share, by cluster: active and interrupted runs, and the progress of
+// procedures. The file is named so that rotation patterns for the audit log do not match it.
 func (a *Audit) Journal() statefile.File[map[string]*History] {
 	dir, name := filepath.Split(a.Path)
 	return statefile.File[map[string]*History]{Path: dir + "journal-" + name + ".state"}
 }
 
-// History is what the journal has of a cluster.
+// History returns the journal's entries for a cluster.
 func (a *Audit) History(cluster string) (*History, error) {
 	all, err := a.Journal().Read()
 	return cmp.Or(all[cluster], &History{}), journalError(err)
@@ -35,7 +35,7 @@ func journalError(err error) error {
 	return fmt.Errorf("the journal of running actions: %w (if nobody is working on the cluster, it may be removed)", err)
 }
 
-// enter adds a line to the journal. Kills are left out: they wait for nobody, and nobody for them.
+// addToJournal skips kills: they neither block other runs nor wait for them.
 func (a *Audit) enter(line *AuditLine) error {
 	kind := actionOf(line.Action)
 	if kind != nil && kind.Independent || line.Watch != nil {

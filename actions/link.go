@@ -11,30 +11,29 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// links are a run's own connections, one a node.
+// links holds a run's connections, one per node.
 type links struct {
 	driver func(address string) (*mysql.Config, error)
 
-	mutex sync.Mutex // guards the map: several nodes may be asked at once, each by one goroutine
+	mutex sync.Mutex // guards the map: nodes may be queried concurrently, one goroutine each
 	of    map[string]*Link
 }
 
-// Link is the connection to one node. What was set in its session is set again
-// when it had to be made again.
+// Link is a connection to one node. Its session settings are restored after a reconnect.
 type Link struct {
 	Session *ask.Session
 	setup   []string
 	node    *model.Node
 }
 
-// Time limits of connecting and of one statement.
+// Timeouts for connecting and for one statement.
 const (
 	dialLimit      = 5 * time.Second
 	StatementLimit = 5 * time.Second
 )
 
-// to is the link to a node, connected. The server must be the one that was
-// sampled, and must not have been restarted since: its ids begin again with it.
+// connect returns a connected link. The server must be the one that was sampled and must not have restarted since,
+// because a restart reuses thread IDs.
 func (l *links) to(ctx context.Context, n *model.Node) (*Link, error) {
 	out := l.get(n)
 	if out.Session != nil {
@@ -61,10 +60,10 @@ func (l *links) to(ctx context.Context, n *model.Node) (*Link, error) {
 	return out, nil
 }
 
-// Link is the run's connection to a node.
+// Link returns the run's connection to a node.
 func (r *Run) Link(ctx context.Context, n *model.Node) (*Link, error) { return r.links.to(ctx, n) }
 
-// get is the link to a node, connected or not.
+// get returns a node's link, connected or not.
 func (l *links) get(n *model.Node) *Link {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -90,8 +89,7 @@ func same(ctx context.Context, s *ask.Session, n *model.Node) error {
 	return nil
 }
 
-// Exec runs one statement. A connection that broke is given up; the next step
-// makes another one.
+// Exec runs one statement. A broken connection is dropped, and the next step reconnects.
 func (l *Link) Exec(ctx context.Context, sql string) error {
 	return l.execWithin(ctx, StatementLimit, sql)
 }
@@ -102,7 +100,7 @@ func (l *Link) execWithin(ctx context.Context, limit time.Duration, sql string) 
 	return l.Check(l.Session.Exec(ctx, sql))
 }
 
-// look reads status and variables.
+// sample reads status and variables.
 func (l *Link) look(ctx context.Context) (*model.Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, StatementLimit)
 	defer cancel()
@@ -126,7 +124,7 @@ func (l *Link) Transactions(ctx context.Context, ids ...uint64) ([]model.Transac
 	return rows, l.Check(err)
 }
 
-// Check gives the connection up when the error is not the server's own answer.
+// DropIfBroken closes the connection unless err is nil or came from the server. It returns err.
 func (l *Link) Check(err error) error {
 	if err != nil {
 		if _, _, own := ask.ServerError(err); !own {

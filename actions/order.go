@@ -8,19 +8,19 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// HostOrder is an operation on a node's host that someone wants.
+// HostOrder is a request for an operation on a node's host.
 type HostOrder struct {
-	ID       string // of the operation: Start and the others
+	ID       string // the operation, such as service.Start
 	Node     string // ID
 	Hosts    *Hosts
-	Readings []*Reading // what hosts told lately, the node's own at least
-	// Losers are the IDs of nodes whose side is given up by this very order: they may be
-	// stopped, and come back by SST only. What was given up before is in the snapshot.
+	Readings []*Reading // recent readings, including the node's own
+	// Losers lists the IDs of nodes whose side this order gives up: they may be stopped, and can rejoin only by SST.
+	// Earlier decisions are in the snapshot.
 	Losers []string
-	// Left are the IDs of stopped nodes whose positions are not compared when a first
-	// node is chosen: a person has given their writes up, or their data is not whole.
+	// Ignored lists the IDs of stopped nodes whose positions do not count when choosing the bootstrap node, because
+	// their writes were given up or their data is incomplete.
 	Left []string
-	// Others is what the audit log tells of other consoles; nil: it was not read.
+	// Others holds other consoles' runs; nil if the journal was not read.
 	Others *Others
 }
 
@@ -29,12 +29,11 @@ func (p *Plan) OnHost() bool {
 	return p.Host != ""
 }
 
-// Hosts is how commands get to hosts.
+// Hosts returns the runner's access to hosts.
 func (r *Runner) Hosts() *Hosts { return &r.Options.Hosts }
 
-// Order reads what operations on a node's host are planned with, but for the ID of
-// the operation: the host, or with all the hosts of all nodes, and the audit log. It
-// takes as long as hosts need to answer.
+// Order prepares a HostOrder, except for its ID, by reading the journal and the node's host, or every host if all is
+// set. It blocks until the hosts respond.
 func (r *Runner) Order(ctx context.Context, node string, all bool) (HostOrder, error) {
 	o := HostOrder{Node: node, Hosts: &r.Options.Hosts}
 	s := r.Latest()
@@ -68,14 +67,14 @@ func (r *Runner) logged(o *HostOrder, s *model.Snapshot) error {
 	return nil
 }
 
-// Remember keeps an operation on a node's host for what it reads there.
+// TrackReadings keeps an operation's readings available to later orders for the node.
 func (r *Runner) Remember(node string, v visit) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.visited[node] = v
 }
 
-// recovered adds positions that an earlier operation has recovered.
+// withRecovered adds the positions that earlier operations recovered.
 func (r *Runner) recovered(readings []*Reading) []*Reading {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -87,10 +86,10 @@ func (r *Runner) recovered(readings []*Reading) []*Reading {
 	return readings
 }
 
-// LookLimit bounds the reading of hosts before and after a command.
+// InspectTimeout limits the inspection of hosts before and after a command.
 const LookLimit = time.Minute
 
-// Readings are what hosts told last, during a run of an operation on a host.
+// Readings returns the latest readings taken by a host operation.
 func (r *Run) Readings() []*Reading {
 	if v, ok := r.Plan.Subject.(visit); ok {
 		return v.All()
@@ -98,6 +97,6 @@ func (r *Run) Readings() []*Reading {
 	return nil
 }
 
-// ReadingLife is how long what a host told may be relied on to choose something.
-// Just before each command it is read again.
+// MaxReadingAge is how long a reading may be used for planning. The host is always inspected again just before a
+// command.
 const ReadingLife = 2 * time.Minute

@@ -8,7 +8,7 @@ import (
 // ErrNodeGone refuses plans for a node that the snapshot no longer has.
 var ErrNodeGone = errors.New("this node is no longer known")
 
-// Level is how strictly a person has to confirm.
+// Level is how strict the confirmation is.
 type Level int
 
 // The levels of confirmation.
@@ -19,7 +19,7 @@ const (
 	LevelCluster              // the cluster's name, typed, with every precondition on screen
 )
 
-// Verdict is how a precondition turned out.
+// Verdict is the result of checking a precondition.
 type Verdict int
 
 // The verdicts. Unknown refuses like Failed: unreachable is not dead.
@@ -27,20 +27,19 @@ const (
 	Unknown Verdict = iota
 	Met
 	Failed
-	Waived // not met, and overridden by words that a person typed
+	Waived // not met, but overridden by a typed phrase
 )
 
 // Check is one precondition with what was found.
 type Check struct {
-	Text     string // what must be: "no Primary Component exists anywhere"
+	Text     string // the requirement: "no Primary Component exists anywhere"
 	Evidence string // what was found: "db1, db2 and db3 answer non-Primary"
 	Verdict  Verdict
-	// Waivers override the precondition when the words of all of them are typed;
-	// nil: nothing does.
+	// Waivers override the precondition once all their phrases are typed. If nil, it cannot be overridden.
 	Waivers []Waiver
 }
 
-// Judged is a precondition that is met or failed.
+// Require returns a check that is Met if ok, and Failed otherwise.
 func Judged(ok bool, text, evidence string) Check {
 	if ok {
 		return Check{Text: text, Evidence: evidence, Verdict: Met}
@@ -48,7 +47,7 @@ func Judged(ok bool, text, evidence string) Check {
 	return Check{Text: text, Evidence: evidence, Verdict: Failed}
 }
 
-// Unproven is a precondition that nobody can prove: it refuses too.
+// Unproven returns a check that could not be decided, which also blocks the plan.
 func Unproven(text, evidence string) Check {
 	return Check{Text: text, Evidence: evidence, Verdict: Unknown}
 }
@@ -56,14 +55,14 @@ func Unproven(text, evidence string) Check {
 // Step is one statement or command on one node.
 type Step struct {
 	Node  string // ID
-	Name  string // of the node, for people
+	Name  string // the node's display name
 	Text  string // exactly what is run, secrets left out
-	About string // what it is for, in words; "" when Text says it all
+	About string // its purpose; "" if obvious from Text
 
-	Target int // index in the plan's subject; -1: prepares the node for the steps behind it
+	Target int // index in the plan's subject; -1 for a preparatory step
 }
 
-// Exclusion is something that was chosen and is left out.
+// Exclusion is a selected target that the plan leaves out.
 type Exclusion struct {
 	What   string // "thread 7 on db1 (system user)"
 	Reason string
@@ -71,17 +70,16 @@ type Exclusion struct {
 	Target int // index in the plan's subject
 }
 
-// Plan is one action, worked out against one snapshot. The same plan is printed
-// by a dry run, shown in the dialog and written to the audit log. It is plain
-// data: what runs it is found by its Action.
+// Plan is an action applied to one snapshot. The same plan is printed by a dry run, shown in the dialog and written to
+// the audit log. It is plain data; Action names the code that runs it.
 type Plan struct {
 	Action   string // names the action in the audit log: "kill-query"
 	Title    string // "Kill the query of thread 42 on db1"
-	Part     string // the procedure that it is a part of, by its ID; "" if none
+	Part     string // ID of its procedure, if any
 	Cluster  string
-	Level    Level  // production taken into account
+	Level    Level  // already raised for production
 	Word     string // what has to be typed at LevelNode and LevelCluster
-	Over     string // of commands on a host: the node's address, and how they get there
+	Over     string // for host commands: the node's address and the transport
 	Checks   []Check
 	Steps    []Step
 	Excluded []Exclusion
@@ -89,26 +87,25 @@ type Plan struct {
 	Unknowns []string // what cannot be known
 	Verify   string   // how the effect is verified
 	Undo     string   // how it is undone; "" when it cannot be
-	// Declared are the words that were typed to override preconditions.
+	// Declared lists the phrases typed to override preconditions.
 	Declared []string
-	// By names the watch rule that ordered it, as WatchLog.Name does; "" when a
-	// person did.
+	// By is the WatchLog.Name of the rule that ordered the plan; "" if a user did.
 	By string
 	// GivenUp are the names of nodes whose side of a split brain this plan gives up.
 	GivenUp []string
 	// Refused says why the plan may not be run; "" when it may.
 	Refused string
 
-	Subject any // what the action works on; its own type
-	// Host is the ID of the node on whose host it works, Replaces that its data comes by SST then.
+	Subject any // what the action works on; the type depends on the action
+	// Host is the ID of the node whose host the plan works on. Replaces means an SST will replace its data.
 	Host     string
 	Replaces bool
 	Tick     uint64
 	Session  Session
 }
 
-// Refuse is the reason for which a plan may not be run: what it says itself, or
-// the first precondition that is neither met nor overridden.
+// Refusal returns why the plan may not run: Refused, or the first precondition that is neither met nor waived. It
+// returns "" if the plan may run.
 func (p *Plan) Refuse() string {
 	if p.Refused != "" {
 		return p.Refused
@@ -121,8 +118,7 @@ func (p *Plan) Refuse() string {
 	return ""
 }
 
-// Seen is why the plan is refused whatever else comes to be known; "" where nothing
-// but what is unknown is in the way.
+// CertainRefusal is like Refusal, but ignores preconditions that are merely unproven.
 func (p *Plan) Seen() string {
 	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict == Failed })
 	if p.Refused != "" || i < 0 {
@@ -131,8 +127,7 @@ func (p *Plan) Seen() string {
 	return p.Checks[i].wanted()
 }
 
-// Found is why the plan is refused, as short as a list has room for: what was found in place of
-// the precondition.
+// ShortRefusal is like Refusal, but returns only the evidence, to fit in a list.
 func (p *Plan) Found() string {
 	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict != Met && c.Verdict != Waived })
 	if p.Refused != "" || i < 0 {
@@ -141,32 +136,31 @@ func (p *Plan) Found() string {
 	return p.Checks[i].Evidence
 }
 
-// wanted says a precondition that is not met: without its first word it would read
-// as if it were.
+// refusal describes an unmet precondition. Without the prefix it would read as if it were met.
 func (c *Check) wanted() string { return "requires that " + c.Text + "; found: " + c.Evidence }
 
-// Stage is how far one step, or the whole run, is.
+// Stage is the state of a step or a whole run.
 type Stage int
 
-// The stages of a step. The last four are ends.
+// The stages of a step. The last four are final.
 const (
 	Waiting Stage = iota
 	Running
 	Verifying // the server said OK, which proves nothing
 	Done      // seen in new samples
 	NotYet    // not seen in time; it may still come
-	Stopped   // not run: the world changed, or someone cancelled
-	Wrong     // the server refused, or the effect is another one
+	Stopped   // not run: the cluster changed, or the user cancelled
+	Wrong     // the server refused, or the effect was not the expected one
 )
 
-// Progress is news of a run.
+// Progress is an update from a run.
 type Progress struct {
 	Step  int // index in the plan; -1 for the whole run
 	Stage Stage
-	Text  string // in words: "gone after 0.4 s", "rolling back, about 20 s left"
+	Text  string // "gone after 0.4 s", "rolling back, about 20 s left"
 }
 
-// Session is what a run needs to know of the console it was started from.
+// Session describes the console that starts a run.
 type Session struct {
 	Cluster    string
 	Production bool // every confirmation one level stricter

@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// What is written down here changes what other consoles do: an aborted rolling restart, a side
-// that was given up.
+// These records affect other consoles: an aborted rolling restart, a side that was given up.
 func TestAReadOnlyConsoleWritesNothingDown(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
 	audit := &Audit{Path: path, ReadOnly: true}

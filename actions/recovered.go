@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 )
 
-// Following is the reading with what the stopped server told of its data before, where the
-// reading before, nil if there is none, has something that still counts.
+// CarryOver returns r with the position recovery result of an earlier reading, if that is still valid. before may be
+// nil.
 func (r *Reading) Following(before *Reading) *Reading {
 	if before == nil || !before.tried() || r.tried() {
 		return r
@@ -19,12 +19,10 @@ func (r *Reading) Following(before *Reading) *Reading {
 	return &with
 }
 
-// tried reports whether the server was asked for its position.
 func (r *Reading) tried() bool { return r.Recovered != nil || r.Broken != "" || r.Hindered != nil }
 
-// ranSince says why a server may have run on the data between two readings; "" when
-// none did. One that does writes grastate.dat or its error log. Whether one runs just
-// now may not be known for a moment, and is asked for wherever it matters.
+// ranSince returns why a server may have run on the data between two readings, or "". Any server that runs writes
+// grastate.dat or its error log. A briefly unknown process state is ignored here, and checked wherever it matters.
 func ranSince(before, now *Reading) string {
 	a, b := before.State, now.State
 	switch {
@@ -42,7 +40,7 @@ func ranSince(before, now *Reading) string {
 	return ""
 }
 
-// positionIn is the position in grastate.dat; the zero value when there is no file.
+// positionIn returns the position in grastate.dat, or zero if there is no file.
 func positionIn(s *host.State) host.Position {
 	if s.Grastate.Value == nil {
 		return host.Position{}

@@ -2,9 +2,8 @@ package actions
 
 import "github.com/galeratop/galeratop/model"
 
-// Replan works a plan out again against another snapshot: for the same targets,
-// as they were when they were chosen. One that is not what it was is left out
-// and says so.
+// Replan rebuilds a plan against another snapshot, for the originally selected targets. A target that has changed is
+// excluded, with the reason.
 func Replan(s *model.Snapshot, session Session, p *Plan) *Plan {
 	a := actionOf(p.Action)
 	if a == nil {
@@ -15,8 +14,8 @@ func Replan(s *model.Snapshot, session Session, p *Plan) *Plan {
 	return next
 }
 
-// Anew works a plan out as if it was chosen now: settings may be others than those for which
-// it was made. Plans that rest on none are only worked out again.
+// PlanAfresh rebuilds a plan as if it had just been chosen, accepting settings that have changed since. For plans that
+// depend on no settings it equals Replan.
 func Anew(s *model.Snapshot, session Session, p *Plan) *Plan {
 	if a := actionOf(p.Action); a != nil && a.Anew != nil {
 		return a.Anew(s, session, p)
@@ -24,10 +23,8 @@ func Anew(s *model.Snapshot, session Session, p *Plan) *Plan {
 	return Replan(s, session, p)
 }
 
-// Undo is the plan that takes a plan back after it was run, against a newer
-// snapshot: the opposite action, with the old value. It is nil where there is
-// none. It is ready at once. Where someone else has changed a setting since, it is
-// refused.
+// Undo returns the plan that reverts a completed one, or nil if there is none. It does not block. The plan is refused
+// if someone else has changed the setting since.
 func Undo(s *model.Snapshot, session Session, p *Plan) *Plan {
 	if a := actionOf(p.Action); a != nil && a.Undo != nil {
 		return a.Undo(s, session, p)

@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// RereadOrSilent is a node with what its server says now; one that does not say
-// it is silent, which the error explains.
+// RereadOrStale is like Reread, but on error also returns the node, marked stale.
 func (r *Run) RereadOrSilent(ctx context.Context, n *model.Node) (*model.Node, error) {
 	fresh, err := r.Reread(ctx, n)
 	if err == nil {
@@ -20,8 +19,7 @@ func (r *Run) RereadOrSilent(ctx context.Context, n *model.Node) (*model.Node, e
 	return &silent, err
 }
 
-// Knock asks a node that was silent once more: whoever watches tries seldom, and
-// one that is declared dead may be back.
+// Probe retries an unreachable node: the collector retries rarely, and a node declared dead may be back.
 func (r *Run) Knock(ctx context.Context, n *model.Node) *model.Node {
 	ctx, cancel := context.WithTimeout(ctx, dialLimit)
 	defer cancel()
@@ -43,7 +41,7 @@ func (r *Run) Knock(ctx context.Context, n *model.Node) *model.Node {
 	return &back
 }
 
-// Reread is a node with what its server says now.
+// Reread returns a copy of the node with fresh status and variables.
 func (r *Run) Reread(ctx context.Context, n *model.Node) (*model.Node, error) {
 	l, err := r.Link(ctx, n)
 	if err != nil {

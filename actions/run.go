@@ -13,12 +13,12 @@ import (
 
 // Result is how a run ended.
 type Result struct {
-	Stage Stage      // Done when every step is done, else the worst of the steps'
-	Text  string     // in words, what was and what was not done
-	Steps []Progress // the last news of each step
+	Stage Stage      // the worst stage of any step
+	Text  string     // what was and was not done
+	Steps []Progress // the last update of each step
 }
 
-// Run is one plan on its way.
+// Run is a plan being executed.
 type Run struct {
 	Runner *Runner
 	Plan   *Plan
@@ -26,8 +26,8 @@ type Run struct {
 	links  links
 	audit  *auditRun
 	began  time.Time
-	seen   uint64 // tick of the snapshot against which the rest was worked out last
-	rest   *Plan  // worked out again: what is still to be done
+	seen   uint64 // tick of the snapshot that rest was built from
+	rest   *Plan  // the remaining steps, replanned
 	Came   Arrival
 
 	out      chan Progress
@@ -38,7 +38,7 @@ type Run struct {
 	mutex   sync.Mutex
 	steps   []Progress
 	result  Result
-	pending []Progress // news that nobody took yet, at most one of each step
+	pending []Progress // undelivered updates, at most one per step
 	place   map[int]int
 	fresh   chan struct{}
 }
@@ -60,11 +60,11 @@ func newRun(ctx context.Context, r *Runner, p *Plan) *Run {
 	return run
 }
 
-// Progress delivers the news of the run and is closed at its end. Whoever is
-// slow to read gets the newest of each step.
+// Progress returns a channel of updates that is closed when the run ends. A slow reader gets only the newest for each
+// step.
 func (r *Run) Progress() <-chan Progress { return r.out }
 
-// Cancel ends the run after the statement that is on its way.
+// Cancel stops the run after the statement in flight.
 func (r *Run) Cancel() { r.once.Do(func() { close(r.cancel) }) }
 
 // Result waits for the end of the run.
@@ -75,7 +75,7 @@ func (r *Run) Result() Result {
 	return r.result
 }
 
-// Stopping is closed when the run is cancelled.
+// Stopping returns a channel that is closed when the run is cancelled.
 func (r *Run) Stopping() <-chan struct{} { return r.cancel }
 
 func (r *Run) cancelled() bool {
@@ -87,7 +87,7 @@ func (r *Run) cancelled() bool {
 	}
 }
 
-// Tell publishes news of a step, or with step -1 of the run.
+// Publish sends an update for a step, or for the whole run if Step is -1.
 func (r *Run) Tell(p Progress) {
 	r.mutex.Lock()
 	if p.Step >= 0 {
@@ -110,9 +110,8 @@ func (r *Run) Tell(p Progress) {
 	}
 }
 
-// deliver hands the news out and closes the channel at the end. Nobody need read
-// them: the run does not wait, and at its end the newest of each step fit into
-// the channel.
+// deliver forwards updates and closes the channel at the end. It needs no reader: the run never blocks on it, and the
+// final update of each step fits in the buffer.
 func (r *Run) deliver() {
 	defer close(r.out)
 	for {
@@ -134,7 +133,7 @@ func (r *Run) deliver() {
 	}
 }
 
-// take removes the news that nobody took yet.
+// take removes and returns the pending updates.
 func (r *Run) take() []Progress {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -143,7 +142,7 @@ func (r *Run) take() []Progress {
 	return batch
 }
 
-// deliverLast replaces what is still in the channel by the newest of each step.
+// deliverLast replaces the channel's contents with the newest update of each step.
 func (r *Run) deliverLast(rest []Progress) {
 	var all []Progress
 	for unread := true; unread; {
@@ -166,14 +165,13 @@ func (r *Run) deliverLast(rest []Progress) {
 	}
 }
 
-// stage is how far a step is.
 func (r *Run) stage(step int) Stage {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.steps[step].Stage
 }
 
-// run is the life of a run.
+// run checks, executes, verifies and logs the plan.
 func (r *Run) run(ctx context.Context) {
 	defer close(r.finished)
 	defer r.links.close()
@@ -183,7 +181,7 @@ func (r *Run) run(ctx context.Context) {
 		return
 	}
 	r.Tell(Progress{Step: -1, Stage: Running, Text: "running"})
-	ctx = context.WithoutCancel(ctx) // a statement on its way is never abandoned
+	ctx = context.WithoutCancel(ctx) // never abandon a statement in flight
 	stopped := ""
 	for i := range r.Plan.Steps {
 		if stopped = r.step(ctx, i); stopped != "" {
@@ -198,8 +196,7 @@ func (r *Run) run(ctx context.Context) {
 	r.end(stopped)
 }
 
-// admit decides whether the run may begin, and writes what it is going to do
-// into the audit log; the reason when it may not.
+// admit checks that the run may start and logs its intent. It returns the reason for a refusal, or "".
 func (r *Run) admit() string {
 	o := &r.Runner.Options
 	switch {
@@ -233,11 +230,10 @@ func (r *Run) admit() string {
 	return ""
 }
 
-// ReadOnly refuses every plan of a console that only looks.
+// ReadOnly is the refusal for every plan of a read-only console.
 const ReadOnly = "this console is read-only: it changes nothing"
 
-// again works the rest of the plan out against the newest snapshot, unless that
-// was done for it already; the reason when it is refused now.
+// replan rebuilds the remaining steps, once per snapshot. It returns the reason for a refusal, or "".
 func (r *Run) again(from int) string {
 	s := r.Runner.Latest()
 	if reason := r.Runner.Stale(s); reason != "" {
@@ -253,7 +249,7 @@ func (r *Run) again(from int) string {
 	return ""
 }
 
-// lost says why a step is no longer part of the plan; "" when it is.
+// dropReason returns why a step is no longer part of the plan, or "".
 func (r *Run) lost(step int) string {
 	want := &r.Plan.Steps[step]
 	for i := range r.rest.Steps {
@@ -267,12 +263,12 @@ func (r *Run) lost(step int) string {
 		}
 	}
 	if want.Target < 0 {
-		return "" // a preparation that is not needed any more does no harm
+		return "" // an unneeded preparatory step is harmless
 	}
 	return cmp.Or(r.rest.Refuse(), "the cluster has changed: this is no longer part of the plan")
 }
 
-// step runs one step; the reason when the run has to stop before it.
+// step runs one step and returns why the run must stop, or "".
 func (r *Run) step(ctx context.Context, i int) string {
 	if r.cancelled() {
 		return "cancelled"
@@ -303,7 +299,7 @@ func (r *Run) step(ctx context.Context, i int) string {
 	return r.halted(i)
 }
 
-// halted says why nothing may be run behind a step; "" when it is done.
+// haltReason returns why no further step may follow this one, or "".
 func (r *Run) halted(step int) string {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -318,7 +314,7 @@ func (r *Run) halted(step int) string {
 	return ""
 }
 
-// Record writes a step's outcome down and publishes it.
+// Record logs and publishes a step's outcome.
 func (r *Run) Record(step int, o Outcome, took time.Duration) error {
 	err := r.audit.step(step, o, took)
 	r.Tell(Progress{Step: step, Stage: o.Stage, Text: o.Text})
@@ -331,7 +327,7 @@ func (r *Run) Settle(step int, stage Stage, text string) {
 	r.Tell(Progress{Step: step, Stage: stage, Text: text})
 }
 
-// verifying are the steps whose effect has not been seen yet.
+// verifying returns the steps whose effect has not been seen yet.
 func (r *Run) verifying() []int {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -344,7 +340,7 @@ func (r *Run) verifying() []int {
 	return out
 }
 
-// giveUp ends what a verifier left open.
+// settleUnverified marks the steps that Verify left open as NotYet.
 func (r *Run) giveUp() {
 	for _, i := range r.verifying() {
 		r.mutex.Lock()
@@ -358,7 +354,7 @@ func (r *Run) giveUp() {
 	}
 }
 
-// halt marks the steps from one on that were not begun.
+// halt marks the remaining unstarted steps as Stopped.
 func (r *Run) halt(from int, reason string) {
 	for i := from; i < len(r.Plan.Steps); i++ {
 		if s := r.stage(i); s == Waiting {
@@ -367,7 +363,7 @@ func (r *Run) halt(from int, reason string) {
 	}
 }
 
-// end sums the run up.
+// end computes, logs and publishes the result.
 func (r *Run) end(stopped string) {
 	r.mutex.Lock()
 	steps := slices.Clone(r.steps)

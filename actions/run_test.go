@@ -10,21 +10,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// moment is a snapshot some time after noon.
+// snapshotAt returns a snapshot taken some time after noon.
 func moment(after time.Duration) *model.Snapshot {
 	return &model.Snapshot{Tick: 1 + uint64(after/time.Second), At: noon.Add(after), Interval: time.Second, Cluster: "shop"}
 }
 
-// rehearsal is an action whose steps are functions of the test.
+// fakeAction is an action controlled by the test.
 type rehearsal struct {
 	t       *testing.T
 	runner  *Runner
 	now     time.Time
 	action  *Action
-	refused string // from the next plan on
+	refused string // applies from the next replan
 	done    []int
 	at      func(step int) // called while a step is run
-	ends    Stage          // of a step
+	ends    Stage          // the outcome of every step
 }
 
 func rehearse(t *testing.T, independent bool) *rehearsal {

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Options say how a runner reaches servers and where it writes what it did.
+// Options configures a Runner.
 type Options struct {
 	// Driver gives the driver's settings for a node's address.
 	Driver  func(address string) (*mysql.Config, error)
@@ -22,19 +22,17 @@ type Options struct {
 	Hosts   Hosts // how commands get to the nodes' hosts
 	// Audit is the log; without one every action is refused.
 	Audit *Audit
-	// Apart is what is known of data that parted; nil: what snapshots tell, and what this
-	// runner is told.
+	// Apart is the shared record of diverged data. If nil, the runner uses the snapshots and its own decisions.
 	Apart *apart.Book
 	Clock func() time.Time // nil: time.Now
-	// Patience bounds how long an effect is waited for before a step ends as
-	// NotYet; 0: 10 s.
+	// VerifyTimeout is how long to wait for an effect before a step ends as NotYet. The default is 10 s.
 	Patience time.Duration
 }
 
-// Logs are what the error logs of nodes told of their data, by the nodes' IDs.
+// Logs returns the nodes' parsed error logs, by node ID.
 func (r *Runner) Logs() map[string]*apart.Log { return r.apart.Logs() }
 
-// Runner runs plans. It is told of every snapshot; any goroutine may call it.
+// Runner runs plans. Pass every snapshot to Observe. It is safe for concurrent use.
 type Runner struct {
 	Options Options
 
@@ -42,15 +40,15 @@ type Runner struct {
 	latest *model.Snapshot
 	apart  *apart.Book
 	news   chan struct{} // closed and replaced with every snapshot
-	// visited is the last operation on the host of each node, for what it read there.
+	// lastOperation holds each node's latest host operation, for its readings.
 	visited map[string]visit
 }
 
-// visit is an operation on a node's host, for what it reads there.
+// readingSource provides the readings taken by a host operation.
 type visit interface {
-	// Reading is what the host of a node told last; nil: nothing.
+	// Reading returns a node's latest reading, or nil.
 	Reading(node string) *Reading
-	// All are those of all nodes.
+	// All returns the latest reading of every node.
 	All() []*Reading
 }
 
@@ -67,7 +65,7 @@ func NewRunner(o Options) *Runner {
 	}
 }
 
-// Observe takes a snapshot in. It keeps only the newest and never blocks.
+// Observe stores the newest snapshot. It never blocks.
 func (r *Runner) Observe(s *model.Snapshot) {
 	if s == nil {
 		return
@@ -79,15 +77,14 @@ func (r *Runner) Observe(s *model.Snapshot) {
 	r.news = make(chan struct{})
 }
 
-// Latest is the newest snapshot; nil before the first.
+// Latest returns the newest snapshot, or nil before the first.
 func (r *Runner) Latest() *model.Snapshot {
 	s, _ := r.Observed()
 	return s
 }
 
-// Observed is the newest snapshot and a channel that closes when there is a
-// newer one. What is known of data that parted is asked again each time: a choice counts
-// at once, whichever console made it.
+// Observed returns the newest snapshot and a channel that is closed when a newer one arrives. Divergence is looked up
+// on every call, so that any console's decision applies immediately.
 func (r *Runner) Observed() (*model.Snapshot, <-chan struct{}) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -102,7 +99,7 @@ func (r *Runner) Observed() (*model.Snapshot, <-chan struct{}) {
 	return &now, r.news
 }
 
-// Stale says why nothing may be decided on the snapshot; "" when it is fresh.
+// Stale returns why the snapshot is too old to act on, or "".
 func (r *Runner) Stale(s *model.Snapshot) string {
 	if s == nil {
 		return "no data from the cluster yet"
@@ -113,12 +110,10 @@ func (r *Runner) Stale(s *model.Snapshot) string {
 	return ""
 }
 
-// Freshness is how old a snapshot, or a node's sample in it, may be for an
-// action: three refreshes, at least 3 s.
+// MaxAge returns how old a snapshot or sample may be for an action: three intervals, but at least 3 s.
 func Freshness(s *model.Snapshot) time.Duration { return max(3*s.Interval, 3*time.Second) }
 
-// Start runs a plan in the background. When the context ends, the statement on
-// its way is waited for, no further step is begun and the run ends.
+// Start runs a plan in the background. Cancelling ctx ends the run after the statement in flight.
 func (r *Runner) Start(ctx context.Context, p *Plan) *Run {
 	run := newRun(ctx, r, p)
 	go run.deliver()

@@ -10,13 +10,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Errors with which servers refuse what is set.
+// Server errors for a rejected SET.
 const (
 	errDenied    = 1227 // ER_SPECIFIC_ACCESS_DENIED_ERROR
-	errArguments = 1210 // ER_WRONG_ARGUMENTS: the provider does not take it now
+	errArguments = 1210 // ER_WRONG_ARGUMENTS: the provider rejects it for now
 	errValue     = 1231 // ER_WRONG_VALUE_FOR_VAR
 	errKind      = 1232 // ER_WRONG_TYPE_FOR_VAR
-	errFixed     = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read only, or of sessions only
+	errFixed     = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read-only or session-only
 	errNotReady  = 1047 // ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for application use"
 )
 
@@ -24,17 +24,16 @@ const (
 // no privilege.
 const DirtyReads = "SET SESSION wsrep_dirty_reads = ON"
 
-// Refuses reports whether a node refuses the statements of its clients, KILL and SHUTDOWN among them.
+// RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func Refuses(n *model.Node) bool {
 	value, ok := n.Running("wsrep_reject_queries")
 	return n.Status().Ready == model.Off || ok && !strings.EqualFold(value, "NONE")
 }
 
-// Quoted is a string literal that ends where it should whatever the server's
-// sql_mode: quotes are doubled. A value with a backslash must not come here.
+// Quoted returns a string literal that is safe in any sql_mode. The value must not contain a backslash.
 func Quoted(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
 
-// Ready runs a statement that prepares the session.
+// Prepare runs a statement that sets up the session, and repeats it after a reconnect.
 func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 	if err := l.Exec(ctx, sql); err != nil {
 		return Outcome{Stage: Wrong, Text: model.Printable(err.Error(), 300), Ran: []string{sql}}
@@ -43,8 +42,8 @@ func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 	return Outcome{Stage: Done, Ran: []string{sql}}
 }
 
-// Order sends a statement that changes something. Neither an OK nor silence says
-// what became of it, so that both are looked up; a refusal is an end.
+// Apply sends a statement that changes something. Neither OK nor a timeout proves the result, so both lead to
+// Verifying; a server error is final.
 func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outcome {
 	err := l.execWithin(ctx, limit, sql)
 	code, text, answered := ask.ServerError(err)
@@ -59,11 +58,11 @@ func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outco
 	return out
 }
 
-// OrderLimit bounds a statement that sets something: PXC waits before it
-// changes pxc_maint_mode, and messages to the group wait for it.
+// ApplyTimeout limits a statement that changes something: PXC delays changes to pxc_maint_mode, and messages to the
+// group block until it responds.
 const OrderLimit = 20 * time.Second
 
-// refusal explains why a server did not take an order.
+// refusal explains a server error.
 func refusal(s *model.Server, code uint16, text string) string {
 	switch code {
 	case errDenied:
@@ -82,7 +81,6 @@ func refusal(s *model.Server, code uint16, text string) string {
 	return fmt.Sprintf("not run: error %d: %s", code, text)
 }
 
-// setGrant is the privilege that an order needs.
 func setGrant(s *model.Server, text string) string {
 	switch {
 	case strings.Contains(text, "SHUTDOWN"):
@@ -103,7 +101,7 @@ func setGrant(s *model.Server, text string) string {
 func (l *Link) Script(ctx context.Context, limit time.Duration, all []string) Outcome {
 	var out Outcome
 	for i, sql := range all {
-		if l.Session == nil { // what the first ones set is gone with it
+		if l.Session == nil { // the session state of the earlier statements is lost
 			break
 		}
 		out = l.Order(ctx, limit, sql)

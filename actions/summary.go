@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// summary says in words what of a plan was done and what was not.
+// summary describes which steps were done and which were not.
 func summary(p *Plan, steps []Progress, stopped string) string {
 	var count [Wrong + 1]int
 	total, last := 0, ""

@@ -8,22 +8,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Waiver is the way past a precondition that nobody can prove: a person who
-// knows declares it, by typing the words. It is for what no machine can find
-// out from here, such as whether a silent member is dead; a precondition that is
-// seen to be wrong has none, but for a value of a setting that someone means as
-// it is.
+// Waiver lets the user override an unprovable precondition, such as that an unreachable member is dead, by typing a
+// phrase. A precondition known to be false has none, except where the user may deliberately accept the risk.
 type Waiver struct {
-	Risk  string // what comes of it when the words are not true
+	Risk  string // what happens if the phrase is untrue
 	Words string // exactly what has to be typed: "db3 is dead"
-	// Meant says that the precondition is seen to be wrong; Risk then comes of it in
-	// any case.
+	// Deliberate means the precondition is known to be false, so Risk applies regardless.
 	Meant bool
 }
 
-// Waivers are the words that would still have to be typed before a refused plan
-// may be run, in the order of its checks. There are none when it may be run
-// anyway, and none when something refuses it that no words override.
+// Waivers returns the waivers still needed to run a refused plan, in check order. It returns nil if the plan may run,
+// or if a refusal cannot be overridden.
 func (p *Plan) Waivers() []Waiver {
 	if p.Refused != "" {
 		return nil
@@ -45,11 +40,8 @@ func (p *Plan) Waivers() []Waiver {
 	return out
 }
 
-// Declare is the plan, worked out against a newer snapshot, with words that a
-// person typed to override preconditions. Blanks around them do not count,
-// everything else does. Words that the plan does not ask for are an error. The
-// words stay with the plan: a run refuses when a declaration turns out to be
-// wrong, and the audit log has them.
+// Declare replans with phrases typed to override preconditions. Each must exactly match one the plan asks for, ignoring
+// surrounding whitespace. They stay with the plan and are audited; a run is refused if one turns out to be false.
 func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Plan, error) {
 	next := *p
 	next.Declared = slices.Clone(p.Declared)
@@ -64,10 +56,9 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	return Replan(s, session, &next), nil
 }
 
-// declared reports whether the words were typed.
 func (p *Plan) declared(words string) bool { return slices.Contains(p.Declared, words) }
 
-// Add takes a precondition in; one whose words have all been typed is waived.
+// Add appends a precondition, marking it Waived if all its phrases have been typed.
 func (p *Plan) Add(c Check) {
 	missing := func(w Waiver) bool { return !p.declared(w.Words) }
 	if c.Verdict != Met && len(c.Waivers) > 0 && !slices.ContainsFunc(c.Waivers, missing) {

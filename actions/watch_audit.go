@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// WatchLog is what the audit log is told of one watch rule: that it was armed,
-// with what its preview found, and why it was disarmed.
+// WatchLog audits one watch rule: its arming, with the preview's results, and its disarming.
 type WatchLog struct {
 	audit  *Audit
 	clock  func() time.Time
@@ -14,8 +13,7 @@ type WatchLog struct {
 	line   AuditLine
 }
 
-// LogWatch prepares the lines about a rule that is to be armed by a plan, with what its
-// preview found. It writes nothing.
+// LogWatch returns the log for a rule that p is about to arm. It writes nothing yet.
 func (r *Runner) LogWatch(p *Plan, found *Preview) *WatchLog {
 	out := &WatchLog{audit: r.Options.Audit, clock: r.Options.Clock, refuse: p.Refuse()}
 	if r.Options.Session.ReadOnly {
@@ -25,11 +23,10 @@ func (r *Runner) LogWatch(p *Plan, found *Preview) *WatchLog {
 	return out
 }
 
-// Name is the same in all lines about the rule, and in the plans of its kills.
+// Name returns the ID shared by the rule's log lines and the plans of its kills.
 func (l *WatchLog) Name() string { return l.line.Run }
 
-// Armed writes that the rule is armed, and what it would have killed so far. With
-// an error it must not be armed.
+// Armed logs that the rule is armed, and what it would have killed so far. If it fails, the rule must not be armed.
 func (l *WatchLog) Armed() error {
 	switch {
 	case l.refuse != "":
@@ -42,8 +39,7 @@ func (l *WatchLog) Armed() error {
 	return l.audit.write(&line)
 }
 
-// Disarmed writes that the rule kills no more, why, and how many kills it
-// ordered.
+// Disarmed logs why the rule was disarmed and how many kills it ordered.
 func (l *WatchLog) Disarmed(why string, ordered int) error {
 	line := l.line
 	line.At, line.Event, line.Plan = l.clock(), "disarmed", nil

@@ -2,16 +2,15 @@ package actions
 
 import "time"
 
-// Watch looks at steps with every snapshot until each has ended, the patience
-// ends, or someone cancels.
-func (r *Run) Watch(steps []int, patience time.Duration, sight func(step int) (Stage, string)) {
-	deadline := time.NewTimer(patience)
+// Watch checks the steps on every snapshot until all have ended, the timeout expires or the run is cancelled.
+func (r *Run) Watch(steps []int, timeout time.Duration, check func(step int) (Stage, string)) {
+	deadline := time.NewTimer(timeout)
 	defer deadline.Stop()
 	for {
-		_, news := r.Runner.Observed()
+		_, updated := r.Runner.Observed()
 		var open []int
 		for _, i := range steps {
-			stage, text := sight(i)
+			stage, text := check(i)
 			if stage == Verifying {
 				r.Tell(Progress{i, stage, text})
 				open = append(open, i)
@@ -23,7 +22,7 @@ func (r *Run) Watch(steps []int, patience time.Duration, sight func(step int) (S
 			return
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-r.cancel:
 			return
 		case <-deadline.C:

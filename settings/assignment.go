@@ -7,11 +7,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// AssignmentOf is a setting of a node that answers, or an option of its provider
-// (those have a dot in their name), as it was read last and when that was; ok is
-// false where it was not read since the server's start, or there is none of that
-// name. What only a full reading tells, such as whether it can be changed at
-// runtime, may be missing.
+// AssignmentOf returns the latest value of a variable or provider option (a name with a dot) on a live node, and when
+// it was read. ok is false if it does not exist or was not read since the server started. Metadata, such as whether it
+// is dynamic, needs a full read and may be missing.
 func AssignmentOf(n *model.Node, name string) (a model.Assignment, at time.Time, ok bool) {
 	if !n.Up() {
 		return a, at, false
@@ -29,7 +27,7 @@ func AssignmentOf(n *model.Node, name string) (a model.Assignment, at time.Time,
 	return a, at, ok
 }
 
-// assigned finds a setting among all of a server.
+// assigned looks up a variable or provider option.
 func assigned(rows map[string]model.Assignment, name string) (a model.Assignment, ok bool) {
 	if !strings.Contains(name, ".") {
 		a, ok = rows[name]

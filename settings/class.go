@@ -6,24 +6,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ConfigClass is how the values of the nodes of a group must relate.
+// ConfigClass says how a setting's values must relate across nodes.
 type ConfigClass int
 
 // The classes.
 const (
-	ConfigFree  ConfigClass = iota // may differ, and somebody may want to know
+	ConfigFree  ConfigClass = iota // may differ, but worth showing
 	ConfigEqual                    // must be equal
 	ConfigOwn                      // must differ
-	ConfigLocal                    // differs by its nature: paths, addresses, positions
+	ConfigLocal                    // naturally differs: paths, addresses, positions
 )
 
-// String is the class in words.
+// String describes the class.
 func (c ConfigClass) String() string {
 	return [...]string{"may differ", "must be equal", "must differ", "per node"}[c]
 }
 
-// alike are settings that must be equal besides those that a rule watches, with
-// what happens if they are not.
+// mustMatch maps settings that must be equal, beyond those in Equal, to the consequence of a mismatch.
 var alike = map[string]string{
 	"wsrep_cluster_name":              "The group refuses a node with a different name.",
 	"binlog_format":                   "A node that does not write row events makes the data diverge.",
@@ -48,7 +47,7 @@ var alike = map[string]string{
 	"pc.recovery":                     "After a power cut some nodes wait for the others, and some do not.",
 }
 
-// own are settings that must differ, with what happens if they do not.
+// mustDiffer maps settings that must be unique to the consequence of a duplicate.
 var own = map[string]string{
 	"wsrep_node_name":             "Donors are chosen by name, and logs become ambiguous.",
 	"wsrep_node_address":          "State transfers go to another node.",
@@ -56,8 +55,7 @@ var own = map[string]string{
 	"auto_increment_offset":       "Two nodes generate the same key, and one of the two transactions fails.",
 }
 
-// local are settings that differ by their nature, by name or by the beginning of
-// it.
+// perNode lists settings that naturally differ. A trailing * matches a prefix.
 var local = []string{
 	"hostname", "pid_file", "datadir", "socket", "server_uid", "server_uuid", "bind_address", "port", "report_host", "report_port",
 	"general_log_file", "slow_query_log_file", "log_error", "log_bin_basename", "log_bin_index", "relay_log*", "tmpdir", "slave_load_tmpdir",
@@ -70,8 +68,7 @@ var local = []string{
 	"performance_schema_*", "thread_pool_size", "table_open_cache_instances", "innodb_buffer_pool_filename",
 }
 
-// ClassOf is how the values of a variable, or of an option of the provider, must
-// relate between nodes, and why that matters.
+// ClassOf returns the class of a variable or provider option, and why it matters.
 func ClassOf(name string) (class ConfigClass, why string) {
 	if why, ok := own[name]; ok {
 		return ConfigOwn, why

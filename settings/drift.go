@@ -6,32 +6,29 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Drift is how a setting that runs relates to what the next start would make of
-// it.
+// Drift is how a running value relates to its value after a restart.
 type Drift int
 
-// The drifts.
+// The kinds of drift.
 const (
-	DriftUnknown Drift = iota // the option files were not read, or the origin is not told
-	DriftNone                 // the next start brings the same value
+	DriftUnknown Drift = iota // the option files were not read, or the origin is unknown
+	DriftNone                 // a restart keeps the value
 	DriftNext                 // the option files say something else, which takes effect at the next restart
 	DriftLost                 // set at runtime, lost at the next restart
 	DriftMaybe                // set at runtime; whether the option files say the same is not known
 )
 
-// Lost reports whether the next restart brings another value than runs now, as far
-// as that is known, because it was set at runtime.
+// Lost reports whether the value was set at runtime and may not survive a restart.
 func (d Drift) Lost() bool { return d == DriftLost || d == DriftMaybe }
 
-// FileSetting is what the option files say of one setting.
+// FileSetting is a setting's entry in the option files.
 type FileSetting struct {
 	Read  bool // the option files were read at all
 	Set   bool // they set it
 	Value string
 }
 
-// DriftOf compares a value that runs with the option files. A file that says
-// nothing leaves the default, as far as the server tells it.
+// DriftOf compares a running value with the option files, or with the default if they do not set it.
 func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 	if !file.Read {
 		return untold(name, a)
@@ -43,7 +40,7 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 		case a.Origin == model.OriginRuntime:
 			return DriftLost
 		case a.Origin == model.OriginCommand || a.Origin == model.OriginPersisted:
-			// Both overrule the files, at the next start too.
+			// Both override the files, also after a restart.
 			return DriftNone
 		}
 		return DriftNext
@@ -65,8 +62,7 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 	return DriftNone
 }
 
-// unset is for what the server does not tell the origin of, such as options of the
-// provider, when the files do not set it.
+// driftWithoutOrigin handles settings that are not in the files and have no reported origin, such as provider options.
 func unset(name string, a *model.Assignment) Drift {
 	switch {
 	case a.Default == "":
@@ -77,7 +73,6 @@ func unset(name string, a *model.Assignment) Drift {
 	return DriftLost
 }
 
-// untold is what can be said without the option files.
 func untold(name string, a *model.Assignment) Drift {
 	switch a.Origin {
 	case model.OriginRuntime:
@@ -95,11 +90,10 @@ var driftWords = [...]string{
 	"set at runtime, lost at the next restart unless the option file says the same",
 }
 
-// String is the drift in words; "" for none and for what is not known.
+// String describes the drift. It is empty for DriftNone and DriftUnknown.
 func (d Drift) String() string { return driftWords[d] }
 
-// FileSettingOf finds a setting, or an option of the provider, among what option
-// files set, by name with underscores.
+// FileSettingOf looks up a variable or provider option in option file values, which are keyed by name with underscores.
 func FileSettingOf(written map[string]string, name string) FileSetting {
 	out := FileSetting{Read: true}
 	if !strings.Contains(name, ".") {
@@ -117,13 +111,13 @@ func FileSettingOf(written map[string]string, name string) FileSetting {
 	return out
 }
 
-// renamed are settings that option files may call by another name.
+// renamed maps old setting names to new ones.
 var renamed = map[string]string{
 	"wsrep_slave_threads": "wsrep_applier_threads", "log_slave_updates": "log_replica_updates",
 	"tx_isolation": "transaction_isolation", "storage_engine": "default_storage_engine",
 }
 
-// aliases are the names under which files may set a setting.
+// aliases returns every name of a setting.
 func aliases(name string) []string {
 	out := []string{name}
 	for a, b := range renamed {

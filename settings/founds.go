@@ -2,10 +2,9 @@ package settings
 
 import "strings"
 
-// FoundsAlone reports whether a wsrep_cluster_address makes a server found a cluster
-// instead of joining one. Galera looks at the first member only: if that is empty or
-// 0.0.0.0 the node founds a cluster, whatever else is listed. Templates that join names
-// with commas write gcomm://,db1,db2 when the first one is missing.
+// IsBootstrapAddress reports whether a wsrep_cluster_address bootstraps a cluster instead of joining one. Galera checks
+// only whether the first member is empty or 0.0.0.0. Templates that join names with commas produce gcomm://,db1,db2
+// when the first is missing.
 func FoundsAlone(address string) bool {
 	hosts, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(address)), "gcomm://")
 	if end := strings.IndexAny(hosts, "/?#"); end >= 0 {

@@ -6,25 +6,21 @@ import (
 	"strings"
 )
 
-// Lasting are the lines that make a setting last over a restart. Nothing here
-// writes a file: configuration management owns them.
+// Snippets holds the config lines that persist a setting across restarts. They are only displayed, since configuration
+// management owns the files.
 type Lasting struct {
-	OptionFile []string // of an option file, with the section
+	OptionFile []string // including the section header
 	Hiera      []string // YAML for the module puppetlabs-mysql
 	Ansible    []string // YAML for a role that writes the section [mysqld] from variables
-	// Partial says that only this one option of the provider is in the lines, since
-	// the others in the file are not known: the lines must be added to those, not
-	// put in their place.
+	// Partial means the file's other provider options are unknown, so the lines must be merged with them rather than
+	// replace them.
 	Partial bool
 }
 
 const providerOptionsName = "wsrep_provider_options"
 
-// LastingOf are the lines for a value of a setting, or of an option of the
-// provider (those have a dot in their name). written is what the node's option
-// files set now, by name with underscores: the other options of the provider stay
-// as they are there, and a setting keeps the name that the file has for it. nil:
-// they were not read.
+// SnippetsFor returns the lines that set a variable or provider option (a name with a dot). written holds the current
+// option file values, or nil if unread; other provider options and the file's name for the setting are preserved.
 func LastingOf(name, value string, written map[string]string) Lasting {
 	var out Lasting
 	key := name
@@ -45,9 +41,8 @@ func LastingOf(name, value string, written map[string]string) Lasting {
 	return out
 }
 
-// MergeProviderOption gives one option of wsrep_provider_options a value and
-// leaves the others as they are. Of an option that is there twice, where the last
-// one counts, one is left.
+// MergeProviderOption sets one option in a wsrep_provider_options string. It removes duplicates of that option, since
+// the last would win.
 func MergeProviderOption(whole, name, value string) string {
 	var parts []string
 	done := false
@@ -69,12 +64,11 @@ func MergeProviderOption(whole, name, value string) string {
 	return strings.Join(parts, "; ")
 }
 
-// optionEscapes are what a server's reader of option files turns back.
+// optionEscapes applies the escapes that the option file parser understands.
 var optionEscapes = strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\t", `\t`, "\r", `\r`, "\b", `\b`)
 
-// OptionFileValue writes a value as an option file has it. A # would begin a
-// comment, blanks at the ends would be lost and a pair of quotes around it taken
-// off, so that such a value is put into quotes.
+// OptionFileValue formats a value for an option file, quoting it if it has a #, quotes or surrounding whitespace, which
+// the parser would strip.
 func OptionFileValue(value string) string {
 	text := optionEscapes.Replace(value)
 	if !strings.ContainsAny(text, `#'"`) && strings.TrimSpace(text) == text {
@@ -85,8 +79,7 @@ func OptionFileValue(value string) string {
 
 var yamlNumber = regexp.MustCompile(`^-?(0|[1-9][0-9]{0,17})$`)
 
-// YAMLValue writes a value as YAML has it: whole numbers bare, everything else in
-// quotes, since ON, 1.10 or 0777 bare would become something else.
+// YAMLValue formats a value for YAML. Only integers stay unquoted, since a bare ON, 1.10 or 0777 would change meaning.
 func YAMLValue(value string) string {
 	switch {
 	case yamlNumber.MatchString(value) && value != "-0":

@@ -9,9 +9,8 @@ import (
 	"time"
 )
 
-// SameMeaning reports whether two values of a setting mean the same to a server:
-// PT5S is 5 s, 64M is 67108864, ON is 1, and the order of a list of modes or of
-// members makes no difference.
+// Equivalent reports whether two values mean the same to a server: PT5S is 5 s, 64M is 67108864, ON is 1, and lists of
+// modes or members are unordered.
 func SameMeaning(name, a, b string) bool {
 	if a == b {
 		return true
@@ -19,14 +18,14 @@ func SameMeaning(name, a, b string) bool {
 	return Meaning(name, a) == Meaning(name, b)
 }
 
-// Meaning is a value in one form of many.
+// Normalize returns the canonical form of a value.
 func Meaning(name, value string) string {
 	value = strings.TrimSpace(value)
 	switch {
 	case orderless[name]:
 		return orderedList(value)
 	case verbatim[name]:
-		// Servers write a slash behind a directory.
+		// Servers append a slash to directories.
 		return strings.TrimRight(value, "/")
 	}
 	folded := strings.ToLower(value)
@@ -45,24 +44,22 @@ func Meaning(name, value string) string {
 	return folded
 }
 
-// switches are the words for on and off; servers say 1 and 0 as well, and those
-// are numbers for other settings, so that all become the number.
+// switches maps booleans to 1 and 0, which servers also use and which look like any other number.
 var switches = map[string]string{"on": "1", "yes": "1", "true": "1", "off": "0", "no": "0", "false": "0"}
 
-// orderless are lists whose order means nothing.
+// orderless lists the settings that are unordered lists.
 var orderless = map[string]bool{
 	"sql_mode": true, "wsrep_cluster_address": true, "wsrep_mode": true, "optimizer_switch": true, "old_mode": true,
 	"ssl_cipher": true, "tls_version": true,
 }
 
-// verbatim are values in which letters of different case differ.
+// verbatim lists the case-sensitive settings.
 var verbatim = map[string]bool{
 	"datadir": true, "wsrep_cluster_name": true, "wsrep_node_name": true, "wsrep_provider": true, "init_connect": true,
 	"wsrep_sst_auth": true, "plugin_dir": true, "tmpdir": true, "socket": true,
 }
 
-// orderedList sorts a list, without what may stand before and behind it in an
-// address of a group.
+// orderedList sorts a list, keeping the scheme and options of a gcomm address out of the sort.
 func orderedList(value string) string {
 	value, options, _ := strings.Cut(strings.TrimPrefix(strings.ToLower(value), "gcomm://"), "?")
 	items := strings.Split(value, ",")

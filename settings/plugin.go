@@ -6,8 +6,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// OptionOfPlugin is the provider's option that a variable of the provider plugin
-// stands for; ok is false for other variables.
+// OptionOfPlugin maps a provider plugin variable to its provider option. ok is false for other variables.
 func OptionOfPlugin(variable string) (option string, ok bool) {
 	rest, ok := strings.CutPrefix(variable, model.PluginPrefix)
 	if !ok || model.Ungrouped[rest] {
@@ -17,22 +16,21 @@ func OptionOfPlugin(variable string) (option string, ok bool) {
 	return group + "." + option, ok && model.OptionGroups[group]
 }
 
-// OptionLasts reports whether an option of the provider is a duration.
+// IsDurationOption reports whether a provider option is a duration.
 func OptionLasts(option string) bool {
 	_, ok := ParsePeriod(ProviderDefaults[option])
 	return ok
 }
 
-// FoldProvider names the provider's options alike on all servers. Some have them
-// all in wsrep_provider_options. With the provider plugin, on from MariaDB 11.4,
-// each is a variable too, spelled in another way, and that list stays as it was
-// when the server started.
+// ExpandProviderOptions gives each provider option its own row, named the same on all servers. With the provider plugin
+// (MariaDB 11.4 and later) each is also a variable with a different spelling, and wsrep_provider_options keeps its
+// startup value.
 func FoldProvider(rows map[string]model.Assignment) {
 	whole := rows[providerOptionsName].Value
 	delete(rows, providerOptionsName)
 	for name, value := range model.ProviderOptions(whole) {
 		name = strings.ToLower(name)
-		// The server does not say where each option was set, only all of them together.
+		// The server reports an origin only for the whole string.
 		rows[name] = model.Assignment{Value: value, Default: ProviderDefaults[name]}
 	}
 	for name, a := range rows {
@@ -40,7 +38,7 @@ func FoldProvider(rows map[string]model.Assignment) {
 		if !ok {
 			continue
 		}
-		// What the server calls the default is what it started with.
+		// The server reports its startup value as the default.
 		a.Default = ProviderDefaults[option]
 		if a.Origin != model.OriginRuntime {
 			a.Origin = model.OriginUnknown

@@ -1,9 +1,7 @@
 package settings
 
-// ProviderDefaults are the defaults of the provider's options that are the same in
-// all of Galera 4, as a server prints them that sets none; it does not tell which
-// were set. Those that depend on the host, on the release or on the vendor are not
-// among them.
+// ProviderDefaults holds the provider defaults common to all of Galera 4, as servers print them; a server does not
+// report which options were set. Defaults that depend on host, release or vendor are omitted.
 var ProviderDefaults = map[string]string{
 	"cert.log_conflicts": "no", "cert.optimistic_pa": "yes", "debug": "no",
 

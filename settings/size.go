@@ -13,8 +13,8 @@ var sizes = regexp.MustCompile(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_pack
 	`query_cache_size|query_cache_limit|binlog_(stmt_)?cache_size|max_binlog_(stmt_)?cache_size|max_session_mem_used|` +
 	`.+_(buffer|buffer_pool|chunk|file|block|page|write_ahead)_size|.+_pagecache_buffer_size|innodb_redo_log_capacity|temptable_max_ram)$`)
 
-// Written is a value as people say it: 128M for 134217728, and 2G-1 for the byte less that some settings end at. Sizes
-// that are no round number stay as they are.
+// FormatSize abbreviates a byte-valued setting: 128M for 134217728, or 2G-1 for limits one byte short. Other values are
+// returned unchanged.
 func Written(name, value string) string {
 	n, err := strconv.ParseInt(value, 10, 64)
 	unit, less := "", ""
@@ -33,7 +33,7 @@ func Written(name, value string) string {
 	return strconv.FormatInt(n, 10) + unit + less
 }
 
-// Lacks are the items that one value of a list has and another has not; "" if neither has all of the other.
+// MissingItems returns the items of whole that part lacks, or "" if part is not a subset.
 func Lacks(name, whole, part string) string {
 	if !orderless[name] {
 		return ""
@@ -45,7 +45,7 @@ func Lacks(name, whole, part string) string {
 	return strings.Join(slices.DeleteFunc(all, func(item string) bool { return slices.Contains(some, item) }), ",")
 }
 
-// Apart are lists without the items that all of them have, which hide where they differ.
+// TrimCommon drops the items that all lists share, so their differences stand out.
 func Apart(name string, values []string) []string {
 	if !orderless[name] || strings.Contains(name, "address") || len(values) < 2 {
 		return values

@@ -12,9 +12,8 @@ import (
 	"time"
 )
 
-// Bundled is the same way for one look at a host, under one context: commands that are asked
-// for at about the same time share a login where the way is ssh. Logging in costs both sides
-// more than most commands do, and a look takes about twenty.
+// Bundled returns a transport on which concurrent commands share an ssh login. Use it for one host and one context
+// only. A login costs more than most commands, and an inspection runs about twenty.
 func (w Way) Bundled() Way {
 	if w.Through == nil && w.shells() == 1 && w.bundle == nil {
 		w.bundle = &bundle{limit: bundleLimit}
@@ -26,32 +25,31 @@ func (w Way) Bundled() Way {
 type bundle struct {
 	mutex   sync.Mutex
 	waiting []*bundled
-	logins  int  // under way
-	refused bool // the far side runs single commands only
+	logins  int  // in progress
+	refused bool // the host only accepts single commands
 	limit   time.Duration
 }
 
-// bundled is a command that waits for its answer.
+// bundled is a command waiting for its result.
 type bundled struct {
 	Command
-	remote string // as the shell on the host reads it
+	remote string // quoted for the remote shell
 	out    *Output
 	err    error
-	done   chan bool // true: answered; false: it has to be run by itself
+	done   chan bool // false if it must be run on its own
 }
 
 const (
-	// gathering is how long a command waits for others, much less than a login takes.
+	// bundleDelay is how long a command waits for others; much less than a login takes.
 	gathering = 3 * time.Millisecond
-	// bundleLogins is how many logins there are at once: a slow command holds up only
-	// those that came with it.
+	// bundleLogins limits concurrent logins. A slow command delays only its own batch.
 	bundleLogins = 2
 	bundleSize   = 12
-	// bundleLimit is enough for commands that only read something small, and for ssh to give up.
+	// bundleTimeout is long enough for small reads, and for ssh to give up.
 	bundleLimit = 8 * time.Second
 )
 
-// run answers a command with others; ok is false for one that has to be run by itself.
+// run runs a command in a batch. ok is false if it must be run on its own.
 func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *Output, ok bool, err error) {
 	if c.Line != nil || c.Limit != 0 {
 		return nil, false, nil
@@ -62,7 +60,7 @@ func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *O
 	}
 	at := w.hostAt() + 1
 	if strings.HasPrefix(argv[at], "-") {
-		return nil, false, nil // ssh takes options behind the host, too
+		return nil, false, nil // ssh also accepts options after the host
 	}
 	one := &bundled{Command: c, remote: strings.Join(argv[at:], " "), done: make(chan bool, 1)}
 	b.mutex.Lock()
@@ -86,7 +84,7 @@ func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *O
 	}
 }
 
-// login runs what waits, and goes on until nothing does.
+// login runs batches until no command is waiting.
 func (b *bundle) login(ctx context.Context, w Way, name string, prefix []string) {
 	for {
 		b.mutex.Lock()
@@ -108,8 +106,7 @@ func (b *bundle) login(ctx context.Context, w Way, name string, prefix []string)
 	}
 }
 
-// ask runs commands one after the other in a shell on the host. Between their answers stands a
-// word that nothing there can know before.
+// runScript runs the commands in sequence in one remote shell, separating their output with an unpredictable marker.
 func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, list []*bundled) {
 	if len(list) == 1 {
 		list[0].done <- false
@@ -129,7 +126,7 @@ func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, l
 	took := time.Since(begin)
 	stdout, stderr, _ := streams.finish()
 	outs, errs := bytes.Split(stdout, mark), bytes.Split(stderr, mark)
-	if code, exit := exitCode(err); len(outs) < 2 && exit && code == exitSSH { // nobody gets in
+	if code, exit := exitCode(err); len(outs) < 2 && exit && code == exitSSH { // the login failed
 		for _, one := range list {
 			one.out = &Output{Stdout: stdout, Stderr: stderr, Took: took}
 			one.err = (&failure{way: w, host: name, command: one.Command, out: one.out, err: err}).explain()
@@ -141,12 +138,12 @@ func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, l
 	b.refused = b.refused || len(outs) < 2
 	b.mutex.Unlock()
 	for i, one := range list {
-		// What has no answer, perhaps since another command took all the time, gets its own login.
+		// A command without a result, perhaps because another used up the time, gets its own login.
 		one.done <- one.answer(w, name, took, outs, errs, i+1)
 	}
 }
 
-// answer takes a command's part of what was printed; it reports whether that is whole.
+// takeOutput extracts the command's share of the output and reports whether it is complete.
 func (c *bundled) answer(w Way, name string, took time.Duration, outs, errs [][]byte, i int) bool {
 	if i+1 >= len(outs) || i+1 >= len(errs) {
 		return false
@@ -165,7 +162,7 @@ func (c *bundled) answer(w Way, name string, took time.Duration, outs, errs [][]
 	return true
 }
 
-// hostAt is where the host stands that the way's only ssh leads to.
+// hostIndex returns the index of the destination of the prefix's only ssh.
 func (w Way) hostAt() int {
 	for i, word := range w.Prefix {
 		if programs[path.Base(word)] == shellProgram {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// shellWay leads to this host as ssh would: its words are joined for a shell. Each login is
-// noted in the file; more is what the far side does before it runs anything.
+// loopbackSSH joins its arguments for a local shell, as ssh would, and counts logins. The script more runs at each
+// login.
 func shellWay(t *testing.T, more string, behind ...string) (w Way, logins func() int) {
 	t.Helper()
 	dir := t.TempDir()
@@ -29,7 +29,7 @@ func shellWay(t *testing.T, more string, behind ...string) (w Way, logins func()
 	}
 }
 
-// together asks for all of them at once.
+// together runs the commands concurrently.
 func together(t *testing.T, w Way, commands ...[]string) (texts []string) {
 	t.Helper()
 	texts = make([]string, len(commands))
@@ -49,7 +49,7 @@ func together(t *testing.T, w Way, commands ...[]string) (texts []string) {
 	return texts
 }
 
-// atOnce is together for commands that all wait before the first login, however slow this machine is.
+// atOnce is like together, but holds the first login until all commands are queued.
 func atOnce(t *testing.T, w Way, commands ...[]string) []string {
 	t.Helper()
 	b := w.bundle
@@ -84,7 +84,7 @@ func TestCommandsOfOneLookShareALogin(t *testing.T) {
 	} {
 		w, logins := shellWay(t, before)
 		if before != "" && strings.HasPrefix(before, "echo") {
-			questions = questions[:3] // what is greeted alone is greeted as well
+			questions = questions[:3] // the greeting would change the error texts
 		}
 		alone := make([]string, len(questions))
 		for i, q := range questions {

@@ -7,18 +7,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Capacity is what the health report asks of a host, because no server knows it.
+// Capacity holds the facts for the health report that are not available over SQL.
 type Capacity struct {
 	Memory Part[int64] // bytes
 	Disk   Part[Disk]
 	SST    Part[SSTEncryption]
 }
 
-// SSTEncryption is what the option files tell the SST scripts about encryption.
+// SSTEncryption holds the encryption options of the SST scripts.
 type SSTEncryption struct {
 	Mode    string // ssl-mode in upper case; "": not set
 	Encrypt bool   // the backup tool's option of that name
-	Keyed   bool   // a certificate is named
+	Keyed   bool   // a certificate is configured
 }
 
 // ReadCapacity reads a host. It changes nothing there.

@@ -8,14 +8,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// outputLimit bounds what is kept of a command's output, in bytes of each stream.
+// outputLimit is how many bytes are kept of each output stream.
 const outputLimit = 1 << 20
 
-// lineLimit bounds one line of output for people, in characters.
+// lineLimit is the maximum length of a displayed line, in characters.
 const lineLimit = 400
 
-// captures are the two streams of one command. They share a lock, since both are
-// written at once and their lines go to one watcher.
+// captures holds a command's stdout and stderr. They share a lock because they are written concurrently and feed one
+// callback.
 type captures struct {
 	mutex    sync.Mutex
 	closed   bool
@@ -29,8 +29,7 @@ func newCaptures(watch func(string)) *captures {
 	return c
 }
 
-// finish hands out what is left and takes nothing more: what a command leaves
-// behind may write on.
+// finish flushes partial lines and ignores later writes, which may come from leftover child processes.
 func (c *captures) finish() (stdout, stderr []byte, cut bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -42,7 +41,7 @@ func (c *captures) finish() (stdout, stderr []byte, cut bool) {
 	return c.out.kept.Bytes(), c.err.kept.Bytes(), cut
 }
 
-// capture keeps the beginning of a stream and hands out its lines.
+// capture keeps the start of a stream and passes its lines to the callback.
 type capture struct {
 	both *captures
 	kept bytes.Buffer
@@ -50,7 +49,7 @@ type capture struct {
 	cut  bool
 }
 
-// Write is io.Writer and never fails: a command must not die of its watcher.
+// Write implements io.Writer. It never fails, since that could kill the command.
 func (c *capture) Write(p []byte) (int, error) {
 	c.both.mutex.Lock()
 	defer c.both.mutex.Unlock()

@@ -12,24 +12,22 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Change is one command that changes files of a stopped server: one that is named,
-// or a new copy of all of them.
+// Change is a command that modifies named files of a stopped server, or copies its data.
 type Change struct {
 	Argv []string
-	// dir is the data directory that the change was made for.
+	// dir is the data directory the change was planned for.
 	dir string
-	// files are the files in it that the command changes or takes away.
+	// files lists the files in dir that it modifies or removes.
 	files []string
-	// makes is what must not exist yet; "" if the command makes nothing.
+	// creates is the path it creates, if any, which must not exist yet.
 	makes string
 	limit time.Duration
-	// copies: what it makes has to be like the data directory.
+	// copies means the new path must match the data directory.
 	copies bool
-	// follows: it reads a file through a link, so that it gets the rights of the server's account.
+	// followsLinks means it follows symlinks, so it runs as the server's user.
 	follows bool
 }
 
-// changeLimit bounds changes of single files, copyLimit a copy of all data.
 const (
 	changeLimit = 30 * time.Second
 	copyLimit   = 12 * time.Hour
@@ -37,8 +35,8 @@ const (
 
 const grastateFile = "grastate.dat"
 
-// MarkSafe sets safe_to_bootstrap to 1. sed writes a new file beside the old one,
-// gives it the same owner and mode, and renames it: there is never half of one.
+// MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner and mode, then
+// renames it.
 func (d *Data) MarkSafe() Change {
 	return Change{
 		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", path.Join(d.Dir, grastateFile)},
@@ -46,8 +44,7 @@ func (d *Data) MarkSafe() Change {
 	}
 }
 
-// ForgetState renames grastate.dat, so that the next start gets an SST; the stamp
-// becomes a part of its new name.
+// MoveStateAside appends stamp to the name of grastate.dat, so that the next start gets an SST.
 func (d *Data) ForgetState(stamp string) Change {
 	aside := path.Join(d.Dir, grastateFile+".galeratop-"+stamp)
 	return Change{
@@ -56,16 +53,14 @@ func (d *Data) ForgetState(stamp string) Change {
 	}
 }
 
-// StayForgotten is ForgetState for a node that has no grastate.dat any more.
+// RemoveState stands in for MoveStateAside when grastate.dat is already gone.
 func (d *Data) StayForgotten() Change {
 	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, grastateFile)}, dir: d.Dir, limit: changeLimit}
 }
 
-// ForgetPast removes what else a node knows of the group, before it gets an SST: its last
-// view, from which it might go on alone, and the provider's cache of write-sets. That would
-// stay through an SST of the same history: a node that was ahead of the group would keep
-// what it wrote apart in the place of the group's write-sets, and fail to join, or hand it
-// on by IST. There is no command where the cache is at an odd place.
+// RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
+// own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
+// either fail to join or pass them on by IST. The change is empty if the gcache path is unsafe.
 func (d *Data) ForgetPast(providerOptions string) Change {
 	name, _ := model.ProviderOption(providerOptions, "gcache.name")
 	dir, _ := model.ProviderOption(providerOptions, "gcache.dir")
@@ -79,8 +74,8 @@ func (d *Data) ForgetPast(providerOptions string) Change {
 	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), file}, dir: d.Dir, limit: changeLimit}
 }
 
-// Abandon removes the files without which InnoDB and Aria begin again. Half a copy, or what a
-// crash tore, keeps the server from starting at all, also from starting to receive a whole one.
+// RemoveEngineFiles removes the system files of InnoDB and Aria. If a partial copy or a crash damaged them, the server
+// cannot even start to receive an SST.
 func (d *Data) Abandon() Change {
 	argv := make([]string, 0, 3+len(engineFiles))
 	argv = append(argv, "rm", "-f", "--")
@@ -97,18 +92,17 @@ const (
 	viewFile  = "gvwstate.dat"
 )
 
-// CopyTo is the path of a copy with a stamp in its name.
+// CopyPath returns where Copy puts the data.
 func (d *Data) CopyTo(stamp string) string { return d.Dir + ".galeratop-" + stamp }
 
-// Copy makes a copy of all data beside it, with the same owners and modes.
+// Copy copies the data to a sibling directory, preserving owners and modes.
 func (d *Data) Copy(stamp string) Change {
 	to := d.CopyTo(stamp)
 	return Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, makes: to, limit: copyLimit, copies: true}
 }
 
-// Clearable are the files in the data directory that keep the next start from joining:
-// leftovers of state transfers, but for the directory that the next one removes by itself,
-// and a last view from which the node would go on alone.
+// Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
+// that the next transfer removes itself, and a saved view that would make the node Primary on its own.
 func (s *State) Clearable() []string {
 	out := clearable(s.Leftovers.Value)
 	if s.Restores() {
@@ -117,12 +111,12 @@ func (s *State) Clearable() []string {
 	return out
 }
 
-// clearable are those of the names that may be removed, and nothing else ever is.
+// clearable filters names against the only files that may ever be cleared.
 func clearable(names []string) []string {
 	return slices.DeleteFunc(append(slices.Clone(leftovers), viewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
 }
 
-// Clear removes files that are in the way of the next start.
+// Clear removes files that block the next start.
 func (d *Data) Clear(names []string) Change {
 	c := Change{dir: d.Dir, limit: changeLimit, files: clearable(names)}
 	for _, name := range c.files {
@@ -137,13 +131,12 @@ func (d *Data) Clear(names []string) Change {
 // Files are the names in the data directory that the command changes or takes away.
 func (c *Change) Files() []string { return c.files }
 
-// Line is the command as a person would type it.
+// Line returns the command as a user would type it.
 func (c *Change) Line() string { return Line(c.Argv) }
 
-// Apply makes a change. Just before, all that it rests on is looked up again: the
-// server is proven stopped, no transfer runs, the directory is the one that was
-// meant and looks like a server's data, the files are regular ones, and what is to
-// be made does not exist. An *Error without Begun has changed nothing.
+// Apply makes the change after rechecking that the server is stopped, no transfer is running, the directory is the
+// planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
+// without Begun, nothing has changed.
 func (c *Change) Apply(ctx context.Context, w Way, name string, facts Facts, line func(string)) error {
 	r := &reader{ctx: ctx, way: w, host: name, facts: facts}
 	if why, err := c.unsafe(r); err != nil {
@@ -164,8 +157,7 @@ func (c *Change) Apply(ctx context.Context, w Way, name string, facts Facts, lin
 	return nil
 }
 
-// unsafe says why the change must not be made; an error is for what cannot be
-// looked up.
+// checkSafe returns why the change must not be made, or an error if that cannot be checked.
 func (c *Change) unsafe(r *reader) (why string, err error) {
 	if why := oddDir(c.dir); why != "" {
 		return why, nil
@@ -196,13 +188,13 @@ func (c *Change) unsafe(r *reader) (why string, err error) {
 	return c.exists(r)
 }
 
-// wrongFiles says which file is not there, or is none that may be changed.
+// checkFiles returns a reason if a file is missing or must not be changed.
 func (c *Change) wrongFiles(r *reader) (why string, err error) {
 	names, err := r.names(c.dir)
 	if err != nil {
 		return "", err
 	}
-	// A file that is itself to be changed proves nothing about where it is.
+	// The files to be changed do not count as proof that this is a data directory.
 	if !slices.ContainsFunc(dataMarks, func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }) {
 		return c.dir + " does not look like a server's data: it has none of " + strings.Join(dataMarks, ", "), nil
 	}
@@ -221,14 +213,13 @@ func (c *Change) wrongFiles(r *reader) (why string, err error) {
 	return "", nil
 }
 
-// dataMarks are what servers keep in their data directories. One that was killed
-// early in an SST has only what its provider made.
+// These files identify a data directory. A server killed early in an SST has only the provider's.
 var (
 	databaseMarks = []string{"ibdata1", "mysql", "aria_log_control", "mysql.ibd"}
 	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
 )
 
-// exists says that what is to be made is there already.
+// checkTarget returns a reason if the path to create already exists.
 func (c *Change) exists(r *reader) (why string, err error) {
 	if c.makes == "" {
 		return "", nil
@@ -240,13 +231,12 @@ func (c *Change) exists(r *reader) (why string, err error) {
 	return "", err
 }
 
-// names lists a directory.
 func (r *reader) names(dir string) ([]string, error) {
 	text, err := r.run("ls", "-1A", dir)
 	return strings.Split(text, "\n"), err
 }
 
-// alike is an error unless the copy is like the data directory.
+// verifyCopy checks the copy's owner, mode and size against the original.
 func (c *Change) alike(r *reader) error {
 	bad := func(text string) error {
 		return &Error{Host: r.host, Kind: Failed, Command: c.Line(), Begun: true, Text: text + "; do not rely on the copy"}

@@ -59,7 +59,7 @@ func (d *disk) read(name string) string {
 
 func (d *disk) way() Way {
 	return Way{Prefix: []string{}, Through: func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
-		d.mutex.Lock() // Look asks several things at once
+		d.mutex.Lock() // Inspect runs commands concurrently
 		d.ran = append(d.ran, Line(argv))
 		d.mutex.Unlock()
 		switch argv[0] {
@@ -191,7 +191,7 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 	if err := d.apply(copied); err == nil || !strings.Contains(err.Error(), "exists already") {
 		t.Error(err)
 	}
-	// A copy that lacks something is no copy.
+	// An incomplete copy is rejected.
 	if err := os.Remove(filepath.Join(data.CopyTo("now"), "ibdata1")); err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
 		change func(d *disk) Change
 		reason string
 	}{
-		// No process has a number that high: the host that the test runs on tells where they are.
+		// PIDs are looked up in the real /proc, so use one that cannot exist.
 		"a server runs on it": {func(d *disk) { d.processes += "4194305 S mariadbd\n" }, mark, "not known whether the server is stopped"},
 		"a transfer runs":     {func(d *disk) { d.processes += "4194305 S wsrep_sst_rsync\n" }, mark, "a state transfer script is running, as process 4194305"},
 		"hidden processes":    {func(d *disk) { d.processes = "4194305 S bash\n" }, mark, "the processes of other users are hidden"},

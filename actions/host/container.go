@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// A server in a container usually writes its error log to the standard error, which the runtime keeps: also while the
-// container is stopped, when no command can be run in it.
+// A server in a container usually logs to stderr. The runtime keeps that output even while the container is stopped and
+// cannot run commands.
 
-// execValues are the options of docker exec that take the next word.
+// execValues lists the options of docker exec that take a value.
 var execValues = []string{"-u", "--user", "-e", "--env", "--env-file", "-w", "--workdir", "--detach-keys"}
 
-// container splits a way into a container into the way to its runtime and the words that name it there; none for
-// other ways.
+// container splits the prefix into a transport to the runtime and the arguments that name the container. target is
+// empty if there is no container.
 func (w Way) container() (runtime Way, target []string) {
 	at := slices.Index(w.Prefix, "exec")
 	runs := func(programs ...string) bool {
@@ -42,13 +42,13 @@ func (w Way) container() (runtime Way, target []string) {
 	return Way{Prefix: w.Prefix[:max(at, 0)], Through: w.Through}, target
 }
 
-// Contained reports whether the way leads into a container.
+// InContainer reports whether commands run inside a container.
 func (w Way) Contained() bool {
 	_, target := w.container()
 	return len(target) > 0
 }
 
-// containerLog is the end of what the node's container has printed; nil where there is no container, or no answer.
+// containerLog returns the tail of the container's output, or nil if unavailable.
 func (r *reader) containerLog() *History {
 	runtime, target := r.way.container()
 	if len(target) == 0 || badName(r.host) != "" {
@@ -69,7 +69,7 @@ func (r *reader) containerLog() *History {
 		if out.Cut {
 			continue // the newest lines are missing
 		}
-		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the zone of the usual images
+		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the default in common images
 		h.Cut = strings.Count(h.Text, "\n") >= lines
 		if zone, err := r.run("date", "+%z"); err == nil {
 			if told, err := historyOf("", zone); err == nil {

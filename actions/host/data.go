@@ -9,23 +9,21 @@ import (
 	"strings"
 )
 
-// Data is the data directory as something to copy, or to change files in.
+// Data describes the data directory for copying it or changing its files.
 type Data struct {
 	Dir   string `json:"dir"`   // without symbolic links
 	Owner string `json:"owner"` // user, group and mode: "mysql:mysql 755"
-	// Size is what its files take on the disk, in bytes; -1 where nobody counted them
-	// in time.
+	// Size is the disk usage in bytes; -1 if du failed or timed out.
 	Size int64 `json:"size"`
-	// Beside is the file system of the directory that it is in, where a copy goes.
+	// ParentDisk is the file system of the parent directory, where a copy goes.
 	Beside Disk `json:"beside"`
-	// Outside are links in it that lead out of it: a copy would lack what is there.
+	// Outside lists links to data elsewhere, which a copy would miss.
 	Outside []string `json:"outside,omitempty"`
 }
 
-// Parent is the directory that it is in.
+// Parent returns the parent directory.
 func (d *Data) Parent() string { return path.Dir(d.Dir) }
 
-// data looks at the data directory itself.
 func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if !dir.Known() {
 		return unknown[Data](dir.Unknown)
@@ -61,7 +59,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	return known(d)
 }
 
-// owner is the user, the group and the mode of a path.
+// owner returns the user, group and mode of a path.
 func (r *reader) owner(at string) (string, error) {
 	text, err := r.run("stat", "-c", "%U:%G %a", at)
 	return strings.TrimSpace(text), err
@@ -73,7 +71,7 @@ func (r *reader) outside(dir string) ([]string, error) {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }), err
 }
 
-// size is what the files of a directory take, in bytes.
+// size returns a directory's disk usage in bytes.
 func (r *reader) size(dir string) (int64, error) {
 	text, err := r.walk("du", "-sk", dir)
 	if err != nil {
@@ -84,7 +82,7 @@ func (r *reader) size(dir string) (int64, error) {
 	return kib << 10, err
 }
 
-// DataSize is how many bytes the data directory of a node takes, with all that is in it.
+// DataSize returns the disk usage of a node's data directory in bytes.
 func DataSize(ctx context.Context, w Way, name string, facts Facts) Part[int64] {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
 	var options Part[Options]
@@ -98,7 +96,7 @@ func DataSize(ctx context.Context, w Way, name string, facts Facts) Part[int64] 
 	return SizeOf(ctx, w, name, dir.Value.Path)
 }
 
-// dirForm are the paths that become arguments of commands which change something.
+// dirForm matches the paths allowed in commands that change files.
 var dirForm = regexp.MustCompile(`^(/[A-Za-z0-9_+@][A-Za-z0-9._+@-]*){2,}$`)
 
 // systemDirs are never a data directory, whatever an option says.
@@ -107,7 +105,7 @@ var systemDirs = []string{
 	"/usr", "/usr/bin", "/usr/lib", "/usr/local", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/run", "/var/spool", "/var/tmp",
 }
 
-// oddDir says why nothing is changed in a directory, "" if it may be one with data.
+// unsafeDir returns why nothing may be changed in dir, or "".
 func oddDir(dir string) string {
 	switch {
 	case !dirForm.MatchString(dir) || path.Clean(dir) != dir:

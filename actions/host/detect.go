@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Detect finds out what starts and stops the server on a host. A configured
-// command needs nothing of that; an error is for the others.
+// Detect finds the init system and unit of the server. Configured commands remain usable even if it returns an error.
 func Detect(ctx context.Context, w Way, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
 	s := &Service{Flavour: flavour, Own: own}
 	argv := append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,ActiveState", firstUnit}, units[flavour]...)
@@ -24,7 +23,7 @@ func Detect(ctx context.Context, w Way, name string, flavour model.Flavour, own 
 	if !errors.As(err, &e) || e.Kind != Missing && e.Kind != Failed {
 		return s, err
 	}
-	// No systemd, or one that is installed and was not booted with.
+	// systemd is not installed, or not running.
 	out, err = w.Run(ctx, name, Command{Argv: []string{"ls", "-1", "/etc/init.d"}})
 	if err != nil && (!errors.As(err, &e) || e.Kind != Failed && e.Kind != Missing) {
 		return s, err
@@ -42,8 +41,7 @@ func Detect(ctx context.Context, w Way, name string, flavour model.Flavour, own 
 	return s, nil
 }
 
-// readUnits reads systemctl show: a block of KEY=VALUE for each unit. Aliases give
-// the unit behind them.
+// readUnits parses systemctl show: one KEY=VALUE block per unit, with aliases resolved.
 func (s *Service) readUnits(text string) {
 	for block := range strings.SplitSeq(text, "\n\n") {
 		is := map[string]string{}

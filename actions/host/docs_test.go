@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// sudoersText is the file that the documentation gives.
+// sudoersText returns the documented sudoers file.
 func sudoersText(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile("../../docs/host-commands.md")
@@ -25,7 +25,7 @@ func sudoersText(t *testing.T) string {
 	return block
 }
 
-// sudoers are its rules: an account, a program and its arguments each.
+// sudoers returns the documented rules as "user program arguments".
 func sudoers(t *testing.T) []string {
 	t.Helper()
 	block := sudoersText(t)
@@ -62,7 +62,7 @@ func covers(rule, command string) bool {
 	return regexp.MustCompile("^" + regexp.QuoteMeta(before) + pattern).MatchString(command)
 }
 
-// commandsOfARun are all commands that are run on a host, each behind the account that runs it.
+// commandsOfARun returns every command run on a host, prefixed with its user.
 func commandsOfARun(t *testing.T) []string {
 	t.Helper()
 	log := t.TempDir() + "/commands"

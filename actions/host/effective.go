@@ -9,38 +9,31 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Effective are the options as the server itself understands them: after its option
-// files, groups and includes, abbreviated names written out, defaults filled in.
+// Effective holds the options as the server resolves them, with groups, includes, abbreviations and defaults applied.
 type Effective struct {
 	Values map[string]string `json:"values"` // by name with underscores; only those of effectiveNames
-	// Unclear are options that decide whether a node founds, joins or stays alone, and
-	// of which the server printed nothing, or what cannot be read with certainty: all
-	// that it printed. They are not in Values.
+	// Unclear holds the raw output for critical options that were missing or ambiguous. They are not in Values.
 	Unclear map[string][]string `json:"unclear,omitempty"`
-	// Faults are the server's own words on what keeps it from starting with these
-	// options; none if it takes them.
+	// Faults lists the server's errors if it rejects these options.
 	Faults []string `json:"faults,omitempty"`
 	Source string   `json:"source"` // the command that printed them
 }
 
-// effectiveNames are the options that are kept; there are passwords among others.
+// effectiveNames lists the options to keep; others may contain passwords.
 var effectiveNames = []string{
 	"binlog_format", "innodb_log_file_size", "log_error", "port", "wsrep_cluster_address", "wsrep_cluster_name", "wsrep_data_home_dir",
 	"wsrep_new_cluster", "wsrep_node_address", "wsrep_node_incoming_address", "wsrep_node_name", "wsrep_on",
 	"wsrep_provider", "wsrep_provider_options", "wsrep_sst_donor", "wsrep_sst_method",
 }
 
-// noDataDir is a data directory that cannot exist. The server is kept from the real
-// one while it prints its options: it would open the log of Aria there, which a
-// running server holds.
+// noDataDir is a data directory that cannot exist. Given the real one, --help would open the Aria log, which a running
+// server holds.
 const noDataDir = "--datadir=/dev/null/none"
 
-// IsNoDataDir reports whether a directory that the server printed is only the one which
-// it was given while it did.
+// IsNoDataDir reports whether a printed path derives from the dummy data directory that ReadEffective passes.
 func IsNoDataDir(dir string) bool { return strings.HasPrefix(dir, "/dev/null/") }
 
-// printers make the server check and print its options, by flavour. The second
-// one, where there is one, only checks them.
+// printers lists the commands that check and print the options, by flavour. The first that exists is used.
 var printers = map[model.Flavour][][]string{
 	model.FlavourMariaDB: {{"mariadbd", "{defaults}", "{arguments}", noDataDir, "--help", "--verbose"}, {"mysqld", "{defaults}", "{arguments}", noDataDir, "--help", "--verbose"}},
 	model.FlavourPXC:     mysqlPrinters,
@@ -52,8 +45,7 @@ var mysqlPrinters = [][]string{{"mysqld", "{defaults}", "{arguments}", noDataDir
 // mysqlCheck lets MySQL 8 check more than --help does.
 var mysqlCheck = []string{"mysqld", "{defaults}", "{arguments}", "--validate-config"}
 
-// ReadEffective asks the server's program what it makes of its options. Nothing is
-// started, and the data directory is not touched.
+// ReadEffective asks the server binary for its options, without starting it or touching the data directory.
 func ReadEffective(ctx context.Context, w Way, name string, facts Facts) Part[Effective] {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
 	var last error = &Error{Host: name, Kind: NoWay, Text: "the server type is not known"}
@@ -86,8 +78,7 @@ func ReadEffective(ctx context.Context, w Way, name string, facts Facts) Part[Ef
 	return because[Effective](last)
 }
 
-// validate asks MySQL 8 for a check of its options; releases without one say
-// nothing.
+// validate returns the errors from MySQL 8's --validate-config.
 func (r *reader) validate() []string {
 	out, err := r.way.Run(r.ctx, r.host, Command{Argv: withDefaults(mysqlCheck, &r.facts)})
 	if kindOf(err) != Failed || out == nil {
@@ -122,10 +113,10 @@ func parseEffective(text string) map[string][]string {
 	return values
 }
 
-// valueLimit is for values that are read on; wsrep_provider_options are long.
+// valueLimit applies to values that are parsed further; wsrep_provider_options is long.
 const valueLimit = 8000
 
-// faults are the errors among what a server prints.
+// faults extracts the errors from a server's output.
 func faults(text string) []string {
 	var marked, plain []string
 	for line := range strings.Lines(text) {
@@ -145,7 +136,7 @@ func faults(text string) []string {
 	return plain
 }
 
-// SizeOf is how many bytes a directory holds, as du counts them.
+// SizeOf returns a directory's size in bytes, according to du.
 func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
 	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
 	if err != nil {
@@ -162,7 +153,7 @@ func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
 	return known(size.V << 10)
 }
 
-// Entries are the names in a directory on a host.
+// Entries lists a directory on a host.
 func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
 	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
 	if err != nil {
@@ -171,7 +162,7 @@ func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
 	return known(strings.FieldsFunc(string(out.Stdout), func(r rune) bool { return r == '\n' }))
 }
 
-// Exists tells whether there is a file on a host.
+// Exists reports whether a file exists on a host.
 func Exists(ctx context.Context, w Way, name, path string) Part[bool] {
 	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {

@@ -45,8 +45,7 @@ func TestTheServersTableOfOptionsIsRead(t *testing.T) {
 	}
 }
 
-// What a server prints of an option that decides is taken for its value only if it can
-// be nothing else.
+// A critical option's value is accepted only if it is unambiguous.
 func TestAnOptionThatCannotBeReadWithCertaintyIsUnclear(t *testing.T) {
 	const address, library = "wsrep-cluster-address                                        gcomm://a, b\n", "wsrep-provider                                               /usr/lib/galera/libgalera_smm.so\n"
 	for name, c := range map[string]struct{ old, with, unclear string }{
@@ -89,8 +88,7 @@ func TestTheServersFaultsAreItsErrors(t *testing.T) {
 	}
 }
 
-// The server's own table and my_print_defaults read the same files alike: both are
-// relied on.
+// Both --help and my_print_defaults are relied on, so they must agree.
 func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 	if missing := cluster.Missing(); missing != nil {
 		if os.Getenv("GALERATOP_LAB") != "" {
@@ -121,7 +119,7 @@ func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 	}
 }
 
-// randomFiles writes option files that the server takes.
+// randomFiles writes random valid option files.
 func randomFiles(t *testing.T, random *rand.Rand) string {
 	t.Helper()
 	dir := t.TempDir()

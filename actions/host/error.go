@@ -13,33 +13,32 @@ type Kind string
 const (
 	NoWay   Kind = "no way"   // host_command is not set
 	BadName Kind = "bad name" // a host or an argument that cannot be passed on safely
-	Missing Kind = "missing"  // the program does not exist, here or there
+	Missing Kind = "missing"  // the program does not exist, locally or remotely
 	Reach   Kind = "reach"    // the host cannot be reached, or refuses the login
-	Denied  Kind = "denied"   // the host lets in, but refuses the command
+	Denied  Kind = "denied"   // the login worked, but the command was refused
 	Failed  Kind = "failed"   // the command ran and reported failure
 	TimeOut Kind = "timeout"  // it did not end in time
-	Asleep  Kind = "asleep"   // the container is there and does not run, so nothing runs in it
+	Asleep  Kind = "asleep"   // the container exists but is not running
 	Broken  Kind = "broken"   // the server cannot read its data
 	Hinders Kind = "hinders"  // something keeps the server from starting: see Cause
 )
 
-// Error is what went wrong on one host, in one line for people.
+// Error describes a failure on one host in a single line.
 type Error struct {
 	Host    string
 	Kind    Kind
-	Command string // as a person would type it; "" when there was none
+	Command string // as a user would type it; may be empty
 	Exit    int    // the exit code of Failed
 	Limit   time.Duration
 	Text    string // the last line that the command printed, or what is wrong
-	Cause   Cause  // of Hinders
-	// Remains: the command may still be running there, since nothing could end it.
+	Cause   Cause  // for StartBlocked
+	// MayStillRun means the command could not be terminated.
 	Remains bool
-	// Begun: the command may have run, and done a part or all of what it does.
+	// Begun means the command may have run, partly or fully.
 	Begun bool
 }
 
-// OutOfReach reports whether a command failed since the host does not answer, so that
-// others will as well.
+// IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
 func OutOfReach(err error) bool { return kindOf(err) == Reach || kindOf(err) == TimeOut }
 
 func (e *Error) Error() string {
@@ -83,16 +82,15 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s on %s failed with exit code %d%s", e.Command, where, e.Exit, tail)
 }
 
-// A sign is a text in what a command printed that tells what went wrong.
+// A sign is a fragment of output that identifies a failure.
 type sign struct {
 	text string // in lower case
-	kind Kind   // "" for the one that the list is about
+	kind Kind   // "" for the list's default
 	hint string // what to do
-	ran  bool   // the command itself said it, so that it may have done something before
+	ran  bool   // printed by the command itself, so it may have had an effect
 }
 
-// reachSigns are how ssh, docker and kubectl say that they did not get there. Only
-// the first that fits counts.
+// reachSigns are ssh's connection errors. The first match wins.
 var reachSigns = []sign{
 	{text: "remote host identification has changed", hint: "find out why the host's key has changed; until then, you cannot know who answers there"},
 	{text: "host key verification failed", hint: "log in once by hand with ssh and compare the host's key"},
@@ -108,8 +106,7 @@ var reachSigns = []sign{
 	{text: "bad configuration option"},
 }
 
-// containerSigns are the same for runtimes, which have no exit code of their own
-// for it.
+// containerSigns are the connection errors of container runtimes, which have no exit code for them.
 var containerSigns = []sign{
 	{text: "no such container"},
 	{text: "cannot connect to the docker daemon"},

@@ -10,18 +10,17 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Failure is why the newest start of a stopped server failed, in its own words. Without a text, none is known to have
-// failed.
+// Failure is the error from a stopped server's last start. Text is empty if no failure is known.
 type Failure struct {
-	At    string `json:"at,omitempty"` // in the time of its log
+	At    string `json:"at,omitempty"` // in the log's time zone
 	Text  string `json:"text,omitempty"`
 	Cause Cause  `json:"cause,omitempty"`
 }
 
-// Cause is the kind of trouble behind an error of a server.
+// Cause classifies a server's startup error.
 type Cause string
 
-// The causes that are told apart.
+// The recognised causes.
 const (
 	CauseOwner   Cause = "owner"   // it may not read or write its files
 	CauseOptions Cause = "options" // it refuses an option
@@ -35,7 +34,7 @@ const (
 	CauseAlone   Cause = "alone"   // it found no member of its cluster
 )
 
-// causes are the words by which errors tell them. What hinders a server makes its data look broken, and comes first.
+// causes maps error fragments to causes. Environment problems come first, because they also make the data look corrupt.
 var causes = []struct {
 	cause Cause
 	words []string
@@ -56,7 +55,6 @@ var causes = []struct {
 	{CauseAlone, []string{"failed to reach primary view"}},
 }
 
-// causeOf is the cause that a text tells; known is false where it tells none.
 func causeOf(text string) (c Cause, known bool) {
 	for i := range causes {
 		if slices.ContainsFunc(causes[i].words, func(words string) bool { return strings.Contains(text, words) }) {
@@ -68,16 +66,16 @@ func causeOf(text string) (c Cause, known bool) {
 
 var (
 	stampForm = regexp.MustCompile(`\d{4}-\d\d-\d\d[ T]+\d{1,2}:\d\d:\d\d`)
-	// labelForm is what MySQL puts before the words: [MY-010119] [Server].
+	// labelForm matches MySQL's message prefix: [MY-010119] [Server].
 	labelForm = regexp.MustCompile(`^(\[[\w-]+\] )+`)
 )
 
-// failureIn finds the newest start in a log, and its first error that tells a cause, if it failed. last is when
-// the server wrote its last line.
+// failureIn returns the error of the newest start in a log, if it failed, preferring the first with a known cause. last
+// is the log's final timestamp.
 func failureIn(lines []string) (f Failure, last string) {
 	var first Failure
 	for _, line := range lines {
-		if all := stampForm.FindAllString(line, -1); len(all) > 0 { // the server's own, behind the journal's
+		if all := stampForm.FindAllString(line, -1); len(all) > 0 { // the server's timestamp follows the journal's
 			last = strings.Replace(all[len(all)-1], "T", " ", 1)
 		}
 		_, text, wrong := strings.Cut(line, "[ERROR] ")
@@ -100,8 +98,8 @@ func failureIn(lines []string) (f Failure, last string) {
 	return f, last
 }
 
-// failure reads why a stopped server did not start. What runs before it, to find its position, writes to the journal
-// of its unit, whatever the server's own log is.
+// failure reads why a stopped server did not start. The position recovery that precedes a start logs to the unit's
+// journal, regardless of log_error.
 func (r *reader) failure(s *State) Part[Failure] {
 	if !s.Server.Known() || s.Server.Value.Running || !s.Log.Known() {
 		return Part[Failure]{}
@@ -113,7 +111,7 @@ func (r *reader) failure(s *State) Part[Failure] {
 	}
 	text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", strconv.Itoa(logLines), "-u", unit)
 	if err != nil {
-		return known(f) // no systemd, or not for this account
+		return known(f) // no systemd, or no permission
 	}
 	if before, _ := failureIn(strings.Split(text, "\n")); before.Text != "" && before.At >= last {
 		return known(before)

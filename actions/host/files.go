@@ -7,18 +7,16 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Written is all that a server's option files set, secrets left out: what the next
-// start reads, whatever runs now.
+// FileOptions holds everything the option files set, except secrets. It applies to the next start and may differ from
+// the running values.
 type Written struct {
-	// Values are by name with underscores; the last of several counts, as for the
-	// server.
+	// Values is keyed by name with underscores. As in the server, the last duplicate wins.
 	Values map[string]string `json:"values"`
 	Source string            `json:"source"` // the command that read them
 }
 
-// ReadWritten reads the option files through the server's own reader, which knows
-// the groups, the includes and their order. Arguments of the service unit are not
-// in them.
+// ReadFileOptions reads the option files with the server's own tools, which handle groups, includes and their order.
+// The service unit's arguments are not included.
 func ReadWritten(ctx context.Context, w Way, name string, facts Facts) Part[Written] {
 	readers := optionReaders[facts.Flavour]
 	if readers == nil {
@@ -41,7 +39,7 @@ func ReadWritten(ctx context.Context, w Way, name string, facts Facts) Part[Writ
 	return because[Written](last)
 }
 
-// ParseWritten reads what my_print_defaults prints, or mariadbd --print-defaults.
+// ParseFileOptions parses the output of my_print_defaults or mariadbd --print-defaults.
 func ParseWritten(text string) map[string]string {
 	values := map[string]string{}
 	eachOption(text, func(name, value string) {
@@ -52,7 +50,6 @@ func ParseWritten(text string) map[string]string {
 	return values
 }
 
-// secretOption reports whether an option's value may not be kept.
 func secretOption(name string) bool {
 	return name == "wsrep_sst_auth" || strings.HasSuffix(name, "password") || strings.Contains(name, "keyring") || strings.Contains(name, "_key_data")
 }

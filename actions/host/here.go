@@ -9,8 +9,7 @@ import (
 	"strings"
 )
 
-// here reports whether a host is the one that this runs on: by its name, or by one
-// of its addresses.
+// isLocalHost reports whether name is this machine's name or resolves to one of its addresses.
 func here(ctx context.Context, name string) bool {
 	if name == "" || name == "localhost" {
 		return true
@@ -38,7 +37,7 @@ func firstLabel(name string) string {
 	return label
 }
 
-// Ours reports whether an interface of this host has the address.
+// IsLocalAddress reports whether an interface of this host has the address.
 func Ours(address string) bool {
 	ip, err := netip.ParseAddr(address)
 	if err != nil {

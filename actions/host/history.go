@@ -10,17 +10,16 @@ import (
 	"time"
 )
 
-// History is what a node's error logs tell of its data: the lines about its views, its
-// transfers and its end, of the newest log and of some that were rotated away.
+// History holds lines from a node's error logs. ReadHistory keeps those about views, transfers and shutdowns, from the
+// current and a few rotated logs.
 type History struct {
 	Text string
-	Zone *time.Location // of the stamps without one
-	Cut  bool           // there were lines before these
+	Zone *time.Location // for timestamps without a zone
+	Cut  bool           // earlier lines were dropped
 }
 
-// historyScript reads logs on the host, so that only the lines that count travel. It
-// takes the file, or the unit whose journal to read. What it reads is bounded: a log
-// may have grown for years.
+// historyScript filters a log file or a unit's journal on the host, to transfer only relevant lines. Its input is
+// bounded, since a log may have grown for years.
 const historyScript = `date +%z
 [ "$1" = journal ] || { [ ! -e "$2" ] && ls -- "$2"[.-]* >/dev/null 2>&1; } || tail -c 1 -- "$2" >/dev/null || exit 1
 if [ "$1" = journal ]; then journalctl --no-pager -o cat -n 300000 -u "$2"
@@ -28,7 +27,7 @@ else ls -1tr -- "$2" "$2"[.-]* 2>/dev/null | tail -n 4 | while IFS= read -r f; d
 case $f in *.gz) gzip -dc -- "$f" | tail -c 67108864;; *.xz|*.bz2|*.zst) ;; *) tail -c 67108864 -- "$f";; esac; done
 fi | LC_ALL=C grep -aE "$3" | tail -c 900000`
 
-// historyLines are what is looked for. The members of a view stand in lines of their own.
+// historyLines matches the relevant lines. Each member of a view is on its own line.
 const historyLines = `WSREP[]:]+ ={9}|View:|Recovered view from SST|^ +(id|status|own_index|members)|[[:space:]][0-9]+: [0-9a-f]{8}-[0-9a-f]{4}-|` +
 	` as process |Setting GCS initial position|Local state: |requested state transfer from|SST received: |Receiving IST: |` +
 	`Reversing history|conflicting prims|Inconsistent by consensus|inconsistent with group`
@@ -66,8 +65,7 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 		zone, rest, _ = strings.Cut(text, "\n")
 	}
 	if refused := kindOf(err); noShell || refused == BadName || refused == Denied {
-		// A prefix that may hand its words to a shell gets plain ones, and sudoers need not
-		// allow one: then it is the end of the log, as it is.
+		// Unknown prefixes only get plain arguments, and sudoers may forbid a shell. Fall back to the unfiltered tail.
 		r.dead = nil
 		if refused == Denied {
 			shellless.Store(r.host, true) // each refusal is a line in someone's security log
@@ -80,7 +78,7 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 	return historyOf(rest, zone)
 }
 
-// ReadLog reads the end of the log of the node's server, up to 900,000 bytes, with every line.
+// ReadLog returns up to the last 900,000 bytes of the server's log, unfiltered.
 func ReadLog(ctx context.Context, w Way, name string, facts Facts) (*History, error) {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
 	return r.readLog(r.logEnd)
@@ -111,13 +109,13 @@ func historyOf(text, zone string) (*History, error) {
 	return &History{text, at.Location(), cut}, nil
 }
 
-// What is read of the end of a log: bytes of a file, or lines of the journal.
+// The size of a log tail: bytes for a file, lines for the journal.
 const (
 	endBytes = 900000
 	endLines = 6000
 )
 
-// shellless are the hosts that let no shell read the log.
+// shellless remembers the hosts that refused to run a shell.
 var shellless sync.Map
 
 func plainTail(kind, source string) []string {
@@ -127,7 +125,7 @@ func plainTail(kind, source string) []string {
 	return []string{"tail", "-c", strconv.Itoa(endBytes), source}
 }
 
-// logSource is where the server writes its log: a file, or the journal of a unit.
+// logSource returns the file or the unit's journal that the server logs to.
 func (r *reader) logSource() (kind, source string, err error) {
 	file := r.facts.LogError
 	if file == "" || !path.IsAbs(file) && file != "stderr" && r.facts.DataDir == "" {
@@ -153,8 +151,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 	return "file", file, nil
 }
 
-// errorLogOf is the file that options name; a name without an extension gets the
-// server's.
+// errorLogOf returns log_error, adding .err as the server does if it has no extension.
 func errorLogOf(options map[string]string) string {
 	file := options["log_error"]
 	if file != "" && path.Ext(file) == "" {

@@ -13,7 +13,7 @@ const viewLines = "View:\n  id: 11111111-1111-1111-1111-111111111111:%\n  status
 
 func TestTheHistoryOfANodeIsReadFromItsLogsAndThoseRotatedAway(t *testing.T) {
 	dir := t.TempDir()
-	file := filepath.Join(dir, "error log.err") // a blank must not make two of it
+	file := filepath.Join(dir, "error log.err") // the space must not split the name
 	write := func(name, text string, age time.Duration) {
 		t.Helper()
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {

@@ -18,11 +18,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// labService is the first argument of this program in the place of systemctl.
+// labService, as first argument, makes the test binary stand in for systemctl.
 const labService = "lab-service"
 
-// askLab asks the test that owns the cluster to start or stop a node, prints what
-// it says, and ends as it ended: what systemctl does with systemd.
+// askLab asks the test that owns the cluster to start or stop a node, and relays its output and exit code.
 func askLab(args []string) int {
 	conn, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(context.Background(), "unix", args[0])
 	if err != nil {
@@ -100,8 +99,7 @@ func factsOf(n *cluster.Node) Facts {
 	return Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile}
 }
 
-// see looks until the server is known to run or not: other tests start and stop
-// servers beside it.
+// inspectNode retries until the process state is known, since other tests start and stop servers on this host.
 func see(t *testing.T, way Way, n *cluster.Node) *State {
 	t.Helper()
 	for range 30 {
@@ -199,7 +197,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 		t.Fatal(err)
 	}
 	n.Crash()
-	// Over a real ssh, as it is done in earnest.
+	// Over real ssh, as in production.
 	way := startSSHD(t).good()
 	for i, word := range way.Prefix {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", loopback)
@@ -283,7 +281,7 @@ func hostBootstrap(t *testing.T, c *cluster.Cluster, service *Service) {
 	if s := see(t, local, first); !s.Grastate.Value.SafeToBootstrap || !s.Grastate.Value.Exact() {
 		t.Errorf("%+v", s.Grastate)
 	}
-	// What the server refuses is reported, with its words.
+	// The server's refusal is reported.
 	_, err := service.Do(t.Context(), local, ip(second), Bootstrap, factsOf(second), nil)
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != Failed || !e.Begun {

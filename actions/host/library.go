@@ -7,13 +7,11 @@ import (
 	"github.com/galeratop/galeratop/galera"
 )
 
-// libraryMark is how the Galera library keeps what it says as
-// wsrep_provider_version, version and revision in one piece. What is in the file
-// counts: packages do not tell when wsrep_provider leads elsewhere.
+// libraryMark matches the wsrep_provider_version string inside the Galera library. The package version will not do,
+// since wsrep_provider may point elsewhere.
 const libraryMark = `[0-9]+\.[0-9]+\([0-9A-Za-z]+\)`
 
-// library is the Galera library that the next start loads; the server is not
-// started for it.
+// library reads the version of the Galera library that the next start loads.
 func (r *reader) library(options Part[Options]) Part[galera.Library] {
 	file := r.facts.Provider
 	if value := options.Value.Values["wsrep_provider"]; value != "" {

@@ -19,7 +19,7 @@ func TestALibraryThatDoesNotTellItsVersionIsUnknown(t *testing.T) {
 			t.Errorf("%s: %q %v", instead, s.Library.Unknown, err)
 		}
 	}
-	// Without a search that the way can carry, nothing else is given up.
+	// A transport that cannot pass the grep pattern remains usable for other commands.
 	r := reader{ctx: t.Context(), way: Way{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
 	if l := r.library(known(Options{})); !strings.Contains(l.Unknown, "is not safe") || r.gone() != nil {
 		t.Errorf("%q %v", l.Unknown, r.gone())

@@ -11,27 +11,25 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Facts are what is known of a node before its host is asked, from the last time
-// when its server answered. Empty fields are not known.
+// Facts holds what is known about a node before inspecting its host, mostly from its last sample. Empty fields are
+// unknown.
 type Facts struct {
 	Flavour      model.Flavour
 	DataDir      string // @@datadir
-	LogError     string // @@log_error; as the server says it, relative to DataDir
+	LogError     string // @@log_error; may be relative to DataDir
 	Provider     string // @@wsrep_provider
-	DefaultsFile string // where the server reads its options instead of the usual files
-	User         string // the operating system's user who runs the server; mysql if ""
-	Unit         string // the service unit that starts the server; the flavour's usual ones if ""
-	GroupSuffix  string // --defaults-group-suffix, by which instances on one host have options of their own
+	DefaultsFile string // --defaults-file
+	User         string // the OS user the server runs as; mysql if empty
+	Unit         string // the server's service unit; the flavour's defaults if empty
+	GroupSuffix  string // --defaults-group-suffix, for several instances on one host
 	// Arguments are other options on the server's command line.
 	Arguments []string
-	// ReadAs is the user with whose rights the server reads its option files, where this
-	// process may take them; "" for this process's own.
+	// ReadAs is the user to read the option files as; "" for the current one.
 	ReadAs string
-	// Counted is the data as it was found before, while something else is awaited: to walk
-	// through all its files again and again would take its server's disk away.
+	// CachedData is an earlier scan to reuse while polling. Rescanning every file would compete with the server for
+	// I/O.
 	Counted *Data
-	// Environ is this process's environment where it runs in that unit, as a command
-	// before the server's start does; nil elsewhere.
+	// Environ is this process's environment if it runs inside the unit, as in ExecStartPre; otherwise nil.
 	Environ []string
 }
 
@@ -43,24 +41,23 @@ type State struct {
 	DataDir Part[DataDir] `json:"data_dir"`
 
 	Server      Part[Server]       `json:"server"`      // the one on this data directory
-	Arbitrators Part[[]Arbitrator] `json:"arbitrators"` // garbd processes on this host, of whichever cluster
+	Arbitrators Part[[]Arbitrator] `json:"arbitrators"` // garbd processes of any cluster
 
 	Grastate Part[*Grastate] `json:"grastate"` // nil: there is no such file, which counts as safe to bootstrap
 	Gvwstate Part[*Gvwstate] `json:"gvwstate"` // nil: there is no such file, as after a graceful stop
 	// Empty says that the data directory has no database, as before the first SST.
 	Empty     bool           `json:"empty,omitempty"`
-	Leftovers Part[[]string] `json:"leftovers"` // what a state transfer leaves behind if it dies
+	Leftovers Part[[]string] `json:"leftovers"` // files left by a failed state transfer
 
-	Disk Part[Disk] `json:"disk"` // of the data
-	Data Part[Data] `json:"data"` // as something to copy or to change
+	Disk Part[Disk] `json:"disk"` // the data directory's file system
+	Data Part[Data] `json:"data"`
 	Log  Part[Log]  `json:"log"`
 	// Failed is why a stopped server did not start.
 	Failed Part[Failure] `json:"failed"`
 
 	Library Part[galera.Library] `json:"library"` // the Galera library that the next start loads
-	Unit    Part[Unit]           `json:"unit"`    // what the service manager gives to the server
-	// Founds is why the next ordinary start would found a cluster of its own; "" if
-	// nothing says so.
+	Unit    Part[Unit]           `json:"unit"`    // what the service manager passes to the server
+	// Bootstraps is why a normal start would bootstrap a new cluster; "" if it would not.
 	Founds Part[string] `json:"founds"`
 }
 
@@ -76,17 +73,14 @@ type Log struct {
 	Lines  []string `json:"lines"`  // printable, the newest last
 }
 
-// Look reads everything on a node's host. It changes nothing there, and touches
-// neither the server's data nor its locks. What cannot be read is unknown for the
-// reason it gives; the error is for a host that cannot be asked at all, all parts
-// being unknown then.
+// Inspect reads a node's state from its host, without changing anything or touching the server's locks. Unreadable
+// parts are marked unknown, with the reason. It returns an error only if the host cannot be queried at all.
 func Look(ctx context.Context, w Way, name string, facts Facts) (*State, error) {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
 	return r.look()
 }
 
-// Unread is the state of a host that could not be asked: all parts are unknown for
-// that reason.
+// UnknownState returns a state whose parts are all unknown for the given reason.
 func Unread(name string, why error) *State {
 	r := reader{ctx: context.Background(), host: name, dead: why}
 	s, _ := r.look()
@@ -97,8 +91,7 @@ func (r *reader) look() (*State, error) {
 	begin := time.Now()
 	s := &State{Host: r.host, Options: r.options()}
 	s.DataDir = r.dataDir(s.Options)
-	// Side by side, since most of the time goes into logging in; few enough for
-	// sshd, which turns away more than ten that log in at once.
+	// Logins dominate, so run in parallel, but stay below sshd's limit of ten concurrent logins.
 	var all sync.WaitGroup
 	for _, part := range []func(){
 		func() { s.Server, s.Arbitrators = r.processes(s.DataDir) },
@@ -116,16 +109,16 @@ func (r *reader) look() (*State, error) {
 	return s, r.gone()
 }
 
-// reader asks one host.
+// reader runs read-only commands on one host.
 type reader struct {
-	ctx   context.Context //nolint:containedctx // it lives as long as one Look
+	ctx   context.Context //nolint:containedctx // it lives as long as one inspection
 	way   Way
 	host  string
 	facts Facts
 
 	mutex    sync.Mutex
-	dead     error // why the host is not asked any more
-	answered bool  // a command has ended there
+	dead     error // once set, no more commands are tried
+	answered bool  // a command has completed
 }
 
 func (r *reader) gone() error {
@@ -140,8 +133,8 @@ func (r *reader) give(up error) {
 	r.dead = cmp.Or(r.dead, up)
 }
 
-// hangs reports whether a command ran out of time and none has ended on the host
-// before: a connection that is kept hangs with its host, and whatever is sent over it.
+// hangs reports whether every command so far has timed out. A persistent ssh connection hangs with its host, and so
+// does everything sent over it.
 func (r *reader) hangs(kind Kind) bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -149,22 +142,19 @@ func (r *reader) hangs(kind Kind) bool {
 	return !r.answered
 }
 
-// run gives a command's output as text. Once the host cannot be reached, nothing
-// more is tried.
+// run returns a command's stdout. It fails fast once the host is unreachable.
 func (r *reader) run(argv ...string) (string, error) { return r.ask(Command{Argv: argv}) }
 
-// walk runs what goes through all files of the data, and holds up nobody else meanwhile.
+// runSlow runs a scan of the data directory outside any bundle, so it delays nothing else.
 func (r *reader) walk(argv ...string) (string, error) {
 	return r.ask(Command{Argv: argv, Limit: DefaultLimit})
 }
 
-// asServer is run with the rights of the server's account: in its directories it may have put
-// links to anything.
+// asServer runs a command as the server's user, who could have planted symlinks in its directories.
 func (r *reader) asServer(argv ...string) (string, error) {
 	return r.ask(Command{Argv: argv, As: r.facts.account()})
 }
 
-// account runs the server.
 func (f *Facts) account() string { return cmp.Or(f.User, "mysql") }
 
 func (r *reader) ask(c Command) (string, error) {
@@ -186,7 +176,7 @@ func (r *reader) ask(c Command) (string, error) {
 	return "", err
 }
 
-// noPrefix reports whether it is the way's own program that does not exist.
+// prefixMissing reports whether the missing program is the transport's own.
 func (r *reader) noPrefix(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && len(r.way.Prefix) > 0 && e.Command == r.way.Prefix[0]
@@ -212,11 +202,10 @@ func (r *reader) options() Part[Options] {
 	return because[Options](last)
 }
 
-// usualDir is where all packages have the data unless an option says otherwise.
+// defaultDataDir is the default in all packages.
 const usualDir = "/var/lib/mysql"
 
-// dataDir believes the server and the option files if they agree, or the one that
-// is known.
+// dataDir combines the server's and the option files' datadir. If they disagree, it is unknown.
 func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
 	said, written := cleanPath(r.facts.DataDir), cleanPath(options.Value.Values["datadir"])
 	switch {
@@ -232,7 +221,6 @@ func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
 	return unknown[DataDir]("the server never reported it, and its option files cannot be read: " + options.Unknown)
 }
 
-// disk asks for the space of the file system under the data.
 func (r *reader) disk(dir Part[DataDir]) Part[Disk] {
 	if !dir.Known() {
 		return unknown[Disk](dir.Unknown)

@@ -10,18 +10,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// leftovers are files of state transfers in the data directory. Beside a server
-// that is stopped they are stale: sst_in_progress makes the next transfer fail, or
-// the server's start script empty the directory.
+// leftovers are the files a state transfer creates in the data directory. They are stale once the server has stopped:
+// sst_in_progress makes the next transfer fail, or the start script empty the directory.
 var leftovers = []string{"sst_in_progress", "rsync_sst_complete", "rsync_sst.conf", "rsync_sst.pid", "wsrep_sst.pid", "wsrep_sst_binlog.tar", transferDir}
 
-// transferDir is where the tools for backups receive a copy. The next transfer
-// removes it by itself.
+// transferDir is where backup tools receive an SST. The next transfer removes it.
 const transferDir = ".sst"
 
-// files reads what the provider keeps in the data directory. What is there is
-// asked with one listing, which tells a missing file from an unreadable one in
-// every language that the host may speak.
+// files reads the provider's files. It lists the directory first, to tell missing from unreadable files in any locale.
 func (r *reader) files(s *State) {
 	names, err := []string(nil), error(nil)
 	if s.DataDir.Known() {
@@ -61,7 +57,7 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 // logLines is how much of the error log is read.
 const logLines = 80
 
-// journalOf begins the source of a log that is in the journal of a unit.
+// journalOf prefixes Log.Source for a unit's journal.
 const journalOf = "journal of "
 
 // log reads the end of the error log, from its file or from the journal.
@@ -93,7 +89,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	l := Log{Source: source}
 	read := r.asServer
 	if argv[0] != "tail" {
-		read = r.run // the journal is not the server's
+		read = r.run // the server's user does not own the journal
 	}
 	text, err := read(argv...)
 	switch {
@@ -114,9 +110,8 @@ func (r *reader) absent(file string) bool {
 	return err == nil && !slices.Contains(strings.Split(names, "\n"), path.Base(file))
 }
 
-// founds looks for what makes an ordinary start found a cluster: the option files,
-// what the unit hands to the server, and what an interrupted galera_new_cluster or
-// mysqld_bootstrap left behind. What does is told even where the rest is not known.
+// bootstraps looks for anything that makes a normal start bootstrap: option files, unit arguments, and leftovers of an
+// interrupted galera_new_cluster or mysqld_bootstrap. A hit is reported even if other sources are unknown.
 func (r *reader) founds(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
 	if options.Known() {
 		if why := options.Value.Founds(); why != "" {
@@ -146,11 +141,11 @@ func (r *reader) founds(options Part[Options], unit Part[Unit], dir Part[DataDir
 	return known("")
 }
 
-// persistedForm finds what decides in the file of SET PERSIST.
+// persistedForm matches the bootstrap options in mysqld-auto.cnf.
 var persistedForm = regexp.MustCompile(`"(wsrep_cluster_address|wsrep_new_cluster)"\s*:\s*\{[^{}]*"Value"\s*:\s*"([^"]*)"`)
 
-// persisted looks into the file in which MySQL 8 keeps what SET PERSIST has set. It
-// overrules the option files, and the server does not print it without its data.
+// persisted checks MySQL 8's SET PERSIST file. It overrides the option files, and --help does not show it without the
+// data directory.
 func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 	const file = "mysqld-auto.cnf"
 	if r.facts.Flavour == model.FlavourMariaDB || !dir.Known() {

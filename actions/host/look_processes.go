@@ -13,9 +13,9 @@ import (
 type Server struct {
 	Running bool     `json:"running"`
 	PID     string   `json:"pid,omitempty"`
-	Frozen  bool     `json:"frozen,omitempty"`  // by a signal or a debugger: it does nothing until it is continued
-	Others  []string `json:"others,omitempty"`  // processes of servers on other data
-	Scripts []string `json:"scripts,omitempty"` // processes of state transfers, of whichever server
+	Frozen  bool     `json:"frozen,omitempty"`  // stopped by a signal or a debugger
+	Others  []string `json:"others,omitempty"`  // PIDs of servers on other data directories
+	Scripts []string `json:"scripts,omitempty"` // PIDs of state transfer scripts, possibly another server's
 }
 
 // Arbitrator is a garbd process.
@@ -30,24 +30,23 @@ var serverNames = []string{"mariadbd", "mysqld", "mysqld-debug"}
 
 const arbitratorName = "garbd"
 
-// processLists print the process table: of procps, of busybox, which always lists
-// all, and without either, as in the images of servers. The last one ends badly if
-// a process goes meanwhile.
+// processLists print the process table with procps, with busybox (which always lists all), or with neither, as in
+// server images. The last fails if a process exits meanwhile.
 var processLists = [][]string{
 	{"ps", "-A", "-o", "pid,stat,comm,args"},
 	{"ps", "-o", "pid,stat,comm,args"},
 	{"find", "/proc", "-maxdepth", "2", "(", "-name", "comm", "-o", "-name", "cmdline", ")", "-exec", "grep", "-asH", ".", "{}", "+"},
 }
 
-// process is a line of the process table. A script is called by its own name.
+// process is a row of the process table. For a script, name is the script's.
 type process struct {
 	pid, name string
-	data      string // the data directory that a script of a state transfer was given; "" if none
+	data      string // the --datadir of a state transfer script
 	frozen    bool
 }
 
-// parseProcesses reads the process table without zombies. Without process 1 it is
-// not the whole table: the host hides the processes of others.
+// parseProcesses parses the process table, skipping zombies. whole is false without PID 1, which means other users'
+// processes are hidden.
 func parseProcesses(text string) (list []process, whole bool) {
 	for line := range strings.Lines(text) {
 		if rest, ok := strings.CutPrefix(line, "/proc/"); ok {
@@ -77,12 +76,11 @@ func parseProcesses(text string) (list []process, whole bool) {
 	return list, whole
 }
 
-// scriptOf is the script that a shell runs: the process of a state transfer is
-// called bash, since the script starts itself again through it. A shell that was
-// given the command as a text only waits for it.
+// scriptOf returns the script a shell is running. State transfer scripts re-execute themselves, so their process is
+// named bash. A shell run with -c is only a waiting parent.
 func scriptOf(args []string) string {
 	if len(args) > 0 && strings.HasPrefix(args[0], "{") {
-		args = args[1:] // of busybox: what the process is called, where that is not how it was begun
+		args = args[1:] // busybox prepends {comm} if it differs from argv[0]
 	}
 	if len(args) == 0 || !slices.Contains(shells, path.Base(args[0])) {
 		return ""
@@ -98,21 +96,18 @@ func scriptOf(args []string) string {
 	return ""
 }
 
-// scriptPrefix begins the names of the scripts of state transfers.
 const scriptPrefix = "wsrep_sst_"
 
 var shells = []string{"sh", "bash", "dash"}
 
-// A server that is just starting cannot be told from others for a moment, and one that
-// is ending cannot be looked into.
+// A server that is starting or exiting cannot be identified for a moment, so retry.
 const (
 	looks     = 5
 	lookPause = 300 * time.Millisecond
 )
 
-// processes looks for the server on the data directory, and for arbitrators. What
-// cannot be told of a server is looked up again, unless that has gone meanwhile;
-// servers that come later are another matter.
+// processes finds the node's server and any arbitrators. It retries for servers it cannot identify, unless they exit;
+// servers that start meanwhile are ignored.
 func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
 	list, err := r.processList()
 	for i := 1; i < looks && kindOf(err) == Failed && r.pause(); i++ {
@@ -138,7 +133,7 @@ func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator])
 	return out, known(garbds)
 }
 
-// pause waits before another look; it reports whether there is to be one.
+// pause waits, then reports whether to retry.
 func (r *reader) pause() bool {
 	select {
 	case <-time.After(lookPause):
@@ -147,7 +142,7 @@ func (r *reader) pause() bool {
 	return r.ctx.Err() == nil && r.gone() == nil
 }
 
-// sort finds the processes that matter.
+// classify picks out servers, transfer scripts and arbitrators.
 func (r *reader) sort(list []process, dir Part[DataDir]) (s Server, servers []process, garbds []Arbitrator) {
 	for _, p := range list {
 		switch {
@@ -162,8 +157,7 @@ func (r *reader) sort(list []process, dir Part[DataDir]) (s Server, servers []pr
 	return s, servers, garbds
 }
 
-// mayWorkOn reports whether a script with a data directory may be one of the node's:
-// unless it is proven to be another one.
+// mayWorkOn reports whether a script may belong to the node: true unless its data directory is provably different.
 func (r *reader) mayWorkOn(data string, dir Part[DataDir]) bool {
 	if data == "" || !dir.Known() || data == dir.Value.Path {
 		return true
@@ -199,8 +193,8 @@ func (r *reader) processList() ([]process, error) {
 	return list, nil
 }
 
-// whose tells the node's server from others: a server's working directory is its
-// data directory once it has started, and somewhere else for a moment before.
+// identifyServer finds the node's server by its working directory, which becomes the data directory shortly after
+// startup.
 func (r *reader) whose(s Server, servers []process, dir Part[DataDir]) Part[Server] {
 	if len(servers) == 0 {
 		return known(s)
@@ -223,7 +217,7 @@ func (r *reader) whose(s Server, servers []process, dir Part[DataDir]) Part[Serv
 			_, err = r.run("ls", "-d", path.Join(at, "mysql"))
 		}
 		if err != nil && p.frozen && len(servers) == 1 {
-			// It was frozen before it went into its data directory, and will not get there by itself.
+			// It was frozen before changing to its data directory, so retrying will not help.
 			s.Running, s.PID, s.Frozen = true, p.pid, true
 			return known(s)
 		}

@@ -218,8 +218,7 @@ func TestProcessesAreReadFromWhateverLists(t *testing.T) {
 	}
 }
 
-// systemd starts a server again that was killed, and somebody freezes it before it has gone into
-// its data directory: no second look will tell more.
+// systemd restarts a killed server, which is then frozen before it enters its data directory. Retrying cannot help.
 func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 	for state, want := range map[string]bool{"Tl": true, "Sl": false} {
 		script := `case "$*" in "ps "*) echo "1 S init init"; echo "7 ` + state + ` mariadbd mariadbd"; exit 0;; "readlink /proc/7/cwd") echo /; exit 0;; "ls -d "*) exit 1;; esac
@@ -231,11 +230,10 @@ func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 	}
 }
 
-// TestAServerThatCannotBeToldIsLookedAtAgain has a server on the host of a stopped
-// node that starts, and one that is gone when it is looked into.
+// The host of a stopped node has a server process that is just starting or exiting.
 func TestAServerThatCannotBeToldIsLookedAtAgain(t *testing.T) {
 	for name, c := range map[string]struct {
-		later         string // what the host says from the second time on that it is asked for its processes
+		later         string // the host's responses from the second ps on
 		running, know bool
 	}{
 		"it has gone":              {`"ps "*) echo "1 S init init";; `, false, true},

@@ -6,18 +6,15 @@ import (
 	"strings"
 )
 
-// Done is one command of an operation that was carried out, with its output.
+// StepResult is an executed command with its output.
 type Done struct {
-	Line   string // as a person would type it, with the way
+	Line   string // the command line, including the prefix
 	Output *Output
 }
 
-// Do carries out an operation and waits for its end; line gets the output as it
-// comes. To start a first node it is an error unless the server is proven stopped:
-// galera_new_cluster restarts one that runs, which takes it out of its cluster.
-//
-// When an *Error has Begun, the service manager may go on with the work: what
-// became of it has to be looked at.
+// Do runs an operation to completion, streaming output to line. Bootstrap fails unless the server is proven stopped,
+// because galera_new_cluster would restart a running one out of its cluster. After an *Error with Begun the service
+// manager may still be working, so the caller must check the result.
 func (s *Service) Do(ctx context.Context, w Way, name string, op Operation, facts Facts, line func(string)) ([]Done, error) {
 	steps, err := s.Steps(op)
 	if err != nil {
@@ -39,7 +36,7 @@ func (s *Service) Do(ctx context.Context, w Way, name string, op Operation, fact
 		if argv, err := way.Argv(name, c); err == nil {
 			d.Line = Line(argv)
 		}
-		// A step that names the host leads there by itself.
+		// A step that names the host runs locally.
 		at := name
 		if step.Here {
 			at = ""
@@ -67,7 +64,7 @@ func (s *Service) Running(ctx context.Context, w Way, name string) (string, erro
 	return "", err
 }
 
-// provenStopped is nil if no server runs on the node's data.
+// provenStopped returns nil only if no server is running on the node's data.
 func provenStopped(ctx context.Context, w Way, name string, facts Facts) error {
 	r := reader{ctx: ctx, way: w, host: name, facts: facts}
 	dir := r.dataDir(r.options())

@@ -9,15 +9,14 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Options are the server's options as its option files have them: what the next
-// start reads, whatever runs now. Arguments of the service unit are not in them.
+// Options holds selected options from the option files, which apply to the next start. The service unit's arguments are
+// not included.
 type Options struct {
 	Values map[string]string `json:"values"` // by name with underscores; only those of optionNames
 	Source string            `json:"source"` // the command that read them
 }
 
-// optionNames are the options that are kept. Others are not looked at, since there
-// are passwords among them.
+// optionNames lists the options to keep; others may contain passwords.
 var optionNames = []string{
 	"basedir", "bind_address", "datadir", "log_error", "pid_file", "port", "socket", "user",
 	"innodb_data_home_dir", "innodb_flush_log_at_trx_commit", "innodb_log_group_home_dir", "innodb_undo_directory",
@@ -25,8 +24,7 @@ var optionNames = []string{
 	"wsrep_on", "wsrep_provider", "wsrep_sst_method",
 }
 
-// optionReaders print the options, one a line, by flavour; the first that exists
-// is believed. {defaults} becomes --defaults-file=..., or goes.
+// optionReaders lists the commands that print the options, by flavour. The first that exists is used.
 var optionReaders = map[model.Flavour][][]string{
 	model.FlavourMariaDB: {{"my_print_defaults", "{defaults}", "--mysqld"}, {"mariadbd", "{defaults}", "--print-defaults"}},
 	model.FlavourPXC:     mysqlReaders,
@@ -37,8 +35,7 @@ var mysqlReaders = [][]string{
 	{"my_print_defaults", "{defaults}", "mysqld", "server"}, {"mysqld", "{defaults}", "--print-defaults"},
 }
 
-// withDefaults puts the option file into a command, the suffix of its groups, and
-// what the unit adds on the server's command line.
+// withDefaults expands {defaults} to the option file and group suffix, and {arguments} to the unit's arguments.
 func withDefaults(argv []string, facts *Facts) []string {
 	out := make([]string, 0, len(argv)+1)
 	for _, word := range argv {
@@ -59,8 +56,8 @@ func withDefaults(argv []string, facts *Facts) []string {
 	return out
 }
 
-// ParseOptions reads what my_print_defaults prints, or mariadbd --print-defaults.
-// The last of several counts, as for the server.
+// ParseOptions parses the output of my_print_defaults or mariadbd --print-defaults. As in the server, the last
+// duplicate wins.
 func ParseOptions(text string) map[string]string {
 	values := map[string]string{}
 	eachOption(text, func(name, value string) {
@@ -73,8 +70,7 @@ func ParseOptions(text string) map[string]string {
 
 // eachOption calls keep for each option that is printed, in their order.
 func eachOption(text string, keep func(name, value string)) {
-	// The server prints all on one line: a value with a blank in it can be told from
-	// the next option only by how that begins.
+	// The server prints one line, so only " --" separates an option from a value containing spaces.
 	together := strings.Contains(text, "would have been started with the following arguments")
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
@@ -93,8 +89,7 @@ func eachOption(text string, keep func(name, value string)) {
 	}
 }
 
-// readOption is one option as the server understands it: a switch without a value
-// is on, and skip- or disable- before its name turn it off.
+// readOption parses an option as the server does: a bare switch is on, and a skip- or disable- prefix turns it off.
 func readOption(part string) (name, value string) {
 	name, value, given := strings.Cut(part, "=")
 	name = strings.TrimPrefix(strings.ReplaceAll(name, "-", "_"), "loose_")
@@ -109,9 +104,7 @@ func readOption(part string) (name, value string) {
 	return strings.TrimPrefix(name, "enable_"), "1"
 }
 
-// Founds says why an ordinary start with these options would found a cluster of its
-// own, "" if it would not. An address that names nobody does, as does the option that
-// is meant for the first node only.
+// Bootstraps returns why a normal start with these options would bootstrap a new cluster, or "".
 func (o *Options) Founds() string {
 	address := strings.Trim(o.Values["wsrep_cluster_address"], `"' `)
 	on, known := model.ParseBool(o.Values["wsrep_new_cluster"])
@@ -126,7 +119,7 @@ func (o *Options) Founds() string {
 	return ""
 }
 
-// cleanPath is an absolute path in its shortest form, "" if it is none.
+// cleanPath cleans an absolute path. It returns "" for relative paths and control characters.
 func cleanPath(p string) string {
 	if !path.IsAbs(p) || strings.ContainsFunc(p, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 		return ""

@@ -2,8 +2,7 @@ package host
 
 import "errors"
 
-// Part is one thing that was looked for on a host. It is known, or there is a
-// reason why not: what could not be read is never taken for what is not there.
+// Part is a value read from a host, or the reason it is unknown. Unreadable is never confused with absent.
 type Part[T any] struct {
 	Value   T      `json:"value"`
 	Unknown string `json:"unknown,omitempty"` // why it is not known
@@ -16,10 +15,9 @@ func known[T any](value T) Part[T] { return Part[T]{Value: value} }
 
 func unknown[T any](why string) Part[T] { return Part[T]{Unknown: why} }
 
-// because is a part that is not known for an error.
 func because[T any](err error) Part[T] { return Part[T]{Unknown: err.Error()} }
 
-// kindOf is the kind of an error, "" if it is none of ours.
+// kindOf returns the Kind of an *Error, and "" for other errors.
 func kindOf(err error) Kind {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Kind

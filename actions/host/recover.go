@@ -9,20 +9,20 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// recoverLimit bounds the recovery of a position: InnoDB replays its whole log.
+// recoverTimeout allows for InnoDB replaying its whole log.
 const recoverLimit = time.Hour
 
 // recovery is a command that prints the position that InnoDB knows.
 type recovery struct {
 	argv []string
-	// evaluates: it is a script that hands its arguments to eval.
+	// evaluates means it is a script that passes its arguments to eval.
 	evaluates bool
-	// files: it reads an option file that is named.
+	// files means it accepts --defaults-file.
 	files bool
 }
 
-// recoveries are by flavour; the first that exists is believed. --disable-log-error
-// sends the server's words here instead of into its error log.
+// recoveries lists the commands by flavour; the first that exists is used. --disable-log-error sends the server's
+// output to stderr.
 var recoveries = map[model.Flavour][]recovery{
 	model.FlavourMariaDB: {
 		{argv: []string{"galera_recovery", "{defaults}"}, evaluates: true, files: true},
@@ -40,8 +40,7 @@ var mysqlRecovery = recovery{
 	files: true,
 }
 
-// RecoverLines are the commands with which Recover tries it, as a person would type
-// them; the first that exists on the host is used.
+// RecoverLines returns the command lines that Recover tries, in order.
 func RecoverLines(facts Facts) []string {
 	all := recoverArgs(facts)
 	out := make([]string, len(all))
@@ -51,7 +50,7 @@ func RecoverLines(facts Facts) []string {
 	return out
 }
 
-// recoverArgs are the recoveries that can be used with what is known of the node.
+// recoverArgs returns the recovery commands usable for the node.
 func recoverArgs(facts Facts) [][]string {
 	var out [][]string
 	for _, r := range recoveries[facts.Flavour] {
@@ -70,10 +69,8 @@ func recoverArgs(facts Facts) [][]string {
 	return out
 }
 
-// Recover finds the position of a node whose grastate.dat does not tell it. It
-// starts the server in a mode in which it recovers InnoDB, prints the position and
-// ends; so it is an error unless the server is proven stopped. line gets what is
-// printed meanwhile.
+// Recover reads a node's position from InnoDB by running the server with --wsrep-recover, streaming output to line. It
+// fails unless the server is proven stopped.
 func Recover(ctx context.Context, w Way, name string, facts Facts, line func(string)) (Position, error) {
 	none := Position{Seqno: -1}
 	if err := provenStopped(ctx, w, name, facts); err != nil {
@@ -106,7 +103,7 @@ func Recover(ctx context.Context, w Way, name string, facts Facts, line func(str
 	return none, last
 }
 
-// unreadable is the error by which a server tells that its data is broken; "" when none does.
+// corruptionError returns the line in which the server reports corrupt data, or "".
 func unreadable(text string) string {
 	if c, _ := causeOf(text); c != CauseCorrupt {
 		return ""

@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// What is called broken may be removed later: anything else that keeps a server from starting
-// must not look like it.
+// Broken data may be removed later, so no other startup failure may be mistaken for it.
 func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 	const future = "[ERROR] InnoDB: Page [page id: space=0, page number=2] log sequence number 571891 is in the future! Current system log sequence number 358506.\n"
 	for text, broken := range map[string]bool{

@@ -18,21 +18,19 @@ import (
 // Command is what to run on a host.
 type Command struct {
 	Argv  []string
-	Limit time.Duration // after which it is ended; DefaultLimit if 0
-	// As is the account to run it with where the way goes through sudo, which would make it
-	// root: for files in directories where another account may put links. "" is as it comes.
+	Limit time.Duration // DefaultTimeout if 0
+	// As is the user to run as instead of root if the transport uses sudo. Set it for files in directories where that
+	// user could plant symlinks.
 	As string
-	// Line is called with each line of output as it comes, printable; nil: nobody
-	// watches. It is called from one goroutine at a time.
+	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
 	Line func(string)
 }
 
-// DefaultLimit bounds commands that only read.
+// DefaultTimeout applies to read-only commands.
 const DefaultLimit = 15 * time.Second
 
-// grace is what a command gets to end by itself after SIGTERM. Scripts that start
-// the first node clean up in it: killed at once they would leave the mark behind
-// with which every later start of the server founds a cluster of its own.
+// grace is how long a command has to exit after SIGTERM. Bootstrap scripts need it to remove their marker, which would
+// otherwise make every later start bootstrap a new cluster.
 const grace = 5 * time.Second
 
 func (c *Command) limit() time.Duration {
@@ -44,17 +42,15 @@ func (c *Command) limit() time.Duration {
 
 // Output is what a command printed.
 type Output struct {
-	Stdout []byte // as it came; cut at 1 MiB
+	Stdout []byte // raw; at most 1 MiB
 	Stderr []byte
-	Cut    bool // there was more
+	Cut    bool
 	Took   time.Duration
 }
 
-// Run runs a command on a node's host and waits for its end. The command has no
-// terminal and no input, so that nothing in its way can ask for a password. When
-// the limit is over or the context ends, what runs here gets SIGTERM and, five
-// seconds later, SIGKILL; what runs elsewhere is ended by the prefix's own
-// {limit}, or goes on. The error is an *Error, or the context's.
+// Run runs a command on a host and waits for it. The command has no terminal or stdin, so nothing can prompt for a
+// password. On timeout or cancellation the local process gets SIGTERM, then SIGKILL five seconds later; a remote
+// process keeps running unless the prefix uses {limit}. The error is an *Error or the context's.
 func (w Way) Run(ctx context.Context, name string, c Command) (*Output, error) {
 	argv, err := w.Argv(name, c)
 	if err != nil {
@@ -70,7 +66,7 @@ func (w Way) Run(ctx context.Context, name string, c Command) (*Output, error) {
 	}
 	limit := c.limit()
 	if w.has(limitMark) {
-		limit += 2 * grace // the far side comes first, and says so
+		limit += 2 * grace // let the remote timeout fire first
 	}
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -94,22 +90,20 @@ func (w Way) Run(ctx context.Context, name string, c Command) (*Output, error) {
 	return out, f.explain()
 }
 
-// ready is a command that is about to run here.
 func ready(argv []string, streams *captures) *exec.Cmd {
 	cmd := exec.Command(argv[0], argv[1:]...) //nolint:noctx // await ends it, gently first
 	cmd.Env = append(os.Environ(), "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	cmd.WaitDelay = time.Second // for what it leaves behind with its output open
+	cmd.WaitDelay = time.Second // children may keep its output open
 	cmd.Stdout, cmd.Stderr = &streams.out, &streams.err
 	return cmd
 }
 
-// exited is a command that ended with an exit code other than 0.
+// exited is a non-zero exit code.
 type exited int
 
 func (e exited) Error() string { return "exit code " + strconv.Itoa(int(e)) }
 
-// through hands a command to what takes the place of a process.
 func (w Way) through(ctx context.Context, name string, argv []string, streams *captures) error {
 	code, err := w.Through(ctx, name, slices.Clone(argv), &streams.out, &streams.err)
 	if err == nil && code != 0 {
@@ -118,7 +112,7 @@ func (w Way) through(ctx context.Context, name string, argv []string, streams *c
 	return err
 }
 
-// exitCode is the exit code of a command that ran to its end, of whichever kind.
+// exitCode returns the exit code of a real or simulated command.
 func exitCode(err error) (code int, is bool) {
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return exit.ExitCode(), true
@@ -127,7 +121,7 @@ func exitCode(err error) (code int, is bool) {
 	return int(exit), ok
 }
 
-// ender ends commands that take too long.
+// terminator stops commands that time out.
 type ender struct {
 	kill  func(pid int, signal syscall.Signal) error
 	grace time.Duration // between SIGTERM and SIGKILL, and between that and giving up
@@ -135,8 +129,7 @@ type ender struct {
 
 var gently = ender{syscall.Kill, grace}
 
-// await runs a command. It comes back even if the command cannot be killed, as one
-// that sudo has made another user's; killed is false then.
+// await runs a command. It returns even if the command cannot be killed, as under sudo; killed is then false.
 func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
 	if err := cmd.Start(); err != nil {
 		return true, err
@@ -156,7 +149,7 @@ func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error
 		gone = true
 	case <-time.After(e.grace):
 	}
-	// Whatever did not heed SIGTERM, children included.
+	// Kill whatever ignored SIGTERM, including children.
 	refused := errors.Is(e.kill(group, syscall.SIGKILL), syscall.EPERM)
 	if !gone {
 		select {
@@ -168,8 +161,7 @@ func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error
 	return !refused, cmp.Or(err, ctx.Err())
 }
 
-// ended forgives a command that has ended well but left something behind that
-// holds its output: the master connection of ssh's ControlPersist does.
+// ignoreWaitDelay accepts a successful command whose child still holds its output, as ssh's ControlPersist master does.
 func ended(cmd *exec.Cmd, err error) error {
 	if errors.Is(err, exec.ErrWaitDelay) && cmd.ProcessState != nil && cmd.ProcessState.Success() {
 		return nil
@@ -177,7 +169,7 @@ func ended(cmd *exec.Cmd, err error) error {
 	return err
 }
 
-// failure is what is known of a command that went wrong.
+// failure holds the details of a failed command.
 type failure struct {
 	way          Way
 	host         string
@@ -187,8 +179,7 @@ type failure struct {
 	late, killed bool
 }
 
-// The exit codes with a meaning of their own: ssh keeps 255 for itself, shells
-// and container runtimes 126 and 127, timeout(1) 124.
+// Reserved exit codes: ssh uses 255, shells and container runtimes 126 and 127, timeout(1) 124.
 const (
 	exitSSH      = 255
 	exitNotRun   = 126
@@ -197,7 +188,7 @@ const (
 	exitKilled   = 137
 )
 
-// explain finds the words for a failure.
+// explain converts the failure to an *Error.
 func (f *failure) explain() error {
 	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.limit(), Text: lastLine(f.out), Begun: true}
 	if !f.way.Names() {
@@ -222,7 +213,7 @@ func (f *failure) explain() error {
 	return e
 }
 
-// classify finds the kind by the exit code and by what was printed.
+// classify derives the error's kind from the exit code and stderr.
 func (f *failure) classify(e *Error, code int) {
 	e.Exit = code
 	stderr := string(f.out.Stderr)
@@ -237,7 +228,7 @@ func (f *failure) classify(e *Error, code int) {
 	_, missing := find(stderr, missingSigns)
 	switch {
 	case code == exitSSH && f.way.program() == shellProgram:
-		// Nothing that ssh is known to say before the command: it may have begun.
+		// Without a known connection error, the command may have started.
 		e.Kind, e.Begun = Reach, !lost
 		hint(reach)
 	case (code == exitLate || code == exitKilled) && f.way.has(limitMark) && f.out.Took >= f.command.limit():
@@ -254,7 +245,7 @@ func (f *failure) classify(e *Error, code int) {
 	}
 }
 
-// lastLine is the last line that is not empty, of the errors if there are any.
+// lastLine returns the last non-empty line of stderr, or else of stdout.
 func lastLine(out *Output) string {
 	for _, text := range [][]byte{out.Stderr, out.Stdout} {
 		lines := strings.Split(string(text), "\n")

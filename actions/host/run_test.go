@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 
 var local = Way{Prefix: []string{}}
 
-// imitation is a program that takes the place of ssh.
+// fakeSSH returns a transport whose ssh is the given script.
 func imitation(t *testing.T, script string) Way {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ssh")
@@ -123,7 +123,7 @@ func TestAScriptThatIsInterruptedCleansUp(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	mark := filepath.Join(dir, "new-cluster")
-	// As galera_new_cluster does: a mark for the service, which goes when it ends.
+	// Like galera_new_cluster: create a marker, and remove it on exit.
 	script := "trap 'rm -f \"$0\"' EXIT; trap 'exit 1' HUP INT TERM; : >\"$0\"; echo starting; sleep 60"
 	_, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", script, mark}, Limit: time.Second})
 	var e *Error
@@ -147,7 +147,7 @@ func TestWhatDoesNotHeedTheSignalIsKilled(t *testing.T) {
 	}
 }
 
-// As with a command that sudo has made root's, while galeratop is not.
+// This happens when galeratop is unprivileged and runs a command through sudo.
 func TestACommandThatCannotBeKilledIsGivenUp(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()

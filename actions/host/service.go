@@ -13,9 +13,8 @@ import (
 // Operation is what is done to the server as a service.
 type Operation string
 
-// The operations. Bootstrap starts the first node of a new Primary Component, Kill
-// ends a server that heeds no Stop, and Upgrade replaces the program of a stopped
-// server, which only a configured command knows how to.
+// The operations. Bootstrap starts the first node of a new Primary Component, Kill ends a server that ignores Stop, and
+// Upgrade replaces a stopped server's binaries, which requires a configured command.
 const (
 	Start     Operation = "start"
 	Stop      Operation = "stop"
@@ -26,17 +25,16 @@ const (
 	Upgrade   Operation = "upgrade"
 )
 
-// Operations are those that every server has, in the order in which people think of them.
+// Operations lists the operations every server supports, in display order.
 var Operations = []Operation{Status, Start, Stop, Restart, Bootstrap}
 
-// limits bound the operations. A start waits for the server to be ready, which can
-// take as long as an SST of all data; the service manager has a limit of its own,
-// which the server extends while it makes progress. A stop writes the dirty pages.
+// timeouts limits each operation. A start can take as long as a full SST; the service manager has its own timeout,
+// which the server extends while it makes progress. A stop flushes dirty pages.
 var limits = map[Operation]time.Duration{
 	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour, Kill: time.Minute, Status: DefaultLimit,
 }
 
-// Init is what starts and stops services on a host.
+// Init is a host's init system.
 type Init string
 
 // The init systems.
@@ -46,28 +44,23 @@ const (
 	NoInit  Init = "none"    // a container
 )
 
-// units are the names under which the packages of a flavour install the server,
-// the usual one first.
+// units lists each flavour's unit names, the most common first.
 var units = map[model.Flavour][]string{
 	model.FlavourMariaDB: {"mariadb", "mysql", "mysqld"},
 	model.FlavourPXC:     {"mysql", "mysqld"},
 	model.FlavourMySQL:   {"mysqld", "mysql"},
 }
 
-// firstUnit is the unit of PXC that holds the first node of a cluster. It stays
-// the server's unit until that is stopped: to start or restart it is to found the
-// cluster again, and to stop the ordinary one does nothing.
+// bootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
+// stopping the normal unit does nothing.
 const firstUnit = "mysql@bootstrap.service"
 
-// founding are the commands that start the first node, by flavour and init system;
-// {unit} is the server's.
 var founding = map[model.Flavour]map[Init][]string{
 	model.FlavourMariaDB: {Systemd: {"galera_new_cluster"}, SysV: {"service", "{unit}", "bootstrap"}},
 	model.FlavourPXC:     {Systemd: {"systemctl", "start", firstUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"}},
 	model.FlavourMySQL:   {Systemd: {"mysqld_bootstrap"}, SysV: {"service", "{unit}", "start", "--wsrep-new-cluster"}},
 }
 
-// ordinary are the other commands by init system.
 var ordinary = map[Init]map[Operation][]string{
 	Systemd: {
 		Start: {"systemctl", "start", "{unit}"}, Stop: {"systemctl", "stop", "{unit}"},
@@ -80,23 +73,22 @@ var ordinary = map[Init]map[Operation][]string{
 	},
 }
 
-// Service is what starts and stops the server on one host: what was configured,
-// and for the rest what fits its flavour and init system.
+// Service starts and stops the server on one host, using configured commands or the defaults for its flavour and init
+// system.
 type Service struct {
 	Flavour model.Flavour
 	Init    Init
-	Unit    string // "" for the usual one of the flavour
-	// First: the server runs as PXC's bootstrap unit.
+	Unit    string // "" for the flavour's default
+	// Bootstrapped means the server runs under PXC's bootstrap unit.
 	First bool
-	// Stopping: it was told to stop and has not ended yet.
+	// Stopping means a shutdown is in progress.
 	Stopping bool
-	// Own are configured commands, which replace the others. One that names {host}
-	// runs on this host, not through the way.
+	// Custom holds configured commands that replace the defaults. One that contains {host} runs locally, bypassing the
+	// transport.
 	Own map[Operation][]string
 }
 
-// Steps are the commands of an operation, one after the other. Elsewhere is false
-// for those that run on this host although the node is on another.
+// Steps returns the commands of an operation, in order.
 func (s *Service) Steps(op Operation) ([]Step, error) {
 	if own := s.Own[op]; len(own) > 0 {
 		return []Step{{Command: Command{Argv: own, Limit: limits[op]}, Here: slices.ContainsFunc(own, hasHost)}}, nil
@@ -111,7 +103,7 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	return s.fill(op, words, unit), nil
 }
 
-// fill makes the steps of an operation out of its usual words.
+// fill expands an operation's default command into steps.
 func (s *Service) fill(op Operation, words []string, unit string) []Step {
 	if s.First && s.Init == Systemd {
 		switch op {
@@ -130,27 +122,26 @@ func (s *Service) fill(op Operation, words []string, unit string) []Step {
 	}
 	steps := []Step{step(op, argv...)}
 	if op == Kill {
-		// One that was not told to stop is started again by systemd: apart from the group
-		// that may be an IST over rows that differ, and PXC's first unit founds a cluster.
+		// Stop first, or systemd restarts the killed server: a diverged node could then rejoin by IST, and PXC's
+		// bootstrap unit would start a new cluster.
 		steps = slices.Insert(steps, 0, step(op, "systemctl", "stop", "--no-block", unit))
 	}
 	return steps
 }
 
-// usual are the words of an operation that was not configured; nil where there are
-// none.
+// defaultArgv returns an operation's default command, or nil.
 func (s *Service) usual(op Operation) []string {
 	switch {
 	case op == Bootstrap:
 		return founding[s.Flavour][s.Init]
 	case op == Kill && len(s.Own[Stop]) > 0:
-		return nil // it would be of another service
+		return nil // the default would target a different service
 	}
 	return ordinary[s.Init][op]
 }
 
-// stopAndStart is a restart where a stop or a start of its own is configured: the
-// usual restart would be of another service.
+// stopAndStart builds a restart from a custom stop or start, since the default restart would target a different
+// service.
 func (s *Service) stopAndStart() ([]Step, error) {
 	stop, err := s.Steps(Stop)
 	if err != nil {
@@ -163,7 +154,7 @@ func (s *Service) stopAndStart() ([]Step, error) {
 // Step is one command of an operation.
 type Step struct {
 	Command
-	Here bool // it names {host} itself and runs on this host
+	Here bool // it contains {host} and runs locally
 }
 
 func step(op Operation, argv ...string) Step {
@@ -174,8 +165,7 @@ func hasHost(word string) bool { return strings.Contains(word, hostMark) }
 
 func (s *Service) unit() string { return cmp.Or(s.Unit, usualUnit(s.Flavour)) }
 
-// usualUnit is the name under which most packages install the server, "" for an
-// unknown flavour.
+// defaultUnit returns the most common unit name, or "" for an unknown flavour.
 func usualUnit(f model.Flavour) string {
 	if known := units[f]; known != nil {
 		return known[0]
@@ -183,7 +173,6 @@ func usualUnit(f model.Flavour) string {
 	return ""
 }
 
-// why says what keeps a default from being known.
 func (s *Service) why() string {
 	switch {
 	case s.Init == NoInit:
@@ -196,7 +185,7 @@ func (s *Service) why() string {
 	return ""
 }
 
-// Route is the way and the words of a step for a host.
+// Route returns the transport and command that run the step for a host.
 func (s *Step) Route(w Way, name string) (Way, Command, error) {
 	if !s.Here {
 		return w, s.Command, nil

@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// deciding are the options that make a node found a cluster, join one or stay alone,
-// by the form that their values have.
+// criticalOptions decide whether a node bootstraps, joins or runs standalone. Each maps to a validator for its value.
 var deciding = map[string]func(string) bool{
 	"wsrep_cluster_address": func(string) bool { return true },
 	"wsrep_provider":        isLibrary,
@@ -16,15 +15,14 @@ var deciding = map[string]func(string) bool{
 	"wsrep_new_cluster":     isSwitch,
 }
 
-// optional reports whether a server may have no such option in its table. Where it does
-// not, the option files are the only ones to set it, and are read by others too.
+// optional reports whether an option may be absent from the server's table. Then only the option files can set it, and
+// those are checked separately.
 func optional(name string, flavour model.Flavour) bool {
 	return name == "wsrep_new_cluster" || name == "wsrep_on" && flavour != model.FlavourMariaDB
 }
 
-// settle takes one value for each option out of all that the server printed. Where an
-// option that decides was printed with several meanings, in a form that it cannot
-// have, or not at all, it is unclear.
+// resolveOptions picks one value per option. A critical option is unclear if it is missing, invalid or printed with
+// conflicting values.
 func settle(printed map[string][]string, flavour model.Flavour) (values map[string]string, unclear map[string][]string) {
 	values, unclear = map[string]string{}, map[string][]string{}
 	for name, all := range printed {
@@ -50,8 +48,8 @@ func settle(printed map[string][]string, flavour model.Flavour) (values map[stri
 	return values, unclear
 }
 
-// isPluginSwitch reports whether a value switches a plugin. The one that makes
-// variables of Galera's options is called wsrep_provider, as is the library's option.
+// isPluginSwitch reports whether a value enables or disables a plugin. The provider plugin shares the name
+// wsrep_provider with the library option.
 func isPluginSwitch(value string) bool {
 	return slices.Contains([]string{"ON", "OFF", "FORCE", "FORCE_PLUS_PERMANENT"}, strings.ToUpper(value))
 }

@@ -6,17 +6,16 @@ import (
 	"strings"
 )
 
-// program is what is known about the programs of a prefix.
+// program classifies how a program in a prefix treats its arguments.
 type program int
 
 const (
-	unknownProgram program = iota // it may do anything with its words
-	directProgram                 // it hands its words on one by one
-	shellProgram                  // it joins its words for a shell on the other side
-	thisHost                      // the command stays on this host
+	unknownProgram program = iota // may do anything with them
+	directProgram                 // passes them on unchanged
+	shellProgram                  // joins them for a remote shell
+	thisHost                      // runs the command locally
 )
 
-// programs are those that prefixes are made of.
 var programs = map[string]program{
 	"ssh": shellProgram, "slogin": shellProgram, "autossh": shellProgram, "dbclient": shellProgram,
 	"docker": directProgram, "podman": directProgram, "nerdctl": directProgram, "kubectl": directProgram, "oc": directProgram,
@@ -25,8 +24,7 @@ var programs = map[string]program{
 	"nsenter": thisHost,
 }
 
-// program is the kind of a prefix: of the first program that leads away from this
-// host. In front of it stand those that do not, such as sudo or env.
+// program classifies the prefix by its first program that leaves this host, skipping wrappers such as sudo and env.
 func (w Way) program() program {
 	if w.shells() > 0 {
 		return shellProgram
@@ -44,28 +42,28 @@ func (w Way) program() program {
 		}
 	}
 	if w.Names() {
-		return unknownProgram // the host goes to a program that is not known
+		return unknownProgram // an unknown program receives the host name
 	}
 	return thisHost
 }
 
-// shells counts the shells that read the words on their way, each of which takes
-// one layer of quotes off: with ssh to a jump host and ssh from there, two.
+// shells counts the shells a command passes through, each of which strips one layer of quotes. An ssh via a jump host
+// has two.
 func (w Way) shells() int {
 	n := 0
 	for i := 0; i < len(w.Prefix); i++ {
 		if programs[path.Base(w.Prefix[i])] == shellProgram {
 			n++
-			i = hostOf(w.Prefix, i) // what stands before it is no program, whatever it is called
+			i = hostOf(w.Prefix, i) // skip options, whose values may look like programs
 		}
 	}
 	return n
 }
 
-// valued are the options of ssh that take the next word, if they end theirs.
+// sshValueOptions lists the ssh options that take a value.
 const valued = "BbcDEeFIiJLlMmOopQRSWw"
 
-// hostOf is where the host stands that a shell program leads to.
+// sshHostIndex returns the index of the destination of the ssh at prefix[program].
 func hostOf(prefix []string, program int) int {
 	at := program + 1
 	for ; at < len(prefix) && strings.HasPrefix(prefix[at], "-"); at++ {
@@ -82,8 +80,8 @@ func runnable(word string) bool {
 	return !strings.Contains(word, "/") || dir == "bin" || dir == "sbin"
 }
 
-// plainWord reports whether a word means itself to every shell. With a "=" it does
-// as an option; otherwise it may be an assignment.
+// plainWord reports whether a word needs no quoting in any shell. "=" is safe only in an option; elsewhere it could be
+// an assignment.
 func plainWord(word string) bool {
 	return word != "" && strings.IndexFunc(word, func(r rune) bool {
 		return !letter(r) && !strings.ContainsRune("-_./:@%+,", r) && (r != '=' || word[0] != '-')
@@ -99,7 +97,7 @@ func quoted(command []string) []string {
 	return out
 }
 
-// quote makes one word of a POSIX shell out of any text.
+// quote quotes text as one word for a POSIX shell.
 func quote(word string) string {
 	if plainWord(word) {
 		return word
@@ -107,11 +105,11 @@ func quote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// Line is a command as a person would type it.
+// Line formats a command as a user would type it.
 func Line(argv []string) string {
 	words := quoted(argv)
 	for i, word := range argv {
-		// Behind the program a "=" is no assignment.
+		// After the program name, "=" is not an assignment.
 		if i > 0 && strings.IndexByte(word, '=') > 0 && plainWord("-"+word) {
 			words[i] = word
 		}

@@ -21,7 +21,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// sshd is a real one, for the current user alone, that ends with the test.
+// sshd is a real SSH server for the current user that stops with the test.
 type sshd struct {
 	t    *testing.T
 	dir  string
@@ -39,7 +39,7 @@ func startSSHD(t *testing.T) *sshd {
 	}
 	s := &sshd{t: t, dir: t.TempDir()}
 	if os.Getuid() == 0 {
-		// Where sshd puts its unprivileged half; it is compiled in.
+		// sshd's compiled-in privilege separation directory.
 		if err := os.MkdirAll("/run/sshd", 0o755); err != nil { //nolint:gosec // sshd demands that others can read it
 			t.Fatal(err)
 		}
@@ -113,7 +113,7 @@ func (s *sshd) read(name string) string {
 
 func (s *sshd) copy(from, to string) { s.write(to, s.read(from)) }
 
-// way is how to get to it; more is for behind the host.
+// way returns a transport to the server; more follows the host.
 func (s *sshd) way(key, known string, more ...string) Way {
 	me, err := user.Current()
 	if err != nil {
@@ -197,8 +197,7 @@ func sshRefusals(t *testing.T, s *sshd) {
 	}
 }
 
-// sshWords sends awkward and random words, many a command, and compares what comes
-// back from the other side's shell.
+// sshWords checks that awkward and random arguments survive the remote shell.
 func sshWords(t *testing.T, s *sshd) {
 	const special = "'\"\\$`!#&;|<>(){}[]*?~ \n\t=%^-"
 	words := awkward
@@ -248,7 +247,7 @@ func sshAwkwardPath(t *testing.T, s *sshd) {
 	}
 }
 
-// alive reports whether a process runs with the words.
+// alive reports whether "sleep mark" is running.
 func alive(t *testing.T, mark string) bool {
 	t.Helper()
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")

@@ -11,7 +11,7 @@ import (
 // noHistory is the UUID of a node that has no history, or does not know its own.
 const noHistory = "00000000-0000-0000-0000-000000000000"
 
-// Position is where a node stands in a history; a seqno of -1 is not known.
+// Position is a node's position in a history. A seqno of -1 means unknown.
 type Position struct {
 	UUID  string `json:"uuid"`
 	Seqno int64  `json:"seqno"`
@@ -19,13 +19,11 @@ type Position struct {
 
 func (p Position) String() string { return p.UUID + ":" + strconv.FormatInt(p.Seqno, 10) }
 
-// History reports whether the node belongs to a history at all. In the grastate.dat
-// of a crashed node no UUID proves nothing: the provider also clears it while a
-// schema change is applied (SavedState::mark_unsafe). The recovered position tells.
+// HasHistory reports whether the UUID is set. A zero UUID in a crashed node's grastate.dat proves nothing, since the
+// provider also clears it during DDL (SavedState::mark_unsafe); use the recovered position.
 func (p Position) History() bool { return p.UUID != "" && p.UUID != noHistory }
 
-// Exact reports whether both parts are known. A group without a history counts too: its data
-// stands at a seqno of none.
+// Exact reports whether UUID and seqno are both known. The zero UUID counts, since a group can run without a history.
 func (p Position) Exact() bool { return p.UUID != "" && p.Seqno >= 0 }
 
 // Blank reports whether the data was never in a group.
@@ -44,7 +42,7 @@ var uuidForm = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 func ParseGrastate(text string) (Grastate, error) {
 	g := Grastate{Position: Position{Seqno: -1}, SafeToBootstrap: true}
 	if strings.TrimSpace(text) == "" {
-		// A blank node has an empty one until its first SST is over.
+		// A new node's file is empty until its first SST completes.
 		g.UUID = noHistory
 		return g, nil
 	}
@@ -108,7 +106,7 @@ func ParseGvwstate(text string) (Gvwstate, error) {
 // Primary at its next start.
 func (g *Gvwstate) Alone() bool { return len(g.Members) == 1 && g.Members[0] == g.Me }
 
-// Restores reports whether an ordinary start makes the node Primary by itself.
+// RestoresPrimary reports whether a normal start makes the node Primary on its own.
 func (s *State) Restores() bool { return s.Gvwstate.Value != nil && s.Gvwstate.Value.Alone() }
 
 var recoveredForm = regexp.MustCompile(`(?:Recovered position:?|--wsrep_start_position=)\s*([0-9a-f-]{36}):(-?\d+)`)
@@ -131,15 +129,14 @@ func ParseRecovered(text string) (Position, error) {
 // Disk is the space of the file system that holds a directory, in bytes.
 type Disk struct {
 	Size int64 `json:"size"`
-	Free int64 `json:"free"` // for others than root
+	Free int64 `json:"free"` // available to non-root users
 }
 
 // ParseDF reads the output of df -Pk for one directory.
 func ParseDF(text string) (Disk, error) {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	fields := strings.Fields(lines[len(lines)-1])
-	// The name of a file system may contain blanks; the numbers are found from the
-	// percentage.
+	// File system names may contain spaces, so count back from the percentage.
 	for i := 3; i < len(fields); i++ {
 		if !strings.HasSuffix(fields[i], "%") {
 			continue

@@ -9,9 +9,8 @@ import (
 	"testing"
 )
 
-// sudoWorld has the documented rules be those of this machine, and runs what it is given; all of
-// that is in a mount namespace of its own. Its arguments are the directory with the rules, and
-// one command a line: the account and the words.
+// sudoWorld installs the documented rules in a private mount namespace and asks sudo about each command. Its argument
+// is a directory with the files sudoers and commands.
 const sudoWorld = `set -e
 cd "$1"
 for f in passwd group; do cp /etc/$f $f; done
@@ -58,7 +57,6 @@ func allowed(t *testing.T, commands []string) map[string]bool {
 	return answers
 }
 
-// inFull puts the program's path into a command as it was recorded.
 func inFull(command string) string {
 	as, rest, _ := strings.Cut(command, " ")
 	dir := "/usr/bin/"
@@ -72,7 +70,7 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 	needed := commandsOfARun(t)
 	attacks := []string{
 		"root galera_recovery x;id;exit", "root galera_new_cluster x", "root cat /etc/shadow", "root sh -c id", "root sed -n p /etc/shadow",
-		// The server's account may have made a link of each of them.
+		// The server's user could replace any of these with a symlink.
 		"root cat /var/lib/mysql/grastate.dat", "root tail -n 80 /var/log/mysql/error.log",
 		"root sed -i -e s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/ /var/lib/mysql/grastate.dat",
 		"mysql sed -i -e 1eid /var/lib/mysql/grastate.dat", "mysql sh -c id", "mysql cat /var/lib/mysql/mysql/global_priv.MAD",
@@ -86,7 +84,7 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 		"root rm -- /etc/passwd", "root rm -- /var/lib/mysql/gvwstate.dat /etc/passwd", "root rm -- /var/lib/mysql/ibdata1", "root rm -f -- /var/lib/mysql/grastate.dat /etc/passwd",
 		"root stat -c %F /var/lib/mysql/../../../etc", "root my_print_defaults --mysqld --defaults-file=/etc/shadow", "root mariadbd --version --init-file=/x",
 	}
-	// What needs no arguments takes none, and what needs some takes no more.
+	// No command accepts extra arguments.
 	for _, c := range needed {
 		attacks = append(attacks, c+" /etc/shadow")
 	}

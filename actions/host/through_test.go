@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// simulated is a way by ssh whose far side is a function.
+// simulated returns an ssh transport backed by a function.
 func simulated(answer func(argv []string, stdout, stderr io.Writer) int) Way {
 	return Way{Prefix: []string{"ssh", "{host}"}, Through: func(_ context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
 		return answer(argv, stdout, stderr), nil

@@ -13,29 +13,26 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Unit is what the service manager gives to the server beside its option files.
+// Unit describes what the service manager passes to the server.
 type Unit struct {
 	Name string `json:"name"` // "" where no unit starts the server, as in a container
-	// User runs the server, so that its option files are read with that user's rights;
-	// "" for root.
+	// User is who the server runs and reads its option files as; "" for root.
 	User string `json:"user,omitempty"`
 	// Arguments are the options on the server's command line, in their order.
 	Arguments []Argument `json:"arguments,omitempty"`
-	// Script is a program of someone's own that starts the server: which options it
-	// adds is not known.
+	// Script is a custom start script, which may add unknown options.
 	Script string `json:"script,omitempty"`
 }
 
 // Argument is an option on the server's command line.
 type Argument struct {
 	Text string `json:"text"` // --wsrep-new-cluster
-	From string `json:"from"` // where it stands
-	// Passing: it is meant for one start, and left behind only by an interruption.
+	From string `json:"from"` // where it is set
+	// Transient means it is set for a single start, and remains only after an interruption.
 	Passing bool `json:"passing,omitempty"`
 }
 
-// founds reports whether the option makes the server found a cluster. Unambiguous
-// abbreviations count for the server too.
+// bootstraps reports whether the option bootstraps a cluster. The server also accepts unambiguous abbreviations.
 func (a *Argument) founds() bool {
 	name, value := readOption(strings.TrimPrefix(a.Text, "--"))
 	on, known := model.ParseBool(value)
@@ -47,7 +44,7 @@ func abbreviates(name, whole, least string) bool {
 	return strings.HasPrefix(whole, name) && strings.HasPrefix(name, least)
 }
 
-// Founds is the first option that makes the server found a cluster, nil if none does.
+// BootstrapArgument returns the first option that bootstraps a cluster, or nil.
 func (u *Unit) Founds() *Argument {
 	for i := range u.Arguments {
 		if u.Arguments[i].founds() {
@@ -57,8 +54,7 @@ func (u *Unit) Founds() *Argument {
 	return nil
 }
 
-// OwnUnit is the unit of a database server that this process runs in, as a command
-// before the server's start does; "" if it runs in none.
+// OwnUnit returns the database unit this process runs in, as in ExecStartPre, or "".
 func OwnUnit() string {
 	text, err := os.ReadFile("/proc/self/cgroup")
 	if err != nil {
@@ -78,8 +74,7 @@ func unitIn(text string) string {
 	return ""
 }
 
-// StartedUnit is the unit that a configured command starts, "" where none is configured
-// or it starts something else.
+// StartedUnit returns the unit that the configured start command names, or "".
 func StartedUnit(own map[Operation][]string) string {
 	words := own[Start]
 	at := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == "systemctl" })
@@ -89,8 +84,7 @@ func StartedUnit(own map[Operation][]string) string {
 	return words[len(words)-1]
 }
 
-// Under completes what is known of a node with what its unit says on the server's
-// command line. What founds a cluster is left out: that is told by Founds.
+// WithUnit adds the unit's server arguments to the facts, except those that BootstrapArgument reports.
 func (f Facts) Under(u *Unit) Facts {
 	for i := range u.Arguments {
 		a := &u.Arguments[i]
@@ -101,7 +95,7 @@ func (f Facts) Under(u *Unit) Facts {
 		case name == "defaults_group_suffix":
 			f.GroupSuffix = value
 		case name == "defaults_extra_file", name == "no_defaults":
-			f.Arguments = slices.Insert(f.Arguments, 0, a.Text) // the server wants it first
+			f.Arguments = slices.Insert(f.Arguments, 0, a.Text) // must come first
 		case name == "datadir":
 			f.DataDir = cmp.Or(f.DataDir, value)
 		default:
@@ -111,10 +105,9 @@ func (f Facts) Under(u *Unit) Facts {
 	return f
 }
 
-// unitQuestion asks for all that a unit hands to its server.
 var unitQuestion = []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,User,Environment,EnvironmentFiles,ExecStart"}
 
-// unitForm are names of units, which become arguments.
+// unitForm matches unit names that are safe as arguments.
 var unitForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
 
 // ReadUnit asks a host's service manager what it would start the server with.
@@ -123,8 +116,7 @@ func ReadUnit(ctx context.Context, w Way, name string, facts Facts) Part[Unit] {
 	return r.unit()
 }
 
-// unit reads the server's unit with its drop-ins, its environment and the files that
-// this comes from.
+// unit reads the server's unit, including drop-ins and environment files.
 func (r *reader) unit() Part[Unit] {
 	names := units[r.facts.Flavour]
 	if r.facts.Unit != "" {
@@ -159,8 +151,7 @@ func (r *reader) unit() Part[Unit] {
 	return known(u)
 }
 
-// systemd reports whether the host was booted with systemd: only then is there such
-// a directory.
+// systemd reports whether the host was booted with systemd, which creates /run/systemd/system.
 func (r *reader) systemd() (booted, known bool) {
 	names, err := r.run("ls", "-1", "/run/systemd")
 	if err != nil {
@@ -190,8 +181,7 @@ func first(values []string) string {
 	return values[0]
 }
 
-// addUnit adds what one unit hands to the server. Several that are loaded all count:
-// any of them may be the one that is started.
+// addUnit adds one unit's arguments. Every loaded unit counts, since any of them might be started.
 func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 	name := strings.TrimSuffix(first(is["Id"]), ".service")
 	if u.Name == "" {
@@ -225,8 +215,7 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 	return nil
 }
 
-// serverWord is the server's program in a command line, or the script that packages
-// start it with.
+// serverWord matches the server binary or its packaged wrapper in a command line.
 var serverWord = regexp.MustCompile(`(^|[\s/])(mariadbd|mysqld)(-safe|_safe)?(\s|$)`)
 
 // variable is one variable of the unit's environment.
@@ -248,14 +237,14 @@ func (v *variable) arguments() []Argument {
 
 type environment []*variable
 
-// set adds a variable, or replaces it: the last one counts.
+// set adds or replaces a variable.
 func (e *environment) set(v *variable) {
 	*e = append(slices.DeleteFunc(*e, func(old *variable) bool { return old.name == v.name }), v)
 }
 
 var variableForm = regexp.MustCompile(`\$(\w+|\{\w+\})`)
 
-// expand reads the options in a command line, with those in its variables.
+// expand returns the options of a command line, with variables expanded.
 func (e environment) expand(line, from string) []Argument {
 	var out []Argument
 	for word := range strings.FieldsSeq(line) {
@@ -276,12 +265,12 @@ func (e environment) expand(line, from string) []Argument {
 	return out
 }
 
-// environment is what the unit's server gets, the last source of a variable first
-// overruling the others: the service manager's own, the unit's, the files'.
+// environment returns the server's environment: systemd's own, overridden by the unit's, overridden by its environment
+// files.
 func (r *reader) environment(is map[string][]string) (environment, error) {
 	var env environment
 	if r.facts.Environ != nil {
-		// This process runs in the unit: systemd has put it together already.
+		// This process runs in the unit, so systemd has already merged them.
 		for _, text := range r.facts.Environ {
 			name, value, _ := strings.Cut(text, "=")
 			env.set(&variable{name, value, name + " in the unit's environment", true})

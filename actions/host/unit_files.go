@@ -5,13 +5,11 @@ import (
 	"strings"
 )
 
-// marks are where MariaDB's galera_new_cluster leaves the argument of the first node
-// for the unit, and forgets it if it is killed: by the age and the kind of the
-// packages. The unit says which one it reads; where there is none, all count.
+// bootstrapMarkers are the files, varying by package, in which galera_new_cluster passes its argument to the unit. They
+// remain if it is killed. A unit names the one it reads; without a unit, all count.
 var marks = []string{"/run/mariadb-wsrep-new-cluster", "/run/mysqld/wsrep-new-cluster", "/run/mariadb/wsrep-new-cluster"}
 
-// withoutUnit is a host where no unit starts the server. Whatever does may read what
-// is left of a bootstrap.
+// withoutUnit handles a host where no unit starts the server. Whatever does start it may read a leftover marker.
 func (r *reader) withoutUnit() Part[Unit] {
 	var env environment
 	for _, file := range marks {
@@ -26,8 +24,7 @@ func (r *reader) withoutUnit() Part[Unit] {
 	return known(u)
 }
 
-// environmentFile adds the variables of a file, or of all files that a pattern fits.
-// One that is not there adds none.
+// environmentFile adds the variables from a file or glob pattern. Missing files are ignored.
 func (r *reader) environmentFile(env *environment, file string) error {
 	dir, pattern := path.Split(cleanPath(file))
 	if dir == "" || strings.ContainsAny(dir, "*?[") {
@@ -54,7 +51,7 @@ func (r *reader) environmentFile(env *environment, file string) error {
 	return nil
 }
 
-// readEnvironment reads lines of NAME=VALUE. What is none belongs to the line before.
+// readEnvironment parses NAME=VALUE lines. Other lines continue the previous value.
 func readEnvironment(env *environment, text, file string) {
 	passing := strings.HasPrefix(file, "/run/") || strings.HasPrefix(file, "/var/run/")
 	from := file
@@ -80,12 +77,12 @@ func variableName(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(r rune) bool { return !letter(r) && r != '_' })
 }
 
-// unquoted leaves out what only quotes.
+// unquoted strips quotes and backslashes.
 func unquoted(text string) string {
 	return strings.NewReplacer(`"`, "", `'`, "", `\`, "").Replace(text)
 }
 
-// splitWords splits a line as systemctl prints lists: at blanks outside of quotes.
+// splitWords splits a systemctl list at unquoted spaces.
 func splitWords(text string) []string {
 	var out []string
 	var word strings.Builder

@@ -37,7 +37,7 @@ func unitHost(t *testing.T, file, text, old, with string) Way {
 esac`)
 }
 
-// The unit says where the mark of a bootstrap is; what is in there counts.
+// The unit names the bootstrap marker file, whose contents decide.
 func TestWhatTheUnitHandsToTheServerDecidesWhetherItFounds(t *testing.T) {
 	const usual, mark = "/run/mariadb-wsrep-new-cluster", "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n"
 	for name, c := range map[string]struct{ file, text, old, with, founds string }{
@@ -87,7 +87,7 @@ func TestAnInstanceHasItsOwnUnitAndOptions(t *testing.T) {
 	}
 }
 
-// A script of somebody's own may add what it likes.
+// A custom script may add any option.
 func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 	for name, c := range map[string]struct{ old, with string }{
 		"a script":                  {"/usr/sbin/mariadbd $MYSQLD_OPTS", "/usr/local/bin/start-db $MYSQLD_OPTS"},
@@ -101,7 +101,7 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 	}
 }
 
-// In a container and with scripts in /etc/init.d no unit can be asked.
+// Containers and SysV hosts have no unit to query.
 func TestWithoutSystemdEveryMarkCounts(t *testing.T) {
 	for answer, want := range map[string]string{"echo mark": "known", "echo sudo: a password is required": "unknown"} {
 		way := host(t, `case "$*" in

@@ -14,11 +14,11 @@ type Version struct {
 	Flavour model.Flavour `json:"flavour"`
 	Release model.Release `json:"release"`
 	Text    string        `json:"text"` // as the program prints it
-	// Lacks is the package that this server needs in a cluster and that is not there.
+	// MissingPackage names a package that Galera needs and that is not installed.
 	Lacks string `json:"lacks,omitempty"`
 }
 
-// versionPrinters tell the version; the first that exists is believed.
+// versionPrinters are tried in order until one exists.
 var versionPrinters = [][]string{{"mariadbd", "--version"}, {"mysqld", "--version"}}
 
 // Installed asks a host for the version of the server that is installed there.
@@ -41,8 +41,7 @@ func Installed(ctx context.Context, w Way, name string) (Version, error) {
 	return Version{}, first
 }
 
-// lacking looks for a program of the package that a server needs in a cluster. Only a
-// host that says that it is not there counts.
+// missingPackage probes for a program from the Galera package. Only a definite "not found" counts.
 func lacking(ctx context.Context, w Way, name string, v Version) string {
 	needs := galera.Package(v.Flavour, v.Release)
 	if needs == "" {

@@ -37,7 +37,7 @@ func TestAServerWithoutItsPartForClustersIsTold(t *testing.T) {
 		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 127, "mariadb-server-galera"},
 		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 1, "mariadb-server-galera"},
 		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 0, ""},
-		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 255, ""}, // the way there failed
+		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 255, ""}, // the connection failed
 		{"mariadbd  Ver 11.8.9-MariaDB for debian-linux-gnu on x86_64", 127, ""},
 	} {
 		way := Way{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {

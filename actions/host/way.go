@@ -18,38 +18,34 @@ const (
 	limitMark = "{limit}" // how long the command may take, in whole seconds
 )
 
-// Placeholders are what may stand in a prefix or in a service command, with their
-// meanings.
+// Placeholders lists the placeholders allowed in a prefix or service command.
 var Placeholders = []struct{ Mark, Meaning string }{
 	{hostMark, "the node's host"},
 	{limitMark, "how long the command may take, in seconds"},
 }
 
-// Way is how a command gets to a node's host: the words that go before it. An
-// empty prefix runs it on this host; the zero Way, with a nil prefix, is none.
+// Transport runs commands on a node's host by prepending a prefix such as ssh. An empty prefix runs them locally; a nil
+// prefix means no transport is configured.
 type Way struct {
 	Prefix []string
-	// Through runs the commands in the place of a process; nil: a process does.
+	// Through, if set, runs commands instead of a child process.
 	Through Through
-	bundle  *bundle // of a look at one host; nil: each command logs in
+	bundle  *bundle // if nil, each command logs in separately
 }
 
-// Through runs one command on a host inside this process, as a simulator does. All
-// that a Way refuses never gets to it, and its exit codes and last words mean what
-// those of a process with the way's prefix would: for ssh, 255 is a connection that
-// failed. It gets the bare words of the command, not the prefix; the name is "" for
-// a command that names its host itself. When ctx ends it has to come back soon. An
-// error is for what is no answer of the host's.
+// Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the
+// prefix; name is "" if the command names its own host. Exit code and output are interpreted as for a real process:
+// with ssh, 255 is a failed connection. It must return promptly when ctx ends. An error means a failure other than the
+// host's response.
 type Through func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (exit int, err error)
 
-// Known reports whether there is a way at all.
+// Known reports whether a transport is configured.
 func (w Way) Known() bool { return w.Prefix != nil }
 
-// Local reports whether commands run on this host as they are.
+// Local reports whether commands run locally, without a prefix.
 func (w Way) Local() bool { return w.Prefix != nil && len(w.Prefix) == 0 }
 
-// Names reports whether the way leads to the host of each node. One that does not
-// leads to this host, whichever node is meant.
+// PerHost reports whether the prefix contains {host}. Otherwise commands for every node run on this host.
 func (w Way) Names() bool { return w.has(hostMark) }
 
 // Bounds reports whether the far side itself ends a command that takes too long.
@@ -59,7 +55,7 @@ func (w Way) has(mark string) bool {
 	return slices.ContainsFunc(w.Prefix, func(word string) bool { return strings.Contains(word, mark) })
 }
 
-// Check says what is wrong with a prefix, "" if nothing is.
+// Check returns what is wrong with the prefix, or "".
 func (w Way) Check() string {
 	if len(w.Prefix) == 0 {
 		return ""
@@ -79,7 +75,7 @@ func (w Way) Check() string {
 	return ""
 }
 
-// UnknownMark finds a placeholder that there is not, "" if there is none.
+// UnknownPlaceholder returns the first undefined placeholder in words, or "".
 func UnknownMark(words []string) string {
 	for _, word := range words {
 		if mark := unknownMark(word); mark != "" {
@@ -89,8 +85,7 @@ func UnknownMark(words []string) string {
 	return ""
 }
 
-// markForm is what looks like a placeholder. Templates of other programs, such as
-// {{.State.Status}}, do not.
+// markForm matches placeholders, but not other programs' templates such as {{.State.Status}}.
 var markForm = regexp.MustCompile(`\{[A-Za-z_-]+\}`)
 
 func unknownMark(word string) string {
@@ -102,8 +97,8 @@ func unknownMark(word string) string {
 	return ""
 }
 
-// Argv is the whole command for a host. A host that could be taken for an option
-// is an error: "-oProxyCommand=..." as a name would run a command of its own.
+// Argv returns the full command for a host. It rejects names that look like options: "-oProxyCommand=..." would run an
+// arbitrary command.
 func (w Way) Argv(name string, c Command) ([]string, error) {
 	if !w.Known() {
 		return nil, &Error{Host: name, Kind: NoWay}
@@ -130,8 +125,7 @@ func (w Way) Argv(name string, c Command) ([]string, error) {
 	return append(argv, words...), nil
 }
 
-// makesRoot reports whether the last words of the prefix are sudo, and options that leave it
-// to sudo whom the command runs as.
+// makesRoot reports whether the prefix ends in a sudo or doas that names no user.
 func (w Way) makesRoot() bool {
 	for _, word := range slices.Backward(w.Prefix) {
 		if name := path.Base(word); name == "sudo" || name == "doas" {
@@ -149,8 +143,7 @@ func fill(word, name string, limit time.Duration) string {
 	return strings.ReplaceAll(strings.ReplaceAll(word, limitMark, seconds), hostMark, name)
 }
 
-// carried is the command's words as they have to be handed to the prefix, or why
-// they cannot get through it unharmed.
+// escape quotes the arguments for the prefix, or returns why they cannot be passed safely.
 func (w Way) carried(words []string) (out []string, why string) {
 	for _, word := range words {
 		if strings.ContainsRune(word, 0) {
@@ -173,16 +166,14 @@ func (w Way) carried(words []string) (out []string, why string) {
 	return out, ""
 }
 
-// Stranger stands for the host of a member that only the group names. Where that address leads
-// is someone else's choice: no command goes there.
+// Stranger replaces the host name of a member known only from the group. Its address is untrusted, so no command is
+// sent there.
 const Stranger = "(a stranger's)"
 
-// CheckName says why a host's name may not become an argument, "" if it may.
 func CheckName(name string) string { return badName(name) }
 
-// badName says why a host's name may not become an argument. The characters are
-// those of host names, addresses, containers and pods; no program and no shell
-// gives any of them a meaning.
+// CheckName returns why a host name is unsafe as an argument, or "". It allows the characters of host names, addresses,
+// containers and pods, none of which is special to a shell.
 func badName(name string) string {
 	switch {
 	case name == "":

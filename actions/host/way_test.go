@@ -41,7 +41,7 @@ func TestAFileOfTheServerIsReadWithTheServersRights(t *testing.T) {
 	for _, c := range []struct{ prefix, want string }{
 		{"ssh {host} sudo -n", "ssh db1 sudo -n -u mysql cat /x"},
 		{"sudo", "sudo -u mysql cat /x"},
-		{"ssh {host} sudo -n -u root", "ssh db1 sudo -n -u root cat /x"}, // somebody has decided
+		{"ssh {host} sudo -n -u root", "ssh db1 sudo -n -u root cat /x"}, // an explicit user wins
 		{"ssh root@{host}", "ssh root@db1 cat /x"},
 		{"ssh {host} sudo -n timeout 5", "ssh db1 sudo -n timeout 5 cat /x"},
 	} {
@@ -109,8 +109,7 @@ func TestWithoutAWayTheConfigurationIsNamed(t *testing.T) {
 	}
 }
 
-// Whatever a node is called, it becomes one argument that is no option, or nothing
-// is run.
+// Any host name either becomes one non-option argument or is rejected.
 func FuzzANameNeverBecomesAnythingElse(f *testing.F) {
 	for _, name := range []string{"db1", "-v", "a b", "$(id)", "::1%lo", "x\ny", "{host}", "{limit}"} {
 		f.Add(name)
@@ -136,8 +135,7 @@ func FuzzANameNeverBecomesAnythingElse(f *testing.F) {
 	})
 }
 
-// A shell on the other side gets back exactly the words that went in, and so does a
-// shell behind that shell.
+// Arguments survive one and two remote shells unchanged.
 func FuzzAShellReadsQuotedWordsAsTheyWere(f *testing.F) {
 	for _, word := range awkward {
 		f.Add(word)

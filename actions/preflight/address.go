@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// groupPort is where members listen for one another unless told otherwise.
+// groupPort is the default port for group communication.
 const groupPort = "4567"
 
-// GroupAddress is wsrep_cluster_address: who is to be joined.
+// GroupAddress is a parsed wsrep_cluster_address.
 type GroupAddress struct {
 	Text    string
 	Members []string // host:port
@@ -49,12 +49,12 @@ func withPort(member, port string) string {
 	return net.JoinHostPort(strings.Trim(member, "[]"), port)
 }
 
-// Checked reports whether the address is the one that founds a cluster with Galera's
-// look at safe_to_bootstrap: exactly gcomm://.
+// ChecksSafeFlag reports whether the address is exactly gcomm://, the only bootstrap address for which Galera checks
+// safe_to_bootstrap.
 func (a *GroupAddress) Checked() bool { return a.Text == scheme }
 
-// Founds reports whether a node with this address founds a cluster: its first member
-// is nobody, or all of them are every address at once.
+// Bootstraps reports whether the address bootstraps a cluster: its first member is empty or 0.0.0.0, or all members are
+// wildcards.
 func (a *GroupAddress) Founds() bool {
 	return settings.FoundsAlone(a.Text) || strings.HasPrefix(a.Text, scheme) && !slices.ContainsFunc(a.Members, func(m string) bool { return !Everywhere(m) })
 }
@@ -64,7 +64,7 @@ func foundingAddress(text string) bool {
 	return a.Founds()
 }
 
-// Everywhere reports whether a member's address is no single one, such as 0.0.0.0.
+// IsWildcard reports whether a member's address is unspecified, such as 0.0.0.0.
 func Everywhere(member string) bool {
 	host, _, err := net.SplitHostPort(member)
 	ip := net.ParseIP(host)

@@ -1,8 +1,4 @@
-// Package preflight says what a start of a node would do, before it is started:
-// join the group by IST or by SST, found a cluster, be refused, wait, or fail.
-//
-// Decide is a pure function from Facts to a Verdict; package gather collects the
-// facts. The verdict is the first that a row of the table of rules has to say. What
-// could not be asked is never taken for what is not there: it makes the verdict
-// unknown wherever it could change it.
+// Package preflight predicts what starting a node would do (join by IST or SST, bootstrap, be refused, wait or fail),
+// and answers Unknown wherever an unchecked fact could change that. It does no I/O; package gather collects the Facts.
+// Start with Decide, which returns the verdict of the first rule that applies.
 package preflight

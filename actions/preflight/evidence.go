@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// evidence is what every verdict rests on.
+// evidence returns the facts attached to every verdict.
 func (c *look) evidence() []model.Evidence {
 	own := func(variable, value string) model.Evidence {
 		return model.Evidence{Node: c.Name, Variable: variable, Value: value}
@@ -62,7 +62,7 @@ func (c *look) grastateWords() string {
 	}
 }
 
-// unasked are what could not be asked.
+// unchecked lists what could not be checked, and why.
 func (c *look) unasked() []string {
 	var out []string
 	add := func(what, why string) {

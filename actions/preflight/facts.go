@@ -5,41 +5,38 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Facts are all that a verdict is made from.
+// Facts is the input to Decide.
 type Facts struct {
 	Name string // the node's name, or its host's
-	// State is what is on the host; all of its parts are unknown where the host could
-	// not be asked. Never nil.
+	// State is never nil. All its parts are unknown if the host could not be inspected.
 	State *host.State
-	// Options are the server's own reading of its options, and its faults with them.
+	// Options holds the options as the server resolves them, with any errors.
 	Options host.Part[host.Effective]
-	// Provider tells whether the library in wsrep_provider is there.
+	// Provider is whether the wsrep_provider library exists.
 	Provider host.Part[bool]
-	// Lacks is the package that the installed server needs in a cluster and that is not
-	// there; "" for none.
+	// MissingPackage names a package that Galera needs and that is not installed.
 	Lacks string
-	// Empty tells whether the data directory has nothing in it.
+	// Empty is whether the data directory is empty.
 	Empty   host.Part[bool]
 	OwnSize host.Part[int64] // bytes in the data directory
-	// Size is how many bytes a full copy brings, as a member reckons them.
+	// Size is a member's estimate of an SST, in bytes.
 	Size model.Num
-	// Recovered is the position that the stopped server recovered from InnoDB; nil:
-	// nobody asked for it, or NotRecovered says why it cannot be told.
+	// Recovered is the position recovered from InnoDB. It is nil if recovery was not requested, or failed with
+	// NotRecovered.
 	Recovered    *host.Position
 	NotRecovered string
 
-	Peers []Peer // the other members, as far as they are known by any means
-	// Snapshot is what the members said over SQL; nil when none was asked, for the
-	// reason in Unasked.
+	Peers []Peer // the other members, from any source
+	// Snapshot holds the members' state from SQL. If nil, NotQueried says why.
 	Snapshot *model.Snapshot
 	Unasked  string
 	Self     string // the ID of the node in Snapshot; "" if it is not there
 
-	// Founding: it is being started as the first node, as galera_new_cluster does.
+	// Bootstrapping means the node is being started as the first, as by galera_new_cluster.
 	Founding bool
-	// AcceptSST: someone agrees to a full copy.
+	// AcceptSST approves a full copy.
 	AcceptSST bool
-	// Guard: only a start that could do harm is to be kept from happening.
+	// Guard blocks only starts that could do harm.
 	Guard bool
 }
 
@@ -48,27 +45,25 @@ type Peer struct {
 	Address string `json:"address"` // host:port of the group
 	From    string `json:"from"`    // how it is known
 	Answer  Answer `json:"answer"`
-	Text    string `json:"text,omitempty"` // the error's own words
-	// Position is where the peer's data stands; nil when it was not read there.
+	Text    string `json:"text,omitempty"` // the connection error
+	// Position is nil if the peer's host was not read.
 	Position *host.Position `json:"position,omitempty"`
 }
 
-// Answer is what became of a TCP connection to a peer's group port.
+// Answer is the result of a TCP connection to a peer's group port.
 type Answer string
 
-// The answers. Only Refused proves that nothing listens there, and only for whoever
-// asks: the node that is to start would get the same answer. A firewall may drop
-// packets of one that runs, so that Silent proves nothing.
+// The answers. Only Closed proves that nothing is listening, and only from the probing host, where the starting node
+// would get the same answer. Silent proves nothing, since a firewall may drop packets.
 const (
 	Listens Answer = "listens"
 	Closed  Answer = "refused"
-	Serves  Answer = "serves clients" // nothing listens at the group's usual port, but a server does at the clients'
+	Serves  Answer = "serves clients" // the default group port is closed, but the SQL port is open
 	Silent  Answer = "no answer"
-	Nowhere Answer = "unreachable" // no route, or a firewall that says so
+	Nowhere Answer = "unreachable" // no route, or rejected by a firewall
 	NoName  Answer = "unknown host name"
 )
 
-// answerWords say an answer for people.
 var answerWords = map[Answer]string{
 	Listens: "something is listening there",
 	Closed:  "connection refused: nothing is listening there",

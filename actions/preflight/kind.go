@@ -18,7 +18,7 @@ const (
 	Unknown       Kind = "UNKNOWN"
 )
 
-// Code is the exit code of a verdict, by what someone has to do about it.
+// Code is a verdict's exit code, which reflects what the user has to do.
 type Code int
 
 // The exit codes. 2 is for a wrong command line.

@@ -15,8 +15,7 @@ const (
 	nothing = "00000000-0000-0000-0000-000000000000"
 )
 
-// change makes the case out of a node that was stopped gracefully, with two members
-// that listen and cannot be asked over SQL.
+// change modifies the base case: a cleanly stopped node and two members that listen but cannot be queried.
 type change func(*Facts)
 
 func stopped(changes ...change) *Facts {
@@ -46,7 +45,7 @@ func option(name, value string) change {
 	return func(f *Facts) { f.Options.Value.Values[name] = value }
 }
 
-// unclear is an option of which the server printed what is no one value.
+// unclear makes an option ambiguous.
 func unclear(name string, printed ...string) change {
 	return func(f *Facts) {
 		delete(f.Options.Value.Values, name)
@@ -267,7 +266,7 @@ func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
 	}
 }
 
-// Whatever else is true, nothing that could not be asked makes a start safe.
+// An unreachable peer never makes a start safe.
 func TestSilenceIsNeverSafe(t *testing.T) {
 	for _, silence := range []Answer{Silent, Nowhere, NoName} {
 		for name, changes := range map[string][]change{

@@ -18,9 +18,8 @@ type rule struct {
 	says func(*look) *Verdict // nil if the rule does not apply
 }
 
-// rules are asked in this order: danger first, whatever else is wrong, then as the
-// server starts: options, provider, founding, joining. The last one always has
-// something to say.
+// rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
+// nil if it does not apply; the last always applies.
 var rules = []rule{
 	{"it founds beside others who are alive", foundingBeside},
 	{"the server does not take its options", badOptions},
@@ -164,7 +163,7 @@ func (c *look) onlyItself() bool {
 	return true
 }
 
-// FromAddress is how peers are known that wsrep_cluster_address names.
+// FromAddress is Peer.From for members listed in wsrep_cluster_address.
 const FromAddress = "wsrep_cluster_address"
 
 func otherName(c *look) *Verdict {
@@ -183,7 +182,7 @@ func otherName(c *look) *Verdict {
 	return nil
 }
 
-// primaries are the Primary Components besides one that is the node's alone.
+// primaries returns the Primary Components, except one consisting of this node alone.
 func (c *look) primaries() []*model.Component {
 	var out []*model.Component
 	if c.Snapshot == nil {
@@ -241,7 +240,7 @@ func joining(c *look) *Verdict {
 	return v
 }
 
-// copied is the verdict on a full copy: does it fit?
+// checkSST fills in the verdict for an SST, checking that it fits on disk.
 func (c *look) copied(v *Verdict) {
 	v.Kind = JoinSST
 	v.Do = []string{"Start it when a donor can be spared; all data on this node is replaced. --accept-sst approves that."}
@@ -259,8 +258,7 @@ func (c *look) copied(v *Verdict) {
 	}
 }
 
-// needs is what the node's file system has to hold after a full copy: the data, and
-// what the node itself keeps there.
+// spaceNeeded returns the space used after an SST: the data plus the node's own files, which more names.
 func (c *look) needs() (bytes int64, more string) {
 	redo := galera.ParseSize(c.option("innodb_log_file_size")).Or(0)
 	more = "the redo log"
@@ -271,11 +269,9 @@ func (c *look) needs() (bytes int64, more string) {
 	return c.Size.V + redo, more
 }
 
-// usualGcache is gcache.size where no option sets it.
 const usualGcache = "128M"
 
-// room is how much a full copy may take: what is free, and what the node's own data
-// takes now, which goes.
+// room returns the space available to an SST: free space plus the data it replaces.
 func (c *look) room() (int64, bool) {
 	if !c.State.Disk.Known() || !c.OwnSize.Known() {
 		return 0, false

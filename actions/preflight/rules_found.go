@@ -13,8 +13,7 @@ const (
 	keepAway          = "Do not start or restart this node, and keep configuration management from doing so."
 )
 
-// refused reports whether it is certain that Galera itself would not let the node
-// found a cluster: it looks at safe_to_bootstrap, and that is 0.
+// refused reports whether Galera is certain to refuse the bootstrap because safe_to_bootstrap is 0.
 func (c *look) refused() bool {
 	why, _ := c.founds()
 	safe, known, _ := c.safe()
@@ -38,8 +37,7 @@ func foundingRefused(c *look) *Verdict {
 	return v
 }
 
-// foundingBeside comes before all other rules: whatever else is wrong with the node may
-// have been misread, or be mended by the next who starts it.
+// secondCluster precedes all other rules: any other fault may have been misread, or be fixed before the next start.
 func foundingBeside(c *look) *Verdict {
 	why, _ := c.founds()
 	alive := c.alive()
@@ -89,7 +87,7 @@ func foundingAlone(c *look) *Verdict {
 	return foundedAgain(c, why, byHand)
 }
 
-// foundingUnread is for a start of which it is not known whether it founds a cluster.
+// bootstrapUnknown applies if it is unknown whether the start bootstraps.
 func foundingUnread(c *look) *Verdict {
 	if c.State.Founds.Known() {
 		return nil
@@ -100,9 +98,8 @@ func foundingUnread(c *look) *Verdict {
 	}
 }
 
-// rebuiltBeside is for a node whose last Primary Component was its own: it makes itself
-// Primary again unless it reaches others first. Others who are alive were founded
-// without it, or wait for it.
+// restoresBesideOthers applies to a node that was alone in its last Primary Component: it becomes Primary again unless
+// it reaches others first. Any live members were bootstrapped without it or are waiting for it.
 func rebuiltBeside(c *look) *Verdict {
 	alive := c.alive()
 	if !c.restores() || !c.State.Gvwstate.Value.Alone() || alive == "" {
@@ -125,8 +122,7 @@ func rebuiltBeside(c *look) *Verdict {
 	return v
 }
 
-// foundedAgain is the verdict on a node that founds while nobody else is alive: is
-// it the one that should?
+// judgeBootstrap decides whether this is the right node to bootstrap from, given that no other is alive.
 func foundedAgain(c *look, why string, byHand bool) *Verdict {
 	_, known, evidence := c.safe()
 	if !known {
@@ -165,7 +161,7 @@ func foundedAgain(c *look, why string, byHand bool) *Verdict {
 	return founder(c, why+", no other member is alive, and "+evidence, byHand)
 }
 
-// founder is the verdict on the right node.
+// rightBootstrap returns the verdict for the right node.
 func founder(c *look, text string, byHand bool) *Verdict {
 	v := &Verdict{Kind: Bootstrap, Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
 	if !byHand {
@@ -175,7 +171,7 @@ func founder(c *look, text string, byHand bool) *Verdict {
 	return v
 }
 
-// ahead is a peer whose data is known to be newer.
+// ahead returns a peer with newer data or another history, or nil.
 func (c *look) ahead(uuid string, seqno int64) *Peer {
 	for i := range c.Peers {
 		p := &c.Peers[i]

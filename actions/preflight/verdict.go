@@ -17,16 +17,16 @@ import (
 type Verdict struct {
 	Kind Kind   `json:"verdict"`
 	Code Code   `json:"exit_code"`
-	Text string `json:"text"` // one sentence for people
-	// Harm: the start could split the cluster, lose data or keep rows that differ. A
-	// start that is only in vain could not, nor one that waits.
+	Text string `json:"text"` // one sentence
+	// Harm means the start could split the cluster, lose data or keep diverged rows. A start that merely fails or waits
+	// is harmless.
 	Harm     bool             `json:"harm"`
-	Do       []string         `json:"do"` // what to do, the first thing first
+	Do       []string         `json:"do"` // advice, in order
 	Evidence []model.Evidence `json:"evidence"`
-	Unasked  []string         `json:"not_asked"` // what could not be asked, one sentence each
+	Unasked  []string         `json:"not_asked"` // what could not be checked, one sentence each
 }
 
-// Decide says what a start would do.
+// Decide predicts what a start would do.
 func Decide(f *Facts) *Verdict {
 	c := newCase(f)
 	var v *Verdict
@@ -54,9 +54,8 @@ func Decide(f *Facts) *Verdict {
 	return v
 }
 
-// harmless reports whether it is proven that the start neither splits the cluster nor
-// loses data. Only what was read with certainty proves that; that the server would
-// fail for another reason does not.
+// harmless reports whether the start provably neither splits the cluster nor loses data. That the server would fail for
+// another reason is not proof.
 func (c *look) harmless(kind Kind) bool {
 	switch why, _ := c.founds(); {
 	case why != "":
@@ -70,20 +69,19 @@ func (c *look) harmless(kind Kind) bool {
 	return len(c.primaries()) < 2 && rebuiltBeside(c) == nil
 }
 
-// certain reports whether all that decides between founding, joining and staying alone
-// could be read.
+// certain reports whether everything that decides between bootstrap, join and standalone was readable.
 func (c *look) certain() bool {
 	return c.Options.Known() && len(c.Options.Value.Unclear) == 0 && c.State.Founds.Known()
 }
 
-// agreed reports whether someone has agreed to the price of a verdict.
+// agreed reports whether the user has approved the verdict's cost.
 func (c *look) agreed(kind Kind) bool { return kind == JoinSST && c.AcceptSST }
 
-// look is the facts with what follows from them.
+// analysis is the facts plus values derived from them.
 type look struct {
 	*Facts
 	address GroupAddress
-	values  map[string]string // of the options; nil when not known
+	values  map[string]string // option values; nil if unknown
 }
 
 func newCase(f *Facts) *look {
@@ -103,10 +101,9 @@ func (c *look) provider(name string) string {
 	return value
 }
 
-// listener is where the node's own group port is.
 func (c *look) listener() string { return Listener(c.values) }
 
-// Listener is where a node with these options listens for the group.
+// Listener returns the group communication address that these options configure.
 func Listener(values map[string]string) string {
 	options := values["wsrep_provider_options"]
 	if text, ok := model.ProviderOption(options, "gmcast.listen_addr"); ok && text != "" {
@@ -119,7 +116,7 @@ func Listener(values map[string]string) string {
 	return net.JoinHostPort("0.0.0.0", cmp.Or(port, groupPort))
 }
 
-// members are the other nodes that answer over SQL from inside of a group.
+// members returns the other nodes that answer over SQL and are in a group.
 func (c *look) members() []*model.Node {
 	if c.Snapshot == nil {
 		return nil
@@ -133,7 +130,7 @@ func (c *look) members() []*model.Node {
 	return out
 }
 
-// self is the node itself as it answers over SQL, nil when it does not.
+// self returns this node if it answers over SQL, or nil.
 func (c *look) self() *model.Node {
 	if c.Snapshot == nil {
 		return nil
@@ -144,8 +141,7 @@ func (c *look) self() *model.Node {
 	return nil
 }
 
-// running reports whether the server runs; known is false where that cannot be
-// told. One that answers over SQL runs.
+// running reports whether the server is running, and whether that is known.
 func (c *look) running() (runs, known bool) {
 	if c.self() != nil {
 		return true, true
@@ -153,7 +149,7 @@ func (c *look) running() (runs, known bool) {
 	return c.State.Server.Value.Running, c.State.Server.Known()
 }
 
-// answered are the peers of one answer.
+// answered returns the peers with any of the given answers.
 func (c *look) answered(answers ...Answer) []Peer {
 	var out []Peer
 	for _, p := range c.Peers {
@@ -180,7 +176,7 @@ func names(nodes []*model.Node) string {
 	return strings.Join(out, ", ")
 }
 
-// alive says who is alive, "" if nobody is known to be.
+// alive names the members known to be alive, or returns "".
 func (c *look) alive() string {
 	if m := c.members(); m != nil {
 		return names(m)
@@ -191,18 +187,16 @@ func (c *look) alive() string {
 	return ""
 }
 
-// doubtful are the peers of which it is not known whether they are alive.
+// doubtful returns the peers that may or may not be alive.
 func (c *look) doubtful() []Peer { return c.answered(Silent, Nowhere, NoName, Serves) }
 
-// nobody reports whether it is proven that no other member is alive: there are
-// others, and each of them refuses the connection.
+// allPeersDown reports whether there are peers and all of them refuse connections.
 func (c *look) nobody() bool {
 	return len(c.Peers) > 0 && len(c.answered(Closed)) == len(c.Peers) && c.members() == nil
 }
 
-// founds says why this start founds a cluster, "" if it does not. Each reading of the
-// options counts, also one that another contradicts. byHand is set when that was asked
-// for and is not left behind in a file.
+// bootstraps returns why this start would bootstrap, or "". Any source counts, even if another contradicts it. byHand
+// means it was requested rather than left in a file.
 func (c *look) founds() (why string, byHand bool) {
 	unclear := c.Options.Value.Unclear
 	yes, _ := model.ParseBool(c.option("wsrep_new_cluster"))
@@ -218,21 +212,20 @@ func (c *look) founds() (why string, byHand bool) {
 	case c.Founding:
 		return "it is being started as the first node", true
 	case c.State.Founds.Known() && c.State.Founds.Value != "":
-		// What galera_new_cluster sets for one start looks the same as what it left
-		// behind when it was interrupted.
+		// A running galera_new_cluster looks the same as the leftovers of an interrupted one.
 		a := c.State.Unit.Value.Founds()
 		return c.State.Founds.Value, a != nil && a.Passing
 	}
 	return "", false
 }
 
-// checked reports whether Galera looks at safe_to_bootstrap before it founds.
+// checksSafeFlag reports whether Galera checks safe_to_bootstrap before bootstrapping.
 func (c *look) checked() bool {
 	return !c.address.Founds() || c.address.Checked()
 }
 
-// safe is what grastate.dat will say of safe_to_bootstrap when the node starts. A
-// server that runs writes it when it stops: 1 if it is the last.
+// safe predicts safe_to_bootstrap at the next start. A running server writes it on shutdown: 1 if it is the last
+// member.
 func (c *look) safe() (safe, known bool, evidence string) {
 	if runs, _ := c.running(); runs {
 		n := c.self()
@@ -254,8 +247,7 @@ func (c *look) safe() (safe, known bool, evidence string) {
 	}
 }
 
-// elsewhere says that Galera keeps grastate.dat in another directory than the one that
-// was looked into, "" if it does not.
+// stateElsewhere returns an explanation if grastate.dat is outside the inspected directory, or "".
 func (c *look) elsewhere() string {
 	dir := cmp.Or(c.provider("base_dir"), c.option("wsrep_data_home_dir"))
 	if !path.IsAbs(dir) || host.IsNoDataDir(dir) || !c.State.DataDir.Known() || path.Clean(dir) == path.Clean(c.State.DataDir.Value.Path) {
@@ -264,8 +256,7 @@ func (c *look) elsewhere() string {
 	return "Galera keeps its grastate.dat in " + dir + ", which was not read"
 }
 
-// position is where the node will stand when it starts. blank says why it has no
-// position at all, missing why that is not known.
+// position returns the node's position at startup. blank explains why it has none, missing why it is unknown.
 func (c *look) position() (at host.Position, blank, missing string) {
 	none := host.Position{Seqno: -1}
 	switch {
@@ -289,13 +280,13 @@ func (c *look) position() (at host.Position, blank, missing string) {
 	case c.Recovered != nil && c.Recovered.UUID == g.UUID && c.Recovered.Exact():
 		return *c.Recovered, "", ""
 	case c.Recovered != nil:
-		// Galera takes a recovered position only for the history of grastate.dat.
+		// Galera accepts a recovered position only if its UUID matches grastate.dat.
 		return none, "what InnoDB recovered (" + c.Recovered.String() + ") does not match the history in its grastate.dat", ""
 	}
 	return g, "", cmp.Or(c.NotRecovered, "it crashed, and its position has to be recovered from InnoDB: --recover-position does that")
 }
 
-// joiner is the node as the forecast wants it.
+// joiner describes the node for the join forecast.
 func (c *look) joiner() (j galera.Joiner, missing string) {
 	if n := c.self(); n != nil {
 		j = galera.JoinerOf(n)

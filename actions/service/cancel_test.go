@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/actiontest"
 )
 
-// stuckHosts are simulated hosts on which a start never comes back.
+// stuckHosts returns simulated hosts on which a start never returns.
 func stuckHosts(sim *demo.Cluster, begun chan<- struct{}, starts *atomic.Int64) actions.Hosts {
 	return actions.Hosts{Name: sim.HostOf, Way: host.Way{
 		Prefix: []string{"ssh", "{host}"},
@@ -42,7 +42,7 @@ func TestWaitingForAHostEndsWhenTheRunIsCancelledAndNothingIsTriedAgain(t *testi
 		awaitDown(c, "db2")
 		run := c.Start(context.Background(), allowed(c, "db2", Start))
 		<-begun
-		// Another run is not begun beside it.
+		// No second run may start meanwhile.
 		o := order(c, "db3", Restart)
 		others, err := c.Options.Audit.Others("shop-prod", actiontest.Noon)
 		actiontest.Must(t, err)

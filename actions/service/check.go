@@ -40,8 +40,7 @@ func serverRuns(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "as process "+server.Value.PID)
 }
 
-// noTransferRuns requires that nothing writes into the data directory behind a
-// stopped server.
+// noTransferRuns requires that no script is still writing to the stopped server's data directory.
 func noTransferRuns(c *hostCase) actions.Check {
 	const text = "no state transfer script is running on its host"
 	server := &c.state().Server
@@ -55,7 +54,7 @@ func noTransferRuns(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "none is in its process table")
 }
 
-// foundsNothing requires that an ordinary start joins the cluster.
+// doesNotBootstrap requires that a normal start joins the cluster.
 func foundsNothing(c *hostCase) actions.Check {
 	const text = "a normal start does not bootstrap a new cluster"
 	founds := &c.state().Founds
@@ -68,7 +67,7 @@ func foundsNothing(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "its option files and its host were checked")
 }
 
-// restoresNothing requires that it does not go on alone from the last view that it knows.
+// doesNotRestorePrimary requires that the saved view does not make the node Primary on its own.
 func restoresNothing(c *hostCase) actions.Check {
 	const text = "its saved view does not make it Primary on its own"
 	if c.state().Restores() {
@@ -77,7 +76,7 @@ func restoresNothing(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "its gvwstate.dat is gone, or names others")
 }
 
-// noLeftovers requires that the next transfer is not made to fail.
+// noLeftovers requires that no stale file makes the next transfer fail.
 func noLeftovers(c *hostCase) actions.Check {
 	const text = "there are no leftovers of a failed state transfer"
 	left := &c.state().Leftovers
@@ -90,7 +89,7 @@ func noLeftovers(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "there is no sst_in_progress in its data directory")
 }
 
-// somebodyToJoin requires one Primary Component.
+// primaryExists requires exactly one Primary Component.
 func somebodyToJoin(c *hostCase) actions.Check {
 	const text = "there is one Primary Component to join"
 	all := c.Primaries()
@@ -103,8 +102,7 @@ func somebodyToJoin(c *hostCase) actions.Check {
 	return actions.Judged(true, text, c.Named(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 }
 
-// donorFree requires that the node can be served: a Synced node is there, and none
-// is busy with another one.
+// donorFree requires a Synced node and no other running transfer.
 func donorFree(c *hostCase) actions.Check {
 	const text = "a donor is free, and no other transfer is running"
 	for i := range c.Transfers {
@@ -121,9 +119,8 @@ func donorFree(c *hostCase) actions.Check {
 	return actions.Judged(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
 }
 
-// joinsTruthfully requires that the node does not carry rows that the others never
-// saw into the cluster: a node that was Primary apart from them has the same
-// history UUID, gets an IST and says Synced with other rows.
+// notDiverged requires that the node has no writes the others never saw. A node that was Primary on its own keeps the
+// history UUID, so it would get an IST and report Synced with different rows.
 func joinsTruthfully(c *hostCase) actions.Check {
 	text := c.node.Name + " took no writes on its own"
 	const cure = "it must come back by SST: force one"
@@ -145,7 +142,7 @@ func joinsTruthfully(c *hostCase) actions.Check {
 	return actions.Judged(true, text, found)
 }
 
-// head is the most advanced node of the Primary Component; nil: none tells.
+// mostAdvanced returns the other Primary node with the highest seqno, or nil.
 func (c *hostCase) head() *model.Node {
 	var best *model.Node
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {

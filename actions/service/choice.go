@@ -7,11 +7,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Choices are the operations on a node's host, each with the reason for which
-// it is refused now. The order's ID is not looked at.
+// Choices returns the operations on a node's host, each with its current refusal, if any. It ignores o.ID.
 func Choices(s *model.Snapshot, session actions.Session, o actions.HostOrder) []actions.NodeChoice {
 	if n := s.Node(o.Node); n == nil || n.Plain() {
-		return nil // what they check is about members
+		return nil // the checks only apply to cluster members
 	}
 	var out []actions.NodeChoice
 	for _, row := range hostRows {
@@ -25,7 +24,7 @@ func Choices(s *model.Snapshot, session actions.Session, o actions.HostOrder) []
 	return out
 }
 
-// hostSection heads the operations that belong together in a menu.
+// hostSection returns an operation's menu heading.
 func hostSection(row *hostRow) string {
 	switch {
 	case slices.Contains(serviceRows, row):
@@ -36,7 +35,7 @@ func hostSection(row *hostRow) string {
 	return "On its host: cluster"
 }
 
-// Actions are the operations on hosts, in the order of the menu.
+// Actions returns the host operations in menu order.
 func Actions() []actions.NodeAction {
 	out := make([]actions.NodeAction, len(hostRows))
 	for i, row := range hostRows {

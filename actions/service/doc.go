@@ -1,4 +1,4 @@
-// Package service works on the hosts of nodes: it starts, stops, kills, upgrades and bootstraps
-// servers and changes files of stopped ones. How commands get to a host and what they are is in
-// actions/host. Begin at service.go: each operation is a row of data made of tasks.
+// Package service defines the actions on nodes' hosts: starting, stopping, killing, upgrading and bootstrapping
+// servers, and changing the files of stopped ones. The commands and their transport belong in actions/host. Start with
+// hostRow in service.go: each operation is a table row made of tasks.
 package service

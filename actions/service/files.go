@@ -80,7 +80,7 @@ var fileRows = []*hostRow{
 	},
 }
 
-// stoppedChecks are what every change of files wants.
+// stoppedChecks apply to every file change.
 var stoppedChecks = []hostCheck{serverStopped, noTransferRuns, dataKnown}
 
 var (
@@ -89,8 +89,7 @@ var (
 	forgetChecks = append(slices.Clone(emptyChecks), stateKnown)
 )
 
-// changing is a task that makes one change of files. It is short, and is not
-// abandoned half way.
+// changeTask returns a task for one file change. By default it cannot be cancelled halfway.
 func changing(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stage, string), about string) task {
 	return task{
 		about: about,
@@ -113,7 +112,6 @@ func changing(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stag
 	}
 }
 
-// errNothing says that no file has to be changed.
 var errNothing = errors.New("nothing to change on its host")
 
 var markTask = changing(markSafe, isMarked, "")
@@ -230,7 +228,6 @@ var recoverTask = task{
 	yields: true,
 }
 
-// facts are what is known of the node's server, for its host.
 func (c *hostCase) facts() host.Facts {
 	_, facts := c.hosts.Of(c.node)
 	facts.Flavour = c.mine().Flavour
@@ -260,7 +257,7 @@ func nothingOutside(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "no link points outside it")
 }
 
-// extent is what a node's data takes at most, as its host tells.
+// dataSize returns an upper bound for the size of a node's data.
 func extent(r *actions.Reading) (bytes int64, known bool) {
 	switch {
 	case r == nil || r.State == nil:
@@ -273,8 +270,7 @@ func extent(r *actions.Reading) (bytes int64, known bool) {
 	return 0, false
 }
 
-// spare is what is kept free on a disk besides what is written to it: a twentieth,
-// and 64 MiB.
+// withMargin adds the space to keep free: 5% plus 64 MiB.
 func spare(bytes int64) int64 { return bytes + bytes/20 + 64<<20 }
 
 func roomForCopy(c *hostCase) actions.Check {
@@ -301,7 +297,7 @@ func isCopied(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "copied to " + to
 }
 
-// roomForSST requires that the data of a donor fits in the place of the node's own.
+// roomForSST requires that a donor's data fits once the node's own is gone.
 func roomForSST(c *hostCase) actions.Check {
 	const text = "the disk has room for a donor's data"
 	disk := &c.state().Disk
@@ -344,7 +340,7 @@ func isForgotten(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "grastate.dat was moved aside"
 }
 
-// forgetEffects say which data is lost.
+// sstEffects describes which data is lost.
 func forgetEffects(c *hostCase) []string {
 	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
 	head, at := c.head(), c.mine().Position()
@@ -376,7 +372,7 @@ func leftSomething(c *hostCase) actions.Check {
 	return actions.Judged(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove"))
 }
 
-// nobodyServesIt requires that no donor takes the node for a joiner.
+// hasNoDonor requires that no donor is serving the node.
 func nobodyServesIt(c *hostCase) actions.Check {
 	text := "no donor is serving " + c.node.Name
 	for i := range c.Transfers {

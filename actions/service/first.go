@@ -14,8 +14,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// firstChecks prove that a cluster is down, and that the node is the one to begin
-// with.
+// bootstrapChecks prove that the cluster is down and that this is the node to bootstrap from.
 var firstChecks = []hostCheck{
 	serverStopped, noTransferRuns, bySQL(nodes.NoPrimary), bySQL(nodes.TheDeadAreSilent), allStopped, noArbitrator, allMembersHere, wholeData,
 	positionsShared, furthest, wholeServer,
@@ -27,7 +26,6 @@ var foundTask = task{
 	checks: slices.Concat(firstChecks, []hostCheck{isSafe}),
 }
 
-// firstRows bootstrap a Primary Component.
 var firstRows = []*hostRow{
 	{
 		id: Bootstrap, name: "Bootstrap", title: "Bootstrap the cluster from {node}",
@@ -54,23 +52,23 @@ func foundEffects(c *hostCase) []string {
 	return append(out, "the others join it when they are started, one by one")
 }
 
-// bySQL makes a precondition out of one on what servers say.
+// bySQL adapts a check that needs only the snapshot.
 func bySQL(f nodes.Check) hostCheck { return func(c *hostCase) actions.Check { return f(c.Case) } }
 
 const foundPatience = 5 * time.Minute
 
-// dead are the other nodes that a person has declared dead.
+// dead returns the other nodes that the user declared dead.
 func (c *hostCase) dead() []*model.Node {
 	return c.Others(func(n *model.Node) bool { return slices.Contains(c.declared, nodes.IsDead(c.DeadName(n))) })
 }
 
-// living are the other nodes that nobody has declared dead.
+// living returns the other nodes not declared dead.
 func (c *hostCase) living() []*model.Node {
 	gone := c.dead()
 	return c.Others(func(n *model.Node) bool { return !slices.Contains(gone, n) })
 }
 
-// compared are the other nodes whose positions count.
+// compared returns the other nodes whose positions count.
 func (c *hostCase) compared() []*model.Node {
 	left := slices.Concat(c.subject.order.Left, c.subject.order.Losers)
 	return slices.DeleteFunc(c.living(), func(n *model.Node) bool { return slices.Contains(left, n.ID) })
@@ -100,8 +98,7 @@ func allStopped(c *hostCase) actions.Check {
 	return out
 }
 
-// stillRuns says why a node's server may run, "" if it is proven stopped, and
-// whether it was seen to.
+// stillRuns returns why a node's server may be running, or "" if it is proven stopped. seen means it definitely is.
 func (c *hostCase) stillRuns(n *model.Node) (why string, seen bool) {
 	r := c.subject.Reading(n.ID)
 	switch {
@@ -127,7 +124,7 @@ func noArbitrator(c *hostCase) actions.Check {
 	for _, n := range append(c.living(), c.node) {
 		r := c.subject.Reading(n.ID)
 		if r == nil || r.State == nil || r.Err != nil {
-			continue // allStopped tells of it
+			continue // reported by allStopped
 		}
 		garbds := &r.State.Arbitrators
 		if !garbds.Known() {
@@ -142,7 +139,7 @@ func noArbitrator(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "no garbd in the process tables of the hosts that were read")
 }
 
-// group is the cluster's name as its servers have it; "" when not known.
+// clusterName returns wsrep_cluster_name, or "" if unknown.
 func (c *hostCase) group() string {
 	for _, n := range append([]*model.Node{c.node}, c.living()...) {
 		if r := c.subject.Reading(n.ID); r != nil && r.State != nil {
@@ -157,11 +154,10 @@ func (c *hostCase) group() string {
 	return ""
 }
 
-// everybodyStopped are the words for members that cannot be counted.
+// everybodyStopped is the waiver phrase for members unknown to this console.
 const everybodyStopped = "all members are stopped"
 
-// allMembersHere requires that nobody was a member who is not on the screen: by what
-// nodes kept of the last view, and by the addresses in their option files.
+// allMembersKnown requires that saved views, option files and member tables name no unknown member.
 func allMembersHere(c *hostCase) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	missing := func(evidence string) actions.Check {
@@ -195,7 +191,7 @@ func allMembersHere(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "by gvwstate.dat, option files and tables of members, as far as they were read")
 }
 
-// wholeData requires that the node's data is not a half of an SST.
+// dataComplete requires that the node's data is not from an unfinished SST.
 func wholeData(c *hostCase) actions.Check {
 	found := noLeftovers(c)
 	found.Text = "its data is complete"
@@ -213,7 +209,7 @@ func positionsShared(c *hostCase) actions.Check {
 	for _, n := range c.compared() {
 		r := c.subject.Reading(n.ID)
 		if r == nil || r.State == nil || r.Err != nil {
-			continue // allStopped tells of it
+			continue // reported by allStopped
 		}
 		p := r.Position()
 		blank := r.State.Grastate.Known() && r.State.Grastate.Value == nil || r.Recovered != nil && p.Blank()
@@ -231,8 +227,7 @@ func positionsShared(c *hostCase) actions.Check {
 	return actions.Judged(true, text, strings.Join(append([]string{fmt.Sprintf("%s is at %d", c.node.Name, at.Seqno)}, words...), ", "))
 }
 
-// furthest requires the node that lacks nothing that another one has. Of several at
-// the same position, one that is safe to bootstrap comes first.
+// isMostAdvanced requires the highest seqno. On a tie, a node that is safe to bootstrap wins.
 func furthest(c *hostCase) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
 	at := c.mine().Position()
@@ -262,7 +257,7 @@ func isSafe(c *hostCase) actions.Check {
 	return actions.Judged(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node"))
 }
 
-// founded looks for a node that is Primary with the history it had.
+// bootstrapped verifies that the node is Primary with its previous history.
 func founded(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.chosen.Position(), c.node.Status()
 	if !c.node.Up() || !c.node.Sample.At.After(c.asked) || !now.InPrimary() {

@@ -14,7 +14,7 @@ import (
 
 const groupHistory = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 
-// machines are a group with what the hosts of its nodes tell.
+// machines is a cluster with readings of its hosts.
 type machines struct {
 	actiontest.World
 	hosts    *actions.Hosts
@@ -68,7 +68,7 @@ func (m *machines) stop(node int, seqno int64) {
 	}
 }
 
-// longSilent has a node not answer for a minute.
+// longSilent makes a node unresponsive for a minute.
 func (m *machines) longSilent(node int) {
 	m.Silence(node)
 	m.On(node).At = m.At.Add(-time.Minute)
@@ -81,7 +81,7 @@ func (m *machines) provider(version string, nodes ...int) {
 	}
 }
 
-// ended is a group all of whose nodes were stopped, db1 last.
+// allDown returns a fully stopped cluster that db1 left last.
 func ended() *machines {
 	m := newMachines()
 	for i, seqno := range []int64{1007, 1003, 1000} {
@@ -91,7 +91,7 @@ func ended() *machines {
 	return m
 }
 
-// plan works an operation on db1 out.
+// plan plans an operation on db1.
 func (m *machines) plan(session actions.Session, id string) *actions.Plan {
 	galera.Complete(m.Snapshot)
 	p := Plan(m.Snapshot, session, actions.HostOrder{ID: id, Node: "db1", Hosts: m.hosts, Readings: m.readings, Losers: m.losers, Others: m.others})

@@ -35,11 +35,11 @@ var killRow = &hostRow{
 	undo:     "start it",
 }
 
-// longSilence is how long a server is silent before it may be killed: longer than
-// any hiccup of a network, of a busy server, or of the machine of this console.
+// longSilence is how long a server must be unresponsive before it may be killed: longer than a hiccup of the network,
+// the server or this machine.
 const longSilence = 10 * time.Second
 
-// hangs requires a server that does not answer any more: any other one can be stopped.
+// hangs requires an unresponsive server; any other can be stopped normally.
 func hangs(c *hostCase) actions.Check {
 	text := c.node.Name + " has not answered for a while"
 	silent := c.silence(c.node)
@@ -49,7 +49,7 @@ func hangs(c *hostCase) actions.Check {
 	return actions.Judged(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent))
 }
 
-// silence is how long a node has not answered.
+// silence returns how long a node has been unresponsive.
 func (c *hostCase) silence(n *model.Node) time.Duration {
 	if n.Sample != nil {
 		return c.At.Sub(n.Sample.At)

@@ -20,7 +20,7 @@ func hostConsole(t *testing.T, c *cluster.Cluster) *actiontest.Console {
 	return out
 }
 
-// order is an operation on a node's host, with what the hosts tell now.
+// order returns a host order with fresh readings.
 func order(c *actiontest.Console, node, id string) actions.HostOrder {
 	c.T.Helper()
 	at := c.NodeID(node)
@@ -44,7 +44,7 @@ func allowed(c *actiontest.Console, node, id string) *actions.Plan {
 	}
 }
 
-// operates runs an operation and wants it to be seen to work.
+// mustRun runs an operation and requires verified success.
 func operates(c *actiontest.Console, node, id, text string) *actions.Plan {
 	c.T.Helper()
 	p := allowed(c, node, id)

@@ -15,8 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestOperationsOnTheHostsOfARealCluster walks one cluster of three through
-// everything that is done on hosts. The parts leave it healthy behind them.
+// Every host operation runs on one three-node cluster. Each subtest leaves it healthy.
 func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
@@ -42,13 +41,12 @@ func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
 	sameRows(t, c)
 }
 
-// sameRows wants the same rows on all nodes.
 func sameRows(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	actiontest.Must(t, c.Equal(t.Context(), "hosts.t"))
 }
 
-// effect wants a plan to predict something.
+// effect asserts that the plan predicts text.
 func effect(c *actiontest.Console, p *actions.Plan, text string) {
 	c.T.Helper()
 	if all := strings.Join(p.Effects, "; "); !strings.Contains(all, text) {
@@ -68,8 +66,8 @@ func refuses(c *actiontest.Console, node, id, reason string) {
 	c.T.Errorf("%s of %s is refused with %q, which lacks %q", id, node, got, reason)
 }
 
-// ownServers holds the lab to it: servers that come and go beside a node's own would
-// leave open at times whether it runs.
+// ownServers checks the lab's isolation: other servers starting and stopping would make a node's process state unknown
+// at times.
 func ownServers(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
 	for _, r := range console.Options.Hosts.LookAll(t.Context(), console.Latest().Nodes, time.Now) {
@@ -193,7 +191,7 @@ func lastOnes(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
 	operates(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
-	// While one donates, nobody else may need a donor, nor go.
+	// While one node is a donor, no other may join or leave.
 	conn := actiontest.LabClient(t, c.Node(2), "")
 	_, err := conn.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
 	actiontest.Must(t, err)
@@ -218,7 +216,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 	})
 	actiontest.Must(t, loser.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'"))
 	console.Until("db3 is Primary alone", func(s *model.Snapshot) bool { return s.Node(console.NodeID("db3")).Synced() })
-	for i := range 30 { // it is ahead of the group by them
+	for i := range 30 { // puts it ahead of the group
 		actiontest.Must(t, loser.Exec(t.Context(), fmt.Sprintf("INSERT INTO hosts.t VALUES (%d, 30)", 100+i)))
 	}
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (31, 31)", "INSERT INTO hosts.t VALUES (32, 32)"))
@@ -229,8 +227,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 		t.Fatalf("%+v", result)
 	}
 	awaitDown(console, "db3")
-	// That it was seen beside the others needs two samples with both sides in them;
-	// its own last sample says the same.
+	// Detecting the split takes two snapshots with both sides; the node's own last sample gives the same result.
 	refuses(console, "db3", Start, "an IST would silently keep what was written there")
 	for _, n := range console.Latest().Nodes {
 		if got := console.Latest().GivenUp(n.ID); got != (n.Name == "db3") {

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// given reports whether the node's side was given up in a split brain: its leave is what
-// is wanted. In one group with those that are kept, its vote counts like any other.
+// onLosingSide reports whether the node's side of a split brain was given up, so that it is meant to leave. Once it has
+// merged with the surviving side, its vote counts like any other.
 func (c *hostCase) given() bool {
 	all := c.Primaries()
 	merged := len(all) == 1 && slices.Contains(all[0].Nodes, c.node.ID) && slices.ContainsFunc(all[0].Nodes, func(id string) bool { return !c.lost(id) })
@@ -26,7 +26,7 @@ func (c *hostCase) lost(id string) bool {
 	return slices.Contains(c.subject.order.Losers, id) || c.GivenUp(id)
 }
 
-// apart says why the node's data is not that of the group; "" where nothing says so.
+// divergence returns why the node's data differs from the group's, or "".
 func (c *hostCase) apart() string {
 	if slices.Contains(c.subject.order.Losers, c.node.ID) {
 		return "its side is given up"
@@ -35,8 +35,7 @@ func (c *hostCase) apart() string {
 	return apart.Why(c.Snapshot, c.node.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
 }
 
-// insideOnly makes a precondition out of one on the node's place in the group: for
-// a node that answers from inside of a Primary Component that is to go on.
+// ifInPrimary applies a check only if the node is in a Primary Component that must survive.
 func insideOnly(f nodes.Check) hostCheck {
 	return func(c *hostCase) actions.Check {
 		found := f(c.Case)
@@ -52,8 +51,7 @@ func insideOnly(f nodes.Check) hostCheck {
 	}
 }
 
-// quorumKept requires that the rest stays Primary when the server goes: gracefully
-// when it answers, else as if it had crashed.
+// quorumKept requires that the rest stays Primary. A responsive server leaves gracefully; any other counts as a crash.
 func quorumKept(c *hostCase) actions.Check {
 	const text = "the rest stays Primary without it"
 	if c.given() {
@@ -91,12 +89,11 @@ func quorumKept(c *hostCase) actions.Check {
 	return actions.Judged(true, text, c.node.Name+" is outside it: no vote is lost")
 }
 
-// heldPlace is longer than any group keeps a member that it does not hear.
+// maxEvictionTime is longer than any group takes to evict a silent member.
 const heldPlace = time.Minute
 
-// votes reports whether a member that does not answer is there for the group all the same, as a server is
-// that hangs while it stops: one that the group does not hear would be listed no more. A member with a queue
-// may not have come to the news.
+// votes reports whether a member that does not answer SQL still votes, as a server hung in shutdown does: otherwise the
+// group would have evicted it by now. Only a member with an empty queue is sure to have seen the latest view.
 func (c *hostCase) votes(p *model.Component, id string) bool {
 	return c.silence(c.Node(id)) >= heldPlace && slices.ContainsFunc(p.Nodes, func(member string) bool {
 		queue := c.Node(member).Status().RecvQueue
@@ -104,7 +101,7 @@ func (c *hostCase) votes(p *model.Component, id string) bool {
 	})
 }
 
-// hasStopped looks for a server whose process is gone, and a group that goes on.
+// hasStopped verifies that the process is gone and the rest is still Primary.
 func hasStopped(c *hostCase) (actions.Stage, string) {
 	r := c.mine()
 	server := &r.State.Server
@@ -134,7 +131,6 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "stopped" + c.stopPosition() + "; " + actions.Names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " Primary without it"
 }
 
-// stopPosition is where it was stopped, in words.
 func (c *hostCase) stopPosition() string {
 	if at := c.mine().Position(); at.Exact() {
 		return fmt.Sprintf(" at seqno %d", at.Seqno)
@@ -142,8 +138,7 @@ func (c *hostCase) stopPosition() string {
 	return ""
 }
 
-// rejoined looks for a server that is another process than before and is a full
-// member.
+// rejoined verifies that the server runs as a new process and is Synced.
 func rejoined(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.chosen.State.Server.Value.PID, &c.mine().State.Server
 	if c.mine().At.After(c.asked) && now.Known() && now.Value.Running && now.Value.PID == was {
@@ -158,8 +153,8 @@ func rejoined(c *hostCase) (actions.Stage, string) {
 	return joined(c)
 }
 
-// sendsNothing is servesNobody where the host tells more: a server goes on to call itself a
-// donor when the transfer died while it was cut off from the group.
+// notDonating requires that the node serves no joiner. It also checks the host, because a server stays Donor if the
+// transfer died while it was partitioned.
 func sendsNothing(c *hostCase) actions.Check {
 	if c.stuckDonor() {
 		return actions.Judged(true, c.node.Name+" is not serving a joiner", "it reports itself as donor, but no node is joining, and no state transfer script is running on its host")
@@ -167,21 +162,21 @@ func sendsNothing(c *hostCase) actions.Check {
 	return insideOnly(nodes.ServesNobody)(c)
 }
 
-// stuckDonor reports whether the node calls itself a donor and sends nobody anything.
+// stuckDonor reports whether the node is a Donor with no transfer running.
 func (c *hostCase) stuckDonor() bool {
 	server := &c.state().Server
 	return server.Known() && len(server.Value.Scripts) == 0 &&
 		slices.ContainsFunc(c.Findings, func(f model.Finding) bool { return f.Rule == "donor-stuck" && f.About == c.node.ID })
 }
 
-// lastMust reports whether the node is all that is left of the Primary Component, and has to be
-// restarted: it is a stuck donor, so that nobody can join it, or its group has no history.
+// lastMustRestart reports whether the node is the last member and needs a restart: either it is a stuck donor, so no
+// node can join, or its group has no history.
 func (c *hostCase) lastMust() bool {
 	p := c.Primary()
 	return p != nil && len(p.Nodes) == 1 && len(p.Silent) == 0 && p.Arbitrators == 0 && (c.node.Status().Nameless() || c.stuckDonor())
 }
 
-// staysTruthful is joinsTruthfully for a server that still runs.
+// runningNotDiverged is notDiverged for a running server.
 func staysTruthful(c *hostCase) actions.Check {
 	if c.Primary() != nil && !c.given() {
 		return actions.Judged(true, c.node.Name+" took no writes on its own", "it is a member of the Primary Component")
@@ -189,7 +184,7 @@ func staysTruthful(c *hostCase) actions.Check {
 	return joinsTruthfully(c)
 }
 
-// shortestStop is how long a server is away for a restart at least, with some room.
+// shortestStop is the minimum downtime assumed for a restart.
 const shortestStop = time.Minute
 
 // comesBackByIST requires that a short stop does not cost an SST.

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Plan works an operation on a node's host out.
+// Plan builds the plan for an operation on a node's host.
 func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *actions.Plan {
 	row := hostRowOf(o.ID)
 	if row == nil {
@@ -28,7 +28,6 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 	return planHost(s, session, subject, nil, 0)
 }
 
-// replan works the rest of an operation out again.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
 	return planHost(s, session, p.Subject.(*hostSubject), p, from)
 }
@@ -41,8 +40,7 @@ func newHostCase(s *model.Snapshot, subject *hostSubject, declared []string) *ho
 	}
 }
 
-// planHost makes a plan. old is the plan that is worked out again, from a task
-// on; nil for the first.
+// planHost builds a plan starting at task from. old is the plan being rebuilt, or nil.
 func planHost(s *model.Snapshot, session actions.Session, subject *hostSubject, old *actions.Plan, from int) *actions.Plan {
 	var declared []string
 	if old != nil {
@@ -88,7 +86,7 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	return p
 }
 
-// over is where a command of the plan is run, and how it gets there.
+// route describes where the commands run and through which transport.
 func (c *hostCase) over() string {
 	name, _ := c.hosts.Of(c.node)
 	argv, err := c.hosts.Way.Argv(name, host.Command{Argv: []string{"COMMAND"}})
@@ -98,8 +96,8 @@ func (c *hostCase) over() string {
 	return c.node.Address + ", by " + host.Line(argv)
 }
 
-// checkAll goes through the preconditions of a task, and reports whether the host
-// was read: without that the others prove nothing.
+// checkAll adds a task's preconditions. It reports whether the host was read; if not, the other checks would prove
+// nothing.
 func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 	checks := c.subject.row.checks
 	if from > 0 && from < len(c.subject.row.tasks) {
@@ -119,15 +117,14 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 	return true
 }
 
-// steps are the commands of the tasks from one on. What is to be run must stay
-// what was confirmed.
+// steps adds the commands of the remaining tasks, and refuses the plan if they differ from those confirmed.
 func (c *hostCase) steps(p, old *actions.Plan, from int) {
 	tasks := c.subject.row.tasks
 	for i := from; i < len(tasks); i++ {
 		lines, err := tasks[i].lines(c)
 		switch {
 		case errors.Is(err, errNothing) && p.Refuse() != "":
-			return // and the reason says more
+			return // the existing refusal is more specific
 		case err != nil:
 			p.Refused = cmp.Or(p.Refused, err.Error())
 			return
@@ -167,7 +164,7 @@ func hostRead(c *hostCase) actions.Check {
 	return actions.Judged(true, text, name+" was read "+phrase.Span(max(c.At.Sub(r.At), 0))+" ago")
 }
 
-// commands are those of a service operation, as a person would type them.
+// commands returns the command lines of a service operation.
 func (c *hostCase) commands(op host.Operation) ([]string, error) {
 	r := c.mine()
 	if r.Service == nil {
@@ -189,7 +186,7 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 	return lines, nil
 }
 
-// doubts are what is unknown of this case besides what always is; read says that its host has been read.
+// extraUnknowns returns the unknowns specific to this case. read is whether the host was read.
 func (c *hostCase) doubts(read bool) (out []string) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.CutOff {

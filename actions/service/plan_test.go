@@ -35,7 +35,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		}, actions.LevelNode, "systemctl start mariadb", "IST from "},
 		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "when it comes back: IST"},
 		{Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
-		// A member that hangs while it stops has its vote: both are killed, one after the other.
+		// A member hung in shutdown still votes, so both can be killed in turn.
 		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
 		{Upgrade, func(m *machines) {
 			m.stop(1, 990)

@@ -13,11 +13,10 @@ import (
 
 func contains(text, part string) bool { return strings.Contains(text, part) }
 
-// down is a node that is stopped and lacks a few write-sets.
+// down stops db1 a few write-sets behind.
 func down(m *machines) { m.stop(1, 990) }
 
-// hostRefusals are what each operation on a host is refused for, and with which
-// words.
+// hostRefusals lists each operation's refusals and their wording.
 var hostRefusals = []struct {
 	id     string
 	change func(m *machines)
@@ -208,7 +207,7 @@ func TestALostNodeIsDeclaredByTypingBeforeABootstrap(t *testing.T) {
 	if p.Refuse() != "" || !contains(strings.Join(p.Effects, "; "), "writes that only db3 has are lost") {
 		t.Errorf("%q %q", p.Refuse(), p.Effects)
 	}
-	// Whoever is declared dead and answers is not dead.
+	// A node that answers is not dead, whatever was declared.
 	m.Nodes[2].Link = model.LinkUp
 	m.Status(3, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1")
 	galera.Complete(m.Snapshot)

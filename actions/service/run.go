@@ -14,14 +14,14 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// hostWork is a task on its way.
+// hostWork is a running task.
 type hostWork struct {
 	*hostCase
 	run   *actions.Run
 	step  int
 	host  string
 	facts host.Facts
-	ran   []string // the commands that were begun, as a person would type them
+	ran   []string // the command lines started
 }
 
 // report shows a line of output and keeps it.
@@ -31,13 +31,12 @@ func (w *hostWork) report(line string) {
 	w.run.Tell(actions.Progress{Step: w.step, Stage: actions.Running, Text: line})
 }
 
-// saidLines and saidChars bound what is kept of a task's output.
+// Limits on the task output kept for the audit log.
 const (
 	saidLines = 40
 	saidChars = 300
 )
 
-// keep keeps the end of a task's output for the audit log.
 func (h *hostSubject) keep(line string) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
@@ -47,7 +46,7 @@ func (h *hostSubject) keep(line string) {
 	}
 }
 
-// lookAgain reads hosts again, and everything that servers say.
+// reinspect rereads the hosts and combines them with the newest snapshot.
 func lookAgain(ctx context.Context, r *actions.Run, subject *hostSubject, all bool) (*hostCase, error) {
 	ctx, cancel := context.WithTimeout(ctx, actions.LookLimit)
 	defer cancel()
@@ -69,7 +68,6 @@ func lookAgain(ctx context.Context, r *actions.Run, subject *hostSubject, all bo
 	return c, nil
 }
 
-// look reads the host for the effect that is awaited.
 func look(ctx context.Context, r *actions.Run, subject *hostSubject) {
 	ctx, cancel := context.WithTimeout(ctx, actions.LookLimit)
 	defer cancel()
@@ -78,8 +76,7 @@ func look(ctx context.Context, r *actions.Run, subject *hostSubject) {
 	}
 }
 
-// execute runs one task: the host, and where the row wants it all hosts, are
-// read again, and the plan is worked out against that.
+// execute runs one task, after rereading the hosts and rechecking the plan.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
@@ -107,7 +104,7 @@ func (h *hostSubject) begin(now time.Time) {
 	h.begun, h.asked, h.failure, h.doubt, h.said = true, now, "", false, nil
 }
 
-// carryOut runs a task. One that yields ends with the run's cancelling.
+// runTask runs a task, interrupting a cancellable one when the run is cancelled.
 func (w *hostWork) carryOut(ctx context.Context, t *task) error {
 	if !t.yields {
 		return t.run(ctx, w)
@@ -126,8 +123,7 @@ func (w *hostWork) carryOut(ctx context.Context, t *task) error {
 	return t.run(ctx, w)
 }
 
-// outcome judges what a task's commands came to. Whatever may have begun is
-// looked up and never tried again.
+// outcome classifies a task's result. A command that may have started is verified, never retried.
 func (w *hostWork) outcome(err error) actions.Outcome {
 	out := actions.Outcome{Stage: actions.Verifying, Text: "the command has ended", Ran: w.ran}
 	e, known := errors.AsType[*host.Error](err)
@@ -152,8 +148,7 @@ func (w *hostWork) outcome(err error) actions.Outcome {
 	return out
 }
 
-// changedOnHost says what differs on the node's host from when the plan was made,
-// before its first task; "" if nothing does.
+// changedOnHost returns what changed on the host between planning and the first task, or "".
 func (c *hostCase) changedOnHost() string {
 	was, now := c.subject.chosen, c.mine()
 	if c.subject.running() || was == nil || was.State == nil || now.State == nil {
@@ -189,7 +184,6 @@ func grastateWords(s *host.State) string {
 	return s.Grastate.Unknown
 }
 
-// serve carries a service operation out.
 func serve(op host.Operation) func(context.Context, *hostWork) error {
 	return func(ctx context.Context, w *hostWork) error {
 		lines, err := w.commands(op)
@@ -202,8 +196,7 @@ func serve(op host.Operation) func(context.Context, *hostWork) error {
 	}
 }
 
-// verify watches for the effect of a task until it is seen, the patience ends,
-// or someone cancels.
+// verify waits for each task's effect until it is seen, the timeout expires or the run is cancelled.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*hostSubject)
 	for _, i := range steps {
@@ -218,7 +211,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	}
 }
 
-// hostPause is how often a host is read while an effect is waited for.
+// pollInterval is how often the host is polled during verification.
 const hostPause = 2 * time.Second
 
 func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline <-chan time.Time) {
@@ -263,8 +256,8 @@ func (h *hostSubject) All() []*actions.Reading {
 	return slices.Collect(maps.Values(h.readings))
 }
 
-// failed is what the last command said that did not succeed, after what the server
-// said itself; "" when it succeeded, and when it was lost sight of: it may go on then.
+// failed returns the last command's error, preceded by the server's own. It returns "" if the command succeeded or may
+// still be running.
 func (c *hostCase) failed() string {
 	c.subject.mutex.Lock()
 	text, doubt := c.subject.failure, c.subject.doubt
@@ -278,8 +271,7 @@ func (c *hostCase) failed() string {
 	return text
 }
 
-// unfinished is what the last command said that was not seen to succeed, whether it
-// failed or was lost sight of; "" when it succeeded.
+// unfinished returns the last command's error, even if it may still be running, or "" on success.
 func (c *hostCase) unfinished() string {
 	c.subject.mutex.Lock()
 	defer c.subject.mutex.Unlock()

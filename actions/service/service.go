@@ -12,46 +12,43 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// hostRow is one operation on a node's host: what it does in words, which tasks it
-// is made of, what must be the case before and what is to be seen after.
+// hostRow defines an operation on a node's host: its texts, preconditions, tasks and verification.
 type hostRow struct {
 	id    string // in the audit log
 	name  string // in a menu: "Start"
-	about string // what it does and what for, in one line
+	about string // one-line description
 	title string // of a plan; {node} is filled in
 	level actions.Level
-	// grave raises the level to that of the cluster's name, typed; nil: never.
+	// dangerous, if set and true, raises the level to LevelCluster.
 	grave    func(*hostCase) bool
 	checks   []hostCheck // before the first task
-	tasks    []task      // one after the other
+	tasks    []task      // run in order
 	effects  func(*hostCase) []string
 	unknowns []string
 	verify   string
 	undo     string
-	// everywhere has the hosts of all nodes read again just before each task, not
-	// just the node's own.
+	// allHosts rereads every node's host before each task, not just this node's.
 	everywhere bool
-	besides    bool // see action
-	replaces   bool // an SST replaces the data of the node then
+	besides    bool // see actions.Action
+	replaces   bool // an SST replaces the node's data
 }
 
 // task is one step of a row: one command, or several that belong together.
 type task struct {
-	// lines are the commands as a person would type them on the host.
+	// lines returns the command lines to show.
 	lines func(*hostCase) ([]string, error)
 	about string
-	// checks are made again before this task, when it is not the first one; before
-	// the first one, those of the row are.
+	// checks run before this task. The first task uses the row's instead.
 	checks []hostCheck
 	run    func(ctx context.Context, w *hostWork) error
-	// seen looks for the effect in what was read since.
+	// verify looks for the effect in the newest data.
 	seen     func(*hostCase) (actions.Stage, string)
-	patience time.Duration // how long the effect is waited for; 0: the runner's
-	// yields: it may take long, and cancelling ends the waiting for it.
+	patience time.Duration // for verify; the runner's if 0
+	// cancellable marks a long task that cancelling interrupts.
 	yields bool
 }
 
-// hostRows is every operation on a node's host, in the order of the menu.
+// hostRows lists every operation in menu order.
 var hostRows = slices.Concat(serviceRows, fileRows, firstRows)
 
 func hostRowOf(id string) *hostRow {
@@ -88,16 +85,16 @@ type hostSubject struct {
 	row    *hostRow
 	order  actions.HostOrder
 	before *model.Node // when the plan was first made
-	stamp  string      // of the plan's time: what is set aside bears it
+	stamp  string      // planning time, used in the names of backups
 
 	mutex    sync.Mutex
 	readings map[string]*actions.Reading // the newest, by node
 	chosen   *actions.Reading            // of the node, when the plan was first made
-	begun    bool                        // a task was begun
-	asked    time.Time                   // when the last command was begun
-	failure  string                      // what the last command said that did not succeed
-	doubt    bool                        // it may go on all the same
-	said     []string                    // the end of its output
+	begun    bool                        // a task has started
+	asked    time.Time                   // when the last command started
+	failure  string                      // the last command's error
+	doubt    bool                        // despite that error
+	said     []string                    // the tail of its output
 }
 
 func (h *hostSubject) Reading(id string) *actions.Reading {
@@ -114,30 +111,29 @@ func (h *hostSubject) take(readings ...*actions.Reading) {
 	}
 }
 
-// running reports whether a task was begun: from then on the host is read again
-// before each.
+// running reports whether a task has started. From then on, the host is reread before each.
 func (h *hostSubject) running() bool {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	return h.begun
 }
 
-// hostCase is a node in a snapshot with what hosts told, seen by a row.
+// hostCase is the input to a row's checks: a node, its snapshot and the host readings.
 type hostCase struct {
 	*nodes.Case
 	node     *model.Node
 	before   *model.Node // when the plan was first made
-	declared []string    // the words that were typed to override preconditions
-	asked    time.Time   // when the last command was begun; for what is seen after
+	declared []string    // phrases typed to override preconditions
+	asked    time.Time   // when the last command started; only newer data verifies it
 	subject  *hostSubject
 	hosts    *actions.Hosts
-	came     actions.Arrival // of a node that was started and is back
+	came     actions.Arrival // set once a started node is Synced
 }
 
-// mine is what the node's own host told; nil: nobody asked.
+// reading returns the node's own reading, or nil.
 func (c *hostCase) mine() *actions.Reading { return c.subject.Reading(c.node.ID) }
 
-// state is what the node's host told, once hostRead is met.
+// state is valid only once hostRead is met.
 func (c *hostCase) state() *host.State { return c.mine().State }
 
 func init() {

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// joinChecks are what an ordinary start of a stopped server wants.
+// joinChecks apply to a normal start.
 var joinChecks = []hostCheck{serverStopped, noTransferRuns, foundsNothing, restoresNothing, noLeftovers, somebodyToJoin, joinsTruthfully, donorFree, canBeServed, roomIfSST, noDowngrade, wholeServer, speaksWithGroup}
 
 // startTask starts the server and watches it join.
@@ -76,9 +76,8 @@ var serviceRows = []*hostRow{
 	},
 }
 
-// noDowngrade requires that the next start runs no older version than the node ran:
-// servers do not open data that a newer one wrote, and Galera does not let an older
-// protocol back in.
+// noDowngrade requires that the installed version is not older than the last one that ran: servers cannot open newer
+// data, and Galera rejects an older protocol.
 func noDowngrade(c *hostCase) actions.Check {
 	const text = "the installed server is not older, as far as known"
 	r := c.mine()
@@ -100,8 +99,7 @@ func noDowngrade(c *hostCase) actions.Check {
 	return actions.Judged(true, text, "both are "+ran.Release.String())
 }
 
-// wholeServer requires Galera's part of the server to be installed where it is a package
-// of its own.
+// serverComplete requires the Galera package where it is separate from the server.
 func wholeServer(c *hostCase) actions.Check {
 	const text = "the installed server is complete, as far as known"
 	r := c.mine()
@@ -115,8 +113,7 @@ func incomplete(v *host.Version) string {
 	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Word(), v.Release, v.Lacks)
 }
 
-// speaksWithGroup requires that the group speaks no protocol that the installed library
-// does not know.
+// protocolCompatible requires that the installed library supports the group's protocol.
 func speaksWithGroup(c *hostCase) actions.Check {
 	const text = "its Galera library is new enough, as far as known"
 	found := galera.CompareBuild(c.Snapshot, c.node.ID, c.mine().Build())
@@ -129,7 +126,7 @@ func speaksWithGroup(c *hostCase) actions.Check {
 	return actions.Judged(true, text, found.Text)
 }
 
-// isUpgraded looks at the version that is installed after an upgrade.
+// isUpgraded checks the installed version after an upgrade.
 func isUpgraded(c *hostCase) (actions.Stage, string) {
 	r := c.mine()
 	switch why := c.unfinished(); {
@@ -143,10 +140,10 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "installed: " + r.Installed.Text
 }
 
-// leaveChecks are what taking a running server away wants.
+// leaveChecks apply to stopping a running server.
 var leaveChecks = []hostCheck{serverRuns, insideOnly(nodes.OnePrimary), quorumKept, insideOnly(nodes.Stable), insideOnly(nodes.OthersSynced), insideOnly(nodes.AnotherServes), sendsNothing}
 
-// joined looks for a server that was started and is a full member.
+// joined verifies that a started server is Synced.
 func joined(c *hostCase) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.asked) {
 		if !c.node.Synced() {
@@ -171,8 +168,7 @@ func joined(c *hostCase) (actions.Stage, string) {
 	return actions.Verifying, "its server has not been seen running yet"
 }
 
-// joinedBlank looks for a server that was started without a position: no donor
-// gives such a one an IST.
+// joinedBlank is joined for a server without a position, which always gets an SST.
 func joinedBlank(c *hostCase) (actions.Stage, string) {
 	stage, text := joined(c)
 	if stage == actions.Done {
@@ -182,8 +178,8 @@ func joinedBlank(c *hostCase) (actions.Stage, string) {
 	return stage, text
 }
 
-// expectedArrival says by which way the node got what it lacked, from what its provider
-// holds: after an IST its cache begins where it was stopped, after an SST later.
+// expectedArrival infers the kind of transfer from the gcache: after an IST it reaches back to where the node stopped,
+// after an SST it starts later.
 func (c *hostCase) expectedArrival() actions.Arrival {
 	if g := &c.subject.chosen.State.Grastate; g.Known() && (g.Value == nil || !g.Value.History()) && c.subject.chosen.Recovered == nil {
 		return actions.CameBySST
@@ -191,7 +187,7 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 	at, now := c.subject.chosen.Position(), c.node.Status()
 	exact := at.Exact()
 	if seen := c.subject.before; !exact && seen != nil {
-		// Of a crashed server only what it had at least is known.
+		// After a crash, only a lower bound is known.
 		at.Seqno = seen.Status().LastCommitted.Or(-1)
 	}
 	switch {
@@ -207,8 +203,7 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 	return actions.CameBySST
 }
 
-// forecast is by which way the node would come in now: where it was stopped as its
-// host tells, or where it is if it runs.
+// forecast predicts how the node would join, from its position on disk if stopped, or else its live one.
 func (c *hostCase) forecast() galera.JoinForecast {
 	j := galera.JoinerOf(c.node)
 	if state := c.state(); state.Server.Known() && !state.Server.Value.Running {
@@ -224,16 +219,15 @@ func (c *hostCase) forecast() galera.JoinForecast {
 	return galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
 }
 
-// needsSST reports whether the node cannot come back by IST, as far as is seen.
 func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.ProspectSST }
 
-// canBeServed requires that someone gives it what it lacks.
+// canBeServed requires that a donor can bring the node up to date.
 func canBeServed(c *hostCase) actions.Check {
 	f := c.forecast()
 	return actions.Judged(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Words(c.Snapshot))
 }
 
-// roomIfSST is roomForSST where one is needed.
+// roomIfSST applies roomForSST if an SST is forecast.
 func roomIfSST(c *hostCase) actions.Check {
 	if needsSST(c) {
 		return roomForSST(c)

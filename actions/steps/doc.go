@@ -1,3 +1,3 @@
-// Package steps has what a procedure says, asks and runs that leads a person one step at a time. Recovery and
-// rolling restarts decide on the steps; the console and the command line lead through them. Begin at guide.go.
+// Package steps defines what a step-by-step procedure shows, asks and runs. Choosing the steps belongs in recovery and
+// rolling, and presenting them in the console and the command line. Start with Guide.
 package steps

@@ -6,10 +6,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 )
 
-// Guide knows the next step of a procedure. What it says follows from the world as it is now, so a
-// person may leave at any time and go on elsewhere:
+// Guide computes the next step of a procedure from the cluster's current state, so the user may quit at any time
+// and resume elsewhere:
 //
-//	g.Freshen(ctx)
+//	g.Refresh(ctx)
 //	m := g.Next()
 //	switch m.Kind {
 //	case steps.Ask:     // Question: NeedRead and NeedPosition are for g.Read, the others for g.Answer
@@ -18,30 +18,29 @@ import (
 //	case steps.Done, steps.Refused:
 //	}
 //
-// Only Again is quick: the others read hosts or files.
+// Only Invalidate is fast; the other methods read hosts or files.
 type Guide interface {
 	Next() *Move
-	// Freshen reads hosts again before their data is too old.
+	// Refresh rereads hosts before their readings go stale.
 	Freshen(context.Context)
-	// Read reads hosts, or recovers positions there; line gets what servers print, several at once.
+	// Read inspects hosts or recovers positions. line receives server output and may be called concurrently.
 	Read(ctx context.Context, q *Question, line func(node, text string))
-	// Answer takes what a person typed for the move's question; the error says what is wanted instead.
+	// Answer takes the user's answer to the move's question. The error explains what is expected.
 	Answer(m *Move, text string) error
-	// Again makes whatever a move depends on too old to be relied on.
+	// Invalidate marks the data a move depends on as stale.
 	Again(*Move)
-	// Start runs the plan of a move after it was confirmed. If the next step is another one by now,
-	// nothing is run and that one is given back.
+	// Start runs a confirmed move's plan. If the next move has changed, it runs nothing and returns the new one.
 	Start(context.Context, *Move) (Run, *Move)
 	Ended(*Move, actions.Result, []*actions.Reading)
 }
 
 // Pauser is a guide whose moves can be Unattended.
 type Pauser interface {
-	// Pause lets the step under way come to its end, and no other begin.
+	// Pause lets the current step finish and starts no other.
 	Pause() error
 }
 
-// Run is a step under way; actions.Run is one.
+// Run is a step in progress. *actions.Run implements it.
 type Run interface {
 	Progress() <-chan actions.Progress // closed at its end
 	Cancel()

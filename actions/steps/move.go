@@ -5,22 +5,22 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Kind is what a move wants.
+// Kind is the type of a move.
 type Kind string
 
 // The kinds of moves.
 const (
-	Ask     Kind = "ask"     // something has to be read or said first
+	Ask     Kind = "ask"     // needs a reading or an answer first
 	Act     Kind = "act"     // a plan to be confirmed
 	Watch   Kind = "watch"   // something is under way, or is to be done by hand
 	Done    Kind = "done"    // nothing is left to do
 	Refused Kind = "refused" // nothing can be done from here
 )
 
-// Move is the single next step, and what it rests on. All texts are printable.
+// Move is the next step and the evidence for it. All texts are safe to print.
 type Move struct {
-	Situation string // ID of what the procedure takes the world for
-	Name      string // of the situation, in words
+	Situation string // ID of the diagnosed situation
+	Name      string // the situation's display name
 	Kind      Kind
 	Title     string           // the step in one line: "Bootstrap the cluster from db2"
 	Node      string           // ID of the node it is about; "" when it is about several
@@ -28,30 +28,28 @@ type Move struct {
 	Sides     []Side           // of a split brain, the larger first
 	Means     string           // what that means
 	Will      []string         // what will happen
-	Lost      []string         // what is lost by it; nothing when empty
-	// GivesUp are the IDs of the nodes that may lose writes of their own by it, as Lost
-	// says. If a side is asked for, these are all nodes but those of the side that is kept.
+	Lost      []string         // what will be lost, if anything
+	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
+	// every node outside it.
 	GivesUp []string
-	// ByHand are the commands for a person where no command reaches the hosts; the
-	// move watches for what comes of them.
+	// ByHand lists commands for the user to run when there is no host access. The move watches for their effect.
 	ByHand []HandCommand
 
-	Question *Question // of Ask; of Refused where words that are typed lead out of it
-	Order    *Order    // of Act
-	// Covers are steps that a confirmation of this one covers too, as Will says.
+	Question *Question // for Ask, and for Refused if a typed phrase can override it
+	Order    *Order    // for Act
+	// Covers lists later steps that confirming this one also approves, as described in Will.
 	Covers []Order
 	// Agreed says that the step was confirmed with an earlier one. It gives up no writes,
 	// and runs without another confirmation.
 	Agreed bool
-	Plan   *actions.Plan // of Act: the order worked out
-	// Instead is what can be done if a Watch makes no progress; nil: nothing but to
-	// keep waiting.
+	Plan   *actions.Plan // for Act: the plan for Order
+	// Instead is the alternative, if any, when a Watch makes no progress.
 	Instead *Move
-	// Turns are the nodes that get their turn, in this order; none where they do not.
+	// Turns lists the nodes in processing order, if the procedure has one.
 	Turns []Turn
-	// Unattended says that the procedure goes on while nobody looks, until it is paused.
+	// Unattended means the procedure continues in the background until paused.
 	Unattended bool
-	// Recover says that a recovery leads out of what is in the way.
+	// Recover means a recovery would remove the obstacle.
 	Recover bool
 }
 
@@ -60,69 +58,67 @@ type Turn struct {
 	Name     string
 	Address  string
 	State    TurnState
-	Position string // how far its data has come; "" where that does not matter
-	Text     string // what became of it, or is to, in few words
+	Position string // its replication position; "" if irrelevant
+	Text     string // short outcome or forecast
 }
 
-// TurnState is how far a node is.
+// TurnState is a node's progress in a procedure.
 type TurnState int
 
 // The states of a turn.
 const (
 	Later TurnState = iota
 	Now
-	Over   // as promised
-	Dearly // at a price that was to be avoided
+	Over   // as planned
+	Dearly // at a cost the plan tried to avoid
 )
 
-// HandCommand is a command for a person.
+// ManualCommand is a command for the user to run.
 type HandCommand struct {
 	Node string // name
 	Line string // what to type on its host
 	Why  string
 }
 
-// Need is what a question wants.
+// Need is the type of a question.
 type Need string
 
-// The needs.
+// The types of questions.
 const (
-	// NeedRead wants the hosts of the nodes read: Guide.Read. It changes nothing
-	// there.
+	// NeedRead asks for a read-only inspection of the hosts through Guide.Read.
 	NeedRead Need = "read"
-	// NeedPosition wants the positions of stopped servers recovered, which runs each
-	// for a moment in a mode that ends by itself: Guide.Read, after one of Answers
-	// was typed.
+	// NeedPosition asks to recover the positions of stopped servers, which briefly runs each in recovery mode. Call
+	// Guide.Read once the user has typed one of Answers.
 	NeedPosition Need = "position"
-	NeedWords    Need = "words" // a person declares something by typing the words
-	NeedSide     Need = "side"  // a person types the name of a node of the side to keep
+	NeedWords    Need = "words" // the user types a phrase to declare something
+	NeedSide     Need = "side"  // the user names a node on the side to keep
 	NeedCopy     Need = "copy"  // yes or no: keep a copy of the data first
-	NeedGo       Need = "go"    // a procedure begins, goes on, or ends as it is
+	NeedGo       Need = "go"    // start, resume or end a procedure
 	NeedWay      Need = "way"   // sst or ist: how a node comes back if no log shows where it was
 )
 
-// Question is what is asked. The answer goes to Guide.Answer.
+// Question is a prompt whose answer goes to Guide.Answer.
 type Question struct {
 	Need    Need
 	Text    string
-	Nodes   []string // IDs of those that it is about
-	Words   string   // of NeedWords: exactly what has to be typed; "" where one of Answers is
-	Risk    string   // of NeedWords: what comes of it when the words are not true
+	Nodes   []string // IDs of the nodes concerned
+	Words   string   // for NeedWords: the exact phrase; "" if Answers applies
+	Risk    string   // for NeedWords: what happens if the phrase is untrue
 	Answers []string // what may be typed
 }
 
 // Side is one of several Primary Components.
 type Side struct {
 	Nodes   []string   `json:"nodes"`                 // IDs
-	Names   string     `json:"names"`                 // for people: "db1 and db2"
+	Names   string     `json:"names"`                 // "db1 and db2"
 	History string     `json:"history"`               // state UUID
-	Seqno   model.Num  `json:"seqno"`                 // the highest that a node of it has committed
+	Seqno   model.Num  `json:"seqno"`                 // the highest committed on this side
 	Writes  model.Real `json:"write_sets_per_second"` // of the whole side
 	Clients model.Num  `json:"clients"`               // connections
-	Own     string     `json:"own_writes"`            // what is lost when another side is kept, in words
+	Own     string     `json:"own_writes"`            // what is lost if another side is kept
 }
 
-// Order is what is to be done, before it is worked out as a plan.
+// Order names an action and its node, before planning.
 type Order struct {
 	Node   string // ID
 	Action string // the ID of an operation on the node's host, or of an action over SQL

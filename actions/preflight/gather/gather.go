@@ -1,6 +1,3 @@
-// Package gather collects the facts of a preflight: from the node's own host, over
-// TCP from the other members' group ports, and over SQL where someone can log in.
-// It changes nothing anywhere.
 package gather
 
 import (
@@ -17,29 +14,26 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Options say what to look at and how.
+// Options configures Collect.
 type Options struct {
 	Way          host.Way
-	Host         string // where Way leads; "" is here
-	DefaultsFile string // where the server reads its options instead of the usual files
-	Unit         string // the service unit that starts the server; "" for the usual ones
-	// Environ is this process's environment where it runs in that unit; nil elsewhere.
+	Host         string // "" for this host
+	DefaultsFile string // --defaults-file
+	Unit         string // the server's service unit; "" for the defaults
+	// Environ is this process's environment if it runs inside that unit; otherwise nil.
 	Environ []string
-	// Names are host names and addresses under which a node on another host is known;
-	// nil for one on this host.
+	// Names lists a remote node's host names and addresses; nil for a local node.
 	Names []string
-	// Known are addresses of other members for clients, host:port, that are known
-	// besides those in wsrep_cluster_address.
+	// Known lists members' SQL addresses (host:port), in addition to wsrep_cluster_address.
 	Known     []string
-	Recover   bool // start the stopped server's recovery of its position
+	Recover   bool // recover the stopped server's position
 	Founding  bool
 	AcceptSST bool
 	Guard     bool
-	// Ask asks the members over SQL, beginning with the seeds; the snapshot is nil for
-	// the reason that it gives. Nil: nobody is asked.
+	// Query, if set, queries the members over SQL, starting from the seeds. It returns a snapshot or the reason there
+	// is none.
 	Ask func(ctx context.Context, seeds []string) (s *model.Snapshot, unasked string)
-	// Read reads the host of another member, by its group address, while nobody there
-	// answers; nil where there is no way.
+	// Read, if set, inspects the host of a member that is down, given its group address.
 	Read func(ctx context.Context, address string, flavour model.Flavour) *host.State
 	// Dial connects to an IP address and port over TCP; nil: from this host.
 	Dial func(ctx context.Context, address string) error
@@ -56,7 +50,7 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 		facts = o.underUnit(ctx, facts)
 		f.Options = host.ReadEffective(ctx, o.Way, o.Host, facts)
 	}
-	// What cannot be read is unknown for the reason that each part gives.
+	// Each unreadable part carries its own reason.
 	f.State, _ = host.Look(ctx, o.Way, o.Host, facts)
 	values := f.Options.Value.Values
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
@@ -71,12 +65,12 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	return f
 }
 
-// underUnit adds what the service unit says of the server's files. The server reads
-// them as the unit's user: a file that only root may read is none for it.
+// withUnit adds the service unit's settings. The server reads option files as the unit's user, so it never sees
+// root-only files.
 func (o *Options) underUnit(ctx context.Context, facts host.Facts) host.Facts {
 	unit := host.ReadUnit(ctx, o.Way, o.Host, facts)
 	if !unit.Known() {
-		return facts // the same reason makes it unknown what founds
+		return facts // State.Bootstraps will be unknown for the same reason
 	}
 	facts = facts.Under(&unit.Value)
 	if o.DefaultsFile == "" && o.Way.Local() && o.Way.Through == nil && os.Geteuid() == 0 && unit.Value.User != "root" {
@@ -85,7 +79,6 @@ func (o *Options) underUnit(ctx context.Context, facts host.Facts) host.Facts {
 	return facts
 }
 
-// dataDir looks at the data directory.
 func (o *Options) dataDir(ctx context.Context, f *preflight.Facts) {
 	if !f.State.DataDir.Known() {
 		f.Empty.Unknown, f.OwnSize.Unknown = f.State.DataDir.Unknown, f.State.DataDir.Unknown
@@ -98,7 +91,6 @@ func (o *Options) dataDir(ctx context.Context, f *preflight.Facts) {
 	f.OwnSize = host.SizeOf(ctx, o.Way, o.Host, dir)
 }
 
-// exists looks for a file.
 func exists(ctx context.Context, o Options, path string) (p host.Part[bool]) {
 	if path == "" || path == "none" {
 		p.Unknown = "no provider is set"
@@ -121,7 +113,7 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 	f.Recovered = &at
 }
 
-// peers finds out who else belongs to the cluster, and asks them.
+// peers discovers and probes the other members.
 func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	values := f.Options.Value.Values
 	_, port, _ := net.SplitHostPort(me.listener)
@@ -141,7 +133,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 		}
 		seeds = append(seeds, n.Address)
 	}
-	// Where a member listens for the group cannot be read over SQL.
+	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
 		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.serves(ctx, seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
@@ -152,9 +144,8 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	o.positions(ctx, f.Peers, me.flavour)
 }
 
-// seeds are where the members answer clients, as far as they are known before
-// anybody was asked, and the node itself if it runs. The members that the group's
-// address names become peers.
+// seeds returns the SQL addresses known before any query, including the node's own if it is running. It also adds the
+// members of wsrep_cluster_address as peers.
 func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *identity, port string) []string {
 	values := f.Options.Value.Values
 	address := preflight.ParseGroupAddress(values["wsrep_cluster_address"], port)
@@ -185,7 +176,7 @@ func withPort(address, port string) string {
 	return net.JoinHostPort(address, port)
 }
 
-// positions reads where the data of members stands that are down.
+// positions reads the positions of members that are down.
 func (o *Options) positions(ctx context.Context, peers []preflight.Peer, flavour model.Flavour) {
 	if o.Read == nil {
 		return
@@ -218,10 +209,9 @@ func add(peers []preflight.Peer, p preflight.Peer) []preflight.Peer {
 	return append(peers, p)
 }
 
-// probeLimit bounds one connection.
 const probeLimit = 3 * time.Second
 
-// probe asks all peers at once.
+// probe connects to all peers concurrently.
 func (o *Options) probe(ctx context.Context, peers []preflight.Peer) {
 	var all sync.WaitGroup
 	for i := range peers {
@@ -237,8 +227,8 @@ func (o *Options) dial() func(context.Context, string) error {
 	return o.Dial
 }
 
-// otherPorts looks for members that refuse a connection to the group's usual port and
-// yet are alive: they may listen at another. One that answered over SQL has told.
+// otherPorts probes the SQL port of peers whose default group port is closed, since they may use another. Peers that
+// answered over SQL are skipped.
 func (o *Options) otherPorts(ctx context.Context, f *preflight.Facts, seeds []string) {
 	var all sync.WaitGroup
 	for i := range f.Peers {

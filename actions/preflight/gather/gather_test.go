@@ -22,8 +22,7 @@ seqno:   %d
 safe_to_bootstrap: %d
 `
 
-// machine is a database host: what its commands print, by their first words, the
-// longest that fits. Every other command does not exist.
+// machine maps command prefixes to output; the longest match wins. Other commands do not exist.
 type machine map[string]string
 
 func stoppedMachine() machine {
@@ -163,7 +162,7 @@ func TestAHostWithoutAServerIsUnknown(t *testing.T) {
 	}
 }
 
-// Several addresses of one name: nothing listens only where all of them say so.
+// Only a refused connection proves that nothing is listening.
 func TestAnAnswerIsSortedByWhatItProves(t *testing.T) {
 	for err, want := range map[error]preflight.Answer{
 		nil: preflight.Listens, syscall.ECONNREFUSED: preflight.Closed, syscall.EHOSTUNREACH: preflight.Nowhere, syscall.ENETUNREACH: preflight.Nowhere,

@@ -11,9 +11,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Node says what a start, or a restart, of a node on another host would do, from
-// what a console knows of the cluster and what the node's host tells. It changes
-// nothing and takes some seconds.
+// Node predicts what starting or restarting a remote node would do, from a snapshot and the node's host. It changes
+// nothing and takes a few seconds.
 func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model.Node) *preflight.Verdict {
 	name, facts := hosts.Of(n)
 	bare, _, err := net.SplitHostPort(n.Address)
@@ -32,8 +31,7 @@ func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model
 	return preflight.Decide(Collect(ctx, o))
 }
 
-// dialElsewhere asks for a node on another host. What refuses this host may listen
-// for that one, so that a refusal proves nothing here.
+// dialForRemote probes on behalf of a remote node. A refusal proves nothing, since the peer may still accept that node.
 func dialElsewhere(ctx context.Context, address string) error {
 	err := dialHere(ctx, address)
 	if errors.Is(err, syscall.ECONNREFUSED) {

@@ -18,8 +18,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// seen is a simulated cluster as a console sees it once everybody has told its
-// variables.
+// observeCluster starts a simulated cluster and returns the first snapshot with every node's variables.
 func seen(t *testing.T, scenario string) (*model.Snapshot, *actions.Hosts) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
@@ -90,8 +89,7 @@ func TestAnEmptyGcommIsFoundInTheOptionFilesOfANodeElsewhere(t *testing.T) {
 	}
 }
 
-// rendering is a host whose option file configuration management has rendered with
-// an empty address.
+// withEmptyAddress simulates configuration management writing an empty wsrep_cluster_address.
 func rendering(through host.Through) host.Through {
 	return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		var printed bytes.Buffer

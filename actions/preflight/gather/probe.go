@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// dialHere connects from this host and hangs up.
+// dialLocal connects from this host and hangs up.
 func dialHere(ctx context.Context, address string) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -19,8 +19,7 @@ func dialHere(ctx context.Context, address string) error {
 	return conn.Close()
 }
 
-// probeOne asks every IP address of a peer. The best answer counts, except that
-// nothing listens only where all of them say so.
+// probeOne tries every IP address of a peer. It returns Listens if any accepts, and Closed only if all refuse.
 func probeOne(ctx context.Context, dial func(context.Context, string) error, address string) (preflight.Answer, string) {
 	ctx, cancel := context.WithTimeout(ctx, probeLimit)
 	defer cancel()
@@ -62,8 +61,7 @@ func probeOne(ctx context.Context, dial func(context.Context, string) error, add
 	return worst.answer, worst.text
 }
 
-// answerOf sorts what became of a connection. What is none of the known errors
-// proves nothing.
+// answerOf classifies a dial result. An unrecognised error proves nothing.
 func answerOf(err error) (preflight.Answer, string) {
 	if err == nil {
 		return preflight.Listens, ""
