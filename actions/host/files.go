@@ -28,7 +28,7 @@ func ReadWritten(ctx context.Context, w Way, name string, facts Facts) Part[Writ
 		out, err := w.Run(ctx, name, Command{Argv: argv})
 		switch {
 		case err == nil && out.Cut:
-			return because[Written](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "it printed too much"})
+			return because[Written](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "output too long"})
 		case err == nil:
 			return known(Written{Values: ParseWritten(string(out.Stdout)), Source: Line(argv)})
 		case kindOf(err) != Missing:

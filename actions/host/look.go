@@ -166,7 +166,7 @@ func (r *reader) ask(c Command) (string, error) {
 	hangs := r.hangs(kind)
 	switch {
 	case err == nil && out.Cut:
-		return "", &Error{Host: r.host, Kind: Failed, Command: Line(c.Argv), Text: "it printed too much"}
+		return "", &Error{Host: r.host, Kind: Failed, Command: Line(c.Argv), Text: "output too long"}
 	case err == nil:
 		return string(out.Stdout), nil
 	case kind == NoWay, kind == Reach, kind == Asleep, kind == "", kind == BadName && !r.way.Names(), kind == BadName && badName(r.host) != "",

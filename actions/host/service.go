@@ -98,7 +98,7 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	}
 	words, unit := s.usual(op), s.unit()
 	if words == nil || unit == "" {
-		return nil, &Error{Kind: NoWay, Text: fmt.Sprintf("how to %s the server is unknown%s; set %s under the cluster's service in config.toml", op, s.why(), op)}
+		return nil, &Error{Kind: NoWay, Text: fmt.Sprintf("no command to %s the server%s; set %s under the cluster's service in config.toml", op, s.why(), op)}
 	}
 	return s.fill(op, words, unit), nil
 }
@@ -178,9 +178,9 @@ func (s *Service) why() string {
 	case s.Init == NoInit:
 		return " in a container"
 	case units[s.Flavour] == nil:
-		return " before the server's flavour is"
+		return " (unknown flavour)"
 	case s.Init == "":
-		return " before the host's init system is"
+		return " (unknown init system)"
 	}
 	return ""
 }

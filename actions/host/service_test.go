@@ -36,7 +36,7 @@ func TestCommandsFitTheFlavourAndTheInitSystem(t *testing.T) {
 		{Service{Flavour: maria, Init: Systemd, Unit: "mysqld"}, Bootstrap, "galera_new_cluster mysqld"},
 		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}}}, Restart, "halt-it; systemctl start mariadb"},
 		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}, Restart: {"again"}}}, Restart, "again"},
-		{Service{Flavour: maria, Init: Systemd}, Upgrade, "how to upgrade the server is unknown; set upgrade under the cluster's service in config.toml"},
+		{Service{Flavour: maria, Init: Systemd}, Upgrade, "no command to upgrade the server; set upgrade under the cluster's service in config.toml"},
 		{Service{Flavour: maria, Init: SysV}, Restart, "service mariadb restart"},
 		{Service{Flavour: maria, Init: SysV}, Bootstrap, "service mariadb bootstrap"},
 		{Service{Flavour: pxc, Init: Systemd}, Start, "systemctl start mysql"},
@@ -46,12 +46,12 @@ func TestCommandsFitTheFlavourAndTheInitSystem(t *testing.T) {
 		{Service{Flavour: pxc, Init: Systemd, First: true}, Restart, "systemctl stop mysql@bootstrap.service; systemctl start mysql"},
 		{Service{Flavour: maria, Init: Systemd}, Kill, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb"},
 		{Service{Flavour: pxc, Init: Systemd, First: true}, Kill, "systemctl stop --no-block mysql@bootstrap.service; systemctl kill --signal=KILL mysql@bootstrap.service"},
-		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}}}, Kill, "how to kill the server is unknown; set kill under the cluster's service in config.toml"},
+		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}}}, Kill, "no command to kill the server; set kill under the cluster's service in config.toml"},
 		{Service{Flavour: pxc, Init: SysV}, Bootstrap, "service mysql bootstrap-pxc"},
 		{Service{Flavour: mysql, Init: Systemd, Unit: "mysql"}, Bootstrap, "mysqld_bootstrap"},
 		{Service{Flavour: mysql, Init: Systemd}, Status, "systemctl is-active mysqld"},
-		{Service{Flavour: maria, Init: NoInit}, Start, "how to start the server is unknown in a container; set start under the cluster's service in config.toml"},
-		{Service{Init: Systemd}, Stop, "how to stop the server is unknown before the server's flavour is; set stop under the cluster's service in config.toml"},
+		{Service{Flavour: maria, Init: NoInit}, Start, "no command to start the server in a container; set start under the cluster's service in config.toml"},
+		{Service{Init: Systemd}, Stop, "no command to stop the server (unknown flavour); set stop under the cluster's service in config.toml"},
 		{Service{Flavour: maria, Init: NoInit, Own: map[Operation][]string{Start: {"docker", "start", "{host}"}}}, Start, "docker start '{host}'"},
 	} {
 		if got := lines(t, &c.service, c.op); got != c.want {
@@ -151,7 +151,7 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 		}
 	}
 	if exists(mark) {
-		t.Fatal("bootstrapped all the same")
+		t.Fatal("bootstrapped anyway")
 	}
 	stopped := host(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
 	var said []string

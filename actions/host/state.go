@@ -56,7 +56,7 @@ func ParseGrastate(text string) (Grastate, error) {
 		switch strings.TrimSpace(key) {
 		case "uuid":
 			if g.UUID = value; !uuidForm.MatchString(value) {
-				err = fmt.Errorf("uuid %q is not one", value)
+				err = fmt.Errorf("invalid uuid %q", value)
 			}
 		case "seqno":
 			g.Seqno, err = strconv.ParseInt(value, 10, 64)

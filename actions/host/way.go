@@ -68,7 +68,7 @@ func (w Way) Check() string {
 	}
 	switch last := w.Prefix[len(w.Prefix)-1]; {
 	case last == "--command", strings.HasPrefix(last, "-") && !strings.HasPrefix(last, "--") && strings.HasSuffix(last, "c"):
-		return "ends with " + last + ", which takes the next word for a whole shell command; the words of a command are appended one by one"
+		return "ends with " + last + ", which expects a whole shell command as one argument, but arguments are appended one by one"
 	case !w.Names() && w.program() != thisHost:
 		return "has no " + hostMark + ", so every command would run in the same place, whichever node is meant"
 	}
@@ -154,7 +154,7 @@ func (w Way) carried(words []string) (out []string, why string) {
 	if program == unknownProgram {
 		for _, word := range words {
 			if !plainWord(word) {
-				return nil, fmt.Sprintf("%s may hand its words to a shell, and %s is not safe in one; use ssh, docker or kubectl",
+				return nil, fmt.Sprintf("%s may pass arguments to a shell, and %s is not safe in one; use ssh, docker or kubectl",
 					path.Base(w.Prefix[0]), quote(word))
 			}
 		}
@@ -168,7 +168,7 @@ func (w Way) carried(words []string) (out []string, why string) {
 
 // Stranger replaces the host name of a member known only from the group. Its address is untrusted, so no command is
 // sent there.
-const Stranger = "(a stranger's)"
+const Stranger = "(untrusted)"
 
 func CheckName(name string) string { return badName(name) }
 

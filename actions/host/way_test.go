@@ -74,7 +74,7 @@ func TestAProgramThatMayUseAShellGetsOnlyWordsThatAreSafeInOne(t *testing.T) {
 	for _, prefix := range [][]string{{"/opt/on-node", "{host}"}, {"sudo", "-n", "on-node", "{host}"}} {
 		for _, word := range []string{"a b", "$(id)", "a;b", "", "*", "~", "x=y"} {
 			_, err := Way{Prefix: prefix}.Argv("db1", Command{Argv: []string{"cat", word}})
-			if err == nil || !strings.Contains(err.Error(), "may hand its words to a shell") {
+			if err == nil || !strings.Contains(err.Error(), "may pass arguments to a shell") {
 				t.Errorf("%q %q: %v", prefix, word, err)
 			}
 		}

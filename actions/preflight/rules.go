@@ -84,8 +84,8 @@ func unclearOptions(c *look) *Verdict {
 	}
 	return &Verdict{
 		Kind: Unknown, Text: text + "; it decides whether this start joins, bootstraps a cluster or runs standalone",
-		Do:       []string{"Look at " + name + " in the option files, and run the command under \"the server's own reading\" by hand."},
-		Evidence: []model.Evidence{{Node: c.Name, Variable: "the server's own reading", Value: c.Options.Value.Source}},
+		Do:       []string{"Look at " + name + " in the option files, and run the command under \"options read with\" by hand."},
+		Evidence: []model.Evidence{{Node: c.Name, Variable: "options read with", Value: c.Options.Value.Source}},
 	}
 }
 

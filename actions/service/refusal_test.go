@@ -101,7 +101,7 @@ var hostRefusals = []struct {
 	{Upgrade, func(m *machines) {
 		m.readings[0].Service.Own = map[host.Operation][]string{host.Upgrade: {"apt-get", "upgrade"}}
 	}, "the server of db1 is stopped; found: it answers"},
-	{Upgrade, down, "how to upgrade the server is unknown; set upgrade under the cluster's service"},
+	{Upgrade, down, "no command to upgrade the server; set upgrade under the cluster's service"},
 	{Start, func(m *machines) {
 		down(m)
 		m.readings[0].Installed = host.Version{Flavour: model.FlavourMariaDB, Release: 101000}
