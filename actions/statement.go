@@ -45,6 +45,13 @@ func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 // Apply sends a statement that changes something. Neither OK nor a timeout proves the result, so both lead to
 // Verifying; a server error is final.
 func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outcome {
+	return l.send(ctx, limit, sql, notRun)
+}
+
+const notRun = "not run: "
+
+// send runs a statement. lead introduces the explanation if the server rejects it.
+func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) Outcome {
 	err := l.execWithin(ctx, limit, sql)
 	code, text, answered := ask.ServerError(err)
 	out := Outcome{Stage: Verifying, Text: "the server accepted the command", Ran: []string{sql}}
@@ -53,7 +60,7 @@ func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outco
 	case !answered:
 		out.Text = "no answer in time, or connection lost; checking whether it took effect"
 	default:
-		out.Stage, out.Text = Wrong, refusal(&l.node.Sample.Server, code, text)
+		out.Stage, out.Text = Wrong, lead+refusal(&l.node.Sample.Server, code, text)
 	}
 	return out
 }
@@ -66,19 +73,19 @@ const OrderLimit = 20 * time.Second
 func refusal(s *model.Server, code uint16, text string) string {
 	switch code {
 	case errDenied:
-		return fmt.Sprintf("not run: the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", setGrant(s, text), code, text)
+		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", setGrant(s, text), code, text)
 	case errArguments:
-		return fmt.Sprintf("not run: the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
+		return fmt.Sprintf("the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
 	case errValue:
-		return fmt.Sprintf("not run: the server rejects the value for now (error %d: %s)", code, text)
+		return fmt.Sprintf("the server rejects the value for now (error %d: %s)", code, text)
 	case errKind:
-		return fmt.Sprintf("not run: wrong type of value for this setting (error %d: %s)", code, text)
+		return fmt.Sprintf("wrong type of value for this setting (error %d: %s)", code, text)
 	case errFixed:
-		return fmt.Sprintf("not run: it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
+		return fmt.Sprintf("it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
 	case errNotReady:
-		return fmt.Sprintf("not run: the node is not ready (error %d)", code)
+		return fmt.Sprintf("the node is not ready (error %d)", code)
 	}
-	return fmt.Sprintf("not run: error %d: %s", code, text)
+	return fmt.Sprintf("error %d: %s", code, text)
 }
 
 func setGrant(s *model.Server, text string) string {
@@ -104,12 +111,13 @@ func (l *Link) Script(ctx context.Context, limit time.Duration, all []string) Ou
 		if l.Session == nil { // the session state of the earlier statements is lost
 			break
 		}
-		out = l.Order(ctx, limit, sql)
+		lead := notRun
+		if i > 0 {
+			lead = sql + " failed: "
+		}
+		out = l.send(ctx, limit, sql, lead)
 		out.Ran = all[:i+1]
 		if out.Stage == Wrong {
-			if i > 0 {
-				out.Text = sql + " failed: " + strings.TrimPrefix(out.Text, "not run: ")
-			}
 			break
 		}
 	}

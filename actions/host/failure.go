@@ -106,7 +106,7 @@ func (r *reader) failure(s *State) Part[Failure] {
 	}
 	f, last := failureIn(s.Log.Value.Lines)
 	unit := usualUnit(r.facts.Flavour)
-	if unit == "" || strings.HasPrefix(s.Log.Value.Source, journalOf) {
+	if unit == "" || s.Log.Value.journal {
 		return known(f)
 	}
 	text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", strconv.Itoa(logLines), "-u", unit)

@@ -71,6 +71,8 @@ type DataDir struct {
 type Log struct {
 	Source string   `json:"source"` // a path, or the journal of a unit
 	Lines  []string `json:"lines"`  // printable, the newest last
+
+	journal bool
 }
 
 // Inspect reads a node's state from its host, without changing anything or touching the server's locks. Unreadable

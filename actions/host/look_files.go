@@ -57,9 +57,6 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 // logLines is how much of the error log is read.
 const logLines = 80
 
-// journalOf prefixes Log.Source for a unit's journal.
-const journalOf = "journal of "
-
 // log reads the end of the error log, from its file or from the journal.
 func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	file := r.facts.LogError
@@ -68,7 +65,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
-	source := journalOf + usualUnit(r.facts.Flavour)
+	source := "journal of " + usualUnit(r.facts.Flavour)
 	switch {
 	case file != "" && file != "stderr":
 		if !path.IsAbs(file) {
@@ -86,14 +83,14 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	default:
 		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", usualUnit(r.facts.Flavour)}
 	}
-	l := Log{Source: source}
+	l := Log{Source: source, journal: argv[0] == "journalctl"}
 	read := r.asServer
-	if argv[0] != "tail" {
+	if l.journal {
 		read = r.run // the server's user does not own the journal
 	}
 	text, err := read(argv...)
 	switch {
-	case err != nil && argv[0] == "tail" && r.absent(source):
+	case err != nil && !l.journal && r.absent(source):
 		return known(l) // rotated away, and no server has written since
 	case err != nil:
 		return because[Log](err)
