@@ -2,7 +2,6 @@ package host
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -136,40 +135,59 @@ func faults(text string) []string {
 	return plain
 }
 
-// SizeOf returns a directory's size in bytes, according to du.
-func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
-	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
-	if err != nil {
-		return because[int64](err)
-	}
-	fields := strings.Fields(string(out.Stdout))
-	size := model.Num{}
-	if len(fields) > 0 {
-		size = model.ParseNum(fields[0])
-	}
-	if !size.Known {
-		return unknown[int64]("du printed no size")
-	}
-	return known(size.V << 10)
+// criticalOptions decide whether a node bootstraps, joins or runs standalone. Each maps to a validator for its value.
+var deciding = map[string]func(string) bool{
+	"wsrep_cluster_address": func(string) bool { return true },
+	"wsrep_provider":        isLibrary,
+	"wsrep_on":              isSwitch,
+	"wsrep_new_cluster":     isSwitch,
 }
 
-// Entries lists a directory on a host.
-func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
-	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
-	if err != nil {
-		return because[[]string](err)
-	}
-	return known(strings.FieldsFunc(string(out.Stdout), func(r rune) bool { return r == '\n' }))
+// optional reports whether an option may be absent from the server's table. Then only the option files can set it, and
+// those are checked separately.
+func optional(name string, flavour model.Flavour) bool {
+	return name == "wsrep_new_cluster" || name == "wsrep_on" && flavour != model.FlavourMariaDB
 }
 
-// Exists reports whether a file exists on a host.
-func Exists(ctx context.Context, w Way, name, path string) Part[bool] {
-	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
-	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
-		return known(false)
+// resolveOptions picks one value per option. A critical option is unclear if it is missing, invalid or printed with
+// conflicting values.
+func settle(printed map[string][]string, flavour model.Flavour) (values map[string]string, unclear map[string][]string) {
+	values, unclear = map[string]string{}, map[string][]string{}
+	for name, all := range printed {
+		if _, decides := deciding[name]; !decides {
+			values[name] = all[len(all)-1]
+		}
 	}
-	if err != nil {
-		return because[bool](err)
+	for name, fits := range deciding {
+		all := printed[name]
+		if all == nil && optional(name, flavour) {
+			continue
+		}
+		meant := all
+		if name == "wsrep_provider" && slices.ContainsFunc(all, fits) {
+			meant = slices.DeleteFunc(slices.Clone(all), isPluginSwitch)
+		}
+		if one := len(meant) > 0 && !slices.ContainsFunc(meant, func(value string) bool { return value != meant[0] }); one && fits(meant[0]) {
+			values[name] = meant[0]
+		} else {
+			unclear[name] = all
+		}
 	}
-	return known(true)
+	return values, unclear
+}
+
+// isPluginSwitch reports whether a value enables or disables a plugin. The provider plugin shares the name
+// wsrep_provider with the library option.
+func isPluginSwitch(value string) bool {
+	return slices.Contains([]string{"ON", "OFF", "FORCE", "FORCE_PLUS_PERMANENT"}, strings.ToUpper(value))
+}
+
+// isLibrary reports whether a value can be the provider's library.
+func isLibrary(value string) bool {
+	return value == "" || strings.EqualFold(value, "none") || strings.Contains(value, "/") || strings.Contains(value, ".so")
+}
+
+func isSwitch(value string) bool {
+	_, known := model.ParseBool(value)
+	return known
 }

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"context"
+	"errors"
 	"path"
 	"regexp"
 	"slices"
@@ -166,4 +168,42 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 		}
 	}
 	return known("")
+}
+
+// SizeOf returns a directory's size in bytes, according to du.
+func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
+	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
+	if err != nil {
+		return because[int64](err)
+	}
+	fields := strings.Fields(string(out.Stdout))
+	size := model.Num{}
+	if len(fields) > 0 {
+		size = model.ParseNum(fields[0])
+	}
+	if !size.Known {
+		return unknown[int64]("du printed no size")
+	}
+	return known(size.V << 10)
+}
+
+// Entries lists a directory on a host.
+func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
+	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
+	if err != nil {
+		return because[[]string](err)
+	}
+	return known(strings.FieldsFunc(string(out.Stdout), func(r rune) bool { return r == '\n' }))
+}
+
+// Exists reports whether a file exists on a host.
+func Exists(ctx context.Context, w Way, name, path string) Part[bool] {
+	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
+	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
+		return known(false)
+	}
+	if err != nil {
+		return because[bool](err)
+	}
+	return known(true)
 }
