@@ -39,13 +39,7 @@ func (r *Runner) GiveUp(ids []string) error {
 	if r.Options.Audit == nil {
 		return nil
 	}
-	losers := make([]Loser, 0, len(ids))
-	for _, id := range ids {
-		if n := s.Node(id); n != nil {
-			losers = append(losers, Loser{n.Name, n.Address})
-		}
-	}
-	return r.Options.Audit.givenUp(cmp.Or(r.Options.Session.Cluster, s.Cluster), losers, now)
+	return r.Options.Audit.givenUp(cmp.Or(r.Options.Session.Cluster, s.Cluster), auditNodes(s, ids), now)
 }
 
 // DivergenceErr returns an error if the record of diverged data is unreliable.
@@ -88,22 +82,26 @@ func (r *Runner) Equal(ids []string) error {
 		return errors.New(ReadOnly)
 	}
 	s := r.Latest()
-	if s == nil || r.Options.Session.ReadOnly {
+	if s == nil {
 		return errors.New(ReadOnly)
 	}
 	if r.Options.Audit == nil {
 		return errors.New("there is no audit log, and nothing is recorded without one")
 	}
 	now := r.Options.Clock()
+	line := &AuditLine{Version: AuditVersion, At: now, Event: "rows-equal", Run: token(), Cluster: cmp.Or(r.Options.Session.Cluster, s.Cluster), Action: "equal", Equal: &auditGivenUp{auditNodes(s, ids)}}
+	if err := r.Options.Audit.write(line); err != nil {
+		return fmt.Errorf("the audit log cannot be written: %w", err)
+	}
+	return r.apart.Equal(s, ids, now)
+}
+
+func auditNodes(s *model.Snapshot, ids []string) []Loser {
 	nodes := make([]Loser, 0, len(ids))
 	for _, id := range ids {
 		if n := s.Node(id); n != nil {
 			nodes = append(nodes, Loser{n.Name, n.Address})
 		}
 	}
-	line := &AuditLine{Version: AuditVersion, At: now, Event: "rows-equal", Run: token(), Cluster: cmp.Or(r.Options.Session.Cluster, s.Cluster), Action: "equal", Equal: &auditGivenUp{nodes}}
-	if err := r.Options.Audit.write(line); err != nil {
-		return fmt.Errorf("the audit log cannot be written: %w", err)
-	}
-	return r.apart.Equal(s, ids, now)
+	return nodes
 }

@@ -136,11 +136,9 @@ func (r *PastRun) Words(now time.Time) string {
 			last = fmt.Sprintf("; %s: %s", s.Text, strings.TrimSpace(s.Stage+" "+s.Words))
 		}
 	}
-	return model.Printable(fmt.Sprintf("%q, started by %s on %s (process %d) %s ago%s", r.Title, orUnknownUser(r.User), r.Host, r.PID,
+	return model.Printable(fmt.Sprintf("%q, started by %s on %s (process %d) %s ago%s", r.Title, cmp.Or(r.User, "an unknown user"), r.Host, r.PID,
 		phrase.Span(max(now.Sub(r.Began), 0)), last), 500)
 }
-
-func orUnknownUser(name string) string { return cmp.Or(name, "an unknown user") }
 
 // busy describes an earlier run by a live console that blocks this one, or returns "". Kills block nothing. If two runs
 // start at once, journal order decides.

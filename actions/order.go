@@ -50,21 +50,12 @@ func (r *Runner) Order(ctx context.Context, node string, all bool) (HostOrder, e
 	if r.Options.Audit == nil {
 		return o, nil
 	}
-	if err := r.logged(&o, s); err != nil {
+	others, err := r.Options.Audit.Others(cmp.Or(r.Options.Session.Cluster, s.Cluster), r.Options.Clock())
+	if err != nil {
 		return o, err
 	}
-	return o, nil
-}
-
-// logged adds what the audit log knows: who else is at work.
-func (r *Runner) logged(o *HostOrder, s *model.Snapshot) error {
-	cluster := cmp.Or(r.Options.Session.Cluster, s.Cluster)
-	others, err := r.Options.Audit.Others(cluster, r.Options.Clock())
-	if err != nil {
-		return err
-	}
 	o.Others = &others
-	return nil
+	return o, nil
 }
 
 // TrackReadings keeps an operation's readings available to later orders for the node.

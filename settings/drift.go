@@ -47,12 +47,12 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 	}
 	switch a.Origin {
 	case model.OriginRuntime:
-		if a.Default != "" && SameMeaning(name, a.Value, a.Default) {
+		if isDefault(name, a) {
 			return DriftNone
 		}
 		return DriftLost
 	case model.OriginFile:
-		if a.Default != "" && SameMeaning(name, a.Value, a.Default) {
+		if isDefault(name, a) {
 			return DriftNone
 		}
 		return DriftNext
@@ -74,15 +74,14 @@ func unset(name string, a *model.Assignment) Drift {
 }
 
 func untold(name string, a *model.Assignment) Drift {
-	switch a.Origin {
-	case model.OriginRuntime:
-		if a.Default != "" && SameMeaning(name, a.Value, a.Default) {
-			return DriftUnknown
-		}
+	if a.Origin == model.OriginRuntime && !isDefault(name, a) {
 		return DriftMaybe
-	case model.OriginCompiled, model.OriginAuto, model.OriginCommand, model.OriginEnv, model.OriginPersisted, model.OriginFile, model.OriginUnknown:
 	}
 	return DriftUnknown
+}
+
+func isDefault(name string, a *model.Assignment) bool {
+	return a.Default != "" && SameMeaning(name, a.Value, a.Default)
 }
 
 var driftWords = [...]string{
@@ -121,9 +120,9 @@ var renamed = map[string]string{
 func aliases(name string) []string {
 	out := []string{name}
 	for a, b := range renamed {
-		if a == name && b != name {
+		if a == name {
 			out = append(out, b)
-		} else if b == name && a != name {
+		} else if b == name {
 			out = append(out, a)
 		}
 	}

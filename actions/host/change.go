@@ -128,9 +128,6 @@ func (d *Data) Clear(names []string) Change {
 	return c
 }
 
-// Files are the names in the data directory that the command changes or takes away.
-func (c *Change) Files() []string { return c.files }
-
 // Line returns the command as a user would type it.
 func (c *Change) Line() string { return Line(c.Argv) }
 

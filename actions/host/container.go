@@ -51,7 +51,7 @@ func (w Way) Contained() bool {
 // containerLog returns the tail of the container's output, or nil if unavailable.
 func (r *reader) containerLog() *History {
 	runtime, target := r.way.container()
-	if len(target) == 0 || badName(r.host) != "" {
+	if len(target) == 0 || CheckName(r.host) != "" {
 		return nil
 	}
 	for i := range target {

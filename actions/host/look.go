@@ -171,7 +171,7 @@ func (r *reader) ask(c Command) (string, error) {
 		return "", &Error{Host: r.host, Kind: Failed, Command: Line(c.Argv), Text: "output too long"}
 	case err == nil:
 		return string(out.Stdout), nil
-	case kind == NoWay, kind == Reach, kind == Asleep, kind == "", kind == BadName && !r.way.Names(), kind == BadName && badName(r.host) != "",
+	case kind == NoWay, kind == Reach, kind == Asleep, kind == "", kind == BadName && !r.way.Names(), kind == BadName && CheckName(r.host) != "",
 		kind == Missing && r.noPrefix(err), hangs:
 		r.give(err)
 	}
@@ -184,24 +184,24 @@ func (r *reader) noPrefix(err error) bool {
 	return ok && len(r.way.Prefix) > 0 && e.Command == r.way.Prefix[0]
 }
 
-// options reads the option files through the first reader that exists.
 func (r *reader) options() Part[Options] {
-	readers := optionReaders[r.facts.Flavour]
-	if readers == nil {
-		return unknown[Options]("the server type is not known")
+	text, source, err := r.printOptions()
+	if err != nil {
+		return because[Options](err)
 	}
-	var last error
-	for _, argv := range readers {
+	return known(Options{Values: ParseOptions(text), Source: source})
+}
+
+// printOptions returns the output and the command line of the first option reader that exists.
+func (r *reader) printOptions() (text, source string, err error) {
+	err = errors.New("the server type is not known")
+	for _, argv := range optionReaders[r.facts.Flavour] {
 		argv = withDefaults(argv, &r.facts)
-		text, err := r.run(argv...)
-		if err == nil {
-			return known(Options{Values: ParseOptions(text), Source: Line(argv)})
-		}
-		if last = err; kindOf(err) != Missing {
-			break
+		if text, err = r.run(argv...); kindOf(err) != Missing {
+			return text, Line(argv), err
 		}
 	}
-	return because[Options](last)
+	return "", "", err
 }
 
 // defaultDataDir is the default in all packages.

@@ -23,9 +23,7 @@ const transferDir = ".sst"
 func (r *reader) files(s *State) {
 	names, err := []string(nil), error(nil)
 	if s.DataDir.Known() {
-		var text string
-		text, err = r.run("ls", "-1A", s.DataDir.Value.Path)
-		names = strings.Split(text, "\n")
+		names, err = r.names(s.DataDir.Value.Path)
 	}
 	if why := s.DataDir.Unknown; why != "" || err != nil {
 		if err != nil {
@@ -105,8 +103,8 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 
 // absent reports whether a file is known not to be there.
 func (r *reader) absent(file string) bool {
-	names, err := r.run("ls", "-1A", path.Dir(file))
-	return err == nil && !slices.Contains(strings.Split(names, "\n"), path.Base(file))
+	names, err := r.names(path.Dir(file))
+	return err == nil && !slices.Contains(names, path.Base(file))
 }
 
 // bootstraps looks for anything that makes a normal start bootstrap: option files, unit arguments, and leftovers of an
@@ -150,11 +148,11 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 	if r.facts.Flavour == model.FlavourMariaDB || !dir.Known() {
 		return known("")
 	}
-	names, err := r.run("ls", "-1A", dir.Value.Path)
+	names, err := r.names(dir.Value.Path)
 	if err != nil {
 		return because[string](err)
 	}
-	if !slices.Contains(strings.Split(names, "\n"), file) {
+	if !slices.Contains(names, file) {
 		return known("")
 	}
 	text, err := r.asServer("cat", path.Join(dir.Value.Path, file))

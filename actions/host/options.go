@@ -139,25 +139,12 @@ type Written struct {
 // ReadFileOptions reads the option files with the server's own tools, which handle groups, includes and their order.
 // The service unit's arguments are not included.
 func ReadWritten(ctx context.Context, w Way, name string, facts Facts) Part[Written] {
-	readers := optionReaders[facts.Flavour]
-	if readers == nil {
-		return unknown[Written]("the server type is not known")
+	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+	text, source, err := r.printOptions()
+	if err != nil {
+		return because[Written](err)
 	}
-	var last error
-	for _, argv := range readers {
-		argv = withDefaults(argv, &facts)
-		out, err := w.Run(ctx, name, Command{Argv: argv})
-		switch {
-		case err == nil && out.Cut:
-			return because[Written](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "output too long"})
-		case err == nil:
-			return known(Written{Values: ParseWritten(string(out.Stdout)), Source: Line(argv)})
-		case kindOf(err) != Missing:
-			return because[Written](err)
-		}
-		last = err
-	}
-	return because[Written](last)
+	return known(Written{Values: ParseWritten(text), Source: source})
 }
 
 // ParseFileOptions parses the output of my_print_defaults or mariadbd --print-defaults.

@@ -190,7 +190,7 @@ func (s *Step) Route(w Way, name string) (Way, Command, error) {
 	if !s.Here {
 		return w, s.Command, nil
 	}
-	if why := badName(name); why != "" {
+	if why := CheckName(name); why != "" {
 		return Way{}, s.Command, &Error{Host: name, Kind: BadName, Text: why}
 	}
 	c := s.Command

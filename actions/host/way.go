@@ -48,9 +48,6 @@ func (w Way) Local() bool { return w.Prefix != nil && len(w.Prefix) == 0 }
 // PerHost reports whether the prefix contains {host}. Otherwise commands for every node run on this host.
 func (w Way) Names() bool { return w.has(hostMark) }
 
-// Bounds reports whether the far side itself ends a command that takes too long.
-func (w Way) Bounds() bool { return w.Local() || w.has(limitMark) }
-
 func (w Way) has(mark string) bool {
 	return slices.ContainsFunc(w.Prefix, func(word string) bool { return strings.Contains(word, mark) })
 }
@@ -75,21 +72,12 @@ func (w Way) Check() string {
 	return ""
 }
 
-// UnknownPlaceholder returns the first undefined placeholder in words, or "".
-func UnknownMark(words []string) string {
-	for _, word := range words {
-		if mark := unknownMark(word); mark != "" {
-			return mark
-		}
-	}
-	return ""
-}
-
 // markForm matches placeholders, but not other programs' templates such as {{.State.Status}}.
 var markForm = regexp.MustCompile(`\{[A-Za-z_-]+\}`)
 
-func unknownMark(word string) string {
-	for _, mark := range markForm.FindAllString(word, -1) {
+// UnknownPlaceholder returns the first undefined placeholder in words, or "".
+func UnknownMark(words []string) string {
+	for _, mark := range markForm.FindAllString(strings.Join(words, " "), -1) {
 		if !slices.ContainsFunc(Placeholders, func(p struct{ Mark, Meaning string }) bool { return p.Mark == mark }) {
 			return mark
 		}
@@ -107,7 +95,7 @@ func (w Way) Argv(name string, c Command) ([]string, error) {
 		return nil, &Error{Host: name, Kind: Missing, Text: "the command is empty"}
 	}
 	if w.Names() {
-		if why := badName(name); why != "" {
+		if why := CheckName(name); why != "" {
 			return nil, &Error{Host: name, Kind: BadName, Text: why}
 		}
 	}
@@ -170,11 +158,9 @@ func (w Way) carried(words []string) (out []string, why string) {
 // sent there.
 const Stranger = "(untrusted)"
 
-func CheckName(name string) string { return badName(name) }
-
 // CheckName returns why a host name is unsafe as an argument, or "". It allows the characters of host names, addresses,
 // containers and pods, none of which is special to a shell.
-func badName(name string) string {
+func CheckName(name string) string {
 	switch {
 	case name == "":
 		return "the node's host is unknown"

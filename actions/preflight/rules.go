@@ -12,36 +12,30 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// rule is one thing that decides what a start does.
-type rule struct {
-	name string
-	says func(*look) *Verdict // nil if the rule does not apply
-}
-
 // rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
 // nil if it does not apply; the last always applies.
-var rules = []rule{
-	{"it founds beside others who are alive", foundingBeside},
-	{"the server does not take its options", badOptions},
-	{"the options cannot be read", unreadOptions},
-	{"an option that decides is unclear", unclearOptions},
-	{"Galera is switched off", switchedOff},
-	{"the provider is missing", noProvider},
-	{"Galera's part of the server is missing", lacksGalera},
-	{"the address is none", badAddress},
-	{"it founds, and Galera's check forbids it", foundingRefused},
-	{"it founds, and others cannot be asked", foundingBlind},
-	{"it founds, and nobody else is alive", foundingAlone},
-	{"whether it founds cannot be told", foundingUnread},
-	{"its last view had nobody else, and others are alive", rebuiltBeside},
-	{"the names of the clusters differ", otherName},
-	{"the group is split", split},
-	{"a Primary Component is there", joining},
-	{"members are there without a Primary Component", noQuorum},
-	{"somebody listens and says nothing", joiningBlind},
-	{"nobody can be asked", nobodyKnown},
-	{"nobody is alive, and the view waits for its members", stale},
-	{"nobody is alive", nobodyAlive},
+var rules = []func(*look) *Verdict{
+	foundingBeside,
+	badOptions,
+	unreadOptions,
+	unclearOptions,
+	switchedOff,
+	noProvider,
+	lacksGalera,
+	badAddress,
+	foundingRefused,
+	foundingBlind,
+	foundingAlone,
+	foundingUnread,
+	rebuiltBeside,
+	otherName,
+	split,
+	joining,
+	noQuorum,
+	joiningBlind,
+	nobodyKnown,
+	stale,
+	nobodyAlive,
 }
 
 func badOptions(c *look) *Verdict {
@@ -155,12 +149,7 @@ func badAddress(c *look) *Verdict {
 
 // onlyItself reports whether the address names no other member.
 func (c *look) onlyItself() bool {
-	for _, p := range c.Peers {
-		if p.From == FromAddress {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(c.Peers, func(p Peer) bool { return p.From == FromAddress })
 }
 
 // FromAddress is Peer.From for members listed in wsrep_cluster_address.
@@ -341,8 +330,7 @@ func stale(c *look) *Verdict {
 	}
 	view := c.State.Gvwstate.Value
 	if view.Alone() {
-		v := foundedAgain(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
-		return v
+		return foundedAgain(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
 	}
 	return &Verdict{
 		Kind: Waits,

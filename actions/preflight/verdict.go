@@ -30,8 +30,8 @@ type Verdict struct {
 func Decide(f *Facts) *Verdict {
 	c := newCase(f)
 	var v *Verdict
-	for _, r := range rules {
-		if v = r.says(c); v != nil {
+	for _, rule := range rules {
+		if v = rule(c); v != nil {
 			break
 		}
 	}
@@ -89,7 +89,7 @@ func newCase(f *Facts) *look {
 	if f.Options.Known() {
 		c.values = f.Options.Value.Values
 	}
-	_, port, _ := net.SplitHostPort(c.listener())
+	_, port, _ := net.SplitHostPort(Listener(c.values))
 	c.address = ParseGroupAddress(c.values["wsrep_cluster_address"], port)
 	return c
 }
@@ -100,8 +100,6 @@ func (c *look) provider(name string) string {
 	value, _ := model.ProviderOption(c.values["wsrep_provider_options"], name)
 	return value
 }
-
-func (c *look) listener() string { return Listener(c.values) }
 
 // Listener returns the group communication address that these options configure.
 func Listener(values map[string]string) string {

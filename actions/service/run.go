@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,13 +112,11 @@ func (w *hostWork) carryOut(ctx context.Context, t *task) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	done := make(chan struct{})
-	defer close(done)
 	go func() {
 		select {
 		case <-w.run.Stopping():
 			cancel()
-		case <-done:
+		case <-ctx.Done():
 		}
 	}()
 	return t.run(ctx, w)
@@ -170,12 +169,7 @@ func (c *hostCase) changedOnHost() string {
 	return ""
 }
 
-func orNone(text string) string {
-	if text == "" {
-		return "none"
-	}
-	return text
-}
+func orNone(text string) string { return cmp.Or(text, "none") }
 
 func grastateWords(s *host.State) string {
 	if g := s.Grastate.Value; g != nil {
@@ -201,11 +195,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*hostSubject)
 	for _, i := range steps {
 		t := &subject.row.tasks[i]
-		patience := r.Runner.Options.Patience
-		if t.patience > 0 {
-			patience = t.patience
-		}
-		deadline := time.NewTimer(patience)
+		deadline := time.NewTimer(cmp.Or(t.patience, r.Runner.Options.Patience))
 		watchTask(ctx, r, subject, i, deadline.C)
 		deadline.Stop()
 	}
