@@ -76,8 +76,8 @@ type auditPlan struct {
 	Word       string           `json:"word,omitempty"`
 	Production bool             `json:"production"`
 	Tick       uint64           `json:"tick"` // of the last snapshot it was checked against
-	Checks     []auditCheck     `json:"checks"`
-	Steps      []auditPlanned   `json:"steps"`
+	Checks     []CheckJSON      `json:"checks"`
+	Steps      []StepJSON       `json:"steps"`
 	Excluded   []auditExclusion `json:"excluded,omitempty"`
 	Effects    []string         `json:"effects,omitempty"`
 	Unknowns   []string         `json:"unknowns,omitempty"`
@@ -87,11 +87,12 @@ type auditPlan struct {
 	GivenUp    []string         `json:"given_up,omitempty"`
 }
 
-type auditCheck struct {
+// CheckJSON is the JSON form of a precondition, in the audit log and on the command line.
+type CheckJSON struct {
 	Text     string        `json:"text"`
 	Evidence string        `json:"evidence"`
 	Verdict  string        `json:"verdict"`
-	Waivers  []auditWaiver `json:"waivers,omitempty"`
+	Waivers  []auditWaiver `json:"waivers,omitempty"` // audit log only
 }
 
 type auditWaiver struct {
@@ -100,11 +101,24 @@ type auditWaiver struct {
 	Typed bool   `json:"typed"`
 }
 
-type auditPlanned struct {
-	Node  string `json:"node"`
-	At    string `json:"address"` // a server can claim any name
-	Text  string `json:"text"`
-	About string `json:"about,omitempty"`
+// StepJSON is the JSON form of a planned step, in the audit log and on the command line.
+type StepJSON struct {
+	Node    string `json:"node"`
+	Address string `json:"address,omitempty"` // audit log only; a server can claim any name
+	Text    string `json:"text"`
+	About   string `json:"about,omitempty"`
+}
+
+// JSON returns the JSON forms of the plan's checks and steps. Neither slice is nil.
+func (p *Plan) JSON() (checks []CheckJSON, steps []StepJSON) {
+	checks, steps = make([]CheckJSON, len(p.Checks)), make([]StepJSON, len(p.Steps))
+	for i, c := range p.Checks {
+		checks[i] = CheckJSON{Text: c.Text, Evidence: c.Evidence, Verdict: c.Verdict.String()}
+	}
+	for i, s := range p.Steps {
+		steps[i] = StepJSON{Node: s.Name, Text: s.Text, About: s.About}
+	}
+	return checks, steps
 }
 
 type auditExclusion struct {
@@ -183,17 +197,18 @@ func (a *auditRun) end(result Result, took time.Duration) error {
 func planned(p *Plan, tick uint64) *auditPlan {
 	out := &auditPlan{
 		Title: p.Title, Part: p.Part, Level: int(p.Level), Word: p.Word, Production: p.Session.Production, Tick: tick,
-		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp, Checks: []auditCheck{},
+		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp,
 	}
-	for _, c := range p.Checks {
-		check := auditCheck{Text: c.Text, Evidence: c.Evidence, Verdict: c.Verdict.String()}
+	checks, steps := p.JSON()
+	for i, c := range p.Checks {
 		for _, w := range c.Waivers {
-			check.Waivers = append(check.Waivers, auditWaiver{w.Words, w.Risk, p.declared(w.Words)})
+			checks[i].Waivers = append(checks[i].Waivers, auditWaiver{w.Words, w.Risk, p.declared(w.Words)})
 		}
-		out.Checks = append(out.Checks, check)
 	}
-	for _, s := range p.Steps {
-		out.Steps = append(out.Steps, auditPlanned{s.Name, s.Node, s.Text, s.About})
+	out.Checks = checks
+	for i, s := range steps {
+		s.Address = p.Steps[i].Node
+		out.Steps = append(out.Steps, s)
 	}
 	for _, e := range p.Excluded {
 		out.Excluded = append(out.Excluded, auditExclusion{e.What, e.Reason})

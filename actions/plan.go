@@ -39,6 +39,14 @@ type Check struct {
 	Waivers []Waiver
 }
 
+// Summary returns the precondition followed by its evidence, if any.
+func (c *Check) Summary() string {
+	if c.Evidence == "" {
+		return c.Text
+	}
+	return c.Text + ": " + c.Evidence
+}
+
 // Require returns a check that is Met if ok, and Failed otherwise.
 func Judged(ok bool, text, evidence string) Check {
 	if ok {

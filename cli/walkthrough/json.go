@@ -48,29 +48,17 @@ type questionJSON struct {
 }
 
 type planJSON struct {
-	Action   string      `json:"action"`
-	Title    string      `json:"title"`
-	Level    int         `json:"level"`
-	Word     string      `json:"word"`
-	Checks   []checkJSON `json:"checks"`
-	Steps    []stepJSON  `json:"steps"`
-	Effects  []string    `json:"effects,omitempty"`
-	Unknowns []string    `json:"unknowns,omitempty"`
-	Verify   string      `json:"verify,omitempty"`
-	Undo     string      `json:"undo,omitempty"`
-	Refused  string      `json:"refused,omitempty"`
-}
-
-type checkJSON struct {
-	Text     string `json:"text"`
-	Evidence string `json:"evidence"`
-	Verdict  string `json:"verdict"`
-}
-
-type stepJSON struct {
-	Node  string `json:"node"`
-	Text  string `json:"text"`
-	About string `json:"about,omitempty"`
+	Action   string              `json:"action"`
+	Title    string              `json:"title"`
+	Level    int                 `json:"level"`
+	Word     string              `json:"word"`
+	Checks   []actions.CheckJSON `json:"checks"`
+	Steps    []actions.StepJSON  `json:"steps"`
+	Effects  []string            `json:"effects,omitempty"`
+	Unknowns []string            `json:"unknowns,omitempty"`
+	Verify   string              `json:"verify,omitempty"`
+	Undo     string              `json:"undo,omitempty"`
+	Refused  string              `json:"refused,omitempty"`
 }
 
 // WriteJSON writes a move for programs.
@@ -103,13 +91,8 @@ func planOf(p *actions.Plan) *planJSON {
 	}
 	out := &planJSON{
 		Action: p.Action, Title: p.Title, Level: int(p.Level), Word: p.Word, Effects: p.Effects, Unknowns: p.Unknowns,
-		Verify: p.Verify, Undo: p.Undo, Refused: p.Refuse(), Checks: []checkJSON{}, Steps: []stepJSON{},
+		Verify: p.Verify, Undo: p.Undo, Refused: p.Refuse(),
 	}
-	for _, c := range p.Checks {
-		out.Checks = append(out.Checks, checkJSON{c.Text, c.Evidence, c.Verdict.String()})
-	}
-	for _, s := range p.Steps {
-		out.Steps = append(out.Steps, stepJSON{s.Name, s.Text, s.About})
-	}
+	out.Checks, out.Steps = p.JSON()
 	return out
 }

@@ -74,7 +74,7 @@ func (p *page) line(text string) { p.text.WriteString(text + "\n") }
 func (p *page) plan(plan *actions.Plan) {
 	p.part("PLAN", plan.Title)
 	for _, c := range plan.Checks {
-		p.part("  "+verdictMarks[c.Verdict], c.Text+": "+c.Evidence)
+		p.part("  "+verdictMarks[c.Verdict], c.Summary())
 	}
 	p.part("  on", plan.Over)
 	for i, s := range plan.Steps {

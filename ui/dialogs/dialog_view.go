@@ -96,10 +96,7 @@ func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
 			sign, st = e.G.Level[2], e.St.Warn
 		}
 		const column = 11
-		text := c.Text
-		if c.Evidence != "" {
-			text += ": " + c.Evidence
-		}
+		text := c.Summary()
 		for n, part := range console.Prose(e.Planned(text), width-column) {
 			l := e.Line(width).To(1)
 			if n == 0 {

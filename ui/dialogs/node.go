@@ -147,9 +147,9 @@ func Turned(before, now []actions.Check) []string {
 		switch met := c.Verdict == actions.Met; {
 		case at < 0 || (before[at].Verdict == actions.Met) == met || c.Verdict == actions.Waived:
 		case met:
-			out = append(out, "now true: "+c.Text+": "+c.Evidence)
+			out = append(out, "now true: "+c.Summary())
 		default:
-			out = append(out, "no longer true: "+c.Text+": "+c.Evidence)
+			out = append(out, "no longer true: "+c.Summary())
 		}
 	}
 	return out
