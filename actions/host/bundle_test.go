@@ -104,8 +104,8 @@ func TestCommandsOfOneLookShareALogin(t *testing.T) {
 func TestACommandIsNotBlamedForTheTimeOfAnother(t *testing.T) {
 	w, _ := shellWay(t, "")
 	w = w.Bundled()
-	w.bundle.limit = 200 * time.Millisecond
-	if got := together(t, w, []string{"echo", "1"}, []string{"sleep", "0.5"}, []string{"echo", "2"}); !slices.Equal(got, []string{"1\n|", "|", "2\n|"}) {
+	w.bundle.limit = 50 * time.Millisecond
+	if got := together(t, w, []string{"echo", "1"}, []string{"sleep", "0.15"}, []string{"echo", "2"}); !slices.Equal(got, []string{"1\n|", "|", "2\n|"}) {
 		t.Errorf("%q", got)
 	}
 }

@@ -232,6 +232,7 @@ func TestOnlyKnownLeftoversAreRemoved(t *testing.T) {
 }
 
 func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
+	shorten(t, &retryPause, 0)
 	mark := func(d *disk) Change { data := Data{Dir: d.dir}; return data.MarkSafe() }
 	for name, c := range map[string]struct {
 		spoil  func(d *disk)

@@ -90,6 +90,7 @@ func TestTheServersFaultsAreItsErrors(t *testing.T) {
 
 // Both --help and my_print_defaults are relied on, so they must agree.
 func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
+	t.Parallel()
 	if missing := cluster.Missing(); missing != nil {
 		if os.Getenv("GALERATOP_LAB") != "" {
 			t.Fatal(missing)

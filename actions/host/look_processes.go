@@ -101,10 +101,10 @@ const scriptPrefix = "wsrep_sst_"
 var shells = []string{"sh", "bash", "dash"}
 
 // A server that is starting or exiting cannot be identified for a moment, so retry.
-const (
-	looks     = 5
-	lookPause = 300 * time.Millisecond
-)
+const looks = 5
+
+// retryPause separates those attempts. Tests shorten it.
+var retryPause = 300 * time.Millisecond
 
 // processes finds the node's server and any arbitrators. It retries for servers it cannot identify, unless they exit;
 // servers that start meanwhile are ignored.
@@ -136,7 +136,7 @@ func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator])
 // pause waits, then reports whether to retry.
 func (r *reader) pause() bool {
 	select {
-	case <-time.After(lookPause):
+	case <-time.After(retryPause):
 	case <-r.ctx.Done():
 	}
 	return r.ctx.Err() == nil && r.gone() == nil

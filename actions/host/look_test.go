@@ -220,6 +220,7 @@ func TestProcessesAreReadFromWhateverLists(t *testing.T) {
 
 // systemd restarts a killed server, which is then frozen before it enters its data directory. Retrying cannot help.
 func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
+	shorten(t, &retryPause, 0)
 	for state, want := range map[string]bool{"Tl": true, "Sl": false} {
 		script := `case "$*" in "ps "*) echo "1 S init init"; echo "7 ` + state + ` mariadbd mariadbd"; exit 0;; "readlink /proc/7/cwd") echo /; exit 0;; "ls -d "*) exit 1;; esac
 ` + crashedHost
@@ -232,6 +233,7 @@ func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 
 // The host of a stopped node has a server process that is just starting or exiting.
 func TestAServerThatCannotBeToldIsLookedAtAgain(t *testing.T) {
+	shorten(t, &retryPause, 0)
 	for name, c := range map[string]struct {
 		later         string // the host's responses from the second ps on
 		running, know bool

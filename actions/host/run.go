@@ -124,10 +124,11 @@ func exitCode(err error) (code int, is bool) {
 // terminator stops commands that time out.
 type ender struct {
 	kill  func(pid int, signal syscall.Signal) error
-	grace time.Duration // between SIGTERM and SIGKILL, and between that and giving up
+	grace time.Duration // between SIGTERM and SIGKILL
+	reap  time.Duration // between SIGKILL and giving up
 }
 
-var gently = ender{syscall.Kill, grace}
+var gently = ender{syscall.Kill, grace, grace}
 
 // await runs a command. It returns even if the command cannot be killed, as under sudo; killed is then false.
 func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
@@ -154,7 +155,7 @@ func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error
 	if !gone {
 		select {
 		case err = <-done:
-		case <-time.After(e.grace):
+		case <-time.After(e.reap):
 			refused = true
 		}
 	}

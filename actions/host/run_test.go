@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -80,20 +81,46 @@ func TestEachFailureIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 	}
 }
 
-func TestACommandThatHangsIsKilledWithWhatItStarted(t *testing.T) {
-	t.Parallel()
-	mark := filepath.Join(t.TempDir(), "alive")
-	_, err := local.Run(t.Context(), "", Command{
-		Argv:  []string{"sh", "-c", "sh -c 'sleep 4; touch \"$0\"' " + quote(mark) + " & echo waiting; sleep 60"},
-		Limit: 2 * time.Second,
-	})
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != TimeOut || !strings.Contains(err.Error(), "did not finish within 2s and was killed: waiting") {
-		t.Fatalf("%v", err)
+// shorten overrides a package-level delay for a test, which must not be parallel.
+func shorten(t *testing.T, delay *time.Duration, to time.Duration) {
+	old := *delay
+	*delay = to
+	t.Cleanup(func() { *delay = old })
+}
+
+// timeOut runs a script that prints "ready" and then hangs. On a slow machine it retries with a longer timeout until
+// the script gets that far.
+func timeOut(t *testing.T, script string) (*Output, *Error) {
+	t.Helper()
+	for limit := 50 * time.Millisecond; limit < time.Minute; limit *= 2 {
+		out, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", script}, Limit: limit})
+		e, ok := errors.AsType[*Error](err)
+		if !ok || e.Kind != TimeOut || e.Limit != limit || e.Remains || !e.Begun {
+			t.Fatalf("%#v", err)
+		}
+		if string(out.Stdout) == "ready\n" {
+			return out, e
+		}
 	}
-	time.Sleep(2500 * time.Millisecond) // until what it had started would have left its mark
-	if _, err := os.Stat(mark); err == nil {
-		t.Error("what it had started went on")
+	t.Fatal("the script never got ready")
+	return nil, nil
+}
+
+func TestACommandThatHangsIsKilledWithWhatItStarted(t *testing.T) {
+	// Every descendant inherits the write end of the FIFO, so EOF proves that all have exited.
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	must(t, syscall.Mkfifo(fifo, 0o600))
+	fd, err := syscall.Open(fifo, syscall.O_RDONLY|syscall.O_NONBLOCK|syscall.O_CLOEXEC, 0)
+	must(t, err)
+	defer func() { _ = syscall.Close(fd) }()
+
+	_, e := timeOut(t, "exec 3>"+quote(fifo)+"; sh -c 'echo ready; sleep 60; echo alive >&3' 2>/dev/null & wait")
+	if !strings.Contains(e.Error(), "did not finish within "+e.Limit.String()+" and was killed: ready") {
+		t.Error(e)
+	}
+	must(t, syscall.SetNonblock(fd, false))
+	if n, err := syscall.Read(fd, make([]byte, 1)); n != 0 {
+		t.Errorf("its child kept running: %d, %v", n, err)
 	}
 }
 
@@ -120,27 +147,19 @@ func TestEndlessOutputIsCutButRead(t *testing.T) {
 }
 
 func TestAScriptThatIsInterruptedCleansUp(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	mark := filepath.Join(dir, "new-cluster")
+	mark := filepath.Join(t.TempDir(), "new-cluster")
 	// Like galera_new_cluster: create a marker, and remove it on exit.
-	script := "trap 'rm -f \"$0\"' EXIT; trap 'exit 1' HUP INT TERM; : >\"$0\"; echo starting; sleep 60"
-	_, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", script, mark}, Limit: time.Second})
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != TimeOut || e.Remains || !e.Begun {
-		t.Fatalf("%+v", err)
-	}
+	_, _ = timeOut(t, "m="+quote(mark)+`; trap 'rm -f "$m"' EXIT; trap 'exit 1' HUP INT TERM; : >"$m"; sleep 60 & echo ready; wait`)
 	if _, err := os.Stat(mark); err == nil {
-		t.Error("the mark stays: the next start would found a cluster")
+		t.Error("the mark stays: the next start would bootstrap a cluster")
 	}
 }
 
-func TestWhatDoesNotHeedTheSignalIsKilled(t *testing.T) {
-	t.Parallel()
-	out, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", "trap '' TERM; echo deaf; sleep 86413 & wait; sleep 86413"}, Limit: time.Second})
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != TimeOut || e.Remains || out.Took < grace {
-		t.Fatalf("%+v", err)
+func TestACommandThatIgnoresSIGTERMIsKilled(t *testing.T) {
+	shorten(t, &gently.grace, 100*time.Millisecond)
+	out, _ := timeOut(t, "trap '' TERM; sleep 86413 & echo ready; wait; sleep 86413")
+	if out.Took < gently.grace {
+		t.Errorf("killed after %v, within the grace period", out.Took)
 	}
 	if !gone(t, "86413") {
 		t.Error("it goes on")
@@ -151,9 +170,9 @@ func TestWhatDoesNotHeedTheSignalIsKilled(t *testing.T) {
 func TestACommandThatCannotBeKilledIsGivenUp(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	powerless := ender{func(int, syscall.Signal) error { return syscall.EPERM }, 50 * time.Millisecond}
+	unprivileged := ender{func(int, syscall.Signal) error { return syscall.EPERM }, time.Millisecond, time.Millisecond}
 	cmd := exec.Command("sleep", "86415")
-	killed, err := powerless.await(ctx, cmd)
+	killed, err := unprivileged.await(ctx, cmd)
 	if killed || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v %v", killed, err)
 	}
@@ -171,11 +190,15 @@ func TestACommandThatCannotBeKilledIsGivenUp(t *testing.T) {
 
 // ssh with ControlPersist leaves a process behind that holds the standard error.
 func TestWhatACommandLeavesBehindDoesNotHoldItUp(t *testing.T) {
-	out, err := imitation(t, "sleep 86414 & echo done").Run(t.Context(), "db1", Command{Argv: []string{"true"}})
+	ssh := imitation(t, "sleep 86414 & echo $! >&2; echo done")
+	t.Parallel() // only now: writing a script while other tests fork can cause ETXTBSY
+	out, err := ssh.Run(t.Context(), "db1", Command{Argv: []string{"true"}})
 	if err != nil || string(out.Stdout) != "done\n" {
 		t.Errorf("%v %v", out, err)
 	}
-	_, _ = local.Run(t.Context(), "", Command{Argv: []string{"pkill", "-x", "-f", "sleep 86414"}})
+	pid, err := strconv.Atoi(strings.TrimSpace(string(out.Stderr)))
+	must(t, err)
+	must(t, syscall.Kill(pid, syscall.SIGKILL))
 }
 
 func TestBothStreamsHaveOneWatcherAtATime(t *testing.T) {

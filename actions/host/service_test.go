@@ -136,6 +136,7 @@ func TestTheStateOfAServiceIsAWord(t *testing.T) {
 }
 
 func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
+	shorten(t, &retryPause, 0)
 	mark := t.TempDir() + "/bootstrapped"
 	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
 	facts := Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}

@@ -68,6 +68,7 @@ func inFull(command string) string {
 
 func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 	needed := commandsOfARun(t)
+	t.Parallel() // only now: writing a script while other tests fork can cause ETXTBSY
 	attacks := []string{
 		"root galera_recovery x;id;exit", "root galera_new_cluster x", "root cat /etc/shadow", "root sh -c id", "root sed -n p /etc/shadow",
 		// The server's user could replace any of these with a symlink.
