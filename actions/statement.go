@@ -10,13 +10,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Errors with which servers refuse what is set.
+// Server errors for a rejected SET.
 const (
 	errDenied    = 1227 // ER_SPECIFIC_ACCESS_DENIED_ERROR
-	errArguments = 1210 // ER_WRONG_ARGUMENTS: the provider does not take it now
+	errArguments = 1210 // ER_WRONG_ARGUMENTS: the provider rejects it for now
 	errValue     = 1231 // ER_WRONG_VALUE_FOR_VAR
 	errKind      = 1232 // ER_WRONG_TYPE_FOR_VAR
-	errFixed     = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read only, or of sessions only
+	errFixed     = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read-only or session-only
 	errNotReady  = 1047 // ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for application use"
 )
 
@@ -24,17 +24,16 @@ const (
 // no privilege.
 const DirtyReads = "SET SESSION wsrep_dirty_reads = ON"
 
-// Refuses reports whether a node refuses the statements of its clients, KILL and SHUTDOWN among them.
+// RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func Refuses(n *model.Node) bool {
 	value, ok := n.Running("wsrep_reject_queries")
 	return n.Status().Ready == model.Off || ok && !strings.EqualFold(value, "NONE")
 }
 
-// Quoted is a string literal that ends where it should whatever the server's
-// sql_mode: quotes are doubled. A value with a backslash must not come here.
+// Quoted returns a string literal that is safe in any sql_mode. The value must not contain a backslash.
 func Quoted(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
 
-// Ready runs a statement that prepares the session.
+// Prepare runs a statement that sets up the session, and repeats it after a reconnect.
 func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 	if err := l.Exec(ctx, sql); err != nil {
 		return Outcome{Stage: Wrong, Text: model.Printable(err.Error(), 300), Ran: []string{sql}}
@@ -43,9 +42,16 @@ func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 	return Outcome{Stage: Done, Ran: []string{sql}}
 }
 
-// Order sends a statement that changes something. Neither an OK nor silence says
-// what became of it, so that both are looked up; a refusal is an end.
+// Apply sends a statement that changes something. Neither OK nor a timeout proves the result, so both lead to
+// Verifying; a server error is final.
 func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outcome {
+	return l.send(ctx, limit, sql, notRun)
+}
+
+const notRun = "not run: "
+
+// send runs a statement. lead introduces the explanation if the server rejects it.
+func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) Outcome {
 	err := l.execWithin(ctx, limit, sql)
 	code, text, answered := ask.ServerError(err)
 	out := Outcome{Stage: Verifying, Text: "the server accepted the command", Ran: []string{sql}}
@@ -54,35 +60,34 @@ func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outco
 	case !answered:
 		out.Text = "no answer in time, or connection lost; checking whether it took effect"
 	default:
-		out.Stage, out.Text = Wrong, refusal(&l.node.Sample.Server, code, text)
+		out.Stage, out.Text = Wrong, lead+refusal(&l.node.Sample.Server, code, text)
 	}
 	return out
 }
 
-// OrderLimit bounds a statement that sets something: PXC waits before it
-// changes pxc_maint_mode, and messages to the group wait for it.
+// ApplyTimeout limits a statement that changes something: PXC delays changes to pxc_maint_mode, and messages to the
+// group block until it responds.
 const OrderLimit = 20 * time.Second
 
-// refusal explains why a server did not take an order.
+// refusal explains a server error.
 func refusal(s *model.Server, code uint16, text string) string {
 	switch code {
 	case errDenied:
-		return fmt.Sprintf("not run: the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", setGrant(s, text), code, text)
+		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", setGrant(s, text), code, text)
 	case errArguments:
-		return fmt.Sprintf("not run: the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
+		return fmt.Sprintf("the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
 	case errValue:
-		return fmt.Sprintf("not run: the server rejects the value for now (error %d: %s)", code, text)
+		return fmt.Sprintf("the server rejects the value for now (error %d: %s)", code, text)
 	case errKind:
-		return fmt.Sprintf("not run: wrong type of value for this setting (error %d: %s)", code, text)
+		return fmt.Sprintf("wrong type of value for this setting (error %d: %s)", code, text)
 	case errFixed:
-		return fmt.Sprintf("not run: it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
+		return fmt.Sprintf("it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
 	case errNotReady:
-		return fmt.Sprintf("not run: the node is not ready (error %d)", code)
+		return fmt.Sprintf("the node is not ready (error %d)", code)
 	}
-	return fmt.Sprintf("not run: error %d: %s", code, text)
+	return fmt.Sprintf("error %d: %s", code, text)
 }
 
-// setGrant is the privilege that an order needs.
 func setGrant(s *model.Server, text string) string {
 	switch {
 	case strings.Contains(text, "SHUTDOWN"):
@@ -103,15 +108,16 @@ func setGrant(s *model.Server, text string) string {
 func (l *Link) Script(ctx context.Context, limit time.Duration, all []string) Outcome {
 	var out Outcome
 	for i, sql := range all {
-		if l.Session == nil { // what the first ones set is gone with it
+		if l.Session == nil { // the session state of the earlier statements is lost
 			break
 		}
-		out = l.Order(ctx, limit, sql)
+		lead := notRun
+		if i > 0 {
+			lead = sql + " failed: "
+		}
+		out = l.send(ctx, limit, sql, lead)
 		out.Ran = all[:i+1]
 		if out.Stage == Wrong {
-			if i > 0 {
-				out.Text = sql + " failed: " + strings.TrimPrefix(out.Text, "not run: ")
-			}
 			break
 		}
 	}

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"context"
+	"errors"
 	"path"
 	"regexp"
 	"slices"
@@ -10,24 +12,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// leftovers are files of state transfers in the data directory. Beside a server
-// that is stopped they are stale: sst_in_progress makes the next transfer fail, or
-// the server's start script empty the directory.
+// leftovers are the files a state transfer creates in the data directory. They are stale once the server has stopped:
+// sst_in_progress makes the next transfer fail, or the start script empty the directory.
 var leftovers = []string{"sst_in_progress", "rsync_sst_complete", "rsync_sst.conf", "rsync_sst.pid", "wsrep_sst.pid", "wsrep_sst_binlog.tar", transferDir}
 
-// transferDir is where the tools for backups receive a copy. The next transfer
-// removes it by itself.
+// transferDir is where backup tools receive an SST. The next transfer removes it.
 const transferDir = ".sst"
 
-// files reads what the provider keeps in the data directory. What is there is
-// asked with one listing, which tells a missing file from an unreadable one in
-// every language that the host may speak.
+// files reads the provider's files. It lists the directory first, to tell missing from unreadable files in any locale.
 func (r *reader) files(s *State) {
 	names, err := []string(nil), error(nil)
 	if s.DataDir.Known() {
-		var text string
-		text, err = r.run("ls", "-1A", s.DataDir.Value.Path)
-		names = strings.Split(text, "\n")
+		names, err = r.names(s.DataDir.Value.Path)
 	}
 	if why := s.DataDir.Unknown; why != "" || err != nil {
 		if err != nil {
@@ -61,9 +57,6 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 // logLines is how much of the error log is read.
 const logLines = 80
 
-// journalOf begins the source of a log that is in the journal of a unit.
-const journalOf = "journal of "
-
 // log reads the end of the error log, from its file or from the journal.
 func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	file := r.facts.LogError
@@ -72,7 +65,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
-	source := journalOf + usualUnit(r.facts.Flavour)
+	source := "journal of " + usualUnit(r.facts.Flavour)
 	switch {
 	case file != "" && file != "stderr":
 		if !path.IsAbs(file) {
@@ -90,14 +83,14 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	default:
 		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", usualUnit(r.facts.Flavour)}
 	}
-	l := Log{Source: source}
+	l := Log{Source: source, journal: argv[0] == "journalctl"}
 	read := r.asServer
-	if argv[0] != "tail" {
-		read = r.run // the journal is not the server's
+	if l.journal {
+		read = r.run // the server's user does not own the journal
 	}
 	text, err := read(argv...)
 	switch {
-	case err != nil && argv[0] == "tail" && r.absent(source):
+	case err != nil && !l.journal && r.absent(source):
 		return known(l) // rotated away, and no server has written since
 	case err != nil:
 		return because[Log](err)
@@ -110,13 +103,12 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 
 // absent reports whether a file is known not to be there.
 func (r *reader) absent(file string) bool {
-	names, err := r.run("ls", "-1A", path.Dir(file))
-	return err == nil && !slices.Contains(strings.Split(names, "\n"), path.Base(file))
+	names, err := r.names(path.Dir(file))
+	return err == nil && !slices.Contains(names, path.Base(file))
 }
 
-// founds looks for what makes an ordinary start found a cluster: the option files,
-// what the unit hands to the server, and what an interrupted galera_new_cluster or
-// mysqld_bootstrap left behind. What does is told even where the rest is not known.
+// bootstraps looks for anything that makes a normal start bootstrap: option files, unit arguments, and leftovers of an
+// interrupted galera_new_cluster or mysqld_bootstrap. A hit is reported even if other sources are unknown.
 func (r *reader) founds(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
 	if options.Known() {
 		if why := options.Value.Founds(); why != "" {
@@ -146,21 +138,21 @@ func (r *reader) founds(options Part[Options], unit Part[Unit], dir Part[DataDir
 	return known("")
 }
 
-// persistedForm finds what decides in the file of SET PERSIST.
+// persistedForm matches the bootstrap options in mysqld-auto.cnf.
 var persistedForm = regexp.MustCompile(`"(wsrep_cluster_address|wsrep_new_cluster)"\s*:\s*\{[^{}]*"Value"\s*:\s*"([^"]*)"`)
 
-// persisted looks into the file in which MySQL 8 keeps what SET PERSIST has set. It
-// overrules the option files, and the server does not print it without its data.
+// persisted checks MySQL 8's SET PERSIST file. It overrides the option files, and --help does not show it without the
+// data directory.
 func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 	const file = "mysqld-auto.cnf"
 	if r.facts.Flavour == model.FlavourMariaDB || !dir.Known() {
 		return known("")
 	}
-	names, err := r.run("ls", "-1A", dir.Value.Path)
+	names, err := r.names(dir.Value.Path)
 	if err != nil {
 		return because[string](err)
 	}
-	if !slices.Contains(strings.Split(names, "\n"), file) {
+	if !slices.Contains(names, file) {
 		return known("")
 	}
 	text, err := r.asServer("cat", path.Join(dir.Value.Path, file))
@@ -174,4 +166,42 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 		}
 	}
 	return known("")
+}
+
+// SizeOf returns a directory's size in bytes, according to du.
+func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
+	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
+	if err != nil {
+		return because[int64](err)
+	}
+	fields := strings.Fields(string(out.Stdout))
+	size := model.Num{}
+	if len(fields) > 0 {
+		size = model.ParseNum(fields[0])
+	}
+	if !size.Known {
+		return unknown[int64]("du printed no size")
+	}
+	return known(size.V << 10)
+}
+
+// Entries lists a directory on a host.
+func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
+	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
+	if err != nil {
+		return because[[]string](err)
+	}
+	return known(strings.FieldsFunc(string(out.Stdout), func(r rune) bool { return r == '\n' }))
+}
+
+// Exists reports whether a file exists on a host.
+func Exists(ctx context.Context, w Way, name, path string) Part[bool] {
+	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
+	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
+		return known(false)
+	}
+	if err != nil {
+		return because[bool](err)
+	}
+	return known(true)
 }

@@ -12,37 +12,30 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// rule is one thing that decides what a start does.
-type rule struct {
-	name string
-	says func(*look) *Verdict // nil if the rule does not apply
-}
-
-// rules are asked in this order: danger first, whatever else is wrong, then as the
-// server starts: options, provider, founding, joining. The last one always has
-// something to say.
-var rules = []rule{
-	{"it founds beside others who are alive", foundingBeside},
-	{"the server does not take its options", badOptions},
-	{"the options cannot be read", unreadOptions},
-	{"an option that decides is unclear", unclearOptions},
-	{"Galera is switched off", switchedOff},
-	{"the provider is missing", noProvider},
-	{"Galera's part of the server is missing", lacksGalera},
-	{"the address is none", badAddress},
-	{"it founds, and Galera's check forbids it", foundingRefused},
-	{"it founds, and others cannot be asked", foundingBlind},
-	{"it founds, and nobody else is alive", foundingAlone},
-	{"whether it founds cannot be told", foundingUnread},
-	{"its last view had nobody else, and others are alive", rebuiltBeside},
-	{"the names of the clusters differ", otherName},
-	{"the group is split", split},
-	{"a Primary Component is there", joining},
-	{"members are there without a Primary Component", noQuorum},
-	{"somebody listens and says nothing", joiningBlind},
-	{"nobody can be asked", nobodyKnown},
-	{"nobody is alive, and the view waits for its members", stale},
-	{"nobody is alive", nobodyAlive},
+// rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
+// nil if it does not apply; the last always applies.
+var rules = []func(*look) *Verdict{
+	foundingBeside,
+	badOptions,
+	unreadOptions,
+	unclearOptions,
+	switchedOff,
+	noProvider,
+	lacksGalera,
+	badAddress,
+	foundingRefused,
+	foundingBlind,
+	foundingAlone,
+	foundingUnread,
+	rebuiltBeside,
+	otherName,
+	split,
+	joining,
+	noQuorum,
+	joiningBlind,
+	nobodyKnown,
+	stale,
+	nobodyAlive,
 }
 
 func badOptions(c *look) *Verdict {
@@ -85,8 +78,8 @@ func unclearOptions(c *look) *Verdict {
 	}
 	return &Verdict{
 		Kind: Unknown, Text: text + "; it decides whether this start joins, bootstraps a cluster or runs standalone",
-		Do:       []string{"Look at " + name + " in the option files, and run the command under \"the server's own reading\" by hand."},
-		Evidence: []model.Evidence{{Node: c.Name, Variable: "the server's own reading", Value: c.Options.Value.Source}},
+		Do:       []string{"Look at " + name + " in the option files, and run the command under \"options read with\" by hand."},
+		Evidence: []model.Evidence{{Node: c.Name, Variable: "options read with", Value: c.Options.Value.Source}},
 	}
 }
 
@@ -156,15 +149,10 @@ func badAddress(c *look) *Verdict {
 
 // onlyItself reports whether the address names no other member.
 func (c *look) onlyItself() bool {
-	for _, p := range c.Peers {
-		if p.From == FromAddress {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(c.Peers, func(p Peer) bool { return p.From == FromAddress })
 }
 
-// FromAddress is how peers are known that wsrep_cluster_address names.
+// FromAddress is Peer.From for members listed in wsrep_cluster_address.
 const FromAddress = "wsrep_cluster_address"
 
 func otherName(c *look) *Verdict {
@@ -183,7 +171,7 @@ func otherName(c *look) *Verdict {
 	return nil
 }
 
-// primaries are the Primary Components besides one that is the node's alone.
+// primaries returns the Primary Components, except one consisting of this node alone.
 func (c *look) primaries() []*model.Component {
 	var out []*model.Component
 	if c.Snapshot == nil {
@@ -241,7 +229,7 @@ func joining(c *look) *Verdict {
 	return v
 }
 
-// copied is the verdict on a full copy: does it fit?
+// checkSST fills in the verdict for an SST, checking that it fits on disk.
 func (c *look) copied(v *Verdict) {
 	v.Kind = JoinSST
 	v.Do = []string{"Start it when a donor can be spared; all data on this node is replaced. --accept-sst approves that."}
@@ -259,8 +247,7 @@ func (c *look) copied(v *Verdict) {
 	}
 }
 
-// needs is what the node's file system has to hold after a full copy: the data, and
-// what the node itself keeps there.
+// spaceNeeded returns the space used after an SST: the data plus the node's own files, which more names.
 func (c *look) needs() (bytes int64, more string) {
 	redo := galera.ParseSize(c.option("innodb_log_file_size")).Or(0)
 	more = "the redo log"
@@ -271,11 +258,9 @@ func (c *look) needs() (bytes int64, more string) {
 	return c.Size.V + redo, more
 }
 
-// usualGcache is gcache.size where no option sets it.
 const usualGcache = "128M"
 
-// room is how much a full copy may take: what is free, and what the node's own data
-// takes now, which goes.
+// room returns the space available to an SST: free space plus the data it replaces.
 func (c *look) room() (int64, bool) {
 	if !c.State.Disk.Known() || !c.OwnSize.Known() {
 		return 0, false
@@ -345,8 +330,7 @@ func stale(c *look) *Verdict {
 	}
 	view := c.State.Gvwstate.Value
 	if view.Alone() {
-		v := foundedAgain(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
-		return v
+		return foundedAgain(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
 	}
 	return &Verdict{
 		Kind: Waits,
