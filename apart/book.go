@@ -13,16 +13,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Book is what is known of data that parted, of all clusters. Consoles share the file;
-// it is never rotated, and each rereads it with every snapshot. A Book may be used
-// from any goroutine.
+// Store records diverged data for all clusters. Consoles share its file, which is never rotated, and check it for
+// changes with every snapshot. A Store is safe for concurrent use.
 type Book struct {
 	file statefile.File[record]
 
 	mutex  sync.Mutex
 	known  record
-	stamp  os.FileInfo // of what is known, as the file was then
-	failed error       // why the last change was not written
+	stamp  os.FileInfo // of the file when known was read
+	failed error       // the last read or write error
 	logs   map[string]*Log
 	inside served
 }
@@ -32,7 +31,7 @@ type record struct {
 	Partings []parting `json:"partings"`
 }
 
-// parting is a model.Parting as it is kept: with all who ever took part in it.
+// parting is the stored form of a model.Parting. It lists every node that was ever involved.
 type parting struct {
 	Since   time.Time          `json:"since"`
 	Fork    model.Num          `json:"fork"`
@@ -41,16 +40,15 @@ type parting struct {
 	Members []member           `json:"members"`
 }
 
-// New is the book in a file. Without a path it lasts as long as its console.
+// New returns the store backed by a file. With an empty path it is kept in memory only.
 func New(path string) *Book {
 	return &Book{file: statefile.File[record]{Path: path}, logs: map[string]*Log{}, inside: served{}}
 }
 
-// usual are the books of this process, by path: where there is no place for a file, all
-// who ask share what is in memory.
+// defaultStores caches stores by path, so that callers share one in memory when there is no state directory.
 var usual sync.Map
 
-// Usual is the book of this user on this machine.
+// Default returns the current user's store.
 func Usual() *Book {
 	path := statefile.Dir()
 	if path != "" {
@@ -60,7 +58,7 @@ func Usual() *Book {
 	return b.(*Book)
 }
 
-// Trouble is why the book cannot be read or written; nil: it can.
+// Err returns the error, if any, that keeps the store from being read or written.
 func (b *Book) Trouble() error {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -68,7 +66,7 @@ func (b *Book) Trouble() error {
 	return b.failed
 }
 
-// refresh takes in what other consoles wrote.
+// refresh reloads the file if another console has changed it.
 func (b *Book) refresh() {
 	if b.file.Path == "" {
 		return
@@ -83,8 +81,7 @@ func (b *Book) refresh() {
 	}
 }
 
-// change applies to the file as it is now. Where that fails, this console at least goes
-// by it.
+// write applies a change to the file's current content. If that fails, the change still applies in memory.
 func (b *Book) change(do func(*record) bool) error {
 	if b.file.Path == "" {
 		do(&b.known)
@@ -99,8 +96,7 @@ func (b *Book) change(do func(*record) bool) error {
 	return nil
 }
 
-// Fill writes into a snapshot what is known of its nodes. It is called before anything
-// is concluded from it.
+// Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis.
 func (b *Book) Fill(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -113,8 +109,7 @@ func (b *Book) Fill(s *model.Snapshot) {
 	}
 }
 
-// Exits writes into a snapshot that was not published yet why nodes left the group by
-// themselves.
+// FillExits records in an unpublished snapshot why nodes left the group on their own.
 func (b *Book) Exits(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -125,7 +120,7 @@ func (b *Book) Exits(s *model.Snapshot) {
 	}
 }
 
-// of is the parting as the snapshot's nodes have it; nil: it is over, or about others.
+// resolve maps the parting to the snapshot's nodes. It returns nil if the parting is over or concerns other nodes.
 func (p *parting) of(s *model.Snapshot) *model.Parting {
 	sides := map[int]*model.PartedSide{}
 	var order []int
@@ -153,8 +148,8 @@ func (p *parting) of(s *model.Snapshot) *model.Parting {
 	return out
 }
 
-// See learns from a snapshot that was judged. Several Primary Components at once, which
-// a rule has confirmed to be of one cluster, are a parting.
+// Observe updates the store from a diagnosed snapshot. Concurrent Primary Components become a parting once a rule has
+// confirmed that they belong to one cluster.
 func (b *Book) See(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -169,8 +164,7 @@ func (b *Book) See(s *model.Snapshot) {
 	}
 }
 
-// Learn records what a node's error log shows, by itself and compared with the logs of
-// the others.
+// AddLog records what a node's error log shows, alone and compared with the other nodes' logs.
 func (b *Book) Learn(s *model.Snapshot, id string, l *Log) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -185,19 +179,18 @@ func (b *Book) Learn(s *model.Snapshot, id string, l *Log) {
 	_ = b.learn(func(r *record) bool { return r.logged(s, logs) })
 }
 
-// GiveUp is a person's choice: what these nodes wrote does not count, and they come back
-// by SST only. It takes the place of the choice before.
+// GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
+// earlier decision.
 func (b *Book) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
 	return b.update(func(r *record) bool { return r.giveUp(s, losers, now) })
 }
 
-// Equal is a person's word that the rows of these nodes were compared, and are the same.
+// MarkEqual records that the user compared these nodes' rows and found them equal.
 func (b *Book) Equal(s *model.Snapshot, ids []string, now time.Time) error {
 	return b.update(func(r *record) bool { return r.equal(s, ids, now) })
 }
 
-// Rebuilt says that an SST has replaced a node's data; the donor is "" if it is
-// unknown.
+// MarkRebuilt records that an SST replaced a node's data; donor is "" if unknown.
 func (b *Book) Rebuilt(s *model.Snapshot, id, donor string, now time.Time) error {
 	return b.update(func(r *record) bool { return r.copied(s, id, donor, now) })
 }
@@ -209,8 +202,7 @@ func (b *Book) update(do func(*record) bool) error {
 	return b.learn(do)
 }
 
-// learn makes a change if there is one to be made. Whether there is, is tried without
-// the file.
+// writeIfChanged tries a change on a copy first, so that a no-op does not touch the file.
 func (b *Book) learn(do func(*record) bool) error {
 	if trial := b.known.clone(); !do(&trial) {
 		return nil

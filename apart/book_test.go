@@ -15,8 +15,7 @@ import (
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// town is a cluster whose nodes are on the sides given as "db1+db2 db3"; a node in
-// parentheses does not answer.
+// snapshotOf builds a cluster from sides such as "db1+db2 db3"; a node in parentheses is down.
 func town(at time.Duration, sides string) *model.Snapshot {
 	s := &model.Snapshot{At: noon.Add(at), Cluster: "shop"}
 	for side := range strings.FieldsSeq(sides) {
@@ -44,7 +43,7 @@ func town(at time.Duration, sides string) *model.Snapshot {
 
 const history = "11111111-1111-1111-1111-111111111111"
 
-// look hands a snapshot to the book and a diagnosis, as the collector does.
+// observe passes a snapshot to the store and the diagnosis, as the collector does.
 func look(b *Book, d *diagnosis.Diagnosis, s *model.Snapshot) {
 	galera.Complete(s)
 	b.Fill(s)
@@ -52,7 +51,7 @@ func look(b *Book, d *diagnosis.Diagnosis, s *model.Snapshot) {
 	b.See(s)
 }
 
-// tells writes what the book says about a snapshot: "db1+db2|db3".
+// describePartings formats a snapshot's partings as "db1+db2|db3".
 func tells(b *Book, s *model.Snapshot) string {
 	galera.Complete(s)
 	b.Fill(s)
@@ -71,7 +70,7 @@ func tells(b *Book, s *model.Snapshot) string {
 	return strings.Join(out, "; ")
 }
 
-// split is a book that has seen db3 Primary beside the others.
+// splitStore returns a store that has seen db3 Primary apart from the others, and its path.
 func split(t *testing.T) (*Book, string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "apart.json")
@@ -190,8 +189,7 @@ func TestWhoWasDeclaredLostComesBackApart(t *testing.T) {
 	}
 }
 
-// TestACopyOfTheWrongSideIsNoCure has db1 rebuilt from db3, and then db3 from db1: neither
-// log tells any more what only db2 has.
+// db1 is rebuilt from db3, then db3 from db1: neither log still shows what only db2 has.
 func TestACopyOfTheWrongSideIsNoCure(t *testing.T) {
 	b, _ := split(t)
 	s := town(time.Hour, "db1+db2+db3")
@@ -209,7 +207,7 @@ func TestACopyOfTheWrongSideIsNoCure(t *testing.T) {
 	}
 }
 
-// copyOf is what a joiner writes about its SST.
+// sstLines returns what a joiner logs about its SST.
 func copyOf(node, donor string, seqno int) string {
 	return fmt.Sprintf("2026-03-01 14:00:00 0 [Note] WSREP: Member 2.0 (db%s) requested state transfer from '*any*'. Selected 0.0 (db%s)(SYNCED) as donor.\n"+
 		"2026-03-01 14:00:01 3 [Note] WSREP: SST received: 11111111-1111-1111-1111-111111111111:%d\n", node, donor, seqno) +
@@ -238,8 +236,7 @@ func TestLogsTellAConsoleThatSawNothing(t *testing.T) {
 	}
 }
 
-// While the others part, a node may receive the data of one of them. Its files tell only when
-// that was, its log also from whom.
+// A node may get an SST during a split. Its files show only when; its log also shows the donor.
 func TestACopyThatALogTellsOfIsNotTakenForAStrangers(t *testing.T) {
 	b, _ := split(t)
 	now := town(time.Minute, "db1+db2 db3")
@@ -272,7 +269,7 @@ func TestTwoCopiesWithinAMinuteAreTwo(t *testing.T) {
 	}
 }
 
-// The age of the files tells first that there was a copy, the log some seconds later whose.
+// File ages reveal the SST first; the log names the donor some seconds later.
 func TestALogCorrectsWhatWasGuessed(t *testing.T) {
 	b, _ := split(t)
 	s := town(time.Hour, "db1+db2+db3")
@@ -286,8 +283,7 @@ func TestALogCorrectsWhatWasGuessed(t *testing.T) {
 	}
 }
 
-// Logs are read one after the other. The parting that the first two tell of lacks the third
-// node, whose data one of them may have received meanwhile.
+// Logs are read one by one. The parting found in the first two lacks the third node, which may since have been a donor.
 func TestALogThatIsReadLateSettlesWhatTheOthersLeftOpen(t *testing.T) {
 	first := view(3, true, 0, "1", "2", "3") + view(9, true, 0, "1", "2") + restart + stands(20)
 	second := view(3, true, 1, "1", "2", "3") + view(9, true, 1, "1", "2")
@@ -328,8 +324,8 @@ func TestWhoGotTheDataOfASideBelongsToIt(t *testing.T) {
 	}
 }
 
-// What a log does not tell of may have been anywhere, whichever view its node is in now: db2 may have been alone too,
-// and back by IST, before its log was rotated away.
+// A shared view proves nothing about the time before a log starts: db2 may also have been alone, and rejoined by IST,
+// before its log was rotated.
 func TestOneViewDoesNotMakeOneSide(t *testing.T) {
 	all := view(3, true, 0, "1", "2", "3")
 	b, s := New(""), town(time.Hour, "(db1) db2+db3")
@@ -345,13 +341,13 @@ func TestOneViewDoesNotMakeOneSide(t *testing.T) {
 	}
 }
 
-// ist is what a joiner's log says of write-sets that it receives, up to 39.
+// ist returns the log line for an IST up to seqno 39.
 func ist(from int) string {
 	return fmt.Sprintf("2026-03-01 14:00:20 0 [Note] WSREP: Receiving IST: %d writesets, seqnos %d-39\n", 40-from, from)
 }
 
-// db1 and db2 left the order of db3 together, and came back to it by IST: db1 from seqno 21 on,
-// db2 from 26 on. What db2 has before that is its own, and proves nothing about db1.
+// db1 and db2 split from db3 together and rejoined by IST, db1 from seqno 21 and db2 from 26. What db2 has before that
+// proves nothing about db1.
 func TestAJoinersOwnRowsAreNotThoseThatAnotherOneReceived(t *testing.T) {
 	group := view(30, true, 0, "3") + view(40, true, 0, "1", "3")
 	texts := []string{
@@ -375,8 +371,7 @@ func TestAJoinersOwnRowsAreNotThoseThatAnotherOneReceived(t *testing.T) {
 	}
 }
 
-// db2 has the data of db3, and then what follows from db1, whose own rows came with it: those that it wrote apart from
-// db3 before it caught up itself.
+// db2 gets an SST from db3, then an IST from db1 that includes rows db1 wrote while split from db3.
 func TestAnISTBringsWhatItsDonorHasAndNobodyElse(t *testing.T) {
 	from := func(joiner, donor string) string {
 		return "2026-03-01 14:00:19 0 [Note] WSREP: Member 0.0 (db" + joiner + ") requested state transfer from '*any*'. Selected 1.0 (db" + donor + ")(SYNCED) as donor.\n"
@@ -401,8 +396,8 @@ func TestAnISTBringsWhatItsDonorHasAndNobodyElse(t *testing.T) {
 	}
 }
 
-// A donor that has founded a cluster of its own since, or got other data, still tells what it handed out before: db2 kept
-// what it wrote alone, db1 has the data of db3.
+// A donor's log shows what it sent even after it has bootstrapped or been rebuilt: db2 kept its own writes, db1 has
+// db3's data.
 func TestADonorTellsWhatItHeldWhenItWasOne(t *testing.T) {
 	met := func(own int) string { return view(30, true, own, "1", "3") + view(40, true, own, "1", "2", "3") }
 	texts := []string{
@@ -421,7 +416,7 @@ func TestADonorTellsWhatItHeldWhenItWasOne(t *testing.T) {
 	}
 }
 
-// What was written shortly before a crash may not have been on disk: it comes once more, from whoever is the donor then.
+// Writes just before a crash may not be on disk; the next donor sends those seqnos again.
 func TestACrashTakesBackWhatWasNotOnDisk(t *testing.T) {
 	l := Read(view(3, true, 0, "1", "2", "3")+view(9, true, 0, "1", "2")+view(20, true, 0, "1", "2", "3")+restart+stands(7), time.UTC)
 	if len(l.held) != 1 || l.held[0].to != 7 {
@@ -429,8 +424,8 @@ func TestACrashTakesBackWhatWasNotOnDisk(t *testing.T) {
 	}
 }
 
-// db1 received the data of db3, and then the rest from db2, while db3 went on alone: its log
-// tells of both, and the copy does not count once more when the logs are read again.
+// db1 got an SST from db3 and the rest from db2, while db3 continued alone. Rereading the logs must not apply the SST
+// twice.
 func TestACopyBeforeAPartingWasFoundIsAPartOfIt(t *testing.T) {
 	all := func(own int) string { return view(3, true, own, "1", "2", "3") }
 	last := func(own int) string { return view(40, true, own, "1", "2", "3") }
@@ -466,7 +461,7 @@ func TestNodesOfAnotherClusterMayHaveTheSameNames(t *testing.T) {
 	if got := tells(b, other); got != "" {
 		t.Errorf("it is told of another cluster: %s", got)
 	}
-	// Servers with one MAC address and port between them have one number, and so may those of another cluster.
+	// Servers with the same MAC address and port share a UID, even across clusters.
 	for i := range b.known.Partings {
 		for j := range b.known.Partings[i].Members {
 			b.known.Partings[i].Members[j].UID = "same"

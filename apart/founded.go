@@ -6,9 +6,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Founded finds that the group's history began lately, on one node, while others had writes of the history before; nil: the
-// logs tell of nothing like it. That is what an empty gcomm:// does to a cluster that was down: whoever joins the founder
-// gets its data.
+// Founded detects that one node recently started a new history while others still had later writes of the previous one;
+// it returns nil if the logs do not show that. An empty gcomm:// does this to a cluster that was down: every joiner
+// gets the founder's data.
 func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 	history := groupsHistory(s)
 	founder := founderOf(s, logs, history)
@@ -26,7 +26,7 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 		if l.history != history { // its data is still there
 			had, since, over = Position{l.history, l.at}, l.since, false
 		}
-		// Only what was there before: a node that strayed later, and was rebuilt, is another matter.
+		// Only data from before the bootstrap counts, not that of a node that diverged later and was rebuilt.
 		if had.History != "" && since.Before(f.At) && had.History != history && (had.History != base.History || had.Seqno > base.Seqno) {
 			f.Without = append(f.Without, model.Former{Node: n.ID, History: had.History, Seqno: had.Seqno, Replaced: over})
 		}
@@ -41,7 +41,7 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 	return f
 }
 
-// founderOf is the node that lately began a history alone; nil: none did.
+// founderOf returns the node that recently started a history alone, or nil.
 func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.Node {
 	for _, n := range s.Nodes {
 		if l := logs[n.ID]; l != nil && l.Founded != nil && l.history == history && s.At.Sub(l.Founded.At) < lately {
@@ -51,7 +51,7 @@ func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.N
 	return nil
 }
 
-// groupsHistory is the history of the only Primary Component; "" where there is none.
+// primaryHistory returns the state UUID of the only Primary Component, or "".
 func groupsHistory(s *model.Snapshot) string {
 	if c := sole(s); c != nil {
 		for _, id := range c.Nodes {
@@ -63,14 +63,14 @@ func groupsHistory(s *model.Snapshot) string {
 	return ""
 }
 
-// Begun writes into a snapshot that was not published yet that its history began anew.
+// FillFounded records the result of Founded in an unpublished snapshot.
 func (b *Book) Begun(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	s.Founded = Founded(s, b.logs)
 }
 
-// ends notes what the data was before it is replaced by other data.
+// saveFormer saves the current position before data of another history replaces it.
 func (l *Log) ends(by string) {
 	if l.history != "" && l.history != by && l.at >= 0 {
 		l.Former, l.Known = Position{l.history, l.at}, l.since

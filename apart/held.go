@@ -8,55 +8,55 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Log is what one node's error log says about the data that the node has now.
+// Log is what a node's error log shows about its current data.
 type Log struct {
 	Name string // wsrep_node_name
-	UID  string // of the server, as MariaDB makes it; "" where the log does not say
+	UID  string // MariaDB's server_uid; "" if not logged
 	From time.Time
-	// Copied is when its data was last replaced by a donor's, and Donor by whose.
+	// Copied is the time of the last SST, and Donor the name of its donor.
 	Copied time.Time
 	Donor  string
-	// Ended is the line by which the log says why the node left the group without being
-	// told to, if it has not come back since: a view of the other side, or a vote.
+	// ExitLine is the log line that explains why the node left the group on its own (a conflicting view, or a vote). It
+	// is cleared when the node rejoins.
 	Ended  string
 	Reason model.ExitReason
 
-	// Nameless is the last view in which the node was Primary in a group without a history, if no
-	// donor has replaced its data since: what was written there no other group has.
+	// ZeroUUIDView is the last view since the last SST in which the node was Primary without a state UUID. No other
+	// group has what was written in it.
 	Nameless *View
 
-	// Started is where the data stood when the server was last started.
+	// Started is the position at the last server start.
 	Started Position
 
-	// Former is where the data stood that was there before, of another history, and Known since when
-	// the log tells of that; Founded is the view in which the node alone began the present one.
+	// Former is the last position in the previous history, which the log covers from FormerSince on. Founded is the
+	// view in which the node started the current history alone.
 	Former  Position
 	Known   time.Time
 	Founded *View
 
 	history string
-	since   time.Time // when the log first tells of the history
-	now     time.Time // of the entry that is being taken
+	since   time.Time // when the history first appears in the log
+	now     time.Time // of the entry being applied
 	held    []stretch
-	earlier [][]stretch // what it held before its data was replaced: others may have got it from there
-	at      int64       // where the data stands at least
-	lives   bool        // in the last of its views, as far as the log goes
-	begun   bool        // it has the start of a server
+	earlier [][]stretch // data replaced since; it may have been donated to others
+	at      int64       // lower bound of the current seqno
+	lives   bool        // still in its last view at the end of the log
+	begun   bool        // the log includes a server start
 }
 
 var reasonOf = map[kind]model.ExitReason{reversed: model.ExitReversed, conflict: model.ExitConflict, outvoted: model.ExitOutvoted}
 
-// stretch is a run of events that the data holds, of one view's order. Its first event
-// is the view itself, unless the log does not say whose order it was: view is nil then.
+// segment is a range of seqnos ordered by one view. Its first event is the view itself; view is nil if the log does not
+// show it.
 type stretch struct {
 	from, to int64
 	view     *View
-	donor    string // who sent it by IST
+	donor    string // the IST donor
 }
 
 const open = math.MaxInt64
 
-// Read makes out of the text of an error log what it says; zone is that of the host.
+// ParseLog parses an error log; zone is the host's time zone.
 func Read(text string, zone *time.Location) *Log {
 	p := parse(text, zone)
 	l := &Log{Name: p.name, UID: p.uid, Started: Position{p.initial.history, p.initial.seqno}, at: -1}
@@ -102,7 +102,7 @@ func (l *Log) take(e *entry, name string) {
 	}
 }
 
-// begin is for data that has nothing to do with what was there before.
+// reset starts over with data that is unrelated to the previous data.
 func (l *Log) begin(history string) {
 	l.ends(history)
 	if n := len(l.held); n > 0 {
@@ -114,18 +114,18 @@ func (l *Log) begin(history string) {
 	l.Copied, l.Donor = time.Time{}, ""
 }
 
-// stop ends what the data holds at a position. Without one, as after a crash, the
-// next position in the log does.
+// truncate ends the segments at a position. If that is unknown, as after a crash, the next position in the log ends
+// them.
 func (l *Log) stop(at position) {
 	l.lives = false
 	if !at.known() || len(l.held) == 0 {
 		return
 	}
 	if at.history != l.history {
-		l.begin(at.history) // somebody has put other data there
+		l.begin(at.history) // the data directory was replaced
 		return
 	}
-	// A crash may take back more than the last view: what was not on disk yet comes once more.
+	// A crash can lose more than the last view: whatever was not on disk yet is received again.
 	for n := len(l.held); n > 0 && l.held[n-1].to > at.seqno; n-- {
 		if l.held[n-1].to = at.seqno; l.held[n-1].from <= at.seqno {
 			break
@@ -135,7 +135,6 @@ func (l *Log) stop(at position) {
 	l.at = at.seqno
 }
 
-// enter follows the node into a view.
 func (l *Log) enter(v *View) {
 	if v.History != l.history {
 		if l.begin(v.History); v.Own && v.Seqno == 1 && len(v.Members) == 1 {
@@ -159,7 +158,7 @@ func (l *Log) enter(v *View) {
 	l.at, l.lives = max(l.at, v.Seqno), true
 }
 
-// end is the last event that a stretch holds for certain.
+// end returns the last seqno that a segment is certain to include.
 func (l *Log) end(s *stretch) int64 {
 	if s.to == open {
 		return max(s.from, l.at)
@@ -167,16 +166,15 @@ func (l *Log) end(s *stretch) int64 {
 	return s.to
 }
 
-// Stands tells where the node stood before its log was read: a log does not say what was
-// written in the last of its views. A later position may belong to a view that this log
-// does not have yet.
+// SetPosition supplies the node's position, since a log does not show what was written in its last view. It must have
+// been sampled before the log was read: a later one may belong to a view that this log lacks.
 func (l *Log) Stands(history string, seqno int64) {
 	if history == l.history {
 		l.at = max(l.at, seqno)
 	}
 }
 
-// last is the view that the node was in last; nil: the log does not say.
+// lastView returns the node's last view, or nil if the log does not show it.
 func (l *Log) last() *View {
 	if len(l.held) == 0 {
 		return nil
@@ -184,7 +182,7 @@ func (l *Log) last() *View {
 	return l.held[len(l.held)-1].view
 }
 
-// Latest is the newest view that any of the logs tells of as a node's last; nil: none does.
+// LatestView returns the newest of the logs' last views, or nil.
 func Latest(logs map[string]*Log) *View {
 	var newest *View
 	for _, l := range logs {
@@ -195,8 +193,7 @@ func Latest(logs map[string]*Log) *View {
 	return newest
 }
 
-// order is in whose order the event at a seqno came; nil: it does not hold that, or the
-// log does not say.
+// viewAt returns the view that ordered a seqno, or nil if the node lacks that seqno or the view is unknown.
 func (l *Log) order(seqno int64) *View {
 	for i := range l.held {
 		if x := &l.held[i]; x.from <= seqno && seqno <= l.end(x) {
@@ -206,15 +203,15 @@ func (l *Log) order(seqno int64) *View {
 	return nil
 }
 
-// Fork is where the data of two nodes part.
+// Fork is the point at which the data of two nodes diverges.
 type Fork struct {
-	Seqno int64     // of the first event that has another order on either side
-	At    time.Time // since when both sides were Primary
-	A, B  *View     // in whose orders they went on
+	Seqno int64     // the first that was ordered by different views
+	At    time.Time // when the second side became Primary
+	A, B  *View     // the view of each side
 }
 
-// Compare finds the first event that two nodes' data hold differently; nil: the logs
-// tell of none. Events that only say who is a member do no harm.
+// Compare returns the first event on which two nodes differ, or nil if the logs show none. Membership events alone do
+// not count.
 func Compare(a, b *Log) *Fork {
 	if a.history == "" || a.history != b.history {
 		return nil
@@ -238,8 +235,7 @@ func Compare(a, b *Log) *Fork {
 	return cmp.Or(first, ahead(a, b), ahead(b, a))
 }
 
-// ahead finds that a node went on in a view of its own from where the other stands:
-// the other will write other events in their place.
+// forkAhead detects that a has moved past b's position in a different view: b will reuse those seqnos for other writes.
 func ahead(a, b *Log) *Fork {
 	if len(a.held) == 0 || len(b.held) == 0 {
 		return nil

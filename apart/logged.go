@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// told is a node with its error log.
 type told struct {
 	node *model.Node
 	log  *Log
 }
 
-// logged takes in what the logs tell together: whose data was replaced, and whose parts.
+// applyLogs records the SSTs and forks that the logs show, and reports whether anything changed.
 func (r *record) logged(s *model.Snapshot, logs []told) bool {
 	byAge := slices.SortedFunc(slices.Values(logs), byCopy)
 	next := forked(logs)
@@ -40,9 +39,8 @@ func (r *record) logged(s *model.Snapshot, logs []told) bool {
 	return changed
 }
 
-// widen takes in who else holds the data of a side, as logs tell that were not read when the
-// parting was found: it may be a donor. Where the logs still part there, all of them are taken
-// in anew.
+// extendSides adds nodes that hold a side's data but whose logs were read after the parting was found: one may be a
+// donor. It skips partings that the logs still show, which are recorded again in full.
 func (r *record) widen(s *model.Snapshot, logs []told, next []parting) bool {
 	changed := false
 	for i := range r.Partings {
@@ -68,7 +66,7 @@ func (r *record) widen(s *model.Snapshot, logs []told, next []parting) bool {
 	return changed
 }
 
-// forked are all partings that the logs tell of, the oldest first.
+// loggedPartings returns all partings that the logs show, oldest first.
 func forked(logs []told) []parting {
 	type pair struct {
 		a, b told
@@ -96,8 +94,8 @@ func forked(logs []told) []parting {
 	return out
 }
 
-// at is the parting at a fork, and the side of each node that took part, or has got the data of
-// one since. Who was away is on none.
+// partingAt returns the parting at a fork, and the side of each node that took part or has since received a side's
+// data. Nodes that were absent have no side.
 func at(logs []told, f *Fork) (p parting, side map[string]int) {
 	p, side = parting{Since: f.At, Fork: model.N(f.Seqno), Known: model.PartingLogged}, map[string]int{}
 	var orders []*View
@@ -117,7 +115,7 @@ func at(logs []told, f *Fork) (p parting, side map[string]int) {
 		p.take(t, i)
 		side[t.node.ID] = i
 	}
-	for _, t := range slices.SortedFunc(slices.Values(logs), byCopy) { // a donor may have got its own from one before
+	for _, t := range slices.SortedFunc(slices.Values(logs), byCopy) { // a donor may have been a joiner earlier
 		if i, ok := sideOfCopy(t, logs, side, f.Seqno); ok {
 			p.take(t, i)
 			side[t.node.ID] = i
@@ -126,18 +124,17 @@ func at(logs []told, f *Fork) (p parting, side map[string]int) {
 	return p, side
 }
 
-// take takes a node into a side.
 func (p *parting) take(t told, side int) {
 	m := memberOf(t.node, side)
-	m.History, m.At = t.log.history, t.log.Copied // which that log has taken into account
+	m.History, m.At = t.log.history, t.log.Copied // the log already accounts for this SST
 	p.Members = append(p.Members, m)
 }
 
 // byCopy orders nodes by when their data was last replaced.
 func byCopy(a, b told) int { return a.log.Copied.Compare(b.log.Copied) }
 
-// sideOfCopy is the side whose data a node got by an SST after the fork: it hides what the node had before. Nothing
-// but the donor tells whose data that is: members of one view may still differ.
+// sideOfCopy returns the side whose data a node received by SST after the fork. Only the donor identifies it: the SST
+// hides the node's earlier data, and members of one view may still differ.
 func sideOfCopy(t told, logs []told, side map[string]int, fork int64) (at int, ok bool) {
 	if _, known := side[t.node.ID]; known || t.log.Copied.IsZero() || len(t.log.held) == 0 || t.log.held[0].from <= fork {
 		return 0, false
@@ -152,8 +149,7 @@ func sideOfCopy(t told, logs []told, side map[string]int, fork int64) (at int, o
 	return at, ok
 }
 
-// confirmed reports whether all of a parting is known already, by logs or because the
-// rows were found equal since.
+// confirmed reports whether a parting is already fully recorded from logs, or the rows have since been found equal.
 func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
@@ -178,8 +174,8 @@ func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 	return true
 }
 
-// agreed ends partings of which the logs of all who took part tell that they hold the same
-// events by now, up to a view that they share: only one side had written anything.
+// closeConverged ends partings in which only one side wrote: the logs of all nodes involved show the same events up to
+// a common view.
 func (r *record) agreed(s *model.Snapshot, logs []told) bool {
 	changed := false
 	for i := range r.Partings {
@@ -193,7 +189,7 @@ func (r *record) agreed(s *model.Snapshot, logs []told) bool {
 		}
 		var own []*Log
 		for _, t := range logs {
-			// A copy hides what the data was before: copied knows whose it is.
+			// An SST hides the earlier data; applySST handles that case.
 			if slices.Contains(ids, t.node.ID) && t.log.From.Before(view.Since) && !t.log.Copied.After(view.Since) {
 				own = append(own, t.log)
 			}
@@ -205,7 +201,7 @@ func (r *record) agreed(s *model.Snapshot, logs []told) bool {
 	return changed
 }
 
-// together reports whether nodes are in one view, with data that do not part.
+// consistent reports whether the nodes are in the same view and have not diverged.
 func together(logs []*Log) bool {
 	for i, l := range logs {
 		last := l.last()

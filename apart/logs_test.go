@@ -12,9 +12,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// recorded are the error logs of three real nodes after an incident, in the lines that
-// a host hands out. In all of them node3 was cut off, made Primary and written to while
-// the others went on.
+// recorded parses the error logs of three real nodes after an incident, filtered as a host returns them. In each, node3
+// was cut off, made Primary and written to while the others continued.
 func recorded(t *testing.T, incident string) []*Log {
 	t.Helper()
 	var out []*Log
@@ -93,7 +92,7 @@ func TestACopyOfADonorsDataIsNoneOfAnIST(t *testing.T) {
 	}
 }
 
-// view writes one as servers do.
+// view formats a view as servers log it.
 func view(seqno int, primary bool, own int, members ...string) string {
 	status := "non-primary"
 	if primary {

@@ -8,32 +8,30 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// member is a node as a file knows it: by several names, since each may change.
+// member is a stored node. It has several identifiers because each may change.
 type member struct {
 	Name    string `json:"name,omitempty"`
 	Address string `json:"address,omitempty"`
 	UID     string `json:"uid,omitempty"` // of the server
-	// History is the state UUID that its data belonged to. With another one it has other
-	// data by now.
+	// History is the state UUID of its data. A different one means that the data has been replaced.
 	History string `json:"history,omitempty"`
 	Side    int    `json:"side"`
 	GivenUp bool   `json:"given_up,omitempty"`
-	// Settled is why its data is no longer what it was: a copy of a donor's, or compared
-	// and found equal.
+	// Settled, if set, is the reason why the node no longer takes part in the parting.
 	Settled string    `json:"settled,omitempty"`
 	At      time.Time `json:"settled_at,omitzero"`
-	// Guessed says that the donor of that copy was unknown when the side was chosen.
+	// Guessed is set if the side was chosen without knowing the SST donor.
 	Guessed bool `json:"guessed,omitempty"`
 }
 
 // Several sources report the same SST, with slightly different times.
 const (
 	sameCopy = time.Minute
-	sameTime = 10 * time.Second // it cannot be another one
+	sameTime = 10 * time.Second // certainly the same SST
 )
 
-// learns reports whether a copy that a source reports is news: there was none yet, the server
-// was started again since the last one, or now the donor is known.
+// isNewSST reports whether a reported SST adds information: none was recorded at about that time, the server has
+// restarted since the last one, or the donor is now known.
 func (m *member) learns(at, began time.Time, donor bool) bool {
 	switch {
 	case m.At.IsZero(), at.Sub(m.At) >= sameCopy:
@@ -52,8 +50,7 @@ func memberOf(n *model.Node, side int) member {
 	return m
 }
 
-// historyOf is the state UUID of the node's data; "" if it is unknown. A node without
-// any connection knows no group's.
+// historyOf returns the state UUID of the node's data, or "". A disconnected node has no cluster state UUID.
 func historyOf(n *model.Node) string {
 	for _, uuid := range []string{n.Status().ClusterStateUUID, n.Status().LocalStateUUID} {
 		if strings.Trim(uuid, "0-") != "" {
@@ -63,10 +60,9 @@ func historyOf(n *model.Node) string {
 	return ""
 }
 
-// find is the node that the member is now; nil: none that is known. The server's own
-// number counts most, unless several have it: MariaDB makes it of MAC address and port, and
-// containers on two hosts may have both in common. Neither that nor a name is enough alone:
-// the nodes of every cluster may be called db1, db2 and db3.
+// find returns the member's current node, or nil. The server UID takes priority unless several nodes share it: MariaDB
+// derives it from MAC address and port, which containers on two hosts may have in common. Neither UID nor name is
+// enough alone: any cluster's nodes may be called db1, db2 and db3.
 func (m *member) find(nodes []*model.Node) *model.Node {
 	here := m.History != "" && slices.ContainsFunc(nodes, func(n *model.Node) bool { return historyOf(n) == m.History })
 	for _, is := range []func(*model.Node) bool{

@@ -10,14 +10,11 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// A node outside of the group keeps the table of members of the last Primary Component
-// that it was in. Where none of those is in the group now, and a server of the group was
-// running all the while and is not among them, both went on without the other: nobody has
-// carried what they wrote into the group. That is known without anybody's log, and by a
-// console that saw nothing.
+// A node outside the group keeps the membership table of its last Primary Component. If none of those members is in the
+// group now, and a server of the group was running all along without being listed, the two ran side by side and no node
+// has brought their writes into the group. Detecting this needs neither logs nor a console that was watching.
 
-// served is when nodes were last seen in a Primary Component, by ID: a table that was read
-// before may be that of an earlier one.
+// primaryTimes holds when each node, by ID, was last seen Primary. A table read before then may be stale.
 type served map[string]time.Time
 
 func (m served) watch(s *model.Snapshot) {
@@ -28,7 +25,7 @@ func (m served) watch(s *model.Snapshot) {
 	}
 }
 
-// wroteOutside takes in nodes whose last Primary Component went on beside the group.
+// addOutsiders records nodes whose last Primary Component ran alongside the group.
 func (r *record) wroteOutside(s *model.Snapshot, inside served) bool {
 	group, changed := sole(s), false
 	if group == nil {
@@ -63,8 +60,8 @@ func (r *record) wroteOutside(s *model.Snapshot, inside served) bool {
 	return changed
 }
 
-// lastView is the last Primary Component of a node that is in none now, and since when it
-// was as it is; known is false unless both were read since the node was last inside.
+// lastPrimaryView returns the members and start time of a non-Primary node's last Primary Component; known is false
+// unless both were read after the node was last Primary.
 func lastView(n *model.Node, inside time.Time) (members []model.Member, since time.Time, known bool) {
 	st := n.Status()
 	if !n.Up() || !st.Galera() || st.InPrimary() || st.State() == model.StateJoining {
@@ -77,11 +74,10 @@ func lastView(n *model.Node, inside time.Time) (members []model.Member, since ti
 	return m.Rows, v.At.Add(-v.Age), among(m.Rows, n)
 }
 
-// bystander is a server of the group that was running before a view of others began and
-// is not in it; nil where a member of that view is in the group, which may have brought
-// its data.
+// findWitness returns a server of the group that was already running when the outside view began. It returns nil if a
+// member of that view is in the group, since it may have brought the data along.
 func bystander(s *model.Snapshot, group *model.Component, last []model.Member, since time.Time) *model.Node {
-	const margin = 5 * time.Second // clocks, and the seconds that servers count in
+	const margin = 5 * time.Second // for clock skew and one-second resolution
 	var witness *model.Node
 	for _, n := range s.Nodes {
 		if !slices.Contains(group.Nodes, n.ID) && !slices.Contains(group.Silent, n.ID) {
@@ -98,7 +94,6 @@ func bystander(s *model.Snapshot, group *model.Component, last []model.Member, s
 	return witness
 }
 
-// among reports whether a table of members has the node.
 func among(rows []model.Member, n *model.Node) bool {
 	return slices.ContainsFunc(rows, func(m model.Member) bool {
 		return m.Address != "" && n.Has(m.Address) || m.Name != "" && m.Name == n.Name || m.UUID != "" && m.UUID == n.Status().GcommUUID

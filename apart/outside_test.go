@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// turnedAway is a group of db1 and db2 with db3 and db4 outside, whose last Primary
-// Component had the given members and began a minute ago.
+// withOutsiders returns a group of db1 and db2, with db3 and db4 outside. Their last Primary Component had the given
+// members and began a minute ago.
 func turnedAway(last ...string) *model.Snapshot {
 	s := town(time.Hour, "db1+db2 db3 db4")
 	for _, n := range s.Nodes[2:] {
@@ -58,7 +58,7 @@ func TestTablesOfMembersTellAConsoleThatSawNothingWhoWroteOutsideOfTheGroup(t *t
 	}
 }
 
-// A node that was in the group a moment ago has a table that may be older than that.
+// A node that has only just left the group may have a stale table.
 func TestATableThatWasReadInsideOfTheGroupProvesNothing(t *testing.T) {
 	b, d := New(""), diagnosis.NewDiagnosis()
 	inside := town(time.Hour+time.Second, "db1+db2+db3+db4")

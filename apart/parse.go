@@ -11,45 +11,43 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// View is a membership of a Primary Component, as an error log has it. It is an event
-// in the total order of the history and has a seqno of its own.
+// View is the membership of a Primary Component, as logged. It is an event in the total order and has its own seqno.
 type View struct {
 	At      time.Time
 	History string
 	Seqno   int64
-	Members []string // their IDs in the group, sorted
+	Members []string // gcomm UUIDs, sorted
 	Names   []string // wsrep_node_name of each, sorted
-	Own     bool     // the node itself is in it; else it was replayed by an IST
+	Own     bool     // the node is a member; otherwise an IST replayed the view
 }
 
-// same reports whether two logs tell of one view.
 func (v *View) same(o *View) bool {
 	return v.Seqno == o.Seqno && v.History == o.History && slices.Equal(v.Members, o.Members)
 }
 
-// kind is what an entry of a log is about.
+// kind is the type of a log entry.
 type kind uint8
 
 const (
-	started  kind = iota // the server began, at a position
-	viewed               // it is in a view of a Primary Component, or replays one
-	nameless             // it is in a Primary Component without a history
-	left                 // it is in none any more, and stands at a position
-	caughtUp             // an IST brings what follows a position
-	copied               // an SST has replaced its data by a donor's, who stood at a position
-	reversed             // it ended, since the group is behind it: Reversing history
-	conflict             // it left the group, since two Primary Components met
+	started  kind = iota // the server started
+	viewed               // it entered or replayed a Primary view
+	nameless             // it is Primary without a state UUID
+	left                 // it left the Primary Component at pos
+	caughtUp             // an IST delivers what follows pos
+	copied               // an SST replaced its data with the donor's at pos
+	reversed             // it aborted because the group is behind it: Reversing history
+	conflict             // it left because two Primary Components met
 	outvoted             // the group voted it out
 )
 
-// entry is one thing that a log says about the node's data.
+// entry is a logged event that concerns the node's data.
 type entry struct {
 	at     time.Time
 	kind   kind
 	pos    position
 	view   *View
-	donors map[string]string // who served whom by then, by name; of copied and caughtUp
-	text   string            // the line itself, of what ended the node's membership
+	donors map[string]string // donor name by joiner name; for SST and IST
+	text   string            // the log line; for exits
 }
 
 // position is a place in a history; a seqno below 0 is not known.
@@ -80,31 +78,30 @@ func positionIn(text string) position {
 	return position{m[1], n}
 }
 
-// parser reads a log line by line.
 type parser struct {
 	zone    *time.Location
 	at      time.Time
 	entries []entry
 
-	block     *block            // a view that is being read
-	recovered *View             // the last view that the data knew after a transfer
-	local     position          // where the node stood before a transfer
-	donors    map[string]string // who serves whom, by name
-	initial   position          // where the last server was started
-	name      string            // of the node, as its views call it
+	block     *block            // the view being parsed
+	recovered *View             // the view recovered from the last SST
+	local     position          // before a state transfer
+	donors    map[string]string // donor name by joiner name
+	initial   position          // at the last server start
+	name      string            // the node's name in its views
 	uid       string            // of the server
 }
 
-// block is a view in several lines.
+// viewBlock is a view that is logged over several lines.
 type block struct {
 	view    View
 	primary bool
-	final   bool // of the data that a transfer brought
+	final   bool // logged as "Recovered view from SST"
 	own     int
-	left    int // lines that may still come
+	left    int // lines still allowed
 }
 
-// parse reads what an error log says; zone is that of the host, for stamps without one.
+// parse parses an error log; zone applies to timestamps without one.
 func parse(text string, zone *time.Location) *parser {
 	p := &parser{zone: zone, donors: map[string]string{}, local: position{seqno: -1}, initial: position{seqno: -1}}
 	for line := range strings.Lines(text) {
@@ -137,7 +134,7 @@ func (p *parser) line(line string) {
 	p.words(line)
 }
 
-// blockLines bounds a view: a torn log must not make one of everything behind it.
+// maxViewLines keeps a truncated view from swallowing the rest of the log.
 const blockLines = 300
 
 func (p *parser) stamp(line string) bool {
@@ -148,8 +145,8 @@ func (p *parser) stamp(line string) bool {
 	return ok
 }
 
-// Stamp is the time at the beginning of a line of an error log, and what follows it; zone is that of the host. Lines
-// without one belong to the line before.
+// CutTimestamp splits an error log line into its timestamp and the rest; zone is the host's time zone. A line without a
+// timestamp continues the previous one.
 func Stamp(line string, zone *time.Location) (at time.Time, rest string, ok bool) {
 	m := stampForm.FindStringSubmatch(line)
 	if m == nil {
@@ -167,7 +164,7 @@ func (b *block) line(line string) {
 	if m := memberForm.FindStringSubmatch(line); m != nil {
 		if strings.HasPrefix(strings.TrimSpace(line), strconv.Itoa(b.own)+": ") {
 			b.view.Own = true
-			b.view.Names = append([]string{model.Printable(m[2], 64)}, b.view.Names...) // the own one first, until it is sorted
+			b.view.Names = append([]string{model.Printable(m[2], 64)}, b.view.Names...) // own name first, until sorted
 		} else {
 			b.view.Names = append(b.view.Names, model.Printable(m[2], 64))
 		}
@@ -188,7 +185,7 @@ func (b *block) line(line string) {
 	}
 }
 
-// end takes in the view that was being read.
+// endView completes the view being parsed, if any.
 func (p *parser) end() {
 	b := p.block
 	if p.block = nil; b == nil || b.view.History == "" {
@@ -218,7 +215,7 @@ func (p *parser) add(e entry) {
 	p.entries = append(p.entries, e)
 }
 
-// phrases are what single lines say, and how each is read; the first that fits counts.
+// lineParsers handle single-line messages; the first match wins.
 var phrases = []struct {
 	words string
 	read  func(*parser, string)
@@ -236,7 +233,7 @@ var phrases = []struct {
 		}
 	}},
 	{"SST received: ", func(p *parser, line string) {
-		// The scripts of a transfer run for an IST too: then the data stays where it was.
+		// The SST scripts also run for an IST, which leaves the position unchanged.
 		if at := positionIn(line); at.known() && at != p.local {
 			p.add(entry{kind: copied, pos: at, view: p.recovered, donors: maps.Clone(p.donors)})
 		}
@@ -244,7 +241,6 @@ var phrases = []struct {
 	{"Receiving IST: ", (*parser).catchesUp},
 }
 
-// words reads what is said in one line.
 func (p *parser) words(line string) {
 	for _, phrase := range phrases {
 		if strings.Contains(line, phrase.words) {
@@ -255,7 +251,7 @@ func (p *parser) words(line string) {
 	p.exit(line)
 }
 
-// starts is the first line of a server.
+// startup parses the first line that a server logs.
 func (p *parser) starts(line string) {
 	if !strings.Contains(line, "] Starting M") && !strings.Contains(line, "starting as process") {
 		return
@@ -267,7 +263,6 @@ func (p *parser) starts(line string) {
 	p.add(entry{kind: started, pos: position{seqno: -1}})
 }
 
-// catchesUp is where an IST begins.
 func (p *parser) catchesUp(line string) {
 	_, span, _ := strings.Cut(line, "seqnos ")
 	first, _, _ := strings.Cut(span, "-")
@@ -276,7 +271,7 @@ func (p *parser) catchesUp(line string) {
 	}
 }
 
-// exits are the words of nodes that left the group by themselves.
+// exitMessages are logged by nodes that leave the group on their own.
 var exits = []struct {
 	words string
 	kind  kind

@@ -8,18 +8,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Proof is what logs say of whether two nodes hold the same events up to a seqno.
+// Proof is the logs' answer to whether two nodes hold the same events up to a seqno.
 type Proof uint8
 
-// The proofs.
+// Results of Log.Shares.
 const (
-	Untold Proof = iota // a log does not reach back to it, or there is none
-	Shared              // both had it in the order of one view
-	Parted              // they had it in different orders
+	Untold Proof = iota // a log is missing or does not go back that far
+	Shared              // the same view ordered it on both nodes
+	Parted              // different views ordered it
 )
 
-// Shares reports whether the data of a node that stands at a seqno is that of another one up
-// to there. Both logs must be of one history.
+// Shares compares two nodes' data up to a seqno. Both logs must belong to the same history.
 func (l *Log) Shares(o *Log, seqno int64) Proof {
 	if l == nil || o == nil || l.history == "" || l.history != o.history {
 		return Untold
@@ -30,7 +29,7 @@ func (l *Log) Shares(o *Log, seqno int64) Proof {
 			return Untold
 		}
 		if x.view == nil {
-			// It came by IST, in the order of the group: what was there before counts.
+			// Received by IST, in the group's order: check what preceded it.
 			seqno = x.from - 1
 			continue
 		}
@@ -42,14 +41,13 @@ func (l *Log) Shares(o *Log, seqno int64) Proof {
 			return Parted
 		}
 		if f := Compare(l, o); f != nil && f.Seqno <= seqno {
-			return Parted // they had met again by then
+			return Parted // they diverged earlier and merged again
 		}
 		return Shared
 	}
 }
 
-// stretchAt is the stretch that has a seqno; the last one goes on to wherever the node
-// stands.
+// segmentAt returns the segment that contains a seqno, or nil. The last one may be open-ended.
 func (l *Log) stretchAt(seqno int64) *stretch {
 	for i := range l.held {
 		if x := &l.held[i]; x.from <= seqno && seqno <= x.to {
@@ -59,7 +57,7 @@ func (l *Log) stretchAt(seqno int64) *stretch {
 	return nil
 }
 
-// Logs are what the nodes' error logs show together, by node ID.
+// Logs returns the parsed error logs by node ID, with gaps filled from the donors' logs.
 func (b *Book) Logs() map[string]*Log {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -74,10 +72,9 @@ func (b *Book) Logs() map[string]*Log {
 	return out
 }
 
-// Equal returns since when the members of a group are known to hold the same events, by all
-// of their logs. The first of doubtful is one whose data was there before its log begins,
-// at a seqno that the others know: where it was meanwhile is unknown. The same goes for a
-// log that was rotated away since something happened.
+// EqualSince returns the time from which the logs prove that the members hold the same events. A member is doubtful if
+// its log is missing, was rotated recently, or starts at a seqno that other logs cover: where it was until then is
+// unknown.
 func Equal(logs map[string]*Log, members []*model.Node, now time.Time) (since time.Time, doubtful []*model.Node) {
 	for _, n := range members {
 		l := logs[n.ID]
@@ -92,13 +89,13 @@ func Equal(logs map[string]*Log, members []*model.Node, now time.Time) (since ti
 	return since, doubtful
 }
 
-// lately is how old an incident may be that is still being recovered from.
+// recentWindow is how long recovery from an incident may still be going on.
 const lately = 24 * time.Hour
 
-// cut reports whether the log begins lately, and in the middle of a server's life.
+// recentlyRotated reports whether the log starts recently and includes no server start.
 func (l *Log) cut(now time.Time) bool { return !l.begun && now.Sub(l.From) < lately }
 
-// hidden reports whether the log begins after the data, and those of others before.
+// startsLate reports whether another member's log covers the seqno just before this one starts.
 func (l *Log) hidden(logs map[string]*Log, members []*model.Node) bool {
 	base := l.held[0].from - 1
 	return slices.ContainsFunc(members, func(n *model.Node) bool {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// at is the node's place in the parting; nil: it has none any more.
+// memberFor returns a node's unsettled entry, or nil.
 func (p *parting) at(s *model.Snapshot, id string) *member {
 	for i := range p.Members {
 		if m := &p.Members[i]; m.Settled == "" {
@@ -26,7 +26,7 @@ func (p *parting) parts(s *model.Snapshot, a, b string) bool {
 	return x != nil && y != nil && x.Side != y.Side
 }
 
-// add takes a parting in, in the place of those that it says the same of and more.
+// add records a parting and removes those that it supersedes.
 func (r *record) add(s *model.Snapshot, next parting) {
 	r.Partings = slices.DeleteFunc(r.Partings, func(old parting) bool {
 		view := old.of(s)
@@ -35,7 +35,7 @@ func (r *record) add(s *model.Snapshot, next parting) {
 	r.Partings = append(r.Partings, next)
 }
 
-// within reports whether all that an older parting keeps apart is apart in the next.
+// coveredBy reports whether next separates every pair of nodes that old does, and no side of old was given up.
 func within(s *model.Snapshot, old *model.Parting, next *parting) bool {
 	for i := range old.Sides {
 		for j := range i {
@@ -51,7 +51,7 @@ func within(s *model.Snapshot, old *model.Parting, next *parting) bool {
 	return true
 }
 
-// tells reports whether every two nodes on different sides are known to be apart.
+// covers reports whether every pair that next separates is already recorded as diverged.
 func (r *record) tells(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
@@ -67,7 +67,7 @@ func (r *record) tells(s *model.Snapshot, next *parting) bool {
 	return true
 }
 
-// seen takes in several Primary Components at once.
+// addSplit records concurrent Primary Components.
 func (r *record) seen(s *model.Snapshot, since time.Time) bool {
 	next := parting{Since: since, Known: model.PartingSeen}
 	side := 0
@@ -95,18 +95,17 @@ func (r *record) seen(s *model.Snapshot, since time.Time) bool {
 	return true
 }
 
-// stamp is a time for people who may read it days later.
+// formatTime includes the date, since the text may be read days later.
 func stamp(at time.Time) string { return at.Local().Format("2006-01-02 15:04:05") }
 
-// elsewhere reports whether another component has the node.
 func elsewhere(s *model.Snapshot, but *model.Component, id string) bool {
 	return slices.ContainsFunc(s.Components, func(c model.Component) bool {
 		return c.Primary && !slices.Equal(c.Nodes, but.Nodes) && (slices.Contains(c.Nodes, id) || slices.Contains(c.Silent, id))
 	})
 }
 
-// replaced finds full members whose data came by SST: it is of another history than
-// before, or its files are younger than the server's process.
+// detectSSTs finds Synced nodes whose data came by SST: its history has changed, or its files are newer than the server
+// process.
 func (r *record) replaced(s *model.Snapshot, logs map[string]*Log) bool {
 	changed := false
 	for _, n := range s.Nodes {
@@ -126,8 +125,8 @@ func (r *record) replaced(s *model.Snapshot, logs map[string]*Log) bool {
 	return changed
 }
 
-// written is when all files of a node's data were written while its server ran already,
-// which only an SST does; zero: they were there before, or it is unknown.
+// sstTime returns when a node's data files were created if the server was already running then, which only happens in
+// an SST. Otherwise, or if unknown, it returns zero.
 func written(n *model.Node) time.Time {
 	files, up := n.Sample.Slow.Files, n.Status().Uptime
 	if files == nil || !files.Age.Known || !up.Known {
@@ -140,7 +139,7 @@ func written(n *model.Node) time.Time {
 	return at
 }
 
-// began is when a node's server started; zero: unknown.
+// startTime returns when a node's server started, or zero if unknown.
 func began(n *model.Node) time.Time {
 	if n == nil || !n.Up() || !n.Status().Uptime.Known {
 		return time.Time{}
@@ -148,14 +147,13 @@ func began(n *model.Node) time.Time {
 	return n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
 }
 
-// tellsOf reports whether the log has a copy of that time: it knows whose data that was, and
-// what the node did since.
+// hasSSTNear reports whether the log has an SST at about that time. It is then the better source: it shows the donor
+// and what happened since.
 func (l *Log) tellsOf(copied time.Time) bool {
 	return l != nil && !l.Copied.IsZero() && copied.Sub(l.Copied).Abs() < sameCopy
 }
 
-// copied puts a node on the side of the donor whose data it has now. It may have been
-// any side's if the donor is unknown: then the node is on a side of its own.
+// applySST moves a node to its donor's side, or to the result of guessSide if the donor is unknown.
 func (r *record) copied(s *model.Snapshot, id, donor string, at time.Time) bool {
 	changed, began := false, began(s.Node(id))
 	for i := range r.Partings {
@@ -180,8 +178,8 @@ func (r *record) copied(s *model.Snapshot, id, donor string, at time.Time) bool 
 	return changed
 }
 
-// only is the side of all other members of the node's group, one of whom was the donor; a
-// new one where they are on several.
+// guessSide returns the side shared by all other members of the node's group, one of which was the donor. If they are
+// on several sides it returns a new one.
 func (p *parting) only(s *model.Snapshot, but string) int {
 	group := slices.IndexFunc(s.Components, func(c model.Component) bool { return c.Primary && slices.Contains(c.Nodes, but) })
 	side, next := -1, 0
@@ -203,7 +201,7 @@ func (p *parting) only(s *model.Snapshot, but string) int {
 	return side
 }
 
-// equal puts nodes on one side, whose rows were found to be the same.
+// markEqual puts nodes whose rows were found equal on one side.
 func (r *record) equal(s *model.Snapshot, ids []string, at time.Time) bool {
 	changed := false
 	for i := range r.Partings {
@@ -222,8 +220,8 @@ func (r *record) equal(s *model.Snapshot, ids []string, at time.Time) bool {
 	return changed
 }
 
-// giveUp marks the losing side of every parting, and makes one where nobody has seen
-// any: a node that was declared lost may have written what the others lack.
+// giveUp marks the losing side of every parting, and creates a parting if none was observed: a node declared lost may
+// have writes that the others lack.
 func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
 	changed := false
 	told := map[string]bool{}
@@ -232,7 +230,7 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
 		if p.of(s) == nil {
 			continue
 		}
-		kept := map[int]bool{} // the sides of which somebody is kept: their data is not lost as a whole
+		kept := map[int]bool{} // sides whose data survives on at least one node
 		for _, n := range s.Nodes {
 			if m := p.at(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
 				kept[m.Side] = true

@@ -2,13 +2,12 @@ package apart
 
 import "slices"
 
-// What a node got from a donor is a copy of what that one held, rows included that no other
-// member has. The joiner's log does not say what that was: not before an SST, and of an IST
-// not up to the first view among its write-sets. The log of the donor does.
+// A joiner receives whatever its donor held, including rows that no other member has. The joiner's log shows neither
+// the views before an SST nor the view that an IST starts in. The donor's log does.
 
-// replayed are the logs with what the others tell of such copies.
+// withDonorSegments returns the logs with those gaps filled from one another.
 func replayed(logs []told) []told {
-	for more := true; more; { // a donor may have got its own from one before
+	for more := true; more; { // a donor may have been a joiner earlier
 		more = false
 		next := make([]told, len(logs))
 		for i, t := range logs {
@@ -23,7 +22,7 @@ func replayed(logs []told) []told {
 	return logs
 }
 
-// borrow are the stretches of a log with those that others tell, if any do.
+// fillGaps returns the log's segments completed from other logs, and whether any were added.
 func (l *Log) borrow(logs []told) (held []stretch, lent bool) {
 	if len(l.held) > 0 && !l.Copied.IsZero() {
 		held = l.copied(logs)
@@ -41,7 +40,7 @@ func (l *Log) borrow(logs []told) (held []stretch, lent bool) {
 	return held, lent
 }
 
-// copied is what the donor of an SST held before the first view that the joiner's log tells of.
+// beforeSST returns the SST donor's segments that precede the joiner's first view.
 func (l *Log) copied(logs []told) []stretch {
 	first := l.held[0]
 	for _, t := range logs {
@@ -57,9 +56,8 @@ func (l *Log) copied(logs []told) []stretch {
 	return nil
 }
 
-// lend are the stretches up to a view, as the donor had them where the joiner's log has one
-// without an order, or another member where the donor's log does not reach back; nil: no log
-// tells.
+// istSegments returns the donor's segments for an IST gap that ends at the view next, or another member's if the
+// donor's log does not go back that far. It returns nil if no log covers the gap.
 func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
 	var lent []stretch
 	for _, t := range logs {
@@ -75,7 +73,7 @@ func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
 			known := whole(out, gap.from)
 			if t.log.Name == gap.donor {
 				if !known {
-					return nil // until the order of its own gap is
+					return nil // wait until the donor's own gap is filled
 				}
 				return out
 			}
@@ -87,7 +85,7 @@ func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
 	return lent
 }
 
-// versions are all that a node ever held, the latest first.
+// versions returns the segments of every data set that the node has held, newest first.
 func (l *Log) versions() [][]stretch {
 	out := append(slices.Clone(l.earlier), l.held)
 	slices.Reverse(out)
@@ -98,7 +96,7 @@ func indexOf(held []stretch, v *View) int {
 	return slices.IndexFunc(held, func(x stretch) bool { return x.view != nil && x.view.same(v) })
 }
 
-// between are the parts of stretches from one seqno to another.
+// between clips segments to a range of seqnos.
 func between(held []stretch, from, to int64) []stretch {
 	var out []stretch
 	for _, x := range held {
@@ -109,8 +107,8 @@ func between(held []stretch, from, to int64) []stretch {
 	return out
 }
 
-// whole reports whether stretches begin at a seqno, and the order of each is told. Whoever got
-// a part by IST as well may have had data of its own before that.
+// fullyTraced reports whether the segments start at from and all have a known view. A node that itself received part of
+// them by IST may have had different data before.
 func whole(held []stretch, from int64) bool {
 	return len(held) > 0 && held[0].from == from && !slices.ContainsFunc(held, func(x stretch) bool { return x.view == nil })
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Position is where a node's data stands; a seqno below 0 is not known.
+// Position is a state UUID and a seqno; a negative seqno is unknown.
 type Position struct {
 	History string
 	Seqno   int64
 }
 
-// Of is where a node that answers says it stands. One that has left the group, or was
-// evicted, shows zeros in place of the group's history.
+// PositionOf returns the position that a node reports. One that has left the group or was evicted reports a zero
+// cluster state UUID, so its local one is used.
 func Of(n *model.Node) Position {
 	s := n.Status()
 	p := Position{s.ClusterStateUUID, s.LastCommitted.Or(-1)}
@@ -25,8 +25,8 @@ func Of(n *model.Node) Position {
 	return p
 }
 
-// Why says why a node's data is not that of the group, whatever its seqno promises; ""
-// where nothing says so. Such a node comes back by SST only: an IST would keep its rows.
+// Why explains why a node's data differs from the group's, whatever its seqno, or returns "" if nothing suggests so.
+// Such a node must rejoin by SST: an IST would keep its rows.
 func Why(s *model.Snapshot, id string, at Position) string {
 	n := s.Node(id)
 	if n == nil {
@@ -49,7 +49,7 @@ func Why(s *model.Snapshot, id string, at Position) string {
 	return Strays(s, id, at)
 }
 
-// sole is the only Primary Component; nil: there is none, or more than one.
+// solePrimary returns the Primary Component if there is exactly one, else nil.
 func sole(s *model.Snapshot) *model.Component {
 	var found *model.Component
 	for i := range s.Components {
@@ -63,8 +63,8 @@ func sole(s *model.Snapshot) *model.Component {
 	return found
 }
 
-// strangers are the members of the only Primary Component, if the node was last seen in
-// one that had none of them.
+// disjointMembers returns the names of the Primary Component's members if the node was last seen Primary without any of
+// them.
 func strangers(s *model.Snapshot, n *model.Node) []string {
 	group := sole(s)
 	members, _ := n.Status().Members()
@@ -84,8 +84,7 @@ func strangers(s *model.Snapshot, n *model.Node) []string {
 	return names
 }
 
-// Strays says that the position of a node is not one on the way of the group; "" where it
-// may be.
+// PositionMismatch explains why a position cannot be part of the group's history, or returns "" if it can.
 func Strays(s *model.Snapshot, id string, at Position) string {
 	group := sole(s)
 	if group == nil || slices.Contains(group.Nodes, id) {

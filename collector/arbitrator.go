@@ -13,24 +13,24 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// An arbitrator (garbd) stands in cluster addresses like any member, and has no port for
-// clients. Every member greets whoever connects to its port in the group with the id of
-// its instance, which the servers' tables of members have beside an empty address.
+// An arbitrator (garbd) appears in wsrep_cluster_address like any member but has no client port. Every member greets
+// connections to its group port with its gcomm UUID, and membership tables list an arbitrator's UUID with an empty
+// address.
 
 const (
 	greetingTime  = 2 * time.Second
 	greetingPause = 30 * time.Second
 )
 
-// greeting is how the place of a node in the group answers.
+// greeting is the result of probing a node's group port.
 type greeting struct {
 	node     *node
-	first    bool   // this was the first look at it
-	refused  bool   // nothing does, on a host that is up
-	instance string // wsrep_gcomm_uuid; "" when it does not greet: members may speak TLS
+	first    bool   // the first probe of this node
+	refused  bool   // the host is up but nothing listens
+	instance string // wsrep_gcomm_uuid; "" without a greeting, as with TLS
 }
 
-// handshake connects to a place in the group and says nothing. That leaves no trace there.
+// handshake connects to a group port and only reads, which leaves no trace on the member.
 func handshake(ctx context.Context, place string) (g greeting) {
 	ctx, cancel := context.WithTimeout(ctx, greetingTime)
 	defer cancel()
@@ -49,8 +49,7 @@ func handshake(ctx context.Context, place string) (g greeting) {
 	return g
 }
 
-// instanceOf reads a member's first message: length and checksum in 8 bytes, the version
-// and the type of the message in 4, and the instance.
+// instanceOf parses a member's first message: 8 bytes of length and checksum, 4 of version and type, then the UUID.
 func instanceOf(message []byte) string {
 	const handshake = 1
 	if message[9] != handshake {
@@ -60,8 +59,7 @@ func instanceOf(message []byte) string {
 	return id[:8] + "-" + id[8:12] + "-" + id[12:16] + "-" + id[16:20] + "-" + id[20:]
 }
 
-// greetArbitrators looks whether nodes that only option files name, and that do not
-// answer, are arbitrators that the group has.
+// probeArbitrators checks whether unreachable nodes known only from option files are the group's arbitrators.
 func (a *assembler) greetArbitrators(now time.Time) {
 	if a.arbitrators() == 0 {
 		return
@@ -83,13 +81,12 @@ func (a *assembler) greetArbitrators(now time.Time) {
 	}
 }
 
-// onPaper reports whether nothing but the servers' options names the node.
+// configOnly reports whether the node is known only from the servers' options.
 func (n *node) onPaper() bool {
 	return n.lead && n.sample == nil && n.member.IsZero() && !n.seed && !n.expected
 }
 
-// arbitrators is how many members of the group have no address and stand for no node
-// that is known to be one.
+// unidentifiedArbitrators counts the members without a client address that no probe has identified yet.
 func (a *assembler) arbitrators() int {
 	most := 0
 	for _, n := range a.nodes {
@@ -101,7 +98,7 @@ func (a *assembler) arbitrators() int {
 	return most - len(a.garbds)
 }
 
-// takeGreeting lets go of a node that is an arbitrator.
+// handleGreeting drops the node if it turned out to be an arbitrator.
 func (a *assembler) takeGreeting(g greeting) {
 	if g.first {
 		a.greeting--
@@ -111,7 +108,7 @@ func (a *assembler) takeGreeting(g greeting) {
 	}
 	listed, arbitrator := a.nodes.memberOf(g.instance)
 	if !listed {
-		// By its count: it runs, clients are refused, and the group has such a member.
+		// Infer it: the process runs, its client port is closed, and the group has an unidentified arbitrator.
 		refused := g.node.failure != nil && g.node.failure.Kind == model.FailRefused
 		arbitrator = refused && a.arbitrators() > 0 && (g.instance == "" || !a.nodes.knowsMembers())
 	}
@@ -122,7 +119,7 @@ func (a *assembler) takeGreeting(g greeting) {
 	a.drop(g.node)
 }
 
-// memberOf looks an instance up in the tables of members.
+// memberOf looks up a gcomm UUID in the membership tables.
 func (ns nodes) memberOf(instance string) (listed, arbitrator bool) {
 	for _, n := range ns {
 		if n.slow.Members == nil || n.link != model.LinkUp {

@@ -12,23 +12,21 @@ import (
 )
 
 const (
-	// settleWait is how long a tick waits for nodes to answer before its snapshot is
-	// published without them: the others keep their cadence.
+	// settleWait is how long a tick waits for slow nodes before publishing without them, so that the others keep their
+	// cadence.
 	settleWait = 250 * time.Millisecond
-	// staleAge and staleWait make a node stale: that old is its sample, and so
-	// long has a poll been on its way. At 1 Hz the first is met first and keeps
-	// the promise of 2 s; at long intervals the second is what tells.
+	// A node is stale once its sample is staleAge old and a poll has been pending for staleWait. At 1 Hz staleAge
+	// decides, which flags the node within 2 s; at longer intervals staleWait does.
 	staleAge  = 1700 * time.Millisecond
 	staleWait = 650 * time.Millisecond
 )
 
-// spawner runs something until it ends, or is stopped.
+// spawner runs a function in the background until it returns or is stopped.
 type spawner func(run func(context.Context)) (stop context.CancelFunc)
 
-// nodes are all that are followed.
 type nodes []*node
 
-// assembler puts samples together into snapshots. One goroutine owns all of it.
+// assembler combines samples into snapshots. A single goroutine owns all of its state.
 type assembler struct {
 	c         *Collector
 	spawn     spawner
@@ -41,22 +39,22 @@ type assembler struct {
 	tick      uint64
 	settling  *time.Timer
 	stale     *time.Timer
-	waiting   bool      // a tick's snapshot is yet to be published
-	looking   bool      // whom the servers name as members is not known yet
-	followed  time.Time // when their leads were followed
+	waiting   bool      // this tick's snapshot is not published yet
+	looking   bool      // member discovery is incomplete
+	followed  time.Time // when followLeads last ran
 	hosts     map[string]lookup
-	later     chan func() // what was found out on the side, to be taken in here
-	garbds    []string    // places in the group that are arbitrators
-	strangers []string    // places in the group of servers that belong to other clusters
-	greeting  int         // looks at places in the group that are on their way for the first time
+	later     chan func() // results of background work, to run on this goroutine
+	garbds    []string    // group addresses of arbitrators
+	strangers []string    // addresses of servers that do not belong here
+	greeting  int         // first-time arbitrator probes in flight
 
 	memory    *memory
-	clusters  roster.Clusters // that were watched from here earlier
-	recalled  bool            // they were read
-	forgetful bool            // the file cannot be used, which was said
-	gone      []*roster.Node  // of this cluster, by the word of a person
-	changed   bool            // something is worth remembering
-	noted     time.Time       // when it last was
+	clusters  roster.Clusters // as loaded from the roster
+	recalled  bool
+	forgetful bool           // a roster error has been reported
+	gone      []*roster.Node // nodes of this cluster that the user declared gone
+	changed   bool
+	noted     time.Time
 
 	logs   logReader
 	copies copies
@@ -141,9 +139,9 @@ func (a *assembler) run(ctx context.Context) {
 	}
 }
 
-// settle takes what there is, though not everybody has answered.
+// settle ends the tick without waiting for the remaining nodes.
 func (a *assembler) settle() {
-	a.recalled = true // or the disk hangs
+	a.recalled = true // do not wait for a hung disk
 	a.finish()
 	if a.nodes.anyUp() {
 		a.open()
@@ -151,7 +149,7 @@ func (a *assembler) settle() {
 	a.markSettled()
 }
 
-// aside runs work that may take long, and takes in what it brought, if anything.
+// background runs slow work, then runs the function that it returns on the assembler's goroutine.
 func (a *assembler) aside(work func(context.Context) (take func())) {
 	a.spawn(func(ctx context.Context) {
 		select {
@@ -161,7 +159,7 @@ func (a *assembler) aside(work func(context.Context) (take func())) {
 	})
 }
 
-// begin starts a tick: every node that is not still busy is asked.
+// beginTick polls every node that has no poll in flight.
 func (a *assembler) begin() {
 	a.tick++
 	a.takeAccepted()
@@ -178,7 +176,7 @@ func (a *assembler) begin() {
 	a.settling.Reset(settleWait)
 }
 
-// finish ends a tick with its snapshot, once.
+// finishTick publishes the tick's snapshot, at most once.
 func (a *assembler) finish() {
 	if !a.waiting {
 		return
@@ -188,7 +186,7 @@ func (a *assembler) finish() {
 	a.publish(time.Now())
 }
 
-// pending reports whether a node that may be expected to answer soon has not.
+// pending reports whether a poll that should return soon is still in flight.
 func (ns nodes) pending() bool {
 	for _, n := range ns {
 		if n.poller != nil && !n.lead && !n.asked.IsZero() && (n.link == model.LinkUp || n.link == model.LinkConnecting) {
@@ -198,9 +196,8 @@ func (ns nodes) pending() bool {
 	return false
 }
 
-// rows bounds the process list of each node so that a large cluster does not
-// cost more than a small one. While somebody looks at all threads the bound is
-// where the lists of a busy cluster end.
+// rowLimit caps each node's process list so that a large cluster costs no more than a small one. While the threads are
+// on screen, the cap is high enough for a busy cluster's full lists.
 func (a *assembler) rows() int {
 	all, least, most := 4000, 25, 200
 	if model.Subject(a.c.demand.Load())&model.SubjectProcesses != 0 {
@@ -209,7 +206,6 @@ func (a *assembler) rows() int {
 	return min(max(all/max(len(a.nodes), 1), least), most)
 }
 
-// take learns what one poll brought.
 func (a *assembler) take(r result) {
 	n := a.nodes.byPoller(r.poller)
 	if n == nil {
@@ -287,8 +283,7 @@ func (ns nodes) byPoller(p *poller) *node {
 	return nil
 }
 
-// markSettled opens the door for Await once no node is left that has neither
-// answered nor failed.
+// markSettled releases Await once every node has answered or failed.
 func (a *assembler) markSettled() {
 	if !a.recalled {
 		return
@@ -301,7 +296,7 @@ func (a *assembler) markSettled() {
 	a.open()
 }
 
-// open lets Await return, with a snapshot of what is known.
+// releaseAwait publishes the pending snapshot and lets Await return.
 func (a *assembler) open() {
 	a.c.once.Do(func() {
 		a.finish()
@@ -309,13 +304,11 @@ func (a *assembler) open() {
 	})
 }
 
-// anyUp reports whether some node answers: then a slow one need not be awaited.
 func (ns nodes) anyUp() bool {
 	return slices.ContainsFunc(ns, func(n *node) bool { return n.link == model.LinkUp })
 }
 
-// publish makes the snapshot of this moment and plans the next look at nodes
-// that are about to become stale.
+// publish sends a snapshot and schedules another for when the next node would become stale.
 func (a *assembler) publish(now time.Time) {
 	a.c.publish(a.snapshot(now))
 	a.stale.Stop()

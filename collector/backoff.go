@@ -7,12 +7,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// pause bounds the wait between two attempts to connect.
+// delayRange bounds the delay between connection attempts.
 type pause struct{ first, last time.Duration }
 
-// pauses are short where an attempt costs the server nothing, so that a node is
-// seen as soon as it returns, and long where each attempt burdens it or counts
-// towards max_connect_errors.
+// retryDelays are short where an attempt costs the server nothing, so that a returning node shows up quickly, and long
+// where it adds load or counts towards max_connect_errors.
 var pauses = map[model.FailureKind]pause{
 	model.FailRefused: {200 * time.Millisecond, 800 * time.Millisecond},
 	model.FailLost:    {100 * time.Millisecond, 800 * time.Millisecond},
@@ -27,22 +26,20 @@ var pauses = map[model.FailureKind]pause{
 
 var otherPause = pause{500 * time.Millisecond, 5 * time.Second}
 
-// seldom bounds the wait for a node that may be gone for good: the longer it has said
-// nothing, the less often it is asked.
+// The longer a lead has been unreachable, the less often it is retried: it may be gone for good.
 const (
 	seldom     = 30 * time.Second
-	seldomPart = 20 // of the time for which it has said nothing
+	seldomPart = 20 // divides the time since the first failure
 )
 
-// backoff says when to try again and how long an attempt may take.
+// backoff computes retry delays and connect timeouts.
 type backoff struct {
 	failures int
 	since    time.Time // of the first failure
 }
 
-// next is the wait after one more failure of the kind: doubling from the first
-// to the last, of which up to a quarter is left out at random so that consoles
-// do not come back in step.
+// next counts a failure and returns the retry delay. It doubles within the kind's range, less up to 25% jitter so that
+// consoles do not retry in lockstep.
 func (b *backoff) next(kind model.FailureKind) time.Duration {
 	p, ok := pauses[kind]
 	if !ok {
@@ -56,14 +53,13 @@ func (b *backoff) next(kind model.FailureKind) time.Duration {
 	return wait - time.Duration(rand.Int64N(int64(wait)/4+1))
 }
 
-// stretch is a wait for a node that nobody lists.
+// leadDelay extends the delay for a node that no group lists.
 func (b *backoff) stretch(wait time.Duration) time.Duration {
 	return max(wait, min(time.Since(b.since)/seldomPart, seldom))
 }
 
-// patience is how long the next attempt may take. It grows: a hung server
-// answers a waiting attempt at once when it resumes, while each new attempt
-// leaves one more dead connection in its backlog.
+// connectTimeout grows with each failure: a hung server answers a pending attempt as soon as it resumes, while every
+// new attempt leaves another dead connection in its backlog.
 func (b *backoff) patience() time.Duration {
 	return min(3*time.Second<<min(b.failures, 2), 10*time.Second)
 }

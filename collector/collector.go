@@ -13,39 +13,38 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Options say what to collect from.
+// Options configures a Collector.
 type Options struct {
-	Cluster  string   // configured name; empty: what the servers call it
+	Cluster  string   // configured name; empty: wsrep_cluster_name
 	Seeds    []string // host:port, or the absolute path of a socket
 	Expected []string // host:port of members that must exist
-	Named    []string // host:port of others that a configuration names, and that may be asked
+	Named    []string // host:port of other servers that the configuration names, and so trusts
 	Interval time.Duration
-	Roster   roster.File // who the members were when they were last watched from here; the zero value keeps nothing
-	// Driver gives the driver's settings for an address as a person or a server
-	// named it: credentials, TLS, and where to dial instead (tunnels, NAT).
+	Roster   roster.File // members seen earlier; the zero value stores nothing
+	// Driver returns the driver configuration for an address given by the user or a server: credentials, TLS, and where
+	// to dial instead (tunnels, NAT).
 	Driver func(address string) (*mysql.Config, error)
-	// Apart is what is known of data that parted; nil: what this collector sees.
+	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Book
-	// Log reads the error log on a node's host; nil: no host can be asked.
+	// Log reads the error log on a node's host; nil without host access.
 	Log func(ctx context.Context, n *model.Node) (*apart.Log, error)
-	// Size is how many bytes a node's data takes on its host, of a server of the
-	// flavour; nil: no host can be asked.
+	// Size returns the size of a node's data directory in bytes; nil without host access.
 	Size func(ctx context.Context, n *model.Node, flavour model.Flavour) (int64, error)
 }
 
-// Collector feeds snapshots of one cluster. Make it with New, start it with Run.
+// Collector produces snapshots of one cluster. Create it with New and start it with Run.
 type Collector struct {
 	options  Options
 	out      chan *model.Snapshot
 	interval chan time.Duration
-	accepted chan string // IDs of members that a person accepts
+	accepted chan string // IDs of nodes that the user has accepted
 	demand   atomic.Uint32
 	latest   atomic.Pointer[model.Snapshot]
 	settled  chan struct{}
 	once     sync.Once
 }
 
-// New makes a collector; it does nothing until Run.
+// New returns a collector that is idle until Run.
 func New(options Options) *Collector {
 	if options.Apart == nil {
 		options.Apart = apart.New("")
@@ -59,11 +58,10 @@ func New(options Options) *Collector {
 	}
 }
 
-// Snapshots delivers one snapshot a tick. Whoever is slow to read misses some
-// and gets the newest. The channel is closed when Run ends.
+// Snapshots delivers one snapshot per tick. A slow reader skips to the newest. The channel is closed when Run returns.
 func (c *Collector) Snapshots() <-chan *model.Snapshot { return c.out }
 
-// Demand says which slow subjects are on screen.
+// Demand sets the slow subjects that are on screen.
 func (c *Collector) Demand(subjects model.Subject) { c.demand.Store(uint32(subjects)) }
 
 // SetInterval changes the time between ticks.
@@ -101,7 +99,7 @@ func (c *Collector) Run(ctx context.Context) {
 	close(c.out)
 }
 
-// publish hands out a snapshot in place of one that nobody took.
+// publish sends a snapshot, replacing any unread one.
 func (c *Collector) publish(s *model.Snapshot) {
 	c.latest.Store(s)
 	select {

@@ -7,10 +7,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// copies follows full copies of data between nodes. No server tells how far one has
-// come; the hosts do, by what the data directories take.
+// sstTracker estimates SST progress, which servers do not report, from the sizes of the data directories.
 type copies struct {
-	size    func(context.Context, *model.Node, model.Flavour) (int64, error) // nil: nobody can tell
+	size    func(context.Context, *model.Node, model.Flavour) (int64, error) // nil without host access
 	spawn   spawner
 	results chan copyResult
 	current map[string]*copyState // by joiner
@@ -20,7 +19,7 @@ type copyState struct {
 	donor    string
 	busy     bool
 	due      time.Time
-	readings []copyReading // at most copyReadings, the newest last
+	readings []copyReading // at most maxSSTReadings, oldest first
 }
 
 type copyReading struct {
@@ -30,16 +29,16 @@ type copyReading struct {
 
 type copyResult struct {
 	joiner, donor string
-	reading       copyReading // zero: the hosts did not tell
+	reading       copyReading // zero if a host failed
 }
 
 const (
 	copyPause    = 5 * time.Second
 	copyLimit    = 20 * time.Second
-	copyReadings = 12 // the pace is that of the last minute
+	copyReadings = 12 // the rate covers the last minute
 )
 
-// follow adds what is known of the copies under way, and asks for more.
+// update adds progress to the snapshot's SSTs and starts the measurements that are due.
 func (all *copies) follow(s *model.Snapshot) {
 	if all.size == nil {
 		return
@@ -103,8 +102,7 @@ func (all *copies) take(r copyResult) {
 	}
 }
 
-// told is how far the copy has come. A directory that does not grow tells nothing: it
-// held data before, which is replaced in its place.
+// progress returns false unless the directory is growing: existing data that is overwritten in place shows no progress.
 func (c *copyState) told() (model.Copying, bool) {
 	if len(c.readings) < 2 {
 		return model.Copying{}, false

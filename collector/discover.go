@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// at is the node whose server an address leads to; nil when it is not known.
 func (ns nodes) at(address string) *node {
 	if i := slices.IndexFunc(ns, func(n *node) bool { return n.known(address) }); i >= 0 {
 		return ns[i]
@@ -20,13 +19,12 @@ func (ns nodes) at(address string) *node {
 	return nil
 }
 
-// drop lets go of a node.
 func (a *assembler) drop(n *node) {
 	n.stop()
 	a.nodes = slices.DeleteFunc(a.nodes, func(o *node) bool { return o == n })
 }
 
-// add starts to follow the server at an address, unless it is known already.
+// add returns the node at an address, creating it and starting its pollers if it is new.
 func (a *assembler) add(address string) *node {
 	if n := a.nodes.at(address); n != nil {
 		return n
@@ -37,7 +35,6 @@ func (a *assembler) add(address string) *node {
 	return n
 }
 
-// follow starts the node's two pollers.
 func (a *assembler) follow(n *node) {
 	n.poller = &poller{
 		address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
@@ -51,14 +48,13 @@ func (a *assembler) follow(n *node) {
 	n.stop = func() { stopFast(); stopSlow() }
 }
 
-// known reports whether the address leads to this node's server, as far as is
-// known.
+// hasAddress reports whether the address is known to reach this node.
 func (n *node) known(address string) bool {
 	return address == n.address || slices.Contains(n.aliases, address) ||
 		(n.sample != nil && n.sample.Server.Incoming == address)
 }
 
-// withPort completes the address of a member that came without a port.
+// withPort adds the default port to an address that has none.
 func withPort(address string) string {
 	if strings.HasPrefix(address, "/") {
 		return address
@@ -69,7 +65,7 @@ func withPort(address string) string {
 	return address
 }
 
-// discover follows the members that a node's group lists and nobody asked yet.
+// discover adds the members that a node's group lists.
 func (a *assembler) discover(n *node) {
 	addresses, _ := n.sample.Status.Members()
 	for _, address := range addresses {
@@ -79,11 +75,11 @@ func (a *assembler) discover(n *node) {
 	}
 }
 
-// listed is the node at an address that a server has for a member, which is asked
-// from now on; nil when the address is of no use.
+// addMember returns the node for an address that a server lists as a member, adding it as untrusted if it is new. It
+// returns nil if the address is unusable or there are too many nodes.
 func (a *assembler) listed(address string) *node {
 	if address == "" || strings.HasPrefix(address, "/") {
-		return nil // a server names no files of this machine
+		return nil // a server must not point us at local sockets
 	}
 	complete := withPort(address)
 	i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.known(address) || n.known(complete) })
@@ -94,10 +90,9 @@ func (a *assembler) listed(address string) *node {
 	return a.arrive(complete, "")
 }
 
-// duplicate notices that an address reached a server which another node stands
-// for already, and drops the sample. Two names of one server become one node.
-// An address that used to reach a different server is a load balancer: its node
-// goes on at the server's own address.
+// duplicate reports whether a sample came from another node's server and must be discarded. Two names of one server are
+// merged into one node. An address that used to reach a different server is a load balancer, so its node switches to
+// the server's own address.
 func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 	moved := n.sample != nil && n.sample.Server.UUID != s.Server.UUID
 	if moved {
@@ -124,8 +119,8 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 	return false
 }
 
-// leaveBalancer follows a node that is reached through a load balancer at its own
-// address, if such addresses can be reached from here, as that of another node shows.
+// leaveBalancer switches a node behind a load balancer to its own address, provided that another node is reachable that
+// way.
 func (a *assembler) leaveBalancer(n *node) {
 	n.elsewhere++
 	own := n.ownAddress()
@@ -137,7 +132,7 @@ func (a *assembler) leaveBalancer(n *node) {
 	}
 }
 
-// ownAddress is how the group knew the server that the node stands for.
+// ownAddress returns the address under which the group last listed the node.
 func (n *node) ownAddress() string {
 	if n.sample == nil {
 		return ""
@@ -145,8 +140,7 @@ func (n *node) ownAddress() string {
 	return n.sample.Server.Incoming
 }
 
-// readdress follows the node's server at another address; the one it had stays on
-// as an alias. It stays where it is unless that address may be asked.
+// readdress moves the node to another address, if that is trusted, and keeps the old one as an alias.
 func (a *assembler) readdress(n *node, address string) bool {
 	if is, _ := a.trusts(&node{address: address}); !is {
 		return false
@@ -161,14 +155,14 @@ func (a *assembler) readdress(n *node, address string) bool {
 	return true
 }
 
-// snapshot puts the newest of every node together.
+// snapshot assembles and diagnoses the latest state of all nodes.
 func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.nodes.nameSilent()
 	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster, Looking: a.looking || a.greeting > 0}
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}
-	// Those that were given come first: it is about their cluster.
+	// Seeds come first, so they determine the home cluster.
 	if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil && !n.WithoutGalera() }); i >= 0 {
 		s.Home = s.Nodes[i].Sample.Server.ClusterName
 	}
@@ -191,8 +185,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	return s
 }
 
-// tellApart calls servers by their addresses that have no name but that of the host which they
-// share.
+// disambiguateNames names servers by address if all they have is a shared host name.
 func tellApart(nodes []*model.Node) {
 	shared := map[string]int{}
 	for _, n := range nodes {
@@ -219,8 +212,8 @@ func listed(n *model.Node, nodes []*model.Node) bool {
 	return false
 }
 
-// nameSilent gives nodes that never answered the name that the membership table
-// of another has for them: a joiner that receives an SST has no port open.
+// nameUnsampled names nodes that never answered from the others' membership tables: a joiner's client port is closed
+// during an SST.
 func (ns nodes) nameSilent() {
 	for _, n := range ns {
 		if n.sample != nil {

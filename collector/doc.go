@@ -1,5 +1,4 @@
-// Package collector asks the servers. One poller a node samples it at the pace
-// of the refresh, an assembler puts the newest samples together into one
-// snapshot a tick. Costs are bounded by design: two round trips a node and tick,
-// at most one poll in flight, a deadline on everything.
+// Package collector discovers servers, polls each independently and assembles one snapshot per tick, at a bounded cost:
+// two round trips per node and tick, one poll in flight, a deadline on everything. The SQL belongs in package ask and
+// the conclusions in diagnosis. Start at Collector.Run, then assembler.go.
 package collector

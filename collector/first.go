@@ -8,14 +8,12 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// mostFirst bounds firstThreads: a server compares every thread with the list.
+// maxPinned caps pinnedThreads, since the server compares every thread with the list.
 const mostFirst = 50
 
-// firstThreads are the threads that a bound on the process list must not cut, at
-// most so many, by the last reading of locks and transactions: those that others
-// wait for, those that hold up a whole server or rows, those whose transactions
-// are open, the oldest first, and those with metadata locks. A sleeper among them
-// is what an incident is about. Threads that are gone meanwhile cost nothing.
+// pinnedThreads returns up to most threads that the process list's row limit must not cut, because an idle one among
+// them may be the cause of an incident. In order: blockers, holders of global or row locks, open transactions (oldest
+// first), holders of metadata locks. Threads that have ended since the last reading cost nothing.
 func firstThreads(s *model.Slow, now time.Time, most int) []uint64 {
 	var out []uint64
 	add := func(id uint64) {

@@ -13,7 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// simulated is a simulated cluster of one with the settings to connect to it.
+// simulated starts a simulated single-node cluster.
 func simulated(t *testing.T, flavour model.Flavour) (driver func(string) (*mysql.Config, error), address string) {
 	t.Helper()
 	c, err := demo.Start(t.Context(), demo.Options{Nodes: 1, Threads: 4, Flavour: flavour, Portless: true})

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestAHealthyLinkRaisesNothing keeps a replica busy and restarts both servers again and again. While one is down there is
-// something to tell; about a link between two that run there never is.
+// TestAHealthyLinkRaisesNothing keeps a replica busy and restarts both servers repeatedly. Warnings are allowed only
+// while a server is down.
 func TestAHealthyLinkRaisesNothing(t *testing.T) {
 	t.Parallel()
 	for name, pair := range map[string]func(*testing.T) (source, replica *cluster.Node){"MariaDB": mariadbPair, "MySQL": freshMySQLPair, "into a cluster": clusterPair} {
@@ -44,7 +44,7 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 				case 4:
 					calm.during("a schema change", source.Exec(ctx, fmt.Sprintf("ALTER TABLE busy.t ADD COLUMN c%d INT", round)))
 				case 5:
-					if name != "into a cluster" { // others have what a member forgets in a crash: its link does break
+					if name != "into a cluster" { // a crashed member's link really breaks: its peers have what it forgot
 						replica.Crash()
 					}
 					calm.during("a crash or restart of the replica", restart(ctx, replica))
@@ -65,16 +65,16 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 	}
 }
 
-// calm is a console that must have nothing to tell.
+// alarmWatcher is a watcher that fails on false alarms.
 type calm struct {
 	*watcher
-	seen, up int // snapshots, and since how many of them all servers answer
+	seen, up int // snapshots in total, and in a row with all servers up
 }
 
-// outage are the rules that tell of a server that is down, or was a moment ago.
+// outageRules may fire while a server is down, and just after.
 const outage = " silent link-lost source-silent link-broken link-connecting replica-unreached source-unreached no-answer "
 
-// during looks on while something has happened, until all is as before.
+// during checks the snapshots after a disruption until the servers have recovered.
 func (c *calm) during(what string, err error) {
 	c.t.Helper()
 	if err != nil {
@@ -93,7 +93,6 @@ func (c *calm) settle(what string) {
 	}
 }
 
-// judge fails the test at a finding that is none.
 func (c *calm) judge(s *model.Snapshot, what string) {
 	c.t.Helper()
 	c.seen++
@@ -118,7 +117,8 @@ func restart(ctx context.Context, n *cluster.Node) error {
 	return errors.Join(n.Stop(ctx), n.Launch(ctx), n.WaitFor(ctx, "the first answer", []string{"Uptime"}, func(got map[string]string) bool { return len(got) > 0 }))
 }
 
-// writeOn writes as long as it may, and counts. On a busy machine it waits for the replica, whose lag would be a true finding.
+// keepWriting writes until the context ends and returns the count. On a busy machine it waits for the replica, whose
+// lag would be a real finding.
 func writeOn(ctx context.Context, n, replica *cluster.Node) (done int) {
 	newest := func(n *cluster.Node) (id int) {
 		_ = n.DB().QueryRowContext(ctx, "SELECT MAX(id) FROM busy.t").Scan(&id)
@@ -135,7 +135,7 @@ func writeOn(ctx context.Context, n, replica *cluster.Node) (done int) {
 	return done
 }
 
-// mariadbPair has a server of its own for a source, which a replica follows by GTID.
+// mariadbPair starts a standalone source and a GTID replica.
 func mariadbPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
 	ctx := limit(t, 5*time.Minute)
@@ -162,7 +162,7 @@ func freshMySQLPair(t *testing.T) (source, replica *cluster.Node) {
 	return servers[0], servers[1]
 }
 
-// clusterPair is a server that a member of a cluster of three replicates from.
+// clusterPair starts a standalone source whose replica is a member of a three-node cluster.
 func clusterPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
 	ctx := limit(t, 5*time.Minute)

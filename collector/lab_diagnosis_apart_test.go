@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestASplitBrainOutlivesItsMergeOnARealCluster lets the two sides of a split brain come
-// together again in each of the ways in which Galera does that.
+// TestASplitBrainOutlivesItsMergeOnARealCluster covers each way in which Galera reunites the sides of a split brain.
 func TestASplitBrainOutlivesItsMergeOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
@@ -24,7 +23,7 @@ func TestASplitBrainOutlivesItsMergeOnARealCluster(t *testing.T) {
 	}...)
 }
 
-// splitApart cuts db3 off, makes it Primary, and writes on both sides as much as is said.
+// splitApart cuts db3 off, makes it Primary, and inserts the given number of rows on each side.
 func splitApart(ctx context.Context, t *testing.T, c *cluster.Cluster, majority, minority int) {
 	t.Helper()
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS apart", "CREATE TABLE IF NOT EXISTS apart.t (id INT AUTO_INCREMENT PRIMARY KEY, side INT)"))
@@ -41,7 +40,7 @@ func splitApart(ctx context.Context, t *testing.T, c *cluster.Cluster, majority,
 	}
 }
 
-// healed ends the cut, which merges nothing.
+// healed restores the network, which does not merge the sides.
 func healed(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	must(t, c.Node(3).Heal(ctx))
@@ -58,7 +57,7 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 	if got := c.Node(3).Transfer(); got != "IST" {
 		t.Fatalf("db3 came back by %q", got)
 	}
-	// Nobody watched. Only the error logs tell.
+	// No console was running, so the error logs are the only evidence.
 	w := watchAll(t, c)
 	merged := incident{
 		rule: "apart", level: model.LevelCritical, within: 8, title: "DIFFERENT DATA: db1+db2 and db3 diverged, but are one cluster again",
@@ -68,7 +67,7 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 	if !synced(3)(w.last) {
 		t.Errorf("the nodes say something else than that all is well:\n%s", describeNodes(w.last))
 	}
-	// Without a way to hosts it is known to whoever keeps what another console saw.
+	// A console without host access learns of it from the shared store.
 	book := filepath.Join(t.TempDir(), "apart.json")
 	first := watch(t, Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: apart.New(book)})
 	first.tells(merged)

@@ -19,15 +19,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// slowly lets the joiner receive for a part of the time only, until it is ended: a copy
-// of little data then takes as long as one of much.
+// throttleSST keeps pausing the joiner's rsync until end is called, so that a small SST takes as long as a large one.
 func slowly(ctx context.Context, joiner *cluster.Node) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {
-			// Each file has a process of its own: new ones are looked for all the time.
+			// Each file has its own process, so keep looking for new ones.
 			for range 20 {
 				signal(receivers(joiner), syscall.SIGSTOP)
 				if ctx.Err() != nil {
@@ -51,9 +50,8 @@ func signal(pids []int, s syscall.Signal) {
 	}
 }
 
-// receivers are the processes that the joiner's rsync daemon has forked for its
-// connections. The daemon itself is a job of the transfer script, which would take one
-// that is stopped for one that has failed.
+// receivers returns the children of the joiner's rsync daemon. The daemon itself must not be stopped: the SST script
+// would treat that as a failure.
 func receivers(joiner *cluster.Node) (pids []int) {
 	all, _ := filepath.Glob("/proc/[0-9]*")
 	for _, dir := range all {
@@ -73,7 +71,7 @@ func receivers(joiner *cluster.Node) (pids []int) {
 	return pids
 }
 
-// sizes reads the data directories in the place of the nodes' hosts.
+// sizes measures the data directories locally instead of through host commands.
 func sizes(c *cluster.Cluster) func(context.Context, *model.Node, model.Flavour) (int64, error) {
 	return func(_ context.Context, n *model.Node, _ model.Flavour) (total int64, err error) {
 		for _, node := range c.Nodes() {
@@ -93,7 +91,7 @@ func sizes(c *cluster.Cluster) func(context.Context, *model.Node, model.Flavour)
 	}
 }
 
-// A full copy by rsync stops the donor's writers until its end.
+// An rsync SST blocks writes on the donor until it ends.
 func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
@@ -114,7 +112,7 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	must(t, c.Node(3).Launch(ctx))
 	w.within(90, "a transfer to db3", func(s *model.Snapshot) bool {
 		if !c.Node(3).Running() {
-			// Its request was turned down, and the server has ended: who is on call starts it again.
+			// The SST request was rejected and the server exited; restart it as an operator would.
 			t.Logf("tried again: %s", grepped(c, "sst_", "SST", "ERROR"))
 			must(t, c.Node(3).Launch(ctx))
 		}
@@ -140,7 +138,7 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	w.within(20, "no transfer", func(s *model.Snapshot) bool { return len(s.Transfers) == 0 && synced(3)(s) })
 }
 
-// grepped are the last lines of the donors' logs with one of the words.
+// grepDonorLogs returns the last log lines that contain one of the words.
 func grepped(c *cluster.Cluster, words ...string) string {
 	var out []string
 	for _, n := range c.Nodes()[:2] {

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestDiagnosisOfGroupsOnARealCluster is about what needs four nodes: halves,
-// arbitrators, and a cluster that is still one without the node that fails.
+// TestDiagnosisOfGroupsOnARealCluster covers what needs four nodes: even splits, arbitrators, and three survivors of a
+// failure.
 func TestDiagnosisOfGroupsOnARealCluster(t *testing.T) {
 	t.Parallel()
 	// With Galera's own timeouts a lost arbitrator holds up commits for much longer than one that leaves.
@@ -28,7 +28,7 @@ func TestDiagnosisOfGroupsOnARealCluster(t *testing.T) {
 	}...)
 }
 
-// calm fails for every critical finding or verdict until the work is done.
+// noAlarmDuring fails on any critical finding or verdict while work runs.
 func (w *watcher) calm(work func() error) {
 	w.t.Helper()
 	done := make(chan error, 1)
@@ -64,7 +64,7 @@ func diagnoseIncremental(t *testing.T, c *cluster.Cluster) {
 	}
 	w.shows("db4 is back", synced(4))
 	w.quiet(10)
-	// Nor is anything said that took longer to confirm.
+	// Give slower rules time to fire.
 	for range 4 {
 		for _, f := range w.next().Findings {
 			if f.Level > model.LevelNotice {
@@ -87,11 +87,11 @@ func (w *watcher) arbitrated(ctx context.Context, c *cluster.Cluster) *cluster.G
 		return s.Arbitrators == 1 && synced(4)(s) && s.Components[0].Size.V == 5 &&
 			finding(s, "even-split") == nil && finding(s, "arbitrator-gone") == nil
 	})
-	// What was there for a moment is not missed, and an idle cluster does not tell a loss from a leave.
+	// A short-lived arbitrator is not reported missing, and in an idle cluster a crash looks like a clean leave.
 	for range 5 {
 		w.next()
 	}
-	w.quiet(40) // whoever shares the machine may make the group slow, which is a finding too
+	w.quiet(40) // a loaded machine may slow the group, which is a finding too
 	return g
 }
 
@@ -130,8 +130,7 @@ func diagnoseArbitrator(t *testing.T, c *cluster.Cluster) {
 	w.quiet(10)
 }
 
-// diagnoseLoneArbitrator stops all servers: garbd stays Primary, which nobody
-// can ask it, and no server could join it.
+// diagnoseLoneArbitrator stops all servers: garbd stays Primary, but cannot be queried and no server could join it.
 func diagnoseLoneArbitrator(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 2*time.Minute)
 	w := watchAll(t, c)
@@ -245,7 +244,7 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 	if a, b := named(w.last, "db1").Status(), named(w.last, "db3").Status(); a.ClusterSize != b.ClusterSize || a.ClusterSize.V != 2 {
 		t.Errorf("sizes %v and %v", a.ClusterSize, b.ClusterSize)
 	}
-	// A whole network does not merge them.
+	// Healing the network does not merge them.
 	must(t, c.Heal(ctx))
 	for range 5 {
 		if w.next(); finding(w.last, "split-brain") == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// writing keeps two nodes busy with orders until the test ends.
+// startWriters runs a write load on the nodes until the test ends.
 func writing(ctx context.Context, t *testing.T, c *cluster.Cluster, nodes ...*cluster.Node) {
 	t.Helper()
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 4, Reads: -1, Nodes: nodes, Pause: time.Millisecond})
@@ -124,8 +124,8 @@ func diagnoseEviction(t *testing.T, c *cluster.Cluster) {
 	w.quiet(20)
 }
 
-// diagnoseSplitBrain isolates a node and makes it Primary alone. Nobody writes,
-// and both sides count one view on: UUID, conf_id and seqno are all equal.
+// diagnoseSplitBrain isolates a node and makes it Primary. With no writes and one new view on each side, UUID, conf_id
+// and seqno are all equal.
 func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 2*time.Minute)
 	w := watchAll(t, c)

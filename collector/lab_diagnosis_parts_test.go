@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestAPartitionIsNoBootstrapOnARealCluster has a node that was restarted before it is
-// cut off and made Primary, and then a cluster that falls into three.
+// TestAPartitionIsNoBootstrapOnARealCluster cuts off a recently restarted node and makes it Primary, then splits the
+// cluster three ways.
 func TestAPartitionIsNoBootstrapOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)

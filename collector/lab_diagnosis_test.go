@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// finding is the confirmed finding of a rule, nil when there is none.
+// finding returns a rule's confirmed finding, or nil.
 func finding(s *model.Snapshot, rule string) *model.Finding {
 	for i := range s.Findings {
 		if f := &s.Findings[i]; f.Rule == rule {
@@ -63,7 +63,7 @@ func findings(s *model.Snapshot) string {
 	return strings.Join(all, " | ")
 }
 
-// holding is a session that keeps a lock until it is let go.
+// holdLock runs statements in a session that stays open until letGo is called.
 func holding(ctx context.Context, t *testing.T, n *cluster.Node, statements ...string) (letGo func()) {
 	t.Helper()
 	conn, err := n.DB().Conn(ctx)
@@ -78,7 +78,7 @@ func holding(ctx context.Context, t *testing.T, n *cluster.Node, statements ...s
 	}
 }
 
-// logsOf reads the error logs of a cluster's nodes, as a way to their hosts would.
+// logsOf reads the error logs locally instead of through host commands.
 func logsOf(c *cluster.Cluster) func(context.Context, *model.Node) (*apart.Log, error) {
 	return func(_ context.Context, n *model.Node) (*apart.Log, error) {
 		for _, node := range c.Nodes() {
@@ -96,8 +96,7 @@ func watchAll(t *testing.T, c *cluster.Cluster) *watcher {
 	return watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon"), Log: logsOf(c)})
 }
 
-// TestDiagnosisOnARealCluster makes each incident on real nodes and asks for the
-// finding, its evidence and the verdict.
+// TestDiagnosisOnARealCluster causes each incident on real nodes and checks the finding, its evidence and the verdict.
 func TestDiagnosisOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithProvider("gcs.fc_limit=8"))

@@ -9,21 +9,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// incident is what the screen has to say once the servers show what happened.
+// incident describes an expected finding.
 type incident struct {
 	rule    string
-	title   string // how the finding's title begins
-	names   string // and what it has to hold besides
+	title   string // prefix of the title, where the facts above do not identify the case
+	names   string // substring of the title
 	level   model.Level
 	verdict string           // how the verdict line begins, where it is not the title
-	proof   []model.Evidence // rows that the evidence has; a value may be a part of it
-	within  uint64           // refreshes, the confirmation that the rule wants included
-	// watched is why only a console that was there when it began can know; "" where
-	// one that starts now has to say the same.
+	proof   []model.Evidence // required evidence; values match as substrings
+	within  uint64           // refreshes, including the rule's confirmation
+	// watched explains why only a console that saw the incident begin can detect it. If it is "", a new console must
+	// detect it too.
 	watched string
 }
 
-// rows makes evidence of triples: node, variable, and a part of the value.
+// rows builds evidence from triples of node, variable and value.
 func rows(triples ...string) []model.Evidence {
 	var out []model.Evidence
 	for t := range slices.Chunk(triples, 3) {
@@ -32,8 +32,7 @@ func rows(triples ...string) []model.Evidence {
 	return out
 }
 
-// tells waits for the finding and requires its level, its proof, its advice, and
-// the verdict line; it notes how many refreshes it took.
+// expect waits for the finding and checks its level, evidence and advice, and the verdict line.
 func (w *watcher) tells(i incident) *model.Finding {
 	w.t.Helper()
 	var f *model.Finding
@@ -67,15 +66,15 @@ func (w *watcher) tells(i incident) *model.Finding {
 	return f
 }
 
-// agrees starts a console at each end of the list of nodes that answer, which knows
-// that one address only, and requires the same finding and the same verdict of it.
+// expectFromNewConsoles starts two consoles, seeded only with the first and the last reachable node, and requires the
+// same finding and verdict from both.
 func (w *watcher) agrees(i incident) {
 	w.t.Helper()
 	up := slices.DeleteFunc(slices.Clone(w.last.Nodes), func(n *model.Node) bool { return !n.Up() })
 	if len(up) == 0 {
-		return // there is nobody to start from
+		return // no seed is available
 	}
-	// Both at once: an incident may end while they look.
+	// Run both at once, since the incident may end soon.
 	var late []*watcher
 	for _, n := range slices.Compact([]*model.Node{up[0], up[len(up)-1]}) {
 		late = append(late, watch(w.t, Options{Seeds: []string{n.Address}, Driver: w.options.Driver, Log: w.options.Log}))
@@ -103,8 +102,7 @@ func (w *watcher) agrees(i incident) {
 	}
 }
 
-// sameOf is what another console found of the incident; nil while its finding or its verdict
-// is another one.
+// findIncident returns another console's finding for the incident, or nil until both finding and verdict match.
 func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
 	named := w.naming(s)
 	at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
@@ -117,8 +115,7 @@ func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
 	return &s.Findings[at]
 }
 
-// naming puts the names that the watcher knows in place of the addresses of nodes that
-// did not answer to the console of the snapshot: nobody tells it what they are called.
+// nameReplacer maps addresses to names for the nodes that a new console could not reach, and so cannot name.
 func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
 	var pairs []string
 	for _, n := range late.Nodes {
@@ -133,8 +130,7 @@ func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
 // opening is how the verdict line begins.
 func (i *incident) opening() string { return cmp.Or(i.verdict, i.title) }
 
-// sameHistory requires that nothing but the members tells two Primary nodes
-// apart in the snapshot that shows the finding: every number is the same.
+// sameHistory requires that two Primary nodes differ only in their member lists.
 func (w *watcher) sameHistory(a, b string) {
 	w.t.Helper()
 	x, y := named(w.last, a).Status(), named(w.last, b).Status()

@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// On a node that joined, the gcache begins where it joined. Until it has gone round it
-// holds more with every write, however little that is yet.
+// A joiner's gcache starts where it joined. However little it holds, it keeps growing until it wraps around.
 func TestAYoungGcacheIsToldFromAFullOneOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3) // gcache.size=16M
@@ -28,7 +27,7 @@ func TestAYoungGcacheIsToldFromAFullOneOnARealCluster(t *testing.T) {
 	writes(1100, 0) // two thirds of it
 	for _, w := range []*watcher{watched, console(c.Node(3).Address)} {
 		from := w.newest().Tick
-		for w.last.Tick < from+45 { // the rule wants 30
+		for w.last.Tick < from+45 { // the rule needs 30
 			writes(4, 0)
 			if f := finding(w.next(), "ist-window"); f != nil {
 				t.Fatalf("a gcache that still grows is taken for a full one: %s: %+v", f.Title, f.Evidence)
@@ -43,7 +42,7 @@ func TestAYoungGcacheIsToldFromAFullOneOnARealCluster(t *testing.T) {
 			}
 		}
 	}
-	writes(700, 0) // gone round
+	writes(700, 0) // wrapped around
 	for _, w := range []*watcher{watched, console(c.Node(3).Address)} {
 		from := w.newest().Tick
 		for finding(w.last, "ist-window") == nil {

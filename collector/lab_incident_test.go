@@ -29,7 +29,6 @@ func incidents(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// others are the nodes that nothing happens to.
 func others(c *cluster.Cluster, victim *cluster.Node) []*cluster.Node {
 	var out []*cluster.Node
 	for _, n := range c.Nodes() {
@@ -47,7 +46,7 @@ func hang(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster, vic
 		n := named(s, victim.Name)
 		return n.Link == model.LinkStale && n.Age > 0 && n.Sample != nil && !n.Rates.Committed.Known
 	})
-	// The other rows go on at every tick.
+	// The other nodes keep updating on every tick.
 	seen := map[string]time.Time{}
 	for from := w.newest().Tick; w.last.Tick < from+4; w.next() {
 		if w.last.Tick == from {
@@ -175,7 +174,7 @@ func addedLater(t *testing.T, c *cluster.Cluster) {
 	w.shows("three nodes", synced(3))
 	n, err := c.Add(ctx)
 	must(t, err)
-	// No option file of the others names it: anybody who reaches the group's port looks like that.
+	// No option file names it, so it looks like any intruder on the group port.
 	w.shows("a member that wants to be accepted", func(s *model.Snapshot) bool {
 		i := slices.IndexFunc(s.Nodes, func(o *model.Node) bool { return o.Address == n.Address })
 		return i >= 0 && s.Nodes[i].Failure != nil && s.Nodes[i].Failure.Kind == model.FailStranger && finding(s, "unreadable") != nil
@@ -208,7 +207,7 @@ func voteOut(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_local_state", "5"))
 }
 
-// rebuild lets a node start anew with nothing, so that it gets an SST.
+// rebuild wipes and restarts a node to force an SST.
 func rebuild(ctx context.Context, t *testing.T, n *cluster.Node) {
 	t.Helper()
 	must(t, n.Stop(ctx))

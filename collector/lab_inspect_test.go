@@ -15,14 +15,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// bench is a real node with threads to look at.
 type bench struct {
 	t    *testing.T
 	n    *cluster.Node
 	look *inspect.Inspector
 }
 
-// conn is a connection of a client and its number.
+// conn opens a client connection and returns it with its thread ID.
 func (b *bench) conn(ctx context.Context) (*sql.Conn, uint64) {
 	b.t.Helper()
 	c, err := b.n.DB().Conn(ctx)
@@ -66,7 +65,7 @@ func (b *bench) runs(ctx context.Context, statement string) model.Process {
 	}
 }
 
-// process is a thread as the collector lists it.
+// process returns a thread's process list row.
 func (b *bench) process(ctx context.Context, id uint64) model.Process {
 	b.t.Helper()
 	cfg, _ := credentials("lab")(b.n.Address)
@@ -177,7 +176,7 @@ func (b *bench) transactions(ctx context.Context, perfS bool) {
 	<-done
 }
 
-// instrumented looks at what only performance_schema tells.
+// instrumented checks the parts that need performance_schema.
 func (b *bench) instrumented(ctx context.Context, got *model.Inspection) {
 	client := false
 	for _, a := range got.Attributes.Rows {
@@ -262,7 +261,7 @@ func (b *bench) plans(ctx context.Context) {
 	}
 }
 
-// writingFunction proves that EXPLAIN alone would write, and that it does not.
+// writingFunction proves that a plain EXPLAIN would write, and that ours does not.
 func (b *bench) writingFunction(ctx context.Context) {
 	const text = "SELECT * FROM t WHERE a = f(7)"
 	must(b.t, b.n.Exec(ctx, "USE shop", "DELETE FROM shop.w"))
@@ -284,8 +283,7 @@ func (b *bench) writingFunction(ctx context.Context) {
 	}
 }
 
-// strangersFunction leaves a statement behind for a DBA to explain, whose function would use the
-// DBA's rights.
+// strangersFunction plants a statement whose function would run with the privileges of the DBA who explains it.
 func (b *bench) strangersFunction(ctx context.Context) {
 	must(b.t, b.n.Exec(ctx, "USE shop", `CREATE FUNCTION shop.trap() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER
 		BEGIN SET GLOBAL wait_timeout = 4711; RETURN 1; END`))

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// The text of the statement of every tick is longer than its answer. A server may keep it, or refuse to.
+// The status query is longer than its result, so it is prepared, unless the server refuses.
 func TestTheStatementOfEachTickIsSentOnce(t *testing.T) {
 	n := cluster.Start(t, 1).Node(1)
 	ctx := limit(t, time.Minute)

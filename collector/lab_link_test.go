@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestBadLinksOnARealCluster loses packets between nodes, which leaves every state
-// Synced and takes most of the writes away.
+// TestBadLinksOnARealCluster drops packets between nodes: all stay Synced, but write throughput collapses.
 func TestBadLinksOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
@@ -28,7 +27,7 @@ func diagnoseLoss(t *testing.T, c *cluster.Cluster) {
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Lose(ctx, 25))
-	// Which packets get lost is chance, and some seconds may do without.
+	// Packet loss is random, so some seconds may see none.
 	f := w.tells(incident{
 		rule: "latency", level: model.LevelWarning, within: 25, title: "Every commit", names: ": a link between the nodes loses packets or is overloaded",
 	})

@@ -42,13 +42,13 @@ func (c *lockClient) runs(ctx context.Context, statement string) *lockClient {
 	return c
 }
 
-// end drops the connection, whatever it does.
+// end drops the connection, even if it is busy.
 func (c *lockClient) end() {
 	_ = c.conn.Raw(func(any) error { return driver.ErrBadConn })
 	_ = c.conn.Close()
 }
 
-// told writes a branch as thread(kind)[those behind].
+// formatBranch formats a branch as thread(kind object)[waiters].
 func told(b *threads.Branch) string {
 	text := strconv.FormatUint(b.ID, 10)
 	if b.Wait != nil {
@@ -64,7 +64,7 @@ func told(b *threads.Branch) string {
 	return text
 }
 
-// holdsUp waits until one tree of the forest is as told.
+// expectLockTree waits for a lock tree that formats as want.
 func (w *watcher) holdsUp(want string) {
 	w.t.Helper()
 	w.within(12, want, func(s *model.Snapshot) bool {
@@ -134,8 +134,7 @@ func lockChain(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster
 	w.nobodyWaits()
 }
 
-// lockPileUp alters a table outside of the total order: in it, the transaction
-// would be aborted.
+// lockPileUp alters a table with RSU, since TOI would abort the transaction.
 func lockPileUp(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster) {
 	n := c.Node(2)
 	root := connectTo(ctx, t, n, "BEGIN", "SELECT * FROM shop1.orders")
@@ -165,9 +164,8 @@ func lockWhole(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster
 	must(t, n.WaitSynced(ctx))
 }
 
-// lockSleeper lets a transaction sleep on a row for which nobody waits, while
-// nobody looks. All other sleepers have slept for longer, or are so many that
-// the process list is not read whole any more.
+// lockSleeper leaves an uncontended row lock in an idle transaction while no pane shows locks. The other connections
+// have been idle for longer, and are too many for the process list's limit.
 func lockSleeper(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster) {
 	n := c.Node(1)
 	w.Demand(0)
@@ -201,7 +199,7 @@ func lockSleeper(ctx context.Context, t *testing.T, w *watcher, c *cluster.Clust
 	}
 }
 
-// lockCrowd lets some hundred clients wait for one row.
+// lockCrowd makes hundreds of clients wait for one row.
 func lockCrowd(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster) {
 	const crowd = 300
 	n := c.Node(1)

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// block is a piece of code on the page, with the server that it is for.
+// block matches a code block and the server that it runs on.
 var block = regexp.MustCompile("(?s)```(sql|sh)\n(?:-- (?:on|look on) ([a-z0-9-]+)[^\n]*\n)?(.*?)```")
 
 // TestTheMigrationPageIsTrue does what docs/migration.md says, in its order and with its own
@@ -74,14 +74,14 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	m.equal(old, slave)
 }
 
-// mover follows a page.
+// pageRunner runs the commands of a documentation page.
 type mover struct {
 	t       *testing.T
 	ctx     context.Context
 	servers map[string]*cluster.Node
 }
 
-// does runs a block of the page as it stands, but for addresses and accounts.
+// run executes a block, substituting only addresses and accounts.
 func (m *mover) does(b []string) {
 	m.t.Helper()
 	text := b[3]

@@ -22,7 +22,7 @@ type mysqlPair struct {
 	options         Options
 }
 
-// TestMySQLServers walks a real MySQL server and its replica through what happens to them.
+// TestMySQLServers runs a real MySQL source and replica through typical incidents.
 func TestMySQLServers(t *testing.T) {
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 2)
@@ -52,7 +52,7 @@ func mysqlAnswers(t *testing.T, p *mysqlPair) {
 	answers(t, p.source.Address, model.FlavourPlain)
 }
 
-// mysqlCalm says that no finding is worth a look.
+// healthy reports whether the verdict is OK and there are no warnings.
 func mysqlCalm(s *model.Snapshot) bool {
 	return s.Headline.Level == model.LevelOK && !slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level > model.LevelNotice })
 }
@@ -190,7 +190,7 @@ func mysqlBreaks(t *testing.T, p *mysqlPair) {
 func mysqlLags(t *testing.T, p *mysqlPair) {
 	ctx := limit(t, time.Minute)
 	w := watch(t, p.options)
-	// A lock on the replica is what holds most of them up.
+	// A lock on the replica is the most common cause of lag.
 	lock := connectTo(ctx, t, p.replica, "LOCK TABLES shop.t READ")
 	must(t, p.source.Exec(ctx, "INSERT INTO shop.t VALUES (30, 1)"))
 	w.within(12, "the lag", func(s *model.Snapshot) bool {
@@ -225,7 +225,7 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 	})
 }
 
-// mysqlGroup makes members of a group of the two, which then replicate in no other way.
+// mysqlGroup switches the pair to Group Replication.
 func mysqlGroup(t *testing.T, p *mysqlPair) {
 	ctx := limit(t, 2*time.Minute)
 	var seats []string
@@ -262,7 +262,7 @@ func mysqlGroup(t *testing.T, p *mysqlPair) {
 	w.within(6, "one member", says("MySQL Group Replication: 1 of 1 member ONLINE"))
 }
 
-// answers puts every statement that a server understands to it.
+// runAllStatements runs every statement that the server supports.
 func answers(t *testing.T, address string, flavour model.Flavour) {
 	t.Helper()
 	ctx := limit(t, 20*time.Second)

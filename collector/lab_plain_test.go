@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestServersWithoutGaleraBesideARealCluster tells asynchronous replicas from members
-// that were switched off, which need the opposite.
+// TestServersWithoutGaleraBesideARealCluster distinguishes asynchronous replicas from members with Galera switched off,
+// which need opposite advice.
 func TestServersWithoutGaleraBesideARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("server_id", "7"), cluster.WithOption("log_slave_updates", "ON"))
@@ -96,8 +96,7 @@ func startedWithout(t *testing.T, c *cluster.Cluster) {
 	w.quiet(8)
 }
 
-// linkInto is the usual way of moving in: a member replicates from the server that was there
-// before.
+// linkInto sets up the usual migration: a member replicates from the old server.
 func linkInto(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 3*time.Minute)
 	source, err := c.Plain(ctx)
@@ -148,8 +147,7 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// counts waits until a query on a member counts as many rows as wanted. InnoDB keeps its list of
-// transactions for whoever asks again within 100 ms.
+// waitCount polls a query until it returns want. InnoDB serves a cached INNODB_TRX if it is reread within 100 ms.
 func counts(ctx context.Context, t *testing.T, n *cluster.Node, want int, query string) {
 	t.Helper()
 	for rows := -1; rows != want; time.Sleep(150 * time.Millisecond) {
@@ -157,8 +155,8 @@ func counts(ctx context.Context, t *testing.T, n *cluster.Node, want int, query 
 	}
 }
 
-// outrun lets a member write a row that the link's applier on another one has changed, but not
-// committed yet. The applier gives way and stops, without an error.
+// abortApplier writes a row on one member that the link's applier on another has changed but not committed. The applier
+// loses and stops without an error.
 func outrun(ctx context.Context, t *testing.T, c *cluster.Cluster, source *cluster.Node) {
 	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (7, 0), (8, 0)"))
 	counts(ctx, t, c.Node(3), 2, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)")

@@ -18,7 +18,7 @@ type balancer struct {
 	to    atomic.Pointer[string]
 	mutex sync.Mutex
 	Open  []net.Conn
-	next  <-chan string // where each connection leads; nil: all to the same
+	next  <-chan string // the backend for each connection; nil: always to
 }
 
 func balance(t *testing.T, to string) *balancer {
@@ -62,7 +62,7 @@ func (b *balancer) serve() {
 	}
 }
 
-// cut ends what is open, as a balancer does when it moves on.
+// cut closes all connections, as a balancer does on failover.
 func (b *balancer) cut() {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()

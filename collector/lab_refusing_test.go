@@ -10,8 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// diagnoseRefusal has a Synced node turn clients away: by a switch that was left on, and
-// because all its connections are in use.
+// diagnoseRefusal makes a Synced node reject clients, by wsrep_reject_queries and then by max_connections.
 func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 2*time.Minute)
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_reject_queries = ALL"))
@@ -38,6 +37,6 @@ func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
 		rule: "turns-away", level: model.LevelWarning, within: 5, title: "db2 rejects new clients: all connections are in use",
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL max_connections = 151"))
-	// Settings are read every half a minute while nobody looks at them.
+	// Variables are read rarely while they are not on screen.
 	busy.within(40, "it serves again", func(s *model.Snapshot) bool { return finding(s, "turns-away") == nil && synced(3)(s) })
 }

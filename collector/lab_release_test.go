@@ -47,16 +47,14 @@ func nothingWrong(t *testing.T, c *cluster.Cluster) {
 	}
 	m := configuration.SideBySide(w.last)
 	for i := range m.Rows {
-		// What tables get that are made without a character set does differ between the
-		// releases.
+		// The default character set really does differ between the releases.
 		if r := &m.Rows[i]; r.Notable() && !slices.Contains([]string{"version", "character_set_server", "collation_server"}, r.Name) {
 			t.Errorf("%s: %s; wrong %q, %d findings, %+v", r.Name, r.Summary(m.Nodes), r.Wrong, len(r.Findings), r.Cells)
 		}
 	}
 }
 
-// loginByParsec uses the way to log in that MariaDB 11.8 recommends, and which this
-// program does not speak.
+// loginByParsec uses the authentication plugin that MariaDB 11.8 recommends and the driver lacks.
 func loginByParsec(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(1).Exec(t.Context(), "INSTALL SONAME 'auth_parsec'", "CREATE USER modern@'%' IDENTIFIED VIA parsec USING PASSWORD('modern')"))
 	w := watchFirst(t, c, "modern")

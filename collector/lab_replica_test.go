@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestTroubleOfAPlainReplicaIsNamed needs no cluster but for the place where its servers run.
+// TestTroubleOfAPlainReplicaIsNamed uses the cluster only to host its standalone servers.
 func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))

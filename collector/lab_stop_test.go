@@ -15,8 +15,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestWriteStopsOnARealCluster lets nothing commit for some seconds, each time for
-// another reason. The first line has to name it, and nobody who is innocent.
+// TestWriteStopsOnARealCluster stalls all commits in several ways. The verdict must name the cause and blame nothing
+// else.
 func TestWriteStopsOnARealCluster(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t)
@@ -32,7 +32,7 @@ func TestWriteStopsOnARealCluster(t *testing.T) {
 	}...)
 }
 
-// smallDisk is a file system of a few megabytes.
+// smallDisk mounts a file system of a few megabytes.
 func smallDisk(t *testing.T) string {
 	t.Helper()
 	if os.Getenv("GALERATOP_LAB") == "" {
@@ -58,7 +58,7 @@ func asRoot(t *testing.T, argv ...string) {
 	}
 }
 
-// goesOn waits until the writers do.
+// waitWrites waits until commits resume.
 func (w *watcher) goesOn() {
 	w.t.Helper()
 	w.within(40, "the writes go on", func(s *model.Snapshot) bool {
@@ -66,8 +66,7 @@ func (w *watcher) goesOn() {
 	})
 }
 
-// hangsNobody requires that no node is called hung, and that nothing else is said to be
-// the matter.
+// expectNoHang requires that no node is reported hung and no other cause is blamed.
 func (w *watcher) hangsNobody() {
 	w.t.Helper()
 	for _, rule := range []string{"certification-hung", "zombie", "slow-answer", "ddl-stall", "flow-control-standstill"} {
@@ -77,8 +76,7 @@ func (w *watcher) hangsNobody() {
 	}
 }
 
-// stopBySchemaChange copies a table whose new column takes its time for each row: a
-// small table will do.
+// stopBySchemaChange adds a column whose default is slow to compute, so that a small table is enough.
 func stopBySchemaChange(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 90*time.Second)
 	must(t, c.Node(1).Exec(ctx, "CREATE TABLE big.orders (id INT PRIMARY KEY)", "USE big", "INSERT INTO big.orders SELECT seq FROM seq_1_to_350"))
@@ -127,8 +125,8 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 	w.goesOn()
 }
 
-// stopByLock has one client lock a table and sleep, and another one fall asleep later,
-// whom a guess would blame. Only a server that lists its locks may accuse anybody.
+// stopByLock has one client lock a table and go idle, and another go idle later, which a guess would blame. A thread
+// may be named only if the server lists its locks.
 func stopByLock(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 90*time.Second)
 	w := watchAll(t, c)
@@ -167,7 +165,7 @@ func lockBeside(ctx context.Context, t *testing.T, n *cluster.Node) (holder, inn
 	return holder, connectTo(ctx, t, n, "SELECT 1")
 }
 
-// stopByNobody has nobody wait: no alarm.
+// stopByNobody runs heavy work that blocks no one and must raise no alarm.
 func stopByNobody(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 90*time.Second)
 	w := watchAll(t, c)
@@ -185,8 +183,7 @@ func stopByNobody(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// stopByDisk leaves the binary log of a node no space. It ends the cluster: the server
-// looks for space once a minute only.
+// stopByDisk fills a node's binary log disk. It must run last: the server rechecks for space only once a minute.
 func stopByDisk(t *testing.T, c *cluster.Cluster, disk string) {
 	ctx := limit(t, 90*time.Second)
 	must(t, c.Node(3).Exec(ctx, "INSTALL SONAME 'disks'", "GRANT FILE ON *.* TO mon@'%'"))

@@ -86,7 +86,7 @@ func (w *watcher) record(ctx context.Context, live func()) stream {
 	return out
 }
 
-// momentOf keeps of a snapshot what is new in it.
+// momentOf extracts what is new in a snapshot.
 func momentOf(s *model.Snapshot, before map[string]*model.Sample) moment {
 	m := moment{At: s.At, Faces: map[string]face{}}
 	for _, n := range s.Nodes {
@@ -105,7 +105,7 @@ func momentOf(s *model.Snapshot, before map[string]*model.Sample) moment {
 	return m
 }
 
-// newOf is what was read since; variables that did not change come without values.
+// slowDelta returns the new readings; unchanged variables are stored without values.
 func newOf(now, old *model.Slow) model.Slow {
 	s := *now
 	if s.Variables == old.Variables {
@@ -125,7 +125,7 @@ func newOf(now, old *model.Slow) model.Slow {
 	return s
 }
 
-// writeStream writes a stream, without the place where the lab happened to live.
+// writeStream saves a stream with the lab's directory replaced by /lab.
 func writeStream(t *testing.T, name, dir string, s stream) {
 	t.Helper()
 	must(t, os.MkdirAll(filepath.Dir(streamFile(name)), 0o755))
@@ -143,7 +143,7 @@ func writeStream(t *testing.T, name, dir string, s stream) {
 	must(t, f.Close())
 }
 
-// ticks lets so many refreshes go by.
+// ticks sleeps for n refreshes.
 func ticks(n int) { time.Sleep(time.Duration(n) * time.Second) }
 
 func liveDesync(ctx context.Context, t *testing.T, c *cluster.Cluster) {

@@ -17,10 +17,9 @@ import (
 // mixSeconds is how long sysbench runs, in seconds.
 const mixSeconds = 45
 
-// mixOrder is sysbench's oltp_read_write as it is run here: how often a
-// transaction has each statement, the costly ones first. All read a thousand
-// rows, but for the last one; each kind takes at least twice the time of the
-// next. What writes is left out: the disk decides what that costs.
+// mixOrder lists the reads of oltp_read_write with their count per transaction, costliest first. All but the last read
+// a thousand rows, and each takes at least twice the time of the next. Writes are left out: their cost depends on the
+// disk.
 var mixOrder = []struct {
 	statement, option string
 	each              int64
@@ -41,15 +40,14 @@ func needsSysbench(t *testing.T) {
 	}
 }
 
-// sysbench is a run of it.
+// sysbench is a running sysbench process.
 type sysbench struct {
 	done <-chan struct{}
 	out  *strings.Builder
 	err  error
 }
 
-// sysbenchOn is a command for a node. The schema is that of the clients of one
-// node: clients of several would run into conflicts and try again.
+// sysbenchOn builds a sysbench command. Each node gets its own schema, to avoid conflicts and retries.
 func sysbenchOn(ctx context.Context, n *cluster.Node, schema string, args ...string) *exec.Cmd {
 	host, port, _ := strings.Cut(n.Address, ":")
 	args = append([]string{
@@ -92,7 +90,7 @@ func runMix(ctx context.Context, t *testing.T, n *cluster.Node, mode string) *sy
 	return s
 }
 
-// writeMix keeps a node busy with oltp_read_write as it comes until the test ends.
+// writeMix runs the default oltp_read_write on a node until the test ends.
 func writeMix(ctx context.Context, t *testing.T, n *cluster.Node) {
 	t.Helper()
 	prepareMix(ctx, t, n)
@@ -106,7 +104,7 @@ func writeMix(ctx context.Context, t *testing.T, n *cluster.Node) {
 
 var transactionsLine = regexp.MustCompile(`transactions:\s+(\d+)`)
 
-// transactions waits for the end of the run; it is how many sysbench counted.
+// transactions waits for the run to end and returns sysbench's transaction count.
 func (s *sysbench) transactions(t *testing.T) int64 {
 	t.Helper()
 	<-s.done
@@ -119,7 +117,7 @@ func (s *sysbench) transactions(t *testing.T) int64 {
 	return n
 }
 
-// of is what is known of a statement on a node; nil when nothing.
+// of returns a statement's figures on a node, or nil.
 func (x *scene) of(t *testing.T, statement, node string, since bool) *topsql.Numbers {
 	t.Helper()
 	rows := x.top.Rows(since)
@@ -131,9 +129,8 @@ func (x *scene) of(t *testing.T, statement, node string, since bool) *topsql.Num
 	return nil
 }
 
-// mixInOrder expects the first kinds of the mix on a node in their order by the
-// time they took, as far as the doubt of their shares lets tell. A kind that no look
-// met has the last place.
+// mixInOrder expects the first kinds of the mix to rank by time, within their margins of error. One that was never
+// sampled ranks last.
 func (x *scene) mixInOrder(t *testing.T, node string, kinds int) {
 	t.Helper()
 	last, doubt := 2.0, 0.0

@@ -14,13 +14,13 @@ import (
 	"go.uber.org/goleak"
 )
 
-// part is something that happens to a cluster, which it leaves healthy.
+// labStep is a subtest that leaves the cluster healthy.
 type part struct {
 	name string
 	run  func(*testing.T, *cluster.Cluster)
 }
 
-// walk takes one cluster through the parts; none is tried after one that failed.
+// runSteps runs the steps on one cluster and stops at the first failure.
 func walk(t *testing.T, c *cluster.Cluster, parts ...part) {
 	t.Helper()
 	for _, p := range parts {
@@ -30,12 +30,11 @@ func walk(t *testing.T, c *cluster.Cluster, parts ...part) {
 	}
 }
 
-// TestOnARealCluster walks one cluster of three through what happens to
-// clusters.
+// TestOnARealCluster runs a three-node cluster through typical incidents.
 func TestOnARealCluster(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("extra_port", "13399"))
 	walk(t, c, part{"no connection is left behind", nothingLeft})
-	// Up to here no other test had goroutines of its own to be told from.
+	// The leak check above must not see goroutines of parallel tests.
 	t.Parallel()
 	walk(t, c, []part{
 		{"one seed finds all members", oneSeedFindsAll},
@@ -73,8 +72,7 @@ func watchFirst(t *testing.T, c *cluster.Cluster, user string) *watcher {
 	return watch(t, Options{Seeds: c.Addresses()[:1], Driver: credentials(user)})
 }
 
-// TestOneSeedFindsAllOfAFreshInstallation has servers that no option tells where to
-// listen: they announce port 0.
+// TestOneSeedFindsAllOfAFreshInstallation uses servers without a configured port, which announce port 0.
 func TestOneSeedFindsAllOfAFreshInstallation(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithUsualPort())
@@ -110,9 +108,8 @@ func oneSeedFindsAll(t *testing.T, c *cluster.Cluster) {
 	})
 }
 
-// numbersAgree has a shop on all nodes and sysbench on one. It reads the
-// counters before and after each snapshot by another connection: every sampled
-// value must lie between.
+// numbersAgree loads all nodes and reads the counters on another connection before and after each snapshot: every
+// sampled value must lie in between.
 func numbersAgree(t *testing.T, c *cluster.Cluster) {
 	needsSysbench(t)
 	ctx := limit(t, time.Minute)
@@ -156,12 +153,12 @@ func numbersAgree(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// agree holds rates against the counters of the two samples that they are about.
+// agree checks rates against the counters of their two samples.
 func agree(t *testing.T, name string, older *model.Sample, newer *model.Node) {
 	t.Helper()
 	r, s := newer.Rates, newer.Sample
 	if r.Interval != s.At.Sub(older.At) {
-		return // a snapshot between the two was not taken
+		return // a snapshot in between was skipped
 	}
 	for what, pair := range map[string][2]float64{
 		"commits":    {r.Committed.V, float64(s.Status.LastCommitted.V - older.Status.LastCommitted.V)},

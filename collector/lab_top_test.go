@@ -21,7 +21,7 @@ const (
 	usualQuery = "SELECT MAX(a.seq) FROM seq_1_to_600 a JOIN seq_1_to_1000 b WHERE a.seq * b.seq %% 11 = %d"
 )
 
-// repeated is a statement that a client runs again and again, by its own clock.
+// repeated is a statement that a client runs in a loop and times itself.
 type repeated struct {
 	calls, busy atomic.Int64
 	cancel      context.CancelFunc
@@ -46,7 +46,7 @@ func repeat(ctx context.Context, t *testing.T, n *cluster.Node, query string, pa
 		for i := 0; ctx.Err() == nil; i++ {
 			begin, result := time.Now(), int64(0)
 			text := fmt.Sprintf(query, i%7)
-			// Not under the context: what began ends, and is counted.
+			// Not cancellable, so that every started query is counted.
 			if err := conn.QueryRowContext(context.WithoutCancel(ctx), text).Scan(&result); err != nil {
 				return
 			}
@@ -67,7 +67,7 @@ func (r *repeated) stop() {
 	<-r.done
 }
 
-// looksASecond is how often the threads are looked at.
+// looksASecond is the sampling rate.
 const looksASecond = 4
 
 // scene is three nodes under a known mix: sysbench on db1 and db3, the bad and
@@ -76,7 +76,7 @@ type scene struct {
 	w    *watcher
 	top  *topsql.Top
 	bad  *repeated
-	part float64 // of the time on db2 that the bad query had, by the clients' clock
+	part float64 // the bad query's share of db2's time, as measured by the clients
 	mix  map[string]*sysbench
 }
 
@@ -132,7 +132,7 @@ func sourcesAre(t *testing.T, top *topsql.Top, want topsql.Source) {
 	}
 }
 
-// worst is the digest on top, which must be the bad query.
+// worst returns the top digest, which must be the bad query.
 func worst(t *testing.T, top *topsql.Top, since bool) *topsql.Row {
 	t.Helper()
 	rows := top.Rows(since)

@@ -7,19 +7,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A server's own word of its lag (Seconds_Behind) is the age of the event that it is applying: it
-// is nothing while a thread is stopped, and 0 while nothing arrives. What proves more is put into
-// the reading here, where the source's is at hand too.
+// Seconds_Behind is the age of the event being applied: it is NULL while a thread is stopped and 0 while nothing
+// arrives. Better estimates are made here, where the source's reading is available too.
 
-// lateness is what is remembered of one link.
+// lagState is the position history of one link.
 type lateness struct {
 	source   trail[string]  // what the source had written, as GTIDs
 	received trail[reached] // what the replica had received
 }
 
-// reached is how far a link is. A log that is merely rotated has no new GTIDs.
+// linkPosition is a position in the source's log. GTIDs take priority, since a log rotation adds none.
 type reached struct {
-	gtids string // "" where the link does not follow by GTID
+	gtids string // "" if the link does not use GTIDs
 	log   model.LogAt
 }
 
@@ -30,7 +29,7 @@ func (p reached) lacks(written reached) bool {
 	return p.log.Before(written.log)
 }
 
-// trail is where a log was at which time, from the first place on that a replica lacks.
+// trail holds timestamped log positions, starting with the first that the replica lacks.
 type trail[P comparable] []mark[P]
 
 type mark[P comparable] struct {
@@ -38,15 +37,15 @@ type mark[P comparable] struct {
 	place P
 }
 
-// mostMarks bounds a trail. Of a longer one every second mark goes, but not the first.
+// maxMarks caps a trail. Beyond it every other mark is dropped, but never the first.
 const mostMarks = 240
 
-// follow takes in where the log is, and how far the replica. If the replica lacks something it
-// returns since when, at the latest.
+// update records the positions of the log and the replica. If the replica is behind, it returns when the oldest missing
+// position was first seen.
 func (t *trail[P]) follow(at time.Time, place, done P, lacks func(done, written P) bool) (since time.Time, missing bool) {
 	marks := *t
 	if n := len(marks); n > 0 && lacks(place, marks[n-1].place) {
-		marks = nil // the log began anew
+		marks = nil // the log was reset
 	}
 	if n := len(marks); lacks(done, place) && (n == 0 || marks[n-1].place != place) {
 		marks = append(marks, mark[P]{at, place})
@@ -66,11 +65,11 @@ func (t *trail[P]) follow(at time.Time, place, done P, lacks func(done, written 
 	return marks[0].at, true
 }
 
-// beatStops is how old a row of a heartbeat table may be that is still written.
+// heartbeatMaxAge is the age up to which a heartbeat row counts as live.
 const beatStops = time.Minute
 
-// findLive marks the rows that are new, or that were written since the last reading: then the clock
-// or the time zone of whoever writes them is another.
+// markLiveBeats marks rows that are recent or have changed since the last reading. The latter covers writers with a
+// different clock or time zone.
 func findLive(r, before *model.Replication) {
 	for i := range r.Beats {
 		b := &r.Beats[i]
@@ -82,7 +81,7 @@ func findLive(r, before *model.Replication) {
 	}
 }
 
-// dateLinks says of each link of a new reading how late it is, if something proves it.
+// estimateLag sets the lag of each link in a new reading, where there is evidence for it.
 func (ns nodes) dateLinks(n *node, r *model.Replication) {
 	findLive(r, n.slow.Replication)
 	employ(r, n.slow.Replication)
@@ -111,32 +110,30 @@ func (ns nodes) dateLinks(n *node, r *model.Replication) {
 	n.late = late
 }
 
-// skewBetween is by how much the replica's clock is ahead of the source's; 0 where it is not known.
+// skewBetween returns how far the replica's clock is ahead of the source's, or 0 if unknown.
 func skewBetween(here *model.Slow, from *model.Node) time.Duration {
 	if here.Clock == nil || here.Clock.Error != "" || from == nil || from.Sample == nil || from.Sample.Slow.Clock == nil || from.Sample.Slow.Clock.Error != "" {
 		return 0
 	}
 	mine, _ := here.Clock.Ahead()
 	theirs, _ := from.Sample.Slow.Clock.Ahead()
-	if skew := mine - theirs; skew.Abs() >= time.Second { // less is the time on the way
+	if skew := mine - theirs; skew.Abs() >= time.Second { // anything less is network latency
 		return skew
 	}
 	return 0
 }
 
-// evidence is what there is to tell a link's lag from.
 type evidence struct {
 	link  *model.Source
 	here  *model.Replication
-	there *model.Replication // nil where the source does not answer here
+	there *model.Replication // nil if the source is unreachable
 	skew  time.Duration
 }
 
-// hardly is a lag that a running link may seem to have, because source and replica are not asked at
-// the same time.
+// lagTolerance is the apparent lag, in seconds, caused by polling source and replica at different times.
 const hardly = 5
 
-// late is the best figure, unknown where the server's own word is.
+// lag returns the best estimate and its basis. It is unknown if Seconds_Behind is the best there is.
 func (e *evidence) late(past *lateness) (late model.Num, by model.Proof) {
 	l := e.link
 	since, missing := e.missing(past)
@@ -150,20 +147,20 @@ func (e *evidence) late(past *lateness) (late model.Num, by model.Proof) {
 	default:
 		by = model.ByServer
 	}
-	// A heartbeat that has just stopped is the same on both sides, and a link that hangs says 0.
+	// A heartbeat that has just stopped is equal on both sides, and a hung link reports 0.
 	if least := seconds(e.here.At.Sub(since)); missing && least.V > max(late.V, l.Behind.V) && (!l.Running() || least.V > hardly) {
 		return least, model.ByPosition
 	}
 	return late, by
 }
 
-// missing reports since when the replica lacks something that is known to have been written: by the
-// source, or else by what has arrived and is not applied. A link that takes a part only may skip the
-// rest for good, and with several links nobody knows whose the position is.
+// missing reports whether, and since when, the replica lacks something that the source has written or, failing that,
+// that it has received. The source's position is no use for a filtered link, which may skip events for good, or with
+// several links, which share one position.
 func (e *evidence) missing(past *lateness) (since time.Time, missing bool) {
 	l := e.link
 	if e.there != nil && e.there.Position != "" && !l.Filtered && len(e.here.Sources) == 1 {
-		have := l.DoneGTID + "," + e.here.Position // where servers follow each other, its own writes come back
+		have := l.DoneGTID + "," + e.here.Position // in circular replication its own writes come back
 		return past.source.follow(e.there.At, e.there.Position, have, gtid.Lacks)
 	}
 	got, done := reached{log: l.Received}, reached{log: l.Executed}
@@ -171,12 +168,12 @@ func (e *evidence) missing(past *lateness) (since time.Time, missing bool) {
 		got.gtids, done.gtids = l.GotGTID, l.DoneGTID
 	}
 	since, missing = past.received.follow(e.here.At, got, done, reached.lacks)
-	return since, missing && l.Applies == model.Off // one that runs tells better how late it is
+	return since, missing && l.Applies == model.Off // a running applier reports its lag more accurately
 }
 
-// byHeartbeat compares the same row on both servers: whose clock and time zone it is does not
-// matter then. Rows of servers that no longer write are equal on both sides, or absent. Where the
-// source does not answer, a link that does not run is as old as its newest row.
+// byHeartbeat compares the same row on both servers, so clocks and time zones do not matter. Rows of servers that no
+// longer write are equal on both sides, or absent. If the source is unreachable, a stopped link lags by the age of its
+// newest row.
 func (e *evidence) byHeartbeat() model.Num {
 	l := e.link
 	if e.there == nil {
@@ -193,14 +190,14 @@ func (e *evidence) byHeartbeat() model.Num {
 	if !ok {
 		return model.Num{}
 	}
-	read := max(0, e.here.At.Sub(e.there.At)) // the source wrote on since it was asked
+	read := max(0, e.here.At.Sub(e.there.At)) // the source has kept writing since it was polled
 	if behind := beat.Written.Sub(own.Written); behind > 0 {
 		return seconds(behind + read)
 	}
 	return model.N(min(l.Behind.Or(0), seconds(read).V))
 }
 
-// newest is the last row, or the last of one server.
+// newestBeat returns the latest row, restricted to one server if that is known.
 func newest(beats []model.Beat, server model.Num) (last model.Beat, ok bool) {
 	for _, b := range beats {
 		if server.Or(b.Server) == b.Server && (!ok || b.Written.After(last.Written)) {

@@ -8,15 +8,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// at is so many seconds after noon.
+// at returns noon plus seconds.
 func at(seconds int) time.Time { return modeltest.Noon.Add(time.Duration(seconds) * time.Second) }
 
-// said is a reading of a server that has written up to a GTID.
+// replicationAt returns a reading of a server at a GTID position.
 func said(seconds int, position string, beats ...model.Beat) *model.Replication {
 	return &model.Replication{Reading: model.Reading{At: at(seconds)}, Position: position, Beats: beats}
 }
 
-// beat is a row of a heartbeat table, by a clock that is five hours slow.
+// beat returns a heartbeat row written by a clock that is five hours slow.
 func beat(server int64, seconds int, live bool) model.Beat {
 	return model.Beat{Server: server, Written: at(seconds).Add(-5 * time.Hour), Age: 5 * time.Hour, Live: live}
 }
@@ -40,7 +40,7 @@ func TestALagIsToldByTheBestProof(t *testing.T) {
 		link  model.Source
 		own   string               // the replica's own log
 		beats []model.Beat         // on the replica
-		there []*model.Replication // what the source said, the last one a second before the replica
+		there []*model.Replication // the source's readings, each a second before the replica's
 		skew  time.Duration
 		late  model.Num
 		by    model.Proof

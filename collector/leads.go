@@ -13,28 +13,25 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Members are not only those that a group lists: after a cut of the network each side
-// lists itself, and a node that crashed is in no list at all. The servers' cluster
-// addresses and their tables of members name the others. Such a lead may be old, or
-// lead to another cluster, so that nothing waits for it.
+// A group does not list every member: after a partition each side lists only itself, and a crashed node is in no list.
+// Cluster addresses and membership tables name the rest. Such a lead may be outdated or point to another cluster, so
+// nothing waits for it.
 
 const (
-	// readingTime is how long a server that answers may take to tell its variables
-	// before the others' leads are followed without them.
+	// variablesWait is how long discovery waits for a reachable server's variables.
 	readingTime = 3 * time.Second
-	// lookupTime bounds the wait for the resolver, and lookupAgain is how long a name is taken
-	// for unknown.
+	// lookupTimeout bounds a DNS lookup; lookupRetry is how long a failure is cached.
 	lookupTime  = 3 * time.Second
 	lookupAgain = time.Minute
-	// followAgain is how long what a node says of the group holds while it says the same.
+	// leadsInterval is how often leads are rechecked while the variables stay the same.
 	followAgain = 10 * time.Second
-	// mostLookups bounds how many names the resolver is asked for.
+	// maxLookups caps the number of host names resolved.
 	mostLookups = 500
-	// mostLeads bounds how many nodes are followed because somebody names them.
+	// maxLeads is the number of nodes at which discovery stops.
 	mostLeads = 100
 )
 
-// followLeads asks the members that the servers name and that nobody here is.
+// followLeads adds the peers and replicas that servers name and that are not known yet.
 func (a *assembler) followLeads(now time.Time) {
 	a.looking = false
 	defer a.admit(now)
@@ -46,7 +43,7 @@ func (a *assembler) followLeads(now time.Time) {
 			places[at] = n
 		}
 		if views[i].Up() && n.slow.Variables == nil && now.Sub(n.since) < readingTime {
-			a.looking = true // its own place in the group is not known yet
+			a.looking = true // its own group address is not known yet
 		}
 	}
 	if a.looking {
@@ -66,7 +63,7 @@ func (a *assembler) followLeads(now time.Time) {
 	}
 }
 
-// hasNews reports whether what a node says of the group has to be followed: when it changes, and now and then.
+// leadsDue reports whether a node's group variables have changed, or leadsInterval has passed.
 func (a *assembler) hasNews(n *node, now time.Time) bool {
 	var told [3]string
 	if v := n.slow.Variables; v != nil {
@@ -77,10 +74,9 @@ func (a *assembler) hasNews(n *node, now time.Time) bool {
 	return !same
 }
 
-// knows reports whether a member that a cluster address names is a node that is known,
-// and notes that it was named.
+// markNamed marks the node that matches a peer from a cluster address, and reports whether there is one.
 func (ns nodes) knows(views []*model.Node, places map[model.Peer]*node, p model.Peer) bool {
-	if n := places[p]; n != nil { // as it is in nearly all clusters
+	if n := places[p]; n != nil { // the common case
 		n.named = true
 		return true
 	}
@@ -93,7 +89,7 @@ func (ns nodes) knows(views []*model.Node, places map[model.Peer]*node, p model.
 	return false
 }
 
-// followPeer follows a member that a cluster address names and that is not known yet.
+// followPeer resolves an unknown peer from a cluster address and adds it as an alias or a lead.
 func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer) {
 	group := p.String()
 	if slices.Contains(a.garbds, group) || slices.Contains(a.strangers, group) {
@@ -129,9 +125,8 @@ func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer
 	n.ask(time.Now(), a.rows())
 }
 
-// isStranger reports whether a server that only option files name, and that answers now
-// for the first time, belongs to another cluster, or to none: hosts find other uses.
-// One that was seen as a member stays one, whatever became of it.
+// isForeign reports whether a lead's first sample shows that it belongs to another cluster, or to none: hosts get
+// reused. A node once seen as a member is never foreign.
 func (a *assembler) isStranger(n *node, s *model.Sample) bool {
 	if n.origin || n.fedBy != "" {
 		return a.nodes.inOtherCluster(n, s)
@@ -158,21 +153,21 @@ func (a *assembler) letStrangerGo(n *node, s *model.Sample) {
 	a.ignore(n, why+of)
 }
 
-// ignore lets go of a server that is not what others said, for good.
+// ignore drops a node permanently and logs the reason as an event.
 func (a *assembler) ignore(n *node, why string) {
 	a.doctor.Note(time.Now(), n.address+why+": ignored")
 	a.strangers = append(a.strangers, cmp.Or(n.group, n.address))
 	a.drop(n)
 }
 
-// shares reports whether a node is at one of the addresses of a peer; known is false
-// while its own names are being looked up.
+// matchesPeer reports whether a node has one of a peer's addresses; known is false while its own names are being
+// resolved.
 func (a *assembler) shares(n *node, view *model.Node, addresses []string, p model.Peer) (same, known bool) {
 	if slices.ContainsFunc(addresses, func(at string) bool { return view.IsPeer(model.Peer{Host: at, Port: p.Port}) }) {
 		return true, true
 	}
 	if view.Up() {
-		return false, true // it told its addresses
+		return false, true // it has reported its addresses
 	}
 	for _, address := range append([]string{n.address}, n.aliases...) {
 		host, _, err := net.SplitHostPort(address)
@@ -190,8 +185,8 @@ func (a *assembler) shares(n *node, view *model.Node, addresses []string, p mode
 	return false, true
 }
 
-// clientAddress is where a member most likely serves clients: group and clients have
-// ports of their own, which are related on all nodes as they are on those that answer.
+// clientAddress guesses a peer's client address, assuming that its group and client ports are related as on the
+// reachable nodes.
 func clientAddress(views []*model.Node, p model.Peer) string {
 	port, same := int64(0), false
 	for _, n := range views {
@@ -212,7 +207,7 @@ func clientAddress(views []*model.Node, p model.Peer) string {
 	return net.JoinHostPort(p.Host, strconv.FormatInt(port, 10))
 }
 
-// isHere reports whether an address is dialled on this machine.
+// isLocal reports whether an address is a socket or a loopback address.
 func isHere(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err != nil || isLoopback(host)
@@ -223,27 +218,26 @@ func isLoopback(host string) bool {
 	return err == nil && (ip.IsLoopback() || ip.IsUnspecified()) || strings.EqualFold(host, "localhost")
 }
 
-// isElsewhere reports whether a host that a server names means something else here: the machine
-// itself, or one of its files.
+// isServerLocal reports whether a host named by the server at by is meaningful only there: a socket path, or a remote
+// machine's loopback address.
 func isElsewhere(host, by string) bool {
 	return strings.HasPrefix(host, "/") || isLoopback(host) && !isHere(by)
 }
 
-// alias notes one more name of the node.
 func (n *node) alias(address string) {
 	if address != n.address && !slices.Contains(n.aliases, address) {
 		n.aliases = append(n.aliases, address)
 	}
 }
 
-// lookup is what the resolver said, and when; without a time, it is being asked.
+// lookup is a cached DNS result; at is zero while the first query is in flight.
 type lookup struct {
 	addresses []string
 	at        time.Time
 }
 
-// resolve is a host's addresses; known is false while they are being looked up. An
-// unknown host has none.
+// resolve returns a host's addresses without blocking; known is false during the first lookup. An unknown host has
+// none.
 func (a *assembler) resolve(host string) (addresses []string, known bool) {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return []string{host}, true
@@ -262,7 +256,6 @@ func (a *assembler) resolve(host string) (addresses []string, known bool) {
 	return nil, asked
 }
 
-// lookUp asks the resolver.
 func (a *assembler) lookUp(host string) {
 	a.aside(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, lookupTime)
@@ -279,8 +272,7 @@ func (a *assembler) lookUp(host string) {
 	})
 }
 
-// discoverFormer follows the members of a node's table that nobody lists any more:
-// outside of a Primary Component it has those of the last one.
+// discoverFormer adds the nodes in a membership table, which on a non-Primary node lists the last Primary Component.
 func (a *assembler) discoverFormer(n *node) {
 	m := n.slow.Members
 	if m == nil || m.Error != "" || n.link != model.LinkUp {

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// answering is a node as the assembler knows it once its server told its variables.
+// answering returns a reachable node whose variables have been read.
 func answering(address string, port int64, variables map[string]string) *node {
 	s := &model.Sample{At: time.Now()}
 	s.Server.Port, s.Server.ClusterName = model.N(port), "shop"

@@ -8,43 +8,40 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// logReader reads the error logs of all nodes when the console starts, and again some
-// seconds after a node's place in the group has changed: only then there is something
-// new in them about its data.
+// logReader reads each node's error log at startup and a few seconds after its membership changes, the only time that
+// the log says anything new about its data.
 type logReader struct {
-	read    func(context.Context, *model.Node) (*apart.Log, error) // nil: nobody can
+	read    func(context.Context, *model.Node) (*apart.Log, error) // nil without host access
 	spawn   spawner
 	results chan logResult
 	nodes   map[string]*logState // by node
 	latest  *model.Snapshot
-	since   time.Time // when logs were first waited for; zero: none are
+	since   time.Time // start of the current wait for logs, or zero
 }
 
-// logState is how far the log of one node is known.
 type logState struct {
-	place  string    // of the node in the group, when the log was last asked for
-	due    time.Time // when to ask for it; zero: not
+	place  string    // the node's last membershipKey
+	due    time.Time // next read; zero if none is scheduled
 	busy   bool
-	traced bool // when it was last read, it showed the node's views
-	mute   bool // its host did not tell it: nobody waits for that
+	traced bool // the last read showed the node's views
+	mute   bool // the last read failed, so nothing waits for the next
 }
 
 type logResult struct {
 	id  string
-	log *apart.Log // nil: it cannot be read
+	log *apart.Log // nil if unreadable
 }
 
-// Logs are read logSettle after a change, when the lines about it are written, and for
-// as long as logLimit.
+// A log is read logSettle after a change, to let the server finish logging it.
 const (
 	logSettle = 3 * time.Second
 	logLimit  = 5 * time.Second
-	logAgain  = 15 * time.Second // after a host did not tell
-	// logPatience is how long a verdict waits for logs: nodes may come and go all the time.
+	logAgain  = 15 * time.Second // after a failed read
+	// maxLogWait bounds how long a verdict waits for logs, since nodes may keep flapping.
 	logPatience = 12 * time.Second
 )
 
-// place is what changes when a node's log has news of its data.
+// membershipKey changes whenever a node's log is worth rereading.
 func place(n *model.Node) string {
 	s := n.Status()
 	if !n.Up() {
@@ -53,8 +50,8 @@ func place(n *model.Node) string {
 	return s.GcommUUID + " " + s.ClusterStatus + " " + s.IncomingAddrs
 }
 
-// follow asks for the logs that are due. Their content may change the verdict and the
-// advice, so decisions on a snapshot wait for them, but not forever.
+// update starts the reads that are due. Logs may change the verdict and the advice, so the snapshot is marked
+// incomplete for up to maxLogWait.
 func (r *logReader) follow(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if l := r.nodes[n.ID]; l == nil || !l.traced {
@@ -77,7 +74,7 @@ func (r *logReader) follow(s *model.Snapshot) {
 	s.Looking = s.Looking || waiting && s.At.Sub(r.since) < logPatience
 }
 
-// due reads a node's log if that is due; it reports whether there is news to wait for.
+// readIfDue reports whether a read is pending that is worth waiting for.
 func (r *logReader) due(now time.Time, n *model.Node) (waiting bool) {
 	l := r.nodes[n.ID]
 	switch {
@@ -125,7 +122,7 @@ func (a *assembler) takeLog(r logResult) {
 	}
 	for _, n := range a.nodes {
 		if n.id == r.id && n.name == "" {
-			n.name = r.log.Name // of a server that was down when the console was started
+			n.name = r.log.Name // for a server that has been down since the console started
 		}
 	}
 	a.c.options.Apart.Learn(a.logs.latest, r.id, r.log)

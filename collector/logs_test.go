@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// What has to be typed about a node must not change with whether it answered before.
+// The name to type in a confirmation must not depend on whether the node has ever answered.
 func TestAServerThatIsDownHasTheNameThatItsLogTells(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const text = `2026-11-23  9:00:01 2 [Note] WSREP: ====

@@ -11,18 +11,15 @@ import (
 )
 
 const (
-	// memoryPause is how often the file is looked at for what others changed, and what
-	// was seen is held against it.
+	// rosterInterval is how often the roster is reloaded, and saved if outdated.
 	memoryPause = time.Minute
-	// memoryEnd bounds the wait for the file when the console ends: it may lie on a
-	// disk that hangs.
+	// rosterFlushTimeout bounds the last write at exit, in case the disk hangs.
 	memoryEnd = 300 * time.Millisecond
-	// rememberedFor is how long a member that left is looked for.
+	// rememberedFor is how long a departed member is still polled.
 	rememberedFor = 30 * 24 * time.Hour
 )
 
-// memory is this machine's list of members. Its goroutine alone touches the file, so
-// that nothing else waits for a disk.
+// rosterWorker does all roster I/O on its own goroutine, so that nothing else waits for the disk.
 type memory struct {
 	file  roster.File
 	learn chan roster.Cluster
@@ -30,7 +27,6 @@ type memory struct {
 	done  chan struct{}
 }
 
-// remembered is what the file holds, or why it cannot be used.
 type remembered struct {
 	clusters roster.Clusters
 	err      error
@@ -40,7 +36,7 @@ func newMemory(file roster.File) *memory {
 	return &memory{file, make(chan roster.Cluster, 1), make(chan remembered, 1), make(chan struct{})}
 }
 
-// run reads the file, and writes down what is news, until the context ends.
+// run loads the file and saves updates until the context ends.
 func (m *memory) run(ctx context.Context) {
 	defer close(m.done)
 	if m.file.Path == "" {
@@ -85,7 +81,6 @@ func (m *memory) write(seen *roster.Cluster) {
 	}
 }
 
-// takeMemory learns what was seen from here earlier.
 func (a *assembler) takeMemory(r remembered) {
 	a.recalled = true
 	if r.err != nil {
@@ -96,12 +91,12 @@ func (a *assembler) takeMemory(r remembered) {
 	} else {
 		a.clusters = r.clusters.Sound()
 		a.recall(time.Now())
-		a.admit(time.Now()) // one may have been accepted
+		a.admit(time.Now()) // a node may have been accepted
 	}
 	a.markSettled()
 }
 
-// end waits for the last write, but not for long.
+// wait waits briefly for the last write.
 func (m *memory) end() {
 	select {
 	case <-m.done:
@@ -109,7 +104,7 @@ func (m *memory) end() {
 	}
 }
 
-// remember hands what is known of the cluster's members to the memory.
+// saveRoster queues the current members for saving.
 func (a *assembler) remember(now time.Time) {
 	if a.memory.file.Path == "" || a.looking || !a.changed && now.Sub(a.noted) < memoryPause {
 		return
@@ -141,8 +136,8 @@ func (a *assembler) remember(now time.Time) {
 	a.changed, a.noted = false, now
 }
 
-// belongs reports whether the node is worth remembering as one of a cluster: a member, or a replica
-// that was found. Members of another one may be watched beside it.
+// belongs reports whether to save the node with a cluster, as a member or a discovered replica. Members of other
+// clusters may be monitored alongside.
 func (n *node) belongs(cluster string) bool {
 	if n.sample != nil && n.sample.Status.Galera() && n.sample.Server.ClusterName != cluster {
 		return false
@@ -150,7 +145,7 @@ func (n *node) belongs(cluster string) bool {
 	return !n.member.IsZero() || n.named || n.fedBy != ""
 }
 
-// addSources adds to the replicas that were found those who named them, by whom they are found again.
+// addSources adds the sources of discovered replicas, which identify the roster entry next time.
 func (a *assembler) addSources(seen *roster.Cluster) {
 	for _, n := range a.nodes {
 		if len(seen.Nodes) > 0 && n.fedBy == "" && n.sample != nil {
@@ -158,12 +153,12 @@ func (a *assembler) addSources(seen *roster.Cluster) {
 		}
 	}
 	for i := range seen.Nodes {
-		seen.Nodes[i].Name = "" // that of the host, which several may share
+		seen.Nodes[i].Name = "" // a host name, which servers may share
 	}
 }
 
-// entry is the node as the memory keeps it: by what the group calls it, since what
-// leads there from here may lead elsewhere tomorrow.
+// rosterEntry identifies the node by the address that the group lists, since the dialled one may lead elsewhere
+// tomorrow.
 func (n *node) entry(now time.Time) roster.Node {
 	view := n.view(now)
 	e := roster.Node{Address: n.address, Member: n.member, Name: n.name, Group: n.group, Replica: n.fed}
@@ -185,8 +180,7 @@ func (n *node) entry(now time.Time) roster.Node {
 	return e
 }
 
-// identity is what the cluster is called, its history, and the addresses of those who
-// say so; "" while nobody has answered.
+// identity returns the cluster's name, state UUID and member addresses. They are empty until a node has answered.
 func (ns nodes) identity() (name, history string, addresses []string) {
 	for _, n := range ns {
 		if n.sample == nil || n.lead || !n.sample.Status.Galera() {
@@ -200,8 +194,8 @@ func (ns nodes) identity() (name, history string, addresses []string) {
 	return name, history, addresses
 }
 
-// plain stands in for the identity of a cluster where no server that answers runs with Galera: which
-// replicas may be asked has to be remembered, and who they are when their source is down.
+// plainIdentity is identity for servers without Galera. They need a roster entry too, to remember accepted replicas and
+// to find them when their source is down.
 func (ns nodes) plain() (name, history string, addresses []string) {
 	for _, n := range ns {
 		switch {
@@ -215,8 +209,7 @@ func (ns nodes) plain() (name, history string, addresses []string) {
 	return name, history, addresses
 }
 
-// recall follows the members that were seen from this machine earlier, and lets go of
-// those that a person said are gone.
+// applyRoster adds members seen earlier and drops those that the user declared gone.
 func (a *assembler) recall(now time.Time) {
 	name, history, addresses := a.nodes.identity()
 	if name != "" {
@@ -229,8 +222,7 @@ func (a *assembler) recall(now time.Time) {
 		}
 		return
 	}
-	// Nobody answers at the addresses that were given. If they are known to be one
-	// cluster's, its other members are asked.
+	// No seed answers. If the seeds match exactly one known cluster, try its other members.
 	if a.nodes.anyOpen() {
 		return
 	}
@@ -242,7 +234,6 @@ func (a *assembler) recall(now time.Time) {
 	}
 }
 
-// anyOpen reports whether a node may yet answer for the first time.
 func (ns nodes) anyOpen() bool {
 	return slices.ContainsFunc(ns, func(n *node) bool { return n.link == model.LinkConnecting })
 }
@@ -281,7 +272,7 @@ func (a *assembler) recallNodes(cluster *roster.Cluster, lead bool, now time.Tim
 	a.letGo()
 }
 
-// recallReplica follows a replica that a source had when it last answered.
+// restoreReplica adds a replica that its source listed when it last answered.
 func (a *assembler) recallReplica(r *roster.Node, now time.Time) {
 	if r.Replica.IsZero() || now.Sub(r.Replica) > rememberedFor {
 		return
@@ -292,7 +283,7 @@ func (a *assembler) recallReplica(r *roster.Node, now time.Time) {
 	}
 }
 
-// recall takes in what is remembered of a node that has yet to speak for itself.
+// restore fills in from the roster what the node has not reported itself.
 func (n *node) recall(r *roster.Node) {
 	if r.Member.After(n.member) {
 		n.member = r.Member
@@ -302,8 +293,7 @@ func (n *node) recall(r *roster.Node) {
 	}
 }
 
-// letGo drops the nodes that a person said are gone, unless they are there after all or
-// are asked for by name.
+// dropGone drops nodes that were declared gone or have moved, unless they are up, seeds or expected.
 func (a *assembler) letGo() {
 	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool {
 		drop := n.link != model.LinkUp && !n.seed && !n.expected &&
@@ -315,16 +305,15 @@ func (a *assembler) letGo() {
 	})
 }
 
-// moved reports whether the node of a name answers, at whatever address: a member that
-// came back elsewhere is not missed where it was.
+// moved reports whether a node with this unique name is up at any address, so that it is not reported missing at its
+// old one.
 func (ns nodes) moved(name string, namesakes bool) bool {
 	return name != "" && !namesakes && slices.ContainsFunc(ns, func(n *node) bool {
 		return n.link == model.LinkUp && n.sample.Server.NodeName == name
 	})
 }
 
-// isGone reports whether a person said that the node at an address, or at a place in
-// the group, is gone for good.
+// isGone reports whether the user declared the node with this client or group address gone.
 func (a *assembler) isGone(address, group string) bool {
 	return slices.ContainsFunc(a.gone, func(r *roster.Node) bool { return r.Has(address) || group != "" && r.Group == group })
 }

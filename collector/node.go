@@ -9,35 +9,35 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// node is what the assembler knows of one server.
+// node is the assembler's state for one server.
 type node struct {
 	id        string
 	address   string // dialled
-	name      string // as others call it, while it never answered
-	namesakes bool   // others had the name as well
-	group     string // host:port where it talks to the group, as others have it
+	name      string // from other sources; used until it answers
+	namesakes bool   // other members had the same name
+	group     string // group host:port, as other nodes list it
 	seed      bool
 	expected  bool
-	stranger  bool      // nobody has named it who may: it is not asked
-	lead      bool      // known only because somebody names it: it may be long gone, or never was
-	origin    bool      // known because another replicates from it
-	fedBy     string    // the node that lists it as a replica, where nothing else tells of it
-	fed       time.Time // when one last did
-	listedID  model.Num // as which it does
-	guessed   bool      // its address is that of a connection
-	proven    bool      // it really replicates from there
-	told      [3]string // what its variables said of the group last
-	named     bool      // by the cluster address of a node that answers
-	greeted   time.Time // when its place in the group was last looked at
+	stranger  bool      // not polled; see trust.go
+	lead      bool      // known only by reference: it may be long gone, or never have existed
+	origin    bool      // discovered as a replication source
+	fedBy     string    // ID of the source, if discovered as its replica
+	fed       time.Time // when a source last listed it
+	listedID  model.Num // the server_id it was listed with
+	guessed   bool      // its address was inferred from a connection
+	proven    bool      // confirmed to replicate from a known node
+	told      [3]string // last values seen by leadsDue
+	named     bool      // in a reachable node's wsrep_cluster_address
+	greeted   time.Time // last probe of its group port
 	member    time.Time // when it was last known to belong to the group
-	poller    *poller   // nil for none
+	poller    *poller   // nil while untrusted
 	slowly    *slowPoller
 	stop      context.CancelFunc
 
 	link      model.Link
 	since     time.Time // of link
 	failure   *model.Failure
-	asked     time.Time // when the poll on its way was sent; zero: none
+	asked     time.Time // zero if no poll is in flight
 	sample    *model.Sample
 	rates     model.Rates
 	slow      model.Slow
@@ -47,7 +47,6 @@ type node struct {
 	late      map[string]*lateness // by link
 }
 
-// follow says whether the node is known only because somebody names it.
 func (n *node) follow(lead bool) {
 	if n.lead = lead; n.poller != nil {
 		n.poller.follow(lead)
@@ -66,8 +65,8 @@ func (n *node) ask(now time.Time, rows int) {
 	}
 }
 
-// failed notes that a poll or an attempt to connect failed. A node that answered
-// before and now says nothing is stale, not down: unreachable is not dead.
+// recordFailure records a failed poll or connection attempt. A timeout makes a node that answered before stale, not
+// down: unreachable is not dead.
 func (n *node) failed(f *model.Failure) {
 	if n.failure != nil && n.failure.Kind == f.Kind {
 		f.Since = n.failure.Since
@@ -80,8 +79,7 @@ func (n *node) failed(f *model.Failure) {
 	n.setLink(link, f.Since)
 }
 
-// answered takes a sample in. It reports whether the node's place in the group is
-// another than before.
+// recordSample stores a sample and reports whether the node's membership has changed.
 func (n *node) answered(s *model.Sample) (moved bool) {
 	if n.sample != nil && model.Restarted(n.sample, s) {
 		n.restart = s.At
@@ -112,8 +110,7 @@ func (n *node) setLink(l model.Link, at time.Time) {
 	}
 }
 
-// untilStale is how long from now the node becomes stale if it goes on saying
-// nothing; 0 when that cannot happen or has happened.
+// untilStale returns the time until a pending poll makes the node stale, or 0 if there is none or the node is not up.
 func (n *node) untilStale(now time.Time) time.Duration {
 	if n.link != model.LinkUp || n.sample == nil {
 		return 0
@@ -128,13 +125,12 @@ func (n *node) untilStale(now time.Time) time.Duration {
 	return max(at.Sub(now), time.Millisecond)
 }
 
-// isStale reports whether the node has said nothing for too long.
 func (n *node) isStale(now time.Time) bool {
 	return n.link == model.LinkUp && n.sample != nil && !n.asked.IsZero() &&
 		now.Sub(n.sample.At) >= staleAge && now.Sub(n.asked) >= staleWait
 }
 
-// view is the node as snapshots show it.
+// view returns the node's snapshot form, first marking it stale if due.
 func (n *node) view(now time.Time) *model.Node {
 	if n.isStale(now) {
 		n.setLink(model.LinkStale, n.sample.At)

@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// mostSources is how many sources of one server are followed.
+// maxSources caps the sources discovered per server.
 const mostSources = 20
 
-// followOrigins asks the servers that a node replicates from. Somebody who may configure
-// that server named them, as with its wsrep_cluster_address.
+// followSources adds the servers that a node replicates from. Like its wsrep_cluster_address, they are trusted because
+// its administrator configured them.
 func (a *assembler) followOrigins(n *node) {
 	sources := n.sources()
 	for i := range sources {
@@ -31,7 +31,7 @@ func (a *assembler) followOrigins(n *node) {
 	}
 }
 
-// sources are those that a node replicates from and that may be asked.
+// sources returns the replication sources of a trusted, reachable node.
 func (n *node) sources() []model.Source {
 	if n.stranger || n.link != model.LinkUp || n.slow.Replication == nil {
 		return nil
@@ -40,8 +40,7 @@ func (n *node) sources() []model.Source {
 	return all[:min(len(all), mostSources)]
 }
 
-// leads reports whether a node is the source at the other end of a link, or may turn
-// out to be.
+// hasSource reports whether a link's source is a known node, or may be once DNS has answered.
 func (a *assembler) leads(l *model.Source, address string) bool {
 	addresses, known := a.resolve(l.Host)
 	return !known || slices.ContainsFunc(a.nodes, func(n *node) bool {
@@ -55,8 +54,7 @@ func (a *assembler) leads(l *model.Source, address string) bool {
 	})
 }
 
-// inOtherCluster reports whether a source belongs to another cluster, which is watched by a
-// console of its own.
+// inOtherCluster reports whether a newly found server belongs to another cluster, which needs its own console.
 func (ns nodes) inOtherCluster(n *node, s *model.Sample) bool {
 	_, history, _ := ns.identity()
 	return n.sample == nil && history != "" && !(&model.Node{Sample: s}).WithoutGalera() && s.Status.ClusterStateUUID != history

@@ -13,8 +13,7 @@ import (
 // pollLimit bounds one poll of a connected server, both round trips together.
 const pollLimit = 5 * time.Second
 
-// poller samples one server, at most one poll at a time. The assembler owns the
-// rest of what is known of the node.
+// poller samples one server, one poll at a time. The assembler owns all other state of the node.
 type poller struct {
 	address string
 	config  func(address string) (*mysql.Config, error)
@@ -23,13 +22,11 @@ type poller struct {
 	// rather than queueing them.
 	wake    chan request
 	results chan<- result
-	// lead says that the node may be gone for good, so that it is asked less and less
-	// often; hurry ends such a wait.
+	// lead makes retries ever less frequent, as the node may be gone for good; retryNow cuts such a wait short.
 	lead  atomic.Bool
 	hurry chan struct{}
 }
 
-// follow says whether the node may be gone for good.
 func (p *poller) follow(lead bool) {
 	if was := p.lead.Swap(lead); was && !lead {
 		select {
@@ -39,14 +36,13 @@ func (p *poller) follow(lead bool) {
 	}
 }
 
-// request asks for a sample with at most so many rows of the process list, and
-// names threads that have to be there besides.
+// request asks for a sample with a limited number of process list rows, plus the pinned threads.
 type request struct {
 	rows  int
 	first []uint64
 }
 
-// result is what one poll or attempt brought.
+// result is the outcome of one poll.
 type result struct {
 	poller  *poller
 	sample  *model.Sample
@@ -144,8 +140,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.Port, pat
 	return sample, nil
 }
 
-// list is the cheaper of the two process lists that serves, and how many of its
-// rows are kept.
+// processList returns the cheapest adequate process list statement and its row limit.
 func (p *poller) list(s *model.Sample, want request) (*ask.Statement, int) {
 	_, can := ask.Glance.Form(&s.Server)
 	connected := s.Status.ThreadsConnected

@@ -15,7 +15,6 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// overheard is a connection that notes what is asked.
 type overheard struct {
 	driver.Conn
 	asked []string
@@ -26,8 +25,7 @@ func (o *overheard) QueryContext(ctx context.Context, sql string, args []driver.
 	return o.Conn.(driver.QueryerContext).QueryContext(ctx, sql, args)
 }
 
-// misled is a session with a simulated MariaDB 10.11 whose release is taken for
-// 11.3, which promises SENT_ROWS.
+// wrongReleaseSession connects to a simulated MariaDB 10.11 but treats it as 11.3, which has SENT_ROWS.
 func misled(t *testing.T) (*ask.Session, *overheard) {
 	t.Helper()
 	driver, address := simulated(t, model.FlavourMariaDB)
@@ -71,8 +69,7 @@ func TestAFormThatIsRefusedForAnotherReasonIsNotReplaced(t *testing.T) {
 	})
 }
 
-// A plugin's table may come later, so that nothing is remembered of a statement
-// that no form answered.
+// A plugin may be installed later, so nothing is cached when all forms fail.
 func TestAStatementThatNoFormAnswersIsTriedAnew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, o := misled(t)
@@ -91,7 +88,7 @@ func TestAStatementThatNoFormAnswersIsTriedAnew(t *testing.T) {
 	})
 }
 
-// boasting is a connection to a server that says a newer release than it is.
+// fakeVersionConn makes the server report a newer release.
 type boasting struct{ net.Conn }
 
 func (c boasting) Read(b []byte) (int, error) {

@@ -11,24 +11,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A source lists its replicas as they registered. Whoever may replicate may register under any
-// address, so that these are strangers until somebody accepts them.
+// A source lists its replicas as they registered. Any replication account can register any address, so replicas are
+// untrusted until accepted.
 
 const (
-	// mostReplicas is how many replicas are queried that only their sources name.
+	// maxReplicas caps how many discovered replicas are polled.
 	mostReplicas = 50
-	// unmetLife and metLife are how long a replica that does not answer is shown after its source
-	// has listed it last: one that never did, until replicas have connected anew after a restart
-	// of the source; one that did, until somebody has had time to miss it.
+	// An unreachable replica stays visible after its source last listed it: long enough to reconnect after a source
+	// restart if it never answered, and long enough for someone to notice if it did.
 	unmetLife = 2 * time.Minute
 	metLife   = 15 * time.Minute
 )
 
-// followReplicas meets the replicas that servers list, those that were accepted first.
+// followReplicas adds the replicas that servers list, accepted ones first.
 func (a *assembler) followReplicas() {
 	for _, by := range slices.Clone(a.nodes) {
 		if by.stranger || by.link != model.LinkUp || by.slow.Registry == nil || time.Since(by.slow.Registry.At) > unmetLife {
-			continue // a server without replicas is not asked for them any more
+			continue // the list is not refreshed once a server has no replicas
 		}
 		listed := a.nodes.registered(by)
 		slices.SortStableFunc(listed, func(x, y model.Registered) int { return cmp.Compare(x.ServerID.V, y.ServerID.V) })
@@ -42,7 +41,6 @@ func (a *assembler) followReplicas() {
 	}
 }
 
-// followReplica meets one replica, unless it is known.
 func (a *assembler) followReplica(by *node, r *model.Registered) {
 	address := r.Address()
 	if n := a.nodes.replica(r); n != nil {
@@ -60,8 +58,7 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 	}
 }
 
-// meetReplica adds a replica of a node, and queries it if it was accepted before; nil when there is
-// no room for more.
+// addReplica adds a replica and polls it if it was accepted before. It returns nil at the limit.
 func (a *assembler) meetReplica(address, fedBy string) *node {
 	if !a.clusters.Accepted(address) {
 		return a.arrive(address, fedBy)
@@ -76,10 +73,10 @@ func (a *assembler) meetReplica(address, fedBy string) *node {
 	return n
 }
 
-// hostName is what can be the name or the address of a host.
+// hostName matches a plausible host name or IP address.
 var hostName = regexp.MustCompile(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
 
-// replica is the node that registered; nil when it is not known.
+// replica returns the node that matches a registration, or nil.
 func (ns nodes) replica(r *model.Registered) *node {
 	i := slices.IndexFunc(ns, func(n *node) bool {
 		return r.Host != "" && n.known(r.Address()) ||
@@ -91,8 +88,8 @@ func (ns nodes) replica(r *model.Registered) *node {
 	return ns[i]
 }
 
-// registered are the replicas of a node with their addresses. One that did not register its own,
-// or that this account may not see, is taken to be where its connection comes from.
+// registered returns a node's replicas. If one registered no host, or the account may not list them, the host of its
+// connection is used.
 func (ns nodes) registered(by *node) []model.Registered {
 	var named, nameless []model.Registered
 	for _, r := range by.slow.Registry.Rows {
@@ -116,7 +113,7 @@ func (ns nodes) registered(by *node) []model.Registered {
 	own, _, _ := net.SplitHostPort(by.address)
 	for _, host := range by.sample.DumpsTo() {
 		if guess.Host = host; isLoopback(host) {
-			guess.Host = own // it runs beside its source
+			guess.Host = own // it runs on the source's host
 		}
 		if !slices.ContainsFunc(named, func(r model.Registered) bool { return r.Host == guess.Host }) {
 			named = append(named, guess)
@@ -125,8 +122,8 @@ func (ns nodes) registered(by *node) []model.Registered {
 	return named
 }
 
-// accounted reports whether every connection to a source is of a replica that is known by itself. An
-// idle source keeps that of a stopped one.
+// allReplicasKnown reports whether known replicas account for all of a source's dump connections. An idle source keeps
+// a stopped replica's connection open.
 func (ns nodes) accounted(by *node) bool {
 	known := 0
 	for _, n := range ns {
@@ -137,7 +134,6 @@ func (ns nodes) accounted(by *node) bool {
 	return known > 0 && known >= by.sample.Dumps()
 }
 
-// serverID is what the server told last.
 func (n *node) serverID() model.Num {
 	if n.slow.Variables == nil {
 		return model.Num{}
@@ -145,8 +141,8 @@ func (n *node) serverID() model.Num {
 	return model.ParseNum(n.slow.Variables.Values["server_id"])
 }
 
-// isGiven reports whether a replica is at the address of a node that is known otherwise, and that
-// has not told who it is. The names that replicas choose are not looked up.
+// resolvesToNode reports whether a replica's IP address belongs to a node known by other means, which may not have
+// identified itself yet. Host names chosen by replicas are never resolved.
 func (a *assembler) isGiven(r *model.Registered) bool {
 	if _, err := netip.ParseAddr(r.Host); err != nil {
 		return false
@@ -162,8 +158,7 @@ func (a *assembler) isGiven(r *model.Registered) bool {
 	})
 }
 
-// partImpostors lets go of servers that answer where a replica was said to be and are none: the
-// address was a guess, or a lie, or its host has found another use.
+// dropImpostors drops servers that were listed as replicas but are not: the address was guessed, forged or reused.
 func (a *assembler) partImpostors() {
 	for _, n := range slices.Clone(a.nodes) {
 		if by := a.nodes.byID(n.fedBy); by != nil && !n.proven && n.link == model.LinkUp && by.serverID().Known && a.nodes.isImpostor(n) {
@@ -172,8 +167,8 @@ func (a *assembler) partImpostors() {
 	}
 }
 
-// isImpostor reports whether a server says that it replicates from none of those that are known: the
-// one that lists it may do so for a while after it has moved to another.
+// isImpostor reports whether a server replicates from no known node. Any node counts, since a source may list a replica
+// for a while after it has moved.
 func (ns nodes) isImpostor(n *node) bool {
 	if r := n.slow.Replication; r == nil || r.Error != "" || !n.serverID().Known {
 		return false
@@ -189,15 +184,14 @@ func (ns nodes) isImpostor(n *node) bool {
 	return !n.proven && !connecting
 }
 
-// partReplicas drops replicas that are gone: those that do not answer, or that nothing connects
-// with the others, once no source has listed them for a while. As long as the source itself is
-// silent, nobody can tell.
+// expireReplicas drops unreachable or detached replicas that no source has listed for a while. Nothing expires while
+// the source itself is unreachable.
 func (a *assembler) partReplicas(now time.Time) {
 	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool {
 		by, life := a.nodes.byID(n.fedBy), unmetLife
 		if by != nil && by.link == model.LinkUp && (n.guessed || n.stranger) && n.sample == nil && a.nodes.accounted(by) {
 			n.stop()
-			return true // its connection turned out to be another one's
+			return true // the connection turned out to be a known replica's
 		}
 		if n.sample != nil {
 			life = metLife
@@ -210,7 +204,7 @@ func (a *assembler) partReplicas(now time.Time) {
 	})
 }
 
-// isLinked reports whether a server answers and replicates, or feeds others.
+// isLinked reports whether a server is up and may be a replica or a source.
 func (n *node) isLinked() bool {
 	return n.link == model.LinkUp && (n.slow.Replication == nil || n.slow.Replication.Error != "" || len(n.slow.Replication.Sources) > 0 || n.sample.Dumps() > 0)
 }

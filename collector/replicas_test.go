@@ -15,8 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// feeding makes a collector that knows one server, with these replicas; dialled counts whom it
-// connects to.
+// sourceWithReplicas returns an assembler with one server that lists the replicas; dialled counts the pollers started.
 func feeding(t *testing.T, replicas ...model.Registered) (a *assembler, by *node, dialled *int) {
 	t.Helper()
 	a, dialled = newAssembler(t.Context(), New(Options{Driver: nil})), new(int)
@@ -146,7 +145,7 @@ func TestAReplicaWithoutAnAddressIsWhereItsConnectionComesFrom(t *testing.T) {
 	})
 }
 
-// follows lets a node answer as a replica of a server with an id.
+// follows makes the node a reachable replica of the given source.
 func (n *node) follows(host string, id int64) {
 	n.link, n.sample = model.LinkUp, &model.Sample{At: time.Now()}
 	n.slow.Variables = &model.Variables{Values: map[string]string{"server_id": "2"}}
@@ -272,7 +271,7 @@ func TestReplicasOfAClusterAreFoundAndRemembered(t *testing.T) {
 	})
 }
 
-// The connection of a replica that is watched was seen before the replica said whom it follows.
+// A known replica's connection may be seen before the replica has reported its source.
 func TestTheConnectionOfAKnownReplicaIsNoFurtherOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, by, _ := feeding(t)

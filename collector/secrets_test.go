@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// answered reads a row in which every column that holds a statement has this one.
+// rowWith returns a row with the statement in every column that holds SQL.
 func answered(columns []string, statement string) ask.Row {
 	row := make(ask.Row, len(columns))
 	for i, name := range columns {
@@ -58,7 +58,7 @@ func TestNoSecretOfAStatementReachesASampleOrAnInspection(t *testing.T) {
 	}
 }
 
-// spared expects the start of the statement and not its secret.
+// expectRedacted requires v to contain the statement without its secret.
 func spared(t *testing.T, what string, v any) {
 	t.Helper()
 	out, err := json.Marshal(v)

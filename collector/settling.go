@@ -8,19 +8,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Settling decides when a one-shot look at a cluster has seen enough: a server that
-// accepts connections and says nothing is known to hang only after some seconds, and
-// findings want a second look.
+// Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and
+// findings need confirmation.
 type Settling struct{ calm, doubts int }
 
-// mostDoubts is how many more looks a suspicion is worth: as many as any rule wants.
+// maxRechecks is the number of extra snapshots that any rule needs to confirm a warning.
 const mostDoubts = 6
 
-// SettleLimit is longer than any first attempt to connect takes.
+// SettleLimit bounds Settle. It exceeds the timeout of a first connection attempt.
 const SettleLimit = 15 * time.Second
 
-// Over takes the next snapshot; it reports whether the last ones were all without a
-// node whose first answer is still awaited, and without members yet to be found.
+// Done takes the next snapshot and reports whether to stop: three in a row had no first answer or discovery pending,
+// and no warning awaits confirmation.
 func (s *Settling) Over(now *model.Snapshot) bool {
 	if s.calm++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Awaited) {
 		s.calm = 0
@@ -28,12 +27,12 @@ func (s *Settling) Over(now *model.Snapshot) bool {
 	if s.calm < 3 {
 		return false
 	}
-	// What is suspected now is confirmed by the next looks, or was nothing.
+	// The next snapshots confirm or clear what is suspected now.
 	s.doubts++
 	return now.Suspected < model.LevelWarning || s.doubts > mostDoubts
 }
 
-// Settle follows the cluster from a snapshot on until what is found there is confirmed; it returns the last one.
+// Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.
 func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapshot {
 	ctx, enough := context.WithTimeout(ctx, SettleLimit)
 	defer enough()
@@ -51,10 +50,11 @@ func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapsh
 	return s
 }
 
-// slowestRule is after how many ticks every rule has confirmed what was there from the start.
+// slowestRule is the number of ticks that the slowest rule needs to confirm a finding.
 const slowestRule = 34
 
-// Confirm is the newest snapshot once notices too are confirmed, or s if the context ends before there is a newer one.
+// Confirm waits until notices are confirmed too and returns the newest snapshot, or s if the context ends before there
+// is a newer one.
 func (c *Collector) Confirm(ctx context.Context, s *model.Snapshot) *model.Snapshot {
 	for next := range c.Snapshots() {
 		if ctx.Err() != nil {

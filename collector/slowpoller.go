@@ -13,33 +13,26 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// slowLimit bounds one slow statement, and lull is how long its connection may
-// be of no use before it is given back.
+// slowTimeout bounds one slow statement; the connection is closed after idleTimeout without use.
 const (
 	slowLimit = 10 * time.Second
 	lull      = 20 * time.Second
 )
 
-// cadence is how often a slow subject is read: on its own, and while a pane
-// shows it. 0 means not at all.
+// cadence is how often a slow subject is read while hidden and while a pane shows it; 0 means never.
 type cadence struct {
 	statement       *ask.Statement
 	unseen, visible time.Duration
 	rows            int
-	// when narrows unseen to the time in which a sample shows that it is worth it;
-	// nil: always.
+	// when, if set, must hold for the subject to be read while hidden.
 	when func(*model.Sample) bool
-	// unless is when a sample shows that the answer would wait for what stalls the server, and
-	// keep all others waiting; nil: never.
+	// unless, if set, skips the read when it would block on a stalled server and delay the other subjects.
 	unless func(*model.Sample) bool
-	// urgent is when a sample shows that the reading decides what is said: it is read
-	// as often as if somebody looked.
+	// urgent, if set, selects the visible interval when the diagnosis depends on the reading.
 	urgent func(*model.Sample) bool
-	// lively reports whether a reading shows something that may break any moment: it is
-	// read again a second later.
+	// volatile reports whether a reading shows something that can break at any moment, and so is repeated every second.
 	lively func(*model.Slow) bool
-	// hard says that the server searches its lock queues for the answer: what took
-	// long is asked seldom.
+	// expensive marks statements that scan lock queues: the longer they take, the less often they run.
 	hard bool
 }
 
@@ -59,17 +52,15 @@ var cadences = []cadence{
 	{statement: ask.BinaryLogs, unseen: time.Minute, visible: time.Minute, unless: load.ShowsStall},
 }
 
-// follower reports whether a server replicates from another, or with others in MySQL Group Replication.
+// isReplica reports whether a server has a replication source or is in MySQL Group Replication.
 func follower(s *model.Slow) bool {
 	return s.Replication != nil && (len(s.Replication.Sources) > 0 || len(s.Replication.Group) > 0)
 }
 
-// feeds reports whether a server sends its binary log to replicas.
 func feeds(s *model.Sample) bool { return s.Dumps() > 0 }
 
-// costly is how many times as long as a hard reading took the next one waits:
-// InnoDB lists the waits for one row in time that grows with the square of their
-// number.
+// An expensive reading waits expensiveFactor times its last duration: listing the waits for one row takes InnoDB
+// quadratic time.
 const (
 	costly  = 20
 	hardest = time.Minute
@@ -78,15 +69,12 @@ const (
 // livelyPause is a little less than a second, so that no tick is missed.
 const livelyPause = 800 * time.Millisecond
 
-// last is when a subject was read, and how long that took.
 type last struct {
 	at     time.Time
 	took   time.Duration
 	lively bool
 }
 
-// due reports whether it is time for the next reading, under a demand and with
-// the newest sample.
 func (c *cadence) due(demand model.Subject, sample *model.Sample, before last, now time.Time) bool {
 	if c.unless != nil && (sample == nil || c.unless(sample)) {
 		return false
@@ -107,28 +95,25 @@ func (c *cadence) due(demand model.Subject, sample *model.Sample, before last, n
 	return every > 0 && now.Sub(before.at) >= every
 }
 
-// slowPoller reads the slow subjects of one server over a connection of its own,
-// so that a slow answer delays no tick.
+// slowPoller reads one server's slow subjects on a separate connection, so that they never delay a tick.
 type slowPoller struct {
 	id      string
 	address string
 	config  func(address string) (*mysql.Config, error)
 	demand  *atomic.Uint32
-	// wake comes with each sample of the server, so that one which does not
-	// answer is left alone; again names subjects to read regardless of their age.
+	// wake receives every sample, so an unreachable server is left alone; refresh forces subjects to be reread.
 	wake    chan *model.Sample
 	again   chan model.Subject
 	results chan<- slowResult
-	failed  map[string]failure // what links have stopped at, by their place and error
+	failed  map[string]failure // by link, position and error
 }
 
-// slowResult is one subject, read or failed to be read.
+// slowResult is the outcome of reading one subject.
 type slowResult struct {
 	id      string
 	subject model.Subject
-	sample  model.Sample // only its Slow part counts
-	// elsewhere says that another server than the sampled one answered at the address;
-	// nothing was read from it.
+	sample  model.Sample // only Slow is used
+	// elsewhere is set if a server other than the sampled one answered; nothing was read.
 	elsewhere bool
 }
 
@@ -148,7 +133,7 @@ func (p *slowPoller) run(ctx context.Context) {
 			return
 		case sample = <-p.wake:
 		}
-		select { // it comes before the sample that it was asked for with
+		select { // a refresh is sent before the sample that caused it
 		case subjects := <-p.again:
 			for _, c := range cadences {
 				if subjects&c.statement.Subject != 0 {
@@ -177,9 +162,8 @@ func (p *slowPoller) run(ctx context.Context) {
 	}
 }
 
-// read reads one subject of the server and reports it; ok false means that the connection
-// is lost, or led to another server, and that the other subjects have to wait for the
-// next look.
+// read reads one subject and sends the result. If ok is false, the connection was lost or reached another server, and
+// the remaining subjects wait for the next sample.
 func (p *slowPoller) read(ctx context.Context, s **ask.Session, c *cadence, wait *backoff, of *model.Sample) (slow *model.Slow, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, slowLimit)
 	defer cancel()
@@ -214,8 +198,8 @@ func (p *slowPoller) read(ctx context.Context, s **ask.Session, c *cadence, wait
 	return &r.sample.Slow, true
 }
 
-// readFailed adds to broken links what they have stopped at. It gives up after a few attempts: a statement in a relay log may
-// be too large for the connection, and that must not cost the reading.
+// readFailed adds the failed statements to broken links. It gives up after a few attempts: a relay log event may be too
+// large for the connection, and that must not block the reading.
 func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []model.Source) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -240,7 +224,7 @@ func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []mo
 	}
 }
 
-// failure is what a link has stopped at, and how often that was asked.
+// failedTransaction caches what a link stopped at.
 type failure struct {
 	does     []string
 	attempts int
@@ -248,7 +232,7 @@ type failure struct {
 
 const mostAttempts = 3
 
-// errElsewhere is for an address that leads now to one server and now to another.
+// errOtherServer indicates an address that alternates between servers.
 var errElsewhere = errors.New("a different server answers at this address")
 
 func (p *slowPoller) ask(ctx context.Context, s **ask.Session, c *cadence, sample, of *model.Sample) error {

@@ -31,10 +31,10 @@ type moment struct {
 type face struct {
 	Link    model.Link     `json:"link"`
 	Failure *model.Failure `json:"failure,omitempty"`
-	Sample  *model.Sample  `json:"sample,omitempty"` // nil when it is the one before; of its slow parts what is new
+	Sample  *model.Sample  `json:"sample,omitempty"` // nil if unchanged; has only new slow readings
 }
 
-// series are the versions of MariaDB that streams were recorded of.
+// series are the MariaDB versions with recorded streams.
 var series = []string{"10.11", "11.8"}
 
 // streamFile takes "10.11/crash".
@@ -62,7 +62,7 @@ func readStream(t *testing.T, name string) stream {
 			t.Fatalf("%s, line %d: %v", name, len(out)+1, err)
 		}
 		for address, f := range m.Faces {
-			// Variables that were read anew and are the same come without values.
+			// Unchanged variables are stored without values.
 			if f.Sample != nil && f.Sample.Slow.Variables != nil {
 				if v := f.Sample.Slow.Variables; v.Values == nil {
 					v.Values = values[address]
@@ -79,9 +79,8 @@ func readStream(t *testing.T, name string) stream {
 	return out
 }
 
-// skewed replays a stream through an assembler. Every node is seen up to two
-// ticks late, now more and now less, so that samples are delayed and dropped and
-// neighbours are seen at different times.
+// skewed replays a stream through an assembler with each node randomly up to two ticks late, so that samples are
+// delayed, dropped and out of step.
 type skewed struct {
 	rng    *rand.Rand
 	stream stream
@@ -160,8 +159,7 @@ func criticals(s *model.Snapshot) []string {
 	return out
 }
 
-// In none of these streams was a cluster ever in danger of more than the node
-// that was stopped or killed.
+// In these streams nothing was at risk but the node that was stopped or killed.
 func TestRecordedDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 	names := []string{"rolling-restart", "join-leave", "desync", "crash"}
 	for _, version := range series {
@@ -174,9 +172,8 @@ func TestRecordedDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// stoodStill reports whether the recording itself has no commit anywhere from one tick
-// to the third after it, as lately as a console may show it that sees nodes late and takes
-// nothing back at once.
+// stoodStill reports whether the recording really has three ticks without a commit, recently enough to be shown at this
+// tick given the skew and the time that findings take to clear.
 func (s stream) stoodStill(at int) bool {
 	newest := func(i int) (most int64) {
 		for _, f := range s[i].Faces {
@@ -203,7 +200,7 @@ func staysCalm(t *testing.T, s stream, rounds int) {
 			snapshot := k.tick(i)
 			bad := criticals(snapshot)
 			if s.stoodStill(i) {
-				// While a group waits for a node that was killed, nobody can commit: that is true.
+				// Commits really do stall while the group waits for a killed node.
 				bad = slices.DeleteFunc(bad, func(text string) bool { return strings.HasPrefix(text, "no-writes: ") })
 			}
 			if len(bad) > 0 {

@@ -10,20 +10,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Anyone who can reach a group's port can join it, and is then listed as a member everywhere. So
-// the account's password is sent only to servers that a person or an administrator's file named:
-// those that were given, those in the wsrep_cluster_address of such a server or that it replicates
-// from, and those that were accepted before. The replicas of a server register under any address
-// that they like, so that they are strangers too.
+// Anyone who can reach a group's port can join it and be listed as a member. So the password is sent only to servers
+// named by the user or an administrator: configured ones, their replication sources and wsrep_cluster_address peers,
+// and servers accepted earlier. Replicas can register any address, so they are untrusted too.
 
-// strangerLife is how long a stranger is shown after the group has named it last.
+// untrustedTTL is how long an untrusted member is shown after the group last listed it.
 const strangerLife = time.Minute
 
-// mostStrangers bounds how many members are shown that nobody here named.
+// maxUntrusted caps untrusted members and untrusted replicas separately.
 const mostStrangers = 20
 
-// arrive adds a member, or a replica of a node, that a server names. admit decides whether it may be
-// queried. Neither kind takes the other's room.
+// addUntrusted adds a member, or a replica of fedBy, without polling it; admit decides on that. It returns nil at the
+// limit.
 func (a *assembler) arrive(address, fedBy string) *node {
 	alike := slices.DeleteFunc(a.nodes.strange(), func(n *node) bool { return (n.fedBy == "") != (fedBy == "") })
 	if len(alike) >= mostStrangers || len(a.nodes) >= mostLeads {
@@ -35,8 +33,7 @@ func (a *assembler) arrive(address, fedBy string) *node {
 	return n
 }
 
-// admit queries the members that a trusted server or person turns out to have named, and drops
-// strangers that the group no longer names.
+// admit starts polling nodes that turn out to be trusted, and drops untrusted ones that the group no longer lists.
 func (a *assembler) admit(now time.Time) {
 	for _, n := range a.nodes.strange() {
 		switch is, known := a.trusts(n); {
@@ -52,7 +49,6 @@ func (a *assembler) admit(now time.Time) {
 	}
 }
 
-// namedBy is who tells of a stranger.
 func (n *node) namedBy() string {
 	if n.fedBy != "" {
 		return "its source"
@@ -60,7 +56,6 @@ func (n *node) namedBy() string {
 	return "the group"
 }
 
-// strange are the members that are not queried.
 func (ns nodes) strange() (out []*node) {
 	for _, n := range ns {
 		if n.stranger {
@@ -70,7 +65,7 @@ func (ns nodes) strange() (out []*node) {
 	return out
 }
 
-// accept starts querying a member.
+// accept trusts a node and starts polling it.
 func (a *assembler) accept(n *node, now time.Time) {
 	n.stranger, n.failure = false, nil
 	n.setLink(model.LinkConnecting, now)
@@ -79,7 +74,7 @@ func (a *assembler) accept(n *node, now time.Time) {
 	n.ask(now, a.rows())
 }
 
-// takeAccepted adds the members that a person has accepted since the last tick.
+// drainAccepted starts polling the nodes that the user has accepted since the last tick.
 func (a *assembler) takeAccepted() {
 	for {
 		select {
@@ -113,9 +108,9 @@ func (a *assembler) trusts(n *node) (is, known bool) {
 		if by.stranger || by.link != model.LinkUp {
 			continue
 		}
-		// By the time that it was connected to, and as it is now.
+		// Check the cluster address both as of connecting and as it is now.
 		for _, p := range append(model.Peers(by.sample.Server.Peers, views[i].GroupPort()), views[i].Peers()...) {
-			// Any user of a host can listen at another port there. Here, whoever could is a colleague.
+			// The port must match too, since any user of a host can listen on another one. Local users are trusted.
 			if _, serves, _ := net.SplitHostPort(clientAddress(views, p)); isElsewhere(p.Host, by.address) || port != serves && !isLoopback(p.Host) {
 				continue
 			}
@@ -123,7 +118,7 @@ func (a *assembler) trusts(n *node) (is, known bool) {
 				return true, true
 			}
 			if literal != nil {
-				continue // what a name that nobody here chose leads to may change at any moment
+				continue // an untrusted name can resolve differently at any moment
 			}
 			named, one := a.resolve(p.Host)
 			known = known && one
@@ -147,7 +142,7 @@ func (ns nodes) isSource(address string) bool {
 	})
 }
 
-// Accept lets the collector ask a member that only the group names. It is remembered.
+// Accept lets the collector poll an untrusted node. The decision is saved in the roster.
 func (c *Collector) Accept(id string) {
 	select {
 	case c.accepted <- id:

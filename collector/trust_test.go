@@ -73,7 +73,7 @@ func TestAServerNamesFewSourcesAndNoneOfThisMachine(t *testing.T) {
 	}
 }
 
-// Right after connecting only the address of its group is known of a server.
+// Right after connecting, only a server's wsrep_cluster_address is known.
 func TestMembersAreTrustedBeforeAServersVariablesAreRead(t *testing.T) {
 	a := newAssembler(t.Context(), New(Options{Driver: nil}))
 	a.recalled = true

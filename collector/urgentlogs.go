@@ -6,11 +6,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// logsAge is how old what is known of a source's binary logs may be while a replica does not
-// receive: then they may be purged before it has read them.
+// binlogsMaxAge is how stale a source's binary log list may get while a replica is not receiving, when logs can be
+// purged before it has read them.
 const logsAge = 5 * time.Second
 
-// hurryLogs has the binary logs of a node's sources read again if a link to them does not receive.
+// refreshBinlogs rereads the binary log list of each source that a node is not receiving from.
 func (ns nodes) hurryLogs(n *node) {
 	for _, l := range n.sources() {
 		if l.Receives == model.On {

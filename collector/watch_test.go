@@ -72,7 +72,7 @@ func (w *watcher) next() *model.Snapshot {
 	return w.last
 }
 
-// newest takes what is there now.
+// newest returns the latest snapshot without waiting.
 func (w *watcher) newest() *model.Snapshot {
 	for {
 		select {
@@ -87,14 +87,13 @@ func (w *watcher) newest() *model.Snapshot {
 	}
 }
 
-// shows requires that the condition holds in a snapshot at most two refreshes
-// after this call, which a test makes once the servers themselves say so.
+// shows requires the condition to hold within two refreshes. Call it once the servers themselves report the state.
 func (w *watcher) shows(what string, ok func(*model.Snapshot) bool) {
 	w.t.Helper()
 	w.within(2, what, ok)
 }
 
-// within is shows for another number of refreshes.
+// within requires the condition to hold within the given number of refreshes.
 func (w *watcher) within(ticks uint64, what string, ok func(*model.Snapshot) bool) {
 	w.t.Helper()
 	from := w.newest().Tick
@@ -152,7 +151,7 @@ func synced(count int) func(*model.Snapshot) bool {
 	}
 }
 
-// rounds is how often an incident is repeated: twice in CI, often on demand.
+// rounds returns long with GALERATOP_LAB=long, else short.
 func rounds(short, long int) int {
 	if os.Getenv("GALERATOP_LAB") == "long" {
 		return long

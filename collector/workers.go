@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// employ says of each parallel applier for which part of the time since the last reading it was in a
-// transaction.
+// setWorkersBusy sets the share of time since the last reading that each parallel applier spent in transactions.
 func employ(r, before *model.Replication) {
 	if before == nil {
 		return
@@ -26,7 +25,7 @@ func employ(r, before *model.Replication) {
 func busy(w *model.Worker, before []model.Worker, since time.Duration) model.Real {
 	i := slices.IndexFunc(before, func(o model.Worker) bool { return o.ID == w.ID })
 	if i < 0 || since <= 0 || !w.Spent.Known || !before[i].Spent.Known || w.Done.V < before[i].Done.V || w.Spent.V < before[i].Spent.V {
-		return model.Real{} // it is new, or another thread
+		return model.Real{} // a new or restarted thread
 	}
 	return model.R(min(1, float64(w.Spent.V-before[i].Spent.V)/float64(since)))
 }

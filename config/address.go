@@ -61,7 +61,7 @@ func parseHost(raw, host string) (string, error) {
 	return host, nil
 }
 
-// join fills a port in.
+// join formats the address, using port if it has none.
 func (a address) join(port int) string {
 	if a.socket != "" {
 		return a.socket
@@ -72,7 +72,7 @@ func (a address) join(port int) string {
 	return net.JoinHostPort(a.host, strconv.Itoa(port))
 }
 
-// joinAll parses addresses that were checked before, or returns the first error.
+// joinAll parses addresses and fills in missing ports.
 func joinAll(list []string, port int) ([]string, error) {
 	var out []string
 	for _, raw := range list {
@@ -85,7 +85,7 @@ func joinAll(list []string, port int) ([]string, error) {
 	return out, nil
 }
 
-// localSocket returns the first of the usual places where there is a socket.
+// localSocket returns the first standard socket path that exists, or "".
 func localSocket(env Env) string {
 	for _, path := range env.Sockets {
 		if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeSocket != 0 {

@@ -5,25 +5,25 @@ import (
 	"strings"
 )
 
-// Report is what Check found in a configuration file that is valid as such.
+// Report is the result of Check for a valid configuration file.
 type Report struct {
 	Path     string
 	Exists   bool
 	Clusters []ClusterReport // in alphabetical order
 }
 
-// ClusterReport is what became of one cluster.
+// ClusterReport is the result of resolving one cluster.
 type ClusterReport struct {
 	Name     string
 	Summary  string   // one line; "" when there is an error
 	Warnings []string // one line each
 	Target   *Target  // nil when there is an error
-	Err      error    // why a connection cannot even be tried
+	Err      error    // prevents any connection attempt
 }
 
-// Check reads config.toml (the one named, or "" for the usual one) and resolves each cluster as a start would, but
-// neither connects nor runs a password_command. A mistake in the file itself is the error; one in what a cluster refers
-// to is in its report.
+// Check reads config.toml (the default one if named is "") and resolves each cluster as at startup, without connecting
+// or running a password_command. It returns an error if the file itself is invalid; errors in what a cluster refers to
+// go into its report.
 func Check(env Env, named string) (*Report, error) {
 	d, err := loadDocument(env, named)
 	if err != nil {
@@ -46,7 +46,7 @@ func Check(env Env, named string) (*Report, error) {
 	return r, nil
 }
 
-// summary is a target in one line.
+// summary describes the target in one line.
 func (t *Target) summary() string {
 	parts := []string{strings.Join(t.Seeds, " "), "user " + t.User, "ssl " + t.SSLMode}
 	switch from := t.Origin("password"); {

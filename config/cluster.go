@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/history"
 )
 
-// checkCluster checks what the types of the schema leave open.
+// checkCluster validates what the schema's types cannot.
 func (d *document) checkCluster(name string, c *clusterConfig) error {
 	where := func(key string) string { return d.where("clusters", name, key) }
 	if c == nil {
@@ -71,8 +71,8 @@ func checkAddresses(where string, list []string) error {
 	return nil
 }
 
-// commandWords turns a password_command into the words to run. A list is taken as it is; a string is split at blanks,
-// with single and double quotes and backslashes as in a shell, but without anything that a shell would expand.
+// commandWords converts a password_command to an argv. A list is used as is; a string is split with shell quoting
+// rules, but without expansion.
 func commandWords(v any) ([]string, error) {
 	var words []string
 	switch v := v.(type) {

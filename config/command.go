@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// commandTimeout bounds a password_command. It leaves time to touch a security key, not to hang a start.
+// commandTimeout bounds a password_command. It is long enough to touch a security key.
 const commandTimeout = 10 * time.Second
 
 // runPasswordCommand returns the first line of a command's output.

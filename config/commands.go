@@ -13,16 +13,16 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Command is a program of the user's that a key starts: one of [[commands]].
+// Command is an entry of [[commands]]: a user-defined program bound to a key.
 type Command struct {
 	Key       string   `toml:"key"`
 	Name      string   `toml:"name"`
-	On        string   `toml:"on"`      // what it is about: cluster, node or thread
+	On        string   `toml:"on"`      // scope: cluster, node or thread
 	Argv      []string `toml:"command"` // no shell is involved
 	Dangerous bool     `toml:"dangerous"`
 }
 
-// marks are what the arguments of a command may hold, by what it is about.
+// placeholders lists the valid placeholders by scope.
 var marks = map[string][]string{
 	"cluster": {"{cluster}"},
 	"node":    {"{cluster}", "{node}", "{host}", "{address}"},
@@ -31,7 +31,7 @@ var marks = map[string][]string{
 
 var markForm = regexp.MustCompile(`\{[a-z_]*\}`)
 
-// checkCommands checks all of them; data is the text of the file.
+// checkCommands validates and normalises [[commands]]; data is the file's content.
 func (d *document) checkCommands(data []byte) error {
 	lines := tableLines(data, "commands")
 	keys := map[string]bool{}
@@ -66,7 +66,7 @@ func (d *document) checkCommands(data []byte) error {
 	return nil
 }
 
-// strangeMark is a placeholder that is not among the valid ones, "" if there is none.
+// unknownPlaceholder returns the first placeholder that is not valid, or "".
 func strangeMark(words, valid []string) string {
 	for _, word := range words {
 		for _, mark := range markForm.FindAllString(word, -1) {
@@ -78,7 +78,6 @@ func strangeMark(words, valid []string) string {
 	return ""
 }
 
-// checkOnFinding checks the command that is told of findings.
 func (d *document) checkOnFinding() error {
 	argv := d.config.OnFinding
 	if argv != nil && (len(argv) == 0 || argv[0] == "") {
@@ -90,7 +89,7 @@ func (d *document) checkOnFinding() error {
 	return nil
 }
 
-// tableLines are the lines at which the tables of an array begin.
+// tableLines returns the line number of each table in an array of tables.
 func tableLines(data []byte, name string) []int {
 	var lines []int
 	var p unstable.Parser

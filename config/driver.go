@@ -6,7 +6,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// maxPacket bounds what the driver sends. Being set, it saves the query for the server's max_allowed_packet on connect.
+// maxPacket bounds what the driver sends. Setting it saves a query for max_allowed_packet on connect.
 const maxPacket = 16 << 20
 
 // Driver returns the driver's configuration for one address: a seed, or an address that a server announced, which is
@@ -32,12 +32,12 @@ func (t *Target) Driver(addr string) (*mysql.Config, error) {
 	c.InterpolateParams = true
 	c.AllowCleartextPasswords = t.cleartext
 	c.ConnectionAttributes = "program_name:galeratop"
-	c.Logger = &mysql.NopLogger{} // its default writes to the terminal that the console draws on
+	c.Logger = &mysql.NopLogger{} // the default logger would write over the screen
 	t.encrypt(c, asked)
 	return c, nil
 }
 
-// encrypt sets TLS up. PREFERRED leaves sockets plain, as the clients do.
+// encrypt configures TLS. PREFERRED leaves sockets unencrypted, as the clients do.
 func (t *Target) encrypt(c *mysql.Config, asked address) {
 	preferred := t.SSLMode == SSLPreferred
 	if preferred && c.Net == "unix" {

@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// Env is what Resolve takes from the world around the process. Tests fill in their own; programs use OSEnv.
+// Env is the process environment that Resolve depends on. Tests build their own; programs use OSEnv.
 type Env struct {
 	Get  func(string) string // value of an environment variable, "" when unset; nil: all unset
-	Home string              // home directory; "" means none, so that no file below it is read
-	User string              // login name, the user when no option names one
+	Home string              // home directory; if "", no per-user files are read
+	User string              // login name, the default user
 
 	GlobalFiles []string // option files read first, in this order
-	Sockets     []string // where a local server's socket usually is, the likeliest first
+	Sockets     []string // standard socket paths, most likely first
 
 	// Run runs a command and returns its standard output. It must give up when the context ends.
 	Run func(ctx context.Context, argv []string) ([]byte, error)
@@ -25,7 +25,7 @@ type Env struct {
 
 // OSEnv returns the environment of this process.
 func OSEnv() Env {
-	home, _ := os.UserHomeDir() // none is a valid state: nothing is read from it
+	home, _ := os.UserHomeDir() // having no home directory is valid
 	return Env{
 		Get:         os.Getenv,
 		Home:        home,
@@ -36,7 +36,7 @@ func OSEnv() Env {
 	}
 }
 
-// loginName follows the mysql client: root for the superuser, whoever logged in, else what the environment says.
+// loginName follows the mysql client: root for the superuser, else the current user, else $USER.
 func loginName() string {
 	if os.Geteuid() == 0 {
 		return "root"
@@ -47,15 +47,14 @@ func loginName() string {
 	return os.Getenv("USER")
 }
 
-// run is the Env.Run of real life. Standard error goes to the terminal: password managers ask and explain there.
+// run is the real Env.Run. Standard error goes to the terminal, where password managers prompt.
 func run(ctx context.Context, argv []string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
-	cmd.WaitDelay = time.Second // a grandchild that keeps the pipe open must not keep us
+	cmd.WaitDelay = time.Second // do not wait for a grandchild that holds the pipe open
 	return cmd.Output()
 }
 
-// get reads an environment variable.
 func (e Env) get(name string) string {
 	if e.Get == nil {
 		return ""

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Error is a mistake in what the user gave: a flag, a file, a value. Its text is one line that says where, what, and what
-// to do. It never contains a password.
+// Error is a mistake in a flag, file or value. Its message is one line with the location, the problem and a hint, and
+// never contains a password.
 type Error struct {
 	Where string // a flag, "file:line", or ""
 	What  string // what is wrong
@@ -36,7 +36,7 @@ func (e *Error) Unwrap() error { return e.Err }
 // ExitCode is the exit status for a usage error.
 func (e *Error) ExitCode() int { return 2 }
 
-// oneLine quotes a message that came out with control characters, since parts of it are copied from files.
+// oneLine replaces control characters with spaces, since messages quote from files.
 func oneLine(s string) string {
 	clean := func(r rune) bool { return r != '\t' && !strconv.IsPrint(r) }
 	if strings.IndexFunc(s, clean) < 0 {
@@ -50,7 +50,7 @@ func oneLine(s string) string {
 	}, s)
 }
 
-// at is the place of a line in a file, as editors and compilers write it.
+// at formats a location as file:line.
 func at(file string, line int) string {
 	if line <= 0 {
 		return file

@@ -4,8 +4,8 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// EXPLAIN of a text may run the functions that it calls, with the rights of whoever asks. So
-// texts are explained by an account of their own, or not at all.
+// EXPLAIN on a statement's text may run the functions that it calls, with the caller's privileges. So it uses a
+// separate account or is not done at all.
 
 func (d *document) checkExplain(name string, e *explainAccount) error {
 	where := func(key string) string { return d.where("clusters", name, "explain", key) }
@@ -15,7 +15,7 @@ func (d *document) checkExplain(name string, e *explainAccount) error {
 	return checkPassword(where("password_command"), e.Password, e.PasswordCommand)
 }
 
-// explainer fills in the account that explains texts.
+// explainer resolves the EXPLAIN account.
 func (r *resolver) explainer(ask asker) error {
 	e := &r.cluster.Explain
 	if e.User == nil {
@@ -39,8 +39,8 @@ func (r *resolver) explainer(ask asker) error {
 	return nil
 }
 
-// ExplainDriver is Driver for the account that explains texts; nil where there is none, and
-// where nothing may be changed.
+// ExplainDriver returns the equivalent of Driver for the EXPLAIN account, or nil if there is none or the target is
+// read-only.
 func (t *Target) ExplainDriver() func(addr string) (*mysql.Config, error) {
 	if t.explainUser == "" || t.ReadOnly {
 		return nil

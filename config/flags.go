@@ -13,7 +13,7 @@ type Flags struct {
 	Host        string
 	Port        int
 	User        string
-	Password    string // counts when not empty or PasswordSet
+	Password    string // used if non-empty or PasswordSet
 	PasswordSet bool   // a password was given, perhaps an empty one
 	PasswordAsk bool   // -p without a value
 	Socket      string
@@ -26,7 +26,7 @@ type Flags struct {
 	LoginPath         string
 
 	SSLMode, SSLCA, SSLCert, SSLKey   string
-	SSL, SkipSSL, SSLVerifyServerCert bool // the mariadb client's
+	SSL, SkipSSL, SSLVerifyServerCert bool // as in the mariadb client
 
 	ConfigFile string // instead of the usual config.toml
 
@@ -65,8 +65,8 @@ func (f *Flags) layer() layer {
 	return l
 }
 
-// choose returns the cluster that the command line means, and the hosts it names. Without any argument the only configured
-// cluster is meant, unless a flag says where to connect.
+// choose returns the cluster and hosts that the command line selects. A single configured cluster is the default,
+// unless a flag says where to connect.
 func (f *Flags) choose(d *document) (cluster string, hosts []string, err error) {
 	names := d.clusterNames()
 	if f.Host != "" {

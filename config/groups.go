@@ -1,8 +1,7 @@
 package config
 
-// Groups are the option groups that are read from option files, always together with their --defaults-group-suffix
-// variants. They are those of the mysql client, those of the mariadb client, and our own. In a file they have no rank:
-// of two lines that set the same option, the later wins, whatever their groups.
+// Groups are the option file groups that are read, along with their --defaults-group-suffix variants: the mysql
+// client's, the mariadb client's and our own. They have no precedence: the later line wins, whatever its group.
 var Groups = []string{"client", "client-server", "client-mariadb", "mysql", "mariadb-client", ownGroup}
 
 // ownGroup is the option group that belongs to galeratop; an unknown key is an error only here, since all other groups

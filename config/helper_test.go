@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// world is an environment of its own: a home directory, variables, and no way to run commands.
+// testEnv is an isolated Env with its own home directory and variables. It runs no commands.
 type world struct {
 	Env
 	t    *testing.T

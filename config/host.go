@@ -14,12 +14,12 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// lines are the commands as they were written, by operation.
+// lines returns the unparsed commands by operation.
 func (s *service) lines() map[string]*string {
 	return map[string]*string{"start": s.Start, "stop": s.Stop, "restart": s.Restart, "bootstrap": s.Bootstrap, "status": s.Status, "upgrade": s.Upgrade, "kill": s.Kill}
 }
 
-// words are the commands that are set, split; they were checked before.
+// words returns the argv of each configured command. They have already been validated.
 func (s *service) words() map[string][]string {
 	out := map[string][]string{}
 	for operation, line := range s.lines() {
@@ -33,8 +33,8 @@ func (s *service) words() map[string][]string {
 	return out
 }
 
-// HostOf is what {host} is for the node with an address, as "host:port" or the path of a socket: what host_names says,
-// or the host of the address. A socket is on this host.
+// HostOf returns the value of {host} for a node's address: its host_names entry, else its host part, or localhost for a
+// socket.
 func (t *Target) HostOf(address string) string {
 	if filepath.IsAbs(address) {
 		return "localhost"
@@ -51,13 +51,13 @@ func (t *Target) HostOf(address string) string {
 	return name
 }
 
-// What becomes an argument of a program on a host holds nothing that one could take for something else.
+// These values become arguments of host commands, so only unambiguous characters are allowed.
 var (
 	serverPath = regexp.MustCompile(`^/[A-Za-z0-9._/@+-]+$`)
 	serverUser = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9._-]*$`)
 )
 
-// checkHost checks how commands get to the hosts of a cluster's nodes, and what they are.
+// checkHost validates host_command, host_names and the service section.
 func (d *document) checkHost(name string, c *clusterConfig) error {
 	where := func(key ...string) string { return d.where(append([]string{"clusters", name}, key...)...) }
 	if err := checkMarks(where("host_command"), c.HostCommand); err != nil {
@@ -96,7 +96,7 @@ func (d *document) checkHost(name string, c *clusterConfig) error {
 	return nil
 }
 
-// checkMarks refuses placeholders that there are not.
+// checkPlaceholders rejects unknown placeholders.
 func checkMarks(where string, words []string) error {
 	mark := host.UnknownMark(words)
 	if mark == "" {
@@ -109,8 +109,7 @@ func checkMarks(where string, words []string) error {
 	return &Error{Where: where, What: mark + " is not a placeholder", Hint: phrase.Hint(mark, valid)}
 }
 
-// serviceWords splits a command of the service section. What only a shell would understand is an error, since there is
-// none: it would be passed on as it is.
+// serviceWords splits a service command. Shell syntax is an error: with no shell it would be passed on literally.
 func serviceWords(line string) ([]string, error) {
 	words, err := splitWords(line)
 	if err != nil {
@@ -125,7 +124,7 @@ func serviceWords(line string) ([]string, error) {
 	return words, nil
 }
 
-// shellOnly finds a character outside of quotes that a shell would not take as it is.
+// shellOnly returns the first character that a shell would interpret.
 func shellOnly(line string) (found rune, is bool) {
 	var quote rune
 	escaped := false

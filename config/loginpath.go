@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// Layout of ~/.mylogin.cnf, as mysql_config_editor writes it: 4 unused bytes, 20 bytes of key, then one chunk a line of
-// the option file inside, each a little-endian length and that many bytes of AES-128-ECB with PKCS #7 padding. This hides
-// a password from a glance, no more; the file's mode is what protects it.
+// Layout of ~/.mylogin.cnf, as mysql_config_editor writes it: 4 unused bytes, a 20-byte key, then one chunk per line,
+// each a little-endian length and that many bytes of AES-128-ECB with PKCS #7 padding. This is only obfuscation; the
+// file mode is what protects the password.
 const (
 	loginUnused  = 4
 	loginKeySize = 20
@@ -58,7 +58,7 @@ func decryptLogin(data []byte) ([]byte, error) {
 	return plain, nil
 }
 
-// nextChunk cuts one encrypted line off.
+// nextChunk splits off one encrypted line.
 func nextChunk(data []byte) (chunk, rest []byte, err error) {
 	if len(data) < 4 {
 		return nil, nil, errors.New("truncated in a length")
@@ -90,11 +90,11 @@ func unpad(text []byte) ([]byte, error) {
 // loginPath is what to read from the login path file.
 type loginPath struct {
 	name   string // from --login-path or a cluster; "" reads the default groups only
-	where  string // who asked for name
+	where  string // where name was set
 	suffix string
 }
 
-// loginFile is the path of the login path file, "" without a home directory.
+// loginFile returns the path of the login path file, or "" without a home directory.
 func loginFile(env Env) string {
 	if p := env.get("MYSQL_TEST_LOGIN_FILE"); p != "" {
 		return p
@@ -127,7 +127,7 @@ func (p loginPath) layer(env Env) (layer, []string, error) {
 	return l, append(warnings, r.warnings...), err
 }
 
-// find says so when the file has no such login path: the client would go on with other credentials.
+// find returns an error if the login path is missing, where the client would carry on with other credentials.
 func (p loginPath) find(file string, r *fileReader, warning string) error {
 	if slices.ContainsFunc(r.lines, func(l line) bool { return l.group == strings.ToLower(p.name) }) {
 		return nil

@@ -10,27 +10,27 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Bounds and default of the refresh interval. Faster than the minimum costs the servers more than it shows; slower than
-// the maximum is no longer live.
+// Limits and default of the refresh interval. Faster polling loads the servers for little gain; slower is no longer
+// live.
 const (
 	MinRefresh     = 200 * time.Millisecond
 	MaxRefresh     = 60 * time.Second
 	DefaultRefresh = time.Second
 )
 
-// DefaultPort is the TCP port of a server when nothing names another.
+// DefaultPort is the default TCP port of a server.
 const DefaultPort = 3306
 
-// option is one row of the option table: all that the readers of files, environment and flags need to know about it.
+// option describes a setting that can come from files, the environment or flags.
 type option struct {
 	name    string   // canonical, with dashes
 	aliases []string // other spellings
-	isFlag  bool     // boolean: may stand without a value, and with skip-, disable- and enable- before it
-	own     bool     // belongs to galeratop: known in [galeratop] only
+	isFlag  bool     // boolean: needs no value, and accepts skip-, disable- and enable-
+	own     bool     // recognised in [galeratop] only
 	env     string   // environment variable
 	check   func(value string) error
-	// unsupported says why a known option of the client has no effect, as a warning: what a user relies on for security
-	// must not vanish silently.
+	// unsupported is the warning for a client option that has no effect here: a security option must not be ignored
+	// silently.
 	unsupported string
 }
 
@@ -65,7 +65,7 @@ var protocols = []string{"TCP", "SOCKET"}
 // setting is the value of an option in one source.
 type setting struct {
 	value string
-	bare  bool   // stood without a value: for a password that means to ask
+	bare  bool   // given without a value; for a password, prompt
 	where string // for messages: "--port", "/etc/my.cnf:12", "MYSQL_HOST"
 	named bool   // where names the option already
 }
@@ -73,8 +73,8 @@ type setting struct {
 // layer holds the options that one source sets, by canonical name.
 type layer map[string]setting
 
-// findOption looks a key of an option file up: case-sensitive, dashes and underscores alike, loose- dropped. For a
-// negated flag (skip-ssl) it returns the value to set, otherwise "".
+// findOption looks up an option file key. It is case-sensitive, treats _ as - and ignores loose-. For a prefixed flag
+// (skip-ssl), forced is the implied value.
 func findOption(key string) (o *option, forced string) {
 	name := strings.ReplaceAll(strings.TrimPrefix(strings.ReplaceAll(key, "_", "-"), "loose-"), "_", "-")
 	if o := optionNamed(name); o != nil {
@@ -98,7 +98,7 @@ func optionNamed(name string) *option {
 	return &options[i]
 }
 
-// optionNames are the keys that [galeratop] knows.
+// optionNames returns the keys valid in [galeratop].
 func optionNames() []string {
 	names := make([]string, len(options))
 	for i, o := range options {
@@ -124,8 +124,8 @@ func envLayer(env Env) layer {
 	return l
 }
 
-// validate checks every value of a layer; nothing is said about a value that is hidden by a stronger one elsewhere, so it
-// is called on merged layers and on those that must be right as a whole.
+// validate checks every value. Overridden values should not cause errors, so call it on merged layers and on those that
+// must be valid as a whole.
 func (l layer) validate() error {
 	for _, o := range options {
 		s, ok := l[o.name]
@@ -166,7 +166,7 @@ func (l layer) flag(name string) (value, set bool) {
 	return value && err == nil, true
 }
 
-// merge lays weaker layers under stronger ones; the first has the strongest.
+// merge combines layers; earlier ones take precedence.
 func merge(layers ...layer) layer {
 	out := layer{}
 	for _, l := range layers {
@@ -179,7 +179,7 @@ func merge(layers ...layer) layer {
 	return out
 }
 
-// parseBool reads what the client's option parser takes for a boolean; a flag without a value is on.
+// parseBool parses a boolean as the client does; a flag without a value is on.
 func parseBool(s string) (bool, error) {
 	switch strings.ToLower(s) {
 	case "", "1", "on", "true":
@@ -208,7 +208,7 @@ func checkRefresh(s string) error {
 	return nil
 }
 
-// checkWord accepts one of some words, in any case.
+// checkWord returns a check that accepts any of the words, ignoring case.
 func checkWord(words []string) func(string) error {
 	return func(s string) error {
 		if slices.Contains(words, strings.ToUpper(s)) {

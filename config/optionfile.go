@@ -13,21 +13,21 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// The reader of my.cnf files. It is our own because the syntax only looks like INI: a # starts a comment anywhere outside
-// quotes, backslash escapes hold outside quotes too, keys stand without a value, files include files and directories, and
-// a message needs the line. The rules below were compared with my_print_defaults, which the tests do again wherever it is
-// installed (MySQL 8.4 Reference Manual 6.2.2.2, "Using Option Files").
+// my.cnf needs its own parser because it only looks like INI: # starts a comment anywhere outside quotes, escapes also
+// apply outside quotes, keys need no value, files include files and directories, and errors need line numbers. The
+// tests compare it with my_print_defaults where that is installed (MySQL 8.4 Reference Manual 6.2.2.2, "Using Option
+// Files").
 
 // maxInclude is the depth of nested includes after which the client skips them.
 const maxInclude = 10
 
-// line is one option as it stands in a file.
+// line is one option as written in a file.
 type line struct {
 	file       string
 	num        int // 1-based
 	group      string
 	key, value string
-	bare       bool // no "=": the value is "" because there is none
+	bare       bool // the line has no "="
 }
 
 // fileReader reads option files in order and keeps their lines.
@@ -36,12 +36,12 @@ type fileReader struct {
 	warnings []string
 }
 
-// readOptional reads a file of the standard list: one that is not there, or not ours to read, is passed over.
+// readOptional reads a standard option file, skipping it if it is missing or unreadable.
 func (r *fileReader) readOptional(path string) error {
 	return r.pass(path, r.read(path, 0))
 }
 
-// pass makes little of a file that could not be opened. Mistakes inside it, of type *Error, stay errors.
+// skipUnreadable ignores a missing file and turns a permission error into a warning. Syntax errors (*Error) are kept.
 func (r *fileReader) pass(what string, err error) error {
 	if _, inside := errors.AsType[*Error](err); inside {
 		return err
@@ -193,11 +193,11 @@ func unescape(s string) string {
 	return b.String()
 }
 
-// isSpace is C's isspace: the client knows no other blanks.
+// isSpace is C's isspace, which the client uses.
 func isSpace(r rune) bool { return r == ' ' || r >= '\t' && r <= '\r' }
 
-// directive runs !include and !includedir; others are skipped, and so is a file that cannot be opened, as the client
-// does. An included file starts without a group, and the file that includes it goes on in its own.
+// directive handles !include and !includedir. Like the client, it skips other directives and files that cannot be
+// opened. An included file starts without a group and does not affect the including file's.
 func (r *fileReader) directive(path string, num int, text string, depth int) error {
 	text = strings.TrimLeftFunc(text, isSpace)
 	word := text
@@ -240,7 +240,7 @@ func (r *fileReader) includeDir(path string, num int, dir string, depth int) err
 	return nil
 }
 
-// layer picks the options of some groups: a later line hides an earlier one.
+// layer returns the options in the given groups; later lines override earlier ones.
 func (r *fileReader) layer(groups []string) (layer, error) {
 	l := layer{}
 	for _, ln := range r.lines {
@@ -254,7 +254,7 @@ func (r *fileReader) layer(groups []string) (layer, error) {
 	return l, nil
 }
 
-// apply puts one line into a layer, if it is one of ours. Keys that belong to other programs are passed over.
+// apply adds a line to a layer, skipping keys that belong to other programs.
 func (r *fileReader) apply(l layer, ln line) error {
 	ours := strings.HasPrefix(ln.group, ownGroup)
 	o, forced := findOption(ln.key)

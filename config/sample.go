@@ -7,8 +7,7 @@ import (
 	"path/filepath"
 )
 
-// Sample is a commented config.toml. A line that starts with # and no blank is an option that may be used by removing
-// the #.
+// Sample is a commented config.toml. Lines with no space after the # are options that can be uncommented.
 const Sample = `# Configuration of galeratop. galeratop config check validates it.
 # The command line overrides this file; this file overrides ~/.mylogin.cnf, my.cnf and MYSQL_* variables.
 
@@ -98,7 +97,7 @@ read_only = false
 #user = "mysql"
 `
 
-// WriteSample writes Sample to a file that only its owner may read, and to the directories above it. It never overwrites.
+// WriteSample writes Sample to a file readable only by its owner, creating parent directories. It never overwrites.
 func WriteSample(path string) error {
 	if path == "" {
 		return &Error{What: "no home directory to put config.toml in", Hint: "set XDG_CONFIG_HOME"}

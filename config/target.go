@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Target is what to watch and how, with everything that was left open filled in.
+// Target is the resolved configuration: what to monitor and how.
 type Target struct {
 	Cluster    string            // name in config.toml, or ""
 	Seeds      []string          // "host:port", "[ipv6]:port", or the absolute path of a socket; at least one
@@ -32,32 +32,31 @@ type Target struct {
 	ASCII   bool
 	Bell    bool
 
-	HostCommand []string // prefix of a command on a node's host; nil: there is no way, empty: run it here
-	// HostNames are what {host} is for a node, by its address as "host:port" or by its host; see HostOf.
+	HostCommand []string // prefix for host commands; nil: no host access, empty: run locally
+	// HostNames maps a node's "host:port" or host to the value of {host}; see HostOf.
 	HostNames map[string]string
-	// Service are commands that replace those of the flavour, word by word, by operation: start, stop, restart,
-	// bootstrap, status, kill, upgrade.
+	// Service overrides the flavour's default argv by operation: start, stop, restart, bootstrap, status, kill,
+	// upgrade.
 	Service map[string][]string
-	// ServerDefaults is where the servers read their options instead of the usual files; ServerUser is who runs them.
-	// Both may be "".
+	// ServerDefaults is the servers' non-standard option file, and ServerUser the OS user they run as. Both may be "".
 	ServerDefaults, ServerUser string
 
-	Commands  []Command // of the user, each started by a key
-	OnFinding []string  // the program that check --watch tells of findings, with its arguments; nil: none
+	Commands  []Command // user-defined key bindings
+	OnFinding []string  // argv that check --watch runs for findings, or nil
 
-	// Recording is a file of galeratop record that has the cluster's past; "" if there is none.
+	// Recording is the file that galeratop record writes for the cluster, or "".
 	Recording string
-	// History has the metrics of the day before; nil: nothing does.
+	// History provides the last day's metrics; it may be nil.
 	History *history.Server `json:"-"`
 
-	// Dial connects to a server; nil: over the network.
+	// Dial, if set, replaces the network dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error) `json:"-"`
 
 	User     string
 	SSLMode  string   // one of the SSL constants
 	Warnings []string // what was ignored or is unsafe, one line each
 
-	port      int // of addresses that come without one
+	port      int // for addresses without one
 	ask       bool
 	cleartext bool
 	password  secret
@@ -69,7 +68,7 @@ type Target struct {
 	explainPassword secret
 }
 
-// secret keeps a string where no print verb, log or encoder finds it.
+// secret hides a string from fmt verbs, logs and encoders.
 type secret func() string
 
 func newSecret(s string) secret { return func() string { return s } }
@@ -95,8 +94,23 @@ func (t *Target) NearestCluster(arg string) string {
 	return phrase.Nearest(arg, t.clusters)
 }
 
-// Resolve finds out what the flags, the environment and the files mean; the context bounds a password_command. Errors
-// about what the user wrote are of type *Error.
+// Resolve builds a Target from flags, environment and files; the context bounds a password_command. Errors in user
+// input are of type *Error.
+//
+// Sources of options, highest precedence first:
+//
+//	command line   flags and arguments
+//	cluster        [clusters.NAME] in config.toml
+//	config.toml    its top-level keys
+//	login path     ~/.mylogin.cnf or MYSQL_TEST_LOGIN_FILE
+//	option files   /etc/my.cnf, /etc/mysql/my.cnf, $MYSQL_HOME/my.cnf, --defaults-extra-file, ~/.my.cnf: a later one wins;
+//	               or only --defaults-file
+//	environment    MYSQL_HOST, MYSQL_PWD, MYSQL_TCP_PORT, MYSQL_UNIX_PORT, NO_COLOR
+//	built-in       localhost, 3306, login name, PREFERRED, 1s
+//
+// The seeds come from the first of: HOST arguments and --host; --socket; the cluster's seeds, nodes or socket; the host
+// option. As in the mysql client, localhost without a port means the Unix socket. As in the mariadb client, a port from
+// an option file does not count for this, only one on the command line, in the address or in the cluster's section.
 func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
 	d, err := loadDocument(env, f.ConfigFile)
 	if err != nil {
@@ -117,12 +131,12 @@ type resolver struct {
 	doc     *document
 	cluster *clusterConfig // never nil; empty when none is chosen
 	name    string
-	layers  []layer // the strongest first: see the package
+	layers  []layer // by precedence; see Resolve
 	merged  layer
 	target  *Target
 }
 
-// resolve asks a password_command through ask, or not at all when that is nil.
+// resolve runs password commands through ask, or skips them if it is nil.
 func resolve(f *Flags, env Env, d *document, ask asker) (*Target, error) {
 	name, hosts, err := f.choose(d)
 	if err != nil {
@@ -150,7 +164,7 @@ func resolve(f *Flags, env Env, d *document, ask asker) (*Target, error) {
 	return r.target, nil
 }
 
-// readLayers reads all sources in the order of the package's table.
+// readLayers reads all sources and merges them by precedence.
 func (r *resolver) readLayers() error {
 	suffix := r.suffix()
 	login := loginPath{name: r.flags.LoginPath, where: "--login-path", suffix: suffix}
@@ -222,7 +236,7 @@ func (r *resolver) optionFiles() (*fileReader, error) {
 	return files, nil
 }
 
-// fill copies what needs no further thought.
+// fill sets the fields that cannot fail.
 func (r *resolver) fill() {
 	t, m := r.target, r.merged
 	t.Production = r.cluster.Production
@@ -243,7 +257,7 @@ func (r *resolver) fill() {
 	t.Service = r.cluster.Service.words()
 	t.Recording = r.env.expand(deref(r.cluster.Recording), filepath.Dir(r.doc.path))
 	if address := r.cluster.HistoryURL; address != nil {
-		t.History, _ = history.New(*address) // it was checked
+		t.History, _ = history.New(*address) // already validated
 	}
 	t.ServerDefaults, t.ServerUser = deref(r.cluster.Service.DefaultsFile), deref(r.cluster.Service.User)
 	if way := (host.Way{Prefix: t.HostCommand}); way.Known() && !way.Names() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
@@ -332,8 +346,8 @@ func (r *resolver) seed(a address) string {
 	return a.join(r.target.port)
 }
 
-// portIsMeant reports whether the port comes from the command line or the cluster's section, the two sources that speak of
-// this connection and not of all.
+// portIsExplicit reports whether the port comes from the command line or the cluster's section, the only sources
+// specific to this connection.
 func (r *resolver) portIsMeant() bool {
 	_, flag := r.layers[0]["port"]
 	_, cluster := r.layers[1]["port"]
@@ -354,7 +368,7 @@ func (r *resolver) encryption() error {
 	return nil
 }
 
-// credentials decides the password, and runs the password_command unless the command line brings a password.
+// credentials resolves the password. One on the command line overrides the password_command.
 func (r *resolver) credentials(ask asker) error {
 	t := r.target
 	s, fromFlags := r.layers[0]["password"]

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// TestPrecedence takes one source after the other away, from the strongest on.
+// TestPrecedence removes the sources one by one, highest precedence first.
 func TestPrecedence(t *testing.T) {
 	w := newWorld(t)
 	flags := Flags{Args: []string{"c"}, User: "flag", Port: 1, Password: "flag"}

@@ -14,21 +14,21 @@ const (
 	SSLPreferred      = "PREFERRED"       // if the server offers it, without verification; plain otherwise
 	SSLRequired       = "REQUIRED"        // always, without verification
 	SSLVerifyCA       = "VERIFY_CA"       // and the certificate comes from a trusted authority
-	SSLVerifyIdentity = "VERIFY_IDENTITY" // and it is made out to the host
+	SSLVerifyIdentity = "VERIFY_IDENTITY" // and it matches the host name
 )
 
 var sslModes = []string{SSLDisabled, SSLPreferred, SSLRequired, SSLVerifyCA, SSLVerifyIdentity}
 
-// tlsSettings is how to encrypt. The certificates are read once, when the target is resolved.
+// tlsSettings holds the TLS mode and certificates, which are read once when the target is resolved.
 type tlsSettings struct {
 	mode  string
 	roots *x509.CertPool // nil: those of the system
 	cert  []tls.Certificate
 }
 
-// sslMode decides the mode from the layers, the strongest first. An explicit ssl-mode holds; without one, naming a
-// certificate authority means to verify with it, as the mysql client does, and the mariadb client's ssl and
-// ssl-verify-server-cert mean REQUIRED and VERIFY_IDENTITY.
+// sslMode derives the mode from the layers, in order of precedence. An explicit ssl-mode wins. Otherwise ssl-ca implies
+// VERIFY_CA, as in the mysql client, and the mariadb client's ssl and ssl-verify-server-cert imply REQUIRED and
+// VERIFY_IDENTITY.
 func sslMode(layers []layer) string {
 	implied := ""
 	for _, l := range layers {
@@ -72,7 +72,7 @@ func loadTLS(env Env, mode string, merged layer) (*tlsSettings, error) {
 		}
 	}
 	if t.verifies() && t.roots == nil {
-		// The system's authorities give a certificate to everybody who owns a name somewhere.
+		// The system CAs prove little: they issue certificates to anyone who owns a domain.
 		where := merged["ssl-mode"].where
 		if where == "" {
 			where = merged["ssl-verify-server-cert"].where
@@ -107,13 +107,13 @@ func (t *tlsSettings) config(host string) *tls.Config {
 	case SSLDisabled:
 		return nil
 	case SSLPreferred:
-		// Old servers know TLS 1.0 and 1.1 only. Where plain text would do, those are better than none.
+		// Old servers support only TLS 1.0 and 1.1, which still beat the plaintext that this mode allows.
 		c.MinVersion = tls.VersionTLS10
 		c.InsecureSkipVerify = true
 	case SSLRequired:
 		c.InsecureSkipVerify = true
 	case SSLVerifyCA:
-		c.InsecureSkipVerify = true // what crypto/tls checks includes the name; VerifyConnection checks all but that
+		c.InsecureSkipVerify = true // crypto/tls would also check the name; verifyChain checks the rest
 		c.VerifyConnection = t.verifyChain
 	}
 	return c

@@ -75,7 +75,7 @@ func (a *authority) issue(name string) (cert, key string) {
 	return encodePEM("CERTIFICATE", der), encodePEM("EC PRIVATE KEY", keyDER)
 }
 
-// handshake lets a client meet a server that shows a certificate.
+// handshake runs a TLS handshake against a server with the given certificate.
 func handshake(t *testing.T, client *tls.Config, cert, key string) error {
 	t.Helper()
 	pair, err := tls.X509KeyPair([]byte(cert), []byte(key))
@@ -157,7 +157,7 @@ func TestModeThatIsMeant(t *testing.T) {
 	}
 }
 
-// The authorities of the system vouch for everybody who owns a name somewhere.
+// The system CAs vouch for anyone who owns a domain.
 func TestToVerifyTakesAnAuthority(t *testing.T) {
 	w := newWorld(t)
 	for _, mode := range []string{SSLVerifyCA, SSLVerifyIdentity} {

@@ -61,15 +61,14 @@ type clusterConfig struct {
 	Explain         explainAccount    `toml:"explain"`
 }
 
-// explainAccount is who asks for the plans of texts, which may run functions that they call.
+// explainAccount is the account used to EXPLAIN statement texts; see explain.go.
 type explainAccount struct {
 	User            *string `toml:"user"`
 	Password        *string `toml:"password"`
 	PasswordCommand any     `toml:"password_command"` // a string or a list of strings
 }
 
-// service holds the commands that start and stop the server on a node's host, as one line each. Without one, that of the
-// server's flavour is used.
+// service holds the command lines that control the server on a node's host. Unset ones default to the flavour's.
 type service struct {
 	Start     *string `toml:"start"`
 	Stop      *string `toml:"stop"`
@@ -77,24 +76,24 @@ type service struct {
 	Bootstrap *string `toml:"bootstrap"` // starts the first node of a new Primary Component
 	Status    *string `toml:"status"`
 	Kill      *string `toml:"kill"`    // ends a server that ignores a stop
-	Upgrade   *string `toml:"upgrade"` // replaces the server's program while it is stopped
+	Upgrade   *string `toml:"upgrade"` // upgrades the stopped server's packages
 
-	DefaultsFile *string `toml:"defaults_file"` // where the server reads its options instead of the usual files
-	User         *string `toml:"user"`          // the operating system's user who runs the server
+	DefaultsFile *string `toml:"defaults_file"` // the server's option file, if non-standard
+	User         *string `toml:"user"`          // the OS user that the server runs as
 }
 
-// document is a decoded config.toml with the places of its keys.
+// document is a decoded config.toml with the line numbers of its keys.
 type document struct {
 	path     string // "" when there is no file
 	config   fileConfig
 	lines    map[string]int // joined key path -> line
-	readable bool           // by others than its owner
+	readable bool           // by group or others
 }
 
 // keySep joins the parts of a key to a map key; TOML allows no such character in a key.
 const keySep = "\x00"
 
-// where names the place of a key: "config.toml:12: clusters.shop.port".
+// where returns a key's location: "config.toml:12: clusters.shop.port".
 func (d *document) where(key ...string) string {
 	return at(d.path, d.lines[strings.Join(key, keySep)]) + ": " + strings.Join(key, ".")
 }
@@ -113,7 +112,7 @@ func loadDocument(env Env, named string) (*document, error) {
 	if path == "" {
 		return &document{}, nil
 	}
-	// It names commands that are run, and the hosts that they are run on.
+	// The file defines commands to run, so no one else may be able to write it.
 	if foreign, ok := errors.AsType[*owned.Error](owned.Check(path)); ok {
 		return nil, &Error{Where: foreign.Path, What: foreign.What, Hint: foreign.Fix}
 	}
@@ -133,7 +132,7 @@ func loadDocument(env Env, named string) (*document, error) {
 	return d, nil
 }
 
-// parseDocument decodes config.toml strictly and checks all values, those of clusters that are not used too.
+// parseDocument decodes config.toml strictly and validates all values, even for unused clusters.
 func parseDocument(path string, data []byte) (*document, error) {
 	d := &document{path: path}
 	decoder := toml.NewDecoder(bytes.NewReader(data)).DisallowUnknownFields()
@@ -175,7 +174,7 @@ func decodeError(path string, data []byte, err error) error {
 	}
 	what := strings.TrimPrefix(e.Error(), "toml: ")
 	if mentionsSecret(data, row) {
-		what = "the value of the password is not valid TOML" // the decoder's words quote a part of it
+		what = "the value of the password is not valid TOML" // the decoder's message would quote part of it
 	}
 	return &Error{Where: at(path, row), What: what}
 }
@@ -215,7 +214,7 @@ func inSchema(key []string) reflect.Type {
 	return t
 }
 
-// unknownKey names the first part of a key that the schema lacks, and the nearest that it has in that place.
+// unknownKey reports the first part of a key that the schema lacks, and suggests the nearest match.
 func unknownKey(path string, row int, key []string) error {
 	t := reflect.TypeFor[fileConfig]()
 	for i, part := range key {
@@ -251,7 +250,7 @@ func schemaStep(t reflect.Type, key string) (next reflect.Type, valid []string) 
 	return nil, valid
 }
 
-// wanted says in words what type a key has in the schema; "" when the key is unknown.
+// expectedType describes a key's type, or returns "" for an unknown key.
 func wanted(key []string) string {
 	t := inSchema(key)
 	if len(key) == 0 || t == nil {
@@ -319,7 +318,7 @@ func keyAt(data []byte, row int) []string {
 	return found
 }
 
-// topLayer holds the keys at the top of the file.
+// topLayer returns the file's top-level options.
 func (d *document) topLayer() layer {
 	l := layer{}
 	c := &d.config
@@ -332,7 +331,7 @@ func (d *document) topLayer() layer {
 	return l
 }
 
-// clusterLayer holds those keys of a cluster that are options; paths are resolved against the file's directory.
+// clusterLayer returns a cluster's options, with paths resolved against the file's directory.
 func (d *document) clusterLayer(name string, env Env) layer {
 	l := layer{}
 	c := d.config.Clusters[name]

@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// BinaryLogs are the logs that a server still has: what is gone cannot be sent to a replica.
+// BinaryLogs reads which binary logs a server can still send to replicas.
 var BinaryLogs = &Statement{
 	Name: "binary logs", Subject: model.SubjectBinaryLogs, Grant: "REPLICATION CLIENT",
 	Start: func(s *model.Sample) { s.Slow.BinaryLogs = &model.BinaryLogs{} },
@@ -24,8 +24,8 @@ var logList = &Statement{
 	},
 }
 
-// oldestLog has two rows where the list may have thousands. The second event of a log of
-// MariaDB's is what was written before it.
+// oldestLog returns two rows where SHOW BINARY LOGS may return thousands. The second event of a MariaDB log lists the
+// GTIDs that precede it.
 var oldestLog = &Statement{
 	Name: "oldest binary log", Grant: "REPLICATION CLIENT",
 	Forms: []Form{{

@@ -6,9 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// dataSize is how many bytes the tables of a server take on its disk, about what a
-// full copy brings. The sizes are those of the files, which INFORMATION_SCHEMA.TABLES
-// would have to open every table for.
+// dataSize sums the tablespace files, which is roughly what an SST transfers. INFORMATION_SCHEMA.TABLES would have to
+// open every table.
 func dataSize(to *model.Num) *Statement {
 	return &Statement{
 		Name: "data size", Grant: "PROCESS",
@@ -25,7 +24,7 @@ func dataSize(to *model.Num) *Statement {
 	}
 }
 
-// DataSize is how many bytes the server's InnoDB tables take.
+// DataSize returns the size of the server's InnoDB tablespaces in bytes.
 func (s *Session) DataSize(ctx context.Context) (size model.Num, err error) {
 	var sample model.Sample
 	sample.Server = s.Server

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Dial connects to the server of an address. When all its connections are taken,
-// it is tried at the port that the server keeps in reserve, where it has one.
+// Dial connects to an address. If the server is out of connections, it tries the reserve port, if there is one.
 func Dial(ctx context.Context, driver func(address string) (*mysql.Config, error), address string, reserve model.Num) (*Session, error) {
 	way := Port{Number: reserve.Or(0)}
 	for {
@@ -31,12 +30,10 @@ func Dial(ctx context.Context, driver func(address string) (*mysql.Config, error
 	}
 }
 
-// Own are the threads of the server that are this process's own connections,
-// this one among them.
+// Own returns the thread IDs of this process's connections to the server, including this one.
 func (s *Session) Own() []uint64 { return Own.List(s.Server.UUID) }
 
-// Uptime is for how many seconds the server has been running; thread and query
-// ids begin anew with it.
+// Uptime returns the server's uptime in seconds. Thread and query IDs are reused after a restart.
 func (s *Session) Uptime(ctx context.Context) (model.Num, error) {
 	var sample model.Sample
 	sample.Server = s.Server
@@ -44,9 +41,8 @@ func (s *Session) Uptime(ctx context.Context) (model.Num, error) {
 	return sample.Status.Uptime, err
 }
 
-// Threads reads the process list's rows of the threads; those that are gone are
-// missing. When it fails for want of privileges, only the account's own threads
-// are there.
+// Threads reads the process list rows of the threads that still exist. Without PROCESS, only the account's own are
+// visible.
 func (s *Session) Threads(ctx context.Context, ids []uint64) ([]model.Process, error) {
 	sample := model.Sample{Server: s.Server}
 	err := s.Ask(ctx, ThreadsOf(ids), &sample, len(ids))
@@ -62,17 +58,17 @@ func (s *Session) Transactions(ctx context.Context, ids []uint64) ([]model.Trans
 	return sample.Slow.Transactions.Rows, nil
 }
 
-// ThreadsOf is the process list narrowed down to some threads.
+// ThreadsOf returns Processes restricted to some threads.
 func ThreadsOf(ids []uint64) *Statement {
 	return narrowed(Processes, processOrder, " WHERE ID IN "+idList(ids)+" ORDER BY ")
 }
 
-// TransactionsOf are the open transactions narrowed down to some threads.
+// TransactionsOf returns Transactions restricted to some threads.
 func TransactionsOf(ids []uint64) *Statement {
 	return narrowed(Transactions, "trx_mysql_thread_id <> 0", "trx_mysql_thread_id IN "+idList(ids))
 }
 
-// narrowed is a statement with a part of all its forms replaced.
+// narrowed returns a copy of a statement with a substring replaced in every form.
 func narrowed(st *Statement, old, by string) *Statement {
 	out := *st
 	out.Forms = make([]Form, len(st.Forms))
@@ -96,9 +92,8 @@ func idList(ids []uint64) string {
 	return b.String()
 }
 
-// ServerError is the code and the text with which the server itself refused a
-// statement; ok is false for anything else, after which the connection is of no
-// more use.
+// ServerError returns the code and message of an error sent by the server. For other errors, which leave the connection
+// unusable, ok is false.
 func ServerError(err error) (code uint16, text string, ok bool) {
 	if e, found := errors.AsType[*mysql.MySQLError](err); found {
 		return e.Number, model.Printable(e.Message, 300), true

@@ -15,10 +15,8 @@ var digestColumns = []string{
 	"SUM_ROWS_SENT", "SUM_ROWS_AFFECTED", "AGE", "QUANTILE_95", "QUERY_SAMPLE_TEXT",
 }
 
-// digestsSQL reads the digests with a bound on their number: first those that
-// were in use in the last minute, by the load they make since they are known, so
-// that a new bad statement comes before old ones with large sums; then the
-// largest sums.
+// digestsSQL ranks digests seen in the last minute first, by average load since first seen, so that a new bad statement
+// outranks old ones with large totals. The rest follow by total time.
 func digestsSQL(more string) string {
 	return `SELECT DIGEST, SCHEMA_NAME, LEFT(DIGEST_TEXT, 1024) AS DIGEST_TEXT, COUNT_STAR, SUM_TIMER_WAIT, MAX_TIMER_WAIT,
  SUM_ROWS_EXAMINED, SUM_ROWS_SENT, SUM_ROWS_AFFECTED, TIMESTAMPDIFF(SECOND, FIRST_SEEN, NOW()) AS AGE, ` + more + `
@@ -28,7 +26,7 @@ func digestsSQL(more string) string {
  THEN SUM_TIMER_WAIT / (TIMESTAMPDIFF(SECOND, FIRST_SEEN, NOW()) + 10) ELSE SUM_TIMER_WAIT END DESC LIMIT %d`
 }
 
-// Digests is what statements cost, added up by the server itself.
+// Digests reads performance_schema's statement summary.
 var Digests = &Statement{
 	Name: "digests", Subject: model.SubjectDigests, Grant: "SELECT ON performance_schema.*",
 	Forms: []Form{
@@ -49,5 +47,5 @@ var Digests = &Statement{
 	},
 }
 
-// Timer converts picoseconds.
+// Picoseconds converts a performance_schema timer value.
 func Timer(v model.Real) time.Duration { return time.Duration(v.V / 1000) }

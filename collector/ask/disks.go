@@ -6,8 +6,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Disks are the file systems on which a server keeps its files, where MariaDB's
-// plugin of that name is installed.
+// Disks reads the file systems that hold a server's files. It needs MariaDB's disks plugin.
 var Disks = &Statement{
 	Name: "disks", Subject: model.SubjectDisks, Grant: "FILE", Absent: "the plugin disks is not installed",
 	Start: startDisks, Parts: []*Statement{fileSystems}, Done: settleDisks,
@@ -30,16 +29,15 @@ var fileSystems = &Statement{
 	},
 }
 
-// kept are the kinds of files that the statement names the places of.
+// fileKinds labels the paths that fileSystems selects, in order.
 var kept = []string{"data", "temporary files", "binary logs"}
 
-// settleDisks leaves the file systems on which the server keeps something, each
-// place on the one that is mounted closest to it.
+// keepUsedDisks assigns each path to its longest matching mount point and drops the other file systems.
 func settleDisks(s *model.Sample) {
 	rows := s.Slow.Disks.Rows
 	if len(rows) == 0 {
 		if s.Server.Flavour == model.FlavourMariaDB {
-			s.Slow.Disks.Error = "the account lacks FILE" // MariaDB refuses by an empty list
+			s.Slow.Disks.Error = "the account lacks FILE" // MariaDB returns no rows instead of an error
 		}
 		return
 	}

@@ -1,4 +1,4 @@
-// Package ask puts statements to one server and reads its answers into the model: connections, what each
-// flavour and version understands, bounds on what a server may answer. Who is asked, and when, is decided in
-// package collector. Begin at session.go; statement.go says what a statement is.
+// Package ask queries one server and parses the results into the model: it owns connections, the SQL for each flavour
+// and version, and limits on responses. Which servers are queried, and when, is up to package collector. Start at
+// session.go and statement.go.
 package ask

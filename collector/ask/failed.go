@@ -12,14 +12,15 @@ import (
 )
 
 const (
-	relayEvents = 200 // that are read
-	mostFailed  = 5   // that are kept
+	relayEvents = 200 // events read
+	mostFailed  = 5   // statements kept
 )
 
-// quotable is a name that means the same between quotes in every SQL mode.
+// quotable matches names that are safe to quote in every SQL mode.
 var quotable = regexp.MustCompile(`^[^'\\%]*$`)
 
-// Failed reads from the relay log what the transaction does that a link has stopped at; nothing where that is not certain.
+// FailedStatements reads the transaction that a link stopped at from the relay log. It returns nothing if that cannot
+// be identified.
 func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error) {
 	if l.RelayFile == "" || !quotable.MatchString(l.RelayFile+l.Connection) {
 		return nil, nil
@@ -36,7 +37,7 @@ func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error)
 		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r Row) {
 			kind, info := r.Text(0, 40), r.Text(1, 300)
-			if kind == "Rows_query" { // MySQL shows it as a comment; in any other, that mark is the client's
+			if kind == "Rows_query" { // MySQL adds "# " here; in other events it is the client's
 				info = strings.TrimPrefix(info, "# ")
 			}
 			all = append(all, logged{kind, sqltext.HideSecrets(info), r.Num(2).Word()})
@@ -45,13 +46,12 @@ func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error)
 	return failedAmong(all, l), err
 }
 
-// logged is an event of a relay log.
 type logged struct{ kind, info, end string }
 
 var endPosition = regexp.MustCompile(`end_log_pos (\d+)`)
 
-// failedAmong is what the transaction does that the link's error names. With parallel appliers that need not be the first
-// one. An error that names no position is that of a statement, which it quotes itself.
+// failedAmong describes the transaction at the position in the link's error, which with parallel appliers need not be
+// the first. An error without a position already quotes its statement.
 func failedAmong(all []logged, l *model.Source) (does []string) {
 	named := endPosition.FindStringSubmatch(l.SQLError.Text)
 	first := slices.IndexFunc(all, func(e logged) bool { return named != nil && e.end == named[1] })
@@ -78,7 +78,7 @@ func failedAmong(all []logged, l *model.Source) (does []string) {
 
 func (e *logged) begins() bool { return e.kind == "Gtid" || e.kind == "Anonymous_Gtid" }
 
-// does is the statement of an event, or the table whose rows follow.
+// describe returns the event's statement, or the table whose rows follow.
 func (e *logged) does() string {
 	switch _, table, _ := strings.Cut(e.info, " ("); {
 	case e.kind == "Table_map":

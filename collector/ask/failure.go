@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// codeKinds sorts the codes that servers answer a connection or a poll with.
+// codeKinds classifies server error codes.
 var codeKinds = []struct {
 	kind  model.FailureKind
 	codes []uint16
@@ -32,14 +32,14 @@ var codeKinds = []struct {
 	{model.FailLost, []uint16{1053, 1927}},
 }
 
-// Failure puts an error into one line that says what, where and what to do.
+// Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
 	text := address + ": " + model.Printable(words(kind, err), 300)
 	return &model.Failure{Kind: kind, Text: text, Since: now, Mute: isMute(err)}
 }
 
-// KindOf sorts what went wrong.
+// KindOf classifies a connection or query error.
 func KindOf(err error) model.FailureKind {
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		for _, k := range codeKinds {
@@ -80,7 +80,7 @@ func KindOf(err error) model.FailureKind {
 	return model.FailOther
 }
 
-// isUnsafeLogin reports whether a server asked for the password in clear, or nearly.
+// isUnsafeLogin reports whether the server asked for a cleartext or weakly hashed password.
 func isUnsafeLogin(err error) bool {
 	return errors.Is(err, mysql.ErrCleartextPassword) || errors.Is(err, mysql.ErrOldPassword) || errors.Is(err, mysql.ErrNativePassword)
 }
@@ -123,10 +123,10 @@ func words(kind model.FailureKind, err error) string {
 	return err.Error()
 }
 
-// Denied are the codes with which servers refuse for want of a privilege.
+// Denied lists the error codes for a missing privilege.
 var Denied = []uint16{1044, 1142, 1143, 1227}
 
-// Describe stamps a reading with its time, and with what went wrong in words.
+// FinishReading sets a reading's time, duration and error message.
 func Describe(sample *model.Sample, st *Statement, begin time.Time, err error) {
 	if err != nil {
 		st.Start(sample)

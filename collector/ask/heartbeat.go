@@ -9,11 +9,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A heartbeat table is one in which a source writes the time, again and again, as pt-heartbeat
-// does: its copy on a replica says how old the replica's data are.
+// A tool such as pt-heartbeat keeps writing the time to a heartbeat table on the source, so a replica's copy shows how
+// old its data is.
 
-// beatTables finds them by their name and form. Where one name is asked for, a server opens
-// that table in each schema and no other.
+// beatTables finds heartbeat tables by name and column. With an exact name, the server opens only that table in each
+// schema.
 var beatTables = &Statement{
 	Name: "heartbeat tables",
 	Forms: []Form{{
@@ -24,18 +24,17 @@ var beatTables = &Statement{
 }
 
 const (
-	beatsSought = 10 * time.Minute // how often the tables are looked for
-	mostBeats   = 3                // tables that are read
+	beatsSought = 10 * time.Minute
+	mostBeats   = 3
 )
 
-// heartbeats are the tables that a session has found.
+// heartbeats caches the tables that a session has found.
 type heartbeats struct {
 	sought time.Time
-	in     []string // schemas
+	in     []string
 }
 
-// readBeats reads the heartbeat tables, if there are any. Nothing else depends on them: what the
-// server refuses is left out.
+// readBeats reads any heartbeat tables. They are optional, so server errors are ignored.
 func (s *Session) readBeats(ctx context.Context, sample *model.Sample) error {
 	if time.Since(s.beats.sought) > beatsSought {
 		s.beats = heartbeats{sought: time.Now()}
@@ -60,7 +59,7 @@ func (s *Session) readBeats(ctx context.Context, sample *model.Sample) error {
 	return nil
 }
 
-// beatsIn reads the table in one schema, and waits for no lock on it.
+// beatsIn reads one schema's table, with a short timeout in case it is locked.
 func beatsIn(schema string) *Statement {
 	columns := []string{"server_id", "ts", "here", "utc"}
 	sql := "server_id, ts, NOW(6) AS here, UTC_TIMESTAMP(6) AS utc FROM `" + strings.ReplaceAll(schema, "`", "``") + "`.heartbeat ORDER BY ts DESC LIMIT 20"
@@ -82,11 +81,11 @@ func beatsIn(schema string) *Statement {
 	}
 }
 
-// clockSlack is by how much the clock of whoever writes the time may be ahead.
+// clockSlack is how far ahead the writer's clock may be.
 const clockSlack = time.Minute
 
-// ageOf takes the time for one of the server's zone or for UTC (pt-heartbeat --utc), whichever
-// makes it younger: the other would be in the future, or hours old.
+// ageOf reads the timestamp as server time or UTC (pt-heartbeat --utc), whichever gives the smaller valid age: the
+// wrong one is hours old or in the future.
 func ageOf(written, here, utc time.Time) time.Duration {
 	a, b := here.Sub(written), utc.Sub(written)
 	if a < -clockSlack || b >= -clockSlack && b < a {
@@ -95,7 +94,7 @@ func ageOf(written, here, utc time.Time) time.Duration {
 	return max(a, 0)
 }
 
-// timeOf reads a time as columns of times and of texts have it.
+// timeOf parses a timestamp from a DATETIME or text column.
 func timeOf(text string) (time.Time, bool) {
 	t, err := time.Parse("2006-01-02 15:04:05", strings.Replace(text, "T", " ", 1))
 	return t, err == nil

@@ -18,8 +18,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// hostile is a server that greets like one, lets everybody in, and answers every statement as
-// it likes. It offers TLS, and the client decides.
+// hostile starts a fake server that offers TLS, accepts any login and passes each statement to answer.
 func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
@@ -84,7 +83,7 @@ func requested(c net.Conn) (string, error) {
 	return string(body), err
 }
 
-// column is the definition of one, "a", and the end of the definitions.
+// column returns the definition of a column "a", followed by an EOF packet.
 func column() []byte {
 	text := func(s string) string { return string(rune(len(s))) + s }
 	def := text("def") + text("") + text("") + text("") + text("a") + text("a") + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00"
@@ -101,7 +100,7 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 	anything := errors.New("whatever it is")
 	for name, c := range map[string]struct {
 		answer func(net.Conn)
-		is     error // nil: the driver takes it for an answer
+		is     error // nil: the driver accepts the response
 	}{
 		"more columns than there is memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x00\x00\x00\x40")) }, errTooMuch},
 		"columns that just fit into memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")) }, errTooMuch},
@@ -156,7 +155,7 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 	}
 }
 
-// queried asks the server some times, and returns by how much the memory grew, and the last error.
+// measureQueries runs a query several times and returns the memory growth and the last error.
 func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
@@ -175,7 +174,7 @@ func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err erro
 	return max(after.Sys, before.Sys) - before.Sys, err
 }
 
-// What is read along with an answer is the beginning of the next.
+// Bytes that trail one response are read as the start of the next.
 func TestColumnsAnnouncedAheadOfTheQuestionAreCountedToo(t *testing.T) {
 	whole := append(append(packet(1, "\x01"), column()...), packet(4, "\xfe\x00\x00\x02\x00")...)
 	address := hostile(t, func(c net.Conn, _ string) {
@@ -196,7 +195,6 @@ func TestARefusedCertificateIsTheReasonThatIsGiven(t *testing.T) {
 	}
 }
 
-// Whoever is at the other end, the console goes on.
 func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 	r := rand.New(rand.NewPCG(14, 5)) //nolint:gosec // answers to try, no secrets
 	noise := make(chan string, 1)

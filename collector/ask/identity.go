@@ -15,7 +15,7 @@ var identityVariables = []string{
 	"wsrep_node_address", "wsrep_provider", "extra_port", "admin_port", "wsrep_cluster_address", "report_host",
 }
 
-// identity is read first on every connection: it decides all later forms.
+// identity runs first on every connection: it determines which forms are used.
 var identity = &Statement{
 	Name: "identity",
 	Forms: []Form{{
@@ -57,19 +57,16 @@ var identityOf = map[string]func(*model.Server, string){
 	"admin_port":                  func(s *model.Server, v string) { s.SparePort = model.ParseNum(v) },
 }
 
-// tell adds to what tells this server from others. No single variable does:
-// server_uid is made of the machine and the port, server_uuid is cloned with
-// disk images, host names are alike in containers.
+// addToFingerprint adds a value to the server's identity. No single variable is unique: server_uid is derived from
+// machine and port, server_uuid is cloned with disk images, and containers share host names.
 func tell(s *model.Server, v string) { s.UUID += v + "\x1f" }
 
-// Provided reports whether the server's variables name a wsrep provider; only
-// servers that are made for Galera have such a variable.
+// HasProvider reports whether wsrep_provider is set. Only Galera-capable servers have that variable.
 func Provided(s *model.Server) bool {
 	return s.Provider != "" && !strings.EqualFold(s.Provider, "none")
 }
 
-// SettleFlavour tells MySQL and what is made from it apart; galera says that the
-// server is made for Galera and has a provider.
+// DetectFlavour distinguishes PXC and MySQL-wsrep from plain MySQL; galera is whether the server has a wsrep provider.
 func SettleFlavour(s *model.Server, galera bool) {
 	if s.Flavour == model.FlavourMariaDB || !galera {
 		return
@@ -80,22 +77,19 @@ func SettleFlavour(s *model.Server, galera bool) {
 	}
 }
 
-// Settle decides what follows from several variables and the first status: the
-// flavour and the address under which the group knows the node.
+// CompleteIdentity derives the flavour and the node's incoming address from its variables and status.
 func Settle(s *model.Sample) {
 	server := &s.Server
 	SettleFlavour(server, s.Status.Galera())
 	server.Incoming = server.Announced(server.Incoming)
 	server.Incoming = cmp.Or(ownEntry(server.Incoming, &s.Status), server.Incoming)
 	if strings.EqualFold(server.Incoming, "AUTO") {
-		server.Incoming = "" // the default, which is no address
+		server.Incoming = "" // the default, not an address
 	}
 }
 
-// ownEntry is the node's own entry in the view, which is what others call it; ""
-// when the view has none. The variable may say AUTO or leave the port out. The
-// index tells as well, but a node that leaves the group, or comes into it, shows
-// for a moment the index in one view and the list of another.
+// ownEntry returns the node's entry in wsrep_incoming_addresses, or "". The variable may be AUTO or lack the port.
+// wsrep_local_index is the last resort: while a node joins or leaves, index and list briefly belong to different views.
 func ownEntry(variable string, s *model.Status) string {
 	entries, _ := s.Members()
 	if slices.Contains(entries, variable) {
@@ -116,8 +110,7 @@ func ownEntry(variable string, s *model.Status) string {
 	return strings.TrimSpace(places[i.V])
 }
 
-// self is which thread of the server this connection is; sampling leaves it out
-// of what it shows.
+// self reads this connection's thread ID, which samples leave out.
 var self = &Statement{
 	Name:  "self",
 	Forms: []Form{{SQL: "SELECT CONNECTION_ID() AS ID", Columns: []string{"ID"}}},
@@ -127,8 +120,7 @@ var self = &Statement{
 	},
 }
 
-// access asks a table that servers refuse to accounts without PROCESS; grants
-// that come through roles count, which a look at the list of grants would miss.
+// access tests for PROCESS by reading a table that requires it. Parsing the grants would miss privileges from roles.
 var access = &Statement{
 	Name:  "access",
 	Grant: "PROCESS",

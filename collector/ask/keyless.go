@@ -9,16 +9,15 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Without a primary or unique key, each row that a source has changed is searched for in the whole
-// table on its replicas. This is asked about the tables that a late replica is changing, and only
-// then: the server opens them for the answer.
+// Without a primary or unique key, a replica scans the whole table for each changed row. Checking the keys opens the
+// table, so it is done only for tables that a lagging replica is changing.
 
 const (
 	lateFrom    = 30 // seconds behind
-	mostKeyless = 3  // tables that are asked about
+	mostKeyless = 3  // tables checked
 )
 
-// rowAppliers are the threads that apply changes of rows, with the statement that made them.
+// rowAppliers lists the original statements of the row events being applied.
 var rowAppliers = &Statement{
 	Name: "applied tables", Grant: "PROCESS",
 	Forms: []Form{{
@@ -30,7 +29,7 @@ var rowAppliers = &Statement{
 	Start: func(*model.Sample) {},
 }
 
-// readTables reads what some tables tell about replication. Nothing else depends on it.
+// readTables adds optional detail to the replication reading: heartbeats and tables without keys.
 func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	if err := s.readBeats(ctx, sample); err != nil {
 		return err
@@ -60,7 +59,7 @@ func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	return nil
 }
 
-// plainTable is a table's name that needs no quotes in a statement.
+// plainTable matches a schema.table that needs no escaping.
 var plainTable = regexp.MustCompile(`^([\w$-]+)\.([\w$-]+)$`)
 
 // keysOf counts the unique keys of a table; nil for a name that is not plain.

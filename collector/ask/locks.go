@@ -12,8 +12,7 @@ import (
 // LockRows bounds each list of locks.
 const LockRows = 1000
 
-// Locks is who has and who asks for which locks. No single statement says so:
-// its parts do together.
+// Locks reads held and requested locks, which takes several statements.
 var Locks = &Statement{
 	Name: "locks", Subject: model.SubjectLocks, Grant: "PROCESS",
 	Start: func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
@@ -25,10 +24,8 @@ var rowLockColumns = []string{
 	"trx_mysql_thread_id", "lock_id", "trx_requested_lock_id", "lock_mode", "lock_table", "lock_index", "waited",
 }
 
-// rowLocks lists the row locks that somebody waits for, and the requests.
-// INNODB_LOCK_WAITS is left alone: its pairs are the square of a queue's length.
-// Transactions that run come first, so that the bound cuts waiters rather than
-// the one that they wait for.
+// rowLocks lists contended row locks and the requests for them. It avoids INNODB_LOCK_WAITS, which grows quadratically
+// with the queue. Running transactions come first, so that the limit cuts waiters rather than their blocker.
 var rowLocks = &Statement{
 	Name: "row locks", Grant: "PROCESS",
 	Forms: []Form{
@@ -54,7 +51,7 @@ const rowLockSQL = `SELECT t.trx_mysql_thread_id, l.lock_id, t.trx_requested_loc
  FROM information_schema.INNODB_LOCKS l JOIN information_schema.INNODB_TRX t ON t.trx_id = l.lock_trx_id
  WHERE t.trx_mysql_thread_id <> 0 ORDER BY t.trx_state DESC, t.trx_wait_started LIMIT %d`
 
-// rowWaits are the pairs that MySQL 8 names.
+// rowWaits lists waiter and blocker pairs on MySQL 8.
 var rowWaits = &Statement{
 	Name: "row waits", Grant: "SELECT ON performance_schema.*",
 	Forms: []Form{{
@@ -84,8 +81,7 @@ var rowWaits = &Statement{
 	},
 }
 
-// metadataInfo are the metadata locks that threads have, where MariaDB's plugin
-// is installed. It does not list requests.
+// metadataInfo lists granted metadata locks through MariaDB's plugin, which does not show requests.
 var metadataInfo = &Statement{
 	Name: "metadata lock info", Grant: "PROCESS",
 	Forms: []Form{{
@@ -114,7 +110,7 @@ var metadataInfo = &Statement{
 // errUnknownTable is ER_UNKNOWN_TABLE, for tables of information_schema.
 const errUnknownTable = 1109
 
-// metadataInstrument says whether performance_schema watches metadata locks.
+// metadataInstrument checks whether performance_schema instruments metadata locks.
 var metadataInstrument = &Statement{
 	Name: "metadata lock instrument", Grant: "SELECT ON performance_schema.*",
 	Unless: func(s *model.Sample) bool { return s.Slow.Locks.Metadata },
@@ -145,8 +141,7 @@ var metadataInstrument = &Statement{
 
 const instrumentSQL = `SELECT ENABLED FROM performance_schema.setup_instruments WHERE NAME = 'wait/lock/metadata/sql/mdl'`
 
-// metadataLocks are the metadata locks that performance_schema knows, requests
-// included. Locks that threads have come first.
+// metadataLocks lists metadata locks from performance_schema, granted before pending.
 var metadataLocks = &Statement{
 	Name: "metadata locks", Grant: "SELECT ON performance_schema.*",
 	Unless: func(s *model.Sample) bool {
@@ -181,7 +176,7 @@ func keep(s *model.Sample, l model.Lock) {
 
 func thread(r Row, i int) uint64 { return uint64(max(r.Num(i).V, 0)) }
 
-// tableName is schema.table of two columns, or the schema alone.
+// tableName joins columns i and i+1 as schema.table, or returns the schema alone.
 func tableName(r Row, i int) string {
 	schema, table := r.Text(i, 64), r.Text(i+1, 64)
 	if table == "" {
@@ -190,8 +185,8 @@ func tableName(r Row, i int) string {
 	return schema + "." + table
 }
 
-// LockedObject tells the locks that clients name themselves (GET_LOCK) from those
-// on schemas and tables: their names are literals, which privacy hides.
+// LockedObject returns the display name of a locked object. User locks become GET_LOCK('name'), so that privacy mode
+// masks the name as a literal.
 func LockedObject(on, name string) string {
 	if !strings.HasPrefix(strings.ToLower(on), "user") {
 		return name
@@ -199,8 +194,7 @@ func LockedObject(on, name string) string {
 	return "GET_LOCK('" + strings.ReplaceAll(strings.TrimPrefix(name, "."), "'", "''") + "')"
 }
 
-// metadataKind reads what a metadata lock is on, as the plugin or as
-// performance_schema calls it.
+// metadataKind parses an object type from the plugin or performance_schema.
 func metadataKind(on string) model.LockKind {
 	switch on = strings.ToLower(on); {
 	case strings.HasPrefix(on, "backup"):
@@ -211,7 +205,7 @@ func metadataKind(on string) model.LockKind {
 	return model.LockMetadata
 }
 
-// settleLocks notes that a bound was reached: at least one row was left out.
+// markLocksTruncated records that a list hit the row limit.
 func settleLocks(s *model.Sample) {
 	l := s.Slow.Locks
 	rows, metadata := len(l.Waits), 0

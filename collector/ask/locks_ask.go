@@ -49,7 +49,7 @@ func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sampl
 // application use".
 const notReady = 1047
 
-// askDirty issues a statement of a session that allows dirty reads for it.
+// askDirty runs one statement with wsrep_dirty_reads on.
 func (s *Session) askDirty(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
 	if err := s.Exec(ctx, "SET SESSION wsrep_dirty_reads = ON"); err != nil {
 		return err

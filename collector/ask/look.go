@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Look reads the status, the variables and the replication of the server as they are now.
+// Sample reads the server's current status, variables and replication state.
 func (s *Session) Look(ctx context.Context) (*model.Sample, error) {
 	begin := time.Now()
 	sample := &model.Sample{Server: s.Server}
@@ -45,10 +45,10 @@ func (s *Session) LastMembers(ctx context.Context) ([]model.Member, error) {
 	return sample.Slow.Members.Rows, nil
 }
 
-// LogStart is where the binary logs begin that a MariaDB server still has.
+// LogStart is the start of a MariaDB server's remaining binary logs.
 type LogStart struct {
 	After gtid.Position // the last transactions before them
-	First gtid.Position // the first of each domain that begins near the start
+	First gtid.Position // each domain's first GTID, if near the start
 }
 
 // LogStart reads where the binary logs of a MariaDB server begin.
@@ -75,8 +75,7 @@ func (s *Session) LogStart(ctx context.Context) (LogStart, error) {
 	return out, err
 }
 
-// Globals are the global values of variables as they are now, by lower-case name;
-// those that the server does not have are missing. Names must be of letters,
+// Globals reads global variables, keyed by lower-case name; unknown ones are omitted. Names may contain only letters,
 // digits and underscores.
 func (s *Session) Globals(ctx context.Context, names ...string) (map[string]string, error) {
 	out := make(map[string]string, len(names))

@@ -6,13 +6,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// muteError is for a server that says nothing in time though its port takes connections: unlike
-// lost packets, that is no matter of the way to it.
+// hungError is a timeout after the port accepted the connection, which points to the server rather than the network.
 type muteError struct{ error }
 
 func (e *muteError) Unwrap() error { return e.error }
 
-// masked marks the error of such a server.
+// markHung wraps such a timeout in a hungError.
 func (w *wire) masked(err error) error {
 	if err != nil && w.in != nil && KindOf(err) == model.FailTimeout {
 		return &muteError{err}

@@ -5,17 +5,17 @@ import (
 	"sync"
 )
 
-// OwnThreads are the connections of this process, by the server's UUID: nobody
-// may end them by mistake, and only who made them knows which they are.
+// OwnThreads tracks this process's connections by server UUID, so that they are not killed by mistake. Nothing on the
+// server identifies them.
 type OwnThreads struct {
 	mutex sync.Mutex
 	Of    map[string][]uint64
 }
 
-// Own are those of this process.
+// Own holds the threads of all open sessions.
 var Own = OwnThreads{Of: make(map[string][]uint64)}
 
-// Add notes a thread.
+// Add registers a thread.
 func (o *OwnThreads) Add(server string, thread uint64) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
@@ -35,7 +35,7 @@ func (o *OwnThreads) Remove(server string, thread uint64) {
 	}
 }
 
-// List are the threads on a server.
+// List returns the registered threads on a server.
 func (o *OwnThreads) List(server string) []uint64 {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()

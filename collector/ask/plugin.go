@@ -9,7 +9,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// unknownPlugin says that an account logs in by a plugin that the driver has not.
+// unknownPlugin is the error for an authentication plugin that the driver does not support.
 type unknownPlugin struct{ name string }
 
 func (e *unknownPlugin) Error() string {
@@ -23,7 +23,7 @@ type listener struct {
 	plugin string
 }
 
-// Print takes what the driver logs.
+// Print implements mysql.Logger.
 func (l *listener) Print(v ...any) {
 	if i := slices.Index(v, any("unknown auth plugin:")); i >= 0 && i+1 < len(v) {
 		l.plugin = fmt.Sprint(v[i+1])
@@ -33,7 +33,7 @@ func (l *listener) Print(v ...any) {
 	}
 }
 
-// named puts the plugin into the error about it.
+// annotate replaces mysql.ErrUnknownPlugin with an error that names the plugin.
 func (l *listener) named(err error) error {
 	if !errors.Is(err, mysql.ErrUnknownPlugin) {
 		return err

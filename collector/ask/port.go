@@ -5,15 +5,14 @@ import (
 	"strconv"
 )
 
-// Port is a server's reserved way in for when all its connections are taken:
-// MariaDB's extra_port, MySQL's admin_port. It is known from an earlier
-// connection, and tried only after the ordinary port was full.
+// SparePort is MariaDB's extra_port or MySQL's admin_port. It is learned from an earlier connection and tried only
+// after the regular port has run out of connections.
 type Port struct {
 	Number int64
 	Use    bool
 }
 
-// Of is the address to dial.
+// Address returns the address to dial.
 func (p *Port) Of(address string) string {
 	host, _, err := net.SplitHostPort(address)
 	if !p.Use || p.Number <= 0 || err != nil {

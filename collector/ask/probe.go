@@ -9,29 +9,25 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Probe is one question about one thread, in the forms that different servers
-// understand: a Form's %d stands for the number that is asked about, and a
-// server that lacks one form's table or a column is asked in the next. Probes are data, as
-// statements are.
+// Probe is a declarative query about one thread. In its forms %d stands for the ID from About. If the server lacks a
+// form's table or column, the next form is tried.
 type Probe struct {
 	Name  string
 	Grant string
 	Forms []Form
-	// about is the number that is asked about; not known means that there is
-	// nothing to ask.
+	// About returns the ID to query; if it is unknown the probe is skipped.
 	About func(*model.Inspection) model.Num
 	Part  func(*model.Inspection) *model.Part
 	Row   func(*model.Inspection, Row)
-	// absent says why there is nothing to read on a server that no form serves.
+	// Absent is the message for a server that supports no form.
 	Absent string
 }
 
-// Codes with which servers say that they have no such table: a plugin that is
-// not installed.
+// noSuchTable lists the error codes for a missing table, as when a plugin is not installed.
 var noSuchTable = []uint16{1109, 1146}
 
-// Run asks and fills in the probe's part of the inspection. An error means that
-// the connection is of no more use; everything else is noted in the part.
+// Run fills in the probe's part of the inspection. It returns an error only if the connection is unusable; other errors
+// are recorded in the part.
 func (p *Probe) Run(ctx context.Context, s *Session, into *model.Inspection) error {
 	about := p.About(into)
 	if !about.Known {
@@ -55,7 +51,6 @@ func (p *Probe) Run(ctx context.Context, s *Session, into *model.Inspection) err
 	return nil
 }
 
-// outcome puts what went wrong into words.
 func (p *Probe) outcome(err error) model.Part {
 	switch {
 	case err == nil:
@@ -70,14 +65,13 @@ func (p *Probe) outcome(err error) model.Part {
 	return model.Part{Error: model.Printable(err.Error(), 300)}
 }
 
-// Each hands every row of an answer to a function; columns is how many it must
-// have, 0 for any number.
+// Each calls row for every result row; columns is the required column count, or 0 for any.
 func (s *Session) Each(ctx context.Context, sql string, columns int, row func(Row)) error {
 	_, err := s.EachNamed(ctx, sql, columns, row)
 	return err
 }
 
-// EachNamed also gives the names of the columns.
+// EachNamed is like Each but also returns the column names.
 func (s *Session) EachNamed(ctx context.Context, sql string, columns int, row func(Row)) ([]string, error) {
 	var names []string
 	err := s.Wire.query(ctx, sql, mostRows, func(all []string) error {

@@ -15,8 +15,7 @@ var processColumns = []string{
 	"EXAMINED_ROWS", "MEMORY_USED", "SENT_ROWS",
 }
 
-// processOrder puts what runs for clients first, then the server's own threads,
-// then the sleepers; in each, the longest first.
+// processOrder sorts active clients first, then system threads, then idle connections; each by time, descending.
 const processOrder = ` WHERE ID <> CONNECTION_ID()
  ORDER BY ` + processRank + `WHEN USER = 'system user' OR COMMAND IN ('Daemon', 'Binlog Dump', 'Binlog Dump GTID') THEN 1
  WHEN COMMAND = 'Sleep' THEN 2 ELSE 0 END, `
@@ -24,8 +23,8 @@ const processOrder = ` WHERE ID <> CONNECTION_ID()
 // processRank begins the expression whose value orders the list.
 const processRank = "CASE "
 
-// Processes is the second round trip of a tick. It does without window functions
-// to count all threads, which would cost the server a third more.
+// Processes is the second round trip of a tick. It does not count all threads with a window function, which would cost
+// the server a third more.
 var Processes = &Statement{
 	Name:  "processes",
 	Grant: "PROCESS",
@@ -56,22 +55,20 @@ var Processes = &Statement{
 	Row:   readProcess,
 }
 
-// SHOW PROCESSLIST cuts statements at glanceText. Of a glance at least glanceRows
-// are kept: they are read anyway.
+// SHOW PROCESSLIST truncates statements at showTextLimit. At least ShowRows rows are kept, since they are transferred
+// anyway.
 const (
 	glanceText = 100
 	GlanceRows = 100
 )
 
-// GlanceLimit is up to how many connections a glance is worth its bytes, some 45
-// for each: it takes no bound. A bounded list costs the server several times its
-// processor time, because it is made of the whole one; large clusters, whose
-// lists have few rows, get the fewer bytes.
+// ShowLimit returns the number of connections up to which ShowProcesses is preferred. It has no LIMIT and sends about
+// 45 bytes per thread, while Processes takes several times the server CPU because it builds the full list first. Large
+// clusters have low row limits and so favour fewer bytes.
 func GlanceLimit(rows int) int { return max(GlanceRows, rows*5/2) }
 
-// Glance is the process list where nobody looks closer. information_schema
-// writes a temporary table to disk for each reading, because statements may be
-// long; SHOW needs a tenth of the server's time.
+// ShowProcesses is the process list used while threads are not on screen. It takes a tenth of the server time of
+// information_schema, which writes an on-disk temporary table each time because statements may be long.
 var Glance = &Statement{
 	Name:  "glance",
 	Grant: "PROCESS",
@@ -112,21 +109,20 @@ func startProcesses(s *model.Sample) {
 	}
 }
 
-// mariadbProcesses is MariaDB's list; it counts the rows that a statement sent
-// from 11.3 on.
+// mariadbProcesses builds MariaDB's query; SENT_ROWS exists from 11.3.
 func mariadbProcesses(sent string) string {
 	return `SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, TIME_MS, STATE, LEFT(INFO, 1024) AS INFO,
  IF(MAX_STAGE > 0, (STAGE - 1 + PROGRESS / 100) / MAX_STAGE * 100, NULL) AS PROGRESS, EXAMINED_ROWS, MEMORY_USED, ` + sent + `
  FROM information_schema.PROCESSLIST` + processOrder + "TIME_MS DESC LIMIT %d"
 }
 
-// The figures of a thread: time, rows examined, rows sent.
+// Column expressions for time, rows examined and rows sent.
 var (
 	perconaFigures = [3]string{"TIME_MS", "ROWS_EXAMINED AS EXAMINED_ROWS", "ROWS_SENT AS SENT_ROWS"}
 	plainFigures   = [3]string{"TIME * 1000 AS TIME_MS", "NULL AS EXAMINED_ROWS", "NULL AS SENT_ROWS"}
 )
 
-// processesOf is the list of MySQL and of servers made from it.
+// processesOf builds the query for MySQL and its derivatives.
 func processesOf(table string, figures [3]string, order string) string {
 	return `SELECT ID, NULL AS QUERY_ID, USER, HOST, DB, COMMAND, ` + figures[0] + `, STATE,
  LEFT(INFO, 1024) AS INFO, NULL AS PROGRESS, ` + figures[1] + `, NULL AS MEMORY_USED, ` + figures[2] + `

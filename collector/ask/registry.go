@@ -35,7 +35,7 @@ var registered = &Statement{
 	},
 }
 
-// mostRegistered is more replicas than a server feeds.
+// maxRegistered exceeds any realistic number of replicas.
 const mostRegistered = 500
 
 func registeredColumns(id string) []string { return []string{id, "Host", "Port"} }

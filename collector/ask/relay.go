@@ -16,21 +16,20 @@ import (
 	"sync/atomic"
 )
 
-// The driver encrypts a connection by itself, out of reach of the allowance. So it is given an
-// end in this process to encrypt for, and the way from there to the server is encrypted here.
+// The driver applies TLS above the connection that it dials, where limitedConn could not inspect the packets. So the
+// driver's TLS ends at an in-process relay, which makes its own TLS connection to the server.
 
-// withinProcess is how the driver encrypts for the relay.
+// inProcessTLS is the driver's TLS configuration for the relay.
 var withinProcess = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13} //nolint:gosec // it never leaves this process
 
-// relay is the driver's end of a connection whose answers are counted in the clear.
+// relay is the driver's end of a relayed connection.
 type relay struct {
 	net.Conn
 	server net.Conn
-	fault  atomic.Pointer[error] // why there is no encrypted connection
+	fault  atomic.Pointer[error] // the TLS failure, if any
 }
 
-// relayed hands on what the driver and the server say to each other, and encrypts the way to the
-// server when the driver asks for it.
+// newRelay starts forwarding between driver and server, switching to TLS when the driver requests it.
 func relayed(ctx context.Context, server *allowance, encryption *tls.Config) (*relay, error) {
 	own, err := ownCertificate()
 	if err != nil {
@@ -47,13 +46,12 @@ func relayed(ctx context.Context, server *allowance, encryption *tls.Config) (*r
 	return r, nil
 }
 
-// Close ends both ways: a server that hangs would keep its own open.
+// Close closes both connections, since a hung server would keep its own open.
 func (r *relay) Close() error {
 	return errors.Join(r.server.Close(), r.Conn.Close())
 }
 
-// why is the failed encryption behind an error of the driver, which sees only that the connection
-// ended.
+// cause returns the TLS failure behind err, if any: the driver sees only a closed connection.
 func (r *relay) why(err error) error {
 	if fault := r.fault.Load(); fault != nil {
 		return *fault
@@ -61,13 +59,12 @@ func (r *relay) why(err error) error {
 	return err
 }
 
-// handshake is an encryption that did not come about.
 type handshake struct{ error }
 
 func (h handshake) Unwrap() error { return h.error }
 
-// refused reports whether one side did not accept the other's certificate or way to encrypt. A
-// server that wants a certificate says so only after the handshake.
+// isTLSRejection reports whether either side rejected the other's certificate or parameters. A server that requires a
+// client certificate says so only after the handshake.
 func refused(err error) bool {
 	if _, ok := errors.AsType[handshake](err); ok {
 		return true
@@ -93,18 +90,17 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *allowance, enc
 		client = tls.Server(client, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13})
 	}
 	go func() {
-		_, _ = io.CopyBuffer(server, client, make([]byte, 4<<10)) // statements are short, and connections many
+		_, _ = io.CopyBuffer(server, client, make([]byte, 4<<10)) // small: statements are short and there are many connections
 		_ = r.server.Close()
 	}()
 	_, err = io.Copy(client, server)
 	return err
 }
 
-// requestTLS is the size of the packet that asks a server for TLS. What a client sends instead
-// begins alike and goes on with the account.
+// requestTLS is the size of an SSLRequest packet. A login packet starts the same way but is longer.
 const requestTLS = 32
 
-// forward hands one packet on, and returns its size.
+// forward copies one packet and returns its size.
 func forward(to io.Writer, from io.Reader) (int, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(from, head[:]); err != nil {
@@ -118,7 +114,7 @@ func forward(to io.Writer, from io.Reader) (int, error) {
 	return int(size), err
 }
 
-// ownCertificate is what the relay shows to the driver.
+// ownCertificate returns the self-signed certificate that the relay presents to the driver.
 var ownCertificate = sync.OnceValues(func() (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Replication is asked of every server: a member of a cluster may follow others too.
+// Replication runs on every server, since a cluster member may also be a replica.
 var Replication = &Statement{
 	Name: "replication", Subject: model.SubjectReplication,
 	Start: func(s *model.Sample) { s.Slow.Replication = &model.Replication{} },
@@ -16,7 +16,7 @@ var Replication = &Statement{
 	Then:  (*Session).readTables,
 }
 
-// applies is visible to every account, and asked where the links are not.
+// slaveRunning needs no privilege. It is the fallback when replicaStatus fails.
 var applies = &Statement{
 	Name: "replication threads",
 	Forms: []Form{{
@@ -28,7 +28,7 @@ var applies = &Statement{
 	Row:    func(s *model.Sample, r Row) { s.Slow.Replication.Applies = model.ParseFlag(r.Raw(1)) },
 }
 
-// position is how far the server's own log is.
+// position reads the GTID position of the server's own binary log.
 var position = &Statement{
 	Name: "GTID position",
 	Forms: []Form{
@@ -43,7 +43,7 @@ var position = &Statement{
 	},
 }
 
-// group are the members of MySQL Group Replication, whose channels are no links.
+// group lists the members of MySQL Group Replication, whose channels do not count as links.
 var group = &Statement{
 	Name: "group replication", Grant: "SELECT ON performance_schema.*",
 	Forms: []Form{{
@@ -61,11 +61,10 @@ var group = &Statement{
 	},
 }
 
-// gtidLimit bounds a set of GTIDs: those of a MySQL server that saw many sources are long.
+// gtidLimit bounds a GTID set, which grows long on a MySQL server that has had many sources.
 const gtidLimit = 8192
 
-// gtids leaves out the line ends that MySQL puts between the parts of a set, and a part that was
-// cut: it would look like a gap.
+// gtids strips MySQL's line breaks from a GTID set, and drops a truncated last part, which would look like a gap.
 func gtids(text string) string {
 	if len(text) >= gtidLimit-len("…") {
 		text = text[:max(0, strings.LastIndexByte(text, ','))]
@@ -73,7 +72,7 @@ func gtids(text string) string {
 	return strings.Join(strings.Fields(text), "")
 }
 
-// follows is where the server is told to replicate from, whether it does or not.
+// replicaStatus lists the configured replication sources, running or not.
 var follows = &Statement{
 	Name: "replication sources", Grant: "SLAVE MONITOR",
 	Forms: []Form{
@@ -91,7 +90,7 @@ var follows = &Statement{
 		},
 	},
 	Start: func(*model.Sample) {},
-	// What was learnt without the privilege is kept.
+	// Keep the parts that need no privilege.
 	Refused: func(s *model.Sample, err error) {
 		r := &s.Slow.Replication.Reading
 		r.Error = model.Printable(err.Error(), 300)
@@ -108,7 +107,7 @@ var follows = &Statement{
 	},
 }
 
-// workers are MySQL's appliers, of which its coordinator names but the one that failed last.
+// workers reads MySQL's parallel appliers. The coordinator reports only the last one to fail.
 var workers = &Statement{
 	Name: "replication workers", Grant: "SELECT ON performance_schema.*",
 	Forms: []Form{{
@@ -147,7 +146,7 @@ var workers = &Statement{
 	},
 }
 
-// mostWorkers bounds what is kept of a link's appliers.
+// maxWorkers caps the appliers kept per link.
 const mostWorkers = 64
 
 func linkNamed(s *model.Sample, connection string) *model.Source {
@@ -158,13 +157,12 @@ func linkNamed(s *model.Sample, connection string) *model.Source {
 	return nil
 }
 
-// gaveWay is the error of an applier that stopped because one before it did. Its own transaction is
-// fine, and applied later.
+// errPriorWorkerFailed means that an applier stopped because an earlier one did. Its own transaction is fine and is
+// applied later.
 const gaveWay = 3030
 
-// blame puts the error of an applier in place of what the coordinator says: that is about the last
-// one that stopped, and the others stop after the one that failed. Of several that failed, the first
-// in the order of the source counts.
+// applyWorkerError replaces the coordinator's error, which is about the last applier to stop, with that of the one that
+// failed. If several failed, the earliest transaction in source order wins.
 func blame(l *model.Source, e model.ReplicationError, transaction string) {
 	if e.Code == 0 || l.SQLError.Code == 0 || l.FailedGTID != "" && !gtid.Earlier(transaction, l.FailedGTID) {
 		return
@@ -174,8 +172,7 @@ func blame(l *model.Source, e model.ReplicationError, transaction string) {
 	}
 }
 
-// dated takes in how old the transactions of an applier are: the last that was applied, and the
-// first that is not.
+// applyCommitAges keeps the ages of the newest applied and the oldest pending transaction across appliers.
 func dated(l *model.Source, applied, applying model.Num) {
 	if applied.Known && (!l.Applied.Known || applied.V < l.Applied.V) {
 		l.Applied = applied
@@ -185,7 +182,7 @@ func dated(l *model.Source, applied, applying model.Num) {
 	}
 }
 
-// commits tells how old the transactions are that a MariaDB replica applies, by their own word.
+// commits reads the age of the last event that a MariaDB replica applied.
 var commits = &Statement{
 	Name: "commit times",
 	Forms: []Form{{
@@ -203,11 +200,10 @@ var commits = &Statement{
 	},
 }
 
-// firstFilter is from where on the columns of a link are what it leaves out.
+// firstFilter is the index of the first filter in linkColumns.
 const firstFilter = 26
 
-// linkColumns are the columns of a link as servers name them: by master and slave, or by
-// source and replica. Filters are the last.
+// linkColumns returns the status columns in master/slave or source/replica terms, filters last.
 func linkColumns(name, gtid, got, done, source, replica string) []string {
 	return append([]string{
 		name, source + "_Host", source + "_Port", replica + "_IO_Running", replica + "_SQL_Running",
@@ -219,7 +215,7 @@ func linkColumns(name, gtid, got, done, source, replica string) []string {
 	}, filterNames[:commonFilters]...)
 }
 
-// filterNames are the columns about what a link leaves out; those after commonFilters only MariaDB has.
+// filterNames are the replication filter columns; those after commonFilters are MariaDB only.
 var filterNames = []string{
 	"Replicate_Do_DB", "Replicate_Ignore_DB", "Replicate_Do_Table", "Replicate_Ignore_Table", "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table",
 	"Replicate_Do_Domain_Ids", "Replicate_Ignore_Domain_Ids",

@@ -9,11 +9,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Row is one row of an answer. Its texts are only valid until the next row is
-// read, so what is kept is copied, and reduced to printable characters.
+// Row is one result row. Its values are valid only until the next row is read; use Text to keep one.
 type Row []driver.Value
 
-// Raw is the value's text without a copy; it must not be kept.
+// Raw returns the value as text without copying; it must not be retained.
 func (r Row) Raw(i int) string {
 	switch v := r[i].(type) {
 	case []byte:
@@ -32,13 +31,12 @@ func (r Row) Raw(i int) string {
 	return ""
 }
 
-// Text is the value as printable text of at most limit bytes (0: no limit),
-// owned by the caller.
+// Text returns a printable copy of the value, truncated to limit bytes (0: no limit).
 func (r Row) Text(i, limit int) string {
 	return model.Printable(string([]byte(r.Raw(i))), limit)
 }
 
-// Num is the value as an integer; NULL is unknown.
+// Num returns the value as an integer; NULL is unknown.
 func (r Row) Num(i int) model.Num {
 	switch v := r[i].(type) {
 	case nil:
@@ -49,7 +47,7 @@ func (r Row) Num(i int) model.Num {
 	return model.ParseNum(r.Raw(i))
 }
 
-// Real is the value as a fraction; NULL is unknown.
+// Real returns the value as a float; NULL is unknown.
 func (r Row) Real(i int) model.Real {
 	switch v := r[i].(type) {
 	case float64:
@@ -60,7 +58,7 @@ func (r Row) Real(i int) model.Real {
 	return model.ParseReal(r.Raw(i))
 }
 
-// Duration is the value, counted in the unit; NULL is 0.
+// Duration returns the value times unit; NULL is 0.
 func (r Row) Duration(i int, unit time.Duration) time.Duration {
 	return time.Duration(r.Real(i).V * float64(unit))
 }

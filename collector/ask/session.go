@@ -14,25 +14,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Session is one connection to one server, with causality waits off and the time of
-// statements limited. It is used by one goroutine.
+// Session is a connection with wsrep_sync_wait off and a statement timeout. It is not safe for concurrent use.
 type Session struct {
 	Wire   *wire
 	Server model.Server
 	Thread uint64 // CONNECTION_ID()
-	// refused is the SQL of forms that the server did not understand, and that
-	// another took the place of.
+	// Refused holds the SQL of forms that the server rejected and that a later form replaced.
 	Refused map[string]bool
 	beats   heartbeats
 }
 
-// serverLimit bounds every statement on the server itself, should this end of
-// the connection vanish.
+// serverTimeout bounds every statement on the server side, in case this client disappears.
 const serverLimit = 10 * time.Second
 
-// Open connects and prepares a session: causality waits off, since a stalled
-// node would hang even SHOW for wsrep_sync_wait's 30 s, then who answers, then a
-// limit on the time of statements.
+// Open connects, turns wsrep_sync_wait off (on a stalled node even SHOW would hang for 30 s), identifies the server and
+// sets a statement timeout.
 func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 	heard := &listener{next: cfg.Logger}
 	cfg = cfg.Clone()
@@ -83,32 +79,28 @@ func (s *Session) prepare(ctx context.Context) error {
 	return nil
 }
 
-// digest shortens the marks that tell a server from others.
+// digest shortens a server's fingerprint.
 func digest(marks string) string {
 	sum := sha256.Sum256([]byte(marks))
 	return hex.EncodeToString(sum[:8])
 }
 
-// Exec runs a statement that answers with no rows.
+// Exec runs a statement that returns no rows.
 func (s *Session) Exec(ctx context.Context, sql string) error { return s.Wire.exec(ctx, sql) }
 
-// Rows reads the answer to a statement that is no part of a sample. A row is only valid until the
-// next; more than most are an error.
+// Rows runs an ad hoc query. Each row is valid only until the next; more than most rows is an error.
 func (s *Session) Rows(ctx context.Context, sql string, most int, row func(Row)) error {
 	return s.Wire.query(ctx, sql, most, func([]string) error { return nil }, row)
 }
 
-// ErrNoForm says that the server has no way to answer a statement.
+// ErrNoForm means that the server supports no form of a statement.
 var ErrNoForm = errors.New("not available on this server")
 
-// Ask issues a statement and reads its answer into the sample; rows is the bound
-// for those that have one, first are threads that come before all others in a
-// process list.
+// Ask runs a statement and parses the result into the sample; rows is the row limit, if it has one, and first lists
+// threads to sort first in a process list.
 //
-// A server that does not know a form's table or columns, whatever its release
-// promises, is asked in the next form, and from then on at once. When no form is
-// left the error is the server's last, and the next time all are tried anew: a
-// plugin may have been installed.
+// If the server lacks a form's table or column despite its version, Ask falls back to the next form and remembers that.
+// If all forms fail, it returns the last error and tries them all again next time: a plugin may have been installed.
 func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, rows int, first ...uint64) error {
 	err := ErrNoForm
 	var strange []string
@@ -126,8 +118,8 @@ func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, 
 	return err
 }
 
-// NotThere are the codes with which servers say that they have no such column or
-// no such table: ER_BAD_FIELD_ERROR, ER_UNKNOWN_TABLE, ER_NO_SUCH_TABLE.
+// NoSuchObject lists the error codes for a missing column or table: ER_BAD_FIELD_ERROR, ER_UNKNOWN_TABLE,
+// ER_NO_SUCH_TABLE.
 var NotThere = []uint16{1054, errUnknownTable, 1146}
 
 // skip remembers forms that the server did not understand.
@@ -171,7 +163,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 	})
 }
 
-// Close says goodbye to the server; a hung one is not waited for.
+// Close closes the session without waiting for a hung server.
 func (s *Session) Close() {
 	if s != nil && s.Wire != nil {
 		s.Wire.close()
@@ -191,8 +183,7 @@ func IsServerError(err error, codes ...uint16) bool {
 	return errors.As(err, &e) && slices.Contains(codes, e.Number)
 }
 
-// Broken reports whether the connection is of no more use: anything that is not
-// the server's own answer.
+// Broken reports whether err leaves the connection unusable: any error but ErrNoForm that the server did not send.
 func Broken(err error) bool {
 	var e *mysql.MySQLError
 	return err != nil && !errors.As(err, &e) && !errors.Is(err, ErrNoForm)

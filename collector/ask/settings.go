@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Settings are all global variables and where each value comes from: about 700
-// rows and 60 KB, so they are read only while somebody looks at them.
+// Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand.
 var Settings = &Statement{
 	Name: "settings", Subject: model.SubjectSettings,
 	Start: func(s *model.Sample) {
@@ -18,7 +17,7 @@ var Settings = &Statement{
 	Done:  func(*model.Sample) {},
 }
 
-// values are the settings that are in force, whatever they come from.
+// values reads the current values.
 var values = &Statement{
 	Name:  "settings' values",
 	Forms: []Form{{SQL: "SHOW GLOBAL VARIABLES", Columns: []string{"Variable_name", "Value"}}},
@@ -29,7 +28,7 @@ var values = &Statement{
 	},
 }
 
-// origins say on MariaDB where values come from, and what they are by default.
+// origins reads origins and defaults on MariaDB.
 var origins = &Statement{
 	Name: "settings' origins",
 	Forms: []Form{
@@ -58,7 +57,7 @@ var origins = &Statement{
 
 const sourcesGrant = "SELECT ON performance_schema.*"
 
-// sources say it on MySQL and PXC.
+// sources reads origins on MySQL and PXC.
 var sources = &Statement{
 	Name: "settings' sources", Grant: sourcesGrant,
 	Forms: []Form{{
@@ -70,7 +69,7 @@ var sources = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Settings.Traced = true },
 	Row: func(s *model.Sample, r Row) {
 		if strings.EqualFold(r.Raw(0), "max_execution_time") {
-			return // the row is about this very session, which has set it
+			return // the row reflects this session's own SET
 		}
 		trace(s, r, func(_ string, a *model.Assignment) {
 			a.Origin, a.Path, a.By = model.ParseOrigin(r.Raw(1)), r.Text(2, 512), r.Text(3, 64)
@@ -82,7 +81,7 @@ var sources = &Statement{
 	Refused: untraced,
 }
 
-// trace adds to a setting that has a global value.
+// updateSetting modifies the row's setting if it has a global value.
 func trace(s *model.Sample, r Row, with func(name string, a *model.Assignment)) {
 	name := strings.ToLower(r.Text(0, 64))
 	if a, ok := s.Slow.Settings.Rows[name]; ok {
@@ -91,8 +90,7 @@ func trace(s *model.Sample, r Row, with func(name string, a *model.Assignment)) 
 	}
 }
 
-// untraced notes that the server does not tell where values come from, and which
-// privilege that takes.
+// originsRefused records the missing privilege, if that was the cause.
 func untraced(s *model.Sample, err error) {
 	if IsServerError(err, Denied...) {
 		s.Slow.Settings.Grant = sourcesGrant

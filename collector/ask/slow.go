@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// shownVariables are the variables outside wsrep that are worth a look beside a
-// node's state.
+// shownVariables are the non-wsrep variables that Variables reads.
 var shownVariables = []string{
 	"auto_increment_increment", "auto_increment_offset", "binlog_expire_logs_auto_purge", "binlog_expire_logs_seconds", "binlog_format", "datadir",
 	"default_storage_engine", "expire_logs_days", "gtid_domain_id", "gtid_ignore_duplicates", "gtid_mode", "gtid_purged", "gtid_slave_pos", "innodb_autoinc_lock_mode",
@@ -45,7 +44,7 @@ var semiSync = &Statement{
 	Row:   func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
 }
 
-// readSemiSync asks a source that is set to wait for its replicas whether it still does.
+// readSemiSync checks whether semi-synchronous replication, if enabled, is still active.
 func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error {
 	values := sample.Slow.Variables.Values
 	if model.ParseFlag(cmp.Or(values["rpl_semi_sync_source_enabled"], values["rpl_semi_sync_master_enabled"])) != model.On {
@@ -57,9 +56,8 @@ func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error 
 	return nil
 }
 
-// secretless hides values that are credentials: wsrep_sst_auth is a user and a
-// password in clear text on servers that still have it, report_password is shown
-// to everybody. Switches and numbers about passwords are none.
+// redact hides credentials: wsrep_sst_auth holds a cleartext user and password on servers that still have it, and any
+// account can read report_password. Password policy settings are not secret.
 func secretless(name, value string) string {
 	name = strings.ToLower(name)
 	secret := name == "wsrep_sst_auth" || strings.HasSuffix(name, "_password") && name != "disconnect_on_expired_password"
@@ -73,8 +71,8 @@ const membersSQL = "SELECT node_uuid, node_name, node_incoming_address FROM mysq
 
 var memberColumns = []string{"node_uuid", "node_name", "node_incoming_address"}
 
-// Members reads the membership table. Outside of a Primary Component it has the
-// members of the last one: those whose word is needed before another is made.
+// Members reads the membership table. On a non-Primary node it lists the last Primary Component, whose members must be
+// checked before a bootstrap.
 var Members = &Statement{
 	Name: "members", Subject: model.SubjectMembers,
 	Grant: "SELECT ON mysql.wsrep_cluster_members", Dirty: true,
@@ -89,8 +87,8 @@ var Members = &Statement{
 	},
 }
 
-// View tells since when the group has been as it is: the servers write their table of
-// members anew with every Primary view, and know when a table last changed.
+// View reads the age of the current view from the update time of the membership table, which servers rewrite with every
+// Primary view.
 var View = &Statement{
 	Name: "view", Subject: model.SubjectView,
 	Forms: []Form{{
@@ -105,8 +103,7 @@ var View = &Statement{
 	},
 }
 
-// Transactions takes the age from the server's clock, which need not agree with
-// this machine's.
+// Transactions reads open InnoDB transactions. Ages use the server's clock, which may differ from ours.
 var Transactions = &Statement{
 	Name: "transactions", Subject: model.SubjectTransactions, Grant: "PROCESS",
 	Forms: []Form{{
@@ -125,9 +122,8 @@ var Transactions = &Statement{
 	},
 }
 
-// Files tells data that came by SST from data that was there when the server began.
-// An upgrade of the system tables leaves these two alone; all others are written anew by
-// it, or with every start.
+// Files reads the age of two system tables to detect data that came by SST after the server started. All other system
+// tables are rewritten by an upgrade or at every start.
 var Files = &Statement{
 	Name: "files", Subject: model.SubjectFiles, Grant: "SELECT ON mysql.gtid_slave_pos",
 	Forms: []Form{{
@@ -144,7 +140,7 @@ var Files = &Statement{
 	},
 }
 
-// Clock is each server's time, so that clocks that differ between nodes show.
+// Clock reads the server's time, to detect clock skew between nodes.
 var Clock = &Statement{
 	Name: "clock", Subject: model.SubjectClock,
 	Forms: []Form{{SQL: "SELECT UNIX_TIMESTAMP(NOW(6)) AS CLOCK", Columns: []string{"CLOCK"}}},

@@ -9,25 +9,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Statement is one thing that is asked of a server, in the forms that different
-// servers understand. Statements are data: a file a subject.
+// Statement is a declarative query, with a form for each kind of server. Each subject has its own file.
 type Statement struct {
 	Name    string        // for messages and tests
-	Subject model.Subject // 0 for what every tick or every connection needs
-	Grant   string        // the privilege that a refusal asks for
-	Absent  string        // what it means that the table is unknown, in words
-	Forms   []Form        // the first that serves the server is used
-	Often   bool          // it is part of every tick, and always the same
-	// Dirty says that the answer is of use outside of a Primary Component, where a
-	// server gives it only to a session that allows dirty reads.
+	Subject model.Subject // 0 if run on every tick or connection
+	Grant   string        // the privilege to suggest if access is denied
+	Absent  string        // the message if the table does not exist
+	Forms   []Form        // the first that supports the server is used
+	Often   bool          // runs unchanged on every tick, so it is prepared
+	// Dirty retries with wsrep_dirty_reads, for results that are useful on a non-Primary node.
 	Dirty bool
-	// Start and Row turn the answer into a part of the sample.
+	// Start and Row parse the result into the sample.
 	Start func(*model.Sample)
 	Row   func(*model.Sample, Row)
-	// Parts are asked one after the other and make one reading together. A part
-	// that has Refused may fail without the others; Unless says that it is not
-	// needed after those before it. Then asks what depends on earlier answers, and Done comes
-	// last.
+	// Parts run in order and make up one reading. A part with Refused may fail without failing the rest; Unless skips a
+	// part that earlier ones made unnecessary. Then runs follow-up queries, and Done comes last.
 	Parts   []*Statement
 	Refused func(*model.Sample, error)
 	Unless  func(*model.Sample) bool
@@ -35,24 +31,21 @@ type Statement struct {
 	Done    func(*model.Sample)
 }
 
-// Form is one wording of a statement.
+// Form is a statement's SQL for certain flavours and releases.
 type Form struct {
 	Flavours []model.Flavour // empty: all
 	Since    model.Release   // the first release that understands it; 0: all
 	Until    model.Release   // the first release that no longer does; 0: none
 	PerfS    bool            // needs performance_schema to be on
-	SQL      string          // %d stands for the bound on rows, where there is one
-	Columns  []string        // what the answer holds, in order
-	// Some says that the answer has more columns, other ones in other releases:
-	// Columns are picked out of it by name.
+	SQL      string          // %d stands for the row limit, if any
+	Columns  []string        // the result columns, in order
+	// ByName selects Columns by name from a wider result that varies between releases.
 	Some bool
-	// Needed is how many of the columns have to be there, where Some: the others are
-	// NULL if a release lacks them; 0: all.
+	// Needed is, with ByName, the number of leading columns that are required (0: all). The rest are NULL if missing.
 	Needed int
 }
 
-// Form is the first form that serves the server; ok is false when the server has
-// no way to answer.
+// Form returns the first form that supports the server, if any.
 func (s *Statement) Form(server *model.Server) (form *Form, ok bool) {
 	for i := range s.Forms {
 		if s.Forms[i].Serves(server) {
@@ -62,7 +55,7 @@ func (s *Statement) Form(server *model.Server) (form *Form, ok bool) {
 	return nil, false
 }
 
-// Serves reports whether a server understands the form.
+// Supports reports whether the form works on a server.
 func (f *Form) Serves(server *model.Server) bool {
 	if server.Release < f.Since || (f.Until > 0 && server.Release >= f.Until) || (f.PerfS && server.PerfSchema != model.On) {
 		return false
@@ -70,8 +63,7 @@ func (f *Form) Serves(server *model.Server) bool {
 	return len(f.Flavours) == 0 || slices.Contains(f.Flavours, server.Flavour)
 }
 
-// places are where the form's columns stand in an answer; nil where they are the
-// answer's own.
+// columnIndexes maps the form's columns to the result's. It returns nil if no mapping is needed.
 func (f *Form) places(got []string) ([]int, error) {
 	if !f.Some {
 		if len(got) != len(f.Columns) {
@@ -88,8 +80,8 @@ func (f *Form) places(got []string) ([]int, error) {
 	return places, nil
 }
 
-// Bounded is the form's SQL with its bound on rows filled in. In process lists
-// the named threads come first, so that the bound does not cut them.
+// Bounded returns the SQL with the row limit filled in. In process lists the given threads sort first, so that the
+// limit does not cut them.
 func (f *Form) Bounded(rows int, first ...uint64) string {
 	sql := f.SQL
 	if len(first) > 0 {
@@ -104,8 +96,7 @@ func (f *Form) Bounded(rows int, first ...uint64) string {
 // MySQLFamily are the flavours that descend from MySQL.
 var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.FlavourPlain}
 
-// Statements lists all statements that the collector issues, for tests that hold
-// one server's answers against another's.
+// Statements lists all statements that the collector issues, for tests that compare servers.
 func Statements() []*Statement {
 	return append([]*Statement{identity, self, access, Status, Processes, Glance}, slowStatements...)
 }
@@ -113,7 +104,7 @@ func Statements() []*Statement {
 // slowStatements are asked on their own cadence or on demand.
 var slowStatements = slices.Concat([]*Statement{Variables, values, origins, sources, Members, View, Transactions, Digests, Clock, fileSystems, Files, beatTables}, Locks.Parts, Replication.Parts, BinaryLogs.Parts, Registry.Parts)
 
-// in makes the list of an IN clause.
+// inList formats names as the list of an IN clause.
 func in(names []string) string {
 	return "('" + strings.Join(names, "','") + "')"
 }

@@ -75,7 +75,7 @@ func TestRowsAndMillisecondsAreAskedOfServersThatCountThem(t *testing.T) {
 	}
 }
 
-// Rule of the product: nothing that is sampled may write, lock or replicate.
+// Sampling must never write, lock or replicate.
 func TestNoStatementChangesAServer(t *testing.T) {
 	for _, st := range Statements() {
 		for i := range st.Forms {
@@ -133,7 +133,7 @@ func TestANodeIsKnownByItsOwnEntryInTheView(t *testing.T) {
 		{"a:1", "x", 1, model.N(-1), "x"},
 		{"", "x", 0, model.N(0), "x"},
 		{"a:1", "x", 1, model.Num{}, "x"},
-		// It leaves: its index is that in a view of its own already.
+		// While leaving, its index already refers to its own view.
 		{"a:1,b:2,c:3", "c:3", 1, model.N(0), "c:3"},
 		{"a:1,b:2,c:3", "c:3", 3, model.N(0), "c:3"},
 		{"a:1,b:2,c:3", "AUTO", 1, model.N(0), ""},

@@ -15,11 +15,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A server may be anybody's, and may answer anything. What it sends is bounded, and what no
-// server would say ends its connection, and nothing else.
+// Servers are untrusted. Responses are limited in size, and a malformed one only closes its connection.
 
-// What one answer may take. The longest honest ones are process lists of tens of thousands of
-// threads, and single statements of 16 MiB.
+// Limits per response. The largest legitimate ones are process lists with tens of thousands of threads, and single
+// statements of 16 MiB.
 const (
 	mostBytes = 64 << 20
 	mostRows  = 200_000
@@ -27,15 +26,13 @@ const (
 
 var errTooMuch = errors.New("its answer never ends")
 
-// nonsense is what a server answered that makes no sense.
 type nonsense struct{ what any }
 
 func (e *nonsense) Error() string {
 	return "it returned an invalid answer: " + model.Printable(fmt.Sprint(e.what), 120)
 }
 
-// guarded turns a panic over an answer into an error. The driver trusts some of the numbers
-// that it is sent.
+// catchPanic turns a panic into an error: the driver trusts some of the lengths that it receives.
 func guarded(do func() error) (err error) {
 	defer func() {
 		if what := recover(); what != nil {
@@ -49,19 +46,19 @@ func guarded(do func() error) (err error) {
 type wire struct {
 	Conn  driver.Conn
 	in    *allowance // nil until it is connected
-	relay *relay     // nil where nothing is to be encrypted
-	// ready are the statements that the server keeps for this connection; nil where it does not.
+	relay *relay     // nil without TLS
+	// prepared caches prepared statements by SQL; a nil entry means that preparing does not work.
 	ready map[string]driver.StmtQueryContext
 }
 
-// allowance counts what comes in.
+// limitedConn enforces the response limits on reads.
 type allowance struct {
 	net.Conn
-	left    atomic.Int64 // bytes that may still come for this answer
+	left    atomic.Int64 // bytes still allowed for this response
 	packets packets
 }
 
-// begins is for a statement that is about to be sent.
+// reset must be called before each statement.
 func (a *allowance) begins() { a.left.Store(mostBytes) }
 
 func (a *allowance) Read(p []byte) (int, error) {
@@ -73,20 +70,19 @@ func (a *allowance) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// packets follows where the packets begin in what is read.
+// packetScanner tracks packet boundaries in the input.
 type packets struct {
-	head [4]byte // size and number of the present one
-	have int     // bytes of it that were read
-	rest int     // bytes of the body that are still to come
-	body bool    // some of them were read
+	head [4]byte // length and sequence number of the current packet
+	have int     // header bytes read
+	rest int     // body bytes remaining
+	body bool    // part of the body has been read
 }
 
-// endless reports whether an answer begins with a number of columns that takes more than two
-// bytes: no table has as many, and the driver makes room for them before it has seen one. The
-// first packet of an answer has number 1. So has each 256th after it, but none of the answers
-// that are read here has values of 64 KiB in its first column.
+// tooManyColumns reports whether a response announces a column count wider than two bytes. No table has that many, and
+// the driver allocates them up front. A response's first packet has sequence number 1. So does every 256th after it,
+// but no query here returns 64 KiB values in its first column.
 func (k *packets) endless(p []byte) bool {
-	const three, eight = 0xfd, 0xfe // marks of numbers that take as many bytes
+	const three, eight = 0xfd, 0xfe // prefixes of 3- and 8-byte integers
 	for len(p) > 0 {
 		if k.have < len(k.head) {
 			n := copy(k.head[k.have:], p)
@@ -106,17 +102,16 @@ func (k *packets) endless(p []byte) bool {
 	return false
 }
 
-// cut ends the connection at once: what a server goes on to say is not waited for.
+// abort closes the connection without reading the rest of the response.
 func (w *wire) cut() {
 	switch {
 	case w.relay != nil:
-		_ = w.relay.Close() // the encrypted end would say goodbye first
+		_ = w.relay.Close() // closing the TLS layer would send an alert first
 	case w.in != nil:
 		_ = w.in.Close()
 	}
 }
 
-// connect connects as the configuration says.
 func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
 	w := &wire{}
 	through := cfg.DialFunc
@@ -151,7 +146,7 @@ func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
 	return w, w.masked(w.why(err))
 }
 
-// why is what ended the connection: the driver knows only that it did.
+// cause returns the reason behind err: the driver sees only a closed connection.
 func (w *wire) why(err error) error {
 	switch {
 	case err == nil || w.in == nil:
@@ -176,8 +171,8 @@ func (w *wire) exec(ctx context.Context, sql string) error {
 	}))
 }
 
-// query reads an answer row by row: first the names of its columns, then each row, whose
-// values are only good until the next. More than most rows are no answer to the question.
+// query calls head with the column names, then row for each row, whose values are valid only until the next. More than
+// most rows is an error.
 func (w *wire) query(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
 	queryer, ok := w.Conn.(driver.QueryerContext)
 	if !ok {
@@ -186,8 +181,8 @@ func (w *wire) query(ctx context.Context, sql string, most int, head func([]stri
 	return w.read(func() (driver.Rows, error) { return queryer.QueryContext(ctx, sql, nil) }, most, head, row)
 }
 
-// again is query for a statement that is issued with every tick and is longer than its answer: the
-// server keeps it, where it can.
+// queryPrepared is like query but prepares the statement if possible. It is for per-tick SQL that is longer than its
+// result.
 func (w *wire) again(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
 	kept, known := w.ready[sql]
 	if preparer, ok := w.Conn.(driver.ConnPrepareContext); ok && !known {
@@ -212,7 +207,7 @@ func (w *wire) again(ctx context.Context, sql string, most int, head func([]stri
 	if err == nil || Broken(err) {
 		return err
 	}
-	w.ready[sql] = nil // a proxy may have another server by now, which never heard of it
+	w.ready[sql] = nil // a proxy may have switched to a server that does not know it
 	return w.query(ctx, sql, most, head, row)
 }
 
@@ -246,8 +241,8 @@ func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]str
 	}))
 }
 
-// finish lets the driver read what is left of an answer. It has stopped to watch the context by
-// then, and takes a broken row for the end.
+// drain lets the driver read the rest of a result. It needs a deadline: by then the driver no longer watches the
+// context, and it treats a malformed row as the end.
 func (w *wire) finish(answer driver.Rows) {
 	_ = w.in.SetReadDeadline(time.Now().Add(restLimit))
 	_ = guarded(answer.Close)
@@ -256,7 +251,7 @@ func (w *wire) finish(answer driver.Rows) {
 
 const restLimit = time.Second
 
-// close says goodbye to the server; a hung one is not waited for.
+// close closes the connection without waiting for a hung server.
 func (w *wire) close() {
 	if w != nil && w.Conn != nil {
 		_ = guarded(w.Conn.Close)

@@ -1,3 +1,3 @@
-// Package inspect looks at one thread closely: its whole statement, locks, latest statements and plan. It never
-// runs a statement of somebody else. Begin at inspector.go.
+// Package inspect examines one thread on request: its full statement, locks, recent statements and plan. It does not
+// poll, and never executes a client's statement. Start at inspector.go.
 package inspect

@@ -16,14 +16,13 @@ import (
 // planLimit bounds a plan in JSON, in bytes.
 const planLimit = 256 << 10
 
-// Bounds on how long the server itself may take: a thread that waits for a row
-// lock does not answer SHOW EXPLAIN until it has it.
+// Server-side timeouts. A thread that waits for a row lock does not answer SHOW EXPLAIN until it gets the lock.
 const (
 	liveLimit = 1500 * time.Millisecond
 	anewLimit = 3 * time.Second
 )
 
-// Codes with which servers refuse to explain.
+// Server error codes for EXPLAIN.
 const (
 	errNotExplainable = 1933 // MariaDB: no query plan yet, or none any more
 	errNotSupported   = 3012 // MySQL: not supported for this kind of statement
@@ -34,11 +33,9 @@ const (
 	errSyntax         = 1064
 )
 
-// Explain says how the server runs the statement of p, without running it: the
-// plan of the running statement where the server shows that, else, where there is
-// an account for it, that of its text, asked for in a read-only transaction, since
-// EXPLAIN may evaluate subqueries and stored functions. ANALYZE is never used. The
-// query of p is what to explain when the statement has ended; it must be all of it.
+// Explain returns the plan of p's statement without running it; ANALYZE is never used. It prefers the running
+// statement's plan. Failing that, it explains the text through ExplainDriver in a read-only transaction, since EXPLAIN
+// may evaluate subqueries and stored functions. If the statement has ended, p.Query is used and must be complete.
 func (i *Inspector) Explain(ctx context.Context, address string, server *model.Server, p model.Process, json bool) (*model.Explanation, error) {
 	out := &model.Explanation{}
 	begin := time.Now()
@@ -72,7 +69,7 @@ type Explainer struct {
 	json     bool
 	Out      *model.Explanation
 	db, Text string
-	tried    string // why the running statement did not tell its plan
+	tried    string // why the running statement's plan was unavailable
 }
 
 // liveForms read the plan of a running statement.
@@ -87,8 +84,7 @@ var liveForms = []struct {
 	{ask.Form{Flavours: ask.MySQLFamily, Since: 50700, SQL: "EXPLAIN FORMAT=JSON FOR CONNECTION %d"}, true, false},
 }
 
-// live asks for the plan of the running statement; done means that the plan, or
-// a final refusal, is in.
+// live reads the running statement's plan; done means that Out has the plan or a final refusal.
 func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err error) {
 	for k := range liveForms {
 		f := &liveForms[k]
@@ -113,8 +109,7 @@ func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err 
 	return false, nil
 }
 
-// verify holds the statement that was explained against the one that was meant:
-// by the note that repeats it, or by a second look at the thread.
+// verify checks that the plan is for the intended statement, using the server's note or rereading the thread.
 func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) error {
 	explained := ""
 	look := "SHOW WARNINGS"
@@ -151,7 +146,7 @@ func alike(a, b string) bool {
 	return n > 0 && a[:n] == b[:n]
 }
 
-// text explains the text by the account that is there for it.
+// explainText checks the text and the EXPLAIN account, then explains the text with that account.
 func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ended bool) error {
 	why := unexplainable(x.Text)
 	if why == "" && i.Texts == nil {
@@ -185,7 +180,7 @@ func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ende
 	return x.anew(ctx, ended)
 }
 
-// anew explains the statement from its text.
+// fromText runs EXPLAIN in a read-only transaction.
 func (x *Explainer) anew(ctx context.Context, ended bool) error {
 	x.Out.Statement, x.Out.Source = sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), "made from its text"
 	if ended {
@@ -199,7 +194,7 @@ func (x *Explainer) anew(ctx context.Context, ended bool) error {
 	case x.json:
 		explain = "EXPLAIN FORMAT=JSON "
 	case x.s.Server.Flavour != mariadbOnly:
-		explain = "EXPLAIN FORMAT=TRADITIONAL " // newer ones draw a tree by default
+		explain = "EXPLAIN FORMAT=TRADITIONAL " // newer releases default to a tree
 	}
 	before := []string{"START TRANSACTION READ ONLY"}
 	if x.db != "" {
@@ -224,7 +219,6 @@ func (x *Explainer) anew(ctx context.Context, ended bool) error {
 	return x.s.Exec(ctx, "ROLLBACK")
 }
 
-// ask reads a plan.
 func (x *Explainer) ask(ctx context.Context, sql string) error {
 	x.Out.Columns, x.Out.Rows = nil, nil
 	names, err := x.s.EachNamed(ctx, sql, 0, func(r ask.Row) {
@@ -247,12 +241,11 @@ func (x *Explainer) ask(ctx context.Context, sql string) error {
 	return err
 }
 
-// planText is a text in a plan in JSON.
+// planText matches a JSON string.
 var planText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// HideInPlan takes the secrets out of a plan: it repeats conditions of the
-// statement. Not all servers escape what they quote: behind a secret the rest of
-// its line goes as well.
+// RedactPlan removes secrets from a JSON plan, which repeats the statement's conditions. Some servers do not escape
+// quotes, so the rest of the line after a secret is dropped too.
 func HideInPlan(plan string) string {
 	lines := strings.Split(plan, "\n")
 	for i, line := range lines {
@@ -278,13 +271,12 @@ func (x *Explainer) limit(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// Refuse says why there is no plan.
+// Refuse replaces the result with the reason why there is no plan.
 func (x *Explainer) Refuse(why string) {
 	*x.Out = model.Explanation{Refused: why, Statement: sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit))}
 }
 
-// besides puts the reason why the running statement did not tell its plan before
-// the one why its text does not give one.
+// withLiveFailure prefixes why with liveFailure, if any.
 func (x *Explainer) besides(why string) string {
 	if x.tried == "" {
 		return why
@@ -292,7 +284,7 @@ func (x *Explainer) besides(why string) string {
 	return x.tried + "; as for its text: " + why
 }
 
-// unexplained says in words why a server gave no plan.
+// explainFailure describes an EXPLAIN error.
 func unexplained(err error) string {
 	switch {
 	case ask.IsServerError(err, errNotExplainable, errNotSupported):
@@ -316,8 +308,7 @@ func unexplained(err error) string {
 
 var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")
 
-// lacking names the privilege that EXPLAIN was refused for: it needs those of
-// the statement itself.
+// missingGrant returns the privilege that EXPLAIN lacked, or "". It needs the same ones as the statement itself.
 func lacking(err error, db string) string {
 	if !ask.IsServerError(err, append([]uint16{errViewDenied}, ask.Denied...)...) {
 		return ""

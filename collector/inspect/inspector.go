@@ -12,24 +12,21 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// inspectLimit bounds one closer look, connecting included.
+// inspectTimeout bounds one request, including connecting.
 const inspectLimit = 5 * time.Second
 
-// Inspector looks closely at single threads, on request. Each request opens a
-// connection of its own and closes it; a node is asked one thing at a time.
+// Inspector examines single threads. Each request uses its own connection, and requests to one node run one at a time.
 type Inspector struct {
-	// Texts is the driver of an account with rights on nothing but data, which explains the texts
-	// of statements that do not run: that may run functions that anybody wrote. nil: they are not
-	// explained.
+	// ExplainDriver configures the data-only account that explains statement texts, which may run untrusted functions.
+	// If it is nil, only running statements are explained.
 	Texts  func(address string) (*mysql.Config, error)
 	Driver func(address string) (*mysql.Config, error)
 	mu     sync.Mutex
 	Turns  map[string]chan struct{} // by address; holds one token while a request runs
-	Long   map[string]LongText      // by address; under its turn
+	Long   map[string]LongText      // by address
 }
 
-// LongText is the last long statement that was read on a node, so that looking
-// again does not transfer it again.
+// LongText caches the last long statement read from a node, to avoid transferring it again.
 type LongText struct {
 	thread  uint64
 	queryID model.Num
@@ -38,13 +35,12 @@ type LongText struct {
 	raw     string
 }
 
-// NewInspector makes an inspector; driver is that of the collector's options.
+// NewInspector returns an inspector; driver is the same as in the collector's options.
 func NewInspector(driver func(address string) (*mysql.Config, error)) *Inspector {
 	return &Inspector{Driver: driver, Turns: make(map[string]chan struct{}), Long: make(map[string]LongText)}
 }
 
-// Session runs a function with a connection to the server that is known to be
-// at the address, when it is the node's turn.
+// Session waits for the node's slot, connects, checks that the expected server answered, and calls use.
 func (i *Inspector) Session(ctx context.Context, address string, server *model.Server, use func(context.Context, *ask.Session) error) error {
 	ctx, cancel := context.WithTimeout(ctx, inspectLimit)
 	defer cancel()
@@ -82,8 +78,7 @@ func (i *Inspector) turn(address string) chan struct{} {
 	return i.Turns[address]
 }
 
-// Inspect looks at the thread of p, whatever it does by now. The error is one
-// line, for when nothing could be read at all.
+// Inspect reads the current state of p's thread. It returns a one-line error only if nothing could be read.
 func (i *Inspector) Inspect(ctx context.Context, address string, server *model.Server, p model.Process) (*model.Inspection, error) {
 	out := &model.Inspection{Thread: p.ID}
 	begin := time.Now()
@@ -108,7 +103,7 @@ func (i *Inspector) Inspect(ctx context.Context, address string, server *model.S
 	return out, nil
 }
 
-// remark says what to know about parts that were read.
+// addNotes explains parts that are empty or incomplete.
 func remark(i *model.Inspection, server *model.Server) {
 	if locked := i.Trx.RowsLocked; i.Trx.Open && locked.Or(0) > tooManyLocks {
 		i.Locks.Note = fmt.Sprintf("not listed: reading %d row locks would load the server too much", locked.V)
@@ -126,8 +121,8 @@ func remark(i *model.Inspection, server *model.Server) {
 	}
 }
 
-// InspectorQueries are the statements that an inspection asks such a server
-// about a number, for tests that hold one server's answers against another's.
+// InspectorQueries returns the queries that an inspection would send to a server for an ID, for tests that compare
+// servers.
 func InspectorQueries(server *model.Server, about int64) []string {
 	var out []string
 	for _, forms := range append([][]ask.Form{InspectedForms}, formsOf(InspectProbes)...) {

@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lockProbe lists row and table locks of InnoDB. MySQL 8 lists all that a thread
-// holds; the older table only those that somebody waits for.
+// lockProbe lists InnoDB row and table locks. MySQL 8 lists all that a thread holds, INNODB_LOCKS only contended ones.
 var lockProbe = &ask.Probe{
 	Name: "locks", Grant: "PROCESS",
 	About: func(i *model.Inspection) model.Num {
@@ -46,10 +45,10 @@ const (
  LOCK_STATUS AS lock_status FROM performance_schema.data_locks WHERE ENGINE_TRANSACTION_ID = %d LIMIT 51`
 )
 
-// Contended is said of the older table.
+// ContendedOnlyNote accompanies locks read from INNODB_LOCKS.
 const Contended = "this server lists only locks with waiters, or those this thread waits for; it may hold more"
 
-// unquoted is a name as InnoDB writes it, `a`.`b`, as people do.
+// unquoted turns InnoDB's `a`.`b` into a.b.
 func unquoted(name string) string { return strings.ReplaceAll(name, "`", "") }
 
 // metadataProbe lists metadata locks: MariaDB's plugin shows them without
@@ -73,7 +72,7 @@ var instrumentedMetadataProbe = &ask.Probe{
 	Name: "instrumented metadata locks", Grant: perfGrant,
 	About: func(i *model.Inspection) model.Num {
 		if i.Metadata.Error == "" {
-			return model.Num{} // the plugin has told
+			return model.Num{} // the plugin has answered
 		}
 		return i.InstrumentedAs
 	},
@@ -104,7 +103,7 @@ func readMetadataLock(i *model.Inspection, r ask.Row) {
 	addLock(&i.Metadata, &lock)
 }
 
-// addLock keeps a lock, up to the bound: what is waited for is kept in any case.
+// addLock adds a lock up to the limit. Locks being waited for are always added.
 func addLock(to *model.InspectedLocks, lock *model.InspectedLock) {
 	if len(to.Rows) >= inspectedLocks && !lock.Waiting {
 		to.More = true

@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Bounds on the rows of an inspection, besides those in the statements' text.
+// Limits of an inspection, besides those in the SQL.
 const (
 	inspectedLocks = 50
-	// tooManyLocks is from how many row locks on a server is not asked to list
-	// them: it would build a row for each before it leaves out most.
+	// tooManyLocks is the row lock count above which locks are not listed: the server builds every row before applying
+	// the LIMIT.
 	tooManyLocks = 100_000
 	// perfText is how much of a statement of performance_schema is kept, in bytes.
 	perfText = 4096
@@ -20,7 +20,7 @@ const (
 
 const (
 	perfGrant = "SELECT ON performance_schema.*"
-	// PerfAbsent is why what performance_schema has is missing.
+	// PerfAbsent is the message for parts that need performance_schema.
 	PerfAbsent  = "performance_schema is off"
 	mariadbOnly = model.FlavourMariaDB
 )
@@ -29,8 +29,7 @@ func ofThread(i *model.Inspection) model.Num { return model.N(int64(min(i.Thread
 
 func ofInstrumented(i *model.Inspection) model.Num { return i.InstrumentedAs }
 
-// InspectProbes are asked in this order: later ones ask about numbers that
-// earlier ones found.
+// Probes run in this order: later ones use IDs that earlier ones found.
 var InspectProbes = []*ask.Probe{
 	transactionProbe, instrumentedProbe, attributeProbe, currentTrxProbe, HistoryProbe, lockProbe, metadataProbe,
 	instrumentedMetadataProbe,
@@ -58,7 +57,7 @@ var transactionProbe = &ask.Probe{
 	},
 }
 
-// instrumentedProbe finds the thread's number in performance_schema.
+// instrumentedProbe finds the performance_schema THREAD_ID.
 var instrumentedProbe = &ask.Probe{
 	Name: "thread", Grant: perfGrant, About: ofThread, Absent: PerfAbsent,
 	Forms: []ask.Form{{
@@ -84,8 +83,8 @@ var attributeProbe = &ask.Probe{
 	},
 }
 
-// currentTrxProbe tells which of the kept statements belong to the transaction
-// that is open. MariaDB has the table since 10.5.2, MySQL since 5.7.
+// currentTrxProbe finds the open transaction's event ID, to mark its statements in the history. The table exists from
+// MariaDB 10.5.2 and MySQL 5.7.
 var currentTrxProbe = &ask.Probe{
 	Name: "current transaction", Grant: perfGrant, About: ofInstrumented,
 	Forms: []ask.Form{

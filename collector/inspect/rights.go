@@ -10,14 +10,13 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// What an account may be allowed that explains texts which anybody wrote.
+// Privileges allowed for the account that explains untrusted statements.
 var (
 	harmlessEverywhere = []string{"USAGE", "SHOW DATABASES"}
 	harmlessOnData     = []string{"SELECT", "INSERT", "UPDATE", "DELETE", "EXECUTE", "SHOW VIEW"}
 )
 
-// excess is a grant of the session's account that is about more than data; "" when there is
-// none.
+// excessGrant returns a grant of the session's account that goes beyond data access, or "".
 func excess(ctx context.Context, s *ask.Session) (string, error) {
 	found := ""
 	err := s.Each(ctx, "SHOW GRANTS", 0, func(r ask.Row) {
@@ -30,8 +29,8 @@ func excess(ctx context.Context, s *ask.Session) (string, error) {
 
 var grantForm = regexp.MustCompile("^GRANT (.+) ON (?:TABLE )?(?:(\\*)|`((?:[^`]|``)*)`)\\.\\S+ TO ")
 
-// AboutData reports whether a line of SHOW GRANTS allows no more than to use the data of some
-// databases. A role is no such line: what it holds may change.
+// IsDataOnlyGrant reports whether a line of SHOW GRANTS allows only data access to specific databases. Roles never
+// qualify, since their privileges may change.
 func AboutData(grant string) bool {
 	m := grantForm.FindStringSubmatch(grant)
 	if m == nil || strings.Contains(grant, " WITH GRANT OPTION") {
@@ -46,7 +45,7 @@ func AboutData(grant string) bool {
 	return !slices.ContainsFunc(strings.Split(m[1], ", "), func(right string) bool { return !slices.Contains(harmless, right) })
 }
 
-// covers reports whether the pattern of a grant is about a database.
+// covers reports whether a grant's pattern matches a database.
 func covers(pattern, database string) bool {
 	var form strings.Builder
 	escaped := false

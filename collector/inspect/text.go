@@ -15,8 +15,8 @@ import (
 const (
 	// TextLimit is how much of a statement is kept, in bytes.
 	TextLimit = 1 << 20
-	// listedText is where process lists in information_schema end a statement, in
-	// bytes; only SHOW FULL PROCESSLIST gives all of it.
+	// listedText is the length in bytes at which information_schema truncates a statement. Only SHOW FULL PROCESSLIST
+	// returns more.
 	listedText = 65535
 )
 
@@ -42,8 +42,8 @@ func inspectedOf(table string) string {
  FROM ` + table + " WHERE ID = %d"
 }
 
-// identify reads the thread's row and compares it with what was meant. It gives
-// the statement as the server has it; only model.StatementText may be shown.
+// identify reads the thread's row and checks that it is still the same connection. It returns the unredacted statement;
+// only into.Text may be shown.
 func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string, meant *model.Process, into *model.Inspection) (string, error) {
 	raw, found := "", false
 	err := ask.ErrNoForm
@@ -78,7 +78,7 @@ func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string
 	return raw, nil
 }
 
-// Inspected reads a row of the process list with the whole statement.
+// ParseProcess parses a row of ThreadForms.
 func Inspected(r ask.Row) model.Process {
 	return model.Process{
 		ID: uint64(max(r.Num(0).V, 0)), QueryID: r.Num(1), User: r.Text(2, 128), Host: r.Text(3, 256), DB: r.Text(4, 64),
@@ -86,15 +86,15 @@ func Inspected(r ask.Row) model.Process {
 	}
 }
 
-// StatementText is a statement in full, without secrets.
+// StatementText returns a full statement with secrets removed.
 func StatementText(raw string) model.StatementText {
 	return model.StatementText{
 		Text: sqltext.HideSecrets(model.PrintableLines(raw, TextLimit)), Bytes: int64(len(raw)), Cut: len(raw) > TextLimit,
 	}
 }
 
-// whole reads a statement that the table cuts from SHOW FULL PROCESSLIST, which
-// sends all statements of all threads: once for each such statement.
+// fullText reads a truncated statement from SHOW FULL PROCESSLIST. That transfers every thread's statement, so the
+// result is cached.
 func (i *Inspector) whole(ctx context.Context, s *ask.Session, address, start string, into *model.Inspection) (string, error) {
 	i.mu.Lock()
 	known := i.Long[address]
@@ -113,7 +113,7 @@ func (i *Inspector) whole(ctx context.Context, s *ask.Session, address, start st
 	if err != nil {
 		return "", err
 	}
-	// Another statement by now, or the server refused to list all.
+	// The thread has moved on, or the server did not list it.
 	if !strings.HasPrefix(raw, start[:len(start)-4]) {
 		into.Text.Cut = true
 		return start, nil

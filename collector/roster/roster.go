@@ -1,6 +1,3 @@
-// Package roster remembers on this machine who the members of each cluster were. A
-// group lists only those that it has now: one that crashed a moment ago, or sits behind
-// a cut network, is known to whoever saw it before.
 package roster
 
 import (
@@ -15,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 )
 
-// File is where the members are kept; the zero value keeps nothing.
+// File stores the roster; the zero value stores nothing.
 type File = statefile.File[Clusters]
 
-// Usual is the file of this user; the zero value where there is no place for one.
+// Default returns the current user's file, or the zero value if there is no state directory.
 func Usual() File {
 	dir := statefile.Dir()
 	if dir == "" {
@@ -27,20 +24,19 @@ func Usual() File {
 	return File{Path: filepath.Join(dir, "members.json")}
 }
 
-// Plain stands for the name of a cluster where servers without Galera replicate from one another.
+// Plain is the cluster name used for a replication topology without Galera.
 const Plain = "asynchronous replication"
 
-// Clusters are all clusters that were watched from this machine, the last seen first.
+// Clusters lists the clusters monitored from this machine, most recent first.
 type Clusters []Cluster
 
-// Cluster is one of them. Clusters may share a name: those of different histories and
-// different members are different.
+// Cluster is a remembered cluster. Two with the same name are distinct if they share no history and no member.
 type Cluster struct {
 	Name      string    `json:"name"`      // wsrep_cluster_name
 	Histories []string  `json:"histories"` // wsrep_cluster_state_uuid, at least one, the newest first
 	Seen      time.Time `json:"seen"`
 	Nodes     []Node    `json:"nodes"`
-	// Asked says that Node.Accepted is kept. Before it was, every member was connected to.
+	// TracksAccepted is false in old files that lack Node.Accepted, written when every member was connected to.
 	Asked bool `json:"asked,omitempty"`
 }
 
@@ -49,29 +45,26 @@ func (c *Cluster) Accepts(n *Node) bool {
 	return !n.Gone() && (!n.Accepted.IsZero() || !c.Asked && !n.Member.IsZero())
 }
 
-// Node is a server of a cluster, or an address that somebody takes for one.
+// Node is a server of a cluster, or an address listed as one.
 type Node struct {
 	Name    string `json:"name,omitempty"`
-	Address string `json:"address"`         // host:port for clients, as the group has it
-	Group   string `json:"group,omitempty"` // host:port in the group
-	// Namesakes says that several members had the name at once, so that it tells nothing.
+	Address string `json:"address"`         // client host:port, as the group lists it
+	Group   string `json:"group,omitempty"` // host:port for group communication
+	// NameShared is set if several members had this name at once, so that it identifies none.
 	Namesakes bool `json:"namesakes,omitempty"`
-	// Aliases are other addresses for clients that led to it.
+	// Aliases are other client addresses that reached it.
 	Aliases []string `json:"aliases,omitempty"`
-	// Member is when the node was last seen in a Primary Component; zero: never, its
-	// address only stands in a server's options.
+	// Member is when the node was last seen in a Primary Component; zero if it only appears in a server's options.
 	Member time.Time `json:"member,omitzero"`
 	// Replica is when a source last listed the node as its replica; zero: never.
 	Replica time.Time `json:"replica,omitzero"`
-	// Accepted is when it was last sent an account's password, or a person said that it may be;
-	// zero: never.
+	// Accepted is when it was last sent a password, or the user allowed that; zero: never.
 	Accepted time.Time `json:"accepted,omitzero"`
-	// Forgotten is when a person said that the node is gone for good. It counts until the
-	// node is a member again.
+	// Forgotten is when the user declared the node gone. It applies until the node is a member again.
 	Forgotten time.Time `json:"forgotten,omitzero"`
 }
 
-// Old entries and those that are too many go, the longest unseen first.
+// Retention limits. The least recently seen entries are dropped first.
 const (
 	keptClusters = 100
 	keptNodes    = 200
@@ -80,8 +73,7 @@ const (
 	keptAliases  = 5
 )
 
-// Gone reports whether a person said that the node is gone, and nothing has shown since
-// that it is not.
+// Gone reports whether the user declared the node gone and it has not been a member since.
 func (n *Node) Gone() bool { return n.Forgotten.After(n.Member) }
 
 // Has reports whether clients reach the node at an address.
@@ -89,8 +81,7 @@ func (n *Node) Has(address string) bool {
 	return n.Address == address || slices.Contains(n.Aliases, address)
 }
 
-// Called reports whether a person may mean the node by a name or an address, with or
-// without a port.
+// Matches reports whether name is the node's name or one of its addresses, with or without the port.
 func (n *Node) Called(name string) bool {
 	return slices.ContainsFunc(append([]string{n.Name, n.Address, n.Group}, n.Aliases...), func(own string) bool {
 		host, _, err := net.SplitHostPort(own)
@@ -98,8 +89,7 @@ func (n *Node) Called(name string) bool {
 	})
 }
 
-// Of is the cluster with the name that has the history, or one of the addresses; nil
-// when it was never watched from here.
+// Find returns the cluster of that name that has the history or one of the addresses, or nil.
 func (c Clusters) Of(name, history string, addresses []string) *Cluster {
 	for i := range c {
 		if c[i].Name == name && slices.Contains(c[i].Histories, history) {
@@ -114,7 +104,7 @@ func (c Clusters) Of(name, history string, addresses []string) *Cluster {
 	return nil
 }
 
-// Having are the clusters in which one of the addresses is a node's.
+// WithAddress returns the clusters that have a node at one of the addresses.
 func (c Clusters) Having(addresses []string) []*Cluster {
 	var out []*Cluster
 	for i := range c {
@@ -125,7 +115,7 @@ func (c Clusters) Having(addresses []string) []*Cluster {
 	return out
 }
 
-// Node is the node at an address; nil when there is none.
+// Node returns the node at an address, or nil.
 func (c *Cluster) Node(address string) *Node {
 	if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return n.Has(address) }); i >= 0 {
 		return &c.Nodes[i]
@@ -142,7 +132,7 @@ func (c Clusters) Accepted(address string) bool {
 	})
 }
 
-// Learn takes in what was seen of a cluster. What others saw later stays.
+// Merge records an observation of a cluster, keeping newer timestamps from other consoles.
 func (c *Clusters) Learn(seen Cluster) {
 	addresses := make([]string, len(seen.Nodes))
 	for i := range seen.Nodes {
@@ -173,7 +163,7 @@ func (c *Clusters) Learn(seen Cluster) {
 	c.prune(seen.Seen)
 }
 
-// settleNames lets a member that came back at another address leave the old one behind.
+// dropOldAddresses removes the old entries of members that came back at another address.
 func (c *Cluster) settleNames(seen *Cluster) {
 	for i := range seen.Nodes {
 		at := &seen.Nodes[i]
@@ -188,7 +178,7 @@ func (c *Cluster) settleNames(seen *Cluster) {
 	}
 }
 
-// has reports whether a node is a member as this is written.
+// isCurrentMember reports whether a node was a member at c.Seen.
 func (c *Cluster) has(n *Node) bool { return !n.Member.IsZero() && c.Seen.Sub(n.Member) < exactLeft }
 
 // Moved reports whether a member with a name, at another address, is this node.
@@ -209,14 +199,14 @@ func (c *Cluster) learn(seen *Node) {
 	}
 }
 
-// How exact the date of a member is: writing it down at every look would wear the disk
-// for nothing, but when one was lost matters.
+// Precision of Node.Member: coarse for current members, to avoid needless writes, and fine for departed ones, where the
+// time matters.
 const (
 	exactStaying = time.Hour
 	exactLeft    = 30 * time.Second
 )
 
-// News reports whether what was seen of a cluster is worth writing down.
+// NeedsUpdate reports whether an observation differs enough to be saved.
 func (c Clusters) News(seen *Cluster) bool {
 	addresses := make([]string, len(seen.Nodes))
 	for i := range seen.Nodes {
@@ -243,7 +233,7 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// Sound is what can be relied on: AUTO was once taken for a node's address.
+// DropInvalid removes entries from old versions that mistook AUTO for an address.
 func (c Clusters) Sound() Clusters {
 	for i := range c {
 		c[i].Nodes = slices.DeleteFunc(c[i].Nodes, func(n Node) bool { return strings.HasPrefix(n.Address, "AUTO:") })
@@ -264,20 +254,19 @@ func (c *Clusters) prune(now time.Time) {
 	}
 }
 
-// What a person asks to forget may be nobody's name, or a name in several clusters.
+// Errors returned by Forget and Accept.
 var (
 	ErrUnknown   = errors.New("no cluster watched from here has such a node")
 	ErrAmbiguous = errors.New("more than one cluster has such a node")
 )
 
-// Forget notes that a node is gone for good, in the clusters with the name, or in the
-// only one that has it. It returns the nodes, and the names of the clusters that have
-// such ones.
+// Forget marks a node as gone in the named cluster or, if cluster is "", in the only one that has it. It returns the
+// matching nodes and the names of their clusters.
 func (c Clusters) Forget(node, cluster string, now time.Time) (forgotten []Node, in []string, err error) {
 	return c.mark(node, cluster, func(n *Node) { n.Forgotten = now })
 }
 
-// Accept notes that a node may be sent the password of an account, found as by Forget.
+// Accept allows a node to be sent the password. It finds the node as Forget does.
 func (c Clusters) Accept(node, cluster string, now time.Time) (accepted []Node, in []string, err error) {
 	return c.mark(node, cluster, func(n *Node) { n.Accepted, n.Forgotten = now, time.Time{} })
 }

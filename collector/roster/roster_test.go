@@ -138,7 +138,7 @@ func TestAMemberThatMovedLeavesItsOldAddressBehind(t *testing.T) {
 	if len(c[0].Nodes) != 2 || c[0].Node("10.0.0.2:3306") != nil {
 		t.Errorf("%+v", c[0].Nodes)
 	}
-	// A name that several members have tells nothing.
+	// A shared name identifies no member.
 	c = nil
 	at(&c, noon, "localhost@10.0.0.1", "localhost@10.0.0.2")
 	at(&c, noon.Add(time.Hour), "localhost@10.0.0.1")
@@ -147,7 +147,7 @@ func TestAMemberThatMovedLeavesItsOldAddressBehind(t *testing.T) {
 	}
 }
 
-// Files of before have no word on who was accepted: whoever was a member had been connected to.
+// Old files do not record acceptance; every member in them had been connected to.
 func TestWhoWasConnectedToBeforeStaysAccepted(t *testing.T) {
 	old := Clusters{shop(noon, "a", "db1", "db2")}
 	if c := &old[0]; !c.Accepts(c.Node("db2:3306")) {

@@ -1,5 +1,3 @@
-// Package owned tells files that only their reader and root can change from all others. What a
-// console obeys or remembers must not be written by somebody else.
 package owned
 
 import (
@@ -11,16 +9,16 @@ import (
 	"syscall"
 )
 
-// Error says what is wrong with whose rights.
+// Error describes an unsafe owner or mode, and how to fix it.
 type Error struct{ Path, What, Fix string }
 
 func (e *Error) Error() string { return e.Path + ": " + e.What + ": " + e.Fix }
 
-// mostLinks is how many links may lead to a file.
+// maxLinks caps the symbolic links followed.
 const mostLinks = 20
 
-// Check is an error where somebody else can change the file, or put another in its place: in its
-// directory, in one above, or by a link on the way. What is not there yet cannot be wrong.
+// Check returns an error if another user could change or replace the file, through its directory, an ancestor or a
+// symbolic link. A missing file passes.
 func Check(path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -33,8 +31,7 @@ func Check(path string) error {
 	return err
 }
 
-// check looks at a file, and then at the directories above it; up is how far above the one that
-// was asked about this is.
+// check checks a path and its ancestors; up is the number of levels above the original file.
 func check(path string, up, links int) error {
 	if above := filepath.Dir(path); above != path {
 		if err := check(above, up+1, links); err != nil {
@@ -61,8 +58,8 @@ func check(path string, up, links int) error {
 	return check(target, up, links-1)
 }
 
-// judge looks at the rights. In a sticky directory, as /tmp is, others cannot replace what is not
-// theirs. Further up, a group may share a directory: many systems give everybody a group.
+// checkPermissions allows writable sticky directories such as /tmp, where others cannot replace our files. Above the
+// file's own directory it also allows group write, since many systems give each user a private group.
 func judge(path string, info fs.FileInfo, up int) error {
 	forbidden, near := fs.FileMode(0o022), up < 2
 	if !near {
@@ -77,7 +74,7 @@ func judge(path string, info fs.FileInfo, up int) error {
 	return nil
 }
 
-// trusted are root, the user, and who became root by sudo.
+// trusted reports whether uid is root, the current user, or the user who ran sudo.
 func trusted(uid int) bool {
 	return uid == 0 || uid == os.Getuid() || os.Getuid() == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID")
 }

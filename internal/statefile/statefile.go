@@ -1,8 +1,3 @@
-// Package statefile keeps what has to outlive a console in small JSON files, one
-// subject a file. Any number of consoles may change a file at once: each change
-// reads what is there under a lock, and replaces the whole or nothing.
-//
-// What is written for people to read later belongs in the audit log instead.
 package statefile
 
 import (
@@ -17,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/owned"
 )
 
-// Dir is where galeratop keeps its state: under $XDG_STATE_HOME, or ~/.local/state.
-// It is "" where neither is known.
+// Dir returns the state directory, under $XDG_STATE_HOME or ~/.local/state, or "" if neither is known.
 func Dir() string {
 	state := os.Getenv("XDG_STATE_HOME")
 	if !filepath.IsAbs(state) {
@@ -31,11 +25,10 @@ func Dir() string {
 	return filepath.Join(state, "galeratop")
 }
 
-// File is one file; its content is a T in JSON. The zero value, without a path,
-// holds nothing and refuses to be changed.
+// File stores a T as JSON. The zero value reads as empty and cannot be updated.
 type File[T any] struct{ Path string }
 
-// Read is what the file holds; without a file, the zero value.
+// Read returns the content, or the zero value if the file does not exist.
 func (f File[T]) Read() (T, error) {
 	var content T
 	if f.Path == "" {
@@ -58,8 +51,7 @@ func (f File[T]) Read() (T, error) {
 	return content, nil
 }
 
-// Update changes the content as it is now; change reports whether there is
-// anything to write. It returns what the file holds afterwards.
+// Update applies change to the current content under a lock, saves it if change returns true, and returns the result.
 func (f File[T]) Update(change func(*T) bool) (T, error) {
 	var none T
 	if f.Path == "" {
@@ -80,8 +72,8 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 	return content, f.replace(content)
 }
 
-// lock waits for its turn. The file beside the state stays: a lock on a file that
-// is replaced, or removed, would protect nobody.
+// lock blocks until it holds the lock. The lock file is separate and permanent: locking a file that gets replaced or
+// removed protects nothing.
 func lock(path string) (unlock func(), err error) {
 	l, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -94,7 +86,7 @@ func lock(path string) (unlock func(), err error) {
 	return func() { _ = l.Close() }, nil
 }
 
-// replace writes the file whole, by a new one that takes its place.
+// replace writes the file atomically.
 func (f File[T]) replace(content T) error {
 	text, err := json.MarshalIndent(content, "", "  ")
 	if err != nil {

@@ -1,0 +1,3 @@
+// Package statefile keeps state that outlives a console in small JSON files, with locked, atomic updates that are safe
+// across consoles. Records meant for people belong in the audit log instead. Start at File.Update.
+package statefile
