@@ -50,7 +50,7 @@ func (d *document) checkCommands(data []byte) error {
 		case valid == nil:
 			what, hint = fmt.Sprintf("on = %q", c.On), "use cluster, node or thread"
 		case c.Key == "ctrl+c":
-			what, hint = "key = \"ctrl+c\"", "it always ends galeratop"
+			what, hint = "key = \"ctrl+c\"", "it is reserved for quit"
 		case keys[c.Key]:
 			what = "another command has the key " + c.Key
 		default:
@@ -84,7 +84,7 @@ func (d *document) checkOnFinding() error {
 		return &Error{Where: d.where("on_finding"), What: "names no program"}
 	}
 	if mark := strangeMark(argv, nil); mark != "" {
-		return &Error{Where: d.where("on_finding"), What: mark + " is not replaced here", Hint: "the program reads all about the finding from its standard input, as JSON"}
+		return &Error{Where: d.where("on_finding"), What: mark + " is not expanded here", Hint: "the program receives the finding as JSON on standard input"}
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func TestTheProgramThatHearsOfFindingsTakesNoPlaceholders(t *testing.T) {
 	for text, want := range map[string]string{
 		"on_finding = ['page', '--team', 'dba']": "",
 		"theme = 'dark'\non_finding = []":        "config.toml:2: on_finding: names no program",
-		"on_finding = ['page', '{node}']":        "config.toml:1: on_finding: {node} is not replaced here",
+		"on_finding = ['page', '{node}']":        "config.toml:1: on_finding: {node} is not expanded here",
 		"on_finding = 'page'":                    "on_finding must be a list of strings",
 	} {
 		_, err := parseDocument("config.toml", []byte(text))

@@ -104,8 +104,8 @@ func TestAThreadThatIsNotTheSameIsNotTakenForIt(t *testing.T) {
 		gone   string
 	}{
 		"ended":              {func(p *model.Process) { p.ID = 1 << 40 }, "the thread has ended"},
-		"another user":       {func(p *model.Process) { p.User = "shop_app" }, "its number belongs to another connection now"},
-		"another connection": {func(p *model.Process) { p.Host = "10.9.9.9:1" }, "its number belongs to another connection now"},
+		"another user":       {func(p *model.Process) { p.User = "shop_app" }, "its ID now belongs to another connection"},
+		"another connection": {func(p *model.Process) { p.Host = "10.9.9.9:1" }, "its ID now belongs to another connection"},
 		"another statement":  {func(p *model.Process) { p.QueryID.V-- }, ""},
 	} {
 		p := p

@@ -111,7 +111,7 @@ func words(kind model.FailureKind, err error) string {
 	case errors.Is(err, mysql.ErrNoTLS):
 		return "the server offers no TLS, but --ssl-mode requires it"
 	case isMute(err):
-		return "no answer in time: its port takes connections, but the server says nothing: it hangs"
+		return "no answer in time: the port accepts connections, but the server is hung"
 	case kind == model.FailTLS:
 		return "TLS: " + strings.TrimPrefix(err.Error(), "tls: ") + " (check --ssl-mode and --ssl-ca)"
 	case errors.Is(err, syscall.ENOENT):

@@ -24,12 +24,12 @@ const (
 	mostRows  = 200_000
 )
 
-var errTooMuch = errors.New("its answer never ends")
+var errTooMuch = errors.New("response too large")
 
 type nonsense struct{ what any }
 
 func (e *nonsense) Error() string {
-	return "it returned an invalid answer: " + model.Printable(fmt.Sprint(e.what), 120)
+	return "invalid response: " + model.Printable(fmt.Sprint(e.what), 120)
 }
 
 // catchPanic turns a panic into an error: the driver trusts some of the lengths that it receives.

@@ -162,7 +162,7 @@ func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ende
 	}
 	s, err := ask.Open(ctx, cfg)
 	if err != nil {
-		x.Refuse(x.besides("the account for it cannot connect: " + ask.Failure(address, err, time.Now()).Text))
+		x.Refuse(x.besides("the explain account can't connect: " + ask.Failure(address, err, time.Now()).Text))
 		return nil
 	}
 	defer s.Close()
@@ -174,7 +174,7 @@ func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ende
 	case err != nil:
 		return err
 	case more != "":
-		x.Refuse(x.besides("the account for it may do more than read and write data: " + more))
+		x.Refuse(x.besides("the explain account has privileges beyond data access: " + more))
 		return nil
 	}
 	return x.anew(ctx, ended)

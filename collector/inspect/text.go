@@ -66,7 +66,7 @@ func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string
 	case !found:
 		into.Gone = "the thread has ended"
 	case now.User != meant.User || meant.Host != "" && now.Host != meant.Host:
-		into.Gone = "its number belongs to another connection now"
+		into.Gone = "its ID now belongs to another connection"
 	}
 	if into.Gone != "" {
 		return "", nil

@@ -55,7 +55,7 @@ func (f File[T]) Read() (T, error) {
 func (f File[T]) Update(change func(*T) bool) (T, error) {
 	var none T
 	if f.Path == "" {
-		return none, errors.New("there is no directory to keep it in: neither XDG_STATE_HOME nor HOME is set")
+		return none, errors.New("no state directory: neither XDG_STATE_HOME nor HOME is set")
 	}
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return none, err
