@@ -1,6 +1,7 @@
 package apart
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
@@ -34,7 +35,7 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 	if f.Without == nil {
 		return nil
 	}
-	slices.SortStableFunc(f.Without, func(a, b model.Former) int { return int(min(max(b.Seqno-a.Seqno, -1), 1)) })
+	slices.SortStableFunc(f.Without, func(a, b model.Former) int { return cmp.Compare(b.Seqno, a.Seqno) })
 	if base.History == f.Without[0].History {
 		f.Base = model.N(base.Seqno)
 	}

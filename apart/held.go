@@ -59,7 +59,7 @@ const open = math.MaxInt64
 // ParseLog parses an error log; zone is the host's time zone.
 func Read(text string, zone *time.Location) *Log {
 	p := parse(text, zone)
-	l := &Log{Name: p.name, UID: p.uid, Started: Position{p.initial.history, p.initial.seqno}, at: -1}
+	l := &Log{Name: p.name, UID: p.uid, Started: p.initial, at: -1}
 	for i := range p.entries {
 		e := &p.entries[i]
 		if l.From.IsZero() {
@@ -77,16 +77,16 @@ func (l *Log) take(e *entry, name string) {
 		l.begun = true
 		l.stop(e.pos)
 	case left:
-		if e.pos.history == l.history || !e.pos.known() {
+		if e.pos.History == l.history || !e.pos.known() {
 			l.stop(e.pos)
 		}
 	case caughtUp:
-		l.stop(position{l.history, e.pos.seqno})
-		l.held = append(l.held, stretch{from: e.pos.seqno + 1, to: open, donor: e.donors[name]})
+		l.stop(Position{l.history, e.pos.Seqno})
+		l.held = append(l.held, stretch{from: e.pos.Seqno + 1, to: open, donor: e.donors[name]})
 	case copied:
-		l.begin(e.pos.history)
+		l.begin(e.pos.History)
 		l.Copied, l.Donor, l.Nameless = e.at, e.donors[name], nil
-		l.at = e.pos.seqno
+		l.at = e.pos.Seqno
 		if v := e.view; v != nil && v.History == l.history {
 			l.held = append(l.held, stretch{from: v.Seqno, to: open, view: v})
 		}
@@ -116,23 +116,23 @@ func (l *Log) begin(history string) {
 
 // truncate ends the segments at a position. If that is unknown, as after a crash, the next position in the log ends
 // them.
-func (l *Log) stop(at position) {
+func (l *Log) stop(at Position) {
 	l.lives = false
 	if !at.known() || len(l.held) == 0 {
 		return
 	}
-	if at.history != l.history {
-		l.begin(at.history) // the data directory was replaced
+	if at.History != l.history {
+		l.begin(at.History) // the data directory was replaced
 		return
 	}
 	// A crash can lose more than the last view: whatever was not on disk yet is received again.
-	for n := len(l.held); n > 0 && l.held[n-1].to > at.seqno; n-- {
-		if l.held[n-1].to = at.seqno; l.held[n-1].from <= at.seqno {
+	for n := len(l.held); n > 0 && l.held[n-1].to > at.Seqno; n-- {
+		if l.held[n-1].to = at.Seqno; l.held[n-1].from <= at.Seqno {
 			break
 		}
 		l.held = l.held[:n-1]
 	}
-	l.at = at.seqno
+	l.at = at.Seqno
 }
 
 func (l *Log) enter(v *View) {

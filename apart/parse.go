@@ -44,19 +44,19 @@ const (
 type entry struct {
 	at     time.Time
 	kind   kind
-	pos    position
+	pos    Position
 	view   *View
 	donors map[string]string // donor name by joiner name; for SST and IST
 	text   string            // the log line; for exits
 }
 
-// position is a place in a history; a seqno below 0 is not known.
-type position struct {
-	history string
-	seqno   int64
+// Position is a state UUID and a seqno; a negative seqno is unknown.
+type Position struct {
+	History string
+	Seqno   int64
 }
 
-func (p position) known() bool { return strings.Trim(p.history, "0-") != "" && p.seqno >= 0 }
+func (p Position) known() bool { return strings.Trim(p.History, "0-") != "" && p.Seqno >= 0 }
 
 var (
 	stampForm    = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)[ T]+(\d{1,2}:\d\d:\d\d)(?:\.\d+)?(Z?)`)
@@ -66,16 +66,16 @@ var (
 	donorForm    = regexp.MustCompile(`Member \d+\.\d+ \((.*)\) requested state transfer from .*Selected \d+\.\d+ \((.*)\)\(`)
 )
 
-func positionIn(text string) position {
+func positionIn(text string) Position {
 	m := positionForm.FindStringSubmatch(text)
 	if m == nil {
-		return position{seqno: -1}
+		return Position{Seqno: -1}
 	}
 	n, err := strconv.ParseInt(m[2], 10, 64)
 	if err != nil {
 		n = -1
 	}
-	return position{m[1], n}
+	return Position{m[1], n}
 }
 
 type parser struct {
@@ -85,9 +85,9 @@ type parser struct {
 
 	block     *block            // the view being parsed
 	recovered *View             // the view recovered from the last SST
-	local     position          // before a state transfer
+	local     Position          // before a state transfer
 	donors    map[string]string // donor name by joiner name
-	initial   position          // at the last server start
+	initial   Position          // at the last server start
 	name      string            // the node's name in its views
 	uid       string            // of the server
 }
@@ -103,7 +103,7 @@ type block struct {
 
 // parse parses an error log; zone applies to timestamps without one.
 func parse(text string, zone *time.Location) *parser {
-	p := &parser{zone: zone, donors: map[string]string{}, local: position{seqno: -1}, initial: position{seqno: -1}}
+	p := &parser{zone: zone, donors: map[string]string{}, local: Position{Seqno: -1}, initial: Position{Seqno: -1}}
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
 		if cut := prefixForm.FindString(line); cut != "" && !stampForm.MatchString(line) {
@@ -175,7 +175,7 @@ func (b *block) line(line string) {
 	switch key {
 	case "id":
 		at := positionIn(value)
-		b.view.History, b.view.Seqno = at.history, at.seqno
+		b.view.History, b.view.Seqno = at.History, at.Seqno
 	case "status":
 		b.primary = value == "primary"
 	case "own_index":
@@ -197,13 +197,13 @@ func (p *parser) end() {
 	}
 	slices.Sort(v.Members)
 	slices.Sort(v.Names)
-	at := position{v.History, v.Seqno}
+	at := Position{v.History, v.Seqno}
 	switch {
 	case b.final:
 		p.recovered = v
 	case b.primary && at.known() && len(v.Members) > 0:
 		p.add(entry{kind: viewed, pos: at, view: v})
-	case b.primary && v.Own && strings.Trim(at.history, "0-") == "":
+	case b.primary && v.Own && strings.Trim(at.History, "0-") == "":
 		p.add(entry{kind: nameless, view: v})
 	case !b.primary:
 		p.add(entry{kind: left, pos: at})
@@ -256,18 +256,18 @@ func (p *parser) starts(line string) {
 	if !strings.Contains(line, "] Starting M") && !strings.Contains(line, "starting as process") {
 		return
 	}
-	p.local, p.recovered, p.donors = position{seqno: -1}, nil, map[string]string{}
+	p.local, p.recovered, p.donors = Position{Seqno: -1}, nil, map[string]string{}
 	if _, rest, ok := strings.Cut(line, " server_uid "); ok {
 		p.uid, _, _ = strings.Cut(rest, " ")
 	}
-	p.add(entry{kind: started, pos: position{seqno: -1}})
+	p.add(entry{kind: started, pos: Position{Seqno: -1}})
 }
 
 func (p *parser) catchesUp(line string) {
 	_, span, _ := strings.Cut(line, "seqnos ")
 	first, _, _ := strings.Cut(span, "-")
 	if n, err := strconv.ParseInt(first, 10, 64); err == nil && n > 0 {
-		p.add(entry{kind: caughtUp, pos: position{seqno: n - 1}, donors: maps.Clone(p.donors)})
+		p.add(entry{kind: caughtUp, pos: Position{Seqno: n - 1}, donors: maps.Clone(p.donors)})
 	}
 }
 

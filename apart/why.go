@@ -8,12 +8,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Position is a state UUID and a seqno; a negative seqno is unknown.
-type Position struct {
-	History string
-	Seqno   int64
-}
-
 // PositionOf returns the position that a node reports. One that has left the group or was evicted reports a zero
 // cluster state UUID, so its local one is used.
 func Of(n *model.Node) Position {

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -64,11 +65,7 @@ func (all *copies) follow(s *model.Snapshot) {
 			all.spawn(func(ctx context.Context) { all.read(ctx, joiner, donor) })
 		}
 	}
-	for id := range all.current {
-		if !seen[id] {
-			delete(all.current, id)
-		}
-	}
+	maps.DeleteFunc(all.current, func(id string, _ *copyState) bool { return !seen[id] })
 }
 
 func (all *copies) read(ctx context.Context, joiner, donor *model.Node) {

@@ -1,8 +1,9 @@
 package config
 
 import (
-	"fmt"
 	"strings"
+
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Report is the result of Check for a valid configuration file.
@@ -58,7 +59,7 @@ func (t *Target) summary() string {
 		parts = append(parts, "password from "+from)
 	}
 	if n := len(t.Expected); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d members expected", n))
+		parts = append(parts, phrase.Count(n, "member")+" expected")
 	}
 	for _, mark := range []struct {
 		on   bool

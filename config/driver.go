@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -43,9 +44,5 @@ func (t *Target) encrypt(c *mysql.Config, asked address) {
 	if preferred && c.Net == "unix" {
 		return
 	}
-	host := asked.host
-	if host == "" {
-		host = "localhost"
-	}
-	c.TLS, c.AllowFallbackToPlaintext = t.tls.config(host), preferred
+	c.TLS, c.AllowFallbackToPlaintext = t.tls.config(cmp.Or(asked.host, "localhost")), preferred
 }

@@ -38,12 +38,8 @@ func (e *Error) ExitCode() int { return 2 }
 
 // oneLine replaces control characters with spaces, since messages quote from files.
 func oneLine(s string) string {
-	clean := func(r rune) bool { return r != '\t' && !strconv.IsPrint(r) }
-	if strings.IndexFunc(s, clean) < 0 {
-		return s
-	}
 	return strings.Map(func(r rune) rune {
-		if clean(r) {
+		if r != '\t' && !strconv.IsPrint(r) {
 			return ' '
 		}
 		return r

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -111,12 +110,9 @@ func checkMarks(where string, words []string) error {
 
 // serviceWords splits a service command. Shell syntax is an error: with no shell it would be passed on literally.
 func serviceWords(line string) ([]string, error) {
-	words, err := splitWords(line)
+	words, err := commandWords(line)
 	if err != nil {
 		return nil, err
-	}
-	if len(words) == 0 || words[0] == "" {
-		return nil, errors.New("names no program")
 	}
 	if r, found := shellOnly(line); found {
 		return nil, fmt.Errorf("%c means something only to a shell, and none is used: quote it with '', or put the command in a script", r)

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -76,7 +77,7 @@ type layer map[string]setting
 // findOption looks up an option file key. It is case-sensitive, treats _ as - and ignores loose-. For a prefixed flag
 // (skip-ssl), forced is the implied value.
 func findOption(key string) (o *option, forced string) {
-	name := strings.ReplaceAll(strings.TrimPrefix(strings.ReplaceAll(key, "_", "-"), "loose-"), "_", "-")
+	name := strings.TrimPrefix(strings.ReplaceAll(key, "_", "-"), "loose-")
 	if o := optionNamed(name); o != nil {
 		return o, ""
 	}
@@ -214,12 +215,10 @@ func checkWord(words []string) func(string) error {
 		if slices.Contains(words, strings.ToUpper(s)) {
 			return nil
 		}
-		err := fmt.Sprintf("%q is not one of %s", s, joinWords(words))
+		err := fmt.Sprintf("%q is not one of %s", s, strings.Join(words, ", "))
 		if n := phrase.Nearest(strings.ToUpper(s), words); n != "" {
 			err += "; did you mean " + n + "?"
 		}
-		return fmt.Errorf("%s", err)
+		return errors.New(err)
 	}
 }
-
-func joinWords(words []string) string { return strings.Join(words, ", ") }

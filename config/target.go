@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net"
@@ -192,14 +193,7 @@ func (r *resolver) readLayers() error {
 }
 
 func (r *resolver) suffix() string {
-	for _, s := range []string{
-		r.flags.GroupSuffix, deref(r.cluster.GroupSuffix), r.env.get("MARIADB_GROUP_SUFFIX"), r.env.get("MYSQL_GROUP_SUFFIX"),
-	} {
-		if s != "" {
-			return s
-		}
-	}
-	return ""
+	return cmp.Or(r.flags.GroupSuffix, deref(r.cluster.GroupSuffix), r.env.get("MARIADB_GROUP_SUFFIX"), r.env.get("MYSQL_GROUP_SUFFIX"))
 }
 
 // optionFiles reads the files that apply: none, the one that was named, or the standard list.
@@ -263,10 +257,7 @@ func (r *resolver) fill() {
 	if way := (host.Way{Prefix: t.HostCommand}); way.Known() && !way.Names() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
 		t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, "host_command")+" has no {host}: commands work only for nodes on this host")
 	}
-	t.User = m["user"].value
-	if t.User == "" {
-		t.User = r.env.User
-	}
+	t.User = cmp.Or(m["user"].value, r.env.User)
 	t.clusters = r.doc.clusterNames()
 	t.origins = map[string]string{}
 	for name, s := range m {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -49,10 +50,7 @@ func sslMode(layers []layer) string {
 			implied = SSLRequired
 		}
 	}
-	if implied == "" {
-		return SSLPreferred
-	}
-	return implied
+	return cmp.Or(implied, SSLPreferred)
 }
 
 // loadTLS reads the certificates that the options name.
@@ -73,10 +71,7 @@ func loadTLS(env Env, mode string, merged layer) (*tlsSettings, error) {
 	}
 	if t.verifies() && t.roots == nil {
 		// The system CAs prove little: they issue certificates to anyone who owns a domain.
-		where := merged["ssl-mode"].where
-		if where == "" {
-			where = merged["ssl-verify-server-cert"].where
-		}
+		where := cmp.Or(merged["ssl-mode"].where, merged["ssl-verify-server-cert"].where)
 		return nil, &Error{Where: where, What: "ssl-mode " + mode + " requires ssl-ca, the CA of your servers", Hint: "without a CA, use REQUIRED: it encrypts but verifies nothing"}
 	}
 	return t, t.loadPair(env, merged["ssl-cert"], merged["ssl-key"])

@@ -16,7 +16,6 @@ var BinaryLogs = &Statement{
 var logList = &Statement{
 	Name: "list of binary logs", Grant: "REPLICATION CLIENT",
 	Forms: []Form{{Flavours: MySQLFamily, SQL: "SHOW BINARY LOGS", Some: true, Columns: []string{"Log_name"}}},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		if s.Slow.BinaryLogs.Newest = r.Text(0, 256); s.Slow.BinaryLogs.Oldest == "" {
 			s.Slow.BinaryLogs.Oldest = s.Slow.BinaryLogs.Newest
@@ -32,7 +31,6 @@ var oldestLog = &Statement{
 		Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW BINLOG EVENTS LIMIT 2", Some: true,
 		Columns: []string{"Log_name", "Event_type", "Info"},
 	}},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		if s.Slow.BinaryLogs.Oldest = r.Text(0, 256); r.Raw(1) == "Gtid_list" {
 			s.Slow.BinaryLogs.Purged = gtids(strings.Trim(r.Text(2, gtidLimit), "[]"))
@@ -46,8 +44,7 @@ var newestLog = &Statement{
 		Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW GLOBAL STATUS WHERE Variable_name = 'Binlog_snapshot_file'",
 		Columns: []string{"Variable_name", "Value"},
 	}},
-	Start: func(*model.Sample) {},
-	Row:   func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Newest = r.Text(1, 256) },
+	Row: func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Newest = r.Text(1, 256) },
 }
 
 var purged = &Statement{
@@ -55,6 +52,5 @@ var purged = &Statement{
 	Forms: []Form{{
 		Flavours: MySQLFamily, Since: 50700, SQL: "SELECT @@GLOBAL.gtid_purged AS purged", Columns: []string{"purged"},
 	}},
-	Start: func(*model.Sample) {},
-	Row:   func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Purged = gtids(r.Text(0, gtidLimit)) },
+	Row: func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Purged = gtids(r.Text(0, gtidLimit)) },
 }

@@ -19,8 +19,7 @@ func dataSize(to *model.Num) *Statement {
 			},
 			{SQL: "SELECT SUM(FILE_SIZE) AS SIZE FROM information_schema.INNODB_TABLESPACES", Columns: []string{"SIZE"}},
 		},
-		Start: func(*model.Sample) {},
-		Row:   func(_ *model.Sample, r Row) { *to = r.Num(0) },
+		Row: func(_ *model.Sample, r Row) { *to = r.Num(0) },
 	}
 }
 

@@ -34,7 +34,6 @@ func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error)
 			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW RELAYLOG '" + l.Connection + "' " + where, Some: true, Columns: columns},
 			{Flavours: MySQLFamily, SQL: "SHOW RELAYLOG " + where + " FOR CHANNEL '" + l.Connection + "'", Some: true, Columns: columns},
 		},
-		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r Row) {
 			kind, info := r.Text(0, 40), r.Text(1, 300)
 			if kind == "Rows_query" { // MySQL adds "# " here; in other events it is the client's

@@ -20,7 +20,6 @@ var beatTables = &Statement{
 		SQL:     "SELECT TABLE_SCHEMA FROM information_schema.COLUMNS WHERE TABLE_NAME = 'heartbeat' AND COLUMN_NAME = 'ts'",
 		Columns: []string{"TABLE_SCHEMA"},
 	}},
-	Start: func(*model.Sample) {},
 }
 
 const (
@@ -69,7 +68,6 @@ func beatsIn(schema string) *Statement {
 			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SET STATEMENT max_statement_time = 1 FOR SELECT " + sql, Columns: columns},
 			{Flavours: MySQLFamily, SQL: "SELECT /*+ MAX_EXECUTION_TIME(1000) */ " + sql, Columns: columns},
 		},
-		Start: func(*model.Sample) {},
 		Row: func(s *model.Sample, r Row) {
 			written, ok := timeOf(r.Raw(1))
 			here, ok2 := timeOf(r.Raw(2))

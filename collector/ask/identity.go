@@ -116,7 +116,7 @@ var self = &Statement{
 	Forms: []Form{{SQL: "SELECT CONNECTION_ID() AS ID", Columns: []string{"ID"}}},
 	Start: func(s *model.Sample) { s.Processes = model.Processes{} },
 	Row: func(s *model.Sample, r Row) {
-		s.Processes.Rows = append(s.Processes.Rows, model.Process{ID: uint64(max(r.Num(0).V, 0))})
+		s.Processes.Rows = append(s.Processes.Rows, model.Process{ID: thread(r, 0)})
 	},
 }
 

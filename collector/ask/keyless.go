@@ -26,7 +26,6 @@ var rowAppliers = &Statement{
  WHERE USER = 'system user' AND COMMAND IN ('Slave_SQL', 'Slave_worker') AND STATE LIKE '%rows_log_event%' AND INFO IS NOT NULL`,
 		Columns: []string{"DB", "INFO"},
 	}},
-	Start: func(*model.Sample) {},
 }
 
 // readTables adds optional detail to the replication reading: heartbeats and tables without keys.
@@ -75,7 +74,6 @@ func keysOf(table string) *Statement {
 			SQL:     "SELECT (SELECT COUNT(*) FROM information_schema.STATISTICS" + of + " AND NON_UNIQUE = 0) AS unique_keys FROM information_schema.TABLES" + of + " AND TABLE_TYPE = 'BASE TABLE'",
 			Columns: []string{"unique_keys"},
 		}},
-		Start: func(*model.Sample) {},
 		Row: func(s *model.Sample, r Row) {
 			if r.Num(0) == model.N(0) {
 				s.Slow.Replication.Keyless = append(s.Slow.Replication.Keyless, table)

@@ -32,7 +32,6 @@ var rowLocks = &Statement{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: rowLockSQL, Columns: rowLockColumns},
 		{Flavours: MySQLFamily, Until: 80000, SQL: rowLockSQL, Columns: rowLockColumns},
 	},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		object := strings.ReplaceAll(r.Text(4, 256), "`", "")
 		if index := r.Text(5, 128); index != "" {
@@ -63,7 +62,6 @@ var rowWaits = &Statement{
  JOIN information_schema.INNODB_TRX t ON t.trx_id = d.REQUESTING_ENGINE_TRANSACTION_ID LIMIT %d`,
 		Columns: []string{"WAITER", "BLOCKER", "OBJECT_SCHEMA", "OBJECT_NAME", "INDEX_NAME", "LOCK_MODE", "WAITED"},
 	}},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		object := tableName(r, 2)
 		if index := r.Text(4, 128); index != "" {
@@ -118,7 +116,6 @@ var metadataInstrument = &Statement{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, Since: 100502, PerfS: true, SQL: instrumentSQL, Columns: []string{"ENABLED"}},
 		{Flavours: MySQLFamily, Since: 50700, PerfS: true, SQL: instrumentSQL, Columns: []string{"ENABLED"}},
 	},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		l := s.Slow.Locks
 		if l.Metadata = strings.EqualFold(r.Raw(0), "YES"); l.Metadata {
@@ -152,7 +149,6 @@ var metadataLocks = &Statement{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, Since: 100502, PerfS: true, SQL: metadataSQL, Columns: metadataColumns},
 		{Flavours: MySQLFamily, Since: 50700, PerfS: true, SQL: metadataSQL, Columns: metadataColumns},
 	},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		keep(s, model.Lock{
 			Thread: thread(r, 0), Kind: metadataKind(r.Raw(1)), Object: LockedObject(r.Raw(1), tableName(r, 2)),

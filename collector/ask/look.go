@@ -57,7 +57,6 @@ func (s *Session) LogStart(ctx context.Context) (LogStart, error) {
 	err := s.Ask(ctx, &Statement{
 		Name:  "the oldest binary log",
 		Forms: []Form{{SQL: "SHOW BINLOG EVENTS LIMIT 1000", Columns: []string{"Event_type", "Info"}, Some: true}},
-		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r Row) {
 			text := r.Text(1, gtidLimit)
 			switch r.Raw(0) {
@@ -85,7 +84,6 @@ func (s *Session) Globals(ctx context.Context, names ...string) (map[string]stri
 			SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name IN " + in(names),
 			Columns: []string{"Variable_name", "Value"},
 		}},
-		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r Row) {
 			name := strings.ToLower(r.Text(0, 64))
 			out[name] = secretless(name, r.Text(1, 8192))

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -38,9 +39,5 @@ func (l *listener) named(err error) error {
 	if !errors.Is(err, mysql.ErrUnknownPlugin) {
 		return err
 	}
-	name := strings.TrimSpace(l.plugin)
-	if name == "" {
-		name = "requested by the server"
-	}
-	return &unknownPlugin{name}
+	return &unknownPlugin{cmp.Or(strings.TrimSpace(l.plugin), "requested by the server")}
 }

@@ -59,7 +59,7 @@ func (p *Probe) outcome(err error) model.Part {
 		return model.Part{Grant: p.Grant, Error: "the account lacks " + p.Grant}
 	case errors.Is(err, ErrNoForm), IsServerError(err, noSuchTable...):
 		return model.Part{Error: p.Absent}
-	case IsServerError(err, 1047):
+	case IsServerError(err, notReady):
 		return model.Part{Error: "the node refuses it: not in a Primary Component, or not ready"}
 	}
 	return model.Part{Error: model.Printable(err.Error(), 300)}

@@ -83,7 +83,7 @@ var Glance = &Statement{
 	},
 	Row: func(s *model.Sample, r Row) {
 		p := model.Process{
-			ID:      uint64(max(r.Num(0).V, 0)),
+			ID:      thread(r, 0),
 			User:    r.Text(1, 128),
 			Host:    r.Text(2, 256),
 			DB:      r.Text(3, 64),
@@ -131,7 +131,7 @@ func processesOf(table string, figures [3]string, order string) string {
 
 func readProcess(s *model.Sample, r Row) {
 	s.Processes.Rows = append(s.Processes.Rows, model.Process{
-		ID:       uint64(max(r.Num(0).V, 0)),
+		ID:       thread(r, 0),
 		QueryID:  r.Num(1),
 		User:     r.Text(2, 128),
 		Host:     r.Text(3, 256),

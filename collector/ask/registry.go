@@ -16,7 +16,6 @@ var registered = &Statement{
 		{Flavours: MySQLFamily, Since: 80022, SQL: "SHOW REPLICAS", Some: true, Columns: registeredColumns("Server_Id")},
 		{SQL: "SHOW SLAVE HOSTS", Some: true, Columns: registeredColumns("Server_id")},
 	},
-	Start: func(*model.Sample) {},
 	Refused: func(s *model.Sample, err error) {
 		r := &s.Slow.Registry.Reading
 		r.Error = model.Printable(err.Error(), 300)

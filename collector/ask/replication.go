@@ -23,7 +23,6 @@ var applies = &Statement{
 		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name = 'Slave_running'",
 		Columns: []string{"Variable_name", "Value"},
 	}},
-	Start:  func(*model.Sample) {},
 	Unless: func(s *model.Sample) bool { return s.Slow.Replication.Error == "" },
 	Row:    func(s *model.Sample, r Row) { s.Slow.Replication.Applies = model.ParseFlag(r.Raw(1)) },
 }
@@ -35,7 +34,6 @@ var position = &Statement{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SELECT @@GLOBAL.gtid_binlog_pos AS position, @@GLOBAL.gtid_domain_id AS domain, @@GLOBAL.gtid_binlog_state AS logged", Columns: []string{"position", "domain", "logged"}},
 		{Flavours: MySQLFamily, Since: 50700, SQL: "SELECT @@GLOBAL.gtid_executed AS position, NULL AS domain, NULL AS logged", Columns: []string{"position", "domain", "logged"}},
 	},
-	Start:   func(*model.Sample) {},
 	Refused: func(*model.Sample, error) {},
 	Row: func(s *model.Sample, r Row) {
 		to := s.Slow.Replication
@@ -52,7 +50,6 @@ var group = &Statement{
  FROM performance_schema.replication_group_members`,
 		Columns: []string{"MEMBER_HOST", "MEMBER_PORT", "MEMBER_STATE", "MEMBER_ROLE", "OWN"},
 	}},
-	Start:   func(*model.Sample) {},
 	Refused: func(*model.Sample, error) {},
 	Row: func(s *model.Sample, r Row) {
 		s.Slow.Replication.Group = append(s.Slow.Replication.Group, model.GroupMember{
@@ -89,7 +86,6 @@ var follows = &Statement{
 			Columns: linkColumns("Channel_Name", "Auto_Position", "Retrieved_Gtid_Set", "Executed_Gtid_Set", "Master", "Slave"),
 		},
 	},
-	Start: func(*model.Sample) {},
 	// Keep the parts that need no privilege.
 	Refused: func(s *model.Sample, err error) {
 		r := &s.Slow.Replication.Reading
@@ -127,7 +123,6 @@ var workers = &Statement{
 			"APPLYING_TRANSACTION_RETRIES_COUNT", "COUNT_TRANSACTIONS_RETRIES", "PROCESSLIST_STATE", "COUNT_STAR", "spent",
 		},
 	}},
-	Start:   func(*model.Sample) {},
 	Unless:  func(s *model.Sample) bool { return len(s.Slow.Replication.Sources) == 0 },
 	Refused: func(*model.Sample, error) {},
 	Row: func(s *model.Sample, r Row) {
@@ -190,7 +185,6 @@ var commits = &Statement{
 		SQL:     "SELECT CONNECTION_NAME AS link, TIMESTAMPDIFF(SECOND, SLAVE_LAST_EVENT_TIME, NOW()) AS applied FROM information_schema.SLAVE_STATUS",
 		Columns: []string{"link", "applied"},
 	}},
-	Start:   func(*model.Sample) {},
 	Unless:  func(s *model.Sample) bool { return len(s.Slow.Replication.Sources) == 0 },
 	Refused: func(*model.Sample, error) {},
 	Row: func(s *model.Sample, r Row) {

@@ -148,7 +148,9 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 			return fmt.Errorf("%s: %w", st.Name, err)
 		}
 		picked = make(Row, len(form.Columns))
-		st.Start(sample)
+		if st.Start != nil {
+			st.Start(sample)
+		}
 		return nil
 	}, func(row Row) {
 		if places != nil {

@@ -14,14 +14,12 @@ var Settings = &Statement{
 		s.Slow.Settings = &model.Settings{Rows: make(map[string]model.Assignment, 800)}
 	},
 	Parts: []*Statement{values, origins, sources},
-	Done:  func(*model.Sample) {},
 }
 
 // values reads the current values.
 var values = &Statement{
 	Name:  "settings' values",
 	Forms: []Form{{SQL: "SHOW GLOBAL VARIABLES", Columns: []string{"Variable_name", "Value"}}},
-	Start: func(*model.Sample) {},
 	Row: func(s *model.Sample, r Row) {
 		name := strings.ToLower(r.Text(0, 64))
 		s.Slow.Settings.Rows[name] = model.Assignment{Value: secretless(name, r.Text(1, 8192))}

@@ -40,8 +40,7 @@ var semiSync = &Statement{
 		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_status', 'Rpl_semi_sync_source_status')",
 		Columns: []string{"Variable_name", "Value"},
 	}},
-	Start: func(*model.Sample) {},
-	Row:   func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
+	Row: func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
 }
 
 // readSemiSync checks whether semi-synchronous replication, if enabled, is still active.
@@ -115,7 +114,7 @@ var Transactions = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Transactions = &model.Transactions{} },
 	Row: func(s *model.Sample, r Row) {
 		t := model.Transaction{
-			Thread: uint64(max(r.Num(0).V, 0)), State: r.Text(1, 32), Age: max(r.Duration(2, time.Second), 0),
+			Thread: thread(r, 0), State: r.Text(1, 32), Age: max(r.Duration(2, time.Second), 0),
 			Modified: r.Num(3).V, Locked: r.Num(4).V,
 		}
 		s.Slow.Transactions.Rows = append(s.Slow.Transactions.Rows, t)

@@ -19,7 +19,7 @@ type Statement struct {
 	Often   bool          // runs unchanged on every tick, so it is prepared
 	// Dirty retries with wsrep_dirty_reads, for results that are useful on a non-Primary node.
 	Dirty bool
-	// Start and Row parse the result into the sample.
+	// Start and Row parse the result into the sample. Start is optional unless there is a Subject or Parts.
 	Start func(*model.Sample)
 	Row   func(*model.Sample, Row)
 	// Parts run in order and make up one reading. A part with Refused may fail without failing the rest; Unless skips a

@@ -134,11 +134,7 @@ func (c Clusters) Accepted(address string) bool {
 
 // Merge records an observation of a cluster, keeping newer timestamps from other consoles.
 func (c *Clusters) Learn(seen Cluster) {
-	addresses := make([]string, len(seen.Nodes))
-	for i := range seen.Nodes {
-		addresses[i] = seen.Nodes[i].Address
-	}
-	known := c.Of(seen.Name, seen.Histories[0], addresses)
+	known := c.Of(seen.Name, seen.Histories[0], seen.addresses())
 	if known == nil {
 		*c = append(*c, Cluster{Name: seen.Name, Asked: true})
 		known = &(*c)[len(*c)-1]
@@ -208,11 +204,7 @@ const (
 
 // NeedsUpdate reports whether an observation differs enough to be saved.
 func (c Clusters) News(seen *Cluster) bool {
-	addresses := make([]string, len(seen.Nodes))
-	for i := range seen.Nodes {
-		addresses[i] = seen.Nodes[i].Address
-	}
-	known := c.Of(seen.Name, seen.Histories[0], addresses)
+	known := c.Of(seen.Name, seen.Histories[0], seen.addresses())
 	if known == nil || !slices.Contains(known.Histories, seen.Histories[0]) {
 		return true
 	}
@@ -224,6 +216,14 @@ func (c Clusters) News(seen *Cluster) bool {
 		return k == nil || n.Name != "" && n.Name != k.Name || n.Group != "" && n.Group != k.Group || k.Accepted.IsZero() && !n.Accepted.IsZero() ||
 			n.Member.Sub(k.Member) > exact || n.Replica.Sub(k.Replica) > exactStaying || k.Forgotten.After(k.Member) && n.Member.After(k.Forgotten)
 	})
+}
+
+func (c *Cluster) addresses() []string {
+	out := make([]string, len(c.Nodes))
+	for i := range c.Nodes {
+		out[i] = c.Nodes[i].Address
+	}
+	return out
 }
 
 func later(a, b time.Time) time.Time {
