@@ -36,32 +36,34 @@ func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 			if err != nil {
 				return
 			}
-			go func() {
-				defer func() { _ = c.Close() }()
-				_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
-				login, err := requested(c)
-				if err != nil {
-					return
-				}
-				done := byte(2)
-				if len(login) == requestTLS {
-					c, done = tls.Server(c, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS12}), 3
-					if _, err := requested(c); err != nil {
-						return
-					}
-				}
-				_, _ = c.Write(packet(done, okay))
-				for {
-					sql, err := requested(c)
-					if err != nil || sql == "" || sql[0] == 1 {
-						return
-					}
-					answer(c, sql[1:])
-				}
-			}()
+			go serveHostile(c, own, answer)
 		}
 	}()
 	return l.Addr().String()
+}
+
+func serveHostile(c net.Conn, own tls.Certificate, answer func(c net.Conn, sql string)) {
+	defer func() { _ = c.Close() }()
+	_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
+	login, err := requested(c)
+	if err != nil {
+		return
+	}
+	done := byte(2)
+	if len(login) == requestTLS {
+		c, done = tls.Server(c, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS12}), 3
+		if _, err := requested(c); err != nil {
+			return
+		}
+	}
+	_, _ = c.Write(packet(done, okay))
+	for {
+		sql, err := requested(c)
+		if err != nil || sql == "" || sql[0] == 1 {
+			return
+		}
+		answer(c, sql[1:])
+	}
 }
 
 const okay = "\x00\x00\x00\x02\x00\x00\x00"
@@ -165,6 +167,7 @@ func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err erro
 		t.Fatal(err)
 	}
 	defer w.close()
+	w.drainFor = 10 * time.Millisecond
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for range times {
@@ -197,8 +200,6 @@ func TestARefusedCertificateIsTheReasonThatIsGiven(t *testing.T) {
 
 func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 	r := rand.New(rand.NewPCG(14, 5)) //nolint:gosec // answers to try, no secrets
-	noise := make(chan string, 1)
-	address := hostile(t, func(c net.Conn, _ string) { _, _ = c.Write([]byte(<-noise)); _ = c.Close() })
 	for range 2000 {
 		text := append(packet(1, "\x01"), column()...)
 		for range 1 + r.IntN(8) {
@@ -207,13 +208,16 @@ func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 		if r.IntN(2) == 0 {
 			text = text[:r.IntN(len(text))]
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		w, err := connect(ctx, accountAt(address))
+		ctx, cfg := t.Context(), accountAt("db1:3306")
+		cfg.DialFunc = func(context.Context, string, string) (net.Conn, error) {
+			client, server := net.Pipe()
+			go serveHostile(server, tls.Certificate{}, func(c net.Conn, _ string) { _, _ = c.Write(text); _ = c.Close() })
+			return client, nil
+		}
+		w, err := connect(ctx, cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
-		noise <- string(text)
 		_ = w.query(ctx, "SELECT 1", mostRows, func([]string) error { return nil }, func(Row) {})
 		w.close()
 	}

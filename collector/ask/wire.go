@@ -48,7 +48,8 @@ type wire struct {
 	in    *allowance // nil until it is connected
 	relay *relay     // nil without TLS
 	// prepared caches prepared statements by SQL; a nil entry means that preparing does not work.
-	ready map[string]driver.StmtQueryContext
+	ready    map[string]driver.StmtQueryContext
+	drainFor time.Duration // drainTimeout, except in tests
 }
 
 // limitedConn enforces the response limits on reads.
@@ -113,7 +114,7 @@ func (w *wire) cut() {
 }
 
 func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
-	w := &wire{}
+	w := &wire{drainFor: restLimit}
 	through := cfg.DialFunc
 	if through == nil {
 		through = (&net.Dialer{Timeout: cfg.Timeout}).DialContext
@@ -244,7 +245,7 @@ func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]str
 // drain lets the driver read the rest of a result. It needs a deadline: by then the driver no longer watches the
 // context, and it treats a malformed row as the end.
 func (w *wire) finish(answer driver.Rows) {
-	_ = w.in.SetReadDeadline(time.Now().Add(restLimit))
+	_ = w.in.SetReadDeadline(time.Now().Add(w.drainFor))
 	_ = guarded(answer.Close)
 	_ = w.in.SetReadDeadline(time.Time{})
 }
