@@ -230,13 +230,13 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 	must(t, left[0].Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
 	shrunk(ctx, t, left...)
 	w.tells(incident{
-		rule: "partition", level: model.LevelCritical, within: 6, title: "PARTITION: db3 and db4 are cut off from db1 and db2 and refuse all queries",
+		rule: "partition", level: model.LevelCritical, within: 6, about: "db3 db4", names: " db1 and db2",
 		proof: rows("db3", "wsrep_cluster_status", "non-Primary", "db4", "wsrep_incoming_addresses", right[0].Address, "db4", "wsrep_incoming_addresses", right[1].Address),
 	})
 	must(t, right[0].Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
 	shrunk(ctx, t, right...)
 	w.tells(incident{
-		rule: "split-brain", level: model.LevelCritical, within: 5, title: "SPLIT BRAIN: db1+db2 and db3+db4 both accept writes as two separate clusters",
+		rule: "split-brain", level: model.LevelCritical, within: 5, about: "db1 db2 db3 db4", names: " db1+db2 and db3+db4 ",
 		proof: rows("db1", "wsrep_cluster_status", "Primary", "db1", "wsrep_incoming_addresses", left[0].Address, "db1", "wsrep_incoming_addresses", left[1].Address,
 			"db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", right[0].Address, "db3", "wsrep_incoming_addresses", right[1].Address),
 	})
@@ -274,7 +274,7 @@ func diagnoseSecondPrimary(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(4).Bootstrap(ctx))
 	w.tells(incident{
 		rule: "founded-alone", level: model.LevelCritical, within: 8,
-		title: "ACCIDENTAL BOOTSTRAP: db4 started its own cluster; db1+db2+db3 and db4 both accept writes",
+		about: "db4", names: "db1+db2+db3 and db4",
 		proof: rows("db4", "wsrep_cluster_status", "Primary", "db4", "wsrep_incoming_addresses", c.Node(4).Address,
 			"db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(3).Address),
 	})

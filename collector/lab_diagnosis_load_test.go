@@ -136,7 +136,7 @@ func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
 	shrunk(ctx, t, c.Node(3))
 	w.tells(incident{
-		rule: "split-brain", level: model.LevelCritical, within: 5, title: "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+		rule: "split-brain", level: model.LevelCritical, within: 5, about: "db1 db2 db3", names: " db1+db2 and db3 ",
 		proof: rows("db1", "wsrep_cluster_status", "Primary", "db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(2).Address,
 			"db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
 			"db1", "wsrep_cluster_state_uuid", "-", "db3", "wsrep_cluster_state_uuid", "-",
@@ -163,7 +163,7 @@ func diagnoseSecondCluster(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Bootstrap(ctx))
 	w.tells(incident{
 		rule: "founded-alone", level: model.LevelCritical, within: 8,
-		title: "ACCIDENTAL BOOTSTRAP: db3 started its own cluster; db1+db2 and db3 both accept writes",
+		about: "db3", names: "db1+db2 and db3",
 		proof: rows("db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
 			"db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(2).Address),
 	})

@@ -21,7 +21,7 @@ func TestAPartitionIsNoBootstrapOnARealCluster(t *testing.T) {
 	w.within(10, "the restart of db3", func(s *model.Snapshot) bool { return synced(3)(s) && !named(s, "db3").Restart.IsZero() })
 	splitApart(ctx, t, c, 2, 2)
 	w.tells(incident{
-		rule: "split-brain", level: model.LevelCritical, within: 6, title: "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+		rule: "split-brain", level: model.LevelCritical, within: 6, about: "db1 db2 db3", names: " db1+db2 and db3 ",
 		proof: rows("db3", "wsrep_cluster_conf_id", "", "db3", "wsrep_cluster_status", "Primary"),
 	})
 
@@ -34,6 +34,6 @@ func TestAPartitionIsNoBootstrapOnARealCluster(t *testing.T) {
 		shrunk(ctx, t, n)
 	}
 	w.tells(incident{
-		rule: "split-brain", level: model.LevelCritical, within: 6, title: "SPLIT BRAIN: db1 and db2 and db3 all accept writes as three separate clusters",
+		rule: "split-brain", level: model.LevelCritical, within: 6, about: "db1 db2 db3", names: " db1 and db2 and db3 ",
 	})
 }

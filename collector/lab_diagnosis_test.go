@@ -180,7 +180,7 @@ func diagnosePartition(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
 	shrunk(ctx, t, c.Node(1), c.Node(2))
 	w.tells(incident{
-		rule: "partition", level: model.LevelCritical, within: 6, title: "PARTITION: db3 is cut off from db1 and db2 and refuses all queries",
+		rule: "partition", level: model.LevelCritical, within: 6, about: "db3", names: " db1 and db2",
 		proof: rows("db3", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_conf_id", "none",
 			"db3", "wsrep_incoming_addresses", c.Node(3).Address, "db3", "wsrep_last_committed", ""),
 	})
@@ -195,7 +195,7 @@ func diagnoseDesync(t *testing.T, c *cluster.Cluster) {
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = ON"))
 	w.tells(incident{
-		rule: "desync-left", level: model.LevelNotice, within: 16, title: "db2 is desynced by hand",
+		rule: "desync-left", level: model.LevelNotice, within: 16, about: "db2",
 		proof: rows("db2", "wsrep_desync", "ON", "db2", "wsrep_desync_count", "1", "db2", "wsrep_local_recv_queue", ""),
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = OFF"))
@@ -218,7 +218,7 @@ func diagnoseEmptyAddress(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(2).Start(ctx))
 	must(t, c.Node(3).Start(ctx))
 	w.tells(incident{
-		rule: "empty-gcomm", level: model.LevelCritical, within: 15, title: "The next restart of db1 may bootstrap a second cluster; its wsrep_cluster_address is gcomm://",
+		rule: "empty-gcomm", level: model.LevelCritical, within: 15, about: "db1",
 		proof: rows("db1", "wsrep_cluster_address", "gcomm://"),
 	})
 	c.Node(1).SetOption("wsrep_cluster_address", c.GroupAddress())

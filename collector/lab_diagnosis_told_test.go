@@ -12,6 +12,7 @@ import (
 // incident describes an expected finding.
 type incident struct {
 	rule    string
+	about   string // names of the finding's About, or else of its Nodes: "db3 db4"
 	title   string // prefix of the title, where the facts above do not identify the case
 	names   string // substring of the title
 	level   model.Level
@@ -37,9 +38,9 @@ func (w *watcher) tells(i incident) *model.Finding {
 	w.t.Helper()
 	var f *model.Finding
 	from := w.newest().Tick
-	w.within(i.within, i.rule+": "+i.title+" ... "+i.names, func(s *model.Snapshot) bool {
+	w.within(i.within, i.String(), func(s *model.Snapshot) bool {
 		at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
-			return f.Rule == i.rule && strings.HasPrefix(f.Title, i.title) && strings.Contains(f.Title, i.names)
+			return i.matches(s, &f)
 		})
 		if at >= 0 {
 			f = &s.Findings[at]
@@ -47,7 +48,7 @@ func (w *watcher) tells(i incident) *model.Finding {
 		return at >= 0
 	})
 	w.t.Logf("after %d of at most %d refreshes: %s", w.last.Tick-from, i.within, w.last.Headline.Text)
-	if f.Level != i.level || !strings.HasPrefix(w.last.Headline.Text, i.opening()) || w.last.Headline.Level < i.level {
+	if f.Level != i.level || !strings.HasPrefix(w.last.Headline.Text, i.opening(f.Title)) || w.last.Headline.Level < i.level {
 		w.t.Errorf("%s is of level %v, verdict %+v", f.Rule, f.Level, w.last.Headline)
 	}
 	if f.Why == "" || len(f.Do) == 0 || len(f.Nodes) == 0 {
@@ -86,8 +87,8 @@ func (w *watcher) agrees(i incident) {
 				continue
 			}
 			if told[k] = w.sameOf(l.last, i); told[k] == nil && l.last.Tick > i.within+4 {
-				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s ... %s\n%s%s",
-					l.options.Seeds[0], l.last.Tick, i.title, i.names, describeNodes(l.last), findings(l.last))
+				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s\n%s%s",
+					l.options.Seeds[0], l.last.Tick, i.String(), describeNodes(l.last), findings(l.last))
 			} else if told[k] == nil {
 				l.next()
 			}
@@ -106,10 +107,10 @@ func (w *watcher) agrees(i incident) {
 func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
 	named := w.naming(s)
 	at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
-		title := named.Replace(f.Title)
-		return f.Rule == i.rule && strings.HasPrefix(title, i.title) && strings.Contains(title, i.names)
+		f.Title = named.Replace(f.Title)
+		return i.matches(s, &f)
 	})
-	if at < 0 || !strings.HasPrefix(named.Replace(s.Headline.Text), i.opening()) {
+	if at < 0 || !strings.HasPrefix(named.Replace(s.Headline.Text), i.opening(named.Replace(s.Findings[at].Title))) {
 		return nil
 	}
 	return &s.Findings[at]
@@ -127,8 +128,28 @@ func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// opening is how the verdict line begins.
-func (i *incident) opening() string { return cmp.Or(i.verdict, i.title) }
+func (i *incident) String() string {
+	return i.rule + " " + i.about + ": " + i.title + " ... " + i.names
+}
+
+func (i *incident) matches(s *model.Snapshot, f *model.Finding) bool {
+	var about []string
+	for _, n := range s.Nodes {
+		if n.ID == f.About || f.About == "" && slices.Contains(f.Nodes, n.ID) {
+			about = append(about, n.Name)
+		}
+	}
+	return f.Rule == i.rule && (i.about == "" || i.about == strings.Join(about, " ")) &&
+		strings.HasPrefix(f.Title, i.title) && strings.Contains(f.Title, i.names)
+}
+
+// opening returns the required prefix of the verdict line, given the matching finding's title.
+func (i *incident) opening(title string) string {
+	if i.about != "" {
+		return title
+	}
+	return cmp.Or(i.verdict, i.title)
+}
 
 // sameHistory requires that two Primary nodes differ only in their member lists.
 func (w *watcher) sameHistory(a, b string) {

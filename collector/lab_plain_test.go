@@ -69,7 +69,7 @@ func switchedOffLive(t *testing.T, c *cluster.Cluster) {
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_on = OFF"))
 	w.tells(incident{
-		rule: "unreplicated", level: model.LevelCritical, within: 5, title: "db3 has wsrep_on=OFF: its clients' writes reach no other node",
+		rule: "unreplicated", level: model.LevelCritical, within: 5, about: "db3",
 		proof: rows("db3", "wsrep_on", "OFF", "db3", "wsrep_cluster_status", "Primary"),
 	})
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_on = ON"))
@@ -86,7 +86,7 @@ func startedWithout(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Launch(ctx))
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "Disconnected"))
 	w.tells(incident{
-		rule: "unreplicated", level: model.LevelCritical, within: 14, title: "db3 runs without Galera: its writes reach no other node",
+		rule: "unreplicated", level: model.LevelCritical, within: 14, about: "db3",
 		proof: rows("db3", "wsrep_on", "OFF", "db3", "asynchronous replication", "OFF", "db3", "wsrep_cluster_address", "gcomm://"),
 	})
 	c.Node(3).Unset("wsrep_on")

@@ -16,7 +16,7 @@ func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_reject_queries = ALL"))
 	w := watchAll(t, c)
 	w.tells(incident{
-		rule: "rejects-queries", level: model.LevelWarning, within: 5, title: "db2 refuses all queries: wsrep_reject_queries is ALL",
+		rule: "rejects-queries", level: model.LevelWarning, within: 5, about: "db2",
 		proof: rows("db2", "wsrep_reject_queries", "ALL"),
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_reject_queries = NONE", "SET GLOBAL max_connections = 10"))
