@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// writing keeps two nodes busy with orders until the test ends.
+// startWriters runs a write load on the nodes until the test ends.
 func writing(ctx context.Context, t *testing.T, c *cluster.Cluster, nodes ...*cluster.Node) {
 	t.Helper()
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 4, Reads: -1, Nodes: nodes, Pause: time.Millisecond})
@@ -124,8 +124,8 @@ func diagnoseEviction(t *testing.T, c *cluster.Cluster) {
 	w.quiet(20)
 }
 
-// diagnoseSplitBrain isolates a node and makes it Primary alone. Nobody writes,
-// and both sides count one view on: UUID, conf_id and seqno are all equal.
+// diagnoseSplitBrain isolates a node and makes it Primary. With no writes and one new view on each side, UUID, conf_id
+// and seqno are all equal.
 func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
 	ctx := limit(t, 2*time.Minute)
 	w := watchAll(t, c)
@@ -136,7 +136,7 @@ func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
 	shrunk(ctx, t, c.Node(3))
 	w.tells(incident{
-		rule: "split-brain", level: model.LevelCritical, within: 5, title: "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+		rule: "split-brain", level: model.LevelCritical, within: 5, about: "db1 db2 db3", names: " db1+db2 and db3 ",
 		proof: rows("db1", "wsrep_cluster_status", "Primary", "db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(2).Address,
 			"db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
 			"db1", "wsrep_cluster_state_uuid", "-", "db3", "wsrep_cluster_state_uuid", "-",
@@ -163,7 +163,7 @@ func diagnoseSecondCluster(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Bootstrap(ctx))
 	w.tells(incident{
 		rule: "founded-alone", level: model.LevelCritical, within: 8,
-		title: "ACCIDENTAL BOOTSTRAP: db3 started its own cluster; db1+db2 and db3 both accept writes",
+		about: "db3", names: "db1+db2 and db3",
 		proof: rows("db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
 			"db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(2).Address),
 	})

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// finding is the confirmed finding of a rule, nil when there is none.
+// finding returns a rule's confirmed finding, or nil.
 func finding(s *model.Snapshot, rule string) *model.Finding {
 	for i := range s.Findings {
 		if f := &s.Findings[i]; f.Rule == rule {
@@ -63,7 +63,7 @@ func findings(s *model.Snapshot) string {
 	return strings.Join(all, " | ")
 }
 
-// holding is a session that keeps a lock until it is let go.
+// holdLock runs statements in a session that stays open until letGo is called.
 func holding(ctx context.Context, t *testing.T, n *cluster.Node, statements ...string) (letGo func()) {
 	t.Helper()
 	conn, err := n.DB().Conn(ctx)
@@ -78,7 +78,7 @@ func holding(ctx context.Context, t *testing.T, n *cluster.Node, statements ...s
 	}
 }
 
-// logsOf reads the error logs of a cluster's nodes, as a way to their hosts would.
+// logsOf reads the error logs locally instead of through host commands.
 func logsOf(c *cluster.Cluster) func(context.Context, *model.Node) (*apart.Log, error) {
 	return func(_ context.Context, n *model.Node) (*apart.Log, error) {
 		for _, node := range c.Nodes() {
@@ -96,8 +96,7 @@ func watchAll(t *testing.T, c *cluster.Cluster) *watcher {
 	return watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon"), Log: logsOf(c)})
 }
 
-// TestDiagnosisOnARealCluster makes each incident on real nodes and asks for the
-// finding, its evidence and the verdict.
+// TestDiagnosisOnARealCluster causes each incident on real nodes and checks the finding, its evidence and the verdict.
 func TestDiagnosisOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithProvider("gcs.fc_limit=8"))
@@ -181,7 +180,7 @@ func diagnosePartition(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
 	shrunk(ctx, t, c.Node(1), c.Node(2))
 	w.tells(incident{
-		rule: "partition", level: model.LevelCritical, within: 6, title: "PARTITION: db3 is cut off from db1 and db2 and refuses all queries",
+		rule: "partition", level: model.LevelCritical, within: 6, about: "db3", names: " db1 and db2",
 		proof: rows("db3", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_conf_id", "none",
 			"db3", "wsrep_incoming_addresses", c.Node(3).Address, "db3", "wsrep_last_committed", ""),
 	})
@@ -196,7 +195,7 @@ func diagnoseDesync(t *testing.T, c *cluster.Cluster) {
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = ON"))
 	w.tells(incident{
-		rule: "desync-left", level: model.LevelNotice, within: 16, title: "db2 is desynced by hand",
+		rule: "desync-left", level: model.LevelNotice, within: 16, about: "db2",
 		proof: rows("db2", "wsrep_desync", "ON", "db2", "wsrep_desync_count", "1", "db2", "wsrep_local_recv_queue", ""),
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = OFF"))
@@ -219,7 +218,7 @@ func diagnoseEmptyAddress(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(2).Start(ctx))
 	must(t, c.Node(3).Start(ctx))
 	w.tells(incident{
-		rule: "empty-gcomm", level: model.LevelCritical, within: 15, title: "The next restart of db1 may bootstrap a second cluster; its wsrep_cluster_address is gcomm://",
+		rule: "empty-gcomm", level: model.LevelCritical, within: 15, about: "db1",
 		proof: rows("db1", "wsrep_cluster_address", "gcomm://"),
 	})
 	c.Node(1).SetOption("wsrep_cluster_address", c.GroupAddress())

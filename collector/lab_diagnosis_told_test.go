@@ -9,21 +9,22 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// incident is what the screen has to say once the servers show what happened.
+// incident describes an expected finding.
 type incident struct {
 	rule    string
-	title   string // how the finding's title begins
-	names   string // and what it has to hold besides
+	about   string // names of the finding's About, or else of its Nodes: "db3 db4"
+	title   string // prefix of the title, where the facts above do not identify the case
+	names   string // substring of the title
 	level   model.Level
 	verdict string           // how the verdict line begins, where it is not the title
-	proof   []model.Evidence // rows that the evidence has; a value may be a part of it
-	within  uint64           // refreshes, the confirmation that the rule wants included
-	// watched is why only a console that was there when it began can know; "" where
-	// one that starts now has to say the same.
+	proof   []model.Evidence // required evidence; values match as substrings
+	within  uint64           // refreshes, including the rule's confirmation
+	// watched explains why only a console that saw the incident begin can detect it. If it is "", a new console must
+	// detect it too.
 	watched string
 }
 
-// rows makes evidence of triples: node, variable, and a part of the value.
+// rows builds evidence from triples of node, variable and value.
 func rows(triples ...string) []model.Evidence {
 	var out []model.Evidence
 	for t := range slices.Chunk(triples, 3) {
@@ -32,15 +33,14 @@ func rows(triples ...string) []model.Evidence {
 	return out
 }
 
-// tells waits for the finding and requires its level, its proof, its advice, and
-// the verdict line; it notes how many refreshes it took.
+// expect waits for the finding and checks its level, evidence and advice, and the verdict line.
 func (w *watcher) tells(i incident) *model.Finding {
 	w.t.Helper()
 	var f *model.Finding
 	from := w.newest().Tick
-	w.within(i.within, i.rule+": "+i.title+" ... "+i.names, func(s *model.Snapshot) bool {
+	w.within(i.within, i.String(), func(s *model.Snapshot) bool {
 		at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
-			return f.Rule == i.rule && strings.HasPrefix(f.Title, i.title) && strings.Contains(f.Title, i.names)
+			return i.matches(s, &f)
 		})
 		if at >= 0 {
 			f = &s.Findings[at]
@@ -48,7 +48,7 @@ func (w *watcher) tells(i incident) *model.Finding {
 		return at >= 0
 	})
 	w.t.Logf("after %d of at most %d refreshes: %s", w.last.Tick-from, i.within, w.last.Headline.Text)
-	if f.Level != i.level || !strings.HasPrefix(w.last.Headline.Text, i.opening()) || w.last.Headline.Level < i.level {
+	if f.Level != i.level || !strings.HasPrefix(w.last.Headline.Text, i.opening(f.Title)) || w.last.Headline.Level < i.level {
 		w.t.Errorf("%s is of level %v, verdict %+v", f.Rule, f.Level, w.last.Headline)
 	}
 	if f.Why == "" || len(f.Do) == 0 || len(f.Nodes) == 0 {
@@ -67,15 +67,15 @@ func (w *watcher) tells(i incident) *model.Finding {
 	return f
 }
 
-// agrees starts a console at each end of the list of nodes that answer, which knows
-// that one address only, and requires the same finding and the same verdict of it.
+// expectFromNewConsoles starts two consoles, seeded only with the first and the last reachable node, and requires the
+// same finding and verdict from both.
 func (w *watcher) agrees(i incident) {
 	w.t.Helper()
 	up := slices.DeleteFunc(slices.Clone(w.last.Nodes), func(n *model.Node) bool { return !n.Up() })
 	if len(up) == 0 {
-		return // there is nobody to start from
+		return // no seed is available
 	}
-	// Both at once: an incident may end while they look.
+	// Run both at once, since the incident may end soon.
 	var late []*watcher
 	for _, n := range slices.Compact([]*model.Node{up[0], up[len(up)-1]}) {
 		late = append(late, watch(w.t, Options{Seeds: []string{n.Address}, Driver: w.options.Driver, Log: w.options.Log}))
@@ -87,8 +87,8 @@ func (w *watcher) agrees(i incident) {
 				continue
 			}
 			if told[k] = w.sameOf(l.last, i); told[k] == nil && l.last.Tick > i.within+4 {
-				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s ... %s\n%s%s",
-					l.options.Seeds[0], l.last.Tick, i.title, i.names, describeNodes(l.last), findings(l.last))
+				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s\n%s%s",
+					l.options.Seeds[0], l.last.Tick, i.String(), describeNodes(l.last), findings(l.last))
 			} else if told[k] == nil {
 				l.next()
 			}
@@ -103,22 +103,20 @@ func (w *watcher) agrees(i incident) {
 	}
 }
 
-// sameOf is what another console found of the incident; nil while its finding or its verdict
-// is another one.
+// findIncident returns another console's finding for the incident, or nil until both finding and verdict match.
 func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
 	named := w.naming(s)
 	at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
-		title := named.Replace(f.Title)
-		return f.Rule == i.rule && strings.HasPrefix(title, i.title) && strings.Contains(title, i.names)
+		f.Title = named.Replace(f.Title)
+		return i.matches(s, &f)
 	})
-	if at < 0 || !strings.HasPrefix(named.Replace(s.Headline.Text), i.opening()) {
+	if at < 0 || !strings.HasPrefix(named.Replace(s.Headline.Text), i.opening(named.Replace(s.Findings[at].Title))) {
 		return nil
 	}
 	return &s.Findings[at]
 }
 
-// naming puts the names that the watcher knows in place of the addresses of nodes that
-// did not answer to the console of the snapshot: nobody tells it what they are called.
+// nameReplacer maps addresses to names for the nodes that a new console could not reach, and so cannot name.
 func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
 	var pairs []string
 	for _, n := range late.Nodes {
@@ -130,11 +128,30 @@ func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// opening is how the verdict line begins.
-func (i *incident) opening() string { return cmp.Or(i.verdict, i.title) }
+func (i *incident) String() string {
+	return i.rule + " " + i.about + ": " + i.title + " ... " + i.names
+}
 
-// sameHistory requires that nothing but the members tells two Primary nodes
-// apart in the snapshot that shows the finding: every number is the same.
+func (i *incident) matches(s *model.Snapshot, f *model.Finding) bool {
+	var about []string
+	for _, n := range s.Nodes {
+		if n.ID == f.About || f.About == "" && slices.Contains(f.Nodes, n.ID) {
+			about = append(about, n.Name)
+		}
+	}
+	return f.Rule == i.rule && (i.about == "" || i.about == strings.Join(about, " ")) &&
+		strings.HasPrefix(f.Title, i.title) && strings.Contains(f.Title, i.names)
+}
+
+// opening returns the required prefix of the verdict line, given the matching finding's title.
+func (i *incident) opening(title string) string {
+	if i.about != "" {
+		return title
+	}
+	return cmp.Or(i.verdict, i.title)
+}
+
+// sameHistory requires that two Primary nodes differ only in their member lists.
 func (w *watcher) sameHistory(a, b string) {
 	w.t.Helper()
 	x, y := named(w.last, a).Status(), named(w.last, b).Status()

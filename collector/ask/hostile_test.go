@@ -18,8 +18,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// hostile is a server that greets like one, lets everybody in, and answers every statement as
-// it likes. It offers TLS, and the client decides.
+// hostile starts a fake server that offers TLS, accepts any login and passes each statement to answer.
 func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
@@ -37,32 +36,34 @@ func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 			if err != nil {
 				return
 			}
-			go func() {
-				defer func() { _ = c.Close() }()
-				_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
-				login, err := requested(c)
-				if err != nil {
-					return
-				}
-				done := byte(2)
-				if len(login) == requestTLS {
-					c, done = tls.Server(c, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS12}), 3
-					if _, err := requested(c); err != nil {
-						return
-					}
-				}
-				_, _ = c.Write(packet(done, okay))
-				for {
-					sql, err := requested(c)
-					if err != nil || sql == "" || sql[0] == 1 {
-						return
-					}
-					answer(c, sql[1:])
-				}
-			}()
+			go serveHostile(c, own, answer)
 		}
 	}()
 	return l.Addr().String()
+}
+
+func serveHostile(c net.Conn, own tls.Certificate, answer func(c net.Conn, sql string)) {
+	defer func() { _ = c.Close() }()
+	_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
+	login, err := requested(c)
+	if err != nil {
+		return
+	}
+	done := byte(2)
+	if len(login) == requestTLS {
+		c, done = tls.Server(c, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS12}), 3
+		if _, err := requested(c); err != nil {
+			return
+		}
+	}
+	_, _ = c.Write(packet(done, okay))
+	for {
+		sql, err := requested(c)
+		if err != nil || sql == "" || sql[0] == 1 {
+			return
+		}
+		answer(c, sql[1:])
+	}
 }
 
 const okay = "\x00\x00\x00\x02\x00\x00\x00"
@@ -84,7 +85,7 @@ func requested(c net.Conn) (string, error) {
 	return string(body), err
 }
 
-// column is the definition of one, "a", and the end of the definitions.
+// column returns the definition of a column "a", followed by an EOF packet.
 func column() []byte {
 	text := func(s string) string { return string(rune(len(s))) + s }
 	def := text("def") + text("") + text("") + text("") + text("a") + text("a") + "\x0c\x21\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00"
@@ -101,7 +102,7 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 	anything := errors.New("whatever it is")
 	for name, c := range map[string]struct {
 		answer func(net.Conn)
-		is     error // nil: the driver takes it for an answer
+		is     error // nil: the driver accepts the response
 	}{
 		"more columns than there is memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x00\x00\x00\x40")) }, errTooMuch},
 		"columns that just fit into memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")) }, errTooMuch},
@@ -156,7 +157,7 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 	}
 }
 
-// queried asks the server some times, and returns by how much the memory grew, and the last error.
+// measureQueries runs a query several times and returns the memory growth and the last error.
 func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
@@ -166,6 +167,7 @@ func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err erro
 		t.Fatal(err)
 	}
 	defer w.close()
+	w.drainFor = 10 * time.Millisecond
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for range times {
@@ -175,7 +177,7 @@ func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err erro
 	return max(after.Sys, before.Sys) - before.Sys, err
 }
 
-// What is read along with an answer is the beginning of the next.
+// Bytes that trail one response are read as the start of the next.
 func TestColumnsAnnouncedAheadOfTheQuestionAreCountedToo(t *testing.T) {
 	whole := append(append(packet(1, "\x01"), column()...), packet(4, "\xfe\x00\x00\x02\x00")...)
 	address := hostile(t, func(c net.Conn, _ string) {
@@ -196,11 +198,8 @@ func TestARefusedCertificateIsTheReasonThatIsGiven(t *testing.T) {
 	}
 }
 
-// Whoever is at the other end, the console goes on.
 func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 	r := rand.New(rand.NewPCG(14, 5)) //nolint:gosec // answers to try, no secrets
-	noise := make(chan string, 1)
-	address := hostile(t, func(c net.Conn, _ string) { _, _ = c.Write([]byte(<-noise)); _ = c.Close() })
 	for range 2000 {
 		text := append(packet(1, "\x01"), column()...)
 		for range 1 + r.IntN(8) {
@@ -209,13 +208,16 @@ func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 		if r.IntN(2) == 0 {
 			text = text[:r.IntN(len(text))]
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		w, err := connect(ctx, accountAt(address))
+		ctx, cfg := t.Context(), accountAt("db1:3306")
+		cfg.DialFunc = func(context.Context, string, string) (net.Conn, error) {
+			client, server := net.Pipe()
+			go serveHostile(server, tls.Certificate{}, func(c net.Conn, _ string) { _, _ = c.Write(text); _ = c.Close() })
+			return client, nil
+		}
+		w, err := connect(ctx, cfg)
 		if err != nil {
 			t.Fatal(err)
 		}
-		noise <- string(text)
 		_ = w.query(ctx, "SELECT 1", mostRows, func([]string) error { return nil }, func(Row) {})
 		w.close()
 	}

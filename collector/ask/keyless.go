@@ -9,16 +9,15 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Without a primary or unique key, each row that a source has changed is searched for in the whole
-// table on its replicas. This is asked about the tables that a late replica is changing, and only
-// then: the server opens them for the answer.
+// Without a primary or unique key, a replica scans the whole table for each changed row. Checking the keys opens the
+// table, so it is done only for tables that a lagging replica is changing.
 
 const (
 	lateFrom    = 30 // seconds behind
-	mostKeyless = 3  // tables that are asked about
+	mostKeyless = 3  // tables checked
 )
 
-// rowAppliers are the threads that apply changes of rows, with the statement that made them.
+// rowAppliers lists the original statements of the row events being applied.
 var rowAppliers = &Statement{
 	Name: "applied tables", Grant: "PROCESS",
 	Forms: []Form{{
@@ -27,10 +26,9 @@ var rowAppliers = &Statement{
  WHERE USER = 'system user' AND COMMAND IN ('Slave_SQL', 'Slave_worker') AND STATE LIKE '%rows_log_event%' AND INFO IS NOT NULL`,
 		Columns: []string{"DB", "INFO"},
 	}},
-	Start: func(*model.Sample) {},
 }
 
-// readTables reads what some tables tell about replication. Nothing else depends on it.
+// readTables adds optional detail to the replication reading: heartbeats and tables without keys.
 func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	if err := s.readBeats(ctx, sample); err != nil {
 		return err
@@ -60,7 +58,7 @@ func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	return nil
 }
 
-// plainTable is a table's name that needs no quotes in a statement.
+// plainTable matches a schema.table that needs no escaping.
 var plainTable = regexp.MustCompile(`^([\w$-]+)\.([\w$-]+)$`)
 
 // keysOf counts the unique keys of a table; nil for a name that is not plain.
@@ -76,7 +74,6 @@ func keysOf(table string) *Statement {
 			SQL:     "SELECT (SELECT COUNT(*) FROM information_schema.STATISTICS" + of + " AND NON_UNIQUE = 0) AS unique_keys FROM information_schema.TABLES" + of + " AND TABLE_TYPE = 'BASE TABLE'",
 			Columns: []string{"unique_keys"},
 		}},
-		Start: func(*model.Sample) {},
 		Row: func(s *model.Sample, r Row) {
 			if r.Num(0) == model.N(0) {
 				s.Slow.Replication.Keyless = append(s.Slow.Replication.Keyless, table)
