@@ -13,28 +13,27 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// User is the account that the simulated servers know.
+// User is the only account on the simulated servers.
 const User = "galeratop"
 
 // Manual as Options.Speed stops the clock: only Cluster.Advance moves it.
 const Manual = -1
 
-// Options say what to simulate; the zero value is a calm MariaDB cluster of
-// three.
+// Options configures a simulation; the zero value is a healthy three-node MariaDB cluster.
 type Options struct {
 	Nodes      int           // default 3; raised to what the scenario needs
-	Arbitrator bool          // one garbd besides
+	Arbitrator bool          // add a garbd
 	Scenario   string        // one of Scenarios; empty: nothing happens by itself
 	Flavour    model.Flavour // model.FlavourMariaDB (default) or model.FlavourPXC
 	Seed       uint64
-	Threads    int           // client threads a node, default 40
-	Speed      float64       // simulated seconds a second, default 1; Manual
+	Threads    int           // client threads per node, default 40
+	Speed      float64       // simulated seconds per second, default 1; or Manual
 	Password   string        // default: a random one
-	SST        time.Duration // how long a full copy takes, default 20 s or the scenario's
-	Respawn    bool          // systemd starts servers that were killed again after 5 s
-	Ledger     bool          // remember every write, for Survey
-	// Portless nodes have addresses and no ports: clients come by Cluster.Dial only. Without
-	// a socket in it, a simulation may run on the clock of a testing/synctest bubble.
+	SST        time.Duration // duration of an SST, default 20 s or the scenario's
+	Respawn    bool          // systemd restarts killed servers after 5 s
+	Ledger     bool          // record every write, for CompareRows
+	// Portless opens no sockets: clients connect through Cluster.Dial. This lets the simulation run in a
+	// testing/synctest bubble.
 	Portless bool
 }
 
@@ -46,7 +45,7 @@ type Cluster struct {
 	protocol protocol.Server
 	speed    float64
 	portless bool
-	callers  int // that have come by Dial
+	callers  int // connections made by Dial
 	done     chan struct{}
 	stepped  chan struct{} // closed with the next step; nil while nobody waits
 	stop     sync.Once
@@ -85,8 +84,7 @@ func (o *Options) defaults() error {
 	return nil
 }
 
-// Start makes a cluster whose nodes listen on loopback, each on a port of its
-// own. It runs until Close or until the context ends.
+// Start starts a cluster whose nodes each listen on their own loopback port. It runs until Close or until ctx ends.
 func Start(ctx context.Context, o Options) (*Cluster, error) {
 	if err := o.defaults(); err != nil {
 		return nil, err
@@ -115,7 +113,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	return c, nil
 }
 
-// newHost finds an address for a node; the port opens when the node serves.
+// newHost allocates an address for a node.
 func (c *Cluster) newHost(n *group.Node) (*host, error) {
 	h := &host{c: c, node: n, wires: make(map[*wire]bool), gate: newGate()}
 	if n.Name == model.ArbitratorName {
@@ -128,8 +126,7 @@ func (c *Cluster) newHost(n *group.Node) (*host, error) {
 	return h, nil
 }
 
-// run moves the simulated clock with the real one. Time that the machine could
-// not keep up with is lost, not made up for.
+// run advances the simulated clock in real time. If the machine cannot keep up, the excess is dropped.
 func (c *Cluster) run(ctx context.Context) {
 	ticker := time.NewTicker(group.StepTime)
 	defer ticker.Stop()
@@ -152,7 +149,7 @@ func (c *Cluster) run(ctx context.Context) {
 	}
 }
 
-// Advance moves the simulated clock on, in whole steps of 50 ms.
+// Advance advances the simulated clock, in whole steps of 50 ms.
 func (c *Cluster) Advance(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -166,14 +163,14 @@ func (c *Cluster) Advance(d time.Duration) {
 	}
 }
 
-// follow brings the network in line with the engine.
+// syncNetwork opens and closes sockets to match the engine's state.
 func (c *Cluster) follow() {
 	for _, h := range c.hosts {
 		h.follow()
 	}
 }
 
-// Do makes something happen now, or says why it makes no sense.
+// Do applies an action now, or returns why it does not apply.
 func (c *Cluster) Do(a Action) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -185,8 +182,7 @@ func (c *Cluster) Do(a Action) error {
 	return err
 }
 
-// Addresses are host:port of all nodes, arbitrators excluded, in the order of
-// their names' numbers.
+// Addresses returns host:port of all data nodes, db1 first.
 func (c *Cluster) Addresses() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -197,25 +193,25 @@ func (c *Cluster) Addresses() []string {
 	return out
 }
 
-// User is the name to log in with.
+// User returns the user name to log in with.
 func (c *Cluster) User() string { return c.protocol.User }
 
-// Password is what the user logs in with.
+// Password returns the password to log in with.
 func (c *Cluster) Password() string { return c.protocol.Password }
 
-// DSN is a go-sql-driver data source name for node i of Addresses.
+// DSN returns a go-sql-driver data source name for node i of Addresses.
 func (c *Cluster) DSN(i int) string {
 	return c.User() + ":" + c.Password() + "@tcp(" + c.Addresses()[i] + ")/"
 }
 
-// Narration is what happened so far, the newest line last; old lines go.
+// Narration returns the latest events, oldest first.
 func (c *Cluster) Narration() []group.Line {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return append([]group.Line(nil), c.engine.Said...)
 }
 
-// Now is how much simulated time has passed.
+// Now returns the elapsed simulated time.
 func (c *Cluster) Now() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

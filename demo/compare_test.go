@@ -7,8 +7,7 @@ import (
 	"fmt"
 )
 
-// differences asks a real server and a simulated one the same questions and says
-// where the names of the answers' columns differ.
+// differences runs the queries on a real and a simulated server and lists the column names that differ.
 func differences(ctx context.Context, realDSN, simulatedDSN string, queries []string) ([]string, error) {
 	var shapes [2][][]string
 	for i, dsn := range []string{realDSN, simulatedDSN} {
@@ -34,7 +33,7 @@ func differences(ctx context.Context, realDSN, simulatedDSN string, queries []st
 	return out, nil
 }
 
-// columnsOf are the names of the columns of every answer.
+// columnsOf returns the column names of each query.
 func columnsOf(ctx context.Context, dsn string, queries []string) (shapes [][]string, err error) {
 	db, err := sql.Open("mysql", dsn)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// closed is the port of a portless node while it is open: nobody comes by it.
+// nopListener stands in for the open port of a portless node.
 type closed struct{}
 
 func (closed) Accept() (net.Conn, error) { return nil, net.ErrClosed }
@@ -18,7 +18,7 @@ func (closed) Addr() net.Addr            { return &net.TCPAddr{} }
 // Dial connects a client to the node at an address, inside this process.
 func (c *Cluster) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	h, away := c.at(address)
-	if away { // packets vanish: until somebody gives up
+	if away { // packets are dropped until the client times out
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
@@ -33,7 +33,7 @@ func (c *Cluster) Dial(ctx context.Context, network, address string) (net.Conn, 
 	return near, nil
 }
 
-// caller is a client as a portless server sees it: with an address of its own.
+// pipeConn gives an in-process connection a unique client address.
 type caller struct {
 	net.Conn
 	from net.Addr
@@ -41,12 +41,12 @@ type caller struct {
 
 func (c caller) RemoteAddr() net.Addr { return c.from }
 
-// Driver says how to log in to the node at an address.
+// Driver returns the driver configuration for the node at an address.
 func (c *Cluster) Driver(address string) (*mysql.Config, error) {
 	cfg := mysql.NewConfig()
 	cfg.Net, cfg.Addr, cfg.User, cfg.Passwd = "tcp", address, c.User(), c.Password()
 	cfg.MaxAllowedPacket = 1 << 24
-	cfg.Logger = &mysql.NopLogger{} // its default writes to the terminal that the console draws on
+	cfg.Logger = &mysql.NopLogger{} // the default logger would write over the console
 	if c.portless {
 		cfg.DialFunc = c.Dial
 	}

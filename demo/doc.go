@@ -1,8 +1,4 @@
-// Package demo is a simulated Galera cluster that speaks the MySQL protocol on loopback, and
-// whose hosts run commands. Here are its clock, its sockets, and what can happen to it; how the
-// group behaves, what servers answer and what hosts run are packages of their own. Begin with
-// cluster.go, Start, and with verbs.go for what a scenario is made of.
-//
-// The rules of the group follow Galera's; where the simulator is simpler than a server its
-// comments say so.
+// Package demo runs a simulated Galera cluster that speaks the MySQL protocol on loopback: its clock, sockets, actions
+// and scenarios. Cluster behaviour, SQL and host commands belong in the subpackages group, answer and shell. Start with
+// Start in cluster.go, and verbs.go for the actions that scenarios are made of.
 package demo

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lab is an engine without sockets, moved by hand.
+// lab is an engine without sockets, stepped by the test.
 type lab struct {
 	*group.Engine
 	t *testing.T
@@ -45,7 +45,7 @@ func (l *lab) act(a Action) *lab {
 	return l
 }
 
-// says checks SHOW GLOBAL STATUS of a node: name, value, name, value.
+// wantStatus checks status variables, given as name, value pairs.
 func (l *lab) says(node string, pairs ...string) *lab {
 	l.t.Helper()
 	for i := 0; i < len(pairs); i += 2 {
@@ -88,7 +88,7 @@ func TestACrashIsNoticedAfterTheSuspectTimeoutWhileWritesHang(t *testing.T) {
 	}
 }
 
-// Neither may it find itself in a view that came while it was down.
+// Nor may the crashed node be part of a view that was installed while it was down.
 func TestNobodyJoinsAGroupThatHasYetToNoticeACrash(t *testing.T) {
 	l := newLab(t, Options{Seed: 1, Respawn: true}).after(time.Second)
 	l.do(Stop, "db1").after(time.Second).do(Launch, "db1").after(1950 * time.Millisecond)
@@ -123,7 +123,7 @@ func TestTwoNodesLoseQuorumWhenOneCrashesAndBootstrapRestoresIt(t *testing.T) {
 	l.do(Crash, "db2").after(7 * time.Second)
 	l.says("db1", clusterStatus, "non-Primary", readiness, "OFF", clusterSize, "1")
 	l.do(Bootstrap, "db1").after(time.Second)
-	// A node that is made Primary goes on counting its views.
+	// pc.bootstrap does not reset conf_id.
 	l.says("db1", clusterStatus, "Primary", readiness, "ON", confID, "26", comment, "Synced")
 }
 
@@ -344,7 +344,7 @@ func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
 				t.Error("the incident takes too long to start")
 			}
 			wait, want := 2*s.Every+s.Steps[0].At, 3
-			if s.Every == 0 { // it happens once, and waits for somebody
+			if s.Every == 0 { // runs once
 				wait, want = 3*time.Minute, 1
 			}
 			l.after(wait)

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// watch collects from the first node on, as a console does.
+// watch starts a collector seeded with the first node.
 func (s *site) watch() <-chan *model.Snapshot {
 	s.t.Helper()
 	c := collector.New(collector.Options{
@@ -28,15 +28,14 @@ func (s *site) watch() <-chan *model.Snapshot {
 	go func() { defer close(done); c.Run(ctx) }()
 	s.t.Cleanup(func() {
 		cancel()
-		for range c.Snapshots() { // what is left
+		for range c.Snapshots() { // drain
 		}
 		<-done
 	})
 	return c.Snapshots()
 }
 
-// In each strait that is there to practise on, a console says what a real cluster's
-// straits of that kind are called.
+// Each exercise raises the finding that the same failure raises on a real cluster.
 func TestTheCollectorFindsWhatThereIsToPractise(t *testing.T) {
 	for scenario, want := range map[string]string{
 		"full-crash": "nobody-answers", "no-primary": "primary-unknown", "split-brain": "split-brain",

@@ -15,13 +15,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// world is a cluster of three on which the same things are done, real or simulated;
-// nodes count from 0.
+// world is a real or simulated three-node cluster; nodes count from 0.
 type world interface {
 	crash(nodes ...int) // and waits until the others have noticed
 	stop(node int)
 	start(node int) error
-	launch(node int) // until the first node has it in its component
+	launch(node int) // and waits until it is in the first node's component
 	bootstrap(node int) error
 	markSafe(node int)
 	forget(node int) // removes grastate.dat
@@ -119,14 +118,14 @@ func (w realWorld) look(node int) *onhost.State {
 	for {
 		s, err := onhost.Look(w.t.Context(), onhost.Way{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
 		w.must(err)
-		// A server that another test starts cannot be told for a moment.
+		// A server that another test is starting cannot be identified for a moment.
 		if s.Server.Known() {
 			return s
 		}
 	}
 }
 
-// keeps is what all hosts keep, histories as letters in the order of appearance.
+// hostStates describes the state files of all hosts, with UUIDs as letters in order of appearance.
 func keeps(w world) string {
 	letters := map[string]string{}
 	var lines []string
@@ -151,7 +150,7 @@ func keeps(w world) string {
 	return strings.Join(lines, "\n")
 }
 
-// chronicle is what the hosts keep after each of the things that happen to nodes.
+// recordHostStates runs a sequence of failures and returns hostStates after each.
 func chronicle(t *testing.T, w world) map[string]string {
 	out := map[string]string{}
 	tell := func(when string) { out[when] = keeps(w) }
@@ -207,7 +206,6 @@ func chronicle(t *testing.T, w world) map[string]string {
 	return out
 }
 
-// A simulated host keeps after everything that happens what a real one does.
 func TestSimulatedHostsKeepWhatRealOnesDo(t *testing.T) {
 	t.Parallel()
 	want := chronicle(t, realWorld{servers.Start(t, 3), t})

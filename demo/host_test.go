@@ -14,8 +14,7 @@ import (
 	"github.com/galeratop/galeratop/demo/shell"
 )
 
-// site is a simulated cluster and the way to its hosts; its clock moves only while
-// something waits, and by after.
+// site is a simulated cluster with host access. Its clock only moves in after, and while a command waits.
 type site struct{ *cluster }
 
 func newSite(t *testing.T, o Options) *site { return &site{start(t, o)} }
@@ -31,8 +30,7 @@ func (s *site) after(d time.Duration) *site {
 	return s
 }
 
-// moving lets the clock run while something is done, by exactly as much as that
-// waits for it.
+// withClock runs do, and steps the clock whenever do waits for it.
 func (s *site) moving(do func()) {
 	done := make(chan struct{})
 	go func() { defer close(done); do() }()
@@ -53,7 +51,6 @@ func (s *site) moving(do func()) {
 	}
 }
 
-// look reads a host.
 func (s *site) look(node string) *onhost.State {
 	s.t.Helper()
 	st, err := onhost.Look(s.t.Context(), s.way(), node, s.facts())
@@ -63,7 +60,7 @@ func (s *site) look(node string) *onhost.State {
 	return st
 }
 
-// run runs a command that has to work.
+// run runs a command that must succeed.
 func (s *site) run(node string, argv ...string) string {
 	s.t.Helper()
 	out, err := s.tries(node, argv...)
@@ -83,7 +80,7 @@ func (s *site) tries(node string, argv ...string) (string, error) {
 	return string(out.Stdout), err
 }
 
-// does carries an operation of the service out.
+// operate runs a service operation.
 func (s *site) does(node string, op onhost.Operation) error {
 	var err error
 	s.moving(func() {
@@ -106,7 +103,7 @@ func (s *site) recovered(node string) onhost.Position {
 	return p
 }
 
-// lab is the same cluster for the checks on the status of its nodes.
+// lab gives access to the status assertions.
 func (s *site) lab() *lab { return &lab{s.engine, s.t} }
 
 func (s *site) whole() {
@@ -116,7 +113,6 @@ func (s *site) whole() {
 	s.lab().isWhole()
 }
 
-// agree checks that all nodes' rows are the same, or differ.
 func (s *site) agree(want bool) {
 	s.t.Helper()
 	s.mu.Lock()
@@ -214,7 +210,7 @@ func TestToBootstrapTheWrongNodeLosesWrites(t *testing.T) {
 	if err := s.does("db3", onhost.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
-	// Before the group has got as far again, the most advanced node cannot join.
+	// The most advanced node cannot join until the group has passed its seqno.
 	if err := s.does("db2", onhost.Start); err == nil {
 		t.Error("a node that is ahead of the group joined")
 	}
@@ -278,7 +274,7 @@ func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 		t.Error("it started without a peer")
 	}
 	s.logHas("db3", "failed to reach primary view")
-	// The failed start has cost the position in the file, not that of the tables.
+	// The failed start lost the seqno in grastate.dat, but not InnoDB's.
 	if g := s.look("db3").Grastate.Value; g.Seqno != -1 || !g.SafeToBootstrap || !s.recovered("db3").Exact() {
 		t.Errorf("%+v", g)
 	}

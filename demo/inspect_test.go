@@ -26,7 +26,7 @@ func (c *cluster) inspector() *inspect.Inspector {
 	return i
 }
 
-// threadsOf are the client threads of a node as its process list shows them.
+// threadsOf returns the client threads of node i.
 func (c *cluster) threadsOf(i int) []*group.Thread {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -40,7 +40,7 @@ func asProcess(t *group.Thread) model.Process {
 	}
 }
 
-// find is a thread that the scenario brings.
+// find advances the clock until a matching thread appears on the first node.
 func (c *cluster) find(what string, is func(*group.Thread) bool) *group.Thread {
 	c.t.Helper()
 	for range 60 {
@@ -149,8 +149,7 @@ func TestWhatCannotBeExplainedIsRefusedWithTheReason(t *testing.T) {
 	}
 }
 
-// The simulator is held to a real server: what the inspector asks has the same
-// columns on both.
+// The inspector's queries must return the same columns as on a real server.
 func TestInspectionsLookAsOnARealServer(t *testing.T) {
 	server := servers.Start(t, 1, servers.WithPerformanceSchema())
 	c := start(t, Options{Flavour: group.MariaDB, Seed: 1})

@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// running is a cluster with sockets whose clock the test moves.
+// cluster is a simulation with sockets and a manual clock.
 type cluster struct {
 	*Cluster
 	t *testing.T
@@ -43,7 +43,7 @@ func start(t *testing.T, o Options) *cluster {
 	return &cluster{c, t}
 }
 
-// conn is one session on node i.
+// conn opens a session on node i.
 func (c *cluster) conn(i int) *conn {
 	c.t.Helper()
 	db, err := sql.Open("mysql", c.DSN(i))
@@ -70,7 +70,7 @@ type conn struct {
 	t *testing.T
 }
 
-// says is the last column of the first row.
+// value returns the last column of the first row.
 func (c *conn) says(query string) string {
 	c.t.Helper()
 	rows, err := c.QueryContext(c.t.Context(), query)
@@ -103,7 +103,7 @@ func (c *conn) do(query string) {
 	}
 }
 
-// refuses checks that the statement fails with the error's number.
+// wantError checks that the statement fails with this error number.
 func (c *conn) refuses(number uint16, query string) {
 	c.t.Helper()
 	_, err := c.ExecContext(c.t.Context(), query)
@@ -118,7 +118,7 @@ func serverOf(f model.Flavour) *model.Server {
 	return &model.Server{Flavour: f, Release: release, PerfSchema: model.On}
 }
 
-// statementsOf is what the collector asks a server of this flavour, by name.
+// statementsOf returns the collector's statements for a flavour, by name.
 func statementsOf(f model.Flavour) map[string]string {
 	out := make(map[string]string)
 	for _, s := range ask.Statements() {
@@ -129,7 +129,7 @@ func statementsOf(f model.Flavour) map[string]string {
 	return out
 }
 
-// mayBeEmpty are statements about what a calm cluster does not have.
+// mayBeEmpty lists statements that return no rows on a healthy cluster.
 var mayBeEmpty = map[string]bool{
 	"transactions": true, "access": true, "row locks": true, "row waits": true, "replication sources": true, "replication threads": true, "replication workers": true,
 	"commit times": true, "oldest binary log": true, "heartbeat tables": true, "registered replicas": true,
@@ -157,7 +157,7 @@ func TestEveryStatementOfTheCollectorIsAnsweredOnBothFaces(t *testing.T) {
 	}
 }
 
-// rows counts the rows of an answer and names its columns.
+// rows returns a query's row count and column names.
 func (c *conn) rows(query string) (count int, columns []string) {
 	c.t.Helper()
 	rows, err := c.QueryContext(c.t.Context(), query)
@@ -184,8 +184,7 @@ func releaseOf(t *testing.T, n *servers.Node) model.Release {
 	return model.ParseRelease(version)
 }
 
-// The simulator is held to a real server: the answers to every statement of the collector must
-// have the same columns, and the same variables.
+// Every collector statement must return the same columns and variables as on a real server.
 func TestTheSimulatorAnswersLikeARealServer(t *testing.T) {
 	server := servers.Start(t, 1, servers.WithPerformanceSchema())
 	if err := server.Node(1).Exec(t.Context(), "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'"); err != nil {
@@ -251,7 +250,7 @@ func names(t *testing.T, dsn, query string) []string {
 	return out
 }
 
-// A statement that the simulator was never taught must not look like an empty answer.
+// An unsupported statement must not look like an empty result.
 func TestWhatTheSimulatorDoesNotKnowIsRefusedInTheServersNumbers(t *testing.T) {
 	n := start(t, Options{Seed: 3}).conn(0)
 	for query, number := range map[string]uint16{
@@ -385,7 +384,7 @@ func TestSetGlobalWorksOnTheGroup(t *testing.T) {
 	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"); got != "5" {
 		t.Errorf("weight %q", got)
 	}
-	n.do("SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'") // ignored without a word
+	n.do("SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'") // silently ignored
 	n.do("SET GLOBAL wsrep_slave_threads = 8")
 	if got, _ := n.rows("SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user'"); got != 9 {
 		t.Errorf("%d system threads", got)
@@ -455,7 +454,7 @@ func TestACrashResetsConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = raw.Close() }()
-	// With the greeting read, the node knows the connection and nothing is on its way.
+	// Once the greeting is read, the node knows the connection and nothing is in flight.
 	if _, err := raw.Read(make([]byte, 200)); err != nil {
 		t.Fatal(err)
 	}

@@ -10,27 +10,25 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 )
 
-// Scenario is a script of incidents. Those that repeat themselves heal by
-// themselves; those to practise on stay as they are until somebody acts.
+// Scenario is a script of incidents. Repeating scenarios heal by themselves; exercises stay broken until the user acts.
 type Scenario struct {
 	Name     string
 	About    string
-	Practise string        // what to do about it; "" for those that only show
-	Every    time.Duration // the script begins again then; 0: never
-	// Supervised is how long after its end a server is started again, as a
-	// service manager would; 0: never. A Launch in the script comes first.
+	Practise string        // the task of an exercise; "" for other scenarios
+	Every    time.Duration // repeat interval; 0: runs once
+	// RestartAfter is the delay before a service manager restarts a stopped server; 0: never. An earlier Launch takes
+	// precedence.
 	Supervised time.Duration
-	Nodes      int               // at least so many take part, besides those that the steps name
-	Arbitrator bool              // needs one
+	Nodes      int               // minimum; raised to include the nodes that the steps name
+	Arbitrator bool              // requires a garbd
 	Config     map[string]string // in every my.cnf
-	SST        time.Duration     // how long a full copy takes; 0: the usual
-	// Young means that the group was re-formed by gvwstate.dat lately: its
-	// wsrep_cluster_conf_id counts from 0.
+	SST        time.Duration     // duration of an SST; 0: default
+	// ResetConfID counts wsrep_cluster_conf_id from 0, as in a group recently restored from gvwstate.dat.
 	Young bool
 	Steps []Step
 }
 
-// Step is one thing that happens; its line is told when it did.
+// Step is a timed action, and the line that narrates it if it succeeds.
 type Step struct {
 	At time.Duration
 	Action
@@ -39,20 +37,18 @@ type Step struct {
 
 const second = time.Second
 
-// scenarios are all scenarios by subject; the first is the calm one.
 var scenarios = slices.Concat(loadScenarios, groupScenarios, transferScenarios, lockScenarios, settingScenarios, replicationScenarios, recoveryScenarios)
 
 // Scenarios lists all scenarios; the first is the calm one.
 func Scenarios() []Scenario { return append([]Scenario(nil), scenarios...) }
 
-// player plays a scenario.
 type player struct {
 	scenario *Scenario
 	next     int
 	began    time.Duration
 }
 
-// needs is how many nodes have to take part: those that are named, at least.
+// minNodes returns how many nodes the scenario requires.
 func (s *Scenario) needs() int {
 	least := s.Nodes
 	for _, step := range s.Steps {
@@ -66,7 +62,7 @@ func (s *Scenario) needs() int {
 	return least
 }
 
-// simulate makes the engine that the options ask for.
+// simulate builds the engine for the options.
 func (o *Options) simulate(birth time.Time, address func(*group.Node) string) *group.Engine {
 	made := group.Setup{
 		Nodes: o.Nodes, Threads: o.Threads, Arbitrator: o.Arbitrator, Flavour: o.Flavour, Seed: o.Seed, Speed: o.Speed,
@@ -89,8 +85,8 @@ func findScenario(name string) *Scenario {
 	return nil
 }
 
-// play carries out what is due. What makes no sense any more (somebody stopped
-// the node by hand) is skipped in silence.
+// play runs the steps that are due. It silently skips those that no longer apply, say because the user stopped the
+// node.
 func (p *player) play(e *group.Engine) {
 	at := e.Now - p.began
 	for p.next < len(p.scenario.Steps) && p.scenario.Steps[p.next].At <= at {

@@ -2,8 +2,7 @@ package demo
 
 import "time"
 
-// groupScenarios are about who is in the group: partitions, lost quorum, split
-// brains, second clusters.
+// groupScenarios cover membership: partitions, lost quorum, split brains, second clusters.
 var groupScenarios = []Scenario{
 	{
 		Name: "crash", About: "a server is killed and comes back by IST", Every: 60 * second, Supervised: 20 * second,
@@ -110,7 +109,7 @@ var groupScenarios = []Scenario{
 	},
 }
 
-// flaps cuts a node off and lets it in again, every so many seconds.
+// flaps returns steps that repeatedly cut a node off and reconnect it; from and every are in seconds.
 func flaps(node string, from, every, times int) []Step {
 	steps := make([]Step, 0, 2*times)
 	for i := range times {

@@ -1,7 +1,6 @@
 package demo
 
-// loadScenarios are days of a healthy group, and what its clients and disks do
-// to it.
+// loadScenarios cover workload and disk problems in a healthy group.
 var loadScenarios = []Scenario{
 	{
 		Name: "calm", About: "a healthy shop with its daily ups and downs", Every: 120 * second, Supervised: 20 * second,

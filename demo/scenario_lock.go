@@ -1,6 +1,6 @@
 package demo
 
-// lockScenarios are about locks that hold up the group.
+// lockScenarios cover locks that block the group.
 var lockScenarios = []Scenario{
 	{
 		Name: "backup-lock", About: "a backup's global read lock stops one node's clients and appliers", Every: 90 * second,

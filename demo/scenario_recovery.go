@@ -6,8 +6,7 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 )
 
-// recoveryScenarios stay as they are until somebody recovers the cluster. Nothing
-// starts a server again by itself, and nothing repeats.
+// recoveryScenarios stay broken until the user recovers the cluster. No server restarts by itself, and nothing repeats.
 var recoveryScenarios = []Scenario{
 	{
 		Name: "full-crash", About: "all servers crash under load within a second, at different positions",
@@ -28,9 +27,8 @@ var recoveryScenarios = []Scenario{
 		},
 	},
 	{
-		// At night nobody writes, so that at first both sides agree in UUID, seqno
-		// and, on a young group, conf_id as well: in nothing that SHOW STATUS counts
-		// is there a difference.
+		// Nobody writes at night, so at first both sides have the same UUID, seqno and (with ResetConfID) conf_id: no
+		// counter in SHOW STATUS reveals the split.
 		Name: "split-brain", About: "an isolated node is bootstrapped: two Primary Components that both look healthy",
 		Practise: "choose the side to keep, stop the other, remove its grastate.dat and start it: full copy, never IST",
 		Young:    true, Steps: []Step{
@@ -98,16 +96,15 @@ var recoveryScenarios = []Scenario{
 	},
 }
 
-// fullCrash is a power cut. Nodes that lag behind when it comes end at other
-// positions: the one with the slow disk by a few write-sets, the one that was
-// desynced for a backup by many.
+// fullCrash is a power cut. Lagging nodes end at lower positions: the one with the slow disk by a few write-sets, the
+// desynced one by many.
 var fullCrash = []Step{
 	{6 * second, Action{Do: Slow, Node: "db1", Value: 0.03}, "db1: its disk is slow today"},
 	{6 * second, Action{Do: Desync, Node: "db3"}, "db3: is desynced for a backup"},
 	{6 * second, Action{Do: Slow, Node: "db3", Value: 0.01}, "db3: applies slowly meanwhile"},
 	{14 * second, Action{Do: Crash, Node: "db1"}, "the power goes: db1 is down"},
 	{14*second + group.StepTime, Action{Do: Crash, Node: "db3"}, "db3 is down"},
-	{14*second + 4*group.StepTime, Action{Do: Crash, Node: "!db2"}, ""}, // what there is besides
+	{14*second + 4*group.StepTime, Action{Do: Crash, Node: "!db2"}, ""}, // any further nodes
 	{14*second + 6*group.StepTime, Action{Do: Crash, Node: "db2"}, "db2 is down: no server is left"},
 	{16 * second, Action{Do: Slow, Node: "db1", Value: 1}, "the power is back, and the hosts are up; no server starts by itself"},
 	{16 * second, Action{Do: Slow, Node: "db3", Value: 1}, "all wait for somebody who knows what to do"},
@@ -116,7 +113,7 @@ var fullCrash = []Step{
 // fromDB2 makes db2 the donor.
 var fromDB2 = map[string]string{"wsrep_sst_donor": "db2,db1,"}
 
-// joining is an empty db3 that gets a full copy from db2, and what then happens.
+// joining returns steps in which an empty db3 starts an SST, followed by then.
 func joining(then ...Step) []Step {
 	return append([]Step{
 		{6 * second, Action{Do: Stop, Node: "db3"}, "db3: is stopped for a new volume"},

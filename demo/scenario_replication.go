@@ -1,6 +1,6 @@
 package demo
 
-// replicationScenarios are about replication from and to servers outside of the cluster.
+// replicationScenarios cover asynchronous replication into and out of the cluster.
 var replicationScenarios = []Scenario{
 	{
 		Name: "replicas", About: "servers outside the cluster replicate from db1, and only db1 knows them", Every: 120 * second,

@@ -1,6 +1,6 @@
 package demo
 
-// settingScenarios are about settings that somebody left behind.
+// settingScenarios cover forgotten settings.
 var settingScenarios = []Scenario{
 	{
 		Name: "gcomm", About: "a healthy cluster in which one node runs with gcomm://: its restart would bootstrap a second one",

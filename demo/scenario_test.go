@@ -46,7 +46,7 @@ func (l *lab) asks(node, statement string) [][]string {
 	return out
 }
 
-// asRead are the values of a row as a client reads them; NULL is empty.
+// decodeRow decodes a text-protocol row; NULL becomes "".
 func asRead(raw []byte) (out []string) {
 	for len(raw) > 0 {
 		length, head := int(raw[0]), 1
@@ -63,13 +63,12 @@ func asRead(raw []byte) (out []string) {
 	return out
 }
 
-// number is a status variable as a number.
+// number returns a status variable as a number.
 func (l *lab) number(node, name string) float64 {
 	l.t.Helper()
 	return group.LeadingNumber(l.status(node, name))
 }
 
-// atLeast checks a number of a node's status.
 func (l *lab) atLeast(node, name string, least float64) {
 	l.t.Helper()
 	if got := l.number(node, name); got < least {
@@ -77,7 +76,7 @@ func (l *lab) atLeast(node, name string, least float64) {
 	}
 }
 
-// waits counts the threads whose process list row holds all texts.
+// wantThreads checks that at least least rows of the process list contain all texts.
 func (l *lab) waits(node string, least int, texts ...string) {
 	l.t.Helper()
 	count := 0
@@ -92,7 +91,7 @@ func (l *lab) waits(node string, least int, texts ...string) {
 	}
 }
 
-// variable is a row of SHOW GLOBAL VARIABLES.
+// variable returns a value from SHOW GLOBAL VARIABLES.
 func (l *lab) variable(node, name string) string {
 	l.t.Helper()
 	for _, row := range l.asks(node, "variables") {
@@ -112,7 +111,6 @@ const (
 	recvQueue   = "wsrep_local_recv_queue"
 )
 
-// lost is the signature of a node that has no Primary Component.
 func (l *lab) lost(size string, nodes ...string) {
 	l.t.Helper()
 	for _, n := range nodes {
@@ -121,8 +119,7 @@ func (l *lab) lost(size string, nodes ...string) {
 	}
 }
 
-// donor checks that a node is Donor/Desynced by something else than
-// wsrep_desync.
+// wantDonor checks that a node is Donor/Desynced for a reason other than wsrep_desync.
 func (l *lab) donor(node string) {
 	l.t.Helper()
 	l.says(node, comment, "Donor/Desynced", desyncCount, "1", clusterStatus, "Primary", readiness, "ON")
@@ -131,8 +128,8 @@ func (l *lab) donor(node string) {
 	}
 }
 
-// signatures are what the servers say from one moment of the incident to
-// another, at least 40 s later where the incident lasts.
+// signatures lists what the servers must show throughout a period of each incident; at least 40 s if the incident lasts
+// that long.
 var signatures = []struct {
 	scenario string
 	from, to int // seconds
@@ -140,7 +137,7 @@ var signatures = []struct {
 }{
 	{"hang", 16, 54, func(l *lab) { l.says("db1", clusterSize, "2", clusterStatus, "Primary") }},
 	{"split-brain", 20, 32, func(l *lab) {
-		// In nothing that is counted do the two differ.
+		// No counter tells the two sides apart.
 		for _, name := range []string{stateUUID, confID, committed, clusterStatus, comment, readiness} {
 			l.says("db3", name, l.status("db1", name))
 		}
@@ -378,7 +375,7 @@ func TestScenariosLeaveTheClusterWholeForTheNextRound(t *testing.T) {
 	} {
 		for _, s := range Scenarios() {
 			if s.Every == 0 {
-				continue // it waits for somebody
+				continue // does not heal by itself
 			}
 			o.Scenario = s.Name
 			t.Run(fmt.Sprintf("%s%d %s", o.Flavour, o.Nodes, s.Name), func(t *testing.T) {

@@ -1,6 +1,6 @@
 package demo
 
-// transferScenarios are about state transfers and what comes close to them.
+// transferScenarios cover state transfers and lagging nodes.
 var transferScenarios = []Scenario{
 	{
 		Name: "sst", About: "a node without a position gets a full copy, with its port closed meanwhile", Every: 100 * second,

@@ -10,8 +10,7 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-// host is a node's place on the network. All fields but wires are the
-// cluster's, under its lock.
+// host is a node's network endpoint. The cluster's lock guards its fields.
 type host struct {
 	c        *Cluster
 	node     *group.Node
@@ -22,9 +21,8 @@ type host struct {
 	crashes  int
 }
 
-// Ports are taken from below what systems use for outgoing connections: a node
-// that is down must not lose its port to one, nor may a client that dials it be
-// connected to itself.
+// Ports are below the ephemeral range, so that a stopped node does not lose its port to an outgoing connection, and a
+// client that dials it cannot connect to itself.
 const firstPort, ports = 20_000, 12_000
 
 func listenOn(port int) (*net.TCPListener, error) {
@@ -71,7 +69,7 @@ func (h *host) accept(l net.Listener) {
 	}
 }
 
-// handshake begins to serve a connection.
+// handshake starts serving a connection.
 func (h *host) handshake(conn net.Conn) {
 	w := newWire(conn, h.gate)
 	h.wires[w] = true
@@ -94,7 +92,7 @@ func (h *host) serve(w *wire) {
 	}
 }
 
-// admit puts the session into the node's process list.
+// addSession adds the session to the node's process list.
 func (h *host) admit(w *wire, s *answer.Session, conn *protocol.Conn) bool {
 	h.c.mu.Lock()
 	defer h.c.mu.Unlock()
@@ -117,7 +115,7 @@ func (h *host) forget(w *wire, s *answer.Session) {
 	h.node.Threads.Reals = slices.DeleteFunc(h.node.Threads.Reals, func(t *group.Thread) bool { return t.Real == s })
 }
 
-// close ends the port and all connections.
+// close closes the listener and all connections.
 func (h *host) close(reset bool) {
 	if h.listener != nil {
 		_ = h.listener.Close()
@@ -130,7 +128,7 @@ func (h *host) close(reset bool) {
 	h.gate.hold(false)
 }
 
-// follow brings the network in line with what the engine says of the node.
+// syncNetwork opens, closes or stalls the sockets to match the node's state.
 func (h *host) follow() {
 	crashed := h.crashes != h.node.Crashes
 	h.crashes = h.node.Crashes

@@ -11,7 +11,7 @@ import (
 
 var errOver = errors.New("the simulation is over")
 
-// HostOf is the name of the host of the node at an address; "" if there is none.
+// HostOf returns the host name of the node at an address, or "".
 func (c *Cluster) HostOf(address string) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -23,13 +23,13 @@ func (c *Cluster) HostOf(address string) string {
 	return ""
 }
 
-// RunOnHost runs a command on a node's host, as ssh would: a host that cannot be
-// reached is exit code 255. What a command starts goes on when ctx ends before it.
+// RunOnHost runs a command on a node's host as ssh would; an unreachable host gives exit code 255. Cancelling ctx does
+// not stop what the command has started.
 func (c *Cluster) RunOnHost(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (exit int, err error) {
 	return c.runOn(ctx, &shell.Shell{}, name, argv, stdout, stderr)
 }
 
-// SitAt runs a command on a node's host for somebody who sits there: no network is needed.
+// RunLocally runs a command on a node's host without using the network.
 func (c *Cluster) SitAt(ctx context.Context, name string, argv ...string) (exit int, err error) {
 	return c.runOn(ctx, &shell.Shell{Sits: true}, name, argv, io.Discard, io.Discard)
 }
@@ -72,7 +72,7 @@ func (c *Cluster) runOn(ctx context.Context, sh *shell.Shell, name string, argv 
 	return exit, nil
 }
 
-// nextStep is closed when the engine has made another step.
+// nextStep returns a channel that is closed after the next step.
 func (c *Cluster) nextStep() (next <-chan struct{}, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,7 +82,7 @@ func (c *Cluster) nextStep() (next <-chan struct{}, over bool) {
 	return c.stepped, c.closed
 }
 
-// tellStep wakes the commands that wait for the engine.
+// notifyStep wakes the commands that wait for the engine.
 func (c *Cluster) tellStep() {
 	if c.stepped != nil {
 		close(c.stepped)

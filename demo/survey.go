@@ -1,24 +1,23 @@
 package demo
 
-// Survey looks at the tables of some nodes: how they differ, and who had the confirmed writes
-// that one of them lacks: the node whose client was told, and those that had them when WriteOff
-// was called. It needs Options.Ledger.
+// CompareRows compares the named nodes. differ names two whose rows differ. For confirmed writes that one of them
+// lacks, missing lists the node that confirmed them and those that had them at the last Checkpoint. It requires
+// Options.Ledger.
 func (c *Cluster) Survey(names []string) (differ string, missing [][]string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.engine.Survey(names)
 }
 
-// WriteOff forgets the confirmed writes that no disk has any more, and remembers who has the
-// others: what happens from now on is to blame for those only.
+// Checkpoint forgets confirmed writes that are on no disk any more and records who has the rest, so that only later
+// losses count.
 func (c *Cluster) WriteOff() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.engine.WriteOff()
 }
 
-// Whole says what keeps some nodes from being one Primary Component in which all are
-// Synced; "" when nothing does.
+// Unhealthy returns why the named nodes are not all Synced in one Primary Component, or "" if they are.
 func (c *Cluster) Whole(names []string) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -16,8 +16,8 @@ type Verb string
 const (
 	Crash      Verb = "crash"       // kill -9: connections are reset, the group has to find out
 	Stop       Verb = "stop"        // a clean shutdown: the group re-forms at once
-	Launch     Verb = "launch"      // a stopped node's process; it joins by IST or SST
-	Wipe       Verb = "wipe"        // remove grastate.dat of a stopped node: the next start needs an SST
+	Launch     Verb = "launch"      // start a stopped node; it joins by IST or SST
+	Wipe       Verb = "wipe"        // empty a stopped node's data directory: the next start needs an SST
 	Hang       Verb = "hang"        // SIGSTOP: ports stay open, nothing answers
 	Resume     Verb = "resume"      // SIGCONT
 	Partition  Verb = "partition"   // cut Nodes off from the others
@@ -29,14 +29,14 @@ const (
 	Bootstrap  Verb = "bootstrap"   // pc.bootstrap on a node outside of a Primary Component
 	NewCluster Verb = "new cluster" // start a stopped node as a cluster of its own
 	AddNode    Verb = "add node"    // an empty node joins by SST; Node may name it
-	Runaway    Verb = "runaway"     // a report begins that never ends
+	Runaway    Verb = "runaway"     // start a report that never ends
 	LockRows   Verb = "lock rows"   // an open transaction keeps row locks and sleeps
 	Calm       Verb = "calm"        // end the node's runaway and lock holders
-	Load       Verb = "load"        // the shop's traffic becomes Value times the normal
+	Load       Verb = "load"        // set the traffic to Value times normal
 	Scatter    Verb = "scatter"     // cut every node off from every other
 	Halve      Verb = "halve"       // cut the nodes into two halves
 	StartAlone Verb = "start alone" // start a stopped node with an empty gcomm:// in its configuration
-	Strand     Verb = "strand"      // kill -9 a joiner while its donor's SST script hangs on
+	Strand     Verb = "strand"      // kill -9 a joiner and leave its donor's SST script hanging
 	Release    Verb = "release"     // end the donor's SST script
 	Freeze     Verb = "freeze"      // FLUSH TABLES WITH READ LOCK by a backup
 	LockTables Verb = "lock tables" // LOCK TABLES by a client that then sleeps
@@ -46,25 +46,25 @@ const (
 	Flush      Verb = "flush"       // FLUSH STATUS, replicated
 	Leak       Verb = "leak"        // clients take connections up to Value times max_connections
 	Set        Verb = "set"         // SET GLOBAL Text ("name=value")
-	Follow     Verb = "follow"      // the node replicates from the server Text, outside of the cluster
+	Follow     Verb = "follow"      // the node replicates from the external server Text
 	HaltLink   Verb = "halt link"   // STOP REPLICA
-	Feed       Verb = "feed"        // the server Text, outside of the cluster, replicates from the node
-	Abandon    Verb = "abandon"     // it no longer does
-	PaceLink   Verb = "pace link"   // that replication applies Value times as fast as its source writes
-	Demote     Verb = "demote"      // a stopped node starts without Galera, as a replica of the first
+	Feed       Verb = "feed"        // the external server Text replicates from the node
+	Abandon    Verb = "abandon"     // undo Feed
+	PaceLink   Verb = "pace link"   // the node's link applies Value times as fast as its source writes
+	Demote     Verb = "demote"      // start a stopped node without Galera, as a replica of db1
 	Errant     Verb = "errant"      // a client writes to that replica
-	BreakLink  Verb = "break link"  // that replication stops with the error Value
-	Configure  Verb = "configure"   // Text ("name=value") into the node's option file; "name" takes it out again
+	BreakLink  Verb = "break link"  // the node's link stops with error Value
+	Configure  Verb = "configure"   // add Text ("name=value") to the option file; "name" removes it
 	MarkSafe   Verb = "mark safe"   // safe_to_bootstrap: 1 in a stopped node's grastate.dat
-	Age        Verb = "age"         // a stopped node's data are Value write-sets older than they were
-	Stall      Verb = "stall"       // nothing comes to a joiner any more, and its donor has forgotten it
-	Unplug     Verb = "unplug"      // the node's host cannot be reached for commands
-	Plug       Verb = "plug"        // it can again
-	Lose       Verb = "lose"        // the node's host is cut off from everybody
-	ChainRows  Verb = "chain rows"  // a row lock in one schema holds up one in another
+	Age        Verb = "age"         // move a stopped node's position back by Value write-sets
+	Stall      Verb = "stall"       // the donor drops a transfer and the joiner keeps waiting
+	Unplug     Verb = "unplug"      // ssh to the node's host fails
+	Plug       Verb = "plug"        // undo Unplug
+	Lose       Verb = "lose"        // cut the node's host off completely
+	ChainRows  Verb = "chain rows"  // a lock chain across two schemas
 	ReadIdle   Verb = "read idle"   // a transaction that has read shop.orders sleeps
 	AlterHere  Verb = "alter here"  // ALTER TABLE on this node only (wsrep_OSU_method=RSU)
-	Regain     Verb = "regain"      // everybody reaches it again
+	Regain     Verb = "regain"      // undo Lose
 )
 
 // Action is something that happens to a simulated cluster.
@@ -76,7 +76,7 @@ type Action struct {
 	Text  string   `json:"text,omitempty"`  // for Set
 }
 
-// verb is a row of the table of actions: when it makes sense, and its effect.
+// verb is an action's precondition and effect.
 type verb struct {
 	anywhere bool // needs no node
 	when     func(*group.Node) bool
@@ -165,7 +165,7 @@ var verbs = map[Verb]verb{
 	Set:    {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
 }
 
-// act carries an action out, or says why it makes no sense now.
+// act applies an action, or returns why it does not apply.
 func act(e *group.Engine, a Action) error {
 	if but, ok := strings.CutPrefix(a.Node, "!"); ok {
 		return actOnOthers(e, but, a)

@@ -6,10 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// wire is a server's end of a connection. What is written goes out when the
-// server turns to reading, so that an answer costs one system call, not one a
-// row. While the node hangs nothing moves, but what a client sends is taken off its hands,
-// as by a kernel.
+// wire is the server's end of a connection. Writes are buffered until the next read, so that a result costs one system
+// call rather than one per row. A hung node sends nothing, but still accepts the client's bytes, as a kernel would.
 type wire struct {
 	net.Conn
 	in   *bufio.Reader
@@ -22,7 +20,7 @@ func newWire(c net.Conn, g *gate) *wire {
 	return &wire{Conn: c, in: bufio.NewReader(c), out: bufio.NewWriterSize(c, 16<<10), gate: g}
 }
 
-// Write keeps the bytes; only the connection's own goroutine may call it.
+// Write buffers b; only the connection's own goroutine may call it.
 func (w *wire) Write(b []byte) (int, error) { return w.out.Write(b) }
 
 func (w *wire) Read(b []byte) (int, error) {
@@ -35,16 +33,14 @@ func (w *wire) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Close sends what is left, then closes; the connection's own goroutine calls
-// it.
+// Close flushes and closes; only the connection's own goroutine may call it.
 func (w *wire) Close() error {
 	w.gate.wait()
 	_ = w.out.Flush()
 	return w.cut(false)
 }
 
-// cut closes from any goroutine, at once; with a reset the client sees a
-// connection that broke instead of one that ended.
+// cut closes at once, from any goroutine. With reset, the client sees ECONNRESET instead of EOF.
 func (w *wire) cut(reset bool) error {
 	if w.shut.Swap(true) {
 		return nil
@@ -55,7 +51,7 @@ func (w *wire) cut(reset bool) error {
 	return w.Conn.Close()
 }
 
-// gate stops the connections of a hung node.
+// gate blocks the connections of a hung node.
 type gate struct{ open atomic.Pointer[chan struct{}] }
 
 func newGate() *gate {

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-// command is a statement that lists nothing, and what it does with its words in brackets.
+// command is a statement without a result set. do gets the submatches of form.
 type command struct {
 	form *regexp.Regexp
 	do   func(*Session, []string) error
@@ -36,10 +36,10 @@ func init() {
 	}
 }
 
-// maxListings bounds what a session remembers of the statements that it was asked.
+// maxListings bounds a session's cache of parsed statements.
 const maxListings = 100
 
-// Answer answers one statement under the cluster's lock.
+// Answer runs one statement. The caller holds the cluster's lock.
 func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	s.Node.Count.Questions++
 	if m := explainForm.FindStringSubmatch(sql); m != nil {
@@ -73,8 +73,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	return nil, unanswered(sql)
 }
 
-// transact answers BEGIN, START TRANSACTION and COMMIT, which a node that turns
-// clients away refuses like all that touches data.
+// transact handles transaction control. A node that is not ready rejects everything but ROLLBACK.
 func (s *Session) transact(words []string) error {
 	if words[0] != "ROLLBACK" && !s.Node.ServesData(s.dirtyReads) {
 		return notReady()
@@ -83,7 +82,7 @@ func (s *Session) transact(words []string) error {
 	return nil
 }
 
-// block answers MariaDB's BEGIN NOT ATOMIC one; another; END, up to the first that fails.
+// block runs the statements of MariaDB's BEGIN NOT ATOMIC ... END until one fails.
 func (s *Session) block(words []string) error {
 	for one := range strings.SplitSeq(words[0], "; ") {
 		if _, err := s.Answer(one); err != nil {
@@ -93,7 +92,6 @@ func (s *Session) block(words []string) error {
 	return nil
 }
 
-// halt answers STOP REPLICA and START REPLICA, as either dialect says it.
 func (s *Session) halt(words []string) error {
 	s.Node.Link.Halt(words[0] == "STOP", s.Node.Engine.Now)
 	return nil
@@ -107,7 +105,7 @@ func (s *Session) use(words []string) error {
 	return nil
 }
 
-// shutdown leaves the group with a goodbye; the port closes.
+// shutdown schedules a graceful shutdown.
 func (s *Session) shutdown([]string) error {
 	if !s.Node.ServesData(s.dirtyReads) && s.Node.Engine.Face.Flavour == group.MariaDB {
 		return notReady()
@@ -117,7 +115,7 @@ func (s *Session) shutdown([]string) error {
 	return nil
 }
 
-// setAll answers SET of one variable or several.
+// setAll handles SET with one or more assignments.
 func (s *Session) setAll(words []string) error {
 	for _, text := range commas(words[1]) {
 		name, to, _ := strings.Cut(text, "=")
@@ -128,7 +126,6 @@ func (s *Session) setAll(words []string) error {
 	return nil
 }
 
-// set answers SET of one variable.
 func (s *Session) set(words []string) error {
 	name, value, f := strings.ToLower(words[1]), words[2], s.Node.Engine.Face
 	v := f.Variable(name)
@@ -161,7 +158,7 @@ func (s *Session) set(words []string) error {
 	return nil
 }
 
-// unanswered is for what no server understands, and for what this one was never taught.
+// unsupported returns the error for invalid SQL, and for valid SQL that the simulator does not implement.
 func unanswered(sql string) *protocol.Error {
 	return protocol.Errorf(protocol.ErrSyntax, "The simulated server has no answer to '%s'", clip(sql, 200))
 }

@@ -1,5 +1,4 @@
-// Package answer is what simulated servers answer to the statements that galeratop sends. It
-// reads and changes the group, and has no rules of its own; bytes on the wire are protocol's.
-// Begin with table.go, which lists all that can be asked for: a new statement needs at most a
-// table or a column there.
+// Package answer implements the SQL statements that galeratop sends to simulated servers. Cluster behaviour belongs in
+// package group, the wire format in package protocol. Start with table.go, which lists everything that can be queried:
+// a new statement needs at most a table or a column there.
 package answer

@@ -15,7 +15,7 @@ import (
 // EXPLAIN [FORMAT=JSON] statement.
 var explainForm = regexp.MustCompile(`(?s)^(?:SHOW )?EXPLAIN (?:FORMAT=(\w+) )?(?:FOR (?:CONNECTION )?(\d+)|(.+))$`)
 
-// plan answers EXPLAIN of a running statement, or of a text.
+// plan explains the statement of a running thread, or the given text.
 func (s *Session) plan(format, number, text string) (*protocol.Result, error) {
 	if number != "" {
 		t, err := s.explainable(number)
@@ -40,7 +40,7 @@ func (s *Session) plan(format, number, text string) (*protocol.Result, error) {
 	return s.encode(names, columns, steps), nil
 }
 
-// explainable finds the running thread by its number.
+// explainable returns the thread with this ID, if its statement has a plan.
 func (s *Session) explainable(number string) (*group.Thread, error) {
 	id, _ := strconv.ParseUint(number, 10, 64)
 	for _, t := range threads(s.Node) {
@@ -57,8 +57,7 @@ func (s *Session) explainable(number string) (*group.Thread, error) {
 	return nil, protocol.Errorf(protocol.ErrNoThread, "Unknown thread id: %d", id)
 }
 
-// mayPlan refuses as servers do what could write in a read-only transaction, and
-// what has no plan.
+// checkExplainable rejects, as servers do, writes in a read-only transaction and statements without a plan.
 func (s *Session) mayPlan(text string) error {
 	word, _, _ := strings.Cut(strings.ToLower(strings.TrimLeft(text, " (")), " ")
 	switch word {
@@ -79,7 +78,7 @@ func (s *Session) mayPlan(text string) error {
 
 var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into)\\s+([\\w.`]+)")
 
-// tablesOf are the tables that a statement names, in their order.
+// tablesOf returns the tables that a statement names, in order.
 func tablesOf(text string) (out []string) {
 	for _, m := range tableNames.FindAllStringSubmatch(text, -1) {
 		out = append(out, strings.ReplaceAll(m[1], "`", ""))

@@ -11,20 +11,19 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-// listing is a SELECT or a SHOW, taken apart. The simulator understands them as far as
-// galeratop needs it: of an expression only the name that it gets counts, rows are chosen by
-// simple terms, and come in the order in which the collector asks for them.
+// listing is a parsed SELECT or SHOW. Only what galeratop needs is supported: an expression is looked up by its alias,
+// WHERE takes simple terms, and each table has one fixed order, the one the collector asks for.
 type listing struct {
 	err   error
-	data  bool // of a table that a node refuses to read while it is not ready
+	data  bool // a node that is not ready refuses to read the table
 	table *table
 	items []column
-	names [][]byte // of the items, as the protocol describes them
+	names [][]byte // column definitions of the items
 	terms []term
-	any   bool            // one of the terms is enough
-	first map[string]bool // threads that come before all others
+	any   bool            // terms are joined by OR
+	first map[string]bool // IDs of threads that sort first
 	limit int
-	kept  []any // of a table whose rows are always the same
+	kept  []any // cached rows of a fixed table
 }
 
 // clause cuts a statement at a keyword.
@@ -33,7 +32,7 @@ func clause(sql, word string) (before, after string) {
 	return before, after
 }
 
-// parse takes a statement apart. What is wrong with it is said when it is asked.
+// parse parses a statement. Errors are kept in the listing and returned when it runs.
 func parse(f *group.Face, sql string) *listing {
 	l := &listing{limit: 1 << 30}
 	rest, limit := clause(strings.Join(strings.Fields(sql), " "), "LIMIT")
@@ -54,7 +53,7 @@ func parse(f *group.Face, sql string) *listing {
 		schema, name, _ := strings.Cut(strings.ReplaceAll(name, "`", ""), ".")
 		from, list, where = "SHOW CREATE TABLE", "TABLE_NAME, Create Table", "TABLE_SCHEMA = '"+schema+"' AND TABLE_NAME = '"+name+"'"
 	}
-	if !strings.HasPrefix(from, "SHOW ") { // a join goes by its first table
+	if !strings.HasPrefix(from, "SHOW ") { // a join is looked up by its first table
 		from, _, _ = strings.Cut(from, " ")
 		schema, name, _ := strings.Cut(from, ".")
 		l.data, from = name != "" && !strings.HasSuffix(schema, "_schema"), name
@@ -80,7 +79,7 @@ func parse(f *group.Face, sql string) *listing {
 	return l
 }
 
-// commas cuts a list at its commas, but not at those within brackets and texts.
+// splitList splits at commas outside parentheses and string literals.
 func commas(list string) (out []string) {
 	depth, start, quoted := 0, 0, false
 	for i := range len(list) {
@@ -107,8 +106,7 @@ var (
 	literal   = regexp.MustCompile(`^(?:'([^']*)'|(\d+)|NULL)$`)
 )
 
-// item is what a SELECT asks for: a variable, a literal, a column, or an expression that is
-// known by the name that it gets.
+// item resolves an item of the select list: a variable, a literal, a column, or an expression known by its alias.
 func (l *listing) item(f *group.Face, text string) column {
 	expression, name := clause(text, "AS")
 	if name == "" {
@@ -148,18 +146,17 @@ type term struct {
 	of     func(*Session, any) value
 	like   *regexp.Regexp
 	values map[string]bool
-	own    bool // the connection that asks
-	any    bool // everything but NULL
+	own    bool // compares with CONNECTION_ID()
+	any    bool // IS NOT NULL
 	not    bool
 }
 
 var termForm = regexp.MustCompile(`^(?:\w+\.)?(\w+) (=|<>|IN|LIKE) (.+)$`)
 
-// choose reads what follows WHERE.
 func (l *listing) choose(where string) {
 	l.any = strings.Contains(where, " OR ")
 	for text := range strings.SplitSeq(strings.ReplaceAll(where, " OR ", " AND "), " AND ") {
-		if text == "" || strings.HasSuffix(text, "CURRENT_USER(), '@', '''@'''), '''')") { // whoever asks
+		if text == "" || strings.HasSuffix(text, "CURRENT_USER(), '@', '''@'''), '''')") { // there is only one account
 			continue
 		}
 		name, known := strings.CutSuffix(text, " IS NOT NULL")
@@ -188,7 +185,7 @@ func (l *listing) choose(where string) {
 	}
 }
 
-// set are the literals of a list, in lower case: the servers' collations know no other.
+// literalSet returns the literals of a list in lower case, since the collations are case-insensitive.
 func set(list string) map[string]bool {
 	out := make(map[string]bool)
 	for text := range strings.SplitSeq(strings.Trim(list, "()"), ",") {
@@ -216,7 +213,7 @@ func (t *term) holds(s *Session, row any, own string) bool {
 	return t.values[strings.ToLower(v)] != t.not
 }
 
-// rows are those that meet the terms.
+// rows returns the rows that match the terms.
 func (l *listing) rows(s *Session) []any {
 	if l.kept != nil {
 		return l.kept
@@ -234,7 +231,6 @@ func (l *listing) rows(s *Session) []any {
 	return rows
 }
 
-// place is where a row comes in an answer.
 type place struct {
 	at  float64
 	seq int
@@ -251,7 +247,7 @@ func (p place) compare(q place) int {
 	return p.seq - q.seq
 }
 
-// sorted puts the rows into the table's order, no more than the limit asks for.
+// sorted returns the first l.limit rows in the table's order.
 func (l *listing) sorted(s *Session, rows []any) []any {
 	var best []place
 	id := l.table.column("ID")
@@ -272,7 +268,6 @@ func (l *listing) sorted(s *Session, rows []any) []any {
 	return rows[:len(best)]
 }
 
-// answer lists for a session.
 func (l *listing) answer(s *Session) (*protocol.Result, error) {
 	switch {
 	case l.data && !s.Node.ServesData(s.dirtyReads):
@@ -287,7 +282,7 @@ func (l *listing) answer(s *Session) (*protocol.Result, error) {
 	return s.encode(l.names, l.items, rows[:min(len(rows), l.limit)]), nil
 }
 
-// encode writes an answer as the protocol has it.
+// encode builds a text-protocol result set.
 func (s *Session) encode(names [][]byte, items []column, rows []any) *protocol.Result {
 	r := &protocol.Result{Columns: names, Rows: make([][]byte, len(rows))}
 	var data []byte

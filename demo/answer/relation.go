@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// relation is a table of the shop as information_schema describes it. Its definition is what a person would write, a
-// line for each column, index and foreign key; some have a fault, for the health report to find.
+// relation is a table of the shop as information_schema describes it. Its definition has one line per column, index and
+// foreign key. Some have deliberate flaws for the health report to find.
 type relation struct {
 	schema, name string
 	engine       string
@@ -111,16 +111,16 @@ KEY seen (seen_at,path)`,
 	},
 }
 
-// field is a column, named so since columns here are those of answers.
+// field is a column of a relation; the type column is for result sets.
 type field struct {
 	of         *relation
 	at         int
 	name, kind string // kind: int(10) unsigned
 	charset    string
-	rest       string // what follows the name where the table is created
+	rest       string // the column definition after the name
 }
 
-// indexed is a column in an index.
+// indexPart is a column of an index.
 type indexed struct {
 	of     *relation
 	name   string
@@ -129,7 +129,7 @@ type indexed struct {
 	at     int
 }
 
-// parent is a foreign key of one column.
+// foreignKey is a single-column foreign key.
 type parent struct {
 	of                                     *relation
 	name, column, table, referred, deleted string
@@ -166,7 +166,7 @@ func init() {
 	}
 }
 
-// create is the statement that makes the table.
+// create returns the CREATE TABLE statement.
 func (r *relation) create() string {
 	lines := strings.Split(r.definition, "\n")
 	for i := range lines {
@@ -177,7 +177,7 @@ func (r *relation) create() string {
 	return "CREATE TABLE `" + r.name + "` (\n  " + strings.Join(lines, ",\n  ") + "\n) ENGINE=" + r.engine
 }
 
-// each lists what all tables have of something.
+// each returns a row source that concatenates of(r) for all relations.
 func each[T any](of func(*relation) []T) func(*Session) []any {
 	return func(*Session) []any {
 		out := make([]any, 0, 8*len(relations))

@@ -11,15 +11,15 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-// The rows of the shop are counted from 1 by id, and never change. They are the same on all nodes, but for the last of
-// each table: that is another one where a node has writes that the others lack.
+// The shop's rows have ids from 1 and never change. They are the same on all nodes, except that the last row of each
+// table differs on a node that has diverged.
 var (
 	rowsForm = regexp.MustCompile("^SELECT (.+) FROM `(\\w+)`\\.`(\\w+)`(?: FORCE INDEX \\(`\\w+`\\))? WHERE (.+?)" +
 		"(?: ORDER BY `id`)?(?: LIMIT (\\d+))?(?: OFFSET (\\d+))?$")
 	boundForm = regexp.MustCompile("`id`(>|<=|=)(\\d+)")
 )
 
-// data answers a statement that reads rows, as comparisons do; nil for all others.
+// selectRows answers the queries that compare table data, and returns nil for all others.
 func (s *Session) data(sql string) *protocol.Result {
 	m := rowsForm.FindStringSubmatch(sql)
 	if m == nil {
@@ -38,7 +38,7 @@ func (s *Session) data(sql string) *protocol.Result {
 	return nil
 }
 
-// span are the ids after one, up to and with another, or those that are listed.
+// span selects the ids in (after, to], or those listed.
 type span struct {
 	after, to int
 	listed    []int
@@ -77,7 +77,7 @@ func (s *Session) sum(r *relation, ids span) uint64 {
 	return hashOf(r.name, ids.after, ids.to)
 }
 
-// cells are the rows with these ids: the id itself, hashes, and values.
+// cells makes up the selected rows: ids, hashes and values.
 func (s *Session) cells(r *relation, ids span, items []string) (out [][]string) {
 	if ids.listed == nil {
 		for id := ids.after + 1; id <= ids.to; id++ {
@@ -106,7 +106,7 @@ func (s *Session) cells(r *relation, ids span, items []string) (out [][]string) 
 	return out
 }
 
-// answered is an answer of texts, whose columns have no names that matter.
+// textResult builds a result set whose column names do not matter.
 func answered(columns int, rows [][]string) *protocol.Result {
 	r := &protocol.Result{Columns: slices.Repeat([][]byte{protocol.Column("value")}, columns)}
 	for _, row := range rows {

@@ -10,34 +10,34 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-// Session is one real connection to a simulated server. It is the handler of
-// its protocol commands, all of which run in the connection's own goroutine.
+// Session is a real connection to a simulated server. It implements protocol.Handler, and its commands run in the
+// connection's goroutine.
 type Session struct {
 	Node       *group.Node
 	ID         uint64
 	Thread     *group.Thread
-	cluster    sync.Locker     // guards all that is simulated
-	over       <-chan struct{} // closed with the simulation
-	hangUp     func()          // from outside of the connection's goroutine
+	cluster    sync.Locker     // guards all simulated state
+	over       <-chan struct{} // closed when the simulation ends
+	hangUp     func()          // closes the connection from any goroutine
 	Quit       bool            // the connection ends after this answer
-	stop       chan struct{}   // KILL QUERY, while a statement takes time
+	stop       chan struct{}   // delivers KILL QUERY to a SLEEP
 	dirtyReads bool
 	readOnly   bool   // START TRANSACTION READ ONLY is in effect
-	note       string // what SHOW WARNINGS repeats: the statement that was explained last
+	note       string // the last explained statement, for SHOW WARNINGS
 	listings   map[string]*listing
 }
 
-// New is a session on a node. The lock guards all that is simulated; over is closed with it.
+// New returns a session on a node. cluster guards all simulated state; over is closed when the simulation ends.
 func New(n *group.Node, cluster sync.Locker, over <-chan struct{}, hangUp func()) *Session {
 	s := &Session{Node: n, cluster: cluster, over: over, hangUp: hangUp, stop: make(chan struct{}, 1)}
 	s.Thread = &group.Thread{Node: n, Real: s, Opened: group.NoTransaction, Memory: 90 << 10}
 	return s
 }
 
-// End closes the connection from outside of its goroutine.
+// End closes the connection from another goroutine.
 func (s *Session) End() { s.hangUp() }
 
-// Interrupt is KILL QUERY.
+// Interrupt implements KILL QUERY.
 func (s *Session) Interrupt() {
 	if s.Thread.Running {
 		select {
@@ -98,8 +98,7 @@ func (s *Session) sleep(sql string, d time.Duration) (*protocol.Result, error) {
 
 var sleepQuery = regexp.MustCompile(`^SELECT SLEEP\(([0-9.]+)\)$`)
 
-// sleeps reports whether the statement is SELECT SLEEP(n), the one that takes
-// time.
+// parseSleep returns the duration of SELECT SLEEP(n), the only statement that takes time.
 func sleeps(sql string) (time.Duration, bool) {
 	m := sleepQuery.FindStringSubmatch(sql)
 	if m == nil {

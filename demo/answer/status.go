@@ -36,13 +36,12 @@ func zero(names ...string) []statusRow {
 	return out
 }
 
-// fraction is a number in the six significant digits that servers print.
+// fraction formats a number with six significant digits, as servers do.
 func fraction(f float64) value { return textValue(strconv.FormatFloat(f, 'g', 6, 64)) }
 
 func trueFalse(b bool) value { return textValue(strconv.FormatBool(b)) }
 
-// statusRows are all variables of SHOW GLOBAL STATUS, in the order of a MariaDB
-// server with the PXC ones between.
+// statusRows lists SHOW GLOBAL STATUS in MariaDB's order, with PXC's variables interspersed.
 var statusRows = concat(
 	[]statusRow{
 		{"wsrep_local_state_uuid", "", func(n *group.Node) value { return textValue(group.OrNil(n.History)) }},
@@ -199,7 +198,7 @@ var statusRows = concat(
 		"Qcache_hits", "Slave_connections", "Sort_merge_passes", "Ssl_accepts", "Table_locks_waited"),
 )
 
-// serverRows are the ones that every MySQL-like server has.
+// serverRows lists the variables that are not Galera's.
 var serverRows = []statusRow{
 	{"Aborted_clients", "", count(func(c *group.Counters) int64 { return c.Aborted })},
 	{"Bytes_received", "", count(func(c *group.Counters) int64 { return c.Questions * 140 })},
@@ -245,7 +244,7 @@ func concat(lists ...[]statusRow) []statusRow {
 	return out
 }
 
-// Status is what a node says of one status variable; ok is false when it has none of the name.
+// Status returns a status variable of a node, and whether it exists.
 func Status(n *group.Node, name string) (text string, ok bool) {
 	for i := range statusRows {
 		if r := &statusRows[i]; r.name == name && n.Engine.Face.Is(r.flavour) {
@@ -284,8 +283,7 @@ func evsState(n *group.Node) value {
 	return textValue("OPERATIONAL")
 }
 
-// delayed names the members that do not answer in time, or did not lately, with
-// how often that was seen.
+// delayed returns wsrep_evs_delayed: the members that were slow recently, each with a count.
 func delayed(n *group.Node) value {
 	if n.View == nil {
 		return textValue("")

@@ -11,18 +11,17 @@ import (
 type table struct {
 	columns []column
 	rows    func(*Session) []any
-	fixed   bool                  // always the same rows, whose names are all that terms look at
-	order   func(row any) float64 // the lowest comes first, as the collector asks for it; nil: as they come
+	fixed   bool                  // the rows that match a WHERE never change, so they can be cached
+	order   func(row any) float64 // ascending sort key, matching the collector's ORDER BY; nil: unsorted
 }
 
-// column is one column, or an expression that statements give this name: get is handed one of
-// the rows.
+// column is a table column, or an expression that statements alias to this name.
 type column struct {
 	name string
 	get  func(s *Session, row any) value
 }
 
-// column finds one by its name; nil when there is none.
+// column returns the named column, or nil.
 func (t *table) column(name string) *column {
 	for i := range t.columns {
 		if strings.EqualFold(t.columns[i].name, name) {
@@ -32,17 +31,16 @@ func (t *table) column(name string) *column {
 	return nil
 }
 
-// of is a column of a table whose rows are of one type.
+// of returns a column of a table whose rows have type T.
 func of[T any](name string, get func(T) value) column {
 	return column{name, func(_ *Session, row any) value { return get(row.(T)) }}
 }
 
-// constant is a column that is the same in all rows.
 func constant(name string, v value) column {
 	return column{name, func(*Session, any) value { return v }}
 }
 
-// texts are columns that all show a row that is nothing but a text.
+// texts returns columns for rows that are plain strings; each shows that string.
 func texts(names ...string) []column {
 	out := make([]column, len(names))
 	for i, name := range names {
@@ -61,8 +59,7 @@ func list[T any](rows ...T) []any {
 
 func nothing(*Session) []any { return nil }
 
-// tables are by the name that follows FROM, without its schema, or by the words of SHOW. Both in
-// lower case.
+// tables is keyed by the table name without its schema, or by the SHOW statement, in lower case.
 var tables map[string]*table
 
 func init() {
@@ -120,7 +117,7 @@ func init() {
 		"user":                                  {columns: accountColumns, rows: accountRows},
 		"user_privileges":                       {columns: texts("PRIVILEGE_TYPE", "GRANTEE"), rows: func(*Session) []any { return list("SELECT", "SHOW VIEW", "TRIGGER", "EVENT") }},
 
-		"show grants": {columns: texts("Grants"), rows: func(*Session) []any { // of an account that may use data only
+		"show grants": {columns: texts("Grants"), rows: func(*Session) []any { // an account with DML privileges only
 			return list("GRANT SELECT, INSERT, UPDATE, DELETE ON `shop`.* TO `plans`@`%`")
 		}},
 		"show warnings": {
@@ -130,7 +127,7 @@ func init() {
 	}
 }
 
-// ownColumns are what a SELECT without FROM may ask for.
+// dualColumns lists what a SELECT without FROM supports.
 var ownColumns = []column{
 	{"CONNECTION_ID()", func(s *Session, _ any) value { return intValue(s.ID) }},
 	{"VERSION()", func(s *Session, _ any) value { return textValue(s.Node.Engine.Face.Version) }},
@@ -141,17 +138,17 @@ var ownColumns = []column{
 	{"CLOCK", func(s *Session, _ any) value { return unix(s.Node, s.Node.Engine.Clock()) }},
 }
 
-// unix is a time as a clock on the wall shows it.
+// unix converts a simulated time to a wall-clock Unix timestamp.
 func unix(n *group.Node, t time.Time) value {
 	return fixedValue(float64(n.Engine.Outside(t.UnixMicro()))/1e6, 6)
 }
 
-// ago is how many seconds have passed since a time of the simulation.
+// ago returns the seconds since a simulated time.
 func ago(n *group.Node, t time.Duration) value {
 	return intValue(int64((n.Engine.Now - t) / time.Second))
 }
 
-// membersTable is written anew with every Primary view.
+// membersTable is rewritten with every Primary view.
 const membersTable = "wsrep_cluster_members"
 
 var memberColumns = []column{
@@ -172,7 +169,7 @@ var diskColumns = []column{
 	of("Available", func(d fileSystem) value { return intValue(d.free) }),
 }
 
-// disks are the file systems of the node's host: the system's, and one for the data.
+// disks returns the root and the data file system.
 func disks(n *group.Node) []any {
 	return list(fileSystem{"/", 40 << 20, 31 << 20}, fileSystem{"/var/lib/mysql-" + n.Name, 500 << 20, 180 << 20})
 }

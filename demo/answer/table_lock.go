@@ -13,7 +13,6 @@ func heldRows(locks func(*group.Node) []group.Held) func(*Session) []any {
 
 func rowLocks(n *group.Node) []group.Held { return n.Threads.RowLocks() }
 
-// requests are the row locks that are asked for.
 func requests(n *group.Node) []group.Held {
 	var out []group.Held
 	for _, l := range rowLocks(n) {
@@ -24,7 +23,7 @@ func requests(n *group.Node) []group.Held {
 	return out
 }
 
-// lockID is the InnoDB id of a lock: its transaction and the record.
+// lockID returns an InnoDB lock ID: transaction, space, page and record.
 func lockID(t *group.Thread, table string) string {
 	page := "912"
 	if table == "orders" {
@@ -33,7 +32,7 @@ func lockID(t *group.Thread, table string) string {
 	return strconv.FormatUint(trx(t), 10) + ":46:" + page + ":118"
 }
 
-// requested is the id of the row lock that a thread waits for; "" for none.
+// requestedLockID returns the ID of the row lock that a thread waits for, or "".
 func requested(t *group.Thread) string {
 	if holder, _, table := t.RowHolder(); holder != nil {
 		return lockID(t, table)
@@ -41,8 +40,7 @@ func requested(t *group.Thread) string {
 	return ""
 }
 
-// rowLockColumns are those of either flavour's tables of row locks, and of the joins that they
-// are asked for in.
+// rowLockColumns covers the row lock tables of both flavours, and the tables they are joined with.
 var rowLockColumns = []column{
 	of("lock_id", func(l group.Held) value { return textValue(lockID(l.T, l.Table)) }),
 	of("lock_trx_id", func(l group.Held) value { return intValue(trx(l.T)) }),
@@ -115,7 +113,7 @@ var metadataColumns = []column{
 	of("LOCK_STATUS", lockStatus("PENDING")),
 }
 
-// waitersLast puts those who wait behind all others, by since when they do.
+// waitersLast sorts waiters after holders, longest wait first.
 func waitersLast(row any) float64 {
 	switch l := row.(group.Held); {
 	case l.On == group.LockOnRow && requested(l.T) != "":

@@ -14,8 +14,8 @@ func yesNo(b bool) value {
 	return textValue("NO")
 }
 
-// relationColumns are of information_schema.TABLES, and what a server knows of the files of its own tables: when that
-// of the members was written, and when the others were made.
+// relationColumns covers information_schema.TABLES. AGE is the time since the members table was last written, or since
+// any other table was created.
 var relationColumns = []column{
 	of("TABLE_SCHEMA", func(r *relation) value { return textValue(r.schema) }),
 	of("TABLE_NAME", func(r *relation) value { return textValue(r.name) }),
@@ -87,7 +87,7 @@ var indexColumns = []column{
 	of("SEQ_IN_INDEX", func(k indexed) value { return intValue(k.at) }),
 	constant("EXPRESSION", null),
 	constant("HIDDEN", intValue(0)),
-	// What performance_schema has counted.
+	// From performance_schema.
 	of("OBJECT_SCHEMA", func(k indexed) value { return textValue(k.of.schema) }),
 	of("OBJECT_NAME", func(k indexed) value { return textValue(k.of.name) }),
 	of("COUNT_READ", func(k indexed) value { return intValue(k.of.rows * 3) }),
@@ -113,7 +113,7 @@ var createColumns = []column{
 	of("Create Table", func(r *relation) value { return textValue(r.create()) }),
 }
 
-// accountColumns are of mysql.user.
+// accountColumns covers mysql.user.
 var accountColumns = []column{
 	of("User", textValue),
 	constant("Host", textValue("10.4.%")),

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 )
 
-// links has a row for a node that replicates from outside.
+// links returns one row if the node is a replica.
 func links(s *Session) []any {
 	if s.Node.Link == nil {
 		return nil
@@ -17,7 +17,7 @@ func links(s *Session) []any {
 	return list(s.Node)
 }
 
-// linkColumns are the columns of a link as MySQL names them, with the words of another dialect.
+// linkColumns returns the columns of SHOW REPLICA STATUS; dialect translates MySQL's names.
 func linkColumns(dialect *strings.Replacer) []column {
 	fault := func(name string, network bool) []column {
 		code := func(n *group.Node) int {
@@ -87,10 +87,10 @@ func linkColumns(dialect *strings.Replacer) []column {
 	return out
 }
 
-// binlogAt is the position in the source's binary log at a simulated time.
+// binlogAt returns the source's binary log position at a simulated time.
 func binlogAt(t time.Duration) value { return intValue(4000 + int64(t/time.Second)*900) }
 
-// feedColumns are those of the replicas that a node feeds.
+// replicaColumns covers SHOW REPLICAS and SHOW SLAVE HOSTS.
 var feedColumns = []column{
 	of("Server_id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Feeds, t)) }),
 	of("Server_Id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Feeds, t)) }),

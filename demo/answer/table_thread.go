@@ -7,14 +7,13 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 )
 
-// threads are all threads of the server.
 func threads(n *group.Node) []*group.Thread {
 	return slices.Concat(n.Threads.System, n.Threads.Clients, n.Threads.Reals, n.Threads.Feeds)
 }
 
 func threadRows(s *Session) []any { return list(threads(s.Node)...) }
 
-// processColumns are those of the process lists of either flavour.
+// processColumns covers the process lists of both flavours.
 var processColumns = []column{
 	of("ID", func(t *group.Thread) value { return intValue(t.ID) }),
 	of("QUERY_ID", func(t *group.Thread) value { return intValue(t.Query) }),
@@ -37,10 +36,10 @@ var processColumns = []column{
 	of("ROWS_SENT", func(t *group.Thread) value { return intValue(t.Sent()) }),
 }
 
-// rank is worth more than all that a row is ordered by besides.
+// rank separates classes of rows in a sort key; it exceeds any other term.
 const rank = 1e9
 
-// byLoad begins with what runs for clients, and ends with who sleeps; the longest come first.
+// byLoad sorts active clients first and sleeping ones last, each by descending time.
 func byLoad(row any) float64 {
 	t := row.(*group.Thread)
 	switch {
@@ -52,7 +51,7 @@ func byLoad(row any) float64 {
 	return -t.Seconds()
 }
 
-// shownProcesses are the columns of SHOW PROCESSLIST, which cuts statements.
+// shownProcesses returns the columns of SHOW PROCESSLIST, which truncates statements.
 func shownProcesses(longest int) []column {
 	return []column{
 		of("Id", func(t *group.Thread) value { return intValue(t.ID) }),
@@ -77,10 +76,10 @@ func clip(s string, n int) string {
 	return s
 }
 
-// perfThread is a thread's number in performance_schema.
+// perfThread returns the THREAD_ID in performance_schema.
 func perfThread(t *group.Thread) uint64 { return t.ID + 31 }
 
-// trxEvent is the number of the thread's transaction in performance_schema.
+// trxEvent returns the EVENT_ID of the thread's transaction.
 func trxEvent(t *group.Thread) int64 { return int64(t.ID)*40 - 1 }
 
 var threadColumns = []column{
@@ -88,7 +87,7 @@ var threadColumns = []column{
 	of("PROCESSLIST_ID", func(t *group.Thread) value { return intValue(t.ID) }),
 }
 
-// trx is the id of the thread's transaction.
+// trx returns the InnoDB transaction ID.
 func trx(t *group.Thread) uint64 { return 900_000_000 + t.ID*7 }
 
 var transactionColumns = []column{
@@ -115,7 +114,7 @@ var transactionColumns = []column{
 	of("trx_rows_modified", func(t *group.Thread) value { return intValue(t.Modified) }),
 	constant("trx_isolation_level", textValue("REPEATABLE READ")),
 	constant("trx_is_read_only", intValue(0)),
-	// As performance_schema has it.
+	// From performance_schema.
 	of("THREAD_ID", func(t *group.Thread) value { return intValue(perfThread(t)) }),
 	of("EVENT_ID", func(t *group.Thread) value { return intValue(trxEvent(t)) }),
 	constant("STATE", textValue("ACTIVE")),
@@ -123,7 +122,6 @@ var transactionColumns = []column{
 
 func byAge(row any) float64 { return row.(*group.Thread).Opened.Seconds() }
 
-// openTransactions are the clients that have one.
 func openTransactions(s *Session) []any {
 	var out []any
 	for _, t := range s.Node.Threads.Clients {
@@ -134,13 +132,13 @@ func openTransactions(s *Session) []any {
 	return out
 }
 
-// attribute is what a client tells of itself when it connects.
+// attribute is a connection attribute.
 type attribute struct {
 	t           *group.Thread
 	name, value string
 }
 
-// programs are what clients are.
+// programs holds the connection attributes of each user.
 var programs = map[string][]attribute{
 	"shop_app":   {{name: "_client_name", value: "mysqlnd"}, {name: "program_name", value: "php-fpm: pool shop"}},
 	"shop_admin": {{name: "_client_name", value: "libmariadb"}, {name: "program_name", value: "shop-admin"}},
@@ -165,7 +163,7 @@ func attributeRows(s *Session) []any {
 	return out
 }
 
-// past is a statement that a thread has ended.
+// historyRow is a row of events_statements_history.
 type past struct {
 	t     *group.Thread
 	event int64
@@ -174,7 +172,7 @@ type past struct {
 	inTrx bool
 }
 
-// PastStatements is how many statements a thread is remembered with.
+// HistorySize is the number of statements per thread in events_statements_history.
 const PastStatements = 5
 
 var pastColumns = []column{
@@ -189,7 +187,7 @@ var pastColumns = []column{
 	of("NESTING_EVENT_TYPE", func(h past) value { return value{"TRANSACTION", h.inTrx} }),
 }
 
-// pastRows begin with the newest of each thread.
+// historyRows returns each thread's statements, newest first.
 func pastRows(s *Session) []any {
 	var out []any
 	for _, t := range s.Node.Threads.Clients {
@@ -206,14 +204,14 @@ func pastRows(s *Session) []any {
 	return out
 }
 
-// digest is a kind of statement, and what it has cost a node.
+// digest is a statement template with its statistics on one node.
 type digest struct {
 	*group.Template
 	*group.DigestRow
 	n *group.Node
 }
 
-// picoseconds is the unit of performance_schema's timers.
+// picoseconds converts to the unit of performance_schema's timers.
 func picoseconds(d time.Duration) value { return intValue(int64(d) * 1000) }
 
 var digestColumns = []column{
@@ -249,8 +247,7 @@ func digestRows(s *Session) []any {
 	return out
 }
 
-// byWeight begins with what ran in the last minute, by the load that it has made since it is
-// known; then come the largest sums.
+// byWeight sorts digests seen in the last minute first, by average load, and the rest by total time.
 func byWeight(row any) float64 {
 	d := row.(digest)
 	if now := d.n.Engine.Now; now-d.Last < time.Minute {

@@ -4,7 +4,7 @@ import (
 	"strconv"
 )
 
-// value is one value of an answer, as its text; the zero value is NULL.
+// value is a result cell as text; the zero value is NULL.
 type value struct {
 	s     string
 	known bool
@@ -16,10 +16,9 @@ func textValue(s string) value { return value{s, true} }
 
 func intValue[T int | int64 | uint64](i T) value { return textValue(strconv.FormatInt(int64(i), 10)) }
 
-// fixedValue has so many digits behind the point.
 func fixedValue(f float64, decimals int) value {
 	return textValue(strconv.FormatFloat(f, 'f', decimals, 64))
 }
 
-// textOrNull is the empty text as NULL, as process lists print a missing schema.
+// textOrNull maps "" to NULL.
 func textOrNull(s string) value { return value{s, s != ""} }

@@ -6,11 +6,11 @@ import "time"
 type DigestRow struct {
 	Calls, Examined, Sent, Affected int64
 	Total, Longest                  time.Duration
-	First, Last                     time.Duration // when it was seen
+	First, Last                     time.Duration // FIRST_SEEN, LAST_SEEN
 	Sample                          string
 }
 
-// advance adds statements that ended.
+// advance counts finished statements.
 func (d *DigestRow) advance(now time.Duration, t *Template, calls int64, slower float64) {
 	if calls <= 0 {
 		return
@@ -32,8 +32,7 @@ func (d *DigestRow) note(now time.Duration, t *Template) {
 	d.Last = now
 }
 
-// endRunaway counts a runaway that ends: until then its digest knows nothing of
-// it.
+// endRunaway adds a finished runaway query to its digest, which does not count it while it runs.
 func (t *Thread) endRunaway() {
 	if t.Role != RoleRunaway || !t.Running {
 		return

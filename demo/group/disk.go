@@ -12,9 +12,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// disk is what a node's host keeps, besides the rows of its running server.
+// disk is the file system of a node's host. The rows of the running server are kept in Node.
 type disk struct {
-	Data    string          // the data directory: @@datadir without its last slash
+	Data    string          // @@datadir without the trailing slash
 	Files   map[string]File // by absolute path
 	options map[string]string
 	Broken  bool      // an SST was interrupted in the middle of copying
@@ -26,7 +26,7 @@ type File struct {
 	Text string
 	Dir  bool
 	Size int64
-	// kept are the rows in a copy of the data: of its tables' file.
+	// Kept holds the rows, if this is a copy of TablesFile.
 	Kept *tables
 }
 
@@ -43,7 +43,6 @@ const (
 	sstDir       = ".sst"
 )
 
-// newDisk is the disk of a host that was set up a while ago.
 func newDisk(host string) *disk {
 	d := &disk{Data: "/var/lib/mysql-" + host, Files: make(map[string]File), options: make(map[string]string)}
 	for _, dir := range []string{"/", "/etc", "/run", "/var", "/var/lib", "/var/log", "/root", "/tmp", optionDir, "/etc/init.d", d.Data} {
@@ -52,7 +51,7 @@ func newDisk(host string) *disk {
 	return d
 }
 
-// InData is the path of a file in the data directory.
+// DataPath returns the path of a file in the data directory.
 func (d *disk) InData(name string) string { return path.Join(d.Data, name) }
 
 // fill puts a server's usual files into the data directory.
@@ -113,8 +112,8 @@ func (d *disk) Has(name string) bool {
 	return is
 }
 
-// ReadGrastate is the file as the provider reads it: without one, the state is
-// undefined and it is safe to bootstrap.
+// ReadGrastate parses grastate.dat as the provider does: without the file, the state is undefined and safe to
+// bootstrap.
 func (d *disk) ReadGrastate() Grastate {
 	g := Grastate{seqno: -1, Safe: true}
 	for line := range strings.Lines(d.Files[d.InData(GrastateFile)].Text) {
@@ -135,8 +134,7 @@ func (d *disk) ReadGrastate() Grastate {
 	return g
 }
 
-// saveView writes what a Primary view leaves on the disk of a member: the members,
-// for pc.recovery, and whether it is alone.
+// saveView persists a Primary view: its members, for pc.recovery, and safe_to_bootstrap if the node is alone.
 func (n *Node) saveView(v *view) {
 	if n.Arbitrator {
 		return
@@ -158,7 +156,7 @@ func (n *Node) saveView(v *view) {
 	n.Disk.write(gvwstateFile, b.String())
 }
 
-// savedView is the last Primary view as gvwstate.dat has it; nil without one.
+// savedView returns the last Primary view from gvwstate.dat, or nil if there is none.
 func (d *disk) savedView(known map[string]vote) (conf int64, last []vote) {
 	for line := range strings.Lines(d.Files[d.InData(gvwstateFile)].Text) {
 		fields := strings.Fields(line)
@@ -174,8 +172,7 @@ func (d *disk) savedView(known map[string]vote) (conf int64, last []vote) {
 	return conf, last
 }
 
-// leaveOnDisk writes what the end of a process leaves. A graceful one knows its
-// position and takes the view's file with it.
+// saveExitState updates grastate.dat and removes gvwstate.dat. Only a graceful shutdown saves the seqno.
 func (n *Node) leaveOnDisk(graceful bool) {
 	if n.Arbitrator {
 		return
@@ -189,8 +186,7 @@ func (n *Node) leaveOnDisk(graceful bool) {
 	n.Disk.remove(gvwstateFile)
 }
 
-// OptionList is what my_print_defaults prints: the settings that come from the
-// option file, and those that only a server's process has.
+// OptionList returns what my_print_defaults prints: the variables of the option file, and startup-only options.
 func (n *Node) OptionList() [][2]string {
 	list := [][2]string{
 		{"user", "mysql"},
@@ -213,7 +209,7 @@ func (n *Node) OptionList() [][2]string {
 	return list
 }
 
-// peers is wsrep_cluster_address as the next start reads it.
+// peers returns the wsrep_cluster_address that the next start will use.
 func (n *Node) peers() string {
 	if own, set := n.Disk.options["wsrep_cluster_address"]; set {
 		return own
@@ -221,7 +217,7 @@ func (n *Node) peers() string {
 	return ClusterAddress(n)
 }
 
-// Used is how much of the disk is taken.
+// DiskUsed returns the used disk space in bytes.
 func (n *Node) Used() int64 {
 	var sum int64
 	for _, f := range n.Disk.Files {
@@ -233,11 +229,11 @@ func (n *Node) Used() int64 {
 	return sum + 9<<30
 }
 
-// PID of the server's process; every start has its own.
+// PID returns the server's process ID, which changes with every start.
 func (n *Node) PID() int { return 1200 + n.Index*211 + n.Starts*37 }
 
-// bumped is a gcomm UUID after a restart that restored its view: the provider
-// counts its fourth group up.
+// nextIncarnation returns the gcomm UUID after a restart that restored the view: the provider increments the fourth
+// group.
 func bumped(uuid string) string {
 	groups := strings.Split(uuid, "-")
 	number, err := strconv.ParseUint(groups[3], 16, 16)
@@ -250,5 +246,5 @@ func bumped(uuid string) string {
 
 const waitPrimary = 30 * time.Second // pc.wait_prim_timeout
 
-// Schemas are what every server has.
+// Schemas lists the databases of every server.
 var Schemas = []string{"analytics", "information_schema", "inventory", "mysql", "performance_schema", "shop", "sys"}

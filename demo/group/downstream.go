@@ -5,8 +5,7 @@ import (
 	"strconv"
 )
 
-// Feed lets a server outside of the cluster replicate from the node. The thread that sends the
-// binary log there is all that a node has of it.
+// AddReplica connects an external replica. All that the node sees of it is a Binlog Dump thread.
 func (l *threadList) Feed(host string) {
 	l.Abandon(host)
 	l.nextID++
@@ -16,7 +15,7 @@ func (l *threadList) Feed(host string) {
 	})
 }
 
-// Abandon ends that.
+// RemoveReplica disconnects an external replica.
 func (l *threadList) Abandon(host string) {
 	l.Feeds = slices.DeleteFunc(l.Feeds, func(t *Thread) bool { return t.Schema == host })
 }

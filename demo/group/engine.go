@@ -10,60 +10,60 @@ import (
 )
 
 const (
-	// StepTime is one step of the engine; flow control acts in parts of it.
+	// StepTime is the length of one step. Flow control runs several times per step, every flowTime.
 	StepTime = 50 * time.Millisecond
 	flowTime = 10 * time.Millisecond
-	// threadTime is how often a node's client threads are looked after.
+	// threadTime is the interval at which client threads are updated.
 	threadTime = 250 * time.Millisecond
 )
 
 // ClusterName is wsrep_cluster_name.
 const ClusterName = "shop-prod"
 
-// Engine is the whole simulated cluster without its sockets. It is not safe for
-// concurrent use and never asks for the time: step is its clock.
+// Engine is the simulated cluster without its sockets. It is not safe for concurrent use and never reads the real
+// clock: only Step advances time.
 type Engine struct {
 	Setup
 	Face    *Face
 	rng     rng
 	steps   int64
-	Now     time.Duration // simulated, since the engine was made
-	birth   time.Time     // the wall clock that now counts from
+	Now     time.Duration // simulated time since the start
+	birth   time.Time     // wall-clock time at which Now was 0
 	Nodes   []*Node
 	Views   []*view
-	write   float64 // write-sets a second of the whole group at normal load
-	Factor  float64 // of the load, set by a scenario
-	Pace    float64 // the load of this step
+	write   float64 // write-sets per second of the whole group at normal load
+	Factor  float64 // load multiplier, set by scenarios
+	Pace    float64 // relative load in this step
 	serving int     // nodes that serve clients in this step
-	// address says under which address a new node will be found.
+	// address assigns an address to a new node.
 	address  func(n *Node) string
 	Said     []Line
 	Rivalry  float64         // share of write-sets that collide on hot rows
-	known    map[string]vote // by the gcomm UUIDs that they ever had
+	known    map[string]vote // members by every gcomm UUID they ever had
 	branches uint64
-	DDL      *ddl               // in total order isolation now
-	before   map[uint64]lineage // what a history that was founded anew began with
-	Ledger   *ledger            // nil: nobody asks
-	events   []event            // the Primary views, in the order in which they came
+	DDL      *ddl               // the running TOI statement
+	before   map[uint64]lineage // the rows that each new history started from
+	Ledger   *ledger            // nil unless Setup.Ledger
+	events   []event            // Primary views, oldest first
 }
 
-// Setup is what an engine is made of.
+// Setup configures an engine.
 type Setup struct {
-	Nodes, Threads int // threads of clients, on each node
+	Nodes, Threads int // Threads: client threads per node
 	Arbitrator     bool
 	Flavour        model.Flavour
 	Seed           uint64
-	Speed          float64           // simulated seconds a second; below 0: somebody else moves the clock
-	SST            time.Duration     // how long a full copy takes; 0: the usual
-	Respawn        bool              // servers that were killed are started again
-	Supervised     time.Duration     // how long after its end any server is started again; 0: never
-	Ledger         bool              // remember every write
-	Young          bool              // the group was re-formed lately: its views are counted from 0
-	Config         map[string]string // of every my.cnf, beside the defaults
-	Script         func(*Engine)     // what happens before each step
+	Speed          float64           // simulated seconds per second; negative: manual clock
+	SST            time.Duration     // duration of an SST; 0: default
+	Respawn        bool              // restart killed servers
+	Supervised     time.Duration     // delay before any stopped server is restarted; 0: never
+	Ledger         bool              // record every write
+	Young          bool              // count views from 0, as in a recently re-formed group
+	Config         map[string]string // extra my.cnf settings for all nodes
+	Script         func(*Engine)     // runs before each step
 }
 
-// New makes a cluster that has been up for days: everyone Synced.
+// New returns a cluster that has been up for days, with all nodes Synced.
 func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 	e := &Engine{
 		Setup: o, Face: Faces[o.Flavour], rng: newRNG(o.Seed), birth: birth,
@@ -103,11 +103,11 @@ func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 	return e
 }
 
-// Clock is the time that the servers tell.
+// Clock returns the simulated time of day.
 func (e *Engine) Clock() time.Time { return e.birth.Add(e.Now) }
 
-// Outside is what a clock on the wall shows at a time of the servers, in microseconds: their
-// time may run faster, and yet their clocks are right.
+// WallMicro converts simulated Unix microseconds to wall-clock time, so that server clocks look right even when the
+// simulation runs fast.
 func (e *Engine) Outside(micro int64) int64 {
 	if e.Speed <= 0 {
 		return micro
@@ -116,7 +116,7 @@ func (e *Engine) Outside(micro int64) int64 {
 	return birth + int64(float64(micro-birth)/e.Speed)
 }
 
-// Step advances the cluster by stepTime.
+// Step advances the cluster by StepTime.
 func (e *Engine) Step() {
 	e.steps++
 	e.Now += StepTime
@@ -155,7 +155,7 @@ func (e *Engine) Step() {
 	}
 }
 
-// Node finds a node by name; nil when there is none.
+// Node returns the named node, or nil.
 func (e *Engine) Node(name string) *Node {
 	for _, n := range e.Nodes {
 		if n.Name == name {
@@ -165,7 +165,7 @@ func (e *Engine) Node(name string) *Node {
 	return nil
 }
 
-// Say adds a line to the narration; only the last ones are kept.
+// Narrate adds a line to the narration; only the latest lines are kept.
 func (e *Engine) Say(text string) {
 	e.Said = append(e.Said, Line{At: e.Now, Text: text})
 	if len(e.Said) > 50 {

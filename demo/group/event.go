@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// event is a Primary view as an event in the total order. Error logs name each that a node
-// went through, and are the only ones that tell whose order its data came in.
+// event is a Primary view as an event in the total order. A node's error log lists the views it applied, and is the
+// only evidence of which component its data came from.
 type event struct {
 	branch  uint64
 	history string
@@ -23,7 +23,7 @@ func eventOf(v *view) event {
 	return ev
 }
 
-// viewText is a view as servers print it.
+// viewText formats a view as the error log does.
 func viewText(history string, seqno int64, primary bool, own int, members []MemberRow) string {
 	status := "non-primary"
 	if primary {
@@ -44,13 +44,13 @@ func (ev *event) own(n *Node) int {
 	return slices.IndexFunc(ev.members, func(m MemberRow) bool { return m.UUID == n.UUID })
 }
 
-// logEvent writes of the view that a node with all data has come into.
+// logEvent logs a view that the node entered without a state transfer.
 func (n *Node) logEvent(v *view) {
 	if n.Arbitrator {
 		return
 	}
 	ev, seqno := eventOf(v), v.Seqno
-	n.Flow.drain() // what was ordered before comes first
+	n.Flow.drain() // earlier write-sets are applied first
 	if v.Primary {
 		n.Committed, n.Rows = seqno, n.Rows.grow(v.branch, seqno)
 	} else {
@@ -59,7 +59,7 @@ func (n *Node) logEvent(v *view) {
 	n.Log.note("%s", viewText(OrNil(v.History), seqno, v.Primary, ev.own(n), ev.members))
 }
 
-// within are the events behind a seqno that rows have, up to another one.
+// eventsBetween returns the events in the lineage with a seqno in (from, to].
 func (e *Engine) within(rows lineage, from, to int64) []event {
 	var out []event
 	for _, ev := range e.events {
@@ -74,7 +74,7 @@ func (e *Engine) within(rows lineage, from, to int64) []event {
 	return out
 }
 
-// logCopy writes of a full copy that came.
+// logSST logs a completed SST.
 func (j *Join) logCopy() {
 	n := j.node
 	if all := n.Engine.within(n.Rows, -1, j.To); len(all) > 0 {
@@ -85,8 +85,7 @@ func (j *Join) logCopy() {
 	n.Log.note("WSREP: SST received: %s:%d", n.History, j.To)
 }
 
-// logReplay writes of the views that a joiner goes through: those that came with an IST,
-// and those since it asked for its state.
+// logReplay logs the views that a joiner applies: those within the IST, and those since its state request.
 func (j *Join) logReplay() {
 	n := j.node
 	from := j.From

@@ -2,29 +2,29 @@ package group
 
 import "github.com/galeratop/galeratop/model"
 
-// The flavours that the simulator can look like.
+// The flavours that can be simulated.
 const (
 	MariaDB = model.FlavourMariaDB
 	PXC     = model.FlavourPXC
 )
 
-// Face is what differs between the servers that the simulator can look like.
+// Profile holds what differs between the simulated flavours.
 type Face struct {
 	Flavour  model.Flavour
 	Version  string // SELECT VERSION()
 	Greeting string // in the handshake
 	Comment  string
 	Provider string // wsrep_provider_version
-	banner   string // how the error log names a server that starts
+	banner   string // startup message in the error log
 	Program  string
 	fcLimit  float64
 	appliers int
-	States   map[string]string // of client threads, by what they wait for
-	// applierState prints what an applier does with a seqno; busy or not.
+	States   map[string]string // thread states, by what the client waits for
+	// Applier states; %d stands for the seqno.
 	applierBusy, ApplierIdle string
 }
 
-// The keys of Face.States.
+// The keys of Profile.States.
 const (
 	WaitFlow    = "flow control"
 	WaitCertify = "certification"
@@ -34,7 +34,7 @@ const (
 	WaitLock    = "global read lock"
 )
 
-// Faces are by their flavour.
+// Profiles holds the profile of each flavour.
 var Faces = map[model.Flavour]*Face{
 	// performance_schema is ON here, unlike MariaDB's default, so that the demo
 	// has digests to show.
@@ -43,8 +43,8 @@ var Faces = map[model.Flavour]*Face{
 		Comment: "mariadb.org binary distribution",
 		banner:  "MariaDB 10.11.19-MariaDB-log source revision 053f9bcb5b147bf00edb99e1310bae9125b7f125", Program: "/usr/sbin/mariadbd",
 		Provider: "26.4.23(r9d3a2e1)", fcLimit: 16, appliers: 4,
-		// Under flow control a MariaDB client shows the state of certification, which
-		// it enters before the provider holds it back.
+		// Under flow control a MariaDB client shows the certification state, which it enters before the provider blocks
+		// it.
 		States: map[string]string{
 			WaitFlow: "Waiting for certification", WaitCertify: "Waiting for certification",
 			waitRow: "Updating", waitCommit: "Commit",
@@ -66,6 +66,5 @@ var Faces = map[model.Flavour]*Face{
 	},
 }
 
-// Is reports whether a row that is meant for some face belongs to this one; ""
-// is for all.
+// Is reports whether the profile is of the given flavour; "" matches all.
 func (f *Face) Is(flavour model.Flavour) bool { return flavour == "" || f.Flavour == flavour }

@@ -7,24 +7,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// What servers manage, and what write-sets take.
+// Throughput and sizes.
 const (
-	applyRate   = 900.0 // write-sets a second for one applier thread
-	WriteBytes  = 1340  // of an average write-set
+	applyRate   = 900.0 // write-sets per second and applier thread
+	WriteBytes  = 1340  // average size of a write-set
 	gcacheBytes = 384 << 20
 )
 
-// flow is how a node keeps up with what its group writes.
+// flow is a node's receive queue and flow-control state.
 type flow struct {
 	node      *Node
-	Queue     int64   // write-sets that wait
+	Queue     int64   // write-sets waiting to be applied
 	Requested bool    // this node pauses the group
-	Speed     float64 // of its disk, 1 is normal
+	Speed     float64 // relative disk speed; 1 is normal
 	credit    float64 // fraction of a write-set already applied
 }
 
-// flow is one quantum of a component: flow control, new write-sets into the
-// total order, then applying.
+// flow runs a component for one flowTime: it orders new write-sets, applies them and updates flow control.
 func (e *Engine) flow(v *view) {
 	if v.frozen {
 		return
@@ -50,7 +49,7 @@ func (e *Engine) flow(v *view) {
 	}
 }
 
-// drain applies at once what was ordered and still waits.
+// drain applies the whole queue at once.
 func (f *flow) drain() {
 	n := f.node
 	n.Committed += f.Queue
@@ -76,8 +75,7 @@ func (f *flow) deliver(total, bytes int64) {
 	n.Count.QueueSum += f.Queue
 }
 
-// apply takes from the queue what the appliers manage. A receiver of a state
-// transfer keeps everything until the transfer is done.
+// apply applies as much of the queue as the appliers can. A joiner applies nothing until its state transfer is done.
 func (f *flow) apply() {
 	n := f.node
 	if n.Arbitrator || !n.alive() || n.View == nil || n.Join != nil || n.Frozen || n.Engine.DDL.isolates(n) {
@@ -101,28 +99,26 @@ func (f *flow) apply() {
 func (f *flow) spend() int64 {
 	sets := min(f.Queue, int64(f.credit))
 	if f.credit -= float64(sets); f.Queue == sets {
-		f.credit = math.Min(f.credit, 1) // idle appliers save nothing up
+		f.credit = math.Min(f.credit, 1) // idle appliers build up no credit
 	}
 	return sets
 }
 
-// Parallelism is wsrep_cert_deps_distance: how many write-sets may be applied
-// at once. It moves slowly with the mix of the day.
+// Parallelism returns wsrep_cert_deps_distance: how many write-sets can be applied in parallel. It drifts slowly.
 func (f *flow) Parallelism() float64 {
 	n := f.node
 	return 22 + 9*math.Sin(n.Engine.Now.Seconds()/67+float64(n.Index))
 }
 
-// Limits are the lengths of the queue at which the node asks for a pause and
-// lets go: gcs.fc_limit·√members, times gcs.fc_factor.
+// Limits returns the queue lengths at which the node ends and requests a pause: high is gcs.fc_limit·√members, low is
+// high·gcs.fc_factor.
 func (f *flow) Limits(v *view) (low, high float64) {
 	n := f.node
 	high = numberIn(n.Options, "gcs.fc_limit", n.Engine.Face.fcLimit) * math.Sqrt(float64(len(v.Members)))
 	return high * numberIn(n.Options, "gcs.fc_factor", 1), high
 }
 
-// Control sends a pause or ends it. Donors and desynced nodes do not (unless
-// gcs.sync_donor).
+// Control requests or ends a pause. Donors and desynced nodes request none (gcs.sync_donor is off).
 func (f *flow) Control(v *view) {
 	n := f.node
 	low, high := f.Limits(v)
@@ -140,7 +136,7 @@ func (f *flow) Control(v *view) {
 	}
 }
 
-// numberIn is a number out of wsrep_provider_options.
+// numericOption returns a provider option as a number, or other if it is not set.
 func numberIn(options map[string]string, name string, other float64) float64 {
 	if f, err := strconv.ParseFloat(options[name], 64); err == nil {
 		return f
@@ -148,18 +144,18 @@ func numberIn(options map[string]string, name string, other float64) float64 {
 	return other
 }
 
-// Serving reports whether clients work here.
+// Serving reports whether the node runs client queries.
 func (n *Node) Serving() bool {
 	return n.Listening() && !n.Hung && n.Ready() && !n.rejecting()
 }
 
-// rejecting reports whether wsrep_reject_queries turns clients away.
+// rejecting reports whether wsrep_reject_queries is set.
 func (n *Node) rejecting() bool {
 	r := n.variables["wsrep_reject_queries"]
 	return r != "" && r != "NONE"
 }
 
-// PausedBy is a member that pauses the component.
+// PausedBy returns a member that is pausing the component, or nil.
 func (v *view) PausedBy() *Node {
 	for _, n := range v.Members {
 		if n.Flow.Requested {

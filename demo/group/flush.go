@@ -2,8 +2,8 @@ package group
 
 import "time"
 
-// FlushStatus is FLUSH STATUS: it is replicated, costs a seqno and sets the
-// averages and some counters of every member to zero.
+// FlushStatus runs FLUSH STATUS, which is replicated, takes a seqno and resets the averages and some counters on every
+// member.
 func (n *Node) FlushStatus() {
 	v := n.View
 	if v == nil || !v.Primary {
@@ -19,20 +19,19 @@ func (n *Node) FlushStatus() {
 	}
 }
 
-// zero sets to zero what FLUSH STATUS does; wsrep_flow_control_paused_ns and the
-// counts of write-sets go on.
+// flush resets what FLUSH STATUS does; wsrep_flow_control_paused_ns and the write-set counts are kept.
 func (c *Counters) zero(now time.Duration) {
 	c.RecvMax, c.QueueSum, c.QueueSamples, c.SendMax, c.SendSum = 0, 0, 0, 0, 0
 	c.FCSent, c.FcRecv, c.Aborted, c.Slow, c.maxUsed = 0, 0, 0, 0, 0
 	c.Since, c.pausedBefore = now, c.Paused
 }
 
-// PausedShare is wsrep_flow_control_paused.
+// PausedShare returns wsrep_flow_control_paused.
 func (c *Counters) PausedShare(now time.Duration) float64 {
 	return (c.Paused - c.pausedBefore).Seconds() / max((now-c.Since).Seconds(), 1)
 }
 
-// Average is what an average of the provider says: it begins again at zero.
+// Average returns f, or 0 in the first second after the averages were reset.
 func (c *Counters) Average(now time.Duration, f float64) float64 {
 	if now-c.Since < time.Second {
 		return 0

@@ -20,7 +20,7 @@ const (
 	RoleDump    = "dump"
 )
 
-// Crash is kill -9.
+// Crash kills the server (kill -9).
 func (n *Node) Crash() {
 	n.settleAccounts()
 	n.end(true)
@@ -35,7 +35,7 @@ func (d *disk) Configure(text string) {
 	}
 }
 
-// Age makes the data of a stopped node older.
+// Age moves a stopped node's position back by a number of write-sets.
 func (n *Node) Age(by int64) {
 	n.Committed = max(n.Committed-by, 0)
 	n.Rows = n.Rows.until(n.Committed)
@@ -45,25 +45,23 @@ func (n *Node) Age(by int64) {
 	}
 }
 
-// Stall leaves a joiner waiting for a donor that is a donor no more.
+// Stall leaves the joiner waiting for a donor that has dropped the transfer.
 func (j *Join) Stall() {
 	j.Donor.Release()
 	j.Donor, j.stalled = nil, true
 }
 
-// SetDesync is SET GLOBAL wsrep_desync: a desynced node throttles nobody; back
-// in sync it first drains its queue.
+// SetDesync sets wsrep_desync. A desynced node sends no flow control, and drains its queue before it is Synced again.
 func (n *Node) SetDesync(on bool) {
 	n.desynced = on
-	delete(n.variables, "wsrep_desync") // an older SET no longer says what is so
+	delete(n.variables, "wsrep_desync") // overrides an earlier SET
 	if on {
 		n.State, n.Flow.Requested = model.StateDonor, false
 	}
 	n.resync()
 }
 
-// VoteOut is what follows when a node's apply failed and the group's did not:
-// the node leaves, its port stays open.
+// VoteOut simulates an apply error on this node only: it leaves the group, and its port stays open.
 func (e *Engine) VoteOut(n *Node) {
 	e.leave(n)
 	n.Log.Fail("Slave SQL: Could not execute Update_rows_v1 event on table inventory.stock; Can't find record in 'stock', Error_code: 1032; " +
@@ -75,8 +73,7 @@ func (e *Engine) VoteOut(n *Node) {
 	e.Say(n.Name + ": voted out as inconsistent")
 }
 
-// Found starts a node with an empty gcomm://, whatever safe_to_bootstrap says: a
-// Primary Component of one.
+// BootstrapNew starts a node as a Primary Component of one, regardless of safe_to_bootstrap.
 func (e *Engine) Found(n *Node) {
 	n.Start()
 	n.loaded = true
@@ -85,7 +82,7 @@ func (e *Engine) Found(n *Node) {
 	n.establish()
 }
 
-// lead makes a node a Primary Component of its own.
+// formPrimary makes the node a Primary Component of one.
 func (e *Engine) lead(n *Node) {
 	n.Flow.drain()
 	n.State, n.UUID, n.wakes = model.StateSynced, n.named(e.rng.uuid()), 0
@@ -93,8 +90,8 @@ func (e *Engine) lead(n *Node) {
 	n.Threads.fill()
 }
 
-// StartAlone is what configuration management does that leaves gcomm:// in
-// my.cnf: the node founds a cluster and shows so for as long as it runs.
+// StartAlone starts a node with an empty gcomm:// left in my.cnf: it bootstraps a cluster, and shows that address as
+// long as it runs.
 func (e *Engine) StartAlone(n *Node) {
 	e.Found(n)
 	n.variables["wsrep_cluster_address"] = EmptyAddress
@@ -113,12 +110,11 @@ func (e *Engine) Add(name string) {
 	n.Start()
 }
 
-// EmptyAddress founds a new cluster.
+// EmptyAddress is the wsrep_cluster_address that bootstraps a new cluster.
 const EmptyAddress = "gcomm://"
 
-// reconnect is SET GLOBAL wsrep_cluster_address: out of the group and in again.
-// An empty gcomm:// founds a cluster where safe_to_bootstrap allows it: on the
-// last member. Elsewhere the node stays outside, which only its log tells.
+// reconnect leaves and rejoins the group after SET GLOBAL wsrep_cluster_address. An empty gcomm:// bootstraps only
+// where safe_to_bootstrap allows it, on the last member. Any other node stays disconnected, and only its log says why.
 func (n *Node) reconnect() {
 	alone := n.View != nil && n.View.Primary && len(n.View.Members) == 1
 	n.settleAccounts()
@@ -136,15 +132,14 @@ const RunawayText = "SELECT c.email, COUNT(*) AS n, SUM(i.quantity * i.price_cen
 	"LEFT JOIN analytics.page_views v ON v.customer_id = c.id WHERE LOWER(c.email) LIKE '%@example.com' " +
 	"GROUP BY c.email HAVING n > 3 ORDER BY revenue DESC"
 
-// Runaway begins a report without an index that runs until it is killed.
+// Runaway starts an unindexed report that runs until it is killed.
 func (l *threadList) Runaway() {
 	t := l.pin(RoleRunaway, "report")
 	t.Run("analytics", RunawayText, "Creating tmp table")
 	t.Memory, l.hot = 2<<30, true
 }
 
-// LockRows opens a transaction that changed much stock and then waits for its
-// client: only ending the connection helps, KILL QUERY does not.
+// LockRows leaves a transaction idle after a large update. KILL CONNECTION releases its locks; KILL QUERY does not.
 func (l *threadList) LockRows() {
 	t := l.pin(RoleLocker, "shop_admin")
 	t.rest(0)
@@ -152,14 +147,14 @@ func (l *threadList) LockRows() {
 	l.lockers = append(l.lockers, t)
 }
 
-// pin takes a client thread, or a new one, out of normal life for an incident.
+// pin adds a client thread that plays a role in an incident instead of running the workload.
 func (l *threadList) pin(role, user string) *Thread {
 	t := l.add(ClientOf(user))
 	t.Role, t.until = role, forever
 	return t
 }
 
-// Calm ends what client threads do in incidents.
+// EndIncidents disconnects all clients that play a role in an incident.
 func (l *threadList) Calm() {
 	for _, t := range slices.Clone(l.Clients) {
 		if t.Role != "" {
@@ -169,7 +164,7 @@ func (l *threadList) Calm() {
 	l.hot = false
 }
 
-// Leak fills the node with connections that their clients forgot to close.
+// Leak opens idle connections up to a share of max_connections.
 func (l *threadList) Leak(share float64) {
 	limit := share * LeadingNumber(l.node.Engine.Face.Variable("max_connections").Value(l.node))
 	for len(l.Clients)+len(l.Reals) < int(limit) {
@@ -177,7 +172,7 @@ func (l *threadList) Leak(share float64) {
 	}
 }
 
-// SetGlobal is SET GLOBAL by an admin; what the server refuses has no effect.
+// SetGlobal runs SET GLOBAL name=value and ignores errors.
 func (n *Node) SetGlobal(text string) {
 	name, value, _ := strings.Cut(text, "=")
 	v := n.Engine.Face.Variable(name)
@@ -189,9 +184,8 @@ func (n *Node) SetGlobal(text string) {
 	}
 }
 
-// HotText is the statement that everyone runs on one row in a storm of
-// conflicts.
+// HotText is the single-row update that all nodes run during a conflict storm.
 const HotText = "UPDATE stock SET quantity = quantity - 1, updated_at = NOW() WHERE product_id = 4711 AND warehouse_id = 1"
 
-// RestartPause is how long MariaDB's unit waits before it starts a killed server again.
+// RestartPause is how long MariaDB's systemd unit waits before restarting a killed server.
 const RestartPause = 5 * time.Second

@@ -9,33 +9,32 @@ import (
 )
 
 const (
-	istRate  = 600              // write-sets a second
-	sstTime  = 20 * time.Second // of a full state transfer
-	istSetup = 2 * time.Second  // before the first write-set comes
+	istRate  = 600              // write-sets per second
+	sstTime  = 20 * time.Second // default duration of an SST
+	istSetup = 2 * time.Second  // delay before the first write-set
 )
 
 // Join is a state transfer in progress.
 type Join struct {
-	node     *Node // that joins
+	node     *Node // the joiner
 	SST      bool
 	Donor    *Node
-	From, To int64 // seqnos that IST brings
+	From, To int64 // seqno range of the IST
 	At       float64
 	began    time.Duration
-	said     time.Duration // when the log last told of progress
-	stalled  bool          // nothing comes any more
+	said     time.Duration // when progress was last logged
+	stalled  bool          // no more data arrives
 }
 
-// istServes reports whether a donor can bring a joiner at position s up to date
-// from its gcache: it still holds s+1, and s is far enough above the lowest
-// write-set that anyone holds (galera gcs_group.cpp, group_find_ist_donor).
+// canServeIST reports whether a donor can serve a joiner from its gcache: it still holds position+1, and position is
+// far enough above the lowest cached seqno of the group (galera gcs_group.cpp, group_find_ist_donor).
 func istServes(position, cachedDownto, group, lowest int64) bool {
 	margin := min((group-lowest)/128, 1<<20)
 	return cachedDownto <= position+1 && position >= lowest+margin
 }
 
-// connect brings a starting node to the group. Without a Primary Component in
-// reach it keeps waiting with its SQL port closed. One whose Galera is switched off has no group.
+// connect joins a starting node to the group. If no Primary Component is reachable, it waits with its SQL port closed.
+// With wsrep_on=OFF it just opens the port.
 func (n *Node) connect() {
 	if n.Disk.options["wsrep_on"] == "OFF" {
 		n.variables["wsrep_on"], n.wakes = "OFF", 0
@@ -78,8 +77,7 @@ func (n *Node) connect() {
 	}
 }
 
-// resume is what a node does that finds itself in a Primary Component again
-// while its process ran on.
+// resume handles a running node's return to a Primary Component.
 func (n *Node) resume(group int64) {
 	switch {
 	case n.Arbitrator:
@@ -98,7 +96,7 @@ func (n *Node) resume(group int64) {
 	}
 }
 
-// request picks a donor and the kind of transfer.
+// requestState requests a state transfer up to the group's seqno.
 func (n *Node) request(group int64) {
 	position := n.Committed + n.Flow.Queue
 	if n.Life == LifeRunning {
@@ -109,8 +107,7 @@ func (n *Node) request(group int64) {
 	n.Join.choose()
 }
 
-// choose finds a donor among the Synced members; without one the request is
-// repeated.
+// chooseDonor picks a Synced donor, and IST or SST. Without a donor, the next step retries.
 func (j *Join) choose() {
 	n, v := j.node, j.node.View
 	var donors []*Node
@@ -131,11 +128,11 @@ func (j *Join) choose() {
 	})
 	j.SST = i < 0
 	if j.SST {
-		// A running server cannot take a physical copy: it ends.
+		// A running server cannot take a physical SST, so it aborts.
 		if n.Life == LifeRunning {
 			n.Engine.Say(n.Name + ": needs a full state transfer and aborts, it must be restarted")
 			n.Log.Fail("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
-			n.Failed, n.Join = true, nil // nothing of its data was touched
+			n.Failed, n.Join = true, nil // its data is untouched
 			n.Quit(true)
 			return
 		}
@@ -152,7 +149,7 @@ func (j *Join) choose() {
 	}
 }
 
-// transfer advances a state transfer and the way from Joined to Synced.
+// transfer advances a state transfer, and the shift from Joined to Synced.
 func (n *Node) transfer() {
 	if !n.alive() || n.View == nil || !n.View.Primary {
 		return
@@ -178,7 +175,7 @@ func (n *Node) transfer() {
 	}
 }
 
-// receive takes what the donor sends: a full copy, or write-sets.
+// receive advances the SST or IST by one step.
 func (j *Join) receive() {
 	n := j.node
 	since := n.Engine.Now - j.began
@@ -193,7 +190,7 @@ func (j *Join) receive() {
 		j.install()
 		j.end()
 	case !j.SST && since >= istSetup:
-		n.open() // the port opens while write-sets still come
+		n.open() // the port opens during the IST
 		was := n.Committed
 		j.At = min(j.At+istRate*StepTime.Seconds(), float64(j.To))
 		n.Committed = int64(j.At)
@@ -207,7 +204,7 @@ func (j *Join) receive() {
 	}
 }
 
-// LostDonor repeats a request; a half copied SST ends the joiner.
+// LostDonor handles the loss of the donor: an IST is requested again, an SST aborts the joiner.
 func (j *Join) LostDonor() {
 	n := j.node
 	if j.Donor.Donating > 0 {
@@ -222,7 +219,7 @@ func (j *Join) LostDonor() {
 	}
 }
 
-// end makes the joiner a member with all data.
+// end completes the transfer: the node is Joined.
 func (j *Join) end() {
 	n := j.node
 	n.Join, n.Committed, n.State = nil, j.To, model.StateJoined
@@ -233,14 +230,13 @@ func (j *Join) end() {
 	j.Donor.Release()
 }
 
-// Release ends one reason to be a donor.
+// ReleaseDonor ends one of the transfers that the node is serving.
 func (n *Node) Release() {
 	n.Donating = max(n.Donating-1, 0)
 	n.resync()
 }
 
-// Quit ends the process, with a goodbye to the group or (crashed) an abort,
-// which the group is told of as well.
+// Quit ends the process by a shutdown or, if crashed, by an abort. Either way the group is notified.
 func (n *Node) Quit(crashed bool) {
 	n.settleAccounts()
 	n.leaveOnDisk(!crashed)
@@ -249,13 +245,12 @@ func (n *Node) Quit(crashed bool) {
 	n.end(crashed)
 }
 
-// settleAccounts makes what was ordered but not yet applied the position that
-// a recovery would find, and frees the donor.
+// abortPending releases the donor, and discards a partial SST and the receive queue.
 func (n *Node) settleAccounts() {
 	if n.Join != nil && n.Join.Donor != nil {
 		n.Join.Donor.Release()
 	}
-	if n.Join != nil && n.Join.SST { // what was copied so far is worth nothing, and lies about
+	if n.Join != nil && n.Join.SST { // the partial copy is useless, but stays on disk
 		n.Forget()
 		n.Disk.Broken = n.Disk.Has(SSTMark)
 		n.Disk.WriteGrastate(Grastate{})
@@ -263,7 +258,7 @@ func (n *Node) settleAccounts() {
 	n.Flow.Queue = 0
 }
 
-// preferred is the index of the donor that wsrep_sst_donor names, or else any.
+// preferredDonor returns the index of the donor named in wsrep_sst_donor, or else of an arbitrary one.
 func (n *Node) preferred(donors []*Node) int {
 	for name := range strings.SplitSeq(n.variables["wsrep_sst_donor"], ",") {
 		if i := slices.IndexFunc(donors, func(d *Node) bool { return d.Name == name }); i >= 0 {
@@ -273,8 +268,7 @@ func (n *Node) preferred(donors []*Node) int {
 	return n.Index % len(donors)
 }
 
-// token makes a member a donor for a moment: an arbitrator that joins asks for a
-// state transfer like everyone.
+// requestTrivialSST briefly makes a member a donor: a joining arbitrator requests a state transfer like any node.
 func (n *Node) token() {
 	i := slices.IndexFunc(n.View.Members, func(m *Node) bool { return m.State == model.StateSynced && !m.Arbitrator })
 	if i < 0 {

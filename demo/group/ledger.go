@@ -8,17 +8,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ledger is every write of a simulation: where it came in the order of its branch, and
-// which node's clients were told that it is committed. It grows with every write.
+// ledger records every write: its position in its branch, and which node confirmed the commit to a client. It grows
+// without bound.
 type ledger struct {
 	writes    map[uint64][]stint // by branch
 	confirmed map[*Node][]stint
-	waits     map[*Node][]stint // ordered, and not yet committed on their own node
-	held      map[*Node][]stint // what the nodes had when writeOff was called
-	steered   bool              // a group was founded from afar since
+	waits     map[*Node][]stint // ordered, but not yet committed on the originating node
+	held      map[*Node][]stint // what each node had at the last Checkpoint
+	steered   bool              // a remote command has bootstrapped a node since then
 }
 
-// stint is a run of writes without a gap.
+// seqnoRange is a contiguous range of writes, both ends included.
 type stint struct {
 	branch   uint64
 	from, to int64
@@ -31,7 +31,7 @@ func newLedger(wanted bool) *ledger {
 	return &ledger{writes: map[uint64][]stint{}, confirmed: map[*Node][]stint{}, waits: map[*Node][]stint{}, held: map[*Node][]stint{}}
 }
 
-// ordered takes in writes that came behind a seqno.
+// ordered records count writes that follow the seqno behind.
 func (l *ledger) ordered(n *Node, branch uint64, behind, count int64) {
 	if l == nil || count == 0 {
 		return
@@ -49,8 +49,7 @@ func extend(list []stint, s stint) []stint {
 	return append(list, s)
 }
 
-// committed tells a node's clients of all that it has committed by now. A write is
-// committed after all those before it.
+// committed confirms the node's own writes up to its position. Writes commit in order.
 func (l *ledger) committed(n *Node) {
 	if l == nil {
 		return
@@ -66,14 +65,14 @@ func (l *ledger) committed(n *Node) {
 	l.waits[n] = l.waits[n][done:]
 }
 
-// broken forgets what a node's clients were never told.
+// dropPending forgets the node's unconfirmed writes.
 func (l *ledger) broken(n *Node) {
 	if l != nil {
 		delete(l.waits, n)
 	}
 }
 
-// in are the writes that rows come from. Views are in the order as well, and change none.
+// writesIn returns the writes that a lineage contains. Views take seqnos too, but change no rows.
 func (l *ledger) in(e *Engine, rows lineage) []stint {
 	var out []stint
 	from := int64(-1)
@@ -91,7 +90,7 @@ func (l *ledger) in(e *Engine, rows lineage) []stint {
 	return out
 }
 
-// had are the nodes that had writes which one of them confirmed.
+// holders returns the node that confirmed s, and those that had part of it at the last Checkpoint.
 func (l *ledger) had(e *Engine, by *Node, s stint) []string {
 	var out []string
 	for _, n := range e.Nodes {
@@ -102,7 +101,7 @@ func (l *ledger) had(e *Engine, by *Node, s stint) []string {
 	return out
 }
 
-// without is what is left of a stint when all that rows have is taken out.
+// without returns the parts of s that rows does not cover.
 func without(s stint, rows []stint) []stint {
 	var out []stint
 	for _, r := range rows {
@@ -120,17 +119,15 @@ func without(s stint, rows []stint) []stint {
 	return out
 }
 
-// Founded remembers that somebody has founded a group from afar: what its members lose is
-// that person's doing.
+// NoteBootstrap records a bootstrap by a remote command: from now on, lost writes count against the operator.
 func (l *ledger) Founded() {
 	if l != nil {
 		l.steered = true
 	}
 }
 
-// replaced forgets the confirmed writes of which an SST took the last copy, where nobody from
-// afar has had a part in it: a server that systemd starts again by itself loses them to whoever
-// founded a group before.
+// replaced forgets confirmed writes whose last copy an SST overwrote, unless the operator had a part in it. A server
+// that systemd restarts loses them to an earlier bootstrap, which no advice could prevent.
 func (l *ledger) replaced(joiner *Node, rows lineage) {
 	if l == nil || l.steered || joiner.Ordered {
 		return
@@ -152,9 +149,8 @@ func (l *ledger) replaced(joiner *Node, rows lineage) {
 	}
 }
 
-// Survey looks at the tables of some nodes: how they differ, and who had the confirmed writes
-// that one of them lacks: the node whose client was told, and those that had them when writeOff
-// was called. It needs a ledger.
+// CompareRows compares the named nodes. differ names two whose rows differ; missing lists the holders of confirmed
+// writes that one of them lacks. It requires a ledger.
 func (e *Engine) Survey(names []string) (differ string, missing [][]string) {
 	l := e.Ledger
 	first := l.in(e, e.Node(names[0]).Rows)
@@ -178,8 +174,8 @@ func (e *Engine) Survey(names []string) (differ string, missing [][]string) {
 	return differ, missing
 }
 
-// WriteOff forgets the confirmed writes that no disk has any more, and remembers who has the
-// others: what happens from now on is to blame for those only.
+// Checkpoint forgets confirmed writes that are on no disk any more and records who has the rest, so that only later
+// losses count.
 func (e *Engine) WriteOff() {
 	l := e.Ledger
 	l.steered = false
@@ -193,8 +189,7 @@ func (e *Engine) WriteOff() {
 	}
 }
 
-// Whole says what keeps some nodes from being one Primary Component in which all are
-// Synced; "" when nothing does.
+// Unhealthy returns why the named nodes are not all Synced in one Primary Component, or "" if they are.
 func (e *Engine) Whole(names []string) string {
 	var bad []string
 	first := e.Node(names[0])

@@ -7,16 +7,15 @@ import (
 	"slices"
 )
 
-// branch is a run of write-sets that one Primary Component ordered. To bootstrap a
-// component begins another one: from there on, equal seqnos are other writes.
+// branch is a run of write-sets ordered by one Primary Component. A bootstrap starts a new branch: from there on, the
+// same seqno means a different write.
 type branch struct {
 	id uint64
 	to int64 // the last seqno of the run
 }
 
-// lineage is which write-sets a node's tables hold, the oldest run first. Two nodes
-// at one seqno have the same rows if and only if their lineages are equal; nothing
-// in a server's status tells.
+// lineage lists the write-sets in a node's tables, oldest branch first. Two nodes at the same seqno have the same rows
+// if and only if their lineages are equal; no status variable shows this.
 type lineage []branch
 
 // grow adds the writes of a branch up to a seqno.
@@ -31,8 +30,8 @@ func (l lineage) grow(id uint64, to int64) lineage {
 	return l
 }
 
-// splice is what an IST makes of a node's tables: its own rows up to where it
-// stood, and the donor's writes behind that. What differed before stays so.
+// splice returns the result of an IST: the node's own rows up to from, then the donor's writes. Earlier differences
+// remain.
 func (l lineage) splice(from int64, donor lineage, to int64) lineage {
 	out := l.until(from)
 	for _, b := range donor.until(to) {
@@ -41,7 +40,7 @@ func (l lineage) splice(from int64, donor lineage, to int64) lineage {
 	return out
 }
 
-// until cuts everything behind a seqno off.
+// until returns a copy truncated at a seqno.
 func (l lineage) until(to int64) lineage {
 	out := make(lineage, 0, len(l)+1)
 	for _, b := range l {
@@ -53,8 +52,7 @@ func (l lineage) until(to int64) lineage {
 	return out
 }
 
-// Past is a checksum of the same that holds while more is written: members of a group have another one only where their
-// rows differ.
+// StableSum returns a checksum that further writes do not change. It differs between members only if their rows do.
 func (l lineage) Past() uint64 {
 	past := slices.Clone(l)
 	if last := len(past) - 1; last >= 0 {
@@ -63,7 +61,7 @@ func (l lineage) Past() uint64 {
 	return past.Sum("", -1)
 }
 
-// newest is the branch of the last write.
+// newest returns the branch of the last write.
 func (l lineage) newest() uint64 {
 	if len(l) == 0 {
 		return 0
@@ -71,14 +69,14 @@ func (l lineage) newest() uint64 {
 	return l[len(l)-1].id
 }
 
-// renamed are the same rows where a new history begins to count at zero.
+// rebase returns the same rows as seqno 0 of a new history.
 func (e *Engine) renamed(l lineage) lineage {
 	id := l.Sum("", -1)
 	e.before[id] = l
 	return lineage{{id, 0}}
 }
 
-// Sum is a checksum of one table's rows, as of a seqno; -1: as they are.
+// Sum returns a checksum of a table as of a seqno; -1 means now.
 func (l lineage) Sum(table string, at int64) uint64 {
 	if at >= 0 {
 		l = l.until(at)
@@ -91,27 +89,27 @@ func (l lineage) Sum(table string, at int64) uint64 {
 	return h.Sum64()
 }
 
-// tables are the rows of a node at one time, and how its server names that state.
+// tables is a node's data and its position.
 type tables struct {
 	History   string // wsrep_local_state_uuid
 	Committed int64
 	Rows      lineage
 }
 
-// Forget is what their loss does.
+// DropRows discards the data and its position.
 func (t *tables) Forget() { *t = tables{Committed: -1} }
 
-// Keep is a copy of them.
+// CopyRows returns a deep copy.
 func (t *tables) Keep() *tables { return &tables{t.History, t.Committed, slices.Clone(t.Rows)} }
 
-// Restore puts rows back that were kept; none leave the tables empty.
+// RestoreRows replaces the data with a copy of kept; nil leaves it empty.
 func (t *tables) Restore(kept *tables) {
 	if t.Forget(); kept != nil {
 		*t = *kept.Keep()
 	}
 }
 
-// Position is what a recovery finds in them.
+// Position returns what --wsrep-recover would report.
 func (t *tables) Position() string {
 	if t.History == "" {
 		return NilUUID + ":-1"
@@ -119,7 +117,7 @@ func (t *tables) Position() string {
 	return fmt.Sprintf("%s:%d", t.History, t.Committed)
 }
 
-// Same reports whether two nodes' rows agree as far as both have got.
+// SameRows reports whether two nodes agree up to the lower of their seqnos.
 func (n *Node) Same(m *Node) bool {
 	if len(n.Rows) == 1 && len(m.Rows) == 1 {
 		return n.Rows[0].id == m.Rows[0].id
@@ -128,7 +126,6 @@ func (n *Node) Same(m *Node) bool {
 	return slices.Equal(n.Rows.until(at), m.Rows.until(at))
 }
 
-// newBranch is one that nobody wrote to yet.
 func (e *Engine) newBranch() uint64 {
 	e.branches++
 	return e.branches

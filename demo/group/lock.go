@@ -7,16 +7,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ddl is a statement in total order isolation. Every member runs it at one place
-// of the order, each at its own pace: a member that is done goes on, one that
-// waits for a lock gets a queue and pauses the others by flow control.
+// ddl is a statement in total order isolation. Every member runs it at the same seqno, at its own pace: one that is
+// done continues, one that waits for a lock builds a queue and pauses the others by flow control.
 type ddl struct {
 	origin *Node
 	client *Thread
-	left   map[*Node]time.Duration // work that each member still has; none when it is done
+	left   map[*Node]time.Duration // remaining work of the members that are not done
 }
 
-// The statements of incidents with locks, and the states that threads show in them.
+// Statements and thread states of lock incidents.
 const (
 	alterText = "ALTER TABLE shop.orders ADD COLUMN gift_note VARCHAR(200) NULL"
 	AlterTime = 15 * time.Second
@@ -26,20 +25,18 @@ const (
 	StateMetadata = "Waiting for table metadata lock"
 )
 
-// Holds reports whether a client thread plays this role in an incident.
+// HasRole reports whether a client thread plays this role in an incident.
 func (l *threadList) Holds(role string) bool { return l.role(role) != nil }
 
-// Freeze is FLUSH TABLES WITH READ LOCK by a backup that then reads on: the node
-// desyncs itself while wsrep_desync stays OFF, and neither its clients nor its
-// appliers can commit. The appliers do not say so: the provider
-// is paused, so that they show the state of their last write-set.
+// Freeze starts a backup under FLUSH TABLES WITH READ LOCK. The node desyncs itself while wsrep_desync stays OFF, and
+// neither clients nor appliers can commit. Appliers show no lock wait: the provider is paused, so they keep the state
+// of their last write-set.
 func (n *Node) Freeze() {
 	n.Threads.pin(RoleFreezer, "backup").Run("shop", dumpText, "Sending data")
 	n.unfreeze()
 }
 
-// unfreeze looks whether the global read lock is held; at its end the node has a
-// queue to drain.
+// updateFrozen tracks the global read lock. Once it is released, the node has a queue to drain.
 func (n *Node) unfreeze() {
 	n.Threads.queueUp()
 	if on := n.Threads.Holds(RoleFreezer) || n.Threads.Holds(roleAlter); on != n.Frozen {
@@ -51,8 +48,8 @@ func (n *Node) unfreeze() {
 	}
 }
 
-// LockTables is LOCK TABLES by a client that then sleeps. It stands outside of
-// transactions, and no brute-force abort ends it.
+// LockTables adds a client that sleeps after LOCK TABLES. The lock is outside any transaction, so no brute-force abort
+// releases it.
 func (l *threadList) LockTables() {
 	t := l.pin(RoleTables, "report")
 	t.rest(0)
@@ -76,11 +73,10 @@ func (e *Engine) Alter(n *Node) {
 	}
 }
 
-// isolates reports whether a node's commits wait for the DDL.
+// blocks reports whether the node's commits wait for the DDL.
 func (d *ddl) isolates(n *Node) bool { return d != nil && d.left[n] > 0 }
 
-// isolate advances the DDL on every member. Nobody's lock on the table is broken
-// by it: an applier cannot abort LOCK TABLES.
+// advanceDDL runs the DDL on every member. It waits for LOCK TABLES, which an applier cannot abort.
 func (e *Engine) isolate() {
 	d := e.DDL
 	if d == nil {
@@ -91,7 +87,7 @@ func (e *Engine) isolate() {
 		case d.left[n] <= 0:
 		case n.View == nil || !alters(n):
 			delete(d.left, n)
-		case n.Frozen || n.Hung: // it has not come to the DDL yet
+		case n.Frozen || n.Hung: // has not reached the DDL yet
 		case n.Threads.Holds(RoleTables):
 			d.show(n, StateMetadata)
 		default:
@@ -109,12 +105,10 @@ func (e *Engine) isolate() {
 	}
 }
 
-// alters reports whether the node still is in a state to run the DDL; a new
-// process gets its outcome by a state transfer.
+// canRunDDL reports whether the node can still run the DDL; a restarted one gets the result by state transfer.
 func alters(n *Node) bool { return n.Life == LifeRunning && n.Join == nil }
 
-// show puts the statement into the thread that runs it: the client's where it was
-// sent, an applier's on the other nodes.
+// show puts the DDL in the process list: in the client's thread on the originating node, in an applier on the others.
 func (d *ddl) show(n *Node, state string) {
 	switch system := n.Threads.System; {
 	case n == d.origin:

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// What a lock is on.
+// Kinds of locked objects.
 const (
 	LockOnRow    = "row"
 	lockOnTable  = "table"
@@ -14,8 +14,7 @@ const (
 	lockOnGlobal = "global"
 )
 
-// RowHolder is who holds the row that the thread waits for, and of which table;
-// nil when it waits for none.
+// RowHolder returns the holder and the table of the row lock that t waits for; holder is nil if t is not waiting.
 func (t *Thread) RowHolder() (holder *Thread, schema, table string) {
 	switch l := &t.Node.Threads; {
 	case t.Role == roleMiddle:
@@ -26,7 +25,7 @@ func (t *Thread) RowHolder() (holder *Thread, schema, table string) {
 	return nil, "", ""
 }
 
-// role is the client with a role in an incident, nil when there is none.
+// withRole returns the first client with this role, or nil.
 func (l *threadList) role(role string) *Thread {
 	for _, t := range l.Clients {
 		if t.Role == role {
@@ -36,7 +35,7 @@ func (l *threadList) role(role string) *Thread {
 	return nil
 }
 
-// RowLocks are the row locks that somebody waits for, and the requests.
+// RowLocks returns the contended row locks, both granted and waiting.
 func (l *threadList) RowLocks() []Held {
 	var out []Held
 	has := make(map[*Thread]bool)
@@ -54,8 +53,7 @@ func (l *threadList) RowLocks() []Held {
 	return out
 }
 
-// MetadataLocks are the metadata locks of the node's threads; requests as well
-// where the list has them.
+// MetadataLocks returns the granted metadata locks and, if requests is set, the pending ones.
 func (l *threadList) MetadataLocks(requests bool) []Held {
 	var out []Held
 	for _, list := range [][]*Thread{l.System, l.Clients} {
@@ -105,7 +103,7 @@ func (t *Thread) metadata(out []Held, requests bool) []Held {
 
 func (t *Thread) alters() bool { return strings.HasPrefix(t.Text, "ALTER ") }
 
-// wants is the metadata lock that a thread's statement asks for.
+// lockMode returns the metadata lock mode that the statement needs.
 func (t *Thread) wants() string {
 	switch {
 	case t.alters():
@@ -118,7 +116,7 @@ func (t *Thread) wants() string {
 
 var tableOf = regexp.MustCompile(`(?:FROM|INTO|UPDATE|TABLE) (?:(\w+)\.)?` + "`?" + `(\w+)`)
 
-// table is the first table of the statement that runs.
+// table returns the first table of the running statement.
 func (t *Thread) table() (schema, table string) {
 	m := tableOf.FindStringSubmatch(t.Text)
 	switch {
@@ -130,13 +128,13 @@ func (t *Thread) table() (schema, table string) {
 	return t.Schema, m[2]
 }
 
-// Held is a lock that a thread has or asks for, as the tables of locks list it.
+// Lock is a granted or requested lock, as the lock tables list it.
 type Held struct {
 	T             *Thread
-	On            string // Table, Backup or Global, as METADATA_LOCK_INFO begins its LOCK_TYPE; Row
+	On            string // kind of object: row, table, backup or global
 	Schema, Table string
 	Mode          string
-	Since         time.Duration // negative: not known
+	Since         time.Duration // negative: unknown
 	Asks          bool
-	Holder        *Thread // of a row that is asked for
+	Holder        *Thread // blocker of a requested row lock
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Roles of threads in these incidents.
+// Roles of threads in lock queues.
 const (
 	roleEnd    = "end of a chain"
 	roleMiddle = "middle of a chain"
@@ -19,8 +19,8 @@ const (
 	hereText  = "ALTER TABLE shop.orders ADD INDEX status_created (status, created_at)"
 )
 
-// ChainRows makes a chain: an admin's transaction holds an order, a shipping job
-// that has locked stock waits for it, and whoever sells waits for that job.
+// ChainRows builds a lock chain: an admin's transaction locks an order, a shipping job that has locked stock waits for
+// it, and all sales wait for that job.
 func (l *threadList) ChainRows() {
 	if l.role(roleEnd) != nil {
 		return
@@ -35,7 +35,6 @@ func (l *threadList) ChainRows() {
 	l.lockers = append(l.lockers, middle)
 }
 
-// writing is some statement that writes.
 func writing() *Template {
 	for i := range Templates {
 		if Templates[i].writes() {
@@ -45,22 +44,21 @@ func writing() *Template {
 	return nil
 }
 
-// ReadIdle is a report that read a table in a transaction, and then went home.
+// ReadIdle leaves a transaction idle after it has read shop.orders.
 func (l *threadList) ReadIdle() {
 	t := l.pin(roleReader, "report")
 	t.rest(0)
 	t.Schema, t.Opened = "shop", l.node.Engine.Now-time.Second
 }
 
-// AlterHere is a schema change outside of the total order, which no reader's
-// transaction is aborted for. Its node is desynced and commits nothing from its start.
+// AlterRSU starts a local schema change, which aborts no reader's transaction. The node is desynced and commits nothing
+// from the start.
 func (l *threadList) AlterHere() {
 	l.pin(roleAlter, "shop_admin").Run("shop", hereText, StateMetadata)
 	l.node.unfreeze()
 }
 
-// queueUp lets statements run into the queues for locks, and out of them once
-// those are over.
+// updateLockQueues blocks statements behind locks, and releases them once the blocker is gone.
 func (l *threadList) queueUp() {
 	if m := l.role(roleMiddle); m != nil && l.role(roleEnd) == nil {
 		l.unlock(m)

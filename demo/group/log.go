@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// logLine is one line of an error log; both formats are made of it when it is read.
+// logLine is an error log entry. It is formatted for the flavour when the log is read.
 type logLine struct {
 	at    time.Time
 	level string
@@ -16,7 +16,6 @@ type logLine struct {
 // keptLines bounds an error log.
 const keptLines = 1000
 
-// errorLog is what a server tells its host.
 type errorLog struct {
 	Path   string // @@log_error
 	engine *Engine
@@ -27,7 +26,7 @@ func (l *errorLog) note(format string, args ...any) { l.add("Note", format, args
 
 func (l *errorLog) warn(format string, args ...any) { l.add("Warning", format, args...) }
 
-// Fail adds an error.
+// Errorf logs an error.
 func (l *errorLog) Fail(format string, args ...any) { l.add("ERROR", format, args...) }
 
 func (l *errorLog) add(level, format string, args ...any) {
@@ -36,7 +35,7 @@ func (l *errorLog) add(level, format string, args ...any) {
 	}
 }
 
-// Text is the log as it is on disk.
+// Text returns the contents of the log file.
 func (l *errorLog) Text() string {
 	var b strings.Builder
 	for _, line := range l.lines {
@@ -45,7 +44,7 @@ func (l *errorLog) Text() string {
 	return b.String()
 }
 
-// LogLine is a line as the error log of a flavour has it.
+// LogLine formats a line of the flavour's error log.
 func (f *Face) LogLine(at time.Time, level, text string) string {
 	at = at.UTC()
 	if f.Flavour == PXC {
@@ -58,7 +57,7 @@ func (f *Face) LogLine(at time.Time, level, text string) string {
 	return fmt.Sprintf("%s %2d:%02d:%02d 0 [%s] %s\n", at.Format("2006-01-02"), at.Hour(), at.Minute(), at.Second(), level, text)
 }
 
-// shortUUID is a UUID as the group's messages abbreviate it.
+// shortUUID abbreviates a UUID as gcomm does.
 func shortUUID(uuid string) string {
 	if groups := strings.Split(uuid, "-"); len(groups) == 5 {
 		return groups[0] + "-" + groups[3]
@@ -66,7 +65,7 @@ func shortUUID(uuid string) string {
 	return uuid
 }
 
-// logView is what a member writes of a new view.
+// logView logs gcomm's messages about a new view.
 func (n *Node) logView(v *view) {
 	kind := "NON_PRIM"
 	if v.Primary {
@@ -96,7 +95,7 @@ func (n *Node) logStart() {
 	n.Log.note("WSREP: wsrep_load(): Galera %s by Codership Oy <info@codership.com> loaded successfully.", n.Engine.Face.Provider)
 }
 
-// logLeave is what a server writes when it ends by itself.
+// logLeave logs a shutdown or an abort.
 func (n *Node) logLeave(aborted bool) {
 	if aborted {
 		n.Log.note("%s", viewText(NilUUID, -1, false, -1, nil))

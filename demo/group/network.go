@@ -5,17 +5,16 @@ import (
 	"time"
 )
 
-// delayedKeep is evs.delayed_keep_period: how long a member stays on the list
-// of the delayed ones after it answers in time again.
+// delayedKeep is evs.delayed_keep_period: how long a member stays on the delayed list after it has recovered.
 const delayedKeep = 30 * time.Second
 
-// lateness is what the others remember of a member that was slow to answer.
+// lateness is a member's entry on the delayed list.
 type lateness struct {
 	Total time.Duration
 	until time.Duration
 }
 
-// grow adds to what is remembered of a member; it is forgotten in time.
+// grow adds one step of delay. An expired entry starts from zero.
 func (l *lateness) grow(now time.Duration) {
 	if now > l.until {
 		l.Total = 0
@@ -26,8 +25,8 @@ func (l *lateness) grow(now time.Duration) {
 
 func (l *lateness) lasts(now time.Duration) bool { return now < l.until && l.Total >= time.Second }
 
-// Finds reports whether this member finds another one late. None can tell
-// whether it is itself the late one: then it finds all others so.
+// SeesDelayed reports whether n lists m as delayed. A member cannot tell that it is the slow one itself, and then lists
+// all others.
 func (n *Node) Finds(m *Node) bool {
 	own, other := n.Delay.lasts(n.Engine.Now), m.Delay.lasts(n.Engine.Now)
 	if own && other {
@@ -36,8 +35,8 @@ func (n *Node) Finds(m *Node) bool {
 	return own || other
 }
 
-// delays notes who is late: a member whose network is slow, and everyone beside
-// the largest part of a component that falls apart.
+// trackDelays marks members as delayed: those with a slow network, and those outside the largest part of a splitting
+// component.
 func (e *Engine) delays() {
 	for _, n := range e.Nodes {
 		if n.Lag > 0 && n.View != nil {
@@ -67,8 +66,7 @@ func (v *view) largest() []*Node {
 	return most
 }
 
-// slowest is the delay that the group's order has from its slowest member: a
-// message is safe only when all have it.
+// maxLag returns the network delay of the slowest member. It delays everyone: a message is safe only when all have it.
 func (v *view) slowest() float64 {
 	worst := 0.0
 	for _, n := range v.Members {
@@ -84,8 +82,8 @@ func (e *Engine) Scatter() {
 	}
 }
 
-// Halve cuts the data nodes in two; an odd one is on the first side, and an
-// arbitrator, which would decide it, is reached by nobody.
+// Halve splits the data nodes in two. An odd node goes to the first side; an arbitrator, which would break the tie, is
+// isolated.
 func (e *Engine) Halve() {
 	data := 0
 	for _, n := range e.Nodes {

@@ -7,10 +7,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// life is what a node's server process does.
+// life is the state of a server process.
 type life uint8
 
-// What it does.
+// The states of a server process.
 const (
 	LifeStopped  life = iota
 	LifeStarting      // no SQL port yet
@@ -22,22 +22,22 @@ type Node struct {
 	Engine     *Engine
 	Index      int
 	Name       string
-	Address    string // of its SQL port, as the group knows it
+	Address    string // SQL address, as announced to the group
 	Arbitrator bool
 
 	// Its host.
 	Disk    *disk
 	Log     errorLog
-	Cut     int     // nodes of one number reach each other
-	Lag     float64 // seconds that its network delays messages
+	Cut     int     // nodes with the same number reach each other
+	Lag     float64 // network delay in seconds
 	Delay   lateness
-	Dark    bool // it cannot be reached
-	Away    bool // nor can the server, by anybody
-	Starts  int  // processes so far
-	Crashes int  // how often connections had to be reset
-	Ordered bool // somebody started the server from afar, not systemd or a person who sits there
+	Dark    bool // ssh fails
+	Away    bool // packets to the server are dropped
+	Starts  int  // number of server starts
+	Crashes int  // each one resets the connections
+	Ordered bool // started over ssh, not by systemd or on the host itself
 	wakes   time.Duration
-	Revives time.Duration // a supervisor starts it again then; 0: nobody does
+	Revives time.Duration // when a supervisor restarts the server; 0: never
 
 	// Its server.
 	Life life
@@ -48,30 +48,30 @@ type Node struct {
 	Load     workload
 	Threads  threadList
 	Assigned map[string]time.Time // when SET GLOBAL changed a variable
-	Link     *upstream            // nil: it replicates from nobody outside
+	Link     *upstream            // nil: not a replica
 
 	// Its place in the group.
 	View        *view // nil when not connected to one
 	UUID        string
-	self        int // counts the times that it came as a stranger
+	self        int // incremented by each start without a saved view
 	Index1      int // wsrep_local_index, -1 outside
 	State       model.State
 	DonatesFrom int64         // the oldest write-set in the gcache
-	beneath     *tables       // what the tables hold of a node that was voted out
-	gaveUp      time.Duration // when a node that was told to reconnect stops to try
+	beneath     *tables       // the real data of a node that was voted out
+	gaveUp      time.Duration // deadline of a reconnect
 	Members     []MemberRow   // mysql.wsrep_cluster_members
 	LastView    viewRow       // mysql.wsrep_cluster
 }
 
-// process is what a server forgets when it is started again.
+// process is the state that a restart resets.
 type process struct {
 	Started   time.Duration
-	First     bool // to found a cluster
-	BootUnit  bool // by PXC's mysql@bootstrap unit
-	Failed    bool // it ended with an error
-	Quitting  bool // SHUTDOWN was asked for; it happens in the next step
-	loaded    bool // it has read its saved state
-	blank     bool // that has no history that its tables share
+	First     bool // started with --wsrep-new-cluster
+	BootUnit  bool // started by PXC's mysql@bootstrap unit
+	Failed    bool // exited with an error
+	Quitting  bool // shuts down in the next step
+	loaded    bool // has read grastate.dat
+	blank     bool // grastate.dat has no UUID, or not that of the data
 	Count     Counters
 	variables map[string]string // what SET GLOBAL changed
 	Options   map[string]string // wsrep_provider_options
@@ -83,13 +83,13 @@ type process struct {
 	frozenAt  time.Duration
 	Isolated  bool          // gmcast.isolate
 	founding  bool          // wsrep_cluster_address was gcomm:// at runtime; it sticks
-	parted    time.Duration // since when its rows differ from the others'
+	parted    time.Duration // when its rows were first found to differ
 	evicted   bool          // voted out: state Inconsistent
-	Outcast   bool          // evicted by evs.evict, until it joins anew
-	ShutOut   []string      // instances that evs.evict shut out
+	Outcast   bool          // evicted by evs.evict, until it rejoins
+	ShutOut   []string      // wsrep_evs_evict_list
 }
 
-// Counters are what SHOW STATUS counts up.
+// Counters holds the counters of SHOW STATUS.
 type Counters struct {
 	Replicated, ReplicatedBytes, Keys     int64
 	Received, ReceivedBytes               int64
@@ -102,7 +102,7 @@ type Counters struct {
 	SendMax, SendSum, maxUsed             int64
 
 	Paused       time.Duration // by flow control
-	Since        time.Duration // when averages began: with the process, or the last FLUSH STATUS
+	Since        time.Duration // start of the averages: server start or last FLUSH STATUS
 	pausedBefore time.Duration
 }
 
@@ -121,7 +121,7 @@ func (e *Engine) newNode(name string, index int) *Node {
 	return n
 }
 
-// reset makes a new process.
+// reset initialises the state of a new process.
 func (n *Node) reset(started time.Duration) {
 	n.process = process{
 		Started: started, Count: Counters{Since: started}, weight: 1, variables: make(map[string]string), Options: make(map[string]string),
@@ -132,7 +132,7 @@ func (n *Node) reset(started time.Duration) {
 	clear(n.Load.Digests)
 }
 
-// inherit invents the counters of a server that has been up for a while.
+// seedCounters makes up the counters of a server that has been up for a while.
 func (n *Node) inherit() {
 	up := (n.Engine.Now - n.Started).Seconds()
 	own := int64(up * n.Engine.write / 8)
@@ -154,16 +154,15 @@ func (n *Node) reaches(m *Node) bool {
 	return n.alive() && m.alive() && (n == m || (n.Cut == m.Cut && !n.Isolated && !m.Isolated))
 }
 
-// alive reports whether the process runs and moves.
+// alive reports whether the process is running and not hung.
 func (n *Node) alive() bool { return n.Life != LifeStopped && !n.Hung }
 
-// Primary reports whether the node itself says that it is in a Primary
-// Component; a joiner does not yet.
+// Primary reports whether wsrep_cluster_status is Primary; on a joiner it is not yet.
 func (n *Node) Primary() bool {
 	return n.View != nil && n.View.Primary && n.State != model.StateJoining && n.State != model.StateInitialized
 }
 
-// Ready is wsrep_ready: the server takes statements that touch data.
+// Ready returns wsrep_ready: whether the server accepts statements that touch data.
 func (n *Node) Ready() bool {
 	return n.Primary() && n.State != model.StateInconsistent
 }
@@ -185,7 +184,7 @@ func (n *Node) resync() {
 	}
 }
 
-// DesyncCount is how many reasons keep the node from Synced.
+// DesyncCount returns wsrep_desync_count.
 func (n *Node) DesyncCount() int {
 	count := n.Donating
 	if n.desynced {
@@ -197,7 +196,7 @@ func (n *Node) DesyncCount() int {
 	return count
 }
 
-// wake runs what was scheduled: starts, supervisors, connects.
+// runScheduled carries out a restart, shutdown or connection attempt that is due.
 func (n *Node) wake() {
 	switch {
 	case n.Life == LifeStopped && n.Revives > 0 && n.Engine.Now >= n.Revives:
@@ -218,7 +217,7 @@ func (n *Node) wake() {
 	}
 }
 
-// Start begins a new process on the old data.
+// Start starts a stopped server on its existing data.
 func (n *Node) Start() {
 	if n.Life != LifeStopped {
 		return
@@ -231,11 +230,11 @@ func (n *Node) Start() {
 	n.logStart()
 }
 
-// end is the end of the process, however it came: the SQL port closes.
+// end cleans up after the process has exited for any reason.
 func (n *Node) end(crashed bool) {
 	if crashed {
 		n.Crashes++
-		n.View = nil // without a goodbye: the others have yet to notice
+		n.View = nil // no leave message: the others have yet to notice
 	}
 	if n.beneath != nil {
 		n.Restore(n.beneath)

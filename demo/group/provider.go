@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// providerDefaults is wsrep_provider_options of a fresh node, as the library
-// prints it; what a node does differently is put over it.
+// providerDefaults is wsrep_provider_options of a fresh node, as the library prints it. Node.Options overrides it.
 const providerDefaults = "base_dir = /var/lib/mysql/; base_host = 127.0.0.1; base_port = 4567; cert.log_conflicts = no; " +
 	"cert.optimistic_pa = yes; debug = no; evs.auto_evict = 0; evs.causal_keepalive_period = PT1S; evs.debug_log_mask = 0x1; " +
 	"evs.delay_margin = PT1S; evs.delayed_keep_period = PT30S; evs.inactive_check_period = PT0.5S; evs.inactive_timeout = PT15S; " +
@@ -31,14 +30,14 @@ const providerDefaults = "base_dir = /var/lib/mysql/; base_host = 127.0.0.1; bas
 	"repl.key_format = FLAT8; repl.max_ws_size = 2147483647; repl.proto_max = 11; socket.checksum = 2; " +
 	"socket.recv_buf_size = auto; socket.send_buf_size = auto; "
 
-// providerOption is a row of the table of options that have an effect here.
+// providerOption describes an option that the simulator implements.
 type providerOption struct {
-	least, most float64 // of a number; 0 and 0: it is none
-	command     bool    // not kept: an order, not a setting
+	least, most float64 // valid range; both 0 if not numeric
+	command     bool    // triggers an action and is not stored
 	set         func(n *Node, value string) error
 }
 
-// providerOptions are filled by init, since what they set in motion reads them.
+// providerOptions is filled by init to avoid an initialisation cycle.
 var providerOptions map[string]providerOption
 
 func init() {
@@ -46,7 +45,7 @@ func init() {
 		"gcs.fc_limit":  {least: 1, most: math.MaxInt32},
 		"gcs.fc_factor": {least: 0, most: 1},
 		"pc.weight": {least: 0, most: 255, set: func(n *Node, value string) error {
-			// Weights change by a message to the Primary Component only.
+			// A weight change is a message that only a Primary Component delivers.
 			if n.View == nil || !n.View.Primary || n.View.Trouble > 0 {
 				return badOption()
 			}
@@ -66,7 +65,7 @@ func init() {
 				n.Engine.Ledger.Founded()
 				n.Engine.Bootstrap(n.View)
 			}
-			return nil // ignored without a word in a Primary Component
+			return nil // silently ignored in a Primary Component
 		}},
 		"gmcast.isolate": {command: true, set: func(n *Node, value string) error {
 			n.Isolated = LeadingNumber(value) > 0
@@ -76,7 +75,6 @@ func init() {
 	}
 }
 
-// takes reports whether the provider takes the value.
 func (o *providerOption) takes(value string) bool {
 	if o.least == 0 && o.most == 0 {
 		return true
@@ -87,9 +85,8 @@ func (o *providerOption) takes(value string) bool {
 
 var instance = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// evict shuts an instance out at once, however well it is, and all members
-// remember it; it sees itself disconnected and keeps its port open. Without an
-// instance this node, and only this one, forgets all that were shut out.
+// evict implements evs.evict. The instance is evicted at once, even if healthy, and all members list it; it shows
+// Disconnected and keeps its port open. An empty value clears the list, on this node only.
 func evict(n *Node, value string) error {
 	switch {
 	case value == "":
@@ -109,7 +106,7 @@ func evict(n *Node, value string) error {
 			}
 			continue
 		case !m.Hung && !slices.Contains(members, m):
-			continue // out of reach: it learns of it when it is back
+			continue // unreachable: it finds out when it is back
 		}
 		m.settleAccounts()
 		n.Engine.leave(m)
@@ -128,8 +125,7 @@ func badOption() error {
 	return protocol.Errorf(protocol.ErrBadArguments, "Incorrect arguments to SET")
 }
 
-// setProviderOptions takes one or more "name=value" and puts the whole list
-// back together as the library does.
+// setProviderOptions merges "name=value" pairs into the current options, as the library does.
 func setProviderOptions(n *Node, _ *Thread, text string) error {
 	known := model.ProviderOptions(providerDefaults)
 	delete(n.variables, "wsrep_provider_options")
@@ -153,7 +149,7 @@ func setProviderOptions(n *Node, _ *Thread, text string) error {
 	return nil
 }
 
-// providerOptions is the whole list with the node's own values.
+// providerOptions returns the node's wsrep_provider_options.
 func (n *Node) providerOptions() string {
 	list := providerDefaults
 	put := func(name, value string) {

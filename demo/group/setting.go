@@ -1,7 +1,5 @@
 package group
 
-// Where the values of variables come from.
-
 // Origin is where the value of a variable comes from.
 type Origin int
 
@@ -12,10 +10,9 @@ const (
 	SetAtRuntime
 )
 
-// optionFile is where simulated servers have their options.
 const optionFile = "/etc/mysql/conf.d/galera.cnf"
 
-// fileVariables are those that the option file sets, as it writes them.
+// fileVariables maps the variables in the option file to their values as written there.
 var fileVariables = func() map[string]func(*Node, *Variable) string {
 	asItIs := func(n *Node, v *Variable) string { return v.Initial(n) }
 	out := map[string]func(*Node, *Variable) string{
@@ -34,7 +31,7 @@ var fileVariables = func() map[string]func(*Node, *Variable) string {
 	return out
 }()
 
-// Origin is where the variable's value comes from on a node.
+// Origin returns where the variable's value comes from on a node.
 func (v *Variable) Origin(n *Node) Origin {
 	switch _, set := n.variables[v.Name]; {
 	case set:
@@ -45,7 +42,7 @@ func (v *Variable) Origin(n *Node) Origin {
 	return compiledIn
 }
 
-// Path is the option file that the value comes from; "" for none.
+// Path returns the option file that the value comes from, or "".
 func (v *Variable) Path(n *Node) string {
 	if v.Origin(n) == fromFile {
 		return optionFile
@@ -53,8 +50,7 @@ func (v *Variable) Path(n *Node) string {
 	return ""
 }
 
-// Compiled is the default, which is known only of what the option file leaves
-// alone.
+// Compiled returns the compiled-in default, or "" for variables that the option file sets.
 func (v *Variable) Compiled(n *Node) string {
 	if fileVariables[v.Name] != nil {
 		return ""

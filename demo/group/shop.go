@@ -13,22 +13,22 @@ type Template struct {
 	user, Schema string
 	Digest       string  // the normalised text
 	text         string  // with {a-b} for a number between a and b
-	rate         float64 // calls a second and node at normal load
+	rate         float64 // calls per second and node at normal load
 	Took         float64 // milliseconds
 	Examined     int64
 	sent         int64
 	Affected     int64
-	share        int // of what client threads run, relative
+	share        int // relative frequency in the process list
 	state        string
 
-	ID       string   // of the digest
-	Variants []string // of the text
+	ID       string   // digest hash
+	Variants []string // text with the numbers filled in
 }
 
-// writes reports whether the statement ends in a write-set.
+// writes reports whether the statement produces a write-set.
 func (t *Template) writes() bool { return t.Affected > 0 }
 
-// Templates are the shop's statements. The order is the order of digestRows.
+// Templates lists the shop's statements, in the same order as each node's digests.
 var Templates = []Template{
 	{
 		user: "shop_app", Schema: "shop", rate: 70, Took: 2.1, Examined: 24, sent: 24, share: 26, state: "Sending data",
@@ -91,14 +91,13 @@ var Templates = []Template{
 		user: "backup", Schema: "shop", rate: 0.006, Took: 21000, Examined: 1200000, sent: 1200000, share: 1, state: "Sending data",
 		text: "SELECT /*!40001 SQL_NO_CACHE */ * FROM `order_items` WHERE id BETWEEN {1000000-4000000} AND {4000001-9000000}",
 	},
-	// Nobody's daily work: what a runaway runs.
+	// The runaway query; not part of the normal workload.
 	{user: "report", Schema: "analytics", Took: 1, Examined: 410, text: RunawayText},
 }
 
 const variantsEach = 40
 
-// The templates' texts never change: they are filled in once, so that a thread
-// that begins a statement costs no memory.
+// Variants are generated once, so that starting a statement does not allocate.
 func init() {
 	numbers := newRNG(2026)
 	for i := range Templates {
@@ -129,11 +128,11 @@ func fill(text string, number func(a, b int) string) string {
 	}
 }
 
-// Client is who works with the shop: a row of the table of accounts.
+// Client is one of the shop's accounts and its workload.
 type Client struct {
 	user, schema string
 	hosts        []string
-	share        int     // of the threads
+	share        int     // percent of the threads
 	pause        float64 // seconds between statements
 	Templates    []int
 }
@@ -176,7 +175,7 @@ func (e *Engine) pickClient() *Client {
 	return &clients[0]
 }
 
-// ClientOf is who logs in as a user.
+// ClientOf returns the client with this user name, or else the application's.
 func ClientOf(user string) *Client {
 	for i := range clients {
 		if clients[i].user == user {

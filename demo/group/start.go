@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// load is what a starting provider does before it connects: it reads its saved
-// state, and marks it unsafe. It reports whether the server goes on.
+// loadState reads the saved state, as a starting provider does, and bootstraps if told to. It reports whether the
+// server should go on to join a group.
 func (n *Node) load() bool {
 	if n.loaded || n.Arbitrator {
 		return true
@@ -18,7 +18,7 @@ func (n *Node) load() bool {
 		n.Log.warn("WSREP: Could not open state file for reading: '%s'", n.Disk.InData("/"+GrastateFile))
 	}
 	n.Log.note("WSREP: Found saved state: %s:%d, safe_to_bootstrap: %d", OrNil(g.uuid), g.seqno, map[bool]int{true: 1}[g.Safe])
-	// A position that was recovered counts only for the same history.
+	// A recovered position only counts if its UUID matches.
 	n.blank = g.uuid == "" || g.uuid != n.History
 	n.Log.note("WSREP: Setting GCS initial position to %s", n.claim())
 	first := n.First || n.peers() == EmptyAddress
@@ -46,8 +46,7 @@ func (n *Node) load() bool {
 	return true
 }
 
-// giveUp ends a server that cannot connect, with its last words. Its saved view
-// stays: it has none to put in its place.
+// giveUp aborts a server that cannot connect. gvwstate.dat stays, since no new view has replaced it.
 func (n *Node) giveUp() {
 	n.Log.Fail("WSREP: wsrep::connect(%s) failed: 7", n.peers())
 	n.Log.Fail("Aborting")
@@ -59,9 +58,8 @@ func (n *Node) giveUp() {
 	}
 }
 
-// establish makes a starting server a Primary Component of one. A saved state
-// without a history gets a new one, whatever the tables hold: to all other members
-// it is then a stranger.
+// bootstrapAlone makes a starting server a Primary Component of one. Without a saved UUID it starts a new history,
+// whatever its tables hold, and so becomes a different cluster.
 func (n *Node) establish() {
 	if n.blank {
 		n.History, n.Committed, n.DonatesFrom, n.Rows = n.Engine.rng.uuid(), 0, 1, n.Engine.renamed(n.Rows)
@@ -73,11 +71,11 @@ func (n *Node) establish() {
 	n.Log.note("%s: ready for connections.", n.Engine.Face.Program)
 }
 
-// waitFor is what a server does that finds no Primary Component: with a saved view
-// it waits for the members of that, its port shut; without one it gives up.
+// awaitPrimary handles a server that finds no Primary Component. With a saved view it waits for those members, its port
+// closed; without one it times out.
 func (n *Node) waitFor() {
 	e := n.Engine
-	if n.Life == LifeRunning { // it was told to reconnect, which it tries for so long
+	if n.Life == LifeRunning { // reconnecting: retry until the deadline
 		if n.wakes = 0; e.Now < n.gaveUp {
 			n.wakes = e.Now + time.Second
 		}
@@ -103,7 +101,7 @@ func (n *Node) waitFor() {
 	n.wakes = e.Now + time.Second
 }
 
-// open lets clients in.
+// open opens the SQL port.
 func (n *Node) open() {
 	if n.Life == LifeRunning {
 		return
@@ -113,8 +111,7 @@ func (n *Node) open() {
 	n.Log.note("%s: ready for connections.", n.Engine.Face.Program)
 }
 
-// reverses ends a server that holds write-sets of its group's history which the
-// group does not: it must not join.
+// abortIfAhead aborts a server that is ahead of the group in the same history, and reports whether it did.
 func (n *Node) reverses(history string, group int64) bool {
 	if n.blank || n.History != history || n.Committed <= group {
 		return false
@@ -127,14 +124,13 @@ func (n *Node) reverses(history string, group int64) bool {
 	return true
 }
 
-// named remembers who has a gcomm UUID.
+// registerUUID records the node as the owner of a gcomm UUID, and returns the UUID.
 func (n *Node) named(uuid string) string {
 	n.Engine.known[uuid] = vote{n, n.weight, n.self}
 	return uuid
 }
 
-// audit votes a member out whose rows differ, once one of the writes has met a row
-// that is missing. The smaller part loses.
+// voteOutDiverged votes out a member whose rows differ from the majority's, once a write hits a missing row.
 func (e *Engine) audit() {
 	for _, v := range e.Views {
 		if !v.Primary || v.frozen || v.Trouble > 0 {
@@ -157,8 +153,8 @@ func (e *Engine) audit() {
 	}
 }
 
-// PartedFor is how long a diverged node lives in a group without a failure: most
-// writes touch rows that are equal everywhere.
+// VoteOutAfter is how long a diverged node goes without an apply error: most writes touch rows that are equal
+// everywhere.
 const PartedFor = 5 * time.Minute
 
 func (e *Engine) data(v *view) (count int) {

@@ -17,16 +17,16 @@ type Thread struct {
 	Host      string
 	Schema    string
 	Running   bool
-	Text      string // of the statement
+	Text      string // the statement
 	State     string
 	Since     time.Duration
 	until     time.Duration
 	tmpl      *Template
-	hold      string        // what its commit waits for: a key of Face.States
-	Opened    time.Duration // of its transaction; negative: none
+	hold      string        // what its commit waits for: a key of Profile.States
+	Opened    time.Duration // start of its transaction, or NoTransaction
 	Modified  int64
 	Locked    int64
-	Role      string // in an incident: such a thread does nothing by itself
+	Role      string // role in an incident; such a thread runs no workload
 	locks     bool   // others wait for its row locks
 	System    bool
 	idleState string
@@ -35,16 +35,15 @@ type Thread struct {
 	Memory    int64
 }
 
-// connection is a real client's, which KILL ends.
+// connection is a real client connection, as KILL sees it.
 type connection interface {
 	Interrupt()
 	End()
 }
 
-// NoTransaction is when a thread's transaction was opened that has none.
+// NoTransaction is the value of Thread.Opened outside a transaction.
 const NoTransaction = time.Duration(-1 << 62)
 
-// rest puts a client thread to sleep.
 func (t *Thread) rest(seconds float64) {
 	t.endRunaway()
 	t.Running, t.Text, t.State, t.hold, t.tmpl = false, "", "", "", nil
@@ -52,14 +51,14 @@ func (t *Thread) rest(seconds float64) {
 	t.Memory = 64<<10 + int64(t.ID%7)*8192
 }
 
-// Run begins a statement that somebody chose.
+// Run starts the given statement.
 func (t *Thread) Run(schema, text, state string) {
 	l := &t.Node.Threads
 	l.NextQuery++
 	t.Running, t.Query, t.Schema, t.Text, t.State, t.Since = true, l.NextQuery, schema, text, state, t.Node.Engine.Now
 }
 
-// tend takes the thread a step further; gone is true when its connection ends.
+// advance moves the thread to its next state and reports whether it disconnects.
 func (t *Thread) tend(m *state, free bool) (gone bool) {
 	rng := t.Node.Engine.rng
 	switch {
@@ -134,8 +133,7 @@ func (t *Thread) finish(stall string) (gone bool) {
 	return e.rng.IntN(400) == 0
 }
 
-// wait holds a commit. Only who needs the table waits for a DDL by name: the
-// others have been ordered behind it.
+// wait blocks a commit. Only statements on the altered table show a DDL wait; the others are just ordered after it.
 func (t *Thread) wait(stall string) {
 	t.hold, t.until = stall, forever
 	switch {
@@ -154,17 +152,16 @@ func (t *Thread) WaitsForRow() bool {
 	return t.Running && t.hold == "" && !t.locks && t.tmpl != nil && t.tmpl.writes() && t.Modified == 0
 }
 
-// rollbackRate is how many changed rows a second are rolled back.
+// rollbackRate is in rows per second.
 const rollbackRate = 4000
 
-// Kill ends a simulated client's statement or connection. KILL QUERY
-// leaves the transaction open; a commit that is on its way is finished first; a
-// connection's transaction is rolled back, which takes its time.
+// Kill ends a simulated client's statement or connection. KILL QUERY leaves the transaction open. A commit in progress
+// finishes first, and a large rollback takes time.
 func (t *Thread) Kill(query bool) {
 	e, l := t.Node.Engine, &t.Node.Threads
 	switch {
 	case query && !t.Running:
-	case t.Role == RoleDDL: // it ends when it is done, on all nodes
+	case t.Role == RoleDDL: // TOI runs to completion on all nodes
 	case t.hold != "":
 		t.killed = !query
 	case query:
@@ -187,20 +184,20 @@ func (t *Thread) Kill(query bool) {
 	}
 }
 
-// Command is the COMMAND of the process list.
+// Command returns the COMMAND column of the process list.
 func (t *Thread) Command() string {
 	switch {
 	case t.killed:
 		return "Killed"
 	case t.Role == RoleDump:
 		return "Binlog Dump"
-	case t.Running && !t.System: // appliers sleep, whatever they do
+	case t.Running && !t.System: // appliers always show Sleep
 		return "Query"
 	}
 	return "Sleep"
 }
 
-// Seconds is how long the thread has been in its command.
+// Seconds returns how long the thread has been in its command.
 func (t *Thread) Seconds() float64 {
 	if t.System && !t.Running && t.idleState == "" && t.Node.Flow.Queue > 0 {
 		if t.Node.Frozen {
@@ -211,7 +208,7 @@ func (t *Thread) Seconds() float64 {
 	return max((t.Node.Engine.Now - t.Since).Seconds(), 0)
 }
 
-// StateNow is the STATE; an applier's is made when somebody looks.
+// StateNow returns the STATE column; an applier's is computed on demand.
 func (t *Thread) StateNow() string {
 	switch {
 	case !t.System || t.Running:
@@ -229,7 +226,7 @@ func (t *Thread) StateNow() string {
 	return text
 }
 
-// Examined and sent grow while a statement runs.
+// Examined returns how many rows the statement has examined so far.
 func (t *Thread) Examined() int64 {
 	switch {
 	case !t.Running:
@@ -240,7 +237,7 @@ func (t *Thread) Examined() int64 {
 	return min(t.tmpl.Examined, int64(t.Seconds()*1000/t.tmpl.Took*float64(t.tmpl.Examined)))
 }
 
-// Sent is how many rows the statement has sent.
+// Sent returns how many rows the statement has sent so far.
 func (t *Thread) Sent() int64 {
 	if t.tmpl == nil || !t.Running {
 		return 0

@@ -6,23 +6,22 @@ import (
 	"time"
 )
 
-// threadList are the threads of a node.
+// threadList holds the threads of a node.
 type threadList struct {
 	node      *Node
 	Clients   []*Thread
-	Reals     []*Thread // of real connections
+	Reals     []*Thread // real connections
 	System    []*Thread
-	Feeds     []*Thread // to servers outside that replicate from it
+	Feeds     []*Thread // one per external replica
 	spare     []*Thread
 	lockers   []*Thread // hold row locks that others wait for
 	nextID    uint64
 	NextQuery uint64
 	hot       bool // a runaway statement eats the node's CPU
-	stuck     int  // clients that waited for row locks when they were last looked after
+	stuck     int  // clients in a row lock wait at the last refresh
 }
 
-// fill brings the threads to their number: clients connect again after they lost
-// their connection.
+// fill connects clients until there are Setup.Threads of them.
 func (l *threadList) fill() {
 	if l.node.Arbitrator {
 		return
@@ -68,12 +67,12 @@ func (l *threadList) startSystem() {
 	}
 }
 
-// end is the end of all connections, with the port.
+// end drops all threads when the server exits.
 func (l *threadList) end() {
 	l.Clients, l.Reals, l.System, l.lockers, l.spare = nil, nil, nil, nil, nil
 }
 
-// refresh looks after all client threads: statements end and begin.
+// refresh finishes and starts the statements that are due.
 func (l *threadList) refresh() {
 	n, e := l.node, l.node.Engine
 	if n.Hung || n.Life != LifeRunning {
@@ -112,7 +111,7 @@ func (l *threadList) drop(t *Thread) {
 	l.spare = append(l.spare, t)
 }
 
-// unlock lets those go on that waited for the thread's row locks.
+// unlock releases the thread's row locks and wakes the waiters.
 func (l *threadList) unlock(t *Thread) {
 	if i := slices.Index(l.lockers, t); i >= 0 {
 		l.lockers = slices.Delete(l.lockers, i, i+1)
@@ -128,12 +127,11 @@ func (l *threadList) unlock(t *Thread) {
 	}
 }
 
-// burning reports whether a runaway statement eats the node's CPU.
 func (l *threadList) burning() bool {
 	return slices.ContainsFunc(l.Clients, func(t *Thread) bool { return t.Role == RoleRunaway && t.Running })
 }
 
-// Find looks a thread up by its id, or by the id of what it runs now.
+// Find returns the thread with this thread ID or, if byQuery, query ID; nil if there is none.
 func (l *threadList) Find(id uint64, byQuery bool) *Thread {
 	for _, list := range [][]*Thread{l.Clients, l.Reals, l.System, l.Feeds} {
 		for _, t := range list {
@@ -145,7 +143,7 @@ func (l *threadList) Find(id uint64, byQuery bool) *Thread {
 	return nil
 }
 
-// Counts are the numbers of the process list that SHOW STATUS tells.
+// Counts returns Threads_connected, Threads_running and Innodb_row_lock_current_waits.
 func (l *threadList) Counts() (connected, running, waiting int) {
 	connected = len(l.Clients) + len(l.Reals)
 	for _, t := range l.Clients {
@@ -159,7 +157,7 @@ func (l *threadList) Counts() (connected, running, waiting int) {
 	return connected, running + 1, waiting
 }
 
-// MaxUsed is Max_used_connections.
+// MaxUsed returns Max_used_connections.
 func (l *threadList) MaxUsed() int64 {
 	c := &l.node.Count
 	c.maxUsed = max(c.maxUsed, int64(len(l.Clients)+len(l.Reals)))

@@ -2,7 +2,7 @@ package group
 
 import "time"
 
-// claim is the position that a node asks the group to continue from.
+// joinPosition returns the position that the node announces to the group.
 func (n *Node) claim() string {
 	if n.blank {
 		return NilUUID + ":-1"
@@ -10,13 +10,12 @@ func (n *Node) claim() string {
 	return n.Position()
 }
 
-// SSTScript is the program that copies the data.
+// SSTScript returns the name of the SST script.
 func (n *Node) SSTScript() string {
 	return "wsrep_sst_" + n.Engine.Face.Variable("wsrep_sst_method").Initial(n)
 }
 
-// begin tells of a transfer that has found its donor, and marks the data that an
-// SST is about to replace.
+// begin logs the start of a transfer and, for an SST, invalidates the joiner's data.
 func (j *Join) begin() {
 	n := j.node
 	for _, m := range n.View.Members {
@@ -42,10 +41,9 @@ func (j *Join) begin() {
 	n.Disk.WriteGrastate(Grastate{})
 }
 
-// progressEvery is how often a transfer tells how far it is.
 const progressEvery = 2 * time.Second
 
-// progress tells the log how far a transfer is.
+// progress logs the progress of the transfer, at most once per progressEvery.
 func (j *Join) progress() {
 	n := j.node
 	if n.Engine.Now-j.said < progressEvery {
@@ -61,7 +59,7 @@ func (j *Join) progress() {
 	n.Log.note("WSREP: Receiving IST... %.1f%% (%d/%d events) complete.", 100*float64(done)/float64(max(all, 1)), done, all)
 }
 
-// install is the end of a full copy that came whole.
+// install puts the files of a completed SST in place.
 func (j *Join) install() {
 	n := j.node
 	n.Disk.fill()

@@ -7,27 +7,26 @@ import (
 	"time"
 )
 
-// upstream is the link of a node to a server outside of the cluster that it replicates
-// from.
+// upstream is a node's asynchronous replication link to its source.
 type upstream struct {
 	Host   string
-	Code   int // of the error that stopped it; 0: it runs
+	Code   int // error that stopped it; 0: none
 	Text   string
 	since  time.Duration // when it stopped
 	Halted bool          // by STOP REPLICA
-	skips  bool          // the event that stopped it, with the next START
+	skips  bool          // the next START skips the failed event
 	Port   int
-	GTID   string // that it has received and applied; "": it follows by position
+	GTID   string // last received and applied; "": replicates by position
 
-	// From paced on, when it was late by so much, its lag grows by drift seconds a second.
+	// The lag was late at time paced, and has grown by drift seconds per second since.
 	paced, late time.Duration
 	drift       float64
 }
 
-// ErrNetwork stops what receives, all other errors what applies.
+// ErrNetwork stops the I/O thread; all other errors stop the SQL thread.
 const ErrNetwork = 2003
 
-// Errors that the simulator breaks links with, as servers write them.
+// upstreamErrors holds real servers' messages for the simulated errors.
 var upstreamErrors = map[int]string{
 	1062: "Could not execute Write_rows_v1 event on table shop.orders; Duplicate entry '4711' for key 'PRIMARY', Error_code: 1062; " +
 		"handler error HA_ERR_FOUND_DUPP_KEY; the event's master log binlog.000042, end_log_pos 7341",
@@ -51,7 +50,7 @@ func (u *upstream) Applies() string {
 	return "Yes"
 }
 
-// AppliedUntil is up to when the node has what its source wrote.
+// AppliedUntil returns the time up to which the source's writes are applied.
 func (u *upstream) AppliedUntil(now time.Duration) time.Duration {
 	if u.Code == 0 && !u.Halted {
 		return now - u.Behind(now)
@@ -59,15 +58,15 @@ func (u *upstream) AppliedUntil(now time.Duration) time.Duration {
 	return u.since
 }
 
-// Follows makes the node replicate from a server outside.
+// ReplicateFrom makes the node a replica of an external server.
 func (n *Node) Follows(host string) { n.Link = &upstream{Host: host, Port: 3306} }
 
-// Behind is the lag of a link that runs.
+// Behind returns the lag of a running link.
 func (u *upstream) Behind(now time.Duration) time.Duration {
 	return max(0, u.late+time.Duration(u.drift*float64(now-u.paced)))
 }
 
-// Pace lets the link apply so many times as fast as its source writes.
+// Pace sets the apply rate as a multiple of the source's write rate.
 func (u *upstream) Pace(speed float64, now time.Duration) {
 	u.late, u.paced, u.drift = u.Behind(now), now, 1-speed
 }
@@ -81,12 +80,12 @@ func (n *Node) Demote(source *Node) {
 	n.Link.Port, _ = strconv.Atoi(port)
 }
 
-// WriteErrant commits a transaction on a replica itself.
+// WriteErrant commits an errant transaction on a replica.
 func (n *Node) WriteErrant() {
 	n.variables["gtid_binlog_pos"] = fmt.Sprintf("0-%d-%d", n.Index+1, n.Engine.Nodes[0].Committed+1)
 }
 
-// BreakLink stops the replication from outside with an error.
+// BreakLink stops replication with an error.
 func (n *Node) BreakLink(code int) {
 	if n.Link == nil {
 		n.Follows("old-master")
@@ -97,7 +96,7 @@ func (n *Node) BreakLink(code int) {
 	}
 }
 
-// Halt is STOP REPLICA, or START REPLICA, which goes on unless an error is in the way.
+// Halt runs STOP REPLICA or, if stop is false, START REPLICA. An error that was not skipped keeps the link stopped.
 func (u *upstream) Halt(stop bool, now time.Duration) {
 	if u == nil {
 		return

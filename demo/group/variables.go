@@ -34,16 +34,15 @@ type Variable struct {
 	kind    variableKind
 	Access  access
 	Initial func(*Node) string
-	// check refuses a value or puts it into the server's form; nil takes any
-	// that the kind allows.
+	// check validates and normalises a value; nil accepts whatever the kind allows.
 	check func(string) (string, bool)
-	// set is what SET GLOBAL does besides remembering the value.
+	// set is the side effect of SET GLOBAL.
 	set func(*Node, *Thread, string) error
 }
 
 func fixedText(s string) func(*Node) string { return func(*Node) string { return s } }
 
-// Value is what the variable is on a node now.
+// Value returns the variable's current value on a node.
 func (v *Variable) Value(n *Node) string {
 	if set, ok := n.variables[v.Name]; ok {
 		return set
@@ -51,8 +50,7 @@ func (v *Variable) Value(n *Node) string {
 	return v.Initial(n)
 }
 
-// Assign is SET GLOBAL by a thread, nil for one that is not simulated. What is refused has no
-// effect.
+// Assign runs SET GLOBAL for the thread by, which is nil for scenarios. On error the old value stays.
 func (v *Variable) Assign(n *Node, value string, by *Thread) error {
 	before, had := n.variables[v.Name]
 	n.variables[v.Name], n.Assigned[v.Name] = value, n.Engine.Clock()
@@ -77,7 +75,7 @@ var variableByName = func() map[string][]*Variable {
 	return m
 }()
 
-// Variable finds one by its name in lower case; nil when the face has none.
+// Variable returns the variable with this lower-case name, or nil if the flavour has none.
 func (f *Face) Variable(name string) *Variable {
 	for _, v := range variableByName[name] {
 		if f.Is(v.Flavour) {
@@ -89,7 +87,7 @@ func (f *Face) Variable(name string) *Variable {
 
 var switchWords = map[string]string{"on": "ON", "1": "ON", "true": "ON", "off": "OFF", "0": "OFF", "false": "OFF"}
 
-// Accepts puts a value into the server's form.
+// Normalize returns a value as the server would show it, and whether it is valid.
 func (v *Variable) Accepts(text string) (string, bool) {
 	if v.check != nil {
 		return v.check(text)
@@ -118,8 +116,7 @@ func oneOf(words ...string) func(string) (string, bool) {
 	}
 }
 
-// atLeastOne raises 0 to 1 and cuts to 512, as wsrep_slave_threads does with a
-// warning.
+// atLeastOne clamps to 1..512, as wsrep_slave_threads does with a warning.
 func atLeastOne(text string) (string, bool) {
 	if n := LeadingNumber(text); n >= 1 {
 		return strconv.FormatInt(int64(min(n, 512)), 10), true
@@ -127,7 +124,7 @@ func atLeastOne(text string) (string, bool) {
 	return "1", text == "0"
 }
 
-// Appliers is the number of applier threads.
+// Appliers returns the number of applier threads.
 func (n *Node) Appliers() int {
 	for _, name := range []string{"wsrep_slave_threads", "wsrep_applier_threads"} {
 		if set, ok := n.variables[name]; ok {
@@ -137,7 +134,7 @@ func (n *Node) Appliers() int {
 	return n.Engine.Face.appliers
 }
 
-// setSkip is SET GLOBAL sql_slave_skip_counter, which servers refuse while the applier runs.
+// setSkip sets sql_slave_skip_counter, which servers refuse while the SQL thread runs.
 func setSkip(n *Node, _ *Thread, value string) error {
 	if n.Link != nil && n.Link.Applies() == "Yes" {
 		return protocol.Errorf(protocol.ErrRunning, "This operation cannot be performed as you have a running slave ''; run STOP SLAVE '' first")
@@ -190,7 +187,7 @@ func setAddress(n *Node, _ *Thread, value string) error {
 	return nil
 }
 
-// ClusterAddress is wsrep_cluster_address as the option files have it.
+// ClusterAddress returns the wsrep_cluster_address that lists all data nodes.
 func ClusterAddress(n *Node) string {
 	var hosts []string
 	for _, m := range n.Engine.Nodes {
@@ -236,7 +233,7 @@ func hostOf(n *Node) string {
 	return n.Address
 }
 
-// Variables are all system variables.
+// Variables lists all system variables.
 var Variables = []Variable{
 	number("auto_increment_increment", "", "").as(both).from(func(n *Node) string {
 		if n.View == nil {
@@ -381,7 +378,7 @@ var Variables = []Variable{
 	text("wsrep_trx_fragment_unit", "", "bytes").as(both),
 }
 
-// OnOff is a switch as servers write it.
+// OnOff formats a boolean as ON or OFF.
 func OnOff(b bool) string {
 	if b {
 		return "ON"
@@ -389,7 +386,7 @@ func OnOff(b bool) string {
 	return "OFF"
 }
 
-// LeadingNumber converts a text as MySQL does: what it starts with, or 0.
+// LeadingNumber converts a string as MySQL does: its numeric prefix, or 0.
 func LeadingNumber(s string) float64 {
 	s = strings.TrimSpace(s)
 	for end := len(s); end > 0; end-- {

@@ -23,15 +23,15 @@ type view struct {
 	Conf    int64  // 0, 1, ...; meaningless unless primary
 	Seqno   int64  // the last write-set in the component's total order
 	Members []*Node
-	// last is the newest Primary Component that the members know, by weight.
+	// last holds the members and weights of the last known Primary Component.
 	last    []vote
-	Trouble time.Duration // since when members are silent; 0 when none is
+	Trouble time.Duration // when a member went silent; 0: none is
 	Gather  bool
-	near    time.Duration // since when a component to merge with is in reach
+	near    time.Duration // when another component became reachable
 	frozen  bool          // the old view of a hung process
-	Lag     float64       // seconds that its slowest network costs
-	branch  uint64        // of the writes that it orders
-	gone    []*Node       // members whose processes have ended, which nobody has noticed yet
+	Lag     float64       // network delay of the slowest member, in seconds
+	branch  uint64        // where its writes go
+	gone    []*Node       // dead members that have not been detected yet
 }
 
 // vote is a member of a Primary Component, as its group knows it.
@@ -41,19 +41,20 @@ type vote struct {
 	self   int
 }
 
-// back reports whether the member itself is among nodes: one that was started without its saved view is a stranger.
+// presentIn reports whether the member is among the nodes. One that restarted without its saved view has a new identity
+// and does not count.
 func (v vote) back(among []*Node) bool {
 	return v.self == v.node.self && slices.Contains(among, v.node)
 }
 
-// MemberRow and viewRow are what a node keeps in its own tables. They are
-// written on Primary views only, so they are stale outside of one.
+// MemberRow is a row of mysql.wsrep_cluster_members. Like viewRow it is only written on Primary views, so it is stale
+// outside one.
 type MemberRow struct{ UUID, Name, Address string }
 
 type viewRow struct {
 	History     string
 	view, seqno int64
-	Since       time.Duration // of the simulated clock
+	Since       time.Duration // simulated time
 }
 
 // quorate reports whether a part of the last Primary Component may stay Primary:
@@ -72,7 +73,7 @@ func quorate(last []vote, present func(*Node) bool, left func(*Node) bool) bool 
 	return 2*here+gone > all
 }
 
-// install makes a view the view of its members, and theirs alone.
+// install replaces the current views of v's members with v.
 func (e *Engine) install(v *view) {
 	e.Views = slices.DeleteFunc(e.Views, func(w *view) bool {
 		return slices.ContainsFunc(v.Members, func(n *Node) bool { return n.View == w && !w.frozen && !slices.Contains(v.gone, n) }) || len(w.Members) == 0
@@ -101,8 +102,8 @@ func (e *Engine) install(v *view) {
 	}
 }
 
-// name gives a view the history of its members. A Primary one whose members have all lost
-// theirs has none, and each of them keeps its rows.
+// assignHistory gives a view the state UUID of its members. If all members of a Primary view have lost theirs, it gets
+// the nil UUID and each member keeps its own rows.
 func (e *Engine) name(v *view) {
 	if v.History != "" {
 		return
@@ -122,11 +123,11 @@ func (e *Engine) name(v *view) {
 	}
 }
 
-// enter is a member's side of a new view.
+// enter updates a member for a new view.
 func (n *Node) enter(v *view) {
 	n.logView(v)
 	if !v.Primary && n.Join != nil {
-		n.Flow.Queue = 0 // what waits follows on write-sets that do not come any more
+		n.Flow.Queue = 0 // the queue depends on write-sets that will never arrive
 	}
 	if n.State != model.StateJoining && n.State != model.StateInitialized || !v.Primary {
 		n.logEvent(v)
@@ -144,8 +145,7 @@ func (n *Node) enter(v *view) {
 	n.saveView(v)
 }
 
-// Incoming is wsrep_incoming_addresses. An arbitrator's item is empty; newer PXC
-// leaves it out (PXC-3796).
+// Incoming returns wsrep_incoming_addresses. An arbitrator's entry is empty; newer PXC omits it (PXC-3796).
 func (v *view) Incoming() string {
 	items := make([]string, 0, len(v.Members))
 	for _, m := range v.Members {
@@ -156,8 +156,8 @@ func (v *view) Incoming() string {
 	return strings.Join(items, ",")
 }
 
-// onlyArbitrators reports whether nobody in the component has data; a server
-// that joins it aborts with a message about its version.
+// onlyArbitrators reports whether no member has data. A server that joins such a component aborts with a protocol
+// version error.
 func (v *view) onlyArbitrators() bool {
 	return !slices.ContainsFunc(v.Members, func(n *Node) bool { return !n.Arbitrator })
 }
@@ -189,11 +189,10 @@ func (v *view) parts() [][]*Node {
 	return parts
 }
 
-// whole reports whether all members reach one another.
+// connected reports whether all members reach one another.
 func (v *view) whole(parts [][]*Node) bool { return len(parts) == 1 && len(parts[0]) == len(v.Members) }
 
-// settle notices silent members and, when the timers have run out, divides
-// components.
+// detectFailures suspects silent members and splits the component when the timers expire.
 func (e *Engine) settle() {
 	for _, v := range slices.Clone(e.Views) {
 		if v.frozen {
@@ -238,8 +237,7 @@ func (e *Engine) divide(v *view, parts [][]*Node) {
 	}
 }
 
-// leave takes a node out of its view, with its goodbye: the others re-form at
-// once and their quorum is reckoned from what is left.
+// leave removes a node gracefully: the others re-form at once, and it does not count against their quorum.
 func (e *Engine) leave(n *Node) {
 	v := n.View
 	if n.View = nil; v == nil || v.frozen {
@@ -264,8 +262,7 @@ func (e *Engine) leave(n *Node) {
 	e.install(next)
 }
 
-// merge joins components that came into reach of one another. Two Primary ones
-// both stay, without an error.
+// merge joins components that reach one another. Two Primary Components stay separate, without an error.
 func (e *Engine) merge() {
 	for i, v := range e.Views {
 		for _, w := range e.Views[i+1:] {
@@ -293,7 +290,7 @@ func (e *Engine) unite(v, w *view) {
 	if v.Primary {
 		next.Seqno, next.History = v.Seqno, v.History
 	} else {
-		// Without a Primary one, the last is re-formed once all of it is back.
+		// If neither is Primary, the last Primary Component is restored once all its members are back.
 		next.Primary = !slices.ContainsFunc(v.last, func(x vote) bool { return !x.back(all) })
 	}
 	if next.Primary {
@@ -309,7 +306,7 @@ func (e *Engine) unite(v, w *view) {
 	}
 }
 
-// Bootstrap makes a non-Primary component Primary by decree (pc.bootstrap).
+// Bootstrap forces a non-Primary component to become Primary (pc.bootstrap).
 func (e *Engine) Bootstrap(v *view) {
 	next := &view{Primary: true, Conf: v.Conf + 1, Seqno: v.Seqno, branch: e.newBranch(), Members: slices.Clone(v.Members)}
 	next.Members = slices.DeleteFunc(next.Members, func(n *Node) bool { return n.View != v })
@@ -319,7 +316,7 @@ func (e *Engine) Bootstrap(v *view) {
 		latest = max(latest, n.Committed)
 	}
 	if latest > 0 {
-		next.Seqno = latest // who was still catching up goes on from where it stands
+		next.Seqno = latest // a node that was catching up continues from its own position
 	}
 	e.install(next)
 	for _, n := range next.Members {
@@ -327,7 +324,7 @@ func (e *Engine) Bootstrap(v *view) {
 	}
 }
 
-// Awaken is SIGCONT: whoever was dropped meanwhile finds itself alone.
+// Resume sends SIGCONT. A node that was dropped meanwhile ends up alone.
 func (e *Engine) Awaken(n *Node) {
 	n.Hung = false
 	if n.View != nil && n.View.frozen {
@@ -338,7 +335,7 @@ func (e *Engine) Awaken(n *Node) {
 	}
 }
 
-// OrNil is a history as servers write it, also none.
+// OrNil returns uuid, or NilUUID if it is empty.
 func OrNil(uuid string) string {
 	if uuid == "" {
 		return NilUUID
@@ -346,5 +343,5 @@ func OrNil(uuid string) string {
 	return uuid
 }
 
-// NilUUID is no history, as servers write it.
+// NilUUID is the state UUID of a node without a history.
 const NilUUID = "00000000-0000-0000-0000-000000000000"

@@ -8,23 +8,22 @@ import (
 // workload is what the clients of a node do.
 type workload struct {
 	node       *Node
-	Backlog    int64 // writes that wait
-	own        int64 // write-sets of this quantum
-	passed     int64 // write-sets since the threads were looked after
+	Backlog    int64 // writes waiting to be replicated
+	own        int64 // write-sets of this flowTime
+	passed     int64 // write-sets since the last thread refresh
 	pausedThen time.Duration
 	Noise      float64 // around 1
-	Unsent     float64 // messages that wait for the network
+	Unsent     float64 // length of the send queue
 	Digests    []DigestRow
 }
 
-// load is the shop's traffic, around 1: a day of a few minutes, and its ripples.
+// traffic returns the shop's relative load, around 1: a cycle of a few minutes, with ripples.
 func (e *Engine) load() float64 {
 	t := e.Now.Seconds()
 	return 1 + 0.3*math.Sin(t/41) + 0.08*math.Sin(t/7.3) + 0.05*math.Sin(t/2.9)
 }
 
-// share is the node's part of the traffic: what other nodes cannot serve goes to
-// the rest.
+// share returns the node's relative share of the traffic, which grows when other nodes are out.
 func (w *workload) share() float64 {
 	n := w.node
 	if n.Engine.serving == 0 {
@@ -33,14 +32,14 @@ func (w *workload) share() float64 {
 	return float64(len(n.Engine.Nodes)) / float64(n.Engine.serving) * (1 + 0.12*math.Sin(float64(n.Index)*2.4))
 }
 
-// Rate is how many write-sets a second the node's clients want to commit.
+// Rate returns how many write-sets per second the node's clients try to commit.
 func (w *workload) Rate() float64 {
 	n := w.node
 	stuck := 0.7 * float64(n.Threads.stuck) / float64(max(len(n.Threads.Clients), 1))
 	return n.Engine.write / float64(len(n.Engine.Nodes)) * n.Engine.Pace * w.share() * w.Noise * (1 - stuck)
 }
 
-// step advances what clients do on the node in one step besides write-sets.
+// step updates the statement counters and digests.
 func (w *workload) step() {
 	n := w.node
 	w.Noise = 1 + (w.Noise-1)*0.98 + n.Engine.rng.NormFloat64()*0.02
@@ -67,7 +66,7 @@ func (w *workload) step() {
 	}
 }
 
-// Stalled says what commits on this node wait for now; "" when they flow.
+// Stalled returns what commits on this node are waiting for, or "".
 func (w *workload) Stalled() string {
 	n := w.node
 	switch v := n.View; {
@@ -89,7 +88,7 @@ func (w *workload) Stalled() string {
 	return ""
 }
 
-// writes is how many write-sets the node's clients get into the total order now.
+// writes replicates the node's writes of one flowTime and returns their number.
 func (w *workload) writes(paused bool) int64 {
 	n := w.node
 	if !n.Serving() {
@@ -100,12 +99,12 @@ func (w *workload) writes(paused bool) int64 {
 		n.Count.Paused += flowTime
 	}
 	if paused || n.Frozen || n.Engine.DDL.isolates(n) {
-		// No more writes wait than there are threads to wait.
+		// Each waiting write occupies a thread.
 		w.Backlog = min(w.Backlog, w.waiting())
 		return 0
 	}
 	sets := w.Backlog
-	if sets > 5 { // what waited comes faster than usual, but not at once
+	if sets > 5 { // a backlog drains faster than the normal rate, but not at once
 		sets = min(sets, n.Engine.rng.poisson(1.5*w.Rate()*flowTime.Seconds()))
 	}
 	if n.View.Lag > 0 { // little gets through on the slow member, about half elsewhere
@@ -126,11 +125,11 @@ func (w *workload) writes(paused bool) int64 {
 	return sets
 }
 
-// waiting is how many commits can wait at most: half of the threads.
+// maxBacklog returns how many commits can wait: half of the threads.
 func (w *workload) waiting() int64 { return int64(w.node.Engine.Threads)/2 + 1 }
 
-// conflicts draws certification failures and brute-force aborts: the longer
-// the queue, the older the data that transactions were begun on.
+// conflicts draws certification failures and brute-force aborts. A longer queue means staler reads, and so more of
+// them.
 func (w *workload) conflicts(sets int64) {
 	n := w.node
 	share := n.Engine.Rivalry + 0.0004 + 0.00002*math.Min(float64(n.Flow.Queue), 400)
@@ -142,7 +141,7 @@ func (w *workload) conflicts(sets int64) {
 	n.Count.Commits += sets - failed
 }
 
-// send lets the send queue grow while the network cannot take what there is.
+// send grows the send queue while the network is slow, and drains it otherwise.
 func (w *workload) send() {
 	n := w.node
 	if n.Lag > 0 && n.View != nil {
@@ -154,12 +153,12 @@ func (w *workload) send() {
 	n.Count.SendSum += int64(w.Unsent)
 }
 
-// state is what a node's client threads have to cope with at one time.
+// conditions holds what affects all client threads during one refresh.
 type state struct {
-	stall   string  // what commits wait for; "" when they flow
-	through float64 // share of the waiting commits that got through all the same
-	crowded bool    // the application's pool puts every connection to work
-	goes    int     // connections that may end because the node serves nobody
+	stall   string  // what commits wait for, or ""
+	through float64 // share of the waiting commits that still got through
+	crowded bool    // the application uses every connection in its pool
+	goes    int     // how many clients may disconnect from a node that is not serving
 }
 
 func (w *workload) state() state {

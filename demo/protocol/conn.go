@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 )
 
-// Server lets one account in.
+// Server authenticates clients against a single account.
 type Server struct {
 	Version        string // in the greeting
 	User, Password string
-	last           atomic.Uint32 // connection
+	last           atomic.Uint32 // counter for connection IDs
 }
 
 // Handler answers a client.
@@ -24,7 +24,7 @@ type Handler interface {
 	Use(schema string) error
 }
 
-// Conn is a client that was let in.
+// Conn is an authenticated client connection.
 type Conn struct {
 	ID   uint32
 	User string
@@ -34,7 +34,7 @@ type Conn struct {
 	seq     byte
 }
 
-// What a server can do and a client wants.
+// Capability flags.
 const (
 	withSchema = 1 << 3
 	pluginAuth = 1 << 19
@@ -43,13 +43,13 @@ const (
 
 const nativePassword = "mysql_native_password"
 
-// firstID keeps connections apart from the threads that are simulated.
+// firstID keeps connection IDs clear of the simulated threads' IDs.
 const firstID = 10_000
 
-// Greet lets a client in, or refuses it.
+// Handshake greets and authenticates a client.
 func (s *Server) Greet(conn net.Conn, h Handler) (*Conn, error) {
 	c := &Conn{ID: firstID + s.last.Add(1), conn: conn, handler: h}
-	salt := []byte(rand.Text()[:20]) // no byte of it is 0
+	salt := []byte(rand.Text()[:20]) // contains no NUL
 	hello := append([]byte{10}, s.Version+"\x00"...)
 	hello = binary.LittleEndian.AppendUint32(hello, c.ID)
 	hello = append(append(hello, salt[:8]...), 0, byte(abilities&0xff), byte(abilities>>8&0xff), 45, autocommit, 0, byte(abilities>>16&0xff), byte(abilities>>24&0xff), 21)
@@ -86,7 +86,7 @@ func (s *Server) Greet(conn net.Conn, h Handler) (*Conn, error) {
 	return c, c.answer(nil, nil)
 }
 
-// login is what a client says of itself.
+// login is the client's handshake response.
 type login struct {
 	user, schema, plugin string
 	scramble             []byte
@@ -96,7 +96,7 @@ var errNoLogin = errors.New("the client does not log in as clients do")
 
 func parseLogin(b []byte) (l login, err error) {
 	if len(b) < 33 {
-		return l, errNoLogin // it wants to encrypt, or is none
+		return l, errNoLogin // an SSL request, or not a MySQL client
 	}
 	wants, rest := binary.LittleEndian.Uint32(b), b[32:]
 	text := func() string {
@@ -118,7 +118,7 @@ func parseLogin(b []byte) (l login, err error) {
 	return l, nil
 }
 
-// knows reports whether a scramble was made with the password and this salt.
+// checkScramble reports whether the scramble matches the password and salt.
 func knows(scramble, salt []byte, password string) bool {
 	if len(scramble) != sha1.Size {
 		return false
@@ -130,7 +130,7 @@ func knows(scramble, salt []byte, password string) bool {
 	return subtle.ConstantTimeCompare(mask[:], once[:]) == 1
 }
 
-// The commands that are known.
+// Command bytes.
 const (
 	comQuit      = 1
 	comUse       = 2
@@ -140,7 +140,7 @@ const (
 	comPrepare   = 22
 )
 
-// ErrQuit is a client that has said goodbye.
+// ErrQuit is returned when the client sends COM_QUIT.
 var ErrQuit = errors.New("the client has left")
 
 // Answer waits for the next command and answers it. An error ends the connection.

@@ -1,3 +1,4 @@
-// Package protocol is the server's half of MySQL's protocol, as much of it as simulated servers
-// need: accounts with mysql_native_password, and statements that are answered with text.
+// Package protocol implements as much of the server side of the MySQL protocol as the simulator needs:
+// mysql_native_password and text result sets. It knows nothing about SQL or Galera. Start with Handshake and Answer in
+// conn.go.
 package protocol

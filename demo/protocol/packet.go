@@ -6,15 +6,15 @@ import (
 	"io"
 )
 
-// full is the length of a packet that another one goes on from.
+// maxPayload is the length of a packet that continues in the next one.
 const full = 1<<24 - 1
 
-// mostStatement bounds what a client may send at once, as max_allowed_packet does.
+// maxStatement is the equivalent of max_allowed_packet.
 const mostStatement = 64 << 20
 
 var errTooLong = errors.New("the client sends more than max_allowed_packet")
 
-// read is what the client sends next.
+// read returns the client's next message, joining split packets.
 func (c *Conn) read() ([]byte, error) {
 	var all []byte
 	for {
@@ -56,10 +56,10 @@ func (c *Conn) write(body []byte) error {
 	}
 }
 
-// AppendText appends a text behind its length.
+// AppendText appends a length-encoded string.
 func AppendText(b []byte, text string) []byte { return append(AppendLength(b, len(text)), text...) }
 
-// AppendLength appends the length of a text.
+// AppendLength appends a length-encoded integer.
 func AppendLength(b []byte, n int) []byte {
 	switch {
 	case n < 251:

@@ -6,21 +6,20 @@ import (
 	"fmt"
 )
 
-// Error is what a server answers when it cannot do what it is asked for.
+// Error is a server error packet.
 type Error struct {
 	Code    uint16
-	State   string // of SQL, five characters
+	State   string // SQLSTATE, five characters
 	Message string
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("ERROR %d (%s): %s", e.Code, e.State, e.Message) }
 
-// Column is how a column is described to the client. All are texts here, whose type no
-// client of the simulator looks at.
+// Column returns a column definition. All columns are VARCHAR, since no client of the simulator checks types.
 func Column(name string) []byte {
 	const varchar, utf8, longest = 253, 45, 1 << 16
 	b := AppendText(nil, "def")
-	for _, text := range []string{"", "", "", name, name} { // schema, table, its own name; then the column's
+	for _, text := range []string{"", "", "", name, name} { // schema, table, org_table, name, org_name
 		b = AppendText(b, text)
 	}
 	b = append(b, 12) // bytes that follow
@@ -29,16 +28,16 @@ func Column(name string) []byte {
 	return append(b, varchar, 0, 0, 0, 0, 0)
 }
 
-// Null stands for a value that is not there.
+// Null encodes NULL in a row.
 const Null = 0xfb
 
-// Result is an answer. Without columns it says that all went well.
+// Result is a result set, or an OK packet if it has no columns.
 type Result struct {
 	Columns [][]byte // definitions
-	Rows    [][]byte // values as texts behind their lengths, or Null
+	Rows    [][]byte // each a sequence of length-encoded strings and Null
 }
 
-// autocommit is the state of every session.
+// autocommit is the server status flag of every session.
 const autocommit = 2
 
 func (c *Conn) answer(r *Result, err error) error {
@@ -64,7 +63,6 @@ func (c *Conn) answer(r *Result, err error) error {
 	return nil
 }
 
-// end closes a list.
 func (c *Conn) end() error { return c.write([]byte{0xfe, 0, 0, autocommit, 0}) }
 
 func (c *Conn) refuse(err error) error {

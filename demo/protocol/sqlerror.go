@@ -4,8 +4,7 @@ import (
 	"fmt"
 )
 
-// The errors that the simulated servers answer with, in the words of the real
-// ones.
+// Error codes, as on real servers.
 const (
 	ErrNotReady       = 1047
 	ErrBadSchema      = 1049
@@ -33,7 +32,7 @@ var sqlStates = map[uint16]string{
 	ErrWrongValue: "42000", ErrInterrupted: "70100",
 }
 
-// Errorf is an error with the code's own SQL state.
+// Errorf returns an error with the SQLSTATE that belongs to the code.
 func Errorf(code uint16, format string, args ...any) *Error {
 	state, ok := sqlStates[code]
 	if !ok {

@@ -1,4 +1,3 @@
-// Package shell runs commands on the simulated hosts: those by which a server is looked at,
-// started and recovered. What a command finds on the disk, or does to the server, is the
-// group's. Begin with programs.go, which lists the commands.
+// Package shell runs commands on the simulated hosts: those that inspect, start and recover a server. The state of
+// disks and servers belongs in package group. Start with programs.go, which lists the commands.
 package shell

@@ -12,12 +12,11 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 )
 
-// missing is how programs say that a file is not there.
 func (sh *Shell) missing(who, name string) int {
 	return sh.fails(exitFailure, who+": "+name+": No such file or directory")
 }
 
-// fileAt is a file of the host; some are made when they are read.
+// fileAt looks up a file. The error log and /proc are generated on demand.
 func fileAt(n *group.Node, name string) (group.File, bool) {
 	name = path.Clean(name)
 	switch {
@@ -33,7 +32,6 @@ func fileAt(n *group.Node, name string) (group.File, bool) {
 	return f, ok
 }
 
-// procFile is what /proc tells of the processes.
 func procFile(n *group.Node, name string) (group.File, bool) {
 	fields := strings.Split(name, "/")
 	if len(fields) != 4 || n.Life == group.LifeStopped || fields[2] != strconv.Itoa(n.PID()) {
@@ -99,7 +97,7 @@ func runLS(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
-// entries are the names in a directory.
+// entries returns the sorted names in a directory.
 func entries(n *group.Node, dir string) []string {
 	var out []string
 	for name := range n.Disk.Files {
@@ -114,7 +112,7 @@ func entries(n *group.Node, dir string) []string {
 	return out
 }
 
-// under are the files at and below a name.
+// filesUnder returns name and all paths below it.
 func under(n *group.Node, name string) []string {
 	var out []string
 	for f := range n.Disk.Files {
@@ -159,8 +157,7 @@ func size(n *group.Node, name string) (sum int64) {
 	return sum
 }
 
-// dropFile removes a file; with the tables' file go the rows, of a server that is
-// stopped. One that runs keeps what it has open.
+// dropFile removes a file. A stopped server loses its rows with TablesFile; a running one still has the file open.
 func dropFile(n *group.Node, name string) {
 	delete(n.Disk.Files, name)
 	if name == n.Disk.InData(group.TablesFile) && n.Life == group.LifeStopped {
@@ -191,10 +188,10 @@ func runRM(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
-// copyRate is how much of the data a copy moves in a second.
+// copyRate is the speed of cp in bytes per second.
 const copyRate = 4 << 30
 
-// target is where a source ends up: in a directory under its own name.
+// target returns the destination path of cp or mv.
 func target(n *group.Node, from, to string, into bool) string {
 	if f, ok := fileAt(n, to); ok && f.Dir && into {
 		return path.Join(to, path.Base(from))
@@ -234,8 +231,7 @@ func runCP(sh *Shell, args []string) (int, Pending) {
 	})
 }
 
-// copyFiles copies what is at and below a name. A copy of the tables keeps their
-// rows; where it takes the place of the tables, they become what it kept.
+// copyFiles copies a tree. A copy of TablesFile carries the rows, and copying it back restores them.
 func copyFiles(n *group.Node, from, to string) {
 	for _, name := range under(n, from) {
 		f := n.Disk.Files[name]
@@ -278,7 +274,7 @@ func runMV(sh *Shell, args []string) (int, Pending) {
 
 var substitution = regexp.MustCompile(`^s([/|#])(.*)([/|#])(.*)([/|#])g?$`)
 
-// runSed is sed -i with one substitution.
+// runSed supports -i with one substitution.
 func runSed(sh *Shell, args []string) (int, Pending) {
 	options, words := split(slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-e" }))
 	if len(words) != 2 || !slices.ContainsFunc(options, func(o string) bool { return strings.HasPrefix(o, "-") && strings.Contains(o, "i") }) {
@@ -352,7 +348,7 @@ func runGrep(sh *Shell, args []string) (int, Pending) {
 	return sh.prints(strings.Join(pattern.FindAllString(face.Provider, -1), "\n") + "\n"), nil
 }
 
-// runStat prints what a format of %F, %U, %G, %a and %s asks for.
+// runStat supports the formats %F, %U, %G, %a and %s.
 func runStat(sh *Shell, args []string) (int, Pending) {
 	format := "%s"
 	if i := slices.Index(args, "-c"); i >= 0 && i+1 < len(args) {
@@ -413,7 +409,7 @@ func runReadlink(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
-// runOwner is chown and chmod, which change nothing here.
+// runOwner implements chown and chmod as no-ops.
 func runOwner(sh *Shell, args []string) (int, Pending) {
 	_, names := split(args)
 	for _, name := range names[min(1, len(names)):] {

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// hostPrograms are what can be run on a simulated host; filled by init, since some
-// start others.
+// hostPrograms lists the commands of a simulated host.
 var hostPrograms map[string]struct {
 	flavour model.Flavour // "" for all
 	run     program
@@ -38,7 +37,7 @@ func init() {
 	}
 }
 
-// defaults are the options as my_print_defaults prints them.
+// defaults formats the options as my_print_defaults does.
 func defaults(n *group.Node, separator string) string {
 	var b strings.Builder
 	for _, o := range n.OptionList() {
@@ -58,7 +57,7 @@ func runPrintDefaults(sh *Shell, _ []string) (int, Pending) {
 	return sh.prints(defaults(sh.Node, "\n")), nil
 }
 
-// runServer is mariadbd or mysqld called by hand: only what ends by itself.
+// runServer implements the invocations of mariadbd or mysqld that exit by themselves.
 func runServer(sh *Shell, args []string) (int, Pending) {
 	n := sh.Node
 	switch {
@@ -78,7 +77,7 @@ func runServer(sh *Shell, args []string) (int, Pending) {
 	return sh.fails(exitFailure, n.Engine.Face.Program+": the simulated host starts its server through its service only"), nil
 }
 
-// optionTable is the end of what the server prints with --help --verbose.
+// optionTable returns the table at the end of --help --verbose.
 func optionTable(n *group.Node) string {
 	var b strings.Builder
 	b.WriteString("Variables (--variable-name=value)\n" + strings.Repeat("-", 50) + " " + strings.Repeat("-", 30) + "\n")
@@ -99,14 +98,13 @@ func runMysqlSystemd(sh *Shell, args []string) (int, Pending) {
 	return sh.recoverPosition(startPosition, &sh.Out)
 }
 
-// startPosition is the recovered position as an argument of the server.
+// startPosition turns the "Recovered position" log line into a server option.
 func startPosition(line string) string {
 	_, position, _ := strings.Cut(line, "Recovered position: ")
 	return "--wsrep_start_position=" + position
 }
 
-// recoverPosition lets the server recover its tables and tell their position. It
-// needs them for itself, and whole.
+// recoverPosition implements --wsrep-recover. It fails if the server is running or the data is corrupt.
 func (sh *Shell) recoverPosition(form func(string) string, to interface{ WriteString(string) (int, error) }) (int, Pending) {
 	n := sh.Node
 	stamp := func(level, text string) string {
@@ -138,8 +136,7 @@ type process struct {
 	stat, comm, args string
 }
 
-// processes are what ps shows: a few of any host, the server, and the scripts of
-// a state transfer.
+// processes returns what ps shows: a few system processes, the server and the SST script.
 func processes(n *group.Node) []process {
 	list := []process{
 		{1, "Ss", "systemd", "/sbin/init"},
@@ -165,10 +162,8 @@ func processes(n *group.Node) []process {
 	return list
 }
 
-// copying reports whether an SST script runs on the node's host.
 func copying(n *group.Node) bool { return n.Donating > 0 || n.Join != nil && n.Join.SST }
 
-// script is the process of the SST script.
 func script(n *group.Node) int { return n.PID() + 11 }
 
 func runPS(sh *Shell, _ []string) (int, Pending) {
@@ -202,8 +197,7 @@ func runKill(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
-// endScript ends the script of a state transfer: a donor is free again, and a
-// joiner without its copy ends.
+// endScript kills the SST script, which releases a donor and aborts a joiner.
 func endScript(n *group.Node) {
 	for _, m := range n.Engine.Nodes {
 		if m.Join != nil && m.Join.Donor == n && m.Join.SST {
@@ -225,7 +219,7 @@ func runJournal(sh *Shell, args []string) (int, Pending) {
 	return sh.prints(lastLines(sh.Node.Log.Text(), countOf(args))), nil
 }
 
-// countOf is the number behind -n.
+// lineCount returns the argument of -n, or 10.
 func countOf(args []string) int {
 	if i := slices.Index(args, "-n"); i >= 0 && i+1 < len(args) {
 		if n, err := strconv.Atoi(args[i+1]); err == nil {
@@ -243,7 +237,7 @@ func lastLines(text string, count int) string {
 	return strings.Join(lines[max(len(lines)-count, 0):], "")
 }
 
-// runShell knows one script: the one that reads an error log, beside the time zone.
+// runShell supports one script: the one that prints the time zone and the error log.
 func runShell(sh *Shell, args []string) (int, Pending) {
 	if len(args) != 6 || args[0] != "-c" || !strings.HasPrefix(args[1], "date +%z") || args[3] == "file" && args[4] != sh.Node.Log.Path {
 		return sh.fails(exitUsage, "sh: the simulated host knows another script"), nil

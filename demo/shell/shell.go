@@ -12,14 +12,13 @@ import (
 type Shell struct {
 	Node     *group.Node
 	Out, Err bytes.Buffer
-	Sits     bool // it is used at the host itself
+	Sits     bool // runs on the host itself, without ssh
 }
 
-// Pending is the rest of a command that takes time; it is asked again after each
-// step until it gives no other.
+// Pending continues a long-running command. It is called after each step until more is nil.
 type Pending func() (exit int, more Pending)
 
-// program is what a name in a host's PATH runs.
+// program implements a command.
 type program func(sh *Shell, args []string) (exit int, more Pending)
 
 // The exit codes of shells and of ssh.
@@ -30,7 +29,7 @@ const (
 	exitUnreachable = 255
 )
 
-// Login runs a command as ssh does; more is what is left of one that takes time.
+// Run runs a command as ssh would. It returns the exit code, or a Pending if the command takes time.
 func (sh *Shell) Login(name string, argv []string) (int, Pending) {
 	n := sh.Node
 	switch {
@@ -50,7 +49,7 @@ func (sh *Shell) Login(name string, argv []string) (int, Pending) {
 	return p.run(sh, argv[1:])
 }
 
-// fails prints an error.
+// fail prints an error and returns exit.
 func (sh *Shell) fails(exit int, text string) int {
 	sh.Err.WriteString(text + "\n")
 	return exit
@@ -61,7 +60,7 @@ func (sh *Shell) prints(text string) int {
 	return 0
 }
 
-// after is a command that does something when so much time has passed.
+// after returns a Pending that calls do after d of simulated time.
 func (sh *Shell) after(d time.Duration, do func() int) Pending {
 	e := sh.Node.Engine
 	due := e.Now + d
@@ -75,7 +74,6 @@ func (sh *Shell) after(d time.Duration, do func() int) Pending {
 	return wait
 }
 
-// split takes the options off a command's words.
 func split(args []string) (options, rest []string) {
 	for i, a := range args {
 		switch {

@@ -11,10 +11,10 @@ import (
 // bootUnit is PXC's unit for the first node of a cluster.
 const bootUnit = "mysql@bootstrap"
 
-// unitLimit is how long systemd waits for a start, or a stop (TimeoutStartSec).
+// unitTimeout is how long systemd waits for a start or stop (TimeoutStartSec).
 const unitLimit = 15 * time.Minute
 
-// unitsOf are the names of the server's unit: its own one and its aliases.
+// unitsOf returns the name of the server's unit, then its aliases.
 func unitsOf(n *group.Node) []string {
 	switch {
 	case n.Arbitrator:
@@ -25,7 +25,7 @@ func unitsOf(n *group.Node) []string {
 	return []string{"mariadb", "mysql", "mysqld"}
 }
 
-// unitState is what systemctl says of a unit.
+// unitState returns the unit's ActiveState.
 func unitState(n *group.Node, unit string) string {
 	if ours := !n.BootUnit; ours != (unit != bootUnit) {
 		return "inactive"
@@ -43,7 +43,7 @@ func unitState(n *group.Node, unit string) string {
 	return "active"
 }
 
-// unit is the own name of a unit, and whether the host has it.
+// unit resolves an alias, and reports whether the unit exists.
 func unit(n *group.Node, name string) (own string, known bool) {
 	name = strings.TrimSuffix(name, ".service")
 	if name == bootUnit && n.Engine.Face.Flavour == group.PXC && !n.Arbitrator {
@@ -148,7 +148,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 	return 0
 }
 
-// execStart is the command line of the server's unit as systemctl shows it.
+// execStart returns the unit's ExecStart as systemctl shows it.
 func execStart(n *group.Node) string {
 	program := "/usr/sbin/mariadbd $MYSQLD_OPTS $_WSREP_NEW_CLUSTER"
 	switch {
@@ -161,8 +161,7 @@ func execStart(n *group.Node) string {
 	return "{ path=" + path + " ; argv[]=" + program + " ; ignore_errors=no ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }"
 }
 
-// startUnit starts the server and waits until it is ready, or has ended. One that
-// runs is left alone.
+// startUnit starts the server, unless it is running, and waits until it is ready or has exited.
 func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pending) {
 	n := sh.Node
 	if n.Life == group.LifeStopped {
@@ -208,8 +207,7 @@ func (sh *Shell) jobFailed(unit string) int {
 		"See \"systemctl status "+unit+".service\" and \"journalctl -xeu "+unit+".service\" for details.")
 }
 
-// stopUnit stops the server and goes on when it has ended. systemd kills one that
-// does not heed it.
+// stopUnit stops the server, then calls then. systemd kills a server that ignores the stop.
 func (sh *Shell) stopUnit(unit string, then func() (int, Pending)) (int, Pending) {
 	n := sh.Node
 	if n.Life == group.LifeStopped || n.BootUnit != (unit == bootUnit) {
@@ -243,8 +241,7 @@ func (sh *Shell) stopUnit(unit string, then func() (int, Pending)) (int, Pending
 	return 0, wait
 }
 
-// runNewCluster is galera_new_cluster: it restarts the server, a living one too, to
-// found a cluster.
+// runNewCluster implements galera_new_cluster, which restarts even a running server to bootstrap it.
 func runNewCluster(sh *Shell, args []string) (int, Pending) {
 	name := "mariadb"
 	if len(args) > 0 {
@@ -257,7 +254,7 @@ func runNewCluster(sh *Shell, args []string) (int, Pending) {
 	return sh.stopUnit(unit, func() (int, Pending) { return sh.startUnit(unit, true, nil) })
 }
 
-// refusesStart is why the unit's own checks do not let the server start.
+// preStartError returns why the unit's own checks prevent a start, or "".
 func refusesStart(n *group.Node) string {
 	switch {
 	case n.Arbitrator:

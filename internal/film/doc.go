@@ -1,3 +1,3 @@
-// Package film draws terminal screens as SVG: a still, or a loop that browsers play without a script. The pictures in
-// README and docs are made with it.
+// Package film renders terminal screens as SVG for the README and docs: a still, or a loop that browsers play without
+// scripts. Capturing the screens is up to the caller. Start with Draw.
 package film

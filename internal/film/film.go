@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Cell is a character on the screen and its look; no colour is the terminal's own.
+// Cell is a character and its style; a nil colour means the terminal's default.
 type Cell struct {
 	Text       string // "" after a wide character
 	Fore, Back color.Color
@@ -92,12 +92,13 @@ func drawRow(cells []Cell) string {
 	return b.String()
 }
 
-// alike reports whether two neighbours can be drawn at once.
+// sameStyle reports whether two adjacent cells can be drawn as one run.
 func alike(a, b *Cell) bool {
 	return hex(a.Fore, ink) == hex(b.Fore, ink) && a.Bold == b.Bold && (bar(a) > 0) == (bar(b) > 0)
 }
 
-// bar is how many eighths of the cell a bar of a graph fills; 0: it is text. Fonts leave gaps between bars.
+// bar returns the height of a block character in eighths, or 0 for text. Bars are drawn as shapes because fonts leave
+// gaps between them.
 func bar(c *Cell) int {
 	if r := []rune(c.Text); len(r) == 1 && r[0] >= '▁' && r[0] <= '█' {
 		return int(r[0]-'▁') + 1
@@ -105,7 +106,7 @@ func bar(c *Cell) int {
 	return 0
 }
 
-// drawRun draws neighbours of one look. The width of text is given: fonts differ.
+// drawRun draws adjacent cells of one style. The text width is explicit because fonts differ.
 func drawRun(cells []Cell, x int) string {
 	fill := hex(cells[0].Fore, ink)
 	if bar(&cells[0]) > 0 {
@@ -139,7 +140,7 @@ func drawRun(cells []Cell, x int) string {
 		(x+first)*wide, baseline, fill, class, (last-first)*wide, html.EscapeString(text.String()))
 }
 
-// hex writes a colour.
+// hex formats a colour as #rrggbb, or returns none for nil.
 func hex(c color.Color, none string) string {
 	if c == nil {
 		return none

@@ -1,9 +1,3 @@
-// Lab starts a real Galera cluster on loopback to try things on by hand:
-//
-//	go run ./internal/lab up 3
-//
-// It prints how to connect, takes commands on its input (help lists them), and removes everything on Ctrl-C, end of
-// input, SIGTERM or SIGHUP.
 package main
 
 import (
@@ -126,7 +120,7 @@ func run(args []string, in *os.File, out io.Writer) (err error) {
 	return nil
 }
 
-// commands are those that the flags stand for.
+// commands returns the session commands that the flags imply.
 func (r request) commands() []string {
 	var out []string
 	if r.garbd {
@@ -138,8 +132,8 @@ func (r request) commands() []string {
 	return out
 }
 
-// followParent ends the lab with its parent: "go run" does not pass SIGTERM on, and killed it would leave us behind.
-// Only under "go run", whose programs live in a go-build folder: a shell may end while its background jobs go on.
+// followParent ends the lab when its parent exits, because "go run" does not forward SIGTERM. It only applies under "go
+// run", whose binaries are in a go-build directory: a shell may exit and leave background jobs running.
 func followParent(ctx context.Context, cancel context.CancelFunc) {
 	self, err := os.Executable()
 	if err != nil || !strings.Contains(self, "go-build") {

@@ -28,12 +28,12 @@ connect      how to connect              help, quit`
 type session struct {
 	cluster *cluster.Cluster
 	out     io.Writer
-	life    context.Context // the lab's, not one command's: what goes on after the command uses it
+	life    context.Context // lasts as long as the lab; for work that outlives a command
 	load    *cluster.Load
 	garbd   *cluster.Garbd
 }
 
-// printf writes for the person at the terminal; when that is gone there is nobody to tell.
+// printf ignores errors: if the terminal is gone, there is nowhere to report them.
 func (s *session) printf(format string, args ...any) {
 	_, _ = fmt.Fprintf(s.out, format, args...)
 }
@@ -80,7 +80,7 @@ func isNull(f *os.File) bool {
 	return err == nil && os.SameFile(a, b)
 }
 
-// nodeCommands are the ones with a node's number.
+// nodeCommands take a node number.
 var nodeCommands = map[string]func(context.Context, *cluster.Node) error{
 	"crash":   func(_ context.Context, n *cluster.Node) error { n.Crash(); return nil },
 	"hang":    func(_ context.Context, n *cluster.Node) error { return n.Hang() },
@@ -163,7 +163,7 @@ func (s *session) other(ctx context.Context, words []string) error {
 	return nil
 }
 
-// partition takes the sides, each the numbers of its nodes with commas between them.
+// partition takes one comma-separated list of node numbers per side.
 func (s *session) partition(ctx context.Context, args []string) error {
 	sides := make([][]*cluster.Node, len(args))
 	for i, side := range args {
@@ -220,7 +220,7 @@ func (s *session) setLoad(args []string) error {
 	return err
 }
 
-// status prints a line a node.
+// status prints one line per node.
 func (s *session) status(ctx context.Context) {
 	for _, n := range s.cluster.Nodes() {
 		s.printf("%-5s %-20s ", n.Name, n.Address)

@@ -1,10 +1,3 @@
-// Command measure runs the console against a real cluster under load and prints
-// what it costs, beside the budget of each figure:
-//
-//	go run ./internal/measure [-seconds 30] [-load sysbench] [-only sources,server,first,console,hang,many]
-//
-// It needs what the lab needs. Figures of one run belong together; those of
-// different machines do not compare.
 package main
 
 import (
@@ -26,8 +19,8 @@ import (
 type measurement struct {
 	name string
 	run  func(context.Context, *bench) error
-	lab  bool // on real servers
-	load bool // which are busy
+	lab  bool // needs real servers
+	load bool // needs them under load
 }
 
 var measurements = []measurement{
@@ -68,7 +61,7 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	if err := os.Setenv("XDG_STATE_HOME", dir); err != nil { // what this machine remembers of other clusters must not count
+	if err := os.Setenv("XDG_STATE_HOME", dir); err != nil { // state saved for other clusters must not affect the results
 		return err
 	}
 	b := &bench{binary: filepath.Join(dir, "galeratop"), seconds: seconds, kind: load}
@@ -103,7 +96,7 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 	return b.loaded(ctx, false)
 }
 
-// loaded sees to it that the cluster is busy, or is not.
+// setLoad starts or stops the load.
 func (b *bench) loaded(ctx context.Context, on bool) error {
 	switch {
 	case on && b.stop == nil && b.kind == "sysbench":

@@ -14,8 +14,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// meter reads a statement again and again over one connection, and what that
-// costs meanwhile. Its account must do nothing else.
+// meter measures the cost of a statement by repeating it on one connection. Nothing else may use its account.
 type meter struct {
 	db     *sql.DB
 	conn   *sql.Conn
@@ -25,8 +24,7 @@ type meter struct {
 	server *model.Server
 }
 
-// cost is that of one reading: the server's processor time and the time until
-// the answer was read, both in milliseconds, and the bytes both ways.
+// cost is per execution: server CPU time and round-trip time in milliseconds, and bytes in both directions.
 type cost struct{ server, whole, bytes float64 }
 
 func newMeter(ctx context.Context, n *cluster.Node, user string) (*meter, error) {
@@ -58,14 +56,12 @@ func (m *meter) close() {
 	_ = m.db.Close()
 }
 
-// read repeats a statement for a while, one after the other.
+// read repeats a statement back to back for the given time.
 func (m *meter) read(ctx context.Context, query string, length time.Duration) (cost, error) {
 	return m.paced(ctx, query, length, 0)
 }
 
-// paced repeats a statement for a while with pauses. A server that did nothing
-// meanwhile takes longer for it than one that is asked without a pause: its
-// processor's caches hold something else by then.
+// paced repeats a statement with pauses. That costs the server more per execution, because its CPU caches go cold.
 func (m *meter) paced(ctx context.Context, query string, length, pause time.Duration) (cost, error) {
 	cpu, err := m.cpu(ctx)
 	if err != nil {
@@ -89,7 +85,7 @@ func (m *meter) paced(ctx context.Context, query string, length, pause time.Dura
 	}, err
 }
 
-// cpu is the processor time of the account so far, in seconds.
+// cpu returns the account's total CPU time in seconds.
 func (m *meter) cpu(ctx context.Context) (seconds float64, err error) {
 	err = m.node.DB().QueryRowContext(ctx,
 		"SELECT CPU_TIME FROM information_schema.USER_STATISTICS WHERE USER = ?", m.user).Scan(&seconds)
@@ -111,7 +107,6 @@ func (m *meter) print(name string, c, base cost) {
 	fmt.Printf("%-34s %10.3f %10.3f %10.0f %8.2f\n", name, c.server, c.whole, c.bytes, c.server/base.server)
 }
 
-// counted counts what goes through a connection.
 type counted struct {
 	net.Conn
 	bytes *atomic.Int64

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// firstFrame is the time from the start to the first screen with all nodes.
+// firstFrame measures the time from start to the first screen with all nodes.
 func firstFrame(ctx context.Context, b *bench) error {
 	var times []float64
 	for range 10 {
@@ -36,7 +36,7 @@ func firstFrame(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// console is what the console costs, here and on the servers.
+// console measures the console's output, CPU and memory.
 func console(ctx context.Context, b *bench) error {
 	t, err := open(ctx, "3 of 3 nodes", b.binary, b.seed()...)
 	if err != nil {
@@ -57,8 +57,8 @@ func console(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// server is what the console costs a server that has nothing else to do, so that
-// all its counters are the console's.
+// server measures what the console costs a server. The server is otherwise idle, so its counters are all due to the
+// console.
 func server(ctx context.Context, b *bench) error {
 	t, err := open(ctx, "3 of 3 nodes", b.binary, b.seed()...)
 	if err != nil {
@@ -96,8 +96,7 @@ func server(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// served is what a server did. The reading itself adds two statements over the
-// whole measurement.
+// served holds a server's counters. Reading them adds two statements to the whole measurement.
 type served struct{ questions, bytes, cpu float64 }
 
 func (b *bench) served(ctx context.Context) (s served, err error) {
@@ -118,7 +117,7 @@ func (b *bench) served(ctx context.Context) (s served, err error) {
 	return s, err
 }
 
-// hang stops one node and looks at how the others fare.
+// hang freezes one node and measures the effect on polling the others.
 func hang(ctx context.Context, b *bench) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -166,7 +165,7 @@ func hang(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// gaps is the longest time between two samples of a node.
+// gaps tracks the longest interval between two samples of a node.
 type gaps struct {
 	last    map[string]time.Time
 	longest time.Duration
@@ -181,7 +180,7 @@ func (g *gaps) add(node string, at time.Time) {
 	g.last[node] = at
 }
 
-// many is the console on 100 simulated nodes in another process.
+// many measures the console on 100 nodes simulated in another process.
 func many(ctx context.Context, b *bench) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

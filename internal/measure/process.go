@@ -13,8 +13,7 @@ import (
 	"github.com/creack/pty"
 )
 
-// terminal is the program in a terminal of 160x50; what it prints is
-// counted and thrown away.
+// terminal runs the program in a 160x50 pty; its output is counted and discarded.
 type terminal struct {
 	cmd    *exec.Cmd
 	screen *os.File
@@ -53,7 +52,6 @@ func (t *terminal) read(await string) {
 	}
 }
 
-// shown waits for the awaited text.
 func (t *terminal) shown() (time.Time, error) {
 	select {
 	case at := <-t.found:
@@ -69,7 +67,7 @@ func (t *terminal) quit() {
 	_ = t.screen.Close()
 }
 
-// ticks is the processor time that a process has used, in clock ticks of 10 ms.
+// ticks returns a process's CPU time in clock ticks of 10 ms.
 func ticks(pid int) (int64, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -85,7 +83,7 @@ func ticks(pid int) (int64, error) {
 	return user + system, err
 }
 
-// peakMB is the most memory that a process ever held, in MB.
+// peakMB returns a process's peak RSS in MB.
 func peakMB(pid int) (float64, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {

@@ -9,15 +9,14 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// crowd is how many connections the server has while its statements are measured:
-// most asleep, a tenth with an open transaction, a twentieth waiting for a row.
+// connections is the number of clients during the measurement: most idle, a tenth in an open transaction, a twentieth
+// in a row lock wait.
 const crowd = 1000
 
-// plain is what every other figure is compared with.
+// baselineQuery is what all other statements are compared with.
 const plain = "SHOW GLOBAL STATUS LIKE 'wsrep%'"
 
-// sources is what one reading of each statement costs a server with many
-// connections.
+// sources measures the cost of each collector statement on a server with many connections.
 func sources(ctx context.Context, b *bench) error {
 	c, err := cluster.New(ctx, 1, cluster.WithOption("userstat", "1"), cluster.WithOption("max_connections", "1200"),
 		cluster.WithPerformanceSchema())
@@ -57,12 +56,11 @@ func sources(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// bounds are the rows that the collector asks for, by statement.
+// rowLimits holds the collector's LIMIT for each statement.
 var bounds = map[string]int{
 	"processes": 6000, "transactions": 200, "digests": 200, "row locks": 1000, "metadata lock info": 1000, "metadata locks": 1000,
 }
 
-// gather connects the crowd.
 func gather(ctx context.Context, n *cluster.Node) (end func(), err error) {
 	if err := n.Exec(ctx, "USE mysql", "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'", "CREATE DATABASE shop",
 		"CREATE TABLE shop.t (a INT PRIMARY KEY, b INT)", "INSERT INTO shop.t SELECT seq, seq FROM seq_1_to_2000"); err != nil {
@@ -78,7 +76,7 @@ func gather(ctx context.Context, n *cluster.Node) (end func(), err error) {
 	return cancel, nil
 }
 
-// joined is one of the crowd, until the context ends.
+// openConnection opens the i-th client and puts it in its state.
 func joined(ctx context.Context, n *cluster.Node, i int) error {
 	conn, err := n.DB().Conn(ctx)
 	if err != nil {

@@ -14,8 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// sysbench is a running sysbench oltp_read_write on all nodes of a cluster, at a
-// rate that leaves the processors room for what is measured.
+// sysbench runs oltp_read_write on all nodes, at a rate that leaves CPU for the measurement.
 type sysbench struct {
 	cmd *exec.Cmd
 	out bytes.Buffer
@@ -53,7 +52,7 @@ func startSysbench(ctx context.Context, c *cluster.Cluster) (*sysbench, error) {
 	return s, s.cmd.Start()
 }
 
-// stop ends it and returns the last line that it said of its work.
+// stop ends sysbench and returns its last report line.
 func (s *sysbench) stop() (string, error) {
 	if err := s.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		return "", errors.Join(err, errors.New(s.out.String()))

@@ -16,26 +16,26 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Console is the program while somebody sits at it.
+// Console is a running galeratop.
 type Console struct {
 	*recovery.Assistant
 	Audit  *actions.Audit
-	Demand func(model.Subject) // what is to be known besides who is a member
+	Demand func(model.Subject) // sets what the collector polls
 	site   *Site
-	news   chan struct{} // there is a newer snapshot
+	news   chan struct{} // signals a new snapshot
 	stop   func()
 }
 
-// Site says where a cluster is, as a configuration file does.
+// Site describes how to reach a cluster, like a configuration file.
 type Site struct {
 	Addresses []string          // host:port of all nodes
-	Names     map[string]string // of the nodes, by address
+	Names     map[string]string // node names by address
 	Driver    func(address string) (*mysql.Config, error)
 	Hosts     actions.Hosts
-	State     string // the directory where the program keeps what outlives it
+	State     string // state directory
 }
 
-// firstLook is how long the program waits for the servers when it starts.
+// startTimeout bounds the wait for the first snapshot.
 const firstLook = 10 * time.Second
 
 // Open starts the program as `galeratop recover` does.
@@ -84,7 +84,7 @@ func (c *Console) next(ctx context.Context) {
 	}
 }
 
-// name is what a node is called, also one that has never told.
+// name returns a node's name, even if the node has never responded.
 func (c *Console) name(id string) string {
 	if n := c.Runner.Latest().Node(id); n != nil {
 		return c.site.Names[n.Address]

@@ -1,19 +1,6 @@
-// Package operator is a person who does what the recovery says, literally, on a cluster
-// that was broken at random, and who looks afterwards whether that was good advice.
-//
-// A round is a pure function of its seed:
-//
-//	round := operator.Play(ctx, arena, operator.Draw(seed))
-//
-// The incident is played while clients write, the recovery is started as `galeratop
-// recover` starts it, late and knowing nothing but what servers and hosts still tell, and
-// the person obeys it. Then there are three checks: every node that was not destroyed is
-// Synced in one Primary Component, all of them have the same rows, and every write that was
-// ever confirmed is there, or the move that gave it up said so before it was confirmed.
-//
-// The person goes by the types of package recovery, never by its sentences. Where it takes
-// more than types to know what to do, the advice is not good enough.
-//
-// An Arena is what is broken: here it is the simulator of package demo on the clock of a
-// testing/synctest bubble, which plays minutes in milliseconds. Real servers are another.
+// Package operator tests the recovery advice: it breaks a cluster at random, follows the advice literally, and checks
+// that all surviving nodes are Synced in one Primary Component, have the same rows, and lost no confirmed write without
+// a warning. The simulated person has no recovery logic and reads only typed fields, never text: advice that needs more
+// is not good enough. Start with Play in round.go; the tests supply the Testbed, either real servers or package demo in
+// a testing/synctest bubble.
 package operator

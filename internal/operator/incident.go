@@ -10,21 +10,20 @@ import (
 	"time"
 )
 
-// Incident is what happens to a cluster before somebody starts the recovery, and who that
-// is.
+// Incident is the faults that precede a recovery, and the conditions under which it runs.
 type Incident struct {
 	Seed   uint64
 	Faults []Fault
 	Traits Traits
 }
 
-// Traits are what else may be so in a round.
+// Traits are the conditions of a round.
 type Traits struct {
-	Respawn bool // systemd starts servers again that were killed
-	Copy    bool // the person wants copies of data that is replaced
-	// Late is how long after the start of the recovery the network is healed; 0: before it.
+	Respawn bool // systemd restarts killed servers
+	Copy    bool // the person backs up data before it is replaced
+	// HealAfter is how long into the recovery the network heals; 0: before it starts.
 	Late time.Duration
-	// Leave is the answer after which the person breaks off and starts again; 0: none.
+	// QuitAfter is the number of answers after which the person restarts galeratop; 0: never.
 	Leave int
 }
 
@@ -34,18 +33,18 @@ type Fault struct {
 	Nodes []string
 	Gap   time.Duration // between one node and the next
 	For   time.Duration // how long it lasts
-	Stays bool          // it is not mended when that is over
+	Stays bool          // not undone afterwards
 	Pause time.Duration // before the next fault
 }
 
-// kind is a way in which things go wrong.
+// kind is a type of fault.
 type kind struct {
-	share int // of all faults
+	share int // relative frequency
 	nodes []int
 	play  func(ctx context.Context, a Arena, f *Fault)
 }
 
-// each does a deed to one node after the other.
+// each applies operations to the fault's nodes in turn.
 func each(deeds ...Deed) func(context.Context, Arena, *Fault) {
 	return func(ctx context.Context, a Arena, f *Fault) {
 		for i, n := range f.Nodes {
@@ -59,7 +58,7 @@ func each(deeds ...Deed) func(context.Context, Arena, *Fault) {
 	}
 }
 
-// lasting does a deed, and takes it back after a while.
+// temporary applies an operation, and undoes it later unless the fault stays.
 func lasting(d, back Deed) func(context.Context, Arena, *Fault) {
 	return func(ctx context.Context, a Arena, f *Fault) {
 		each(d)(ctx, a, f)
@@ -70,11 +69,10 @@ func lasting(d, back Deed) func(context.Context, Arena, *Fault) {
 	}
 }
 
-// kinds are all ways in which things go wrong.
 var kinds = map[string]kind{
 	"kill": {50, []int{1, 2, 3, 3}, each(Kill)},
 	"stop": {30, []int{1, 1, 2, 3}, func(ctx context.Context, a Arena, f *Fault) {
-		var all sync.WaitGroup // somebody stops the next one while the first still stops
+		var all sync.WaitGroup // the shutdowns overlap
 		for _, n := range f.Nodes {
 			all.Go(func() { a.Do(ctx, Stop, n) })
 			sleep(ctx, f.Gap)
@@ -83,10 +81,10 @@ var kinds = map[string]kind{
 	}},
 	"hang": {30, []int{1, 1, 2}, lasting(Hang, Resume)},
 	"cut":  {30, []int{1, 1, 2, 3}, lasting(Cut, Heal)},
-	// A mistaken person makes the smaller side Primary.
+	// Someone bootstraps the minority side by mistake.
 	"minority": {40, []int{1}, func(ctx context.Context, a Arena, f *Fault) {
 		a.Do(ctx, Cut, f.Nodes[0])
-		sleep(ctx, 8*time.Second) // until it has noticed
+		sleep(ctx, 8*time.Second) // until it is non-Primary
 		a.Do(ctx, Declare, f.Nodes[0])
 		sleep(ctx, f.For)
 		if !f.Stays {
@@ -122,7 +120,7 @@ var kinds = map[string]kind{
 	"destroy": {5, []int{1}, each(Destroy)},
 }
 
-// Draw makes an incident of a seed, for three nodes.
+// RandomIncident derives an incident for three nodes from a seed.
 func Draw(seed uint64, nodes []string) Incident {
 	d := rand.New(rand.NewPCG(seed, 13))
 	names := make([]string, 0, 100)
@@ -155,7 +153,7 @@ func Draw(seed uint64, nodes []string) Incident {
 
 func pick[T any](d *rand.Rand, from ...T) T { return from[d.IntN(len(from))] }
 
-// strike plays the faults. It gives back who is still cut off.
+// inject plays the faults in order.
 func (i *Incident) strike(ctx context.Context, a Arena) {
 	for n := range i.Faults {
 		f := &i.Faults[n]
@@ -169,7 +167,7 @@ func (i *Incident) destroyed(node string) bool {
 	return slices.ContainsFunc(i.Faults, func(f Fault) bool { return f.Kind == "destroy" && slices.Contains(f.Nodes, node) })
 }
 
-// String is the incident in one line.
+// String describes the incident in one line.
 func (i *Incident) String() string {
 	out := make([]string, len(i.Faults))
 	for n, f := range i.Faults {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Servers whose grastate.dat are all gone come together by their last view, compare nothing and
-// say Synced. Whoever obeys gets a cluster with a history, and the rows of one node.
+// Servers that have all lost grastate.dat re-form from their last view, compare nothing and report Synced. The recovery
+// must end with a state UUID, and one node's rows everywhere.
 func TestAGroupWithoutAHistoryGetsOne(t *testing.T) {
 	for _, late := range []time.Duration{0, 15 * time.Second} {
 		r := simulatedRound(t, Incident{

@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
-// person does what is asked for, word by word. What only the screen tells is not known, but
-// for the hosts that are gone.
+// person follows the advice literally. Beyond the moves, they only know which hosts are destroyed.
 type person struct {
 	arena    Arena
 	incident *Incident
@@ -21,20 +20,20 @@ type person struct {
 	keys    int
 	answers int
 	kept    string   // ID of the node whose data is kept, once that was asked
-	givenUp []string // names of nodes whose writes were announced as lost, and confirmed
+	givenUp []string // nodes whose writes the person agreed to lose
 	diary   []string
 	began   time.Time
 
-	here  place     // what the walk is at
-	since time.Time // when it came there
-	tries int       // answers there that changed nothing
+	here  place     // the current stage
+	since time.Time // when it was reached
+	tries int       // attempts at this stage
 	been  map[place]bool
-	moved time.Time // when something was done, or it came to a place for the first time
+	moved time.Time // when a plan last ran or a new stage was reached
 	typed map[steps.HandCommand]bool
 	left  bool
 }
 
-// place is what a move is about; while it stays the same, nothing moves.
+// stage identifies a move; while it stays the same, there is no progress.
 type place struct {
 	situation string
 	kind      steps.Kind
@@ -42,12 +41,11 @@ type place struct {
 	need      steps.Need
 }
 
-// How long a person waits in vain before something else is tried, and before the program is
-// said to be stuck.
+// How long the person waits before trying the alternative, and before the recovery counts as stuck.
 const (
 	patience = 45 * time.Second
 	despair  = 5 * time.Minute
-	glance   = 5 * time.Second // between two looks at what somebody has to mend
+	glance   = 5 * time.Second // between retries of something that needs a manual fix
 )
 
 // The ways in which a recovery ends.
@@ -56,8 +54,7 @@ const (
 	leaving = "left"
 )
 
-// recover sits at the program until nothing is left to do. It gives back where that got
-// stuck; "" when the program called the cluster whole.
+// recover runs the recovery to its end. It returns where it got stuck, or "" if galeratop reported success.
 func (p *person) recover(ctx context.Context) (stuck string) {
 	p.began, p.moved = time.Now(), time.Now()
 	p.typed, p.been = map[steps.HandCommand]bool{}, map[place]bool{}
@@ -106,7 +103,7 @@ func (p *person) sit(ctx context.Context, c *Console) (stuck string) {
 
 func about(m *steps.Move) string { return fmt.Sprintf("%s, %s: %s", m.Situation, m.Kind, m.Title) }
 
-// see notes where the walk is.
+// track records the current stage.
 func (p *person) see(c *Console, m *steps.Move) {
 	now := place{situation: m.Situation, kind: m.Kind, node: c.name(m.Node)}
 	if m.Question != nil {
@@ -128,7 +125,7 @@ func (p *person) note(text string) {
 	p.diary = append(p.diary, fmt.Sprintf("%6.1f %s", time.Since(p.began).Seconds(), text))
 }
 
-// types takes a moment, and counts what it takes to type a line.
+// typeLine simulates typing a line, and counts the keys.
 func (p *person) types(line string) {
 	time.Sleep(time.Second / 2)
 	p.keys += len(line) + 1
@@ -137,7 +134,7 @@ func (p *person) types(line string) {
 	p.note("types " + line)
 }
 
-// loses remembers what was announced before it was confirmed.
+// acceptLoss records that the loss of these nodes' writes was announced before confirmation.
 func (p *person) loses(c *Console, ids []string) {
 	for _, id := range ids {
 		p.givenUp = append(p.givenUp, c.name(id))
@@ -166,7 +163,7 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 		p.side(ctx, c, m)
 	case steps.NeedWay:
 		p.loses(c, m.GivesUp)
-		p.says(ctx, c, m, q.Answers[0]) // nobody tells it where the node was
+		p.says(ctx, c, m, q.Answers[0]) // the person does not know where the node was
 	case steps.NeedWords:
 		p.declare(ctx, c, m)
 	}
@@ -180,8 +177,7 @@ func (p *person) says(ctx context.Context, c *Console, m *steps.Move, words stri
 	}
 }
 
-// side keeps the side of the node that was kept before, else the one with most nodes, else
-// the most advanced one.
+// chooseSide prefers the side chosen before, then the largest, then the most advanced.
 func (p *person) side(ctx context.Context, c *Console, m *steps.Move) {
 	before := func(s steps.Side) int {
 		if slices.Contains(s.Nodes, p.kept) {
@@ -203,7 +199,7 @@ func (p *person) side(ctx context.Context, c *Console, m *steps.Move) {
 	p.says(ctx, c, m, m.Question.Answers[slices.Index(m.Question.Nodes, p.kept)])
 }
 
-// declare says what is true, and nothing else.
+// declare declares a node lost only if it really is.
 func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 	q := m.Question
 	for i, id := range q.Nodes {
@@ -226,7 +222,7 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 	p.again(ctx, c, m)
 }
 
-// again is Enter after somebody has mended something, or not.
+// retry waits, then presses Enter.
 func (p *person) again(ctx context.Context, c *Console, m *steps.Move) {
 	sleep(ctx, glance)
 	p.keys++
@@ -234,7 +230,7 @@ func (p *person) again(ctx context.Context, c *Console, m *steps.Move) {
 	c.next(ctx)
 }
 
-// confirm has a plan run.
+// confirm confirms a plan and waits for its result.
 func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	word := m.Plan.Word
 	if m.Plan.Level < actions.LevelNode {
@@ -249,7 +245,7 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 		p.note("nothing is done: " + about(instead))
 		return
 	}
-	for range run.Progress() { // the screen tells it
+	for range run.Progress() { // drain
 	}
 	result := run.Result()
 	p.note(result.Stage.String() + ": " + result.Text)
@@ -261,8 +257,7 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	c.next(ctx)
 }
 
-// watch waits, types on hosts what is to be typed there, and tries something else when that
-// is in vain.
+// watch runs any manual commands and waits. If that takes too long, it tries the alternative.
 func (p *person) watch(ctx context.Context, c *Console, m *steps.Move) {
 	p.obey(ctx, m)
 	if m.Instead == nil || time.Since(p.since) < patience*time.Duration(p.tries+1) {
@@ -282,7 +277,7 @@ func (p *person) watch(ctx context.Context, c *Console, m *steps.Move) {
 	}
 }
 
-// obey runs the commands that are to be typed on hosts, each once.
+// runManualCommands runs each command that the move asks for, once.
 func (p *person) obey(ctx context.Context, m *steps.Move) {
 	for _, h := range m.ByHand {
 		if !p.typed[h] {
@@ -293,10 +288,10 @@ func (p *person) obey(ctx context.Context, m *steps.Move) {
 	}
 }
 
-// refused is for what has to be mended by a person first.
+// refused handles a move that needs a manual fix first.
 func (p *person) refused(ctx context.Context, c *Console, m *steps.Move) {
 	if m.Situation == "blind" {
-		c.next(ctx) // a newer view mends it
+		c.next(ctx) // a newer snapshot resolves it
 		return
 	}
 	p.obey(ctx, m)
@@ -310,7 +305,7 @@ func (p *person) refused(ctx context.Context, c *Console, m *steps.Move) {
 	p.again(ctx, c, m)
 }
 
-// correct puts option files right that somebody has spoiled.
+// restoreAddresses repairs the option files that the incident changed.
 func (p *person) correct(ctx context.Context) {
 	for _, f := range p.incident.Faults {
 		if f.Kind == "empty" {
@@ -319,5 +314,4 @@ func (p *person) correct(ctx context.Context) {
 	}
 }
 
-// story is what happened, for a person who reads about a failure.
 func (p *person) story() string { return strings.Join(p.diary, "\n") }

@@ -21,18 +21,16 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/service"
 )
 
-// servers is an arena of real servers. Nobody starts them again but who is told to.
+// servers is a testbed of real servers. Nothing restarts them automatically.
 type servers struct {
 	*cluster.Cluster
 	site Site
 	load []*writer
 
 	mutex sync.Mutex
-	gone  map[string]bool // nodes whose hosts burned, by IP
+	gone  map[string]bool // destroyed hosts, by IP
 }
 
-// patienceWithStops is how long a person waits for a server to stop before something else
-// is done.
 const patienceWithStops = 40 * time.Second
 
 func realCluster(t *testing.T) *servers {
@@ -86,7 +84,7 @@ func (a *servers) node(name string) *cluster.Node {
 	return all[slices.IndexFunc(all, func(n *cluster.Node) bool { return n.Name == name })]
 }
 
-// Do goes on where something has no effect, as whoever breaks a cluster does.
+// Do ignores errors: not every operation applies in every state.
 func (a *servers) Do(ctx context.Context, d Deed, name string) {
 	n := a.node(name)
 	ctx, cancel := context.WithTimeout(ctx, patienceWithStops)
@@ -133,7 +131,7 @@ func (a *servers) Do(ctx context.Context, d Deed, name string) {
 	}
 }
 
-// interrupt kills a server while it receives all data.
+// interrupt kills a server during its SST.
 func (a *servers) interrupt(ctx context.Context, n *cluster.Node) {
 	if n.Running() {
 		return
@@ -156,7 +154,6 @@ func (a *servers) Type(ctx context.Context, name, line string) {
 
 func (a *servers) Console(ctx context.Context) (*Console, error) { return Open(ctx, &a.site) }
 
-// calm ends the clients.
 func (a *servers) calm() {
 	for _, w := range a.load {
 		w.end()
@@ -210,7 +207,7 @@ func rowsOf(ctx context.Context, n *cluster.Node) (map[int64]bool, error) {
 		return nil, err
 	}
 	defer func() { _ = conn.Close() }()
-	// All that any node has committed is applied before it is read.
+	// Wait for everything that was committed on any node.
 	if _, err := conn.ExecContext(ctx, "SET SESSION wsrep_sync_wait = 15"); err != nil {
 		return nil, err
 	}
@@ -230,7 +227,7 @@ func rowsOf(ctx context.Context, n *cluster.Node) (map[int64]bool, error) {
 	return out, rows.Err()
 }
 
-// writer is a client of one node that remembers what was confirmed to it.
+// writer is a client of one node that records its confirmed writes.
 type writer struct {
 	confirmed map[int64]bool
 	end       func()
@@ -244,7 +241,7 @@ func write(ctx context.Context, n *cluster.Node, from int64) *writer {
 	go func() {
 		defer close(done)
 		for id := from; ctx.Err() == nil; id++ {
-			// What was begun is waited for: it would commit after the tables are compared.
+			// Let a running insert finish, or it could commit after the comparison.
 			one, enough := context.WithTimeout(context.WithoutCancel(ctx), 8*time.Second)
 			if err := n.Exec(one, fmt.Sprintf("INSERT INTO app.t VALUES (%d)", id)); err == nil {
 				w.confirmed[id] = true
@@ -256,7 +253,6 @@ func write(ctx context.Context, n *cluster.Node, from int64) *writer {
 	return w
 }
 
-// realSeeds are incidents that real servers go through.
 var realSeeds = []uint64{5, 6, 7, 8, 9}
 
 func TestWhoeverObeysHealsARealCluster(t *testing.T) {

@@ -18,11 +18,11 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// trouble makes a finding on the simulator whose action a key offers.
+// trouble provokes a finding that offers an action.
 type trouble struct {
 	flavour model.Flavour
 	happens []demo.Action
-	ends    bool // the action ends the finding; else it is the first step out of it
+	ends    bool // the action resolves the finding, rather than being a first step
 }
 
 var troubles = map[string]trouble{
@@ -36,7 +36,7 @@ var troubles = map[string]trouble{
 	"source-returned":  {happens: slices.Concat(withoutGalera("db1", "0-1-7"), withoutGalera("db2", "0-1-7,0-2-9")), ends: true},
 }
 
-// withoutGalera makes a plain server of a node, with the last GTIDs that are in its binary log.
+// withoutGalera restarts a node as a standalone server with the given gtid_binlog_state.
 func withoutGalera(node, logged string) []demo.Action {
 	return []demo.Action{
 		{Do: demo.Stop, Node: node},
@@ -46,7 +46,7 @@ func withoutGalera(node, logged string) []demo.Action {
 	}
 }
 
-// unplayed are findings that the simulator cannot have: a server that lies about itself.
+// notSimulated lists findings about servers that misreport their state, which the simulator cannot do.
 var unplayed = []string{"certification-hung", "flow-control-standstill", "zombie"}
 
 func TestWhateverAFindingOffersHelpsAndHarmsNobody(t *testing.T) {
@@ -71,7 +71,7 @@ func TestWhateverAFindingOffersHelpsAndHarmsNobody(t *testing.T) {
 	}
 }
 
-// obeyFinding does what a finding offers, and looks at what becomes of the cluster.
+// applyRemedy runs a finding's action and checks the effect on the cluster.
 func obeyFinding(t *testing.T, rule string, what *trouble) {
 	a := simulateAs(t, &Incident{Seed: 1}, what.flavour)
 	defer func() { _ = a.Close() }()
@@ -101,7 +101,7 @@ func obeyFinding(t *testing.T, rule string, what *trouble) {
 		t.Fatalf("%s is offered and refused: %s", f.Action, why)
 	}
 	run := c.Runner.Start(ctx, p)
-	for range run.Progress() { // nobody looks
+	for range run.Progress() { // drain
 	}
 	if result := run.Result(); result.Stage != actions.Done {
 		t.Errorf("%s: %s", p.Title, result.Text)
@@ -148,7 +148,7 @@ func (c *Console) primaries() (count int) {
 	return count
 }
 
-// remedy is the plan behind the key of a finding.
+// remedy returns the plan for a finding's action.
 func (c *Console) remedy(f *model.Finding) *actions.Plan {
 	s, node := c.Runner.Latest(), f.About
 	if s.Node(node) == nil {

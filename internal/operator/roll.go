@@ -15,17 +15,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Setback is what happens to a node while a rolling restart is on its way.
+// Setback is a node failure during a rolling restart.
 type Setback struct {
 	Seed  uint64
 	Deed  Deed // Kill, Hang or Cut
 	Whom  whom
-	Move  int           // how many moves have been made before
-	After time.Duration // after the next one was begun
-	For   time.Duration // until it is mended; 0: nobody does that by himself
+	Move  int           // number of moves completed before it
+	After time.Duration // delay after the next move starts
+	For   time.Duration // time until it is repaired; 0: not without the recovery
 }
 
-// whom a setback hits.
+// target is the node that a setback hits.
 type whom string
 
 const (
@@ -34,7 +34,7 @@ const (
 	donor   whom = "the donor" // if there is one, else another one
 )
 
-// DrawSetback makes a setback of a seed.
+// RandomSetback derives a setback from a seed.
 func DrawSetback(seed uint64) Setback {
 	d := rand.New(rand.NewPCG(seed, 17))
 	return Setback{
@@ -48,10 +48,10 @@ func (b *Setback) String() string {
 	return fmt.Sprintf("seed %d: %s of %s, %v after move %d began, for %v", b.Seed, b.Deed, b.Whom, b.After, b.Move+1, b.For)
 }
 
-// noticed is how long a group and a console may need to see that a node is gone.
+// detectionTime is how long the group and the console may take to notice a failed node.
 const noticed = 12 * time.Second
 
-// roller leads a rolling restart, and obeys it when it stops.
+// roller runs a rolling restart, and follows its advice when it stops.
 type roller struct {
 	*person
 	setback *Setback
@@ -60,18 +60,17 @@ type roller struct {
 	done    sync.WaitGroup // the setback
 
 	mutex sync.Mutex
-	hit   string    // the node that is gone; "" when none is
+	hit   string    // the failed node, or ""
 	at    time.Time // since when
 }
 
-// gone notes which node is, from now on.
+// markDown records the failed node; "" clears it.
 func (r *roller) gone(node string) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.hit, r.at = node, time.Now()
 }
 
-// back notes that a node is there again.
 func (r *roller) back(node string) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -80,7 +79,7 @@ func (r *roller) back(node string) {
 	}
 }
 
-// away is the node that everybody must have seen by now to be gone, besides this one.
+// otherDown returns a node other than this one whose failure must have been noticed by now, or "".
 func (r *roller) away(node string) string {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -90,8 +89,7 @@ func (r *roller) away(node string) string {
 	return r.hit
 }
 
-// Roll restarts a cluster node by node while something happens to it, and has a person
-// obey whatever the walk says then.
+// Roll runs a rolling restart with a setback, follows the advice and checks the outcome.
 func Roll(ctx context.Context, a Arena, b Setback) *Round {
 	sleep(ctx, 3*time.Second)
 	r := &roller{person: &person{arena: a, incident: &Incident{Seed: b.Seed}, began: time.Now()}, setback: &b}
@@ -111,7 +109,7 @@ func Roll(ctx context.Context, a Arena, b Setback) *Round {
 	return out
 }
 
-// run goes from move to move, and does the recovery when it is sent there.
+// run runs the restart, switching to the recovery when told to.
 func (r *roller) run(ctx context.Context) (stuck string) {
 	for {
 		c, err := r.arena.Console(ctx)
@@ -131,8 +129,7 @@ func (r *roller) run(ctx context.Context) (stuck string) {
 	}
 }
 
-// sit leads the restart, as `galeratop rolling` does, until it ends or the recovery has to
-// mend something first.
+// runSession acts like `galeratop rolling` until the restart is done or needs a recovery.
 func (r *roller) sit(ctx context.Context, c *Console) (stuck string) {
 	a := &rolling.Assistant{Runner: c.Runner, Hosts: c.Hosts, Audit: c.Audit, Session: c.Session}
 	a.Want(rolling.Order{Drain: 2 * time.Second, Settle: 2 * time.Second})
@@ -170,7 +167,7 @@ func (r *roller) sit(ctx context.Context, c *Console) (stuck string) {
 	return "out of time"
 }
 
-// carryOut makes a move, in the middle of which the setback may come.
+// execute runs a move, and starts the setback if it is due.
 func (r *roller) carryOut(ctx context.Context, c *Console, a *rolling.Assistant, m *steps.Move) {
 	node := c.name(m.Node)
 	if away := r.away(node); m.Plan.Action == service.Stop && away != "" {
@@ -181,7 +178,7 @@ func (r *roller) carryOut(ctx context.Context, c *Console, a *rolling.Assistant,
 		r.done.Go(func() { r.strike(ctx, c, node) })
 	}
 	run, _ := a.Start(ctx, m)
-	for range run.Progress() { // the screen tells it
+	for range run.Progress() { // drain
 	}
 	result := run.Result()
 	a.Ended(m, result, run.Readings())
@@ -191,10 +188,10 @@ func (r *roller) carryOut(ctx context.Context, c *Console, a *rolling.Assistant,
 	}
 }
 
-// mends are what ends a setback.
+// repairs maps each failure to the operation that undoes it.
 var mends = map[Deed]Deed{Kill: Start, Hang: Resume, Cut: Heal}
 
-// strike hits a node, and mends it when that was drawn. Nothing but time mends a network.
+// inject fails a node, and repairs it after Setback.For. A network cut always ends, since no advice can fix it.
 func (r *roller) strike(ctx context.Context, c *Console, node string) {
 	b := r.setback
 	sleep(ctx, b.After)
@@ -211,7 +208,7 @@ func (r *roller) strike(ctx context.Context, c *Console, node string) {
 	}
 }
 
-// victim is whom the setback means now.
+// victim resolves the setback's target to a node.
 func (r *roller) victim(s *model.Snapshot, node string) string {
 	if r.setback.Whom == itsTurn {
 		return node

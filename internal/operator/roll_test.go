@@ -9,8 +9,7 @@ import (
 
 var setbacks = flag.Int("setbacks", 24, "how many rolling restarts are disturbed")
 
-// Whoever obeys a rolling restart under which nodes break gets every node restarted, and never
-// has two of them away by its doing.
+// Despite node failures, a rolling restart restarts every node and never stops one while another is down.
 func TestWhoeverObeysARollingRestartKeepsTheCluster(t *testing.T) {
 	for n := range uint64(*setbacks) {
 		b := DrawSetback(*seed + n)

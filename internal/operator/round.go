@@ -7,23 +7,23 @@ import (
 	"time"
 )
 
-// Round is how one went.
+// Round is the result of one run.
 type Round struct {
 	Incident Incident
-	Wrong    []string // what the checks found; empty: all is well
-	Story    string   // what the person saw and did, a line each with the second
-	Keys     int      // that were pressed
+	Wrong    []string // failed checks
+	Story    string   // what the person saw and did, with timestamps
+	Keys     int      // key presses
 	Answers  int
 	Took     time.Duration // from the start of the recovery to its end
-	Lost     bool          // writes are gone, and that was announced
+	Lost     bool          // confirmed writes were lost
 }
 
-// limit bounds a recovery.
 const limit = time.Hour
 
-// Play breaks a cluster, has a person obey the recovery, and looks at what became of it.
+// Play breaks a cluster, follows the recovery and checks the outcome. The recovery starts after the incident, knowing
+// only what servers and hosts still show.
 func Play(ctx context.Context, a Arena, i Incident) *Round {
-	sleep(ctx, 3*time.Second) // in which all is well
+	sleep(ctx, 3*time.Second) // of normal operation
 	i.strike(ctx, a)
 	heal := func() {
 		for _, n := range a.Nodes() {
@@ -33,7 +33,7 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 		}
 	}
 	healed := make(chan struct{})
-	go func() { // while the person is at it already
+	go func() { // possibly during the recovery
 		defer close(healed)
 		sleep(ctx, i.Traits.Late)
 		heal()
@@ -55,7 +55,6 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 	return r
 }
 
-// judge makes the checks.
 func (r *Round) judge(j Judgement, givenUp []string) {
 	if j.Broken != "" {
 		r.Wrong = append(r.Wrong, "called whole, and is not: "+j.Broken)

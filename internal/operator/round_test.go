@@ -15,7 +15,7 @@ var (
 	seed   = flag.Uint64("seed", 0, "of the first incident; 0: a new one")
 )
 
-// known are incidents out of which the recovery did not lead once.
+// regressionSeeds are incidents on which the recovery once failed.
 var known = []uint64{
 	9, 13, 24, 36, 52, 56, 62, 67, 74, 82, 97, 105, 129, 134, 136, 145,
 	389951234261, 389951234431, 744279461311,
@@ -23,8 +23,8 @@ var known = []uint64{
 	70002304, 70002332, 50171, 10049, 10055, 10062, 10095, 10102, 10106, 10120, 10206, 20003, 20067, 20129, 20167, 20381, 20399, 700584, 950257, 960548, 2213203420, 2214403653, 2214404080, 2217101388, 2222009183, 2223001158, 2323005651, 2422004953, 2422006914,
 }
 
-// Whoever obeys the recovery gets a whole cluster back, and loses nothing that was not
-// announced.
+// Following the recovery gives a healthy cluster, and loses nothing without a warning. The script .ci/run greps this
+// test's output.
 func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 	first := *seed
 	if first == 0 {
@@ -57,7 +57,7 @@ func simulatedRound(t *testing.T, i Incident) (r *Round) {
 		a := simulate(t, &i)
 		r = Play(t.Context(), a, i)
 		_ = a.Close()
-		time.Sleep(time.Hour) // until steps have ended that the person did not wait for
+		time.Sleep(time.Hour) // let abandoned steps finish
 	})
 	return r
 }

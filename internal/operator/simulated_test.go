@@ -14,11 +14,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// simulated is an arena of the simulator.
+// simulated is a testbed on the simulator.
 type simulated struct {
 	*demo.Cluster
 	site  Site
-	burnt map[string]bool // hosts that are no more
+	burnt map[string]bool // by node name
 	began bool            // the program was started
 }
 
@@ -27,7 +27,7 @@ var threeNodes = []string{"db1", "db2", "db3"}
 func simulate(t *testing.T, i *Incident) *simulated { return simulateAs(t, i, model.FlavourMariaDB) }
 
 func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
-	// The program waits for the disk with all that it writes down: in memory that costs nothing.
+	// galeratop syncs every state file, which is free on tmpfs.
 	if _, err := os.Stat("/dev/shm"); err == nil {
 		t.Setenv("TMPDIR", "/dev/shm")
 	}
@@ -37,7 +37,7 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = sim.Do(demo.Action{Do: demo.Load, Value: 0.03}) // some writes a second tell as much as hundreds
+	_ = sim.Do(demo.Action{Do: demo.Load, Value: 0.03}) // a few writes per second prove as much as hundreds
 	a := &simulated{Cluster: sim, burnt: map[string]bool{}}
 	a.site = Site{
 		Names:     map[string]string{},
@@ -53,7 +53,7 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 
 func (a *simulated) Nodes() []string { return threeNodes }
 
-// tryFor is how long somebody waits for a server that is stopped or started by hand.
+// commandTimeout bounds a manual start or stop.
 const tryFor = 40 * time.Second
 
 func (a *simulated) run(ctx context.Context, node, line string) {
@@ -112,7 +112,7 @@ func (a *simulated) Console(ctx context.Context) (*Console, error) {
 
 func (a *simulated) Judge(ctx context.Context, nodes []string) Judgement {
 	_ = a.Cluster.Do(demo.Action{Do: demo.Load, Value: 0})
-	sleep(ctx, 8*time.Second) // until the group has noticed who is no more
+	sleep(ctx, 8*time.Second) // until the group has dropped dead members
 	out := Judgement{Broken: a.Whole(nodes)}
 	out.Differ, out.Missing = a.Survey(nodes)
 	return out

@@ -11,7 +11,7 @@ import (
 // Ports of every node. Nodes differ by address, so that the addresses look like a real cluster's.
 const (
 	sqlPort   = 13306
-	usualPort = 3306 // with WithUsualPort
+	usualPort = 3306 // with WithDefaultPort
 	groupPort = 4567
 	istPort   = 4568
 	sstPort   = 4444
@@ -49,7 +49,7 @@ func tryBlock(prefix string) (*block, error) {
 	if err := errors.Join(err, l.Close()); err != nil {
 		return nil, err
 	}
-	// A server on 0.0.0.0 elsewhere on this machine would take the same ports on every block: say so at once.
+	// A server listening on 0.0.0.0 would occupy these ports in every block, so fail early.
 	for _, port := range []int{groupPort, istPort, sstPort} {
 		probe, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.ParseIP(prefix + "1"), Port: port})
 		if err != nil {
@@ -61,5 +61,5 @@ func tryBlock(prefix string) (*block, error) {
 	return &block{prefix: prefix, marker: marker}, nil
 }
 
-// ip is the address of node i, counted from 1.
+// ip returns the address of node i, counted from 1.
 func (b *block) ip(i int) string { return fmt.Sprintf("%s%d", b.prefix, 10+i) }

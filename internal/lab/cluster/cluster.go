@@ -13,10 +13,21 @@ import (
 	"time"
 )
 
-// A Cluster is a set of real nodes that go when it is closed or when the owning process ends.
+// A Cluster is a set of real nodes. They are removed on Close, or when the owning process exits.
+//
+// Each cluster has its own address block, 127.A.B.0/24, so several can run at once. Node i listens on 127.A.B.(10+i)
+// only, on ports 13306 (SQL), 4567, 4568 and 4444.
+//
+// Node.DB connects as root over the socket. The other accounts have their name as password:
+//
+//	lab      all privileges
+//	monitor  USAGE only
+//	mon      PROCESS, BINLOG MONITOR, SLAVE MONITOR, SELECT on performance_schema, sys, mysql.wsrep_cluster*
+//	ops      mon, and SUPER, CONNECTION ADMIN, SHUTDOWN, RELOAD
+//	shop     all privileges on schema shop, used by Load
 type Cluster struct {
 	Name string // wsrep_cluster_name, unique per cluster
-	Dir  string // everything of the cluster; removed by Close
+	Dir  string // holds all its files; removed by Close
 
 	settings  settings
 	software  software
@@ -25,17 +36,17 @@ type Cluster struct {
 	firewall  firewall
 	lifetime  *time.Timer
 	authority *authority
-	trust     *authority // of the whole group's connections, nil without WithPartitions
+	trust     *authority // CA for group communication; nil without WithPartitions
 
 	mu     sync.Mutex
 	nodes  []*Node
-	plain  []*Node // servers beside the cluster
+	plain  []*Node // servers without Galera
 	garbds []*Garbd
 	loads  []*Load
-	hosts  int // addresses given out
+	hosts  int // addresses allocated
 }
 
-// Missing says in one line what the lab lacks on this machine, or nil.
+// Missing returns an error if software that the lab needs is not installed.
 func Missing() error {
 	_, err := findSoftware("")
 	return err
@@ -66,8 +77,8 @@ func New(ctx context.Context, n int, opts ...Option) (*Cluster, error) {
 	return c, nil
 }
 
-// startAll starts the nodes one after the other: one that joins while another receives its state waits longer than both
-// take in turn. Those with the servers that the data was made by go first: an older server cannot read a newer one's.
+// startAll starts the nodes one at a time, which is faster than overlapping state transfers. Nodes on the template's
+// release go first: an older server cannot read a newer one's data.
 func (c *Cluster) startAll(ctx context.Context) error {
 	nodes := c.Nodes()
 	slices.SortStableFunc(nodes, func(a, b *Node) int { return cmp.Compare(c.rank(a), c.rank(b)) })
@@ -127,8 +138,8 @@ func prepare(ctx context.Context, s settings) (*Cluster, error) {
 	return c, nil
 }
 
-// makeDir makes a folder that the servers' user reaches. Sockets live in it and their paths are short (about 100
-// bytes), so a long TMPDIR is not used.
+// makeDir creates a directory that the servers' user can access. Socket paths are limited to about 100 bytes, so a long
+// TMPDIR is not used.
 func makeDir() (string, error) {
 	parent := os.TempDir()
 	if len(parent) > 60 {
@@ -161,7 +172,7 @@ func (c *Cluster) Addresses() []string {
 	return out
 }
 
-// GroupAddress is the value of wsrep_cluster_address: all nodes known now.
+// GroupAddress returns the wsrep_cluster_address that lists all current nodes.
 func (c *Cluster) GroupAddress() string {
 	nodes := c.Nodes()
 	ips := make([]string, 0, len(nodes))
@@ -171,8 +182,8 @@ func (c *Cluster) GroupAddress() string {
 	return "gcomm://" + strings.Join(ips, ",")
 }
 
-// Add starts one more node, which joins through the others. Theirs learn its address from the group at once, and list
-// it in my.cnf from their next start.
+// Add starts one more node. The others learn its address from the group at once, and list it in my.cnf from their next
+// start.
 func (c *Cluster) Add(ctx context.Context) (*Node, error) {
 	n, err := c.newNode(ctx)
 	if err != nil {
@@ -218,7 +229,7 @@ func (c *Cluster) Bootstrap(ctx context.Context) error {
 	return nil
 }
 
-// running names what runs.
+// running returns the names of running nodes and arbitrators.
 func (c *Cluster) running() []string {
 	var out []string
 	for _, n := range c.Nodes() {
@@ -243,7 +254,7 @@ func (c *Cluster) Close() error {
 	loads := c.loads
 	c.loads = nil
 	c.mu.Unlock()
-	// The servers go first: a worker that waits for a hung server is freed by its death.
+	// Kill the servers first, to unblock workers that wait for a hung one.
 	for _, l := range loads {
 		l.cancel()
 	}

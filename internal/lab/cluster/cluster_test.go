@@ -28,7 +28,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestLife takes one cluster through everything that can be done to it; a start per subject would cost minutes.
+// TestLifecycle runs every operation on one cluster; a cluster per subtest would cost minutes.
 func TestLife(t *testing.T) {
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	start := time.Now()

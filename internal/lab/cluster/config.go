@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// writeConfig writes the node's my.cnf. It is written anew at every start, so that its list of members is that of now.
+// writeConfig writes the node's my.cnf. It runs at every start to keep the member list current.
 func (n *Node) writeConfig() error {
 	if n.software.mysql {
 		return n.writeMySQLConfig()
@@ -22,7 +22,7 @@ func (n *Node) writeMariaDBConfig() error {
 		"gcache.size=16M",
 		fmt.Sprintf("gmcast.listen_addr=tcp://%s:%d", n.ip, groupPort),
 		fmt.Sprintf("ist.recv_addr=%s:%d", n.ip, istPort),
-		// The shortest that Galera takes; a lost node is noticed in 3 to 6 seconds rather than 5 to 15.
+		// The shortest that Galera accepts: a lost node is noticed in 3 to 6 seconds rather than 5 to 15.
 		"evs.suspect_timeout=PT3S", "evs.inactive_timeout=PT6S",
 	}, c.settings.provider...)
 	if c.trust != nil {
@@ -76,7 +76,7 @@ func (n *Node) writeMariaDBConfig() error {
 		lines = append(lines, s)
 	}
 	if n.plain {
-		// Members may share one; a replica must have its own.
+		// Members may share a server_id; a replica needs its own.
 		lines = append(lines, setting{"server_id", strings.TrimPrefix(n.Name, "plain") + "01"})
 	} else {
 		lines = append(lines, setting{"wsrep_provider_options", `"` + strings.Join(provider, ";") + `"`})

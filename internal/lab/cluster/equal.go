@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Equal says how the nodes differ in a table, nil if they do not. Each node is read once it has applied all that was
-// committed anywhere before: a node that is Synced may still be a few write-sets behind.
+// Equal returns an error if a table differs between nodes. It uses wsrep_sync_wait, because a Synced node may still be
+// a few write-sets behind.
 func (c *Cluster) Equal(ctx context.Context, table string) error {
 	sums := map[string][]string{}
 	for _, n := range c.Nodes() {
@@ -33,7 +33,7 @@ func (n *Node) checksum(ctx context.Context, table string) (sum string, err erro
 		return "", err
 	}
 	defer func() { _, _ = conn.ExecContext(context.WithoutCancel(ctx), "SET SESSION wsrep_sync_wait = DEFAULT") }()
-	// A SELECT waits for certain; CHECKSUM does not on every version.
+	// SELECT always honours wsrep_sync_wait; CHECKSUM TABLE does not on every version.
 	if _, err := conn.ExecContext(ctx, "SELECT 1 FROM "+table+" LIMIT 1"); err != nil {
 		return "", err
 	}

@@ -9,11 +9,11 @@ import (
 	"strings"
 )
 
-// A firewall drops packets between nodes. Servers whose provider options are variables of their own, as from MariaDB 11.4
-// on, cannot be told to isolate themselves. Its rules are in a table named after the cluster, which the reaper deletes.
+// A firewall drops packets between nodes. It is needed with the wsrep_provider plugin (MariaDB 11.4 and later), where
+// gmcast.isolate cannot be set. The rules are in a table named after the cluster, which the reaper deletes.
 type firewall struct{ table string }
 
-// cut drops what goes between one address and any of the others.
+// cut drops all traffic between ip and the others.
 func (f firewall) cut(ctx context.Context, ip string, others ...string) error {
 	if len(others) == 0 {
 		return nil
@@ -25,8 +25,7 @@ func (f firewall) cut(ctx context.Context, ip string, others ...string) error {
 		"add rule inet %[1]s cuts ip saddr { %[3]s } ip daddr %[2]s drop comment \"%[2]s\"\n", f.table, ip, peers))
 }
 
-// Lose drops a share of the packets that the group sends to the node, in percent. Clients still reach it. It takes
-// root; Mend ends it.
+// DropPackets drops a percentage of the group's packets to the node; clients are not affected. It requires root.
 func (n *Node) Lose(ctx context.Context, percent int) error {
 	return n.cluster.firewall.run(ctx, fmt.Sprintf("add table inet %[1]s\n"+
 		"add chain inet %[1]s cuts { type filter hook input priority 0; }\n"+
@@ -34,10 +33,10 @@ func (n *Node) Lose(ctx context.Context, percent int) error {
 		n.cluster.firewall.table, n.ip, strings.Join(n.cluster.others(n.ip), ","), percent-1))
 }
 
-// Mend ends what Lose began.
+// RestorePackets undoes DropPackets.
 func (n *Node) Mend(ctx context.Context) error { return n.cluster.firewall.heal(ctx, n.ip) }
 
-// heal takes back what was cut from an address, or all.
+// heal removes the rules for an address, or all rules if ip is "".
 func (f firewall) heal(ctx context.Context, ip string) error {
 	list, err := exec.CommandContext(ctx, "nft", "--handle", "list", "table", "inet", f.table).Output()
 	if err != nil {
@@ -62,7 +61,7 @@ func (f firewall) run(ctx context.Context, script string) error {
 	return nil
 }
 
-// optionsLocked says whether the server refuses a change of wsrep_provider_options: the provider plugin is on.
+// optionsLocked reports whether the provider plugin is active, which makes wsrep_provider_options read-only.
 func (n *Node) optionsLocked(ctx context.Context) (bool, error) {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
@@ -74,7 +73,7 @@ func (n *Node) optionsLocked(ctx context.Context) (bool, error) {
 	return plugins > 0, nil
 }
 
-// anyLocked is optionsLocked for a cluster, whose nodes are cut in one way.
+// anyLocked reports whether optionsLocked holds for any running node; all nodes must be cut by the same method.
 func (c *Cluster) anyLocked(ctx context.Context) (bool, error) {
 	var errs error
 	for _, n := range c.Nodes() {
@@ -90,7 +89,7 @@ func (c *Cluster) anyLocked(ctx context.Context) (bool, error) {
 	return false, errs
 }
 
-// cutSides drops what goes between the sides. An arbitrator stays with the first.
+// cutSides drops all traffic between the sides. An arbitrator stays with the first.
 func (c *Cluster) cutSides(ctx context.Context, sides [][]*Node) error {
 	addresses := make([][]string, len(sides))
 	for i, side := range sides {
@@ -113,7 +112,7 @@ func (c *Cluster) cutSides(ctx context.Context, sides [][]*Node) error {
 	return nil
 }
 
-// others are the addresses that the cluster has given out, but for one.
+// others returns all allocated addresses except ip.
 func (c *Cluster) others(ip string) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -61,7 +61,7 @@ func (c *Cluster) Garbd(ctx context.Context) (*Garbd, error) {
 	return g, g.awaitSynced(ctx)
 }
 
-// awaitSynced waits until the group has served it: it ends when its donor leaves before.
+// awaitSynced waits until the arbitrator is Synced. It exits if its donor leaves before that.
 func (g *Garbd) awaitSynced(ctx context.Context) error {
 	for {
 		text, err := os.ReadFile(g.Log)
@@ -81,7 +81,7 @@ func (g *Garbd) logTail() string {
 	return tail(string(text), 15)
 }
 
-// member finds a node in a Primary Component and the component's size.
+// primaryMember returns a node in a Primary Component, and the component's size.
 func (c *Cluster) member(ctx context.Context) (*Node, int, error) {
 	for _, n := range c.Nodes() {
 		if !n.Running() {
@@ -105,7 +105,7 @@ func (g *Garbd) Stop(ctx context.Context) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	if err := g.process.signal(syscall.SIGTERM); err != nil {
-		return nil // it has ended already, which is what was asked for
+		return nil // already exited
 	}
 	select {
 	case <-g.process.done:

@@ -13,17 +13,18 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// LoadOptions say what a load does. The zero value is four threads on all nodes, half of them orders.
+// LoadOptions configures a load. The zero value is four threads across all nodes, with half of the transactions
+// writing.
 type LoadOptions struct {
 	Threads   int           // clients, spread over the nodes; default 4
 	Nodes     []*Node       // default: the nodes known when the load starts
 	Customers int           // rows in customers, default 100
-	Items     int           // rows in items, default 100; few make conflicts (certification failures)
+	Items     int           // rows in items, default 100; fewer cause more certification failures
 	Reads     float64       // share of transactions that only read, 0 to 1; default 0.5, negative for none
 	Pause     time.Duration // between two transactions of a thread; default none
 }
 
-// Counts is what a load did so far.
+// Counts holds the totals of a load.
 type Counts struct {
 	Orders    int64 // write transactions committed
 	Reads     int64 // read transactions
@@ -98,19 +99,19 @@ func (c *Cluster) Load(ctx context.Context, o LoadOptions) (*Load, error) {
 	return l, nil
 }
 
-// Counts so far.
+// Counts returns the totals so far.
 func (l *Load) Counts() Counts {
 	return Counts{Orders: l.orders.Load(), Reads: l.reads.Load(), Conflicts: l.conflicts.Load(), Errors: l.failures.Load()}
 }
 
-// Stop ends the clients and returns what they did.
+// Stop stops the clients and returns the totals.
 func (l *Load) Stop() Counts {
 	l.cancel()
 	l.group.Wait()
 	return l.Counts()
 }
 
-// work is one client of one node.
+// work runs one client against one node.
 func (l *Load) work(ctx context.Context, n *Node) {
 	cfg := mysql.NewConfig()
 	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.DBName = "shop", "shop", "tcp", n.Address, "shop"
@@ -171,7 +172,7 @@ func (l *Load) browse(ctx context.Context, db *sql.DB) error {
 	return db.QueryRowContext(ctx, "SELECT COUNT(*) FROM items WHERE price < ? AND stock > 0", 1+rand.IntN(90)).Scan(&n)
 }
 
-// order is one write transaction.
+// order runs one write transaction.
 func (l *Load) order(ctx context.Context, db *sql.DB) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {

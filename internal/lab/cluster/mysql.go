@@ -12,10 +12,11 @@ import (
 	"testing"
 )
 
-// withoutMySQL says why there is no MySQL here. A machine that cannot install it sets this instead of failing all tests.
+// withoutMySQL is an environment variable that skips the MySQL tests on a machine that cannot install it. Its value is
+// the reason.
 const withoutMySQL = "GALERATOP_LAB_WITHOUT_MYSQL"
 
-// mysqlAccounts are those that MariaDB servers have, as far as MySQL has the same privileges.
+// mysqlAccounts mirrors the MariaDB accounts, as far as MySQL has the same privileges.
 var mysqlAccounts = []string{
 	"CREATE USER lab@'%' IDENTIFIED BY 'lab'",
 	"GRANT ALL PRIVILEGES ON *.* TO lab@'%' WITH GRANT OPTION",
@@ -26,8 +27,8 @@ var mysqlAccounts = []string{
 	"GRANT SELECT ON sys.* TO mon@'%'",
 }
 
-// StartMySQL starts MySQL servers for a test, each on its own and with GTIDs, and closes them in its cleanup. It wants the
-// release sid, which internal/lab/release.sh makes.
+// StartMySQL starts standalone MySQL servers with GTIDs for a test, and closes them in its cleanup. It requires the
+// release sid; see internal/lab/release.sh.
 func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 	tb.Helper()
 	need(tb)
@@ -79,7 +80,7 @@ func makeMySQLTemplate(ctx context.Context, sw software, dir string) error {
 	if out, err := sw.release.command(ctx, args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("mysqld --initialize-insecure: %w\n%s", err, tail(string(out), 20))
 	}
-	// All servers are copies of it, and each has to make an identity of its own.
+	// Each copy must generate its own server_uuid.
 	return errors.Join(os.Remove(accounts), removeIfThere(filepath.Join(dir, "auto.cnf")))
 }
 

@@ -25,10 +25,10 @@ type Node struct {
 
 	cluster *Cluster
 	dir, ip string
-	plain   bool // no member: it runs without Galera
+	plain   bool // runs without Galera
 
 	mu       sync.Mutex
-	software software // what it runs from its next start on
+	software software // used from the next start on
 	process  *process
 	logFrom  int64 // where this run's part of the error log begins
 	options  []setting
@@ -44,7 +44,7 @@ func (c *Cluster) newNode(ctx context.Context) (*Node, error) {
 	return n, n.prepareHost(ctx)
 }
 
-// place gives out an address; the cluster is locked.
+// allocateNode returns a node with the next free address. The caller holds c.mu.
 func (c *Cluster) place(name string) *Node {
 	c.hosts++
 	ip, dir, port := c.block.ip(c.hosts), filepath.Join(c.Dir, name), sqlPort
@@ -58,7 +58,7 @@ func (c *Cluster) place(name string) *Node {
 	}
 }
 
-// prepareHost makes the directories of a server and what is in them.
+// prepareHost creates a server's directories, certificates and data.
 func (n *Node) prepareHost(ctx context.Context) error {
 	c := n.cluster
 	if err := n.SetRelease(c.settings.releaseOf(n.Name)); err != nil {
@@ -82,25 +82,25 @@ func (n *Node) prepareHost(ctx context.Context) error {
 	return copyTemplate(ctx, filepath.Join(c.Dir, "template"), n.DataDir)
 }
 
-// tmpDir is the server's own: one that starts removes the temporary tables of all others in the directory for
-// temporary files, whose statements then fail with error 1017.
+// tmpDir returns the server's private tmpdir. In a shared one, a starting server deletes the others' temporary tables,
+// and their statements fail with error 1017.
 func (n *Node) tmpDir() string { return n.dir + "/tmp" }
 
-// SetOption sets key=value in this node's my.cnf from its next start on; wsrep_provider_options are added to.
+// SetOption sets key=value in this node's my.cnf from its next start on; wsrep_provider_options is appended to.
 func (n *Node) SetOption(key, value string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.options = append(n.options, setting{key, value})
 }
 
-// Unset takes back what SetOption set.
+// Unset undoes SetOption.
 func (n *Node) Unset(keys ...string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.options = slices.DeleteFunc(n.options, func(s setting) bool { return slices.Contains(keys, s.key) })
 }
 
-// WriteConfig writes my.cnf as the next start will, for programs that read it before.
+// WriteConfig writes my.cnf now, for programs that read it before the next start.
 func (n *Node) WriteConfig() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -129,7 +129,7 @@ func (n *Node) launchSynced(ctx context.Context, args ...string) error {
 	return n.upgradeTables(ctx)
 }
 
-// Launch starts the server with more arguments and does not wait for it: to watch it join, or fail.
+// Launch starts the server with extra arguments without waiting, so that a test can watch it join or fail.
 func (n *Node) Launch(ctx context.Context, args ...string) error {
 	if n.Running() {
 		return fmt.Errorf("%s is running already", n.Name)
@@ -167,13 +167,13 @@ func (n *Node) current() *process {
 	return n.process
 }
 
-// Running says whether the server process exists; a hung one does.
+// Running reports whether the server process exists, even if it is hung.
 func (n *Node) Running() bool {
 	p := n.current()
 	return p != nil && p.running()
 }
 
-// PID of the server, 0 when it does not run.
+// PID returns the server's process ID, or 0 if it is not running.
 func (n *Node) PID() int {
 	if p := n.current(); p != nil && p.running() {
 		return p.cmd.Process.Pid
@@ -188,7 +188,7 @@ func (n *Node) Stop(ctx context.Context) error {
 		return nil
 	}
 	err := errors.Join(p.signal(syscall.SIGTERM), p.signal(syscall.SIGCONT))
-	if err != nil && p.running() && !errors.Is(err, os.ErrProcessDone) { // done is what it started as well
+	if err != nil && p.running() && !errors.Is(err, os.ErrProcessDone) { // it may have exited while its children still run
 		return err
 	}
 	return n.await(ctx, p.done, "stop")
@@ -243,8 +243,8 @@ func (n *Node) Heal(ctx context.Context) error {
 	return n.Exec(ctx, "SET GLOBAL wsrep_provider_options='gmcast.isolate=0'")
 }
 
-// Reinstall gives a stopped node the data directory of a fresh installation, as a package does: started as the first
-// node it founds a cluster with a history of its own.
+// Reinstall gives a stopped node the data directory of a fresh installation. Bootstrapping it then creates a new state
+// UUID.
 func (n *Node) Reinstall(ctx context.Context) error {
 	if err := n.Wipe(ctx); err != nil {
 		return err
@@ -260,7 +260,7 @@ func (n *Node) Wipe(ctx context.Context) error {
 	if n.Running() {
 		return fmt.Errorf("%s is running: stop it before its data goes", n.Name)
 	}
-	// The server's user removes and makes the entries, not the folder.
+	// Keep the directory itself, which belongs to the server's user.
 	rm := exec.CommandContext(ctx, "find", n.DataDir, "-mindepth", "1", "-delete")
 	if out, err := rm.CombinedOutput(); err != nil {
 		return fmt.Errorf("empty %s: %w: %s", n.DataDir, err, out)
@@ -268,7 +268,7 @@ func (n *Node) Wipe(ctx context.Context) error {
 	return nil
 }
 
-// Log is the error log since the last launch.
+// Log returns the error log since the last launch.
 func (n *Node) Log() string {
 	n.mu.Lock()
 	from := n.logFrom
@@ -280,7 +280,7 @@ func (n *Node) Log() string {
 	return string(text[from:])
 }
 
-// Transfer says how the node got its state since the last launch: "SST", "IST", or "" for none.
+// Transfer returns how the node got its state since the last launch: "SST", "IST", or "" for none.
 func (n *Node) Transfer() string {
 	log := n.Log()
 	switch {
@@ -292,7 +292,6 @@ func (n *Node) Transfer() string {
 	return ""
 }
 
-// tail is the last lines of a text, for errors.
 func tail(text string, lines int) string {
 	all := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	return strings.Join(all[max(0, len(all)-lines):], "\n")

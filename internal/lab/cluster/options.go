@@ -19,16 +19,16 @@ type settings struct {
 	lifetime time.Duration
 	tls      bool
 
-	release  Release            // of all nodes but those in releases
+	release  Release            // default for nodes not in releases
 	releases map[string]Release // by node
-	next     Release            // that an upgrade installs
+	next     Release            // installed by Node.Upgrade
 
 	partitions bool
-	silent     bool // no option says where servers listen
+	silent     bool // set neither port nor wsrep_node_incoming_address
 }
 
-// upgradedVariable names nodes that run MariaDB 11.8 in every cluster that says nothing about releases itself: any test
-// runs in the middle of a rolling upgrade with GALERATOP_LAB_UPGRADED=db1,db2.
+// upgradedVariable names the nodes that run MariaDB 11.8 unless the test chooses releases itself:
+// GALERATOP_LAB_UPGRADED=db1,db2 runs any test in the middle of a rolling upgrade.
 const upgradedVariable = "GALERATOP_LAB_UPGRADED"
 
 func newSettings(opts []Option) (settings, error) {
@@ -61,11 +61,11 @@ func WithProvider(options string) Option {
 	return func(s *settings) { s.provider = append(s.provider, options) }
 }
 
-// WithPerformanceSchema turns performance_schema on. It is off in MariaDB unless asked for, and so it is here.
+// WithPerformanceSchema turns on performance_schema, which is off by default in MariaDB.
 func WithPerformanceSchema() Option { return WithOption("performance_schema", "ON") }
 
-// WithRelease has the named nodes run the servers of another release, as in the middle of a rolling upgrade; without
-// names all do. Nodes with installed servers start first: data goes from the older version to the newer one only.
+// WithRelease runs the named nodes, or all if none is named, on another release. Nodes on the installed version start
+// first, since data only moves from older to newer versions.
 func WithRelease(r Release, names ...string) Option {
 	return func(s *settings) {
 		if len(names) == 0 {
@@ -77,7 +77,7 @@ func WithRelease(r Release, names ...string) Option {
 	}
 }
 
-// WithUpgrade is the release that Node.Upgrade installs.
+// WithUpgrade sets the release that Node.Upgrade installs.
 func WithUpgrade(r Release) Option { return func(s *settings) { s.next = r } }
 
 func (s *settings) releaseOf(node string) Release {
@@ -90,11 +90,10 @@ func (s *settings) releaseOf(node string) Release {
 // WithTLS makes a certificate authority and a server certificate for every node; see Cluster.CA.
 func WithTLS() Option { return func(s *settings) { s.tls = true } }
 
-// WithPartitions makes Cluster.Partition possible: the members speak TLS among themselves.
+// WithPartitions enables Cluster.Partition by using TLS for group communication.
 func WithPartitions() Option { return func(s *settings) { s.partitions = true } }
 
-// WithUsualPort has servers listen where they do unless told otherwise, as after an installation: MariaDB then
-// announces port 0 to the group.
+// WithDefaultPort leaves the port unconfigured, as after an installation. MariaDB then announces port 0 to the group.
 func WithUsualPort() Option { return func(s *settings) { s.silent = true } }
 
 // WithLifetime bounds the cluster: after d all servers are killed. The default is 30 minutes.

@@ -8,15 +8,15 @@ import (
 	"slices"
 )
 
-// groupPrefix begins the names of the files that secure the node's connections to the group.
+// groupPrefix returns the path prefix of the node's TLS files for group communication.
 func (n *Node) groupPrefix() string { return n.dir + "/group-" }
 
-// trustOptions are the provider's options for such files.
+// trustOptions returns the provider options that use those files.
 func trustOptions(prefix string) string {
 	return fmt.Sprintf("socket.ssl=yes;socket.ssl_ca=%[1]sca.pem;socket.ssl_cert=%[1]scert.pem;socket.ssl_key=%[1]skey.pem", prefix)
 }
 
-// secure writes files with which a member believes only those that the authority signed for.
+// secure writes TLS files with which a member trusts only this authority.
 func (a *authority) secure(prefix, name, ip string, sw software) error {
 	ca, err := os.ReadFile(a.file)
 	if err != nil {
@@ -25,13 +25,12 @@ func (a *authority) secure(prefix, name, ip string, sw software) error {
 	return errors.Join(os.WriteFile(prefix+"ca.pem", ca, 0o644), a.issue(prefix, name, ip, sw))
 }
 
-// Partition cuts the network of the group between the sides, while the members of one side still reach one another. It
-// returns before the members have noticed: wait for what the test is about. It needs WithPartitions, and no privileges, but with servers whose
-// provider options are locked (MariaDB 11.4 and later) root for the firewall:
+// Partition cuts group communication between the sides, and returns before the members have noticed. An arbitrator
+// stays with the first side. It requires WithPartitions; with locked provider options (MariaDB 11.4 and later) it uses
+// the firewall, which requires root.
 //
-// Each side gets a certificate authority of its own, so that no connection between two sides can be made any more. Then
-// every side but the first drops all its connections by a moment of isolation. It is too short for the members of that
-// side to suspect one another: they see the partition, not the moment. An arbitrator stays with the first side.
+// Otherwise each side gets its own certificate authority, which prevents new connections between sides. Every side but
+// the first then drops its connections by a brief isolation, too short for its members to suspect one another.
 func (c *Cluster) Partition(ctx context.Context, sides ...[]*Node) error {
 	if c.trust == nil {
 		return errors.New("partition: start the cluster with WithPartitions")
@@ -80,7 +79,7 @@ func (c *Cluster) Heal(ctx context.Context) error {
 	return believe(ctx, c.trust, slices.DeleteFunc(c.Nodes(), func(n *Node) bool { return !n.Running() }))
 }
 
-// believe has running nodes trust an authority from now on. Connections that exist stay.
+// trustAuthority switches running nodes to an authority. Existing connections stay open.
 func believe(ctx context.Context, a *authority, nodes []*Node) error {
 	for _, n := range nodes {
 		if err := a.secure(n.groupPrefix(), n.Name, n.ip, n.cluster.software); err != nil {

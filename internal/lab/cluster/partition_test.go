@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// TestPartitionCutsFourNodesInHalves is about real servers that all live: each half still sees its own.
+// All servers keep running, and each half still sees its own members.
 func TestPartitionCutsFourNodesInHalves(t *testing.T) {
 	c := Start(t, 4, WithPartitions())
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Plain starts a server without Galera beside the cluster, plain1 and so on, with the accounts that members have.
+// Plain starts a server without Galera (plain1, plain2, ...) with the same accounts as the members.
 func (c *Cluster) Plain(ctx context.Context) (*Node, error) {
 	c.mu.Lock()
 	n := c.place(fmt.Sprintf("plain%d", len(c.plain)+1))
@@ -21,12 +21,12 @@ func (c *Cluster) Plain(ctx context.Context) (*Node, error) {
 	return n, n.waitAnswer(ctx)
 }
 
-// waitAnswer waits until a server without Galera takes statements.
+// waitReady waits until a server without Galera accepts queries.
 func (n *Node) waitAnswer(ctx context.Context) error {
 	return n.WaitFor(ctx, "the first answer", []string{"Uptime"}, func(got map[string]string) bool { return len(got) > 0 })
 }
 
-// Follow makes the server an asynchronous replica of a member, from what that writes now on. The member needs log_bin.
+// Follow makes the server an asynchronous replica of source, from its current position. The source needs log_bin.
 func (n *Node) Follow(ctx context.Context, source *Node) error {
 	var file string
 	var at int64

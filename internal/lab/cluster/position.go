@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// A Position is where a node stands in a history. Seqno is -1 when unknown.
+// A Position is a state UUID and a seqno, which is -1 when unknown.
 type Position struct {
 	UUID  string
 	Seqno int64
@@ -18,7 +18,7 @@ type Position struct {
 
 func (p Position) String() string { return p.UUID + ":" + strconv.FormatInt(p.Seqno, 10) }
 
-// Grastate is what grastate.dat says.
+// Grastate is the content of grastate.dat.
 type Grastate struct {
 	Position
 	SafeToBootstrap bool
@@ -65,11 +65,11 @@ func (n *Node) SetSafeToBootstrap(safe bool) error {
 	if safe {
 		flag = "1"
 	}
-	// Rewritten in place: the file stays the server's.
+	// Rewrite in place to keep the owner.
 	return os.WriteFile(n.grastateFile(), safeLine.ReplaceAll(text, []byte("safe_to_bootstrap: "+flag)), 0o600)
 }
 
-// crashed says whether grastate.dat has a history without a position.
+// crashed reports whether grastate.dat exists with seqno -1.
 func (n *Node) crashed() bool {
 	g, err := n.Grastate()
 	return err == nil && g.Seqno < 0
@@ -77,7 +77,7 @@ func (n *Node) crashed() bool {
 
 var recovered = regexp.MustCompile(`WSREP: Recovered position: ([0-9a-f-]{36}):(-?\d+)`)
 
-// Position of a stopped node: grastate.dat's, or after a crash the one recovered from InnoDB (--wsrep-recover).
+// Position returns a stopped node's position from grastate.dat or, after a crash, from InnoDB (--wsrep-recover).
 func (n *Node) Position(ctx context.Context) (Position, error) {
 	if n.Running() {
 		return Position{}, fmt.Errorf("%s is running", n.Name)

@@ -20,8 +20,8 @@ type process struct {
 	err     error         // how it ended; read after done
 }
 
-// launchScript names the session to the reaper before it becomes the server, so that there is no moment at which a
-// killed owner leaves a server that the reaper does not know.
+// launchScript registers the session with the reaper before it execs the server, so that a killed owner can never leave
+// an unknown server behind.
 const launchScript = `echo >"$1/sessions/$$" || exit 1; shift; exec "$@"`
 
 // launch starts a program; its output goes to the file out.
@@ -79,7 +79,7 @@ func killSession(sid int) {
 		for _, pid := range pids {
 			_ = syscall.Kill(pid, syscall.SIGKILL)
 		}
-		// A killed process is gone soon; there is nothing to wait on for a child that is not ours.
+		// Poll: these are not our children, so we cannot wait for them.
 		time.Sleep(5 * time.Millisecond)
 	}
 }

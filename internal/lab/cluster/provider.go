@@ -12,8 +12,8 @@ import (
 
 var providerStatement = regexp.MustCompile(`^SET GLOBAL wsrep_provider_options *= *'([^']*)'$`)
 
-// execute runs a statement. With the provider plugin the server refuses to change wsrep_provider_options, where every option
-// is a variable of its own: the same is then done with those.
+// execute runs a statement. If the provider plugin rejects a change of wsrep_provider_options, it sets the plugin's
+// per-option variables instead.
 func execute(ctx context.Context, conn *sql.Conn, statement string) error {
 	_, err := conn.ExecContext(ctx, statement)
 	refused, ok := errors.AsType[*mysql.MySQLError](err)
@@ -36,7 +36,7 @@ var (
 	bare    = regexp.MustCompile(`^([0-9.]+|true|false|yes|no)$`)
 )
 
-// pluginValue spells a value as the plugin's variables take it: PT3S is 3.
+// pluginValue converts a value to the plugin's format: PT3S becomes 3.
 func pluginValue(value string) string {
 	value = seconds.ReplaceAllString(value, "$1")
 	switch {

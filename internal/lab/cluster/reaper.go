@@ -46,7 +46,8 @@ command -v nft >/dev/null && nft delete table inet "$table" 2>/dev/null
 rm -rf "$dir"
 `
 
-// A reaper removes a cluster when its owner ends.
+// A reaper is a shell that removes a cluster when its owner exits. It reads from a pipe that only the owner holds open,
+// so it also notices kill -9. WithLifetime covers an owner that hangs.
 type reaper struct {
 	cmd  *exec.Cmd
 	pipe io.WriteCloser

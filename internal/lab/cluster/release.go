@@ -10,18 +10,18 @@ import (
 	"testing"
 )
 
-// A Release is a directory with another Debian release and its database servers; empty, it stands for what is installed
-// on this machine. The script internal/lab/release.sh makes one.
+// A Release is a directory with another Debian release and its database servers, made by internal/lab/release.sh. The
+// empty Release is what is installed on this machine.
 //
-// Programs of a release run in a mount namespace of their own, in which its /usr takes the place of the machine's and
-// all else is the machine's: paths, users, processes and addresses are the same for every node. The mounts go with the
-// last process in the namespace and are seen nowhere else, so that removing a cluster's files cannot reach into a release.
+// Its programs run in a private mount namespace in which only /usr is replaced: paths, users, processes and addresses
+// are the same for every node. The mounts are invisible outside and vanish with the last process, so removing a
+// cluster's files cannot damage a release.
 type Release string
 
 //go:embed enter.sh
 var enter string
 
-// argv is the command line that runs a program of the release.
+// argv returns the command line that runs a program of the release.
 func (r Release) argv(program ...string) []string {
 	if r == "" {
 		return program
@@ -34,7 +34,7 @@ func (r Release) command(ctx context.Context, program ...string) *exec.Cmd {
 	return exec.CommandContext(ctx, argv[0], argv[1:]...)
 }
 
-// find looks for a program, of which the first name that is there counts.
+// find returns the path of the first of the named programs that exists.
 func (r Release) find(names ...string) (string, error) {
 	if r == "" {
 		return findProgram(names...)
@@ -49,8 +49,8 @@ func (r Release) find(names ...string) (string, error) {
 	return "", fmt.Errorf("%s is not installed", names[0])
 }
 
-// FindRelease returns the release with this name, for instance "trixie" with MariaDB 11.8. A test fails without it,
-// and is skipped where real servers are not wanted.
+// FindRelease returns the named release, for instance "trixie" with MariaDB 11.8. It skips the test unless
+// GALERATOP_LAB is set, and fails it if the release is missing.
 func FindRelease(tb testing.TB, name string) Release {
 	tb.Helper()
 	need(tb)
@@ -74,8 +74,7 @@ func findRelease(name string) (Release, error) {
 	return r, nil
 }
 
-// SetRelease has the node run the servers of a release from its next start on; an empty one stands for the installed
-// ones. Stop, SetRelease and Start are an upgrade.
+// SetRelease switches the node to a release from its next start on. Stop, SetRelease and Start make an upgrade.
 func (n *Node) SetRelease(r Release) error {
 	sw, err := findSoftware(r)
 	if err != nil {
@@ -87,7 +86,7 @@ func (n *Node) SetRelease(r Release) error {
 	return nil
 }
 
-// Upgrade replaces the programs of a stopped node by those of WithUpgrade; without that there is nothing newer.
+// Upgrade switches a stopped node to the release given by WithUpgrade, if any.
 func (n *Node) Upgrade() error {
 	if n.Running() {
 		return fmt.Errorf("%s runs", n.Name)
@@ -104,12 +103,12 @@ func (n *Node) programs() software {
 	return n.software
 }
 
-// Command is a command on the node's host: it finds the programs of the node's release.
+// Command returns a command that runs with the programs of the node's release.
 func (n *Node) Command(ctx context.Context, argv ...string) *exec.Cmd {
 	return n.programs().release.command(ctx, argv...)
 }
 
-// upgradeTables does what Debian's service does after an upgrade: it adapts the system tables, once a version.
+// upgradeTables runs mariadb-upgrade, as Debian's service does after an upgrade.
 func (n *Node) upgradeTables(ctx context.Context) error {
 	if n.programs().release == n.cluster.software.release {
 		return nil

@@ -48,7 +48,7 @@ func (r Release) provider() (string, error) {
 	return "", errors.New("the Galera library (libgalera_smm.so) is not installed")
 }
 
-// findSoftware returns what is needed, or which part is missing.
+// findSoftware locates the programs of a release; the error names a missing one.
 func findSoftware(r Release) (s software, err error) {
 	s.release = r
 	if _, err := r.find("mariadbd"); err != nil && r != "" {
@@ -72,7 +72,8 @@ func findSoftware(r Release) (s software, err error) {
 	return s, s.findOwner()
 }
 
-// findOwner chooses the user that servers run as.
+// findOwner chooses the user that servers run as: the current one, or mysql instead of root. An rsync daemon started
+// as root drops its privileges, and state transfers would fail.
 func (sw *software) findOwner() error {
 	sw.uid, sw.gid = os.Getuid(), os.Getgid()
 	if sw.uid != 0 {

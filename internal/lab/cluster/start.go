@@ -6,10 +6,18 @@ import (
 	"testing"
 )
 
-// Start starts n nodes for a test and closes them in its cleanup.
+// Start starts n nodes for a test and closes them in its cleanup, printing the tail of each error log if the test
+// failed. It skips the test unless GALERATOP_LAB is set. Three nodes take about ten seconds, so share a cluster between
+// subtests.
 //
-// Real servers are started where GALERATOP_LAB is set; elsewhere the test is skipped. When it has failed, the tail of each
-// error log is printed.
+//	c := cluster.Start(t, 3)
+//	c.Node(2).Crash()
+//	err := c.Node(1).WaitStatus(t.Context(), "wsrep_cluster_size", "2")
+//
+// A wait without a deadline times out after two minutes. GALERATOP_LAB_UPGRADED=db1 runs any test in the middle of a
+// rolling upgrade, and this runs it entirely on another release:
+//
+//	go test -exec "$PWD/internal/lab/cluster/enter.sh /var/cache/galeratop-lab/trixie"
 func Start(tb testing.TB, n int, opts ...Option) *Cluster {
 	tb.Helper()
 	need(tb)
@@ -32,7 +40,7 @@ func Start(tb testing.TB, n int, opts ...Option) *Cluster {
 	return c
 }
 
-// need skips a test unless real servers are wanted, and fails it where they are missing then.
+// requireLab skips the test unless GALERATOP_LAB is set, and fails it if the software is missing.
 func need(tb testing.TB) {
 	tb.Helper()
 	if os.Getenv("GALERATOP_LAB") == "" {

@@ -23,9 +23,8 @@ func bounded(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, maxWait)
 }
 
-// DB is a pool of connections as root on the node's socket; it stays valid over restarts. Close closes it.
-//
-// Statements on it have no deadline of their own: give a context, above all when the node may hang.
+// DB returns a connection pool for root on the node's socket, valid across restarts until Cluster.Close. Statements
+// have no timeout, so pass a deadline if the node may hang.
 func (n *Node) DB() *sql.DB {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -117,8 +116,8 @@ func (n *Node) WaitStatus(ctx context.Context, want ...string) error {
 	})
 }
 
-// WaitFor polls the named status variables until ok; what says in words what is awaited. It fails early when the
-// server ends, and with the error log's tail.
+// WaitFor polls the named status variables until ok returns true; what describes the condition in errors. It fails
+// early if the server exits. Errors include the tail of the error log.
 func (n *Node) WaitFor(ctx context.Context, what string, names []string, ok func(map[string]string) bool) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
@@ -163,7 +162,7 @@ func exitReason(p *process) error {
 	return errors.New("exit status 0")
 }
 
-// logTail is this run's error lines and its last lines: a failed start's cause is often far above the end.
+// logTail returns this run's errors and last log lines: the cause of a failed start is often far above the end.
 func (n *Node) logTail() string {
 	log := n.Log()
 	var errs []string

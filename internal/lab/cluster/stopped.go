@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// stopLimit is how long a process may take to stop, once it was told to.
+// stopTimeout bounds the wait after SIGSTOP.
 const stopLimit = 10 * time.Second
 
-// freeze stops the process and waits until all its threads have stopped. The signal alone returns before they have:
-// on a busy machine they run on for a tenth of a second, in which a member still answers its group.
+// freeze sends SIGSTOP and waits until all threads have stopped. On a busy machine they keep running for a tenth of a
+// second, during which the member still answers its group.
 func (p *process) freeze() error {
 	if err := p.signal(syscall.SIGSTOP); err != nil {
 		return err

@@ -30,7 +30,7 @@ var accounts = []string{
 	"GRANT ALL PRIVILEGES ON shop.* TO shop@'%'",
 }
 
-// schemaGrants need objects that some versions lack in bootstrap mode; written as rows they need no such object.
+// schemaGrants inserts grants as rows, because GRANT needs objects that some versions lack in bootstrap mode.
 func schemaGrants(user string) []string {
 	const table = "INSERT INTO mysql.tables_priv (Host, Db, User, Table_name, Grantor, Table_priv) VALUES ('%%', 'mysql', '%s', '%s', 'root@localhost', 'Select')"
 	const schema = "INSERT INTO mysql.db (Host, Db, User, Select_priv) VALUES ('%%', '%s', '%s', 'Y')"

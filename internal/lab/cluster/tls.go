@@ -21,7 +21,7 @@ type authority struct {
 	file string
 }
 
-// CA is the path of the certificate authority's certificate (PEM), empty without WithTLS.
+// CA returns the path of the CA certificate (PEM), or "" without WithTLS.
 func (c *Cluster) CA() string {
 	if c.authority == nil {
 		return ""
@@ -29,7 +29,7 @@ func (c *Cluster) CA() string {
 	return c.authority.file
 }
 
-// newAuthority writes its certificate to the file.
+// newAuthority creates a CA and writes its certificate to file.
 func newAuthority(file string) (*authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -52,7 +52,7 @@ func newAuthority(file string) (*authority, error) {
 	return a, writePEM(a.file, "CERTIFICATE", der, 0o644)
 }
 
-// issue writes PREFIXcert.pem and PREFIXkey.pem. The names are the address and the name of the node.
+// issue writes PREFIXcert.pem and PREFIXkey.pem, valid for the node's IP and name.
 func (a *authority) issue(prefix, name, ip string, sw software) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

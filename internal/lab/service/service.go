@@ -1,5 +1,3 @@
-// Package service takes the place of the hosts of a lab cluster's nodes and of what
-// starts and stops their servers, for tests of what is done on hosts.
 package service
 
 import (
@@ -15,12 +13,10 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// command begins the commands that the lab itself carries out, in the place of
-// a service manager.
+// command is the pseudo-program that the lab handles in place of a service manager.
 const command = "lab-service"
 
-// operations are what the lab does with a node. A restart is its own, as with
-// systemd.
+// operations implements the service operations. Restart is a single operation, as in systemd.
 var operations = map[host.Operation]func(context.Context, *cluster.Node) error{
 	host.Start:     func(ctx context.Context, n *cluster.Node) error { return n.Start(ctx) },
 	host.Stop:      func(ctx context.Context, n *cluster.Node) error { return n.Stop(ctx) },
@@ -41,17 +37,16 @@ var operations = map[host.Operation]func(context.Context, *cluster.Node) error{
 	},
 }
 
-// Hosts are the hosts of a real cluster's nodes, all of which are this one.
+// Hosts gives access to the hosts of a lab cluster, all of which are this machine.
 type Hosts struct {
 	Way host.Way
 	Own map[host.Operation][]string // commands that the lab carries out
-	// DefaultsFile is where the server at an address reads its options.
+	// DefaultsFile returns the option file of the server at an address.
 	DefaultsFile func(address string) string
 }
 
-// Of makes the nodes of a cluster look like servers on hosts of their own: commands
-// run here, processes of other nodes are not seen, and what starts and stops servers
-// is the lab.
+// Of makes each node appear to have its own host: commands run locally, other nodes' processes are hidden, and the lab
+// acts as service manager.
 func Of(c *cluster.Cluster) *Hosts {
 	own := map[host.Operation][]string{}
 	for op := range operations {
@@ -86,7 +81,7 @@ func nodeAt(c *cluster.Cluster, ip string) *cluster.Node {
 	return c.Nodes()[i]
 }
 
-// operate carries an operation out, prints what it does, and ends as it ended.
+// operate runs an operation like a command, with output and an exit code.
 func operate(ctx context.Context, c *cluster.Cluster, words []string, stdout, stderr io.Writer) (int, error) {
 	n := nodeAt(c, words[1])
 	if n == nil {
@@ -101,8 +96,7 @@ func operate(ctx context.Context, c *cluster.Cluster, words []string, stdout, st
 	return 0, nil
 }
 
-// ownProcesses is the process table as it would be on the node's host: without the
-// servers of other nodes, which come and go beside it.
+// ownProcesses runs ps and hides the processes of other nodes.
 func ownProcesses(ctx context.Context, c *cluster.Cluster, n *cluster.Node, argv []string, stdout, stderr io.Writer) (int, error) {
 	var table strings.Builder
 	code, err := runOn(ctx, n, argv, &table, stderr)
@@ -115,8 +109,7 @@ func ownProcesses(ctx context.Context, c *cluster.Cluster, n *cluster.Node, argv
 	return code, err
 }
 
-// kinds are the processes of which a host has only its own, by what is in their lines
-// of the process table, and what in their arguments tells whose they are.
+// kinds lists the processes to filter: line identifies the kind in ps output, mark the owner.
 var kinds = []struct {
 	line string
 	mark func(*cluster.Cluster, *cluster.Node) string
@@ -140,7 +133,7 @@ func onHost(c *cluster.Cluster, n *cluster.Node, line string) bool {
 	return true
 }
 
-// runOn runs a command where the node's programs are found, which a node of another release has of its own.
+// runOn runs a command with the programs of the node's release.
 func runOn(ctx context.Context, n *cluster.Node, argv []string, stdout, stderr io.Writer) (int, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	if n != nil {
