@@ -1,10 +1,12 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -54,22 +56,14 @@ type Cluster struct {
 }
 
 func (o *Options) defaults() error {
-	if o.Nodes == 0 {
-		o.Nodes = 3
-	}
+	o.Nodes = cmp.Or(o.Nodes, 3)
 	if s := findScenario(o.Scenario); s != nil {
 		o.Nodes = max(o.Nodes, s.needs())
 		o.Arbitrator = o.Arbitrator || s.Arbitrator
 	}
-	if o.Threads == 0 {
-		o.Threads = 40
-	}
-	if o.Flavour == "" {
-		o.Flavour = group.MariaDB
-	}
-	if o.Speed == 0 {
-		o.Speed = 1
-	}
+	o.Threads = cmp.Or(o.Threads, 40)
+	o.Flavour = cmp.Or(o.Flavour, group.MariaDB)
+	o.Speed = cmp.Or(o.Speed, 1)
 	if o.Password == "" {
 		o.Password = rand.Text()
 	}
@@ -208,7 +202,7 @@ func (c *Cluster) DSN(i int) string {
 func (c *Cluster) Narration() []group.Line {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return append([]group.Line(nil), c.engine.Said...)
+	return slices.Clone(c.engine.Said)
 }
 
 // Now returns the elapsed simulated time.

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,11 +15,7 @@ func (s *site) watch() <-chan *model.Snapshot {
 	s.t.Helper()
 	c := collector.New(collector.Options{
 		Seeds: s.Addresses()[:1], Interval: 100 * time.Millisecond,
-		Driver: func(address string) (*mysql.Config, error) {
-			cfg := mysql.NewConfig()
-			cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, s.User(), s.Password(), &mysql.NopLogger{}
-			return cfg, nil
-		},
+		Driver: s.Driver,
 	})
 	ctx, cancel := context.WithCancel(s.t.Context())
 	done := make(chan struct{})

@@ -15,14 +15,8 @@ import (
 )
 
 func (c *cluster) inspector() *inspect.Inspector {
-	driver := func(address string) (*mysql.Config, error) {
-		cfg := mysql.NewConfig()
-		cfg.Net, cfg.Addr, cfg.User, cfg.Passwd = "tcp", address, c.User(), c.Password()
-		cfg.MaxAllowedPacket = 1 << 24
-		return cfg, nil
-	}
-	i := inspect.NewInspector(driver)
-	i.Texts = driver
+	i := inspect.NewInspector(c.Driver)
+	i.Texts = c.Driver
 	return i
 }
 

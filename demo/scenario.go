@@ -40,7 +40,7 @@ const second = time.Second
 var scenarios = slices.Concat(loadScenarios, groupScenarios, transferScenarios, lockScenarios, settingScenarios, replicationScenarios, recoveryScenarios)
 
 // Scenarios lists all scenarios; the first is the calm one.
-func Scenarios() []Scenario { return append([]Scenario(nil), scenarios...) }
+func Scenarios() []Scenario { return slices.Clone(scenarios) }
 
 type player struct {
 	scenario *Scenario

@@ -4,12 +4,8 @@ package demo
 var transferScenarios = []Scenario{
 	{
 		Name: "sst", About: "a node without a position gets a full copy, with its port closed meanwhile", Every: 100 * second,
-		Supervised: 60 * second, SST: 50 * second, Config: map[string]string{"wsrep_sst_donor": "db2,db1,"},
-		Steps: []Step{
-			{6 * second, Action{Do: Stop, Node: "db3"}, "db3: is stopped for a new volume"},
-			{7 * second, Action{Do: Wipe, Node: "db3"}, "db3: its data directory is empty"},
-			{8 * second, Action{Do: Launch, Node: "db3"}, "db3: is started"},
-		},
+		Supervised: 60 * second, SST: 50 * second, Config: fromDB2,
+		Steps: joining(),
 	},
 	{
 		Name: "desync-left", About: "wsrep_desync was left on: a node falls behind without slowing anyone", Every: 100 * second,

@@ -2,6 +2,7 @@ package answer
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -42,7 +43,7 @@ func fraction(f float64) value { return textValue(strconv.FormatFloat(f, 'g', 6,
 func trueFalse(b bool) value { return textValue(strconv.FormatBool(b)) }
 
 // statusRows lists SHOW GLOBAL STATUS in MariaDB's order, with PXC's variables interspersed.
-var statusRows = concat(
+var statusRows = slices.Concat(
 	[]statusRow{
 		{"wsrep_local_state_uuid", "", func(n *group.Node) value { return textValue(group.OrNil(n.History)) }},
 		{"wsrep_protocol_version", "", always(intValue(protocols))},
@@ -234,14 +235,6 @@ var serverRows = []statusRow{
 	{"Threads_running", "", func(n *group.Node) value { _, r, _ := n.Threads.Counts(); return intValue(int64(r)) }},
 	{"Uptime", "", func(n *group.Node) value { return intValue(int64((n.Engine.Now - n.Started) / time.Second)) }},
 	{"Uptime_since_flush_status", "", func(n *group.Node) value { return intValue(int64((n.Engine.Now - n.Count.Since) / time.Second)) }},
-}
-
-func concat(lists ...[]statusRow) []statusRow {
-	var out []statusRow
-	for _, l := range lists {
-		out = append(out, l...)
-	}
-	return out
 }
 
 // Status returns a status variable of a node, and whether it exists.

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,13 +15,7 @@ func heldRows(locks func(*group.Node) []group.Held) func(*Session) []any {
 func rowLocks(n *group.Node) []group.Held { return n.Threads.RowLocks() }
 
 func requests(n *group.Node) []group.Held {
-	var out []group.Held
-	for _, l := range rowLocks(n) {
-		if l.Asks {
-			out = append(out, l)
-		}
-	}
-	return out
+	return slices.DeleteFunc(rowLocks(n), func(l group.Held) bool { return !l.Asks })
 }
 
 // lockID returns an InnoDB lock ID: transaction, space, page and record.
@@ -126,10 +121,5 @@ func waitersLast(row any) float64 {
 
 var instrumentColumns = []column{
 	of("NAME", textValue),
-	{"ENABLED", func(s *Session, _ any) value {
-		if s.Node.Engine.Face.Flavour == group.MariaDB {
-			return textValue("NO")
-		}
-		return textValue("YES")
-	}},
+	{"ENABLED", func(s *Session, _ any) value { return yesNo(s.Node.Engine.Face.Flavour != group.MariaDB) }},
 }

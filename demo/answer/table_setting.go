@@ -46,12 +46,7 @@ var settingColumns = []column{
 	of("VARIABLE_NAME", func(v *group.Variable) value { return textValue(strings.ToUpper(v.Name)) }),
 	setting("GLOBAL_VALUE_ORIGIN", func(v *group.Variable, n *group.Node) value { return textValue(mariadbOrigins[v.Origin(n)]) }),
 	setting("DEFAULT_VALUE", func(v *group.Variable, n *group.Node) value { return textOrNull(v.Compiled(n)) }),
-	of("READ_ONLY", func(v *group.Variable) value {
-		if v.Access == group.ReadOnly {
-			return textValue("YES")
-		}
-		return textValue("NO")
-	}),
+	of("READ_ONLY", func(v *group.Variable) value { return yesNo(v.Access == group.ReadOnly) }),
 	setting("GLOBAL_VALUE_PATH", func(v *group.Variable, n *group.Node) value { return textOrNull(v.Path(n)) }),
 
 	setting("VARIABLE_SOURCE", func(v *group.Variable, n *group.Node) value { return textValue(mysqlSources[v.Origin(n)]) }),

@@ -229,8 +229,8 @@ var digestColumns = []column{
 		}
 		return intValue(d.Calls)
 	}),
-	of("SUM_CREATED_TMP_DISK_TABLES", func(digest) value { return intValue(0) }),
-	of("SUM_ERRORS", func(digest) value { return intValue(0) }),
+	constant("SUM_CREATED_TMP_DISK_TABLES", intValue(0)),
+	constant("SUM_ERRORS", intValue(0)),
 	of("SUM_ROWS_AFFECTED", func(d digest) value { return intValue(d.DigestRow.Affected) }),
 	of("AGE", func(d digest) value { return ago(d.n, d.First) }),
 	of("QUANTILE_95", func(d digest) value { return picoseconds(d.Total / time.Duration(d.Calls) * 3) }), // of an exponential distribution

@@ -163,13 +163,8 @@ func (n *Node) providerOptions() string {
 	}
 	put("gcs.fc_limit", strconv.Itoa(int(n.Engine.Face.fcLimit)))
 	put("base_host", hostOf(n))
-	names := make([]string, 0, len(n.Options))
-	for name := range n.Options {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		put(name, n.Options[name])
+	for name, value := range n.Options {
+		put(name, value)
 	}
 	return list
 }

@@ -12,29 +12,21 @@ import (
 )
 
 // hostPrograms lists the commands of a simulated host.
-var hostPrograms map[string]struct {
+var hostPrograms = map[string]struct {
 	flavour model.Flavour // "" for all
 	run     program
-}
-
-func init() {
-	type entry = struct {
-		flavour model.Flavour
-		run     program
-	}
-	hostPrograms = map[string]entry{
-		"systemctl": {"", runSystemctl}, "galera_new_cluster": {group.MariaDB, runNewCluster},
-		"galera_recovery": {group.MariaDB, runGaleraRecovery}, "mariadbd": {group.MariaDB, runServer}, "mysqld": {group.PXC, runServer},
-		"mysql-systemd": {group.PXC, runMysqlSystemd}, "my_print_defaults": {"", runPrintDefaults},
-		"ps": {"", runPS}, "kill": {"", runKill}, "journalctl": {"", runJournal},
-		"cat": {"", runCat}, "tail": {"", runTail}, "ls": {"", runLS}, "df": {"", runDF}, "du": {"", runDU},
-		"rm": {"", runRM}, "cp": {"", runCP}, "mv": {"", runMV}, "sed": {"", runSed}, "mkdir": {"", runMkdir},
-		"touch": {"", runTouch}, "test": {"", runTest}, "stat": {"", runStat}, "find": {"", runFind}, "readlink": {"", runReadlink},
-		"grep": {"", runGrep}, "sh": {"", runShell},
-		"true": {"", func(*Shell, []string) (int, Pending) { return 0, nil }}, "sync": {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
-		"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.prints(sh.Node.Name + "\n"), nil }},
-		"chown":    {"", runOwner}, "chmod": {"", runOwner},
-	}
+}{
+	"systemctl": {"", runSystemctl}, "galera_new_cluster": {group.MariaDB, runNewCluster},
+	"galera_recovery": {group.MariaDB, runGaleraRecovery}, "mariadbd": {group.MariaDB, runServer}, "mysqld": {group.PXC, runServer},
+	"mysql-systemd": {group.PXC, runMysqlSystemd}, "my_print_defaults": {"", runPrintDefaults},
+	"ps": {"", runPS}, "kill": {"", runKill}, "journalctl": {"", runJournal},
+	"cat": {"", runCat}, "tail": {"", runTail}, "ls": {"", runLS}, "df": {"", runDF}, "du": {"", runDU},
+	"rm": {"", runRM}, "cp": {"", runCP}, "mv": {"", runMV}, "sed": {"", runSed}, "mkdir": {"", runMkdir},
+	"touch": {"", runTouch}, "test": {"", runTest}, "stat": {"", runStat}, "find": {"", runFind}, "readlink": {"", runReadlink},
+	"grep": {"", runGrep}, "sh": {"", runShell},
+	"true": {"", func(*Shell, []string) (int, Pending) { return 0, nil }}, "sync": {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
+	"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.prints(sh.Node.Name + "\n"), nil }},
+	"chown":    {"", runOwner}, "chmod": {"", runOwner},
 }
 
 // defaults formats the options as my_print_defaults does.

@@ -43,7 +43,7 @@ func (sh *Shell) Login(name string, argv []string) (int, Pending) {
 		return 0, nil
 	}
 	p, ok := hostPrograms[strings.TrimPrefix(strings.TrimPrefix(argv[0], "/usr/sbin/"), "/usr/bin/")]
-	if !ok || p.flavour != "" && !n.Engine.Face.Is(p.flavour) {
+	if !ok || !n.Engine.Face.Is(p.flavour) {
 		return sh.fails(exitNotFound, "sh: 1: "+argv[0]+": not found"), nil
 	}
 	return p.run(sh, argv[1:])

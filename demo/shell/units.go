@@ -194,7 +194,6 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 		case n.Engine.Now-began >= unitLimit:
 			n.Failed = true
 			n.Quit(true)
-			n.Failed = true
 			return sh.fails(exitFailure, "Job for "+unit+".service failed because a timeout was exceeded."), nil
 		}
 		return 0, wait

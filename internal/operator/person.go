@@ -153,11 +153,11 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 		p.types(q.Answers[0])
 		c.Read(ctx, q, nil)
 	case steps.NeedCopy:
-		if word := map[bool]string{true: "yes", false: "no"}[p.incident.Traits.Copy]; word == "no" {
-			p.loses(c, m.GivesUp)
-			p.says(ctx, c, m, word)
+		if p.incident.Traits.Copy {
+			p.says(ctx, c, m, "yes")
 		} else {
-			p.says(ctx, c, m, word)
+			p.loses(c, m.GivesUp)
+			p.says(ctx, c, m, "no")
 		}
 	case steps.NeedSide:
 		p.side(ctx, c, m)

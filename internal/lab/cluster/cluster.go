@@ -270,7 +270,7 @@ func (c *Cluster) Close() error {
 	}
 	c.mu.Lock()
 	for _, g := range c.garbds {
-		g.kill()
+		g.Crash()
 	}
 	c.mu.Unlock()
 	err := c.reaper.reap()

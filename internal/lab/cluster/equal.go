@@ -37,5 +37,6 @@ func (n *Node) checksum(ctx context.Context, table string) (sum string, err erro
 	if _, err := conn.ExecContext(ctx, "SELECT 1 FROM "+table+" LIMIT 1"); err != nil {
 		return "", err
 	}
-	return sum, conn.QueryRowContext(ctx, "CHECKSUM TABLE "+table).Scan(&name, &sum)
+	err = conn.QueryRowContext(ctx, "CHECKSUM TABLE "+table).Scan(&name, &sum)
+	return sum, err
 }

@@ -116,9 +116,7 @@ func (g *Garbd) Stop(ctx context.Context) error {
 }
 
 // Crash kills the arbitrator.
-func (g *Garbd) Crash() { g.kill() }
-
-func (g *Garbd) kill() {
+func (g *Garbd) Crash() {
 	if g.process.signal(syscall.SIGKILL) == nil {
 		<-g.process.done
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -56,21 +57,13 @@ var shopSchema = []string{
 }
 
 func (o *LoadOptions) defaults(c *Cluster) {
-	if o.Threads == 0 {
-		o.Threads = 4
-	}
+	o.Threads = cmp.Or(o.Threads, 4)
 	if len(o.Nodes) == 0 {
 		o.Nodes = c.Nodes()
 	}
-	if o.Customers == 0 {
-		o.Customers = 100
-	}
-	if o.Items == 0 {
-		o.Items = 100
-	}
-	if o.Reads == 0 {
-		o.Reads = 0.5
-	}
+	o.Customers = cmp.Or(o.Customers, 100)
+	o.Items = cmp.Or(o.Items, 100)
+	o.Reads = cmp.Or(o.Reads, 0.5)
 }
 
 // Load creates the schema shop where it is missing and keeps clients busy on it until Stop, Close, or the end of ctx.

@@ -66,9 +66,7 @@ func makeTemplate(ctx context.Context, sw software, dir string) error {
 		return fmt.Errorf("%s: %w\n%s", filepath.Base(sw.install), err, out)
 	}
 
-	statements := append([]string{}, accounts...)
-	statements = append(append(statements, schemaGrants("mon")...), schemaGrants("ops")...)
-	statements = append(statements, "FLUSH PRIVILEGES")
+	statements := slices.Concat(accounts, schemaGrants("mon"), schemaGrants("ops"), []string{"FLUSH PRIVILEGES"})
 	bootstrap := sw.release.command(ctx, slices.Concat([]string{sw.server}, args, []string{"--bootstrap"})...)
 	// Bootstrap mode reads one statement a line.
 	bootstrap.Stdin = strings.NewReader(strings.Join(statements, ";\n") + ";\n")
