@@ -12,6 +12,8 @@ const (
 	applyRate   = 900.0 // write-sets per second and applier thread
 	WriteBytes  = 1340  // average size of a write-set
 	gcacheBytes = 384 << 20
+
+	meanParallelism, parallelismSwing = 22, 9
 )
 
 // flow is a node's receive queue and flow-control state.
@@ -81,8 +83,11 @@ func (f *flow) apply() {
 	if n.Arbitrator || !n.alive() || n.View == nil || n.Join != nil || n.Frozen || n.Engine.DDL.isolates(n) {
 		return
 	}
-	threads := math.Min(float64(n.Appliers()), f.Parallelism())
-	f.credit = math.Min(f.credit+threads*applyRate*f.Speed*flowTime.Seconds(), 200)
+	threads := float64(n.Appliers())
+	if threads > meanParallelism-parallelismSwing { // fewer are never limited by it
+		threads = min(threads, f.Parallelism())
+	}
+	f.credit = min(f.credit+threads*applyRate*f.Speed*flowTime.Seconds(), 200)
 	done := f.spend()
 	f.Queue -= done
 	if n.View.Primary {
@@ -92,14 +97,14 @@ func (f *flow) apply() {
 	}
 	n.Rows = n.Rows.grow(n.View.branch, n.Committed)
 	n.Engine.Ledger.committed(n)
-	n.DonatesFrom = max(n.DonatesFrom, n.Committed-int64(numberIn(n.Options, "gcache.size.bytes", gcacheBytes))/WriteBytes)
+	n.DonatesFrom = max(n.DonatesFrom, n.Committed-gcacheBytes/WriteBytes)
 }
 
 // spend takes whole write-sets out of the appliers' credit.
 func (f *flow) spend() int64 {
 	sets := min(f.Queue, int64(f.credit))
 	if f.credit -= float64(sets); f.Queue == sets {
-		f.credit = math.Min(f.credit, 1) // idle appliers build up no credit
+		f.credit = min(f.credit, 1) // idle appliers build up no credit
 	}
 	return sets
 }
@@ -107,7 +112,7 @@ func (f *flow) spend() int64 {
 // Parallelism returns wsrep_cert_deps_distance: how many write-sets can be applied in parallel. It drifts slowly.
 func (f *flow) Parallelism() float64 {
 	n := f.node
-	return 22 + 9*math.Sin(n.Engine.Now.Seconds()/67+float64(n.Index))
+	return meanParallelism + parallelismSwing*math.Sin(n.Engine.Now.Seconds()/67+float64(n.Index))
 }
 
 // Limits returns the queue lengths at which the node ends and requests a pause: high is gcs.fc_limit·√members, low is
@@ -120,6 +125,9 @@ func (f *flow) Limits(v *view) (low, high float64) {
 
 // Control requests or ends a pause. Donors and desynced nodes request none (gcs.sync_donor is off).
 func (f *flow) Control(v *view) {
+	if f.Queue == 0 && !f.Requested {
+		return
+	}
 	n := f.node
 	low, high := f.Limits(v)
 	queue := float64(f.Queue)
@@ -138,7 +146,11 @@ func (f *flow) Control(v *view) {
 
 // numericOption returns a provider option as a number, or other if it is not set.
 func numberIn(options map[string]string, name string, other float64) float64 {
-	if f, err := strconv.ParseFloat(options[name], 64); err == nil {
+	text, set := options[name]
+	if !set {
+		return other // the usual case; a parse error would allocate
+	}
+	if f, err := strconv.ParseFloat(text, 64); err == nil {
 		return f
 	}
 	return other

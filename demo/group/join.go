@@ -46,7 +46,7 @@ func (n *Node) connect() {
 	}
 	e := n.Engine
 	i := slices.IndexFunc(e.Views, func(v *view) bool {
-		return v.Primary && !v.frozen && v.Trouble == 0 && v.whole(v.parts()) && slices.ContainsFunc(v.Members, n.reaches)
+		return v.Primary && !v.frozen && v.Trouble == 0 && v.whole() && slices.ContainsFunc(v.Members, n.reaches)
 	})
 	if i < 0 {
 		n.waitFor()

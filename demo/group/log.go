@@ -20,6 +20,9 @@ type errorLog struct {
 	Path   string // @@log_error
 	engine *Engine
 	lines  []logLine
+
+	text      strings.Builder // the lines formatted so far
+	formatted int
 }
 
 func (l *errorLog) note(format string, args ...any) { l.add("Note", format, args...) }
@@ -32,16 +35,18 @@ func (l *errorLog) Fail(format string, args ...any) { l.add("ERROR", format, arg
 func (l *errorLog) add(level, format string, args ...any) {
 	if l.lines = append(l.lines, logLine{l.engine.Clock(), level, fmt.Sprintf(format, args...)}); len(l.lines) > keptLines {
 		l.lines = append(l.lines[:0], l.lines[len(l.lines)-keptLines/2:]...)
+		l.text.Reset()
+		l.formatted = 0
 	}
 }
 
 // Text returns the contents of the log file.
 func (l *errorLog) Text() string {
-	var b strings.Builder
-	for _, line := range l.lines {
-		b.WriteString(l.engine.Face.LogLine(line.at, line.level, line.text))
+	for _, line := range l.lines[l.formatted:] {
+		l.text.WriteString(l.engine.Face.LogLine(line.at, line.level, line.text))
 	}
-	return b.String()
+	l.formatted = len(l.lines)
+	return l.text.String()
 }
 
 // LogLine formats a line of the flavour's error log.

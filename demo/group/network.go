@@ -1,7 +1,6 @@
 package group
 
 import (
-	"math"
 	"time"
 )
 
@@ -70,7 +69,7 @@ func (v *view) largest() []*Node {
 func (v *view) slowest() float64 {
 	worst := 0.0
 	for _, n := range v.Members {
-		worst = math.Max(worst, n.Lag)
+		worst = max(worst, n.Lag)
 	}
 	return worst
 }

@@ -2,6 +2,7 @@ package group
 
 import (
 	"maps"
+	"math"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -112,7 +113,7 @@ func (e *Engine) newNode(name string, index int) *Node {
 		Disk: newDisk(name), Log: errorLog{Path: "/var/log/mysql-" + name + ".err", engine: e},
 	}
 	n.Flow = flow{node: n, Speed: 1}
-	n.Load = workload{node: n, Noise: 1, Digests: make([]DigestRow, len(Templates))}
+	n.Load = workload{node: n, Noise: 1, skew: 1 + 0.12*math.Sin(float64(index)*2.4), Digests: make([]DigestRow, len(Templates))}
 	n.reset(-time.Hour)
 	n.Threads = threadList{node: n, nextID: 100_000 + uint64(e.rng.IntN(800_000)), NextQuery: 30_000_000 + uint64(e.rng.IntN(20_000_000))}
 	n.UUID = n.named(e.rng.uuid())

@@ -190,7 +190,14 @@ func (v *view) parts() [][]*Node {
 }
 
 // connected reports whether all members reach one another.
-func (v *view) whole(parts [][]*Node) bool { return len(parts) == 1 && len(parts[0]) == len(v.Members) }
+func (v *view) whole() bool {
+	for _, n := range v.Members {
+		if n.View != v || !v.Members[0].reaches(n) {
+			return false
+		}
+	}
+	return len(v.Members) > 0
+}
 
 // detectFailures suspects silent members and splits the component when the timers expire.
 func (e *Engine) settle() {
@@ -198,14 +205,13 @@ func (e *Engine) settle() {
 		if v.frozen {
 			continue
 		}
-		parts := v.parts()
 		switch {
-		case v.whole(parts):
+		case v.whole():
 			v.Trouble, v.Gather = 0, false
 		case v.Trouble == 0:
 			v.Trouble = e.Now
 		case e.Now-v.Trouble >= suspectTime+gatherTime:
-			e.divide(v, parts)
+			e.divide(v, v.parts())
 		default:
 			v.Gather = e.Now-v.Trouble >= suspectTime
 		}

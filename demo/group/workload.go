@@ -13,6 +13,7 @@ type workload struct {
 	passed     int64 // write-sets since the last thread refresh
 	pausedThen time.Duration
 	Noise      float64 // around 1
+	skew       float64 // around 1: the load balancer is not quite even
 	Unsent     float64 // length of the send queue
 	Digests    []DigestRow
 }
@@ -29,7 +30,7 @@ func (w *workload) share() float64 {
 	if n.Engine.serving == 0 {
 		return 0
 	}
-	return float64(len(n.Engine.Nodes)) / float64(n.Engine.serving) * (1 + 0.12*math.Sin(float64(n.Index)*2.4))
+	return float64(len(n.Engine.Nodes)) / float64(n.Engine.serving) * w.skew
 }
 
 // Rate returns how many write-sets per second the node's clients try to commit.
@@ -47,7 +48,7 @@ func (w *workload) step() {
 		return
 	}
 	stalled, factor := w.Stalled() != "", n.Engine.Pace*w.share()*w.Noise*StepTime.Seconds()
-	slower := 1 + 0.4*math.Max(n.Engine.Pace-1, 0)
+	slower := 1 + 0.4*max(n.Engine.Pace-1, 0)
 	if n.Threads.hot {
 		slower *= 2.5
 	}
@@ -132,7 +133,7 @@ func (w *workload) waiting() int64 { return int64(w.node.Engine.Threads)/2 + 1 }
 // them.
 func (w *workload) conflicts(sets int64) {
 	n := w.node
-	share := n.Engine.Rivalry + 0.0004 + 0.00002*math.Min(float64(n.Flow.Queue), 400)
+	share := n.Engine.Rivalry + 0.0004 + 0.00002*min(float64(n.Flow.Queue), 400)
 	failed := min(n.Engine.rng.poisson(float64(sets)*share), sets)
 	aborted := n.Engine.rng.poisson(float64(sets) * share * 0.7)
 	n.Count.CertFailures += failed
@@ -145,7 +146,7 @@ func (w *workload) conflicts(sets int64) {
 func (w *workload) send() {
 	n := w.node
 	if n.Lag > 0 && n.View != nil {
-		w.Unsent = math.Min(w.Unsent+w.Rate()*0.12*StepTime.Seconds(), 900)
+		w.Unsent = min(w.Unsent+w.Rate()*0.12*StepTime.Seconds(), 900)
 	} else {
 		w.Unsent *= 0.8
 	}

@@ -222,11 +222,11 @@ func countOf(args []string) int {
 }
 
 func lastLines(text string, count int) string {
-	lines := strings.SplitAfter(text, "\n")
-	if lines[len(lines)-1] == "" {
-		lines = lines[:len(lines)-1]
+	start := len(text)
+	for ; count > 0 && start > 0; count-- {
+		start = strings.LastIndexByte(text[:start-1], '\n') + 1
 	}
-	return strings.Join(lines[max(len(lines)-count, 0):], "")
+	return text[start:]
 }
 
 // runShell supports one script: the one that prints the time zone and the error log.
