@@ -42,6 +42,9 @@ const maxListings = 100
 // Answer runs one statement. The caller holds the cluster's lock.
 func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	s.Node.Count.Questions++
+	if l := s.listings[sql]; l != nil && l.err == nil {
+		return l.answer(s)
+	}
 	if m := explainForm.FindStringSubmatch(sql); m != nil {
 		return s.plan(m[1], m[2], m[3])
 	}
@@ -51,14 +54,11 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 		}
 	}
 	if strings.HasPrefix(sql, "SELECT ") || strings.HasPrefix(sql, "SHOW ") {
-		l := s.listings[sql]
-		if l == nil {
-			if len(s.listings) >= maxListings || s.listings == nil {
-				s.listings = make(map[string]*listing)
-			}
-			l = parse(s.Node.Engine.Face, sql)
-			s.listings[strings.Clone(sql)] = l
+		if len(s.listings) >= maxListings || s.listings == nil {
+			s.listings = make(map[string]*listing)
 		}
+		l := parse(s.Node.Engine.Face, sql)
+		s.listings[strings.Clone(sql)] = l
 		return l.answer(s)
 	}
 	sql = strings.Join(strings.Fields(sql), " ")

@@ -285,7 +285,7 @@ func (l *listing) answer(s *Session) (*protocol.Result, error) {
 // encode builds a text-protocol result set.
 func (s *Session) encode(names [][]byte, items []column, rows []any) *protocol.Result {
 	r := &protocol.Result{Columns: names, Rows: make([][]byte, len(rows))}
-	var data []byte
+	data := make([]byte, 0, 16*len(items)*len(rows))
 	for i, row := range rows {
 		start := len(data)
 		for _, c := range items {

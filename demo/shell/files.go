@@ -101,7 +101,7 @@ func runLS(sh *Shell, args []string) (int, Pending) {
 func entries(n *group.Node, dir string) []string {
 	var out []string
 	for name := range n.Disk.Files {
-		if path.Dir(name) == dir && name != "/" {
+		if strings.HasPrefix(name, dir) && path.Dir(name) == dir && name != "/" {
 			out = append(out, path.Base(name))
 		}
 	}
