@@ -17,7 +17,7 @@ func FuzzAnyStatementIsAnsweredOrRefused(f *testing.F) {
 	}
 	f.Add("SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=1'")
 	f.Add("SELECT SUM(1) OVER (), x'a', @@ FROM x.y WHERE a IN (1 AND LIKE ORDER BY 1 LIMIT 0")
-	f.Add("KILL HARD QUERY ID 1")
+	f.Add("KILL QUERY ID 1")
 	o := Options{}
 	_ = o.defaults()
 	e := o.simulate(time.Unix(1_790_000_000, 0), func(*group.Node) string { return "10.0.0.1:3306" })

@@ -327,7 +327,7 @@ func TestKillEndsSimulatedThreads(t *testing.T) {
 	if locker.Opened == group.NoTransaction {
 		t.Error("KILL QUERY ended an idle transaction")
 	}
-	n.do("KILL HARD CONNECTION " + holder)
+	n.do("KILL CONNECTION " + holder)
 	if got := n.says("SELECT COMMAND FROM information_schema.PROCESSLIST WHERE ID = " + holder); got != "Killed" {
 		t.Errorf("a large rollback shows %q", got)
 	}

@@ -25,7 +25,7 @@ func init() {
 	}{
 		{`SET (?:(GLOBAL|SESSION) )?(\w+ ?= ?.+)`, (*Session).setAll},
 		{`SET (NAMES|SESSION TRANSACTION) .+`, func(*Session, []string) error { return nil }},
-		{`KILL (?:HARD |SOFT )?(CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},
+		{`KILL (CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},
 		{"USE `?(\\w+)`?", (*Session).use},
 		{`(START|STOP) (?:ALL SLAVES|SLAVE|REPLICA)\b.*`, (*Session).halt},
 		{`(BEGIN|COMMIT|ROLLBACK|START TRANSACTION)( READ ONLY)?`, (*Session).transact},
@@ -167,7 +167,7 @@ func notReady() *protocol.Error {
 	return protocol.Errorf(protocol.ErrNotReady, "WSREP has not yet prepared node for application use")
 }
 
-// kill answers KILL [HARD|SOFT] [CONNECTION|QUERY [ID]] n.
+// kill answers KILL [CONNECTION|QUERY [ID]] n.
 func (s *Session) kill(words []string) error {
 	maria, query, byQuery := s.Node.Engine.Face.Flavour == group.MariaDB, words[0] == "QUERY ", words[1] != ""
 	id, _ := strconv.ParseUint(words[2], 10, 64)

@@ -130,8 +130,6 @@ func init() {
 // dualColumns lists what a SELECT without FROM supports.
 var ownColumns = []column{
 	{"CONNECTION_ID()", func(s *Session, _ any) value { return intValue(s.ID) }},
-	{"VERSION()", func(s *Session, _ any) value { return textValue(s.Node.Engine.Face.Version) }},
-	{"DATABASE()", func(s *Session, _ any) value { return textOrNull(s.Thread.Schema) }},
 	{"UNIX_TIMESTAMP()", func(s *Session, _ any) value {
 		return intValue(s.Node.Engine.Outside(s.Node.Engine.Clock().UnixMicro()) / 1e6)
 	}},
