@@ -606,7 +606,7 @@ func FuzzCommandsOnAHost(f *testing.F) {
 	for _, line := range []string{
 		"cat /var/lib/mysql-db1/grastate.dat", "sed -i -e s/a/b/ /var/lib/mysql-db1/grastate.dat", "mv -n -T /var/lib /tmp/x", "cp -a /var /tmp",
 		"tail -n", "stat -c", "systemctl start", "systemctl restart mariadb --no-block", "kill -9 1200", "ls -1A /", "rm -rf /", "journalctl -n x",
-		"galera_recovery", "mariadbd --wsrep-recover", "find", "readlink /proc/1200/cwd", "du -sk /", "galera_new_cluster mysqld",
+		"galera_recovery", "mariadbd --wsrep-recover", "find", "grep", "readlink /proc/1200/cwd", "du -sk /", "galera_new_cluster mysqld",
 	} {
 		f.Add(line)
 	}

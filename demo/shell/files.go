@@ -337,6 +337,9 @@ func runTest(sh *Shell, args []string) (int, Pending) {
 
 // runGrep finds the version in the Galera library, the only binary on the host.
 func runGrep(sh *Shell, args []string) (int, Pending) {
+	if len(args) == 0 {
+		return exitUsage, nil
+	}
 	face := sh.Node.Engine.Face
 	if name := args[len(args)-1]; len(args) != 4 || name != face.Variable("wsrep_provider").Initial(sh.Node) {
 		return sh.missing("grep:", name), nil
