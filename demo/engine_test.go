@@ -172,8 +172,9 @@ func TestTheSameSeedGivesTheSameCluster(t *testing.T) {
 
 func TestASlowNodePausesTheGroupAndLetsGo(t *testing.T) {
 	l := newLab(t, Options{Seed: 8}).after(time.Second)
+	sent, received := l.Node("db3").Count.FCSent, l.Node("db1").Count.FcRecv
 	l.act(Action{Do: Slow, Node: "db3", Value: 0.01}).after(10 * time.Second)
-	if l.Node("db3").Count.FCSent == 0 || l.Node("db1").Count.FcRecv == 0 {
+	if l.Node("db3").Count.FCSent == sent || l.Node("db1").Count.FcRecv == received {
 		t.Fatal("nobody was paused")
 	}
 	paused := l.Node("db1").Count.Paused
@@ -211,9 +212,10 @@ func TestFlowControlHasTwoThresholds(t *testing.T) {
 
 func TestADesyncedNodeLagsWithoutPausingAnyone(t *testing.T) {
 	l := newLab(t, Options{Seed: 10}).after(time.Second)
+	sent := l.Node("db3").Count.FCSent
 	l.do(Desync, "db3").act(Action{Do: Slow, Node: "db3", Value: 0.01}).after(10 * time.Second)
 	l.says("db3", comment, "Donor/Desynced", "wsrep_desync_count", "1", clusterStatus, "Primary", readiness, "ON")
-	if n := l.Node("db3"); n.Flow.Queue < 500 || n.Count.FCSent != l.Node("db3").Count.FCSent || n.Flow.Requested {
+	if n := l.Node("db3"); n.Flow.Queue < 500 || n.Count.FCSent != sent || n.Flow.Requested {
 		t.Errorf("queue %d, requested %v", n.Flow.Queue, n.Flow.Requested)
 	}
 	l.act(Action{Do: Slow, Node: "db3", Value: 1}).do(Resync, "db3").says("db3", comment, "Joined")

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -459,7 +460,7 @@ func TestACrashResetsConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.act(Action{Do: Crash, Node: "db2"})
-	if _, err := raw.Read(make([]byte, 200)); err == nil || !strings.Contains(err.Error(), "reset") {
+	if _, err := raw.Read(make([]byte, 200)); !errors.Is(err, syscall.ECONNRESET) {
 		t.Errorf("the client saw %v", err)
 	}
 	if !refused(t, c.Addresses()[1]) {

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +15,7 @@ func TestAGroupWithoutAHistoryGetsOne(t *testing.T) {
 			Seed: 1, Traits: Traits{Late: late},
 			Faults: []Fault{{Kind: "kill", Nodes: threeNodes, Pause: time.Second}, {Kind: "forget", Nodes: threeNodes, Pause: 10 * time.Second}},
 		})
-		if len(r.Wrong) > 0 || !strings.Contains(r.Story, "nameless, act") {
+		if len(r.Wrong) > 0 || !slices.Contains(r.Acted, "nameless") {
 			t.Errorf("%s\n%s", strings.Join(r.Wrong, "\n"), r.Story)
 		}
 	}

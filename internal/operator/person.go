@@ -22,6 +22,7 @@ type person struct {
 	kept    string   // ID of the node whose data is kept, once that was asked
 	givenUp []string // nodes whose writes the person agreed to lose
 	diary   []string
+	acted   []string // situations in which a plan was offered
 	began   time.Time
 
 	here  place     // the current stage
@@ -232,6 +233,7 @@ func (p *person) again(ctx context.Context, c *Console, m *steps.Move) {
 
 // confirm confirms a plan and waits for its result.
 func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
+	p.acted = append(p.acted, m.Situation)
 	word := m.Plan.Word
 	if m.Plan.Level < actions.LevelNode {
 		word = "y"

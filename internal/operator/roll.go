@@ -100,7 +100,7 @@ func Roll(ctx context.Context, a Arena, b Setback) *Round {
 	if stuck == whole { // the setback may have come at the very end
 		stuck = r.recover(bounded)
 	}
-	out := &Round{Incident: *r.incident, Story: r.story(), Keys: r.keys, Answers: r.answers, Took: time.Since(r.began), Wrong: r.wrong}
+	out := &Round{Incident: *r.incident, Story: r.story(), Acted: r.acted, Keys: r.keys, Answers: r.answers, Took: time.Since(r.began), Wrong: r.wrong}
 	if stuck != whole {
 		out.Wrong = append(out.Wrong, "stuck: "+stuck)
 		return out

@@ -12,6 +12,7 @@ type Round struct {
 	Incident Incident
 	Wrong    []string // failed checks
 	Story    string   // what the person saw and did, with timestamps
+	Acted    []string // situations in which a plan was offered
 	Keys     int      // key presses
 	Answers  int
 	Took     time.Duration // from the start of the recovery to its end
@@ -46,7 +47,7 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 	defer cancel()
 	stuck := p.recover(bounded)
 	<-healed
-	r := &Round{Incident: i, Story: p.story(), Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
+	r := &Round{Incident: i, Story: p.story(), Acted: p.acted, Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
 	if stuck != whole {
 		r.Wrong = []string{"stuck: " + stuck}
 		return r
