@@ -71,7 +71,7 @@ func (o *Options) defaults() error {
 	case o.Nodes < 1 || o.Nodes > 1000 || o.Threads < 0 || o.Threads > 100_000:
 		return errors.New("demo: 1 to 1000 nodes with up to 100000 threads each")
 	case group.Faces[o.Flavour] == nil:
-		return fmt.Errorf("demo: no face for %q", o.Flavour)
+		return fmt.Errorf("demo: unknown flavour %q", o.Flavour)
 	case o.Scenario != "" && findScenario(o.Scenario) == nil:
 		return fmt.Errorf("demo: unknown scenario %q", o.Scenario)
 	}

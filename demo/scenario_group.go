@@ -44,11 +44,11 @@ var groupScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "even-split", About: "four nodes fall into two halves, and neither has a majority", Every: 95 * second,
+		Name: "even-split", About: "four nodes split in half, and neither has a majority", Every: 95 * second,
 		Supervised: 20 * second, Nodes: 4,
 		Steps: []Step{
-			{8 * second, Action{Do: Halve}, "the line between the two sites fails: two nodes here, two there"},
-			{65 * second, Action{Do: Heal}, "the line is back"},
+			{8 * second, Action{Do: Halve}, "the link between the two sites fails: two nodes on each side"},
+			{65 * second, Action{Do: Heal}, "the link is back"},
 		},
 	},
 	{

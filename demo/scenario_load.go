@@ -24,7 +24,7 @@ var loadScenarios = []Scenario{
 		Steps: []Step{
 			{6 * second, Action{Do: Runaway, Node: "db1"}, "db1: somebody starts a report"},
 			{9 * second, Action{Do: LockRows, Node: "db1"}, "db1: an admin leaves a transaction open over lunch"},
-			{75 * second, Action{Do: Calm, Node: "db1"}, "db1: the admin comes back, the report is given up"},
+			{75 * second, Action{Do: Calm, Node: "db1"}, "db1: the admin comes back, the report is killed"},
 		},
 	},
 	{

@@ -15,12 +15,12 @@ var recoveryScenarios = []Scenario{
 	},
 	{
 		Name: "full-crash-lost", About: "the same, and the host of one node does not come back",
-		Practise: "recover without the host that is lost, which has to be declared lost first",
+		Practise: "declare the missing host lost, then recover without it",
 		Nodes:    3, Steps: append(slices.Clip(fullCrash),
 			Step{17 * second, Action{Do: Unplug, Node: "db3"}, "db3: its host does not come back"}),
 	},
 	{
-		Name: "no-primary", About: "all servers but one crash; the survivor has no quorum and takes no statement",
+		Name: "no-primary", About: "all servers but one crash; the survivor has no quorum and rejects queries",
 		Practise: "prove that no Primary Component is left, make the survivor Primary, start the others",
 		Nodes:    3, Steps: []Step{
 			{8 * second, Action{Do: Crash, Node: "!db1"}, "all servers but db1: kill -9"},
@@ -36,7 +36,7 @@ var recoveryScenarios = []Scenario{
 			{8 * second, Action{Do: Partition, Nodes: []string{"db3"}}, "the network between db3 and the others fails"},
 			{18 * second, Action{Do: Bootstrap, Node: "db3"}, "db3: an admin who sees only this node runs pc.bootstrap: split brain"},
 			{34 * second, Action{Do: Load, Value: 1}, "the morning comes: both sides take orders, and their data diverges"},
-			{50 * second, Action{Do: Heal}, "the network is back, which merges nothing"},
+			{50 * second, Action{Do: Heal}, "the network is back, but nothing merges"},
 		},
 	},
 	{
@@ -45,7 +45,7 @@ var recoveryScenarios = []Scenario{
 		Nodes:    3, Steps: []Step{
 			{8 * second, Action{Do: Stop, Node: "db3"}, "db3: configuration management restarts it"},
 			{9 * second, Action{Do: Configure, Node: "db3", Text: "wsrep_cluster_address=" + group.EmptyAddress}, "db3: its my.cnf has an empty gcomm:// now"},
-			{9 * second, Action{Do: MarkSafe, Node: "db3"}, "db3: a script that means well sets safe_to_bootstrap to 1"},
+			{9 * second, Action{Do: MarkSafe, Node: "db3"}, "db3: a well-meant script sets safe_to_bootstrap to 1"},
 			{10 * second, Action{Do: Launch, Node: "db3"}, "db3: starts, and bootstraps a cluster of its own"},
 			{60 * second, Action{Do: Configure, Node: "db3", Text: "wsrep_cluster_address"}, "db3: its my.cnf lists its peers again; the server still runs with the old one"},
 		},
@@ -65,7 +65,7 @@ var recoveryScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "needs-sst", About: "a server was down for longer than the gcaches of the others reach back",
+		Name: "needs-sst", About: "a server was down for longer than the other nodes' gcaches cover",
 		Practise: "see that only a full copy (SST) can bring it back, and which donor serves it; start it",
 		Nodes:    3, SST: 40 * second, Steps: []Step{
 			{8 * second, Action{Do: Stop, Node: "db3"}, "db3: is stopped for a new kernel"},
@@ -78,13 +78,13 @@ var recoveryScenarios = []Scenario{
 		Nodes:    3, SST: 40 * second, Config: fromDB2, Steps: joining(Step{18 * second, Action{Do: Stall, Node: "db3"}, "db3: a firewall drops the connection of its SST"}),
 	},
 	{
-		Name: "stuck-donor", About: "a joiner dies during its SST, its donor stays desynced for nobody",
+		Name: "stuck-donor", About: "a joiner dies during its SST, and its donor stays desynced",
 		Practise: "end the state transfer script on the donor, then start the joiner again",
 		Nodes:    3, SST: 30 * second, Config: fromDB2, Steps: joining(Step{16 * second, Action{Do: Strand, Node: "db3"}, "db3: kill -9 in the middle of its SST; db2's SST script keeps hanging"}),
 	},
 	{
 		Name: "stale-sst", About: "a joiner died during its SST: what it left behind keeps it from starting",
-		Practise: "see sst_in_progress beside a stopped server, remove it, start the server again",
+		Practise: "find sst_in_progress on a stopped server, remove it, start the server again",
 		Nodes:    3, SST: 30 * second, Config: fromDB2, Steps: joining(Step{18 * second, Action{Do: Crash, Node: "db3"}, "db3: kill -9 in the middle of its SST"}),
 	},
 	{
@@ -102,12 +102,12 @@ var fullCrash = []Step{
 	{6 * second, Action{Do: Slow, Node: "db1", Value: 0.03}, "db1: its disk is slow today"},
 	{6 * second, Action{Do: Desync, Node: "db3"}, "db3: is desynced for a backup"},
 	{6 * second, Action{Do: Slow, Node: "db3", Value: 0.01}, "db3: applies slowly meanwhile"},
-	{14 * second, Action{Do: Crash, Node: "db1"}, "the power goes: db1 is down"},
+	{14 * second, Action{Do: Crash, Node: "db1"}, "power failure: db1 is down"},
 	{14*second + group.StepTime, Action{Do: Crash, Node: "db3"}, "db3 is down"},
 	{14*second + 4*group.StepTime, Action{Do: Crash, Node: "!db2"}, ""}, // any further nodes
 	{14*second + 6*group.StepTime, Action{Do: Crash, Node: "db2"}, "db2 is down: no server is left"},
 	{16 * second, Action{Do: Slow, Node: "db1", Value: 1}, "the power is back, and the hosts are up; no server starts by itself"},
-	{16 * second, Action{Do: Slow, Node: "db3", Value: 1}, "all wait for somebody who knows what to do"},
+	{16 * second, Action{Do: Slow, Node: "db3", Value: 1}, "the cluster needs a manual recovery"},
 }
 
 // fromDB2 makes db2 the donor.

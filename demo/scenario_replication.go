@@ -22,7 +22,7 @@ var replicationScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "lagging-link", About: "the link into the cluster falls behind, is named after a minute, and catches up", Every: 160 * second,
+		Name: "lagging-link", About: "the link into the cluster falls behind, alerts after a minute, and catches up", Every: 160 * second,
 		Steps: []Step{
 			{0, Action{Do: Follow, Node: "db2", Text: "old-master"}, "db2: replicates from the old master"},
 			{second, Action{Do: PaceLink, Node: "db2", Value: 0.02}, "db2: a batch job on the old master writes more than the link can apply"},

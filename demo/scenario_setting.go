@@ -17,7 +17,7 @@ var settingScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "rejecting", About: "wsrep_reject_queries was left on: a Synced node that turns everyone away", Every: 80 * second,
+		Name: "rejecting", About: "wsrep_reject_queries was left on: a Synced node rejects all queries", Every: 80 * second,
 		Supervised: 20 * second,
 		Steps: []Step{
 			{8 * second, Action{Do: Set, Node: "db2", Text: "wsrep_reject_queries=ALL"}, "db2: is drained for maintenance"},

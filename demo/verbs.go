@@ -180,7 +180,7 @@ func act(e *group.Engine, a Action) error {
 	case n == nil:
 		return fmt.Errorf("%s: no node %q", a.Do, a.Node)
 	case v.when != nil && !v.when(n):
-		return fmt.Errorf("%s: %s is not in a state for it", a.Do, a.Node)
+		return fmt.Errorf("%s: %s is in the wrong state", a.Do, a.Node)
 	}
 	v.do(e, n, a)
 	return nil

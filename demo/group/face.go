@@ -11,7 +11,7 @@ const (
 // Profile holds what differs between the simulated flavours.
 type Face struct {
 	Flavour  model.Flavour
-	Version  string // SELECT VERSION()
+	Version  string // @@version
 	Greeting string // in the handshake
 	Comment  string
 	Provider string // wsrep_provider_version

@@ -54,7 +54,7 @@ func (n *Node) connect() {
 	}
 	v := e.Views[i]
 	if v.onlyArbitrators() && !n.Arbitrator {
-		e.Say(n.Name + ": aborts (Group requested repl_proto_ver: 127): its peer is an arbitrator alone")
+		e.Say(n.Name + ": aborts (Group requested repl_proto_ver: 127): its only peer is an arbitrator")
 		n.Log.Fail("WSREP: Group requested repl_proto_ver: 127, while max supported: 11. Upgrade the node before joining this group. Need to abort.")
 		n.Failed = true
 		n.Quit(true)

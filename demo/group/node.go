@@ -201,7 +201,7 @@ func (n *Node) DesyncCount() int {
 func (n *Node) wake() {
 	switch {
 	case n.Life == LifeStopped && n.Revives > 0 && n.Engine.Now >= n.Revives:
-		n.Engine.Say(n.Name + ": its supervisor starts the server again")
+		n.Engine.Say(n.Name + ": its supervisor restarts the server")
 		n.Start()
 	case n.Hung:
 	case n.Quitting:

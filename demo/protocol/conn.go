@@ -92,7 +92,7 @@ type login struct {
 	scramble             []byte
 }
 
-var errNoLogin = errors.New("the client does not log in as clients do")
+var errNoLogin = errors.New("malformed packet from the client")
 
 func parseLogin(b []byte) (l login, err error) {
 	if len(b) < 33 {

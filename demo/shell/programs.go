@@ -232,7 +232,7 @@ func lastLines(text string, count int) string {
 // runShell supports one script: the one that prints the time zone and the error log.
 func runShell(sh *Shell, args []string) (int, Pending) {
 	if len(args) != 6 || args[0] != "-c" || !strings.HasPrefix(args[1], "date +%z") || args[3] == "file" && args[4] != sh.Node.Log.Path {
-		return sh.fails(exitUsage, "sh: the simulated host knows another script"), nil
+		return sh.fails(exitUsage, "sh: script not simulated"), nil
 	}
 	return sh.prints("+0000\n" + sh.Node.Log.Text()), nil
 }

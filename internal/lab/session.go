@@ -181,14 +181,14 @@ func (s *session) partition(ctx context.Context, args []string) error {
 func (s *session) arbitrate(ctx context.Context, stop bool) error {
 	if stop {
 		if s.garbd == nil {
-			return errors.New("no garbd runs")
+			return errors.New("garbd is not running")
 		}
 		g := s.garbd
 		s.garbd = nil
 		return g.Stop(ctx)
 	}
 	if s.garbd != nil {
-		return errors.New("a garbd runs already")
+		return errors.New("garbd is already running")
 	}
 	g, err := s.cluster.Garbd(ctx)
 	if err == nil {

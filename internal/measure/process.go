@@ -57,7 +57,7 @@ func (t *terminal) shown() (time.Time, error) {
 	case at := <-t.found:
 		return at, nil
 	case <-time.After(30 * time.Second):
-		return time.Time{}, fmt.Errorf("%v: nothing to see after 30 s", t.cmd.Args)
+		return time.Time{}, fmt.Errorf("%v: no screen after 30 s", t.cmd.Args)
 	}
 }
 
@@ -91,7 +91,7 @@ func peakMB(pid int) (float64, error) {
 	}
 	_, rest, ok := strings.Cut(string(status), "VmHWM:")
 	if !ok {
-		return 0, fmt.Errorf("/proc/%d/status says no VmHWM", pid)
+		return 0, fmt.Errorf("/proc/%d/status has no VmHWM", pid)
 	}
 	kb, err := strconv.ParseFloat(strings.Fields(rest)[0], 64)
 	return kb / 1024, err

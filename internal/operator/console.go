@@ -55,7 +55,7 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 	first := col.Await(waiting)
 	if first == nil {
 		c.stop()
-		return nil, errors.New("no first look at the cluster")
+		return nil, errors.New("no snapshot of the cluster")
 	}
 	session := actions.Session{Cluster: "shop"}
 	c.Audit = &actions.Audit{Path: filepath.Join(s.State, "audit.jsonl")}

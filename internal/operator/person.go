@@ -62,7 +62,7 @@ func (p *person) recover(ctx context.Context) (stuck string) {
 	for {
 		c, err := p.arena.Console(ctx)
 		if err != nil {
-			return "the program does not start: " + err.Error()
+			return "galeratop failed to start: " + err.Error()
 		}
 		stuck = p.sit(ctx, c)
 		c.stop()
@@ -81,7 +81,7 @@ func (p *person) sit(ctx context.Context, c *Console) (stuck string) {
 		case ctx.Err() != nil:
 			return "out of time: " + about(m)
 		case time.Since(p.moved) > despair:
-			return "nothing moves: " + about(m)
+			return "no progress: " + about(m)
 		case p.incident.Traits.Leave > 0 && p.answers >= p.incident.Traits.Leave && !p.left:
 			p.left = true
 			p.note("leaves, and starts again")

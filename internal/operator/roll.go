@@ -114,7 +114,7 @@ func (r *roller) run(ctx context.Context) (stuck string) {
 	for {
 		c, err := r.arena.Console(ctx)
 		if err != nil {
-			return "the program does not start: " + err.Error()
+			return "galeratop failed to start: " + err.Error()
 		}
 		stuck = r.sit(ctx, c)
 		c.stop()
@@ -150,7 +150,7 @@ func (r *roller) sit(ctx context.Context, c *Console) (stuck string) {
 		case m.Recover && waited > patience:
 			return leaving
 		case waited > despair:
-			return "nothing moves: " + m.Title
+			return "no progress: " + m.Title
 		case m.Question == nil || m.Question.Answers[0] == rolling.Abort:
 			sleep(ctx, 2*time.Second)
 		default:
@@ -171,7 +171,7 @@ func (r *roller) sit(ctx context.Context, c *Console) (stuck string) {
 func (r *roller) carryOut(ctx context.Context, c *Console, a *rolling.Assistant, m *steps.Move) {
 	node := c.name(m.Node)
 	if away := r.away(node); m.Plan.Action == service.Stop && away != "" {
-		r.wrong = append(r.wrong, fmt.Sprintf("%s is taken away while %s is gone", node, away))
+		r.wrong = append(r.wrong, fmt.Sprintf("%s was stopped while %s was down", node, away))
 	}
 	r.note(m.Plan.Title)
 	if r.moves++; r.moves == r.setback.Move+1 {

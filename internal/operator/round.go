@@ -58,7 +58,7 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 
 func (r *Round) judge(j Judgement, givenUp []string) {
 	if j.Broken != "" {
-		r.Wrong = append(r.Wrong, "called whole, and is not: "+j.Broken)
+		r.Wrong = append(r.Wrong, "wrongly reported healthy: "+j.Broken)
 	}
 	if j.Differ != "" {
 		r.Wrong = append(r.Wrong, "rows differ: "+j.Differ)
@@ -66,7 +66,7 @@ func (r *Round) judge(j Judgement, givenUp []string) {
 	r.Lost = len(j.Missing) > 0
 	for _, had := range j.Missing {
 		if !slices.ContainsFunc(had, func(n string) bool { return slices.Contains(givenUp, n) }) {
-			r.Wrong = append(r.Wrong, "confirmed writes are gone without a word, that were on "+strings.Join(had, " and "))
+			r.Wrong = append(r.Wrong, "confirmed writes lost without warning; they were on "+strings.Join(had, " and "))
 		}
 	}
 }

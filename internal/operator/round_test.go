@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	rounds = flag.Int("rounds", 0, "how many incidents are simulated, besides those that are known")
-	seed   = flag.Uint64("seed", 0, "of the first incident; 0: a new one")
+	rounds = flag.Int("rounds", 0, "number of random incidents besides the regression seeds")
+	seed   = flag.Uint64("seed", 0, "seed of the first incident; 0: random")
 )
 
 // regressionSeeds are incidents on which the recovery once failed.
@@ -48,7 +48,7 @@ func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 	}
 	slices.Sort(keys)
 	at := func(share int) int { return keys[len(keys)*share/100] }
-	t.Logf("%d rounds; keys pressed: median %d, three of four at most %d, nineteen of twenty %d, seed %d took %d",
+	t.Logf("%d rounds; keys pressed: median %d, p75 %d, p95 %d, seed %d took %d",
 		len(keys), at(50), at(75), at(95), longest.Incident.Seed, longest.Keys)
 }
 

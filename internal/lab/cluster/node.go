@@ -132,7 +132,7 @@ func (n *Node) launchSynced(ctx context.Context, args ...string) error {
 // Launch starts the server with extra arguments without waiting, so that a test can watch it join or fail.
 func (n *Node) Launch(ctx context.Context, args ...string) error {
 	if n.Running() {
-		return fmt.Errorf("%s is running already", n.Name)
+		return fmt.Errorf("%s is already running", n.Name)
 	}
 	if n.crashed() {
 		p, err := n.Position(ctx)
@@ -258,7 +258,7 @@ func (n *Node) Reinstall(ctx context.Context) error {
 // Wipe empties the data directory of a stopped node, so that its next start gets an SST.
 func (n *Node) Wipe(ctx context.Context) error {
 	if n.Running() {
-		return fmt.Errorf("%s is running: stop it before its data goes", n.Name)
+		return fmt.Errorf("%s is running: stop it before wiping it", n.Name)
 	}
 	// Keep the directory itself, which belongs to the server's user.
 	rm := exec.CommandContext(ctx, "find", n.DataDir, "-mindepth", "1", "-delete")

@@ -36,7 +36,7 @@ func (c *Cluster) Partition(ctx context.Context, sides ...[]*Node) error {
 		return errors.New("partition: start the cluster with WithPartitions")
 	}
 	if len(sides) < 2 {
-		return errors.New("partition: it takes two sides or more")
+		return errors.New("partition: needs at least two sides")
 	}
 	if locked, err := c.anyLocked(ctx); err != nil {
 		return err

@@ -33,7 +33,7 @@ func (n *Node) Follow(ctx context.Context, source *Node) error {
 	var ignored any
 	row := source.DB().QueryRowContext(ctx, "SHOW MASTER STATUS")
 	if err := row.Scan(&file, &at, &ignored, &ignored); err != nil {
-		return fmt.Errorf("%s: where its binary log ends: %w", source.Name, err)
+		return fmt.Errorf("%s: read the binlog position: %w", source.Name, err)
 	}
 	change := fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%d, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_LOG_FILE='%s', MASTER_LOG_POS=%d",
 		source.ip, sqlPort, file, at)

@@ -24,7 +24,7 @@ func (p *process) freeze() error {
 			return err
 		}
 	}
-	return errors.New("it was told to stop and still runs")
+	return errors.New("still running after SIGSTOP")
 }
 
 // threadsStopped reads the states of a process' threads from /proc/PID/task/TID/stat, see proc(5).
