@@ -2,8 +2,7 @@ package demo
 
 import "time"
 
-// groupScenarios are about who is in the group: partitions, lost quorum, split
-// brains, second clusters.
+// groupScenarios cover membership: partitions, lost quorum, split brains, second clusters.
 var groupScenarios = []Scenario{
 	{
 		Name: "crash", About: "a server is killed and comes back by IST", Every: 60 * second, Supervised: 20 * second,
@@ -45,11 +44,11 @@ var groupScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "even-split", About: "four nodes fall into two halves, and neither has a majority", Every: 95 * second,
+		Name: "even-split", About: "four nodes split in half, and neither has a majority", Every: 95 * second,
 		Supervised: 20 * second, Nodes: 4,
 		Steps: []Step{
-			{8 * second, Action{Do: Halve}, "the line between the two sites fails: two nodes here, two there"},
-			{65 * second, Action{Do: Heal}, "the line is back"},
+			{8 * second, Action{Do: Halve}, "the link between the two sites fails: two nodes on each side"},
+			{65 * second, Action{Do: Heal}, "the link is back"},
 		},
 	},
 	{
@@ -110,7 +109,7 @@ var groupScenarios = []Scenario{
 	},
 }
 
-// flaps cuts a node off and lets it in again, every so many seconds.
+// flaps returns steps that repeatedly cut a node off and reconnect it; from and every are in seconds.
 func flaps(node string, from, every, times int) []Step {
 	steps := make([]Step, 0, 2*times)
 	for i := range times {

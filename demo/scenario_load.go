@@ -1,7 +1,6 @@
 package demo
 
-// loadScenarios are days of a healthy group, and what its clients and disks do
-// to it.
+// loadScenarios cover workload and disk problems in a healthy group.
 var loadScenarios = []Scenario{
 	{
 		Name: "calm", About: "a healthy shop with its daily ups and downs", Every: 120 * second, Supervised: 20 * second,
@@ -25,7 +24,7 @@ var loadScenarios = []Scenario{
 		Steps: []Step{
 			{6 * second, Action{Do: Runaway, Node: "db1"}, "db1: somebody starts a report"},
 			{9 * second, Action{Do: LockRows, Node: "db1"}, "db1: an admin leaves a transaction open over lunch"},
-			{75 * second, Action{Do: Calm, Node: "db1"}, "db1: the admin comes back, the report is given up"},
+			{75 * second, Action{Do: Calm, Node: "db1"}, "db1: the admin comes back, the report is killed"},
 		},
 	},
 	{

@@ -1,6 +1,6 @@
 package demo
 
-// replicationScenarios are about replication from and to servers outside of the cluster.
+// replicationScenarios cover asynchronous replication into and out of the cluster.
 var replicationScenarios = []Scenario{
 	{
 		Name: "replicas", About: "servers outside the cluster replicate from db1, and only db1 knows them", Every: 120 * second,
@@ -22,7 +22,7 @@ var replicationScenarios = []Scenario{
 		},
 	},
 	{
-		Name: "lagging-link", About: "the link into the cluster falls behind, is named after a minute, and catches up", Every: 160 * second,
+		Name: "lagging-link", About: "the link into the cluster falls behind, alerts after a minute, and catches up", Every: 160 * second,
 		Steps: []Step{
 			{0, Action{Do: Follow, Node: "db2", Text: "old-master"}, "db2: replicates from the old master"},
 			{second, Action{Do: PaceLink, Node: "db2", Value: 0.02}, "db2: a batch job on the old master writes more than the link can apply"},

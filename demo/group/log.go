@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// logLine is one line of an error log; both formats are made of it when it is read.
+// logLine is an error log entry. It is formatted for the flavour when the log is read.
 type logLine struct {
 	at    time.Time
 	level string
@@ -16,36 +16,40 @@ type logLine struct {
 // keptLines bounds an error log.
 const keptLines = 1000
 
-// errorLog is what a server tells its host.
 type errorLog struct {
 	Path   string // @@log_error
 	engine *Engine
 	lines  []logLine
+
+	text      strings.Builder // the lines formatted so far
+	formatted int
 }
 
 func (l *errorLog) note(format string, args ...any) { l.add("Note", format, args...) }
 
 func (l *errorLog) warn(format string, args ...any) { l.add("Warning", format, args...) }
 
-// Fail adds an error.
+// Errorf logs an error.
 func (l *errorLog) Fail(format string, args ...any) { l.add("ERROR", format, args...) }
 
 func (l *errorLog) add(level, format string, args ...any) {
 	if l.lines = append(l.lines, logLine{l.engine.Clock(), level, fmt.Sprintf(format, args...)}); len(l.lines) > keptLines {
 		l.lines = append(l.lines[:0], l.lines[len(l.lines)-keptLines/2:]...)
+		l.text.Reset()
+		l.formatted = 0
 	}
 }
 
-// Text is the log as it is on disk.
+// Text returns the contents of the log file.
 func (l *errorLog) Text() string {
-	var b strings.Builder
-	for _, line := range l.lines {
-		b.WriteString(l.engine.Face.LogLine(line.at, line.level, line.text))
+	for _, line := range l.lines[l.formatted:] {
+		l.text.WriteString(l.engine.Face.LogLine(line.at, line.level, line.text))
 	}
-	return b.String()
+	l.formatted = len(l.lines)
+	return l.text.String()
 }
 
-// LogLine is a line as the error log of a flavour has it.
+// LogLine formats a line of the flavour's error log.
 func (f *Face) LogLine(at time.Time, level, text string) string {
 	at = at.UTC()
 	if f.Flavour == PXC {
@@ -58,7 +62,7 @@ func (f *Face) LogLine(at time.Time, level, text string) string {
 	return fmt.Sprintf("%s %2d:%02d:%02d 0 [%s] %s\n", at.Format("2006-01-02"), at.Hour(), at.Minute(), at.Second(), level, text)
 }
 
-// shortUUID is a UUID as the group's messages abbreviate it.
+// shortUUID abbreviates a UUID as gcomm does.
 func shortUUID(uuid string) string {
 	if groups := strings.Split(uuid, "-"); len(groups) == 5 {
 		return groups[0] + "-" + groups[3]
@@ -66,7 +70,7 @@ func shortUUID(uuid string) string {
 	return uuid
 }
 
-// logView is what a member writes of a new view.
+// logView logs gcomm's messages about a new view.
 func (n *Node) logView(v *view) {
 	kind := "NON_PRIM"
 	if v.Primary {
@@ -96,7 +100,7 @@ func (n *Node) logStart() {
 	n.Log.note("WSREP: wsrep_load(): Galera %s by Codership Oy <info@codership.com> loaded successfully.", n.Engine.Face.Provider)
 }
 
-// logLeave is what a server writes when it ends by itself.
+// logLeave logs a shutdown or an abort.
 func (n *Node) logLeave(aborted bool) {
 	if aborted {
 		n.Log.note("%s", viewText(NilUUID, -1, false, -1, nil))

@@ -13,8 +13,7 @@ import (
 	"github.com/creack/pty"
 )
 
-// terminal is the program in a terminal of 160x50; what it prints is
-// counted and thrown away.
+// terminal runs the program in a 160x50 pty; its output is counted and discarded.
 type terminal struct {
 	cmd    *exec.Cmd
 	screen *os.File
@@ -53,13 +52,12 @@ func (t *terminal) read(await string) {
 	}
 }
 
-// shown waits for the awaited text.
 func (t *terminal) shown() (time.Time, error) {
 	select {
 	case at := <-t.found:
 		return at, nil
 	case <-time.After(30 * time.Second):
-		return time.Time{}, fmt.Errorf("%v: nothing to see after 30 s", t.cmd.Args)
+		return time.Time{}, fmt.Errorf("%v: no screen after 30 s", t.cmd.Args)
 	}
 }
 
@@ -69,7 +67,7 @@ func (t *terminal) quit() {
 	_ = t.screen.Close()
 }
 
-// ticks is the processor time that a process has used, in clock ticks of 10 ms.
+// ticks returns a process's CPU time in clock ticks of 10 ms.
 func ticks(pid int) (int64, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -85,7 +83,7 @@ func ticks(pid int) (int64, error) {
 	return user + system, err
 }
 
-// peakMB is the most memory that a process ever held, in MB.
+// peakMB returns a process's peak RSS in MB.
 func peakMB(pid int) (float64, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
@@ -93,7 +91,7 @@ func peakMB(pid int) (float64, error) {
 	}
 	_, rest, ok := strings.Cut(string(status), "VmHWM:")
 	if !ok {
-		return 0, fmt.Errorf("/proc/%d/status says no VmHWM", pid)
+		return 0, fmt.Errorf("/proc/%d/status has no VmHWM", pid)
 	}
 	kb, err := strconv.ParseFloat(strings.Fields(rest)[0], 64)
 	return kb / 1024, err

@@ -7,23 +7,24 @@ import (
 	"time"
 )
 
-// Round is how one went.
+// Round is the result of one run.
 type Round struct {
 	Incident Incident
-	Wrong    []string // what the checks found; empty: all is well
-	Story    string   // what the person saw and did, a line each with the second
-	Keys     int      // that were pressed
+	Wrong    []string // failed checks
+	Story    string   // what the person saw and did, with timestamps
+	Acted    []string // situations in which a plan was offered
+	Keys     int      // key presses
 	Answers  int
 	Took     time.Duration // from the start of the recovery to its end
-	Lost     bool          // writes are gone, and that was announced
+	Lost     bool          // confirmed writes were lost
 }
 
-// limit bounds a recovery.
 const limit = time.Hour
 
-// Play breaks a cluster, has a person obey the recovery, and looks at what became of it.
+// Play breaks a cluster, follows the recovery and checks the outcome. The recovery starts after the incident, knowing
+// only what servers and hosts still show.
 func Play(ctx context.Context, a Arena, i Incident) *Round {
-	sleep(ctx, 3*time.Second) // in which all is well
+	sleep(ctx, 3*time.Second) // of normal operation
 	i.strike(ctx, a)
 	heal := func() {
 		for _, n := range a.Nodes() {
@@ -33,7 +34,7 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 		}
 	}
 	healed := make(chan struct{})
-	go func() { // while the person is at it already
+	go func() { // possibly during the recovery
 		defer close(healed)
 		sleep(ctx, i.Traits.Late)
 		heal()
@@ -46,7 +47,7 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 	defer cancel()
 	stuck := p.recover(bounded)
 	<-healed
-	r := &Round{Incident: i, Story: p.story(), Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
+	r := &Round{Incident: i, Story: p.story(), Acted: p.acted, Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
 	if stuck != whole {
 		r.Wrong = []string{"stuck: " + stuck}
 		return r
@@ -55,10 +56,9 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 	return r
 }
 
-// judge makes the checks.
 func (r *Round) judge(j Judgement, givenUp []string) {
 	if j.Broken != "" {
-		r.Wrong = append(r.Wrong, "called whole, and is not: "+j.Broken)
+		r.Wrong = append(r.Wrong, "wrongly reported healthy: "+j.Broken)
 	}
 	if j.Differ != "" {
 		r.Wrong = append(r.Wrong, "rows differ: "+j.Differ)
@@ -66,7 +66,7 @@ func (r *Round) judge(j Judgement, givenUp []string) {
 	r.Lost = len(j.Missing) > 0
 	for _, had := range j.Missing {
 		if !slices.ContainsFunc(had, func(n string) bool { return slices.Contains(givenUp, n) }) {
-			r.Wrong = append(r.Wrong, "confirmed writes are gone without a word, that were on "+strings.Join(had, " and "))
+			r.Wrong = append(r.Wrong, "confirmed writes lost without warning; they were on "+strings.Join(had, " and "))
 		}
 	}
 }

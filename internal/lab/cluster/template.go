@@ -30,7 +30,7 @@ var accounts = []string{
 	"GRANT ALL PRIVILEGES ON shop.* TO shop@'%'",
 }
 
-// schemaGrants need objects that some versions lack in bootstrap mode; written as rows they need no such object.
+// schemaGrants inserts grants as rows, because GRANT needs objects that some versions lack in bootstrap mode.
 func schemaGrants(user string) []string {
 	const table = "INSERT INTO mysql.tables_priv (Host, Db, User, Table_name, Grantor, Table_priv) VALUES ('%%', 'mysql', '%s', '%s', 'root@localhost', 'Select')"
 	const schema = "INSERT INTO mysql.db (Host, Db, User, Select_priv) VALUES ('%%', '%s', '%s', 'Y')"
@@ -66,9 +66,7 @@ func makeTemplate(ctx context.Context, sw software, dir string) error {
 		return fmt.Errorf("%s: %w\n%s", filepath.Base(sw.install), err, out)
 	}
 
-	statements := append([]string{}, accounts...)
-	statements = append(append(statements, schemaGrants("mon")...), schemaGrants("ops")...)
-	statements = append(statements, "FLUSH PRIVILEGES")
+	statements := slices.Concat(accounts, schemaGrants("mon"), schemaGrants("ops"), []string{"FLUSH PRIVILEGES"})
 	bootstrap := sw.release.command(ctx, slices.Concat([]string{sw.server}, args, []string{"--bootstrap"})...)
 	// Bootstrap mode reads one statement a line.
 	bootstrap.Stdin = strings.NewReader(strings.Join(statements, ";\n") + ";\n")
