@@ -8,18 +8,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Ack is somebody's word that a finding is known and cared for, until some time.
+// Ack is an operator's time-limited acknowledgement of a finding.
 type Ack struct {
 	Rule  string      `json:"rule"`
-	About string      `json:"about,omitempty"` // as the finding's, a node by its name
+	About string      `json:"about,omitempty"` // the finding's About, with a node's name instead of its ID
 	Nodes []string    `json:"nodes,omitempty"` // names
-	Level model.Level `json:"level"`           // as bad as it was then
+	Level model.Level `json:"level"`           // the level when acknowledged
 	Since time.Time   `json:"since"`
 	Until time.Time   `json:"until"`
 }
 
-// How long a finding can be acknowledged for. Of what is critical somebody has to
-// say again every hour that it is looked at.
+// How long an acknowledgement lasts. A critical finding must be acknowledged again every hour.
 const (
 	AckUsual    = 8 * time.Hour
 	AckCritical = time.Hour
@@ -35,8 +34,8 @@ func NewAck(s *model.Snapshot, f *model.Finding, now time.Time) Ack {
 	return Ack{Rule: f.Rule, About: about, Nodes: nodes, Level: f.Level, Since: now, Until: now.Add(lasts)}
 }
 
-// ackNames are the node that a finding is about and all that it concerns, by their names:
-// consoles may reach a node at different addresses, and know it by different IDs.
+// ackNames returns a finding's About and Nodes as names. IDs would not do: consoles may reach a node at different
+// addresses.
 func ackNames(s *model.Snapshot, f *model.Finding) (about string, nodes []string) {
 	name := func(id string) string {
 		if n := s.Node(id); n != nil {
@@ -48,22 +47,22 @@ func ackNames(s *model.Snapshot, f *model.Finding) (about string, nodes []string
 		nodes = append(nodes, name(id))
 	}
 	slices.Sort(nodes)
-	if about = name(f.About); f.Cluster != "" { // its nodes may be called like those here
+	if about = name(f.About); f.Cluster != "" { // node names may repeat across clusters
 		about = f.Cluster + ": " + about
 	}
 	return about, slices.Compact(nodes)
 }
 
-// Covers reports whether the word holds for a finding of the snapshot: it is not over,
-// the finding is no worse than it was, and concerns no other node.
+// Covers reports whether the acknowledgement applies to f: it has not expired, and f is no worse and affects no further
+// node.
 func (a *Ack) Covers(s *model.Snapshot, f *model.Finding) bool {
 	about, nodes := ackNames(s, f)
 	other := slices.ContainsFunc(nodes, func(name string) bool { return !slices.Contains(a.Nodes, name) })
 	return a.Rule == f.Rule && a.About == about && !other && f.Level <= a.Level && s.At.Before(a.Until)
 }
 
-// Acknowledged is the snapshot with what was acknowledged: those findings are marked,
-// come after all others, and count one level less for the verdict. None is left out.
+// Acknowledged returns the snapshot with acks applied. Acknowledged findings are marked, moved down and count one level
+// lower in the headline, but are never hidden.
 func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	out, known := *s, 0
 	out.Findings = slices.Clone(s.Findings)
@@ -87,8 +86,7 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	return &out
 }
 
-// rank orders findings where some are acknowledged: they come after what nobody takes
-// care of, and before what was there all along.
+// ackRank sorts acknowledged findings after open ones and before standing ones.
 func rank(f *model.Finding) int {
 	switch {
 	case !f.Acknowledged.IsZero():
@@ -99,7 +97,7 @@ func rank(f *model.Finding) int {
 	return 0
 }
 
-// verdictBeside is the verdict where so many of the findings are acknowledged.
+// verdictWithAcks returns the headline when known findings are acknowledged.
 func verdictBeside(s *model.Snapshot, known int) model.Headline {
 	h := model.Headline{Text: s.Findings[0].Title}
 	for i := range s.Findings {

@@ -16,12 +16,12 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Diagnosis follows a cluster from snapshot to snapshot and says what is wrong.
-// It is pure: the same snapshots give the same findings. Not for concurrent use.
+// Diagnosis runs the rules on successive snapshots. It is deterministic: the same snapshots give the same findings. It
+// is not safe for concurrent use.
 type Diagnosis struct {
 	rules  []rule.Rule
 	past   *rule.Past
-	beside map[string]*rule.Past // of other clusters, by name
+	beside map[string]*rule.Past // by cluster name
 	seen   map[model.FindingID]*sighting
 	before *model.Snapshot
 	events []model.Event
@@ -30,31 +30,30 @@ type Diagnosis struct {
 	episodes episodes
 }
 
-// sighting is a finding on its way from suspected through confirmed to cleared.
+// trackedFinding follows a finding from suspected through confirmed to cleared.
 type sighting struct {
 	model.Finding
 	shown   int // snapshots in a row that showed it
 	missing int // snapshots in a row that did not, since it was confirmed
 	said    bool
-	told    bool // of, as an event
+	told    bool // its event has been emitted
 	peak    model.Level
 	atPeak  string // its last title at that level
 }
 
-// NewDiagnosis follows a cluster by all rules.
+// NewDiagnosis returns a Diagnosis that runs all rules.
 func NewDiagnosis() *Diagnosis { return newDiagnosis(Rules()) }
 
 func newDiagnosis(rules []rule.Rule) *Diagnosis {
 	return &Diagnosis{rules: rules, past: rule.NewPast(), beside: make(map[string]*rule.Past), seen: make(map[model.FindingID]*sighting)}
 }
 
-// Rules are all rules, the tables of every subject together.
+// Rules returns all rules in order of priority.
 func Rules() []rule.Rule {
 	return slices.Concat(load.StopRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules, configuration.VersionRules, replication.Rules, load.Rules)
 }
 
-// Next takes the next snapshot, which must be complete and not published yet, and
-// writes its findings, its verdict and its events into it.
+// Next adds findings, headline and events to s, which must be complete but not yet published.
 func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.past.Learn(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
@@ -71,7 +70,6 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.before = s
 }
 
-// look lets all rules see a cluster.
 func (d *Diagnosis) look(v *rule.View, found map[model.FindingID]bool) {
 	v.Said = func(rule string) bool {
 		for id, x := range d.seen {
@@ -98,8 +96,8 @@ func (d *Diagnosis) look(v *rule.View, found map[model.FindingID]bool) {
 	}
 }
 
-// across is the view of a cluster beside the one that is watched. Links are no part of it: they
-// are seen with the servers at both ends.
+// linkedView returns the view of a linked cluster. Its Whole is empty, because replication links are checked once, with
+// the home cluster.
 func (d *Diagnosis) across(s *model.Snapshot) *rule.View {
 	past := d.beside[s.Cluster]
 	if past == nil {
@@ -111,7 +109,7 @@ func (d *Diagnosis) across(s *model.Snapshot) *rule.View {
 	return &rule.View{Snapshot: s, Past: past, Whole: &model.Snapshot{At: s.At}, Beside: s.Cluster}
 }
 
-// sight counts one more snapshot that shows a finding.
+// track records that the current snapshot shows f.
 func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 	x := d.seen[f.ID()]
 	if x == nil {
@@ -136,7 +134,7 @@ func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 }
 
-// covered reports whether another finding says more about the same.
+// covered reports whether a confirmed finding of another rule suppresses x.
 func (d *Diagnosis) covered(x *sighting) bool {
 	for _, other := range d.seen {
 		if other.said && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
@@ -146,7 +144,7 @@ func (d *Diagnosis) covered(x *sighting) bool {
 	return false
 }
 
-// forget clears what is no longer found, as slowly as the rule wants.
+// clearMissing drops findings that are no longer found; confirmed ones only after Rule.Clear snapshots.
 func (d *Diagnosis) forget(found map[model.FindingID]bool, s *model.Snapshot) {
 	now := s.At
 	for key, x := range d.seen {
@@ -171,7 +169,7 @@ func (d *Diagnosis) forget(found map[model.FindingID]bool, s *model.Snapshot) {
 	}
 }
 
-// superseded reports whether a finding may have ended because things got worse, which is no good news.
+// superseded reports whether a finding may have ended only because things got worse.
 func (d *Diagnosis) superseded(x *sighting, found map[model.FindingID]bool, s *model.Snapshot) bool {
 	for id, o := range d.seen {
 		if found[id] && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
@@ -186,8 +184,7 @@ func (d *Diagnosis) rule(id string) *rule.Rule {
 	return &d.rules[i]
 }
 
-// confirmed lists what is said now: the worst first, of these what hurts now, of
-// these the weightier by the tables, of these the oldest.
+// confirmed returns the findings to report, sorted by level, kind, rule priority and age.
 func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
@@ -197,13 +194,13 @@ func (d *Diagnosis) confirmed() []model.Finding {
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {
 		return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(kindOrder[a.Kind], kindOrder[b.Kind]), cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)),
-			cmp.Compare(a.Cluster, b.Cluster), // what is watched comes first, and the order stays
+			cmp.Compare(a.Cluster, b.Cluster), // home cluster first, then a stable order
 			a.Since.Compare(b.Since), cmp.Compare(a.About, b.About))
 	})
 	return out
 }
 
-// suspected is the worst level of what may be said with the next snapshots.
+// suspected returns the worst level among unconfirmed findings.
 func (d *Diagnosis) suspected() model.Level {
 	worst := model.LevelOK
 	for _, x := range d.seen {
@@ -214,16 +211,15 @@ func (d *Diagnosis) suspected() model.Level {
 	return worst
 }
 
-// rank is a rule's place in the tables: within a level the weightier come first.
+// rank returns a rule's index, which is its priority.
 func (d *Diagnosis) rank(id string) int {
 	return slices.IndexFunc(d.rules, func(r rule.Rule) bool { return r.ID == id })
 }
 
-// Verdict is the worst finding in words, with counts of the rest; without any,
-// what the nodes say of themselves.
+// Verdict returns the headline: the worst finding's title and a count of the rest, or else a summary of the nodes.
 func Verdict(s *model.Snapshot) model.Headline {
 	if len(s.Findings) == 0 || s.Findings[0].Kind == model.KindStanding {
-		// What is not confirmed yet is no alarm, but it is not calm either.
+		// An unconfirmed problem is at most a warning.
 		h := headline(s)
 		h.Level = min(h.Level, model.LevelWarning)
 		if n := len(s.Findings); n > 0 {
@@ -239,8 +235,8 @@ func Verdict(s *model.Snapshot) model.Headline {
 	return h
 }
 
-// besides counts the findings after the first: further problems, or else the notices, which must not
-// look like problems. "" where there are none.
+// countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are
+// counted only if there is nothing worse.
 func besides(all []model.Finding) string {
 	problems := 0
 	for i := range all[1:] {

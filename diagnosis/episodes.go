@@ -13,34 +13,33 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// episodes follows what goes on for a while: it is reported when it ends, with its duration.
+// episodes tracks flow control and state transfers, to report each with its duration when it ends.
 type episodes struct {
 	flow      *flowEpisode
 	transfers map[string]transferEpisode // by donor and joiner
 }
 
-// transferEpisode is a state transfer that was seen.
 type transferEpisode struct {
 	model.Transfer
 	last    time.Time // when it was last seen
 	missing int       // snapshots in a row that lacked it
 }
 
-// flowEpisode is flow control from its first to its last held writer.
+// flowEpisode is a period of flow control, from the first pause to the last.
 type flowEpisode struct {
 	from, last time.Time
-	worst      float64         // share
-	held       time.Duration   // sum of what writers were held
+	worst      float64         // highest paused share
+	held       time.Duration   // total time paused
 	brakes     map[string]bool // names
 	ids        map[string]bool
 }
 
 const (
-	flowCalm     = 5 * time.Second // without a pause ends an episode
-	transferGone = 3               // snapshots without a transfer end it
+	flowCalm     = 5 * time.Second // this long without a pause ends an episode
+	transferGone = 3               // this many snapshots without a transfer end it
 )
 
-// follow tells of episodes that end with this snapshot.
+// follow updates the episodes and emits an event for each that has ended.
 func (e *episodes) follow(d *Diagnosis, s *model.Snapshot) {
 	e.followFlow(d, s)
 	e.followTransfers(d, s)
@@ -117,7 +116,7 @@ func (e *episodes) followTransfers(d *Diagnosis, s *model.Snapshot) {
 	}
 }
 
-// ended tells how a transfer ended, as far as its joiner shows it.
+// transferEnded returns the event for a finished transfer, judging the outcome by the joiner's state.
 func ended(s *model.Snapshot, t transferEpisode) model.Event {
 	e := model.Event{At: s.At, Kind: model.EventTransfer, Level: model.LevelNotice, Lasted: t.last.Sub(t.Since), Nodes: rule.KnownIDs(t.DonorID, t.JoinerID)}
 	kind := "state transfer"
@@ -125,7 +124,7 @@ func ended(s *model.Snapshot, t transferEpisode) model.Event {
 		kind = string(t.Kind)
 	}
 	e.Text = fmt.Sprintf("%s from %s to %s ended", kind, t.Donor, t.Joiner)
-	if e.Lasted >= time.Second { // one that was seen once may have gone on for long before
+	if e.Lasted >= time.Second { // if seen only once, its duration is unknown
 		e.Text += " after " + phrase.Span(e.Lasted)
 	}
 	if n := s.Node(t.JoinerID); n != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// told lists the events of a kind, as text.
 func told(s *model.Snapshot, kind model.EventKind) []string {
 	var out []string
 	for _, e := range s.Events {

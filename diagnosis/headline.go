@@ -12,11 +12,11 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// tally counts what the nodes of a snapshot say.
+// tally counts the nodes of a snapshot by role and state.
 type tally struct {
 	total, up, synced, galera, primaries, replicas, origins int
 	silent                                                  []string
-	strangers                                               []string // were never asked
+	strangers                                               []string // not accepted, so never queried
 	beside                                                  []string // other clusters
 }
 
@@ -64,7 +64,7 @@ func tallyOf(s *model.Snapshot) tally {
 }
 
 func (t *tally) misses(n *model.Node) {
-	if n.Found() { // nobody but its source knows it, which a finding tells
+	if n.Found() { // a finding reports these
 		return
 	}
 	if n.Failure != nil && n.Failure.Kind == model.FailStranger {
@@ -74,7 +74,7 @@ func (t *tally) misses(n *model.Node) {
 	t.silent = append(t.silent, n.Name)
 }
 
-// headline says what the tally amounts to. It draws no further conclusions.
+// headline summarises the nodes' states, regardless of findings.
 func headline(s *model.Snapshot) model.Headline {
 	if s.PlainOnly() {
 		return withoutCluster(s)
@@ -105,7 +105,6 @@ func headline(s *model.Snapshot) model.Headline {
 	return model.Headline{Level: model.LevelOK, Text: text}
 }
 
-// words are who is there and who is not.
 func (t *tally) words(arbitrators int) string {
 	text := fmt.Sprintf("%d of %s Synced, Primary", t.synced, phrase.Count(t.total, "node"))
 	var beside []string
@@ -133,15 +132,15 @@ func (t *tally) words(arbitrators int) string {
 	return text
 }
 
-// chain is who replicates from whom, where nobody knows Galera.
+// topology summarises replication among servers without Galera.
 type chain struct {
 	sources, replicas, silent []string
-	follows                   []string // whom the first replica follows
-	ring                      []string // who gets its own writes back
-	delayed                   int      // replicas that are late on purpose
+	follows                   []string // sources of the first replica
+	ring                      []string // servers in a replication ring
+	delayed                   int      // replicas with a configured delay
 	late                      model.Num
-	unwatched                 int    // replicas of which only their sources tell
-	denied, grant             string // who does not tell this account of its links, and what it lacks
+	unwatched                 int    // replicas known only from their sources
+	denied, grant             string // a server whose links cannot be read, and the missing privilege
 }
 
 func chainOf(s *model.Snapshot) chain {
@@ -150,7 +149,7 @@ func chainOf(s *model.Snapshot) chain {
 		if c.unwatched += s.Unwatched(n); n.Found() {
 			continue
 		}
-		if !n.Up() && (n.Sample != nil || !n.Origin) { // a source may be out of reach from here only
+		if !n.Up() && (n.Sample != nil || !n.Origin) { // a source may be unreachable only from here
 			c.silent = append(c.silent, n.Name)
 		}
 		if n.Up() && n.Sample.Slow.Replication != nil && n.Sample.Slow.Replication.Error != "" {
@@ -168,7 +167,6 @@ func chainOf(s *model.Snapshot) chain {
 	return c
 }
 
-// follow takes a replica in.
 func (c *chain) follow(s *model.Snapshot, n *model.Node) {
 	if c.replicas = append(c.replicas, n.Name); c.follows == nil {
 		c.follows = s.Follows(n)
@@ -192,7 +190,7 @@ func (c *chain) follow(s *model.Snapshot, n *model.Node) {
 	}
 }
 
-// head says whom the replicas follow where none of them is a source only.
+// describeRootless describes a topology in which every known source is also a replica.
 func (c *chain) head() string {
 	if len(c.ring) < 2 {
 		return phrase.Some(c.replicas) + " " + phrase.Agree(len(c.replicas), "replicates", "replicate") + " from " + phrase.Some(c.follows)
@@ -204,7 +202,7 @@ func (c *chain) head() string {
 	return text
 }
 
-// withoutCluster is the first line where nobody knows Galera.
+// withoutCluster returns the headline when no server uses Galera.
 func withoutCluster(s *model.Snapshot) model.Headline {
 	c := chainOf(s)
 	if h, ok := groupReplication(s); ok && len(c.replicas) == 0 && c.unwatched == 0 && len(c.silent) == 0 {
@@ -260,7 +258,7 @@ func groupReplication(s *model.Snapshot) (h model.Headline, ok bool) {
 	return h, true
 }
 
-// unlinked describes servers of which none replicates.
+// unlinked describes servers without replication links.
 func unlinked(s *model.Snapshot, unwatched int) string {
 	nodes := slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)
 	n := nodes[0]

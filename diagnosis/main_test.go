@@ -25,12 +25,10 @@ import (
 
 var update = cmdline.Bool("update", false, "write testdata/findings.json anew")
 
-// examples is one finding of every rule, out of all that the tests make them
-// find: what the screen's tests explain, and what a person can read over.
+// examples is the golden file with one full finding per rule. The UI tests render it.
 var examples = filepath.Join("..", "testdata", "findings.json")
 
-// TestMain listens to the rules while the tests run. When all of them ran, every
-// rule must have found something, and the examples must be those in the file.
+// TestMain records what the rules find. After a full run, every rule must have fired and the golden files must match.
 func TestMain(m *testing.M) {
 	heard := listen()
 	code := m.Run()
@@ -52,8 +50,8 @@ func allRan() bool {
 	return true
 }
 
-// listener keeps the finding of every rule whose JSON form sorts first, so that
-// neither the order of tests nor of nodes decides.
+// findingRecorder keeps, for each rule, the finding whose JSON sorts first, so that the order of tests and nodes does
+// not matter.
 type listener struct {
 	mutex sync.Mutex
 	found map[string]string

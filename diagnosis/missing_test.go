@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// halfGone is a cluster of two whose cluster addresses name a third, which this console
-// has never heard; since is for how long the group has been two.
+// twoOfThree returns two members whose cluster address lists a third node that never answered; since is the age of
+// their view.
 func halfGone(since time.Duration, third func(*model.Node)) []*model.Node {
 	one, two := modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")
 	for _, n := range []*model.Node{one, two} {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// unclustered is a server without Galera that tells what it replicates from.
+// unclustered returns a server without Galera with the given replication status.
 func unclustered(name string, replication *model.Replication, variables ...string) *model.Node {
 	n := &model.Node{ID: name, Name: name, Address: name + ":3306", Link: model.LinkUp, Sample: &model.Sample{Server: model.Server{Flavour: model.FlavourMariaDB, WsrepOn: model.Off, Provider: "none"}}}
 	n.Sample.Status.ClusterStatus = model.Disconnected // as MariaDB says

@@ -42,7 +42,7 @@ func TestClocksThatDifferAreFoundBeyondTheDoubt(t *testing.T) {
 	}
 }
 
-// findBy is what one rule finds in a snapshot, without waiting to be sure.
+// findBy runs one rule on a snapshot, without waiting for confirmation.
 func findBy(id string, s *model.Snapshot) []model.Finding {
 	for _, r := range Rules() {
 		if r.ID == id {

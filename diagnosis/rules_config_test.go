@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// everyOne does to all three nodes what a change does to the second.
+// onAllNodes applies a change meant for db2 to all three nodes.
 func everyOne(do change) change {
 	return func(i int, a, b, c *model.Node) {
 		do(i, b, a, c)
@@ -18,7 +18,7 @@ func everyOne(do change) change {
 	}
 }
 
-// sets makes a test that sets one variable on db2.
+// sets returns a change that sets one variable on db2.
 func sets(name, value string) change {
 	return func(_ int, _, b, _ *model.Node) { modeltest.Set(b, name, value) }
 }
@@ -36,7 +36,7 @@ func TestDangerousSettingsAreFound(t *testing.T) {
 			near: func(_ int, a, b, c *model.Node) {
 				modeltest.Set(b, "wsrep_cluster_address", "gcomm://")
 				for _, n := range []*model.Node{a, b, c} {
-					n.Sample.Status.ClusterSize = model.N(1) // founded, and nobody came yet
+					n.Sample.Status.ClusterSize = model.N(1) // just bootstrapped, no joiners yet
 				}
 			},
 		},

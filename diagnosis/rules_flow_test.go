@@ -15,8 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Holds gives thread 42 of a node a metadata lock, as the server lists it; one on the
-// whole node without an object.
+// holdLock gives thread 42 a metadata lock on object, or a backup lock if object is empty.
 func Holds(n *model.Node, mode, object string) {
 	l := model.Lock{Thread: 42, Kind: model.LockMetadata, Mode: mode, Object: object}
 	if object == "" {
@@ -28,10 +27,10 @@ func Holds(n *model.Node, mode, object string) {
 	n.Sample.Slow.Locks.Known = append(n.Sample.Slow.Locks.Known, l)
 }
 
-// change is what a test does to the three nodes at a second.
+// change modifies the three nodes at a given second.
 type change func(second int, db1, db2, db3 *model.Node)
 
-// diagnosed follows the changed nodes for some seconds and returns the last snapshot.
+// diagnosed runs the rules on the changed nodes for some seconds and returns the last snapshot.
 func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
 	d := newDiagnosis(rules)
 	var s *model.Snapshot
@@ -45,8 +44,7 @@ func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
 	return s
 }
 
-// trouble is something that a rule must find, and something near it that it must
-// not.
+// ruleCase is a situation that a rule must report (bad) and a similar one that it must not (near).
 type trouble struct {
 	rule, title string // the title's beginning
 	level       model.Level
@@ -98,7 +96,7 @@ func checkTroubles(t *testing.T, troubles []trouble) {
 	}
 }
 
-// checkTexts holds a finding to what every finding must have.
+// checkTexts checks that a finding is complete and well formed.
 func checkTexts(t *testing.T, f *model.Finding) {
 	t.Helper()
 	if f.Title == "" || f.Why == "" || len(f.Do) == 0 || len(f.Evidence) == 0 {
@@ -238,7 +236,7 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 	})
 }
 
-// readLock makes the node what FLUSH TABLES WITH READ LOCK makes of it.
+// readLock simulates FLUSH TABLES WITH READ LOCK.
 func readLock(second int, n *model.Node) {
 	st := &n.Sample.Status
 	st.LocalState, st.DesyncCount, st.LastCommitted, st.RecvQueue = model.N(int64(model.StateDonor)), model.N(1), model.N(100_000), model.N(1+100*int64(second))
@@ -253,7 +251,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 		Holds(c, "SHARED_READ_ONLY", "shop.orders")
 	}
 	checkTroubles(t, []trouble{
-		{ // a desync by hand hides no lock, and a short wait is none
+		{ // a manual desync does not hide a lock, and a short wait does not count
 			rule: "read-lock", title: "db3 applies nothing: blocked by a table lock of thread 42 (queue", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) { tableLock(i, c) },
 			near: func(i int, _, _, c *model.Node) {
@@ -288,8 +286,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 	})
 }
 
-// The variables are read again at once when a status shows a desync, which is
-// before the snapshot with that status is put together.
+// A status that shows a desync triggers a reread of the variables, before that status reaches a snapshot.
 func TestAReadingOfVariablesBetweenStatusAndSnapshotIsYoungerThanTheDesync(t *testing.T) {
 	s := diagnosed(load.FlowRules, 12, func(i int, _, _, c *model.Node) {
 		c.Sample.At = c.Sample.At.Add(-300 * time.Millisecond)

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// parted lets a diagnosis look at nodes of which two sides are known to have written
-// apart.
+// diagnoseDiverged runs the group rules on nodes whose sides are known to have diverged.
 func parted(known model.PartingProof, sides [][]string, nodes ...*model.Node) *model.Snapshot {
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: nodes}
 	p := model.Parting{Since: modeltest.Noon.Add(-rule.Silence), Known: known, Proof: []model.Evidence{rule.Fact("db3", "error log, from seqno 13 on", "ordered by db3")}}

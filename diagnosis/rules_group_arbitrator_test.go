@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// quorate is a group of servers, followed second by second, with arbitrators that
-// come and go.
+// arbitratedGroup simulates a group whose arbitrators come and go.
 type quorate struct {
 	d       *Diagnosis
 	now     time.Time
@@ -27,7 +26,7 @@ func newQuorate(garbs int, servers ...string) *quorate {
 	return &quorate{d: newDiagnosis(group.Rules), now: modeltest.Noon, servers: servers, garbs: garbs, seqno: 100, conf: 7}
 }
 
-// pass lets seconds go by in which so many write-sets are committed each.
+// advance simulates some seconds with the given write-sets per second.
 func (q *quorate) pass(seconds int, writes int64) *model.Snapshot {
 	var s *model.Snapshot
 	for range seconds {
@@ -132,8 +131,7 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 	}
 }
 
-// A joiner without an address in the view, or one that a single look takes for
-// an arbitrator, is none.
+// A joiner without an address briefly looks like an arbitrator.
 func TestWhatWasAMomentaryMemberIsNotMissed(t *testing.T) {
 	q := newQuorate(0, "db1", "db2", "db3")
 	q.pass(10, 50)
@@ -145,7 +143,7 @@ func TestWhatWasAMomentaryMemberIsNotMissed(t *testing.T) {
 	}
 }
 
-// While a server joins, nobody can tell an arbitrator from it by counting.
+// Counting members cannot distinguish a joiner from an arbitrator.
 func TestAnArbitratorIsNotMissedBesideAJoiner(t *testing.T) {
 	q := newQuorate(1, "db1", "db2", "db3")
 	q.pass(10, 50)

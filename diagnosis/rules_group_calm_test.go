@@ -28,7 +28,7 @@ const (
 	phaseJoined
 )
 
-// healthy is a cluster that is never in more trouble than the loss of one node.
+// healthy simulates a cluster in routine operation, with restarts and survivable crashes.
 type healthy struct {
 	rng     *rand.Rand
 	garbd   bool
@@ -141,7 +141,7 @@ func (h *healthy) disturb(name string) {
 	}
 }
 
-// faces is what every node shows of the present.
+// sampleNodes returns the current sample of every node.
 func (h *healthy) faces() map[string]*model.Node {
 	out := make(map[string]*model.Node)
 	for _, name := range h.names() {
@@ -183,7 +183,7 @@ func (h *healthy) faces() map[string]*model.Node {
 	return out
 }
 
-// look is a snapshot in which some nodes were sampled a round ago.
+// diagnose runs d on a snapshot in which some samples are one round old.
 func (h *healthy) look(d *Diagnosis) *model.Snapshot {
 	s := &model.Snapshot{At: h.now}
 	for _, name := range h.names() {
@@ -200,8 +200,8 @@ func (h *healthy) look(d *Diagnosis) *model.Snapshot {
 	return s
 }
 
-// thin notes for which nodes it holds now that they are gone for long and the
-// rest survives no crash: the one critical thing that happens in this life.
+// markExposed records the nodes that are long gone while the rest cannot survive a crash, the only critical state in
+// this simulation.
 func (h *healthy) thin() {
 	weight := len(h.members)
 	if h.garbd {
@@ -214,8 +214,7 @@ func (h *healthy) thin() {
 	}
 }
 
-// isTrue checks a critical finding against what is, or was before the skew of a
-// round and the two rounds that it takes to be cleared.
+// isTrue checks a critical finding against the simulation, allowing one round of skew and two for clearing.
 func (h *healthy) isTrue(f *model.Finding) bool {
 	return f.Rule == "silent" && h.now.Sub(h.thinAt[strings.TrimSuffix(f.About, ":3306")]) <= 3*time.Second
 }

@@ -16,8 +16,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// watchFor lets a diagnosis by the group's rules look at the same nodes for so
-// many rounds, and returns the last snapshot.
+// diagnoseGroup runs the group rules on the same nodes for some rounds and returns the last snapshot.
 func watchFor(rounds int, nodes ...*model.Node) *model.Snapshot {
 	d := newDiagnosis(group.Rules)
 	var s *model.Snapshot
@@ -37,7 +36,7 @@ func failing(name string, link model.Link, kind model.FailureKind, since time.Du
 	return n
 }
 
-// fromCapture is a node that says what a real server said.
+// fromCapture returns a node with a status captured from a real server.
 func fromCapture(t *testing.T, state, name, address string) *model.Node {
 	t.Helper()
 	s := &model.Sample{Status: modeltest.Capture(t, state)}
@@ -421,8 +420,8 @@ func TestFlappingIsManyViewChangesInMinutes(t *testing.T) {
 	}
 }
 
-// A server that starts is non-Primary for a while; one that was Primary in this
-// life, or is up for long, was cut off.
+// A starting server is briefly non-Primary. One that has been Primary since its start, or has been up for long, was cut
+// off.
 func TestAServerThatStartsIsNotCutOff(t *testing.T) {
 	look := func(d *Diagnosis, i int, third *model.Node) *model.Snapshot {
 		s := &model.Snapshot{At: modeltest.Noon.Add(time.Duration(i) * time.Second), Nodes: []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), third}}

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// latencies are what a node said of its messages second by second while a peer lost
-// a quarter of its packets, on MariaDB 10.11 with Galera 26.4.
+// latencies is wsrep_evs_repl_latency, sampled every second while a peer lost 25% of its packets (MariaDB 10.11, Galera
+// 26.4).
 var latencies = []string{
 	"0.000241848/0.00499613/0.0398475/0.00519882/302", "0.000241848/0.00497181/0.0398475/0.00487227/436",
 	"0.000241848/0.0120738/0.651686/0.0574392/588", "0.000241848/0.0154794/0.651686/0.0723408/595",

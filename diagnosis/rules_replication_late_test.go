@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lateFor follows db2, which is so late and gets later by the given seconds each second.
+// lateFor diagnoses db2 with a lag that starts at seconds and changes by the given amount each second.
 func lateFor(seconds, by int64, beside ...*model.Node) *model.Snapshot {
 	d := newDiagnosis(replication.Rules)
 	var s *model.Snapshot

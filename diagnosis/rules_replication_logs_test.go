@@ -18,8 +18,7 @@ func keeping(oldest, purged string, variables ...string) *model.Node {
 	return n
 }
 
-// cutOff is a link that does not receive since so many seconds, and has to go on in the log
-// bin.000007 after 0-1-70.
+// cutOff returns a stopped link with the given lag that must resume in bin.000007 after 0-1-70.
 func cutOff(late model.Num, by model.Proof, gtid bool) model.Source {
 	l := from("db1")
 	l.Receives, l.Applies, l.Behind, l.Late, l.LateBy = model.Off, model.Off, model.Num{}, late, by

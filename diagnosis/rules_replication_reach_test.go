@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// seenOnlyByReplicas follows db2, whose source says nothing here; received is how far the replica is at each second.
+// seenOnlyByReplicas diagnoses db2, whose source is unreachable; received gives its position at each second.
 func seenOnlyByReplicas(mute bool, received func(second int) int64) *model.Snapshot {
 	d := newDiagnosis(replication.Rules)
 	var s *model.Snapshot

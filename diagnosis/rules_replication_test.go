@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// plain makes a server that knows no Galera.
+// plain returns a server without Galera.
 func plain(name string, links ...model.Source) *model.Node {
 	n := modeltest.Silent(name)
 	n.Link, n.Since = model.LinkUp, modeltest.Noon.Add(-time.Hour)

@@ -21,7 +21,7 @@ func feeding(n *model.Node, replicas ...*model.Node) []*model.Node {
 	return append([]*model.Node{n}, replicas...)
 }
 
-// met makes a replica that only a source names, and that was not asked, or does not answer.
+// registeredReplica returns a replica known only from its source.
 func met(name string, why model.FailureKind) *model.Node {
 	n := modeltest.Silent(name)
 	n.FedBy, n.Failure = "db1:3306", &model.Failure{Kind: why, Text: name + ":3306: no answer in time"}

@@ -83,7 +83,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 		},
 		{
 			rule: "transfer", title: "db3 receives its data from db1 by SST", level: model.LevelNotice, seconds: 12,
-			bad: func(_ int, a, b, c *model.Node) { // the whole group stands: the copy is not what its clients wait for
+			bad: func(_ int, a, b, c *model.Node) { // the whole group is stalled, so the SST is not the cause
 				modeltest.Donate(a)
 				modeltest.Down(c)
 				b.Sample.Status.LastCommitted = a.Sample.Status.LastCommitted

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// serves puts releases on the servers.
+// runsVersions returns a change that sets the servers' versions.
 func serves(flavour model.Flavour, versions ...string) change {
 	return func(_ int, a, b, c *model.Node) {
 		for i, n := range []*model.Node{a, b, c} {
@@ -39,7 +39,7 @@ func TestSeriousBugsOfTheRunningVersionAreNamed(t *testing.T) {
 				modeltest.Set(a, "wsrep_notify_cmd", "/bin/n")
 				modeltest.Set(a, "wsrep_provider_options", "socket.ssl = YES")
 			}),
-			near: serves(model.FlavourMariaDB, "11.8.6-5-MariaDB-enterprise"), // mended and numbered apart
+			near: serves(model.FlavourMariaDB, "11.8.6-5-MariaDB-enterprise"), // patched and numbered separately
 		},
 		{
 			rule: "known-bug", title: "PXC 8.4.7 has serious known bugs, fixed in 8.4.10: PXC-4844 and 1 more", level: model.LevelNotice,

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// halted makes nothing commit on the nodes from the fifth second on. It returns for how
-// long that lasts, 0 before.
+// halted stops all commits from second 5 on and returns how long they have been stopped.
 func halted(second int, nodes ...*model.Node) time.Duration {
 	for _, n := range nodes {
 		n.Sample.Status.LocalCommits = model.N(7000 + 30*int64(min(second, 5)))
@@ -21,7 +20,7 @@ func halted(second int, nodes ...*model.Node) time.Duration {
 	return time.Duration(max(second-5, 0)) * time.Second
 }
 
-// stuck are clients that wait for their commits, as MariaDB shows them.
+// stuck adds clients waiting to commit, as MariaDB shows them.
 func stuck(n *model.Node, clients int, waited time.Duration) {
 	for i := range clients {
 		state := []string{"Commit", "Waiting for certification"}[i%2]
@@ -29,7 +28,7 @@ func stuck(n *model.Node, clients int, waited time.Duration) {
 	}
 }
 
-// applier is an internal server thread. MariaDB's say that they sleep.
+// applier adds a system thread. MariaDB shows their command as Sleep.
 func applier(n *model.Node, state, query string, since time.Duration) {
 	modeltest.Runs(n, model.Process{ID: uint64(len(n.Sample.Processes.Rows) + 1), User: model.SystemUser, DB: "shop", Command: "Sleep", State: state, Query: query, Time: since})
 }
@@ -52,7 +51,7 @@ func alters(i int, a, b, c *model.Node) {
 	modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "copy to tmp table", Query: "/* V42 */ " + alter, Time: t, Progress: model.R(43.2)})
 }
 
-// diskFull is a full disk on the third node, as MariaDB showed it.
+// diskFills simulates a full disk on db3, as seen on MariaDB.
 func spaceless(i int, a, b, c *model.Node) {
 	t := halted(i, a, b, c)
 	for _, n := range []*model.Node{a, b, c} {
@@ -169,8 +168,7 @@ func lockedChange(i int, a, b, c *model.Node) {
 	modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "altering table", Query: alter, Time: t})
 }
 
-// Whoever starts in the middle has its own samples only: the waits that the servers
-// show say since when nothing commits.
+// A console started mid-stall has no history and must take the duration from thread times.
 func TestAConsoleThatStartsInAWriteStopSaysTheSame(t *testing.T) {
 	for name, do := range map[string]change{"a schema change": alters, "a full disk": spaceless, "a large write-set": applies} {
 		watched := diagnosed(ownRules(), 20, do)
@@ -189,7 +187,7 @@ func TestAConsoleThatStartsInAWriteStopSaysTheSame(t *testing.T) {
 		}
 		start, _, _ := strings.Cut(a.Title, " by ")
 		if name == "a large write-set" {
-			start = "No writes for 14s: a write-set of " // how large and whose it was went with its client
+			start = "No writes for 14s: a write-set of " // its size and author left with the client
 		}
 		if !strings.HasPrefix(b.Title, start) || a.Level != b.Level {
 			t.Errorf("%s: watched %q, late %q", name, a.Title, b.Title)

@@ -16,8 +16,7 @@ import (
 // eventsKept bounds how many events a snapshot carries.
 const eventsKept = 300
 
-// tell notes an event. Snapshots share the list and never see it change: it only
-// grows, and is copied when the oldest go.
+// emit appends an event. Published snapshots share the slice, so it is append-only and is copied to drop old events.
 func (d *Diagnosis) tell(e model.Event) {
 	d.number++
 	e.Number = d.number
@@ -32,13 +31,13 @@ func (d *Diagnosis) Note(at time.Time, text string) {
 	d.tell(model.Event{At: at, Kind: model.EventConsole, Level: model.LevelNotice, Text: text})
 }
 
-// watch notes what changed from one snapshot to the next.
+// emitChanges emits an event for each change between two snapshots.
 func (d *Diagnosis) watch(before, now *model.Snapshot) {
 	d.episodes.follow(d, now)
 	if before == nil {
 		return
 	}
-	views := make(map[string][]*model.Node) // by what they see
+	views := make(map[string][]*model.Node)
 	defer func() { d.tellViews(now.At, views) }()
 	for _, n := range now.Nodes {
 		old := before.Node(n.ID)
@@ -57,7 +56,7 @@ func (d *Diagnosis) watch(before, now *model.Snapshot) {
 	}
 }
 
-// newView is what a node sees of the group since the last snapshot; "" where that is the same.
+// newView returns the node's view if it has changed since the last snapshot.
 func newView(old, now *model.Node) string {
 	a, b := old.Status(), now.Status()
 	if !old.Up() || !now.Up() || (a.ClusterStatus == b.ClusterStatus && a.ClusterSize == b.ClusterSize && a.ConfID == b.ConfID) {
@@ -66,7 +65,7 @@ func newView(old, now *model.Node) string {
 	return fmt.Sprintf("a %s component of %d, conf_id %s", b.ClusterStatus, b.ClusterSize.Or(0), rule.ConfID(b.ConfID))
 }
 
-// tellViews notes each new view once, however many nodes are in it.
+// emitViews emits one event per new view, however many nodes are in it.
 func (d *Diagnosis) tellViews(at time.Time, views map[string][]*model.Node) {
 	for _, view := range slices.Sorted(maps.Keys(views)) {
 		nodes := views[view]
@@ -76,7 +75,7 @@ func (d *Diagnosis) tellViews(at time.Time, views map[string][]*model.Node) {
 			names[i] = n.Name
 		}
 		verb := phrase.Agree(len(nodes), " sees ", " see ")
-		if s := nodes[0].Status(); s.State() == model.StateJoining { // it says non-Primary until it is in
+		if s := nodes[0].Status(); s.State() == model.StateJoining { // a joiner reports non-Primary until it has joined
 			verb, view = phrase.Agree(len(nodes), " joins ", " join "), strings.Replace(view, model.NonPrimary+" ", "", 1)
 		} else if !s.InPrimary() {
 			e.Level = model.LevelWarning
@@ -86,7 +85,7 @@ func (d *Diagnosis) tellViews(at time.Time, views map[string][]*model.Node) {
 	}
 }
 
-// watch is one thing about a node whose change is an event.
+// changeDetector turns one kind of change in a node into an event.
 type watch struct {
 	kind model.EventKind
 	look func(old, now *model.Node) (model.Level, string)

@@ -9,16 +9,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Library is a version of the Galera library, the wsrep provider: {4, 23} is what
-// the library itself calls 4.23, and its packages 26.4.23. The zero value is not
-// known.
+// Library is a version of the Galera library. {4, 23} is reported as 4.23 and packaged as 26.4.23. The zero value means
+// unknown.
 type Library struct {
 	Major int `json:"major"`
 	Minor int `json:"minor"`
 }
 
-// ParseLibrary reads a version as the library says it, "4.23(r9d3a2e1)", or as
-// packages do, "26.4.23-1.el9"; it is the zero value where there is none.
+// ParseLibrary parses a reported version, "4.23(r9d3a2e1)", or a package version, "26.4.23-1.el9". It returns the zero
+// value on failure.
 func ParseLibrary(text string) Library {
 	text = strings.TrimSpace(text)
 	if end := strings.IndexFunc(text, func(r rune) bool { return r != '.' && (r < '0' || r > '9') }); end >= 0 {
@@ -26,7 +25,7 @@ func ParseLibrary(text string) Library {
 	}
 	parts := strings.Split(text, ".")
 	if len(parts) > 2 && (parts[0] == "25" || parts[0] == "26") {
-		parts = parts[1:] // the version of the wsrep API, which packages write before it
+		parts = parts[1:] // packages prefix the wsrep API version
 	}
 	if len(parts) < 2 {
 		return Library{}
@@ -39,7 +38,7 @@ func ParseLibrary(text string) Library {
 	return Library{major, minor}
 }
 
-// String is the version as packages write it.
+// String returns the version in package form.
 func (l Library) String() string {
 	switch l.Major {
 	case 0:
@@ -55,15 +54,14 @@ func (l Library) Compare(o Library) int {
 	return cmp.Or(cmp.Compare(l.Major, o.Major), cmp.Compare(l.Minor, o.Minor))
 }
 
-// Build is what decides which protocols of the group a node can speak. What is not
-// known is zero.
+// Build holds the versions that determine which group protocols a node supports. Unknown fields are zero.
 type Build struct {
 	Flavour model.Flavour
 	Release model.Release // of the server
 	Library Library
 }
 
-// BuildOf is what a node ran when it last answered.
+// BuildOf returns the build that a node last reported.
 func BuildOf(n *model.Node) Build {
 	if n.Sample == nil {
 		return Build{}
@@ -71,8 +69,8 @@ func BuildOf(n *model.Node) Build {
 	return Build{n.Sample.Server.Flavour, n.Sample.Server.Release, ParseLibrary(n.Status().ProviderVersion)}
 }
 
-// String names the build by what its protocols come with: PXC has a library of its
-// own making, which comes with the server.
+// String names the version that determines the protocols: the library's, or the server's for PXC, which bundles its own
+// fork.
 func (b Build) String() string {
 	if b.Flavour == model.FlavourPXC && b.Release != 0 {
 		return "PXC " + b.Release.String()
@@ -80,19 +78,17 @@ func (b Build) String() string {
 	return "Galera " + b.Library.String()
 }
 
-// told reports whether enough is known to decide.
 func (b Build) told() bool {
 	return b.Flavour == model.FlavourPXC && b.Release != 0 || b.Flavour != "" && b.Library != (Library{})
 }
 
-// speech is what a build speaks, the more the higher. Several builds may have the
-// same, unless it is open.
+// protocolLevel ranks builds by the protocols they support.
 type speech struct {
 	level int
-	open  bool // it may be more than that
+	open  bool // level is only a lower bound
 }
 
-// speech is not known for builds without a source.
+// protocols returns known false for builds that versions.go does not cover.
 func (b Build) speech() (s speech, known bool) {
 	if b.Flavour == model.FlavourPXC {
 		five, known := pxcFive[b.Release/100]
@@ -110,12 +106,12 @@ func (b Build) speech() (s speech, known bool) {
 	return s, s.level > 0
 }
 
-// sameMaking reports whether the versions of two builds can be compared.
+// comparableTo reports whether both builds use the same fork of the library.
 func (b Build) sameMaking(o Build) bool {
 	return (b.Flavour == model.FlavourPXC) == (o.Flavour == model.FlavourPXC) && b.Flavour != "" && o.Flavour != ""
 }
 
-// covers reports whether the build is known to speak all that another one does.
+// covers reports whether b is known to support every protocol that o does.
 func (b Build) covers(o Build) bool {
 	switch {
 	case !b.sameMaking(o):
@@ -130,7 +126,7 @@ func (b Build) covers(o Build) bool {
 	return known && known2 && !other.open && own.level >= other.level
 }
 
-// lacks reports whether the build is known not to speak all that another one does.
+// lacks reports whether b is known to lack a protocol that o supports.
 func (b Build) lacks(o Build) bool {
 	own, known := b.speech()
 	other, known2 := o.speech()

@@ -20,7 +20,7 @@ func TestALibraryIsReadHoweverItSaysItsVersion(t *testing.T) {
 	}
 }
 
-// aBuild is a build of MariaDB by its library, or of PXC by its release.
+// aBuild returns a MariaDB build for a library version, or a PXC build for a server release.
 func aBuild(version string) Build {
 	if r := model.ParseRelease(version); r > 50000 && r < 100000 {
 		return Build{Flavour: model.FlavourPXC, Release: r, Library: Library{4, 20}}
@@ -38,7 +38,7 @@ func TestBuildsAreComparedAsFarAsSourcesTell(t *testing.T) {
 		{"26.4.19", "26.4.20", true, false}, // the same protocols
 		{"26.4.18", "26.4.19", false, true},
 		{"26.4.21", "26.4.23", true, false},
-		{"26.4.23", "26.4.99", false, false}, // what that one speaks is not known
+		{"26.4.23", "26.4.99", false, false}, // the newer one's protocols are unknown
 		{"26.4.99", "26.4.100", false, false},
 		{"26.4.20", "26.4.99", false, true}, // as much as 26.4.21 at least
 		{"25.3.37", "26.4.5", false, true},
@@ -46,11 +46,11 @@ func TestBuildsAreComparedAsFarAsSourcesTell(t *testing.T) {
 		{"26.4.5", "", false, false},
 		{"8.0.36", "8.0.41", false, true},
 		{"8.0.36", "8.0.35", true, false},
-		{"8.0.36", "8.4.3", true, false}, // neither speaks 5
+		{"8.0.36", "8.4.3", true, false}, // neither supports protocol 5
 		{"8.4.3", "8.0.42", false, true},
 		{"8.0.42", "8.4.4", false, false},
 		{"5.7.44", "8.0.36", false, false},
-		{"8.0.42", "26.4.20", false, false}, // libraries of different making
+		{"8.0.42", "26.4.20", false, false}, // different forks
 	} {
 		a, b := aBuild(c.a), aBuild(c.b)
 		if a.covers(b) != c.covers || a.lacks(b) != c.lacks {

@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Others are the clusters beside that of the snapshot which replication connects with it, each as
-// a snapshot of its own, by name.
+// LinkedSnapshots returns one snapshot for each linked cluster, sorted by name.
 func Others(s *model.Snapshot) []*model.Snapshot {
 	abroad := s.Abroad()
 	names := slices.Compact(slices.Sorted(maps.Values(abroad)))
@@ -19,8 +18,8 @@ func Others(s *model.Snapshot) []*model.Snapshot {
 	return out
 }
 
-// Around is the snapshot as the cluster of a node has it, by ID; "" is the cluster that it is
-// about. No other one's members vote there, donate or take over.
+// ClusterOf restricts the snapshot to the cluster of the node with the given ID, or to the home cluster for "". Members
+// of other clusters cannot vote, donate or take over there.
 func Around(s *model.Snapshot, node string) *model.Snapshot {
 	abroad := s.Abroad()
 	if abroad == nil {

@@ -81,7 +81,7 @@ func TestComponentsDoNotDependOnTheOrderOfSampling(t *testing.T) {
 	}
 }
 
-// Some nodes are a view behind: who joined or left is not known to them yet.
+// Some nodes are one view behind.
 func TestComponentsStandSamplingSkew(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	all := []string{"a", "b", "c", "d", "e"}

@@ -9,13 +9,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Components groups the nodes that answer into components, the Primary ones and
-// then the larger ones first. Views that share a member are one component: nodes
-// are sampled one after the other and install a view one after the other, so
-// that neighbours in one view may show two. The order of the nodes does not
-// matter. A joiner that has yet to be accepted says non-Primary inside a healthy
-// component; it is put with the members that list it. Nodes outside of any group
-// (Disconnected, evicted, no wsrep) form none.
+// Components groups the reachable nodes into components, Primary ones first, then by size; the order of nodes does not
+// matter. Views that share a member are merged, because nodes are sampled, and install a view, at slightly different
+// times. A joiner that still reports non-Primary is placed with the members that list it. Nodes outside any group
+// (Disconnected, evicted, no wsrep) are omitted.
 func Components(nodes []*model.Node) []model.Component {
 	views, homeless := viewsOf(nodes)
 	views = merge(views)
@@ -52,16 +49,15 @@ func compareComponents(a, b model.Component) int {
 	return cmp.Or(len(b.Nodes)-len(a.Nodes), phrase.CompareNatural(slices.Min(a.Nodes), slices.Min(b.Nodes)))
 }
 
-// reported is a view as nodes report it, or several views that overlap.
+// reportedView is a view as nodes report it, or several overlapping views merged.
 type reported struct {
 	primary bool
-	tokens  []string // who is in it: client addresses mostly
+	tokens  []string // member identifiers, usually client addresses
 	nodes   []*model.Node
 }
 
-// viewsOf collects what the nodes report, each view once. Homeless are nodes
-// whose own word does not say where they belong: joiners, and nodes whose view
-// names no address.
+// viewsOf returns the distinct reported views, and the nodes that cannot be placed by their own status: joiners, and
+// nodes whose view has no addresses.
 func viewsOf(nodes []*model.Node) (views []*reported, homeless []*model.Node) {
 	type viewKey struct {
 		primary bool
@@ -88,7 +84,7 @@ func viewsOf(nodes []*model.Node) (views []*reported, homeless []*model.Node) {
 	return views, homeless
 }
 
-// merge makes one of all views that share a member, directly or over others.
+// merge combines views that share a member, directly or transitively.
 func merge(views []*reported) []*reported {
 	type seat struct {
 		primary bool
@@ -113,8 +109,7 @@ func merge(views []*reported) []*reported {
 	return out
 }
 
-// homeOf is the component that lists the node, or that the node lists; for a
-// joiner a Primary one.
+// viewContaining returns the view that lists the node or overlaps its own; for a joiner, a Primary one.
 func homeOf(views []*reported, n *model.Node) *reported {
 	members, _ := n.Status().Members()
 	primary := n.Status().InPrimary() || n.Unaccepted()
@@ -126,9 +121,8 @@ func homeOf(views []*reported, n *model.Node) *reported {
 	return nil
 }
 
-// strayView is what the node reports when nobody lists it. Without addresses the
-// membership table may tell who is with it; failing that, all such nodes are
-// taken for one component, since nothing tells them apart.
+// strayView returns the view of a node that no other lists. Without addresses it falls back to the membership table;
+// failing that, all such nodes count as one component, since nothing distinguishes them.
 func strayView(n *model.Node) *reported {
 	v := &reported{primary: n.Status().InPrimary(), nodes: []*model.Node{n}}
 	v.tokens, _ = n.Status().Members()
@@ -141,8 +135,8 @@ func strayView(n *model.Node) *reported {
 	return v
 }
 
-// Instances are the members' instance IDs (wsrep_gcomm_uuid) by the node's
-// membership table, nil unless the table is of the view that the node is in.
+// Instances returns the wsrep_gcomm_uuid values in the node's membership table, or nil if the table does not match its
+// current view.
 func Instances(n *model.Node) []string {
 	s, m := n.Status(), n.Sample.Slow.Members
 	if m == nil || m.Error != "" || !s.InPrimary() || int64(len(m.Rows)) != s.ClusterSize.Or(-1) {
@@ -160,7 +154,7 @@ func Instances(n *model.Node) []string {
 	return out
 }
 
-// newest is the node that shows the newest of the views.
+// newest returns the node with the most recent view.
 func (v *reported) newest() *model.Node {
 	return slices.MaxFunc(v.nodes, func(a, b *model.Node) int {
 		x, y := a.Status(), b.Status()
@@ -171,7 +165,6 @@ func (v *reported) newest() *model.Node {
 
 func settledConf(s *model.Status) int64 { return s.ConfID.Or(-1) }
 
-// component writes the view down as the snapshot shows it.
 func (v *reported) component(nodes []*model.Node) model.Component {
 	s := v.newest().Status()
 	members, _ := s.Members()
@@ -195,9 +188,8 @@ func (v *reported) component(nodes []*model.Node) model.Component {
 	return c
 }
 
-// arbitrators counts the component's members without a server. The membership
-// table knows them by their empty address; without it, the count is what the
-// size leaves over the addresses, unless a member is just joining.
+// arbitrators counts the garbd members, which have an empty address in the membership table. Without the table it uses
+// the size minus the number of addresses, unless a node is joining.
 func (v *reported) arbitrators(c *model.Component) int {
 	if !c.Primary {
 		return 0
@@ -232,7 +224,7 @@ func countEmpty(rows []model.Member) int {
 	return empty
 }
 
-// Foremost is the Synced node with the highest seqno, nil without any.
+// MostAdvanced returns the Synced node with the highest seqno, or nil.
 func Foremost(s *model.Snapshot) *model.Node {
 	var head *model.Node
 	for _, n := range s.Nodes {
@@ -243,8 +235,8 @@ func Foremost(s *model.Snapshot) *model.Node {
 	return head
 }
 
-// Complete derives everything in the snapshot that follows from its nodes. The
-// assembler calls it once, before it publishes.
+// Complete derives components, quorum, flow control and transfers from the snapshot's nodes. The collector calls it
+// once per tick, before publishing.
 func Complete(s *model.Snapshot) {
 	s.Version = model.SnapshotVersion
 	s.Components = Components(s.Nodes)
@@ -263,8 +255,8 @@ func Complete(s *model.Snapshot) {
 	s.Transfers = transfers(home)
 }
 
-// HasOldView reports whether other members have a newer view than the node: who wakes up after a
-// hang still shows the group as it was, and calls itself a member.
+// HasOldView reports whether other members have a newer view. A node that resumes after a hang still reports its old
+// view, with itself as a member.
 func HasOldView(s *model.Snapshot, n *model.Node) bool {
 	view := n.Status().ConfID
 	return view.Known && slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {

@@ -1,4 +1,3 @@
-// Package galera derives what the nodes of a snapshot amount to together: components and
-// their quorum, flow control, state transfers, and how a node would come back. It draws no
-// conclusions about right and wrong. Begin with Complete.
+// Package galera derives cluster-wide facts from the nodes of a snapshot: components, quorum, flow control, state
+// transfers, and how a node would rejoin. Deciding what is a problem belongs in package diagnosis. Start with Complete.
 package galera

@@ -8,15 +8,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Group is what a joiner would find: the nodes that answer from inside of a
-// Primary Component, without the joiner itself.
+// Group is the set of reachable Primary nodes that a joiner would find.
 type Group struct {
 	members []*model.Node
-	head    int64 // the highest seqno that any of them has committed, -1 if none says
-	lowest  int64 // the lowest seqno that any of them caches, -1 if none says
+	head    int64 // highest committed seqno; -1 if unknown
+	lowest  int64 // lowest cached seqno; -1 if unknown
 }
 
-// GroupFor is the group that a node would join.
+// GroupFor returns the group that a node would join.
 func GroupFor(s *model.Snapshot, without string) Group {
 	g := Group{head: -1, lowest: -1}
 	for _, n := range s.Nodes {
@@ -33,17 +32,15 @@ func GroupFor(s *model.Snapshot, without string) Group {
 	return g
 }
 
-// caches is the lowest seqno in the node's gcache; not ok when it is empty, which
-// is -1 or, on PXC, 0.
+// lowestCached returns the lowest seqno in the node's gcache, or false if it is empty (-1, or 0 on PXC).
 func caches(n *model.Node) (int64, bool) {
 	c := n.Status().CachedDownto
 	return c.V, c.Known && c.V > 0
 }
 
-// Safe is the lowest position from which a joiner gets IST: the group's lowest
-// cached seqno, and above it a margin of a 128th of what is cached, at most 2^20,
-// since the gcache moves on while the joiner starts (galera gcs_group.cpp,
-// group_find_ist_donor). What each donor holds bounds it too, see istDonors.
+// LowestISTSeqno returns the lowest position from which a joiner gets IST: the lowest cached seqno plus a margin of
+// 1/128 of the cached range, at most 2^20, since the gcache advances while the joiner starts (galera gcs_group.cpp,
+// group_find_ist_donor). Each donor's own gcache limits it too; see Holders.
 func (g *Group) Safe() (int64, bool) {
 	if g.lowest < 0 || g.head < g.lowest {
 		return 0, false
@@ -51,7 +48,7 @@ func (g *Group) Safe() (int64, bool) {
 	return g.lowest + min((g.head-g.lowest)/128, 1<<20), true
 }
 
-// Holders are the members that hold all that a joiner at the position lacks.
+// Holders returns the members that cache everything a joiner at position lacks.
 func (g *Group) Holders(position int64) []*model.Node {
 	if first, ok := g.Safe(); !ok || position < first {
 		return nil
@@ -65,13 +62,13 @@ func (g *Group) Holders(position int64) []*model.Node {
 	return able
 }
 
-// istDonors are those of them that could serve it now: the Synced ones.
+// istDonors returns the Holders that are Synced.
 func (g *Group) istDonors(position int64) []*model.Node {
 	return slices.DeleteFunc(g.Holders(position), func(n *model.Node) bool { return !n.Synced() })
 }
 
-// Whole reports whether every other member has told what it holds. One that does not
-// answer may hold what the others have dropped.
+// AllReported reports whether the gcache range of every other member is known. An unreachable one may still hold what
+// the rest have dropped.
 func (g *Group) Whole(s *model.Snapshot, without string) bool {
 	for i := range s.Components {
 		c := &s.Components[i]
@@ -86,9 +83,9 @@ func (g *Group) Whole(s *model.Snapshot, without string) bool {
 	return !slices.ContainsFunc(g.members, func(n *model.Node) bool { return !n.Status().CachedDownto.Known })
 }
 
-// preferred is the one of them that Galera takes: one that wsrep_sst_donor names,
-// then of the joiner's segment, then any; of several the one that caches least, of
-// equals the last (gcs_group.cpp, group_find_ist_donor_by_state).
+// preferred returns the IST donor that Galera would pick: one in wsrep_sst_donor, else one in the joiner's segment,
+// else any. Ties go to the one that caches least, then to the last in the view (gcs_group.cpp,
+// group_find_ist_donor_by_state).
 func (j *Joiner) preferred(able []*model.Node) *model.Node {
 	return slices.MinFunc(able, func(a, b *model.Node) int {
 		return cmp.Or(
@@ -98,14 +95,14 @@ func (j *Joiner) preferred(able []*model.Node) *model.Node {
 	})
 }
 
-// lasting is the one of them that can serve the longest.
+// deepestCache returns the node whose gcache reaches back furthest.
 func lasting(able []*model.Node) *model.Node {
 	return slices.MinFunc(able, func(a, b *model.Node) int {
 		return cmp.Compare(a.Status().CachedDownto.V, b.Status().CachedDownto.V)
 	})
 }
 
-// distance orders members as donors for IST: named, near, far.
+// distance ranks IST donors: named, same segment, other segment.
 func (j *Joiner) distance(n *model.Node) int {
 	switch {
 	case slices.Contains(j.donors(), n.Name):
@@ -116,11 +113,9 @@ func (j *Joiner) distance(n *model.Node) int {
 	return 2
 }
 
-// sstDonor is the member that Galera takes to serve a full copy: one that
-// wsrep_sst_donor names, or, unless that list lacks a comma at its end, the first
-// Synced one of the joiner's segment, or the last one elsewhere if nobody in the
-// segment could ever serve (gcs_group.cpp, group_find_node_by_state). Without a
-// donor it says why the joiner has to wait.
+// sstDonor returns the SST donor that Galera would pick, or why the joiner must wait. Nodes in wsrep_sst_donor come
+// first, and without a trailing comma no others qualify. Next is the first Synced node in the joiner's segment, then
+// the last one elsewhere if no node in the segment could ever serve (gcs_group.cpp, group_find_node_by_state).
 func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
 	members := slices.SortedStableFunc(slices.Values(g.members), func(a, b *model.Node) int {
 		return int(a.Status().LocalIndex.Or(0) - b.Status().LocalIndex.Or(0))
@@ -153,7 +148,7 @@ func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
 	return donor, ""
 }
 
-// donors are the names in wsrep_sst_donor.
+// donors returns the names in wsrep_sst_donor.
 func (j *Joiner) donors() []string {
 	return strings.FieldsFunc(j.Donors, func(r rune) bool { return r == ',' || r == ' ' })
 }

@@ -13,10 +13,10 @@ import (
 
 var brakeRank = map[model.Brake]int{model.BrakeAsks: 0, model.BrakeAsked: 1, model.BrakeQueue: 2, "": 3}
 
-// PausedMatters is the paused share below which nobody need look for a brake.
+// PausedThreshold is the paused share below which flow control is ignored.
 const PausedMatters = 0.05
 
-// FlowOf reckons flow control from one snapshot; nil without a Primary node.
+// flowOf derives flow control from one snapshot; it returns nil without a Primary node.
 func FlowOf(s *model.Snapshot) *model.Flow {
 	f := &model.Flow{}
 	for _, n := range s.Nodes {
@@ -43,7 +43,7 @@ func FlowOf(s *model.Snapshot) *model.Flow {
 	return f
 }
 
-// AddTrends fills in what needs earlier samples: the trend of every queue.
+// AddTrends sets the trend of each queue from earlier samples, and refines the reasons that depend on it.
 func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 	if s.Flow == nil {
 		return
@@ -52,14 +52,14 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 		n := &s.Flow.Nodes[i]
 		n.Trend = TrendOf(queue(n.ID))
 		judge(n, s.Node(n.ID), s.Flow.Paused)
-		// Flow control holds such a queue at its limit, and each further writer lets it swing more.
+		// Flow control pins such a queue near its limit; the more writers, the wider it swings.
 		if n.Brake != "" && n.Trend.Empty.V > 0 && math.Abs(float64(n.Queue.V)-n.Limit.V) <= n.Limit.V/5 {
 			n.Trend.Empty, n.Trend.Hovers = model.Real{}, true
 		}
 	}
 }
 
-// judge says whether the node is a brake and why it lags.
+// classifyFlow records whether the node causes flow control and why it lags.
 func judge(f *model.FlowNode, n *model.Node, paused model.Real) {
 	st := n.Status()
 	over := f.Limit.Known && f.Queue.Known && float64(f.Queue.V) >= f.Limit.V
@@ -79,7 +79,7 @@ func judge(f *model.FlowNode, n *model.Node, paused model.Real) {
 	f.Reason, f.Holder, f.Runs = reasonOf(n, f)
 }
 
-// reasonOf looks for the reason of a node's lag, in order of proof.
+// reasonOf returns the best-supported reason for a node's lag.
 func reasonOf(n *model.Node, f *model.FlowNode) (reason model.Reason, holder, runs uint64) {
 	busy := threads.Busiest(n)
 	if busy != nil {
@@ -104,11 +104,10 @@ func reasonOf(n *model.Node, f *model.FlowNode) (reason model.Reason, holder, ru
 }
 
 const (
-	// HugeAfter is how long the applied seqno must stand, with write-sets waiting
-	// and no lock in sight, before one huge write-set is the likely reason.
+	// HugeAfter is how long the applied seqno must be stuck, with write-sets queued and no visible lock, before a huge
+	// write-set is the likely reason.
 	HugeAfter = 3 * time.Second
-	// worthParallel is the mean distance of dependent write-sets from which more
-	// appliers are worth their trouble.
+	// worthParallel is the wsrep_cert_deps_distance from which more appliers help.
 	worthParallel = 4
 )
 
@@ -134,7 +133,6 @@ func queueLimit(n *model.Node) model.Real {
 	return model.R(math.Round(limit.V * math.Sqrt(float64(st.ClusterSize.V))))
 }
 
-// appliers is how many appliers the node has.
 func appliers(n *model.Node) model.Num {
 	if a := n.Status().ApplierThreads; a.Known {
 		return a
@@ -147,8 +145,7 @@ func appliers(n *model.Node) model.Num {
 	return model.Num{}
 }
 
-// TrendOf reckons a trend from the points of a queue. Points from before a seqno
-// that fell (another history) do not count.
+// TrendOf computes the trend of a queue. It ignores points before a drop in seqno, which belong to another history.
 func TrendOf(points []QueuePoint) model.Trend {
 	for i := len(points) - 1; i > 0; i-- {
 		if points[i].Applied < points[i-1].Applied {
@@ -176,8 +173,7 @@ func TrendOf(points []QueuePoint) model.Trend {
 	}
 	t.Growth = model.Measured(float64(last.Queue-points[0].Queue) / span)
 	t.Applied = model.Measured(float64(last.Applied-points[0].Applied) / span)
-	// A queue at its limit under flow control goes up and down by a write-set or
-	// two, which is no direction.
+	// Under flow control a queue at its limit fluctuates by a write-set or two; that is not a trend.
 	change := last.Queue - points[0].Queue
 	t.Hovers = last.Queue > 0 && max(change, -change) <= max(2, last.Queue/100)
 	if last.Queue > 0 && t.Growth.V < 0 && !t.Hovers {

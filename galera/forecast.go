@@ -11,24 +11,22 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Joiner is what is known of a node that is to start, or that is to stop and to
-// start again.
+// Joiner describes a node that is about to start or restart.
 type Joiner struct {
-	Node  string    // its ID in the snapshot, which leaves it out as a donor; "" if it is none of the nodes there
+	Node  string    // ID, to exclude it as a donor; "" if not in the snapshot
 	UUID  string    // the history that its data belongs to; "" when not known
-	Seqno model.Num // its position in that history; below 0 as unknown, it has to be recovered then
-	// Blank is why it has no position at all, as without grastate.dat or with an
-	// empty data directory; "" if it may have one.
+	Seqno model.Num // position in that history; if negative or unknown, it must be recovered
+	// Blank explains why it has no position, such as a missing grastate.dat or an empty data directory; otherwise "".
 	Blank   string
 	Segment model.Num  // gmcast.segment
 	Method  string     // wsrep_sst_method; "" when not known
 	Donors  string     // wsrep_sst_donor
-	Size    model.Num  // bytes that a full copy brings
-	Pace    model.Real // bytes a second at which full copies went lately
+	Size    model.Num  // bytes that an SST would copy
+	Pace    model.Real // speed of recent SSTs, in bytes a second
 }
 
-// JoinerOf is a node of the snapshot as a joiner that starts where it was last
-// seen. Somebody who has read its disk knows better.
+// JoinerOf returns a Joiner at the node's last reported position. The position on its disk is more accurate, if
+// available.
 func JoinerOf(n *model.Node) Joiner {
 	st := n.Status()
 	j := Joiner{Node: n.ID, UUID: st.LocalStateUUID, Seqno: model.Seqno(st.LastCommitted), Segment: st.Segment}
@@ -40,14 +38,14 @@ func JoinerOf(n *model.Node) Joiner {
 	return j
 }
 
-// Prospect is by which way a node would come into the group.
+// Prospect is how a node would join the group.
 type Prospect string
 
 // The prospects.
 const (
 	ProspectIST        Prospect = "IST"
 	ProspectSST        Prospect = "SST"
-	ProspectImpossible Prospect = "impossible" // as things are now; Why says what is in the way
+	ProspectImpossible Prospect = "impossible" // for now; Why names the obstacle
 	ProspectUnknown    Prospect = "unknown"
 )
 
@@ -57,32 +55,29 @@ type JoinForecast struct {
 	Why   string    // in one sentence, without the full stop
 	Donor string    // ID of the node that would serve; "" when not known
 	Lacks model.Num // write-sets that it lacks at this moment
-	Ahead int64     // write-sets that it has and the group lacks, for which Galera ends it
-	// Left is how many write-sets more the group may write until IST is no longer
-	// possible, and Span how long that takes at Rate.
+	Ahead int64     // write-sets it has that the group lacks; Galera aborts such a node
+	// Left is how many more write-sets the group can write before IST becomes impossible; Span is how long that takes
+	// at Rate.
 	Left    model.Num
 	Rate    model.Real // write-sets a second of the whole group
 	Span    time.Duration
-	Endless bool // nothing is written now, so no time runs
-	// Last is the ID of the member that could serve the longest, which Left is about.
-	// Full is set where its gcache has been filled once; before, the window still
-	// grows and is longer than Span says.
+	Endless bool // no writes, so the window is not closing
+	// Last is the ID of the member with the deepest gcache, to which Left refers. Full is true once that gcache has
+	// wrapped around; until then Span is a lower bound.
 	Last string
 	Full bool
-	// Size is what a full copy brings in bytes, Takes how long that took at the last
-	// known pace; both unknown or 0 where nobody knows.
+	// Size is the size of an SST in bytes, and Takes its duration at the last known speed; zero values if unknown.
 	Size  model.Num
 	Takes time.Duration
-	// Apart is why the data may differ from the group's although the positions fit:
-	// IST then silently keeps rows that differ. "" where nothing says so.
+	// Apart, if set, explains why the data may have diverged although the positions match. IST would silently keep the
+	// differing rows.
 	Apart    string
-	Missing  []string // what could not be asked, and would be needed for a better answer
+	Missing  []string // the information needed for a better forecast
 	Evidence []model.Evidence
 }
 
-// ForecastJoin says how a joiner would come into the group that the snapshot
-// shows, at the given write rate of the group in write-sets a second (GroupRate).
-// The rules are those of the choice of a donor in galera's gcs_group.cpp.
+// ForecastJoin predicts how j would join the group, given its rate in write-sets a second (see GroupRate). It follows
+// the donor selection in galera's gcs_group.cpp.
 func ForecastJoin(s *model.Snapshot, j Joiner, rate model.Real) JoinForecast {
 	g := GroupFor(s, j.Node)
 	f := JoinForecast{Rate: rate, Size: j.Size}
@@ -109,7 +104,7 @@ func ForecastJoin(s *model.Snapshot, j Joiner, rate model.Real) JoinForecast {
 	return f
 }
 
-// place decides between IST and SST for a joiner whose position is known.
+// fromPosition decides between IST and SST for a joiner whose position is known.
 func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
 	at := j.Seqno.V
 	f.Evidence = append(f.Evidence, model.Evidence{Node: j.name(s), Variable: "position", Value: j.Seqno.Word()})
@@ -147,7 +142,7 @@ func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
 		model.Evidence{Node: "", Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
 }
 
-// missed is for a joiner that nobody who answers can serve by IST.
+// withoutISTDonor handles a joiner that no reachable node can serve by IST.
 func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int64) {
 	at := j.Seqno.V
 	f.Evidence = append(f.Evidence, model.Evidence{Node: "", Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
@@ -158,8 +153,7 @@ func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int6
 	}
 	passed := first - at
 	if passed <= 0 {
-		// The group as a whole would do, so what remains is that those who hold it are
-		// not Synced.
+		// The write-sets are still cached, but only on nodes that are not Synced.
 		for _, n := range g.members {
 			if c, ok := caches(n); ok && n.Synced() && (passed <= 0 || c-at-1 < passed) {
 				passed = c - at - 1
@@ -173,7 +167,7 @@ func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int6
 	f.copyFrom(s, g, j, why)
 }
 
-// copyFrom is the forecast of a full copy, if somebody could serve it.
+// bySST forecasts a full copy, if there is a donor.
 func (f *JoinForecast) copyFrom(s *model.Snapshot, g *Group, j *Joiner, why string) {
 	donor, wait := g.sstDonor(j)
 	switch {
@@ -193,7 +187,7 @@ func (f *JoinForecast) copyFrom(s *model.Snapshot, g *Group, j *Joiner, why stri
 	}
 }
 
-// noGroup says why there is no one group to join, "" if there is.
+// noGroup explains why there is no single group to join, or returns "".
 func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 	if len(g.members) == 0 {
 		if silentAbout(s, j) {
@@ -219,14 +213,13 @@ func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 	return ""
 }
 
-// silentAbout reports whether somebody who could be a member was not heard, or
-// there is nobody to hear at all.
+// membersUnknown reports whether a possible member is unreachable, or no other node is known.
 func silentAbout(s *model.Snapshot, j *Joiner) bool {
 	others := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.ID != j.Node })
 	return !others || unasked(s, j.Node) != nil
 }
 
-// unasked names the nodes that do not answer, and members that nobody knows.
+// unqueriedMembers describes the unreachable nodes and the members missing from the snapshot.
 func unasked(s *model.Snapshot, without string) []string {
 	var out []string
 	for _, n := range s.Nodes {
@@ -243,7 +236,7 @@ func unasked(s *model.Snapshot, without string) []string {
 	return out
 }
 
-// apart says why IST could keep rows that differ.
+// divergenceWarning explains why IST could keep differing rows, or returns "".
 func apart(s *model.Snapshot, j *Joiner) string {
 	if n := s.Node(j.Node); n != nil && (s.Apart(n.ID) != nil || alone(n, s)) {
 		return n.Name + " diverged from the others: its own writes would silently remain next to the group's"
@@ -251,8 +244,8 @@ func apart(s *model.Snapshot, j *Joiner) string {
 	return ""
 }
 
-// alone reports whether the node is a Primary Component of its own beside another: that
-// may not have been confirmed yet.
+// isLonePrimary reports whether the node forms its own Primary Component next to another. The divergence may not be
+// confirmed yet.
 func alone(n *model.Node, s *model.Snapshot) bool {
 	own, others := false, false
 	for i := range s.Components {
@@ -264,7 +257,7 @@ func alone(n *model.Node, s *model.Snapshot) bool {
 	return own && others
 }
 
-// blank says why the joiner cannot continue in the history, "" if it may.
+// historyMismatch explains why the joiner cannot continue in history, or returns "".
 func (j *Joiner) blank(history string) string {
 	switch {
 	case j.Blank != "":
@@ -293,7 +286,7 @@ func (g *Group) evidence(history string) []model.Evidence {
 	}
 }
 
-// Words says the forecast in one line for people.
+// Describe returns the forecast as one line of text.
 func (f *JoinForecast) Words(s *model.Snapshot) string {
 	from := ""
 	if n := s.Node(f.Donor); n != nil {
@@ -325,7 +318,7 @@ func (f *JoinForecast) Words(s *model.Snapshot) string {
 	return text
 }
 
-// margin says how long IST stays possible.
+// margin describes how long IST stays possible.
 func (f *JoinForecast) margin() string {
 	least := ""
 	if !f.Full {
@@ -340,9 +333,8 @@ func (f *JoinForecast) margin() string {
 	return "and that stays possible for " + least + phrase.Count(int(f.Left.V), "write-set")
 }
 
-// GroupRate is how many write-sets a second the whole group commits, as the
-// member sees it that sees most; unknown while no rate is known. Time in which flow control pauses the writers does
-// not count: they catch up as soon as the slow node is stopped.
+// GroupRate returns the highest rate of write-sets a second that any member reports. Time paused by flow control is
+// excluded, because writers speed up as soon as the slow node is stopped.
 func GroupRate(s *model.Snapshot) model.Real {
 	var rate model.Real
 	for _, n := range s.Nodes {

@@ -39,8 +39,7 @@ func donating1(n *model.Node) *model.Node {
 	return n
 }
 
-// forecast is for a group that consists of the nodes, those that are no members of
-// it apart.
+// forecast predicts a join to the group formed by those nodes that are in ownHistory.
 func forecast(j Joiner, nodes ...*model.Node) (JoinForecast, *model.Snapshot) {
 	var members []string
 	for _, n := range nodes {

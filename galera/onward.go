@@ -10,15 +10,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Onward is what GTIDs tell of a replica that might go on at another server.
+// SourceComparison is the result of comparing a replica's GTIDs with those of a candidate source.
 type Onward struct {
-	Why   string // they cannot be compared; "" where they can
-	Lacks string // what the replica has, applied or only received, and the server lacks
-	Own   bool   // some of that was written on the replica itself: it never gets there
+	Why   string // why they cannot be compared; "" if they can
+	Lacks string // GTIDs applied or received by the replica that the candidate lacks
+	Own   bool   // some were written on the replica, so the candidate will never get them
 }
 
-// GoesOn compares what a replica has with the log of a server that it might go on at. What it
-// has received and not applied yet counts too: it is thrown away when the source changes.
+// CompareSource compares replica n with the binary log of the candidate source to. Received but unapplied transactions
+// count too, because changing the source discards them.
 func GoesOn(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node) Onward {
 	mine, theirs := n.Sample.Slow.Replication, to.Sample.Slow.Replication
 	maria := n.Sample.Server.Flavour == model.FlavourMariaDB
@@ -59,8 +59,8 @@ func GoesOn(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node) O
 	return Onward{Lacks: lacks.String(), Own: len(own) > 0}
 }
 
-// partOf says which part of its sources' writes a server takes; "" where it takes all. MySQL counts what
-// it leaves out as applied, so that GTIDs do not tell.
+// filtersOf returns a server's replication filters, or "". MySQL counts filtered transactions as applied, so GTIDs do
+// not reveal them.
 func partOf(n *model.Node) string {
 	if n == nil {
 		return ""
@@ -74,8 +74,8 @@ func partOf(n *model.Node) string {
 	return strings.Join(filters, "; ")
 }
 
-// applied is what a MariaDB server has applied of its sources. In what it shows for a link, it adds
-// its own writes: those of a cluster are none of a source's business.
+// applied returns what a MariaDB server has applied from its sources. The link status includes local writes, which on a
+// cluster member are irrelevant to the source.
 func applied(n *model.Node, l *model.Source) (position string, known bool) {
 	if n.WithoutGalera() {
 		return l.DoneGTID, true
@@ -83,7 +83,7 @@ func applied(n *model.Node, l *model.Source) (position string, known bool) {
 	return n.Running("gtid_slave_pos")
 }
 
-// ownLack are the transactions that were written on a replica itself and that another server lacks.
+// errantGTIDs returns the transactions written on replica n that to lacks.
 func ownLack(n, to *model.Node) gtid.Position {
 	if !n.WithoutGalera() {
 		return nil
@@ -93,8 +93,8 @@ func ownLack(n, to *model.Node) gtid.Position {
 	})
 }
 
-// goesOnBySet compares sets of MySQL's GTIDs. What comes over other links is none of the new source's
-// business, if it has nothing at all of whoever wrote that.
+// compareSets compares MySQL GTID sets. It ignores a writer whose transactions arrive over other links if the new
+// source has none of them.
 func goesOnBySet(mine, theirs, uuid string, elsewhere gtid.Set) Onward {
 	have, whole := gtid.ParseSet(mine)
 	there, whole2 := gtid.ParseSet(theirs)
@@ -110,8 +110,8 @@ func goesOnBySet(mine, theirs, uuid string, elsewhere gtid.Set) Onward {
 	return Onward{Lacks: lacks.String(), Own: len(lacks.Of(uuid)) > 0}
 }
 
-// fromElsewhere are the transactions that a MySQL replica gets over its other links: what their
-// sources have, as far as these answer, and what has been received.
+// fromOtherLinks returns the transactions that a MySQL replica gets over its other links: those received, plus those on
+// reachable sources.
 func fromElsewhere(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Set {
 	var all []string
 	links := n.Links()
@@ -129,8 +129,8 @@ func fromElsewhere(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Set {
 	return set
 }
 
-// Purged are the transactions that a replica lacks and that another MySQL server no longer has in its binary logs. It is not
-// known where their GTIDs cannot be compared.
+// Purged returns the transactions that replica n lacks and the MySQL server to has purged; known is false if their
+// GTIDs cannot be compared.
 func Purged(n, to *model.Node) (lost string, known bool) {
 	purged, ok := to.Running("gtid_purged")
 	gone, whole := gtid.ParseSet(purged)
@@ -138,15 +138,14 @@ func Purged(n, to *model.Node) (lost string, known bool) {
 	return gone.Without(have).String(), ok && whole && whole2
 }
 
-// has reports whether a MariaDB server can tell where a transaction is: it is in its log, or the
-// last one before that began.
+// canLocate reports whether a MariaDB server can find a GTID: it is in its binary log or immediately precedes it.
 func has(to *model.Node, id gtid.ID) bool {
 	return gtid.Parse(to.Sample.Slow.Replication.Logged).Holds(id) ||
 		slices.ContainsFunc(to.Links(), func(l model.Source) bool { return slices.Contains(gtid.Parse(l.DoneGTID), id) })
 }
 
-// comesElsewhere reports whether a domain is that of another link of the replica: all links of a
-// MariaDB server share one position.
+// domainOfOtherLink reports whether a domain belongs to another link of the replica. All links of a MariaDB server
+// share one position.
 func comesElsewhere(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node, domain uint32) bool {
 	if _, known := gtid.Parse(to.Sample.Slow.Replication.Position).In(domain); known {
 		return false
@@ -164,8 +163,8 @@ func comesElsewhere(s *model.Snapshot, n *model.Node, l *model.Source, to *model
 	return false
 }
 
-// ownCount says that a member of a MariaDB cluster counts GTIDs for itself: those of another
-// member stand for other transactions. "" where the cluster has one count.
+// gtidMismatch explains why the same GTID may mean different transactions on different members of a MariaDB cluster, or
+// returns "".
 func ownCount(s *model.Snapshot, to *model.Node) string {
 	if to.WithoutGalera() {
 		return ""
@@ -181,7 +180,7 @@ func ownCount(s *model.Snapshot, to *model.Node) string {
 	return ""
 }
 
-// Upstream is a server and all whose writes it gets by replication, over any number of servers.
+// Upstream returns n and all its direct and indirect sources.
 func Upstream(s *model.Snapshot, n *model.Node) []*model.Node {
 	out := []*model.Node{n}
 	for i := 0; i < len(out); i++ {
@@ -195,12 +194,12 @@ func Upstream(s *model.Snapshot, n *model.Node) []*model.Node {
 	return out
 }
 
-// Unlogged says why a server's binary log does not have all that a replica needs; "" where nothing shows that.
+// BinlogProblem explains why a server's binary log is not sufficient for a replica, or returns "".
 func Unlogged(n *model.Node) string {
 	switch {
 	case model.ParseFlag(n.Setting("log_bin")) != model.On:
 		return "log_bin is not ON on " + n.Name
-	case n.WithoutGalera() && len(n.Links()) == 0: // it receives nothing that it could leave out
+	case n.WithoutGalera() && len(n.Links()) == 0: // it has only its own writes to log
 	case model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.Off:
 		return "log_slave_updates is OFF on " + n.Name
 	}

@@ -8,28 +8,26 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Understanding is whether a node could speak with a group.
+// Compatibility is whether a node supports a group's protocols.
 type Understanding int
 
-// The ways to understand one another.
+// The results of CompareBuild.
 const (
 	NotCompared Understanding = iota // too little is known
-	Understands                      // it speaks what the group speaks
-	MayBeLeft                        // it is older than all members that answer, and others decide too
-	LeftBehind                       // it would end itself when it joins
+	Understands                      // it supports the group's protocols
+	MayBeLeft                        // it is older than all reachable members, but there are others
+	LeftBehind                       // it would abort on joining
 )
 
-// Comparison is what was found about it.
+// Comparison is a Compatibility with its explanation.
 type Comparison struct {
 	Kind Understanding
-	Text string // in words, without the full stop
+	Text string // without a full stop
 }
 
-// CompareBuild says whether a node with a build could join the group that is Primary
-// without it. A group speaks the highest versions of its protocols that all of its
-// members can, and never goes back to older ones; a member that cannot speak them
-// ends itself (galera gcs_state_msg.cpp, gcs_state_msg_get_quorum; gcs_group.cpp,
-// group_check_proto_ver).
+// CompareBuild checks whether a node running b could join the rest of the Primary Component. A group uses the highest
+// protocol versions that all members support and never downgrades; a joiner that lacks them aborts (galera
+// gcs_state_msg.cpp, gcs_state_msg_get_quorum; gcs_group.cpp, group_check_proto_ver).
 func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	rest, hidden := without(s, node)
 	if len(rest) == 0 {
@@ -52,8 +50,8 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	return Comparison{LeftBehind, older + ": the group uses newer protocols without it, and a server that lacks them aborts when it joins"}
 }
 
-// without are the members of the only Primary Component that answer, but for a node;
-// hidden says that there are others, such as arbitrators, whose builds are not known.
+// otherMembers returns the reachable members of the only Primary Component except node; hidden is true if there are
+// more, such as arbitrators, whose builds are unknown.
 func without(s *model.Snapshot, node string) (rest []*model.Node, hidden bool) {
 	home := s.Sole()
 	if home == nil {
@@ -66,7 +64,7 @@ func without(s *model.Snapshot, node string) (rest []*model.Node, hidden bool) {
 		case n.Status().InPrimary():
 			rest = append(rest, n)
 			others++
-		default: // a joiner has yet to be told what is spoken
+		default: // a joiner has not negotiated protocols yet
 			others++
 		}
 	}
@@ -93,8 +91,8 @@ func buildsOf(nodes []*model.Node) string {
 	return phrase.Some(words)
 }
 
-// WayBack says that a node which runs now could not come back as it is once it has
-// left, since the group goes over to newer protocols then; "" if nothing says so.
+// RejoinWarning returns a warning if a running node could not rejoin without an upgrade, because the group switches to
+// newer protocols once it leaves; otherwise "".
 func WayBack(s *model.Snapshot, node string) string {
 	n := s.Node(node)
 	if n == nil || !n.Up() || !n.Status().InPrimary() {

@@ -8,9 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// builtOf is a group of members that answer from one Primary Component, by their
-// libraries; a version that begins with "-" is that of a stopped node, "?" a member
-// that no node on the screen is.
+// groupRunning returns a Primary Component with the given library versions. A "-" prefix marks a stopped node, "?" an
+// unmonitored member.
 func builtOf(versions ...string) *model.Snapshot {
 	var members []string
 	names := []string{"db1", "db2", "db3", "db4"}

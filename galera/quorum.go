@@ -10,8 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// quorumOf reckons the quorum of a component; nil outside of a Primary one and
-// where the weights that are known contradict the component's own.
+// quorumOf returns nil for a non-Primary component, or if the known weights contradict its total.
 func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
 	if !c.Primary || c.Size.Or(0) <= 0 {
 		return nil
@@ -28,7 +27,7 @@ func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
 	return q
 }
 
-// byName orders votes for people, arbitrators last.
+// byName sorts votes naturally, arbitrators last.
 func byName(a, b model.Vote) int {
 	if a.Arbitrator != b.Arbitrator {
 		if b.Arbitrator {
@@ -39,8 +38,7 @@ func byName(a, b model.Vote) int {
 	return cmp.Or(phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 }
 
-// votesOf lists the members with the weights that were read; unread are the
-// indices of the others, servers and arbitrators.
+// votesOf returns the members' votes, and the indices of those whose weight was not read.
 func votesOf(c *model.Component, nodes []*model.Node) (votes []model.Vote, unread []int) {
 	add := func(v model.Vote, known bool) {
 		if !known {
@@ -77,8 +75,8 @@ func votesOf(c *model.Component, nodes []*model.Node) (votes []model.Vote, unrea
 	return votes, unread
 }
 
-// weigh gives the votes that were not read what the component's weight leaves
-// for them. Several of them weigh 1 each, if that adds up.
+// inferWeights assigns the remaining weight to the unread votes. If there are several, each gets 1, provided that adds
+// up.
 func weigh(votes []model.Vote, unread []int, weight model.Num) (assumed, ok bool) {
 	rest := weight.V
 	for i := range votes {
@@ -102,7 +100,7 @@ func weigh(votes []model.Vote, unread []int, weight model.Num) (assumed, ok bool
 	return assumed, true
 }
 
-// WeightOf is the node's pc.weight, known once its variables were read.
+// WeightOf returns the node's pc.weight, or false if it has not been read.
 func WeightOf(n *model.Node) (int64, bool) {
 	if n.Sample == nil || n.Sample.Slow.Variables == nil {
 		return 0, false
@@ -111,7 +109,7 @@ func WeightOf(n *model.Node) (int64, bool) {
 		w := model.ParseNum(own)
 		return max(w.V, 0), w.Known && w.V >= 0
 	}
-	// The options are long and this runs at every tick: only one is cut out.
+	// The options are long and this runs on every tick, so do not split them.
 	_, rest, found := strings.Cut(n.Sample.Slow.Variables.Values["wsrep_provider_options"], "pc.weight")
 	if !found {
 		return 0, false
@@ -121,9 +119,8 @@ func WeightOf(n *model.Node) (int64, bool) {
 	return max(w, 0), err == nil && w >= 0
 }
 
-// sitesOf groups the votes by segment, nil unless every server's is known and
-// there are several. An arbitrator tells nobody its segment: it counts as being
-// elsewhere.
+// sitesOf groups the votes by segment. It returns nil unless there are several and every server's is known. Arbitrators
+// do not report theirs and are assumed to be at a separate site.
 func sitesOf(q *model.Quorum, segments map[string]int64) []model.Site {
 	var sites []model.Site
 	for i := range q.Votes {

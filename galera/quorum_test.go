@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// brute is the rule itself, tried on every set of members: what the functions
-// reckon in one go.
+// brute is the reference implementation: it applies the quorum rule to every subset.
 type brute struct{ weights []int64 }
 
 func (b brute) sum(set uint) (total int64) {

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Counterparts are the other members that are set up to replicate from the same source.
+// Counterparts returns the other members configured to replicate from the same source.
 func Counterparts(s *model.Snapshot, n *model.Node, l *model.Source) []*model.Node {
 	var out []*model.Node
 	for _, o := range s.Nodes {
@@ -18,7 +18,7 @@ func Counterparts(s *model.Snapshot, n *model.Node, l *model.Source) []*model.No
 	return out
 }
 
-// LinkTo is a node's own link to the source of another's; nil where it has none.
+// LinkTo returns n's link with the same source and connection name as l, or nil.
 func LinkTo(n *model.Node, l *model.Source) *model.Source {
 	links := n.Links()
 	i := slices.IndexFunc(links, func(o model.Source) bool { return o.Address() == l.Address() && o.Connection == l.Connection })
@@ -28,9 +28,8 @@ func LinkTo(n *model.Node, l *model.Source) *model.Source {
 	return &links[i]
 }
 
-// AppliedHere is from where a member has to go on if it takes over the link of another: what
-// the cluster has of the source, whoever applied it. MariaDB keeps the source's GTIDs in the
-// binary logs of all members. why says what is missing for a proof.
+// TakeoverPosition returns the position from which n must resume to take over another member's link, or why it cannot
+// be proven. MariaDB keeps the source's GTIDs in the binary logs of all members, whichever applied them.
 func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gtid.Position, why string) {
 	r, name := n.Sample.Slow.Replication, s.SourceName(l)
 	if n.Sample.Server.Flavour != model.FlavourMariaDB || !l.GTID || r == nil {
@@ -64,7 +63,7 @@ func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gt
 	return position, ""
 }
 
-// tells is what a source says of its own log; nil where it does not.
+// sourceStatus returns the replication status of a reachable source that reports its GTID domain, or nil.
 func tells(from *model.Node) *model.Replication {
 	if from == nil || !from.Up() || from.Sample.Slow.Replication == nil || !from.Sample.Slow.Replication.Domain.Known {
 		return nil
@@ -72,8 +71,8 @@ func tells(from *model.Node) *model.Replication {
 	return from.Sample.Slow.Replication
 }
 
-// appliedBefore is what is known to have been applied of a source by the links to it: those
-// that have run, and the place that was set when this one was prepared.
+// appliedBefore returns what is known to have been applied from a source: n's gtid_slave_pos, advanced by other
+// members' links that have run.
 func appliedBefore(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Position {
 	out := gtid.Parse(n.Setting("gtid_slave_pos"))
 	for _, o := range Counterparts(s, n, l) {
@@ -90,8 +89,8 @@ func appliedBefore(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Posit
 	return out
 }
 
-// Overtaken reports whether the cluster has applied more of a source than the node's own
-// link knows of: if that was started as it is, transactions would come twice.
+// Overtaken reports whether the cluster has applied more from a source than n's link records. Starting the link would
+// then apply transactions twice.
 func Overtaken(s *model.Snapshot, n *model.Node, l *model.Source) bool {
 	id := serverID(s, n, l)
 	if n.WithoutGalera() || n.Sample.Slow.Replication == nil || !l.GTID || id == 0 {
@@ -104,7 +103,7 @@ func Overtaken(s *model.Snapshot, n *model.Node, l *model.Source) bool {
 	})
 }
 
-// serverID is the source's, as anybody knows it who has replicated from it; 0: nobody.
+// serverID returns the source's server_id from any node that knows it, or 0.
 func serverID(s *model.Snapshot, n *model.Node, l *model.Source) uint32 {
 	known := []model.Num{l.ServerID}
 	if from := s.SourceOf(l); from != nil {

@@ -38,8 +38,7 @@ func TestAWindowIsWriteSetsAndTime(t *testing.T) {
 	}
 }
 
-// The numbers are those of three real nodes with gcache.size=8M under write-sets of
-// 10 KB, before their gcache went round and after.
+// Figures from three real nodes with gcache.size=8M and 10 KB write-sets, before and after the gcache wrapped around.
 func TestAGcacheIsFullOnceAsMuchWasWrittenAsItHolds(t *testing.T) {
 	for name, c := range map[string]struct {
 		downto, last, written, bytes int64

@@ -10,15 +10,14 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Newcomer is a member on its way in.
+// JoiningMember is a member that is joining the group.
 type Newcomer struct {
 	node *model.Node // nil when galeratop knows no such node
 	name string
 }
 
-// transfers pairs the donors of a snapshot with its joiners. A node that was
-// desynced by hand is no donor, nor is one that a backup or FLUSH TABLES WITH
-// READ LOCK desyncs while nobody joins.
+// transfers pairs donors with joiners. A node does not count as a donor if it was desynced manually, or by a backup or
+// FLUSH TABLES WITH READ LOCK while no node is joining.
 func transfers(s *model.Snapshot) []model.Transfer {
 	joiners := Joining(s)
 	donors := Donating(s, len(joiners) > 0)
@@ -45,7 +44,7 @@ func transfers(s *model.Snapshot) []model.Transfer {
 	return out
 }
 
-// Donating are the nodes that serve a state transfer, as far as visible.
+// Donating returns the nodes that appear to be serving a state transfer.
 func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 	var out []*model.Node
 	for _, n := range s.Nodes {
@@ -72,8 +71,7 @@ func DesyncedByHand(n *model.Node) (manual, known bool) {
 	return model.ParseBool(v)
 }
 
-// Joining are the members that are on their way in: those that say so, and,
-// while a donor is busy, listed members that do not answer.
+// Joining returns the members in state Joining and, while a donor is active, listed members that are unreachable.
 func Joining(s *model.Snapshot) []Newcomer {
 	var out []Newcomer
 	busy := false
@@ -107,7 +105,6 @@ func Joining(s *model.Snapshot) []Newcomer {
 	return out
 }
 
-// at is the node that the group knows under the address.
 func at(s *model.Snapshot, address string) *model.Node {
 	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Has(address) })
 	if i < 0 {
@@ -116,7 +113,7 @@ func at(s *model.Snapshot, address string) *model.Node {
 	return s.Nodes[i]
 }
 
-// memberName is the name that any membership table gives the address.
+// memberName looks the address up in the membership tables.
 func memberName(s *model.Snapshot, address string) string {
 	for _, n := range s.Nodes {
 		if n.Sample == nil || n.Sample.Slow.Members == nil {
@@ -131,8 +128,7 @@ func memberName(s *model.Snapshot, address string) string {
 	return address
 }
 
-// kindOf says how the joiner is served, from what it shows and from the IST test
-// on what was last known of it.
+// kindOf infers IST or SST from the joiner's status or its last known position.
 func kindOf(s *model.Snapshot, j Newcomer, donor *model.Node) (kind model.TransferKind, why string) {
 	if j.node == nil {
 		return model.SST, "a new member with its port closed is receiving a full copy"
@@ -176,20 +172,19 @@ func istProgress(n *model.Node) model.Real {
 	return model.ParseReal(percent)
 }
 
-// Window is how long a node may be away and still come back by IST.
+// Window is how long a node can be down and still rejoin by IST.
 type Window struct {
 	Node      string     // ID
 	Donor     string     // ID of the node that could serve the longest
 	Writesets int64      // how many write-sets the node may miss
 	Rate      model.Real // write-sets per second of the whole group
 	Span      time.Duration
-	Endless   bool // nothing is written now, so no time runs
-	// Full is set where the gcache that bounds the window has been filled once: only
-	// then is the window as long as it will ever be. Before, it still grows.
+	Endless   bool // no writes, so the window is not closing
+	// Full is true once the donor's gcache has wrapped around. Until then the window is still growing.
 	Full bool
 }
 
-// Words says it for people.
+// Describe returns the window as one line of text.
 func (w Window) Words() string {
 	switch {
 	case w.Endless:
@@ -200,8 +195,7 @@ func (w Window) Words() string {
 	return "IST still works after a stop of up to " + phrase.Count(int(w.Writesets), "write-set")
 }
 
-// Windows are the IST windows of all Synced nodes, at the given write rate of the
-// group in write-sets per second. Nodes without anybody to serve them have none.
+// Windows returns the IST window of each Synced node that has a donor, at the given rate in write-sets per second.
 func Windows(s *model.Snapshot, rate model.Real) []Window {
 	var out []Window
 	for _, n := range s.Nodes {
@@ -219,10 +213,8 @@ func Windows(s *model.Snapshot, rate model.Real) []Window {
 	return out
 }
 
-// gcacheFull reports whether the node's gcache has been filled once, so that each new
-// write-set drives out an old one. Nothing is dropped before the node has seen as many
-// bytes as gcache.size, since it started. That wsrep_local_cached_downto is above 1
-// proves nothing: on a node that joined it begins where the node joined.
+// gcacheFull reports whether the gcache has wrapped around, so that each new write-set evicts an old one. That takes
+// gcache.size bytes. A wsrep_local_cached_downto above 1 proves nothing: it starts where the node joined.
 func gcacheFull(n *model.Node) bool {
 	st := n.Status()
 	size, ok := gcacheSize(n)
@@ -264,11 +256,11 @@ func ParseSize(text string) model.Num {
 	return model.N(n.V << (10 * shift))
 }
 
-// IstLimit is how long a donor is busy with an IST at most, and the joiner's port
-// closed: the write-sets themselves are sent and applied after that.
+// ISTLimit is the longest that an IST keeps the donor desynced and the joiner's port closed. The write-sets are sent
+// and applied afterwards.
 const IstLimit = 5 * time.Second
 
-// SettleKind calls a transfer a full copy where only that explains how long it goes on.
+// InferSST marks a transfer of unknown kind as an SST if it blocks the donor's writers or outlasts ISTLimit.
 func SettleKind(t *model.Transfer, s *model.Snapshot, lasted time.Duration) {
 	donor, joiner := s.Node(t.DonorID), s.Node(t.JoinerID)
 	if t.Kind != "" || t.Guessed || donor == nil || joiner == nil || joiner.Up() || joiner.Failure == nil || joiner.Failure.Kind != model.FailRefused {
@@ -282,15 +274,14 @@ func SettleKind(t *model.Transfer, s *model.Snapshot, lasted time.Duration) {
 	}
 }
 
-// Barred counts the clients of a donor whose writes wait until its copy is done, and
-// says how long the first has waited.
+// BlockedWriters returns the number of clients waiting for a backup or global read lock, and the longest wait.
 func Barred(n *model.Node) (clients int, longest time.Duration) {
 	return Waiting(n, func(p *model.Process) bool {
 		return slices.Contains([]model.LockKind{model.LockBackup, model.LockGlobal}, threads.WaitKind(p))
 	})
 }
 
-// Waiting counts the clients of a node that wait for something.
+// Waiting returns the number of client threads that match, and their longest time.
 func Waiting(n *model.Node, is func(*model.Process) bool) (clients int, longest time.Duration) {
 	if n.Sample == nil {
 		return 0, 0

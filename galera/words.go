@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// TrendWords says when the queue will be empty; "" while nothing is known.
+// DescribeTrend summarises a trend, such as "empty in 8s"; it returns "" if the trend is unknown.
 func TrendWords(t model.Trend) string {
 	switch {
 	case t.Empty.Known && t.Empty.V == 0:
@@ -24,7 +24,7 @@ func TrendWords(t model.Trend) string {
 	return ""
 }
 
-// CopyingWords say it for people.
+// DescribeCopying summarises the progress of an SST.
 func CopyingWords(c *model.Copying) string {
 	left, known := c.Left()
 	if !known {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The rule of sets is tried against a plain one on every small set.
+// Set difference is checked against bit masks for every small set.
 func TestTransactionsThatASourceLacksAreFoundInSetsOfGTIDs(t *testing.T) {
 	write := func(set int) string {
 		var parts []string
@@ -39,7 +39,7 @@ func TestTransactionsThatASourceLacksAreFoundInSetsOfGTIDs(t *testing.T) {
 	}
 }
 
-// A position goes into a statement on another server.
+// Positions are interpolated into SQL for another server.
 func TestAPositionIsNothingButNumbers(t *testing.T) {
 	for text, want := range map[string]string{
 		"0-1-9,7-1-8006":  "0-1-9,7-1-8006",
@@ -62,7 +62,7 @@ func TestTransactionsWithATagAreTheirOwn(t *testing.T) {
 	}
 }
 
-// What a server has applied and what it has received are looked at together.
+// Applied and received sets are concatenated before parsing.
 func TestRangesThatOverlapAreOne(t *testing.T) {
 	if set, _ := ParseSet("u:5-9:1-3,v:1,u:2-4:7,v:3"); set.String() != "u:1-9,v:1:3" {
 		t.Error(set)
@@ -81,7 +81,7 @@ func TestOnlyTransactionsOfOneServerHaveAnOrder(t *testing.T) {
 	}
 }
 
-// What was cut off would look like a smaller set.
+// A truncated set would otherwise look like a smaller one.
 func TestASetThatWasCutOffIsKnown(t *testing.T) {
 	for text, want := range map[string]bool{"": true, "u:1-5": true, "u:1-5,": true, "u:1-5…": false, "u:1-5,v…": false, "u:1-5,v:": false, "u:5-1": false} {
 		if _, whole := ParseSet(text); whole != want {

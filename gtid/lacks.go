@@ -2,8 +2,8 @@ package gtid
 
 import "slices"
 
-// Lacks reports whether a server that has one position, or several in a row, has yet to get a part
-// of another. Of a domain or server that it does not know at all nobody can tell.
+// Lacks reports whether done, one position or several joined by commas, is missing part of written. Domains and servers
+// absent from done are ignored, since nothing can be concluded about them.
 func Lacks(done, written string) bool {
 	if ids := Parse(written); len(ids) > 0 {
 		have := make(map[uint32]uint64)
@@ -22,7 +22,7 @@ func Lacks(done, written string) bool {
 	return false
 }
 
-// Covers reports whether all of some transactions come before a position, or are in a set.
+// Covers reports whether the position or set have includes all of wanted.
 func Covers(have, wanted string) bool {
 	if ids := Parse(wanted); len(ids) > 0 {
 		at := Parse(have)
@@ -36,8 +36,7 @@ func Covers(have, wanted string) bool {
 	return whole && len(all) > 0 && len(all.Without(got)) == 0
 }
 
-// Count is how many of MariaDB's transactions there are from one position to another; ok is false
-// where they have no domain in common.
+// Count returns the number of transactions between two MariaDB positions; ok is false if they share no domain.
 func Count(done, written string) (missing int64, ok bool) {
 	have := Parse(done)
 	for _, id := range Parse(written) {

@@ -1,5 +1,3 @@
-// Package gtid reads the transaction IDs of MariaDB and MySQL. It knows no server, and what
-// it writes consists of digits and uuids, whatever a server sent.
 package gtid
 
 import (
@@ -9,7 +7,7 @@ import (
 	"strings"
 )
 
-// ID is one of MariaDB's: domain-server-number.
+// ID is a MariaDB GTID: domain-server-number.
 type ID struct {
 	Domain, Server uint32
 	Number         uint64
@@ -20,7 +18,7 @@ func (id ID) String() string { return fmt.Sprintf("%d-%d-%d", id.Domain, id.Serv
 // Position is the last ID of each domain.
 type Position []ID
 
-// Parse reads a position; what is no ID is left out.
+// Parse parses a MariaDB position, skipping malformed IDs.
 func Parse(text string) Position {
 	var out Position
 	for part := range strings.SplitSeq(text, ",") {
@@ -38,7 +36,7 @@ func Parse(text string) Position {
 	return out
 }
 
-// In is the last ID of a domain.
+// In returns the last ID of a domain.
 func (p Position) In(domain uint32) (id ID, ok bool) {
 	i := slices.IndexFunc(p, func(id ID) bool { return id.Domain == domain })
 	if i < 0 {
@@ -47,8 +45,7 @@ func (p Position) In(domain uint32) (id ID, ok bool) {
 	return p[i], true
 }
 
-// Holds reports whether a log has a transaction; the position is the last ID of each domain
-// and server in it.
+// Holds reports whether a binary log contains id, where p is the log's last ID per domain and server.
 func (p Position) Holds(id ID) bool {
 	return slices.ContainsFunc(p, func(o ID) bool { return o.Domain == id.Domain && o.Server == id.Server && o.Number >= id.Number })
 }

@@ -9,8 +9,7 @@ import (
 	"strings"
 )
 
-// Set is MySQL's: the transactions of each server by its uuid, those with a tag apart, by
-// uuid:tag.
+// Set is a MySQL GTID set, keyed by server UUID, or by uuid:tag for tagged transactions.
 type Set map[string][]span
 
 type span struct{ from, to int64 }
@@ -22,8 +21,8 @@ func (r span) String() string {
 	return strconv.FormatInt(r.from, 10) + "-" + strconv.FormatInt(r.to, 10)
 }
 
-// ParseSet reads a set such as uuid:1-5:7:tag:1-3,uuid:1. whole is false if a part of it makes
-// no sense: a text that was cut off is a smaller set than the server's.
+// ParseSet parses a set such as uuid:1-5:7:tag:1-3,uuid:1. whole is false if any part is malformed: truncated text
+// yields a smaller set than the server's.
 func ParseSet(text string) (set Set, whole bool) {
 	set, whole = make(Set), true
 	for part := range strings.SplitSeq(text, ",") {
@@ -51,7 +50,7 @@ func ParseSet(text string) (set Set, whole bool) {
 	return set, whole
 }
 
-// joined are ranges in order, none of which overlaps or follows on another.
+// mergeSpans sorts spans and merges those that overlap or touch.
 func joined(spans []span) []span {
 	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	out := spans[:1]
@@ -75,7 +74,7 @@ func parseSpan(text string) (r span, ok bool) {
 	return span{from, to}, err == nil && err2 == nil && from > 0 && from <= to
 }
 
-// Without is what the set has and another one lacks.
+// Without returns the set difference s minus other.
 func (s Set) Without(other Set) Set {
 	out := make(Set)
 	for key, spans := range s {
@@ -98,7 +97,7 @@ func (s Set) Without(other Set) Set {
 	return out
 }
 
-// Of is the part of the set that a server wrote, tagged or not.
+// Of returns the subset written by one server, tagged or not.
 func (s Set) Of(uuid string) Set {
 	out := make(Set)
 	for key, spans := range s {
@@ -122,18 +121,17 @@ func (s Set) String() string {
 	return strings.Join(parts, ",")
 }
 
-// Missing is what a set of MySQL's GTIDs has under a server's uuid and another set lacks.
+// Missing returns the transactions of server uuid that are in set but not in other.
 func Missing(set, other, uuid string) string {
 	mine, _ := ParseSet(set)
 	theirs, _ := ParseSet(other)
 	return mine.Of(uuid).Without(theirs).String()
 }
 
-// one is a single transaction of MySQL's, with a tag or without.
+// singleGTID matches one MySQL GTID, with an optional tag.
 var one = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9][0-9]{0,18}$`)
 
-// One is the ID of a single transaction of MySQL's, fit for a statement; "" if the text is
-// anything else.
+// Single returns text as one MySQL GTID that is safe to put in SQL, or "" if it is anything else.
 func One(text string) string {
 	if text = strings.ToLower(strings.TrimSpace(text)); one.MatchString(text) {
 		return text
@@ -141,7 +139,7 @@ func One(text string) string {
 	return ""
 }
 
-// Earlier reports whether a transaction of MySQL's came before another one of the same server.
+// Earlier reports whether two MySQL GTIDs come from the same server and id precedes other.
 func Earlier(id, other string) bool {
 	id, other = One(id), One(other)
 	at, before := strings.LastIndexByte(id, ':'), strings.LastIndexByte(other, ':')
@@ -153,7 +151,7 @@ func Earlier(id, other string) bool {
 	return a.from < b.from
 }
 
-// Short leaves of the servers' uuids in a set of MySQL's what tells them apart.
+// Short abbreviates the UUIDs in a MySQL GTID set for display.
 func Short(set string) string {
 	parts := strings.Split(set, ",")
 	for i, p := range parts {

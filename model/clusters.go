@@ -4,11 +4,10 @@ import (
 	"slices"
 )
 
-// A snapshot may hold several Galera clusters of which one replicates from the other, as for
-// disaster recovery. It is about the first of them, its home; the others stand beside it, as
-// asynchronous replicas do.
+// A snapshot may hold several Galera clusters linked by asynchronous replication, as for disaster recovery. It
+// describes the first, the home cluster; like asynchronous replicas, the others are shown but are not members.
 
-// group is the name of the node's cluster; "" where it has none, or has never said.
+// clusterName returns "" if the node runs without Galera or has never answered.
 func (n *Node) group() string {
 	if n.Sample == nil || n.WithoutGalera() {
 		return ""
@@ -16,9 +15,8 @@ func (n *Node) group() string {
 	return n.Sample.Server.ClusterName
 }
 
-// Abroad gives the nodes of other clusters that replicate from this one, or that this one
-// replicates from, by ID, with the name of their cluster; nil where there are none. Clusters
-// without such a link were meant to be one, or were mixed up.
+// LinkedClusters maps the IDs of nodes in other clusters to their cluster's name, or returns nil. It covers only
+// clusters that replicate from or to this one: unlinked clusters were meant to be one, or were mixed up.
 func (s *Snapshot) Abroad() map[string]string {
 	names := map[string]bool{}
 	for _, n := range s.Nodes {
@@ -42,7 +40,7 @@ func (s *Snapshot) Abroad() map[string]string {
 	return out
 }
 
-// home is the name of the cluster that the snapshot is about.
+// home returns the name of the cluster that the snapshot describes.
 func (s *Snapshot) home() string {
 	if s.Home != "" {
 		return s.Home
@@ -55,7 +53,7 @@ func (s *Snapshot) home() string {
 	return ""
 }
 
-// near are the clusters that replication connects with one, itself first.
+// connectedClusters returns home, followed by the clusters that replication connects it to.
 func (s *Snapshot) near(home string) []string {
 	out := []string{home}
 	for i := 0; i < len(out); i++ {
@@ -79,8 +77,8 @@ func (s *Snapshot) near(home string) []string {
 	return out
 }
 
-// groupOf is the name of the node's cluster; of one that has never answered, that of the members
-// who look for it.
+// clusterOf returns the node's cluster name. A node that has never answered belongs to the cluster whose
+// wsrep_cluster_address lists it.
 func (s *Snapshot) groupOf(n *Node) string {
 	if n.Sample != nil {
 		return n.group()
@@ -93,7 +91,7 @@ func (s *Snapshot) groupOf(n *Node) string {
 	return ""
 }
 
-// Only is the snapshot with the nodes that are wanted, and what stands for them.
+// Only returns a copy of the snapshot restricted to the wanted nodes and their components.
 func (s *Snapshot) Only(wanted func(*Node) bool) *Snapshot {
 	out := *s
 	out.Nodes, out.Components, out.Arbitrators, out.whole = nil, nil, 0, s.Whole()

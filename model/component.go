@@ -1,8 +1,7 @@
 package model
 
-// Component is a set of nodes that see one another, by what they themselves
-// report: their status and their member list, never the state UUID, which both
-// halves of a split brain share.
+// Component is a set of nodes that see one another, according to their status and member lists. The state UUID is not
+// used: both halves of a split brain share it.
 type Component struct {
 	Primary     bool     `json:"primary"`
 	Nodes       []string `json:"nodes"`   // IDs of the reachable nodes that report it, in the snapshot's order
@@ -11,13 +10,11 @@ type Component struct {
 	Weight      Num      `json:"weight"`
 	Arbitrators int      `json:"arbitrators"`
 	ConfID      Num      `json:"conf_id"`
-	// Silent are the IDs of nodes that the view lists and that do not answer here:
-	// hung, cut off from here alone, or receiving an SST behind a closed port.
+	// Silent holds the IDs of members that do not answer: hung, unreachable only from here, or receiving an SST behind
+	// a closed port.
 	Silent []string `json:"silent,omitempty"`
-	// Segments are the WAN segments (gmcast.segment) of the nodes that tell theirs,
-	// by ID.
+	// Segments maps node IDs to their gmcast.segment, where reported.
 	Segments map[string]int64 `json:"segments,omitempty"`
-	// Quorum is what the loss of members would do; nil outside of a Primary
-	// Component and while the weights are not known.
+	// Quorum is nil outside a Primary Component and while the weights are unknown.
 	Quorum *Quorum `json:"quorum,omitempty"`
 }

@@ -2,11 +2,10 @@ package model
 
 import "time"
 
-// Settings are all global variables of a server, by lower-case name, with where
-// each value comes from as far as the server tells.
+// Settings holds all global variables of a server by lower-case name, with their origins if the server reports them.
 type Settings struct {
 	Reading
-	// Traced says that the server tells where values come from.
+	// Traced is true if the server reports where values come from.
 	Traced bool                  `json:"traced"`
 	Rows   map[string]Assignment `json:"rows"`
 }
@@ -14,11 +13,10 @@ type Settings struct {
 // Assignment is one global variable of one server.
 type Assignment struct {
 	Value   string `json:"value"`
-	Default string `json:"default,omitempty"` // what it was compiled with; "" where not told
+	Default string `json:"default,omitempty"` // compiled-in value; "" if not reported
 	Origin  Origin `json:"origin,omitempty"`
-	Path    string `json:"path,omitempty"` // of the option file, where the origin is one
-	// Since and By are when and by whom it was set at runtime; zero where the server
-	// does not tell, as on MariaDB.
+	Path    string `json:"path,omitempty"` // the option file that sets it, if any
+	// Since and By record when and by whom it was set at runtime; zero if not reported, as on MariaDB.
 	Since time.Time `json:"since,omitzero"`
 	By    string    `json:"by,omitempty"`
 	Fixed bool      `json:"fixed,omitempty"` // cannot be changed while the server runs
@@ -37,12 +35,11 @@ const (
 	OriginEnv       Origin = "environment"
 	OriginPersisted Origin = "persisted"
 	OriginRuntime   Origin = "runtime"
-	OriginAuto      Origin = "computed" // the server worked it out from others
+	OriginAuto      Origin = "computed" // derived by the server from other variables
 )
 
-// origins are the servers' own words: GLOBAL_VALUE_ORIGIN of MariaDB's
-// information_schema.SYSTEM_VARIABLES, VARIABLE_SOURCE of MySQL's
-// performance_schema.variables_info.
+// origins maps the values of SYSTEM_VARIABLES.GLOBAL_VALUE_ORIGIN (MariaDB) and
+// performance_schema.variables_info.VARIABLE_SOURCE (MySQL).
 var origins = map[string]Origin{
 	"COMPILE-TIME": OriginCompiled, "CONFIG": OriginFile, "COMMAND-LINE": OriginCommand, "AUTO": OriginAuto,
 	"SQL": OriginRuntime, "ENVIRONMENT": OriginEnv,
@@ -51,5 +48,5 @@ var origins = map[string]Origin{
 	"USER": OriginFile, "LOGIN": OriginFile, "COMMAND_LINE": OriginCommand, "PERSISTED": OriginPersisted, "DYNAMIC": OriginRuntime,
 }
 
-// ParseOrigin reads a server's word for where a value comes from.
+// ParseOrigin converts a server's name for the origin of a value.
 func ParseOrigin(word string) Origin { return origins[word] }

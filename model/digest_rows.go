@@ -2,9 +2,8 @@ package model
 
 import "time"
 
-// Digests are the statement digests of a node, as performance_schema keeps them:
-// those that were in use lately first, by the load they make, then those that
-// took the most time since the server's start or the table's last truncation.
+// Digests holds a node's statement digests from performance_schema: recently used ones first, by load, then the rest by
+// total time since the server started or the table was truncated.
 type Digests struct {
 	Reading
 	Rows []Digest `json:"rows"`

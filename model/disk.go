@@ -1,7 +1,7 @@
 package model
 
-// Disks are the file systems on which a server keeps its files, where MariaDB's
-// plugin disks is installed. They are read while threads wait for space.
+// Disks lists the file systems that hold a server's files. It needs MariaDB's disks plugin and is read only while
+// threads wait for space.
 type Disks struct {
 	Reading
 	Rows []Disk `json:"rows"`
@@ -9,8 +9,8 @@ type Disks struct {
 
 // Disk is one file system.
 type Disk struct {
-	Path      string `json:"path"`            // where it is mounted
-	Total     int64  `json:"total_bytes"`     //
+	Path      string `json:"path"`            // mount point
+	Total     int64  `json:"total_bytes"`     // capacity
 	Available int64  `json:"available_bytes"` // to the server
 	Holds     string `json:"holds"`           // what the server keeps there, in words
 }

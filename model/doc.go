@@ -1,4 +1,3 @@
-// Package model is the domain of galeratop: plain data and pure functions that
-// turn what nodes said (samples) into what a cluster is (snapshots). It does no
-// I/O, starts no goroutine and never asks a clock for the time.
+// Package model holds the plain data of galeratop: what a node reported (a sample) and the cluster at one tick (a
+// snapshot). It has no diagnosis, I/O, goroutines or clock. Start with Snapshot, Node and Sample.
 package model

@@ -12,7 +12,7 @@ type Event struct {
 	Level  Level         `json:"level"`
 	Text   string        `json:"text"`
 	Nodes  []string      `json:"nodes,omitempty"`     // IDs
-	Lasted time.Duration `json:"lasted_ns,omitempty"` // of what ended
+	Lasted time.Duration `json:"lasted_ns,omitempty"` // duration of whatever ended
 	Rule   string        `json:"rule,omitempty"`      // of a finding that appeared or was cleared
 	Peak   Level         `json:"peak,omitempty"`      // the worst level of a finding that was cleared
 }
@@ -25,16 +25,16 @@ const (
 	EventFinding  EventKind = "finding" // appeared
 	EventCleared  EventKind = "cleared"
 	EventState    EventKind = "state"    // of a node
-	EventView     EventKind = "view"     // who is a member
+	EventView     EventKind = "view"     // membership changed
 	EventRestart  EventKind = "restart"  // of a server
 	EventFlow     EventKind = "flow"     // an episode of flow control, when it ends
-	EventTransfer EventKind = "transfer" // of state, when it ends
+	EventTransfer EventKind = "transfer" // a state transfer ended
 	EventConfig   EventKind = "config"   // a variable changed
-	EventLink     EventKind = "link"     // a node stopped or began to answer
+	EventLink     EventKind = "link"     // a node became reachable or unreachable
 	EventConsole  EventKind = "console"  // this console itself
 
 	// These are not in snapshots: the console adds them.
 	EventAction   EventKind = "action"   // from the audit log
-	EventCheck    EventKind = "check"    // of schemas or rows, when it ends
-	EventIncident EventKind = "incident" // stands for several events
+	EventCheck    EventKind = "check"    // a schema or row check ended
+	EventIncident EventKind = "incident" // summarises several events
 )

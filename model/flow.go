@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// Flow is flow control as the nodes of Primary Components tell it: how long
-// writers were held in the last interval, who held them, and why.
+// Flow is flow control as reported by Primary nodes: how long writers were paused in the last interval, by which nodes,
+// and why.
 type Flow struct {
 	Paused Real       `json:"paused_share"` // 0..1, the highest of all nodes
-	Nodes  []FlowNode `json:"nodes"`        // those that brake first, then by queue
+	Nodes  []FlowNode `json:"nodes"`        // nodes that cause pauses first, then by queue length
 }
 
 // FlowNode is one node's part in flow control.
@@ -18,19 +18,19 @@ type FlowNode struct {
 	Paused   Real   `json:"paused_share"` // 0..1 of its last interval
 	Brake    Brake  `json:"brake,omitempty"`
 	Queue    Num    `json:"recv_queue"`  // write-sets
-	Limit    Real   `json:"limit"`       // the queue at which it asks for a pause; unknown without variables
-	Trend    Trend  `json:"trend"`       // filled in by Diagnosis, which remembers
+	Limit    Real   `json:"limit"`       // queue length at which it requests a pause; unknown until variables are read
+	Trend    Trend  `json:"trend"`       // set by Diagnosis from earlier snapshots
 	Reason   Reason `json:"reason"`      // why it lags, "" where it does not
-	Holder   uint64 `json:"holder"`      // the client thread that holds what the appliers wait for, as the server lists it; 0 unknown
+	Holder   uint64 `json:"holder"`      // client thread whose lock blocks the appliers, according to the server; 0 if unknown
 	Runs     uint64 `json:"runs"`        // the thread that runs the most relevant statement; 0 none
-	Appliers Num    `json:"appliers"`    // configured, or alive where the server counts them
+	Appliers Num    `json:"appliers"`    // running if the server reports that, else configured
 	Parallel Real   `json:"could_apply"` // wsrep_cert_deps_distance: how many appliers could find work
 }
 
-// Brake is how a node is known to hold the group up; "" when it does not.
+// Brake is the evidence that a node causes flow control; "" if it does not.
 type Brake string
 
-// The proofs, the strongest first.
+// The kinds of evidence, strongest first.
 const (
 	BrakeAsks  Brake = "asks for a pause now"
 	BrakeAsked Brake = "asked for pauses in the last interval"
@@ -40,8 +40,7 @@ const (
 // Reason is why a node applies more slowly than the group writes.
 type Reason string
 
-// The reasons, in the order in which they are looked for: what is proven by a
-// thread comes before what rates suggest.
+// The reasons, in the order they are checked: evidence from threads comes before inference from rates.
 const (
 	BecauseLock     Reason = "lock"
 	BecauseDDL      Reason = "ddl"
@@ -51,7 +50,7 @@ const (
 	BecauseSlow     Reason = "slow"
 )
 
-// Brakes are the nodes that hold the group up, the surest first.
+// Brakes returns the nodes that cause flow control, the most certain first.
 func (f *Flow) Brakes() []FlowNode {
 	if f == nil {
 		return nil
@@ -63,11 +62,11 @@ func (f *Flow) Brakes() []FlowNode {
 	return f.Nodes[:end]
 }
 
-// Trend is how a receive queue moves.
+// Trend describes how a receive queue is changing.
 type Trend struct {
 	Growth  Real          `json:"growth_per_s"`  // write-sets; negative while it shrinks
 	Applied Real          `json:"applied_per_s"` // write-sets
 	Frozen  time.Duration `json:"frozen_ns"`     // how long nothing was applied though the queue was not empty
-	Empty   Real          `json:"empty_s"`       // seconds until the queue is empty at these rates; unknown is never
-	Hovers  bool          `json:"hovers"`        // the queue is not empty and changes too little to tell where it goes
+	Empty   Real          `json:"empty_s"`       // seconds until the queue drains at these rates; unknown means never
+	Hovers  bool          `json:"hovers"`        // the queue is not empty and roughly steady
 }

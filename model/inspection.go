@@ -2,17 +2,15 @@ package model
 
 import "time"
 
-// Inspection is a closer look at one thread of one node, asked for by somebody
-// who looks at it. Its parts are independent: one that could not be read says
-// why and leaves the others alone.
+// Inspection holds the details of one thread, read on demand. Its parts are independent: one that fails records its
+// error without affecting the others.
 type Inspection struct {
 	At     time.Time     `json:"at"`
 	Took   time.Duration `json:"took_ns"`
 	Thread uint64        `json:"thread"`
-	// Gone says why the thread is not there any more, or not the one that was
-	// meant; empty while it is.
+	// Gone explains that the thread has ended or is now a different one; empty while it exists.
 	Gone string `json:"gone,omitempty"`
-	// Changed is true when the thread runs another statement than was asked for.
+	// Changed is true if the thread has moved on to another statement.
 	Changed    bool                `json:"changed,omitempty"`
 	Process    Process             `json:"process"`
 	Text       StatementText       `json:"text"`
@@ -25,18 +23,18 @@ type Inspection struct {
 	InstrumentedAs Num `json:"instrumented_as"`
 }
 
-// Part is how well one part of an inspection could be read.
+// Part is the read status of one part of an inspection.
 type Part struct {
 	Error string `json:"error,omitempty"` // why it could not be read, in words
 	Grant string `json:"grant,omitempty"` // the privilege that was missing
-	Note  string `json:"note,omitempty"`  // what to know about what was read
+	Note  string `json:"note,omitempty"`  // a caveat about the data
 }
 
 // StatementText is a statement as its client sent it, with its line breaks.
 type StatementText struct {
 	Text  string `json:"text"`
-	Bytes int64  `json:"bytes"` // of the whole statement, as far as the server tells
-	Cut   bool   `json:"cut"`   // Text is its start only
+	Bytes int64  `json:"bytes"` // length of the full statement, as reported
+	Cut   bool   `json:"cut"`   // Text is truncated
 }
 
 // InspectedTrx is the open InnoDB transaction of a thread.
@@ -64,7 +62,7 @@ type InspectedTrx struct {
 type InspectedLocks struct {
 	Part
 	Rows []InspectedLock `json:"rows"`
-	More bool            `json:"more"` // the bound on rows left some out
+	More bool            `json:"more"` // the row limit was hit
 }
 
 // InspectedLock is one lock.
@@ -85,11 +83,11 @@ type InspectedStatements struct {
 // InspectedStatement is one statement that performance_schema keeps.
 type InspectedStatement struct {
 	Event    Num           `json:"event"`
-	Text     string        `json:"text"` // printable, one line; servers keep its start only
+	Text     string        `json:"text"` // printable, one line; truncated by the server
 	Took     time.Duration `json:"took_ns"`
 	Affected Num           `json:"rows_affected"`
 	Examined Num           `json:"rows_examined"`
-	Errno    Num           `json:"error"` // 0: it went well
+	Errno    Num           `json:"error"` // 0 on success
 	// InTrx is true for a statement of the transaction that is open now.
 	InTrx bool `json:"in_transaction"`
 	trx   Num
@@ -107,12 +105,10 @@ type Attribute struct {
 	Value string `json:"value"`
 }
 
-// Within sets the transaction that the statement belonged to, by its number in
-// performance_schema.
+// SetTransaction records the performance_schema ID of the statement's transaction.
 func (s *InspectedStatement) Within(trx Num) { s.trx = trx }
 
-// Settle works out what follows from several parts: which of the statements
-// belong to the transaction that is open.
+// MarkOpenStatements sets InTrx on the statements of the open transaction. Call it once all parts are read.
 func (i *Inspection) Settle() {
 	for k := range i.History.Rows {
 		s := &i.History.Rows[k]
@@ -120,8 +116,7 @@ func (i *Inspection) Settle() {
 	}
 }
 
-// Explanation is how a server runs, or would run, one statement. It never comes
-// from running the statement.
+// Explanation is the execution plan of a statement. It is never obtained by running the statement.
 type Explanation struct {
 	At        time.Time     `json:"at"`
 	Took      time.Duration `json:"took_ns"`
@@ -129,8 +124,7 @@ type Explanation struct {
 	// Source says in words where the plan comes from: the running statement, or
 	// its text.
 	Source string `json:"source"`
-	// Live is true when it is the plan that the running statement follows, not one
-	// made anew for its text.
+	// Live is true for the actual plan of the running statement, false for a fresh EXPLAIN of its text.
 	Live    bool       `json:"live"`
 	Columns []string   `json:"columns,omitempty"`
 	Rows    [][]string `json:"rows,omitempty"` // as the server prints them; NULL is empty

@@ -15,23 +15,21 @@ const (
 	LockTOI      LockKind = "TOI"       // a statement in total order isolation
 )
 
-// Locks are the lock waits of a node, read while somebody looks or while
-// something waits; the longest waits first.
+// Locks holds a node's lock waits, longest first. They are read while on screen or while a thread is waiting.
 type Locks struct {
 	Reading
-	Waits []LockWait `json:"waits"` // pairs that the server names
-	// Known are the locks that the server lists: those that threads have and
-	// those that they ask for. The waits between threads follow from them.
+	Waits []LockWait `json:"waits"` // waiter and blocker pairs reported by the server
+	// Known lists the granted and pending locks, from which further waits are derived.
 	Known []Lock `json:"known,omitempty"`
-	Left  int    `json:"left_out"` // at least so many rows were left out by the bound
-	// Blind says in words what this server cannot show and what would let it:
-	// metadata locks need a plugin or an instrument. Empty when it shows all.
+	Left  int    `json:"left_out"` // at least this many rows exceeded the row limit
+	// Blind explains what this server cannot show and how to enable it: metadata locks need a plugin or an instrument.
+	// Empty if it shows everything.
 	Blind string `json:"blind,omitempty"`
-	// Metadata says that the server lists the metadata locks that threads have.
+	// Metadata is true if the server lists granted metadata locks.
 	Metadata bool `json:"metadata"`
 }
 
-// Lock is one lock that a thread has or asks for.
+// Lock is a lock that a thread holds or has requested.
 type Lock struct {
 	Thread  uint64        `json:"thread"`
 	Kind    LockKind      `json:"kind"` // LockRow, LockMetadata, LockBackup or LockGlobal
@@ -45,12 +43,11 @@ type Lock struct {
 // LockWait is one thread of a node that waits for another one of the same node.
 type LockWait struct {
 	Waiter  uint64        `json:"waiter"`  // thread
-	Blocker uint64        `json:"blocker"` // thread; 0 when nobody can be named
+	Blocker uint64        `json:"blocker"` // thread; 0 if unidentified
 	Kind    LockKind      `json:"kind"`
 	Object  string        `json:"object,omitempty"` // schema.table, and the index for a row lock
 	Mode    string        `json:"mode,omitempty"`   // as the server names it: X, S, SHARED_WRITE, ...
 	Age     time.Duration `json:"age_ns"`           // of the wait; 0 when not known
-	// Inferred says that the server does not name the blocker and that it follows
-	// from what the threads do.
+	// Inferred is true if the blocker was deduced from thread states, not reported by the server.
 	Inferred bool `json:"inferred,omitempty"`
 }

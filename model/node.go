@@ -5,23 +5,23 @@ import (
 	"time"
 )
 
-// Link is how the console stands with a node's server.
+// Link is the state of galeratop's connection to a node.
 type Link string
 
 // The states of a link. Unreachable never means dead.
 const (
-	LinkConnecting Link = "connecting" // never answered yet, no failure either
+	LinkConnecting Link = "connecting" // no answer or failure yet
 	LinkUp         Link = "up"
 	LinkStale      Link = "stale" // connected, but silent for too long
 	LinkDown       Link = "down"  // the last attempt failed, see Failure
 )
 
-// Failure is why a node could not be asked.
+// Failure describes why a node could not be queried.
 type Failure struct {
 	Kind  FailureKind `json:"kind"`
 	Text  string      `json:"text"` // one printable line, address included
 	Since time.Time   `json:"since"`
-	// Mute says that the server's port takes connections and nobody answers there: it hangs.
+	// Mute is true if the port accepts connections but nothing answers: the server hangs.
 	Mute bool `json:"mute,omitempty"`
 }
 
@@ -37,11 +37,11 @@ const (
 	FailAccess   FailureKind = "access denied"  // user or password
 	FailTLS      FailureKind = "tls"            // certificate or mode
 	FailFull     FailureKind = "too many"       // no connection slot
-	FailQuota    FailureKind = "account limit"  // the account has all the connections that it may have
+	FailQuota    FailureKind = "account limit"  // the account has reached its connection limit
 	FailBlocked  FailureKind = "blocked"        // the server blocks this host after errors
 	FailNotReady FailureKind = "not ready"      // the node refuses statements
 	FailOther    FailureKind = "error"          // anything else, in the server's words
-	FailStranger FailureKind = "not accepted"   // only the group or a source names it, and it was not asked
+	FailStranger FailureKind = "not accepted"   // known only from the group or a source, so not queried
 	FailElse     FailureKind = "another server" // the address answers for a node already known
 )
 
@@ -52,18 +52,15 @@ type Node struct {
 	Address  string `json:"address"` // host:port that is dialled
 	Expected bool   `json:"expected"`
 	Seed     bool   `json:"seed"`
-	// Listed is true while the newest view of any reachable Primary Component
-	// names the node.
+	// Listed is true while the node is in the newest view of any reachable Primary Component.
 	Listed bool `json:"listed"`
-	// Named is true while the cluster address of a node that answers names the node.
+	// Named is true while the node is in the wsrep_cluster_address of a reachable node.
 	Named bool `json:"named,omitempty"`
-	// Origin says that the node is known because another replicates from it.
+	// Origin is true if the node was discovered as the source of a replica.
 	Origin bool `json:"origin,omitempty"`
-	// FedBy is the ID of the node that lists this one as its replica; "" where the node is known
-	// otherwise.
+	// FedBy is the ID of the source that lists this node as a replica; "" if it was discovered another way.
 	FedBy string `json:"fed_by,omitempty"`
-	// Member is when the node was last known to belong to the group; zero: never, as
-	// far as anybody here can tell.
+	// Member is when the node was last known to be in the group; zero if never.
 	Member  time.Time     `json:"member,omitzero"`
 	Link    Link          `json:"link"`
 	Since   time.Time     `json:"link_since"`
@@ -71,20 +68,20 @@ type Node struct {
 	Age     time.Duration `json:"age_ns"`            // of Sample, at the snapshot's time
 	Sample  *Sample       `json:"sample"`            // the newest; nil when it never answered
 	Rates   Rates         `json:"rates"`             // of the last interval
-	Restart time.Time     `json:"restart"`           // when its counters were last seen to begin anew; zero if never
+	Restart time.Time     `json:"restart"`           // when a counter reset was last seen; zero if never
 	Aliases []string      `json:"aliases,omitempty"` // other addresses that reach the same server
 	// Elsewhere counts how often another server answered at the address: a load
 	// balancer.
 	Elsewhere int `json:"elsewhere,omitempty"`
-	// Exit is why the node left the group by itself, according to its error log; nil: it did
-	// not, or has come back, or nobody has read the log.
+	// Exit is why the node left the group on its own, from its error log; nil if it did not, has rejoined, or the log
+	// was not read.
 	Exit *Exit `json:"exit,omitempty"`
 }
 
 // Up reports whether the node's sample is current.
 func (n *Node) Up() bool { return n.Link == LinkUp && n.Sample != nil }
 
-// Awaited reports whether the node's first answer is still to come.
+// Connecting reports whether the node's first answer is still pending.
 func (n *Node) Awaited() bool { return n.Link == LinkConnecting }
 
 // Synced reports whether the node now serves as a full member.
@@ -93,11 +90,10 @@ func (n *Node) Synced() bool {
 		n.Sample.Status.Ready != Off
 }
 
-// Pauses reports whether the node asks the group to pause now; of one that does not
-// answer nobody knows.
+// Pauses reports whether the node is reachable and requests a flow control pause.
 func (n *Node) Pauses() bool { return n.Up() && n.Status().Pausing() }
 
-// Status is the newest status, or an empty one.
+// Status returns the newest status, or an empty one.
 func (n *Node) Status() *Status {
 	if n.Sample == nil {
 		return &Status{}
@@ -105,10 +101,10 @@ func (n *Node) Status() *Status {
 	return &n.Sample.Status
 }
 
-// Has reports whether the group may know the node under the address.
+// HasAddress reports whether address is one of the node's.
 func (n *Node) Has(address string) bool { return slices.Contains(n.Addresses(), address) }
 
-// Exit is the end of a membership that nobody asked for.
+// Exit describes an unplanned departure from the group.
 type Exit struct {
 	Reason ExitReason `json:"reason"`
 	Line   string     `json:"line"` // of the error log
@@ -117,9 +113,9 @@ type Exit struct {
 // ExitReason distinguishes a vote from the end of a split brain.
 type ExitReason string
 
-// The reasons that error logs tell.
+// The reasons found in error logs.
 const (
-	ExitReversed ExitReason = "reversed history"         // it has more events than the group that it met
+	ExitReversed ExitReason = "reversed history"         // it is ahead of the group it tried to join
 	ExitConflict ExitReason = "conflicting primaries"    // it met another Primary Component
-	ExitOutvoted ExitReason = "outvoted as inconsistent" // a write-set had another result than on the majority
+	ExitOutvoted ExitReason = "outvoted as inconsistent" // a write-set had a different result than on the majority
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Num is an integer that a server reported, or nothing. Unknown is never shown
-// or reckoned as zero. Its JSON form is the number, or null when unknown.
+// Num is an integer reported by a server, or unknown. Unknown is never displayed or counted as zero; in JSON it is
+// null.
 type Num struct {
 	V     int64
 	Known bool
@@ -29,7 +29,7 @@ func (n Num) Or(other int64) int64 {
 	return other
 }
 
-// Word writes the number for a sentence.
+// Text returns the number in decimal, or "unknown".
 func (n Num) Word() string {
 	if !n.Known {
 		return "unknown"
@@ -83,7 +83,7 @@ func (n *Num) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// Real is a measured quantity, or nothing; its JSON form is the number or null.
+// Real is a measured quantity, or unknown (null in JSON).
 type Real struct {
 	V     float64
 	Known bool
@@ -97,8 +97,8 @@ func R(v float64) Real {
 	return Real{V: v, Known: true}
 }
 
-// Measured is a known Real of six digits: clocks and counters tell no more, and the rest would be a tenth of each
-// recording.
+// Measured rounds v to six significant digits. Clocks and counters are no more precise, and further digits would make
+// up a tenth of each recording.
 func Measured(v float64) Real {
 	if v == 0 || math.IsNaN(v) || math.IsInf(v, 0) {
 		return R(v)
@@ -143,10 +143,10 @@ func (r *Real) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// Flag is a switch that a server reported, or nothing; JSON true, false or null.
+// Flag is a boolean reported by a server, or unknown (null in JSON).
 type Flag uint8
 
-// The three things that can be known of a switch.
+// The values of a Flag.
 const (
 	Unknown Flag = iota
 	Off
@@ -165,8 +165,7 @@ func ParseFlag(text string) Flag {
 	return Off
 }
 
-// ParseBool reads the spellings of a switch that servers use; known is false
-// for any other text.
+// ParseBool parses a boolean as servers spell it; known is false for any other text.
 func ParseBool(text string) (on, known bool) {
 	switch strings.ToLower(strings.TrimSpace(text)) {
 	case "on", "true", "yes", "1":
@@ -188,7 +187,7 @@ func (f *Flag) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// String is the word that servers print, or "unknown".
+// String returns "ON", "OFF" or "unknown".
 func (f Flag) String() string {
 	return [...]string{"unknown", "OFF", "ON"}[f]
 }

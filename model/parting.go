@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// Parting is a point in time from which one cluster took writes in several places at
-// once. It ends when the data of all sides but one was replaced, or was compared
-// and found equal, not when the nodes are one cluster again.
-// Package apart finds and keeps them.
+// Parting records a divergence: from some point on, several parts of a cluster took writes independently. Rejoining
+// does not end it; it ends when the data of all sides but one has been replaced or verified as equal. Package apart
+// detects and stores partings.
 type Parting struct {
 	// Since is when the second side began to write, as far as that is known.
 	Since time.Time `json:"since"`
@@ -22,42 +21,40 @@ type Parting struct {
 // PartedSide is a group of nodes that continued together.
 type PartedSide struct {
 	Nodes []string `json:"nodes"` // IDs
-	// GivenUp says that a person has chosen another side: these nodes come back by SST
-	// only.
+	// GivenUp is true if the operator chose another side: these nodes may rejoin only by SST.
 	GivenUp bool `json:"given_up,omitempty"`
 }
 
-// PartingProof is how a parting is known.
+// PartingProof is the kind of evidence for a parting.
 type PartingProof string
 
-// The proofs, the strongest first.
+// The kinds of evidence, strongest first.
 const (
 	PartingLogged   PartingProof = "logged"   // the nodes' error logs have different events at the same seqnos
 	PartingSeen     PartingProof = "seen"     // several Primary Components were seen at once
-	PartingTold     PartingProof = "told"     // a node's table of members has a Primary Component that went on beside the group
-	PartingDeclared PartingProof = "declared" // a person gave up what these nodes may have written
+	PartingTold     PartingProof = "told"     // a node's membership table shows a Primary Component separate from the group
+	PartingDeclared PartingProof = "declared" // the operator abandoned whatever these nodes may have written
 )
 
-// Side is the side of a node; -1: none.
+// Side returns the index of the node's side, or -1.
 func (p *Parting) Side(id string) int {
 	return slices.IndexFunc(p.Sides, func(s PartedSide) bool { return slices.Contains(s.Nodes, id) })
 }
 
-// Parts reports whether the nodes are on different sides.
+// Separates reports whether the nodes are on different sides.
 func (p *Parting) Parts(a, b string) bool {
 	x, y := p.Side(a), p.Side(b)
 	return x >= 0 && y >= 0 && x != y
 }
 
-// GaveUp reports whether the node's side was given up.
+// GaveUp reports whether the node's side was abandoned.
 func (p *Parting) GaveUp(id string) bool {
 	i := p.Side(id)
 	return i >= 0 && p.Sides[i].GivenUp
 }
 
-// Apart is the parting by which a node's data is not that of the group; nil: none is
-// known. The group is the only Primary Component, the node itself left out; while there
-// are several, or none, every other node is.
+// Divergence returns the parting that separates a node's data from the group's, or nil. The group is the rest of the
+// only Primary Component; if there are several or none, it is all other nodes.
 func (s *Snapshot) Apart(id string) *Parting {
 	group := s.group(id)
 	for i := range s.Partings {
@@ -69,12 +66,12 @@ func (s *Snapshot) Apart(id string) *Parting {
 	return nil
 }
 
-// GivenUp reports whether a person gave up what the node wrote.
+// GivenUp reports whether the operator abandoned the node's writes.
 func (s *Snapshot) GivenUp(id string) bool {
 	return slices.ContainsFunc(s.Partings, func(p Parting) bool { return p.GaveUp(id) })
 }
 
-// group are the IDs of the others whose data counts.
+// referenceGroup returns the IDs of the nodes that Divergence compares a node with.
 func (s *Snapshot) group(without string) []string {
 	var primary [][]string
 	for i := range s.Components {
@@ -97,19 +94,19 @@ func (s *Snapshot) group(without string) []string {
 	return out
 }
 
-// Founding is a history that one node began by itself while others had writes of the one before:
-// a server that was started with an empty gcomm://, mostly. Package apart finds it.
+// Founding records that one node bootstrapped a new history while others had writes from the old one, usually because
+// it was started with an empty gcomm://. Package apart detects it.
 type Founding struct {
 	At      time.Time `json:"at"`
-	Node    string    `json:"node"`    // ID of the founder
-	Base    Num       `json:"base"`    // the seqno of the former history that its log knows of; unknown: none
-	Without []Former  `json:"without"` // what it began without, the most advanced first
+	Node    string    `json:"node"`    // ID of the bootstrapped node
+	Base    Num       `json:"base"`    // its seqno in the old history, if its log shows one
+	Without []Former  `json:"without"` // the nodes whose writes it lacks, most advanced first
 }
 
-// Former is where the data of a node stood in a history that is over.
+// FormerPosition is a node's position in a history that has ended.
 type Former struct {
 	Node     string `json:"node"` // ID
 	History  string `json:"history"`
 	Seqno    int64  `json:"seqno"`
-	Replaced bool   `json:"replaced"` // a donor's data has taken its place
+	Replaced bool   `json:"replaced"` // its data has since been overwritten by SST
 }

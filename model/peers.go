@@ -7,11 +7,10 @@ import (
 	"strings"
 )
 
-// GroupPort is where members talk to each other unless configured otherwise.
+// GroupPort is the default port for group communication.
 const GroupPort = 4567
 
-// Peer is a member as wsrep_cluster_address names it: where it talks to the group,
-// which is not where it serves clients.
+// Peer is an entry of wsrep_cluster_address: a group communication address, not a client address.
 type Peer struct {
 	Host string
 	Port int
@@ -25,8 +24,7 @@ func (p Peer) String() string {
 	return host + ":" + strconv.Itoa(p.Port)
 }
 
-// Peers are the members that a cluster address names. Those without a port get the
-// given one, which is that of the node whose address it is.
+// Peers parses a cluster address. Entries without a port get port, the group port of the node it was read from.
 func Peers(address string, port int) []Peer {
 	list, ok := strings.CutPrefix(strings.Trim(strings.TrimSpace(address), `"'`), "gcomm://")
 	if !ok {
@@ -48,10 +46,10 @@ func Peers(address string, port int) []Peer {
 	return out
 }
 
-// Peers are the members that the node's cluster address names, itself among them.
+// Peers returns the entries of the node's cluster address, including its own.
 func (n *Node) Peers() []Peer { return Peers(n.Setting("wsrep_cluster_address"), n.GroupPort()) }
 
-// Place is where the node talks to the group; without a host while it did not tell.
+// GroupAddress returns the node's group communication address. The host is empty until the node has reported it.
 func (n *Node) Place() Peer {
 	host, _ := n.ProviderOption("base_host")
 	if host == "" {
@@ -60,7 +58,7 @@ func (n *Node) Place() Peer {
 	return Peer{hostOf(host), n.GroupPort()}
 }
 
-// GroupPort is where the node listens for the other members.
+// GroupPort returns the node's group communication port.
 func (n *Node) GroupPort() int {
 	listen, _ := n.ProviderOption("gmcast.listen_addr")
 	if at := strings.LastIndexByte(listen, ':'); at >= 0 {
@@ -75,17 +73,16 @@ func (n *Node) GroupPort() int {
 	return GroupPort
 }
 
-// IsPeer reports whether a member that a cluster address names is the node. Of
-// several servers on one host only the port tells.
+// IsPeer reports whether p refers to the node. Only the port distinguishes servers on the same host.
 func (n *Node) IsPeer(p Peer) bool {
 	if n.Has(p.String()) {
-		return true // the list has addresses for clients, which do not work there
+		return true // the list mistakenly holds client addresses
 	}
 	return n.onHost(p.Host) && (n.Setting("wsrep_provider_options") == "" || n.GroupPort() == p.Port)
 }
 
-// onHost reports whether a host, by name or address, is the node's. A short name is
-// that of a full one, unless the node is known by another full one.
+// onHost reports whether a host name or IP address is the node's. A short name matches a qualified one, unless the node
+// is known by a different qualified name.
 func (n *Node) onHost(host string) bool {
 	shorter := false
 	for _, own := range n.Hosts() {
@@ -101,7 +98,7 @@ func (n *Node) onHost(host string) bool {
 	})
 }
 
-// shortens reports whether a name without a domain is that of a full one.
+// isShortName reports whether short is full without its domain.
 func shortens(short, full string) bool {
 	_, err := netip.ParseAddr(full)
 	return err != nil && short != "" && !strings.Contains(short, ".") && len(short) < len(full) && strings.EqualFold(firstLabel(full), short)
@@ -112,7 +109,7 @@ func firstLabel(host string) string {
 	return label
 }
 
-// Hosts are all names and addresses under which the node's host is known.
+// Hosts returns all known names and addresses of the node's host.
 func (n *Node) Hosts() []string {
 	var out []string
 	add := func(host string) {
@@ -132,13 +129,12 @@ func (n *Node) Hosts() []string {
 	return out
 }
 
-// hostOf cuts the port off an address.
 func hostOf(address string) string {
 	host, _ := cutPort(address)
 	return host
 }
 
-// cutPort takes an address apart; an IPv6 one has brackets, or no port.
+// cutPort splits an address into host and port. An IPv6 address has either brackets or no port.
 func cutPort(address string) (host, port string) {
 	if _, rest, scheme := strings.Cut(address, "://"); scheme {
 		address = rest

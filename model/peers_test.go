@@ -32,7 +32,7 @@ func TestANodeIsFoundByAnyOfItsNamesAndByItsPortInTheGroup(t *testing.T) {
 	for p, want := range map[model.Peer]bool{
 		{"db1", 4667}: true, {"DB1.shop.example", 4667}: true, {"192.168.0.1", 4667}: true, {"proxy", 4667}: true,
 		{"db1", 4567}: false, {"db1.other.example", 4667}: false, {"db2", 4667}: false, {"192.168", 4667}: false,
-		{"db1", 3306}: true, // somebody wrote the clients' port
+		{"db1", 3306}: true, // the client port, listed by mistake
 	} {
 		if n.IsPeer(p) != want {
 			t.Errorf("%v is the node: %v", p, !want)

@@ -6,12 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// Printable reduces text from a server to characters that are safe and one line
-// long on any terminal, in logs and in file names: escape sequences lose their
-// escape, control characters and white space become one space each, characters
-// that reorder text or have no glyph vanish, broken UTF-8 becomes U+FFFD. Of
-// text longer than limit bytes the rest is cut at a character, with an ellipsis
-// at the end; limit 0 means no limit.
+// Printable reduces text from a server to one line that is safe for terminals, logs and file names. Control characters
+// (including ESC) and white space become spaces, invisible and reordering characters are dropped, and invalid UTF-8
+// becomes U+FFFD. Text longer than limit bytes is truncated at a character boundary and ends in an ellipsis; 0 means no
+// limit.
 func Printable(s string, limit int) string {
 	cut := limit > 0 && len(s) > limit
 	if cut {
@@ -48,7 +46,7 @@ func Printable(s string, limit int) string {
 	return b.String()
 }
 
-// Plain reports whether a text is of printable ASCII alone.
+// IsPrintableASCII reports whether s contains only printable ASCII.
 func Plain(s string) bool {
 	for i := range len(s) {
 		if s[i] < 0x20 || s[i] >= 0x7f {
@@ -58,16 +56,13 @@ func Plain(s string) bool {
 	return true
 }
 
-// unprintable characters are dropped: format characters (bidirectional
-// controls, zero-width joiners, tags), private use, surrogates, unassigned, and
-// marks that stack onto the character before them without end.
+// unprintable matches format characters (bidirectional controls, zero-width joiners, tags), private use, surrogates,
+// unassigned code points, and combining marks, which can stack without limit.
 func unprintable(r rune) bool {
 	return unicode.In(r, unicode.Cf, unicode.Co, unicode.Cs, unicode.M, unicode.Variation_Selector) || !unicode.IsGraphic(r)
 }
 
-// PrintableLines is Printable for text whose line breaks matter: statements that
-// are read, plans in JSON. Tabs become blanks; of text longer than limit bytes
-// the rest is cut, with an ellipsis at the end; limit 0 means no limit.
+// PrintableLines is like Printable but keeps line breaks and expands tabs, for statements and JSON plans.
 func PrintableLines(s string, limit int) string {
 	cut := limit > 0 && len(s) > limit
 	if cut {

@@ -15,9 +15,9 @@ type Process struct {
 	Host     string        `json:"host"`
 	DB       string        `json:"db,omitempty"`
 	Command  string        `json:"command"`
-	Time     time.Duration `json:"time_ns"` // in this command; whole seconds where the server has no finer
+	Time     time.Duration `json:"time_ns"` // in this command; some servers report only whole seconds
 	State    string        `json:"state,omitempty"`
-	Query    string        `json:"query,omitempty"` // printable, one line, its start only
+	Query    string        `json:"query,omitempty"` // printable, one line, possibly truncated
 	Progress Real          `json:"progress"`        // percent of the present stage, where known
 	Examined Num           `json:"rows_examined"`
 	Sent     Num           `json:"rows_sent"`
@@ -34,8 +34,7 @@ func (p *Process) System() bool {
 		(p.Host == "" && p.User == "") || p.GroupModule()
 }
 
-// GroupModule reports whether MySQL Group Replication works in the thread. performance_schema shows
-// it as a client's.
+// GroupModule reports whether the thread belongs to MySQL Group Replication. performance_schema shows it as a client.
 func (p *Process) GroupModule() bool {
 	return p.Command == "Connect" && strings.HasPrefix(p.State, "Group Replication Module")
 }
@@ -43,29 +42,26 @@ func (p *Process) GroupModule() bool {
 // Idle reports whether a client thread is waiting for its client.
 func (p *Process) Idle() bool { return p.Command == "Sleep" && !p.System() }
 
-// Active reports whether a client's statement runs in the thread.
+// Active reports whether the thread is running a client's statement.
 func (p *Process) Active() bool {
 	return !p.System() && !p.Idle() && p.Command != "Binlog Dump" && p.Command != "Binlog Dump GTID"
 }
 
-// Processes are the threads of one node at one time, the busiest and oldest
-// first; Left is how many more there were.
+// Processes is a node's process list, active and long-running threads first.
 type Processes struct {
 	Rows    []Process `json:"rows"`
 	Total   int       `json:"total"`            // threads seen, those left out included
-	Idle    int       `json:"idle"`             // of Total, clients asleep
+	Idle    int       `json:"idle"`             // of Total, idle clients
 	Left    int       `json:"left_out"`         // of Total, not in Rows
-	Glance  bool      `json:"glance,omitempty"` // statements were read up to their 100th character
+	Glance  bool      `json:"glance,omitempty"` // the cheap form of the list: statements are truncated at 100 characters
 	OwnOnly bool      `json:"own_only"`         // the account sees only its own threads
-	Grant   string    `json:"grant,omitempty"`  // what would let it see all
+	Grant   string    `json:"grant,omitempty"`  // the privilege needed to see all threads
 	Error   string    `json:"error,omitempty"`  // why there is no list
 	Own     []uint64  `json:"-"`                // threads that are this console's own connections
 }
 
-// Count fills in the totals of a list that was read with a bound on its rows.
-// What the bound left out is only known by the server's own counts, which may be
-// a few threads off. A glance was read without a bound: it is cut here, but for
-// the threads that come first.
+// Count sets the totals of a list limited to bound rows. Omitted rows are estimated from the status counters, which may
+// be a few threads off. A Glance list is read without a limit and truncated here, keeping the threads in first.
 func (p *Processes) Count(bound int, first []uint64, s *Status) {
 	system := 0
 	p.Total, p.Idle, p.Left = len(p.Rows), 0, 0
@@ -88,8 +84,7 @@ func (p *Processes) Count(bound int, first []uint64, s *Status) {
 	p.Idle = max(int(s.ThreadsConnected.V-s.ThreadsRunning.Or(0)), p.Idle)
 }
 
-// cut leaves out the last rows of an arranged list, those of some threads
-// excepted, for which the bound has room.
+// truncate limits a sorted list to bound rows, reserving room for the threads in first.
 func (p *Processes) cut(bound int, first []uint64) {
 	kept := min(max(bound-len(first), 0), len(p.Rows))
 	more := slices.DeleteFunc(p.Rows[kept:], func(r Process) bool { return !slices.Contains(first, r.ID) })
@@ -97,9 +92,8 @@ func (p *Processes) cut(bound int, first []uint64) {
 	p.Left = p.Total - len(p.Rows)
 }
 
-// Continues reports whether a later look at the thread shows the same statement.
-// A glance has no query id and only the statement's start, so that one may be
-// known where the other is not.
+// Continues reports whether p is still running the same statement as older. Either may come from a Glance list, which
+// has no query ID and only the start of the text.
 func (p *Process) Continues(older *Process) bool {
 	if p.ID != older.ID || p.User != older.User {
 		return false
@@ -111,8 +105,8 @@ func (p *Process) Continues(older *Process) bool {
 	return p.Time+time.Second >= older.Time && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) && (a == "") == (b == "")
 }
 
-// Arrange leaves out one thread and orders the others: what runs for clients,
-// then the server's own threads, then the sleepers, the longest first in each.
+// Arrange removes the thread without and sorts the rest: active clients, system threads, then idle clients, each by
+// time descending.
 func (p *Processes) Arrange(without uint64) {
 	p.Rows = slices.DeleteFunc(p.Rows, func(r Process) bool { return r.ID == without })
 	rank := func(r *Process) int {
@@ -129,7 +123,7 @@ func (p *Processes) Arrange(without uint64) {
 	})
 }
 
-// Process finds a thread of the node; nil when it is gone.
+// Process returns the thread with the given ID, or nil.
 func (n *Node) Process(id uint64) *Process {
 	if n == nil || n.Sample == nil || id == 0 {
 		return nil

@@ -15,8 +15,8 @@ func ProviderOptions(text string) map[string]string {
 	return options
 }
 
-// ProviderOption cuts one option out of wsrep_provider_options. The text is long and rules
-// look at it at every tick: it is searched, not taken apart.
+// ProviderOption extracts one option from wsrep_provider_options. It searches rather than splits, because the text is
+// long and rules read it on every tick.
 func ProviderOption(text, name string) (value string, ok bool) {
 	for at := 0; name != ""; {
 		i := strings.Index(text[at:], name)
@@ -32,17 +32,16 @@ func ProviderOption(text, name string) (value string, ok bool) {
 	return value, ok
 }
 
-// PluginVariable is the variable that a provider option is on a server with the
-// provider plugin: wsrep_provider_gcs_fc_limit for gcs.fc_limit.
+// PluginVariable returns the variable name of an option under the provider plugin: wsrep_provider_gcs_fc_limit for
+// gcs.fc_limit.
 func PluginVariable(option string) string {
 	return PluginPrefix + strings.ReplaceAll(option, ".", "_")
 }
 
-// PluginPrefix begins the variables that MariaDB 11 has for provider options.
+// PluginPrefix is the prefix of MariaDB 11's variables for provider options.
 const PluginPrefix = "wsrep_provider_"
 
-// OptionGroups are the parts of the provider that have options, which is how the
-// variable of one is told from others that begin alike, such as
+// OptionGroups are the prefixes of provider options. They distinguish option variables from similar names such as
 // wsrep_provider_options.
 var OptionGroups = map[string]bool{
 	"cert": true, "evs": true, "gcache": true, "gcomm": true, "gcs": true, "gmcast": true, "ist": true, "pc": true,

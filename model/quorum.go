@@ -5,32 +5,30 @@ import (
 	"slices"
 )
 
-// Quorum is what the loss of members would do to a Primary Component, by the
-// weights of its members now.
+// Quorum predicts how a Primary Component would cope with losing members, given their current weights.
 type Quorum struct {
 	Total int64  `json:"total"` // weight of all members
 	Votes []Vote `json:"votes"` // the members, by name, arbitrators last
-	// Assumed says that some weight was not read but taken as 1, the default;
-	// where the server tells the component's weight, it does not contradict.
+	// Assumed is true if an unread weight was taken as the default, 1. This never contradicts a reported component
+	// weight.
 	Assumed bool `json:"assumed,omitempty"`
-	// Crashes is how many simultaneous crashes are survived whoever they hit, and
-	// InTurn how many when each has been digested before the next.
+	// Crashes is how many simultaneous crashes it survives in the worst case; InTurn is how many if the group re-forms
+	// after each.
 	Crashes int `json:"crashes_survived"`
 	InTurn  int `json:"crashes_in_turn_survived"`
-	// EvenSplit says that the members can be cut into two halves of the same
-	// weight, both of which would stop.
+	// EvenSplit is true if the members can split into two halves of equal weight, both of which would lose quorum.
 	EvenSplit bool   `json:"even_split"`
 	Sites     []Site `json:"sites,omitempty"` // by segment, where there are several
 }
 
 // Vote is one member of a Primary Component and what its loss would do.
 type Vote struct {
-	Node       string `json:"node,omitempty"` // ID; empty for an arbitrator or a member that nobody follows
+	Node       string `json:"node,omitempty"` // ID; empty for an arbitrator or an unmonitored member
 	Name       string `json:"name"`
 	Weight     int64  `json:"weight"` // pc.weight, 0..255
 	Arbitrator bool   `json:"arbitrator,omitempty"`
 	CrashKeeps bool   `json:"crash_keeps"` // the others stay Primary after its crash
-	CrashThen  int    `json:"crash_then"`  // and survive this many crashes more, whoever they hit
+	CrashThen  int    `json:"crash_then"`  // further crashes they then survive in the worst case
 	StopKeeps  bool   `json:"stop_keeps"`  // the same after a graceful stop
 	StopThen   int    `json:"stop_then"`
 }
@@ -44,9 +42,8 @@ type Site struct {
 	Alone     bool     `json:"alone"`      // it stays Primary when it is cut off from the others
 }
 
-// Keeps is the rule by which Galera keeps a Primary Component: of the weight of
-// the last one, present is still there and left went gracefully (galera
-// gcomm/src/pc_proto.cpp, have_quorum). Equality is a loss.
+// KeepsQuorum is Galera's quorum rule (gcomm/src/pc_proto.cpp, have_quorum). Of the last Primary Component's total
+// weight, present remains and left departed gracefully. A tie loses quorum.
 func Keeps(total, present, left int64) bool { return 2*present+left > total }
 
 // AfterCrash reports whether the rest stays Primary when all the given nodes
@@ -72,8 +69,8 @@ func (q *Quorum) AfterStop(node string) bool {
 	return Keeps(q.Total, q.Total, 0)
 }
 
-// crashes is how many simultaneous crashes are survived in the worst case, by
-// the weights in descending order; the one at skip has gone already (-1: none).
+// crashes returns how many simultaneous crashes are survived in the worst case. The weights are in descending order;
+// the member at index skip (or -1) has already gone.
 func crashes(weights []int64, skip int) int {
 	var total int64
 	for i, w := range weights {
@@ -94,9 +91,8 @@ func crashes(weights []int64, skip int) int {
 	return n
 }
 
-// crashesInTurn is how many crashes one after the other are survived in the worst
-// case, by the weights in descending order. The fastest way to the end loses the
-// next heaviest until the heaviest alone is half of the rest, and then that.
+// crashesInTurn returns how many consecutive crashes are survived, given weights in descending order. The worst case
+// keeps losing the second heaviest member until the heaviest holds half of the weight, then loses that one.
 func crashesInTurn(weights []int64) int {
 	if len(weights) == 0 {
 		return 0
@@ -116,7 +112,7 @@ func crashesInTurn(weights []int64) int {
 	return n
 }
 
-// halves reports whether some of the weights add up to half of all of them.
+// splitsEvenly reports whether a subset of the weights adds up to half of the total.
 func halves(weights []int64) bool {
 	var total int64
 	for _, w := range weights {
@@ -135,7 +131,7 @@ func halves(weights []int64) bool {
 	return reached[total/2]
 }
 
-// NewQuorum reckons everything that follows from who votes with which weight.
+// NewQuorum computes a Quorum from the members' weights.
 func NewQuorum(votes []Vote) *Quorum {
 	q := &Quorum{Votes: votes}
 	heaviest := make([]int, len(votes))
@@ -164,9 +160,7 @@ func NewQuorum(votes []Vote) *Quorum {
 	return q
 }
 
-// AfterLeave reports whether the rest stays Primary when a node leaves
-// gracefully while the silent ones, which nobody heard of lately, turn out to
-// have crashed.
+// AfterLeave reports whether the rest stays Primary if node leaves gracefully and the silent nodes have crashed.
 func (q *Quorum) AfterLeave(node string, silent ...string) bool {
 	present, left := q.Total, int64(0)
 	for i := range q.Votes {
@@ -182,7 +176,7 @@ func (q *Quorum) AfterLeave(node string, silent ...string) bool {
 	return Keeps(q.Total, present, left)
 }
 
-// Without is the quorum of the rest after some members have gone.
+// Without returns the quorum that remains once the nodes have gone.
 func (q *Quorum) Without(nodes ...string) *Quorum {
 	votes := slices.DeleteFunc(slices.Clone(q.Votes), func(v Vote) bool { return v.Node != "" && slices.Contains(nodes, v.Node) })
 	out := NewQuorum(votes)
@@ -190,7 +184,7 @@ func (q *Quorum) Without(nodes ...string) *Quorum {
 	return out
 }
 
-// Reweighed is the quorum of the same members with another weight for one.
+// WithWeight returns the quorum with one node's weight changed.
 func (q *Quorum) Reweighed(node string, weight int64) *Quorum {
 	votes := slices.Clone(q.Votes)
 	for i := range votes {
@@ -203,7 +197,7 @@ func (q *Quorum) Reweighed(node string, weight int64) *Quorum {
 	return out
 }
 
-// Vote is a node's vote; nil where it has none here.
+// Vote returns the node's vote, or nil.
 func (q *Quorum) Vote(node string) *Vote {
 	for i := range q.Votes {
 		if v := &q.Votes[i]; v.Node == node && node != "" {

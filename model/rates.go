@@ -4,9 +4,8 @@ import (
 	"time"
 )
 
-// Rates are what happened on one node between its last two samples, by their
-// own interval. All are unknown after a restart, a flush, a change of server, or
-// while there is only one sample.
+// Rates holds a node's rates between its last two samples. They are unknown with only one sample, and after a restart,
+// a flush or a change of server.
 type Rates struct {
 	Interval      time.Duration `json:"interval_ns"`
 	Replicated    Real          `json:"replicated_per_s"` // write-sets sent to the group
@@ -47,10 +46,8 @@ var rates = []rate{
 	{counter: func(s *Status) Num { return s.PausedNS }, target: func(r *Rates) *Real { return &r.Paused }, scale: 1e-9},
 }
 
-// RatesBetween reckons the rates from an older and a newer sample of one node.
-// A counter that fell or that either sample lacks gives no rate; where a counter
-// that only a restart can reset fell, or another server answered, no counter
-// gives one: after a restart the others may have overtaken their old values.
+// RatesBetween computes the rates between two samples of a node. A counter that decreased or is missing yields no rate.
+// After a restart none does, since counters may already have passed their old values.
 func RatesBetween(older, newer *Sample) Rates {
 	var r Rates
 	if older == nil || newer == nil {
@@ -67,25 +64,22 @@ func RatesBetween(older, newer *Sample) Rates {
 			*c.target(&r) = Measured(float64(after.V-before.V) / seconds * c.scale)
 		}
 	}
-	// The server's clock and this one differ by a little, never by more than the
-	// whole interval.
+	// The server's clock and ours differ slightly, but a pause cannot exceed the interval.
 	r.Paused.V = min(r.Paused.V, 1)
 	return r
 }
 
-// startSlack is what two reckonings of a server's start may differ by: Uptime counts
-// whole seconds.
+// startSlack is the tolerance when comparing start times: Uptime counts whole seconds.
 const startSlack = 2 * time.Second
 
-// Restarted reports whether the counters of the newer sample began anew: the
-// server restarted, another server answered, or a counter that FLUSH STATUS
-// leaves alone fell.
+// Restarted reports whether the counters were reset between two samples: the server restarted, another server answered,
+// or a counter that FLUSH STATUS does not reset decreased.
 func Restarted(older, newer *Sample) bool {
 	if older.Server.UUID != newer.Server.UUID || older.Status.Uptime.Or(0) > newer.Status.Uptime.Or(0) {
 		return true
 	}
-	// A server that was seen just after its start and is seen again late after the next has
-	// the longer uptime now. One whose clock was set back has kept its connection.
+	// Uptime can grow across a restart if the samples are far apart, so compare start times, but only after a
+	// reconnect: setting the server's clock back looks the same.
 	if !older.Server.Connected.Equal(newer.Server.Connected) && older.Status.Uptime.Known && newer.Status.Uptime.Known &&
 		newer.started().Sub(older.started()) > startSlack {
 		return true
@@ -103,7 +97,7 @@ func (s *Sample) started() time.Time {
 	return s.At.Add(-time.Duration(s.Status.Uptime.V) * time.Second)
 }
 
-// Seqno is a seqno that counts, unknown while the node has none.
+// Seqno returns n, or unknown if n is Galera's undefined seqno.
 func Seqno(n Num) Num {
 	if n.Undefined() {
 		return Num{}

@@ -2,34 +2,33 @@ package model
 
 import "slices"
 
-// Registry is what a source knows of the servers that replicate from it.
+// Registry lists the replicas registered with a source.
 type Registry struct {
 	Reading
 	Rows []Registered `json:"rows"`
 }
 
-// Registered is a replica as it introduced itself to its source. Whoever may replicate may say
-// anything there.
+// Registered is a replica as it registered with its source. It is untrusted: any replication account can claim
+// anything.
 type Registered struct {
 	ServerID Num    `json:"server_id"`
-	Host     string `json:"host,omitempty"` // report_host, which few set
+	Host     string `json:"host,omitempty"` // report_host, rarely set
 	Port     Num    `json:"port"`
 }
 
-// Address is where the replica says that it serves clients.
+// Address returns the client address that the replica claims.
 func (r *Registered) Address() string { return hostPort(r.Host, r.Port) }
 
-// Found reports whether the node is known only because another lists it as its replica, and
-// never answered.
+// RegisteredOnly reports whether the node has never answered and is known only from a source's list of replicas.
 func (n *Node) Found() bool { return n.Sample == nil && n.FedBy != "" && n.Member.IsZero() }
 
-// Is reports whether a server is the one that registered, by what it says of itself.
+// Matches reports whether the server has this entry's server_id and report_host.
 func (r *Registered) Is(server *Server, variables *Variables) bool {
 	return variables != nil && r.ServerID.Known && ParseNum(variables.Values["server_id"]) == r.ServerID && (server.ReportHost == r.Host || server.ReportHost == "")
 }
 
-// Unwatched is how many servers replicate from the node without being known here, as far as it
-// tells. Not all that read a binary log are servers: only those register.
+// Unwatched returns how many replicas of the node are not monitored. It prefers the registry, because other binary log
+// readers do not register.
 func (s *Snapshot) Unwatched(n *Node) int {
 	if !n.Up() || n.Sample.Dumps() == 0 {
 		return 0
@@ -38,7 +37,7 @@ func (s *Snapshot) Unwatched(n *Node) int {
 	if r == nil || r.Error != "" {
 		for _, o := range s.Replicas(n) {
 			if o.Up() {
-				known++ // a stopped one too: an idle source keeps its connection
+				known++ // even if stopped: an idle source keeps the connection
 			}
 		}
 		return max(n.Sample.Dumps()-known, 0)
@@ -54,7 +53,7 @@ func (s *Snapshot) Unwatched(n *Node) int {
 	return len(r.Rows) - known
 }
 
-// Unmet are the replicas that only the node itself names, and that never answered.
+// UnseenReplicas returns the RegisteredOnly replicas of the node.
 func (s *Snapshot) Unmet(n *Node) []*Node {
 	var out []*Node
 	for _, o := range s.Nodes {

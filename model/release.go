@@ -33,7 +33,7 @@ func ParseRelease(version string) Release {
 	return Release(parts[0]*10000 + parts[1]*100 + parts[2])
 }
 
-// String is the release as people write it.
+// String returns the release in dotted form.
 func (r Release) String() string {
 	return fmt.Sprintf("%d.%d.%d", r/10000, r/100%100, r%100)
 }

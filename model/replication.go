@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Replication is what a server tells of asynchronous replication: whom it is told to
-// follow, whether it does so or not, and how far it is itself.
+// Replication is a server's asynchronous replication status: its configured sources, running or not, and its own
+// position.
 type Replication struct {
 	Reading
 	// Applies is visible to accounts of any privilege, but only on MariaDB.
@@ -19,25 +19,23 @@ type Replication struct {
 	Position string `json:"position,omitempty"`
 	// Logged is the last GTID of each domain and server in a MariaDB server's binary log.
 	Logged string `json:"logged,omitempty"`
-	Domain Num    `json:"domain"` // in which a MariaDB server writes its own GTIDs
-	// Beats are the rows of heartbeat tables, in which sources write the time (pt-heartbeat).
+	Domain Num    `json:"domain"` // the domain of a MariaDB server's own GTIDs
+	// Beats are the rows of pt-heartbeat tables.
 	Beats []Beat `json:"heartbeats,omitempty"`
-	// Keyless are tables without a primary or unique key whose rows a late replica is changing.
+	// Keyless lists tables without a primary or unique key that a lagging replica is changing.
 	Keyless []string `json:"keyless,omitempty"`
-	// Group are the members of MySQL Group Replication, as the server sees them; none: it is in no
-	// such group.
+	// Group lists the MySQL Group Replication members that the server sees, if any.
 	Group []GroupMember `json:"group,omitempty"`
 }
 
-// Beat is the last time that a server wrote into a heartbeat table, as the asked one has it.
+// Heartbeat is one source's row in the heartbeat table of the queried server.
 type Beat struct {
 	Server int64 `json:"server_id"`
-	// Written is by the clock and in the time zone of whoever writes it: compared only with the
-	// same row on another server.
+	// Written uses the writer's clock and time zone, so it is comparable only with the same row on another server.
 	Written time.Time `json:"written"`
-	// Age is by the clock of the server that was asked.
+	// Age is measured by the queried server's clock.
 	Age time.Duration `json:"age_ns"`
-	// Live says that it is still being written, on the server that it is about.
+	// Live is true if the row is still being updated on its source.
 	Live bool `json:"live"`
 }
 
@@ -50,13 +48,13 @@ type GroupMember struct {
 	Own   bool   `json:"own"`   // the server itself
 }
 
-// Online reports whether the member takes part.
+// Online reports whether the member's state is ONLINE.
 func (m *GroupMember) Online() bool { return m.State == "ONLINE" }
 
-// Name is what the member is called where its name is not known.
+// Name returns the member's address for display.
 func (m *GroupMember) Name() string { return strings.TrimSuffix(hostPort(m.Host, m.Port), ":3306") }
 
-// GroupPlace is the server's own entry in its group of MySQL Group Replication; nil: it is in none.
+// GroupMembership returns the server's own MySQL Group Replication entry, or nil if it is not in a group.
 func (n *Node) GroupPlace() *GroupMember {
 	if n.Sample == nil || n.Sample.Slow.Replication == nil {
 		return nil
@@ -73,7 +71,7 @@ func (n *Node) LeftGroup() bool {
 	return n.Sample != nil && n.Sample.Slow.Replication != nil && n.GroupPlace() == nil && len(n.Sample.Slow.Replication.Group) > 0
 }
 
-// Source is one link to a server that another replicates from, as the replica tells it.
+// Source is one replication link, as reported by the replica.
 type Source struct {
 	Connection string `json:"connection,omitempty"` // its name, where there are several
 	Host       string `json:"host"`
@@ -85,62 +83,58 @@ type Source struct {
 	// IOError and SQLError are why either thread stopped, or cannot connect.
 	IOError  ReplicationError `json:"io_error,omitzero"`
 	SQLError ReplicationError `json:"sql_error,omitzero"`
-	State    string           `json:"state,omitempty"` // of the thread that applies
-	// Behind is the server's own word (Seconds_Behind): the age of the event that is
-	// being applied. It says nothing of what has yet to arrive, and is unknown while
-	// either thread is stopped.
+	State    string           `json:"state,omitempty"` // of the applier thread
+	// Behind is Seconds_Behind: the age of the event being applied. It ignores events not yet received, and is unknown
+	// while either thread is stopped.
 	Behind   Num    `json:"seconds_behind"`
-	Delay    Num    `json:"delay_s"` // on purpose
+	Delay    Num    `json:"delay_s"` // configured delay
 	Received LogAt  `json:"received"`
 	Executed LogAt  `json:"executed"`
-	GTID     bool   `json:"gtid"`                // it follows by GTID, not by file and position
+	GTID     bool   `json:"gtid"`                // it replicates by GTID, not by file and position
 	GotGTID  string `json:"got_gtid,omitempty"`  // received
 	DoneGTID string `json:"done_gtid,omitempty"` // applied
-	// FailedGTID is the transaction that an error stopped it at, where the server names it (MySQL).
+	// FailedGTID is the transaction that failed, if the server reports it (MySQL).
 	FailedGTID string `json:"failed_gtid,omitempty"`
 	// Failed are the first statements and row events of that transaction, where the relay log can be read.
 	Failed []string `json:"failed,omitempty"`
-	// RelayFile and RelayPos are where in its relay log it goes on.
+	// RelayFile and RelayPos are the applier's position in the relay log.
 	RelayFile string `json:"relay_file,omitempty"`
 	RelayPos  Num    `json:"relay_pos,omitzero"`
 	Waiting   Num    `json:"relay_bytes,omitzero"` // relay logs on the replica's disk
-	Filtered  bool   `json:"filtered,omitempty"`   // it takes a part of what the source writes
-	// Filters are the options that say which part, such as Replicate_Ignore_DB=test.
+	Filtered  bool   `json:"filtered,omitempty"`   // replication filters are set
+	// Filters lists the filters, such as Replicate_Ignore_DB=test.
 	Filters   string `json:"filters,omitempty"`
 	Encrypted Flag   `json:"encrypted,omitzero"` // it asks its source for TLS
-	// Applied and Applying are how many seconds ago the last transaction that was applied was
-	// committed on the server that wrote it, and the one that is being applied, by the
-	// replica's clock. Since MySQL 8.0; MariaDB tells the first since 11.6.
+	// Applied and Applying are the seconds since the original commit of the last applied and of the current
+	// transaction, by the replica's clock. MySQL reports both since 8.0, MariaDB the first since 11.6.
 	Applied  Num `json:"applied_age_s,omitzero"`
 	Applying Num `json:"applying_age_s,omitzero"`
-	// Late is by how many seconds the replica's data are behind, by the best proof there is,
-	// which LateBy names. Unknown where there is nothing better than Behind.
+	// Late is the lag in seconds by the best available measure, named in LateBy. Unknown if there is nothing better
+	// than Behind.
 	Late   Num   `json:"late_s,omitzero"`
 	LateBy Proof `json:"late_by,omitempty"`
-	// Retried is how many transactions had to be applied again since it started, after a deadlock or
-	// a wait for a lock that took too long.
+	// Retried counts the transactions retried after a deadlock or lock wait timeout since it started.
 	Retried Num      `json:"retried,omitzero"`
-	Workers []Worker `json:"workers,omitempty"` // its parallel appliers, as MySQL tells them
+	Workers []Worker `json:"workers,omitempty"` // parallel appliers (MySQL)
 }
 
 // Worker is one of the parallel appliers of a link.
 type Worker struct {
 	ID    int64  `json:"id"`
 	State string `json:"state,omitempty"` // what it does or waits for
-	// Retries is how many times it has tried the transaction that it is applying anew.
+	// Retries counts the retries of its current transaction.
 	Retries int64 `json:"retries,omitempty"`
-	// Busy is for which part of the time since the reading before it was in a transaction, from 0 to 1.
+	// Busy is the share of time spent in transactions since the previous reading, from 0 to 1.
 	Busy Real `json:"busy,omitzero"`
-	// Done and Spent are how many transactions it has applied since it started, and for how many
-	// nanoseconds it was in one.
+	// Done and Spent are the transactions applied since it started, and the nanoseconds spent in them.
 	Done  Num `json:"-"`
 	Spent Num `json:"-"`
 }
 
-// Proof is how a replica's lag is known.
+// LagMeasure is how a replica's lag was measured.
 type Proof string
 
-// The proofs of a lag, the best first.
+// The lag measures, best first.
 const (
 	ByHeartbeat Proof = "heartbeat" // the row of a heartbeat table on both sides
 	ByCommit    Proof = "commit"    // when a transaction was committed on the source
@@ -148,7 +142,7 @@ const (
 	ByServer    Proof = ""          // Seconds_Behind
 )
 
-// String is where the figure comes from, in words.
+// String describes the measure.
 func (p Proof) String() string {
 	switch p {
 	case ByHeartbeat:
@@ -168,7 +162,7 @@ type ReplicationError struct {
 	Text string `json:"text"`
 }
 
-// LogAt is a place in a source's binary log.
+// LogPosition is a position in a source's binary log.
 type LogAt struct {
 	File string `json:"file"`
 	Pos  int64  `json:"pos"`
@@ -181,7 +175,7 @@ func (l LogAt) String() string {
 	return l.File + ":" + strconv.FormatInt(l.Pos, 10)
 }
 
-// Before reports whether the place comes before another one in the same log.
+// Before reports whether l precedes o in the same server's log.
 func (l LogAt) Before(o LogAt) bool {
 	if l.File == o.File {
 		return l.Pos < o.Pos
@@ -202,8 +196,7 @@ func cutLog(file string) (base, number string) {
 	return file[:i+1], file[i+1:]
 }
 
-// Error is what keeps the link from working: that of applying before that of receiving,
-// which goes on by itself.
+// Error returns the applier's error, or else the receiver's, which may clear by itself.
 func (s *Source) Error() ReplicationError {
 	if s.SQLError.Code != 0 {
 		return s.SQLError
@@ -211,13 +204,13 @@ func (s *Source) Error() ReplicationError {
 	return s.IOError
 }
 
-// Running reports whether both threads do their work.
+// Running reports whether both threads are running.
 func (s *Source) Running() bool { return s.Receives == On && s.Applies == On }
 
 // Idle reports whether both threads are stopped.
 func (s *Source) Idle() bool { return s.Receives == Off && s.Applies == Off }
 
-// Age is by how many seconds the replica's data are behind, by the best proof there is.
+// Age returns how many seconds the replica is behind, by the best available measure.
 func (s *Source) Age() Num {
 	if s.Late.Known {
 		return s.Late
@@ -225,7 +218,7 @@ func (s *Source) Age() Num {
 	return s.Behind
 }
 
-// Lag is by how many seconds the replica is late beyond what is wanted.
+// Lag returns Age minus the configured delay.
 func (s *Source) Lag() Num {
 	if age := s.Age(); age.Known {
 		return N(max(0, age.V-s.Delay.Or(0)))
@@ -233,10 +226,10 @@ func (s *Source) Lag() Num {
 	return Num{}
 }
 
-// Dumps is how many clients the server sends its binary log to, by its process list.
+// Dumps returns the number of Binlog Dump threads.
 func (s *Sample) Dumps() int { return len(s.DumpsTo()) }
 
-// DumpsTo are the hosts that these clients connect from, as the server knows them.
+// DumpHosts returns the client hosts of the Binlog Dump threads.
 func (s *Sample) DumpsTo() []string {
 	var out []string
 	for i := range s.Processes.Rows {
@@ -247,7 +240,7 @@ func (s *Sample) DumpsTo() []string {
 	return out
 }
 
-// Links are the links of a node, none where nothing is known.
+// Links returns the node's replication links, or nil if they were not read.
 func (n *Node) Links() []Source {
 	if n.Sample == nil || n.Sample.Slow.Replication == nil {
 		return nil
@@ -268,8 +261,8 @@ func (n *Node) WithoutGalera() bool {
 	return server.WsrepOn == Off || strings.EqualFold(server.Provider, "none") || !s.Galera()
 }
 
-// Replicates reports whether the server follows others by asynchronous replication;
-// unknown while it was not asked, and where it does not tell this account.
+// Replicates reports whether the server is an asynchronous replica; unknown until queried, or if the account may not
+// check.
 func (n *Node) Replicates() Flag {
 	if n.Sample == nil {
 		return Unknown
@@ -286,8 +279,7 @@ func (n *Node) Replicates() Flag {
 	return Off
 }
 
-// replicates reports whether the thread receives or applies what another server
-// sends to its replicas.
+// replicates reports whether the thread is a replication receiver or applier.
 func (p Process) replicates() bool {
 	if p.User != SystemUser {
 		return false
@@ -296,9 +288,9 @@ func (p Process) replicates() bool {
 		strings.HasPrefix(p.State, "Waiting for master to send event") || strings.HasPrefix(p.State, "Waiting for source to send event")
 }
 
-// Replica reports whether the server is an asynchronous replica beside a cluster and
-// no member of it: it replicates, runs without Galera, and either has no address of a
-// group or receives what this one writes. One that never answered is taken for what its source says.
+// IsReplica reports whether the server is an asynchronous replica rather than a member: it replicates, runs without
+// Galera, and either has no cluster address or receives from a member. If it has never answered, its source is
+// believed.
 func (s *Snapshot) Replica(n *Node) bool {
 	if n.Found() {
 		return true
@@ -312,7 +304,7 @@ func (s *Snapshot) Replica(n *Node) bool {
 // Feeds reports whether a known server replicates from the node.
 func (s *Snapshot) Feeds(n *Node) bool { return len(s.Replicas(n)) > 0 }
 
-// Replicas are the known servers that replicate from the node, whether it works or not.
+// Replicas returns the known servers with a link from the node, running or not.
 func (s *Snapshot) Replicas(n *Node) []*Node {
 	var out []*Node
 	for _, o := range s.Nodes {
@@ -323,8 +315,8 @@ func (s *Snapshot) Replicas(n *Node) []*Node {
 	return out
 }
 
-// Origin reports whether the server is no member of a cluster and others replicate from
-// it; one that never answered is taken for what the replica says.
+// IsExternalSource reports whether the server is a replication source outside any cluster. If it has never answered,
+// its replica is believed.
 func (s *Snapshot) Origin(n *Node) bool {
 	if n.Sample == nil {
 		return n.Origin
@@ -337,9 +329,8 @@ func (n *Node) Plain() bool {
 	return n.Sample != nil && n.WithoutGalera() && n.Sample.Server.Peers == "" && strings.TrimSpace(n.Setting("wsrep_cluster_address")) == ""
 }
 
-// PlainOnly reports whether no server here has anything to do with Galera. Of servers that
-// never answered, sources of a replica that does are taken for plain ones; where others are
-// silent too, all may be members of a cluster that is down.
+// PlainOnly reports whether none of the servers uses Galera. A source that never answered is assumed not to, unless
+// other servers are unreachable too: they may all be members of a cluster that is down.
 func (s *Snapshot) PlainOnly() bool {
 	plain, origins, strange := false, false, false
 	for _, n := range s.Nodes {
@@ -358,7 +349,7 @@ func (s *Snapshot) PlainOnly() bool {
 	return plain || origins && !strange
 }
 
-// knowsSources reports whether a server that a node replicates from is known here.
+// knowsSources reports whether any source of the node is in the snapshot.
 func (s *Snapshot) knowsSources(n *Node) bool {
 	return slices.ContainsFunc(n.Links(), func(l Source) bool { return s.SourceOf(&l) != nil })
 }
@@ -372,16 +363,15 @@ func (s *Snapshot) fedByMember(n *Node) bool {
 	})
 }
 
-// placeWait is how long an answer to what a server without Galera is may take.
+// roleTimeout limits how long RolePending holds.
 const placeWait = 10 * time.Second
 
-// Unplaced reports whether it is about to be known what a server without Galera is.
+// RolePending reports whether the queries that determine the role of a non-Galera server are still outstanding.
 func (s *Snapshot) Unplaced(n *Node) bool {
 	return n.Up() && n.WithoutGalera() && (n.Sample.Slow.Replication == nil || n.Sample.Slow.Variables == nil) && !n.Since.IsZero() && s.At.Sub(n.Since) < placeWait
 }
 
-// Follows names the servers that a replica gets its data from, as the snapshot
-// knows them.
+// SourceNames returns the display names of the node's sources.
 func (s *Snapshot) Follows(n *Node) []string {
 	links := n.Links()
 	names := make([]string, 0, len(links))
@@ -391,7 +381,7 @@ func (s *Snapshot) Follows(n *Node) []string {
 	return names
 }
 
-// SourceName is what the server at the other end of a link is called here.
+// SourceName returns the display name of a link's source.
 func (s *Snapshot) SourceName(l *Source) string {
 	if n := s.SourceOf(l); n != nil {
 		return n.Name
@@ -399,7 +389,7 @@ func (s *Snapshot) SourceName(l *Source) string {
 	return strings.TrimSuffix(l.Address(), ":3306")
 }
 
-// LinkFrom is the link over which a server replicates from another; nil where there is none.
+// LinkFrom returns the replica's link from source, or nil.
 func (s *Snapshot) LinkFrom(source, replica *Node) *Source {
 	links := replica.Links()
 	for i := range links {
@@ -410,8 +400,7 @@ func (s *Snapshot) LinkFrom(source, replica *Node) *Source {
 	return nil
 }
 
-// SourceOf is the server at the other end of a link, nil where it is not known here.
-// Its id tells servers apart that share a host, or that a name leads to in turn.
+// SourceOf returns the node that matches a link's host and port, or nil.
 func (s *Snapshot) SourceOf(l *Source) *Node {
 	address := l.Address()
 	i := slices.IndexFunc(s.Nodes, func(n *Node) bool { return n.Has(address) })
@@ -426,7 +415,7 @@ func (s *Snapshot) SourceOf(l *Source) *Node {
 	return s.Nodes[i]
 }
 
-// Address is where the replica looks for its source.
+// Address returns the source's host:port.
 func (s *Source) Address() string { return hostPort(s.Host, s.Port) }
 
 func hostPort(host string, port Num) string {
@@ -436,9 +425,8 @@ func hostPort(host string, port Num) string {
 	return host + ":" + strconv.FormatInt(port.Or(usualPort), 10)
 }
 
-// Members is the snapshot without the servers beside a cluster, which whoever looks at
-// members would take for broken ones: asynchronous replicas, servers that the cluster
-// replicates from, and members of other clusters. Where nobody knows Galera, all are there.
+// Members returns the snapshot without servers that would be mistaken for broken members: asynchronous replicas,
+// external sources and members of linked clusters. If no server uses Galera, it keeps them all.
 func (s *Snapshot) Members() *Snapshot {
 	abroad := s.Abroad()
 	if s.PlainOnly() || abroad == nil && !slices.ContainsFunc(s.Nodes, s.beside) {

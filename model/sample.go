@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Sample is what one node said at one time.
+// Sample is the result of one poll of a node.
 type Sample struct {
 	At        time.Time     `json:"at"`      // when the status arrived, by this machine's clock
 	Took      time.Duration `json:"took_ns"` // both fast statements, network included
@@ -16,7 +16,7 @@ type Sample struct {
 	Slow      Slow          `json:"slow"`
 }
 
-// Server is who answered, read once for each connection.
+// Server identifies the server that answered. It is read once per connection.
 type Server struct {
 	Flavour     Flavour `json:"flavour"`
 	Version     string  `json:"version"` // as the server prints it
@@ -34,18 +34,15 @@ type Server struct {
 	WsrepOn     Flag    `json:"wsrep_on"`                   // unknown on servers without wsrep
 	Provider    string  `json:"provider,omitempty"`         // path of the provider library; "none" or empty without one
 	Peers       string  `json:"cluster_address,omitempty"`  // wsrep_cluster_address when this connection began
-	// ReportHost is how the server calls itself to the sources that it replicates from; "": not
-	// at all.
+	// ReportHost is the host name that the server registers with its sources, if any.
 	ReportHost string `json:"report_host,omitempty"`
 	SparePort  Num    `json:"spare_port"` // extra_port or admin_port; 0 when there is none
 	// Connected is when this connection began: only a server that lost it can have restarted.
 	Connected time.Time `json:"-"`
 }
 
-// Announced is a list of client addresses as the group has it, with the ports that
-// it lacks. MariaDB announces port 0 unless an option file says where it listens
-// (wsrep_node_incoming_address AUTO, with port left at its default): the others are
-// taken to listen where this server does.
+// FillPorts replaces port 0 in a list of incoming addresses with this server's port. MariaDB announces port 0 if
+// wsrep_node_incoming_address is AUTO and no option file sets the port.
 func (s *Server) Announced(list string) string {
 	if !strings.Contains(list, ":0") {
 		return list
@@ -59,11 +56,9 @@ func (s *Server) Announced(list string) string {
 	return strings.Join(all, ",")
 }
 
-// usualPort is where servers listen for clients.
 const usualPort = 3306
 
-// Slow holds what is read seldom or on demand; every part has its own time and
-// is nil until it was first read.
+// Slow holds data that is read rarely or on demand. Each part has its own timestamp and is nil until first read.
 type Slow struct {
 	Variables    *Variables    `json:"variables,omitempty"`
 	Members      *Members      `json:"members,omitempty"`
@@ -80,7 +75,7 @@ type Slow struct {
 	BinaryLogs   *BinaryLogs   `json:"binary_logs,omitempty"`
 }
 
-// Reading says when a slow subject was read and what went wrong.
+// Reading records when a slow subject was read, and any error.
 type Reading struct {
 	At    time.Time     `json:"at"`      // when the answer was complete
 	Took  time.Duration `json:"took_ns"` // network and connecting included
@@ -88,40 +83,39 @@ type Reading struct {
 	Grant string        `json:"grant,omitempty"` // the privilege that was missing
 }
 
-// BinaryLogs are what a server still has for its replicas.
+// BinaryLogs describes the binary logs that a server still has.
 type BinaryLogs struct {
 	Reading
 	Oldest string `json:"oldest,omitempty"` // "" where there are none
 	Newest string `json:"newest,omitempty"` // the one that is being written
-	// Purged is the GTIDs that only binary logs had that are gone: those before the oldest.
+	// Purged holds the GTIDs that precede the oldest binary log.
 	Purged string `json:"purged,omitempty"`
 }
 
-// Clock is a server's own time at some moment while it was asked for it.
+// Clock is the server's time at some moment during the query.
 type Clock struct {
 	Reading
 	Server time.Time `json:"server"`
 }
 
-// Ahead is how far the server's clock is ahead of this machine's, give or take
-// the doubt.
+// Ahead returns how far the server's clock is ahead of this machine's, and the margin of error.
 func (c *Clock) Ahead() (ahead, doubt time.Duration) {
 	doubt = c.Took / 2
 	return c.Server.Sub(c.At.Add(-doubt)), doubt
 }
 
-// Files are the files of a server's own tables, which no ordinary work writes anew.
+// Files describes the files of the system tables, which normal operation never recreates.
 type Files struct {
 	Reading
-	// Age is that of the oldest, in seconds by the server's own clock. If they are younger
-	// than the server's process, its data came while it ran: by SST. Only MariaDB tells.
+	// Age is the age of the oldest, in seconds by the server's clock (MariaDB only). Files newer than the server
+	// process arrived by SST.
 	Age Num `json:"age_seconds"`
 }
 
 // Variables are the global variables that a pane shows, by lower-case name.
 type Variables struct {
 	Reading
-	// SemiSync says whether commits wait for a replica; unknown unless the settings ask for that.
+	// SemiSync is whether commits wait for a replica; unknown unless semi-sync is enabled.
 	SemiSync Flag              `json:"semi_sync,omitzero"`
 	Values   map[string]string `json:"values"`
 }
@@ -134,20 +128,17 @@ func (v *Variables) Provider(option string) string {
 	return ProviderOptions(v.Values["wsrep_provider_options"])[option]
 }
 
-// Members are the members of the group as a node's membership table lists them.
-// The table is written on Primary views only, so outside of one it lists members
-// that are long gone.
+// Members is a node's membership table. It is written only on Primary views, so it is stale on a non-Primary node.
 type Members struct {
 	Reading
 	Rows []Member `json:"rows"`
 }
 
-// GroupView says since when the node's last Primary view has been as it is, by the
-// server's own clock.
+// GroupView is the age of the node's last Primary view, by the server's clock.
 type GroupView struct {
 	Reading
 	Age   time.Duration `json:"age_ns"` // at Reading.At
-	Known bool          `json:"known"`  // servers do not always tell
+	Known bool          `json:"known"`  // not all servers report it
 }
 
 // Member is one row of the membership table.
@@ -157,8 +148,7 @@ type Member struct {
 	Address string `json:"address"` // client address; empty for an arbitrator
 }
 
-// ArbitratorName is the node name under which garbd joins unless it is told
-// another.
+// ArbitratorName is garbd's default node name.
 const ArbitratorName = "garb"
 
 // Transactions are the open InnoDB transactions of a node, the oldest first.
@@ -177,7 +167,7 @@ type Transaction struct {
 	Locked   int64         `json:"rows_locked"`
 }
 
-// Subject names a part of Slow; panes say which they show.
+// Subject identifies a part of Slow; panes declare the ones they need.
 type Subject uint16
 
 // The slow subjects; a set of them is a bit mask.
@@ -186,8 +176,8 @@ const (
 	SubjectMembers
 	SubjectTransactions
 	SubjectDigests
-	// SubjectProcesses asks for processes in full on every tick: whole statements,
-	// milliseconds, rows and memory, where a glance does without.
+	// SubjectProcesses requests the full process list on every tick, with whole statements, milliseconds, rows and
+	// memory.
 	SubjectProcesses
 	SubjectClock
 	SubjectLocks
@@ -200,7 +190,7 @@ const (
 	SubjectRegistry
 )
 
-// Reading is when and how well a subject was read; nil before it was.
+// Reading returns a subject's read status, or nil if it has not been read.
 func (s *Slow) Reading(subject Subject) *Reading {
 	switch subject {
 	case SubjectVariables:
@@ -240,7 +230,7 @@ func readingOf[T any](part *T, of func(*T) *Reading) *Reading {
 	return of(part)
 }
 
-// Take copies one subject out of another reading.
+// CopySubject copies one subject from another Slow.
 func (s *Slow) Take(subject Subject, from *Slow) {
 	switch subject {
 	case SubjectVariables:
@@ -272,5 +262,5 @@ func (s *Slow) Take(subject Subject, from *Slow) {
 	}
 }
 
-// Build is the version without the suffix -log, which only says that the server writes a binary, general or slow log.
+// Build returns the version without the suffix -log, which only means that a binary, general or slow log is enabled.
 func (s *Server) Build() string { return strings.TrimSuffix(s.Version, "-log") }

@@ -8,46 +8,42 @@ import (
 	"time"
 )
 
-// SnapshotVersion is the version of a snapshot's JSON form. It grows when a
-// field changes its meaning or goes; added fields leave it alone.
+// SnapshotVersion is the version of the JSON form. Increase it when a field is removed or changes meaning, not when one
+// is added.
 const SnapshotVersion = 1
 
-// Snapshot is the whole cluster at one tick. It is never changed after it was
-// published: whoever holds one may keep it.
+// Snapshot is the whole cluster at one tick. It is immutable once published, so it is safe to retain.
 type Snapshot struct {
 	Version     int           `json:"version"`
 	Tick        uint64        `json:"tick"`
 	At          time.Time     `json:"at"`
-	Interval    time.Duration `json:"interval_ns"`    // between ticks, as asked for
+	Interval    time.Duration `json:"interval_ns"`    // configured time between ticks
 	Cluster     string        `json:"cluster"`        // configured or wsrep_cluster_name
-	Home        string        `json:"home,omitempty"` // wsrep_cluster_name of the cluster that this is about
+	Home        string        `json:"home,omitempty"` // wsrep_cluster_name of the monitored cluster
 	Nodes       []*Node       `json:"nodes"`          // in a stable order, by name
 	Components  []Component   `json:"components"`
-	Arbitrators int           `json:"arbitrators"` // garbd members of the components, together
-	// Looking is true until it is known whom the servers name as members: one that
-	// has yet to be found may change the verdict.
+	Arbitrators int           `json:"arbitrators"` // garbd members of all components
+	// Looking is true while member discovery is in progress; a node found later may change the verdict.
 	Looking   bool       `json:"looking,omitempty"`
 	Flow      *Flow      `json:"flow,omitempty"`
 	Transfers []Transfer `json:"transfers,omitempty"`
-	// Partings are times at which the writes went on in several places, while the data
-	// still differ for it.
+	// Partings are the divergences whose data still differs.
 	Partings []Parting `json:"partings,omitempty"`
-	// Untraced are the nodes of which no error log is at hand that shows the views they went through.
+	// Untraced lists the nodes for which no error log with their view history is available.
 	Untraced []string  `json:"-"`
-	Founded  *Founding `json:"founded,omitempty"` // the history began lately, without the writes of others
+	Founded  *Founding `json:"founded,omitempty"` // set after a recent bootstrap that lost other nodes' writes
 	Headline Headline  `json:"headline"`          // the verdict
 	Findings []Finding `json:"findings"`          // confirmed, the worst first
-	Events   []Event   `json:"-"`                 // the newest, the oldest of them first
-	// Suspected is the worst level of what was found and is not confirmed yet:
-	// whoever looks only once should look again.
+	Events   []Event   `json:"-"`                 // recent events, oldest first
+	// Suspected is the worst level among unconfirmed findings; a one-shot caller should poll again.
 	Suspected Level `json:"-"`
-	// Private says that literals of statements and names of clients were taken out.
+	// Private is true if literals and client names were redacted.
 	Private bool `json:"private,omitempty"`
 
-	whole *Snapshot // that Only took a part of
+	whole *Snapshot // the original, if this is a result of Only
 }
 
-// Whole is the snapshot with all servers, also if this is a part of it.
+// Whole returns the snapshot with all servers, undoing Only.
 func (s *Snapshot) Whole() *Snapshot { return cmp.Or(s.whole, s) }
 
 // ReadSnapshot reads the JSON form of a snapshot, of this version only.
@@ -72,8 +68,7 @@ func (s *Snapshot) Node(id string) *Node {
 	return nil
 }
 
-// Sole is the only Primary Component that answers, nil when there is none or more
-// than one.
+// SolePrimary returns the only reachable Primary Component, or nil if there are none or several.
 func (s *Snapshot) Sole() *Component {
 	var found *Component
 	for i := range s.Components {
@@ -87,5 +82,5 @@ func (s *Snapshot) Sole() *Component {
 	return found
 }
 
-// Blind reports whether no server answers: what is not seen then may still be there.
+// AllUnreachable reports whether no server answers, in which case missing data proves nothing.
 func (s *Snapshot) Blind() bool { return !slices.ContainsFunc(s.Nodes, (*Node).Up) }

@@ -1,10 +1,9 @@
 package model
 
-// State is wsrep_local_state, a node's place in the life of a group member.
+// State is a value of wsrep_local_state.
 type State int8
 
-// The states of the provider (galera/src/replicator.hpp); Inconsistent is what
-// a node says of itself after the group voted it out.
+// The provider's states (galera/src/replicator.hpp). A node reports Inconsistent after the group has voted it out.
 const (
 	StateUnknown      State = -1
 	StateInitialized  State = 0
@@ -25,7 +24,7 @@ var stateWords = map[State]string{
 	StateInconsistent: "Inconsistent",
 }
 
-// String is the word that SHOW STATUS prints for the state.
+// String returns the state as SHOW STATUS prints it.
 func (s State) String() string {
 	if w, ok := stateWords[s]; ok {
 		return w
@@ -40,10 +39,10 @@ const (
 	Disconnected = "Disconnected"
 )
 
-// Flavour is the family of a server; it decides the forms of statements.
+// Flavour is a server family; it determines the SQL dialect.
 type Flavour string
 
-// The flavours that are distinguished.
+// The supported flavours.
 const (
 	FlavourMariaDB Flavour = "mariadb"
 	FlavourPXC     Flavour = "pxc"
@@ -51,7 +50,7 @@ const (
 	FlavourPlain   Flavour = "mysql" // MySQL or Percona Server without wsrep
 )
 
-// Word is the flavour's name as people write it.
+// Name returns the flavour's display name.
 func (f Flavour) Word() string {
 	switch f {
 	case FlavourMariaDB:
@@ -66,10 +65,10 @@ func (f Flavour) Word() string {
 	return "unknown"
 }
 
-// Level orders how bad a thing is.
+// Level is a severity.
 type Level uint8
 
-// From calm to broken.
+// The levels, in increasing severity.
 const (
 	LevelOK Level = iota
 	LevelNotice
@@ -77,7 +76,7 @@ const (
 	LevelCritical
 )
 
-// String is the level in one word.
+// String returns the level's name.
 func (l Level) String() string {
 	return [...]string{"ok", "notice", "warning", "critical"}[l]
 }

@@ -2,8 +2,7 @@ package model
 
 import "strings"
 
-// Status is what one node answered to SHOW GLOBAL STATUS, the variables that
-// are worth a look every second. JSON names are the server's names.
+// Status holds the SHOW GLOBAL STATUS variables polled on every tick. JSON names are the server's names.
 type Status struct {
 	ClusterStatus    string `json:"wsrep_cluster_status"`
 	ClusterStateUUID string `json:"wsrep_cluster_state_uuid"`
@@ -22,7 +21,7 @@ type Status struct {
 	DesyncCount      Num    `json:"wsrep_desync_count"`
 	EVSState         string `json:"wsrep_evs_state"`
 	EVSDelayed       string `json:"wsrep_evs_delayed"`
-	EVSEvictList     string `json:"wsrep_evs_evict_list"`   // instances (wsrep_gcomm_uuid) that are shut out
+	EVSEvictList     string `json:"wsrep_evs_evict_list"`   // wsrep_gcomm_uuid of evicted instances
 	EVSReplLatency   string `json:"wsrep_evs_repl_latency"` // min/avg/max/stddev/samples, seconds
 
 	LastCommitted Num `json:"wsrep_last_committed"` // seqno
@@ -40,7 +39,7 @@ type Status struct {
 	RecvQueue Num `json:"wsrep_local_recv_queue"` // write-sets waiting now
 	SendQueue Num `json:"wsrep_local_send_queue"`
 
-	PausedNS     Num    `json:"wsrep_flow_control_paused_ns"` // counter, FLUSH STATUS leaves it
+	PausedNS     Num    `json:"wsrep_flow_control_paused_ns"` // counter, not reset by FLUSH STATUS
 	FCSent       Num    `json:"wsrep_flow_control_sent"`
 	FCRecv       Num    `json:"wsrep_flow_control_recv"`
 	FCActive     Flag   `json:"wsrep_flow_control_active"`
@@ -71,8 +70,7 @@ type StatusVariable struct {
 	set  func(*Status, string)
 }
 
-// StatusVariables are the rows that the fast tick asks for, all flavours
-// together: a server leaves out those it does not have.
+// StatusVariables are the rows polled on every tick, for all flavours; a server omits those it lacks.
 var StatusVariables = []StatusVariable{
 	{"wsrep_cluster_status", text(func(s *Status) *string { return &s.ClusterStatus })},
 	{"wsrep_cluster_state_uuid", text(func(s *Status) *string { return &s.ClusterStateUUID })},
@@ -136,8 +134,7 @@ var statusByName = func() map[string]StatusVariable {
 	return m
 }()
 
-// Set stores one row of SHOW GLOBAL STATUS; names that a Status has no place
-// for are ignored. The value must be printable already.
+// Set stores one row of SHOW GLOBAL STATUS, ignoring unknown names. The value must already be printable.
 func (s *Status) Set(name, value string) {
 	v, ok := statusByName[name]
 	if !ok {
@@ -148,7 +145,7 @@ func (s *Status) Set(name, value string) {
 	v.set(s, value)
 }
 
-// State is wsrep_local_state, or StateUnknown where wsrep does not run.
+// State returns wsrep_local_state, or StateUnknown if wsrep is not running.
 func (s *Status) State() State {
 	if !s.LocalState.Known || s.LocalState.V < 0 || s.LocalState.V > int64(StateInconsistent) {
 		return StateUnknown
@@ -159,8 +156,8 @@ func (s *Status) State() State {
 // InPrimary reports whether the node says it is in a Primary Component.
 func (s *Status) InPrimary() bool { return strings.EqualFold(s.ClusterStatus, Primary) }
 
-// Nameless reports whether the node's group has no history: all its members had lost theirs when
-// they came together.
+// NoHistory reports whether the node is Primary with an all-zero state UUID: every member had lost its history when the
+// group formed.
 func (s *Status) Nameless() bool {
 	return s.InPrimary() && s.ClusterStateUUID != "" && strings.Trim(s.ClusterStateUUID, "0-") == ""
 }
@@ -168,12 +165,11 @@ func (s *Status) Nameless() bool {
 // Galera reports whether a wsrep provider answered at all.
 func (s *Status) Galera() bool { return s.ClusterStatus != "" }
 
-// Pausing reports whether this node is the one that asks the group to pause.
+// Pausing reports whether this node requests a flow control pause.
 func (s *Status) Pausing() bool { return s.FCRequested == On || s.FCStatus == On }
 
-// Members are the client addresses in wsrep_incoming_addresses that can be
-// dialled, in the group's order; empty is how many members have none there
-// (arbitrators, and members that did not announce an address).
+// Members returns the usable addresses in wsrep_incoming_addresses, in order, and the number of members without one
+// (arbitrators, and servers that announced none).
 func (s *Status) Members() (addresses []string, empty int) {
 	if s.IncomingAddrs == "" {
 		return nil, 0

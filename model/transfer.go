@@ -4,21 +4,19 @@ import (
 	"time"
 )
 
-// Transfer is a state transfer under way: who gives, who receives, and by which
-// way. Either side may be unknown.
+// Transfer is a state transfer in progress. Either side may be unknown.
 type Transfer struct {
 	Donor   string `json:"donor,omitempty"` // name; "" when no donor is visible
 	DonorID string `json:"donor_id,omitempty"`
-	// Joiner is the joiner's name, from the membership table where galeratop does
-	// not know the node: while it receives an SST, MariaDB does not open its port.
+	// Joiner is the joiner's name. For an unknown node it comes from the membership table: MariaDB keeps its port
+	// closed during an SST.
 	Joiner   string       `json:"joiner,omitempty"`
 	JoinerID string       `json:"joiner_id,omitempty"`
 	Kind     TransferKind `json:"kind,omitempty"`
-	Why      string       `json:"why,omitempty"` // of the kind, or why it is not known, in words
-	Progress Real         `json:"progress"`      // percent, where the flavour or the hosts tell it
-	Copying  Copying      `json:"copying"`       // of a full copy, where the hosts tell
-	// Guessed is set where several donors or joiners are busy at once: which
-	// serves which is not visible over SQL.
+	Why      string       `json:"why,omitempty"` // how Kind was determined, or why it is unknown
+	Progress Real         `json:"progress"`      // percent, if the server or the hosts report it
+	Copying  Copying      `json:"copying"`       // SST progress, if the hosts report it
+	// Guessed is true if several donors or joiners are active: SQL does not show which serves which.
 	Guessed bool      `json:"guessed,omitempty"`
 	Since   time.Time `json:"since"` // when it was first seen; filled in by Diagnosis
 }
@@ -32,15 +30,15 @@ const (
 	SST TransferKind = "SST"
 )
 
-// Copying is how far a full copy has come, as the hosts of both sides tell: what the
-// data directories take. Servers do not say it.
+// Copying is the progress of an SST, measured by the size of the data directory on both hosts. Servers do not report
+// it.
 type Copying struct {
 	Bytes Num  `json:"bytes"`       // on the joiner's disk
 	Whole Num  `json:"whole_bytes"` // on the donor's
 	Pace  Real `json:"bytes_per_s"`
 }
 
-// Left is how long the copy still takes at its pace; not known before that is.
+// Left estimates the remaining time at the current speed.
 func (c *Copying) Left() (left time.Duration, known bool) {
 	if !c.Bytes.Known || !c.Whole.Known || !c.Pace.Known || c.Pace.V <= 0 {
 		return 0, false
@@ -49,7 +47,7 @@ func (c *Copying) Left() (left time.Duration, known bool) {
 	return time.Duration(min(rest/c.Pace.V, Century.Seconds()) * float64(time.Second)), true
 }
 
-// Tell adds what the hosts reported about a copy.
+// SetCopying records the progress measured on the hosts.
 func (t *Transfer) Tell(c Copying) {
 	t.Copying = c
 	if _, known := c.Left(); known && c.Whole.V > 0 {
@@ -57,5 +55,5 @@ func (t *Transfer) Tell(c Copying) {
 	}
 }
 
-// Century is longer than anybody waits for a transfer.
+// Century caps time estimates so that they cannot overflow.
 const Century = 100 * 365 * 24 * time.Hour

@@ -2,8 +2,7 @@ package model
 
 import "strings"
 
-// Variable is a global variable of the node as it was read last; ok is false where it
-// was not, or where the server has none of that name.
+// Variable returns the last read value of a global variable; ok is false if it was not read or does not exist.
 func (n *Node) Variable(name string) (value string, ok bool) {
 	if n == nil || n.Sample == nil || n.Sample.Slow.Variables == nil {
 		return "", false
@@ -12,9 +11,8 @@ func (n *Node) Variable(name string) (value string, ok bool) {
 	return strings.TrimSpace(value), ok
 }
 
-// ProviderOption is one of the node's provider options. With the provider plugin
-// (MariaDB 11) each is a variable of its own, and wsrep_provider_options stays as
-// it was when the server started.
+// ProviderOption returns a provider option. With the provider plugin (MariaDB 11) each option is its own variable, and
+// wsrep_provider_options keeps its startup value.
 func (n *Node) ProviderOption(name string) (value string, ok bool) {
 	if _, plugin := n.Variable("wsrep_provider_pc_bootstrap"); plugin {
 		return n.Variable(PluginVariable(name))
@@ -23,8 +21,8 @@ func (n *Node) ProviderOption(name string) (value string, ok bool) {
 	return ProviderOption(v, name)
 }
 
-// Running is a variable of the node, or an option of its provider (those have a dot
-// in their name), as it is now: not one that was read before a restart.
+// Running returns the current value of a variable or, if name contains a dot, a provider option. Values read before a
+// restart do not count.
 func (n *Node) Running(name string) (value string, ok bool) {
 	if n == nil || !n.Up() || n.Sample.Slow.Variables == nil || n.Sample.Slow.Variables.At.Before(n.Restart) {
 		return "", false
@@ -35,7 +33,7 @@ func (n *Node) Running(name string) (value string, ok bool) {
 	return n.Variable(name)
 }
 
-// Setting is Variable for those who need not know whether there is one.
+// Setting is like Variable but returns "" for a missing variable.
 func (n *Node) Setting(name string) string {
 	value, _ := n.Variable(name)
 	return value

@@ -6,10 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// maintained is until when the makers mend the releases of a series, as they have
-// announced it: release notes of the MariaDB series; for PXC the dates of the MySQL
-// series that it follows, and its release notes of 8.0.46-37. The end of PXC 9.7 is
-// not known yet.
+// maintained holds the announced end of life of each series. Sources: MariaDB's release notes; for PXC, the dates of
+// the matching MySQL series and the release notes of 8.0.46-37. None is announced yet for PXC 9.7.
 var maintained = map[model.Flavour]map[model.Release]time.Time{
 	model.FlavourMariaDB: {
 		1001: day(2020, 10, 17), 1002: day(2022, 5, 23), 1003: day(2023, 5, 25), 1004: day(2024, 6, 18), 1005: day(2025, 6, 24),
@@ -26,19 +24,18 @@ func day(year, month, day int) time.Time {
 	return time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 }
 
-// A bug here is a serious fault of a cluster's servers that a later release mends.
+// bug is a serious server bug that a later release fixes.
 type bug struct {
 	ticket  string
 	flavour model.Flavour
-	fixed   []model.Release // the first release of each series without it; of other series nothing is known
-	// matters says whether it can strike a node as it is set up; nil: always.
+	fixed   []model.Release // first fixed release per series; other series are unknown
+	// matters reports whether a node's configuration is affected; nil means always.
 	matters func(*model.Node) bool
 	what    string
 }
 
-// bugs are out of the release notes of the releases that mend them: MariaDB 10.6.27,
-// 10.6.28, 10.11.18, 10.11.19 and their siblings, PXC 8.0.46-37, 8.4.8-8, 8.4.10-10
-// and 9.7.1-1.
+// bugs comes from the release notes of MariaDB 10.6.27, 10.6.28, 10.11.18, 10.11.19 and their siblings, and PXC
+// 8.0.46-37, 8.4.8-8, 8.4.10-10 and 9.7.1-1.
 var bugs = []bug{
 	{
 		ticket: "MDEV-38843", flavour: model.FlavourMariaDB, fixed: []model.Release{100628, 101119, 110413, 110809, 120303},
@@ -74,8 +71,7 @@ var bugs = []bug{
 	},
 }
 
-// encrypted reports whether the group's own connections are encrypted, which is when
-// an SST is meant to be too.
+// encrypted reports whether group traffic is encrypted, in which case SSTs are expected to be too.
 func encrypted(n *model.Node) bool {
 	value, _ := n.Running("socket.ssl")
 	return on(n, value)

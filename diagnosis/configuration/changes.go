@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// configTold is how many changes of one node are told one by one.
+// maxListedChanges limits how many changes one event lists.
 const configTold = 8
 
 // Changed lists what changed in a node's variables between two readings,
@@ -38,7 +38,7 @@ func options(v *model.Variables) map[string]string {
 	return model.ProviderOptions(v.Values["wsrep_provider_options"])
 }
 
-// changing variables follow the group, or what is written: nobody sets them.
+// selfChanging variables change with the group or the data, not because somebody set them.
 var changing = map[string]bool{
 	"wsrep_provider_options": true, "auto_increment_increment": true, "auto_increment_offset": true, "wsrep_start_position": true,
 	"gtid_slave_pos": true, "gtid_purged": true,

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// closedRules are about settings that one node may have, and not all of them.
+// closedRules cover settings that are tolerable on one node but not on all.
 var closedRules = []rule.Rule{
 	{
 		ID: "no-node-open", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Covers: []string{"rejects-queries"},
@@ -28,8 +28,8 @@ var closedRules = []rule.Rule{
 	},
 }
 
-// everywhere finds a risky setting that all members have. A cluster that follows another one by
-// replication is read-only on purpose.
+// onAllMembers finds a risky setting that every member has. It skips a cluster that is a replica, which is read-only on
+// purpose.
 func everywhere(v *rule.View, id, title, why, do string) []model.Finding {
 	var members []*model.Node
 	for _, n := range v.Nodes {

@@ -2,8 +2,7 @@ package configuration
 
 import "github.com/galeratop/galeratop/model"
 
-// Dangers are the findings that a value of a setting would lead to on a node, as
-// the rules about settings judge those that run.
+// Dangers returns the findings that setting name to value would raise on a node.
 func Dangers(n *model.Node, name, value string) []model.Finding {
 	var out []model.Finding
 	for i := range risky {

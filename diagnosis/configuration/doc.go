@@ -1,4 +1,4 @@
-// Package configuration has the rules about settings and versions, and puts the settings of all
-// nodes side by side. What a setting means, and which must be equal, package settings knows.
-// Begin with Rules, and with risky for the settings that are dangerous.
+// Package configuration has the rules about settings and versions, and compares the settings of all nodes. What a
+// setting means and which must match belongs in package settings. Start with Rules, and with risky for dangerous
+// values.
 package configuration

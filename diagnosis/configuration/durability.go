@@ -15,15 +15,15 @@ var durability = rule.Rule{
 	Source: "Jepsen, MariaDB Galera Cluster 12.1.2, 2026; documentation of " + flushing, Find: undurable,
 }
 
-// Durable reports whether a node has a commit on its disk before it confirms it; known
-// is false where its setting was not read from the server as it runs, or ran last.
+// Durable reports whether a node flushes each commit to disk before confirming it; known is false if the setting was
+// not read.
 func Durable(n *model.Node) (durable, known bool) {
 	value, ok := n.Variable(flushing)
 	return value == "1", ok && value != ""
 }
 
-// undurable finds members that confirm a commit before it is on their disk. Many run
-// like this on purpose: it is one finding for all of them, and asks for nothing.
+// findNonDurable finds members that confirm commits before flushing them. This is often intentional, so it yields one
+// notice for all.
 func undurable(v *rule.View) []model.Finding {
 	var nodes []*model.Node
 	var names []string

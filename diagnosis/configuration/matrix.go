@@ -21,30 +21,28 @@ type Matrix struct {
 type Row struct {
 	Name  string
 	Class settings.ConfigClass
-	Cells []Cell // as Nodes
-	// Differs says that the values of members of the same component do not all mean
-	// the same.
+	Cells []Cell // parallel to Matrix.Nodes
+	// Differs is true if the members' values are not all equivalent.
 	Differs bool
-	// Wrong is why the values must not be as they are; "" when they may.
+	// Wrong explains why the values are a problem; "" if they are not.
 	Wrong string
 	// Findings are the findings about this setting, the worst first.
 	Findings []*model.Finding
-	// Usual says that all nodes have what was compiled in, as far as that is known.
+	// AllDefault is true if every known value is the compiled-in default.
 	Usual bool
-	// Released says that it differs since releases have different defaults, as in the
-	// middle of an upgrade.
+	// DefaultsDiffer is true if the values differ only because releases have different defaults, as during an upgrade.
 	Released bool
 }
 
 // Cell is the value of a setting on one node.
 type Cell struct {
 	model.Assignment
-	Known bool // read from the server that runs now
-	// Odd says that most other nodes have another value.
+	Known bool // read since the last restart
+	// Odd is true if most other nodes have a different value.
 	Odd bool
 }
 
-// Level is how bad the row is.
+// Level returns the row's severity.
 func (r *Row) Level() model.Level {
 	level := model.LevelOK
 	if r.Wrong != "" {
@@ -56,8 +54,7 @@ func (r *Row) Level() model.Level {
 	return level
 }
 
-// Notable reports whether the row should be shown to somebody who did not ask for
-// it: a difference that does not lie in the nature of the setting, or a danger.
+// Notable reports whether the row is shown by default: it has an unexpected difference or a dangerous value.
 func (r *Row) Notable() bool {
 	return r.Wrong != "" || len(r.Findings) > 0 || r.Differs && !r.Released && r.Class != settings.ConfigLocal && r.Class != settings.ConfigOwn
 }
@@ -65,7 +62,7 @@ func (r *Row) Notable() bool {
 // SideBySide puts the settings of all nodes side by side, those that are wrong or
 // dangerous first, then by name.
 func SideBySide(s *model.Snapshot) Matrix {
-	m := Matrix{Nodes: slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)} // those were never asked
+	m := Matrix{Nodes: slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)} // never queried
 	names := make(map[string]bool, 800)
 	columns := make([]map[string]model.Assignment, len(m.Nodes))
 	for i, n := range m.Nodes {
@@ -92,8 +89,8 @@ func get(from map[string]model.Assignment, name string) (model.Assignment, bool)
 	return a, ok
 }
 
-// assignments are a node's settings with the provider's options taken apart; what
-// was read before the server's last restart says nothing about it now.
+// assignments returns a node's settings, with one entry per provider option. It ignores values read before the last
+// restart.
 func assignments(n *model.Node) map[string]model.Assignment {
 	if n.Sample == nil {
 		return nil
@@ -115,8 +112,6 @@ func assignments(n *model.Node) map[string]model.Assignment {
 	return out
 }
 
-// findingsBySetting are the snapshot's findings by the setting that they are
-// about.
 func findingsBySetting(s *model.Snapshot) map[string][]*model.Finding {
 	out := make(map[string][]*model.Finding)
 	for i := range s.Findings {
@@ -139,7 +134,7 @@ func findingsBySetting(s *model.Snapshot) map[string][]*model.Finding {
 	return out
 }
 
-// configRule are the rules about settings.
+// configRule is the set of IDs in Rules.
 var configRule = func() map[string]bool {
 	out := make(map[string]bool, len(Rules))
 	for i := range Rules {
@@ -148,10 +143,9 @@ var configRule = func() map[string]bool {
 	return out
 }()
 
-// automatic values leave it to the server, which finds one of its own.
+// automatic values let each server choose its own.
 var automatic = map[string]bool{"": true, "AUTO": true}
 
-// judge compares the values.
 func (r *Row) judge(nodes []*model.Node) {
 	class, why := settings.ClassOf(r.Name)
 	r.Class = class
@@ -219,12 +213,12 @@ func (r *Row) markOdd(nodes []*model.Node, count map[string]int) {
 	}
 }
 
-// compared reports whether a node's value counts. Galera deals out auto-increments anew when a member goes.
+// compared reports whether a node's value takes part in the comparison. Galera reassigns auto-increments when a member
+// leaves.
 func compared(n *model.Node, name string) bool {
 	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 
-// usual reports whether a value is what was compiled in.
 func (c *Cell) usual(name string) bool {
 	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto {
 		return true
@@ -233,11 +227,10 @@ func (c *Cell) usual(name string) bool {
 	return known && settings.SameMeaning(name, standard, c.Value) || c.Default != "" && settings.SameMeaning(name, c.Default, c.Value)
 }
 
-// Summary says who has which value, the most common first: "db1 and db2 have 16,
-// db3 has 200".
+// Summary lists the nodes by value, most common first: "db1 and db2 have 16, db3 has 200".
 func (r *Row) Summary(nodes []*model.Node) string {
 	values, order := make(map[string][]*model.Node, 2), make([]string, 0, 2)
-	first := make(map[string]string, 2) // of a meaning, as the first node writes it
+	first := make(map[string]string, 2) // first spelling of each normalised value
 	for i := range r.Cells {
 		c := &r.Cells[i]
 		if !c.Known {

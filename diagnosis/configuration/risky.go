@@ -6,8 +6,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// settings are what is dangerous or left over on a running node. What every
-// server has by default is not among them.
+// risky lists dangerous or leftover values. Values that every server has by default are not included.
 var risky = []setting{
 	{
 		rule: "empty-gcomm", names: []string{"wsrep_cluster_address"}, level: model.LevelCritical, kind: model.KindExposed, bad: founds,

@@ -39,23 +39,22 @@ type setting struct {
 	names []string // variables or provider options that mean the same
 	level model.Level
 	kind  model.Kind
-	// bad says whether a value is; the node tells whether it matters there.
+	// bad reports whether value is a problem on n.
 	bad    func(n *model.Node, value string) bool
 	title  string // {node}, {value} and {name} are filled in
 	why    string
-	do     []string // as title
-	action string   // that sets it right; empty: none does
+	do     []string // same placeholders as title
+	action string   // the action that fixes it, if any
 	source string
 }
 
-// not makes a test for values other than the given ones.
+// not returns a predicate that matches any value except the given ones.
 func not(good ...string) func(*model.Node, string) bool {
 	return func(_ *model.Node, value string) bool {
 		return !slices.ContainsFunc(good, func(g string) bool { return strings.EqualFold(g, value) })
 	}
 }
 
-// on tests for a switch that is on, off for one that is off.
 func on(_ *model.Node, value string) bool {
 	yes, known := model.ParseBool(value)
 	return known && yes
@@ -66,13 +65,12 @@ func off(_ *model.Node, value string) bool {
 	return known && !yes
 }
 
-// founds reports whether an address founds a cluster instead of joining one, on a
-// node that is not alone in its own.
+// wouldBootstrap reports whether a cluster address would bootstrap a new cluster although the node has peers.
 func founds(n *model.Node, value string) bool {
 	return settings.FoundsAlone(value) && n.Status().ClusterSize.Or(0) > 1
 }
 
-// settingRules makes a rule of every setting.
+// settingRules returns one rule per entry of risky.
 func settingRules() []rule.Rule {
 	rules := make([]rule.Rule, len(risky))
 	for i := range risky {
@@ -95,7 +93,7 @@ func (s *setting) find(v *rule.View) []model.Finding {
 	return out
 }
 
-// on is under which of its names the setting has a bad value on a node.
+// badValue returns the first of the setting's names that has a bad value on n.
 func (s *setting) on(n *model.Node) (name, value string, is bool) {
 	for _, name := range s.names {
 		if value, ok := n.Running(name); ok && value != "" && s.bad(n, value) {
@@ -105,7 +103,6 @@ func (s *setting) on(n *model.Node) (name, value string, is bool) {
 	return "", "", false
 }
 
-// finding is what the value of one of the names leads to.
 func (s *setting) finding(n *model.Node, name, value string) model.Finding {
 	f := model.Finding{
 		About: n.ID, Title: filled(s.title, n.Name, value, name), Why: s.why, Nodes: []string{n.ID}, Action: s.action,
@@ -117,7 +114,6 @@ func (s *setting) finding(n *model.Node, name, value string) model.Finding {
 	return f
 }
 
-// filled puts the node, the value and the variable's name into a text.
 func filled(text, node, value, name string) string {
 	return strings.NewReplacer("{node}", node, "{value}", value, "{name}", name).Replace(text)
 }
@@ -193,10 +189,9 @@ func differing(v *rule.View) []model.Finding {
 	return out
 }
 
-// valuesOf groups the members of Primary Components by their value of a setting,
-// the most common value first, in the order of the nodes.
+// valuesOf groups the Primary nodes by their value of a setting, most common first.
 func valuesOf(v *rule.View, name string) (values map[string][]*model.Node, order []string) {
-	spelled := make(map[string]string, 2) // of a meaning, as the first node writes it
+	spelled := make(map[string]string, 2) // first spelling of each normalised value
 	return grouped(v, func(n *model.Node) string {
 		value, _ := n.Running(name)
 		if value == "" {
@@ -229,7 +224,7 @@ func grouped(v *rule.View, of func(*model.Node) string) (values map[string][]*mo
 	return values, order
 }
 
-// odds writes who has which value: "db1 and db2 30, db3 20".
+// describeValues lists the nodes by value: "db1 and db2 have 30, db3 has 20".
 func odds(values map[string][]*model.Node, order []string) string {
 	parts := make([]string, len(order))
 	for i, value := range order {
@@ -278,7 +273,7 @@ func versionsDiffer(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// oldest says which nodes run the oldest release, where releases tell.
+// oldest returns a clause naming the nodes on the oldest release, or "".
 func oldest(servers map[string][]*model.Node, kinds []string) string {
 	if len(kinds) < 2 {
 		return ""

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// VersionRules are about what the makers say of the releases that run.
+// VersionRules cover known bugs and the end of life of the running releases.
 var VersionRules = []rule.Rule{
 	{
 		ID: "known-bug", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
@@ -21,11 +21,11 @@ var VersionRules = []rule.Rule{
 	},
 }
 
-// Series is a release without its last number: 1011 is 10.11.
+// Series drops the patch number of a release: 1011 is 10.11.
 func Series(r model.Release) model.Release { return r / 100 }
 
-// affects is the release that fixes the bug for nodes whose servers are of one release;
-// 0 where that has it not, where it does not matter, or where nothing is known.
+// fixedIn returns the release that fixes the bug for nodes, which share one release; 0 if they are not known to be
+// affected.
 func (x *bug) affects(nodes []*model.Node) model.Release {
 	server := &nodes[0].Sample.Server
 	if server.Flavour != x.flavour || x.matters != nil && !slices.ContainsFunc(nodes, x.matters) {
@@ -38,13 +38,12 @@ func (x *bug) affects(nodes []*model.Node) model.Release {
 	return x.fixed[i]
 }
 
-// bySubscription reports whether a server's releases are numbered and mended apart
-// from those that everybody gets.
+// isEnterprise reports whether the server is an enterprise build, which is numbered and patched separately.
 func bySubscription(n *model.Node) bool {
 	return strings.Contains(strings.ToLower(n.Sample.Server.Version+n.Sample.Server.Comment), "enterprise")
 }
 
-// released groups the nodes that answer by the release of their servers.
+// nodesByRelease groups the reachable Galera nodes by server release.
 func released(v *rule.View) (by map[model.Release][]*model.Node, order []model.Release) {
 	by = make(map[model.Release][]*model.Node, 1)
 	for _, n := range v.Nodes {
@@ -60,8 +59,7 @@ func released(v *rule.View) (by map[model.Release][]*model.Node, order []model.R
 	return by, order
 }
 
-// knownBugs finds servers with serious faults that a newer release of their series
-// does not have, in one finding a release.
+// knownBugs returns one finding per running release with serious bugs that are fixed later in its series.
 func knownBugs(v *rule.View) []model.Finding {
 	by, order := released(v)
 	var out []model.Finding
@@ -96,7 +94,6 @@ func knownBugs(v *rule.View) []model.Finding {
 	return out
 }
 
-// pastEnd finds servers of series that get no more fixes.
 func pastEnd(v *rule.View) []model.Finding {
 	by, order := released(v)
 	var out []model.Finding

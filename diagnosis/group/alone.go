@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// loneFounder finds a server that is all of its cluster because it was told to join nobody. Whoever
-// asks only this one sees a healthy cluster of one; that others exist is in no answer of it.
+// loneFounder finds a one-node cluster that was started with an empty gcomm://. It looks healthy, and nothing on it
+// reveals that other nodes exist.
 func loneFounder(v *rule.View, n *model.Node) *model.Finding {
 	if len(v.Nodes) != 1 || !n.InGroup() || n.Status().ClusterSize.Or(0) != 1 || !settings.FoundsAlone(n.Sample.Server.Peers) {
 		return nil

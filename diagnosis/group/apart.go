@@ -26,8 +26,7 @@ func findApart(v *rule.View) []model.Finding {
 	return out
 }
 
-// splitNow reports whether the sides still are Primary beside one another: the rules
-// about that tell it.
+// splitNow reports whether several sides are still Primary, which splitRules report.
 func splitNow(v *rule.View, p *model.Parting) bool {
 	primary := 0
 	for i := range v.Components {
@@ -39,7 +38,6 @@ func splitNow(v *rule.View, p *model.Parting) bool {
 	return primary > 1
 }
 
-// apart describes one parting.
 func apart(v *rule.View, p *model.Parting) model.Finding {
 	sides := make([]string, len(p.Sides))
 	var all, inside, outside []string

@@ -44,8 +44,8 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 	return f
 }
 
-// missingArbitrators says who is gone. A clean stop and a loss look the same but
-// for the time that the group takes to give up a lost member.
+// missingArbitrators starts the title. A loss differs from a clean stop only in the stall before the group evicts the
+// member.
 func missingArbitrators(missing int, a *rule.Arbitration) string {
 	who := phrase.Count(missing, "arbitrator")
 	switch {
@@ -60,8 +60,7 @@ func missingArbitrators(missing int, a *rule.Arbitration) string {
 	return who + phrase.Agree(missing, " has", " have") + " left"
 }
 
-// aloneArbitrator adds to a finding about silent servers: an arbitrator may
-// have outlived them.
+// warnOfLoneArbitrator extends a finding about unreachable servers: an arbitrator may have outlived them.
 func aloneArbitrator(f *model.Finding, n int) {
 	f.Title += ", and an arbitrator may be alone"
 	f.Evidence = append(f.Evidence, model.Evidence{Variable: "arbitrators when a node last answered", Value: phrase.Int(int64(n))})

@@ -1,4 +1,3 @@
-// Package group has the rules about who is a member of what: split brains, lost quorum, members
-// that are silent, late or turned away. What members do for their clients is the business of load,
-// and links to servers outside of the group that of replication. Begin with Rules.
+// Package group has the rules about membership: split brains, lost quorum, and members that are unreachable, slow or
+// evicted. Client workload belongs in package load, asynchronous links in package replication. Start with Rules.
 package group

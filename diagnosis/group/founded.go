@@ -9,13 +9,13 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// foundedRules are about a cluster that began anew.
+// foundedRules cover a cluster that was bootstrapped with a new history.
 var foundedRules = []rule.Rule{{
 	ID: "founded-anew", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 1,
 	Source: "all nodes killed, one started with an empty gcomm://: systemd started the others, and their data was replaced", Find: foundedAnew,
 }}
 
-// foundedAnew tells people who come after it that a cluster which looks well has lost its data.
+// findNewHistory reports, after the fact, that a healthy-looking cluster lost data in a bootstrap.
 func foundedAnew(v *rule.View) []model.Finding {
 	f := v.Founded
 	if f == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// How late is too late. A distant site is late as well, but evenly: the sign of a bad
-// link is that most messages take many times as long as the fastest.
+// Latency thresholds. A distant site is slow too, but evenly; on a bad link most messages take many times as long as
+// the fastest.
 const (
 	delayNotice, delayWarning = 0.3, 1.0 // seconds, on average
 
@@ -44,7 +44,7 @@ func Latency(v *rule.View) []model.Finding {
 			f.Evidence = append(f.Evidence, rule.Said(n, "writers waiting in COMMIT", fmt.Sprintf("%d of %d", waits, writes)))
 		}
 	}
-	// While a member is lost, everybody waits for it; another rule reports that.
+	// All nodes wait while a member is being evicted; another rule reports that.
 	if f.Nodes == nil || !allAnswer(v) {
 		return nil
 	}
@@ -67,9 +67,8 @@ func Latency(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// badLink completes the finding where messages are late unevenly: the link loses
-// packets, or one end of it is overloaded. The group does not show which,
-// unless other nodes report a node as late too.
+// badLink completes the finding for uneven latency: a link drops packets or one end is overloaded. The link can be
+// identified only through wsrep_evs_delayed.
 func badLink(v *rule.View, f *model.Finding) {
 	link := "a link between the nodes"
 	if suspects := lateNodes(v); len(suspects) == 1 || len(suspects) == 2 && len(v.Nodes) > 2 {
@@ -86,7 +85,7 @@ func badLink(v *rule.View, f *model.Finding) {
 	}
 }
 
-// lateNodes are the names of the nodes that most of the group reports as late.
+// lateNodes returns the names of the nodes most often reported as delayed.
 func lateNodes(v *rule.View) []string {
 	var names []string
 	most := 0
@@ -120,7 +119,7 @@ func inCommit(n *model.Node) (waits, writes int) {
 	return waits, writes
 }
 
-// allAnswer reports whether all members that the group lists answer.
+// allAnswer reports whether every listed member is reachable.
 func allAnswer(v *rule.View) bool {
 	return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.Listed && !n.Up() })
 }

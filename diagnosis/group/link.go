@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// linkRules are about members that come and go or answer late.
+// linkRules cover flapping and delayed members.
 var linkRules = []rule.Rule{
 	{
 		ID: "flapping", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 5,
@@ -26,13 +26,12 @@ var linkRules = []rule.Rule{
 	},
 }
 
-// flapLimit is how many view changes within rule.FlapSpan are too many: a rolling
-// restart of all nodes makes two a node.
+// flapLimit returns how many view changes within rule.FlapSpan count as flapping. A rolling restart causes two per
+// node.
 func flapLimit(nodes int) int { return max(8, 2*nodes+4) }
 
-// A node that falls out of the group so often in so short a time is not restarted by a
-// person: its link, its host or its server fails again and again. Twice proves nothing: a
-// server that hung is thrown out once more when it goes on.
+// A node that drops out this often is not being restarted by hand: its link, host or server keeps failing. Twice proves
+// nothing, since a hung server is evicted again when it resumes.
 const (
 	dropLimit = 3
 	dropSpan  = 2 * time.Minute
@@ -68,7 +67,7 @@ func findDropping(v *rule.View) []model.Finding {
 	}}
 }
 
-// flapCalm is how long the membership has to be the same to count as steady again.
+// flapQuietPeriod is how long the membership must be unchanged to count as stable.
 const flapCalm = time.Minute
 
 func findFlapping(v *rule.View) []model.Finding {
@@ -102,16 +101,15 @@ func findFlapping(v *rule.View) []model.Finding {
 	}}
 }
 
-// delay is a peer that others find slow to answer.
+// delay is a peer that other members report as delayed.
 type delay struct {
 	uuid, address string
 	by            []model.Evidence
 	nodes         []string
 }
 
-// findDelayed reports the peers that most members find slow to answer. A node
-// with a bad link finds all others slow, so the one that most nodes report
-// is the one to check.
+// findDelayed finds the peers that most members report as delayed. A node with a bad link reports all the others, so
+// the one reported most is the suspect.
 func findDelayed(v *rule.View) []model.Finding {
 	delays := delays(v)
 	if len(delays) == 0 {
@@ -152,8 +150,8 @@ func findDelayed(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// delays are what the members of a Primary Component report; outside of one,
-// nobody answers in time, and another rule reports that.
+// delays collects wsrep_evs_delayed from Primary nodes. On a non-Primary node every peer is late, which another rule
+// reports.
 func delays(v *rule.View) []*delay {
 	var out []*delay
 	for _, n := range v.NodesOf(v.NodesWhere((*model.Node).InGroup)) {
@@ -175,12 +173,12 @@ func delays(v *rule.View) []*delay {
 	return out
 }
 
-// absent reports whether a peer is gone, or was until a moment ago: members remember for half a minute
-// (evs.delayed_keep_period) that it was late, which says nothing of its link.
+// recentlyAbsent reports whether a peer is gone or was until recently. It then stays listed as delayed for half a
+// minute (evs.delayed_keep_period), which says nothing about its link.
 func absent(v *rule.View, n *model.Node) bool {
 	const remembered = 45 * time.Second
 	switch {
-	case n == nil: // who is it, if all members are known?
+	case n == nil: // an unknown instance matters only if the group has unknown members
 		return len(v.NodesWhere((*model.Node).InGroup)) < len(v.Nodes) || v.Nodes[0].Status().ClusterSize.V <= int64(len(v.Nodes))
 	case !n.InGroup(), n.Status().Uptime.Known && n.Status().Uptime.V < int64(remembered/time.Second):
 		return true
@@ -189,7 +187,7 @@ func absent(v *rule.View, n *model.Node) bool {
 	return len(drops) > 0 && v.At.Sub(drops[len(drops)-1]) < remembered+flapCalm
 }
 
-// instance is the node whose connection to the group has the ID.
+// nodeByInstance returns the node with the given wsrep_gcomm_uuid, or nil.
 func instance(v *rule.View, uuid string) *model.Node {
 	i := slices.IndexFunc(v.Nodes, func(n *model.Node) bool { return uuid != "" && n.Status().GcommUUID == uuid })
 	if i < 0 {

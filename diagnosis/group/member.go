@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// memberRules are about single nodes: what keeps one from being a good member.
+// memberRules cover the membership problems of single nodes.
 var memberRules = []rule.Rule{
 	{
 		ID: "evicted", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Recover: true,
@@ -43,7 +43,7 @@ var memberRules = []rule.Rule{
 	},
 }
 
-// each makes a rule's Find of a look at one node; the finding is about it.
+// each turns a per-node check into a rule's Find function.
 func each(look func(*rule.View, *model.Node) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
 		var out []model.Finding
@@ -58,9 +58,8 @@ func each(look func(*rule.View, *model.Node) *model.Finding) func(*rule.View) []
 	}
 }
 
-// evicted finds a node that says Inconsistent. Only its error log distinguishes a vote from a
-// group that was behind it: after a split brain that may be the majority, whose data is
-// must not be replaced by the minority's.
+// evicted finds a node that reports Inconsistent. Only its error log shows whether it was voted out or was ahead of the
+// group. After a split brain it may hold the majority's data, which must not be overwritten by the minority's.
 func evicted(v *rule.View, n *model.Node) *model.Finding {
 	if !n.Up() || n.Status().State() != model.StateInconsistent {
 		return nil
@@ -101,26 +100,24 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-// exitWords say what a node met that left the group without a vote.
+// exitWords describes the reasons for leaving the group without a vote.
 var exitWords = map[model.ExitReason]string{
 	model.ExitReversed: "it has writes that the group lacks",
 	model.ExitConflict: "it met another Primary Component",
 }
 
-// groupBeside reports whether others form a group.
 func groupBeside(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && o.InGroup() })
 }
 
-// quiet finds a node that does not answer while others do, and says as much as
-// the others know of it.
+// unreachableNode finds a node that does not answer while a Primary Component does.
 func quiet(v *rule.View, n *model.Node) *model.Finding {
 	if n.Up() || n.Link == model.LinkConnecting || LockedOut(n) || elsewhere(n) || !v.AnyPrimary() {
 		return nil
 	}
 	refused := n.Failure != nil && n.Failure.Kind == model.FailRefused
 	if n.Listed && refused && receives(v, n) {
-		return nil // the rules of state transfer tell it
+		return nil // the transfer rules report it
 	}
 	f := &model.Finding{Evidence: []model.Evidence{rule.Said(n, "connection", silenceText(n, v))}}
 	names := primaryNames(v)
@@ -136,7 +133,7 @@ func quiet(v *rule.View, n *model.Node) *model.Finding {
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
 	case n.Listed:
-		f.Kind = model.KindFault // until the group gives it up, writers may wait for it
+		f.Kind = model.KindFault // writers may wait until the group evicts it
 		f.Title = n.Name + " does not answer, but the group still lists it: hung, or unreachable only from here"
 		f.Why = "A member that hangs but stays in the group can block writes on all nodes. If only the path from here is broken, the cluster is fine."
 		f.Do = []string{
@@ -150,7 +147,6 @@ func quiet(v *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-// receives reports whether a donor is seen to feed the node.
 func receives(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID && t.Donor != "" })
 }
@@ -162,8 +158,8 @@ func listing(n *model.Node) string {
 	return "does not list " + n.Name
 }
 
-// gone words the finding about a node that the group no longer counts. It is
-// critical when it lasts and the rest cannot lose another.
+// describeGone completes the finding for a node that is no longer a member. It becomes critical if that lasts and the
+// rest cannot survive another crash.
 func gone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	f.Title = n.Name + " is down or cut off: it does not answer and is no longer a member"
 	if n.Failure != nil && n.Failure.Kind == model.FailTimeout {
@@ -211,8 +207,7 @@ func primaryNames(v *rule.View) string {
 	return v.InWords(ids)
 }
 
-// donor names a member that may be feeding the node: one in the Donor state that
-// was not desynced for another reason, as far as that is known.
+// likelyDonor returns the name of a member in state Donor that is not known to be desynced manually, or "".
 func donor(v *rule.View, joiner *model.Node) string {
 	for i := range v.Components {
 		c := &v.Components[i]
@@ -247,8 +242,8 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 	return turnedAway(v, n, f)
 }
 
-// turnedAway corrects what is said of a node that is out of the group, where its data is
-// known to have parted: an ordinary start would keep its rows by IST.
+// warnIfDiverged replaces the advice for a node whose data has diverged: a normal start would use IST and keep its
+// rows.
 func turnedAway(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
 	exit := n.Exit != nil && n.Exit.Reason != model.ExitOutvoted
 	if exit {
@@ -265,7 +260,7 @@ func turnedAway(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
 	return f
 }
 
-// elsewhere reports whether the address is known to lead to another node.
+// reachesOtherNode reports whether the node's address leads to another known node.
 func elsewhere(n *model.Node) bool { return n.Failure != nil && n.Failure.Kind == model.FailElse }
 
 func manyServers(_ *rule.View, n *model.Node) *model.Finding {
@@ -291,13 +286,13 @@ func manyServers(_ *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-// atHome reports whether a node that was first reached through a load balancer is now
-// asked at the address that the group has for it.
+// queriedDirectly reports whether a node first reached through a load balancer is now queried at its own incoming
+// address.
 func atHome(n *model.Node) bool {
 	return n.Elsewhere > 0 && len(n.Aliases) > 0 && n.Sample != nil && n.Sample.Server.Incoming == n.Address
 }
 
-// lockedOut are the failures of servers that run but do not let us in.
+// lockedOut holds the advice for failures where the server may be running but galeratop cannot log in.
 var lockedOut = map[model.FailureKind]string{
 	model.FailAccess:   "Check the user, the password, and the host that the account may connect from.",
 	model.FailTLS:      "Check the TLS mode and the certificates on both sides.",
@@ -308,14 +303,14 @@ var lockedOut = map[model.FailureKind]string{
 	model.FailHost:     "Check the host name and name resolution on this machine.",
 }
 
-// LockedOut reports whether the node may run well, and only this console cannot read it.
+// LockedOut reports whether the node may be healthy although galeratop cannot query it.
 func LockedOut(n *model.Node) bool {
 	return !n.Up() && n.Failure != nil && lockedOut[n.Failure.Kind] != ""
 }
 
 func unreadable(v *rule.View, n *model.Node) *model.Finding {
 	if !LockedOut(n) || n.Failure.Kind == model.FailFull || n.Failure.Kind == model.FailQuota || n.Found() {
-		return nil // whom it turns away, and what only a source knows, is told by rules of their own
+		return nil // connection limits and unseen replicas have their own rules
 	}
 	f := &model.Finding{
 		Title:    fmt.Sprintf("%s cannot be judged: %s", n.Name, n.Failure.Kind),

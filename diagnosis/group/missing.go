@@ -6,10 +6,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Members that no group lists and that never answered: what is known of them is what
-// others say, and what was seen from this machine earlier.
+// A member that is in no view and has never answered is known only from configuration and from earlier runs on this
+// machine.
 
-// reportedByOthers is who says that a node which never answered is one of the cluster.
+// reportedByOthers returns the evidence that a node which never answered belongs to the cluster.
 func reportedByOthers(n *model.Node) []model.Evidence {
 	if n.Sample != nil {
 		return nil
@@ -27,7 +27,6 @@ func reportedByOthers(n *model.Node) []model.Evidence {
 	return out
 }
 
-// forgetting is how a node that is gone for good stops being missed.
 func forgetting(n *model.Node) string {
 	return "If it is gone for good, remove it from wsrep_cluster_address in the option files, and run: galeratop forget " + n.Name
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// plainRules are about servers that answer beside a group and run without Galera. A
-// member whose wsrep was switched off must not take writes; an asynchronous replica
-// is as it should be, and what would heal the one destroys the other.
+// plainRules cover servers that run without Galera next to a group. A member with wsrep off must not take writes,
+// whereas an asynchronous replica is fine, and the fix for the former would destroy the latter.
 var plainRules = []rule.Rule{
 	{
 		ID: "unreplicated", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
@@ -25,8 +24,7 @@ var plainRules = []rule.Rule{
 	},
 }
 
-// unreplicated finds a member of the cluster on which Galera is switched off, and
-// which therefore takes writes for itself.
+// unreplicated finds a member with Galera switched off, whose writes therefore stay local.
 func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 	if n.Up() && WsrepOff(n) {
 		return switchedOff(n)
@@ -59,8 +57,8 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-// WsrepOff reports whether wsrep was switched off on a member that is still in
-// its group. Such a server leaves its state out of what it tells.
+// WsrepOff reports whether wsrep was switched off on a node that is still a member. Such a server omits
+// wsrep_local_state.
 func WsrepOff(n *model.Node) bool {
 	s := n.Status()
 	wsrep, known := n.Variable("wsrep_on")
@@ -124,9 +122,8 @@ func askReplication(n *model.Node) string {
 	return "SHOW REPLICA STATUS"
 }
 
-// belongs is the evidence that a server is meant to be a member of the group beside
-// it, nil where there is none, and whether it suffices: an option file that replicas
-// share with members proves nothing about a server that replicates.
+// membershipEvidence returns the evidence that a server is meant to be a member, and whether it is conclusive. A
+// cluster address proves nothing on a replica, which may share the members' option file.
 func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) {
 	if served := v.Past.Node(n.ID).Served; !served.IsZero() {
 		out = append(out, rule.Said(n, "was a member", phrase.Span(v.At.Sub(served))+" ago"))
@@ -137,7 +134,7 @@ func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) 
 		isMember = isMember || n.Replicates() != model.On
 	}
 	for _, o := range v.NodesOf(v.NodesWhere((*model.Node).InGroup)) {
-		// Members that run on its host are meant themselves.
+		// Skip entries that refer to a member on the same host.
 		if at := slices.IndexFunc(o.Peers(), func(p model.Peer) bool {
 			return n.IsPeer(p) && !slices.ContainsFunc(v.Nodes, func(m *model.Node) bool { return m.InGroup() && m.IsPeer(p) })
 		}); at >= 0 {
@@ -147,7 +144,7 @@ func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) 
 	return out, isMember
 }
 
-// withoutGalera is the evidence of how a server runs.
+// wsrepEvidence returns the server's wsrep and replication status as evidence.
 func withoutGalera(n *model.Node) []model.Evidence {
 	server := &n.Sample.Server
 	replicates := n.Replicates().String()

@@ -41,8 +41,7 @@ var primaryRules = []rule.Rule{
 	},
 }
 
-// cutOff are the nodes that answer from outside of any Primary Component. A
-// joiner is not: it knows the number of the view that it is about to enter.
+// cutOff returns the reachable non-Primary nodes, except joiners, which already have a conf_id.
 func cutOff(v *rule.View) []string {
 	return v.NodesWhere(func(n *model.Node) bool {
 		s := n.Status()
@@ -50,26 +49,25 @@ func cutOff(v *rule.View) []string {
 	})
 }
 
-// silentNodes are those that do not answer, for whatever reason.
 func silentNodes(v *rule.View) []string {
 	return v.NodesWhere(func(n *model.Node) bool { return !n.Up() })
 }
 
-// unheard are the silent nodes that may be members of a group elsewhere.
+// possibleMembers returns the unreachable nodes that may be in a group elsewhere.
 func unheard(v *rule.View) []string {
 	return v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Nowhere() })
 }
 
-// starting reports whether a server came up only now and was not in a Primary
-// Component since: it may not have lost one, but has yet to find it.
+// starting reports whether a server has just started and has not been Primary since, so that it has not lost quorum but
+// has yet to join.
 func starting(v *rule.View, id string) bool {
 	n := v.Node(id)
 	young := n.Status().Uptime.Known && n.Status().Uptime.V < int64(rule.Silence.Seconds())
 	return young && !v.Past.Node(id).Served.After(n.Restart) && !servedBefore(n)
 }
 
-// servedBefore reports whether the node was in a Primary Component since it joined the
-// group: its table of members, written there only, has the instance that it is now.
+// servedBefore reports whether the node's current instance has ever been Primary: only then is it in its own membership
+// table.
 func servedBefore(n *model.Node) bool {
 	m, instance := n.Sample.Slow.Members, n.Status().GcommUUID
 	return m != nil && instance != "" && slices.ContainsFunc(m.Rows, func(row model.Member) bool { return row.UUID == instance })
@@ -156,20 +154,18 @@ func findNoPrimary(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// startingWith is a list with one of its items moved to its beginning.
 func startingWith(id string, all []string) []string {
 	rest := slices.DeleteFunc(slices.Clone(all), func(other string) bool { return other == id })
 	return append([]string{id}, rest...)
 }
 
-// joining reports whether a node knows of a Primary Component that nobody else
-// here shows.
+// joining reports whether a node is joining, which implies a Primary Component somewhere.
 func joining(v *rule.View) bool {
 	return slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.InGroup() && n.Unaccepted() })
 }
 
-// mostAdvanced are the nodes with the highest seqno; they compare only when all
-// share one history and tell their seqno.
+// mostAdvanced returns the nodes with the highest seqno; known is false unless all share one history and report a
+// seqno.
 func mostAdvanced(v *rule.View, ids []string) (best []string, known bool) {
 	highest, uuid := int64(-1), ""
 	for i, n := range v.NodesOf(ids) {
@@ -247,7 +243,6 @@ func findNobody(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// standing is what nodes say of their place in the group, as evidence.
 func standing(v *rule.View, ids []string) []model.Evidence {
 	var out []model.Evidence
 	for _, n := range v.NodesOf(ids) {
@@ -262,7 +257,6 @@ func standing(v *rule.View, ids []string) []model.Evidence {
 	return out
 }
 
-// absence is how nodes do not answer, as evidence.
 func absence(v *rule.View, ids []string) []model.Evidence {
 	nodes := v.NodesOf(ids)
 	out := make([]model.Evidence, len(nodes))

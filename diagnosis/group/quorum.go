@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// survivorRules come before those about single nodes: the last survivor says more than
-// each of those that are gone.
+// survivorRules rank above memberRules: a last survivor matters more than each missing node.
 var survivorRules = []rule.Rule{
 	{
 		ID: "last-survivor", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2, Recover: true,
@@ -19,8 +18,8 @@ var survivorRules = []rule.Rule{
 	},
 }
 
-// quorumRules are about what the next loss would do. They are silent while the
-// membership changes and while several Primary Components answer.
+// quorumRules predict the effect of the next failure. They find nothing while the membership changes or there are
+// several Primary Components.
 var quorumRules = []rule.Rule{
 	{
 		ID: "arbitrator-gone", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 3, Clear: 2,
@@ -50,8 +49,7 @@ var quorumRules = []rule.Rule{
 	},
 }
 
-// withQuorum makes a rule's Find of a look at the only Primary Component, once
-// its membership stands and its weights are known.
+// withQuorum turns a check into a Find function that runs only if there is one Primary Component with known weights.
 func withQuorum(look func(*rule.View, *model.Component) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
 		c := v.Sole()
@@ -68,7 +66,6 @@ func withQuorum(look func(*rule.View, *model.Component) *model.Finding) func(*ru
 	}
 }
 
-// weights are the votes as evidence.
 func weights(q *model.Quorum) []model.Evidence {
 	total := phrase.Int(q.Total)
 	if q.Assumed {
@@ -82,7 +79,7 @@ func weights(q *model.Quorum) []model.Evidence {
 	return out
 }
 
-// servers are the votes that are no arbitrators.
+// servers returns the votes without the arbitrators.
 func servers(q *model.Quorum) (out []model.Vote) {
 	for i := range q.Votes {
 		if !q.Votes[i].Arbitrator {
@@ -176,7 +173,7 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 
 func evenSplit(_ *rule.View, c *model.Component) *model.Finding {
 	q := c.Quorum
-	// With two equal members every crash is an even split; that was said.
+	// With two equal members every crash is an even split, which no-crash-survived reports.
 	if !q.EvenSplit || q.Crashes == 0 || len(servers(q)) < 2 {
 		return nil
 	}

@@ -2,5 +2,5 @@ package group
 
 import "slices"
 
-// Rules are about who is a member of what: the worst first.
+// Rules are the membership rules, most serious first.
 var Rules = slices.Concat(splitRules, apartRules, foundedRules, namelessRules, primaryRules, survivorRules, plainRules, memberRules, quorumRules, linkRules)

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// splitRules are about several Primary Components at once. One look at them
-// decides which of three findings is reported.
+// splitRules cover several simultaneous Primary Components; compare decides which of the three applies.
 var splitRules = []rule.Rule{
 	{
 		ID: "split-brain", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 3, Recover: true,
@@ -31,13 +30,13 @@ var splitRules = []rule.Rule{
 	},
 }
 
-// story is what several Primary Components at once amount to.
+// splitKind is the reason why there are several Primary Components.
 type story uint8
 
 const (
 	storyNone     story = iota
-	storySplit          // one cluster fell into several
-	storyFounded        // a member founded a cluster of its own
+	storySplit          // one cluster split into several
+	storyFounded        // a member was bootstrapped on its own
 	storyDistinct       // they never were one cluster
 )
 
@@ -72,8 +71,8 @@ func (s *side) clusterName() string {
 	return s.describe(func(n *model.Node) string { return n.Sample.Server.ClusterName })
 }
 
-// sides are the Primary Components that certainly are several: each knows its
-// members, and each has a node that stood by its view before this snapshot.
+// sides returns the Primary Components if there are certainly several: each knows its members and has a node whose view
+// predates this snapshot.
 func sides(v *rule.View) []side {
 	var out []side
 	for i := range v.Components {
@@ -97,8 +96,7 @@ func sides(v *rule.View) []side {
 	return out
 }
 
-// compare decides which story the sides tell; founder is the node that founded a
-// cluster of its own, where one did.
+// compare classifies the sides; founder is the side that was bootstrapped on its own, if any.
 func compare(sides []side) (what story, founder *side) {
 	if len(sides) < 2 {
 		return storyNone, nil
@@ -109,20 +107,19 @@ func compare(sides []side) (what story, founder *side) {
 	for i := range sides {
 		if sides[i].founded() {
 			if founder != nil {
-				return storySplit, nil // which of them is the cluster, nobody can tell
+				return storySplit, nil // no way to tell which is the real cluster
 			}
 			founder = &sides[i]
 		}
 	}
-	// A group that was rebuilt from its last view counts from 0: then 1 may be the view
-	// after a cut on every side.
+	// A group restored from its last view counts from 0, so after a partition every side may be at conf_id 1.
 	if founder == nil || slices.ContainsFunc(sides, func(s side) bool { return s.Component != founder.Component && s.ConfID.Or(0) <= founder.ConfID.V }) {
 		return storySplit, nil
 	}
 	return storyFounded, founder
 }
 
-// strangers reports whether no two of the sides ever were one cluster.
+// allDistinct reports whether no two sides were ever one cluster.
 func strangers(sides []side) bool {
 	for i := range sides {
 		for j := range i {
@@ -134,8 +131,8 @@ func strangers(sides []side) bool {
 	return true
 }
 
-// distinct reports whether two sides say different names, or have different
-// histories and do not look for one another.
+// distinct reports whether two sides have different cluster names, or have different histories and do not list each
+// other.
 func distinct(a, b *side) bool {
 	if x, y := a.clusterName(), b.clusterName(); x != "" && y != "" && x != y {
 		return true
@@ -145,18 +142,16 @@ func distinct(a, b *side) bool {
 	if !estranged(a, b) || !known || !too {
 		return false
 	}
-	// One that looks for the other has an old address in its list if both are whole
-	// clusters: the host found another use.
+	// If both have several nodes, a one-way reference is a stale address whose host was reused.
 	return !forA && !forB || forA != forB && len(a.nodes) > 1 && len(b.nodes) > 1
 }
 
-// estranged reports whether two sides have different histories.
 func estranged(a, b *side) bool {
 	return a.uuid() != "" && b.uuid() != "" && a.uuid() != b.uuid()
 }
 
-// looksFor reports whether a side's cluster addresses name a member of the
-// other; known is false while they were not read, or name nobody.
+// listsMemberOf reports whether a's cluster addresses include a member of b; known is false if they are unread or
+// empty.
 func looksFor(a, b *side) (found, known bool) {
 	for _, n := range a.nodes {
 		for _, p := range n.Peers() {
@@ -167,10 +162,9 @@ func looksFor(a, b *side) (found, known bool) {
 	return found, known
 }
 
-// founded reports whether the side is one server that was started as the first node of a
-// cluster: it counts its views from 1. One that was cut off and made Primary goes on
-// counting from where the group was, however often it was restarted before; so does one
-// that rebuilt its last view, which counts from 0.
+// bootstrapped reports whether the side is a single server that was started as a new cluster, so that its conf_id
+// counts from 1. A node that was cut off and made Primary continues the group's count, however often it was restarted
+// before. One that restored its last view counts from 0.
 func (s *side) founded() bool {
 	return len(s.nodes) == 1 && s.Size.Or(0)-int64(s.Arbitrators) == 1 && s.ConfID.Known && !s.ConfID.Undefined() &&
 		s.ConfID.V >= 1 && s.ConfID.V <= 1+int64(s.Arbitrators)
@@ -259,13 +253,13 @@ func sharedHistory(sides []side) bool {
 	return true
 }
 
-// mostNamed is up to how many nodes of a side a title names: what happened has to fit as well.
+// mostNamed limits the names per side in a title, to leave room for the rest.
 const mostNamed = 4
 
 func joinSides(sides []side) string {
 	names := make([]string, len(sides))
 	for i := range sides {
-		// A comma would leave open where one side ends.
+		// Commas would obscure where one side ends.
 		names[i] = strings.ReplaceAll(sides[i].names(), ", ", "+")
 		if n := len(sides[i].nodes); n > mostNamed {
 			first, _, _ := strings.Cut(names[i], "+")
@@ -285,7 +279,7 @@ func sideNodes(sides []side) []string {
 	return ids
 }
 
-// sideEvidence is what each side reports, as seen by its first node.
+// sideEvidence returns each side's status, as reported by its first node.
 func sideEvidence(sides []side) []model.Evidence {
 	var out []model.Evidence
 	for i := range sides {
@@ -309,7 +303,7 @@ func sideEvidence(sides []side) []model.Evidence {
 	return out
 }
 
-// writes is how many write-sets the side's own clients make a second.
+// writes returns the write-sets per second that originate on the side.
 func (s *side) writes() (sum model.Real) {
 	for _, n := range s.nodes {
 		if r := n.Rates.Replicated; r.Known {

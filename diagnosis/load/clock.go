@@ -10,13 +10,12 @@ import (
 )
 
 const (
-	skewTold  = 2 * time.Second  // what applications begin to notice
-	skewWarns = 30 * time.Second // what breaks sessions, tokens and the reading of logs
-	skewAge   = 2 * time.Minute  // an older reading says nothing
+	skewTold  = 2 * time.Second  // applications begin to notice
+	skewWarns = 30 * time.Second // breaks sessions, tokens and log correlation
+	skewAge   = 2 * time.Minute  // older readings are ignored
 )
 
-// clockSkew compares the clocks of the nodes with one another: this machine's
-// own error is in all readings alike.
+// clockSkew compares the nodes' clocks with each other, so that this machine's own error cancels out.
 func clockSkew(v *rule.View) []model.Finding {
 	var first, last *model.Node
 	var least, most, doubt time.Duration

@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// fullest is the file system of a node that has the least space left, when so little
-// is left that it explains a wait; nil when none is known to be full.
+// fullest returns the node's fullest file system if it is full enough to explain a wait, or nil.
 func fullest(n *model.Node) *model.Disk {
 	d := n.Sample.Slow.Disks
 	if d == nil || d.Error != "" || len(d.Rows) == 0 {
@@ -32,7 +31,6 @@ func fullest(n *model.Node) *model.Disk {
 	return &least
 }
 
-// diskEvidence is what is known of the space on a node.
 func diskEvidence(n *model.Node) []model.Evidence {
 	d := n.Sample.Slow.Disks
 	switch {

@@ -12,18 +12,18 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Above standstill the share of time in which writers are paused is a stall to anyone who
-// waits; above HeavyPauses their latency suffers visibly.
+// Thresholds for the paused share. Above standstill clients see a stall; above HeavyPauses their latency suffers
+// visibly.
 const (
 	standstill  = 0.8
-	stillStands = 0.6 // ends one: a share that hovers around the limit is one stall, not many
+	stillStands = 0.6 // hysteresis, so that a share near the threshold is one stall, not many
 	HeavyPauses = 0.3
 	// unseenFrom is the share from which a pause without a visible sender is a finding:
 	// below it, the sender may have paused and resumed between two samples.
 	unseenFrom = HeavyPauses
 )
 
-// FlowRules are about nodes that do not keep up, and about writers who wait for them.
+// FlowRules cover nodes that cannot keep up and the flow control they cause.
 var FlowRules = []rule.Rule{
 	{
 		ID: "flow-control-standstill", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 3,
@@ -67,7 +67,7 @@ var FlowRules = []rule.Rule{
 	},
 }
 
-// flowControl finds flow control whose share the level rates, with a brake in sight.
+// flowControl finds flow control caused by a known node; level maps the paused share to a severity.
 func flowControl(v *rule.View, level func(share float64) model.Level) []model.Finding {
 	f := v.Flow
 	if f == nil || !f.Paused.Known || level(f.Paused.V) == model.LevelOK {
@@ -102,7 +102,7 @@ func slowed(share float64) string {
 	return "Writes are paused " + phrase.Percent(share) + " of the time"
 }
 
-// Reason says in words why the node lags.
+// Reason describes why the node lags.
 func Reason(f *model.FlowNode, n *model.Node) string {
 	queue := "queue " + f.Queue.Word()
 	switch f.Reason {
@@ -124,7 +124,7 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 	return fmt.Sprintf("%s cannot apply fast enough (%s)", n.Name, queue)
 }
 
-// evidence is what proves the brake and its reason.
+// flowEvidence returns the evidence that a node lags, and why.
 func evidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	out := make([]model.Evidence, 0, 10)
 	add := func(variable, value string) { out = append(out, rule.Said(n, variable, value)) }
@@ -164,12 +164,12 @@ func evidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	return out
 }
 
-// advice is what to say for a reason.
+// advice holds the explanation and steps for one model.Reason.
 type advice struct {
 	why string
 	do  func(*model.FlowNode, *model.Node) []string
-	// frees is the action that lets the writers go on, helps one that lets the node
-	// keep up; empty where somebody has to find out more first.
+	// frees is the action that unblocks the writers, helps one that speeds the node up; empty if it needs investigation
+	// first.
 	frees, helps string
 }
 
@@ -225,7 +225,7 @@ func doLock(f *model.FlowNode, n *model.Node) []string {
 	return append(do, "Wait for the queue of "+n.Name+" to shrink before you use it for backups again.")
 }
 
-// brakedUnseen finds a stall that no node which answers asks for.
+// findUnattributedPause finds flow control that no reachable node requests.
 func brakedUnseen(v *rule.View) []model.Finding {
 	f := v.Flow
 	if f == nil || !f.Paused.Known || f.Paused.V < unseenFrom || len(f.Brakes()) > 0 {
@@ -263,8 +263,8 @@ func brakedUnseen(v *rule.View) []model.Finding {
 	return []model.Finding{out}
 }
 
-// readLocked finds nodes that a backup or FLUSH TABLES WITH READ LOCK holds: they
-// are desynced, though neither by hand nor for a joiner, and apply nothing.
+// readLocked finds nodes blocked by a backup or FLUSH TABLES WITH READ LOCK: they apply nothing and are desynced, but
+// not for a joiner.
 func readLocked(v *rule.View) []model.Finding {
 	var out []model.Finding
 	f := v.Flow
@@ -316,8 +316,7 @@ func readLocked(v *rule.View) []model.Finding {
 	return out
 }
 
-// desyncedByItself reports whether wsrep_desync is known to be OFF by a reading
-// that is younger than the desync.
+// desyncedByItself reports whether wsrep_desync was read as OFF after the desync began.
 func desyncedByItself(v *rule.View, n *model.Node) bool {
 	manual, known := galera.DesyncedByHand(n)
 	return known && !manual && n.Sample.Slow.Variables.At.After(v.Past.Node(n.ID).Desynced)
@@ -326,8 +325,8 @@ func desyncedByItself(v *rule.View, n *model.Node) bool {
 // lagQueue is the receive queue below which a node is not called lagging.
 const lagQueue = 50
 
-// lagging finds nodes that fall behind without flow control: their limit is
-// high, or they were just let back in. A desynced node lags on purpose.
+// lagging finds nodes that fall behind without flow control, because their limit is high or they have just rejoined. A
+// desynced node lags on purpose.
 func lagging(v *rule.View) []model.Finding {
 	var out []model.Finding
 	f := v.Flow
@@ -360,8 +359,7 @@ func lagging(v *rule.View) []model.Finding {
 	return out
 }
 
-// lagged reports whether a queue was long in all of the last samples, over some
-// seconds: one burst is no lag.
+// lagged reports whether the queue stayed long for several samples and seconds; a single burst is not lag.
 func lagged(points []galera.QueuePoint) bool {
 	const samples = 4
 	if len(points) < samples {

@@ -10,8 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// turnsAway finds nodes that are members in good standing and serve no new client. What
-// is set by hand to refuse them, wsrep_reject_queries, is told by a rule of its own.
+// findRejectedClients finds otherwise healthy members that reject new clients. wsrep_reject_queries has its own rule.
 func turnsAway(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {
@@ -30,8 +29,7 @@ func turnsAway(v *rule.View) []model.Finding {
 	return out
 }
 
-// full finds a node whose connections are all in use, by what it says or by how it
-// answers here.
+// atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
 func full(n *model.Node) *model.Finding {
 	value, _ := n.Running("max_connections")
 	limit, open := model.ParseNum(value), n.Status().ThreadsConnected
@@ -58,7 +56,7 @@ func full(n *model.Node) *model.Finding {
 	return f
 }
 
-// overQuota finds accounts that have all the connections that one may have.
+// overQuota finds accounts at their connection limit.
 func overQuota(n *model.Node) *model.Finding {
 	f := &model.Finding{
 		Why: "New connections of this account fail; other accounts are not affected.",
@@ -96,7 +94,7 @@ func overQuota(n *model.Node) *model.Finding {
 	return nil
 }
 
-// notReady finds a member that says Synced and refuses statements all the same.
+// notReady finds a member that reports Synced but rejects statements.
 func notReady(n *model.Node) *model.Finding {
 	s := n.Status()
 	if !n.Up() || !s.InPrimary() || s.State() != model.StateSynced || s.Ready != model.Off {

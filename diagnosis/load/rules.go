@@ -33,7 +33,7 @@ var Rules = []rule.Rule{
 	{ID: "clock-skew", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2, Source: "documentation of NOW()", Find: clockSkew},
 }
 
-// perNode makes a rule of a look at one node that answers.
+// perNode turns a check of one reachable node into a rule's Find function.
 func perNode(look func(*model.Node) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
 		var out []model.Finding
@@ -50,7 +50,7 @@ func perNode(look func(*model.Node) *model.Finding) func(*rule.View) []model.Fin
 	}
 }
 
-// unexplained is perNode for nodes whose slowness nothing explains.
+// unexplained is like perNode but skips nodes whose slowness has a known cause.
 func unexplained(look func(*model.Node) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
 		return perNode(func(n *model.Node) *model.Finding {
@@ -62,7 +62,7 @@ func unexplained(look func(*model.Node) *model.Finding) func(*rule.View) []model
 	}
 }
 
-// Above these a node's own figures are worth a word.
+// Thresholds for per-node figures.
 const (
 	fullNotice, fullWarning     = 0.85, 0.95 // of max_connections
 	sendNotice, sendWarning     = 10, 100    // write-sets in the send queue
@@ -119,7 +119,6 @@ func sendQueue(n *model.Node) *model.Finding {
 	}
 }
 
-// bytesWord writes a rate of bytes.
 func bytesWord(r model.Real) string {
 	if !r.Known {
 		return "unknown"
@@ -213,7 +212,7 @@ func conflicts(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// writers counts who writes which table on a node now.
+// countWriters counts the node's running writes by table and user.
 func writers(n *model.Node, where map[string]int) {
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
@@ -223,7 +222,7 @@ func writers(n *model.Node, where map[string]int) {
 	}
 }
 
-// frequent names the most frequent, at most three.
+// mostFrequent lists the three keys with the highest counts.
 func frequent(where map[string]int) string {
 	keys := slices.SortedFunc(maps.Keys(where), func(a, b string) int { return cmp.Or(where[b]-where[a], strings.Compare(a, b)) })
 	return strings.Join(keys[:min(len(keys), 3)], ", ")

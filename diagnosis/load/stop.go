@@ -15,23 +15,21 @@ import (
 type stop struct {
 	lasts   time.Duration
 	waiting int           // clients
-	nodes   []*model.Node // on which they wait, the most first
-	longest threads.Place // the client that has waited for the longest time; no process where none is visible
-	causes  []*cause      // the best proved first; none: not known
+	nodes   []*model.Node // nodes with waiting clients, most first
+	longest threads.Place // the longest-waiting client, if visible
+	causes  []*cause      // best evidence first; empty if unknown
 }
 
 const (
-	// stopAfter is how long nothing must have been committed.
+	// stopAfter is how long commits must stall to count as a stop.
 	stopAfter = 2 * time.Second
-	// unknownAfter is how long where nothing explains it: a disk that is busy for a
-	// moment ends by itself.
+	// unknownAfter applies instead if no cause is found: a briefly busy disk recovers by itself.
 	unknownAfter = 5 * time.Second
-	// smallRows is up to how many changed rows a transaction's statement took its
-	// time to commit rather than to change them.
+	// smallRows is the largest transaction, in changed rows, whose size cannot explain a slow commit.
 	smallRows = 1000
 )
 
-// stopped is the write stop of the snapshot; nil while there is none.
+// currentStop returns the snapshot's write stop, or nil.
 func stopped(v *rule.View) *stop { return rule.Once(v, findStop) }
 
 func findStop(v *rule.View) *stop {
@@ -65,8 +63,8 @@ func findStop(v *rule.View) *stop {
 	return s
 }
 
-// count is how many clients of a node wait to write. Where the account may not see them,
-// transactions that stay open while write-sets pile up are taken for them.
+// count returns how many clients of a node wait to write. If the account cannot see them, it counts the transactions
+// that are open while write-sets queue up.
 func (s *stop) count(n *model.Node) int {
 	if st := n.Status(); n.Sample.Processes.OwnOnly && st.RecvQueue.V > 0 {
 		return int(max(st.OpenTransactions.V, 0))
@@ -85,9 +83,8 @@ func (s *stop) count(n *model.Node) int {
 	return here
 }
 
-// wantsCommit reports whether a client waits for its commit, or cannot write at
-// all. A large transaction takes its time to commit, which is no stop, and a schema
-// change is what others wait for.
+// wantsCommit reports whether a client is waiting to commit or cannot write. It excludes large transactions, which
+// commit slowly anyway, and schema changes, which are a cause rather than a victim.
 func wantsCommit(n *model.Node, p *model.Process) bool {
 	if !p.Active() || p.Time < time.Second || threads.OwnThread(p, n.Sample) || threads.DefinesTables(p.Query) {
 		return false
@@ -105,8 +102,7 @@ func wantsCommit(n *model.Node, p *model.Process) bool {
 	return phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
 }
 
-// ShowsStall reports whether clients of a sample wait for their commits, so that it is
-// worth asking the server what holds them up.
+// ShowsStall reports whether a sample has stalled threads, so that querying for the cause is worthwhile.
 func ShowsStall(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
 		if !p.Active() || p.Time < time.Second {
@@ -122,8 +118,8 @@ func ShowsFullDisk(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return waitsForSpace(&p) })
 }
 
-// largeCommit reports whether a thread may be at a commit that takes its time by
-// itself: many rows were changed, or nobody has counted them yet.
+// largeCommit reports whether a thread's commit may be slow because of its size: it changed many rows, or they have not
+// been counted yet.
 func largeCommit(n *model.Node, p *model.Process) bool {
 	const uncounted = 5 * time.Second
 	t := n.Sample.Slow.Transactions
@@ -140,8 +136,7 @@ func largeCommit(n *model.Node, p *model.Process) bool {
 // writingVerbs begin statements that change rows or end a transaction that may have.
 var writingVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "COMMIT", "LOAD DATA", "CALL "}
 
-// spaceState is what a server says of a thread whose file system is full. It tries
-// again once a minute.
+// spaceState is the state of a thread blocked by a full file system. The server retries once a minute.
 const spaceState = "Waiting for someone to free space"
 
 func waitsForSpace(p *model.Process) bool { return strings.HasPrefix(p.State, spaceState) }

@@ -10,26 +10,23 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// cause is what may have stopped the writes, with its proof.
+// cause is a possible cause of a write stop, with its evidence.
 type cause struct {
-	text     string   // behind "No writes for 12s"
-	nodes    []string // IDs, the one to look at first
+	text     string   // follows "No writes for 12s" in the title
+	nodes    []string // IDs, main suspect first
 	why      string
 	do       []string
 	evidence []model.Evidence
-	// thread holds the lock: ending its connection lets the writers go on. Only
-	// where the server names it.
+	// thread is the lock holder, whose kill unblocks the writers. It is set only if the server identifies it.
 	thread uint64
 	action string
 }
 
-// stopCauses are looked for in the order of their proof: what a server says of a
-// thread comes before what follows from how nodes behave.
+// stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
 	fullDisk, heldLock, runningChange, largeWriteSet, silentMember, brakedStop,
 }
 
-// causesOf are all causes of a stop that are seen, the best proved first.
 func causesOf(v *rule.View, s *stop) []*cause {
 	var out []*cause
 	for _, look := range stopCauses {
@@ -40,8 +37,7 @@ func causesOf(v *rule.View, s *stop) []*cause {
 	return out
 }
 
-// explained reports whether something that is seen on a node keeps it from its
-// work, so that it does not hang.
+// explained reports whether a visible cause accounts for a node's stall, so that it is not hung.
 func explained(v *rule.View, n *model.Node) bool {
 	if s := stopped(v); s != nil && len(s.causes) > 0 {
 		return true
@@ -56,7 +52,6 @@ func explained(v *rule.View, n *model.Node) bool {
 
 func changes(v *rule.View) []threads.SchemaChange { return threads.SchemaChanges(v.Snapshot) }
 
-// noSpace are the threads of a node that wait for space on a full disk.
 func noSpace(n *model.Node) []*model.Process {
 	var out []*model.Process
 	if n.Sample == nil {
@@ -128,7 +123,7 @@ func heldLock(v *rule.View, s *stop) *cause {
 	return nil
 }
 
-// lockedDonor is the lock that a state transfer takes on its donor.
+// lockedDonor blames the lock that an SST takes on its donor.
 func lockedDonor(v *rule.View, n *model.Node) *cause {
 	t := v.Transfers[0]
 	return &cause{
@@ -172,8 +167,7 @@ func runningChange(v *rule.View, s *stop) *cause {
 	return nil
 }
 
-// silentMember blames a member that the group waits for: until it answers or is
-// thrown out, nothing is ordered.
+// silentMember blames an unreachable member: no write-set is ordered until it answers or is evicted.
 func silentMember(v *rule.View, _ *stop) *cause {
 	for _, n := range v.Nodes {
 		if n.Up() || !n.Listed || n.Link == model.LinkConnecting {
@@ -192,7 +186,7 @@ func silentMember(v *rule.View, _ *stop) *cause {
 	return nil
 }
 
-// brakedStop blames flow control, where nothing else explains it.
+// flowControlCause blames flow control, as the last resort.
 func brakedStop(v *rule.View, _ *stop) *cause {
 	f := v.Flow
 	if f == nil || f.Paused.V < standstill {

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// applying is the applier of a node that is at a large write-set, or at one that takes
-// long though it is small, as without a primary key; no process where there is none.
+// applying returns the applier, if any, that is working on a large write-set, or on a small but slow one, as without a
+// primary key.
 func applying(n *model.Node) threads.Place {
 	if n.Sample == nil || n.Sample.Slow.Transactions == nil {
 		return threads.Place{}
@@ -28,7 +28,7 @@ func applying(n *model.Node) threads.Place {
 	return best
 }
 
-// committing is the client of a node that commits a large transaction.
+// committing returns the client, if any, that is committing a large transaction.
 func committing(n *model.Node) threads.Place {
 	best, rows := threads.Place{}, int64(rule.ManyRows)
 	for _, t := range clientTransactions(n) {
@@ -86,7 +86,6 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 	return c
 }
 
-// rowWords writes a number of rows as people say it.
 func rowWords(n int64) string {
 	switch {
 	case n >= 1e6:

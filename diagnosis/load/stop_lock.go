@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// setCause fills in who holds the lock that something waits for on a node. It offers
-// to end a thread only where the server lists its lock.
+// blameLockHolder fills c with the holder of the lock that blocks what. It offers a kill only if the server lists that
+// thread's lock.
 func setCause(c *cause, n *model.Node, what string) {
 	c.why = "Appliers cannot break a lock held by LOCK TABLES, FLUSH TABLES WITH READ LOCK or a backup, so every later write-set waits."
 	h := threads.LockOwner(n)
@@ -37,7 +37,7 @@ func ownerWords(h *threads.Owner) string {
 	return text
 }
 
-// endable is the action that ends a holder, where it may be ended.
+// killAction returns the action that kills a lock holder, unless the thread is protected.
 func endable(n *model.Node, h *threads.Owner) (thread uint64, action string) {
 	if h.Thread == nil || threads.Protected(h.Thread, n.Sample) != "" {
 		return 0, ""
@@ -56,7 +56,7 @@ func endHolder(n *model.Node, h *threads.Owner) []string {
 	}
 }
 
-// findHolder is what to look at where no server says who holds a lock.
+// unknownHolderAdvice returns the steps to take when the server does not identify the holder.
 func findHolder(n *model.Node) []string {
 	return []string{
 		"Find out on " + n.Name + " who holds the lock before you kill anything: a backup, FLUSH TABLES WITH READ LOCK or LOCK TABLES, usually in a session that is now idle.",
@@ -65,7 +65,7 @@ func findHolder(n *model.Node) []string {
 	}
 }
 
-// blindness is why the holder of a lock cannot be named.
+// unknownHolderEvidence explains why the holder cannot be identified.
 func blindness(n *model.Node) []model.Evidence {
 	if l := n.Sample.Slow.Locks; l != nil {
 		if why := cmp.Or(l.Blind, l.Error); why != "" {

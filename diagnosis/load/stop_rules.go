@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// StopRules are about writers that cannot go on now, which is what hurts first.
+// StopRules cover blocked writers and rank above all other rules.
 var StopRules = []rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
@@ -47,7 +47,7 @@ func noWrites(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// causeless completes the finding where nothing that is seen explains the stop.
+// withUnknownCause completes the finding when nothing visible explains the stop.
 func causeless(v *rule.View, f model.Finding) model.Finding {
 	f.Title += ", cause not known yet"
 	f.Why = "Clients are waiting to commit on every node, and no seqno advances. No schema change, lock, large write-set or full disk was found."
@@ -68,12 +68,11 @@ func causeless(v *rule.View, f model.Finding) model.Finding {
 	return f
 }
 
-// without are the IDs that are not among others.
 func without(ids, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return slices.Contains(others, id) })
 }
 
-// diskFull finds a full disk before it stops all, or while it stops one node only.
+// diskFull finds a full disk, even before it stops the whole cluster.
 func diskFull(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {

@@ -12,13 +12,13 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// When a transaction is worth a word.
+// Thresholds for transactions and stalls.
 const (
-	idleAfter    = time.Minute      // asleep with locks, while nobody waits
-	idleBlocking = 2 * time.Second  // asleep with locks, while somebody does
-	longAfter    = 10 * time.Minute // at work
+	idleAfter    = time.Minute      // idle with locks, blocking nobody
+	idleBlocking = 2 * time.Second  // idle with locks while others wait
+	longAfter    = 10 * time.Minute // active
 	stallAfter   = 2 * time.Second  // a schema change that waits or is waited for
-	hungAfter    = 8 * time.Second  // a seqno that stands still
+	hungAfter    = 8 * time.Second  // a stuck seqno
 )
 
 // openTrx is a transaction with the client thread that it belongs to.
@@ -27,9 +27,8 @@ type openTrx struct {
 	p *model.Process
 }
 
-// clientTransactions joins the transactions of a node with its clients. The list
-// of transactions is older than that of threads: one whose thread has done
-// something else since may be over.
+// clientTransactions joins a node's transactions with its client threads. The transaction list is older than the
+// process list, so it skips threads that have moved on since.
 func clientTransactions(n *model.Node) []openTrx {
 	t := n.Sample.Slow.Transactions
 	if t == nil || t.Error != "" {
@@ -41,7 +40,7 @@ func clientTransactions(n *model.Node) []openTrx {
 		if p == nil || p.System() || n.Sample.At.Sub(t.At) > p.Time+time.Second {
 			continue
 		}
-		// It has got older since it was read, and nobody sleeps in it longer than it is open.
+		// Add the time since the reading. A transaction is at least as old as its thread's idle time.
 		if row.Age += max(0, n.Sample.At.Sub(t.At)); p.Idle() {
 			row.Age = max(row.Age, p.Time)
 		}
@@ -50,8 +49,7 @@ func clientTransactions(n *model.Node) []openTrx {
 	return out
 }
 
-// oldestOf makes one finding a node of the transactions that qualify, about the
-// oldest of them; the list is the oldest first.
+// oldestOf returns one finding per node, about its oldest qualifying transaction.
 func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe func(*model.Node, openTrx) model.Finding) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {
@@ -116,7 +114,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 		})
 }
 
-// undoes says what a kill takes back.
+// rollbackClause describes what a kill would roll back.
 func undoes(rows int64) string {
 	if rows == 0 {
 		return "; it has changed no rows"
@@ -166,7 +164,7 @@ func longTransactions(v *rule.View) []model.Finding {
 // schema change: in total order isolation nothing commits on any node meanwhile.
 func ddlStall(v *rule.View) []model.Finding {
 	var f model.Finding
-	var blocked *model.Process // the change where it waits
+	var blocked *model.Process // the waiting schema change
 	var place *model.Node
 	waiting, nodes := 0, 0
 	for _, n := range v.Nodes {
@@ -234,8 +232,8 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 
 const cancelled = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
 
-// outsideOrder reports whether a client's schema change certainly waits outside of the total
-// order: its node is desynced for it, and neither by hand nor for a joiner or a backup.
+// isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
+// not manually, for a joiner or for a backup.
 func outsideOrder(v *rule.View, n *model.Node, ddl *model.Process) bool {
 	return threads.ChangesAlone(n) && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock") &&
 		!threads.HeldWhole(n) && len(galera.Joining(v.Snapshot)) == 0 && desyncedByItself(v, n)
@@ -265,7 +263,7 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 	return f
 }
 
-// stands reports for how long a node's seqno has not moved, by what is remembered.
+// stuckFor returns how long the seqno has been unchanged.
 func stands(points []galera.QueuePoint) time.Duration {
 	if len(points) == 0 {
 		return 0
@@ -278,8 +276,8 @@ func stands(points []galera.QueuePoint) time.Duration {
 	return d
 }
 
-// undisturbed reports whether the group of a node is complete and calm: during a
-// view change and while a member is lost everything stands still for seconds.
+// undisturbed reports whether the group is complete and stable. A view change or a lost member stalls everything for
+// seconds.
 func undisturbed(v *rule.View, n *model.Node) bool {
 	evs := n.Status().EVSState
 	if evs != "" && !strings.EqualFold(evs, "OPERATIONAL") {
@@ -333,10 +331,9 @@ func certificationHung(v *rule.View) []model.Finding {
 	return out
 }
 
-// zombies finds nodes that say Synced, with nothing in their queue, but do not
-// follow the group: others apply write-sets that never reach them.
+// zombies finds nodes that report Synced and an empty queue but no longer receive the group's write-sets.
 func zombies(v *rule.View) []model.Finding {
-	const behind = 20 // write-sets, more than sampling skew explains beside a seqno that stands still
+	const behind = 20 // write-sets; with a stuck seqno, more than sampling skew explains
 	head := galera.Foremost(v.Snapshot)
 	var out []model.Finding
 	for _, n := range v.Nodes {

@@ -13,17 +13,17 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// How long is too long.
+// Thresholds for state transfers and IST windows.
 const (
 	loneDonor   = 30 * time.Second // a donor without a joiner; garbd makes a donor for seconds
 	loneJoiner  = time.Minute      // a joiner without a donor
-	longTransit = 3 * time.Hour    // a transfer that goes on
+	longTransit = 3 * time.Hour    // a running transfer
 	backupLocks = 10 * time.Second // how long mariabackup locks the donor at its end, with room to spare
 	smallWindow = 10 * time.Minute
 	tinyWindow  = 2 * time.Minute
 )
 
-// TransferRules are about nodes that get their data, or could not.
+// TransferRules cover running, stuck and predicted state transfers.
 var TransferRules = []rule.Rule{
 	{
 		ID: "donor-stuck", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
@@ -94,8 +94,8 @@ func transferring(v *rule.View) []model.Finding {
 	return out
 }
 
-// barring makes the finding one about a donor that takes writes and cannot: a copy by
-// rsync holds its backup lock to the end.
+// escalateBlockedDonor escalates the finding if the donor's writers are blocked: an rsync SST holds its lock to the
+// end.
 func barring(v *rule.View, t *model.Transfer, f *model.Finding) {
 	donor := v.Node(t.DonorID)
 	clients, longest := galera.Barred(donor)
@@ -138,7 +138,7 @@ func because(why string) string {
 	return ": " + why
 }
 
-// donorStuck finds donors that have long had nobody to serve.
+// donorStuck finds donors that have had no joiner for a while.
 func donorStuck(v *rule.View) []model.Finding {
 	if len(galera.Joining(v.Snapshot)) > 0 {
 		return nil
@@ -172,8 +172,8 @@ func donorStuck(v *rule.View) []model.Finding {
 	return out
 }
 
-// hidden reports whether the node's group may have a member that nobody asks: a
-// joiner whose port is closed. One that answers and says that it is outside waits for a donor.
+// hasUnseenMember reports whether the group may have a member that is not queried, such as a joiner with its port
+// closed. A listed node that answers as non-Primary is still waiting for a donor.
 func hidden(v *rule.View, n *model.Node) bool {
 	for i := range v.Components {
 		c := &v.Components[i]
@@ -226,7 +226,6 @@ func joinerStuck(v *rule.View) []model.Finding {
 	return out
 }
 
-// moves reports whether the seqno rose in what is remembered.
 func moves(points []galera.QueuePoint) bool {
 	return len(points) > 1 && points[len(points)-1].Applied > points[0].Applied
 }
@@ -266,7 +265,7 @@ func istImpossible(v *rule.View) []model.Finding {
 	return out
 }
 
-// oneHistory reports whether all Primary nodes are of the history.
+// oneHistory reports whether all Primary nodes have the given state UUID.
 func oneHistory(v *rule.View, uuid string) bool {
 	for _, n := range v.Nodes {
 		if n.Up() && n.Status().InPrimary() && n.Status().ClusterStateUUID != uuid {
@@ -276,8 +275,8 @@ func oneHistory(v *rule.View, uuid string) bool {
 	return true
 }
 
-// smallWindows finds a group whose gcache would not last through a short stop.
-// It waits until the gcache has been filled: before, the window still grows.
+// smallWindows finds a gcache too small to cover a short stop. It waits for the gcache to wrap around; until then the
+// window is still growing.
 func smallWindows(v *rule.View) []model.Finding {
 	windows := galera.Windows(v.Snapshot, steadyRate(v))
 	var worst *galera.Window
@@ -315,8 +314,7 @@ func smallWindows(v *rule.View) []model.Finding {
 	}}
 }
 
-// steadyRate is the group's write rate over all remembered samples, which says
-// more about the next minutes than the last second does.
+// steadyRate returns the group's write rate over all retained samples, a better predictor than the last second.
 func steadyRate(v *rule.View) model.Real {
 	var rate model.Real
 	for _, n := range v.Nodes {
@@ -334,9 +332,8 @@ func steadyRate(v *rule.View) model.Real {
 	return rate
 }
 
-// paused counts the clients that were about to commit when the copy began, which wait
-// in the provider instead. Elsewhere the group has to go on: where it does not, they
-// wait for something else.
+// blockedCommits counts clients that were committing when the SST began; they wait in the provider, not on a lock. If
+// the rest of the group is not ahead, they are waiting for something else.
 func paused(v *rule.View, n *model.Node) (clients int, longest time.Duration) {
 	head := galera.Foremost(v.Snapshot)
 	if head == nil || head == n || model.Seqno(head.Status().LastCommitted).V <= model.Seqno(n.Status().LastCommitted).V {

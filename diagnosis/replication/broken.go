@@ -47,7 +47,6 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// add completes what is said of an error.
 func (l *link) add(f *model.Finding, e model.ReplicationError) {
 	if l.GTID {
 		f.Evidence = append(f.Evidence, rule.Said(l.on, "applied GTIDs", rule.OrNone(l.DoneGTID)))
@@ -61,8 +60,8 @@ func (l *link) add(f *model.Finding, e model.ReplicationError) {
 	}
 }
 
-// gaveUp is about a receiver that has ended after it could not connect. Others try again for ever, or nearly so; MySQL from
-// 8.4 on makes 10 attempts, a minute apart.
+// describeGaveUp handles a receiver that stopped after failing to connect. Most servers retry almost forever; MySQL 8.4
+// and later make 10 attempts, a minute apart.
 func (l *link) gaveUp(f *model.Finding) {
 	f.Why = "Its receiver thread has stopped: it used up its connection attempts, or somebody stopped it. It will not restart on its own."
 	if l.from == nil || !l.from.Up() {
@@ -76,7 +75,7 @@ func (l *link) gaveUp(f *model.Finding) {
 	})
 }
 
-// obsolete is about a link that was left after a failover: what comes over it now does harm.
+// describeObsolete handles a link left over from a failover, whose events would now do harm.
 func (l *link) obsolete(f *model.Finding) {
 	f.Title = l.on.Name + " has taken over, but still replicates from its old source " + l.name
 	f.Why = "Others replicate from " + l.on.Name + ", and it has writes that " + l.name + " lacks. What " + l.name + " sends now would overwrite them."
@@ -87,7 +86,7 @@ func (l *link) obsolete(f *model.Finding) {
 	})
 }
 
-// offer names the servers at which the replica can go on, if there are any.
+// offerSources adds the servers, if any, that the replica could switch to.
 func (l *link) offer(v *rule.View, f *model.Finding, fault replicationFault) {
 	heirs := l.successors(v)
 	if len(heirs) == 0 {
@@ -102,14 +101,13 @@ func (l *link) offer(v *rule.View, f *model.Finding, fault replicationFault) {
 	}
 }
 
-// rival reports whether a server has lost the same source, and is not the one to take its place: of
-// several replicas, one goes on as the source, and the others follow it.
+// isLesserSibling reports whether n lost the same source and is not the replica that should be promoted.
 func (l *link) rival(v *rule.View, n *model.Node) bool {
 	return l.from != nil && !l.from.Up() && v.Whole.LinkFrom(l.from, n) != nil && n != mostReceived(v.Whole, v.Whole.Replicas(l.from), l.from)
 }
 
-// successors are the other servers that a replica can go on at when its source is gone, or has purged
-// what it needs.
+// successors returns the servers that the replica can switch to when its source is gone or has purged the logs it
+// needs.
 func (l *link) successors(v *rule.View) []string {
 	if l.into() || unreachable[l.Error().Code] && l.from != nil && l.from.Up() {
 		return nil
@@ -129,9 +127,8 @@ func (l *link) successors(v *rule.View) []string {
 	return out
 }
 
-// fitting replaces advice for a plain replica where it would harm: a member of a cluster takes
-// its clients' writes, and is not rebuilt from the source; whoever follows a cluster can follow
-// any of its members.
+// adaptAdvice replaces steps that suit only plain replication. A cluster member takes client writes and is not rebuilt
+// from the source; a replica of a cluster can switch to any member.
 func (l *link) fitting(v *rule.View, do []string) []string {
 	out := slices.Clone(do)
 	for i, step := range out {
@@ -147,12 +144,11 @@ func (l *link) fitting(v *rule.View, do []string) []string {
 	return out
 }
 
-// reconnectWait is the usual pause between attempts to connect, and a little more.
+// reconnectWait is slightly longer than the default connect retry interval.
 const reconnectWait = 75 * time.Second
 
-// reconnects reports whether a link is about to come back by itself: its source was started less
-// time ago than a replica waits between attempts. Since when it answers here proves nothing: that
-// may be since this console was started.
+// reconnects reports whether the source started less than one retry interval ago, so that the link should recover by
+// itself. It uses Uptime, since our own connection may be only as old as this console.
 func (l *link) reconnects(e model.ReplicationError) bool {
 	if l.Receives == model.Off || !unreachable[e.Code] || l.from == nil || !l.from.Up() {
 		return false

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// gtidDomains finds members of a cluster that number transactions so that replicas cannot go from
-// one to another. Where nothing replicates into the cluster or out of it, that does no harm.
+// gtidDomains finds GTID settings that prevent moving replication between members. They are harmless in a cluster
+// without asynchronous links.
 func gtidDomains(v *rule.View) []model.Finding {
 	var members, linked []*model.Node
 	for _, n := range v.Nodes {
@@ -76,8 +76,8 @@ func sharedDomain(v *rule.View, members []*model.Node) []model.Finding {
 	return nil
 }
 
-// ownDomains finds members whose own writes, which no other member has, get GTIDs that others give
-// too. It matters to replicas that follow a member by GTID.
+// ownDomains finds members whose local-only writes get GTIDs that other members also assign. This matters to replicas
+// that use GTIDs.
 func ownDomains(v *rule.View, members []*model.Node) []model.Finding {
 	follows := func(n *model.Node) bool {
 		return n.WithoutGalera() && slices.ContainsFunc(n.Links(), func(l model.Source) bool { return l.GTID && slices.Contains(members, v.Whole.SourceOf(&l)) })

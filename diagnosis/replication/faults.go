@@ -7,18 +7,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// replicationFault is what an error of a replication thread means, and the way out.
+// replicationFault explains a replication error and how to fix it.
 type replicationFault struct {
 	codes []int64
-	// part of the server's text, where one number stands for several things; "" for all
+	// substring of the error text, if the code is ambiguous
 	says string
 	what string // after "db2 stopped replicating from db1:"
 	why  string
 	do   []string // {replica} and {source} are filled in
-	// passes says that the event itself is fine, and applied once the cause is removed.
+	// retryable is true if the event itself is fine and applies once the cause is removed.
 	passes bool
-	// elsewhere says that another server may have what this source no longer gives. What is to be
-	// done then has promote or another.
+	// otherSource is true if another server may have what this source cannot provide. do must then contain stepPromote
+	// or stepOtherSource.
 	elsewhere bool
 }
 
@@ -32,7 +32,7 @@ const (
 	start   = "Then run START REPLICA (MariaDB: START SLAVE) on {replica}."
 )
 
-// replicationFaults are looked at in order: the special before the general.
+// replicationFaults is searched in order, so specific entries precede general ones.
 var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1062, 1586}, what: "it already has a row with that key",
@@ -133,7 +133,7 @@ var replicationFaults = []replicationFault{
 	},
 }
 
-// unreachable are the codes after which a replica keeps trying.
+// unreachable is the set of error codes after which a replica keeps retrying.
 var unreachable = func() map[int64]bool {
 	out := make(map[int64]bool)
 	for _, f := range replicationFaults {
@@ -146,11 +146,10 @@ var unreachable = func() map[int64]bool {
 	return out
 }()
 
-// AboutData reports whether an error that stopped an applier comes from rows or definitions that
-// differ, so that it comes again however often the event is applied.
+// IsDataError reports whether an applier error comes from differing rows or schemas, so that retrying cannot help.
 func AboutData(e model.ReplicationError) bool { return !faultOf(e).passes }
 
-// faultOf is what an error means; of one that is not known, the server's own words.
+// faultOf looks an error up, falling back to the server's message.
 func faultOf(e model.ReplicationError) replicationFault {
 	text := strings.ToLower(e.Text)
 	for _, f := range replicationFaults {

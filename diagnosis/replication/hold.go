@@ -10,16 +10,15 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// othersLag reports whether another link of the replica is late too: nothing tells which link an
-// applier belongs to.
+// othersLag reports whether another link of the replica lags too. Appliers then cannot be attributed to a link.
 func (l *link) othersLag() bool {
 	return slices.ContainsFunc(l.on.Links(), func(o model.Source) bool { return o.Connection != l.Connection && o.Lag().V >= 10 })
 }
 
-// manyQueued is from how many appliers on that wait for one other it is worth a word.
+// manyQueued is how many appliers must be waiting for another to be worth reporting.
 const manyQueued = 2
 
-// heldUp says what holds the appliers of a late replica up, where that is known.
+// addLagCause adds what is blocking the replica's appliers, if known.
 func (l *link) heldUp(f *model.Finding) {
 	at, keyless := threads.AppliesLinks(l.on), l.on.Sample.Slow.Replication.Keyless
 	if at.By == nil {

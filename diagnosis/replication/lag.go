@@ -10,15 +10,14 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Above these a replica's lag is worth a word, wants somebody's attention even though it shrinks, and
-// is as bad as a link that has stopped unless it shrinks.
+// Lag thresholds: for a finding, for a warning even if the lag shrinks, and for a critical finding unless it shrinks.
 const (
 	lagNotice   = time.Minute
 	lagWarning  = 10 * time.Minute
 	lagCritical = time.Hour
 )
 
-// lagLevel is what a lag is worth. One that is being worked off ends by itself.
+// lagLevel rates a lag. One that is shrinking resolves itself and rates lower.
 func (l *link) lagLevel(v *rule.View, lag time.Duration, shrinks bool) model.Level {
 	switch {
 	case shrinks && lag < lagWarning:
@@ -29,8 +28,7 @@ func (l *link) lagLevel(v *rule.View, lag time.Duration, shrinks bool) model.Lev
 	return model.LevelWarning
 }
 
-// proven is by how much the link is late, and how that is known, where the server's own word is not
-// all there is.
+// lagEvidence returns the lag and its measure, if there is a better one than Seconds_Behind.
 func (l *link) proven() []model.Evidence {
 	if !l.Late.Known {
 		return nil
@@ -45,7 +43,7 @@ func (l *link) atLeast() string {
 	return ""
 }
 
-// laggingLink finds a replica that is late, apart from the delay that is wanted.
+// laggingLink finds a replica that lags beyond its configured delay.
 func laggingLink(v *rule.View, l *link) *model.Finding {
 	lag := time.Duration(l.Lag().Or(0)) * time.Second
 	if !l.Running() || lag < lagNotice {
@@ -53,7 +51,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	}
 	past := v.Past.Node(l.on.ID)
 	trend := galera.TrendOf(past.Lag)
-	// Until the last of many writes of one moment is applied, their age grows.
+	// Lag keeps growing while a burst of writes is applied, so use the backlog instead.
 	if left := galera.TrendOf(past.Unapplied).Empty; trend.Growth.V > 0 && left.V > 0 {
 		trend.Empty = left
 	}

@@ -9,11 +9,9 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// What a replica receives is safe from its source's purges: a server keeps the binary log that it
-// is sending. So these rules are about links that do not receive.
+// A source never purges the binary log it is sending, so these rules cover only links that are not receiving.
 
-// unread is from where a link that does not receive has to go on, and what its source still has;
-// logs is nil where that is not known.
+// resumePoint returns where a link that is not receiving must resume, and the source's binary logs (nil if unknown).
 func (l *link) unread(v *rule.View) (file, position string, logs *model.BinaryLogs) {
 	if l.Receives == model.On || l.standsBy(v) || l.from == nil || !l.from.Up() {
 		return "", "", nil
@@ -22,14 +20,14 @@ func (l *link) unread(v *rule.View) (file, position string, logs *model.BinaryLo
 	if logs == nil || logs.Error != "" || logs.Oldest == "" {
 		return "", "", nil
 	}
-	has := l.DoneGTID + "," + l.on.Sample.Slow.Replication.Position // where servers follow each other, its own writes come back
+	has := l.DoneGTID + "," + l.on.Sample.Slow.Replication.Position // in a ring, its own writes come back
 	if l.GTID && l.Idle() && l.on.Sample.Server.Flavour == model.FlavourMariaDB {
-		return l.Executed.File, has, logs // it throws its relay logs away when it starts
+		return l.Executed.File, has, logs // MariaDB discards the relay logs on start
 	}
 	return l.Received.File, has + "," + l.GotGTID, logs
 }
 
-// lost reports whether the source no longer has what the link needs next.
+// logsPurged reports whether the source no longer has what the link needs next.
 func (l *link) lost(v *rule.View) bool {
 	file, position, logs := l.unread(v)
 	switch {
@@ -41,7 +39,7 @@ func (l *link) lost(v *rule.View) bool {
 	return model.LogBefore(file, logs.Oldest)
 }
 
-// purgedLogs finds links that cannot go on, before somebody tries: then the error says so.
+// purgedLogs finds links that cannot resume. Once somebody tries, link-broken reports the error instead.
 func purgedLogs(v *rule.View, l *link) *model.Finding {
 	if !l.lost(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
 		return nil
@@ -65,11 +63,10 @@ func purgedLogs(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// expiresSoon is from when the end of a binary log that is still needed is worth a word, if at
-// least half of its time is over.
+// expiresSoon is how long before its expiry a needed binary log is reported, provided half its retention has passed.
 const expiresSoon = 24 * time.Hour
 
-// expiringLogs finds links that will not be able to go on if they stay as they are.
+// expiringLogs finds links whose source will soon purge logs they need.
 func expiringLogs(v *rule.View, l *link) *model.Finding {
 	file, _, logs := l.unread(v)
 	if logs == nil || file == "" || file == logs.Newest || l.lost(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
@@ -95,7 +92,7 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 	case age >= kept/2 && left <= expiresSoon:
 		f.Title, f.Timed = "In about "+phrase.Roughly(left)+", "+l.name+" may start to purge binary logs that "+l.on.Name+" still needs", true
 	case file == logs.Oldest && logs.Purged != "" && (!late.Known || l.LateBy == model.ByPosition):
-		// When is not known: nobody tells how old a binary log is.
+		// The time is unknown: servers do not report the age of a binary log.
 		f.Title = "The next binary log that " + l.name + " purges is one that " + l.on.Name + " still needs"
 	default:
 		return nil
@@ -103,8 +100,8 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// keepsLogs is for how long a server keeps its binary logs, and the variable that says so; 0 where
-// it purges none by itself. MariaDB 11.4 and later purge only while so many replicas are connected.
+// logRetention returns a server's binary log retention and the variable that sets it, or 0 if it does not purge.
+// MariaDB 11.4 and later purge only while enough replicas are connected.
 func keepsLogs(n *model.Node) (kept time.Duration, by string) {
 	if model.ParseFlag(n.Setting("binlog_expire_logs_auto_purge")) == model.Off {
 		return 0, ""

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// unreadLinks finds servers in or beside a cluster that do not show their links to this account: a broken one would
-// pass for none. Without a cluster the headline says so.
+// unreadLinks finds servers whose replica status this account cannot read, so that a broken link would go unnoticed.
+// Without a cluster the headline reports this.
 func unreadLinks(v *rule.View) []model.Finding {
 	if v.Whole.PlainOnly() {
 		return nil
@@ -43,7 +43,7 @@ func unreadLinks(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// receivesOnly reports whether a MariaDB server has a thread that receives from a source, and none that applies.
+// receivesOnly reports whether a MariaDB server has an I/O thread but no SQL thread.
 func receivesOnly(n *model.Node) bool {
 	has := func(command string) bool {
 		return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return p.Command == command })

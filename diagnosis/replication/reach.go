@@ -10,23 +10,21 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// A replica notices that its source hangs or has dropped off after slave_net_timeout, a minute by
-// default, and says until then that all is well. So whoever looks at replicas only has to be told
-// whether their source was reached.
+// A replica reports no problem until slave_net_timeout, a minute by default, after its source hangs or disappears.
+// Users who monitor only replicas therefore need to know whether the source was reached.
 
-// unmet reports whether only replicas name a source, and it never answered here: it may be out of
-// reach from here alone.
+// unseenSource reports whether a source is known only from its replicas and has never answered. It may be unreachable
+// only from here.
 func unmet(n *model.Node) bool { return n.Sample == nil && n.Origin }
 
-// While a source says nothing here, what has arrived at a replica since the attempt to connect began
-// proves that it lives, for a while.
+// Events that a replica received since our failed connection attempt began prove, for a while, that the source is
+// alive.
 const (
 	attempt = 3 * time.Second
 	proves  = time.Minute
 )
 
-// hangs reports whether a source that never answered here hangs: its port takes connections, and
-// none of its replicas receives anything.
+// hangs reports whether a source's port accepts connections while neither we nor its replicas receive anything.
 func hangs(v *rule.View, n *model.Node) bool {
 	return n.Failure != nil && n.Failure.Mute && !slices.ContainsFunc(v.Whole.Replicas(n), func(r *model.Node) bool {
 		at := v.Past.Node(r.ID).Arrived(v.Whole.LinkFrom(n, r).Address())
@@ -34,15 +32,14 @@ func hangs(v *rule.View, n *model.Node) bool {
 	})
 }
 
-// refuses reports whether a server answers, though only to refuse this account: so it lives.
+// refuses reports whether a server rejects our login, which proves that it is alive.
 func refuses(n *model.Node) bool {
 	return n.Failure != nil && slices.Contains([]model.FailureKind{
 		model.FailAccess, model.FailTLS, model.FailFull, model.FailQuota, model.FailBlocked, model.FailNotReady,
 	}, n.Failure.Kind)
 }
 
-// unreachedSources finds sources that cannot be looked at, so that nobody but their replicas speaks
-// for them.
+// unreachedSources finds sources that cannot be queried and are known only through their replicas.
 func unreachedSources(v *rule.View) []model.Finding {
 	if !v.Whole.PlainOnly() {
 		return nil
@@ -77,7 +74,7 @@ func unreachedSources(v *rule.View) []model.Finding {
 	return out
 }
 
-// NotReached names the sources of which only their replicas tell, for the first line.
+// NotReached returns the headline clause that names the unreached sources, or "".
 func NotReached(s *model.Snapshot) string {
 	var names []string
 	for i := range s.Findings {

@@ -122,11 +122,11 @@ var Rules = []rule.Rule{
 type link struct {
 	*model.Source
 	on   *model.Node // the replica
-	from *model.Node // nil where it is not known here
+	from *model.Node // the source; nil if not in the snapshot
 	name string      // of the source
 }
 
-// eachLink makes a rule of a look at one link. What it finds is about the replica.
+// eachLink turns a per-link check into a rule's Find function. Findings are attributed to the replica.
 func eachLink(look func(*rule.View, *link) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
 		var out []model.Finding
@@ -154,20 +154,20 @@ func eachLink(look func(*rule.View, *link) *model.Finding) func(*rule.View) []mo
 	}
 }
 
-// into reports whether the link brings writes into a cluster.
+// intoCluster reports whether the replica is a cluster member.
 func (l *link) into() bool { return !l.on.WithoutGalera() }
 
-// beside reports whether there is a cluster that does not need the replica.
+// outsideCluster reports whether there is a cluster and the replica is not part of it.
 func (l *link) beside(v *rule.View) bool {
 	return !l.into() && slices.ContainsFunc(v.Whole.Nodes, (*model.Node).InGroup)
 }
 
-// feedsBack reports whether the source receives, over any number of servers, what the replica writes.
+// feedsBack reports whether the replica's writes reach its source, directly or indirectly.
 func (l *link) feedsBack(v *rule.View) bool {
 	return l.from != nil && slices.Contains(galera.Upstream(v.Whole, l.from), l.on)
 }
 
-// withLink fills the names into advice.
+// fillNames substitutes the replica, source and connection names into advice.
 func (l *link) withLink(do []string) []string {
 	out := make([]string, len(do))
 	for i, step := range do {
@@ -179,13 +179,12 @@ func (l *link) withLink(do []string) []string {
 	return out
 }
 
-// standsBy reports whether another member applies what the source writes: then this link must
-// not.
+// standsBy reports whether this link is rightly stopped because another member replicates from the source.
 func (l *link) standsBy(v *rule.View) bool {
 	return l.into() && l.Applies == model.Off && slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)
 }
 
-// applied reports whether a member applies what the link's source writes.
+// appliedBy reports whether a member applies the writes of the link's source.
 func (l *link) applied(by *model.Node) bool {
 	return by.Up() && by.Status().InPrimary() && galera.LinkTo(by, l.Source).Applies != model.Off
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// semiSyncWait is from when it matters that a commit waits for a replica.
+// semiSyncWait is how long a commit must wait for a replica to be reported.
 const semiSyncWait = 5 * time.Second
 
 // semiSync finds sources whose commits wait for a replica that does not answer.
@@ -41,8 +41,8 @@ func semiSync(v *rule.View) []model.Finding {
 	return out
 }
 
-// semiSyncOff finds sources that have given up waiting for their replicas. Replicas and members often have the
-// setting only to be ready for a failover: it counts there if they feed somebody.
+// semiSyncOff finds sources that fell back to asynchronous replication. Replicas and members often enable semi-sync
+// only in case of a failover, so they count only if they have replicas.
 func semiSyncOff(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {

@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// connectingLink finds a link that gets no connection, and has no error yet: whoever drops its
-// packets lets it wait for minutes.
+// connectingLink finds a link stuck connecting without an error, which can last minutes if packets are dropped.
 func connectingLink(_ *rule.View, l *link) *model.Finding {
 	if l.Receives != model.Unknown || l.Applies != model.On || l.Error().Code != 0 || l.Behind.Known {
 		return nil
@@ -22,8 +21,8 @@ func connectingLink(_ *rule.View, l *link) *model.Finding {
 	}
 }
 
-// ignoresSource finds a replica that leaves out what its source writes: it takes that for its own. The
-// server refuses such a link when it connects, but not when an id is changed later (seen on 10.11).
+// ignoresSource finds a replica that skips its source's events because they share a server_id. The server checks on
+// connect, but not when the ID changes later (seen on 10.11).
 func ignoresSource(l *link, id string) *model.Finding {
 	if l.from == nil || !l.from.Up() || l.from.Setting("server_id") != id {
 		return nil
@@ -40,7 +39,7 @@ func ignoresSource(l *link, id string) *model.Finding {
 	}
 }
 
-// sameIDs finds servers of one replication that have the same server id.
+// sameIDs finds duplicate server IDs in a replication topology.
 func sameIDs(v *rule.View, l *link) *model.Finding {
 	id := l.on.Setting("server_id")
 	if id == "" || l.Receives == model.Off {
@@ -70,8 +69,8 @@ func sameIDs(v *rule.View, l *link) *model.Finding {
 	return nil
 }
 
-// lostLink finds links into a cluster that went down with their member, while no other member has
-// one: those that do say so themselves.
+// lostLink finds links into a cluster that went down with their member. If another member has a standby link, that link
+// reports it instead.
 func lostLink(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// silentSource finds servers that others replicate from and that no longer answer. The replicas of
-// a hung one notice only after a minute. Beside a cluster, its members' links tell of it.
+// silentSource finds sources that no longer answer; replicas take a minute to notice a hung one. With a cluster, the
+// link rules report it instead.
 func silentSource(v *rule.View) []model.Finding {
 	if !v.Whole.PlainOnly() {
 		return nil
@@ -28,7 +28,7 @@ func silentSource(v *rule.View) []model.Finding {
 			Why:   "All writes go there first. Only its host can show whether it is dead, hung or just unreachable from here.",
 			Do:    []string{"Check its host, its server and the network to it."},
 		}
-		if unmet(n) { // a slow look-up of this machine's name would look the same
+		if unmet(n) { // a slow reverse DNS lookup of this machine would look the same
 			f.Level = model.LevelWarning
 		}
 		if n.Failure != nil {
@@ -61,12 +61,11 @@ func received(l *model.Source) string {
 	return l.Received.String()
 }
 
-// has are the GTIDs of what a replica has applied or received. MySQL tells only those that it received
-// since it last threw its relay logs away.
+// knownGTIDs returns the GTIDs that a replica has applied or received. MySQL's received set starts over when the relay
+// logs are discarded.
 func has(l *model.Source) string { return strings.Trim(l.DoneGTID+","+l.GotGTID, ",") }
 
-// mostReceived is the replica that has received all that the others have; nil where none has, or
-// nobody can tell. One that takes a part of the writes only is none.
+// mostReceived returns the reachable, unfiltered replica that has received the most, or nil.
 func mostReceived(s *model.Snapshot, replicas []*model.Node, from *model.Node) *model.Node {
 	var best *model.Node
 	for _, r := range replicas {
@@ -86,8 +85,8 @@ func mostReceived(s *model.Snapshot, replicas []*model.Node, from *model.Node) *
 	return best
 }
 
-// fitness ranks replicas that have received the same: others can follow one with a binary log, and one
-// that is late on purpose has to apply the rest first.
+// fitness breaks ties between replicas: a binary log lets others replicate from one, and a delayed one must catch up
+// first.
 func fitness(n *model.Node, l *model.Source) (points int) {
 	if model.ParseFlag(n.Setting("log_bin")) == model.On {
 		points += 2

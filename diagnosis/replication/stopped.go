@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// stoppedLink finds a link that somebody stopped, all of it or one thread. While its receiver connects, and has no error yet, it
-// is being started: the applier comes next.
+// stoppedLink finds a link with one or both threads stopped without an error. If the receiver is connecting, the link
+// is starting and the applier will follow.
 func stoppedLink(v *rule.View, l *link) *model.Finding {
 	if l.standsBy(v) || l.Running() || l.Error().Code != 0 || l.Receives == model.Unknown || l.Receives != model.Off && l.Applies != model.Off || l.lost(v) {
 		return nil
@@ -46,7 +46,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// orphaned is a link that stands by while nobody replicates: the member that did is gone.
+// describeOrphaned handles a standby link when the member that was replicating is gone.
 func orphaned(v *rule.View, f *model.Finding, l *link) {
 	f.Level, f.Kind = model.LevelCritical, model.KindFault
 	f.Title = "No member replicates from " + l.name + " any more"
@@ -67,7 +67,7 @@ func orphaned(v *rule.View, f *model.Finding, l *link) {
 	f.Evidence = append(f.Evidence, rule.Said(l.on, "the cluster has", at.String()))
 }
 
-// mortalLink finds links into a cluster that end when their node leaves the group.
+// nonRestartingLink finds links into a cluster that stay stopped after their node leaves the group.
 func mortalLink(_ *rule.View, l *link) *model.Finding {
 	value, ok := l.on.Variable("wsrep_restart_slave")
 	if !ok || !l.into() || !l.Running() || model.ParseFlag(value) != model.Off {

@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// returnedSources finds servers that were a source once and are back beside the one that took over:
-// neither gets the writes of the other.
+// returnedSources finds former sources that are back after a failover, with no replication to or from their successor.
 func returnedSources(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, old := range v.Whole.Nodes {
@@ -29,14 +28,14 @@ func returnedSources(v *rule.View) []model.Finding {
 	return out
 }
 
-// independent reports whether a server outside of clusters follows nobody, and says what it has.
+// independent reports whether a server is in no cluster, has no source, and its status has been read.
 func independent(n *model.Node) bool {
 	return n.Up() && n.WithoutGalera() && len(n.Links()) == 0 && n.GroupPlace() == nil &&
 		n.Sample.Slow.Replication != nil && n.Sample.Slow.Replication.Error == "" && n.Sample.Slow.Variables != nil
 }
 
-// tookWritesOf reports whether a server has transactions that another one wrote: it was its replica.
-// Servers of MariaDB that were never given a server_id all have the same one, and prove nothing.
+// wasReplicaOf reports whether n has transactions written by of. Equal server IDs prove nothing: unconfigured MariaDB
+// servers share the default.
 func tookWritesOf(n, of *model.Node) bool {
 	r, id := n.Sample.Slow.Replication, of.Setting("server_id")
 	switch {
@@ -49,7 +48,7 @@ func tookWritesOf(n, of *model.Node) bool {
 	return len(set.Of(of.Sample.Server.UID)) > 0
 }
 
-// lacking is what a server has in its log and another one has not; "" where that is nothing, or not known.
+// extraGTIDs returns the GTIDs that n has logged and other has not; "" if none or unknown.
 func lacking(n, other *model.Node) string {
 	mine, theirs := n.Sample.Slow.Replication, other.Sample.Slow.Replication
 	if n.Sample.Server.Flavour == model.FlavourMariaDB {
@@ -67,10 +66,10 @@ func lacking(n, other *model.Node) string {
 func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 	lost, newer := lacking(old, heir), lacking(heir, old)
 	writable := model.ParseFlag(old.Setting("read_only")) == model.Off
-	if newer == "" || lost == "" && !writable { // whoever has written nothing yet may be the copy
+	if newer == "" || lost == "" && !writable { // a server without new writes may just be a copy
 		return nil
 	}
-	if lost != "" && heir.ID < old.ID && tookWritesOf(old, heir) { // they have changed places before, and are named once
+	if lost != "" && heir.ID < old.ID && tookWritesOf(old, heir) { // they have swapped roles before; report the pair once
 		return nil
 	}
 	f := &model.Finding{
@@ -95,7 +94,7 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 		"Save the transactions that only that one has (mysqlbinlog), and repeat what is needed. Then rebuild it as a replica.",
 	}
 	f.Evidence = append(f.Evidence, rule.Said(old, "only there", lost))
-	f.Action = "" // which of the two is the right one, nobody here knows
+	f.Action = "" // only the operator knows which to keep
 	if writable && (v.Whole.Feeds(heir) || v.Whole.Feeds(old)) {
 		f.Level = model.LevelCritical
 	}
@@ -112,7 +111,7 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 	})
 	slices.SortFunc(writers, func(a, b *model.Node) int { return cmp.Compare(a.ID, b.ID) })
 	if len(writers) < 2 || writers[0] != l.on {
-		return nil // said once, of the first
+		return nil // report once, on the first node
 	}
 	names, all := make([]string, len(writers)), "both"
 	for i, n := range writers {
@@ -138,9 +137,9 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// filteredLink finds replicas that take a part of what their source writes.
+// filteredLink finds replicas with replication filters.
 func filteredLink(v *rule.View, l *link) *model.Finding {
-	if !l.Filtered || l.into() && (l.Idle() || slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)) { // members may have a part each
+	if !l.Filtered || l.into() && (l.Idle() || slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)) { // members may each replicate a subset
 		return nil
 	}
 	repair := "rebuild {replica} from a backup"

@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// unwatchedReplicas finds replicas that their source knows and that are not queried: nobody has
-// accepted them, or their addresses are not known.
+// unwatchedReplicas finds replicas that are not queried because they were not accepted or their addresses are unknown.
 func unwatchedReplicas(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
@@ -56,7 +55,7 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 	return out
 }
 
-// naming is what else makes a source tell the addresses of its replicas, if it does not.
+// discoveryHint returns a clause on how to make the source report its replicas' addresses, or "".
 func naming(n *model.Node) string {
 	r := n.Sample.Slow.Registry
 	switch {

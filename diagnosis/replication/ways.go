@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// twoWays finds a replica of several sources that gets the writes of one of them from another one
-// too. MySQL leaves out GTIDs that it has, MariaDB does so only if it is told to.
+// duplicatePaths finds a multi-source replica that gets one source's writes over two links. MySQL skips duplicate
+// GTIDs; MariaDB only with gtid_ignore_duplicates.
 func twoWays(v *rule.View, l *link) *model.Finding {
 	value, known := l.on.Variable("gtid_ignore_duplicates")
 	if !known || model.ParseFlag(value) != model.Off || l.from == nil || l.Filtered || l.Applies == model.Off {
@@ -19,7 +19,7 @@ func twoWays(v *rule.View, l *link) *model.Finding {
 	for i := range links {
 		o := &links[i]
 		by := v.Whole.SourceOf(o)
-		stopped := o.Applies == model.Off && o.SQLError.Code == 0 // by hand: what came twice may have stopped it
+		stopped := o.Applies == model.Off && o.SQLError.Code == 0 // manually; an error may be due to the duplicates
 		if by == nil || by == l.from || o.Filtered || stopped || !passesOn(v, by, l.from) {
 			continue
 		}
@@ -36,7 +36,7 @@ func twoWays(v *rule.View, l *link) *model.Finding {
 	return nil
 }
 
-// passesOn reports whether a server logs what it gets from another one.
+// relays reports whether by writes the events of from to its binary log.
 func passesOn(v *rule.View, by, from *model.Node) bool {
 	return by.Up() && model.ParseFlag(by.Setting("log_slave_updates")) == model.On && slices.Contains(galera.Upstream(v.Whole, by), from)
 }

@@ -30,8 +30,7 @@ func writableReplica(v *rule.View, l *link) *model.Finding {
 	}
 }
 
-// partialLog finds members and relays that others replicate from and whose binary log has only what
-// was written on them.
+// partialLog finds members and intermediate sources that have replicas but log only their own writes.
 func partialLog(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
@@ -55,8 +54,8 @@ func partialLog(v *rule.View) []model.Finding {
 	return out
 }
 
-// writtenAbove reports whether clients can write to a source or to one of its own sources, apart from some servers and
-// their cluster.
+// writableUpstream reports whether source or any server upstream of it is writable, ignoring those in but and their
+// cluster.
 func writtenAbove(s *model.Snapshot, source *model.Node, but ...*model.Node) bool {
 	return slices.ContainsFunc(galera.Upstream(s, source), func(n *model.Node) bool {
 		same := func(o *model.Node) bool { return o == n || !o.WithoutGalera() && !n.WithoutGalera() }
@@ -64,7 +63,7 @@ func writtenAbove(s *model.Snapshot, source *model.Node, but ...*model.Node) boo
 	})
 }
 
-// dependents are the replicas of a server that get the writes of others only through it.
+// dependents returns the replicas that get other servers' writes only through n.
 func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 	for _, r := range s.Replicas(n) {
 		relayed := func(l model.Source) bool {
@@ -78,8 +77,7 @@ func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 	return names
 }
 
-// errantWrites finds transactions that a replica made by itself among those of its source.
-// Where both follow each other, they reach it.
+// errantWrites finds errant transactions on a replica. In a ring they reach the source and are not errant.
 func errantWrites(v *rule.View, l *link) *model.Finding {
 	r := l.on.Sample.Slow.Replication
 	if l.into() || !l.GTID || l.feedsBack(v) {
@@ -87,7 +85,7 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 	}
 	own, level, kind := ownWrites(l.on, l.Source, l.from), model.LevelWarning, model.KindExposed
 	if own == "" && l.from != nil && l.from.Up() && l.from.Sample.Slow.Replication != nil {
-		// Older ones may be from before it was a replica, as accounts that were made on it.
+		// Older ones may predate replication, such as locally created accounts.
 		own, level, kind = earlierWrites(r.Logged, l.from.Sample.Slow.Replication.Logged, l.on.Setting("server_id")), model.LevelNotice, model.KindStanding
 	}
 	if own == "" {
@@ -106,8 +104,7 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 	}
 }
 
-// ownWrites are transactions that a replica made by itself and its source lacks; "" where none are
-// known.
+// ownWrites returns the replica's errant GTIDs, or "".
 func ownWrites(on *model.Node, l *model.Source, from *model.Node) string {
 	r := on.Sample.Slow.Replication
 	if on.Sample.Server.Flavour == model.FlavourMariaDB {
@@ -119,13 +116,12 @@ func ownWrites(on *model.Node, l *model.Source, from *model.Node) string {
 	return gtid.Missing(r.Position, from.Sample.Slow.Replication.Position, on.Sample.Server.UID)
 }
 
-// TookOver reports whether a replica has become a source itself, as after a failover: others follow
-// it, and it has writes of its own that its old source lacks.
+// TookOver reports whether a replica has been promoted: it has replicas, and writes that its old source lacks.
 func TookOver(s *model.Snapshot, n *model.Node, l *model.Source) bool {
 	return l.GTID && n.WithoutGalera() && s.Feeds(n) && n.Sample.Slow.Replication != nil && ownWrites(n, l, s.SourceOf(l)) != ""
 }
 
-// earlierWrites are the transactions of a server in its own binary log that its source never got.
+// earlierWrites returns a server's own logged transactions that its source lacks.
 func earlierWrites(logged, source, server string) string {
 	has := gtid.Parse(source)
 	if len(has) == 0 {
@@ -136,8 +132,7 @@ func earlierWrites(logged, source, server string) string {
 	}).String()
 }
 
-// localWrites are the last IDs that MariaDB wrote by itself in domains which it receives from
-// elsewhere.
+// localWrites returns the last GTIDs that a MariaDB replica wrote itself in domains that it also receives.
 func localWrites(logged, received gtid.Position, server string) gtid.Position {
 	return slices.DeleteFunc(logged, func(own gtid.ID) bool {
 		at, receives := received.In(own.Domain)
@@ -145,7 +140,7 @@ func localWrites(logged, received gtid.Position, server string) gtid.Position {
 	})
 }
 
-// doubleLink finds two members that apply the same. Of filtered links each may have a part.
+// doubleLink finds two members replicating from the same source. Filtered links are exempt: each may carry a subset.
 func doubleLink(v *rule.View, l *link) *model.Finding {
 	if !l.into() || l.Filtered || !l.applied(l.on) {
 		return nil
@@ -153,7 +148,7 @@ func doubleLink(v *rule.View, l *link) *model.Finding {
 	for _, o := range galera.Counterparts(v.Whole, l.on, l.Source) {
 		other := galera.LinkTo(o, l.Source)
 		if o.ID < l.on.ID || other.Filtered || !l.applied(o) {
-			continue // said once, of the first
+			continue // report once, on the first node
 		}
 		return &model.Finding{
 			Title:    l.on.Name + " and " + o.Name + " both replicate from " + l.name + ": every write arrives twice",

@@ -6,13 +6,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// arrival is up to where a link has received, and when that was last seen to move.
+// arrival is a link's received position and when it last changed.
 type arrival struct {
 	place string
 	at    time.Time
 }
 
-// learnArrivals follows what the links of a replica receive.
 func (p *NodePast) learnArrivals(n *model.Node) {
 	links := n.Links()
 	if len(links) == 0 {
@@ -33,5 +32,5 @@ func (p *NodePast) learnArrivals(n *model.Node) {
 	p.arrivals = now
 }
 
-// Arrived is when the link from an address was last seen to receive something; zero: it was not.
+// LastReceived returns when the link from address was last seen receiving, or zero.
 func (p *NodePast) Arrived(address string) time.Time { return p.arrivals[address].at }

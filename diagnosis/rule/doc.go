@@ -1,4 +1,3 @@
-// Package rule is what rules are written in: the view of a cluster that a rule gets, the bounded
-// memory of earlier snapshots, and evidence. No rule itself belongs here, and no word about what
-// is wrong. Begin with Rule and View; Past has what is remembered.
+// Package rule has the building blocks of rules: the view of a cluster, the bounded memory of earlier snapshots, and
+// evidence helpers. The rules and their texts are in the sibling packages. Start with Rule, View and Past.
 package rule

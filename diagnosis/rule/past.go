@@ -26,30 +26,30 @@ type Past struct {
 type NodePast struct {
 	Queue     []galera.QueuePoint // of the receive queue, the oldest first, at most queueDepth
 	State     model.State         // of the last sample
-	StateFrom time.Time           // since when the state is that
-	Desynced  time.Time           // when the first status with a desync_count above 0 arrived; zero when it is not above 0
+	StateFrom time.Time           // when it entered State
+	Desynced  time.Time           // time of the first status with desync_count > 0; zero if not desynced
 	ConfIDs   []time.Time         // when the view changed, in the last ten minutes
 	confID    model.Num           // the last that was known
 	Served    time.Time           // when it was last seen in a Primary Component
 	Delivery  delivery            // of its own messages to the group
-	Drops     []time.Time         // when it fell out of a group that went on, in the last ten minutes
+	Drops     []time.Time         // when it dropped out of a surviving Primary Component, in the last ten minutes
 	Lag       []galera.QueuePoint // seconds behind an asynchronous source
-	lagBy     model.Proof         // what they are known by
+	lagBy     model.Proof         // how Lag was measured
 	Unapplied []galera.QueuePoint // transactions that the replica has received and not applied
 	arrivals  map[string]arrival  // by the address of the source
-	inside    bool                // whether it was in a Primary Component, by its own word or the group's
+	inside    bool                // it was in a Primary Component, by its own status or the group's
 }
 
 const (
 	queueDepth = 15
-	// FlapSpan is for how long changes of the view, and nodes that fall out, are remembered.
+	// FlapSpan is how long view changes and drop-outs are retained.
 	FlapSpan = 10 * time.Minute
 )
 
-// NewPast remembers nothing yet.
+// NewPast returns an empty Past.
 func NewPast() *Past { return &Past{nodes: make(map[string]*NodePast)} }
 
-// Node is what is remembered of a node, never nil.
+// Node returns a node's history, never nil.
 func (p *Past) Node(id string) *NodePast {
 	n := p.nodes[id]
 	if n == nil {
@@ -59,7 +59,7 @@ func (p *Past) Node(id string) *NodePast {
 	return n
 }
 
-// Learn takes a snapshot in.
+// Add records a snapshot.
 func (p *Past) Learn(s *model.Snapshot) {
 	shape := membership(s)
 	if shape == p.shape {
@@ -86,8 +86,8 @@ func (p *NodePast) learn(n *model.Node, now time.Time) {
 	switch desynced := st.DesyncCount.Or(0) > 0; {
 	case desynced && p.Desynced.IsZero():
 		p.Desynced = n.Sample.At
-		// Several samples may have come before the first snapshot, and the variables after the
-		// first of them: they tell of this desync too.
+		// Several samples may precede the first snapshot. Variables read after the first of them also reflect this
+		// desync.
 		if v := n.Sample.Slow.Variables; first && v != nil && v.At.Before(p.Desynced) {
 			p.Desynced = v.At.Add(-1)
 		}
@@ -116,8 +116,7 @@ func (p *NodePast) learn(n *model.Node, now time.Time) {
 	}
 }
 
-// learnDelivery follows how long messages take. What waited for a member that was given up says
-// nothing of the links.
+// updateDelivery tracks message latency. Delays around a view change say nothing about the network and are discarded.
 func (p *NodePast) learnDelivery(latency string, now time.Time) {
 	p.Delivery.learn(latency, now)
 	if n := len(p.ConfIDs); n > 0 && now.Sub(p.ConfIDs[n-1]) < viewSettles {
@@ -125,10 +124,10 @@ func (p *NodePast) learnDelivery(latency string, now time.Time) {
 	}
 }
 
-// viewSettles is how long after a change of the view messages still arrive that waited for it.
+// viewSettles is how long messages delayed by a view change keep arriving.
 const viewSettles = 3 * time.Second
 
-// membership writes which node sees which as text that stays the same while nothing changes.
+// membership returns a fingerprint of all nodes' views.
 func membership(s *model.Snapshot) string {
 	var b strings.Builder
 	for _, n := range s.Nodes {
@@ -138,14 +137,14 @@ func membership(s *model.Snapshot) string {
 	return b.String()
 }
 
-// learnLag follows how late the node's first link is.
+// updateLag tracks the lag of the node's first link.
 func (p *NodePast) learnLag(n *model.Node) {
 	links := n.Links()
 	if len(links) == 0 || !links[0].Lag().Known {
 		p.Lag, p.Unapplied = nil, nil
 		return
 	}
-	if links[0].LateBy != p.lagBy { // another measure is no change of the lag
+	if links[0].LateBy != p.lagBy { // different measures are not comparable
 		p.Lag, p.lagBy = nil, links[0].LateBy
 	}
 	at := n.Sample.Slow.Replication.At
@@ -158,7 +157,7 @@ func (p *NodePast) learnLag(n *model.Node) {
 	}
 }
 
-// pushed is the last points of a queue with one more.
+// appendPoint appends next and keeps the last queueDepth points.
 func pushed(points []galera.QueuePoint, next galera.QueuePoint) []galera.QueuePoint {
 	points = append(points, next)
 	if extra := len(points) - queueDepth; extra > 0 {

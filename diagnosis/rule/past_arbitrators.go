@@ -8,22 +8,21 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Arbitration is what is remembered of the arbitrators.
+// Arbitration tracks the number of arbitrators over time.
 type Arbitration struct {
-	Most   int       // as many as were ever steadily seen
-	Now    int       // as many as the last view with a Primary Component has room for, at most the most
-	view   int64     // conf_id of the last view that had the most
-	Seen   time.Time // when it was last seen
-	rounds int       // snapshots in a row with more than the most
+	Most   int       // highest stable count
+	Now    int       // members without an address in the last Primary view, capped at Most
+	view   int64     // conf_id of the last view with Most arbitrators
+	Seen   time.Time // when that view was last seen
+	rounds int       // consecutive snapshots with more than Most
 	Stood  time.Duration
-	Lost   bool // commits stood still before the first went, for as long as it takes to give up a lost member
+	Lost   bool // commits stalled for about evs.suspect_timeout before the first one left
 }
 
-// arbitratorRounds is for how many snapshots members must look like arbitrators
-// to be remembered: a server that joins has no address for a moment either.
+// arbitratorRounds is how many snapshots confirm a new arbitrator: a joining server briefly has no address either.
 const arbitratorRounds = 3
 
-// learn notes the arbitrators. Anything that a joiner makes uncertain is ignored.
+// update records the arbitrators, ignoring counts that a joiner makes uncertain.
 func (a *Arbitration) learn(p *Past, s *model.Snapshot) {
 	c := s.Sole()
 	if c == nil || !c.Size.Known || len(c.Members) == 0 {
@@ -46,8 +45,8 @@ func (a *Arbitration) learn(p *Past, s *model.Snapshot) {
 	}
 }
 
-// standstill is how long the commits of all the component's nodes had stood still
-// when a view ended, and whether that was long enough to suspect a silent member.
+// standstill returns how long commits had stalled on all nodes when a view ended, and whether that suggests a member
+// timed out.
 func (p *Past) standstill(s *model.Snapshot, c *model.Component, view int64) (stood time.Duration, lost bool) {
 	for i, id := range c.Nodes {
 		n := s.Node(id)
@@ -55,15 +54,14 @@ func (p *Past) standstill(s *model.Snapshot, c *model.Component, view int64) (st
 		if i == 0 || still < stood {
 			stood = still
 		}
-		// Samples are a second apart, so that as much of it may not be seen.
+		// Samples are a second apart, so up to a second of the stall may be missed.
 		lost = (i == 0 || lost) && still >= suspectTimeout(n)*4/5
 	}
 	return stood, lost
 }
 
-// standstill is how long nothing was committed near the end of a view after
-// steady commits: an idle cluster proves nothing. Writes under way when the member was
-// lost are delivered when the group gives up on it, just before the view changes.
+// standstill returns the longest stall near the end of a view. It must follow steady commits, since an idle cluster
+// proves nothing. In-flight writes are delivered when the lost member is evicted, just before the view changes.
 func (p *NodePast) standstill(view int64) (longest time.Duration) {
 	const flowing, near = 3, 3 * time.Second
 	var points []galera.QueuePoint
@@ -72,7 +70,7 @@ func (p *NodePast) standstill(view int64) (longest time.Duration) {
 			points = append(points, q)
 		}
 	}
-	stopped, moves := 0, 0 // the last point that moved, and how many before it did in a row
+	stopped, moves := 0, 0 // index of the last advance, and the number of consecutive advances
 	for i := 1; i < len(points); i++ {
 		switch {
 		case points[i].Applied > points[i-1].Applied:
@@ -88,8 +86,7 @@ func (p *NodePast) standstill(view int64) (longest time.Duration) {
 	return longest
 }
 
-// suspectTimeout is how long the group waits for a silent member before it gives up on it,
-// evs.suspect_timeout, 5 s by default.
+// suspectTimeout returns evs.suspect_timeout, 5 s by default.
 func suspectTimeout(n *model.Node) time.Duration {
 	value, _ := n.ProviderOption("evs.suspect_timeout")
 	if d, ok := settings.ParsePeriod(value); ok && d > 0 {

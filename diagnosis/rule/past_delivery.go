@@ -33,9 +33,8 @@ func ParseLatency(text string) (l Latency, ok bool) {
 	return l, true
 }
 
-// delivery is how long a node's messages take to reach the whole group, of late.
-// wsrep_evs_repl_latency begins anew every minute and is a mean since then, in which
-// the first seconds of a bad link do not show.
+// delivery tracks a node's recent replication latency. wsrep_evs_repl_latency is a running mean that resets every
+// minute, which hides the first seconds of a bad link.
 type delivery struct {
 	Last  Latency
 	seen  bool
@@ -43,7 +42,7 @@ type delivery struct {
 	at    time.Time // of the newest
 }
 
-// Delivery looks at the last few intervals, and forgets them when nothing is sent.
+// How many intervals are kept, and how long if nothing is sent.
 const (
 	deliveryDepth = 5
 	deliverySpan  = 10 * time.Second
@@ -69,8 +68,8 @@ func (d *delivery) learn(text string, now time.Time) {
 	}
 }
 
-// Lately is what messages took in the middle one of the last intervals, so that one
-// hiccup does not count; ok is false where there are too few.
+// Median returns the median latency of the recent intervals, which ignores a single spike; ok is false if there are too
+// few.
 func (d *delivery) Lately() (seconds float64, ok bool) {
 	const enough = 3
 	if len(d.means) < enough {
@@ -80,7 +79,7 @@ func (d *delivery) Lately() (seconds float64, ok bool) {
 	return sorted[(len(sorted)-1)/2], true
 }
 
-// learnDrops notes which nodes fall out of a group that goes on without them.
+// updateDrops records the nodes that drop out of a surviving Primary Component.
 func (p *Past) learnDrops(s *model.Snapshot) {
 	primary := slices.ContainsFunc(s.Components, func(c model.Component) bool { return c.Primary })
 	for _, n := range s.Nodes {

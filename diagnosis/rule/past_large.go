@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// ManyRows is how many rows a write-set has changed when applying it is worth a word.
+// ManyRows is the number of changed rows from which a write-set counts as large.
 const ManyRows = 20_000
 
 // largeWrite is a client's transaction that changed many rows, as it was last seen.
@@ -19,11 +19,9 @@ type largeWrite struct {
 	at                time.Time
 }
 
-// largeWrites are remembered beyond their commit: then the other nodes apply them,
-// and nobody can tell any more whose they were.
+// largeWrites outlive their commit, because the nodes that then apply them do not show who wrote them.
 type largeWrites []largeWrite
 
-// largeKept is for how long.
 const largeKept = 3 * time.Minute
 
 func (l *largeWrites) learn(s *model.Snapshot) {
@@ -44,7 +42,7 @@ func (l *largeWrites) learn(s *model.Snapshot) {
 				continue
 			}
 			if n.Sample.At.Sub(n.Sample.Slow.Transactions.At) > p.Time+time.Second {
-				continue // it does something else by now
+				continue // the thread has moved on
 			}
 			l.put(largeWrite{n.Name, p.User, p.Query, t.Thread, t.Modified, s.At})
 		}
@@ -64,8 +62,7 @@ func (l *largeWrites) put(w largeWrite) {
 	*l = append(*l, w)
 }
 
-// Origin is the transaction that became the write-set which an applier works on:
-// the same statement, or the last one where the applier shows none.
+// Origin returns the client transaction behind an applier's statement, or the latest one if query is empty.
 func (l largeWrites) Origin(query string) *largeWrite {
 	var last *largeWrite
 	for i := range l {

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// lastApplied is how long ago any node was last done with a write-set of another
-// one: appliers that wait for work tell. Unknown without such an applier.
+// lastApplied returns the time since any node last applied a write-set, taken from idle appliers; known is false if
+// there are none.
 func lastApplied(s *model.Snapshot) (ago time.Duration, known bool) {
 	for _, n := range s.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
@@ -28,17 +28,15 @@ func lastApplied(s *model.Snapshot) (ago time.Duration, known bool) {
 type writes struct {
 	head    int64            // the highest seqno of all nodes
 	commits map[string]int64 // by node
-	from    time.Time        // since when neither moved
+	from    time.Time        // when either last changed
 	at      time.Time        // of the oldest of the newest samples
-	began   time.Time        // of the present stop; zero while there is none
-	seen    time.Time        // when somebody last waited in it
+	began   time.Time        // start of the current write stop, or zero
+	seen    time.Time        // when a client was last seen waiting
 }
 
-// stopOver is how long nobody must have waited for a stop to be over, though
-// nothing was committed since.
+// stopOver is how long without waiting clients ends a stop, even if nothing was committed.
 const stopOver = 10 * time.Second
 
-// learn takes a snapshot in.
 func (w *writes) learn(s *model.Snapshot) {
 	head, moved, oldest := int64(0), w.commits == nil, time.Time{}
 	if moved {
@@ -64,11 +62,11 @@ func (w *writes) learn(s *model.Snapshot) {
 	w.at = oldest
 }
 
-// Stood is for how long nothing was committed, as far as it was watched.
+// Stalled returns how long no commit has been observed.
 func (w *writes) Stood() time.Duration { return max(w.at.Sub(w.from), 0) }
 
-// Lasts is the duration of a write stop whose longest waiting client is given. What
-// happened before this console was watching is taken from the servers.
+// StopDuration records an ongoing write stop and returns its duration, given the longest client wait. Thread times
+// cover the period before this console started.
 func (w *writes) Lasts(s *model.Snapshot, longest time.Duration) time.Duration {
 	if s.At.Sub(w.seen) > stopOver {
 		w.began = time.Time{}

@@ -10,7 +10,7 @@ import (
 // HugeRows is how many rows a transaction may have changed before it counts as huge.
 const HugeRows = 100_000
 
-// ThreadWords are a thread in one line, its statement last.
+// DescribeThread returns a one-line summary of a thread, ending with its statement.
 func ThreadWords(p *model.Process) string {
 	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, p.User, p.Command, phrase.Span(p.Time))
 	if p.State != "" {

@@ -11,19 +11,19 @@ import (
 
 // View is what a rule sees.
 type View struct {
-	*model.Snapshot // without asynchronous replicas, which are no broken members
+	*model.Snapshot // cluster members only
 	Past            *Past
-	Whole           *model.Snapshot // everybody
-	Beside          string          // the name of a cluster beside the one that is watched
+	Whole           *model.Snapshot // all servers
+	Beside          string          // the cluster's name, if it is not the home cluster
 
-	// Said reports whether a finding of a rule was said last time and not taken back since.
+	// Active reports whether a rule currently has a confirmed finding.
 	Said func(rule string) bool
 
-	shared []any // by Once
+	shared []any // cache for Once
 }
 
-// Once is what find makes of the view. Rules that need the same of it share the answer: there is
-// one of each type, which the first that asks pays for.
+// Once returns find(v), computed once per view and shared between rules. The cache is keyed by T, so each find needs
+// its own result type.
 func Once[T any](v *View, find func(*View) T) T {
 	for _, known := range v.shared {
 		if answer, ok := known.(T); ok {
@@ -35,7 +35,7 @@ func Once[T any](v *View, find func(*View) T) T {
 	return answer
 }
 
-// Names lists nodes by name, for texts.
+// Names maps node IDs to names.
 func (v *View) Names(ids []string) []string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
@@ -47,25 +47,23 @@ func (v *View) Names(ids []string) []string {
 	return names
 }
 
-// Settled reports whether the membership has been the same for the given number
-// of snapshots, as every node that answers tells it.
+// Settled reports whether the membership has been unchanged for the given number of snapshots.
 func (v *View) Settled(snapshots int) bool { return v.Past.steady >= snapshots }
 
-// Silence is how long a node may be gone before it counts as more than restarting.
+// RestartGrace is how long a node may be down and still be assumed to be restarting.
 const Silence = time.Minute
 
-// LongGone reports whether a node has been silent for longer than a restart takes.
+// LongGone reports whether a node has been unreachable for at least RestartGrace.
 func (v *View) LongGone(n *model.Node) bool {
 	since := v.missing(n)
 	return !since.IsZero() && v.At.Sub(since) >= Silence
 }
 
-// recently is how long after a change of the group a node that is on paper only may be
-// what left.
+// recentViewChange is how long a view change may be attributed to a node known only from wsrep_cluster_address.
 const recently = time.Hour
 
-// missing is since when a node has been gone at least; zero: unknown. One that was gone
-// before this console started left before the group was last what it is now.
+// missingSince returns the latest time at which the node can have left, or zero if unknown. One that was gone before
+// this console started left no later than the last view change.
 func (v *View) missing(n *model.Node) time.Time {
 	if n.Sample != nil {
 		return n.Since
@@ -80,8 +78,7 @@ func (v *View) missing(n *model.Node) time.Time {
 	return changed
 }
 
-// changed is when the members of the Primary Component last changed, as far as its nodes
-// know; zero: they do not.
+// lastViewChange returns when the Primary Component last changed, or zero if no node reports it.
 func (v *View) changed() (at time.Time) {
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
@@ -94,11 +91,10 @@ func (v *View) changed() (at time.Time) {
 	return at
 }
 
-// InWords writes nodes for a sentence, in the order in which people count them:
-// "db1, db2 and db3".
+// JoinNames lists nodes in natural order: "db1, db2 and db3".
 func (v *View) InWords(ids []string) string { return phrase.And(v.SortedNames(ids)) }
 
-// SortedNames are the names of nodes in the order in which people count them.
+// SortedNames returns the nodes' names in natural order.
 func (v *View) SortedNames(ids []string) []string {
 	names := v.Names(ids)
 	slices.SortFunc(names, phrase.CompareNatural)
@@ -110,7 +106,7 @@ func (v *View) AnyPrimary() bool {
 	return slices.ContainsFunc(v.Components, func(c model.Component) bool { return c.Primary })
 }
 
-// NodesOf are the nodes with the IDs, by name.
+// NodesOf returns the nodes with the given IDs, sorted by name.
 func (v *View) NodesOf(ids []string) []*model.Node {
 	out := make([]*model.Node, 0, len(ids))
 	for _, id := range ids {
@@ -127,7 +123,7 @@ func (v *View) NodesOf(ids []string) []*model.Node {
 	return out
 }
 
-// NodesWhere are the IDs of the nodes that meet a condition, by name.
+// NodesWhere returns the IDs of the matching nodes, sorted by name.
 func (v *View) NodesWhere(is func(*model.Node) bool) []string {
 	var ids []string
 	for _, n := range v.Nodes {

@@ -7,15 +7,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Said is evidence from a node, by the name that the server has for it.
+// Reported returns evidence reported by a node.
 func Said(n *model.Node, variable, value string) model.Evidence { return Fact(n.Name, variable, value) }
 
-// Fact is evidence that was reckoned, or that others have of a node.
+// Fact returns evidence that is derived, or about a node given by name.
 func Fact(node, variable, value string) model.Evidence {
 	return model.Evidence{Node: node, Variable: variable, Value: value}
 }
 
-// OrNone is a value for people, who take an empty one for a mistake.
+// OrNone returns text, or "none" if it is empty.
 func OrNone(text string) string {
 	if text == "" {
 		return "none"
@@ -23,7 +23,7 @@ func OrNone(text string) string {
 	return text
 }
 
-// ConfID writes the number of a view, which a node outside of any does not have.
+// ConfID formats a conf_id, as "none" if it is unknown or undefined.
 func ConfID(n model.Num) string {
 	if !n.Known || n.Undefined() {
 		return "none"
@@ -31,7 +31,7 @@ func ConfID(n model.Num) string {
 	return strconv.FormatInt(n.V, 10)
 }
 
-// IDs are the IDs of nodes, in their order.
+// IDs returns the nodes' IDs, in order.
 func IDs(nodes []*model.Node) []string {
 	out := make([]string, len(nodes))
 	for i, n := range nodes {
@@ -40,7 +40,7 @@ func IDs(nodes []*model.Node) []string {
 	return out
 }
 
-// KnownIDs leaves out the nodes that have none because nobody knows them.
+// KnownIDs returns the IDs that are not empty.
 func KnownIDs(ids ...string) []string {
 	var out []string
 	for _, id := range ids {
@@ -51,7 +51,7 @@ func KnownIDs(ids ...string) []string {
 	return out
 }
 
-// Drain is the action that takes the node out of service; "" when it is out already.
+// Drain returns the name of the drain action, or "" if the node is already drained.
 func Drain(n *model.Node) string {
 	for name, open := range map[string]string{"wsrep_reject_queries": "NONE", "pxc_maint_mode": "DISABLED"} {
 		if value := n.Setting(name); value != "" && !strings.EqualFold(value, open) {

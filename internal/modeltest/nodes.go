@@ -1,4 +1,3 @@
-// Package modeltest makes nodes for tests: answering, silent, busy or cut off.
 package modeltest
 
 import (
@@ -13,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Answering makes a node that answers from a component of members.
+// Answering returns a reachable node in a component with the given members.
 func Answering(name string, status string, state model.State, members ...string) *model.Node {
 	for i, m := range members {
 		if m != "" {
@@ -37,10 +36,10 @@ func Silent(name string) *model.Node {
 	return &model.Node{ID: name + ":3306", Name: name, Address: name + ":3306", Link: model.LinkDown}
 }
 
-// Noon is when the rules of a group begin to look in these tests.
+// Noon is the default snapshot time in tests.
 var Noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// List marks the nodes that a Primary view names, as the collector does.
+// MarkListed sets Listed on the nodes in a Primary view, as the collector does.
 func List(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		n.Listed = slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
@@ -50,13 +49,13 @@ func List(s *model.Snapshot) {
 	}
 }
 
-// In gives the node a history and its place in it.
+// AtPosition sets the node's state UUID and seqno.
 func In(n *model.Node, uuid string, seqno int64) *model.Node {
 	n.Sample.Status.ClusterStateUUID, n.Sample.Status.LastCommitted = uuid, model.N(seqno)
 	return n
 }
 
-// With gives the node global variables.
+// With replaces the node's global variables with name, value pairs.
 func With(n *model.Node, pairs ...string) *model.Node {
 	v := &model.Variables{Values: make(map[string]string)}
 	for i := 0; i < len(pairs); i += 2 {
@@ -71,16 +70,15 @@ func Synced(name string, members ...string) *model.Node {
 	return In(Answering(name, model.Primary, model.StateSynced, slices.Clone(members)...), "u1", 10)
 }
 
-// Cut makes a node that lost its Primary Component.
+// NonPrimary returns a node that has lost quorum.
 func Cut(name string, members ...string) *model.Node {
 	return In(Answering(name, model.NonPrimary, model.StateInitialized, slices.Clone(members)...), "u1", 10)
 }
 
-// Midday is when the snapshots of these tests begin.
+// HealthyStart is the time of second 0 for Healthy.
 var Midday = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
-// Calm are three nodes at the given second, Synced, with healthy settings and 100
-// write-sets a second.
+// Healthy returns three Synced nodes at the given second, with sound settings and 100 write-sets a second.
 func Calm(second int) []*model.Node {
 	at := Midday.Add(time.Duration(second) * time.Second)
 	nodes := make([]*model.Node, 0, 3)
@@ -110,15 +108,15 @@ func Calm(second int) []*model.Node {
 	return nodes
 }
 
-// Set gives the node one global variable more.
+// Set sets one global variable.
 func Set(n *model.Node, name, value string) { n.Sample.Slow.Variables.Values[name] = value }
 
-// Runs gives the node threads.
+// AddThreads appends to the node's process list.
 func Runs(n *model.Node, p ...model.Process) {
 	n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, p...)
 }
 
-// Brakes makes a node hold the others for a share of the time.
+// Throttle makes the last node pause all nodes for a share of the time.
 func Brakes(share float64, queue int64, nodes ...*model.Node) {
 	for _, n := range nodes {
 		n.Rates.Paused = model.R(share)
@@ -127,7 +125,7 @@ func Brakes(share float64, queue int64, nodes ...*model.Node) {
 	last.Sample.Status.FCRequested, last.Sample.Status.RecvQueue, last.Rates.FCSent = model.On, model.N(queue), model.R(2)
 }
 
-// Weighing gives a node its pc.weight.
+// WithWeight sets the node's pc.weight.
 func Weighing(n *model.Node, weight string) *model.Node {
 	n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"wsrep_provider_options": "base_dir = /x; pc.weight = " + weight + "; socket.ssl = NO"}}
 	return n
@@ -138,7 +136,7 @@ func Donate(n *model.Node) {
 	n.Sample.Status.LocalState, n.Sample.Status.DesyncCount = model.N(int64(model.StateDonor)), model.N(1)
 }
 
-// Down makes it a node that its group lists but that does not answer.
+// Down makes the node refuse connections.
 func Down(n *model.Node) {
 	n.Link, n.Failure = model.LinkDown, &model.Failure{Kind: model.FailRefused}
 }
@@ -159,7 +157,7 @@ func Capture(t *testing.T, state string) model.Status {
 	return s
 }
 
-// Stranger makes a member that nobody vouched for.
+// NotAccepted returns a discovered member that the operator has not accepted.
 func Stranger(name string) *model.Node {
 	n := Silent(name)
 	n.Failure = &model.Failure{Kind: model.FailStranger}
