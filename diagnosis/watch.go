@@ -1,10 +1,10 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
@@ -37,7 +37,7 @@ func (d *Diagnosis) watch(before, now *model.Snapshot) {
 	if before == nil {
 		return
 	}
-	views := make(map[string][]*model.Node)
+	views := make(map[groupView][]*model.Node)
 	defer func() { d.tellViews(now.At, views) }()
 	for _, n := range now.Nodes {
 		old := before.Node(n.ID)
@@ -50,37 +50,47 @@ func (d *Diagnosis) watch(before, now *model.Snapshot) {
 				d.tell(model.Event{At: now.At, Kind: w.kind, Level: level, Text: n.Name + " " + text, Nodes: []string{n.ID}})
 			}
 		}
-		if view := newView(old, n); view != "" {
+		if view, changed := newView(old, n); changed {
 			views[view] = append(views[view], n)
 		}
 	}
 }
 
+// groupView is a node's view of the group, as events show it.
+type groupView struct {
+	status string
+	size   int64
+	confID string
+}
+
+func (v groupView) compare(o groupView) int {
+	return cmp.Or(cmp.Compare(v.status, o.status), cmp.Compare(v.size, o.size), cmp.Compare(v.confID, o.confID))
+}
+
 // newView returns the node's view if it has changed since the last snapshot.
-func newView(old, now *model.Node) string {
+func newView(old, now *model.Node) (view groupView, changed bool) {
 	a, b := old.Status(), now.Status()
 	if !old.Up() || !now.Up() || (a.ClusterStatus == b.ClusterStatus && a.ClusterSize == b.ClusterSize && a.ConfID == b.ConfID) {
-		return ""
+		return groupView{}, false
 	}
-	return fmt.Sprintf("a %s component of %d, conf_id %s", b.ClusterStatus, b.ClusterSize.Or(0), rule.ConfID(b.ConfID))
+	return groupView{b.ClusterStatus, b.ClusterSize.Or(0), rule.ConfID(b.ConfID)}, true
 }
 
 // emitViews emits one event per new view, however many nodes are in it.
-func (d *Diagnosis) tellViews(at time.Time, views map[string][]*model.Node) {
-	for _, view := range slices.Sorted(maps.Keys(views)) {
+func (d *Diagnosis) tellViews(at time.Time, views map[groupView][]*model.Node) {
+	for _, view := range slices.SortedFunc(maps.Keys(views), groupView.compare) {
 		nodes := views[view]
 		e := model.Event{At: at, Kind: model.EventView, Level: model.LevelNotice, Nodes: rule.IDs(nodes)}
-		names := make([]string, len(nodes))
-		for i, n := range nodes {
-			names[i] = n.Name
-		}
-		verb := phrase.Agree(len(nodes), " sees ", " see ")
+		verb, component := phrase.Agree(len(nodes), "sees", "see"), view.status+" component"
 		if s := nodes[0].Status(); s.State() == model.StateJoining { // a joiner reports non-Primary until it has joined
-			verb, view = phrase.Agree(len(nodes), " joins ", " join "), strings.Replace(view, model.NonPrimary+" ", "", 1)
+			verb = phrase.Agree(len(nodes), "joins", "join")
+			if view.status == model.NonPrimary {
+				component = "component"
+			}
 		} else if !s.InPrimary() {
 			e.Level = model.LevelWarning
 		}
-		e.Text = phrase.Some(names) + verb + view
+		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", phrase.Some(rule.NodeNames(nodes)), verb, component, view.size, view.confID)
 		d.tell(e)
 	}
 }

@@ -46,14 +46,6 @@ type side struct {
 	nodes []*model.Node
 }
 
-func (s *side) names() string {
-	names := make([]string, len(s.nodes))
-	for i, n := range s.nodes {
-		names[i] = n.Name
-	}
-	return strings.Join(names, ", ")
-}
-
 func (s *side) describe(of func(*model.Node) string) string {
 	for _, n := range s.nodes {
 		if text := of(n); text != "" {
@@ -204,7 +196,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	var rest []string
 	for i := range sides {
 		if sides[i].Component != founder.Component {
-			rest = append(rest, strings.Split(sides[i].names(), ", ")...)
+			rest = append(rest, rule.NodeNames(sides[i].nodes)...)
 		}
 	}
 	others := phrase.Some(rest)
@@ -260,10 +252,9 @@ func joinSides(sides []side) string {
 	names := make([]string, len(sides))
 	for i := range sides {
 		// Commas would obscure where one side ends.
-		names[i] = strings.ReplaceAll(sides[i].names(), ", ", "+")
+		names[i] = strings.Join(rule.NodeNames(sides[i].nodes), "+")
 		if n := len(sides[i].nodes); n > mostNamed {
-			first, _, _ := strings.Cut(names[i], "+")
-			names[i] = fmt.Sprintf("%s+%d more", first, n-1)
+			names[i] = fmt.Sprintf("%s+%d more", sides[i].nodes[0].Name, n-1)
 		}
 	}
 	return strings.Join(names, " and ")
@@ -297,7 +288,7 @@ func sideEvidence(sides []side) []model.Evidence {
 			out = append(out, rule.Said(n, "wsrep_last_committed", phrase.Int(last.V)))
 		}
 		if writes := s.writes(); writes.Known {
-			out = append(out, model.Evidence{Node: s.names(), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})
+			out = append(out, model.Evidence{Node: strings.Join(rule.NodeNames(s.nodes), ", "), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})
 		}
 	}
 	return out

@@ -153,13 +153,11 @@ func evidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	if f.Reason == model.BecauseHuge && n.Rates.ReceivedBps.Known {
 		add("received", bytesWord(n.Rates.ReceivedBps))
 	}
-	for _, t := range []struct {
-		what string
-		id   uint64
-	}{{"holds the lock", f.Holder}, {"runs", f.Runs}} {
-		if p := n.Process(t.id); p != nil && (t.what != "runs" || t.id != f.Holder) {
-			add(t.what, rule.ThreadWords(p))
-		}
+	if p := n.Process(f.Holder); p != nil {
+		add("holds the lock", rule.ThreadWords(p))
+	}
+	if p := n.Process(f.Runs); p != nil && f.Runs != f.Holder {
+		add("runs", rule.ThreadWords(p))
 	}
 	return out
 }

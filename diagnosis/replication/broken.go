@@ -3,7 +3,6 @@ package replication
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -65,12 +64,12 @@ func (l *link) add(f *model.Finding, e model.ReplicationError) {
 func (l *link) gaveUp(f *model.Finding) {
 	f.Why = "Its receiver thread has stopped: it used up its connection attempts, or somebody stopped it. It will not restart on its own."
 	if l.from == nil || !l.from.Up() {
-		f.Do = append(f.Do, l.withLink([]string{"When {source} is back, run START REPLICA (MariaDB: START SLAVE) on {replica}."})...)
+		f.Do = append(f.Do, l.withLink([]string{"When {source} is back, run {start} on {replica}."})...)
 		return
 	}
 	f.Title, f.Action = l.on.Name+" has given up connecting to "+l.name+", which answers again", "start-replication"
 	f.Do = l.withLink([]string{
-		"Run START REPLICA (MariaDB: START SLAVE) on {replica}.",
+		"Run {start} on {replica}.",
 		"Allow more attempts next time: since 8.4, MySQL makes only 10, a minute apart, unless SOURCE_RETRY_COUNT is set.",
 	})
 }
@@ -135,7 +134,7 @@ func (l *link) fitting(v *rule.View, do []string) []string {
 		switch {
 		case l.into() && step == findWhy:
 			out[i] = "Find out who changes these rows in the cluster. More rows may differ."
-		case l.into() && strings.HasSuffix(step, rebuild):
+		case l.into() && (step == rebuild || step == stepRebuildIfAhead || step == stepRebuildIfPurged):
 			out[i] = "Copy what is missing from {source}, then resume replication from there. Do not rebuild {replica} from {source}: it is a cluster member."
 		case step == promote && l.beside(v):
 			out[i] = "If {source} is a member that will not come back, point {replica} at another member, by GTID."

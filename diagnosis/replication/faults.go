@@ -14,7 +14,7 @@ type replicationFault struct {
 	says string
 	what string // after "db2 stopped replicating from db1:"
 	why  string
-	do   []string // {replica} and {source} are filled in
+	do   []string // templates for link.fillNames
 	// retryable is true if the event itself is fine and applies once the cause is removed.
 	passes bool
 	// otherSource is true if another server may have what this source cannot provide. do must then contain stepPromote
@@ -23,13 +23,15 @@ type replicationFault struct {
 }
 
 const (
-	findRow = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run START REPLICA (MariaDB: START SLAVE)."
-	findWhy = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
-	noSkip  = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
-	promote = "If {source} is lost, promote the replica that has received the most."
-	another = "If another server still has them, point {replica} at that one by GTID."
-	rebuild = "Rebuild {replica} from a fresh backup of {source} or of another replica."
-	start   = "Then run START REPLICA (MariaDB: START SLAVE) on {replica}."
+	findRow             = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run {start}."
+	findWhy             = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
+	noSkip              = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
+	promote             = "If {source} is lost, promote the replica that has received the most."
+	another             = "If another server still has them, point {replica} at that one by GTID."
+	rebuild             = "Rebuild {replica} from a fresh backup of {source} or of another replica."
+	stepRebuildIfAhead  = "If the replica is ahead, rows differ: " + rebuild
+	stepRebuildIfPurged = "If none has them: " + rebuild
+	start               = "Then run {start} on {replica}."
 )
 
 // replicationFaults is searched in order, so specific entries precede general ones.
@@ -78,7 +80,7 @@ var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1236, 13114}, what: "the source cannot read its binary log from there",
 		why: "After a crash, the end of a binary log may be missing on the source, though the replica has it already.",
-		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}.", "If the replica is ahead, rows differ: " + rebuild},
+		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}.", stepRebuildIfAhead},
 	},
 	{
 		passes: true, codes: []int64{1593, 13117}, what: "both have the same server_id or server_uuid",

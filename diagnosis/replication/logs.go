@@ -50,7 +50,7 @@ func purgedLogs(v *rule.View, l *link) *model.Finding {
 		Why:   "Those changes are missing on " + l.on.Name + " for good. Once started, replication will stop with error 1236.",
 		Do: l.withLink(l.fitting(v, []string{
 			"If another server still has these binary logs, point {replica} at that one, by GTID.",
-			"If none has them: " + rebuild,
+			stepRebuildIfPurged,
 		})),
 		Evidence: []model.Evidence{
 			rule.Said(l.on, "needs", file), rule.Said(l.from, "oldest binary log", logs.Oldest),

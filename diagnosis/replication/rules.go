@@ -167,14 +167,16 @@ func (l *link) feedsBack(v *rule.View) bool {
 	return l.from != nil && slices.Contains(galera.Upstream(v.Whole, l.from), l.on)
 }
 
-// fillNames substitutes the replica, source and connection names into advice.
+// fillNames expands {replica}, {source} and {start}, the statement that starts this link, in advice.
 func (l *link) withLink(do []string) []string {
+	mariadb := "START SLAVE"
+	if l.Connection != "" {
+		mariadb += " '" + strings.ReplaceAll(l.Connection, "'", "''") + "'"
+	}
+	names := strings.NewReplacer("{replica}", l.on.Name, "{source}", l.name, "{start}", "START REPLICA (MariaDB: "+mariadb+")")
 	out := make([]string, len(do))
 	for i, step := range do {
-		if l.Connection != "" {
-			step = strings.ReplaceAll(step, "MariaDB: START SLAVE)", "MariaDB: START SLAVE '"+strings.ReplaceAll(l.Connection, "'", "''")+"')")
-		}
-		out[i] = strings.NewReplacer("{replica}", l.on.Name, "{source}", l.name).Replace(step)
+		out[i] = names.Replace(step)
 	}
 	return out
 }

@@ -24,7 +24,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 		Why: "There is no error, so somebody stopped it. The replica is falling behind, and the source may purge binary logs that it still needs.",
 		Do: l.withLink([]string{
 			"Ask whether somebody is working on {replica}: a backup, a schema change, a move to another source.",
-			"If not, run START REPLICA (MariaDB: START SLAVE) on {replica}.",
+			"If not, run {start} on {replica}.",
 		}),
 		Evidence: append([]model.Evidence{rule.Said(l.on, "receives", l.Receives.String()), rule.Said(l.on, "applies", l.Applies.String()), rule.Said(l.on, "applied up to", l.Executed.String())}, l.proven()...),
 	}
@@ -33,7 +33,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 		f.Why = "There is no error. Either somebody stopped the applier, or it lost a conflict: when another member writes rows that it has just changed, it gives way and stops silently. " +
 			"The cluster gets no writes from " + l.name + " meanwhile."
 		f.Do = l.withLink([]string{
-			"If nobody is working on {replica}, run START REPLICA (MariaDB: START SLAVE) there: it applies the interrupted transaction again.",
+			"If nobody is working on {replica}, run {start} there: it applies the interrupted transaction again.",
 			"If it happens again, keep clients from writing to the tables that come from {source}, or let them write through {replica} only.",
 		})
 	}

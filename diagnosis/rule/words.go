@@ -60,3 +60,12 @@ func Drain(n *model.Node) string {
 	}
 	return "drain"
 }
+
+// NodeNames returns the nodes' names, in order.
+func NodeNames(nodes []*model.Node) []string {
+	out := make([]string, len(nodes))
+	for i, n := range nodes {
+		out[i] = n.Name
+	}
+	return out
+}
