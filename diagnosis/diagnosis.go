@@ -179,10 +179,7 @@ func (d *Diagnosis) superseded(x *sighting, found map[model.FindingID]bool, s *m
 	return slices.ContainsFunc(x.Nodes, func(id string) bool { n := s.Node(id); return n != nil && !n.Up() })
 }
 
-func (d *Diagnosis) rule(id string) *rule.Rule {
-	i := slices.IndexFunc(d.rules, func(r rule.Rule) bool { return r.ID == id })
-	return &d.rules[i]
-}
+func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 
 // confirmed returns the findings to report, sorted by level, kind, rule priority and age.
 func (d *Diagnosis) confirmed() []model.Finding {

@@ -276,12 +276,7 @@ func unlinked(s *model.Snapshot, unwatched int) string {
 }
 
 func unanswered(nodes []*model.Node) bool {
-	for _, n := range nodes {
-		if n.Link != model.LinkConnecting {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(nodes, func(n *model.Node) bool { return !n.Awaited() })
 }
 
 func anyOf(n int) string {

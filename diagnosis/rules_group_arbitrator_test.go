@@ -41,10 +41,10 @@ func (q *quorate) pass(seconds int, writes int64) *model.Snapshot {
 	return s
 }
 
-func (q *quorate) look(face func(string) *model.Node) *model.Snapshot {
+func (q *quorate) look(sample func(string) *model.Node) *model.Snapshot {
 	s := &model.Snapshot{At: q.now}
 	for _, name := range q.servers {
-		s.Nodes = append(s.Nodes, face(name))
+		s.Nodes = append(s.Nodes, sample(name))
 	}
 	modeltest.List(s)
 	galera.Complete(s)
@@ -57,13 +57,6 @@ func (q *quorate) view(garbs int) {
 	q.garbs = garbs
 	q.conf++
 	q.seqno++
-}
-
-func onlyRule(s *model.Snapshot, rule string) *model.Finding {
-	if i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule }); i >= 0 {
-		return &s.Findings[i]
-	}
-	return nil
 }
 
 func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
@@ -105,7 +98,7 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			q := newQuorate(tt.before, tt.servers...)
-			if s := q.pass(10, tt.writes); onlyRule(s, "arbitrator-gone") != nil {
+			if s := q.pass(10, tt.writes); findingOf(s, "arbitrator-gone") != nil {
 				t.Fatalf("said while it is there: %s", ids(s))
 			}
 			q.pass(tt.still, 0)
@@ -113,7 +106,7 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 				q.pass(1, tt.late)
 			}
 			q.view(tt.after)
-			f := onlyRule(q.pass(5, tt.writes), "arbitrator-gone")
+			f := findingOf(q.pass(5, tt.writes), "arbitrator-gone")
 			if f == nil || f.Level != tt.level || f.Title != tt.title {
 				t.Fatalf("said %+v", f)
 			}
@@ -124,7 +117,7 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 				t.Errorf("proved by %v", f.Evidence)
 			}
 			q.view(tt.before)
-			if s := q.pass(3, tt.writes); onlyRule(s, "arbitrator-gone") != nil {
+			if s := q.pass(3, tt.writes); findingOf(s, "arbitrator-gone") != nil {
 				t.Errorf("said though it is back: %s", ids(s))
 			}
 		})
@@ -138,7 +131,7 @@ func TestWhatWasAMomentaryMemberIsNotMissed(t *testing.T) {
 	q.view(1)
 	q.pass(2, 50)
 	q.view(0)
-	if s := q.pass(10, 50); onlyRule(s, "arbitrator-gone") != nil {
+	if s := q.pass(10, 50); findingOf(s, "arbitrator-gone") != nil {
 		t.Errorf("said %s", ids(s))
 	}
 }
@@ -157,7 +150,7 @@ func TestAnArbitratorIsNotMissedBesideAJoiner(t *testing.T) {
 			n.Sample.At = q.now
 			return n
 		})
-		if onlyRule(s, "arbitrator-gone") != nil {
+		if findingOf(s, "arbitrator-gone") != nil {
 			t.Fatalf("said %s", ids(s))
 		}
 	}
@@ -179,7 +172,7 @@ func TestNobodyAnswersWarnsOfAnArbitratorThatWasLastSeen(t *testing.T) {
 			q.now = q.now.Add(time.Second)
 			s = q.look(down)
 		}
-		f := onlyRule(s, "nobody-answers")
+		f := findingOf(s, "nobody-answers")
 		if f == nil || f.Title != tt.title || s.Headline.Text != tt.title {
 			t.Fatalf("said %+v", f)
 		}

@@ -158,12 +158,10 @@ func Instances(n *model.Node) []string {
 func (v *reported) newest() *model.Node {
 	return slices.MaxFunc(v.nodes, func(a, b *model.Node) int {
 		x, y := a.Status(), b.Status()
-		return cmp.Or(cmp.Compare(settledConf(x), settledConf(y)), a.Sample.At.Compare(b.Sample.At),
+		return cmp.Or(cmp.Compare(x.ConfID.Or(-1), y.ConfID.Or(-1)), a.Sample.At.Compare(b.Sample.At),
 			cmp.Compare(x.ClusterSize.Or(0), y.ClusterSize.Or(0)), cmp.Compare(y.IncomingAddrs, x.IncomingAddrs))
 	})
 }
-
-func settledConf(s *model.Status) int64 { return s.ConfID.Or(-1) }
 
 func (v *reported) component(nodes []*model.Node) model.Component {
 	s := v.newest().Status()

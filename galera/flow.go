@@ -27,7 +27,7 @@ func FlowOf(s *model.Snapshot) *model.Flow {
 			f.Paused = p
 		}
 		f.Nodes = append(f.Nodes, model.FlowNode{
-			ID: n.ID, Paused: n.Rates.Paused, Queue: n.Status().RecvQueue, Limit: queueLimit(n),
+			ID: n.ID, Paused: n.Rates.Paused, Queue: n.Status().RecvQueue, Limit: QueueLimit(n),
 			Appliers: appliers(n), Parallel: n.Status().CertDepsDist,
 		})
 	}
@@ -111,10 +111,10 @@ const (
 	worthParallel = 4
 )
 
-// queueLimit is the receive queue at which a node asks the group to pause:
-// gcs.fc_limit times the root of the members (garbd counts), unless one writer
-// is promised; PXC says it itself. (Seen: [28,28] of 16 and 3 members.)
-func queueLimit(n *model.Node) model.Real {
+// QueueLimit returns the receive queue length at which a node requests a pause; unknown until its variables are read.
+// PXC reports it. Elsewhere it is gcs.fc_limit times the square root of the cluster size, garbd included (observed: 28
+// for a limit of 16 and 3 members), or just gcs.fc_limit in single-primary mode.
+func QueueLimit(n *model.Node) model.Real {
 	st := n.Status()
 	if _, high, ok := strings.Cut(strings.Trim(st.FCInterval, "[ ]"), ","); ok {
 		return model.ParseReal(high)
@@ -181,10 +181,6 @@ func TrendOf(points []QueuePoint) model.Trend {
 	}
 	return t
 }
-
-// QueueLimit is the receive queue, in write-sets, at which a node that takes part
-// in flow control asks the group to pause; unknown without its variables.
-func QueueLimit(n *model.Node) model.Real { return queueLimit(n) }
 
 // QueuePoint is the receive queue at one time.
 type QueuePoint struct {

@@ -67,7 +67,7 @@ func TestTheLimitOfAQueueGrowsWithTheRootOfTheMembers(t *testing.T) {
 		{node(3, "", ""), model.Real{}},
 		{modeltest.Answering("a", model.Primary, model.StateSynced, "a"), model.Real{}},
 	} {
-		if got := queueLimit(c.n); got != c.want {
+		if got := QueueLimit(c.n); got != c.want {
 			t.Errorf("%v, not %v", got, c.want)
 		}
 	}

@@ -139,13 +139,13 @@ func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
 	}
 	f.Evidence = append(f.Evidence,
 		model.Evidence{Node: donor.Name, Variable: "wsrep_local_cached_downto", Value: donor.Status().CachedDownto.Word()},
-		model.Evidence{Node: "", Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
+		model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
 }
 
 // withoutISTDonor handles a joiner that no reachable node can serve by IST.
 func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int64) {
 	at := j.Seqno.V
-	f.Evidence = append(f.Evidence, model.Evidence{Node: "", Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
+	f.Evidence = append(f.Evidence, model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
 	if rest := unasked(s, j.Node); rest != nil {
 		f.Kind, f.Missing = ProspectUnknown, rest
 		f.Why = "no reachable member can serve it by IST, but not all are reachable"
@@ -281,8 +281,8 @@ func (j *Joiner) name(s *model.Snapshot) string {
 
 func (g *Group) evidence(history string) []model.Evidence {
 	return []model.Evidence{
-		{Node: "", Variable: "history of the group", Value: cmp.Or(history, "unknown")},
-		{Node: "", Variable: "last committed in the group", Value: model.N(g.head).Word()},
+		{Variable: "history of the group", Value: cmp.Or(history, "unknown")},
+		{Variable: "last committed in the group", Value: model.N(g.head).Word()},
 	}
 }
 

@@ -42,7 +42,7 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	switch i := slices.IndexFunc(rest, covers); {
 	case i >= 0:
 		return Comparison{Understands, fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i]))}
-	case slices.IndexFunc(rest, func(n *model.Node) bool { return !lacks(n) }) >= 0:
+	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) }):
 		return Comparison{NotCompared, fmt.Sprintf("the protocols of %s cannot be compared with %s", b, buildsOf(rest))}
 	case hidden:
 		return Comparison{MayBeLeft, older + "; whether the group uses newer protocols also depends on members that do not answer"}

@@ -128,7 +128,7 @@ func compareQuorum(t *testing.T, b brute, q *model.Quorum) {
 		if stop {
 			want.StopThen = b.crashes(all &^ one)
 		}
-		if *v != want || q.AfterStop(v.Node) != stop {
+		if *v != want || q.AfterLeave(v.Node) != stop {
 			t.Fatalf("%v: %+v, not %+v", b.weights, *v, want)
 		}
 	}

@@ -48,26 +48,7 @@ func Keeps(total, present, left int64) bool { return 2*present+left > total }
 
 // AfterCrash reports whether the rest stays Primary when all the given nodes
 // crash at once.
-func (q *Quorum) AfterCrash(nodes ...string) bool {
-	present := q.Total
-	for i := range q.Votes {
-		if v := &q.Votes[i]; v.Node != "" && slices.Contains(nodes, v.Node) {
-			present -= v.Weight
-		}
-	}
-	return Keeps(q.Total, present, 0)
-}
-
-// AfterStop reports whether the rest stays Primary when the node leaves
-// gracefully.
-func (q *Quorum) AfterStop(node string) bool {
-	for i := range q.Votes {
-		if v := &q.Votes[i]; v.Node == node && node != "" {
-			return Keeps(q.Total, q.Total-v.Weight, v.Weight)
-		}
-	}
-	return Keeps(q.Total, q.Total, 0)
-}
+func (q *Quorum) AfterCrash(nodes ...string) bool { return q.AfterLeave("", nodes...) }
 
 // crashes returns how many simultaneous crashes are survived in the worst case. The weights are in descending order;
 // the member at index skip (or -1) has already gone.

@@ -120,14 +120,6 @@ type Variables struct {
 	Values   map[string]string `json:"values"`
 }
 
-// Provider returns one option out of wsrep_provider_options, "" when absent.
-func (v *Variables) Provider(option string) string {
-	if v == nil {
-		return ""
-	}
-	return ProviderOptions(v.Values["wsrep_provider_options"])[option]
-}
-
 // Members is a node's membership table. It is written only on Primary views, so it is stale on a non-Primary node.
 type Members struct {
 	Reading

@@ -47,7 +47,7 @@ func TestProviderOptionsAreSplitAtTheFirstEquals(t *testing.T) {
 	if len(got) != 4 {
 		t.Errorf("%d options: %v", len(got), got)
 	}
-	if (*Variables)(nil).Provider("pc.weight") != "" {
+	if value, ok := (&Node{Sample: &Sample{}}).ProviderOption("pc.weight"); ok || value != "" {
 		t.Error("without variables there is no option")
 	}
 }

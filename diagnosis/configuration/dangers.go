@@ -1,18 +1,20 @@
 package configuration
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // Dangers returns the findings that setting name to value would raise on a node.
 func Dangers(n *model.Node, name, value string) []model.Finding {
 	var out []model.Finding
 	for i := range risky {
 		s := &risky[i]
-		for _, watched := range s.names {
-			if watched == name && value != "" && s.bad(n, value) {
-				f := s.finding(n, name, value)
-				f.Rule, f.Level = s.rule, s.level
-				out = append(out, f)
-			}
+		if slices.Contains(s.names, name) && value != "" && s.bad(n, value) {
+			f := s.finding(n, name, value)
+			f.Rule, f.Level = s.rule, s.level
+			out = append(out, f)
 		}
 	}
 	return out

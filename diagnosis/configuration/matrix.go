@@ -75,18 +75,13 @@ func SideBySide(s *model.Snapshot) Matrix {
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		row := Row{Name: name, Cells: make([]Cell, len(columns)), Findings: about[name]}
 		for i := range columns {
-			row.Cells[i].Assignment, row.Cells[i].Known = get(columns[i], name)
+			row.Cells[i].Assignment, row.Cells[i].Known = columns[i][name]
 		}
 		row.judge(m.Nodes)
 		m.Rows = append(m.Rows, row)
 	}
 	slices.SortStableFunc(m.Rows, func(a, b Row) int { return cmp.Compare(b.Level(), a.Level()) })
 	return m
-}
-
-func get(from map[string]model.Assignment, name string) (model.Assignment, bool) {
-	a, ok := from[name]
-	return a, ok
 }
 
 // assignments returns a node's settings, with one entry per provider option. It ignores values read before the last

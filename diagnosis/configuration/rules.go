@@ -55,15 +55,8 @@ func not(good ...string) func(*model.Node, string) bool {
 	}
 }
 
-func on(_ *model.Node, value string) bool {
-	yes, known := model.ParseBool(value)
-	return known && yes
-}
-
-func off(_ *model.Node, value string) bool {
-	yes, known := model.ParseBool(value)
-	return known && !yes
-}
+func on(_ *model.Node, value string) bool  { return model.ParseFlag(value) == model.On }
+func off(_ *model.Node, value string) bool { return model.ParseFlag(value) == model.Off }
 
 // wouldBootstrap reports whether a cluster address would bootstrap a new cluster although the node has peers.
 func founds(n *model.Node, value string) bool {
@@ -174,7 +167,7 @@ func differing(v *rule.View) []model.Finding {
 			for i, part := range order {
 				if missing := settings.Lacks(e.Name, order[1-i], part); missing != "" {
 					has := values[part]
-					f.Title = e.Name + " differs: " + phrase.Some(v.Names(rule.IDs(has))) + phrase.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
+					f.Title = e.Name + " differs: " + phrase.Some(rule.NodeNames(has)) + phrase.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
 				}
 			}
 		}
@@ -228,14 +221,8 @@ func grouped(v *rule.View, of func(*model.Node) string) (values map[string][]*mo
 func odds(values map[string][]*model.Node, order []string) string {
 	parts := make([]string, len(order))
 	for i, value := range order {
-		names := make([]string, len(values[value]))
-		for j, n := range values[value] {
-			names[j] = n.Name
-		}
-		parts[i] = phrase.Some(names) + " has " + cutValue(value)
-		if len(names) > 1 {
-			parts[i] = phrase.Some(names) + " have " + cutValue(value)
-		}
+		names := rule.NodeNames(values[value])
+		parts[i] = phrase.Some(names) + phrase.Agree(len(names), " has ", " have ") + cutValue(value)
 	}
 	return strings.Join(parts, ", ")
 }
@@ -282,12 +269,6 @@ func oldest(servers map[string][]*model.Node, kinds []string) string {
 	if r := model.ParseRelease(low); r == 0 || !slices.ContainsFunc(kinds, func(k string) bool { return model.ParseRelease(k) > r }) {
 		return ""
 	}
-	var names []string
-	for _, n := range servers[low] {
-		names = append(names, n.Name)
-	}
-	if len(names) == 1 {
-		return "; " + names[0] + " is old"
-	}
-	return "; " + phrase.Some(names) + " are old"
+	names := rule.NodeNames(servers[low])
+	return "; " + phrase.Some(names) + phrase.Agree(len(names), " is old", " are old")
 }

@@ -41,7 +41,7 @@ const (
 func findDropping(v *rule.View) []model.Finding {
 	var worst *model.Node
 	var times []time.Time
-	for _, n := range v.NodesOf(v.NodesWhere(func(*model.Node) bool { return true })) {
+	for _, n := range v.Select(func(*model.Node) bool { return true }) {
 		drops := slices.Clone(v.Past.Node(n.ID).Drops)
 		drops = slices.DeleteFunc(drops, func(t time.Time) bool { return v.At.Sub(t) > dropSpan })
 		if len(drops) >= dropLimit && len(drops) > len(times) {
@@ -76,7 +76,7 @@ func findFlapping(v *rule.View) []model.Finding {
 	}
 	var worst *model.Node
 	most := 0
-	for _, n := range v.NodesOf(v.NodesWhere((*model.Node).Up)) {
+	for _, n := range v.Select((*model.Node).Up) {
 		changes := v.Past.Node(n.ID).ConfIDs
 		if len(changes) > most && v.At.Sub(changes[len(changes)-1]) <= flapCalm {
 			worst, most = n, len(changes)
@@ -154,7 +154,7 @@ func findDelayed(v *rule.View) []model.Finding {
 // reports.
 func delays(v *rule.View) []*delay {
 	var out []*delay
-	for _, n := range v.NodesOf(v.NodesWhere((*model.Node).InGroup)) {
+	for _, n := range v.Select((*model.Node).InGroup) {
 		if !n.Status().InPrimary() || absent(v, n) {
 			continue
 		}

@@ -133,7 +133,7 @@ func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) 
 		out = append(out, rule.Said(n, "wsrep_cluster_address", address))
 		isMember = isMember || n.Replicates() != model.On
 	}
-	for _, o := range v.NodesOf(v.NodesWhere((*model.Node).InGroup)) {
+	for _, o := range v.Select((*model.Node).InGroup) {
 		// Skip entries that refer to a member on the same host.
 		if at := slices.IndexFunc(o.Peers(), func(p model.Peer) bool {
 			return n.IsPeer(p) && !slices.ContainsFunc(v.Nodes, func(m *model.Node) bool { return m.InGroup() && m.IsPeer(p) })

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,15 +17,7 @@ func fullest(n *model.Node) *model.Disk {
 		return nil
 	}
 	left := func(d *model.Disk) float64 { return float64(d.Available) / float64(max(d.Total, 1)) }
-	least := slices.MinFunc(d.Rows, func(a, b model.Disk) int {
-		switch x, y := left(&a), left(&b); {
-		case x < y:
-			return -1
-		case x > y:
-			return 1
-		}
-		return 0
-	})
+	least := slices.MinFunc(d.Rows, func(a, b model.Disk) int { return cmp.Compare(left(&a), left(&b)) })
 	if left(&least) > 0.05 {
 		return nil
 	}

@@ -26,9 +26,7 @@ func noWrites(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{Title: "No writes for " + phrase.Span(s.lasts), Since: v.At.Add(-s.lasts), Timed: true}
-	for _, n := range s.nodes {
-		f.Nodes = append(f.Nodes, n.ID)
-	}
+	f.Nodes = rule.IDs(s.nodes)
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.waiting, phrase.Some(v.Names(f.Nodes))))}
 	if s.longest.Thread != nil {
 		f.Evidence = append(f.Evidence, rule.Said(s.longest.Node, "longest wait", rule.ThreadWords(s.longest.Thread)))
@@ -39,8 +37,8 @@ func noWrites(v *rule.View) []model.Finding {
 	c := s.causes[0]
 	f.Title += ": " + c.text
 	f.Why, f.Do, f.Action, f.Thread = c.why, c.do, c.action, c.thread
-	f.Nodes = append(append([]string{}, c.nodes...), without(f.Nodes, c.nodes)...)
-	f.Evidence = append(append([]model.Evidence{}, c.evidence...), f.Evidence...)
+	f.Nodes = slices.Concat(c.nodes, without(f.Nodes, c.nodes))
+	f.Evidence = slices.Concat(c.evidence, f.Evidence)
 	for _, other := range s.causes[1:] {
 		f.Evidence = append(f.Evidence, rule.Fact("", "also seen", other.text))
 	}

@@ -2,6 +2,7 @@ package load
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -366,16 +367,7 @@ func zombies(v *rule.View) []model.Finding {
 
 // sameGroup reports whether two nodes are in one component.
 func sameGroup(v *rule.View, a, b *model.Node) bool {
-	for i := range v.Components {
-		in := 0
-		for _, id := range v.Components[i].Nodes {
-			if id == a.ID || id == b.ID {
-				in++
-			}
-		}
-		if in == 2 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(v.Components, func(c model.Component) bool {
+		return slices.Contains(c.Nodes, a.ID) && slices.Contains(c.Nodes, b.ID)
+	})
 }

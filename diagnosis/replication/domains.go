@@ -32,7 +32,7 @@ func gtidDomains(v *rule.View) []model.Finding {
 		return []model.Finding{{
 			Nodes: rule.IDs(members), Evidence: values(members, name),
 			Title: "Members assign different GTIDs to the same transaction: " + name + " differs",
-			Why: "Replication into the cluster or out of it runs through " + phrase.And(v.Names(rule.IDs(linked))) + ". If it has to move to another member, " +
+			Why: "Replication into the cluster or out of it runs through " + phrase.And(rule.NodeNames(linked)) + ". If it has to move to another member, " +
 				"its GTIDs mean something else there: transactions are lost or applied twice.",
 			Do: []string{
 				"Set " + name + " to the same value on all members, in their option files too.",

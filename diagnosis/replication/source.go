@@ -101,5 +101,5 @@ func ahead(a, b *model.Source) bool {
 	if a.GTID && b.GTID {
 		return gtid.Lacks(has(b), has(a))
 	}
-	return b.Received.File == a.Received.File && b.Received.Pos < a.Received.Pos || model.LogBefore(b.Received.File, a.Received.File)
+	return b.Received.Before(a.Received)
 }

@@ -113,10 +113,7 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 	if len(writers) < 2 || writers[0] != l.on {
 		return nil // report once, on the first node
 	}
-	names, all := make([]string, len(writers)), "both"
-	for i, n := range writers {
-		names[i] = n.Name
-	}
+	names, all := rule.NodeNames(writers), "both"
 	if len(writers) > 2 {
 		all = "all"
 	}

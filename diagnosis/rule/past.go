@@ -110,10 +110,7 @@ func (p *NodePast) learn(n *model.Node, now time.Time) {
 	if len(p.Queue) > 0 && !n.Sample.At.After(p.Queue[len(p.Queue)-1].At) {
 		return
 	}
-	p.Queue = append(p.Queue, galera.QueuePoint{At: n.Sample.At, Queue: st.RecvQueue.Or(0), Applied: st.LastCommitted.Or(0), View: st.ConfID.Or(-1)})
-	if extra := len(p.Queue) - queueDepth; extra > 0 {
-		p.Queue = append(p.Queue[:0], p.Queue[extra:]...)
-	}
+	p.Queue = pushed(p.Queue, galera.QueuePoint{At: n.Sample.At, Queue: st.RecvQueue.Or(0), Applied: st.LastCommitted.Or(0), View: st.ConfID.Or(-1)})
 }
 
 // updateDelivery tracks message latency. Delays around a view change say nothing about the network and are discarded.

@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -25,13 +26,7 @@ type largeWrites []largeWrite
 const largeKept = 3 * time.Minute
 
 func (l *largeWrites) learn(s *model.Snapshot) {
-	kept := (*l)[:0]
-	for _, w := range *l {
-		if s.At.Sub(w.at) < largeKept {
-			kept = append(kept, w)
-		}
-	}
-	*l = kept
+	*l = slices.DeleteFunc(*l, func(w largeWrite) bool { return s.At.Sub(w.at) >= largeKept })
 	for _, n := range s.Nodes {
 		if !n.Up() || n.Sample.Slow.Transactions == nil {
 			continue

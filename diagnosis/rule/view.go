@@ -1,8 +1,8 @@
 package rule
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -114,26 +114,25 @@ func (v *View) NodesOf(ids []string) []*model.Node {
 			out = append(out, n)
 		}
 	}
-	slices.SortFunc(out, func(a, b *model.Node) int {
-		if c := phrase.CompareNatural(a.Name, b.Name); c != 0 {
-			return c
+	slices.SortFunc(out, byName)
+	return out
+}
+
+func byName(a, b *model.Node) int {
+	return cmp.Or(phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+}
+
+// Select returns the matching nodes, sorted by name.
+func (v *View) Select(match func(*model.Node) bool) []*model.Node {
+	var out []*model.Node
+	for _, n := range v.Nodes {
+		if match(n) {
+			out = append(out, n)
 		}
-		return strings.Compare(a.ID, b.ID)
-	})
+	}
+	slices.SortFunc(out, byName)
 	return out
 }
 
 // NodesWhere returns the IDs of the matching nodes, sorted by name.
-func (v *View) NodesWhere(is func(*model.Node) bool) []string {
-	var ids []string
-	for _, n := range v.Nodes {
-		if is(n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	nodes := v.NodesOf(ids)
-	for i, n := range nodes {
-		ids[i] = n.ID
-	}
-	return ids
-}
+func (v *View) NodesWhere(match func(*model.Node) bool) []string { return IDs(v.Select(match)) }
