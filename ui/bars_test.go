@@ -11,7 +11,7 @@ import (
 
 func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {
 	s := &model.Snapshot{Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}, Rates: model.Rates{Questions: model.R(5)}}}}
-	e := &console.Env{Snap: s, Hist: metrics.NewHistory(4)}
+	e := &console.Env{Snap: s, Memory: console.Memory{Hist: metrics.NewHistory(4)}}
 	for range 20 {
 		e.Hist.Add(s)
 	}
@@ -25,7 +25,7 @@ func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {
 
 func TestTheGraphsOfAYoungConsoleShowWhatThereIsLarger(t *testing.T) {
 	s := &model.Snapshot{Interval: time.Second, Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}}}
-	e := &console.Env{Snap: s, Hist: metrics.NewHistory(1000)}
+	e := &console.Env{Snap: s, Memory: console.Memory{Hist: metrics.NewHistory(1000)}}
 	for _, at := range [][2]int{{10, 2}, {100, 4}, {400, 8}} {
 		for e.Remembered() < at[0] {
 			e.Hist.Add(s)

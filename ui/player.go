@@ -6,10 +6,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
-	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -75,8 +73,9 @@ func (s *shell) rewind(next *model.Snapshot) tea.Cmd {
 		return nil
 	}
 	s.sought = time.Time{}
-	s.past, s.Hist, s.Log, s.Top = record.Memory{}, metrics.NewHistory(depth), &console.EventLog{}, topsql.New()
-	s.Top.Past = true
+	fresh := console.NewMemory(depth, true)
+	fresh.Day = s.Day // keyed by time, so still valid
+	s.past, s.Memory = record.Memory{}, fresh
 	return s.recall
 }
 

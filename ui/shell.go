@@ -20,11 +20,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/themes"
-	"github.com/galeratop/galeratop/topsql"
 )
 
 // depth is how many ticks the console remembers for its graphs.
@@ -104,10 +102,8 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	}
 	s.Privacy = opt.Privacy
 	s.Snap = &model.Snapshot{Cluster: opt.Cluster, Headline: model.Headline{Level: model.LevelNotice, Text: "connecting"}}
-	s.Hist, s.Day = metrics.NewHistory(depth), metrics.NewDay()
-	s.Log = &console.EventLog{}
-	s.Top = topsql.New()
-	_, s.Top.Past = feed.(player)
+	_, replay := feed.(player)
+	s.Memory = console.NewMemory(depth, replay)
 	s.St = &draw.Styles{}
 	s.restyle()
 	for name, look := range opt.Looks {
@@ -273,10 +269,7 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 // take handles a snapshot. While the screen is frozen it only goes into the
 // history.
 func (s *shell) take(snap *model.Snapshot) tea.Cmd {
-	s.Hist.Add(snap)
-	s.Day.Add(snap)
-	s.Log.Add(snap.Events)
-	s.Top.Add(snap)
+	s.Remember(snap)
 	s.Latest, s.Newest = snap, s.Now()
 	s.Meet(snap)
 	cmd := s.act(snap)

@@ -17,14 +17,11 @@ import (
 // The shell owns it; panes only read.
 type Env struct {
 	draw.Kit
-	Snap    *model.Snapshot // never nil
-	Hist    *metrics.History
-	Day     *metrics.Day  // the same, minute by minute
-	Span    time.Duration // of the graphs; 0: as many seconds as have room
-	Log     *EventLog
+	Memory
+	Snap    *model.Snapshot   // never nil
+	Span    time.Duration     // of the graphs; 0: as many seconds as have room
 	Audited []actions.PastRun // what was done from this machine
 	Checked []model.Event     // the results of health checks
-	Top     *topsql.Top       // what statements cost, of every snapshot
 	// behind is how many ticks of the history are newer than the snapshot, while the
 	// display is paused.
 	Behind int
