@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,17 +24,17 @@ import (
 	cmdline "flag"
 )
 
-var update = cmdline.Bool("update", false, "write testdata/findings.json anew")
+var update = cmdline.Bool("update", false, "rewrite the golden files of findings and titles")
 
 // examples is the golden file with one full finding per rule. The UI tests render it.
 var examples = filepath.Join("..", "testdata", "findings.json")
 
 // TestMain records what the rules find. After a full run, every rule must have fired and the golden files must match.
 func TestMain(m *testing.M) {
-	heard := listen()
+	recorder := listen()
 	code := m.Run()
 	if code == 0 && allRan() {
-		if err := heard.check(); err != nil {
+		if err := errors.Join(recorder.check(), checkTitles()); err != nil {
 			fmt.Println(err)
 			code = 1
 		}
@@ -76,7 +77,6 @@ func listen() *listener {
 
 func (l *listener) hear(r *rule.Rule, f model.Finding) {
 	f.Rule, f.Since = r.ID, time.Time{}
-	f.Level = max(f.Level, model.LevelOK)
 	if f.Level == model.LevelOK {
 		f.Level = r.Level
 	}
@@ -106,16 +106,19 @@ func (l *listener) check() error {
 	if err != nil {
 		return err
 	}
-	text = append(text, '\n')
+	return checkGolden(examples, append(text, '\n'))
+}
+
+func checkGolden(path string, text []byte) error {
 	if *update {
-		return os.WriteFile(examples, text, 0o600)
+		return os.WriteFile(path, text, 0o600)
 	}
-	old, err := os.ReadFile(examples)
+	old, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
 	if !bytes.Equal(old, text) {
-		return fmt.Errorf("%s is not what the rules find now; go test ./diagnosis -update writes it: %s", examples, firstDifference(string(old), string(text)))
+		return fmt.Errorf("%s is not what the rules find now; go test ./diagnosis -update writes it: %s", path, firstDifference(string(old), string(text)))
 	}
 	return nil
 }

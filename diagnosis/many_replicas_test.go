@@ -19,9 +19,11 @@ func TestOneOfFiftyReplicasIsNamedWhenItStops(t *testing.T) {
 		nodes = append(nodes, plain(fmt.Sprintf("db%d", i+2), l))
 	}
 	s := linksOf(8, nodes...)
-	if want := "db32 stopped replicating from db1: it already has a row with that key"; !strings.HasPrefix(s.Headline.Text, want) {
-		t.Errorf("%q, not %q", s.Headline.Text, want)
+	stopped := findingOf(s, "link-broken")
+	if stopped == nil || !strings.HasPrefix(s.Headline.Text, stopped.Title) {
+		t.Fatalf("%s: %s", ids(s), s.Headline.Text)
 	}
+	checkTitle(t, "one of fifty", stopped, "db32 db1")
 	for _, f := range s.Findings {
 		if f.Rule != "link-broken" && f.Level > model.LevelNotice {
 			t.Errorf("%s: %s", f.Rule, f.Title)

@@ -66,7 +66,7 @@ func TestAnAddressOfNobodyChangesNoVerdict(t *testing.T) {
 		t.Errorf("%+v", s.Headline)
 	}
 	stray := nodes[2]
-	if s := watchFor(3, modeltest.Cut("db1", "db1"), modeltest.Cut("db2", "db2"), stray); !strings.HasPrefix(s.Headline.Text, "NO WRITES ANYWHERE") {
+	if s := watchFor(3, modeltest.Cut("db1", "db1"), modeltest.Cut("db2", "db2"), stray); !strings.HasPrefix(ids(s), "critical no-primary") {
 		t.Errorf("%+v", s.Headline)
 	}
 }
@@ -93,7 +93,7 @@ func TestAnOldAddressThatLeadsToAnotherClusterIsNoSplitBrain(t *testing.T) {
 		n.Sample.Status.ClusterStateUUID = "u2"
 		nodes = append(nodes, n)
 	}
-	if s := watchFor(3, nodes...); s.Headline.Level != model.LevelWarning || !strings.HasPrefix(s.Headline.Text, "Not one cluster") {
+	if s := watchFor(3, nodes...); s.Headline.Level != model.LevelWarning || !strings.HasPrefix(ids(s), "warning two-clusters") {
 		t.Errorf("%+v", s.Headline)
 	}
 }

@@ -51,26 +51,20 @@ func besideACluster() []situation {
 		{"a replica with the option file of a member", beside(unclustered("db4", follows("db2", model.On), "wsrep_cluster_address", members)), "", ""},
 		{
 			"a replica of others with the option file of a member", beside(unclustered("db4", follows("elsewhere", model.On), "wsrep_cluster_address", members)),
-			"warning no-member", "db4 replicates from elsewhere, but also has a cluster address: a replica, or a member with Galera off",
+			"warning no-member", "db4",
 		},
-		{"who will not tell", beside(unclustered("db4", refusedToTell())), "warning no-member", "db4 runs without Galera: an asynchronous replica, or a server with writes of its own"},
-		{"a server of its own", beside(unclustered("db4", &model.Replication{})), "warning no-member", "db4 is not a cluster member: it runs without Galera and replicates from nowhere"},
-		{"a member that was started without Galera", beside(unclustered("db4", &model.Replication{}, "wsrep_cluster_address", members)), "critical unreplicated", "db4 runs without Galera: its writes reach no other node"},
-		{"a member that lost its option file", []*model.Node{missed[0], missed[1], missed[3]}, "critical unreplicated", "db3 runs without Galera: its writes reach no other node"},
-		{"a member switched off at runtime", []*model.Node{modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), live}, "critical unreplicated", "db3 has wsrep_on=OFF: its clients' writes reach no other node"},
+		{"who will not tell", beside(unclustered("db4", refusedToTell())), "warning no-member", "db4"},
+		{"a server of its own", beside(unclustered("db4", &model.Replication{})), "warning no-member", "db4"},
+		{"a member that was started without Galera", beside(unclustered("db4", &model.Replication{}, "wsrep_cluster_address", members)), "critical unreplicated", "db4"},
+		{"a member that lost its option file", []*model.Node{missed[0], missed[1], missed[3]}, "critical unreplicated", "db3"},
+		{"a member switched off at runtime", []*model.Node{modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), live}, "critical unreplicated", "db3 wsrep_on=OFF"},
 	}
 }
 
 func TestAReplicaIsToldFromAMemberWithoutGalera(t *testing.T) {
 	for _, c := range besideACluster() {
 		s := watchFor(4, c.nodes...)
-		title := ""
-		if len(s.Findings) > 0 {
-			title = s.Findings[0].Title
-		}
-		if ids(s) != c.want || title != c.title {
-			t.Errorf("%s: %s %q, not %s %q", c.name, ids(s), title, c.want, c.title)
-		}
+		c.check(t, s)
 		if c.want == "" && (s.Headline.Level != model.LevelOK || !strings.Contains(s.Headline.Text, "3 of 3 nodes Synced, Primary, with 1 asynchronous replica")) {
 			t.Errorf("%s: %+v", c.name, s.Headline)
 		}

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,10 +47,13 @@ func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
 
 // ruleCase is a situation that a rule must report (bad) and a similar one that it must not (near).
 type trouble struct {
-	rule, title string // the title's beginning
-	level       model.Level
-	seconds     int // 12 if 0
-	bad, near   change
+	rule      string
+	name      string       // if the rule has several cases
+	reason    model.Reason // of the node that causes flow control
+	facts     string       // see checkTitle
+	level     model.Level
+	seconds   int // 12 if 0
+	bad, near change
 }
 
 // ownRules are the rules that these tests are about.
@@ -73,20 +77,21 @@ func findingOf(s *model.Snapshot, rule string) *model.Finding {
 func checkTroubles(t *testing.T, troubles []trouble) {
 	t.Helper()
 	for _, c := range troubles {
-		seconds := c.seconds
-		if seconds == 0 {
-			seconds = 12
-		}
+		seconds := cmp.Or(c.seconds, 12)
 		s := diagnosed(ownRules(), seconds, c.bad)
 		f := findingOf(s, c.rule)
 		if f == nil {
-			t.Errorf("%s %q is not found, but %+v", c.rule, c.title, s.Findings)
+			t.Errorf("%s %q is not found, but %+v", c.rule, c.name, s.Findings)
 			continue
 		}
-		if !strings.HasPrefix(f.Title, c.title) || f.Level != c.level {
-			t.Errorf("%s: %v %q, not %v %q", c.rule, f.Level, f.Title, c.level, c.title)
+		if f.Level != c.level {
+			t.Errorf("%s %q: %v, not %v", c.rule, c.name, f.Level, c.level)
 		}
+		checkTitle(t, c.name, f, c.facts)
 		checkTexts(t, f)
+		if c.reason != "" && s.Flow.Nodes[0].Reason != c.reason {
+			t.Errorf("%s %q: reason %q, not %q", c.rule, c.name, s.Flow.Nodes[0].Reason, c.reason)
+		}
 		if c.near == nil {
 			continue
 		}
@@ -150,31 +155,31 @@ func TestEveryRuleSaysWhereItComesFrom(t *testing.T) {
 func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 	checkTroubles(t, []trouble{
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 97% of the time: db3 cannot apply fast enough (queue 56, 4 appliers)", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "slow node", reason: model.BecauseSlow, facts: "97% db3 56 4", level: model.LevelCritical,
 			bad:  func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.97, 56, a, b, c) },
 			near: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.79, 56, a, b, c) },
 		},
 		{
-			rule: "flow-control", title: "Writes are paused 45% of the time: db3 cannot apply", level: model.LevelWarning,
+			rule: "flow-control", name: "heavy", facts: "45% db3", level: model.LevelWarning,
 			bad: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.45, 56, a, b, c) }, near: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.04, 56, a, b, c) },
 		},
 		{
-			rule: "flow-control", title: "Writes are paused 6% of the time", level: model.LevelNotice,
+			rule: "flow-control", name: "light", facts: "6%", level: model.LevelNotice,
 			bad: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.06, 56, a, b, c) }, near: func(i int, a, b, c *model.Node) { modeltest.Brakes(0.5*float64(i%2), 56, a, b, c) },
 		},
 		{ // never 3 s on the same side of a standstill
-			rule: "flow-control", title: "Writes are ", level: model.LevelWarning,
+			rule: "flow-control", name: "around the threshold", level: model.LevelWarning,
 			bad: func(i int, a, b, c *model.Node) { modeltest.Brakes(0.75+0.1*float64(i%2), 56, a, b, c) },
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: db3 cannot apply fast enough (queue 40, 1 applier)", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "one applier", reason: model.BecauseAppliers, facts: "90% db3 40 1", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				c.Sample.Status.ApplierThreads = model.N(1)
 			},
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: a lock on db3 stops its appliers, held by thread 42 (queue 40)", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "metadata lock", reason: model.BecauseLock, facts: "90% db3 42 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				modeltest.Runs(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: 9 * time.Second},
@@ -183,7 +188,7 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			},
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: a lock on db3 stops its appliers, held by thread 42 (queue 40)", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "lock shown as isolation", reason: model.BecauseLock, facts: "90% db3 42 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				modeltest.Runs(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", Query: "INSERT INTO orders VALUES (1)", Time: 9 * time.Second},
@@ -192,28 +197,28 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			},
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: db3 runs a schema change in thread 7 (queue 40)", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "schema change", reason: model.BecauseDDL, facts: "90% db3 7 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				modeltest.Runs(c, model.Process{ID: 7, User: model.SystemUser, Command: "Query", Query: "ALTER TABLE t ADD x INT", Time: 9 * time.Second})
 			},
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: db3 has been busy with one write-set for 11s", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "huge write-set", reason: model.BecauseHuge, facts: "90% db3 11s", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				c.Sample.Status.LastCommitted = model.N(100_000)
 			},
 		},
 		{
-			rule: "flow-control-standstill", title: "Writes are paused 90% of the time: db3 has just joined", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "catching up", reason: model.BecauseJoined, facts: "90% db3", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Brakes(0.9, 40, a, b, c)
 				c.Sample.Status.LocalState = model.N(int64(model.StateJoined))
 			},
 		},
 		{
-			rule: "flow-control-unseen", title: "Writes are paused 100% of the time, but no reachable node", level: model.LevelCritical,
+			rule: "flow-control-unseen", facts: "100%", level: model.LevelCritical,
 			bad: func(_ int, a, b, _ *model.Node) { a.Rates.Paused, b.Rates.Paused = model.R(1), model.R(1) },
 			near: func(_ int, a, b, c *model.Node) {
 				a.Rates.Paused, b.Rates.Paused = model.R(1), model.R(1)
@@ -221,7 +226,7 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			},
 		},
 		{
-			rule: "lagging", title: "db2 lags behind by 240 write-sets, growing", level: model.LevelWarning,
+			rule: "lagging", name: "growing", facts: "db2 240", level: model.LevelWarning,
 			bad: func(i int, _, b, _ *model.Node) { b.Sample.Status.RecvQueue = model.N(130 + 10*int64(i)) },
 			near: func(i int, _, b, _ *model.Node) {
 				b.Sample.Status.RecvQueue = model.N(130 + 10*int64(i))
@@ -229,7 +234,7 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			},
 		},
 		{
-			rule: "lagging", title: "db2 lags behind by 130 write-sets, empty in 13s", level: model.LevelNotice,
+			rule: "lagging", name: "shrinking", facts: "db2 130 13s", level: model.LevelNotice,
 			bad:  func(i int, _, b, _ *model.Node) { b.Sample.Status.RecvQueue = model.N(240 - 10*int64(i)) },
 			near: func(i int, _, b, _ *model.Node) { b.Sample.Status.RecvQueue = model.N(400 * int64((i+1)%2)) },
 		},
@@ -252,7 +257,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 	}
 	checkTroubles(t, []trouble{
 		{ // a manual desync does not hide a lock, and a short wait does not count
-			rule: "read-lock", title: "db3 applies nothing: blocked by a table lock of thread 42 (queue", level: model.LevelWarning,
+			rule: "read-lock", name: "table lock", facts: "db3 42", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) { tableLock(i, c) },
 			near: func(i int, _, _, c *model.Node) {
 				tableLock(i, c)
@@ -260,7 +265,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 			},
 		},
 		{
-			rule: "read-lock", title: "db3 applies nothing: blocked by a backup or global read lock of thread 42 (queue", level: model.LevelWarning,
+			rule: "read-lock", name: "known holder", facts: "db3 42", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) {
 				readLock(i, c)
 				modeltest.Runs(c, model.Process{ID: 42, User: "backup", Host: "db3", Command: "Sleep", Time: time.Duration(i) * time.Second})
@@ -272,7 +277,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 			},
 		},
 		{
-			rule: "read-lock", title: "db3 applies nothing: blocked by a backup or global read lock (queue", level: model.LevelWarning,
+			rule: "read-lock", name: "unknown holder", facts: "db3", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) {
 				readLock(i, c)
 				c.Sample.Slow = model.Slow{}

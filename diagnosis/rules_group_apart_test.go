@@ -39,12 +39,12 @@ func TestDataThatPartedStaysCriticalWhateverTheNodesSay(t *testing.T) {
 	down := func(name string) *model.Node { return failing(name, model.LinkDown, model.FailRefused, rule.Silence) }
 	for name, c := range map[string]struct {
 		nodes []*model.Node
-		title string
+		facts string
 	}{
-		"merged, and all is green": {whole, "DIFFERENT DATA: db1+db2 and db3 diverged, but are one cluster again"},
-		"the minority is down":     {[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), down("db3")}, "db3 diverged from db1+db2: a normal start would mix their data"},
-		"the majority is down":     {[]*model.Node{down("db1"), down("db2"), modeltest.Synced("db3", "db3")}, "db1+db2 diverged from db3: a normal start would mix their data"},
-		"all are down":             {[]*model.Node{down("db1"), down("db2"), down("db3")}, "db1+db2 and db3 diverged: only one side's writes can be kept"},
+		"merged, and all is green": {whole, "db1+db2 db3"},
+		"the minority is down":     {[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), down("db3")}, "db3 db1+db2"},
+		"the majority is down":     {[]*model.Node{down("db1"), down("db2"), modeltest.Synced("db3", "db3")}, "db1+db2 db3"},
+		"all are down":             {[]*model.Node{down("db1"), down("db2"), down("db3")}, "db1+db2 db3"},
 	} {
 		s := parted(model.PartingLogged, sides, c.nodes...)
 		i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "apart" })
@@ -52,7 +52,8 @@ func TestDataThatPartedStaysCriticalWhateverTheNodesSay(t *testing.T) {
 			t.Errorf("%s: nothing is said of it: %s", name, ids(s))
 			continue
 		}
-		if f := s.Findings[i]; f.Title != c.title || f.Level != model.LevelCritical || !f.Since.Equal(modeltest.Noon.Add(-rule.Silence)) || len(f.Title) > 95 {
+		checkTitle(t, name, &s.Findings[i], c.facts)
+		if f := s.Findings[i]; f.Level != model.LevelCritical || !f.Since.Equal(modeltest.Noon.Add(-rule.Silence)) || len(f.Title) > 95 {
 			t.Errorf("%s: %s, %v, since %v", name, f.Title, f.Level, f.Since)
 		}
 	}

@@ -68,33 +68,15 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 		still             int   // seconds without commits before the view changes
 		late              int64 // committed in the last second before it
 		level             model.Level
-		title, proof, not string
+		facts, proof, not string
 	}{
-		"lost under load, an even rest": {
-			even, 1, 0, 50, 6, 0, model.LevelWarning,
-			"The arbitrator is lost: an even network split would now stop writes on both sides", "commits stalled", "",
-		},
-		"lost under load, and what was under way is delivered": {
-			even, 1, 0, 50, 5, 2, model.LevelWarning,
-			"The arbitrator is lost: an even network split would now stop writes on both sides", "commits stalled", "",
-		},
-		"lost under load, an odd rest": {
-			odd, 1, 0, 50, 6, 0, model.LevelNotice, "The arbitrator is lost: the 3 members left cannot split into equal halves", "commits stalled", "",
-		},
-		"stopped under load": {
-			even, 1, 0, 50, 1, 50, model.LevelNotice,
-			"The arbitrator has left: an even network split would now stop writes on both sides", "wsrep_incoming_addresses", "commits stalled",
-		},
-		"gone while nothing is written": {
-			even, 1, 0, 0, 6, 0, model.LevelNotice,
-			"The arbitrator has left: an even network split would now stop writes on both sides", "wsrep_cluster_size", "commits stalled",
-		},
-		"one of two": {
-			even, 2, 1, 50, 6, 0, model.LevelNotice, "1 of 2 arbitrators is lost: the 5 members left cannot split into equal halves", "commits stalled", "",
-		},
-		"two of two": {
-			even, 2, 0, 50, 6, 0, model.LevelWarning, "2 arbitrators are lost: an even network split would now stop writes on both sides", "commits stalled", "",
-		},
+		"lost under load, an even rest":                        {even, 1, 0, 50, 6, 0, model.LevelWarning, "", "commits stalled", ""},
+		"lost under load, and what was under way is delivered": {even, 1, 0, 50, 5, 2, model.LevelWarning, "", "commits stalled", ""},
+		"lost under load, an odd rest":                         {odd, 1, 0, 50, 6, 0, model.LevelNotice, "3", "commits stalled", ""},
+		"stopped under load":                                   {even, 1, 0, 50, 1, 50, model.LevelNotice, "", "wsrep_incoming_addresses", "commits stalled"},
+		"gone while nothing is written":                        {even, 1, 0, 0, 6, 0, model.LevelNotice, "", "wsrep_cluster_size", "commits stalled"},
+		"one of two":                                           {even, 2, 1, 50, 6, 0, model.LevelNotice, "1 2 5", "commits stalled", ""},
+		"two of two":                                           {even, 2, 0, 50, 6, 0, model.LevelWarning, "2", "commits stalled", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			q := newQuorate(tt.before, tt.servers...)
@@ -107,9 +89,10 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 			}
 			q.view(tt.after)
 			f := findingOf(q.pass(5, tt.writes), "arbitrator-gone")
-			if f == nil || f.Level != tt.level || f.Title != tt.title {
+			if f == nil || f.Level != tt.level {
 				t.Fatalf("said %+v", f)
 			}
+			checkTitle(t, name, f, tt.facts)
 			proves := func(variable string) bool {
 				return slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool { return e.Variable == variable })
 			}
@@ -158,14 +141,8 @@ func TestAnArbitratorIsNotMissedBesideAJoiner(t *testing.T) {
 
 func TestNobodyAnswersWarnsOfAnArbitratorThatWasLastSeen(t *testing.T) {
 	down := func(name string) *model.Node { return failing(name, model.LinkDown, model.FailRefused, 0) }
-	for _, tt := range []struct {
-		garbs int
-		title string
-	}{
-		{0, "No answer from db1 and db2: the state of the cluster is unknown"},
-		{1, "No answer from db1 and db2: the state of the cluster is unknown, and an arbitrator may be alone"},
-	} {
-		q := newQuorate(tt.garbs, "db1", "db2")
+	for garbs, name := range []string{"no arbitrator", "one arbitrator"} {
+		q := newQuorate(garbs, "db1", "db2")
 		q.pass(10, 0)
 		var s *model.Snapshot
 		for range 3 {
@@ -173,13 +150,14 @@ func TestNobodyAnswersWarnsOfAnArbitratorThatWasLastSeen(t *testing.T) {
 			s = q.look(down)
 		}
 		f := findingOf(s, "nobody-answers")
-		if f == nil || f.Title != tt.title || s.Headline.Text != tt.title {
+		if f == nil || s.Headline.Text != f.Title {
 			t.Fatalf("said %+v", f)
 		}
+		checkTitle(t, name, f, "db1 db2")
 		told := slices.IndexFunc(f.Do, func(step string) bool { return strings.Contains(step, "Stop garbd") })
 		boot := slices.IndexFunc(f.Do, func(step string) bool { return strings.Contains(step, "bootstrap that one") })
-		if (told >= 0) != (tt.garbs > 0) || told > boot {
-			t.Errorf("with %d arbitrators: %q", tt.garbs, f.Do)
+		if (told >= 0) != (garbs > 0) || told > boot {
+			t.Errorf("with %d arbitrators: %q", garbs, f.Do)
 		}
 	}
 }

@@ -57,7 +57,16 @@ type situation struct {
 	name  string
 	nodes []*model.Node
 	want  string // the findings
-	title string // of the worst
+	facts string // in the title of the worst; see checkTitle
+}
+
+func (c *situation) check(t *testing.T, s *model.Snapshot) {
+	t.Helper()
+	if ids(s) != c.want {
+		t.Errorf("%s: %s, not %s", c.name, ids(s), c.want)
+	} else if len(s.Findings) > 0 {
+		checkTitle(t, c.name, &s.Findings[0], c.facts)
+	}
 }
 
 func joinerOf(name string, members ...string) *model.Node {
@@ -89,11 +98,11 @@ func splits() []situation {
 	return []situation{
 		{
 			"split with nothing else to tell the sides apart", append(pair(), lone),
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3",
 		},
 		{
 			"2+2", append(pair(), modeltest.Synced("db3", "db3", "db4"), modeltest.Synced("db4", "db3", "db4")),
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3+db4 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3+db4",
 		},
 		{
 			"5+1: what happened fits as well", func() []*model.Node {
@@ -104,58 +113,58 @@ func splits() []situation {
 				}
 				return out
 			}(),
-			"critical split-brain", "SPLIT BRAIN: db1+4 more and db6 both accept writes as two separate clusters",
+			"critical split-brain", "db1+4 db6",
 		},
 		{
 			"1+1+1",
 			[]*model.Node{modeltest.Synced("db1", "db1"), modeltest.Synced("db2", "db2"), modeltest.Synced("db3", "db3")},
-			"critical split-brain", "SPLIT BRAIN: db1 and db2 and db3 all accept writes as three separate clusters",
+			"critical split-brain", "db1 db2 db3",
 		},
 		{
 			"different histories, one cluster", append(pair(), modeltest.In(modeltest.Synced("db3", "db3", "db4"), "u2", 3), modeltest.In(modeltest.Synced("db4", "db3", "db4"), "u2", 3)),
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3+db4 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3+db4",
 		},
 		{
 			"founded with an empty address", append(pair(), founder),
-			"critical founded-alone", "ACCIDENTAL BOOTSTRAP: db3 started its own cluster; db1+db2 and db3 both accept writes",
+			"critical founded-alone", "db3 db1+db2 db3",
 		},
 		{
 			"restarted long ago, then cut off and made Primary", append(pair(), restarted),
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3",
 		},
 		{
 			"cut off, with the address of the first node of long ago", append(pair(), modeltest.With(modeltest.Synced("db3", "db3"), "wsrep_cluster_address", "gcomm://")),
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3",
 		},
 		{
 			"cut off after the group was rebuilt from its last view",
 			[]*model.Node{first(modeltest.Synced("db1", "db1", "db2")), first(modeltest.Synced("db2", "db1", "db2")), first(modeltest.Synced("db3", "db3"))},
-			"critical split-brain", "SPLIT BRAIN: db1+db2 and db3 both accept writes as two separate clusters",
+			"critical split-brain", "db1+db2 db3",
 		},
 		{
 			"two that both were started as the first",
 			[]*model.Node{first(modeltest.Synced("db1", "db1")), first(modeltest.Synced("db2", "db2"))},
-			"critical split-brain", "SPLIT BRAIN: db1 and db2 both accept writes as two separate clusters",
+			"critical split-brain", "db1 db2",
 		},
 		{
 			"founded with an empty data directory", append(pair(), fresh),
-			"critical founded-alone", "ACCIDENTAL BOOTSTRAP: db3 started its own cluster; db1+db2 and db3 both accept writes",
+			"critical founded-alone", "db3 db1+db2 db3",
 		},
 		{
 			"two names",
 			[]*model.Node{named(modeltest.Synced("db1", "db1"), "shop"), named(modeltest.Synced("x1", "x1"), "crm")},
-			"warning two-clusters", "Not one cluster: db1 and x1 belong to two different clusters",
+			"warning two-clusters", "db1 x1",
 		},
 		{
 			"two histories that ignore one another", []*model.Node{
 				seeded(modeltest.Synced("db1", "db1", "db2"), "u1", "db1,db2"), seeded(modeltest.Synced("db2", "db1", "db2"), "u1", "db1,db2"),
 				seeded(modeltest.Synced("x1", "x1"), "u2", "x1:4567,x2"),
-			}, "warning two-clusters", "Not one cluster: db1+db2 and x1 belong to two different clusters",
+			}, "warning two-clusters", "db1+db2 x1",
 		},
 		{
 			"a split beside a stranger",
 			[]*model.Node{named(modeltest.Synced("db1", "db1"), "shop"), named(modeltest.Synced("db2", "db2"), "shop"), named(modeltest.Synced("x1", "x1"), "crm")},
-			"critical split-brain", "SPLIT BRAIN: db1 and db2 and x1 all accept writes as three separate clusters",
+			"critical split-brain", "db1 db2 x1",
 		},
 	}
 }
@@ -166,37 +175,37 @@ func losses() []situation {
 		{
 			"a partition",
 			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Cut("db3", "db3")},
-			"critical partition, warning no-crash-survived", "PARTITION: db3 is cut off from db1 and db2 and refuses all queries",
+			"critical partition, warning no-crash-survived", "db3 db1 db2",
 		},
 		{
 			"all non-Primary",
 			[]*model.Node{modeltest.Cut("db1", "db1"), modeltest.In(modeltest.Cut("db2", "db2"), "u1", 12), modeltest.Cut("db3", "db3")},
-			"critical no-primary", "NO WRITES ANYWHERE: db1, db2 and db3 are all non-Primary; db2 is the most advanced",
+			"critical no-primary", "db1 db2 db3 db2",
 		},
 		{
 			"all non-Primary, of two histories",
 			[]*model.Node{modeltest.Cut("db1", "db1"), modeltest.In(modeltest.Cut("db2", "db2"), "u2", 12)},
-			"critical no-primary", "NO WRITES ANYWHERE: db1 and db2 are all non-Primary",
+			"critical no-primary", "db1 db2",
 		},
 		{
 			"a minority, the rest unknown",
 			[]*model.Node{modeltest.Cut("db1", "db1"), failing("db2", model.LinkDown, model.FailTimeout, 0), failing("db3", model.LinkDown, model.FailTimeout, 0)},
-			"critical primary-unknown", "db1 refuses all queries; db2 and db3 may still be Primary but do not answer",
+			"critical primary-unknown", "db1 db2 db3",
 		},
 		{
 			"nobody",
 			[]*model.Node{failing("db1", model.LinkDown, model.FailTimeout, 0), failing("db2", model.LinkDown, model.FailRefused, 0)},
-			"critical nobody-answers", "No answer from db1 and db2: the state of the cluster is unknown",
+			"critical nobody-answers", "db1 db2",
 		},
 		{
 			"nobody of many",
 			[]*model.Node{failing("db1", model.LinkDown, model.FailRefused, 0), failing("db2", model.LinkDown, model.FailRefused, 0), failing("db3", model.LinkDown, model.FailRefused, 0), failing("db4", model.LinkDown, model.FailRefused, 0), failing("db5", model.LinkDown, model.FailRefused, 0)},
-			"critical nobody-answers", "No answer from any of 5 nodes: the state of the cluster is unknown",
+			"critical nobody-answers", "5",
 		},
 		{
 			"a wrong password everywhere",
 			[]*model.Node{failing("db1", model.LinkDown, model.FailAccess, 0)},
-			"warning nobody-answers, notice unreadable", "No node lets galeratop in: the state of the cluster is unknown",
+			"warning nobody-answers, notice unreadable", "",
 		},
 		{
 			"a joiner alone answers", []*model.Node{joinerOf("db3", three...), failing("db1", model.LinkDown, model.FailTimeout, 0)}, "", "",
@@ -227,31 +236,31 @@ func members() []situation {
 	balanced := modeltest.Synced("db3", three...)
 	balanced.Elsewhere = 2
 	return []situation{
-		{"hung", append(full[:2:2], failing("db3", model.LinkStale, model.FailTimeout, 0)), "warning silent", "db3 does not answer, but the group still lists it: hung, or unreachable only from here"},
-		{"an SST", []*model.Node{donor, full[1], failing("db3", model.LinkDown, model.FailRefused, 0)}, "notice silent", "db3 has its port closed but is in the group: probably receiving an SST from db1"},
+		{"hung", append(full[:2:2], failing("db3", model.LinkStale, model.FailTimeout, 0)), "warning silent", "db3"},
+		{"an SST", []*model.Node{donor, full[1], failing("db3", model.LinkDown, model.FailRefused, 0)}, "notice silent", "db3 SST db1"},
 		{"an SST that the transfers show", []*model.Node{feeding, full[1], failing("db3", model.LinkDown, model.FailRefused, 0)}, "", ""},
-		{"refused but listed", append(full[:2:2], failing("db3", model.LinkDown, model.FailRefused, 0)), "warning silent", "db3 has its port closed but the group still lists it; starting, receiving a transfer, or just crashed"},
+		{"refused but listed", append(full[:2:2], failing("db3", model.LinkDown, model.FailRefused, 0)), "warning silent", "db3"},
 		{
 			"restarting",
 			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), failing("db3", model.LinkDown, model.FailRefused, 5*time.Second)},
-			"warning silent, warning no-crash-survived", "db3 never answered and is not a cluster member",
+			"warning silent, warning no-crash-survived", "db3",
 		},
 		{
 			"gone for long",
 			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), failing("db3", model.LinkDown, model.FailRefused, time.Hour)},
-			"critical silent, warning no-crash-survived", "db3 never answered and is not a cluster member, and one more crash could stop writes",
+			"critical silent, warning no-crash-survived", "db3",
 		},
-		{"expected", append(full[:3:3], expected), "warning silent", "db4 is hung, down or cut off: it does not answer and is no longer a member"},
-		{"off", append(full[:3:3], off), "critical unreplicated", "db4 runs without Galera: its writes reach no other node"},
-		{"off, read-only", append(full[:3:3], quietOff), "warning unreplicated", "db4 runs without Galera, read-only: it falls behind the cluster"},
-		{"left", append(full[:3:3], left), "warning disconnected", "db4 is not connected to any group: it answers, but refuses queries"},
-		{"balancer", append(full[:2:2], balanced), "warning many-servers", "db3:3306 reaches different servers: probably a load balancer"},
-		{"access", append(full[:2:2], failing("db3", model.LinkDown, model.FailAccess, 0)), "notice unreadable", "db3 cannot be judged: access denied"},
+		{"expected", append(full[:3:3], expected), "warning silent", "db4"},
+		{"off", append(full[:3:3], off), "critical unreplicated", "db4"},
+		{"off, read-only", append(full[:3:3], quietOff), "warning unreplicated", "db4"},
+		{"left", append(full[:3:3], left), "warning disconnected", "db4"},
+		{"balancer", append(full[:2:2], balanced), "warning many-servers", "db3:3306"},
+		{"access", append(full[:2:2], failing("db3", model.LinkDown, model.FailAccess, 0)), "notice unreadable", "db3"},
 		{"well", full, "", ""},
 		{
 			"last",
 			[]*model.Node{modeltest.Synced("db1", "db1"), failing("db2", model.LinkDown, model.FailTimeout, 0)},
-			"warning last-survivor, warning silent", "db1 is the last survivor: db2 does not answer",
+			"warning last-survivor, warning silent", "db1 db2",
 		},
 	}
 }
@@ -277,21 +286,21 @@ func margins() []situation {
 	back := modeltest.Synced("db2", "db1", "db2", "db3")
 	back.Sample.Status.GcommUUID, back.Sample.Status.Uptime = "bbb", model.N(20)
 	return []situation{
-		{"two", []*model.Node{modeltest.Synced("db1", two...), modeltest.Synced("db2", two...)}, "notice no-crash-survived", "The crash of db1 or db2 would stop all writes"},
+		{"two", []*model.Node{modeltest.Synced("db1", two...), modeltest.Synced("db2", two...)}, "notice no-crash-survived", "db1 db2"},
 		{"two and garbd", []*model.Node{modeltest.Synced("db1", "db1", "db2", ""), modeltest.Synced("db2", "db1", "db2", "")}, "", ""},
-		{"four", []*model.Node{modeltest.Synced("db1", four...), modeltest.Synced("db2", four...), modeltest.Synced("db3", four...), modeltest.Synced("db4", four...)}, "notice even-split", "4 members and no arbitrator: an even network split would stop writes on both sides"},
-		{"one heavy", []*model.Node{heavy("db1", "2", "4"), heavy("db2", "1", "4"), heavy("db3", "1", "4")}, "notice no-crash-survived", "The crash of db1 would stop all writes"},
+		{"four", []*model.Node{modeltest.Synced("db1", four...), modeltest.Synced("db2", four...), modeltest.Synced("db3", four...), modeltest.Synced("db4", four...)}, "notice even-split", "4"},
+		{"one heavy", []*model.Node{heavy("db1", "2", "4"), heavy("db2", "1", "4"), heavy("db3", "1", "4")}, "notice no-crash-survived", "db1"},
 		{
 			"one has it all",
 			[]*model.Node{heavy("db1", "1", "1"), heavy("db2", "0", "1"), heavy("db3", "0", "1")},
-			"warning stop-loses-quorum, notice no-crash-survived", "Even a clean stop of db1 would stop all writes: it holds all the weight",
+			"warning stop-loses-quorum, notice no-crash-survived", "db1",
 		},
 		{
 			"two sites",
 			[]*model.Node{sited("db1", 0, "db1", "db2", "db3"), sited("db2", 0, "db1", "db2", "db3"), sited("db3", 1, "db1", "db2", "db3")},
-			"notice site-loss", "The loss of segment 0 (db1 and db2) would stop writes at all other sites",
+			"notice site-loss", "0 db1 db2",
 		},
-		{"late", []*model.Node{late, peer, third}, "notice delayed", "db2 answers the group late"},
+		{"late", []*model.Node{late, peer, third}, "notice delayed", "db2"},
 		{"late while it restarted", []*model.Node{late, back, third}, "", ""},
 	}
 }
@@ -301,13 +310,7 @@ func situations() []situation { return slices.Concat(splits(), losses(), members
 func TestTheGroupsTroublesAreFoundAndNamed(t *testing.T) {
 	for _, c := range situations() {
 		s := watchFor(4, c.nodes...)
-		title := ""
-		if len(s.Findings) > 0 {
-			title = s.Findings[0].Title
-		}
-		if ids(s) != c.want || title != c.title {
-			t.Errorf("%s: %s %q, not %s %q", c.name, ids(s), title, c.want, c.title)
-		}
+		c.check(t, s)
 		for _, f := range s.Findings {
 			if f.Why == "" || len(f.Do) == 0 || len(f.Evidence) == 0 || len(f.Nodes) == 0 {
 				t.Errorf("%s: %s lacks proof or advice: %+v", c.name, f.Rule, f)

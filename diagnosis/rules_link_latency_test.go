@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -48,9 +47,10 @@ func watchLink(rows []string, change func(i int, nodes []*model.Node)) (last *mo
 func TestLostPacketsAreFoundWhileTheMeanOfTheMinuteIsStillLow(t *testing.T) {
 	s, first := watchLink(latencies, nil)
 	f := findingOf(s, "latency")
-	if f == nil || f.Level != model.LevelWarning || !strings.HasSuffix(f.Title, "for the network: a link between the nodes loses packets or is overloaded") {
+	if f == nil || f.Level != model.LevelWarning {
 		t.Fatalf("%+v", f)
 	}
+	checkTitle(t, "packet loss", f, "")
 	if first > 6 { // the loss began with the third row
 		t.Errorf("only after %d refreshes", first-2)
 	}
@@ -79,9 +79,11 @@ func TestTheNodeWhomTheOthersCallLateIsNamed(t *testing.T) {
 		nodes[0].Sample.Status.EVSDelayed = "ccc:tcp://10.0.0.3:4567:3"
 		nodes[1].Sample.Status.EVSDelayed = "ccc:tcp://10.0.0.3:4567:2"
 	})
-	if f := findingOf(s, "latency"); f == nil || !strings.HasSuffix(f.Title, ": the link of db3 loses packets or is overloaded") {
-		t.Errorf("%+v", f)
+	f := findingOf(s, "latency")
+	if f == nil {
+		t.Fatalf("%+v", f)
 	}
+	checkTitle(t, "packet loss at one node", f, "db3")
 }
 
 func TestADistantSiteIsNoBadLink(t *testing.T) {
@@ -109,7 +111,8 @@ func TestANodeThatKeepsFallingOutOfTheGroupIsNamed(t *testing.T) {
 		galera.Complete(s)
 		d.Next(s)
 	}
-	if ids(s) != "warning flapping" || !strings.HasPrefix(s.Findings[0].Title, "db3 keeps leaving the group: 4 times in 2") {
-		t.Errorf("%s: %s", ids(s), s.Headline.Text)
+	if ids(s) != "warning flapping" {
+		t.Fatalf("%s: %s", ids(s), s.Headline.Text)
 	}
+	checkTitle(t, "one node", &s.Findings[0], "db3 4")
 }

@@ -31,7 +31,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 	}
 	checkTroubles(t, []trouble{
 		{
-			rule: "certification-hung", title: "db2 hangs: 5 writers wait for certification", level: model.LevelCritical, seconds: 20,
+			rule: "certification-hung", name: "five writers", facts: "db2 5", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Sample.Status.LastCommitted = model.N(100_000)
 				waits(b, 5, "Waiting for certification", 9*time.Second)
@@ -39,7 +39,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			near: func(_ int, _, b, _ *model.Node) { waits(b, 5, "Waiting for certification", 9*time.Second) },
 		},
 		{
-			rule: "certification-hung", title: "db2 hangs", level: model.LevelCritical, seconds: 20,
+			rule: "certification-hung", name: "three writers", facts: "db2", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Sample.Status.LastCommitted = model.N(100_000)
 				waits(b, 3, "Waiting for certification", 9*time.Second)
@@ -51,14 +51,14 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "zombie", title: "db2 says Synced but has applied nothing for 14s", level: model.LevelCritical, seconds: 20,
+			rule: "zombie", facts: "db2 14s", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) { b.Sample.Status.LastCommitted = model.N(100_000) },
 			near: func(_ int, a, b, c *model.Node) {
 				allOf(func(n *model.Node) { n.Sample.Status.LastCommitted = model.N(100_000) }, a, b, c)
 			},
 		},
 		{
-			rule: "ddl-stall", title: "A schema change waits for a lock on db1 that thread 42 holds", level: model.LevelWarning,
+			rule: "ddl-stall", name: "metadata lock", facts: "db1 42", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				modeltest.Runs(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 8 * time.Second})
@@ -69,7 +69,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "ddl-stall", title: "A schema change waits for a lock on db1 that thread 42 holds", level: model.LevelWarning,
+			rule: "ddl-stall", name: "lock shown as isolation", facts: "db1 42", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				modeltest.Runs(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 8 * time.Second})
@@ -80,7 +80,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "ddl-stall", title: "The schema change in thread 2 on db1 blocks 4 threads on 2 nodes", level: model.LevelWarning,
+			rule: "ddl-stall", name: "running", facts: "2 db1 4 2", level: model.LevelWarning,
 			bad: func(_ int, a, b, _ *model.Node) {
 				modeltest.Runs(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
 				waits(a, 2, "Waiting for TOI DDL", 4*time.Second)
@@ -89,20 +89,20 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			near: func(_ int, a, _, _ *model.Node) { waits(a, 2, "Waiting for TOI DDL", time.Second) },
 		},
 		{
-			rule: "conflicts", title: "2 transactions a second (2%) fail because nodes write the same rows", level: model.LevelNotice,
+			rule: "conflicts", name: "few", facts: "2 2%", level: model.LevelNotice,
 			bad: lost(2, 30), near: lost(0.8, 3),
 		},
 		{
-			rule: "conflicts", title: "50 transactions a second (62%) fail", level: model.LevelWarning,
+			rule: "conflicts", name: "many", facts: "50 62%", level: model.LevelWarning,
 			bad: lost(50, 10), near: lost(50, 5000),
 		},
 		{
-			rule: "turns-away", title: "db2 rejects new clients: all connections are in use (100 of 100)", level: model.LevelWarning,
+			rule: "turns-away", name: "at max_connections", facts: "db2 100 100", level: model.LevelWarning,
 			bad:  func(_ int, _, b, _ *model.Node) { b.Sample.Status.ThreadsConnected = model.N(100) },
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Status.ThreadsConnected = model.N(99) },
 		},
 		{
-			rule: "turns-away", title: "db2 rejects new clients: all connections are in use", level: model.LevelWarning,
+			rule: "turns-away", name: "our connection refused", facts: "db2", level: model.LevelWarning,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Link, b.Listed, b.Failure = model.LinkDown, true, &model.Failure{Kind: model.FailFull, Text: "db2:3306: Too many connections"}
 			},
@@ -111,7 +111,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "turns-away", title: "db2 rejects app: 2 of 2 connections allowed per account", level: model.LevelWarning,
+			rule: "turns-away", name: "account limit", facts: "db2 app 2 2", level: model.LevelWarning,
 			bad: func(_ int, _, b, _ *model.Node) {
 				modeltest.Set(b, "max_user_connections", "2")
 				b.Sample.Processes.Rows = []model.Process{{ID: 1, User: "app"}, {ID: 2, User: "app"}, {ID: 3, User: model.SystemUser}}
@@ -122,36 +122,36 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "turns-away", title: "db2 refuses queries: it is Synced, but not ready", level: model.LevelWarning,
+			rule: "turns-away", name: "not ready", facts: "db2", level: model.LevelWarning,
 			bad:  func(_ int, _, b, _ *model.Node) { b.Sample.Status.Ready = model.Off },
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Status.Ready = model.On },
 		},
 		{
-			rule: "connections", title: "db2 has 96 of 100 connections in use", level: model.LevelWarning,
+			rule: "connections", facts: "db2 96 100", level: model.LevelWarning,
 			bad:  func(_ int, _, b, _ *model.Node) { b.Sample.Status.ThreadsConnected = model.N(96) },
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Status.ThreadsConnected = model.N(84) },
 		},
 		{
-			rule: "send-queue", title: "db2 cannot send fast enough: 12 write-sets queued", level: model.LevelNotice,
+			rule: "send-queue", facts: "db2 12", level: model.LevelNotice,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Sample.Status.SendQueue, b.Sample.Status.EVSReplLatency = model.N(12), "0/0/0/0/0"
 			},
 			near: func(i int, _, b, _ *model.Node) { b.Sample.Status.SendQueue = model.N(200 * int64(i%2)) },
 		},
 		{
-			rule: "latency", title: "Every commit on db2 waits 400 ms for the network", level: model.LevelNotice,
+			rule: "latency", facts: "db2 400", level: model.LevelNotice,
 			bad: func(i int, _, b, _ *model.Node) {
 				b.Sample.Status.EVSReplLatency = fmt.Sprintf("0.1/0.4/2/0.5/%d", 100+10*i)
 			},
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Status.EVSReplLatency = "0.1/0.4/2/0.5/100" }, // nothing was sent since
 		},
 		{
-			rule: "history-list", title: "db2 has 2.5 million old row versions", level: model.LevelNotice,
+			rule: "history-list", facts: "db2 2.5", level: model.LevelNotice,
 			bad:  func(_ int, _, b, _ *model.Node) { b.Sample.Status.HistoryLength = model.N(2_500_000) },
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Status.HistoryLength = model.N(900_000) },
 		},
 		{
-			rule: "slow-answer", title: "db2 takes 3.5s to answer", level: model.LevelWarning,
+			rule: "slow-answer", facts: "db2 3.5s", level: model.LevelWarning,
 			bad:  func(_ int, _, b, _ *model.Node) { b.Sample.Took = 3500 * time.Millisecond },
 			near: func(i int, _, b, _ *model.Node) { b.Sample.Took = time.Duration(i%2) * 3 * time.Second },
 		},
@@ -171,7 +171,7 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 	working := model.Process{Command: "Query", Query: "DELETE FROM log", Time: 20 * time.Second}
 	checkTroubles(t, []trouble{
 		{
-			rule: "idle-transaction", title: "Thread 42 on db1 has been idle in a transaction for 1m30s", level: model.LevelWarning,
+			rule: "idle-transaction", name: "long idle", facts: "42 db1 1m30s", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				opens(a, asleep(90*time.Second), model.Transaction{Age: 95 * time.Second, Locked: 3}, time.Second)
 			},
@@ -180,7 +180,7 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "idle-transaction", title: "Thread 42 on db1 has been idle in a transaction for 4s", level: model.LevelWarning,
+			rule: "idle-transaction", name: "blocking", facts: "42 db1 4s", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				a.Sample.Status.RowLockWaits = model.N(1)
 				opens(a, asleep(4*time.Second), model.Transaction{Age: 5 * time.Second, Modified: 1}, time.Second)
@@ -190,7 +190,7 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "idle-transaction", title: "Thread 42 on db1 has been idle in a transaction for 4s", level: model.LevelWarning,
+			rule: "idle-transaction", name: "older reading", facts: "42 db1 4s", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				a.Sample.Status.RowLockWaits = model.N(1)
 				opens(a, asleep(4*time.Second), model.Transaction{Age: 90 * time.Second, Locked: 1}, 2*time.Second)
@@ -201,7 +201,7 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "huge-transaction", title: "Thread 42 on db1 has changed 250000 rows and has not committed", level: model.LevelWarning,
+			rule: "huge-transaction", facts: "42 db1 250000", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				opens(a, working, model.Transaction{Age: 30 * time.Second, Modified: 250_000}, time.Second)
 			},
@@ -210,7 +210,7 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "long-transaction", title: "Thread 42 on db1 has had a transaction running for 11m1s", level: model.LevelNotice,
+			rule: "long-transaction", facts: "42 db1 11m1s", level: model.LevelNotice,
 			bad: func(_ int, a, _, _ *model.Node) {
 				opens(a, working, model.Transaction{Age: 11 * time.Minute}, time.Second)
 			},

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/modeltest"
@@ -22,27 +21,24 @@ func TestGTIDDomainsMatterWhereALinkEntersOrLeavesTheCluster(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		nodes []*model.Node
-		title string
+		facts string // "" if nothing must be found
 	}{
 		"no link":                            {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "OFF", "2", "11")}, ""},
-		"modes that differ":                  {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "OFF", "1", "12"), replica}, "wsrep_gtid_mode differs"},
-		"domains that differ":                {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "ON", "2", "12"), replica}, "wsrep_gtid_domain_id differs"},
+		"modes that differ":                  {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "OFF", "1", "12"), replica}, "wsrep_gtid_mode"},
+		"domains that differ":                {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "ON", "2", "12"), replica}, "wsrep_gtid_domain_id"},
 		"domains that differ and mean none":  {[]*model.Node{numbering("db1", "OFF", "1", "11"), numbering("db2", "OFF", "2", "12"), replica}, ""},
 		"as documented":                      {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "ON", "1", "12"), replica}, ""},
-		"own writes in one domain":           {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "ON", "1", "11"), replica}, "Writes that stay on db2"},
-		"own writes in the cluster's domain": {[]*model.Node{numbering("db1", "ON", "1", "1"), numbering("db2", "ON", "1", "12"), replica}, "Writes that stay on db1"},
-		"a replica that nobody watches":      {[]*model.Node{dumping(numbering("db1", "ON", "1", "11")), numbering("db2", "ON", "2", "12")}, "wsrep_gtid_domain_id differs"},
+		"own writes in one domain":           {[]*model.Node{numbering("db1", "ON", "1", "11"), numbering("db2", "ON", "1", "11"), replica}, "db2"},
+		"own writes in the cluster's domain": {[]*model.Node{numbering("db1", "ON", "1", "1"), numbering("db2", "ON", "1", "12"), replica}, "db1"},
+		"a replica that nobody watches":      {[]*model.Node{dumping(numbering("db1", "ON", "1", "11")), numbering("db2", "ON", "2", "12")}, "wsrep_gtid_domain_id"},
 		"a source with a domain of its own":  {[]*model.Node{receives(numbering("db1", "ON", "1", "11")), numbering("db2", "ON", "1", "12"), writing("7-1-9")}, ""},
-		"a source in the cluster's domain":   {[]*model.Node{receives(numbering("db1", "ON", "7", "11")), numbering("db2", "ON", "7", "12"), writing("7-1-9")}, "The cluster and old write in the same GTID domain, 7"},
+		"a source in the cluster's domain":   {[]*model.Node{receives(numbering("db1", "ON", "7", "11")), numbering("db2", "ON", "7", "12"), writing("7-1-9")}, "7"},
 	} {
-		s, title := linksOf(4, c.nodes...), ""
-		for i := range s.Findings {
-			if s.Findings[i].Rule == "gtid-domains" {
-				title = s.Findings[i].Title
-			}
-		}
-		if c.title == "" && title != "" || !strings.Contains(title, c.title) {
-			t.Errorf("%s: %q", name, title)
+		f := findingOf(linksOf(4, c.nodes...), "gtid-domains")
+		if (f != nil) != (c.facts != "") {
+			t.Errorf("%s: %+v", name, f)
+		} else if f != nil {
+			checkTitle(t, name, f, c.facts)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -38,18 +37,19 @@ func TestALagThatIsWorkedOffIsMilderThanOneThatGrows(t *testing.T) {
 		seconds, by int64
 		beside      []*model.Node
 		level       model.Level
-		says        string
 	}{
-		"hardly late":                   {40, 1, nil, model.LevelOK, ""},
-		"late, and growing":             {120, 1, nil, model.LevelWarning, "falling further behind"},
-		"late, and shrinking":           {300, -20, nil, model.LevelNotice, "caught up in about"},
-		"very late, and shrinking":      {3000, -100, nil, model.LevelWarning, "caught up in about"},
-		"hours late, and growing":       {8000, 30, nil, model.LevelCritical, "falling further behind"},
-		"hours late, beside a cluster":  {8000, 30, []*model.Node{modeltest.Synced("db7", "db7")}, model.LevelWarning, "falling further behind"},
-		"hours late, and nearly steady": {8000, 0, nil, model.LevelCritical, "behind db1"},
+		"hardly late":                   {40, 1, nil, model.LevelOK},
+		"late, and growing":             {120, 1, nil, model.LevelWarning},
+		"late, and shrinking":           {300, -20, nil, model.LevelNotice},
+		"very late, and shrinking":      {3000, -100, nil, model.LevelWarning},
+		"hours late, and growing":       {8000, 30, nil, model.LevelCritical},
+		"hours late, beside a cluster":  {8000, 30, []*model.Node{modeltest.Synced("db7", "db7")}, model.LevelWarning},
+		"hours late, and nearly steady": {8000, 0, nil, model.LevelCritical},
 	} {
-		if f := lag(lateFor(c.seconds, c.by, c.beside...)); f.Level != c.level || !strings.Contains(f.Title, c.says) {
+		if f := lag(lateFor(c.seconds, c.by, c.beside...)); f.Level != c.level {
 			t.Errorf("%s: %s %q", name, f.Level, f.Title)
+		} else if f.Rule != "" {
+			checkTitle(t, name, f, "db2 db1")
 		}
 	}
 }
@@ -78,20 +78,21 @@ func TestALagNamesWhatHoldsTheApplierUp(t *testing.T) {
 	locked.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: modeltest.Noon}, Waits: []model.LockWait{{Waiter: 1, Blocker: 28, Kind: model.LockRow, Object: "shop.t"}}}
 	huge := lateWith(nil, worker("Write_rows_log_event::write_row()", change))
 	huge.Sample.Slow.Transactions = &model.Transactions{Reading: model.Reading{At: modeltest.Noon}, Rows: []model.Transaction{{Thread: 1, Modified: 250_000}}}
-	for want, n := range map[string]*model.Node{
-		": thread 28 there holds a lock that it needs":         locked,
-		": it is applying one transaction, 250000 rows":        huge,
-		": shop.log has no primary key":                        lateWith([]string{"shop.log"}, worker(finds, change)),
-		": it is waiting for a lock that a client there holds": lateWith(nil, worker("Waiting for table metadata lock", "ALTER TABLE t ADD b INT")),
-		": it is applying a schema change":                     lateWith(nil, worker("copy to tmp table", "ALTER TABLE t ADD b INT")),
-		": 2 appliers are waiting for thread 3 to commit":      lateWith(nil, worker(turn, ""), worker(turn, ""), worker(finds, change)),
-		"db2 is 2m0s behind db1":                               lateWith(nil, worker("Slave has read all relay log; waiting for more updates", "")),
+	for name, c := range map[string]struct {
+		node  *model.Node
+		facts string
+	}{
+		"row lock":         {locked, "28"},
+		"huge transaction": {huge, "250000"},
+		"no primary key":   {lateWith([]string{"shop.log"}, worker(finds, change)), "shop.log"},
+		"metadata lock":    {lateWith(nil, worker("Waiting for table metadata lock", "ALTER TABLE t ADD b INT")), "db2"},
+		"schema change":    {lateWith(nil, worker("copy to tmp table", "ALTER TABLE t ADD b INT")), "db2"},
+		"commit order":     {lateWith(nil, worker(turn, ""), worker(turn, ""), worker(finds, change)), "2 3"},
+		"no visible cause": {lateWith(nil, worker("Slave has read all relay log; waiting for more updates", "")), "db2 2m0s db1"},
 	} {
-		f := lag(linksOf(8, plain("db1"), n))
-		if !strings.Contains(f.Title, want) || strings.HasPrefix(want, "db2") && f.Title != want {
-			t.Errorf("%q, not %q", f.Title, want)
-		}
-		if (f.Thread != 0) != (n == locked) {
+		f := lag(linksOf(8, plain("db1"), c.node))
+		checkTitle(t, name, f, c.facts)
+		if (f.Thread != 0) != (c.node == locked) {
 			t.Errorf("%s: thread %d is to be killed", f.Title, f.Thread)
 		}
 	}

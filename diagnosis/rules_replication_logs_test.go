@@ -38,30 +38,33 @@ func TestALinkThatWillNotFindItsBinaryLogsIsNamedInTime(t *testing.T) {
 	for name, c := range map[string]struct {
 		source *model.Node
 		link   model.Source
-		want   string // rules, and part of the first title
+		want   string // the rule, then facts in its title
 	}{
-		"GTIDs that are purged":                {keeping("000009", "0-1-90"), cutOff(model.Num{}, "", true), "logs-purged db2 cannot resume"},
-		"a file that is purged":                {keeping("000009", "0-1-90"), cutOff(model.Num{}, "", false), "logs-purged db2 cannot resume"},
-		"a file that is purged, but no GTID":   {keeping("000009", "0-1-70"), cutOff(model.Num{}, "", true), "link-stopped db2: replication"},
-		"purged, as the source has said":       {keeping("000009", "0-1-90"), refused, "link-broken db2 receives nothing from db1"},
-		"purged, but received":                 {keeping("000009", "0-1-90"), receiving, "link-stopped db2: receives"},
-		"stopped for 20 of 24 hours":           {keeping("000003", "0-1-30"), cutOff(hours, model.ByHeartbeat, true), "logs-expire In about 4 hours"},
-		"out of reach for 20 of 24 hours":      {keeping("000003", "0-1-30"), unreachable, "logs-expire In about 4 hours"},
-		"stopped for longer than logs live":    {keeping("000003", "0-1-30"), cutOff(model.N(90000), model.ByHeartbeat, true), "logs-expire db1 may at any moment purge binary logs that db2 still needs"},
+		"GTIDs that are purged":                {keeping("000009", "0-1-90"), cutOff(model.Num{}, "", true), "logs-purged db2"},
+		"a file that is purged":                {keeping("000009", "0-1-90"), cutOff(model.Num{}, "", false), "logs-purged db2"},
+		"a file that is purged, but no GTID":   {keeping("000009", "0-1-70"), cutOff(model.Num{}, "", true), "link-stopped db2"},
+		"purged, as the source has said":       {keeping("000009", "0-1-90"), refused, "link-broken db2 db1"},
+		"purged, but received":                 {keeping("000009", "0-1-90"), receiving, "link-stopped db2"},
+		"stopped for 20 of 24 hours":           {keeping("000003", "0-1-30"), cutOff(hours, model.ByHeartbeat, true), "logs-expire 4"},
+		"out of reach for 20 of 24 hours":      {keeping("000003", "0-1-30"), unreachable, "logs-expire 4"},
+		"stopped for longer than logs live":    {keeping("000003", "0-1-30"), cutOff(model.N(90000), model.ByHeartbeat, true), "logs-expire db1 db2"},
 		"stopped for a minute":                 {keeping("000007", "0-1-60"), cutOff(model.N(60), model.ByHeartbeat, true), "link-stopped db2"},
-		"stopped, and nobody knows since when": {keeping("000007", "0-1-60"), cutOff(model.N(60), model.ByPosition, true), "logs-expire The next binary log that db1 purges"},
+		"stopped, and nobody knows since when": {keeping("000007", "0-1-60"), cutOff(model.N(60), model.ByPosition, true), "logs-expire db1"},
 		"logs that are kept for good":          {keeping("000003", "0-1-30", "binlog_expire_logs_seconds", "0"), cutOff(hours, model.ByHeartbeat, true), "link-stopped db2"},
 		"logs that are kept without replicas":  {keeping("000003", "0-1-30", "slave_connections_needed_for_purge", "1"), cutOff(hours, model.ByHeartbeat, true), "link-stopped db2"},
 		"logs that one replica is enough for": {
-			dumping(keeping("000003", "0-1-30", "slave_connections_needed_for_purge", "1")), cutOff(hours, model.ByHeartbeat, true), "logs-expire In about 4 hours",
+			dumping(keeping("000003", "0-1-30", "slave_connections_needed_for_purge", "1")), cutOff(hours, model.ByHeartbeat, true), "logs-expire 4",
 		},
 	} {
 		s := linksOf(3, c.source, plain("db2", c.link))
-		rule, title, _ := strings.Cut(c.want, " ")
+		rule, facts, _ := strings.Cut(c.want, " ")
 		found := false
 		for i := range s.Findings {
 			f := &s.Findings[i]
-			found = found || f.Rule == rule && strings.Contains(f.Title, title)
+			if f.Rule == rule {
+				found = true
+				checkTitle(t, name, f, facts)
+			}
 			if f.Rule != rule && (strings.HasPrefix(f.Rule, "logs-") || rule == "logs-purged") {
 				t.Errorf("%s: also %s: %s", name, f.Rule, f.Title)
 			}
@@ -76,9 +79,10 @@ func TestALagThatTheServerDoesNotSeeIsToldWithItsProof(t *testing.T) {
 	l := from("db1")
 	l.Late, l.LateBy = model.N(700), model.ByPosition
 	s := linksOf(8, plain("db1"), plain("db2", l))
-	if ids(s) != "warning replica-lags" || !strings.HasPrefix(s.Findings[0].Title, "db2 is at least 11m40s behind db1") {
-		t.Errorf("%s: %s", ids(s), s.Headline.Text)
+	if ids(s) != "warning replica-lags" {
+		t.Fatalf("%s: %s", ids(s), s.Headline.Text)
 	}
+	checkTitle(t, "by position", &s.Findings[0], "db2 11m40s db1")
 }
 
 func TestAReplicaThatAppliesMoreThanItReceivesCatchesUpThoughItsLagGrows(t *testing.T) {
@@ -93,7 +97,5 @@ func TestAReplicaThatAppliesMoreThanItReceivesCatchesUpThoughItsLagGrows(t *test
 		s = &model.Snapshot{At: at, Nodes: []*model.Node{plain("db1"), n}}
 		d.Next(s)
 	}
-	if title := s.Findings[0].Title; title != "db2 is 1m51s behind db1, caught up in about 49s" {
-		t.Error(title)
-	}
+	checkTitle(t, "backlog shrinks", &s.Findings[0], "db2 1m51s db1 49s")
 }

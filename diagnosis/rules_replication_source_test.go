@@ -20,9 +20,11 @@ func TestAServerThatHasTakenOverIsNotMendedLikeAReplica(t *testing.T) {
 	heir := plain("db2", broken(1062, "Duplicate entry"))
 	heir.Sample.Slow.Replication.Position = "0-2-9"
 	s := linksOf(6, plain("db1"), heir, plain("db3", from("db2")))
-	if f := findingOf(s, "link-broken"); f == nil || f.Action != "end-replication" || f.Title != "db2 has taken over, but still replicates from its old source db1" {
-		t.Errorf("%s: %+v", ids(s), f)
+	f := findingOf(s, "link-broken")
+	if f == nil || f.Action != "end-replication" {
+		t.Fatalf("%s: %+v", ids(s), f)
 	}
+	checkTitle(t, "after a failover", f, "db2 db1")
 }
 
 func TestEarlierWritesOfAReplicaAreANotice(t *testing.T) {

@@ -148,59 +148,59 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 	errant.Sample.Slow.Replication.Position = "0-2-8"
 	for name, c := range map[string]struct {
 		nodes       []*model.Node
-		rule, title string
+		rule, facts string
 		level       model.Level
 	}{
 		"a healthy one":          {[]*model.Node{plain("db1"), plain("db2", from("db1"))}, "", "", 0},
 		"a delay that is wanted": {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Behind, l.Delay = model.N(3610), model.N(3600) }))}, "", "", 0},
-		"duplicate key":          {[]*model.Node{plain("db1"), plain("db2", broken(1062, "Duplicate entry"))}, "link-broken", "it already has a row with that key", model.LevelCritical},
-		"missing row":            {[]*model.Node{plain("db1"), plain("db2", broken(1032, "Can't find record"))}, "link-broken", "it lacks a row that was changed", model.LevelCritical},
-		"purged logs":            {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1236, "Could not find first log file name in binary log index file"))}, "link-broken", "has purged the binary logs", model.LevelCritical},
-		"wrong password":         {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1045, "Access denied"))}, "link-broken", "rejects its account", model.LevelCritical},
+		"duplicate key":          {[]*model.Node{plain("db1"), plain("db2", broken(1062, "Duplicate entry"))}, "link-broken", "", model.LevelCritical},
+		"missing row":            {[]*model.Node{plain("db1"), plain("db2", broken(1032, "Can't find record"))}, "link-broken", "", model.LevelCritical},
+		"purged logs":            {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1236, "Could not find first log file name in binary log index file"))}, "link-broken", "", model.LevelCritical},
+		"wrong password":         {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1045, "Access denied"))}, "link-broken", "", model.LevelCritical},
 		"an error nobody knows":  {[]*model.Node{plain("db1"), plain("db2", broken(4999, "the moon is full"))}, "link-broken", "the moon is full", model.LevelCritical},
-		"a dead source":          {[]*model.Node{silent, plain("db2", cannotConnect(2003, "Can't connect"))}, "link-broken", "cannot be reached", model.LevelCritical},
-		"a replica that no longer tries to connect, while its source is back": {[]*model.Node{reachable, plain("db2", with(cannotConnect(2003, "Can't connect"), func(l *model.Source) { l.Receives = model.Off }))}, "link-broken", "db2 has given up connecting to db1, which answers again", model.LevelCritical},
-		"a source that only the replica cannot reach":                         {[]*model.Node{reachable, plain("db2", cannotConnect(2003, "Can't connect"))}, "link-broken", "cannot be reached", model.LevelCritical},
-		"connecting without an end":                                           {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Receives, l.Behind = model.Unknown, model.Num{} }))}, "link-connecting", "db2 is connecting to db1 and receives nothing", model.LevelWarning},
-		"two replicas of one id":                                              {[]*model.Node{plain("db1"), plain("db2", from("db1")), modeltest.With(plain("db3", from("db1")), "server_id", "2")}, "same-server-id", "db2 and db3 have the same server_id", model.LevelCritical},
-		"two MySQL replicas of one id, which both replicate":                  {[]*model.Node{onMySQL("db1"), onMySQL("db2", from("db1")), modeltest.With(onMySQL("db3", from("db1")), "server_id", "2")}, "same-server-id", "db2 and db3 have the same server_id, 2", model.LevelWarning},
-		"a source that has got the id of its replica":                         {[]*model.Node{modeltest.With(plain("db1"), "server_id", "2"), plain("db2", from("db1"))}, "same-server-id", "db2 skips everything that db1 writes: both have server_id 2", model.LevelCritical},
-		"commits that wait for a replica":                                     {[]*model.Node{semiSynced(6 * time.Second)}, "semi-sync-stall", "Commits on db1 wait for a replica: 1 thread", model.LevelCritical},
+		"a dead source":          {[]*model.Node{silent, plain("db2", cannotConnect(2003, "Can't connect"))}, "link-broken", "", model.LevelCritical},
+		"a replica that no longer tries to connect, while its source is back": {[]*model.Node{reachable, plain("db2", with(cannotConnect(2003, "Can't connect"), func(l *model.Source) { l.Receives = model.Off }))}, "link-broken", "db2 db1", model.LevelCritical},
+		"a source that only the replica cannot reach":                         {[]*model.Node{reachable, plain("db2", cannotConnect(2003, "Can't connect"))}, "link-broken", "", model.LevelCritical},
+		"connecting without an end":                                           {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Receives, l.Behind = model.Unknown, model.Num{} }))}, "link-connecting", "db2 db1", model.LevelWarning},
+		"two replicas of one id":                                              {[]*model.Node{plain("db1"), plain("db2", from("db1")), modeltest.With(plain("db3", from("db1")), "server_id", "2")}, "same-server-id", "db2 db3 server_id", model.LevelCritical},
+		"two MySQL replicas of one id, which both replicate":                  {[]*model.Node{onMySQL("db1"), onMySQL("db2", from("db1")), modeltest.With(onMySQL("db3", from("db1")), "server_id", "2")}, "same-server-id", "db2 db3 server_id 2", model.LevelWarning},
+		"a source that has got the id of its replica":                         {[]*model.Node{modeltest.With(plain("db1"), "server_id", "2"), plain("db2", from("db1"))}, "same-server-id", "db2 db1 server_id 2", model.LevelCritical},
+		"commits that wait for a replica":                                     {[]*model.Node{semiSynced(6 * time.Second)}, "semi-sync-stall", "db1 1", model.LevelCritical},
 		"commits that a replica confirms":                                     {[]*model.Node{semiSynced(time.Second)}, "", "", 0},
-		"an account without REPLICATION SLAVE":                                {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1597, "Master command COM_REGISTER_SLAVE failed: Access denied"))}, "link-broken", "rejects its account", model.LevelCritical},
-		"a writable ring of three":                                            {[]*model.Node{ring("db1", "db3"), ring("db2", "db1"), ring("db3", "db2")}, "ring-writable", "db1, db2 and db3", model.LevelNotice},
+		"an account without REPLICATION SLAVE":                                {[]*model.Node{plain("db1"), plain("db2", cannotConnect(1597, "Master command COM_REGISTER_SLAVE failed: Access denied"))}, "link-broken", "", model.LevelCritical},
+		"a writable ring of three":                                            {[]*model.Node{ring("db1", "db3"), ring("db2", "db1"), ring("db3", "db2")}, "ring-writable", "db1 db2 db3", model.LevelNotice},
 		"a member that died with its link": {
-			[]*model.Node{longDead(linked("db2", "7-1-5", from("old"))), modeltest.Synced("db3", "db3"), writing("7-1-9")}, "link-lost", "The cluster gets no writes from old: db2", model.LevelCritical,
+			[]*model.Node{longDead(linked("db2", "7-1-5", from("old"))), modeltest.Synced("db3", "db3"), writing("7-1-9")}, "link-lost", "db2", model.LevelCritical,
 		},
 		"a source that is back":                              {[]*model.Node{restarted, plain("db2", cannotConnect(2003, "Can't connect"))}, "", "", 0},
-		"into a cluster":                                     {[]*model.Node{member(broken(1062, "Duplicate entry")), plain("db1")}, "link-broken", "db2 stopped replicating from db1", model.LevelCritical},
-		"a replica beside a cluster":                         {[]*model.Node{modeltest.Synced("db1", "db1"), plain("db2", broken(1062, "Duplicate entry"))}, "link-broken", "db2 stopped", model.LevelWarning},
-		"stopped by somebody":                                {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Receives, l.Applies = model.Off, model.Off }))}, "link-stopped", "is stopped", model.LevelWarning},
-		"only the applier stopped":                           {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Applies = model.Off }))}, "link-stopped", "applies nothing", model.LevelWarning},
-		"an applier of a member that stopped without a word": {[]*model.Node{member(with(from("db1"), func(l *model.Source) { l.Applies = model.Off })), plain("db1")}, "link-stopped", "by a conflict with another member", model.LevelWarning},
-		"late":                        {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Behind = model.N(95) }))}, "replica-lags", "db2 is 1m35s behind db1", model.LevelWarning},
-		"writes of its own":           {[]*model.Node{plain("db1"), errant}, "errant-writes", "db2 has writes of its own that db1 lacks", model.LevelWarning},
-		"a replica that takes writes": {[]*model.Node{plain("db1"), writable}, "replica-writable", "db2 is a replica but accepts writes", model.LevelNotice},
+		"into a cluster":                                     {[]*model.Node{member(broken(1062, "Duplicate entry")), plain("db1")}, "link-broken", "db2 db1", model.LevelCritical},
+		"a replica beside a cluster":                         {[]*model.Node{modeltest.Synced("db1", "db1"), plain("db2", broken(1062, "Duplicate entry"))}, "link-broken", "db2", model.LevelWarning},
+		"stopped by somebody":                                {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Receives, l.Applies = model.Off, model.Off }))}, "link-stopped", "", model.LevelWarning},
+		"only the applier stopped":                           {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Applies = model.Off }))}, "link-stopped", "", model.LevelWarning},
+		"an applier of a member that stopped without a word": {[]*model.Node{member(with(from("db1"), func(l *model.Source) { l.Applies = model.Off })), plain("db1")}, "link-stopped", "", model.LevelWarning},
+		"late":                        {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Behind = model.N(95) }))}, "replica-lags", "db2 1m35s db1", model.LevelWarning},
+		"writes of its own":           {[]*model.Node{plain("db1"), errant}, "errant-writes", "db2 db1", model.LevelWarning},
+		"a replica that takes writes": {[]*model.Node{plain("db1"), writable}, "replica-writable", "db2", model.LevelNotice},
 		"a link that ends with a restart": {
-			[]*model.Node{modeltest.With(member(from("db1")), "wsrep_restart_slave", "OFF"), plain("db1")}, "link-ends-with-restart", "ends when db2 leaves", model.LevelNotice,
+			[]*model.Node{modeltest.With(member(from("db1")), "wsrep_restart_slave", "OFF"), plain("db1")}, "link-ends-with-restart", "db2", model.LevelNotice,
 		},
 		"two members that replicate the same": {
-			[]*model.Node{linked("db2", "0-1-9,7-1-5", from("old")), linked("db3", "0-1-9,7-1-5", from("old"))}, "link-twice", "db2 and db3 both replicate from old", model.LevelCritical,
+			[]*model.Node{linked("db2", "0-1-9,7-1-5", from("old")), linked("db3", "0-1-9,7-1-5", from("old"))}, "link-twice", "db2 db3", model.LevelCritical,
 		},
 		"one that stands by": {[]*model.Node{linked("db2", "7-1-5", from("old")), linked("db3", "7-1-5", standby())}, "", "", 0},
 		"one that can take over": {
-			[]*model.Node{gone(linked("db2", "7-1-5", from("old"))), linked("db3", "7-1-5", standby()), writing("7-1-9")}, "link-stopped", "No member replicates from old any more: db3 can take over", model.LevelCritical,
+			[]*model.Node{gone(linked("db2", "7-1-5", from("old"))), linked("db3", "7-1-5", standby()), writing("7-1-9")}, "link-stopped", "db3", model.LevelCritical,
 		},
 		"one that cannot prove from where": {
-			[]*model.Node{linked("db3", "7-1-5", standby()), writing("3-1-5,7-1-9")}, "link-stopped", "No member replicates from old any more", model.LevelCritical,
+			[]*model.Node{linked("db3", "7-1-5", standby()), writing("3-1-5,7-1-9")}, "link-stopped", "", model.LevelCritical,
 		},
 		"members with an id each, of which one is stopped": {
-			[]*model.Node{linked("db2", "0-11-500,7-1-5", stopped("7-1-5")), writing("7-1-9")}, "link-stopped", "db2: replication from old is stopped", model.LevelWarning,
+			[]*model.Node{linked("db2", "0-11-500,7-1-5", stopped("7-1-5")), writing("7-1-9")}, "link-stopped", "db2", model.LevelWarning,
 		},
 		"two members with a part each": {[]*model.Node{linked("db2", "7-1-5", part()), linked("db3", "7-1-5", part())}, "", "", 0},
 		"two that follow each other":   {[]*model.Node{circular("db1", "db2"), circular("db2", "db1")}, "", "", 0},
 		"a member that logs its own writes only": {
-			[]*model.Node{modeltest.With(modeltest.Synced("db1", "db1", "db3"), "log_slave_updates", "OFF"), plain("db2", from("db1"))}, "partial-log", "db2 misses the writes of other nodes", model.LevelWarning,
+			[]*model.Node{modeltest.With(modeltest.Synced("db1", "db1", "db3"), "log_slave_updates", "OFF"), plain("db2", from("db1"))}, "partial-log", "db2", model.LevelWarning,
 		},
 	} {
 		s := linksOf(8, c.nodes...)
@@ -208,8 +208,10 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 		switch {
 		case c.rule == "" && len(s.Findings) > 0:
 			t.Errorf("%s: %s", name, ids(s))
-		case c.rule != "" && (i < 0 || !strings.Contains(s.Findings[i].Title, c.title) || s.Findings[i].Level != c.level):
+		case c.rule != "" && (i < 0 || s.Findings[i].Level != c.level):
 			t.Errorf("%s: %s %+v", name, ids(s), s.Headline)
+		case c.rule != "":
+			checkTitle(t, name, &s.Findings[i], c.facts)
 		}
 	}
 }

@@ -40,28 +40,30 @@ func TestReplicasOfWhichOnlyTheirSourceTellsAreNoAlarm(t *testing.T) {
 	denied := dumping(plain("db1"))
 	denied.Sample.Slow.Registry = &model.Registry{Reading: model.Reading{Error: "the account lacks REPLICATION SLAVE", Grant: "REPLICATION SLAVE"}}
 	for name, c := range map[string]struct {
-		nodes                 []*model.Node
-		headline, title, step string
+		nodes                       []*model.Node
+		headline, rule, facts, step string
 	}{
 		"not accepted": {
 			feeding(plain("db1"), met("db2", model.FailStranger), met("db3", model.FailStranger)),
-			"db1 feeds 2 replicas that are not watched here", "2 replicas of db1 are not watched here: db2 and db3", "galeratop accept db2:3306",
+			"db1 feeds 2 replicas that are not watched here", "replicas-unwatched", "2 db1 db2 db3", "galeratop accept db2:3306",
 		},
 		"one of two": {
 			feeding(plain("db1"), plain("db2", from("db1")), met("db3", model.FailStranger)),
-			"db1 feeds 1 replica, no lag; 1 more is not watched here", "1 replica of db1 is not watched here: db3", "galeratop accept db3:3306",
+			"db1 feeds 1 replica, no lag; 1 more is not watched here", "replicas-unwatched", "1 db1 db3", "galeratop accept db3:3306",
 		},
-		"large":        {large, "db1 feeds 50 replicas that are not watched here", "50 replicas of db1 are not watched here: r00, r01, r02 and 47 more", "addresses of the others"},
-		"no right":     {[]*model.Node{denied}, "db1 feeds 1 replica that is not watched here", "1 replica of db1 is not watched here", "grant its account REPLICATION SLAVE on db1"},
-		"out of reach": {feeding(plain("db1"), met("db2", model.FailTimeout)), "db1 feeds 1 replica that is not watched here", "db2, a replica of db1, cannot be read from here: timeout", "Check the network"},
+		"large":        {large, "db1 feeds 50 replicas that are not watched here", "replicas-unwatched", "50 db1 r00 r01 r02 47", "addresses of the others"},
+		"no right":     {[]*model.Node{denied}, "db1 feeds 1 replica that is not watched here", "replicas-unwatched", "1 db1", "grant its account REPLICATION SLAVE on db1"},
+		"out of reach": {feeding(plain("db1"), met("db2", model.FailTimeout)), "db1 feeds 1 replica that is not watched here", "replica-unreached", "db2 db1", "Check the network"},
 	} {
 		s := linksOf(4, c.nodes...)
 		i := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
-			return f.Title == c.title && strings.Contains(strings.Join(f.Do, " "), c.step)
+			return f.Rule == c.rule && strings.Contains(strings.Join(f.Do, " "), c.step)
 		})
 		if i < 0 || s.Findings[i].Level != model.LevelNotice || s.Headline.Level != model.LevelOK || s.Headline.Text != c.headline+" (+1 notice)" {
 			t.Errorf("%s: %+v\n%+v", name, s.Headline, s.Findings)
+			continue
 		}
+		checkTitle(t, name, &s.Findings[i], c.facts)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 	}
 	checkTroubles(t, []trouble{
 		{
-			rule: "transfer", title: "db3 receives its data from db1 by IST", level: model.LevelNotice,
+			rule: "transfer", name: "IST", facts: "db3 db1 IST", level: model.LevelNotice,
 			bad: func(_ int, a, _, c *model.Node) {
 				modeltest.Donate(a)
 				joins(c)
@@ -31,7 +31,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			near: func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) },
 		},
 		{
-			rule: "donor-stuck", title: "db1 has been a donor for 39s", level: model.LevelWarning, seconds: 40,
+			rule: "donor-stuck", name: "not a manual desync", facts: "db1 39s", level: model.LevelWarning, seconds: 40,
 			bad: func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) },
 			near: func(_ int, a, _, _ *model.Node) {
 				modeltest.Donate(a)
@@ -39,7 +39,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "donor-stuck", title: "db1 has been a donor for 39s", level: model.LevelWarning, seconds: 40,
+			rule: "donor-stuck", name: "no hidden joiner", facts: "db1 39s", level: model.LevelWarning, seconds: 40,
 			bad: func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) },
 			near: func(_ int, a, _, c *model.Node) {
 				modeltest.Donate(a)
@@ -47,7 +47,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "donor-stuck", title: "db1 has been a donor for 39s", level: model.LevelWarning, seconds: 40,
+			rule: "donor-stuck", name: "joiner outside the group", facts: "db1 39s", level: model.LevelWarning, seconds: 40,
 			bad: func(_ int, a, _, c *model.Node) {
 				modeltest.Donate(a)
 				s := &c.Sample.Status // it came back, and cannot get a donor
@@ -59,7 +59,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "transfer", title: "db1 takes no writes while it sends db3 a full copy (SST): 1 client waits", level: model.LevelWarning,
+			rule: "transfer", name: "writer waits for the lock", facts: "db1 db3 SST 1", level: model.LevelWarning,
 			bad: func(_ int, a, _, c *model.Node) {
 				modeltest.Donate(a)
 				modeltest.Down(c)
@@ -70,7 +70,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "transfer", title: "db1 takes no writes while it sends db3 a full copy (SST): 1 client waits", level: model.LevelWarning, seconds: 12,
+			rule: "transfer", name: "commit waits", facts: "db1 db3 SST 1", level: model.LevelWarning, seconds: 12,
 			bad: func(i int, a, b, c *model.Node) {
 				modeltest.Donate(a)
 				modeltest.Down(c)
@@ -82,7 +82,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "transfer", title: "db3 receives its data from db1 by SST", level: model.LevelNotice, seconds: 12,
+			rule: "transfer", name: "whole group stalled", facts: "db3 db1 SST", level: model.LevelNotice, seconds: 12,
 			bad: func(_ int, a, b, c *model.Node) { // the whole group is stalled, so the SST is not the cause
 				modeltest.Donate(a)
 				modeltest.Down(c)
@@ -92,7 +92,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			near: func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) },
 		},
 		{
-			rule: "joiner-stuck", title: "db3 has been joining for 1m", level: model.LevelWarning, seconds: 70,
+			rule: "joiner-stuck", facts: "db3 1m", level: model.LevelWarning, seconds: 70,
 			bad: func(_ int, _, _, c *model.Node) { joins(c) },
 			near: func(_ int, a, _, c *model.Node) {
 				joins(c)
@@ -100,7 +100,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "ist-impossible", title: "db3 has been away too long for IST", level: model.LevelWarning,
+			rule: "ist-impossible", facts: "db3 IST", level: model.LevelWarning,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Down(c)
 				c.Sample.Status.LastCommitted = model.N(1000)
@@ -113,12 +113,12 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			},
 		},
 		{
-			rule: "ist-window", title: "A node that stops for more than 3 minutes will need a full SST", level: model.LevelNotice, seconds: 50,
+			rule: "ist-window", name: "small", facts: "3 SST", level: model.LevelNotice, seconds: 50,
 			bad:  func(_ int, a, b, c *model.Node) { full(20_000, a, b, c) },
 			near: func(_ int, a, b, c *model.Node) { full(2_000, a, b, c) }, // not filled yet
 		},
 		{
-			rule: "ist-window", title: "A node that stops for more than 1m", level: model.LevelWarning, seconds: 50,
+			rule: "ist-window", name: "tiny", facts: "1m", level: model.LevelWarning, seconds: 50,
 			bad:  func(_ int, a, b, c *model.Node) { full(10_000, a, b, c) },
 			near: func(_ int, a, b, c *model.Node) { full(90_000, a, b, c) },
 		},

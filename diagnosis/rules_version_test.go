@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -30,11 +28,11 @@ func TestSeriousBugsOfTheRunningVersionAreNamed(t *testing.T) {
 	}
 	checkTroubles(t, []trouble{
 		{
-			rule: "known-bug", title: "MariaDB 10.11.14 has serious known bugs, fixed in 10.11.19: MDEV-38843 and 2 more", level: model.LevelNotice,
+			rule: "known-bug", name: "MariaDB", facts: "MariaDB 10.11.14 10.11.19 MDEV-38843 2", level: model.LevelNotice,
 			bad: serves(model.FlavourMariaDB, "10.11.14-MariaDB"), near: serves(model.FlavourMariaDB, "10.11.19-MariaDB"),
 		},
 		{
-			rule: "known-bug", title: "MariaDB 11.8.6 has serious known bugs, fixed in 11.8.9: MDEV-38843 and 4 more", level: model.LevelNotice,
+			rule: "known-bug", name: "depends on settings", facts: "MariaDB 11.8.6 11.8.9 MDEV-38843 4", level: model.LevelNotice,
 			bad: both(serves(model.FlavourMariaDB, "11.8.6-MariaDB"), func(_ int, a, _, _ *model.Node) {
 				modeltest.Set(a, "wsrep_notify_cmd", "/bin/n")
 				modeltest.Set(a, "wsrep_provider_options", "socket.ssl = YES")
@@ -42,7 +40,7 @@ func TestSeriousBugsOfTheRunningVersionAreNamed(t *testing.T) {
 			near: serves(model.FlavourMariaDB, "11.8.6-5-MariaDB-enterprise"), // patched and numbered separately
 		},
 		{
-			rule: "known-bug", title: "PXC 8.4.7 has serious known bugs, fixed in 8.4.10: PXC-4844 and 1 more", level: model.LevelNotice,
+			rule: "known-bug", name: "PXC", facts: "PXC 8.4.7 8.4.10 PXC-4844 1", level: model.LevelNotice,
 			bad: serves(model.FlavourPXC, "8.4.7-7.1"), near: serves(model.FlavourPXC, "9.7.2-2.1"),
 		},
 	})
@@ -56,20 +54,23 @@ func TestASeriesWithoutFixesIsToldFromItsLastDayOn(t *testing.T) {
 		flavour model.Flavour
 		version string
 		at      time.Time
-		title   string
+		facts   string
 	}{
 		{model.FlavourMariaDB, "10.6.27-MariaDB", day(2026, 7, 5), ""},
-		{model.FlavourMariaDB, "10.6.27-MariaDB", day(2026, 7, 6), "MariaDB 10.6 reached end of life on 6 July 2026"},
-		{model.FlavourPXC, "8.0.42-33.1", day(2026, 12, 17), "PXC 8.0 reached end of life on 30 April 2026"},
+		{model.FlavourMariaDB, "10.6.27-MariaDB", day(2026, 7, 6), "MariaDB 10.6 6 July 2026"},
+		{model.FlavourPXC, "8.0.42-33.1", day(2026, 12, 17), "PXC 8.0 30 April 2026"},
 		{model.FlavourPXC, "9.7.2-3.1", day(2046, 1, 1), ""}, // not announced
 		{model.FlavourMariaDB, "99.1.1-MariaDB", day(2046, 1, 1), ""},
 	} {
 		n := modeltest.Synced("db1", "db1")
 		n.Sample.Server = model.Server{Flavour: c.flavour, Version: c.version, Release: model.ParseRelease(c.version)}
 		s := &model.Snapshot{At: c.at, Nodes: []*model.Node{n}}
-		got := configuration.VersionRules[1].Find(&rule.View{Snapshot: s, Past: rule.NewPast()})
-		if (len(got) == 1) != (c.title != "") || len(got) == 1 && got[0].Title != c.title {
+		got := findBy("end-of-life", s)
+		if (len(got) == 1) != (c.facts != "") {
 			t.Errorf("%s on %s: %+v", c.version, c.at, got)
+		} else if len(got) == 1 {
+			got[0].Rule = "end-of-life"
+			checkTitle(t, c.version, &got[0], c.facts)
 		}
 	}
 }
@@ -84,7 +85,7 @@ func TestCommitsThatAreNotOnDiskAreANoticeForAll(t *testing.T) {
 		}
 	}
 	checkTroubles(t, []trouble{
-		{rule: "durability", title: "db1, db2 and db3 can lose confirmed commits if nodes crash together", level: model.LevelNotice, bad: all("2"), near: all("1")},
-		{rule: "durability", title: "db2 can lose confirmed commits", level: model.LevelNotice, bad: sets(flushing, "0")},
+		{rule: "durability", name: "all nodes", facts: "db1 db2 db3", level: model.LevelNotice, bad: all("2"), near: all("1")},
+		{rule: "durability", name: "one node", facts: "db2", level: model.LevelNotice, bad: sets(flushing, "0")},
 	})
 }

@@ -89,17 +89,17 @@ func applies(i int, a, b, c *model.Node) {
 
 func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 	for _, c := range []struct {
-		name, title string
+		name, facts string
 		do          change
 		action      string
 		thread      uint64
 		nodes       []string
 	}{
-		{name: "a schema change", title: "No writes for 9s: ALTER TABLE shop.orders by migrator on db2, 43%", do: alters, nodes: []string{"db1:3306", "db2:3306", "db3:3306"}},
-		{name: "a full disk", title: "No writes for 9s: the disk of db3 is full, 188 KiB left for binary logs", do: spaceless, nodes: []string{"db3:3306"}},
-		{name: "a large write-set", title: "No writes for 9s: a write-set of 800,000 rows of archive by report from db1", do: applies, nodes: []string{"db2:3306", "db3:3306"}},
+		{name: "a schema change", facts: "9s ALTER TABLE shop.orders migrator db2 43%", do: alters, nodes: []string{"db1:3306", "db2:3306", "db3:3306"}},
+		{name: "a full disk", facts: "9s db3 188", do: spaceless, nodes: []string{"db3:3306"}},
+		{name: "a large write-set", facts: "9s 800,000 archive report db1", do: applies, nodes: []string{"db2:3306", "db3:3306"}},
 		{
-			name: "threads that the account may not see", title: "No writes for 9s, cause not known yet",
+			name: "threads that the account may not see", facts: "9s",
 			do: func(i int, a, b, c *model.Node) {
 				t := halted(i, a, b, c)
 				a.Sample.Processes = model.Processes{OwnOnly: true, Grant: "PROCESS"}
@@ -108,24 +108,24 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 				}
 			}, nodes: []string{"db1:3306"},
 		},
-		{name: "nothing that is seen", title: "No writes for 9s, cause not known yet", do: func(i int, a, b, c *model.Node) { stuck(b, 2, halted(i, a, b, c)) }, nodes: []string{"db2:3306"}},
+		{name: "nothing that is seen", facts: "9s", do: func(i int, a, b, c *model.Node) { stuck(b, 2, halted(i, a, b, c)) }, nodes: []string{"db2:3306"}},
 		{
-			name: "a lock that the server lists", title: "No writes for 9s: thread 42 on db1 holds a lock blocking ALTER TABLE shop.orders",
+			name: "a lock that the server lists", facts: "9s 42 db1 ALTER TABLE shop.orders",
 			do: func(i int, a, b, c *model.Node) {
 				lockedChange(i, a, b, c)
 				Holds(a, "SHARED_READ_ONLY", "shop.orders")
 			}, action: "kill-connection", thread: 42, nodes: []string{"db1:3306"},
 		},
-		{name: "a lock of nobody knows whom", title: "No writes for 9s: a lock on db1 blocks ALTER TABLE shop.orders, its holder is unknown", do: lockedChange, nodes: []string{"db1:3306"}},
+		{name: "a lock of nobody knows whom", facts: "9s db1 ALTER TABLE shop.orders", do: lockedChange, nodes: []string{"db1:3306"}},
 		{
-			name: "a full disk beside a schema change that waits for its turn", title: "No writes for 9s: the disk of db3 is full",
+			name: "a full disk beside a schema change that waits for its turn", facts: "9s db3",
 			do: func(i int, a, b, c *model.Node) {
 				spaceless(i, a, b, c)
 				modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: threads.Isolated, Query: alter, Time: 2 * time.Second})
 			}, nodes: []string{"db3:3306"},
 		},
 		{
-			name: "a member that hangs", title: "No writes for 9s: db3 does not answer; the group waits for it",
+			name: "a member that hangs", facts: "9s db3",
 			do: func(i int, a, b, c *model.Node) {
 				stuck(a, 3, halted(i, a, b, c))
 				if i > 5 {
@@ -137,12 +137,13 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := diagnosed(ownRules(), 15, c.do)
 			f := findingOf(s, "no-writes")
-			if f == nil || f.Level != model.LevelCritical || !strings.HasPrefix(f.Title, c.title) || !strings.HasPrefix(s.Headline.Text, c.title) {
+			if f == nil || f.Level != model.LevelCritical || !strings.HasPrefix(s.Headline.Text, f.Title) {
 				t.Fatalf("%+v: %+v", s.Headline, s.Findings)
 			}
 			if f.Action != c.action || f.Thread != c.thread || len(f.Nodes) < len(c.nodes) || !slices.Equal(f.Nodes[:len(c.nodes)], c.nodes) {
 				t.Errorf("it does %q to thread %d on %q", f.Action, f.Thread, f.Nodes)
 			}
+			checkTitle(t, c.name, f, c.facts)
 			checkTexts(t, f)
 			for _, rule := range []string{"certification-hung", "zombie", "slow-answer", "flow-control-standstill", "flow-control-unseen", "ddl-stall", "disk-full", "read-lock"} {
 				if other := findingOf(s, rule); other != nil {
@@ -185,11 +186,9 @@ func TestAConsoleThatStartsInAWriteStopSaysTheSame(t *testing.T) {
 			t.Errorf("%s: watched %+v, late %+v", name, watched.Headline, late.Headline)
 			continue
 		}
-		start, _, _ := strings.Cut(a.Title, " by ")
-		if name == "a large write-set" {
-			start = "No writes for 14s: a write-set of " // its size and author left with the client
-		}
-		if !strings.HasPrefix(b.Title, start) || a.Level != b.Level {
+		checkTitle(t, name+", seen late", b, "14s")
+		// The size and author of a large write-set left with its client.
+		if a.Title != b.Title && name != "a large write-set" || a.Level != b.Level {
 			t.Errorf("%s: watched %q, late %q", name, a.Title, b.Title)
 		}
 	}
@@ -230,9 +229,10 @@ func TestADiskThatIsFullIsFoundBeforeItStopsAll(t *testing.T) {
 		c.Sample.Slow.Disks = &model.Disks{Reading: model.Reading{Error: "the plugin disks is not installed"}}
 	})
 	f := findingOf(s, "disk-full")
-	if f == nil || f.Title != "The disk of db3 is full: 1 thread cannot write" || f.Level != model.LevelCritical {
+	if f == nil || f.Level != model.LevelCritical {
 		t.Fatalf("%+v", s.Findings)
 	}
+	checkTitle(t, "", f, "db3 1")
 	checkTexts(t, f)
 }
 
