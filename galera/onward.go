@@ -26,9 +26,9 @@ func GoesOn(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node) O
 	case maria != (to.Sample.Server.Flavour == model.FlavourMariaDB):
 		return Onward{Why: "MariaDB and MySQL have different GTIDs"}
 	case !l.GTID:
-		return Onward{Why: n.Name + " follows by file and position, which mean nothing on another server: let it follow by GTID first (SOURCE_AUTO_POSITION=1; MariaDB: MASTER_USE_GTID=slave_pos)"}
+		return Onward{Why: n.Name + " replicates by file and position, which mean nothing on another server: switch it to GTIDs first (SOURCE_AUTO_POSITION=1; MariaDB: MASTER_USE_GTID=slave_pos)"}
 	case partOf(s.SourceOf(l)) != partOf(to):
-		return Onward{Why: "filters leave a part of the writes out, on " + to.Name + " or on the way until now: " + partOf(s.SourceOf(l)) + partOf(to)}
+		return Onward{Why: "filters drop some of the writes, on " + to.Name + " or the current source: " + partOf(s.SourceOf(l)) + partOf(to)}
 	case theirs == nil:
 		return Onward{Why: "the GTIDs of " + to.Name + " have not been read yet"}
 	case !maria:

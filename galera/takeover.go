@@ -33,11 +33,11 @@ func LinkTo(n *model.Node, l *model.Source) *model.Source {
 func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gtid.Position, why string) {
 	r, name := n.Sample.Slow.Replication, s.SourceName(l)
 	if n.Sample.Server.Flavour != model.FlavourMariaDB || !l.GTID || r == nil {
-		return nil, "this needs MariaDB and a link that follows by GTID"
+		return nil, "this needs MariaDB and a link that uses GTIDs"
 	}
 	there := tells(s.SourceOf(l))
 	if there == nil {
-		return nil, name + " does not answer here: nobody knows in which GTID domain it writes"
+		return nil, name + " does not answer here: its GTID domain is unknown"
 	}
 	live := uint32(max(0, there.Domain.V))
 	logged, done := gtid.Parse(r.Position), appliedBefore(s, n, l)
@@ -50,7 +50,7 @@ func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gt
 		case at.Domain == live && !has:
 			return nil, "no transaction of " + name + " is in the binary log of " + n.Name + ": log_bin and log_slave_updates have to be on"
 		case at.Domain == live:
-			return nil, "the cluster writes in the GTID domain of " + name + " too: give that a gtid_domain_id of its own"
+			return nil, "the cluster writes in the GTID domain of " + name + " too: give it a gtid_domain_id of its own"
 		case known && proven == at:
 			position = append(position, at) // nothing has been written there since it was applied
 		default:

@@ -63,7 +63,7 @@ func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 		"a log of its own writes only": {func(w actiontest.World) { w.Set(2, "log_slave_updates", "OFF") }, "log_slave_updates is OFF on db2"},
 		"one server_id":                {func(w actiontest.World) { w.Set(2, "server_id", "3") }, "db2 has 3 too"},
 		"a ring":                       {func(w actiontest.World) { link(w, 2).Host = "db3" }, "db2 gets its writes from db3"},
-		"by file and position":         {func(w actiontest.World) { link(w, 3).GTID = false }, "let it follow by GTID first"},
+		"by file and position":         {func(w actiontest.World) { link(w, 3).GTID = false }, "switch it to GTIDs first"},
 		"another kind":                 {func(w actiontest.World) { w.On(2).Server.Flavour = model.FlavourPlain }, "MariaDB and MySQL have different GTIDs"},
 		"a tunnel":                     {func(w actiontest.World) { w.Nodes[1].Address = "127.0.0.1:13306" }, "give galeratop the address that servers use"},
 		"a load balancer":              {func(w actiontest.World) { w.Nodes[1].Elsewhere = 3 }, "several servers answer at db2:3306"},

@@ -141,7 +141,7 @@ var refusals = []struct {
 		follows(w, 1, model.Off, model.Off)
 		follows(w, 2, model.On, model.On)
 	}, "no other member replicates from there; found: db2 does: stop it there first"},
-	{"take-over-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "the cluster's position there is known; found: this needs MariaDB and a link that follows by GTID"},
+	{"take-over-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "the cluster's position there is known; found: this needs MariaDB and a link that uses GTIDs"},
 	{"stop-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "a thread of a link runs; found: none does"},
 	{"stop-replication", "", func(w actiontest.World) {
 		follows(w, 1, model.On, model.On)

@@ -15,7 +15,7 @@ var closedRules = []rule.Rule{
 		Source: "documentation of wsrep_reject_queries",
 		Find: func(v *rule.View) []model.Finding {
 			return everywhere(v, "rejects-queries", "No node accepts queries: %s is set on all %s",
-				"Every client gets error 1047, although the cluster itself is well.", "Set wsrep_reject_queries=NONE on the nodes that are to serve clients.")
+				"Every client gets error 1047, although the cluster is healthy.", "Set wsrep_reject_queries=NONE on the nodes that should serve clients.")
 		},
 	},
 	{
@@ -23,7 +23,7 @@ var closedRules = []rule.Rule{
 		Source: "documentation of read_only",
 		Find: func(v *rule.View) []model.Finding {
 			return everywhere(v, "read-only", "No node accepts writes: %s is ON on all %s",
-				"Clients without special privileges can only read.", "If this is no standby, set read_only=OFF on the nodes that are to take writes.")
+				"Clients without special privileges can only read.", "Unless this is a standby, set read_only=OFF on nodes that should take writes.")
 		},
 	},
 }

@@ -17,7 +17,7 @@ var VersionRules = []rule.Rule{
 	},
 	{
 		ID: "end-of-life", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
-		Source: "announcements of the makers", Find: pastEnd,
+		Source: "vendor announcements", Find: pastEnd,
 	},
 }
 

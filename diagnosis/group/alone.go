@@ -14,7 +14,7 @@ func loneFounder(v *rule.View, n *model.Node) *model.Finding {
 	}
 	return &model.Finding{
 		Title: n.Name + " is a cluster of its own: it was started with an empty gcomm://",
-		Why: "It has joined nobody, and names no other node. If the rest of your cluster runs elsewhere, this is a split brain: " +
+		Why: "It joined no cluster and lists no other node. If the rest of your cluster runs elsewhere, this is a split brain: " +
 			"each side takes writes that the other never sees.",
 		Do: []string{
 			"If " + n.Name + " belongs to a cluster, keep application writes away from it, and start galeratop with the addresses of the other nodes too: it then shows both sides.",

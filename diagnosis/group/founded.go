@@ -25,9 +25,9 @@ func foundedAnew(v *rule.View) []model.Finding {
 	if founder == nil {
 		return nil
 	}
-	out := model.Finding{About: f.Node, Nodes: []string{f.Node}, Since: f.At, Evidence: []model.Evidence{rule.Said(founder, "founded a new history", f.At.Local().Format(time.DateTime))}}
+	out := model.Finding{About: f.Node, Nodes: []string{f.Node}, Since: f.At, Evidence: []model.Evidence{rule.Said(founder, "started a new history", f.At.Local().Format(time.DateTime))}}
 	if f.Base.Known {
-		out.Evidence = append(out.Evidence, rule.Said(founder, "seqno in the history before", f.Base.Word()))
+		out.Evidence = append(out.Evidence, rule.Said(founder, "seqno in the old history", f.Base.Word()))
 	}
 	var gone, left []string
 	for _, w := range f.Without {
@@ -43,11 +43,11 @@ func foundedAnew(v *rule.View) []model.Finding {
 		} else {
 			left = append(left, n.Name)
 		}
-		out.Evidence = append(out.Evidence, rule.Said(n, "seqno in the history before", fmt.Sprintf("%d, %s", w.Seqno, word)))
+		out.Evidence = append(out.Evidence, rule.Said(n, "seqno in the old history", fmt.Sprintf("%d, %s", w.Seqno, word)))
 	}
-	out.Title = fmt.Sprintf("The cluster was bootstrapped anew on %s, without the writes of %s", founder.Name, phrase.And(append(gone, left...)))
-	out.Why = "It was started as a new cluster, with an empty gcomm:// or --wsrep-new-cluster, while others had newer data. Whoever joins it gets its data by SST and loses its own, " +
-		"and all nodes look well afterwards."
+	out.Title = fmt.Sprintf("The cluster was re-bootstrapped on %s, without the writes of %s", founder.Name, phrase.And(append(gone, left...)))
+	out.Why = "It was started as a new cluster, with an empty gcomm:// or --wsrep-new-cluster, while others had newer data. Each joiner gets its data by SST and loses its own, " +
+		"and all nodes look fine afterwards."
 	if len(left) > 0 {
 		out.Do = append(out.Do, "Keep "+phrase.And(left)+" from joining: stop its server now, and copy its data directory.")
 	}

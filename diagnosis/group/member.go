@@ -175,7 +175,7 @@ func gone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST. If it died during an SST, use galeratop recover.",
 	}
 	if n.Failure != nil && n.Failure.Mute && n.Belongs() {
-		f.Why = "The group gave it up and runs on without it. If it wakes up, it rejoins on its own."
+		f.Why = "The group evicted it and runs on without it. If it wakes up, it rejoins on its own."
 		f.Do = []string{
 			"Look at its host: a frozen process or virtual machine, a disk that does not answer, memory that is swapped out.",
 			"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.",
@@ -313,7 +313,7 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 		return nil // connection limits and unseen replicas have their own rules
 	}
 	f := &model.Finding{
-		Title:    fmt.Sprintf("%s cannot be judged: %s", n.Name, n.Failure.Kind),
+		Title:    fmt.Sprintf("%s cannot be read: %s", n.Name, n.Failure.Kind),
 		Evidence: append([]model.Evidence{rule.Said(n, "connection", silenceText(n, v))}, reportedByOthers(n)...),
 		Why:      "Nothing can be read from this node itself, so problems on it would go unnoticed. All that is known comes from the other nodes.",
 		Do:       []string{lockedOut[n.Failure.Kind]},

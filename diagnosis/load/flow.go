@@ -93,7 +93,7 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 	for i := range brakes[1:] {
 		other := v.Node(brakes[i+1].ID)
 		out.Nodes = append(out.Nodes, other.ID)
-		out.Evidence = append(out.Evidence, rule.Said(other, "also brakes", string(brakes[i+1].Brake)))
+		out.Evidence = append(out.Evidence, rule.Said(other, "also pauses", string(brakes[i+1].Brake)))
 	}
 	return []model.Finding{out}
 }

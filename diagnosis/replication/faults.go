@@ -51,7 +51,7 @@ var replicationFaults = []replicationFault{
 	},
 	{
 		passes: true, codes: []int64{3030, 1756}, what: "one of its appliers stopped, and the others with it",
-		why: "The transaction in this message is fine: an earlier one failed, and the server tells which in performance_schema only.",
+		why: "The transaction in this message is fine: an earlier one failed, and only performance_schema shows which.",
 		do:  []string{"Read the error log of {replica}, or grant this account SELECT ON performance_schema.* there, and remove the cause.", start},
 	},
 	{

@@ -72,7 +72,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 			"Take {replica} out of the load balancer until it has caught up.",
 		}),
 		Evidence: append(l.proven(),
-			rule.Said(l.on, "Seconds_Behind", l.Behind.Word()), rule.Said(l.on, "wanted delay", l.Delay.Word()), rule.Said(l.on, "applier", rule.OrNone(l.State)),
+			rule.Said(l.on, "Seconds_Behind", l.Behind.Word()), rule.Said(l.on, "SQL_Delay", l.Delay.Word()), rule.Said(l.on, "applier", rule.OrNone(l.State)),
 			rule.Said(l.on, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
 	}
 	if l.on.InGroup() {
@@ -80,7 +80,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 		f.Do[2] = "Read from " + l.name + " what must be current, and do not switch over to the cluster until it has caught up."
 	}
 	if trend.Growth.Known {
-		f.Evidence = append(f.Evidence, rule.Said(l.on, "change of the lag", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
+		f.Evidence = append(f.Evidence, rule.Said(l.on, "lag trend", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
 	}
 	if !l.othersLag() {
 		l.heldUp(f)

@@ -64,7 +64,7 @@ func parallelLink(_ *rule.View, l *link) *model.Finding {
 	return &model.Finding{
 		Title:    l.on.Name + " applies the writes of " + l.name + " in parallel, which is unsafe on a member before MariaDB " + parallelSafe.String(),
 		Why:      "The link commits in the order of its source and Galera in that of the cluster. Where the two disagree, the appliers can deadlock and stall the node.",
-		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread applies less."}),
+		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread is slower."}),
 		Evidence: []model.Evidence{rule.Said(l.on, "slave_parallel_threads", threads), rule.Said(l.on, "version", server.Version)},
 	}
 }

@@ -77,7 +77,7 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 		Title: old.Name + " accepts writes, though " + heir.Name + " has taken over from it",
 		Why:   heir.Name + " was its replica and has newer writes. Clients that still reach " + old.Name + " get old data, and what they write there is missing on " + heir.Name + ".",
 		Do: []string{
-			"If " + old.Name + " lives on for another purpose, nothing is wrong.",
+			"If " + old.Name + " now serves another purpose, nothing is wrong.",
 			"If not, keep its clients away and set read_only=ON on it. It has nothing that " + heir.Name + " lacks: let it replicate from there, by GTID.",
 		},
 		Evidence: []model.Evidence{rule.Said(old, "read_only", old.Setting("read_only")), rule.Said(heir, "only there", newer)},
@@ -87,9 +87,9 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 		return f
 	}
 	f.Title = old.Name + " and " + heir.Name + ", once source and replica, each have writes that the other lacks"
-	f.Why = "Since they were separated, both have been written, and neither gets the writes of the other."
+	f.Why = "Since they were separated, both have taken writes, and neither gets the other's."
 	f.Do = []string{
-		"If one of them is a copy that lives on by itself, nothing is wrong.",
+		"If one of them is an independent copy, nothing is wrong.",
 		"If not, decide which one keeps its clients. Keep them away from the other one, and set read_only=ON there.",
 		"Save the transactions that only that one has (mysqlbinlog), and repeat what is needed. Then rebuild it as a replica.",
 	}
@@ -127,8 +127,8 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 		Evidence: values(writers, "read_only"),
 	}
 	if slices.ContainsFunc(writers, func(n *model.Node) bool { return n.Setting("auto_increment_increment") == "1" }) {
-		f.Why += " They give out the same auto-increment values, and the next rows with one stop the replication."
-		f.Do = append(f.Do, "Give them values of their own: auto_increment_increment="+strconv.Itoa(len(writers))+" on "+all+", and a different auto_increment_offset on each.")
+		f.Why += " They generate the same auto-increment values, and the first collision stops replication."
+		f.Do = append(f.Do, "Give them distinct values: auto_increment_increment="+strconv.Itoa(len(writers))+" on "+all+", and a different auto_increment_offset on each.")
 		f.Evidence = append(f.Evidence, values(writers, "auto_increment_increment")...)
 	}
 	return f
@@ -144,11 +144,11 @@ func filteredLink(v *rule.View, l *link) *model.Finding {
 		repair = "copy what is missing into the cluster"
 	}
 	return &model.Finding{
-		Title: l.on.Name + " takes only a part of what " + l.name + " writes",
-		Why:   "What its filters leave out is missing there without an error, and no GTID tells.",
+		Title: l.on.Name + " gets only part of what " + l.name + " writes",
+		Why:   "Filtered writes are silently missing there, and GTIDs do not show it.",
 		Do: l.withLink([]string{
-			"If that is wanted, nothing is wrong. Do not let {replica} take over from {source}.",
-			"If not, remove the filters and " + repair + ": what was left out does not come later.",
+			"If intended, nothing is wrong. Do not let {replica} take over from {source}.",
+			"If not, remove the filters and " + repair + ": skipped writes are not sent again.",
 		}),
 		Evidence: []model.Evidence{rule.Said(l.on, "filters", l.Filters)},
 	}

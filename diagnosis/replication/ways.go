@@ -27,7 +27,7 @@ func twoWays(v *rule.View, l *link) *model.Finding {
 			Title: l.on.Name + " gets the writes of " + l.name + " twice: directly and through " + by.Name,
 			Why:   "Each transaction is applied by both links. Inserts collide and stop a link; updates such as a = a + 1 are silently done twice.",
 			Do: l.withLink([]string{
-				"Stop one of the two links of {replica}, or set gtid_ignore_duplicates=ON there if all of them follow by GTID.",
+				"Stop one of the two links of {replica}, or set gtid_ignore_duplicates=ON there if all of them use GTIDs.",
 				"Then compare the rows that {source} has changed since both were running.",
 			}),
 			Evidence: []model.Evidence{rule.Said(l.on, "gtid_ignore_duplicates", value), rule.Said(by, "log_slave_updates", by.Setting("log_slave_updates"))},
