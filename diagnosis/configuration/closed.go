@@ -8,14 +8,14 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// closedRules are about settings that one node may have, and not all of them.
+// closedRules cover settings that are tolerable on one node but not on all.
 var closedRules = []rule.Rule{
 	{
 		ID: "no-node-open", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Covers: []string{"rejects-queries"},
 		Source: "documentation of wsrep_reject_queries",
 		Find: func(v *rule.View) []model.Finding {
 			return everywhere(v, "rejects-queries", "No node accepts queries: %s is set on all %s",
-				"Every client gets error 1047, although the cluster itself is well.", "Set wsrep_reject_queries=NONE on the nodes that are to serve clients.")
+				"Every client gets error 1047, although the cluster is healthy.", "Set wsrep_reject_queries=NONE on the nodes that should serve clients.")
 		},
 	},
 	{
@@ -23,13 +23,13 @@ var closedRules = []rule.Rule{
 		Source: "documentation of read_only",
 		Find: func(v *rule.View) []model.Finding {
 			return everywhere(v, "read-only", "No node accepts writes: %s is ON on all %s",
-				"Clients without special privileges can only read.", "If this is no standby, set read_only=OFF on the nodes that are to take writes.")
+				"Clients without special privileges can only read.", "Unless this is a standby, set read_only=OFF on nodes that should take writes.")
 		},
 	},
 }
 
-// everywhere finds a risky setting that all members have. A cluster that follows another one by
-// replication is read-only on purpose.
+// onAllMembers finds a risky setting that every member has. It skips a cluster that is a replica, which is read-only on
+// purpose.
 func everywhere(v *rule.View, id, title, why, do string) []model.Finding {
 	var members []*model.Node
 	for _, n := range v.Nodes {

@@ -6,15 +6,15 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// loneFounder finds a server that is all of its cluster because it was told to join nobody. Whoever
-// asks only this one sees a healthy cluster of one; that others exist is in no answer of it.
+// loneFounder finds a one-node cluster that was started with an empty gcomm://. It looks healthy, and nothing on it
+// reveals that other nodes exist.
 func loneFounder(v *rule.View, n *model.Node) *model.Finding {
 	if len(v.Nodes) != 1 || !n.InGroup() || n.Status().ClusterSize.Or(0) != 1 || !settings.FoundsAlone(n.Sample.Server.Peers) {
 		return nil
 	}
 	return &model.Finding{
 		Title: n.Name + " is a cluster of its own: it was started with an empty gcomm://",
-		Why: "It has joined nobody, and names no other node. If the rest of your cluster runs elsewhere, this is a split brain: " +
+		Why: "It joined no cluster and lists no other node. If the rest of your cluster runs elsewhere, this is a split brain: " +
 			"each side takes writes that the other never sees.",
 		Do: []string{
 			"If " + n.Name + " belongs to a cluster, keep application writes away from it, and start galeratop with the addresses of the other nodes too: it then shows both sides.",

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,30 +10,20 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// fullest is the file system of a node that has the least space left, when so little
-// is left that it explains a wait; nil when none is known to be full.
+// fullest returns the node's fullest file system if it is full enough to explain a wait, or nil.
 func fullest(n *model.Node) *model.Disk {
 	d := n.Sample.Slow.Disks
 	if d == nil || d.Error != "" || len(d.Rows) == 0 {
 		return nil
 	}
 	left := func(d *model.Disk) float64 { return float64(d.Available) / float64(max(d.Total, 1)) }
-	least := slices.MinFunc(d.Rows, func(a, b model.Disk) int {
-		switch x, y := left(&a), left(&b); {
-		case x < y:
-			return -1
-		case x > y:
-			return 1
-		}
-		return 0
-	})
+	least := slices.MinFunc(d.Rows, func(a, b model.Disk) int { return cmp.Compare(left(&a), left(&b)) })
 	if left(&least) > 0.05 {
 		return nil
 	}
 	return &least
 }
 
-// diskEvidence is what is known of the space on a node.
 func diskEvidence(n *model.Node) []model.Evidence {
 	d := n.Sample.Slow.Disks
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// StopRules are about writers that cannot go on now, which is what hurts first.
+// StopRules cover blocked writers and rank above all other rules.
 var StopRules = []rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
@@ -26,9 +26,7 @@ func noWrites(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{Title: "No writes for " + phrase.Span(s.lasts), Since: v.At.Add(-s.lasts), Timed: true}
-	for _, n := range s.nodes {
-		f.Nodes = append(f.Nodes, n.ID)
-	}
+	f.Nodes = rule.IDs(s.nodes)
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.waiting, phrase.Some(v.Names(f.Nodes))))}
 	if s.longest.Thread != nil {
 		f.Evidence = append(f.Evidence, rule.Said(s.longest.Node, "longest wait", rule.ThreadWords(s.longest.Thread)))
@@ -39,15 +37,15 @@ func noWrites(v *rule.View) []model.Finding {
 	c := s.causes[0]
 	f.Title += ": " + c.text
 	f.Why, f.Do, f.Action, f.Thread = c.why, c.do, c.action, c.thread
-	f.Nodes = append(append([]string{}, c.nodes...), without(f.Nodes, c.nodes)...)
-	f.Evidence = append(append([]model.Evidence{}, c.evidence...), f.Evidence...)
+	f.Nodes = slices.Concat(c.nodes, without(f.Nodes, c.nodes))
+	f.Evidence = slices.Concat(c.evidence, f.Evidence)
 	for _, other := range s.causes[1:] {
 		f.Evidence = append(f.Evidence, rule.Fact("", "also seen", other.text))
 	}
 	return []model.Finding{f}
 }
 
-// causeless completes the finding where nothing that is seen explains the stop.
+// withUnknownCause completes the finding when nothing visible explains the stop.
 func causeless(v *rule.View, f model.Finding) model.Finding {
 	f.Title += ", cause not known yet"
 	f.Why = "Clients are waiting to commit on every node, and no seqno advances. No schema change, lock, large write-set or full disk was found."
@@ -68,12 +66,11 @@ func causeless(v *rule.View, f model.Finding) model.Finding {
 	return f
 }
 
-// without are the IDs that are not among others.
 func without(ids, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return slices.Contains(others, id) })
 }
 
-// diskFull finds a full disk before it stops all, or while it stops one node only.
+// diskFull finds a full disk, even before it stops the whole cluster.
 func diskFull(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {

@@ -7,32 +7,34 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// replicationFault is what an error of a replication thread means, and the way out.
+// replicationFault explains a replication error and how to fix it.
 type replicationFault struct {
 	codes []int64
-	// part of the server's text, where one number stands for several things; "" for all
+	// substring of the error text, if the code is ambiguous
 	says string
 	what string // after "db2 stopped replicating from db1:"
 	why  string
-	do   []string // {replica} and {source} are filled in
-	// passes says that the event itself is fine, and applied once the cause is removed.
+	do   []string // templates for link.fillNames
+	// retryable is true if the event itself is fine and applies once the cause is removed.
 	passes bool
-	// elsewhere says that another server may have what this source no longer gives. What is to be
-	// done then has promote or another.
+	// otherSource is true if another server may have what this source cannot provide. do must then contain stepPromote
+	// or stepOtherSource.
 	elsewhere bool
 }
 
 const (
-	findRow = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run START REPLICA (MariaDB: START SLAVE)."
-	findWhy = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
-	noSkip  = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
-	promote = "If {source} is lost, promote the replica that has received the most."
-	another = "If another server still has them, point {replica} at that one by GTID."
-	rebuild = "Rebuild {replica} from a fresh backup of {source} or of another replica."
-	start   = "Then run START REPLICA (MariaDB: START SLAVE) on {replica}."
+	findRow             = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run {start}."
+	findWhy             = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
+	noSkip              = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
+	promote             = "If {source} is lost, promote the replica that has received the most."
+	another             = "If another server still has them, point {replica} at that one by GTID."
+	rebuild             = "Rebuild {replica} from a fresh backup of {source} or of another replica."
+	stepRebuildIfAhead  = "If the replica is ahead, rows differ: " + rebuild
+	stepRebuildIfPurged = "If none has them: " + rebuild
+	start               = "Then run {start} on {replica}."
 )
 
-// replicationFaults are looked at in order: the special before the general.
+// replicationFaults is searched in order, so specific entries precede general ones.
 var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1062, 1586}, what: "it already has a row with that key",
@@ -49,7 +51,7 @@ var replicationFaults = []replicationFault{
 	},
 	{
 		passes: true, codes: []int64{3030, 1756}, what: "one of its appliers stopped, and the others with it",
-		why: "The transaction in this message is fine: an earlier one failed, and the server tells which in performance_schema only.",
+		why: "The transaction in this message is fine: an earlier one failed, and only performance_schema shows which.",
 		do:  []string{"Read the error log of {replica}, or grant this account SELECT ON performance_schema.* there, and remove the cause.", start},
 	},
 	{
@@ -78,7 +80,7 @@ var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1236, 13114}, what: "the source cannot read its binary log from there",
 		why: "After a crash, the end of a binary log may be missing on the source, though the replica has it already.",
-		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}.", "If the replica is ahead, rows differ: " + rebuild},
+		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}.", stepRebuildIfAhead},
 	},
 	{
 		passes: true, codes: []int64{1593, 13117}, what: "both have the same server_id or server_uuid",
@@ -133,7 +135,7 @@ var replicationFaults = []replicationFault{
 	},
 }
 
-// unreachable are the codes after which a replica keeps trying.
+// unreachable is the set of error codes after which a replica keeps retrying.
 var unreachable = func() map[int64]bool {
 	out := make(map[int64]bool)
 	for _, f := range replicationFaults {
@@ -146,11 +148,10 @@ var unreachable = func() map[int64]bool {
 	return out
 }()
 
-// AboutData reports whether an error that stopped an applier comes from rows or definitions that
-// differ, so that it comes again however often the event is applied.
+// IsDataError reports whether an applier error comes from differing rows or schemas, so that retrying cannot help.
 func AboutData(e model.ReplicationError) bool { return !faultOf(e).passes }
 
-// faultOf is what an error means; of one that is not known, the server's own words.
+// faultOf looks an error up, falling back to the server's message.
 func faultOf(e model.ReplicationError) replicationFault {
 	text := strings.ToLower(e.Text)
 	for _, f := range replicationFaults {

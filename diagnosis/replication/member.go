@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// unreadLinks finds servers in or beside a cluster that do not show their links to this account: a broken one would
-// pass for none. Without a cluster the headline says so.
+// unreadLinks finds servers whose replica status this account cannot read, so that a broken link would go unnoticed.
+// Without a cluster the headline reports this.
 func unreadLinks(v *rule.View) []model.Finding {
 	if v.Whole.PlainOnly() {
 		return nil
@@ -43,7 +43,7 @@ func unreadLinks(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// receivesOnly reports whether a MariaDB server has a thread that receives from a source, and none that applies.
+// receivesOnly reports whether a MariaDB server has an I/O thread but no SQL thread.
 func receivesOnly(n *model.Node) bool {
 	has := func(command string) bool {
 		return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return p.Command == command })
@@ -64,7 +64,7 @@ func parallelLink(_ *rule.View, l *link) *model.Finding {
 	return &model.Finding{
 		Title:    l.on.Name + " applies the writes of " + l.name + " in parallel, which is unsafe on a member before MariaDB " + parallelSafe.String(),
 		Why:      "The link commits in the order of its source and Galera in that of the cluster. Where the two disagree, the appliers can deadlock and stall the node.",
-		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread applies less."}),
+		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread is slower."}),
 		Evidence: []model.Evidence{rule.Said(l.on, "slave_parallel_threads", threads), rule.Said(l.on, "version", server.Version)},
 	}
 }

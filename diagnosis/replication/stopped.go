@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// stoppedLink finds a link that somebody stopped, all of it or one thread. While its receiver connects, and has no error yet, it
-// is being started: the applier comes next.
+// stoppedLink finds a link with one or both threads stopped without an error. If the receiver is connecting, the link
+// is starting and the applier will follow.
 func stoppedLink(v *rule.View, l *link) *model.Finding {
 	if l.standsBy(v) || l.Running() || l.Error().Code != 0 || l.Receives == model.Unknown || l.Receives != model.Off && l.Applies != model.Off || l.lost(v) {
 		return nil
@@ -24,7 +24,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 		Why: "There is no error, so somebody stopped it. The replica is falling behind, and the source may purge binary logs that it still needs.",
 		Do: l.withLink([]string{
 			"Ask whether somebody is working on {replica}: a backup, a schema change, a move to another source.",
-			"If not, run START REPLICA (MariaDB: START SLAVE) on {replica}.",
+			"If not, run {start} on {replica}.",
 		}),
 		Evidence: append([]model.Evidence{rule.Said(l.on, "receives", l.Receives.String()), rule.Said(l.on, "applies", l.Applies.String()), rule.Said(l.on, "applied up to", l.Executed.String())}, l.proven()...),
 	}
@@ -33,7 +33,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 		f.Why = "There is no error. Either somebody stopped the applier, or it lost a conflict: when another member writes rows that it has just changed, it gives way and stops silently. " +
 			"The cluster gets no writes from " + l.name + " meanwhile."
 		f.Do = l.withLink([]string{
-			"If nobody is working on {replica}, run START REPLICA (MariaDB: START SLAVE) there: it applies the interrupted transaction again.",
+			"If nobody is working on {replica}, run {start} there: it applies the interrupted transaction again.",
 			"If it happens again, keep clients from writing to the tables that come from {source}, or let them write through {replica} only.",
 		})
 	}
@@ -46,7 +46,7 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
-// orphaned is a link that stands by while nobody replicates: the member that did is gone.
+// describeOrphaned handles a standby link when the member that was replicating is gone.
 func orphaned(v *rule.View, f *model.Finding, l *link) {
 	f.Level, f.Kind = model.LevelCritical, model.KindFault
 	f.Title = "No member replicates from " + l.name + " any more"
@@ -67,7 +67,7 @@ func orphaned(v *rule.View, f *model.Finding, l *link) {
 	f.Evidence = append(f.Evidence, rule.Said(l.on, "the cluster has", at.String()))
 }
 
-// mortalLink finds links into a cluster that end when their node leaves the group.
+// nonRestartingLink finds links into a cluster that stay stopped after their node leaves the group.
 func mortalLink(_ *rule.View, l *link) *model.Finding {
 	value, ok := l.on.Variable("wsrep_restart_slave")
 	if !ok || !l.into() || !l.Running() || model.ParseFlag(value) != model.Off {
