@@ -10,7 +10,7 @@ import (
 
 func main() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(50) // it runs beside databases, where memory is worth more than a little processor time
+		debug.SetGCPercent(50) // on a database host, memory is worth more than a little CPU time
 	}
 	os.Exit(cli.Main())
 }

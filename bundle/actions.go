@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// readAudit takes what was done from this machine.
+// readAudit adds the actions that were run from this machine.
 func (b *bundle) readAudit() error {
 	if b.Audit == nil {
 		return nil
@@ -31,7 +31,7 @@ func (b *bundle) readAudit() error {
 	return nil
 }
 
-// takeRun takes one action into the time line, and its steps into the page about all.
+// addRun adds one action to the timeline and writes its steps to out.
 func (b *bundle) takeRun(out *strings.Builder, r *actions.PastRun) {
 	told, who := func(text string) string { return text }, r.User
 	if b.redactor != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// pack writes the parts, and the recording behind them, as an archive with one directory.
+// writeArchive writes the files, then the recording, as a tar.gz with a single directory.
 func pack(out io.Writer, dir string, at time.Time, files []file, recording string) error {
 	zip := gzip.NewWriter(out)
 	archive := tar.NewWriter(zip)
@@ -40,12 +40,12 @@ func pack(out io.Writer, dir string, at time.Time, files []file, recording strin
 	return errors.Join(put("recording.gtr", info.Size(), in), archive.Close(), zip.Close())
 }
 
-// Name is the usual name of a bundle.
+// Name returns the default file name of a bundle.
 func Name(cluster string, now time.Time) string {
 	return "galeratop-" + fileName(cluster) + "-" + now.Format("20060102-150405") + ".tar.gz"
 }
 
-// fileName is a name that comes from a server, as a part of a file's name.
+// fileName makes a server-supplied name safe to use in a file name.
 func fileName(name string) string {
 	clean := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r) {

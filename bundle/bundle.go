@@ -17,37 +17,36 @@ import (
 	"github.com/galeratop/galeratop/record"
 )
 
-// Source is where a bundle comes from.
+// Source is the input of a bundle.
 type Source struct {
-	// Snapshots are those of the time, the oldest first, each with the events that are new in it.
+	// Past yields the snapshots, oldest first, each with only its new events.
 	Past iter.Seq[*model.Snapshot]
-	// Since is from when on logs and actions count; zero: from the first snapshot.
+	// Since is the earliest time of log lines and actions to include; zero means the first snapshot.
 	Since   time.Time
-	Cluster string         // as the audit log calls it; "": as the snapshots do
-	Hosts   *actions.Hosts // whose error logs are read; nil: none
-	Audit   *actions.Audit // nil: nothing was done
-	Plain   bool           // with the literals of statements, and with the names of users and clients
+	Cluster string         // name in the audit log; "" for the name in the snapshots
+	Hosts   *actions.Hosts // for reading error logs; may be nil
+	Audit   *actions.Audit // may be nil
+	Plain   bool           // keep statement literals, user names and client hosts
 }
 
-// Summary is what a bundle has.
+// Summary describes a bundle that was written.
 type Summary struct {
 	Path      string
 	From, To  time.Time
 	Snapshots int
-	Missing   []string // what could not be had, and why
+	Missing   []string // what could not be collected, and why
 }
 
-// bundle is what is collected for the archive.
+// bundle accumulates the contents of the archive.
 type bundle struct {
 	Source
 	Summary
-	redactor *privacy.Redactor // nil: nothing is hidden
+	redactor *privacy.Redactor // nil if Plain
 	line     []entry
 	last     *model.Snapshot
 	files    []file
 }
 
-// file is a part of the archive.
 type file struct{ name, about, text string }
 
 var errEmpty = errors.New("there is nothing to bundle: no snapshot was taken in that time")
@@ -58,7 +57,7 @@ func Write(ctx context.Context, path string, s Source) (*Summary, error) {
 	if !s.Plain {
 		b.redactor = privacy.NewRedactor()
 	}
-	if _, err := os.Lstat(path); err == nil { // said before the work and not after it
+	if _, err := os.Lstat(path); err == nil { // fail before doing the work
 		return nil, &os.PathError{Op: "write", Path: path, Err: os.ErrExist}
 	}
 	dir, err := os.MkdirTemp("", "galeratop-bundle-")
@@ -81,7 +80,6 @@ func Write(ctx context.Context, path string, s Source) (*Summary, error) {
 	return &b.Summary, nil
 }
 
-// collect makes all parts of the archive.
 func (b *bundle) collect(ctx context.Context, recording string) error {
 	if err := b.record(ctx, recording); err != nil {
 		return err
@@ -100,7 +98,7 @@ func (b *bundle) collect(ctx context.Context, recording string) error {
 	return ctx.Err()
 }
 
-// record writes the snapshots, and takes their events into the time line.
+// record writes the snapshots to a recording and adds their events to the timeline.
 func (b *bundle) record(ctx context.Context, path string) error {
 	w, err := record.Append(path)
 	if err != nil {
@@ -120,7 +118,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			}
 			b.line = append(b.line, entry{at: s.At, level: s.Headline.Level, source: watched, what: "the recording begins: " + s.Headline.Text})
 		}
-		// Each start of a recorder numbers its events anew.
+		// Event numbers start over whenever the recorder restarts.
 		numbered := *s
 		numbered.Events = slices.Clone(s.Events)
 		for i := range numbered.Events {
@@ -143,7 +141,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 	return nil
 }
 
-// New is a snapshot after another with only the events that are new in it.
+// WithEventsAfter returns a copy of s with only the events numbered above last, and the highest number seen.
 func New(s *model.Snapshot, last uint64) (*model.Snapshot, uint64) {
 	out := *s
 	i := slices.IndexFunc(s.Events, func(e model.Event) bool { return e.Number > last })

@@ -22,7 +22,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// What belongs to the users of the cluster, and must not leave it.
+// Private data that must not appear in a bundle.
 const (
 	secret = "4111740119283"
 	user   = "shop_app"
@@ -60,7 +60,7 @@ const auditLog = `{"v":1,"time":"NOON:35Z","event":"intent","run":"a","console":
 {"v":1,"time":"NOON:37Z","event":"intent","run":"b","cluster":"bank","action":"kill-query","plan":{"title":"of another cluster"}}
 `
 
-// source is the incident with hosts that answer, of which db3's does not.
+// source returns the incident with simulated hosts; db3's is unreachable.
 func source(t *testing.T) Source {
 	t.Helper()
 	day := modeltest.Noon.UTC().Format(time.DateOnly)
@@ -85,7 +85,7 @@ func source(t *testing.T) Source {
 	}
 }
 
-// unpacked is every file of a bundle by its name; that of the recording is text.
+// unpacked writes a bundle and returns its files by name, with the recording decompressed.
 func unpacked(t *testing.T, s Source) map[string]string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "x.tar.gz")

@@ -1,3 +1,3 @@
-// Package bundle writes what is known of an incident into one archive, with a time line for the post-mortem. Begin at
-// bundle.go.
+// Package bundle writes everything known about an incident into one archive, with a timeline for the post-mortem. It
+// draws no screens and changes no server. Start at Write in bundle.go.
 package bundle

@@ -15,10 +15,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// slack is how much later than the last snapshot a line may be: clocks differ, and servers write late.
+// logSlack is how long after the last snapshot log lines are still included: clocks differ, and servers log late.
 const slack = time.Minute
 
-// readLogs reads the error logs on the hosts of all nodes, side by side.
+// readLogs reads the error logs of all nodes concurrently.
 func (b *bundle) readLogs(ctx context.Context) {
 	if !b.Hosts.Known() {
 		b.Missing = append(b.Missing, "error logs: without host_command in the configuration no host can be read")
@@ -40,10 +40,10 @@ func (b *bundle) readLogs(ctx context.Context) {
 	}
 }
 
-// takeLog takes the lines of the time.
+// addLog adds the log lines that fall within the bundle's period.
 func (b *bundle) takeLog(node string, log *host.History) {
 	var out strings.Builder
-	seen := map[string]int{} // places in the time line, by message
+	seen := map[string]int{} // timeline index by message
 	first, within, hidden := time.Time{}, false, 0
 	for line := range strings.Lines(log.Text) {
 		line = strings.TrimRight(line, "\r\n")
@@ -62,7 +62,7 @@ func (b *bundle) takeLog(node string, log *host.History) {
 			stamp := line[:len(line)-len(text)]
 			text = b.redactor.LogLine(text)
 			line = stamp + text
-		default: // rows and statements stand in such lines
+		default: // lines without a timestamp may contain rows and statements
 			hidden++
 			continue
 		}
@@ -88,8 +88,8 @@ var (
 	lifecycles = []string{"ready for connections", "Normal shutdown", "Shutdown complete", " as process "}
 )
 
-// remark takes what matters in a log into the time line: errors, warnings, starts and ends. Trouble that is said again and
-// again has one entry.
+// addLogEntry adds errors, warnings, startups and shutdowns to the timeline. A repeated error or warning gets a single
+// entry.
 func (b *bundle) remark(seen map[string]int, node string, at time.Time, text string) {
 	m := levelForm.FindStringSubmatch(text)
 	if m == nil {

@@ -11,21 +11,20 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// entry is a line of the time line.
+// entry is a row of the timeline.
 type entry struct {
 	at     time.Time
 	level  model.Level
-	source string // who says so
+	source string
 	what   string
-	// What is said again has one entry: how often after this, and when last.
+	// For a repeated message: how many more times it occurred, and when last.
 	times int
 	until time.Time
 }
 
-// watched is the source of what galeratop saw itself.
+// sourceSelf labels what galeratop observed itself.
 const watched = "galeratop"
 
-// events are those that are new in a snapshot.
 func events(s *model.Snapshot) []entry {
 	out := make([]entry, len(s.Events))
 	for i := range s.Events {
@@ -35,14 +34,14 @@ func events(s *model.Snapshot) []entry {
 	return out
 }
 
-// safe is a text that came from elsewhere in a cell of a Markdown table: it is one line, and no markup.
+// escapeMarkdown makes untrusted text safe for a Markdown table cell: one line, no markup.
 func safe(text string) string {
 	return markup.Replace(model.Printable(text, 1000))
 }
 
 var markup = strings.NewReplacer(`\`, `\\`, "|", `\|`, "`", "\\`", "*", `\*`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;")
 
-// timeline is the page for the post-mortem.
+// timeline renders timeline.md.
 func (b *bundle) timeline() string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "# %s, %s to %s\n\n", safe(cmp.Or(b.Cluster, b.last.Cluster)), b.From.Local().Format("2 January 2006, 15:04"), b.To.Local().Format("15:04"))
@@ -76,7 +75,7 @@ func (b *bundle) timeline() string {
 	return out.String()
 }
 
-// sources says what else is in the archive, and what is not.
+// writeContents lists the other files in the archive, and what is missing.
 func (b *bundle) sources(out *strings.Builder) {
 	fmt.Fprintf(out, "\n## In the archive\n\n- `recording.gtr`: %s; `galeratop replay recording.gtr` plays them\n", phrase.Count(b.Snapshots, "snapshot"))
 	out.WriteString("- `findings.json`: what is wrong at the end, with evidence\n- `variables.md`: the settings that differ, matter or were changed\n")

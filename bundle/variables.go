@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// variables is the settings of all nodes side by side: those that differ, are dangerous or were changed from their
-// defaults.
+// variables renders the settings that differ, are dangerous or are not at their defaults, one column per node.
 func variables(s *model.Snapshot) string {
 	m := configuration.SideBySide(s)
 	var out strings.Builder
@@ -25,7 +24,7 @@ func variables(s *model.Snapshot) string {
 		}
 		out.WriteString("| " + safe(r.Name) + " |")
 		for j := range r.Cells {
-			value := "?" // not known
+			value := "?"
 			if r.Cells[j].Known {
 				value = safe(r.Cells[j].Value)
 			}

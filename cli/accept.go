@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/collector/roster"
 )
 
-// accept lets the password go to a member that only the group names.
+// accept allows the password to be sent to a node that is known only through other servers.
 func (a *app) accept() *cobra.Command {
 	cluster := ""
 	c := &cobra.Command{

@@ -6,8 +6,8 @@ import (
 	"unsafe"
 )
 
-// takeArgs copies the arguments after the program's name and blots out passwords
-// in the originals: those are the very memory that ps shows.
+// takeArgs returns a copy of the arguments after the program name and overwrites passwords in the originals, which are
+// the memory that ps shows.
 func takeArgs(argv []string) []string {
 	args := make([]string, 0, len(argv))
 	for _, a := range argv[min(1, len(argv)):] {
@@ -24,8 +24,8 @@ func takeArgs(argv []string) []string {
 	return args
 }
 
-// secretAt is where a password begins in an argument, 0 when it holds none.
-// Like the mysql client, a password is only ever attached to its flag.
+// passwordOffset returns where the password starts in arg, or 0 if there is none. As with the mysql client, a password
+// is always attached to its flag.
 func secretAt(arg string) int {
 	if rest, ok := strings.CutPrefix(arg, "--password="); ok {
 		return len(arg) - len(rest)
@@ -36,8 +36,7 @@ func secretAt(arg string) int {
 	return 0
 }
 
-// overwrite overwrites the text in place. The strings of os.Args are views of the
-// memory that the kernel gave the process, which it may write.
+// overwrite fills s with x in place. The strings of os.Args point into writable memory provided by the kernel.
 func overwrite(s string) {
 	if s == "" {
 		return
@@ -48,8 +47,8 @@ func overwrite(s string) {
 	}
 }
 
-// attached spells -pPASSWORD as --password=PASSWORD: the flag library knows flags
-// with an optional value only by their long names.
+// expandPasswordFlag rewrites -pPASSWORD as --password=PASSWORD: pflag supports attached optional values only on long
+// names.
 func attached(args []string) []string {
 	out := slices.Clone(args)
 	for i, a := range out {

@@ -31,7 +31,6 @@ type bundleOptions struct {
 	plain                       bool
 }
 
-// bundle writes what is known of an incident into one file.
 func (a *app) bundle() *cobra.Command {
 	var f config.Flags
 	var o bundleOptions
@@ -90,7 +89,7 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	return err
 }
 
-// recorded takes the snapshots of a recording.
+// bundleFromRecording fills s from the file given with --recording.
 func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	r, err := record.Open(o.recording)
 	if err != nil {
@@ -116,7 +115,7 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 // watchFor is how long a cluster is watched for a bundle without a recording.
 const watchFor = 10 * time.Second
 
-// watched takes the snapshots of the next seconds, after those that the configured recording has.
+// bundleFromCluster fills s from the configured recording, if any, followed by a few seconds of live snapshots.
 func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	now := time.Now()
 	from, ok := ui.TimeOf(o.from, now)
@@ -147,7 +146,7 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 	return stop, nil
 }
 
-// next are the snapshots of some seconds, and of more until what is suspected is confirmed or gone.
+// sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.
 func (a *app) next(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
 		line := a.progress()

@@ -22,19 +22,19 @@ type verdict struct {
 	code    int
 	cluster string
 	text    string
-	about   model.FindingID // what the text begins with; zero: the state of the nodes
+	about   model.FindingID // the finding that text starts with; zero if it only describes the nodes
 }
 
-// exitUnknown is check's exit code when it could not find out, for whatever
-// reason: a wrong flag must not look like a broken cluster.
+// exitUnknown is check's exit code for any failure to reach a verdict: a wrong flag must not look like a broken
+// cluster.
 const exitUnknown = 3
 
-// codeOf are check's exit codes.
+// exitCodeOf maps levels to check's exit codes.
 var codeOf = map[model.Level]int{
 	model.LevelOK: 0, model.LevelNotice: 0, model.LevelWarning: 1, model.LevelCritical: 2,
 }
 
-// words are the states by exit code.
+// statusNames is indexed by exit code.
 var words = []string{"ok", "warning", "critical", "unknown"}
 
 func verdictOf(s *model.Snapshot, t *config.Target) verdict {
@@ -63,7 +63,6 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	return v
 }
 
-// formats are the ways in which check can print its verdict.
 var formats = map[string]func(*app, verdict, *model.Snapshot) error{
 	"text": func(a *app, v verdict, _ *model.Snapshot) error {
 		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n", v.cluster, words[v.code], v.text)
@@ -81,7 +80,6 @@ const checkHelp = `check prints the state of the cluster and ends: exit 0 ok, 1 
 With --watch it stays, and prints a line whenever the verdict changes. on_finding in the configuration names a program
 that is then run for each finding that appears or ends.`
 
-// check is a verdict for scripts and monitoring.
 func (a *app) check() *cobra.Command {
 	var f config.Flags
 	var watch bool
@@ -137,7 +135,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 		return verdict{}, err
 	}
 	s, err := look(ctx, t)
-	if err = cmp.Or(err, ctx.Err()); err != nil { // a look that was cut short may not have seen what is wrong
+	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
 	s = shownBy(t)(s)
@@ -145,7 +143,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 	return v, write(a, v, s)
 }
 
-// look watches a cluster until what is found there is confirmed.
+// settledSnapshot polls a cluster until its findings are confirmed.
 func look(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	t.Refresh = 500 * time.Millisecond
 	col := collectorOf(t, hostsOf(t))
@@ -158,5 +156,5 @@ func look(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	return diagnosis.Acknowledged(s, actions.KeptAcks().Of(s)), nil
 }
 
-// errSilent goes with an exit code when all is said already.
+// errSilent accompanies an exit code when there is nothing more to print.
 var errSilent = errors.New("")

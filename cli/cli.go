@@ -1,5 +1,3 @@
-// Package cli is the command line: flags and files become a target, the target
-// becomes a collector and a screen. One file a command.
 package cli
 
 import (
@@ -35,7 +33,7 @@ func Main() int {
 	return run(context.Background(), args, streams{os.Stdin, os.Stdout, os.Stderr})
 }
 
-// streams are the process's own, or a test's.
+// streams are stdin, stdout and stderr; tests replace them.
 type streams struct {
 	in  io.Reader
 	out io.Writer
@@ -46,7 +44,7 @@ type streams struct {
 type app struct {
 	streams
 	err  error
-	dial func(ctx context.Context, network, address string) (net.Conn, error) // nil: over the network
+	dial func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
@@ -61,9 +59,8 @@ func (a *app) run(ctx context.Context, args []string) int {
 		fang.WithVersion(version),
 		fang.WithErrorHandler(func(io.Writer, fang.Styles, error) {}),
 		fang.WithNotifySignal(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP))
-	// What reaches this point as an error is about the words of the command
-	// line; a command's own failure is kept in the app, past fang, which would
-	// ask the terminal for its colours before it prints a failure.
+	// Only command line syntax errors arrive here. A command's own error is stored in the app to bypass fang, which
+	// queries the terminal for its colours before printing an error.
 	if err != nil {
 		a.err = err
 		if _, ok := errors.AsType[*exitError](err); !ok {
@@ -92,7 +89,7 @@ func (a *app) report() int {
 	return code
 }
 
-// command wraps what a command does so that its failure is reported here.
+// command adapts do to cobra and stores its error for printError.
 func (a *app) command(do func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		a.err = do(c.Context(), args)
@@ -100,19 +97,19 @@ func (a *app) command(do func(ctx context.Context, args []string) error) func(*c
 	}
 }
 
-// exitError is a failure with the exit code that tells scripts its class.
+// exitError is an error with an exit code.
 type exitError struct {
 	code int
 	err  error
 }
 
-// Error is the failure's one line.
+// Error returns the message of the wrapped error.
 func (e *exitError) Error() string { return e.err.Error() }
 
-// Unwrap is the failure itself.
+// Unwrap returns the wrapped error.
 func (e *exitError) Unwrap() error { return e.err }
 
-// ExitCode is the process's exit code.
+// ExitCode returns the exit code for the process.
 func (e *exitError) ExitCode() int { return e.code }
 
 func usage(format string, args ...any) error {

@@ -17,23 +17,23 @@ import (
 	"github.com/galeratop/galeratop/demo"
 )
 
-// TestMain lets the tests run this very program in a terminal of their own.
+// TestMain lets tests run the test binary as galeratop.
 func TestMain(m *testing.M) {
 	if os.Getenv("GALERATOP_TEST_RUN") != "" {
 		os.Exit(Main())
 	}
-	// What one simulated cluster leaves behind is not to be taken for another's.
+	// Do not pick up state left by the simulated clusters of earlier runs.
 	state, err := os.MkdirTemp("", "galeratop-state-")
 	if err != nil {
 		panic(err)
 	}
 	_ = os.Setenv("XDG_STATE_HOME", state)
-	// The goroutine that waits for signals stays for good: it must not begin in a test's bubble.
+	// The signal goroutine never exits, so start it outside any synctest bubble.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGHUP)
 	signal.Stop(signals)
 	flag.Parse()
-	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the processors themselves
+	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the CPU
 		_ = flag.Set("test.parallel", "8")
 	}
 	code := m.Run()
@@ -47,13 +47,13 @@ type outcome struct {
 	code     int
 }
 
-// command runs a command line without a terminal, in a home of its own.
+// command runs a command line without a terminal, in a temporary home directory.
 func command(t *testing.T, args ...string) outcome {
 	t.Helper()
 	return commandBy(t, nil, args...)
 }
 
-// commandBy is command where servers are reached in another way than over the network.
+// commandWithDialer is command with dial in place of the network.
 func commandBy(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
 	t.Helper()
 	home := t.TempDir()
@@ -138,8 +138,7 @@ func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 	}
 }
 
-// TestCheckCallsNothingWellBeforeAllHaveAnswered has a member that accepts connections
-// and says nothing, as a server that hangs does.
+// A hung server accepts connections but never sends a greeting.
 func TestCheckCallsNothingWellBeforeAllHaveAnswered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1, Portless: true})
@@ -201,7 +200,7 @@ func TestPasswordsAreTakenOutOfTheArguments(t *testing.T) {
 	original := []string{"galeratop", "-u", "root", "-psecret", "--password=other", "-P", "3306", "db1"}
 	argv := make([]string, len(original))
 	for i, a := range original {
-		argv[i] = string([]byte(a)) // memory that may be written, as the kernel's is
+		argv[i] = string([]byte(a)) // writable memory, like that of os.Args
 	}
 	args := takeArgs(argv)
 	if got := strings.Join(argv, " "); strings.Contains(got, "secret") || strings.Contains(got, "other") || !strings.Contains(got, "3306 db1") {

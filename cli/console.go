@@ -27,18 +27,18 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// screen is how the console looks.
+// consoleSetup configures the console for a live cluster, a demo or a recording.
 type screen struct {
 	cluster, theme, demo, notice                        string
 	interval                                            time.Duration
 	noColor, ascii, bell, readOnly, privacy, production bool
-	driver                                              func(address string) (*mysql.Config, error) // to change the cluster
+	driver                                              func(address string) (*mysql.Config, error) // for actions; nil for recordings
 	inspector                                           console.Inspector                           // nil for recordings
-	hosts                                               actions.Hosts                               // how commands get to the nodes' hosts
-	apart                                               *apart.Book                                 // of data that parted
+	hosts                                               actions.Hosts
+	apart                                               *apart.Book // known data divergence
 	past                                                func(context.Context) iter.Seq[*model.Snapshot]
-	history                                             *history.Server        // nil: there is none
-	commands                                            []console.OwnCommand   // the user's own
+	history                                             *history.Server        // may be nil
+	commands                                            []console.OwnCommand   // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 }
 
@@ -69,7 +69,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s screen) error {
 	return ui.Run(ctx, feed, opt)
 }
 
-// bundle writes the remembered past of the console into the working directory.
+// bundleWriter returns a function that writes the console's snapshots to a bundle in the working directory.
 func (s *screen) bundle(audit *actions.Audit) func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
 	return func(ctx context.Context, past iter.Seq[*model.Snapshot]) (string, error) {
 		path, err := filepath.Abs(bundle.Name(cmp.Or(s.cluster, "cluster"), time.Now()))
@@ -90,7 +90,7 @@ func (s *screen) bundle(audit *actions.Audit) func(context.Context, iter.Seq[*mo
 	}
 }
 
-// acks keep what is acknowledged: none for a recording, and for a demo until it ends.
+// acks returns the store of acknowledged findings: nil for a recording, and an empty one for each demo.
 func (s *screen) acks() console.Acks {
 	if s.driver == nil {
 		return nil
@@ -98,13 +98,13 @@ func (s *screen) acks() console.Acks {
 	kept := actions.KeptAcks()
 	if s.demo != "" && kept.File.Path != "" {
 		kept.File.Path = filepath.Join(filepath.Dir(kept.File.Path), "demo-acknowledged.json")
-		_ = os.Remove(kept.File.Path) // of the last demo; without it there is nothing to remove
+		_ = os.Remove(kept.File.Path) // left over from the previous demo, if any
 	}
 	return kept
 }
 
-// changes gives a console what changes the cluster; nothing for a recording, and nothing where it could not
-// be written down, which the notice says.
+// enableActions lets the console change the cluster. It does nothing for a recording. If the audit log is unavailable,
+// actions stay disabled and notice says why.
 func (s *screen) changes(o *console.Options) (notice string) {
 	if s.driver == nil {
 		return ""
@@ -126,9 +126,8 @@ func (s *screen) changes(o *console.Options) (notice string) {
 	return ""
 }
 
-// demoAudit is a log of its own beside the real one: what is practised must not be
-// taken for what was done to a real cluster of the same name, and the next demo
-// begins with a cluster that knows nothing of it.
+// demoAudit returns an empty audit log next to the real one. Practice runs must not be mistaken for actions on a real
+// cluster of the same name, nor carry over to the next demo.
 func demoAudit(path string) (*actions.Audit, error) {
 	audit := &actions.Audit{Path: filepath.Join(filepath.Dir(path), "demo.jsonl")}
 	for _, file := range []string{audit.Path, audit.Journal().Path} {
@@ -139,7 +138,7 @@ func demoAudit(path string) (*actions.Audit, error) {
 	return audit, nil
 }
 
-// needTerminal refuses to draw where nobody can see it.
+// needTerminal returns an error unless the terminal can show the console.
 func (a *app) needTerminal() error {
 	if !a.onTerminal() {
 		return usage("the console needs a terminal; without one use galeratop check, or galeratop record")

@@ -13,10 +13,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// mostReports may wait for the user's program, which runs for one at a time, in their order. More are dropped.
+// maxQueuedEvents limits the events waiting for the hook, which handles them one at a time, in order. Further events
+// are dropped.
 const mostReports = 100
 
-// news is what the program of on_finding reads; docs/check.md describes it.
+// findingEvent is the input of the on_finding program; see docs/check.md.
 type news struct {
 	Event   string        `json:"event"` // appeared, worse, ended
 	At      time.Time     `json:"time"`
@@ -24,17 +25,17 @@ type news struct {
 	Finding model.Finding `json:"finding"`
 }
 
-// announcer runs the user's program for each finding that appears, gets worse or ends. The watching never waits for it.
+// findingHook runs the on_finding program for each finding that appears, gets worse or ends. It never blocks polling.
 type announcer struct {
 	argv    []string
 	limit   time.Duration // for one run
-	grace   time.Duration // for those that wait when the watching ends
+	grace   time.Duration // for draining the queue on exit
 	say     func(format string, args ...any)
 	known   map[model.FindingID]model.Finding
 	waiting chan news
 	done    chan struct{}
 	cancel  context.CancelFunc
-	full    bool // reports were dropped, and nothing was taken since
+	full    bool // the last event was dropped
 }
 
 func (a *app) announcer(ctx context.Context, argv []string) *announcer {
@@ -44,12 +45,12 @@ func (a *app) announcer(ctx context.Context, argv []string) *announcer {
 			_, _ = fmt.Fprintln(a.streams.err, "galeratop: on_finding: "+model.Printable(fmt.Sprintf(format, args...), 500))
 		},
 	}
-	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // end says when
+	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by stop
 	go c.work(ctx)
 	return c
 }
 
-// compare reports what a snapshot has and the one before had not, and the other way round.
+// compare queues an event for each finding that changed since the previous snapshot.
 func (c *announcer) compare(s *model.Snapshot, cluster string) {
 	now := make(map[model.FindingID]model.Finding, len(s.Findings))
 	for i := range s.Findings {
@@ -85,7 +86,7 @@ func (c *announcer) put(r news) {
 	}
 }
 
-// work runs the program, and says when it begins to fail.
+// work drains the queue. It warns only about the first of consecutive failures.
 func (c *announcer) work(ctx context.Context) {
 	defer close(c.done)
 	failing := false
@@ -107,9 +108,9 @@ func (c *announcer) run(ctx context.Context, r *news) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...) //nolint:gosec // the user's own configuration names it
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C ends the watching, not the message about it
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not kill a notification in progress
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.WaitDelay = time.Second // for what it leaves behind
+	cmd.WaitDelay = time.Second // its children may keep stdin open
 	err = cmd.Run()
 	if ctx.Err() != nil {
 		return fmt.Errorf("it was killed after %v", c.limit)
@@ -117,7 +118,7 @@ func (c *announcer) run(ctx context.Context, r *news) error {
 	return err
 }
 
-// end lets the program hear of what has happened, for a moment.
+// stop gives the queued events the grace period to be delivered, then kills the program.
 func (c *announcer) end() {
 	close(c.waiting)
 	defer c.cancel()

@@ -20,14 +20,13 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// demoFlags are what the simulated cluster can be told.
 type demoFlags struct {
 	scenario, flavour string
 	nodes, threads    int
 	list, serve       bool
 }
 
-// demo is the console on a simulated cluster inside this process.
+// demo runs the console on an in-process simulated cluster.
 func (a *app) demo() *cobra.Command {
 	var f config.Flags
 	d := demoFlags{scenario: "calm", flavour: "mariadb", nodes: 3}
@@ -78,8 +77,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	return a.watchDemo(ctx, d, sim, look)
 }
 
-// listScenarios prints every scenario, and under those that wait to be recovered
-// what there is to do.
+// listScenarios prints every scenario, with its recovery exercise if it has one.
 func (a *app) listScenarios() error {
 	for _, s := range demo.Scenarios() {
 		text := fmt.Sprintf("%-24s %s\n", s.Name, s.About)
@@ -93,12 +91,12 @@ func (a *app) listScenarios() error {
 	return nil
 }
 
-// demoHosts are the simulated hosts, which no process is ever run for.
+// demoHosts returns the simulated hosts. They start no real process.
 func demoHosts(sim *demo.Cluster) actions.Hosts {
 	return actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 }
 
-// demoLook keeps of the flags what has nothing to do with a real cluster.
+// displayFlagsOnly overrides the connection flags, so that no real cluster's settings are used.
 func demoLook(f config.Flags) config.Flags {
 	f.NoDefaults, f.Host, f.Port = true, "127.0.0.1", config.DefaultPort
 	return f

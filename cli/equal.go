@@ -18,7 +18,7 @@ on all nodes. It changes nothing on the servers. Who confirmed this, and when, i
 
 A node that was rebuilt by SST needs no confirmation: its error log shows the SST, or the age of its files does.`
 
-// equal takes a person's word that rows are the same.
+// equal records the operator's confirmation that all nodes have the same rows.
 func (a *app) equal() *cobra.Command {
 	var f config.Flags
 	c := &cobra.Command{

@@ -15,8 +15,7 @@ const askPassword = "\x00ask"
 // mysql client names them.
 func connectFlags(fs *pflag.FlagSet, f *config.Flags) { connectFlagsWith(fs, f, "defaults-file") }
 
-// connectFlagsWith is connectFlags with another name for --defaults-file, where
-// that one is about the server.
+// connectFlagsWith is connectFlags with --defaults-file renamed, for commands where that flag means the server's file.
 func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs.SortFlags = false
 	fs.StringVarP(&f.Host, "host", "h", "", "connect to this host; more may follow as arguments")
@@ -38,7 +37,7 @@ func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs.StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
 }
 
-// screenFlags adds the flags of the console's looks.
+// screenFlags adds the console's display flags.
 func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 	refreshFlag(fs, f)
 	fs.StringVar(&f.Theme, "theme", "", "auto, dark, light, contrast, colourblind, terminal, or the path of a theme file")
@@ -49,10 +48,9 @@ func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 	privacyFlag(fs, f)
 }
 
-// refreshFlag adds the flag of all commands that take sample after sample.
 func refreshFlag(fs *pflag.FlagSet, f *config.Flags) {
 	fs.DurationVar(&f.Refresh, "refresh", 0, "time between samples, 200ms to 60s")
-	fs.Lookup("refresh").DefValue = "1s" // where no configuration says otherwise
+	fs.Lookup("refresh").DefValue = "1s" // unless configured otherwise
 }
 
 // privacyFlag adds the flag of all commands that show or write statements.
@@ -60,7 +58,7 @@ func privacyFlag(fs *pflag.FlagSet, f *config.Flags) {
 	fs.BoolVar(&f.Privacy, "privacy", false, "hide literals in statements, and client users and hosts")
 }
 
-// settleFlags finishes what flags alone cannot say.
+// finishFlags stores the positional arguments and distinguishes a bare -p from a given password.
 func settleFlags(fs *pflag.FlagSet, f *config.Flags, args []string) {
 	f.Args = args
 	if fs.Changed("password") {

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// forget ends the memory of a node that is gone for good.
+// forget stops a decommissioned node from being reported as missing.
 func (a *app) forget() *cobra.Command {
 	cluster := ""
 	c := &cobra.Command{
@@ -49,7 +49,6 @@ func (a *app) forgetNode(file roster.File, name, cluster string) error {
 	return a.mark(file, roster.Clusters.Forget, name, cluster, "is forgotten; a member counts again if it rejoins")
 }
 
-// mark writes something down about the node of a name.
 func (a *app) mark(file roster.File, what func(roster.Clusters, string, string, time.Time) ([]roster.Node, []string, error), name, cluster, said string) error {
 	var (
 		marked []roster.Node
@@ -70,7 +69,7 @@ func (a *app) mark(file roster.File, what func(roster.Clusters, string, string, 
 	}
 	of := " of " + strings.Join(in, ", ")
 	if in[0] == roster.Plain {
-		of = "" // that is no cluster's name
+		of = "" // not a real cluster name
 	}
 	for i := range marked {
 		_, _ = fmt.Fprintln(a.out, calledHere(&marked[i])+of+" "+said)

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/verify/summary"
 )
 
-// healthChecks are what galeratop report and galeratop verify do, for the Health pane. kept is where a comparison that
-// was left goes on.
+// healthChecks returns galeratop report and galeratop verify as checks for the Health pane. kept returns the store from
+// which an interrupted comparison resumes.
 func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.Collector, kept func(*model.Snapshot) *verify.Store) []*console.HealthCheck {
 	return []*console.HealthCheck{
 		{

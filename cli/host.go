@@ -11,10 +11,10 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// wayOf is how commands get to the hosts of a target's nodes.
+// wayOf returns how to run commands on the target's hosts.
 func wayOf(t *config.Target) host.Way { return host.Way{Prefix: t.HostCommand} }
 
-// ownCommands are the configured commands that start and stop servers.
+// serviceCommands returns the configured commands that start and stop servers.
 func ownCommands(t *config.Target) map[host.Operation][]string {
 	own := map[host.Operation][]string{}
 	for operation, words := range t.Service {
@@ -23,7 +23,7 @@ func ownCommands(t *config.Target) map[host.Operation][]string {
 	return own
 }
 
-// ownPrograms are the commands of the user for the console.
+// customCommands returns the user-defined console commands.
 func ownPrograms(t *config.Target) []console.OwnCommand {
 	out := make([]console.OwnCommand, len(t.Commands))
 	for i, c := range t.Commands {
@@ -32,7 +32,6 @@ func ownPrograms(t *config.Target) []console.OwnCommand {
 	return out
 }
 
-// hostsOf is how the hosts of a target's nodes are reached.
 func hostsOf(t *config.Target) actions.Hosts {
 	return actions.Hosts{
 		Way: wayOf(t), Name: t.HostOf, Own: ownCommands(t), User: t.ServerUser,
@@ -40,9 +39,8 @@ func hostsOf(t *config.Target) actions.Hosts {
 	}
 }
 
-// printHostCommands shows what would be run for each node. The flavour and the init
-// system are found out on the host; what is not configured is shown as it is for
-// the most usual ones.
+// printHostCommands prints what would be run for each node. Flavour and init system are only detected on the host, so
+// unconfigured commands are shown for MariaDB with systemd.
 func printHostCommands(w io.Writer, t *config.Target) {
 	way := wayOf(t)
 	if !way.Known() {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// guarded asks the guard, which must not let the start through.
+// expectBlocked fails unless preflight --guard blocks the start.
 func (t *trial) guarded(text string) {
 	t.Helper()
 	v := t.verdict(append(t.known(), "--guard")...)
@@ -20,8 +20,8 @@ func (t *trial) guarded(text string) {
 	}
 }
 
-// Each of these starts founds a second cluster beside two members that are alive. The
-// guard stops it, and the start that follows for the test shows that it was right.
+// Each of these starts bootstraps a second cluster next to two live members. The guard blocks it; the test then starts
+// the node anyway to prove the guard right.
 func TestTheGuardLetsNoSecondClusterThrough(t *testing.T) {
 	c := cluster.Start(t, 3)
 	var hosts []string
@@ -94,8 +94,8 @@ func guardUnknownVariable(t *trial) {
 	t.ends("bootstrapping new group")
 }
 
-// unit puts a systemctl in the way that shows the unit of MariaDB's package, with an
-// environment and a file for more of it. There is no service manager in the lab.
+// fakeUnit puts a systemctl on PATH that shows MariaDB's packaged unit with the given Environment and EnvironmentFiles.
+// The lab has no service manager.
 func (t *trial) unit(environment, file string) {
 	t.Helper()
 	dir := t.TempDir()

@@ -22,7 +22,7 @@ const managedRun = `set -eu
 touch "$4"
 `
 
-// manage makes such a run and reports whether it came to the start.
+// manage executes managedRun and reports whether it would have started the server.
 func manage(t *testing.T, c *cluster.Cluster, n *cluster.Node) (started bool, said string) {
 	t.Helper()
 	must(t, n.WriteConfig())
@@ -39,8 +39,8 @@ func manage(t *testing.T, c *cluster.Cluster, n *cluster.Node) (started bool, sa
 	return missing == nil, string(out)
 }
 
-// The incident that this program was made after: configuration management renders
-// an empty gcomm:// into the option file of one node and restarts it.
+// The incident that motivated galeratop: configuration management renders an empty gcomm:// into one node's option file
+// and restarts it.
 func TestTheIncidentOfTheEmptyAddress(t *testing.T) {
 	c := cluster.Start(t, 3)
 	ctx := t.Context()
@@ -56,7 +56,7 @@ func TestTheIncidentOfTheEmptyAddress(t *testing.T) {
 		t.Fatalf("the run is not stopped: %s", said)
 	}
 	must(t, n.WaitStatus(ctx, "wsrep_cluster_size", "3", "wsrep_local_state_comment", "Synced"))
-	// Its host is set up anew: nothing that Galera itself would refuse.
+	// After a reinstall, Galera's own safety check no longer applies.
 	must(t, n.Stop(ctx))
 	must(t, n.Reinstall(ctx))
 	started, said = manage(t, c, n)
@@ -75,7 +75,7 @@ func TestTheIncidentOfTheEmptyAddress(t *testing.T) {
 			refreshes++
 		}
 		t.Logf("refresh %d: %s", refreshes, s.Headline.Text)
-		// First what is seen, then, when it has been seen twice, what it means.
+		// The headline shows the symptom first, and the diagnosis after two samples.
 		if strings.Contains(s.Headline.Text, "2 Primary Components at once") || strings.Contains(s.Headline.Text, "ACCIDENTAL BOOTSTRAP: db3") {
 			return
 		}
@@ -83,7 +83,7 @@ func TestTheIncidentOfTheEmptyAddress(t *testing.T) {
 	t.Error("the console does not tell of the split within two refreshes")
 }
 
-// consoleOf is what the console of an ordinary user shows, snapshot by snapshot.
+// consoleOf returns a function that waits for the next snapshot, as an unprivileged account sees it.
 func consoleOf(t *testing.T, c *cluster.Cluster) func() *model.Snapshot {
 	t.Helper()
 	target, err := config.Resolve(t.Context(), config.Flags{Args: c.Addresses(), NoDefaults: true, User: "mon", Password: "mon", PasswordSet: true}, config.Env{Home: t.TempDir()})

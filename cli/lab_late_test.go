@@ -12,14 +12,13 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// broken is a source and its replica, of which a check that comes late has to tell what is wrong.
+// replicaPair is a source and its replica, for running check after replication has already failed.
 type broken struct {
 	*testing.T
 	source, replica *cluster.Node
-	password        string // the statement that sets the link's, up to the password
+	password        string // prefix of the statement that sets the replication password
 }
 
-// TestWhoComesLateIsToldWhyAReplicaStopped is about both releases of MariaDB.
 func TestWhoComesLateIsToldWhyAReplicaStopped(t *testing.T) {
 	t.Run("10.11", func(t *testing.T) { mariadbPair(t).breaks() })
 	t.Run("11.8", func(t *testing.T) { mariadbPair(t, cluster.WithRelease(cluster.FindRelease(t, "trixie"))).breaks() })
@@ -31,7 +30,7 @@ func TestWhoComesLateToMySQLServersIsToldWhyAReplicaStopped(t *testing.T) {
 	(&broken{t, servers[0], servers[1], "CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD="}).breaks()
 }
 
-// breaks runs the command once the replica itself has an error: the first answer counts.
+// runFailures breaks replication in several ways. The first check after each must name the cause.
 func (b *broken) breaks() {
 	b.Helper()
 	b.do(b.source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)")
@@ -52,7 +51,7 @@ func (b *broken) breaks() {
 	b.tells("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source cannot be reached", b.source.Address+" does not answer: 1 replica receives nothing new")
 	must(b.T, b.source.Launch(b.Context()))
 	b.waits("the source", func(map[string]string) bool { return b.source.Exec(b.Context(), "DO 1") == nil })
-	b.do(b.replica, "START REPLICA") // MySQL's has given up
+	b.do(b.replica, "START REPLICA") // MySQL has stopped retrying
 	b.runs()
 
 	b.do(b.replica, "STOP REPLICA")
@@ -66,8 +65,8 @@ func (b *broken) do(n *cluster.Node, statements ...string) {
 	must(b.T, n.Exec(b.Context(), statements...))
 }
 
-// tells waits for an error of the replica, and wants its cause from whoever asks then: by the replica's address, or by both,
-// where it may have other words.
+// expectCause waits for a replication error, then runs check with the replica's address and with both addresses. The
+// second run may expect a different cause.
 func (b *broken) tells(errno string, causes ...string) {
 	b.Helper()
 	b.waits(errno, func(link map[string]string) bool { return link[errno] != "0" })
@@ -86,7 +85,7 @@ func (b *broken) runs() {
 	})
 }
 
-// waits looks at the replica's only link until that is as wanted.
+// waitFor polls SHOW REPLICA STATUS until ok accepts it.
 func (b *broken) waits(what string, ok func(link map[string]string) bool) {
 	b.Helper()
 	for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
@@ -100,7 +99,7 @@ func (b *broken) waits(what string, ok func(link map[string]string) bool) {
 	}
 }
 
-// row is the first one of an answer, by column.
+// row returns the first row of a result by column name.
 func (b *broken) row(n *cluster.Node, query string) map[string]string {
 	b.Helper()
 	rows, err := n.DB().QueryContext(b.Context(), query)
@@ -123,7 +122,8 @@ func (b *broken) row(n *cluster.Node, query string) map[string]string {
 	return out
 }
 
-// purges takes from the source what its replica has not read. A server keeps a log as long as a crash would need it.
+// purgeLogs purges binary logs that the replica has not read. It retries, because a server keeps a log while crash
+// recovery needs it.
 func (b *broken) purges() {
 	b.Helper()
 	link := b.row(b.replica, "SHOW REPLICA STATUS")

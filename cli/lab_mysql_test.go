@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// TestCommandsOnAMySQLServer runs those that need no Galera on a real MySQL server.
+// These commands do not need Galera.
 func TestCommandsOnAMySQLServer(t *testing.T) {
 	n := cluster.StartMySQL(t, 1)[0]
 	must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.bare (a INT)", "INSERT INTO shop.bare VALUES (1)"))
@@ -42,7 +42,7 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 		if !slices.Contains(told.Checked.Findings, finding{"no-primary-key", "shop.bare"}) {
 			t.Errorf("the table without a key is not found: %+v, %+v", got, told)
 		}
-		if len(told.Checked.Gaps) != 3 { // it has run for neither a week nor an hour, and there is no way to its host
+		if len(told.Checked.Gaps) != 3 { // uptime below a week, uptime below an hour, no host access
 			t.Errorf("not read: %+v", told.Checked.Gaps)
 		}
 	})

@@ -32,9 +32,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// verdict runs the command for a node as it would start next. Other tests start and
-// stop servers on this machine: one of those that cannot be told for a moment makes
-// it unknown whether the node's own runs, so it is asked again.
+// verdict runs preflight for the node. It retries while a server that another test is starting or stopping cannot be
+// identified, since that might be this node's.
 func (t *trial) verdict(flags ...string) *preflight.Verdict {
 	t.Helper()
 	for {
@@ -63,7 +62,6 @@ func (t *trial) verdictNow(flags ...string) *preflight.Verdict {
 	return &v
 }
 
-// says asks and compares.
 func (t *trial) says(kind preflight.Kind, code preflight.Code, text string, flags ...string) {
 	t.Helper()
 	v := t.verdict(flags...)
@@ -75,12 +73,10 @@ func (t *trial) says(kind preflight.Kind, code preflight.Code, text string, flag
 	}
 }
 
-// impatient shortens the time for which a start without a Primary Component goes on;
-// the usual 30 s would only be waited for.
+// shortenPrimaryWait reduces the wait for a Primary Component from the default 30 s.
 func (t *trial) impatient() { t.n.SetOption("wsrep_provider_options", "pc.wait_prim_timeout=PT3S") }
 
-// ends starts the node and waits until the server has ended by itself, with a text
-// in its log.
+// expectExit starts the node and waits for it to exit with text in its log.
 func (t *trial) ends(text string, args ...string) {
 	t.Helper()
 	must(t.T, t.n.Launch(t.Context(), args...))
@@ -104,7 +100,7 @@ func pause(t *testing.T) {
 	}
 }
 
-// joins starts the node and looks how it got its state.
+// expectJoin starts the node and checks the kind of state transfer.
 func (t *trial) joins(way string) {
 	t.Helper()
 	must(t.T, t.n.Start(t.Context()))
@@ -114,7 +110,7 @@ func (t *trial) joins(way string) {
 	must(t.T, t.n.WaitStatus(t.Context(), "wsrep_cluster_size", "3"))
 }
 
-// alone starts the node and finds it in a cluster of its own.
+// expectOwnCluster starts the node and checks that it forms a cluster of one.
 func (t *trial) alone() {
 	t.Helper()
 	must(t.T, t.n.Start(t.Context()))
@@ -122,8 +118,7 @@ func (t *trial) alone() {
 	must(t.T, t.c.Node(1).WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 }
 
-// usual gives the node its list of members and its provider options back, and its
-// state from the others.
+// reset restores the node's options and rejoins it by SST.
 func (t *trial) usual() {
 	t.Helper()
 	must(t.T, t.n.Stop(t.Context()))
@@ -185,8 +180,7 @@ func flightIST(t *trial) {
 
 func flightSST(t *trial) {
 	must(t.T, t.n.Stop(t.Context()))
-	// Many small ones: the gcache lets go of what all have applied, which they tell
-	// one another only now and then.
+	// Many small writes: the gcache only releases what all nodes have applied, which they report periodically.
 	t.writes(slices.Repeat([]string{"INSERT INTO flight.t (b) VALUES (REPEAT('x', 30000))"}, 1000)...)
 	t.says(preflight.JoinSST, preflight.CodeConsent, "the group's gcache has moved past it by")
 	t.says(preflight.JoinSST, preflight.CodeSafe, "to copy", "--accept-sst")
@@ -221,8 +215,8 @@ func flightNoRoom(t *trial) {
 	t.ends("Will never receive state")
 }
 
-// flightUnknownVariable comes last: the server joins the group before it reads on,
-// and leaves it without a word.
+// flightUnknownVariable must run last: the server joins the group before it parses the remaining options, then exits
+// without leaving it.
 func flightUnknownVariable(t *trial) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.n.SetOption("no_such_thing", "3")
@@ -248,7 +242,7 @@ func flightOnlyItself(t *trial) {
 	t.usual()
 }
 
-// known names the others, as whoever writes an empty address has to.
+// otherAddresses returns the members to pass to preflight when wsrep_cluster_address is empty.
 func (t *trial) known() []string { return []string{t.c.Node(1).Address, t.c.Node(2).Address} }
 
 func flightFounding(t *trial) {
@@ -285,7 +279,7 @@ func flightFoundingEmpty(t *trial) {
 	must(t.T, t.n.Wipe(t.Context()))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
 	t.says(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.known()...)
-	// It founds, and only then misses its system tables.
+	// It bootstraps before it notices that the system tables are missing.
 	t.ends("bootstrapping new group")
 	t.usual()
 }
@@ -306,8 +300,8 @@ func flightFirewall(t *trial) {
 	t.usual()
 }
 
-// dropping is an address that takes no connection and refuses none, as behind a
-// firewall that drops packets: a listener whose queue is full.
+// blackhole returns an address that neither accepts nor refuses connections, like a firewall that drops packets. It is
+// a listener with a full backlog.
 func dropping(t *testing.T) string {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
@@ -319,8 +313,7 @@ func dropping(t *testing.T) string {
 	name, err := syscall.Getsockname(fd)
 	must(t, err)
 	port := name.(*syscall.SockaddrInet4).Port //nolint:forcetypeassert // it was bound to one
-	// One connection waits for a server that never takes it; the next ones get no
-	// answer.
+	// One connection that is never accepted fills the backlog.
 	filler, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
 	must(t, err)
 	syscall.CloseOnExec(filler)
@@ -366,7 +359,7 @@ func flightAllDown(t *trial) {
 	t.ends("It may not be safe to bootstrap", "--wsrep-new-cluster")
 	t.n.SetOption("wsrep_cluster_address", "gcomm://0.0.0.0")
 	t.says(preflight.Unknown, preflight.CodeUnknown, "no other member is known")
-	// A start that was refused has cost grastate.dat its seqno.
+	// The refused start has reset the seqno in grastate.dat.
 	t.says(preflight.Unknown, preflight.CodeUnknown, "has to be recovered", t.known()...)
 	t.says(preflight.LosesWrites, preflight.CodeHarm, "did not leave last", append(t.known(), "--recover-position")...)
 	t.n.Unset("wsrep_cluster_address")

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// looks lets the console remember, for each cluster, how somebody wants its lists. Every demo begins alike.
+// persistLayouts loads and saves the user's table layouts per cluster. A demo always starts with the defaults.
 func (s *screen) looks(o *console.Options) {
 	dir := statefile.Dir()
 	if s.demo != "" || s.cluster == "" || dir == "" {

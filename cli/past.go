@@ -12,13 +12,14 @@ import (
 	"github.com/galeratop/galeratop/report"
 )
 
-// How much of a recording a console takes over, and how old its end may be: the last minute is not written yet.
+// How much of a recording the console loads, and how old its end may be: the recorder buffers the last minute.
 const (
 	recalled = 30 * time.Minute
 	fresh    = 5 * time.Minute
 )
 
-// pastOf is what the configured recording has of the time from one moment until now, and what to say where it has nothing.
+// recordedSnapshots returns the snapshots of the configured recording between from and now, or a notice if it is
+// unreadable or stale.
 func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) iter.Seq[*model.Snapshot], notice string) {
 	if t.Recording == "" {
 		return nil, ""
@@ -34,7 +35,7 @@ func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) i
 	return func(ctx context.Context) iter.Seq[*model.Snapshot] {
 		return func(yield func(*model.Snapshot) bool) {
 			defer r.Close()
-			for s := range r.Between(from, now, func(error) {}) { // what is damaged is a gap
+			for s := range r.Between(from, now, func(error) {}) { // a damaged part shows as a gap
 				if ctx.Err() != nil || !yield(s) {
 					return
 				}
@@ -43,7 +44,8 @@ func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) i
 	}, ""
 }
 
-// addIncidents adds to a report what the configured recording has since the earlier one, and says what it lacks.
+// addIncidents adds the incidents recorded since the earlier report, and a gap for whatever the recording does not
+// cover.
 func addIncidents(ctx context.Context, t *config.Target, r *report.Report) {
 	missing := func(why string) {
 		r.Checked.Gaps = append(r.Checked.Gaps, report.Gap{What: "incidents since the earlier report", Why: model.Printable(why, 300), Checks: []string{"incidents"}})

@@ -7,8 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// performance is what monitoring servers draw graphs of, as plugins print it: label=value[unit];warn;crit;min;max. What
-// is not known is left out.
+// perfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.
 func performance(s *model.Snapshot) string {
 	var queue, lag model.Num
 	for _, n := range s.Nodes {
@@ -46,7 +45,6 @@ func performance(s *model.Snapshot) string {
 	return out.String()
 }
 
-// present counts the members of the cluster, and those that serve as such.
 func present(s *model.Snapshot) (members, synced int) {
 	for _, n := range s.Members().Nodes {
 		if s.PlainOnly() || s.Replica(n) || s.Origin(n) || s.Unplaced(n) {

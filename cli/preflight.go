@@ -25,7 +25,6 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// preflightFlags are what preflight is told beside how to log in.
 type preflightFlags struct {
 	connect      config.Flags
 	named        bool // the command line says where or how to connect
@@ -38,7 +37,6 @@ type preflightFlags struct {
 	guard        bool
 }
 
-// preflight says what a start of the node on this host would do.
 func (a *app) preflight() *cobra.Command {
 	var f preflightFlags
 	c := &cobra.Command{
@@ -69,7 +67,7 @@ func (a *app) preflight() *cobra.Command {
 	return c
 }
 
-// exitCodes lists them for the help.
+// exitCodes renders the exit codes for the help text.
 func exitCodes() string {
 	var b strings.Builder
 	for _, code := range preflight.Codes {
@@ -97,8 +95,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	case err != nil && f.named:
 		return err
 	case err != nil:
-		// The client reads some of the server's files too: a mistake in one is what this
-		// command has to report.
+		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
 		o.Ask = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
 	default:
 		if f.named && len(f.connect.Args) > 0 {
@@ -125,7 +122,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	return nil
 }
 
-// options are what the command line says of the node itself.
+// options converts the flags that describe the local node.
 func (f *preflightFlags) options() (gather.Options, error) {
 	o := gather.Options{Way: host.Way{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Founding: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
 	if own := host.OwnUnit(); own != "" && (f.unit == "" || f.unit == own) {
@@ -142,7 +139,7 @@ func (f *preflightFlags) options() (gather.Options, error) {
 	return o, nil
 }
 
-// askingWith asks the members over SQL with a target's account.
+// memberPoller returns a function that polls the members with the target's account.
 func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
@@ -153,8 +150,8 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 			return nil, err.Error()
 		}
 		defer stop()
-		// A second look finds the members that the first one named, and gives the rates. The error logs
-		// take longer, and only they may show that the node wrote apart from the others.
+		// Later ticks reach newly discovered members and provide rates. Error logs take longer, and may be the only
+		// evidence that the node's data has diverged.
 		for began := s.At; ctx.Err() == nil && (s.Tick < 4 || s.Looking && s.At.Sub(began) < collector.SettleLimit); {
 			select {
 			case s = <-col.Snapshots():
@@ -165,7 +162,7 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 	}
 }
 
-// readingWith reads the hosts of other members where there is a way to them.
+// hostReader returns a function that inspects another member's host, or nil without remote host access.
 func readingWith(t *config.Target) func(context.Context, string, model.Flavour) *host.State {
 	way := wayOf(t)
 	if !way.Known() || !way.Names() {
@@ -178,7 +175,7 @@ func readingWith(t *config.Target) func(context.Context, string, model.Flavour) 
 	}
 }
 
-// copySize asks a Synced member how much a full copy brings.
+// sstSize queries a Synced member for the size of its data.
 func copySize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Num {
 	if f.Snapshot == nil {
 		return model.Num{}
@@ -200,7 +197,6 @@ func copySize(ctx context.Context, t *config.Target, f *preflight.Facts) model.N
 	return model.Num{}
 }
 
-// writeVerdict prints a verdict for people.
 func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	var b strings.Builder
 	_, _ = fmt.Fprintf(&b, "%s (exit code %d)\n%s\n\n", v.Kind, v.Code, v.Text)
@@ -218,8 +214,7 @@ func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	// What servers and files say is in it: nothing of that may reach the terminal as
-	// anything but text.
+	// The text includes values from servers and files, so strip control characters.
 	var lines []string
 	for line := range strings.SplitSeq(strings.TrimRight(b.String(), "\n"), "\n") {
 		lines = append(lines, strings.TrimRight(model.Printable(line, 1000), " "))

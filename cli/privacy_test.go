@@ -13,8 +13,7 @@ import (
 // literal marks a client's statement.
 const literal = "740119283"
 
-// gossiping is a simulated cluster with a client that runs a marked statement for as
-// long as the test lasts.
+// clusterWithClient starts a simulated cluster with a client that runs a marked statement until the test ends.
 func gossiping(t *testing.T) *demo.Cluster {
 	t.Helper()
 	sim, err := demo.Start(t.Context(), demo.Options{Threads: 6, Seed: 1, Portless: true})

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// progressLine is one line on a terminal that is written again and again.
+// progressLine is a status line that is redrawn in place.
 type progressLine struct {
 	out  *os.File // nil: no terminal
 	last time.Time

@@ -23,12 +23,11 @@ printed as they come.`
 type recordOptions struct {
 	period time.Duration
 	output string
-	most   int // MB
+	most   int
 	oldest time.Duration
 	full   bool
 }
 
-// record prints every snapshot as a line of JSON, without a screen.
 func (a *app) record() *cobra.Command {
 	var f config.Flags
 	var o recordOptions
@@ -54,8 +53,7 @@ func (a *app) record() *cobra.Command {
 	return c
 }
 
-// shownBy is what may be written of snapshots: all, or with privacy what
-// strangers may see.
+// redactorFor returns a function that redacts snapshots in privacy mode and otherwise passes them through.
 func shownBy(t *config.Target) func(*model.Snapshot) *model.Snapshot {
 	if t.Privacy {
 		return privacy.NewRedactor().Snapshot
@@ -109,11 +107,11 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 	}
 }
 
-// recording is a file that begins anew when it is too large or too old.
+// recording is a file that is rotated by size or age.
 type recording struct {
 	path   string
 	most   int64
-	oldest time.Duration // 0: no matter how old
+	oldest time.Duration // 0 for no limit
 	*record.Writer
 }
 

@@ -19,9 +19,9 @@ import (
 
 // Exit codes of recover, besides the common ones.
 const (
-	exitAct     = 4 // --dry-run: a step waits for its confirmation
-	exitAsk     = 5 // --dry-run: something has to be said or recovered first
-	exitWatch   = 6 // --dry-run: something is under way, or is to be done by hand
+	exitAct     = 4 // --dry-run: a step needs confirmation
+	exitAsk     = 5 // --dry-run: an answer or a recovered position is needed first
+	exitWatch   = 6 // --dry-run: something is in progress or must be done by hand
 	exitRefused = 7 // nothing can be done from here, and the reason was printed
 )
 
@@ -39,7 +39,6 @@ Nothing can be confirmed in advance: there is no flag for that.
 --dry-run inspects the cluster, prints the next step and exits. Exit codes: 0 nothing left to do, 4 a step needs
 confirmation, 5 a question is open, 6 something is in progress or to be done by hand, 7 refused; 1 to 3 as elsewhere.`
 
-// recover leads out of an incident.
 func (a *app) recover() *cobra.Command {
 	var f config.Flags
 	var o recoverOptions
@@ -88,10 +87,9 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 	return a.recoverTarget(ctx, t, hostsOf(t), o, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
 }
 
-// recoverRefresh is how often the cluster is looked at.
 const recoverRefresh = time.Second
 
-// recoverTarget walks with a target's cluster; it may be down altogether.
+// recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
 	col := collectorOf(t, hosts)
 	col.Demand(model.SubjectMembers | model.SubjectVariables)
@@ -120,7 +118,7 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions
 	return led(w.Run(ctx))
 }
 
-// preview prints a step, and tells its kind by the exit code.
+// preview prints a step and returns the exit code for its kind.
 func (a *app) preview(m *steps.Move, asJSON bool) error {
 	write := walkthrough.WriteText
 	if asJSON {
@@ -135,7 +133,6 @@ func (a *app) preview(m *steps.Move, asJSON bool) error {
 	return nil
 }
 
-// walkthrough makes a walkthrough without a guide, and what it runs with.
 func (a *app) walkthrough(t *config.Target, first *model.Snapshot, hosts actions.Hosts, audit *actions.Audit) *walkthrough.Walkthrough {
 	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
 	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Usual()})
@@ -143,7 +140,7 @@ func (a *app) walkthrough(t *config.Target, first *model.Snapshot, hosts actions
 	return walkthrough.New(a.in, a.out, runner)
 }
 
-// led gives the end of a walkthrough its exit code.
+// withRefusedCode maps walkthrough.ErrRefused to its exit code.
 func led(err error) error {
 	if errors.Is(err, walkthrough.ErrRefused) {
 		return &exitError{exitRefused, errSilent}
@@ -151,8 +148,8 @@ func led(err error) error {
 	return err
 }
 
-// clusterName is what a cluster is called in what is written down about it, the
-// same whatever it is changed from.
+// clusterName returns the cluster's name in the audit log and state files. The console and all commands must agree on
+// it.
 func clusterName(t *config.Target, first *model.Snapshot) string {
 	return cmp.Or(t.Cluster, first.Cluster, t.Seeds[0])
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// keep takes a person's word that rows were compared and differ: those of the named nodes
-// count, and the data of all others is replaced by the steps that follow.
+// confirmKeep has the operator confirm that the named nodes have the right rows. The steps that follow replace the data
+// of all others.
 func keep(ctx context.Context, w *walkthrough.Walkthrough, names []string) error {
 	losers, called, err := others(w.Runner.Latest(), names)
 	if err != nil {
@@ -27,7 +27,7 @@ func keep(ctx context.Context, w *walkthrough.Walkthrough, names []string) error
 	}
 }
 
-// others are the IDs of all nodes of the cluster but the named ones, and what they are called.
+// nodesNotKept returns the IDs and names of all members except the named ones.
 func others(s *model.Snapshot, names []string) (ids, called []string, err error) {
 	var kept []string
 	for _, n := range s.Members().Nodes {

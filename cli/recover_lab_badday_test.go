@@ -45,7 +45,7 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	t.Logf("confirmed steps: %q", p.steps)
 }
 
-// sender waits for the script that sends a node's data, and stops it in its tracks.
+// freezeDonorScript waits for a donor's SST script and sends it SIGSTOP.
 func sender(t *testing.T, donors ...*cluster.Node) (donor *cluster.Node, pid int) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
@@ -90,7 +90,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 		for t.Context().Err() == nil {
 			time.Sleep(200 * time.Millisecond)
 			if strings.Contains(p.text(), "kill "+strconv.Itoa(pid)) {
-				_ = syscall.Kill(pid, syscall.SIGKILL) // as it says
+				_ = syscall.Kill(pid, syscall.SIGKILL) // as instructed
 				return
 			}
 		}

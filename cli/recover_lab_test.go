@@ -23,7 +23,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// acknowledged are clients that note every write that a server confirmed to them.
+// acknowledged is a set of clients that record every commit a server acknowledged.
 type acknowledged struct {
 	stop  context.CancelFunc
 	group sync.WaitGroup
@@ -49,7 +49,7 @@ func writeTo(t *testing.T, c *cluster.Cluster, round int) *acknowledged {
 func (a *acknowledged) write(ctx context.Context, n *cluster.Node, client int) {
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.Net, config.Addr, config.DBName = "lab", "lab", "tcp", n.Address, "acks"
-	config.Timeout, config.Logger = time.Second, &mysql.NopLogger{} // broken connections are what this is about
+	config.Timeout, config.Logger = time.Second, &mysql.NopLogger{} // broken connections are expected
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
 		panic(err) // the configuration is constant
@@ -75,7 +75,7 @@ func (a *acknowledged) end() {
 	a.group.Wait()
 }
 
-// missing are the confirmed writes that a node does not have.
+// missing returns the acknowledged writes that a node lacks.
 func (a *acknowledged) missing(t *testing.T, n *cluster.Node) []string {
 	t.Helper()
 	rows, err := n.DB().QueryContext(t.Context(), "SELECT client, number FROM acks.writes")
@@ -142,8 +142,8 @@ func holdBack(t *testing.T, n *cluster.Node, d time.Duration) {
 	time.Sleep(d)
 }
 
-// crashAll takes all nodes down in a random order, by a crash mostly, now at once
-// and now after the others have noticed.
+// crashAll takes all nodes down in random order, mostly by a crash, sometimes at once and sometimes after the others
+// have noticed.
 func crashAll(t *testing.T, c *cluster.Cluster, r *rand.Rand, graceful bool) string {
 	t.Helper()
 	var story []string
@@ -198,11 +198,10 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 	different := 0
 	for round := range rounds {
 		for _, n := range c.Nodes() {
-			// A crash before a schema change is through would cost the node its history.
+			// A crash during DDL would invalidate the node's position.
 			mustExec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM acks.writes")
 		}
-		// With 2 what a server confirmed is in the hands of its operating system, which
-		// outlives the process; only with 1 it is on the disk.
+		// With 2, commits are in the OS cache, which survives the process; only with 1 are they on disk.
 		flush := []string{"2", "1"}[round%2]
 		flushes(t, c, flush)
 		writes := writeTo(t, c, round)
@@ -213,7 +212,7 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 			holdBack(t, n, time.Duration(r.IntN(800))*time.Millisecond)
 			story = n.Name + " held back, "
 		}
-		// Whoever is held back would not stop.
+		// A node that is held back cannot shut down cleanly.
 		story += crashAll(t, c, r, story == "")
 		writes.end()
 		at := map[string]int64{}
@@ -318,7 +317,7 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"))
 	mustExec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)", "INSERT INTO quorum.t VALUES (1)")
 	for _, n := range c.Nodes() {
-		// A crash before a schema change is through costs the node its history.
+		// A crash during DDL would invalidate the node's position.
 		mustExec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM quorum.t")
 	}
 	c.Node(2).Crash()
@@ -342,7 +341,7 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	}
 	allSynced(t, c)
 	checksums(t, c, "quorum.t")
-	// That the others are stopped is seen on their hosts: nobody has to declare it.
+	// Their hosts show that the others are stopped, so no declaration is needed.
 	if len(p.declared) > 0 || len(p.steps) != 1 || !strings.HasPrefix(p.steps[0], "Make the component of db1") {
 		t.Errorf("declared %q, confirmed %q\n%s", p.declared, p.steps, p.text())
 	}
@@ -434,5 +433,5 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 	t.Logf("confirmed steps: %q, declared %q", p.steps, p.declared)
 }
 
-// everybody are the words for members that cannot be looked at.
+// allStopped is the declaration for members that cannot be inspected.
 const everybody = "all members are stopped"

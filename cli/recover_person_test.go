@@ -18,15 +18,14 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/service"
 )
 
-// person sits at the terminal of a walkthrough: reads what is printed, and types what the
-// test lets a person type.
+// person is a scripted operator that reads a walkthrough's output and answers its prompts.
 type person struct {
 	t     *testing.T
 	types *io.PipeWriter
 	words []string // what may be declared
 	side  string   // to keep
 	copy  string   // "yes" or "no"
-	again int      // how often a refusal may be looked at again
+	again int      // how often to retry after a refusal
 
 	mutex    sync.Mutex
 	seen     bytes.Buffer
@@ -35,7 +34,7 @@ type person struct {
 	steps    []string // titles of the plans that were confirmed
 }
 
-// Write takes what is printed; a prompt is one whole write.
+// Write receives the output. A prompt always arrives in a single write.
 func (p *person) Write(text []byte) (int, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -46,12 +45,11 @@ func (p *person) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// answer is what the person types at a prompt.
 func (p *person) answer(prompt string) string {
 	printed := p.seen.String()
 	if word, ok := strings.CutPrefix(prompt, "To do this, type "); ok {
 		word, _, _ = strings.Cut(word, ";")
-		// What is not run, since the view was too old by then, is confirmed once more.
+		// A step that was skipped because the snapshot was stale is confirmed twice.
 		p.steps = slices.Compact(append(p.steps, lastLineAfter(printed, "NEXT STEP")))
 		return word
 	}
@@ -91,8 +89,7 @@ func (p *person) text() string {
 	return p.seen.String()
 }
 
-// recovers has the person walk through the recovery of a lab cluster, through the
-// command's own code, and gives back how it ended.
+// recovers runs the recover command on a lab cluster, with p at the terminal.
 func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) error {
 	t.Helper()
 	p.t, p.answers = t, make(chan string, 100)

@@ -17,7 +17,6 @@ import (
 const replayHelp = `replay plays a recording of galeratop record in the console. All panes show what they showed then.
 - and + change the speed, @ goes to any time in it, and everything that was played can be rewound with [ and ].`
 
-// replay plays a recording.
 func (a *app) replay() *cobra.Command {
 	var f config.Flags
 	var from string

@@ -41,12 +41,10 @@ type reportOptions struct {
 	resume                bool
 }
 
-// writers are the forms of a report.
 var writers = map[string]func(*report.Report, io.Writer) error{
 	"html": (*report.Report).HTML, "md": (*report.Report).Markdown, "json": (*report.Report).JSON,
 }
 
-// health writes the health report.
 func (a *app) health() *cobra.Command {
 	var f config.Flags
 	var o reportOptions
@@ -66,7 +64,7 @@ func (a *app) health() *cobra.Command {
 			return &exitError{exitUnknown, err}
 		case codeOf[level] != exitOK:
 			return &exitError{codeOf[level], errSilent}
-		case ctx.Err() != nil: // not all was read
+		case ctx.Err() != nil: // the report is incomplete
 			return &exitError{exitUnknown, errSilent}
 		}
 		return nil
@@ -112,7 +110,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	return r.Worst(), a.writeReport(r, write, o.output)
 }
 
-// gatherReport reads the schemas while it goes on watching the cluster: some findings of the console take time to confirm.
+// gatherReport keeps polling the cluster while it reads the schemas: some findings take time to confirm.
 func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
@@ -171,7 +169,7 @@ func readReport(name string) (*report.Report, error) {
 	return r, nil
 }
 
-// surveyed are the servers that are read: members that are up to date, the least busy first.
+// nodesToSurvey returns the Synced members, least busy first.
 func surveyed(s *model.Snapshot) []*model.Node {
 	list := slices.DeleteFunc(slices.Clone(s.Members().Nodes), func(n *model.Node) bool { return !n.Synced() })
 	slices.SortStableFunc(list, func(a, b *model.Node) int { return cmp.Compare(a.Rates.Questions.V, b.Rates.Questions.V) })
@@ -184,10 +182,10 @@ func surveyed(s *model.Snapshot) []*model.Node {
 	return nil
 }
 
-// driver gives the settings of a connection to an address.
+// driver returns the connection settings for an address.
 type driver = func(address string) (*mysql.Config, error)
 
-// survey reads the schemas of a cluster; with no patterns all. private: accounts get pseudonyms.
+// survey reads the schemas that match the patterns, or all if there are none. With private, accounts get pseudonyms.
 func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
 	nodes := surveyed(s)
 	if len(nodes) == 0 {
@@ -223,7 +221,7 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 	}
 	if private {
 		who := privacy.NewRedactor()
-		who.Learn(s) // the cluster's pseudonyms
+		who.Learn(s) // use the same pseudonyms as the snapshot
 		v.Account = func(user, host string) string { return who.User(user) + "@" + who.Host(host) }
 	}
 	found, err := v.Run(ctx)
@@ -245,11 +243,11 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 	return found, nil
 }
 
-// writable finds out what would keep a report from being written, before minutes of work and not after. It leaves an
-// earlier report as it is.
+// checkWritable detects an unwritable output file before minutes of work are spent. It leaves an existing file
+// unchanged.
 func writable(name string) error {
 	before, err := os.Stat(name)
-	if name == "" || err == nil && !before.Mode().IsRegular() && !before.IsDir() { // a pipe would notice
+	if name == "" || err == nil && !before.Mode().IsRegular() && !before.IsDir() { // closing a pipe would send its reader EOF
 		return nil
 	}
 	file, failed := os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0o600)

@@ -28,7 +28,6 @@ type rollingOptions struct {
 	drain, settle       time.Duration
 }
 
-// rolling restarts all servers.
 func (a *app) rolling() *cobra.Command {
 	var f config.Flags
 	var o rollingOptions
@@ -67,7 +66,7 @@ func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) 
 	return a.rollTarget(ctx, t, hostsOf(t), o, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
 }
 
-// rollTarget takes a target's cluster through it.
+// rollTarget guides the operator through a rolling restart.
 func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o rollingOptions, audit *actions.Audit) error {
 	t.Refresh = recoverRefresh
 	col := collectorOf(t, hosts)

@@ -58,8 +58,7 @@ func (s *typist) String() string {
 	return s.text.String()
 }
 
-// rolls leads a simulated cluster through a rolling restart at a terminal where the
-// answers are typed.
+// runRollingRestart runs the rolling command on a simulated cluster and types the answers.
 func rolls(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
 	t.Helper()
 	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// root is the live console, and holds the other commands.
+// root runs the live console and is the parent of all other commands.
 func (a *app) root() *cobra.Command {
 	var f config.Flags
 	var wait bool
@@ -30,7 +30,7 @@ func (a *app) root() *cobra.Command {
 		settleFlags(root.Flags(), &f, args)
 		return a.live(ctx, f, wait)
 	})
-	// -h is the mysql client's --host, so help goes without it.
+	// -h is --host, as in the mysql client, so help uses -?.
 	root.PersistentFlags().BoolP("help", "?", false, "show this help")
 	connectFlags(root.Flags(), &f)
 	screenFlags(root.Flags(), &f)

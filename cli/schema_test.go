@@ -23,7 +23,7 @@ var update = flag.Bool("update", false, "write the schema of snapshots anew")
 
 const schemaPath = "../docs/snapshot.schema.json"
 
-// snapshotSchema is made of the model: its types, its names and its comments.
+// snapshotSchema generates the JSON schema from the types and comments of package model.
 func snapshotSchema(t *testing.T) *jsonschema.Schema {
 	t.Helper()
 	numbers := func(names ...fmt.Stringer) *jsonschema.Schema {
@@ -47,7 +47,7 @@ func snapshotSchema(t *testing.T) *jsonschema.Schema {
 	return s
 }
 
-// comments are what the source says of types, and of fields as Type.Field.
+// comments maps Type.Field to its comment, and a string type to its constants.
 type comments map[string]string
 
 func commentsOf(t *testing.T, dir string) comments {
@@ -72,7 +72,7 @@ func commentsOf(t *testing.T, dir string) comments {
 						}
 					}
 				}
-			case *ast.ValueSpec: // a word that a type may be
+			case *ast.ValueSpec: // an enum value
 				if of, ok := n.Type.(*ast.Ident); ok && len(n.Values) == 1 {
 					if word, ok := n.Values[0].(*ast.BasicLit); ok && word.Kind == token.STRING {
 						out[of.Name] += ", " + strings.Trim(word.Value, `"`)
@@ -85,7 +85,7 @@ func commentsOf(t *testing.T, dir string) comments {
 	return out
 }
 
-// describe writes the comments into a schema, and lets objects have more than this version knows.
+// describe adds the comments to a schema, and allows unknown properties for forward compatibility.
 func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

@@ -17,8 +17,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// target resolves the flags, prints what was ignored, and asks for the password
-// if it is to be typed.
+// target resolves the flags, prints warnings, and prompts for the password if needed.
 func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error) {
 	t, err := config.Resolve(ctx, f, config.OSEnv())
 	if err != nil {
@@ -53,7 +52,6 @@ func (a *app) askPassword() (string, error) {
 	return string(password), nil
 }
 
-// collectorOf makes the collector for a target.
 func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
@@ -65,9 +63,8 @@ func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	return collector.New(o)
 }
 
-// start runs the collector until stop is called, and returns once the seeds have
-// answered or failed. It is an error if the console would have nothing to show
-// for it: see verdictOnStart.
+// start runs the collector until stop is called. It returns once the seeds have answered or failed; see startupError
+// for when that is an error.
 func start(ctx context.Context, c *collector.Collector, t *config.Target, wait bool) (first *model.Snapshot, stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
@@ -89,7 +86,7 @@ func start(ctx context.Context, c *collector.Collector, t *config.Target, wait b
 	return first, stop, nil
 }
 
-// startMembers is start for what only a cluster has: it refuses servers without Galera.
+// startMembers is like start, but rejects servers without Galera.
 func startMembers(ctx context.Context, c *collector.Collector, t *config.Target) (first *model.Snapshot, stop func(), err error) {
 	first, stop, err = start(ctx, c, t, true)
 	if err != nil || slices.ContainsFunc(first.Nodes, func(n *model.Node) bool { return n.Up() && isGalera(n.Sample) }) {
@@ -104,9 +101,8 @@ func startMembers(ctx context.Context, c *collector.Collector, t *config.Target)
 	return first, stop, nil
 }
 
-// verdictOnStart decides whether the console is worth starting. A cluster from
-// the configuration, or several seeds, may be down altogether: that is when the
-// console is needed. A single address that was typed is more likely mistyped.
+// startupError returns an error if the console is not worth starting. A configured cluster, or several seeds, may be
+// completely down: that is when the console is needed. A single unreachable address is more likely a typo.
 func verdictOnStart(s *model.Snapshot, t *config.Target, wait bool) error {
 	if s == nil {
 		return noAnswer("no answer from %s within %v", strings.Join(t.Seeds, ", "), startLimit)
@@ -127,9 +123,8 @@ func verdictOnStart(s *model.Snapshot, t *config.Target, wait bool) error {
 	return noAnswer("%s (--wait starts the console anyway)", text)
 }
 
-// refusing is a node whose failure does not go away while the console waits:
-// one that refuses the account or the encryption, or, if all are like that, one
-// with an unknown name.
+// permanentlyFailed returns a node that waiting will not help: any that rejects the account or TLS, or the first if all
+// have unknown host names or block this client.
 func refusing(nodes []*model.Node) *model.Node {
 	hopeless := 0
 	for _, n := range nodes {
@@ -147,7 +142,7 @@ func refusing(nodes []*model.Node) *model.Node {
 	return nil
 }
 
-// hint asks whether an unknown host was meant to be a configured cluster.
+// clusterHint suggests a configured cluster whose name resembles an unknown host.
 func hint(t *config.Target, n *model.Node) string {
 	if n.Failure.Kind != model.FailHost {
 		return ""

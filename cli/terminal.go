@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminalOf is the terminal that a stream is; nil if it is none.
+// terminalOf returns stream as a file if it is a terminal, otherwise nil.
 func terminalOf(stream any) *os.File {
 	if f, ok := stream.(*os.File); ok && term.IsTerminal(f.Fd()) {
 		return f
@@ -15,12 +15,11 @@ func terminalOf(stream any) *os.File {
 	return nil
 }
 
-// onTerminal reports whether a person can read what is printed, and answer.
+// onTerminal reports whether both stdin and stdout are terminals.
 func (a *app) onTerminal() bool { return terminalOf(a.in) != nil && terminalOf(a.out) != nil }
 
-// silence turns the terminal's echo off until restore is called. It comes before
-// the prompt: otherwise the beginning of a password that is typed at once, or pasted,
-// would be visible.
+// disableEcho turns echo off until restore is called. Call it before printing the prompt, or the start of a pasted
+// password would be visible.
 func silence(fd uintptr) (restore func()) {
 	before, err := term.GetState(fd)
 	if err != nil {

@@ -26,7 +26,6 @@ there within a day, unless a node was restarted, left or joined meanwhile.
 
 Exit code: 0 all rows are the same, 1 something could not be compared, 2 rows or definitions differ, 3 unknown.`
 
-// verifyOptions are the flags of verify.
 type verifyOptions struct {
 	tables []string
 	fast   bool
@@ -34,7 +33,6 @@ type verifyOptions struct {
 	json   bool
 }
 
-// verify compares the rows of all servers.
 func (a *app) verify() *cobra.Command {
 	var f config.Flags
 	var o verifyOptions
@@ -95,7 +93,7 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 	return verifyCode(result), a.equalTarget(ctx, t, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
 }
 
-// verifyCode is the exit code for a result, in the terms of check.
+// verifyCode maps a result to the exit codes of check.
 func verifyCode(r *verify.Result) int {
 	all := r.Whole() || r.Some && !r.Interrupted && !r.Hidden && r.Incomplete() == 0
 	switch {
@@ -109,7 +107,7 @@ func verifyCode(r *verify.Result) int {
 	return exitOK
 }
 
-// compare runs the comparison beside a collector, and returns the newest snapshot too.
+// compare runs the comparison alongside a collector. It also returns the latest snapshot.
 func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*verify.Result, *model.Snapshot, error) {
 	col := collectorOf(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)

@@ -94,7 +94,6 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	}
 }
 
-// stayed are the servers that were compared to the end.
 func stayed(all []verify.Server) []verify.Server {
 	return slices.DeleteFunc(all, func(s verify.Server) bool { return s.Left != "" })
 }

@@ -23,7 +23,6 @@ type change struct {
 	About   string    `json:"about,omitempty"`
 }
 
-// changeFormats are the ways in which check --watch can print a change.
 var changeFormats = map[string]func(*app, *change) error{
 	"text": func(a *app, c *change) error {
 		_, err := fmt.Fprintf(a.out, "%s %s: %s: %s\n", c.At.Local().Format(time.DateTime), c.Cluster, c.Level, c.Text)
@@ -67,22 +66,22 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 					return err
 				}
 			}
-			if w.said != nil { // before, the servers are still being met
+			if w.said != nil { // until the first verdict, nodes are still being discovered
 				crier.compare(s, v.cluster)
 			}
 		}
 	}
 }
 
-// watching tells a verdict that lasts from one that comes and goes within seconds.
+// debouncer suppresses verdicts that come and go within seconds.
 type watching struct {
 	said  *verdict
-	doubt *collector.Settling // of a verdict that differs from it; nil: it still holds
+	doubt *collector.Settling // confirms a different verdict; nil while the printed one holds
 	since time.Time
 }
 
-// changed reports whether a verdict differs from the last one that was said, and is as certain as that of a single check.
-// Other figures in its text make no difference.
+// changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.
+// Changes to its text alone are ignored.
 func (w *watching) changed(s *model.Snapshot, v verdict) bool {
 	if w.said != nil && w.said.code == v.code && w.said.about == v.about {
 		w.doubt = nil

@@ -23,7 +23,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// worst is a snapshot of some second whose worst finding is this one.
+// snapshotWith returns a snapshot with one critical finding, or none if rule is empty.
 func worst(second int, rule, title string) *model.Snapshot {
 	s := &model.Snapshot{At: modeltest.Noon.Add(time.Duration(second) * time.Second), Cluster: "shop", Nodes: modeltest.Calm(second)}
 	if rule != "" {
@@ -107,7 +107,7 @@ func TestAProgramThatHangsHoldsUpNothing(t *testing.T) {
 	for second := range 10 * mostReports {
 		c.compare(worst(second, strconv.Itoa(second), ""), "shop")
 	}
-	c.end() // comes back, or the test never ends
+	c.end() // must not block
 	if !strings.Contains(said.String(), "too slow") {
 		t.Errorf("%q", said.String())
 	}
@@ -192,7 +192,7 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	}
 }
 
-// performanceForm is that of the guidelines for plugins: label=value[unit];[warn];[crit];[min];[max].
+// performanceForm follows the plugin guidelines: label=value[unit];[warn];[crit];[min];[max].
 var performanceForm = regexp.MustCompile(`^[a-z_]+=-?[0-9.]+(s|us|ms|%|B|KB|MB|TB|c)?(;[0-9.]*){0,4}$`)
 
 func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {

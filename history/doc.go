@@ -1,3 +1,3 @@
-// Package history asks a Prometheus-compatible server that scrapes mysqld_exporter what nodes were like in the last day.
-// It knows metrics and nothing of screens. Begin at history.go.
+// Package history loads the last day of node metrics from a Prometheus-compatible server that scrapes mysqld_exporter.
+// It draws nothing and never contacts the cluster. Start at Read in history.go.
 package history

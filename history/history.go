@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// series are the metrics of mysqld_exporter that have a place in the console, as PromQL; %s selects the nodes. A rate is
-// taken over four minutes: many servers scrape once a minute.
+// series has the PromQL for each metric; %s is the node selector. Rates use a four-minute window because many servers
+// scrape only once a minute.
 var series = []struct {
 	metric metrics.Metric
 	name   string
@@ -29,13 +29,12 @@ var series = []struct {
 	{metrics.Conflicts, "conflicts", `rate(mysql_global_status_wsrep_local_cert_failures%[1]s[4m]) + rate(mysql_global_status_wsrep_local_bf_aborts%[1]s[4m])`},
 }
 
-// The bounds of an answer.
 const (
 	mostPoints = 200_000
 	patience   = 15 * time.Second
 )
 
-// Read asks for the day before a time. The error is one line without passwords.
+// Read returns the 24 hours before until. Errors are a single line and contain no password.
 func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
 	ctx, stop := context.WithTimeout(ctx, patience)
 	defer stop()
@@ -81,7 +80,7 @@ func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time)
 	return day, nil
 }
 
-// nothing says what the server has instead of the nodes.
+// noMatchError lists the instances that the server has, when none matches a node.
 func (s *Server) nothing(ctx context.Context, until time.Time) error {
 	list, err := s.ask(ctx, "group by (instance) (mysql_up)", until, int(metrics.DaySpan/time.Minute))
 	if err != nil {

@@ -21,7 +21,7 @@ func nodes() []*model.Node {
 	return out
 }
 
-// serve answers every query with a text; it returns the server and what was asked.
+// serve starts a server that answers every query with text, and records the requests.
 func serve(t *testing.T, status int, text string) (*Server, *[]*http.Request) {
 	t.Helper()
 	asked := &[]*http.Request{}

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// hosts are the nodes by what the instance of an exporter may call them: the host, or host and port where one exporter
-// serves several nodes. A name that several nodes have is "".
+// hosts maps possible instance labels to node IDs: the host, or host and port where one exporter serves several nodes.
+// An ambiguous name maps to "".
 type hosts map[string]string
 
 func hostsOf(nodes []*model.Node) hosts {
@@ -52,7 +52,7 @@ func hostsOf(nodes []*model.Node) hosts {
 	return known
 }
 
-// node is the one that an instance is about; "" if that is not certain.
+// node returns the node ID for an instance label, or "" if it is unknown or ambiguous.
 func (h hosts) node(instance string) string {
 	instance = strings.ToLower(instance)
 	if id := h[instance]; id != "" {
@@ -72,7 +72,7 @@ func (h hosts) node(instance string) string {
 	return h[short]
 }
 
-// selector selects the instances that may be about the nodes.
+// selector returns a PromQL selector for the instances that may match the nodes.
 func selector(h hosts) string {
 	names := slices.Sorted(maps.Keys(h))
 	for i, name := range names {

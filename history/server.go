@@ -21,12 +21,11 @@ import (
 type Server struct {
 	address string // without user and password
 	name    string
-	login   func(*http.Request) // nil: nobody asks for one
+	login   func(*http.Request) // nil without credentials
 	client  http.Client
 }
 
-// New takes the address that a browser would use, with user and password in it where they are needed. The error does not
-// quote it.
+// New returns the server at a URL, which may include user and password. The error never quotes the URL.
 func New(address string) (*Server, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
@@ -42,16 +41,14 @@ func New(address string) (*Server, error) {
 	return s, nil
 }
 
-// Secret reports whether the address that it was made of has a password.
+// HasCredentials reports whether the URL included credentials.
 func (s *Server) Secret() bool { return s.login != nil }
 
-// String is the server without its password.
+// String returns the server's host and port.
 func (s *Server) String() string { return s.name }
 
-// mostBytes is the longest answer that is read.
 const mostBytes = 32 << 20
 
-// answer is what the API returns.
 type answer struct {
 	Status string `json:"status"`
 	Error  string `json:"error"`
@@ -70,7 +67,7 @@ type point struct {
 	value float64
 }
 
-// UnmarshalJSON reads [1772366400.123, "17"]; what is no number counts as unknown.
+// UnmarshalJSON parses [1772366400.123, "17"]. A value that is not a finite number counts as unknown.
 func (p *point) UnmarshalJSON(data []byte) error {
 	var at float64
 	var value string
@@ -85,7 +82,7 @@ func (p *point) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// ask evaluates a query for the day before a time, every so many minutes.
+// queryRange evaluates a query over the 24 hours before until, with a step of the given minutes.
 func (s *Server) ask(ctx context.Context, query string, until time.Time, minutes int) ([]row, error) {
 	form := url.Values{
 		"query": {query}, "step": {strconv.Itoa(60 * minutes)},
@@ -102,7 +99,7 @@ func (s *Server) ask(ctx context.Context, query string, until time.Time, minutes
 	res, err := s.client.Do(r)
 	if err != nil {
 		if failed, ok := errors.AsType[*url.Error](err); ok {
-			err = failed.Err // the rest is the address
+			err = failed.Err // drop the URL
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			return nil, fmt.Errorf("no answer in %v", patience)

@@ -6,25 +6,25 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Day is what metrics were like in the last day, minute by minute. Minutes can be filled in any order. It is not safe
-// for concurrent use.
+// Day holds per-minute means for the last 24 hours. Minutes can be filled in any order. It is not safe for concurrent
+// use.
 type Day struct {
 	hours  map[int64]map[string]*dayHour // by hours since 1970, then by node
-	minute int64                         // that is being filled
-	counts map[string]*[metrics]float32  // snapshots in it
+	minute int64                         // the current minute
+	counts map[string]*[metrics]float32  // samples in the current minute
 }
 
-// DaySpan is how far back it goes.
+// DaySpan is the period that a Day covers.
 const DaySpan = 24 * time.Hour
 
 type dayHour [metrics][60]float32
 
-// NewDay makes an empty one.
+// NewDay returns an empty Day.
 func NewDay() *Day {
 	return &Day{hours: make(map[int64]map[string]*dayHour), counts: make(map[string]*[metrics]float32)}
 }
 
-// at is where the value of a minute stands.
+// at returns the slot for a minute, allocating it if needed.
 func (d *Day) at(node string, m Metric, minute int64) *float32 {
 	nodes := d.hours[minute/60]
 	if nodes == nil {
@@ -44,7 +44,7 @@ func (d *Day) at(node string, m Metric, minute int64) *float32 {
 	return &h[m][minute%60]
 }
 
-// Add takes a snapshot into the mean of its minute.
+// Add includes a snapshot in the mean of its minute.
 func (d *Day) Add(s *model.Snapshot) {
 	if s.At.IsZero() {
 		return
@@ -82,14 +82,14 @@ func (d *Day) Add(s *model.Snapshot) {
 	}
 }
 
-// Fill sets the value of a minute that nothing is known of.
+// Fill sets the value of a minute unless it already has one.
 func (d *Day) Fill(node string, m Metric, at time.Time, v float64) {
 	if p := d.at(node, m, at.Unix()/60); *p == unseen && v >= 0 {
 		*p = float32(v)
 	}
 }
 
-// Merge takes over the minutes of another one that nothing is known of here.
+// Merge fills the gaps in d from o.
 func (d *Day) Merge(o *Day) {
 	for hour, nodes := range o.hours {
 		for node, h := range nodes {
@@ -104,8 +104,8 @@ func (d *Day) Merge(o *Day) {
 	}
 }
 
-// Columns are the newest points up to a time, each the mean of so many minutes. They begin at fixed minutes, so that a
-// graph stands still until a column is full.
+// Columns fills dst with the latest points up to until, each the mean over the given minutes. Buckets have fixed
+// boundaries, so a graph does not move until a column is full.
 func (d *Day) Columns(node string, m Metric, until time.Time, minutes int, dst []model.Real) []model.Real {
 	last := until.Unix() / 60 / int64(minutes)
 	for i := range dst {

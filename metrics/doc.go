@@ -1,4 +1,3 @@
-// Package metrics keeps what the figures of nodes were, for graphs: the last minutes tick by tick, and a day minute by
-// minute. It takes them from snapshots; what they mean is for galera and diagnosis, how they are drawn for ui. Begin at
-// metric.go.
+// Package metrics keeps node metrics for graphs: the last minutes per tick, and a day per minute. Interpreting them
+// belongs to galera and diagnosis, drawing them to ui. Start at metric.go.
 package metrics

@@ -6,22 +6,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// History keeps the last points of every metric of every node, one a tick, in
-// 4 bytes each. It is not safe for concurrent use.
+// History is a ring buffer with one 4-byte point per tick, metric and node. It is not safe for concurrent use.
 type History struct {
 	depth int
-	first uint64 // the tick it begins with
+	first uint64 // the first tick
 	ticks uint64
 	times []time.Time
 	nodes map[string]*[metrics][]float32
 }
 
-// NewHistory makes a history that is depth ticks deep.
+// NewHistory returns a history that keeps depth ticks.
 func NewHistory(depth int) *History {
 	return &History{depth: depth, times: make([]time.Time, depth), nodes: make(map[string]*[metrics][]float32)}
 }
 
-// NewHistoryFrom makes one that begins with a later tick than the first.
+// NewHistoryFrom is like NewHistory, but starts at the given tick.
 func NewHistoryFrom(tick uint64, depth int) *History {
 	h := NewHistory(depth)
 	h.first, h.ticks = tick, tick
@@ -31,7 +30,7 @@ func NewHistoryFrom(tick uint64, depth int) *History {
 // unseen marks a tick at which a value was not known.
 const unseen = float32(-1)
 
-// Add appends one point a metric. A node that did not answer leaves a gap.
+// Add appends one point per metric. An unreachable node leaves a gap.
 func (h *History) Add(s *model.Snapshot) {
 	at := int(h.ticks % uint64(h.depth))
 	h.times[at] = s.At
@@ -58,7 +57,7 @@ func (h *History) Add(s *model.Snapshot) {
 	h.ticks++
 }
 
-// Append adds all that a newer history has, tick by tick; what it no longer keeps is a gap.
+// Append adds all ticks of a newer history. Those that it has already dropped become a gap.
 func (h *History) Append(newer *History) {
 	kept := newer.ticks - uint64(newer.Len())
 	for tick := range newer.ticks {
@@ -93,10 +92,10 @@ func (h *History) blank() *[metrics][]float32 {
 	return &series
 }
 
-// Ticks is how many were added in all.
+// Ticks returns the total number of ticks added.
 func (h *History) Ticks() uint64 { return h.ticks }
 
-// Len is how many ticks are kept now, at most the depth.
+// Len returns the number of ticks kept, at most the depth.
 func (h *History) Len() int { return int(min(h.ticks-h.first, uint64(h.depth))) }
 
 // Last copies the newest points of one metric into dst, the oldest first, and

@@ -2,10 +2,10 @@ package metrics
 
 import "github.com/galeratop/galeratop/model"
 
-// Metric is one quantity of a node whose past is kept.
+// Metric identifies a per-node time series.
 type Metric uint8
 
-// The metrics with a past.
+// The metrics that are kept.
 const (
 	Paused     Metric = iota // share of the interval, 0..1
 	RecvQueue                // write-sets
@@ -15,8 +15,8 @@ const (
 	Questions                // statements per second
 	Running                  // threads
 	Conflicts                // certification failures and brute-force aborts per second
-	Brake                    // share of the interval in which writers were paused, of a node that asked for it; else 0
-	Late                     // seconds behind the source of asynchronous replication, over the link that is latest
+	Brake                    // like Paused if this node triggered flow control, otherwise 0
+	Late                     // seconds behind the source, on the slowest replication channel
 	metrics
 )
 

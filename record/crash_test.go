@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/modeltest"
 )
 
-// TestWritingProcess is no test: it goes on with a recording until it is killed, or until the disk is full.
+// TestWritingProcess is a helper process that appends to a recording until it is killed or the disk is full.
 func TestWritingProcess(t *testing.T) {
 	path := os.Getenv("GALERATOP_TEST_WRITES")
 	if path == "" {
@@ -53,7 +53,7 @@ func writes(ctx context.Context, path string, more ...string) *exec.Cmd {
 	return cmd
 }
 
-// inOrder reads a recording that has to be whole but for its end, and returns how many snapshots it has.
+// inOrder checks that a recording has no gaps, and returns the number of snapshots.
 func inOrder(t *testing.T, path string) int {
 	t.Helper()
 	r, err := Open(path)

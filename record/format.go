@@ -14,21 +14,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A recording is a row of parts. Each is a zstd frame of JSON lines, a snapshot a line, behind a small frame that says
-// what it holds and that decompressors skip: zstdcat FILE | jq works. A part can be read without the ones before it, so
-// after a crash or on a full disk only the last one is lost.
+// A recording is a sequence of parts. Each is a zstd frame with one JSON snapshot per line, preceded by a small header
+// frame that decompressors skip, so zstdcat FILE | jq works. Parts are independent: a crash or a full disk loses only
+// the last one.
 //
-// Within a part, a node's slow readings are written once for each time they were taken: a line without one means the
-// one before. So are threads that go on with what they did; files of version 1 have them in each line.
+// Within a part, a node's slow readings are written only when they were refreshed; a line without one inherits it from
+// the line before. The same goes for unchanged threads, except in version 1 files.
 
 const (
 	formatVersion = 3
-	skippable     = 0x184D2A50 // the mark of a frame that decompressors skip
+	skippable     = 0x184D2A50 // magic number of a skippable zstd frame
 	mostHead      = 1 << 10
-	mostPart      = 256 << 20 // of text; more is no recording
+	mostPart      = 256 << 20 // uncompressed; no valid part is larger
 )
 
-// head says what the next part holds.
+// head describes the part that follows it.
 type head struct {
 	Version int       `json:"galeratop"`
 	From    time.Time `json:"from"`
@@ -37,14 +37,14 @@ type head struct {
 	Size    int64     `json:"size"` // compressed
 }
 
-// line is a snapshot with the events that are new in it, without the threads that go on as in the one before.
+// line is a snapshot with only its new events and changed threads.
 type line struct {
 	*model.Snapshot
 	New  []model.Event    `json:"events,omitempty"`
 	Same map[string]*same `json:"same,omitempty"` // by node
 }
 
-// frameOf is a head as a frame of its own.
+// frameOf encodes a head as a skippable frame.
 func frameOf(h head) ([]byte, error) {
 	text, err := json.Marshal(h)
 	if err != nil {
@@ -80,15 +80,15 @@ func readHead(in io.ReaderAt, at int64) (h head, part int64, err error) {
 
 var errNewer = errors.New("a newer galeratop wrote it")
 
-// beginsAsRecording reports whether a file has the mark of a head at its start, or else its first word. An archive may
-// have a recording inside, and is none.
+// beginsAsRecording reports whether a file starts with the magic number or the first key of a head. This rules out an
+// archive that merely contains a recording.
 func beginsAsRecording(in io.ReaderAt) bool {
 	var start [20]byte
 	n, _ := in.ReadAt(start[:], 0)
 	return bytes.HasPrefix(binary.LittleEndian.AppendUint32(nil, skippable), start[:min(n, 4)]) || string(start[8:]) == `{"galeratop"`
 }
 
-// nextHead finds the first head from an offset on; -1: there is none.
+// nextHead returns the offset of the first head at or after from, or -1.
 func nextHead(in io.ReaderAt, from int64) (int64, error) {
 	mark := binary.LittleEndian.AppendUint32(nil, skippable)
 	for buf := make([]byte, 64<<10); ; {

@@ -14,26 +14,27 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Limit is how much room the past of a console takes.
+// Limit is the default size limit of a Memory, in bytes.
 const Limit = 64 << 20
 
-// Memory remembers the snapshots of a console. What changes at every tick, the threads, is packed; the rest of a
-// snapshot is never changed and shared with the ones after it. If it gets too large, every other of the oldest half goes.
+// Memory keeps the console's past snapshots. Threads change every tick and are compressed; the rest is immutable and
+// shared between snapshots. Over the limit, every other snapshot of the older half is dropped.
 type Memory struct {
 	Limit  int
 	frames []frame
 	size   int
 	ticks  uint64
-	last   map[string]*model.Sample // of each node, with its slow parts as they are kept
+	last   map[string]*model.Sample // by node, for sharing slow readings
 }
 
-// Threads are those of all nodes of a snapshot, packed.
+// Threads holds the compressed process list of each node in a snapshot.
 type Threads [][]byte
 
-// manyThreads is how many are packed a tick: of larger clusters fewer snapshots are remembered.
+// threadsPerTick is the average compression budget. Clusters with more threads keep fewer snapshots.
 const manyThreads = 1000
 
-// Pack packs the threads of a snapshot, which takes a millisecond or more; nil: this one is left out.
+// Pack compresses the threads of a snapshot, which takes a millisecond or more. It returns nil if the snapshot is to be
+// skipped.
 func Pack(s *model.Snapshot) Threads {
 	all := 0
 	for _, n := range s.Nodes {
@@ -62,14 +63,15 @@ type frame struct {
 	size    int
 }
 
-// Add remembers a snapshot that arrived at a time, with its packed threads; without them it only counts.
+// Add stores a snapshot with the result of Pack. If that is nil, it only counts the tick.
 func (m *Memory) Add(s *model.Snapshot, threads Threads, arrived time.Time) {
 	m.ticks++
 	if threads == nil {
 		return
 	}
 	f := frame{snap: *s, arrived: arrived, tick: m.ticks, threads: threads}
-	// The console has a log of all events; the last one says how far it went. The list is a new one after each.
+	// The console keeps the full event log, so the last event suffices as a position in it. The list cannot be shared:
+	// every event replaces it.
 	f.snap.Events = slices.Clone(s.Events[max(0, len(s.Events)-1):])
 	f.size += findingSize * len(s.Findings)
 	f.snap.Nodes = make([]*model.Node, len(s.Nodes))
@@ -90,7 +92,6 @@ func (m *Memory) Add(s *model.Snapshot, threads Threads, arrived time.Time) {
 	m.shrink()
 }
 
-// shrink keeps to the limit.
 func (m *Memory) shrink() {
 	for m.size > m.limit() && len(m.frames) > 8 {
 		m.thin()
@@ -104,15 +105,15 @@ func (m *Memory) limit() int {
 	return Limit
 }
 
-// What is reckoned for parts whose real size would have to be counted.
+// Size estimates in bytes.
 const (
 	nodeSize    = 4 << 10
 	findingSize = 2 << 10
 	settingSize = 120 // a setting with its name
 )
 
-// share lets a sample use the slow parts of the one before where they say the same, and leaves out
-// digests: the pane about them keeps sums of its own. It returns the room that new parts take.
+// share reuses the previous sample's slow readings where they are equal, and drops digests, whose pane keeps its own
+// totals. It returns the size of what is not shared.
 func share(s, before *model.Sample) (size int) {
 	s.Slow.Digests = nil
 	if before == nil {
@@ -141,7 +142,7 @@ func share(s, before *model.Sample) (size int) {
 	return size
 }
 
-// pack keeps no compressor: each would take more than a megabyte, for a few rows.
+// pack uses a stateless compressor: a regular one takes over a megabyte, even for a few rows.
 func pack(rows []model.Process) []byte {
 	if len(rows) == 0 {
 		return nil
@@ -175,20 +176,20 @@ func (m *Memory) thin() {
 	m.frames = kept
 }
 
-// Len is how many snapshots are remembered.
+// Len returns the number of stored snapshots.
 func (m *Memory) Len() int { return len(m.frames) }
 
-// Size is about how much room they take, in bytes.
+// Size returns their estimated size in bytes.
 func (m *Memory) Size() int { return m.size }
 
-// Past is a remembered snapshot.
+// Past is a stored snapshot.
 type Past struct {
 	*model.Snapshot
 	Arrived time.Time
 	Ago     int // ticks since then
 }
 
-// At is a remembered snapshot, the oldest first.
+// At returns snapshot i; 0 is the oldest.
 func (m *Memory) At(i int) Past {
 	f := &m.frames[i]
 	s := f.snap
@@ -205,11 +206,10 @@ func (m *Memory) At(i int) Past {
 	return Past{&s, f.arrived, int(m.ticks - f.tick)} //nolint:gosec // a console does not run for billions of years
 }
 
-// Time is when a remembered snapshot was taken.
+// Time returns when snapshot i was taken.
 func (m *Memory) Time(i int) time.Time { return m.frames[i].snap.At }
 
-// History is what the graphs show at a remembered snapshot, up to depth ticks. Between two that are left of more, the
-// earlier one counts.
+// History rebuilds up to depth ticks of graph data ending at snapshot i. Dropped ticks repeat the snapshot before them.
 func (m *Memory) History(i, depth int) *metrics.History {
 	last := m.frames[i].tick
 	first := last - min(last, uint64(depth)) //nolint:gosec // it is a positive constant
@@ -233,10 +233,10 @@ func (m *Memory) History(i, depth int) *metrics.History {
 	return h
 }
 
-// mostThinned is how many ticks may lie between two snapshots of a past without a gap.
+// maxThinnedTicks is the longest distance between two snapshots that is not drawn as a gap.
 const mostThinned = 64
 
-// Find is the place of the last snapshot that is not newer than a time; that of the oldest where all are.
+// Find returns the index of the last snapshot taken at or before t, or 0 if all are newer.
 func (m *Memory) Find(t time.Time) int {
 	i, _ := slices.BinarySearchFunc(m.frames, t, func(f frame, t time.Time) int {
 		if f.snap.At.After(t) {
@@ -247,7 +247,7 @@ func (m *Memory) Find(t time.Time) int {
 	return max(i-1, 0)
 }
 
-// Recall puts what an older memory has before everything else.
+// Prepend inserts the snapshots of an older memory at the front.
 func (m *Memory) Recall(older *Memory) {
 	for i := range m.frames {
 		m.frames[i].tick += older.ticks
@@ -256,7 +256,7 @@ func (m *Memory) Recall(older *Memory) {
 	m.shrink()
 }
 
-// Copy is the memory as it is now, for whoever reads it while the console goes on.
+// Clone returns a copy that can be read while the console keeps adding to m.
 func (m *Memory) Copy() *Memory {
 	out := *m
 	out.frames, out.last = slices.Clone(m.frames), nil

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// busy is a cluster of three at a second, with so many threads on each node.
+// busy returns a snapshot of three nodes with the given number of threads each.
 func busy(second, threads int) *model.Snapshot {
 	s := &model.Snapshot{Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second), Interval: time.Second, Cluster: "shop", Nodes: modeltest.Calm(second)}
 	for _, n := range s.Nodes {

@@ -11,18 +11,18 @@ import (
 
 // Player plays a recording to a console.
 type Player struct {
-	Loop bool // begin anew at the end
+	Loop bool // start over at the end
 
 	reader  *Reader
 	out     chan *model.Snapshot
-	pace    atomic.Int64 // time between two snapshots; 0: as they were taken
+	pace    atomic.Int64 // time between snapshots; 0 for real time
 	from    atomic.Pointer[time.Time]
 	sought  chan struct{}
 	over    atomic.Bool
 	trouble atomic.Pointer[error]
 }
 
-// Play plays a recording from a time on; the zero time is its beginning.
+// Play returns a player that starts at from, or at the beginning if from is zero.
 func Play(r *Reader, from time.Time) *Player {
 	p := &Player{reader: r, out: make(chan *model.Snapshot, 1), sought: make(chan struct{}, 1)}
 	p.from.Store(&from)
@@ -32,13 +32,13 @@ func Play(r *Reader, from time.Time) *Player {
 // Snapshots delivers the newest snapshot; it is closed when Run ends.
 func (p *Player) Snapshots() <-chan *model.Snapshot { return p.out }
 
-// Demand does nothing: a recording has what it has.
+// Demand does nothing: a recording cannot collect more.
 func (*Player) Demand(model.Subject) {}
 
 // SetInterval sets how much time passes between two snapshots.
 func (p *Player) SetInterval(d time.Duration) { p.pace.Store(int64(d)) }
 
-// Seek goes on at another time.
+// Seek continues playback at another time.
 func (p *Player) Seek(to time.Time) {
 	p.from.Store(&to)
 	select {
@@ -47,7 +47,8 @@ func (p *Player) Seek(to time.Time) {
 	}
 }
 
-// Event is when the next event after a time was recorded, or the last one before it; zero: there is none. It reads the file.
+// Event returns the time of the next event after from, or with back the last one before it; zero if there is none. It
+// reads the file.
 func (p *Player) Event(ctx context.Context, from time.Time, back bool) time.Time {
 	for s := range p.reader.Eventful(ctx, from, back, p.failed) {
 		return s.At
@@ -55,13 +56,13 @@ func (p *Player) Event(ctx context.Context, from time.Time, back bool) time.Time
 	return time.Time{}
 }
 
-// Span is from when to when the recording goes.
+// Span returns the times of the first and last snapshot.
 func (p *Player) Span() (from, to time.Time) { return p.reader.Span() }
 
 // Over reports whether the end was reached.
 func (p *Player) Over() bool { return p.over.Load() }
 
-// Before are the snapshots of some time before the one from which it plays.
+// Before yields the snapshots in the span before the start or seek position.
 func (p *Player) Before(span time.Duration) iter.Seq[*model.Snapshot] {
 	from := *p.from.Load()
 	return p.reader.Between(from.Add(-span), from.Add(-1), p.failed)
@@ -69,7 +70,7 @@ func (p *Player) Before(span time.Duration) iter.Seq[*model.Snapshot] {
 
 func (p *Player) failed(err error) { p.trouble.Store(&err) }
 
-// Trouble is why a part was left out since it was last asked; nil: none was.
+// TakeError returns and clears the reason why a part was last skipped, if any.
 func (p *Player) Trouble() error {
 	if err := p.trouble.Swap(nil); err != nil {
 		return *err
@@ -99,7 +100,7 @@ func (p *Player) Run(ctx context.Context) {
 	}
 }
 
-// play reports whether it came to the end; else another time was sought.
+// play reports whether it reached the end without being interrupted.
 func (p *Player) play(ctx context.Context) (end bool) {
 	var before time.Time
 	_, last := p.reader.Span()
@@ -109,7 +110,7 @@ func (p *Player) play(ctx context.Context) (end bool) {
 		}
 		before = s.At
 		select {
-		case <-p.out: // nobody took it
+		case <-p.out: // drop an unread snapshot
 		default:
 		}
 		p.out <- s
@@ -117,10 +118,10 @@ func (p *Player) play(ctx context.Context) (end bool) {
 	return true
 }
 
-// longest is how long a gap in a recording is at most waited for.
+// maxPause limits how long playback waits at a gap in the recording.
 const longest = 2 * time.Second
 
-// rest waits for the time of the next snapshot; it is false if that is no longer wanted.
+// wait sleeps until the next snapshot is due. It returns false on a seek or cancellation.
 func (p *Player) rest(ctx context.Context, before, next time.Time) bool {
 	d := time.Duration(p.pace.Load())
 	if d == 0 {

@@ -19,15 +19,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Old is what a recording is called after its file was begun anew.
+// OldPath returns the name that rotation gives a recording.
 func Old(path string) string { return path + ".old" }
 
-// Reader reads a recording, together with the file before it. Opening one reads only the heads of its parts.
+// Reader reads a recording together with its rotated predecessor. Opening one reads only the heads of its parts.
 type Reader struct {
 	files []*os.File
 	parts []place
 	unzip *zstd.Decoder
-	// Cut says why some of the file is left out; nil: nothing is.
+	// Damage is why some of the file was skipped, or nil.
 	Cut error
 }
 
@@ -60,7 +60,7 @@ func Open(path string) (*Reader, error) {
 	return r, nil
 }
 
-// open finds the parts of a file, and those of the one before it.
+// open indexes the parts of a file and of its rotated predecessor.
 func (r *Reader) open(path string) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -69,7 +69,7 @@ func (r *Reader) open(path string) error {
 	r.files = append(r.files, file)
 	parts, _, cut := scan(file)
 	r.Cut = cut
-	// A file that was just begun has nothing yet.
+	// Right after a rotation, only the old file has parts.
 	if before, err := os.Open(Old(path)); err == nil {
 		r.files = append(r.files, before)
 		old, _, cut := scan(before)
@@ -81,14 +81,14 @@ func (r *Reader) open(path string) error {
 	return nil
 }
 
-// scan finds the parts that are there as a whole, also behind damage. end is where the last of them ends, and cut the
-// last thing that was wrong.
+// scan finds all complete parts, including those after damage. end is the offset after the last part, and cut the last
+// error found.
 func scan(file *os.File) (parts []place, end int64, cut error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, 0, err
 	}
-	searched := int64(0) // up to here there is no head that was not tried
+	searched := int64(0) // every head before this offset has been tried
 	for next := int64(0); next < info.Size(); {
 		h, at, err := readHead(file, next)
 		if errors.Is(err, io.EOF) || err == nil && h.Size > info.Size()-at {
@@ -98,7 +98,7 @@ func scan(file *os.File) (parts []place, end int64, cut error) {
 			parts, end, next, searched = append(parts, place{h, at, file}), at+h.Size, at+h.Size, at
 			continue
 		}
-		// From within the part before: its size may be what is wrong.
+		// Search from inside the previous part: its size field may be what is corrupt.
 		found, unread := nextHead(file, searched)
 		if found == next {
 			found, unread = nextHead(file, next+1)
@@ -119,19 +119,19 @@ func (r *Reader) Close() {
 	}
 }
 
-// Parts is how many parts there are.
+// Parts returns the number of parts.
 func (r *Reader) Parts() int { return len(r.parts) }
 
-// Span is from when to when it goes.
+// Span returns the times of the first and last snapshot.
 func (r *Reader) Span() (from, to time.Time) { return r.parts[0].From, r.parts[len(r.parts)-1].To }
 
-// Find is the part that has a time, or the next one.
+// Find returns the index of the part that contains t, or of the next one.
 func (r *Reader) Find(t time.Time) int {
 	i := sort.Search(len(r.parts), func(i int) bool { return !r.parts[i].To.Before(t) })
 	return min(i, len(r.parts)-1)
 }
 
-// Part reads all snapshots of a part, each with the events that are new in it.
+// Part returns the snapshots of part i, each with only its new events.
 func (r *Reader) Part(i int) (out []*model.Snapshot, err error) {
 	for s, failed := range r.lines(i) {
 		if failed != nil {
@@ -142,7 +142,7 @@ func (r *Reader) Part(i int) (out []*model.Snapshot, err error) {
 	return out, nil
 }
 
-// lines reads a part as far as it is asked for. An error is the last that it yields.
+// lines decodes a part lazily. It stops after yielding an error.
 func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 	return func(yield func(*model.Snapshot, error) bool) {
 		p := &r.parts[i]
@@ -178,7 +178,7 @@ func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 	}
 }
 
-// text is what a part holds.
+// text returns the decompressed contents of a part.
 func (r *Reader) text(p *place) ([]byte, error) {
 	packed := make([]byte, p.Size)
 	if _, err := p.file.ReadAt(packed, p.at); err != nil {
@@ -191,8 +191,8 @@ func (r *Reader) text(p *place) ([]byte, error) {
 	return text, nil
 }
 
-// Between are the snapshots from one time to another, each with the events that are new in it. A part that cannot be read
-// is left out, and failed is told why.
+// Between yields the snapshots in a time range, each with only its new events. Unreadable parts are skipped and
+// reported to failed.
 func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
 		for i := r.Find(from); i < len(r.parts) && !r.parts[i].From.After(to); i++ {
@@ -209,8 +209,8 @@ func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model
 	}
 }
 
-// Eventful are the snapshots with new events after a time, or before it, the nearest first. It decodes only the parts that
-// have any.
+// WithEvents yields the snapshots with new events after at, or with back before it, nearest first. It parses only the
+// parts that have events.
 func (r *Reader) Eventful(ctx context.Context, at time.Time, back bool, failed func(error)) iter.Seq[*model.Snapshot] {
 	step := 1
 	if back {

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// written is a recording of some seconds.
+// written writes a recording with one snapshot per second and returns its path.
 func written(t *testing.T, seconds int) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "shop.gtr")
@@ -49,7 +49,7 @@ func recorded(second int) *model.Snapshot {
 	return s
 }
 
-// all is every snapshot of a recording that can be read.
+// all returns the readable snapshots of a recording and the number of errors.
 func all(t *testing.T, path string) (out []*model.Snapshot, troubles int) {
 	t.Helper()
 	r, err := Open(path)
@@ -164,7 +164,7 @@ func TestOtherToolsCanReadARecording(t *testing.T) {
 	}
 }
 
-// played is a recording of 100 seconds that is played fast.
+// played plays a 100-second recording at high speed.
 func played(t *testing.T, from int, loop bool) *Player {
 	t.Helper()
 	r, err := Open(written(t, 100))
@@ -185,7 +185,7 @@ func played(t *testing.T, from int, loop bool) *Player {
 	return p
 }
 
-// until waits for the snapshot of a second; it returns the one that came first.
+// until reads snapshots up to the given second, and returns the time of the first.
 func until(p *Player, second int) (first time.Time) {
 	for s := range p.Snapshots() {
 		if first.IsZero() {

@@ -2,7 +2,7 @@ package record
 
 import "github.com/galeratop/galeratop/model"
 
-// lean is slow readings without those that stand in the ones before.
+// dropUnchanged returns now without the readings that before already has.
 func lean(now, before model.Slow) model.Slow {
 	none := model.Slow{}
 	for s := model.Subject(1); s != 0; s <<= 1 {
@@ -13,7 +13,7 @@ func lean(now, before model.Slow) model.Slow {
 	return now
 }
 
-// complete gives slow readings what they lack and the ones before have.
+// restoreUnchanged fills the readings missing in now from before.
 func complete(now, before *model.Slow) {
 	if before == nil {
 		return

@@ -7,20 +7,20 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// same is what threads of a node have in common with the line before. Those that go on with what they did, most of them
-// asleep, have no row; the rows of the others do not say again whose thread it is.
+// threadDelta encodes a node's threads relative to the previous line. Unchanged threads, mostly sleeping ones, have no
+// row. The rows of the others omit user, host and database if those are the same.
 type same struct {
-	Later  time.Duration `json:"later_ns"`         // for how much longer they do it
-	Order  []int         `json:"order,omitempty"`  // in turn: so many rows, then from this place in the line before so many threads
-	Nobody []uint64      `json:"nobody,omitempty"` // those that belonged to somebody and now to nobody
+	Later  time.Duration `json:"later_ns"`         // added to the time of unchanged threads
+	Order  []int         `json:"order,omitempty"`  // triples: a count of rows, then the start and length of a run in the previous line
+	Nobody []uint64      `json:"nobody,omitempty"` // threads whose user and host became empty
 
-	Threads []uint64 `json:"threads,omitempty"` // in version 2, for the order: all threads; 0 stands for the next row
+	Threads []uint64 `json:"threads,omitempty"` // the order in version 2: all thread IDs, with 0 for the next row
 }
 
-// rows are the threads of a line.
+// threadIndex holds a node's threads in one line.
 type rows struct {
 	list []model.Process
-	at   map[uint64]int // their places by ID
+	at   map[uint64]int // index by thread ID
 }
 
 func rowsOf(list []model.Process) rows {
@@ -38,7 +38,7 @@ func (r rows) thread(id uint64) *model.Process {
 	return nil
 }
 
-// later is for how much longer a thread does the same as before; false: it does something else.
+// elapsed returns how much a thread's time has grown, and whether nothing else has changed.
 func (r rows) later(p *model.Process) (time.Duration, bool) {
 	old := r.thread(p.ID)
 	if old == nil {
@@ -49,10 +49,9 @@ func (r rows) later(p *model.Process) (time.Duration, bool) {
 	return p.Time - old.Time, then == *p
 }
 
-// of copies to a thread whose it is.
 func of(p, owner *model.Process) { p.User, p.Host, p.DB = owner.User, owner.Host, owner.DB }
 
-// without leaves out what stands in the line before; nil: there is none.
+// encode returns the changed rows of list and the delta against r. The delta is nil if r is empty.
 func (r rows) without(list []model.Process) ([]model.Process, *same) {
 	if len(r.list) == 0 {
 		return list, nil
@@ -85,7 +84,7 @@ func (r rows) without(list []model.Process) ([]model.Process, *same) {
 	return left, s
 }
 
-// goesOn puts the thread at a place in the line before next in the order.
+// addUnchanged appends the thread at an index of the previous line to Order.
 func (s *same) goesOn(at int) {
 	if n := len(s.Order); n%3 == 0 && n > 0 && s.Order[n-2]+s.Order[n-1] == at {
 		s.Order[n-1]++
@@ -97,7 +96,7 @@ func (s *same) goesOn(at int) {
 	s.Order = append(s.Order, at, 1)
 }
 
-// hasRow puts the next row next in the order.
+// addRow appends the next row to Order.
 func (s *same) hasRow() {
 	if len(s.Order)%3 == 0 {
 		s.Order = append(s.Order, 0)
@@ -105,7 +104,7 @@ func (s *same) hasRow() {
 	s.Order[len(s.Order)-1]++
 }
 
-// with puts back what was left out.
+// decode reverses encode.
 func (r rows) with(left []model.Process, s *same) []model.Process {
 	if s == nil {
 		return left
@@ -143,7 +142,7 @@ func (r rows) with(left []model.Process, s *same) []model.Process {
 	return out
 }
 
-// part are so many threads from a place; none if the file asks for what is not there.
+// part returns the run {start, length}, or nil if it is out of range.
 func (r rows) part(at []int) []model.Process {
 	if len(at) < 2 || at[0] < 0 || at[1] < 0 || at[1] > len(r.list)-at[0] {
 		return nil

@@ -14,26 +14,26 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// How much a part holds. What is not in a part yet is lost in a crash.
+// Limits of a part. A crash loses what has not been flushed to one.
 const (
 	mostLines = 64
 	partSpan  = time.Minute
 )
 
-// Writer writes a recording, or goes on with one.
+// Writer appends to a recording.
 type Writer struct {
 	file  *os.File
 	zip   *zstd.Encoder
 	text  bytes.Buffer
 	head  head
 	slow  map[string]model.Slow // as last written in this part
-	rows  map[string]rows       // the same
-	event uint64                // the last that was written
+	rows  map[string]rows       // likewise
+	event uint64                // number of the last event written
 	begun time.Time             // when the first snapshot in the file was taken
 }
 
-// Append opens a recording for writing; a part at its end that a crash cut off is removed. Nobody else may write it
-// meanwhile.
+// Append opens or creates a recording and locks it against other writers. It removes a final part that a crash
+// truncated.
 func Append(path string) (*Writer, error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -92,7 +92,7 @@ func (w *Writer) Add(s *model.Snapshot) error {
 	return nil
 }
 
-// lean is a snapshot without what stands in a line before.
+// deltaLine returns s without what earlier lines of the part already contain.
 func (w *Writer) lean(s *model.Snapshot) line {
 	out, threads := *s, map[string]*same{}
 	out.Nodes = make([]*model.Node, len(s.Nodes))
@@ -114,7 +114,7 @@ func (w *Writer) lean(s *model.Snapshot) line {
 	return line{Snapshot: &out, Same: threads}
 }
 
-// Flush writes the part that was begun.
+// Flush writes the buffered snapshots as a part.
 func (w *Writer) Flush() error {
 	if w.head.Lines == 0 {
 		return nil
@@ -130,10 +130,10 @@ func (w *Writer) Flush() error {
 	return err
 }
 
-// Begun is when the first snapshot in the file was taken; zero: there is none.
+// Begun returns the time of the first snapshot in the file, or zero.
 func (w *Writer) Begun() time.Time { return w.begun }
 
-// Size is how large the file is now.
+// Size returns the current file size.
 func (w *Writer) Size() int64 {
 	info, err := w.file.Stat()
 	if err != nil {
@@ -142,7 +142,7 @@ func (w *Writer) Size() int64 {
 	return info.Size()
 }
 
-// Rotate keeps the file as the old one, and goes on in a new one without repeating events.
+// Rotate renames the file to OldPath and continues in a new one, without repeating events.
 func (w *Writer) Rotate() error {
 	path := w.file.Name()
 	if err := w.Flush(); err != nil {
@@ -160,5 +160,5 @@ func (w *Writer) Rotate() error {
 	return old.Close()
 }
 
-// Close writes what is left.
+// Close flushes and closes the file.
 func (w *Writer) Close() error { return errors.Join(w.Flush(), w.file.Close()) }

@@ -12,15 +12,15 @@ import (
 	"github.com/galeratop/galeratop/report/schema"
 )
 
-// Change is what became of an earlier report.
+// Change is the difference from an earlier report.
 type Change struct {
-	At     time.Time       `json:"at"`               // when the earlier one was made
-	New    []string        `json:"new"`              // keys of findings that it did not have
-	Worse  []string        `json:"worse"`            // keys of those that were milder
-	Gone   []model.Finding `json:"gone"`             // what it had and is over
+	At     time.Time       `json:"at"`               // time of the earlier report
+	New    []string        `json:"new"`              // keys of new findings
+	Worse  []string        `json:"worse"`            // keys of findings whose level rose
+	Gone   []model.Finding `json:"gone"`             // resolved findings
 	Growth []Growth        `json:"growth"`           // of the tables that grew most
 	Trends []Trend         `json:"trends,omitempty"` // of the costliest statements
-	// Incidents are the warnings that a recorder saw since then, the newest last; Earlier counts those before them.
+	// Incidents are the latest warnings recorded since then, oldest first; Earlier counts those omitted.
 	Incidents []model.Event `json:"incidents,omitempty"`
 	Earlier   int           `json:"earlier_incidents,omitempty"`
 }
@@ -28,14 +28,14 @@ type Change struct {
 // Growth is how much a table has grown.
 type Growth struct {
 	Table string `json:"table"`
-	Bytes int64  `json:"bytes"` // that it has more now
+	Bytes int64  `json:"bytes"` // the increase
 	Now   int64  `json:"now"`
 }
 
-// Key is what tells a finding from others in all reports.
+// Key identifies a finding across reports.
 func Key(f *model.Finding) string { return f.Rule + " " + f.About }
 
-// Compare notes what is different from an earlier report.
+// Compare sets Since to the difference from an earlier report, and adds the disk space forecast.
 func (r *Report) Compare(with *Report) {
 	before := map[string]model.Level{}
 	old := slices.Concat(with.Findings, with.Checked.Findings)
@@ -72,13 +72,13 @@ func (r *Report) Compare(with *Report) {
 	r.Checked.Findings = append(r.Checked.Findings, r.fills(with.At, total(is)-total(was))...)
 }
 
-// schemaOf is the schema that a table, or what else is in it, belongs to.
+// schemaOf returns the schema part of a qualified name.
 func schemaOf(name string) string {
 	schema, _, _ := strings.Cut(name, ".")
 	return schema
 }
 
-// looked reports whether this report would have what an earlier one found: it may be of fewer schemas, or have been ended early.
+// rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
 func (r *Report) looked(f *model.Finding) bool {
 	if !slices.ContainsFunc(check.Kinds(schema.Checks), func(k check.Kind) bool { return k.ID == f.Rule }) {
 		return NameOf(f.Rule) == "" || r.ran(f.Rule)
@@ -86,7 +86,8 @@ func (r *Report) looked(f *model.Finding) bool {
 	return r.ran(f.Rule) && slices.ContainsFunc(r.Checked.Sizes, func(s Size) bool { return schemaOf(s.Table) == schemaOf(f.About) })
 }
 
-// common are the tables of the schemas that both reports have read: others have not grown, but were not looked at.
+// commonSchemas keeps the tables of schemas that both reports read, so that a skipped schema is not mistaken for
+// growth.
 func common(before, now []Size) (was, is []Size) {
 	in := func(sizes []Size) map[string]bool {
 		out := map[string]bool{}
@@ -100,16 +101,15 @@ func common(before, now []Size) (was, is []Size) {
 	return slices.DeleteFunc(slices.Clone(before), other), slices.DeleteFunc(slices.Clone(now), other)
 }
 
-// changeKinds are what only two reports together can tell.
+// changeKinds are the findings that need two reports.
 var changeKinds = []check.Kind{{
 	ID: "disk-fills", Name: "Disks that will fill up", Level: model.LevelWarning,
 	Why: "A server without free space hangs or stops, and a hung one stops the whole cluster.",
 }}
 
-// near is how far ahead a full disk is worth a word.
 const near = 90 * 24 * time.Hour
 
-// fills finds disks that will be full if the tables go on growing as they have since the earlier report.
+// forecastDisks finds disks that will fill up if the tables keep growing as they have since the earlier report.
 func (r *Report) fills(since time.Time, grown int64) []model.Finding {
 	span := r.At.Sub(since)
 	if span < 24*time.Hour || grown <= 0 {
@@ -118,7 +118,7 @@ func (r *Report) fills(since time.Time, grown int64) []model.Finding {
 	var out []model.Finding
 	k := &changeKinds[0]
 	for _, f := range r.Checked.Free {
-		left := float64(f.Bytes) / float64(grown) * float64(span) // may be more than a Duration holds
+		left := float64(f.Bytes) / float64(grown) * float64(span) // may overflow a Duration
 		if left > float64(near) {
 			continue
 		}
@@ -142,7 +142,6 @@ func total(sizes []Size) (sum int64) {
 	return sum
 }
 
-// mostGrowth is how many tables are named that grew.
 const mostGrowth = 20
 
 func growth(before, now []Size) []Growth {

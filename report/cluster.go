@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// topology says what the cluster survives, which transfers run, and who replicates from whom.
+// topology describes fault tolerance, running state transfers and replication links.
 func topology(s *model.Snapshot) (out []string) {
 	for i := range s.Components {
 		c := &s.Components[i]
@@ -45,7 +45,7 @@ func topology(s *model.Snapshot) (out []string) {
 	return out
 }
 
-// Figures are the servers' figures as the rows of a table, with a column for each server. The first is its head.
+// Figures returns the capacity table, with a header row and one column per server.
 func (r *Report) Figures() [][]string {
 	rows := [][]string{{"since the start of"}}
 	for _, f := range r.Checked.Figures {
@@ -64,7 +64,7 @@ func (r *Report) Figures() [][]string {
 	return rows
 }
 
-// Caveats are what the figures do not show, and where we disagree with common tuning advice.
+// Caveats returns what the figures do not show, and where we disagree with common tuning advice.
 func (r *Report) Caveats() []string {
 	out := []string{
 		"A container may have less memory than its host.",

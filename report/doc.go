@@ -1,3 +1,3 @@
-// Package report is the health report: one self-contained page, Markdown or JSON, for the person who has to convince
-// others. It has the console's findings and those about schemas, and asks no server. Begin at report.go.
+// Package report assembles the health report and renders it as self-contained HTML, Markdown or JSON. The checks are in
+// schema and servers, the queries in gather. Start at report.go.
 package report

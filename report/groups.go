@@ -14,20 +14,19 @@ import (
 // Group is all findings of one kind.
 type Group struct {
 	ID, Name, Why string
-	Level         model.Level // of the worst
+	Level         model.Level // the highest among Items
 	Items         []Item
 }
 
 // Item is a finding in a group.
 type Item struct {
 	model.Finding
-	Mark string // since the earlier report: new, worse, or nothing
+	Mark string // "new" or "worse" since the earlier report, or empty
 }
 
-// kinds are all that is looked for.
 var kinds = slices.Concat(check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), changeKinds)
 
-// NameOf is what the findings of a check are called; empty for a rule of the console.
+// NameOf returns the heading of a check, or "" for a diagnosis rule.
 func NameOf(id string) string {
 	if i := slices.IndexFunc(kinds, func(k check.Kind) bool { return k.ID == id }); i >= 0 {
 		return kinds[i].Name
@@ -35,7 +34,7 @@ func NameOf(id string) string {
 	return ""
 }
 
-// ran reports whether a check could look at everything that it needs.
+// ran reports whether a check had all the data it needs.
 func (r *Report) ran(id string) bool {
 	if id == changeKinds[0].ID && (r.Since == nil || len(r.Checked.Free) == 0) || r.Checked.Schemas == 0 {
 		return false
@@ -43,7 +42,7 @@ func (r *Report) ran(id string) bool {
 	return !slices.ContainsFunc(r.Checked.Gaps, func(g Gap) bool { return slices.Contains(g.Checks, id) })
 }
 
-// Absence is how the kinds of faults are introduced that were not found.
+// NotFoundLabel returns the label for the list of checks that found nothing.
 func (r *Report) Absence() string {
 	if slices.ContainsFunc(r.Checked.Gaps, func(g Gap) bool { return len(g.Checks) == 0 }) {
 		return "Not found in the part that was read"
@@ -51,8 +50,7 @@ func (r *Report) Absence() string {
 	return "Looked for and not found"
 }
 
-// Groups are the findings of checks by kind, the worst first; fine are the kinds that were looked for, and of which there
-// was none.
+// Groups returns the findings by kind, worst first, and the names of the checks that ran and found nothing.
 func (r *Report) Groups() (groups []Group, fine []string) {
 	by := map[string][]Item{}
 	mark := r.marks()
@@ -77,7 +75,7 @@ func (r *Report) Groups() (groups []Group, fine []string) {
 	return groups, fine
 }
 
-// Now are the findings about the cluster and its servers.
+// ClusterItems returns the findings of the diagnosis rules.
 func (r *Report) Now() []Item {
 	mark := r.marks()
 	out := make([]Item, len(r.Findings))
@@ -87,7 +85,7 @@ func (r *Report) Now() []Item {
 	return out
 }
 
-// marks says what the comparison with an earlier report found of a finding.
+// marks returns a function that gives a finding's Item.Mark.
 func (r *Report) marks() func(*model.Finding) string {
 	if r.Since == nil {
 		return func(*model.Finding) string { return "" }

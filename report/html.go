@@ -23,8 +23,8 @@ var (
 	script string
 )
 
-// HTML writes the report as one page that needs nothing else. It does without html/template, which calls methods by
-// name: the linker would keep every method of the program, 3 MB in each console.
+// HTML writes the report as a self-contained page. It avoids html/template, which calls methods by name: the linker
+// would keep every method, adding 3 MB to the binary.
 func (r *Report) HTML(out io.Writer) error {
 	title, at := "Health of "+r.Cluster, r.At.Format(time.DateTime)
 	page := h.Doctype(h.HTML(h.Lang("en"),

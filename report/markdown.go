@@ -76,7 +76,6 @@ func (i *Item) markdown(b *strings.Builder, heading string) {
 	}
 }
 
-// brief is how long a statement takes.
 func brief(d time.Duration) string {
 	if d >= time.Second {
 		return fmt.Sprintf("%.1f s", d.Seconds())
@@ -84,7 +83,7 @@ func brief(d time.Duration) string {
 	return phrase.Millis(d.Seconds())
 }
 
-// since is what became of the earlier report.
+// since writes the changes since the earlier report.
 func (r *Report) since(b *strings.Builder) {
 	if r.Since == nil {
 		return
@@ -130,7 +129,6 @@ func bullets(b *strings.Builder, lines []string) {
 	}
 }
 
-// proof is the evidence of a finding in one line.
 func proof(f *model.Finding) string {
 	out := make([]string, len(f.Evidence))
 	for i, e := range f.Evidence {
@@ -151,12 +149,12 @@ func row(b *strings.Builder, cells ...any) {
 	b.WriteString("|\n")
 }
 
-// cell is a text that stays what it is within Markdown.
+// cell escapes text for Markdown.
 func cell(text string) string {
 	return strings.NewReplacer("|", "\\|", "<", "&lt;", "[", "\\[", "\n", " ").Replace(strings.TrimSpace(text))
 }
 
-// code is a text to copy. Within it, nothing but the end of a cell has to be escaped.
+// code is rendered as a code span, in which only the cell separator needs escaping.
 type code string
 
 func (c code) String() string {

@@ -10,8 +10,6 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// The parts that the page is made of.
-
 func section(title string, content ...g.Node) g.Node {
 	return h.Section(h.H2(g.Text(title)), g.Group(content))
 }
@@ -52,12 +50,12 @@ func dim(text string) g.Node { return g.Group{h.Class("dim"), g.Text(text)} }
 
 func aside(text string) g.Node { return g.If(text != "", g.Group{h.Br(), h.Span(dim(text))}) }
 
-// level is the colour and the word of a level, with what changed since the last report.
+// level renders a level in its colour, followed by the mark if there is one.
 func level(l model.Level, mark string) g.Node {
 	return g.Group{h.Class(l.String()), g.Text(l.String()), g.If(mark != "", g.Text(", "+mark))}
 }
 
-// folded is open unless it is only a notice.
+// folded renders a collapsible section. Only notices start collapsed.
 func folded(l model.Level, mark, title string, content ...g.Node) g.Node {
 	return h.Details(g.If(l != model.LevelNotice, g.Attr("open")), h.Summary(h.Strong(level(l, mark)), g.Text(" "), h.H3(g.Text(title))), g.Group(content))
 }

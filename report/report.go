@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/report/servers"
 )
 
-// Version is that of the JSON form.
+// Version is the version of the JSON format.
 const Version = 1
 
 // Report is the health of a cluster at one time. Its JSON form is what a later report is compared with.
@@ -25,7 +25,7 @@ type Report struct {
 	Headline model.Headline  `json:"headline"`
 	Nodes    []Node          `json:"nodes"`
 	Topology []string        `json:"topology,omitempty"`
-	Findings []model.Finding `json:"findings"` // about the cluster and its servers, as the console has them
+	Findings []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
 	Checked  Checked         `json:"checked"`
 	Since    *Change         `json:"since,omitempty"`
 }
@@ -38,16 +38,16 @@ type Node struct {
 	Uptime  time.Duration `json:"uptime_ns"`
 }
 
-// Checked is what was read and judged beyond what the console watches: schemas, and what servers have counted.
+// Checked holds the results that go beyond the console's: schemas and server counters.
 type Checked struct {
 	Findings []model.Finding  `json:"findings"`
 	Sizes    []Size           `json:"sizes"`
-	Free     []Free           `json:"free,omitempty"`    // where the data is, as far as servers tell
-	Queries  []servers.Query  `json:"queries,omitempty"` // those that cost most
-	Figures  []model.Evidence `json:"figures,omitempty"` // of each server, that are no fault by themselves
-	Schemas  int              `json:"schemas"`           // that were read in full
+	Free     []Free           `json:"free,omitempty"`    // for the servers that report it
+	Queries  []servers.Query  `json:"queries,omitempty"` // the costliest
+	Figures  []model.Evidence `json:"figures,omitempty"` // per server, for information only
+	Schemas  int              `json:"schemas"`           // number read in full
 	Tables   int              `json:"tables"`
-	Cluster  bool             `json:"cluster"` // they are those of a cluster
+	Cluster  bool             `json:"cluster"` // the servers form a cluster
 	Gaps     []Gap            `json:"gaps"`
 }
 
@@ -64,7 +64,7 @@ type Size struct {
 	Rows  int64  `json:"rows"`
 }
 
-// Free is the room that is left where a server keeps its data.
+// Free is the free disk space of a server's data directory.
 type Free struct {
 	Node  string `json:"node"`
 	Bytes int64  `json:"bytes"`
@@ -75,11 +75,11 @@ type Gap struct {
 	What  string `json:"what"`
 	Why   string `json:"why"`
 	Grant string `json:"grant,omitempty"` // what the account needs
-	// Checks are the IDs of those that could not run for it.
+	// Checks are the IDs of the checks that could not run as a result.
 	Checks []string `json:"checks,omitempty"`
 }
 
-// Of makes a report of a snapshot; what was found in schemas is added by the caller.
+// Of returns the report for a snapshot. The caller fills in Checked.
 func Of(s *model.Snapshot) *Report {
 	r := &Report{V: Version, Cluster: s.Cluster, At: s.At, Headline: s.Headline, Topology: topology(s), Findings: slices.Clone(s.Findings)}
 	for _, n := range s.Nodes {
@@ -96,7 +96,7 @@ func Of(s *model.Snapshot) *Report {
 	return r
 }
 
-// Worst is the level of the worst finding.
+// Worst returns the highest level of any finding.
 func (r *Report) Worst() model.Level {
 	worst := r.Headline.Level
 	for _, f := range slices.Concat(r.Findings, r.Checked.Findings) {
@@ -105,7 +105,7 @@ func (r *Report) Worst() model.Level {
 	return worst
 }
 
-// Largest are the largest tables.
+// Largest returns the n largest tables.
 func (r *Report) Largest(n int) []Size {
 	sizes := slices.Clone(r.Checked.Sizes)
 	slices.SortStableFunc(sizes, func(a, b Size) int { return cmp.Compare(b.Bytes, a.Bytes) })
@@ -131,7 +131,7 @@ func (r *Report) JSON(out io.Writer) error {
 	return e.Encode(r)
 }
 
-// Summary is the report in one line.
+// Summary returns the report in one line.
 func (r *Report) Summary() string {
 	counts := map[model.Level]int{}
 	for _, f := range slices.Concat(r.Findings, r.Checked.Findings) {

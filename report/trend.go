@@ -8,14 +8,14 @@ import (
 	"github.com/galeratop/galeratop/report/servers"
 )
 
-// Trend is how long a call of a costly statement took up to the earlier report, and since.
+// Trend compares a statement's mean time before and since the earlier report.
 type Trend struct {
 	Text   string        `json:"text"`
 	Before time.Duration `json:"before_ns"` // 0: it was not among the costliest
 	Now    time.Duration `json:"now_ns"`
 }
 
-// Words says what became of it.
+// Summary describes the change.
 func (t Trend) Words() string {
 	if t.Before == 0 {
 		return "new among the costliest, " + brief(t.Now) + " a call"
@@ -23,16 +23,16 @@ func (t Trend) Words() string {
 	return "from " + brief(t.Before) + " to " + brief(t.Now) + " a call"
 }
 
-// trends are the statements that are new among the costliest, or have become slower or faster by a quarter.
+// trends returns the statements that are new among the costliest, or whose mean time changed by over 25%.
 func trends(before, now []servers.Query) (out []Trend) {
 	if len(before) == 0 {
-		return nil // nothing was counted then
+		return nil // no baseline
 	}
 	for _, q := range now {
 		t := Trend{Text: q.Text}
 		if i := slices.IndexFunc(before, func(o servers.Query) bool { return o.Schema == q.Schema && o.Text == q.Text }); i >= 0 {
 			old := &before[i]
-			if t.Before = old.Average(); q.Calls > old.Calls && q.Total > old.Total { // else servers have begun to count anew
+			if t.Before = old.Average(); q.Calls > old.Calls && q.Total > old.Total { // otherwise the counters were reset
 				q.Calls, q.Total = q.Calls-old.Calls, q.Total-old.Total
 			}
 		}
@@ -43,10 +43,9 @@ func trends(before, now []servers.Query) (out []Trend) {
 	return out
 }
 
-// mostIncidents is how many are listed.
 const mostIncidents = 100
 
-// Saw takes in an event that was recorded since the earlier report.
+// AddIncident adds a recorded event if it is a warning or critical finding.
 func (c *Change) Saw(e model.Event) {
 	if e.Kind != model.EventFinding || e.Level < model.LevelWarning {
 		return

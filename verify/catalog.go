@@ -10,13 +10,13 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 )
 
-// name is a table's.
+// name is a qualified table name.
 type name struct{ schema, table string }
 
 func (n name) String() string { return n.schema + "." + n.table }
 func (n name) quoted() string { return quoteName(n.schema) + "." + quoteName(n.table) }
 
-// among is the condition for some tables of one schema.
+// whereTables returns an information_schema WHERE clause for tables of one schema.
 func among(names []name) string {
 	tables := make([]string, len(names))
 	for i, n := range names {
@@ -25,13 +25,12 @@ func among(names []name) string {
 	return " WHERE TABLE_SCHEMA = " + quoteText(names[0].schema) + " AND TABLE_NAME IN (" + strings.Join(tables, ", ") + ")"
 }
 
-// own are the schemas that belong to each server itself.
 var own = []string{"information_schema", "performance_schema", "mysql", "sys"}
 
-// Wanted reports whether a pattern names the table: shop, shop.orders, shop.ord*. Without patterns all are wanted; one
-// that begins with ! takes tables away again.
+// Wanted reports whether the table matches a pattern: shop, shop.orders, shop.ord*. No patterns match all tables; a
+// leading ! excludes.
 func Wanted(patterns []string, schema, table string) bool {
-	flat := strings.NewReplacer("/", "\x01").Replace // to package path a slash is special
+	flat := strings.NewReplacer("/", "\x01").Replace // path.Match treats slashes specially
 	wanted, named := false, false
 	for _, p := range patterns {
 		p, not := strings.CutPrefix(p, "!")
@@ -49,7 +48,7 @@ func Wanted(patterns []string, schema, table string) bool {
 	return wanted || !named
 }
 
-// names are the wanted tables of all servers.
+// names returns the wanted tables that exist on any server.
 func (r *run) names(ctx context.Context) ([]name, error) {
 	has := make([][]name, len(r.servers))
 	err := r.each(ctx, r.servers, func(ctx context.Context, i int, s *server) error {
@@ -85,8 +84,8 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 	return slices.Compact(all), err
 }
 
-// hidden reports whether the account may lack the right to see some of the tables. Rights that come through a role do
-// not count, since a server does not list them here.
+// hidden reports whether the account may be unable to see some tables. Privileges from roles do not count:
+// USER_PRIVILEGES does not list them.
 func (r *run) hidden(ctx context.Context) (bool, error) {
 	sees := make([]bool, len(r.servers))
 	err := r.each(ctx, r.servers, func(ctx context.Context, i int, s *server) error {

@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// class is how the values of a column are written, so that equal ones have equal texts on every server, and others not.
+// class selects how a column is serialised, so that values have the same text on every server exactly if they are
+// equal.
 type class int
 
 const (
-	long    class = iota // by its hash: it may be longer than a packet. Every type that is not known, too.
-	text                 // by its bytes: collations find different texts equal
-	number               // as it is
-	coded                // as a number: names may contain anything
-	inexact              // a double, in the shortest text that leads back to it; a FLOAT as such would lose digits
-	plain                // a short text of digits, letters and signs
+	long    class = iota // hashed, as it may exceed a packet; also used for unknown types
+	text                 // as bytes: collations treat different strings as equal
+	number               // unchanged
+	coded                // as a number: labels may contain anything
+	inexact              // as the shortest text that round-trips a DOUBLE; a FLOAT would lose digits
+	plain                // a short string of digits, letters and punctuation
 )
 
 var classes = map[string]class{
@@ -30,7 +31,7 @@ type column struct {
 	name      string
 	kind      string // int
 	full      string // int(11) unsigned
-	charset   string // by the server's name for it
+	charset   string // as the server names it
 	collation string
 	nullable  string
 	extra     string
@@ -44,8 +45,8 @@ func (c *column) computed() bool {
 	return strings.Contains(c.extra, "VIRTUAL") || strings.HasPrefix(c.generated, "ROW ")
 }
 
-// written is an expression for the value that has no comma in it but after its length, and is NULL only where the
-// value cannot be read.
+// hashInput returns an expression that serialises the value. It contains commas only behind a length prefix, and is
+// NULL only if the value cannot be read.
 func (c *column) written() string {
 	n := quoteName(c.name)
 	switch c.class() {
@@ -60,7 +61,7 @@ func (c *column) written() string {
 	return "IF(" + n + " IS NULL,'-',SHA2(" + n + ",256))"
 }
 
-// exact is an expression whose text, as a literal, is the same value again.
+// exact returns an expression whose result round-trips through literal.
 func (c *column) exact() string {
 	n := quoteName(c.name)
 	switch c.class() {
@@ -77,8 +78,8 @@ func (c *column) exact() string {
 	return n
 }
 
-// literal writes such a text for another statement. It came from a server, which may be anybody's: what no such value
-// has in it makes the literal empty, and the statement wrong.
+// literal turns a result of exact into an SQL literal. The server is not trusted: an unexpected character yields "",
+// which makes the statement invalid.
 func (c *column) literal(value string) string {
 	allowed := "0123456789.e+-"
 	switch c.class() {
@@ -104,15 +105,14 @@ func (c *column) literal(value string) string {
 	return value
 }
 
-// quoteName quotes the name of a table or column.
 func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-// quoteText quotes a text for a session without sql_mode.
+// quoteText quotes a string for a session with an empty sql_mode.
 func quoteText(s string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, "'", `\'`).Replace(s) + "'"
 }
 
-// sort is what has to be the same for values to be compared.
+// comparableType returns the type and collation, which must match for values to be compared.
 func (c *column) sort() string {
 	return width.ReplaceAllString(c.full, "$1") + " " + alias(c.collation)
 }
@@ -122,7 +122,7 @@ func (c *column) versioned() bool {
 	return c.class() == long && c.charset == "" && !strings.HasSuffix(c.kind, "blob")
 }
 
-// shown is an expression for people.
+// display returns an expression for a shortened, readable value.
 func (c *column) shown() string {
 	n := quoteName(c.name)
 	switch {

@@ -11,27 +11,26 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 )
 
-// definition is a table as one server describes it; that of a table that a server does not have is empty.
+// definition is a table as one server describes it. It is empty if the server lacks the table.
 type definition struct {
 	kind    string // BASE TABLE, VIEW, SEQUENCE, SYSTEM VERSIONED
 	engine  string
 	rows    int64     // an estimate
-	made    string    // when its files were: a change that was taken back, and TRUNCATE, leave no other trace
-	written time.Time // when it last was, by the server's clock; zero: not since the server started, or unknown
+	made    string    // CREATE_TIME: the only trace of a TRUNCATE or a reverted ALTER
+	written time.Time // UPDATE_TIME, by the server's clock; zero if unknown or not since startup
 	columns []column
 	indexes []index
 }
 
-// index is a key of a table.
 type index struct {
 	name    string
 	unique  bool
-	whole   bool // none of its columns is indexed by its beginning only, or by an expression
+	whole   bool // has no prefix or expression parts
 	columns []string
 	kind    string
 }
 
-// describe reads the definitions of some tables of one schema. What the server does not have stays empty.
+// describe reads the definitions of tables in one schema. Those of missing tables stay empty.
 func (r *run) describe(ctx context.Context, s *server, names []name) (map[string]*definition, error) {
 	all := make(map[string]*definition, len(names))
 	for _, n := range names {
@@ -40,7 +39,7 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 	list := func(columns, from, order string, count int, row func(*definition, ask.Row)) error {
 		sql := "SELECT TABLE_NAME, " + columns + " FROM information_schema." + from + among(names) + order
 		return r.query(ctx, s, sql, count+1, func(r ask.Row) {
-			if d := all[r.Raw(0)]; d != nil { // servers may take A for a
+			if d := all[r.Raw(0)]; d != nil { // the server may match names case-insensitively
 				row(d, r[1:])
 			}
 		})
@@ -77,7 +76,6 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 	})
 }
 
-// view is the kind that has no rows.
 const view = "VIEW"
 
 func (d *definition) column(name string) *column {
@@ -90,10 +88,10 @@ func (d *definition) column(name string) *column {
 // part is a part of a definition that should be the same everywhere.
 type part struct{ what, has string }
 
-// width is what older servers write after the names of integer types; it changes nothing.
+// displayWidth matches the irrelevant width that older servers append to integer types.
 var width = regexp.MustCompile(`^(tinyint|smallint|mediumint|int|bigint|year)\(\d+\)`)
 
-// parts are those that mean the same in every version: defaults and comments are written differently.
+// parts returns what is comparable across versions. Defaults and comments are not: their formatting differs.
 func (d *definition) parts() []part {
 	if d.kind == "" {
 		return []part{{what: "table"}}
@@ -125,7 +123,7 @@ func (d *definition) parts() []part {
 	return out
 }
 
-// alias gives the older name of a character set, and its collations, its new one.
+// canonicalCollation renames utf8_* to utf8mb3_*.
 func alias(collation string) string {
 	if rest, is := strings.CutPrefix(collation, "utf8_"); is {
 		return "utf8mb3_" + rest
@@ -133,7 +131,7 @@ func alias(collation string) string {
 	return collation
 }
 
-// differences are the parts in which definitions differ. Where a table itself is missing, the rest goes without saying.
+// differences returns the parts in which the definitions differ. For a missing table it reports only that.
 func differences(n name, servers []*server, defs []*definition) (out []Difference) {
 	var whats []string
 	has := map[string][]string{}

@@ -11,10 +11,9 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// examplesMost is how many rows of a table are shown with what differs in them.
+// maxExamples is how many differing rows per table are shown in detail.
 const examplesMost = 10
 
-// differ notes what is proven to differ.
 func (w *work) differ(ctx context.Context, suspects []*suspect) {
 	slices.SortFunc(suspects, func(a, b *suspect) int { return slices.CompareFunc(a.key, b.key, phrase.CompareNatural) })
 	for _, s := range suspects {
@@ -28,8 +27,8 @@ func (w *work) differ(ctx context.Context, suspects []*suspect) {
 	}
 }
 
-// example says which servers have the same of a row, and where it differs. What a server refuses to tell is left out:
-// that the row differs is known.
+// example groups the servers by their version of a row and lists the differing columns. Query errors only cost detail:
+// the difference is already proven.
 func (w *work) example(ctx context.Context, s *suspect) Row {
 	if s.key == nil {
 		return Row{Sides: w.counted(s.last)}
@@ -60,7 +59,7 @@ func (w *work) example(ctx context.Context, s *suspect) Row {
 			column := Column{Name: name}
 			if !w.Private {
 				if column.Sides = sides(w.t.servers, c.values); alike(w.t.servers, c.values) {
-					column.Sides = w.numbered(c.hashes) // they differ beyond what is shown
+					column.Sides = w.numbered(c.hashes) // they differ beyond the displayed prefix
 				}
 			}
 			out.Cells = append(out.Cells, column)
@@ -69,7 +68,8 @@ func (w *work) example(ctx context.Context, s *suspect) Row {
 	return out
 }
 
-// numbered groups the servers, and names what they have by numbers: hashes say nothing to people, and could be guessed.
+// numbered groups the servers and replaces hashes with version numbers: hashes mean nothing to a reader, and could be
+// brute-forced.
 func (w *work) numbered(has []string) []Side {
 	out := sides(w.t.servers, has)
 	n := 0
@@ -87,7 +87,7 @@ func (w *work) numbered(has []string) []Side {
 	return out
 }
 
-// counted groups them by sums of several rows.
+// counted is like numbered, for checksums of several rows.
 func (w *work) counted(has []string) []Side {
 	out := sides(w.t.servers, has)
 	for i := range out {
@@ -101,7 +101,6 @@ func (w *work) counted(has []string) []Side {
 // cell is what each server has in one column of a row.
 type cell struct{ hashes, values []string }
 
-// valueMost is how much of a value is shown, in characters.
 const valueMost = 60
 
 // cells reads one row from all servers, column by column.

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 )
 
-// sum is what one server has in a span.
+// sum is one server's row count and checksum for a span.
 type sum struct {
 	rows int64
 	hash string
@@ -18,13 +18,13 @@ type sum struct {
 
 func (s sum) String() string { return strconv.FormatInt(s.rows, 10) + " " + s.hash }
 
-// poison is added for a row that has no hash. No honest sum is as large.
+// poison is added for a row whose hash is NULL. No real sum is this large.
 const poison = "10000000000000000000000000000000"
 
 var errUnreadable = errors.New("a row is longer than max_allowed_packet")
 
-// hash is the expression for a row's. It is SHA-256: a checksum such as CRC32 does not notice when two rows swap
-// their values, and MD5 is missing where FIPS rules.
+// hash returns the expression for a row's hash. It uses SHA-256: CRC32 misses two rows that swap values, and MD5 is
+// unavailable in FIPS mode.
 func (t *table) hash() string {
 	cells := make([]string, len(t.columns))
 	for i, name := range t.columns {
@@ -33,8 +33,8 @@ func (t *table) hash() string {
 	return "SHA2(CONCAT(" + strings.Join(cells, ",',',") + "),256)"
 }
 
-// sums adds up the rows of a span on all servers at about the same time. They are added, not combined by exclusive or:
-// without a key, two equal rows would cancel each other out.
+// sums checksums a span on all servers concurrently. Row hashes are added, not XORed: in a table without a key,
+// duplicate rows would cancel out.
 func (r *run) sums(ctx context.Context, t *table, s span) ([]sum, error) {
 	out := make([]sum, len(t.servers))
 	sql := "SELECT COUNT(*), IFNULL(SUM(IFNULL(CAST(CONV(LEFT(" + t.hash() + ",16),16,10) AS UNSIGNED)," + poison + ")),0)" + t.from()
@@ -50,7 +50,7 @@ func (r *run) sums(ctx context.Context, t *table, s span) ([]sum, error) {
 	return out, err
 }
 
-// same reports whether all servers have the same, and how many rows the fullest has.
+// compareSums reports whether all sums are equal, and returns the highest row count with the index of its server.
 func same(servers []*server, sums []sum) (equal bool, most int64, where int) {
 	texts := make([]string, len(sums))
 	for i, s := range sums {
@@ -68,7 +68,7 @@ type listed struct {
 	hashes map[string][]string
 }
 
-// list reads the rows that the condition of each server names, at most so many of each.
+// list reads the keys and hashes of up to most matching rows per server, and reports whether it hit that limit.
 func (r *run) list(ctx context.Context, t *table, condition func(i int) string, most int) (listed, bool, error) {
 	all := make([]map[string]string, len(t.servers))
 	keys := make([]map[string]key, len(t.servers))

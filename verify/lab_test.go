@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// schema has what is hard to compare: keys under collations, floats, values without a key, and what no other row tells.
+// schema has the hard cases: collated keys, floats, tables without a key, duplicate rows.
 var schema = []string{
 	"CREATE DATABASE data",
 	`CREATE TABLE data.mixed (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(50), price DECIMAL(10,2), w FLOAT, at TIMESTAMP NULL, doc JSON, raw BLOB,
@@ -34,7 +34,7 @@ var schema = []string{
 	"CREATE VIEW data.seen AS SELECT * FROM data.mixed",
 }
 
-// planted reaches one node only.
+// planted changes rows on one node only.
 var planted = []string{
 	"SET SESSION wsrep_on = OFF",
 	"UPDATE data.mixed SET w = w * 1.0000002 WHERE id = 7",
@@ -67,7 +67,7 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 	if err := errors.Join(c.Node(1).Exec(ctx, statements...), c.Node(3).WaitSynced(ctx)); err != nil {
 		t.Fatal(err)
 	}
-	for tables := 0; tables < 6; time.Sleep(200 * time.Millisecond) { // the last one comes last
+	for tables := 0; tables < 6; time.Sleep(200 * time.Millisecond) { // the view is created last
 		row := replica.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'data'")
 		if err := row.Scan(&tables); err != nil {
 			t.Fatal(err)
@@ -103,7 +103,7 @@ func nameOf(r *Result, address string) string {
 	return r.Servers[i].Name
 }
 
-// TestTheLoadHardlyNoticesAComparison prints how much less the cluster writes meanwhile. Nothing is asserted by the clock.
+// TestTheLoadHardlyNoticesAComparison logs the drop in write throughput. It asserts no timings.
 func TestTheLoadHardlyNoticesAComparison(t *testing.T) {
 	if os.Getenv("GALERATOP_LAB") != "long" {
 		t.Skip("only in long runs")

@@ -9,24 +9,24 @@ import (
 	"time"
 )
 
-// Mark is how far a comparison was when it was left. It has only what was equal on all servers: where rows differed, the
-// next comparison looks again.
+// Checkpoint is the progress of an interrupted comparison. It covers only what was equal on all servers, so differing
+// rows are read again.
 type Mark struct {
-	Began   time.Time        `json:"began"` // when the oldest of it was read
-	At      time.Time        `json:"at"`    // and the newest
+	Began   time.Time        `json:"began"` // when the first rows were read
+	At      time.Time        `json:"at"`    // when the last were
 	Servers []string         `json:"servers"`
 	Tables  map[string]Place `json:"tables"`
 }
 
 // Place is how far one table was read.
 type Place struct {
-	Definition string `json:"definition"` // a hash of what all servers said of the table
+	Definition string `json:"definition"` // fingerprint of the definitions on all servers
 	Rows       int64  `json:"rows"`
 	Whole      bool   `json:"whole,omitempty"`
 	After      key    `json:"after,omitempty"` // the last key that was read
 }
 
-// Taken is what a comparison has from an earlier one that was left.
+// Resumed summarises what was carried over from a checkpoint.
 type Taken struct {
 	Began  time.Time `json:"began"`
 	Left   time.Time `json:"left"`
@@ -34,17 +34,17 @@ type Taken struct {
 	Rows   int64     `json:"rows"`
 }
 
-// lastingMark is how long a mark is good for: long enough to go on in the next quiet night.
+// checkpointTTL is long enough to resume the next night.
 const lastingMark = 24 * time.Hour
 
-// Old reports whether so much time has passed that the rows have to be read again.
+// Expired reports whether the checkpoint is too old to resume from.
 func (m *Mark) Old() bool { return time.Since(m.At) > lastingMark }
 
-// keepEvery is how much work is lost when galeratop dies.
+// saveInterval limits the work lost if galeratop is killed.
 const keepEvery = 5 * time.Second
 
-// resume takes over what is left of an earlier comparison, unless something has happened since that makes rows differ: a
-// server was started, or somebody left or joined the group, be it for a moment.
+// resume adopts the earlier checkpoint, unless rows may have diverged since: a server was restarted, or a node left or
+// joined, however briefly.
 func (r *run) resume() {
 	now := &Mark{Began: r.began, At: r.began, Tables: map[string]Place{}}
 	awake := r.From != nil
@@ -61,7 +61,7 @@ func (r *run) resume() {
 	}
 }
 
-// place is how far an earlier comparison came with the table, if that is still the same.
+// resumePoint returns the table's checkpoint, or the zero value if its definition has changed.
 func (w *work) place() Place {
 	p := w.mark.Tables[w.t.name.String()]
 	if p.Definition != w.print || !p.Whole && (w.t.key == nil || len(p.After) != len(w.t.key.columns)) {
@@ -70,7 +70,7 @@ func (w *work) place() Place {
 	return p
 }
 
-// fingerprint is a hash of all that decides on how the table is compared, and of when its files were made.
+// fingerprint hashes everything that affects how the table is compared, and its creation time.
 func (t *table) fingerprint() string {
 	h := sha256.New()
 	for i, s := range t.servers {
@@ -85,7 +85,6 @@ func (t *table) fingerprint() string {
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-// take notes what was not read again.
 func (r *run) take(p Place) {
 	if p.Definition == "" {
 		return
@@ -95,10 +94,10 @@ func (r *run) take(p Place) {
 	r.result.Taken = &r.earlier
 }
 
-// equal notes that all of the table up to a key is the same everywhere, or all of it.
+// checkpoint records that the table is equal up to a key, or as a whole, unless anything is in doubt.
 func (w *work) equal(upTo key, whole bool) {
 	doubt := len(w.suspects) > 0 || w.moving > 0 || len(w.result.Examples) > 0 || len(w.result.Missing) > len(w.t.missing)
-	if doubt || len(present(w.servers)) < len(w.mark.Servers) || !whole && w.Private { // keys are values, too
+	if doubt || len(present(w.servers)) < len(w.mark.Servers) || !whole && w.Private { // keys are private data too
 		return
 	}
 	w.mark.Tables[w.t.name.String()] = Place{Definition: w.print, Rows: w.result.Rows, Whole: whole, After: upTo}
@@ -106,7 +105,7 @@ func (w *work) equal(upTo key, whole bool) {
 	w.keep(false)
 }
 
-// keep hands the mark to whoever stores it, now and then or at once.
+// saveCheckpoint calls Save, at most once per saveInterval unless now is set.
 func (r *run) keep(now bool) {
 	if r.Keep == nil || r.mark == nil || len(r.mark.Tables) == 0 || !now && time.Since(r.kept) < keepEvery {
 		return

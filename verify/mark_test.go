@@ -30,7 +30,7 @@ func orders(servers []*server) *table {
 	return t
 }
 
-// begun is the comparison of a table, resumed from a mark.
+// begun returns the comparison of a table, resumed from a checkpoint.
 func begun(servers []*server, from *Mark) *work {
 	r := &run{Options: Options{From: from}, servers: servers, began: time.Now(), result: &Result{}}
 	r.resume()
@@ -38,7 +38,7 @@ func begun(servers []*server, from *Mark) *work {
 	return &work{run: r, t: t, print: t.fingerprint(), result: &Table{}}
 }
 
-// left is the mark of a comparison that was left after row 500, as it comes back from a file.
+// left returns a checkpoint after row 500, round-tripped through JSON.
 func left(t *testing.T) *Mark {
 	t.Helper()
 	var out Mark

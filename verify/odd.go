@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// odd are the servers that differ from the majority, by all that differs. Members of the cluster outvote replicas; where
-// members are at odds in equal numbers, nobody knows who is right.
+// outliers returns the servers that are in the minority for any difference. Members outvote replicas; a tie among
+// members has no outliers.
 func (r *run) odd() []string {
 	out := []string{}
 	note := func(sides []Side) {
@@ -30,7 +30,8 @@ func (r *run) odd() []string {
 	return slices.Compact(out)
 }
 
-// majority is the side of most servers that do not get their rows from another, and whose data nobody has given up; -1: there is none.
+// majority returns the index of the side with over half the votes, or -1. Replicas and nodes whose data was given up do
+// not vote.
 func (r *run) majority(sides []Side) int {
 	votes, all := make([]int, len(sides)), 0
 	for _, s := range r.servers {

@@ -10,23 +10,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// pace keeps the load bounded: a range takes a moment, and most of the time nothing is read. It slows down when the
-// servers are busy, and stops while one of them is behind.
+// throttle limits the load by reading small ranges with long pauses. It slows down when servers are busy, and stops
+// while one is lagging.
 type pace struct {
 	run    *run
-	share  float64 // of the time in which something is read, 0..1
-	most   float64 // the share of a calm cluster
+	share  float64 // fraction of time spent reading
+	most   float64 // share on an idle cluster
 	target time.Duration
-	size   int64 // rows a range
+	size   int64 // rows per range
 	owed   time.Duration
-	tick   uint64 // of the snapshot that was looked at last
+	tick   uint64 // of the last snapshot seen
 
-	latency time.Duration // of an answer without work
-	first   time.Duration // that servers worked on this range when it was read first; 0: not yet
-	spent   time.Duration // that they worked in all since the last rest
+	latency time.Duration // round-trip time
+	first   time.Duration // server time for the first read of this range; 0 before that
+	spent   time.Duration // server time since the last pause
 }
 
-// What is read at most: by default a twenty-fifth of a processor on each server.
+// newThrottle allows 4% of one CPU per server, or all of it with Fast.
 func paceOf(r *run) *pace {
 	p := &pace{run: r, most: 1.0 / 25, target: 50 * time.Millisecond, size: 1000}
 	if r.Fast {
@@ -36,25 +36,24 @@ func paceOf(r *run) *pace {
 	return p
 }
 
-const mostSize = 200_000 // rows
+const mostSize = 200_000
 
-// worked notes how long an answer took. What distance and a busy machine add to it is no work: between continents, every
-// range would seem too large.
+// worked records a query's duration minus latency. Otherwise every range would seem too large across continents or on a
+// busy machine.
 func (p *pace) worked(d time.Duration) time.Duration {
 	d = max(d-p.latency, d/20)
 	p.spent += d
 	return d
 }
 
-// read notes how long it took to read a range. Only the first time counts for its size: it may be read again because of
-// rows that are on their way.
+// read records how long a range took. Only its first read affects the range size: writes in flight may force rereads.
 func (p *pace) read(d time.Duration) {
 	if d = p.worked(d); p.first == 0 {
 		p.first = d
 	}
 }
 
-// took notes how long is rested, and learns from a range with so many rows.
+// finishRange computes the next pause and adjusts the range size.
 func (p *pace) took(rows int64) {
 	p.owed = min(time.Duration(float64(p.spent)*(1-p.share)/p.share), 5*time.Second)
 	if change := float64(p.target) / float64(max(p.first, time.Microsecond)); change < 1 || rows >= p.size {
@@ -63,7 +62,7 @@ func (p *pace) took(rows int64) {
 	p.spent = 0
 }
 
-// patience is how long a server that is behind is waited for.
+// lagTimeout is how long to wait for a lagging server before excluding it.
 const patience = 30 * time.Second
 
 var errAlone = errors.New("fewer than two servers are left to compare")
@@ -99,7 +98,7 @@ func (p *pace) wait(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// ping finds out how long an answer takes that is no work.
+// ping measures the round-trip time.
 func (p *pace) ping(ctx context.Context) {
 	begin := time.Now()
 	err := p.run.each(ctx, p.run.servers, func(ctx context.Context, _ int, s *server) error {
@@ -110,10 +109,10 @@ func (p *pace) ping(ctx context.Context) {
 	}
 }
 
-// farthest is what no distance adds to an answer.
+// maxLatency is more than any network distance explains.
 const farthest = 500 * time.Millisecond
 
-// distant learns slowly: an answer may be late for once, and the first ones wait for a connection.
+// observeLatency updates a slow moving average: a single reply may be late, and the first ones include connecting.
 func (p *pace) distant(d time.Duration) { p.latency += (min(d, farthest) - p.latency) / 8 }
 
 // adapt halves the share while the servers are busy, and raises it again slowly.
@@ -127,12 +126,12 @@ func (p *pace) adapt(s *model.Snapshot) {
 	p.share = min(p.share*1.2, p.most)
 }
 
-// Signs of strain.
+// Thresholds for underLoad.
 const (
 	busyThreads = 32   // running at once
 	pausedShare = 0.01 // of the time, by flow control
-	queueLong   = 20   // write-sets that wait
-	lateSeconds = 2    // of a replica
+	queueLong   = 20   // queued write-sets
+	lateSeconds = 2    // replica lag
 )
 
 func strained(n *model.Node) bool {
@@ -151,7 +150,7 @@ const (
 	secondsMost = 10
 )
 
-// unfit says why a server's rows cannot be compared now; "" if they can.
+// whyNotComparable returns why a server's rows cannot be compared now, or "".
 func unfit(n *model.Node) string {
 	switch {
 	case n == nil || !n.Up():
@@ -164,11 +163,11 @@ func unfit(n *model.Node) string {
 		return ""
 	}
 	links := n.Links()
-	if n.Replicates() != model.Off && len(links) == 0 { // seen in its process list only, or not asked yet
+	if n.Replicates() != model.Off && len(links) == 0 { // only seen in its process list, or not polled yet
 		return "how far it has replicated is unknown: the account may lack SLAVE MONITOR or REPLICATION CLIENT"
 	}
 	for i := range links {
-		switch lag := links[i].Age(); { // one that is late on purpose is late
+		switch lag := links[i].Age(); { // includes an intentional delay
 		case !links[i].Running():
 			return "its replication has stopped"
 		case !lag.Known:

@@ -12,18 +12,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// table is one whose rows are compared.
+// table is the plan for comparing one table.
 type table struct {
 	name    name
 	servers []*server     // those that have it
 	defs    []*definition // by server
-	columns []string      // that are compared
-	key     *index        // whose ranges are compared; nil: the table as a whole
+	columns []string      // those to compare
+	key     *index        // splits the table into ranges; nil to read it at once
 	rows    int64         // an estimate
 	missing []string      // what cannot be compared
 }
 
-// plan reads the definitions on all servers, notes where they differ, and says what can be compared.
+// plan reads the definitions from all servers, records differences, and returns the tables to compare.
 func (r *run) plan(ctx context.Context) ([]*table, error) {
 	names, err := r.names(ctx)
 	if err != nil {
@@ -75,7 +75,7 @@ func (r *run) order(tables []*table) {
 	slices.SortStableFunc(tables, func(a, b *table) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a.rows, b.rows)) })
 }
 
-// doubts looks again at definitions that differ: a schema change may be on its way.
+// recheckDefinitions rereads definitions that differed: DDL may have been in flight.
 func (r *run) doubts(ctx context.Context, names []name, first map[name][]Difference, add func(name, []*server, []*definition)) error {
 	r.report("waiting for schema changes to arrive", "", r.progress.Of)
 	caught, err := r.settle(ctx)
@@ -95,11 +95,11 @@ func (r *run) doubts(ctx context.Context, names []name, first map[name][]Differe
 	})
 }
 
-// together is how many tables are described at once. One by one, thousands would take minutes; more at once, and a server
-// that has to open them from disk takes too long.
+// describeBatch is how many tables are described per query. One by one, thousands would take minutes; a larger batch
+// times out if the server must open them from disk.
 const together = 50
 
-// definitions reads what the servers that should have a table say of it, table by table.
+// definitions calls do for each table, with its definition on every server that should have it.
 func (r *run) definitions(ctx context.Context, step string, names []name, do func(name, []*server, []*definition)) error {
 	for done := 0; done < len(names); {
 		some := names[done:min(done+together, len(names))]
@@ -115,7 +115,7 @@ func (r *run) definitions(ctx context.Context, step string, names []name, do fun
 	return nil
 }
 
-// defined reads some of one schema at once, or the halves if that takes too long.
+// readDefinitionBatch reads tables of one schema together, and halves the batch on a timeout.
 func (r *run) defined(ctx context.Context, names []name, do func(name, []*server, []*definition)) error {
 	all := make([]map[string]*definition, len(r.servers))
 	err := r.each(ctx, r.servers, func(ctx context.Context, i int, s *server) (err error) {
@@ -147,7 +147,7 @@ func (r *run) defined(ctx context.Context, names []name, do func(name, []*server
 // transactional are the engines whose rows can be read without locks.
 var transactional = []string{"innodb", "rocksdb", "tokudb"}
 
-// tableOf decides how a table is compared; nil: it has no rows of its own, or nobody has it any more.
+// tableOf decides how to compare a table. It returns nil for a view or a dropped table.
 func tableOf(n name, servers []*server, defs []*definition) *table {
 	t := &table{name: n}
 	for i, s := range servers {
@@ -181,7 +181,7 @@ func tableOf(n name, servers []*server, defs []*definition) *table {
 	return t
 }
 
-// chooseColumns leaves out what is not written alike for equal values.
+// chooseColumns skips columns whose equal values may serialise differently.
 func (t *table) chooseColumns() {
 	for i := range t.defs[0].columns {
 		c := &t.defs[0].columns[i]
@@ -211,7 +211,7 @@ func related(a, b *model.Node) bool {
 	return (x.Flavour == model.FlavourMariaDB) == (y.Flavour == model.FlavourMariaDB) && x.Release/100 == y.Release/100
 }
 
-// chooseKey takes the primary key, or another that tells all rows apart, or one that at least divides them.
+// chooseKey prefers the primary key, then a unique index, then any index that can split the table.
 func (t *table) chooseKey() {
 	best := 0
 	for i := range t.defs[0].indexes {
@@ -223,7 +223,7 @@ func (t *table) chooseKey() {
 		switch {
 		case x.name == "PRIMARY":
 			rank = 4
-		case t.nullable(x.columns[0]): // any number of rows may have none
+		case t.nullable(x.columns[0]): // any number of rows may be NULL
 			rank, x.unique = 1, false
 		case x.unique:
 			rank = 3
@@ -239,8 +239,8 @@ func (t *table) nullable(name string) bool {
 	return slices.ContainsFunc(t.defs, func(d *definition) bool { c := d.column(name); return c == nil || c.nullable != "NO" })
 }
 
-// usable reports whether the index exists everywhere, and every row has a place in it. Those without a value come first,
-// which only indexes of one column may have.
+// usable reports whether the index is the same on all servers and orders every row. NULLs sort first, and are only
+// supported in single-column indexes.
 func (t *table) usable(x *index) bool {
 	for _, d := range t.defs {
 		i := slices.IndexFunc(d.indexes, func(o index) bool { return o.name == x.name })

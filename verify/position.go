@@ -10,20 +10,19 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// position is how far a server is: in its group, and in its binary log. GTIDs would not do: members of a MariaDB cluster
-// may number transactions each on its own.
+// position is a server's seqno and binary log position. GTIDs would not work: members of a MariaDB cluster may number
+// transactions independently.
 type position struct {
 	seqno int64
 	log   model.LogAt // for its replicas; "" without a log
 }
 
-// feed is a link from another server that is compared.
+// feed is a replication channel whose source is also being compared.
 type feed struct {
 	connection string
 	from       int
 }
 
-// feeds are the links by which a server gets its rows from others that are compared.
 func (r *run) feeds(s *server) (out []feed) {
 	links := s.node.Links()
 	for i := range links {
@@ -37,16 +36,16 @@ func (r *run) feeds(s *server) (out []feed) {
 	return out
 }
 
-// replica reports whether a server has its rows from another, and not from a group.
+// replica reports whether a server gets its rows by asynchronous replication rather than Galera.
 func (r *run) replica(s *server) bool { return s.node.WithoutGalera() && len(r.feeds(s)) > 0 }
 
-// group is whom a member shares its positions with. The sides of a split brain have one UUID, and count each on its own.
+// group identifies the members whose seqnos are comparable. The sides of a split brain share a UUID but count
+// independently.
 func (r *run) group(s *server) string {
 	side := slices.IndexFunc(r.first.Components, func(c model.Component) bool { return slices.Contains(c.Nodes, s.node.ID) })
 	return s.node.Status().ClusterStateUUID + " " + strconv.Itoa(side)
 }
 
-// seqno asks a member how far it is.
 func (r *run) seqno(ctx context.Context, s *server) (n int64, err error) {
 	if s.node.WithoutGalera() {
 		return 0, nil
@@ -55,7 +54,7 @@ func (r *run) seqno(ctx context.Context, s *server) (n int64, err error) {
 	return n, err
 }
 
-// positions are those of all servers now.
+// positions returns the current position of every server.
 func (r *run) positions(ctx context.Context) ([]position, error) {
 	out := make([]position, len(r.servers))
 	feeding := make([]bool, len(r.servers))
@@ -73,7 +72,7 @@ func (r *run) positions(ctx context.Context) ([]position, error) {
 	return out, err
 }
 
-// logEnd is where a server's binary log ends.
+// logEnd returns the query for the current binary log position.
 func logEnd(to *model.LogAt) *ask.Statement {
 	form := func(sql string, since, until model.Release) ask.Form {
 		return ask.Form{Flavours: ask.MySQLFamily, Since: since, Until: until, SQL: sql, Some: true, Columns: []string{"File", "Position"}}
@@ -94,7 +93,7 @@ func logEnd(to *model.LogAt) *ask.Statement {
 	}
 }
 
-// applied is how far a replica is in the logs of its sources, by connection.
+// applied returns the query for a replica's executed source position per channel.
 func applied(to map[string]model.LogAt) *ask.Statement {
 	form := func(flavours []model.Flavour, since, until model.Release, sql, name, source string) ask.Form {
 		return ask.Form{
@@ -116,7 +115,7 @@ func applied(to map[string]model.LogAt) *ask.Statement {
 	}
 }
 
-// reached reports whether every server has applied what the others had at some time.
+// reached reports whether every server has caught up with the positions in was.
 func (r *run) reached(ctx context.Context, was []position) (bool, error) {
 	group := map[string]int64{}
 	for i, s := range r.servers {
@@ -147,13 +146,13 @@ func (r *run) reached(ctx context.Context, was []position) (bool, error) {
 	return true, err
 }
 
-// How long a difference has to last, where positions prove that nothing is under way, and where they do not.
+// How long a difference must persist, depending on whether positions can prove that no write is in flight.
 const (
 	settled   = 2 * time.Second
-	unrelated = 15 * time.Second // longer than a replica may be late
+	unrelated = 15 * time.Second // longer than maxLagSeconds
 )
 
-// lasting is how long that is for these servers.
+// confirmTime returns how long a difference between these servers must persist.
 func (r *run) lasting(was []position) time.Duration {
 	roots := map[string]bool{}
 	for i, s := range r.servers {
@@ -177,10 +176,9 @@ func (r *run) lasting(was []position) time.Duration {
 	return settled
 }
 
-// catchLimit is how long a server may take to apply what the others had.
 const catchLimit = 10 * time.Second
 
-// settle lets pass what is under way, and reports whether all servers have it then.
+// settle waits for writes in flight, and reports whether all servers have applied them.
 func (r *run) settle(ctx context.Context) (bool, error) {
 	was, err := r.positions(ctx)
 	if err != nil {

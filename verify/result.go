@@ -2,10 +2,10 @@ package verify
 
 import "time"
 
-// Version is the version of the JSON form of a Result. It grows when a field changes its meaning or goes.
+// Version is the version of Result's JSON form. Increase it when a field is removed or changes its meaning.
 const Version = 1
 
-// Result is what was compared, and what came of it.
+// Result is the outcome of a comparison.
 type Result struct {
 	Version int       `json:"version"`
 	Began   time.Time `json:"began"`
@@ -15,44 +15,44 @@ type Result struct {
 	Schema []Difference `json:"schema_differences"`
 	Tables []Table      `json:"tables"`
 	Rows   int64        `json:"rows"` // compared, on each server
-	// Odd are the servers that differ from the majority; none where nothing differs, or no side has one.
+	// Outliers are the servers that differ from the majority, if there is one.
 	Odd []string `json:"odd_ones_out"`
-	// Split says that a split brain is on record of which nobody has chosen a side: the majority need not be the one to keep.
+	// Split is set if a split brain is on record and no side was chosen: the majority may not be the side to keep.
 	Split bool `json:"after_split_brain,omitempty"`
-	// Hidden says that the account has no right to read all tables: there may be some that it does not see.
+	// Hidden is set if the account lacks global SELECT and may not see every table.
 	Hidden bool `json:"tables_may_be_hidden"`
-	// Some says that only some of the tables were asked for.
+	// Filtered is set if only some tables were requested.
 	Some        bool `json:"only_some_tables"`
 	Interrupted bool `json:"interrupted"`
-	// Taken is what an earlier comparison had found equal, and this one did not read again; nil: nothing.
+	// Resumed is what an earlier run found equal and this one skipped, or nil.
 	Taken *Taken `json:"taken_over,omitempty"`
 }
 
-// Server is one of those that were compared, or were to be.
+// Server is a server that was selected for comparison.
 type Server struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
 	Version string `json:"version"`
-	Left    string `json:"left_out,omitempty"` // why it was not compared, or not to the end
+	Left    string `json:"left_out,omitempty"` // why it was skipped or dropped out
 }
 
-// Verdict is what is known of a table.
+// Verdict is the outcome for a table.
 type Verdict string
 
 // The verdicts.
 const (
 	Equal     Verdict = "equal"        // every row was compared on every server
 	Different Verdict = "different"    // proven
-	Open      Verdict = "not compared" // at least a part of it, see Table.Missing
+	Open      Verdict = "not compared" // wholly or in part; see Table.Missing
 )
 
-// Table is one table.
+// Table is the result for one table.
 type Table struct {
 	Name    string   `json:"name"` // schema.table
 	Verdict Verdict  `json:"verdict"`
 	Rows    int64    `json:"rows"` // compared, on each server
 	Missing []string `json:"not_compared,omitempty"`
-	// Differing is how many rows are proven to differ; More says that the search ended there.
+	// Differing counts the rows proven to differ. More is set if the search stopped at the limit.
 	Differing int   `json:"differing_rows,omitempty"`
 	More      bool  `json:"more,omitempty"`
 	Examples  []Row `json:"examples,omitempty"`
@@ -62,7 +62,7 @@ type Table struct {
 type Row struct {
 	Key   string   `json:"key,omitempty"` // a = 1, b = 'x'; "" with privacy, and without a key
 	Sides []Side   `json:"sides"`
-	Cells []Column `json:"columns,omitempty"` // those that differ, where the row is on several sides
+	Cells []Column `json:"columns,omitempty"` // the differing columns, if every server has the row
 }
 
 // Column is a value that differs.
@@ -78,10 +78,10 @@ type Difference struct {
 	Sides []Side `json:"sides"`
 }
 
-// Side is what some servers have in common.
+// Side is a group of servers that have the same value.
 type Side struct {
 	Servers []string `json:"servers"` // names
-	Has     string   `json:"has"`     // "" where it is missing there
+	Has     string   `json:"has"`     // "" if missing
 }
 
 // Differs reports whether anything is proven to differ.
@@ -94,12 +94,12 @@ func (r *Result) Differs() bool {
 	return len(r.Schema) > 0
 }
 
-// Whole reports whether every row of every table was compared on all servers that take part to the end.
+// Whole reports whether every row of every table was compared on all remaining servers.
 func (r *Result) Whole() bool {
 	return r.Incomplete() == 0 && !r.Interrupted && !r.Hidden && !r.Some && len(r.Tables) > 0
 }
 
-// Incomplete counts the tables of which something was not compared.
+// Incomplete counts the tables that were not fully compared.
 func (r *Result) Incomplete() (n int) {
 	for i := range r.Tables {
 		if r.Tables[i].Verdict == Open || len(r.Tables[i].Missing) > 0 || r.Tables[i].More {
@@ -126,14 +126,14 @@ func (r *Result) Proves(ids []string) bool {
 	return true
 }
 
-// Progress is how far a comparison is.
+// Progress is the state of a running comparison.
 type Progress struct {
 	Step   string // what is being done, or waited for
 	Table  string
 	Tables int // done
 	Of     int // tables in all
 	Rows   int64
-	Taken  int64 // of these rows, those of an earlier comparison
+	Taken  int64 // how many of Rows come from a checkpoint
 	OfRows int64 // an estimate
 	Rate   float64
 	Found  int // differing rows and definitions

@@ -12,18 +12,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Options say what is compared, and how.
+// Options configure a comparison.
 type Options struct {
-	// Driver gives the settings of a connection. Only servers that a snapshot shows as connected are asked.
+	// Driver returns the connection settings. Only servers that the snapshot shows as up are contacted.
 	Driver func(address string) (*mysql.Config, error)
-	// Latest is the newest snapshot; never nil. It says who takes part, and how busy the servers are.
+	// Latest returns the newest snapshot, never nil. It provides the servers and their load.
 	Latest   func() *model.Snapshot
 	Tables   []string // patterns, see Wanted; none: all
-	Fast     bool     // as fast as one connection to each server can, for hours without load
-	Private  bool     // leave out values of rows, and their keys
+	Fast     bool     // no pauses, for off-peak hours; still one connection per server
+	Private  bool     // omit row values and keys
 	Progress func(Progress)
-	// From is how far an earlier comparison of the same tables came; nil: there is none. Keep is given how far this one is,
-	// every few seconds and in the end; nil once all was read. Without Keep, nothing is kept.
+	// From is the checkpoint to resume from, or nil. Save, if set, receives a checkpoint every few seconds and on
+	// interruption, and nil on completion.
 	From *Mark
 	Keep func(*Mark)
 }
@@ -38,17 +38,22 @@ type run struct {
 	progress Progress
 	began    time.Time
 	reading  time.Time     // when the first table began
-	watched  time.Duration // spent on rows that differ, which says nothing of the time left
-	mark     *Mark         // how far it is; nil until it is known who takes part
-	earlier  Taken         // what the mark is from
-	kept     time.Time     // when it was stored last
+	watched  time.Duration // spent rechecking suspects; excluded from the rate
+	mark     *Mark         // nil until the servers are known
+	earlier  Taken         // what was resumed
+	kept     time.Time
 }
 
-// ErrNoTables says that there is nothing to compare.
+// ErrNoTables is returned when there is nothing to compare.
 var ErrNoTables = errors.New("no table matches, or the account may read none")
 
-// Run compares all servers of the newest snapshot. The result is never nil; when the context ends, or fewer than two
-// servers are left, it says what was not compared.
+// Run compares all servers in the latest snapshot. The result is never nil, even if ctx ends or fewer than two servers
+// remain.
+//
+// Each key range is hashed on all servers at about the same time. A mismatch may be a write in flight, so the range is
+// reread, bisected, and finally listed row by row. A row only counts as different if it stays unchanged while every
+// server catches up with the others (watch.go). Whatever could not be compared is listed with the reason and never
+// counts as equal.
 func Run(ctx context.Context, o Options) (*Result, error) {
 	r := &run{Options: o, first: o.Latest(), began: time.Now()}
 	r.result = &Result{Version: Version, Began: r.began, Some: len(o.Tables) > 0, Schema: []Difference{}, Tables: []Table{}}
@@ -80,7 +85,7 @@ func version(n *model.Node) string {
 	return n.Sample.Server.Version
 }
 
-// choose takes the servers that can be compared now, and notes why others cannot.
+// selectServers lists all servers and excludes the unreachable ones.
 func (r *run) choose() {
 	for _, n := range r.first.Nodes {
 		s := &server{node: n}
@@ -101,7 +106,7 @@ func (r *run) all(ctx context.Context) error {
 	if err := r.pace.wait(ctx); err != nil {
 		return err
 	}
-	// By now it is known who replicates from whom.
+	// The replication topology is known by now.
 	r.first = r.Latest()
 	for _, s := range r.servers {
 		if n := r.first.Node(s.node.ID); n != nil && n.Up() {
@@ -137,12 +142,11 @@ func (r *run) all(ctx context.Context) error {
 	return err
 }
 
-// open notes a table that was not compared.
 func (r *run) open(n name, why string) {
 	r.result.Tables = append(r.result.Tables, Table{Name: n.String(), Verdict: Open, Missing: []string{why}})
 }
 
-// changes is how often a table is begun again that was altered meanwhile.
+// maxTableAttempts limits the attempts on a table that is altered during the comparison.
 const changes = 3
 
 // table compares one table. An error means that no other can be compared either.
@@ -159,7 +163,7 @@ func (r *run) table(ctx context.Context, t *table) error {
 			err = w.compare(ctx, from.After)
 		}
 		if ask.IsServerError(err, altered...) && try < changes {
-			sleep(ctx, time.Second) // it may not be altered everywhere yet
+			sleep(ctx, time.Second) // the DDL may not have reached every server yet
 			n := t.name
 			again := r.defined(ctx, []name{n}, func(n name, servers []*server, defs []*definition) { t = tableOf(n, servers, defs) })
 			if again != nil {
@@ -186,7 +190,7 @@ func (r *run) table(ctx context.Context, t *table) error {
 	}
 }
 
-// report tells how far the comparison is.
+// report updates and publishes the progress.
 func (r *run) report(step, table string, tables int) {
 	p := &r.progress
 	p.Step, p.Table, p.Tables = step, table, tables

@@ -12,29 +12,28 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// server is one of those whose rows are compared.
 type server struct {
 	node    *model.Node // as it was at the beginning
 	session *ask.Session
-	filters bool   // a replica that takes only a part of what its source writes
+	filters bool   // a replica with replication filters
 	left    string // why it is no longer compared
 }
 
-// Deadlines: the server itself ends a statement after 10 s, see package ask.
+// The server itself aborts a statement after 10 s; see package ask.
 const (
 	connectLimit   = 5 * time.Second
 	statementLimit = 12 * time.Second
 )
 
-// sessionSettings make all servers write values in the same way, whatever their configuration says, and refuse to write
-// anything. Waits for metadata locks are short: a schema change comes first.
+// sessionSettings make the session read-only, and make all servers format values identically whatever their
+// configuration. Metadata lock waits are short, so that DDL takes priority.
 var sessionSettings = []string{
 	"SET NAMES utf8mb4",
 	"SET SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, lock_wait_timeout = 2, sql_select_limit = 18446744073709551615",
 	"SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY",
 }
 
-// onlySome are settings that not every server has, or lets be changed.
+// optionalSettings are missing or read-only on some servers.
 var onlySome = []string{
 	"SET SESSION query_cache_type = OFF",
 	"SET SESSION information_schema_stats_expiry = 0", // MySQL's estimates of rows may be a day old
@@ -43,7 +42,7 @@ var onlySome = []string{
 
 var errOther = errors.New("another server answers at its address")
 
-// connect opens a session in which all servers answer alike.
+// connect opens and prepares a session, and checks that it reached the expected server.
 func (r *run) connect(ctx context.Context, s *server) error {
 	ctx, cancel := context.WithTimeout(ctx, connectLimit)
 	defer cancel()
@@ -77,19 +76,18 @@ func prepare(ctx context.Context, session *ask.Session) error {
 	return nil
 }
 
-// query puts one question to a server.
 func (r *run) query(ctx context.Context, s *server, sql string, columns int, row func(ask.Row)) error {
 	return r.with(ctx, s, func(ctx context.Context) error { return s.session.Each(ctx, sql, columns, row) })
 }
 
-// ask puts a question that servers of different versions understand in different forms.
+// ask runs a statement whose SQL depends on the server version.
 func (r *run) ask(ctx context.Context, s *server, st *ask.Statement) error {
 	return r.with(ctx, s, func(ctx context.Context) error {
 		return s.session.Ask(ctx, st, &model.Sample{Server: s.session.Server}, 0)
 	})
 }
 
-// with sees to the connection. One that broke is made anew for the next question.
+// withSession connects if needed and calls do with a timeout. A broken connection is reopened on the next call.
 func (r *run) with(ctx context.Context, s *server, do func(context.Context) error) error {
 	if s.session == nil {
 		if err := r.connect(ctx, s); err != nil {
@@ -108,20 +106,19 @@ func (r *run) with(ctx context.Context, s *server, do func(context.Context) erro
 
 const notReady = 1047
 
-// Codes of servers.
+// Server error codes.
 var (
-	// passing are refusals that end by themselves: a lock that a schema change holds, a conflict with the group, a node
-	// that is not ready, somebody who ended the query.
+	// transientCodes are worth a retry: a lock held by DDL, a certification conflict, a node that is not ready, a
+	// killed query.
 	passing = []uint16{1205, 1213, notReady, 1317}
 	tooSlow = []uint16{1969, 3024}
 	altered = []uint16{1054, 1109, 1146, 1176, 1412, 1049, 1051}
 )
 
-// tries are how often a question is repeated that a server refused for the moment.
 const tries = 5
 
-// each puts questions to servers at about the same time. One that can no longer be asked is left out from then on.
-// Of the others, the first error counts. do begins anew when it is repeated.
+// each calls do for all remaining servers concurrently. It excludes those that become unreachable, and returns the
+// first other error. do may be retried, so it must reset its results.
 func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.Context, i int, s *server) error) error {
 	errs := make([]error, len(servers))
 	var group sync.WaitGroup
@@ -146,7 +143,7 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	return first
 }
 
-// failure is why a server does not answer, without its address.
+// failure returns why a server is unreachable.
 func failure(n *model.Node, f *model.Failure) string {
 	if f == nil {
 		return "it does not answer"
@@ -154,9 +151,9 @@ func failure(n *model.Node, f *model.Failure) string {
 	return strings.TrimPrefix(f.Text, n.Address+": ")
 }
 
-// refusal is an answer that a server gave instead of rows.
+// serverError is an error with the name of the server it came from.
 type refusal struct {
-	on string // its name
+	on string
 	error
 }
 
@@ -169,12 +166,12 @@ func named(s *server, err error) error {
 	return &refusal{s.node.Name, err}
 }
 
-// insist repeats a question that was refused for the moment, or that the connection broke at.
+// retry repeats do after a transient error or a broken connection.
 func insist(ctx context.Context, do func() error) error {
 	pause := 100 * time.Millisecond
 	for try := 1; ; try++ {
 		err := do()
-		again := ask.IsServerError(err, passing...) && try < tries || ask.Broken(err) && try == 1 // one that hangs takes its time
+		again := ask.IsServerError(err, passing...) && try < tries || ask.Broken(err) && try == 1 // only once: a hung server costs a full timeout
 		if !again || !sleep(ctx, pause) {
 			return err
 		}
@@ -182,7 +179,7 @@ func insist(ctx context.Context, do func() error) error {
 	}
 }
 
-// sleep reports whether the time has passed, and not the context.
+// sleep waits for d, and returns false if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -194,7 +191,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// present are the servers that still take part.
+// remaining returns the servers that are not excluded.
 func present(servers []*server) (out []*server) {
 	for _, s := range servers {
 		if s.left == "" {
@@ -204,7 +201,7 @@ func present(servers []*server) (out []*server) {
 	return out
 }
 
-// alike reports whether all servers that still take part have the same.
+// allEqual reports whether all remaining servers have the same value.
 func alike(servers []*server, has []string) bool {
 	first := -1
 	for i, s := range servers {
@@ -219,7 +216,7 @@ func alike(servers []*server, has []string) bool {
 	return true
 }
 
-// sides groups the servers that still take part by what they have.
+// sides groups the remaining servers by value.
 func sides(servers []*server, has []string) (out []Side) {
 next:
 	for i, s := range servers {

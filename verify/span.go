@@ -9,13 +9,13 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 )
 
-// key is a place in an index: a value of each column, in the text of column.exact.
+// key is a position in an index: one column.exact value per column.
 type key []string
 
-// span is a range of keys: those after one, up to and with another; nil is no bound.
+// span is the key range (after, upTo]; nil means unbounded.
 type span struct{ after, upTo key }
 
-// from is the table as one server has to be asked for it, by the index that is used.
+// from returns the FROM clause, forcing the chosen index.
 func (t *table) from() string {
 	if t.key == nil {
 		return " FROM " + t.name.quoted()
@@ -23,7 +23,7 @@ func (t *table) from() string {
 	return " FROM " + t.name.quoted() + " FORCE INDEX (" + quoteName(t.key.name) + ")"
 }
 
-// within is the condition for a span, in the terms of one server.
+// within returns the WHERE clause for a span on server i.
 func (t *table) within(i int, s span) string {
 	conditions := []string{"1=1"}
 	if s.after != nil {
@@ -39,8 +39,8 @@ func (t *table) within(i int, s span) string {
 	return " WHERE " + strings.Join(conditions, " AND ")
 }
 
-// beyond compares column by column, since servers find no range for a comparison of tuples. sign is for the columns up
-// to the last, whose own sign may include the key itself.
+// beyond expands a tuple comparison column by column, since servers do not use a range scan for row constructors. last
+// is the operator for the final column, sign for the others.
 func (t *table) beyond(i int, k key, column int, sign, last string) string {
 	c := t.defs[i].column(t.key.columns[column])
 	name, value := quoteName(c.name), c.literal(k[column])
@@ -50,7 +50,7 @@ func (t *table) beyond(i int, k key, column int, sign, last string) string {
 	return "(" + name + sign + value + " OR (" + name + "=" + value + " AND " + t.beyond(i, k, column+1, sign, last) + "))"
 }
 
-// at is the condition for single keys.
+// at returns the WHERE clause for individual keys on server i.
 func (t *table) at(i int, keys []key) string {
 	rows := make([]string, len(keys))
 	for j, k := range keys {
@@ -64,7 +64,7 @@ func (t *table) at(i int, keys []key) string {
 	return " WHERE " + strings.Join(rows, " OR ")
 }
 
-// keys are the expressions for a row's place.
+// keys returns the select list for a row's key.
 func (t *table) keys() string {
 	out := make([]string, len(t.key.columns))
 	for i, name := range t.key.columns {
@@ -81,7 +81,7 @@ func (t *table) keyOf(row ask.Row) key {
 	return k
 }
 
-// order names the columns by which the index is sorted, on one server.
+// order returns the ORDER BY list of the index.
 func (t *table) order() string {
 	out := make([]string, len(t.key.columns))
 	for i, name := range t.key.columns {
@@ -90,7 +90,8 @@ func (t *table) order() string {
 	return strings.Join(out, ",")
 }
 
-// reach is the key of the row that ends so many rows of a span on one server; nil when it has no more than that.
+// rangeEnd returns the key that ends the first rows rows of a span on server i, or nil if the span has no more than
+// that.
 func (r *run) reach(ctx context.Context, t *table, i int, s span, rows int64) (k key, err error) {
 	valued := ""
 	if first := t.key.columns[0]; t.nullable(first) {

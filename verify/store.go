@@ -8,15 +8,14 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 )
 
-// Store keeps how far a comparison is, so that the next one of the same tables goes on from there. The zero Store keeps
-// nothing.
+// Store persists the checkpoint for a cluster and a set of tables. The zero Store saves nothing.
 type Store struct {
-	Err  error                            // why the last mark is not kept
+	Err  error                            // from the last Save
 	file statefile.File[map[string]*Mark] // by cluster and tables
 	name string
 }
 
-// StoreOf is that of a cluster; tables are the patterns that were asked for.
+// StoreOf returns the store for a cluster and the requested table patterns.
 func StoreOf(cluster string, tables []string) *Store {
 	s := &Store{name: strings.Join(append([]string{cluster}, tables...), " ")}
 	if dir := statefile.Dir(); dir != "" {
@@ -25,7 +24,7 @@ func StoreOf(cluster string, tables []string) *Store {
 	return s
 }
 
-// Last is what was kept; nil where nothing was, or it cannot be read: then all is compared.
+// Last returns the saved checkpoint, or nil if there is none or it is unreadable.
 func (s *Store) Last() *Mark {
 	all, err := s.file.Read()
 	if err != nil {
@@ -34,7 +33,7 @@ func (s *Store) Last() *Mark {
 	return all[s.name]
 }
 
-// Keep stores a mark in place of the last one, and forgets those that are too old; nil: the comparison is done.
+// Save replaces the checkpoint, or deletes it if m is nil. It also prunes expired ones.
 func (s *Store) Keep(m *Mark) {
 	_, s.Err = s.file.Update(func(all *map[string]*Mark) bool {
 		before := len(*all)

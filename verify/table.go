@@ -17,24 +17,23 @@ type work struct {
 	print    string // the table's fingerprint
 	result   *Table
 	suspects []*suspect
-	moving   int // rows that were written all the time
+	moving   int // rows that kept changing
 }
 
 const (
-	// listMost is how many rows are listed rather than hashed together.
+	// maxListedRows is the range size at which bisecting stops and rows are listed.
 	listMost = 1000
-	// suspectsMost are watched together at once, the rest at the end of the table.
+	// maxSuspects triggers a recheck before the end of the table.
 	suspectsMost = 200
-	// differingMost is when the search in a table ends: it has to be copied as a whole.
+	// maxDiffering ends the search: such a table has to be copied as a whole.
 	differingMost = 1000
-	// wholeMost is for tables that have no key to divide them by.
+	// maxKeylessRows limits tables without an index to split them by.
 	wholeMost = 1_000_000
 )
 
-// errEnough ends the search in a table with too many differences.
 var errEnough = errors.New("enough")
 
-// compare goes through a table, range by range, from a key on; nil: from the beginning.
+// compare compares the table range by range, starting after a key, or at the beginning if it is nil.
 func (w *work) compare(ctx context.Context, after key) error {
 	if w.t.key == nil {
 		return w.compareWhole(ctx)
@@ -44,7 +43,7 @@ func (w *work) compare(ctx context.Context, after key) error {
 		if err := w.pace.wait(ctx); err != nil {
 			return err
 		}
-		// Each server in turn says where the next range ends. A small table is one.
+		// The servers take turns finding the end of the next range. A small table is a single range.
 		turn = (turn + 1) % len(w.t.servers)
 		var end key
 		if at.after != nil || 2*w.t.rows > w.pace.size {
@@ -80,7 +79,7 @@ func (w *work) compare(ctx context.Context, after key) error {
 	}
 }
 
-// compareWhole reads a table at once that has nothing to divide it by.
+// compareWhole compares a table without a usable index in one read.
 func (w *work) compareWhole(ctx context.Context) error {
 	if w.t.rows > wholeMost {
 		w.missed("no index to split it by, and too many rows to read at once")
@@ -96,10 +95,10 @@ func (w *work) compareWhole(ctx context.Context) error {
 	return w.settleSuspects(ctx)
 }
 
-// again is how often a range is read that differs, since most differences are rows on their way.
+// rangeAttempts is how often a differing range is read: most mismatches are writes in flight.
 const again = 3
 
-// narrow compares a span, some times where it differs, and then its halves, down to single rows.
+// bisect compares a span up to tries times and, if it still differs, its halves, down to single rows.
 func (w *work) narrow(ctx context.Context, s span, tries int) error {
 	var most int64
 	var where int
@@ -128,7 +127,7 @@ func (w *work) narrow(ctx context.Context, s span, tries int) error {
 			return err
 		}
 		if end != nil && !slices.Equal(end, s.upTo) {
-			return w.halves(ctx, s, end, 1) // one of them has what differs
+			return w.halves(ctx, s, end, 1) // one half is bound to differ, so do not retry
 		}
 	case w.t.key != nil && w.t.key.unique:
 		return w.rows(ctx, s)
@@ -149,7 +148,7 @@ func (w *work) halves(ctx context.Context, s span, middle key, tries int) error 
 	return w.narrow(ctx, span{middle, s.upTo}, tries)
 }
 
-// shorten divides a span that takes too long to read, by whichever server has enough rows in it.
+// shorten splits a span that timed out, using any server with enough rows in it.
 func (w *work) shorten(ctx context.Context, s span, tries int) error {
 	if w.t.key != nil {
 		w.pace.size = max(w.pace.size/4, 1)
@@ -186,7 +185,7 @@ func (w *work) rows(ctx context.Context, s span) error {
 	return nil
 }
 
-// settleSuspects clears or convicts what differed so far.
+// settleSuspects clears or confirms the differences found so far.
 func (w *work) settleSuspects(ctx context.Context) error {
 	if len(w.suspects) > 0 {
 		w.report("looking again at rows that differ", w.t.name.String(), w.progress.Tables)
@@ -209,7 +208,7 @@ func (w *work) settleSuspects(ctx context.Context) error {
 	return err
 }
 
-// moved notes what was written all the time.
+// moved records the suspects that kept changing.
 func (w *work) moved(moving []*suspect) {
 	for _, s := range moving {
 		if s.key != nil {
@@ -231,7 +230,7 @@ func (w *work) missed(what string) {
 	}
 }
 
-// end draws the conclusion.
+// finish sets the table's verdict.
 func (w *work) end(err error) {
 	if w.moving > 0 {
 		w.missed(phrase.Count(w.moving, "row") + " that " + phrase.Agree(w.moving, "was", "were") + " written all the time")
@@ -261,7 +260,7 @@ func (w *work) end(err error) {
 	}
 }
 
-// unread says why a table could not be read. A server's words may repeat values.
+// readFailure describes a read error. Private omits the server's message, which may quote values.
 func (w *work) unread(err error) string {
 	where, why := "", ": "+err.Error()
 	if r, ok := errors.AsType[*refusal](err); ok {

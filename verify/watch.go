@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// suspect is what differed when it was read: a row, or a span of rows that have no key of their own.
+// suspect is an unconfirmed difference: a row, or a span of rows without a unique key.
 type suspect struct {
 	key  key
 	span span
-	seen [][]string // all that each server had, at any time
+	seen [][]string // every hash seen, by server
 	last []string
-	calm int // how often it was the same again, after every server had caught up
-	// since is when it was first as it is now.
+	calm int // unchanged reads after all servers had caught up
+	// since is when it last changed.
 	since time.Time
 }
 
@@ -27,14 +27,14 @@ func newSuspect(k key, s span, has []string) *suspect {
 	return out
 }
 
-// proof is how often a suspect has to be the same again. A write needs a turn for each server on its way.
+// stableReads is how many unchanged reads confirm a difference. A write needs one round per replication hop.
 const proof = 4
 
-// watchLimit is when watching something ends that is written all the time.
+// watchTimeout is when to give up on suspects that keep changing.
 const watchLimit = 30 * time.Second
 
-// met reports whether all servers have had the same at one time or another: what one has now, another had or gets. This
-// is how a row is cleared that is written more often than it can be read.
+// converged reports whether some hash has been seen on every server, not necessarily at the same time. This clears rows
+// that are written faster than they can be read.
 func (s *suspect) met(servers []*server) bool {
 	var common []string
 	first := true
@@ -50,8 +50,8 @@ func (s *suspect) met(servers []*server) bool {
 	return len(common) > 0
 }
 
-// take notes what the servers have now. caught says that by now every server has applied what any of them had at the
-// last turn.
+// observe records the current hashes. caught means that every server has applied what any of them had in the previous
+// round.
 func (s *suspect) take(servers []*server, now []string, caught bool) {
 	moved := false
 	for i, h := range now {
@@ -72,8 +72,8 @@ func (s *suspect) take(servers []*server, now []string, caught bool) {
 	}
 }
 
-// watch looks at suspects until each is cleared, or proven to differ: nothing has changed it on any server, while every
-// server applied all that any of them had. What is neither in the end is moving.
+// watch rereads suspects until each is cleared or confirmed, that is, unchanged on every server while all caught up
+// with each other. The undecided ones are returned as moving.
 func (r *run) watch(ctx context.Context, t *table, suspects []*suspect) (different, moving []*suspect, err error) {
 	if len(suspects) == 0 {
 		return nil, nil, nil
@@ -112,7 +112,7 @@ func (r *run) watch(ctx context.Context, t *table, suspects []*suspect) (differe
 // batch is how many single rows a statement asks for.
 const batch = 100
 
-// look reads what all servers have of each suspect.
+// reread returns the current hash of each suspect on each server.
 func (r *run) look(ctx context.Context, t *table, suspects []*suspect) ([][]string, error) {
 	out := make([][]string, len(suspects))
 	var rows []int
@@ -134,7 +134,7 @@ func (r *run) look(ctx context.Context, t *table, suspects []*suspect) ([][]stri
 		for j, i := range part {
 			keys[j] = suspects[i].key
 		}
-		// Under a collation, a key may stand for rows with other spellings.
+		// Depending on the collation, a key may also match other spellings.
 		found, _, err := r.list(ctx, t, func(i int) string { return t.at(i, keys) }, 10*batch)
 		if err != nil {
 			return nil, err

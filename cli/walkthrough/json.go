@@ -9,11 +9,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// moveVersion is the version of a move's JSON form. It grows when a field changes
-// its meaning or goes.
+// moveVersion is the version of MoveJSON. Increase it when a field is removed or changes its meaning.
 const moveVersion = 1
 
-// MoveJSON is a move for programs, described in docs/recovery.md.
+// MoveJSON is the JSON form of a move; see docs/recovery.md.
 type MoveJSON struct {
 	Version   int              `json:"v"`
 	Situation string           `json:"situation"`
@@ -73,7 +72,7 @@ type stepJSON struct {
 	About string `json:"about,omitempty"`
 }
 
-// WriteJSON writes a move for programs.
+// WriteJSON writes a move as JSON.
 func WriteJSON(to io.Writer, m *steps.Move) error {
 	e := json.NewEncoder(to)
 	e.SetEscapeHTML(false)

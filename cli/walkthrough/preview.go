@@ -10,7 +10,7 @@ import (
 // mostReads bounds how often hosts are read before a step is shown.
 const mostReads = 5
 
-// Preview is the next step. It reads hosts, which changes nothing there, and runs nothing.
+// Preview returns the next step without running it. It may read hosts, but changes nothing.
 func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
 	m := w.Guide.Next()
 	for range mostReads {
@@ -23,7 +23,8 @@ func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
 	return m
 }
 
-// Order waits until it is known whose turn it is, and returns the next step: the rates of writes take two samples.
+// AwaitOrder returns the next step once the restart order is known. The order depends on write rates, which take two
+// samples.
 func (w *Walkthrough) Order(ctx context.Context) (*steps.Move, error) {
 	waiting, enough := context.WithTimeout(ctx, collector.SettleLimit)
 	defer enough()

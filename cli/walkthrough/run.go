@@ -15,26 +15,26 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Walkthrough leads one person through a procedure.
+// Walkthrough guides an operator through a procedure.
 type Walkthrough struct {
 	Guide  steps.Guide
 	Runner *actions.Runner
 
-	news  chan struct{} // there is a newer snapshot
+	news  chan struct{} // signals a new snapshot
 	in    io.Reader
 	typed typed
 	out   io.Writer
-	mutex sync.Mutex // of out: hosts are read side by side
+	mutex sync.Mutex // guards out: hosts are read concurrently
 	shown string     // the last move that was printed
-	told  time.Time  // when that was
+	told  time.Time
 }
 
-// New makes a walkthrough; Run wants a Guide too.
+// New returns a walkthrough. Set Guide before calling Run.
 func New(in io.Reader, out io.Writer, runner *actions.Runner) *Walkthrough {
 	return &Walkthrough{Runner: runner, news: make(chan struct{}, 1), in: in, typed: newTyped(), out: out}
 }
 
-// Follow hands snapshots on until there are no more.
+// Follow passes snapshots to the runner until the channel is closed.
 func (w *Walkthrough) Follow(snapshots <-chan *model.Snapshot) {
 	for s := range snapshots {
 		w.Runner.Observe(s)
@@ -45,26 +45,25 @@ func (w *Walkthrough) Follow(snapshots <-chan *model.Snapshot) {
 	}
 }
 
-// Listen takes what is typed until the input ends.
+// ReadInput reads the operator's input until EOF.
 func (w *Walkthrough) Listen() { w.typed.listen(w.in) }
 
-// How a walkthrough ends before all is done.
+// Errors for a walkthrough that ends early.
 var (
 	ErrLeft    = errors.New("left before the end; run the same command again to continue")
 	ErrRefused = errors.New("nothing can be done from here") // the reason was printed
 )
 
-// Print prints a line, or several.
+// Print prints text and a newline.
 func (w *Walkthrough) Print(text string) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	_, _ = fmt.Fprintln(w.out, text)
 }
 
-// line prints what a server says.
 func (w *Walkthrough) line(node, text string) { w.Print("  " + node + ": " + text) }
 
-// Prompt asks for a line; q leaves.
+// Prompt prints text and reads a line. It returns ErrLeft for q.
 func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 	w.typed.asked = time.Now()
 	w.mutex.Lock()
@@ -77,7 +76,7 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 	})
 }
 
-// Run goes on from step to step until nothing is left to do.
+// Run works through the steps until none is left.
 func (w *Walkthrough) Run(ctx context.Context) error {
 	w.Print("Leave at any time with q or Ctrl-C; run the same command again to continue.")
 	for {
@@ -109,8 +108,8 @@ func (w *Walkthrough) Show(m *steps.Move) { w.printOnce(textOf(m), m.Title, m.Ki
 // tellPause is how often progress is printed while waiting.
 const tellPause = 10 * time.Second
 
-// printOnce prints a text, unless it is already on the screen. While waiting, if only figures
-// change, it prints them now and then in one line.
+// printOnce prints text unless it was just printed. If only numbers change during a wait, it prints line instead, once
+// per progressInterval.
 func (w *Walkthrough) printOnce(text, line string, waits bool) {
 	switch {
 	case text == w.shown:
@@ -173,10 +172,10 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 	return nil
 }
 
-// refused waits for a person to change something.
+// refused waits for the operator to remove the cause of a refusal.
 func (w *Walkthrough) refused(ctx context.Context, m *steps.Move) error {
 	if m.Situation == "blind" {
-		return w.next(ctx) // a newer view mends it
+		return w.next(ctx) // a newer snapshot may resolve it
 	}
 	prompt := "Enter looks again, q leaves:"
 	if m.Question != nil {
@@ -193,7 +192,6 @@ func (w *Walkthrough) refused(ctx context.Context, m *steps.Move) error {
 	return w.next(ctx)
 }
 
-// next waits for a newer snapshot.
 func (w *Walkthrough) next(ctx context.Context) error {
 	select {
 	case <-w.news:
@@ -203,7 +201,7 @@ func (w *Walkthrough) next(ctx context.Context) error {
 	}
 }
 
-// watch waits for the world to move on.
+// watch waits for a new snapshot or for input.
 func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 	select {
 	case <-w.news:
@@ -221,7 +219,7 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 	}
 }
 
-// instead does what is offered when waiting makes no progress.
+// runAlternative runs the move that is offered in case a wait is stuck.
 func (w *Walkthrough) instead(ctx context.Context, m *steps.Move) error {
 	switch m.Kind {
 	case steps.Act:
@@ -234,7 +232,7 @@ func (w *Walkthrough) instead(ctx context.Context, m *steps.Move) error {
 	return w.next(ctx)
 }
 
-// act has the word of a plan typed, and runs it.
+// act asks for confirmation and runs the move's plan.
 func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 	word := m.Plan.Word
 	if m.Plan.Level < actions.LevelNode {
@@ -259,7 +257,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 	return w.next(ctx)
 }
 
-// Confirm has a word typed, and reports whether it was.
+// Confirm prompts for word and reports whether it was typed.
 func (w *Walkthrough) Confirm(ctx context.Context, word string) (bool, error) {
 	typed, err := w.Prompt(ctx, "To do this, type "+word+"; Enter looks again, q leaves:")
 	if err != nil {
@@ -272,7 +270,7 @@ func (w *Walkthrough) Confirm(ctx context.Context, word string) (bool, error) {
 	return typed == word, nil
 }
 
-// printProgress prints the news of a run's steps, and without news that it is still running.
+// printProgress passes a run's updates to tell, and prints a reminder while there are none.
 func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(actions.Progress)) {
 	for began := time.Now(); ; {
 		select {

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// step is a move with a plan that was refused nothing.
+// step returns a move whose plan passes its checks.
 func step() *steps.Move {
 	return &steps.Move{
 		Situation: "split-brain", Name: "Split brain", Kind: steps.Act, Title: "Stop the server of db3", Means: "Every side takes writes.",

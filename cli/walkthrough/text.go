@@ -10,16 +10,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// width is the width of a terminal at night.
+// width is the column at which text wraps.
 const width = 80
 
-// WriteText writes a move for people.
+// WriteText writes a move as text.
 func WriteText(to io.Writer, m *steps.Move) error {
 	_, err := fmt.Fprintln(to, textOf(m))
 	return err
 }
 
-// textOf is a move as it is printed.
 func textOf(m *steps.Move) string {
 	var p page
 	p.line("")
@@ -34,7 +33,7 @@ func textOf(m *steps.Move) string {
 	for i := range m.Sides {
 		p.part("  side", sideText(&m.Sides[i]))
 	}
-	for i := 0; i < len(m.Turns) && len(m.Found) == 0; i++ { // else that tells it
+	for i := 0; i < len(m.Turns) && len(m.Found) == 0; i++ { // otherwise the evidence shows the order
 		p.part(fmt.Sprintf("  turn %d", i+1), m.Turns[i].Name+": "+m.Turns[i].Text)
 	}
 	p.part("MEANS", m.Means)
@@ -91,7 +90,7 @@ func (p *page) plan(plan *actions.Plan) {
 	p.part("  undone by", plan.Undo)
 }
 
-// sideText is a side of a split brain in one line.
+// sideText renders one side of a split brain.
 func sideText(s *steps.Side) string {
 	text := s.Names + ": seqno " + s.Seqno.Word()
 	if s.Writes.Known {
@@ -106,10 +105,9 @@ func sideText(s *steps.Side) string {
 	return text
 }
 
-// labelWidth is the room for labels.
 const labelWidth = 13
 
-// part is a label and a text of several lines.
+// part writes a label followed by wrapped text.
 func (p *page) part(label, text string) {
 	if text == "" {
 		return

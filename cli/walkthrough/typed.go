@@ -8,12 +8,11 @@ import (
 	"time"
 )
 
-// typed are the lines that a person types, as they come. A line counts only for what
-// was asked before it came: one that was typed too early, or twice, must not confirm
-// a step that nobody has read.
+// lineReader reads the operator's input. A line only answers a prompt that was shown before it arrived: one typed too
+// early, or twice, must not confirm a step that nobody has read.
 type typed struct {
 	lines chan typedLine
-	asked time.Time // when what now wants an answer was shown
+	asked time.Time // when the current prompt was shown
 }
 
 type typedLine struct {
@@ -21,7 +20,7 @@ type typedLine struct {
 	at   time.Time
 }
 
-// manyLines is more than anybody types ahead; what comes on top is dropped.
+// maxTypeAhead is how many lines are buffered; the rest are dropped.
 const manyLines = 1000
 
 func newTyped() typed { return typed{lines: make(chan typedLine, manyLines)} }
@@ -37,10 +36,10 @@ func (t *typed) listen(in io.Reader) {
 	close(t.lines)
 }
 
-// leaves is what is typed to leave, which counts at any time.
+// quitWord is accepted at any time, even before a prompt.
 const leaves = "q"
 
-// next waits for a line that counts; early hears of each that does not.
+// next returns the first line typed after the prompt, and calls early for each one typed before it.
 func (t *typed) next(ctx context.Context, early func(text string)) (string, error) {
 	for {
 		select {

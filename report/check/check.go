@@ -1,5 +1,3 @@
-// Package check is what all checks of the health report have in common: a kind of fault with its reasons, and what one
-// finding of it says. What is looked for is in schema and servers. Begin here.
 package check
 
 import (
@@ -12,10 +10,10 @@ import (
 // Kind is one kind of fault.
 type Kind struct {
 	ID    string
-	Name  string // of all its faults together: "Tables without a primary key"
+	Name  string // heading for its faults: "Tables without a primary key"
 	Level model.Level
-	Why   string // what it does, in a cluster above all
-	Group bool   // it matters only where servers are a cluster
+	Why   string // why it matters, especially in a cluster
+	Group bool   // skipped for standalone servers
 }
 
 // Check looks for one kind of fault in a T.
@@ -24,10 +22,10 @@ type Check[T any] struct {
 	Find func(T) []Fault
 }
 
-// Fault is one thing that was found.
+// Fault is one problem found by a check.
 type Fault struct {
 	Object string      // what it is about
-	Level  model.Level // where it is not the kind's own
+	Level  model.Level // overrides the kind's level if set
 	Title  string
 	Proof  []model.Evidence
 	Do     []string
@@ -35,12 +33,12 @@ type Fault struct {
 	Cost   string
 }
 
-// Fact is a piece of proof.
+// Fact returns a piece of evidence.
 func Fact(node, variable, value string) model.Evidence {
 	return model.Evidence{Node: node, Variable: variable, Value: value}
 }
 
-// Run runs checks; within is put before the names of their objects.
+// Run runs the checks and prefixes object names with within.
 func Run[T any](checks []Check[T], of T, cluster bool, within string) []model.Finding {
 	var out []model.Finding
 	for i := range checks {
@@ -58,7 +56,7 @@ func Run[T any](checks []Check[T], of T, cluster bool, within string) []model.Fi
 	return out
 }
 
-// Kinds are the kinds of checks.
+// Kinds returns the kind of each check.
 func Kinds[T any](checks []Check[T]) []Kind {
 	out := make([]Kind, len(checks))
 	for i := range checks {
@@ -67,7 +65,7 @@ func Kinds[T any](checks []Check[T]) []Kind {
 	return out
 }
 
-// IDs are those of checks.
+// IDs returns the ID of each check.
 func IDs[T any](checks []Check[T]) []string {
 	out := make([]string, len(checks))
 	for i := range checks {
@@ -76,8 +74,8 @@ func IDs[T any](checks []Check[T]) []string {
 	return out
 }
 
-// printable has nothing that a terminal would obey: names are kept as the server has them, to be
-// quoted in statements.
+// printable strips control characters. Up to this point names are kept verbatim, so that they can be quoted in
+// statements.
 func printable(f model.Finding) model.Finding {
 	const most = 400
 	f.About, f.Title = model.Printable(f.About, most), model.Printable(f.Title, most)
@@ -91,7 +89,8 @@ func printable(f model.Finding) model.Finding {
 	return f
 }
 
-// Copyable is a statement, unless it has what a terminal or a client would obey.
+// Copyable returns sql, or "" if it has control characters or a backslash, which a terminal or the client would
+// interpret.
 func Copyable(sql string) string {
 	if sql != model.Printable(sql, 0) || strings.ContainsRune(sql, '\\') {
 		return ""

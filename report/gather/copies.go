@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/report/schema"
 )
 
-// copies reads what is compared of a schema. A server that does not give it is left out.
+// copies reads a schema from each server for comparison. A server that fails is skipped and noted as a gap.
 func (v *Survey) copies(ctx context.Context, name string, from []*Server, out *report.Checked) []schema.Copy {
 	var all []schema.Copy
 	for _, s := range from {
@@ -27,14 +27,13 @@ func (v *Survey) copies(ctx context.Context, name string, from []*Server, out *r
 	return all
 }
 
-// mixed reports whether the servers are of several versions.
 func (v *Survey) mixed() bool {
 	return slices.ContainsFunc(v.Servers, func(s *Server) bool {
 		return s.session != nil && v.Servers[0].session != nil && s.session.Server.Build() != v.Servers[0].session.Server.Build()
 	})
 }
 
-// lasting leaves out differences that were only a schema change on its way: servers are read one after the other.
+// confirmDifferences drops differences that were only DDL in flight: servers are read one after another.
 func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model.Finding, out *report.Checked) []model.Finding {
 	differs := func(f model.Finding) bool { return f.Rule == schema.Differs }
 	if !slices.ContainsFunc(found, differs) {
@@ -48,7 +47,7 @@ func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model
 	}
 	all := v.copies(ctx, scope.Name, v.Servers, &report.Checked{})
 	if len(all) != 1+len(scope.Copies) {
-		return found // nobody can tell any more
+		return found // cannot be rechecked
 	}
 	again := *scope
 	again.Schema, again.Copies = all[0].Schema, all[1:]
@@ -60,7 +59,6 @@ func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model
 	})
 }
 
-// catching is how long servers may take to apply what the others had.
 const catching = 10 * time.Second
 
 // caughtUp waits until every server has applied what any of them has now.

@@ -39,7 +39,7 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, g := range found.Gaps {
-			if !slices.Equal(g.Checks, []string{"unused-index"}) && !slices.Contains(g.Checks, servers.MemoryShort) { // no week of uptime, and no way to the hosts
+			if !slices.Equal(g.Checks, []string{"unused-index"}) && !slices.Contains(g.Checks, servers.MemoryShort) { // uptime below a week, no host access
 				t.Errorf("%s: %s is not checked: %s", flavour, g.What, g.Why)
 			}
 		}

@@ -1,3 +1,3 @@
-// Package gather reads what the health report judges: schemas, one at a time, and what servers have counted. It changes
-// nothing, bounds every statement, and says what it could not read. Begin at schemas.go.
+// Package gather reads the input of the health report, with a timeout on every query, and lists what it could not read.
+// It changes nothing, and leaves the checks to schema and servers. Start at Survey in schemas.go.
 package gather

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/report/servers"
 )
 
-// harm is what the first node is made to do, by the checks that have to notice.
+// harm lists statements to run on the first node, with the checks they must trigger.
 var harm = []struct {
 	checks string
 	sql    []string
@@ -55,7 +55,7 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 
 	var got []string
 	step := func(checks string, do func()) {
-		for _, n := range c.Nodes() { // shares of all time must not depend on how slow the steps before were
+		for _, n := range c.Nodes() { // time shares must not depend on how slow earlier steps were
 			run(t, n, "TRUNCATE performance_schema.events_statements_summary_by_digest")
 		}
 		do()
@@ -152,8 +152,8 @@ func run(t *testing.T, n *cluster.Node, statements ...string) {
 	actiontest.Must(t, n.Exec(t.Context(), statements...))
 }
 
-// fired are the checks that find something, the lab's own accounts aside. The servers take their uptime from the
-// session's clock, so rates do not depend on the speed of the machine.
+// fired returns the IDs of the checks with findings, ignoring the lab's own accounts. Servers derive Uptime from the
+// session's timestamp, so rates do not depend on the machine's speed.
 func fired(t *testing.T, c *cluster.Cluster, uptime time.Duration) (checks []string) {
 	t.Helper()
 	found := survey(t.Context(), t, c, func(v *Survey) {

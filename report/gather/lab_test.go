@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/report"
 )
 
-// faulty has a fault of each kind, and sound what comes close to it and is right.
+// faulty creates one fault of each kind in schema faulty, and correct look-alikes in schema sound.
 var faulty = []string{
 	"CREATE DATABASE faulty CHARACTER SET utf8mb4",
 	"CREATE DATABASE sound CHARACTER SET utf8mb4",
@@ -120,7 +120,7 @@ func survey(ctx context.Context, t *testing.T, c *cluster.Cluster, changes ...fu
 	return found
 }
 
-// keys are the findings about schemas, without the order in which they were found.
+// keys returns the sorted keys of the schema findings.
 func keys(found *report.Checked) []string {
 	var out []string
 	for i := range found.Findings {

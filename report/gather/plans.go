@@ -11,7 +11,8 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Plans adds a plan to the costly statements of which a snapshot has a call. A digest has no values to explain it with.
+// Plans adds an EXPLAIN plan to each query that is running in the snapshot. A digest has no literals and cannot be
+// explained.
 func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, queries []servers.Query) {
 	asked := map[int]bool{}
 	for _, n := range s.Nodes {
@@ -32,7 +33,7 @@ func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, querie
 	}
 }
 
-// steps is a plan without anything that could hold a client's values.
+// steps renders only the plan columns that cannot contain client data.
 func steps(x *model.Explanation) (out []string) {
 	for _, row := range x.Rows {
 		var cells []string

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// costly is how many statements are reported.
 const costly = 20
 
 // queries adds up the cost of statements on all servers.
@@ -46,7 +45,7 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 	}
 	all := make([]servers.Query, 0, len(sums))
 	for _, q := range sums {
-		if q.Total > time.Second || q.Errors > 0 { // failing is quick
+		if q.Total > time.Second || q.Errors > 0 { // failing statements take little time
 			all = append(all, *q)
 		}
 	}

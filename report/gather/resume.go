@@ -10,7 +10,7 @@ import (
 
 // Unfinished is what a survey had read when it was cancelled. Only the last one is kept.
 type Unfinished struct {
-	Of    string                     `json:"of"` // the cluster, and whatever else decides on the findings
+	Of    string                     `json:"of"` // identifies the cluster and the options that affect findings
 	Began time.Time                  `json:"began"`
 	Done  map[string]*report.Checked `json:"done"`
 }
@@ -22,7 +22,7 @@ func unfinishedFile() (f statefile.File[Unfinished]) {
 	return f
 }
 
-// Resume takes over what was kept of the same cluster within a day; it reports whether there was anything.
+// Resume loads a survey of the same cluster from the last 24 hours, and reports whether there was one.
 func (u *Unfinished) Resume() bool {
 	file := unfinishedFile()
 	kept, err := file.Read()
@@ -33,7 +33,7 @@ func (u *Unfinished) Resume() bool {
 	return true
 }
 
-// Keep stores it for Resume.
+// Save stores u for Resume.
 func (u *Unfinished) Keep() error {
 	file := unfinishedFile()
 	_, err := file.Update(func(kept *Unfinished) bool { *kept = *u; return true })

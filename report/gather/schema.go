@@ -14,25 +14,25 @@ import (
 	"github.com/galeratop/galeratop/report/schema"
 )
 
-// builder puts one schema of one server together. Plain lists are read and joined here: information_schema has no
-// indexes for joins, and would take hours on a large server.
+// builder reads one schema from one server. It joins the results in Go: information_schema has no indexes, and joins
+// would take hours on a large server.
 type builder struct {
 	server   *Server
 	name     string
-	full     bool // with sizes, foreign keys and partitions, which need not be compared
+	full     bool // also read sizes, foreign keys and partitions, which are not compared
 	tables   map[string]*schema.Table
 	programs []schema.Program
 	gaps     []report.Gap
 	parted   bool
 }
 
-// part is one list that a schema is made of.
+// part is one of the queries that read a schema.
 type part struct {
 	what   string
-	sql    string                     // the schema's name follows
-	more   func(*model.Server) string // columns in place of %s, by version
-	full   bool                       // only where all is wanted
-	need   bool                       // nothing can be said without it
+	sql    string                     // the schema name is appended
+	more   func(*model.Server) string // replaces %s in sql
+	full   bool                       // only run for a full read
+	need   bool                       // the schema cannot be checked without it
 	unless func(*builder) bool
 	row    func(*builder, ask.Row)
 }
@@ -94,7 +94,7 @@ var parts = []part{
 	program("event", "SELECT 'event', EVENT_NAME, DEFINER, '', IF(STATUS = 'ENABLED' AND @@global.event_scheduler = 'ON', 'ENABLED', '') AS RUNS, SHA2(EVENT_DEFINITION, 256) AS BODY FROM information_schema.EVENTS WHERE EVENT_SCHEMA = "),
 }
 
-// program is the list of one kind of stored programs.
+// program returns the query for one kind of stored program.
 func program(kind, sql string) part {
 	return part{what: kind + "s", sql: sql, row: func(b *builder, r ask.Row) {
 		b.programs = append(b.programs, schema.Program{
@@ -104,7 +104,7 @@ func program(kind, sql string) part {
 	}}
 }
 
-// read reads all lists. What is missing without harm is in the gaps.
+// read runs all queries. Failures of optional ones become gaps.
 func (b *builder) read(ctx context.Context) error {
 	b.tables = map[string]*schema.Table{}
 	for i := range parts {
@@ -128,7 +128,7 @@ func (b *builder) read(ctx context.Context) error {
 	return nil
 }
 
-// definition reads how a server would create a column. What it does not tell stays empty.
+// definition sets c.Definition from SHOW CREATE TABLE, and leaves it empty on failure.
 func (b *builder) definition(ctx context.Context, t *schema.Table, c *schema.Column) {
 	_ = b.server.rows(ctx, "SHOW CREATE TABLE "+quoted(b.name)+"."+quoted(t.Name), func(r ask.Row) {
 		for line := range strings.Lines(r.Raw(1)) {
@@ -139,7 +139,7 @@ func (b *builder) definition(ctx context.Context, t *schema.Table, c *schema.Col
 	})
 }
 
-// indexColumns are the expression of a part, and whether queries ignore the index.
+// indexColumns returns the columns for a key part's expression and for whether the index is invisible.
 func indexColumns(s *model.Server) string {
 	switch {
 	case s.Flavour == model.FlavourMariaDB && s.Release >= 100600:
@@ -150,7 +150,6 @@ func indexColumns(s *model.Server) string {
 	return "NULL, 0"
 }
 
-// add makes a table.
 func (b *builder) add(r ask.Row) *schema.Table {
 	t := &schema.Table{Name: strings.Clone(r.Raw(0)), Engine: r.Text(1, 64)}
 	b.tables[t.Name] = t
@@ -160,7 +159,7 @@ func (b *builder) add(r ask.Row) *schema.Table {
 func (b *builder) column(r ask.Row) {
 	t := b.tables[r.Raw(0)]
 	if t == nil {
-		return // of a view
+		return // a view's column
 	}
 	c := schema.Column{
 		Name: strings.Clone(r.Raw(1)), Type: r.Text(2, 500), Charset: r.Text(3, 64), Collation: r.Text(4, 64), Nullable: r.Raw(5) == "YES",
@@ -183,7 +182,7 @@ func (b *builder) index(r ask.Row) {
 	x.Parts = append(x.Parts, schema.Part{Column: strings.Clone(r.Raw(4)), Prefix: r.Num(5).V, Place: r.Num(6).V, Expr: strings.Clone(r.Raw(7))})
 }
 
-// key is the foreign key that a row is about.
+// key returns the foreign key that a row describes, creating it if needed.
 func (b *builder) key(r ask.Row) *schema.ForeignKey {
 	t := b.tables[r.Raw(0)]
 	if t == nil {
@@ -219,7 +218,7 @@ func (b *builder) partition(r ask.Row) {
 	}
 }
 
-// schema is what was read, in the order of the server's definitions.
+// schema returns the result, with columns, key parts and partitions in definition order.
 func (b *builder) schema() schema.Schema {
 	tables := slices.SortedFunc(maps.Values(b.tables), byName)
 	for _, t := range tables {

@@ -14,22 +14,22 @@ import (
 	"github.com/galeratop/galeratop/report/schema"
 )
 
-// Survey is all schemas of a cluster.
+// Survey reads and checks the schemas and servers of a cluster.
 type Survey struct {
 	Servers []*Server // the first is read in full, the others to compare with it
-	// Others have the same tables too, and clients that read them: replicas, and members that are not Synced.
+	// Others also serve reads of the same tables: replicas, and members that are not Synced.
 	Others []*Server
-	Silent []string // names of those that do not answer
+	Silent []string // server names
 	Wanted func(schema string) bool
-	// Progress is told what is read next, and how many schemas of how many were.
+	// Progress is called before each schema is read.
 	Progress func(name string, done, all int)
 	Replicas bool // the servers are a cluster
-	// Account is how an account is written; nil: as it is.
+	// Account formats an account name; nil leaves it unchanged.
 	Account func(user, host string) string
-	// Done are the schemas that were read in full, by name. Those that it has at the start are not read again.
+	// Done holds the completed schemas by name. Those present before Run are not read again.
 	Done map[string]*report.Checked
 
-	common  schema.Scope  // what all schemas are judged with
+	common  schema.Scope  // shared by all schemas
 	settled time.Duration // see servers.Server; tests cannot wait an hour
 }
 
@@ -40,14 +40,12 @@ func (v *Survey) Close() {
 	}
 }
 
-// readers are all servers that clients may read from.
+// readers returns all servers that clients may read from.
 func (v *Survey) readers() []*Server { return slices.Concat(v.Servers, v.Others) }
 
-// own are the schemas that belong to the server itself.
 var own = []string{"information_schema", "performance_schema", "mysql", "sys"}
 
-// Run reads and judges one schema after the other. What was read until the context ends is the result, and what was
-// not is in its gaps.
+// Run reads and checks one schema at a time. If ctx ends, it returns what it has and lists the rest as gaps.
 func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 	out := &report.Checked{Cluster: v.Replicas}
 	names, err := v.names(ctx, out)
@@ -82,7 +80,7 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 	return out, nil
 }
 
-// names are the schemas that any of the servers has.
+// names returns the wanted schemas that exist on any server.
 func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string, err error) {
 	for i, s := range v.Servers {
 		err := s.rows(ctx, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", func(r ask.Row) {
@@ -101,7 +99,7 @@ func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string
 	return slices.Compact(names), nil
 }
 
-// learn finds out what all schemas are judged with.
+// readCommonScope reads the server facts that the checks of every schema need.
 func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 	lead := v.Servers[0]
 	s := schema.Scope{Node: lead.Name, Now: time.Now(), Replicas: v.Replicas, Stride: 1, Account: v.Account}
@@ -121,7 +119,7 @@ func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 	} else {
 		s.Accounts = accounts
 	}
-	// A server shows what the account may read, and says nothing of the rest.
+	// information_schema silently omits what the account may not read.
 	has := map[string]bool{}
 	err = lead.rows(ctx, `SELECT PRIVILEGE_TYPE FROM information_schema.USER_PRIVILEGES
  WHERE GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`, func(r ask.Row) { has[r.Text(0, 64)] = true })
@@ -138,7 +136,7 @@ func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 	v.common = s
 }
 
-// watched is how long every server has been counting reads of indexes.
+// indexStatsSpan returns the shortest time for which a server has counted index reads, or 0 if one does not.
 func (v *Survey) watched(ctx context.Context, out *report.Checked) time.Duration {
 	if len(v.Silent) > 0 {
 		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: phrase.Some(v.Silent) + " did not answer", Checks: []string{"unused-index"}})
@@ -170,7 +168,7 @@ func (v *Survey) watched(ctx context.Context, out *report.Checked) time.Duration
 	return least
 }
 
-// schema reads one schema everywhere and judges it.
+// schema reads one schema from all servers and checks it.
 func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	scope := v.common
 	label := "schema " + model.Printable(name, 64)
@@ -226,5 +224,5 @@ func (v *Survey) reads(ctx context.Context, name string, b *builder) error {
 	return nil
 }
 
-// byName sorts tables as all servers would.
+// byName orders tables independently of any server's collation.
 func byName(a, b *schema.Table) int { return cmp.Compare(a.Name, b.Name) }

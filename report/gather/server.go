@@ -14,22 +14,22 @@ import (
 	"github.com/galeratop/galeratop/report"
 )
 
-// Server is one server that is read.
+// Server is a server to read from.
 type Server struct {
 	Name string
 	Dial func(context.Context) (*ask.Session, error)
-	Host func(context.Context) host.Capacity // nil: no command can be run there
+	Host func(context.Context) host.Capacity // nil without host access
 
 	session *ask.Session
 }
 
-// patience bounds one statement, on the server and here. A schema with ten thousand tables takes some seconds.
+// queryTimeout limits each query, on both server and client. A schema with ten thousand tables takes a few seconds.
 const patience = 60 * time.Second
 
-// most rows of one answer.
+// maxRows limits each result set.
 const mostRows = 2_000_000
 
-// rows reads an answer, on a new connection where the last one broke.
+// rows runs a query, reconnecting if the last connection broke.
 func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error {
 	ctx, enough := context.WithTimeout(ctx, patience+5*time.Second)
 	defer enough()
@@ -42,7 +42,7 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 		for _, set := range []string{
 			fmt.Sprintf("SET SESSION max_statement_time = %d", int(patience.Seconds())),
 			fmt.Sprintf("SET SESSION max_execution_time = %d", patience.Milliseconds()),
-			"SET SESSION information_schema_stats_expiry = 0", // MySQL 8 keeps AUTO_INCREMENT for a day
+			"SET SESSION information_schema_stats_expiry = 0", // MySQL 8 caches AUTO_INCREMENT for a day
 			"SET SESSION sql_mode = '', sql_quote_show_create = ON",
 		} {
 			if err := session.Exec(ctx, set); err != nil && !ask.UnknownVariable(err) {
@@ -58,7 +58,7 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 	return err
 }
 
-// is what the server is, as far as it was asked.
+// info returns the server's flavour and version; they are empty while it is not connected.
 func (s *Server) is() *model.Server {
 	if s.session == nil {
 		return &model.Server{}
@@ -72,13 +72,12 @@ func (s *Server) Close() {
 	s.session = nil
 }
 
-// literal is a text in a statement.
+// literal returns text as an SQL string literal.
 func literal(text string) string { return "_utf8mb4 x'" + hex.EncodeToString([]byte(text)) + "'" }
 
-// quoted is a name in a statement.
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-// refusals are the server's codes for a missing right.
+// deniedCodes are the error codes for missing privileges.
 var refusals = []uint16{1044, 1045, 1142, 1143, 1227}
 
 // gap says why something was not read, and which checks could not run without it.
@@ -90,7 +89,7 @@ func gap(what string, err error, grant string, checks ...string) report.Gap {
 	return report.Gap{What: what, Why: why, Grant: grant, Checks: checks}
 }
 
-// reason is why a server did not answer, and whether the account lacks a right.
+// reason describes a query error and reports whether it is a missing privilege.
 func reason(err error) (why string, refused bool) {
 	if ask.IsServerError(err, refusals...) {
 		return "the account may not read it", true

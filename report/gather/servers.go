@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/report/servers"
 )
 
-// servers reads what each server has counted, and the accounts of the first.
+// servers checks the status and variables of each server, and the accounts of the first.
 func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	now, hosts := v.common.Now, v.hosts(ctx)
 	for i, s := range v.Servers {
@@ -45,7 +45,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	}
 }
 
-// hosts are read side by side: each may hang until its deadline.
+// hosts reads all hosts concurrently: each may hang until its timeout.
 func (v *Survey) hosts(ctx context.Context) []host.Capacity {
 	const none = "no host_command is configured"
 	out := make([]host.Capacity, len(v.Servers))
@@ -61,7 +61,7 @@ func (v *Survey) hosts(ctx context.Context) []host.Capacity {
 	return out
 }
 
-// host adds what only the host of a server knows, and lists the rest as not checked.
+// host records free disk space, and a gap for the host facts that are unavailable.
 func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *report.Checked) {
 	var what, checks []string
 	why := c.Host.Memory.Unknown
@@ -86,7 +86,7 @@ func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *re
 	}
 }
 
-// free is the room that is left where the data is. Only MariaDB tells, with its plugin disks.
+// free returns the free space of the data directory. Only MariaDB reports it, through the DISKS plugin.
 func (s *Server) free(ctx context.Context, datadir string) (bytes int64, known bool) {
 	longest := 0
 	_ = s.rows(ctx, "SELECT Path, Available FROM information_schema.DISKS", func(r ask.Row) {
@@ -98,7 +98,7 @@ func (s *Server) free(ctx context.Context, datadir string) (bytes int64, known b
 	return bytes, known
 }
 
-// The accounts, and whether clients can log in with them. MariaDB keeps what it knows of them in JSON.
+// Queries for the accounts and whether they can log in. MariaDB stores account attributes as JSON.
 const (
 	accountsMariaDB = `SELECT u.User, u.Host, u.Super_priv = 'Y' AND u.Grant_priv = 'Y' AS ALL_RIGHTS,
  COALESCE(JSON_VALUE(g.Priv, '$.plugin'), '') IN ('', 'mysql_native_password') AND COALESCE(JSON_VALUE(g.Priv, '$.authentication_string'), '') = ''

@@ -7,21 +7,21 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Scope is one schema with what else is known for judging it.
+// Scope is a schema with the context needed to check it.
 type Scope struct {
 	Schema
 	Node      string          // name of the server that it was read from
 	Copies    []Copy          // the same schema on the other servers
 	Stride    int64           // auto_increment_increment: how fast ids are used up
-	Watched   time.Duration   // how long reads of indexes have been counted on every server; 0: they are not
+	Watched   time.Duration   // how long all servers have counted index reads; 0 if one does not
 	Now       time.Time       // by the server's clock
 	Accounts  map[string]bool // user@host of all accounts; nil: not known
 	Hidden    bool            // there may be tables that the account does not see
-	Replicas  bool            // it is a cluster
-	Mixed     bool            // of servers of several versions
-	Invisible bool            // the servers know indexes that queries ignore
+	Replicas  bool            // the servers form a cluster
+	Mixed     bool            // the servers run different versions
+	Invisible bool            // invisible (ignored) indexes are supported
 	MariaDB   bool
-	Account   func(user, host string) string // how an account is written; nil: as it is
+	Account   func(user, host string) string // formats an account name; nil leaves it unchanged
 }
 
 // Copy is a schema as another server has it.
@@ -30,7 +30,7 @@ type Copy struct {
 	Node string
 }
 
-// Schema is what a schema holds.
+// Schema holds the tables and stored programs of a database.
 type Schema struct {
 	Name     string
 	Tables   []*Table // base tables, by name
@@ -50,7 +50,7 @@ type Table struct {
 	Indexes    []*Index
 	Foreign    []*ForeignKey
 	Partitions []Partition
-	Versioned  bool // it keeps the history of its rows
+	Versioned  bool // WITH SYSTEM VERSIONING
 }
 
 // Column is a column of a table.
@@ -60,30 +60,30 @@ type Column struct {
 	Charset    string // "" where it has none
 	Collation  string
 	Nullable   bool
-	Counts     bool // AUTO_INCREMENT
+	Counts     bool
 	Place      int64
-	Definition string // what follows its name in SHOW CREATE TABLE; read only where Table.RunsOut
+	Definition string // from SHOW CREATE TABLE, without the name; only set for Table.NearlyExhausted
 }
 
-// Index is an index, in the order of its parts.
+// Index is an index of a table.
 type Index struct {
 	Name   string
 	Unique bool
 	Kind   string // BTREE, FULLTEXT, SPATIAL, HASH
-	Hidden bool   // queries ignore it
+	Hidden bool   // invisible or ignored
 	Parts  []Part
-	Reads  model.Num // on all servers together, as long as they have been counted
+	Reads  model.Num // summed over all servers
 }
 
 // Part is a column of an index.
 type Part struct {
 	Column string // "" for an expression
-	Prefix int64  // how many characters of it; 0: all
+	Prefix int64  // prefix length; 0 for the whole column
 	Expr   string
 	Place  int64
 }
 
-// ForeignKey is a foreign key, as its child has it.
+// ForeignKey is a foreign key of a child table.
 type ForeignKey struct {
 	Name           string
 	Columns        []string
@@ -107,12 +107,12 @@ type Program struct {
 	Kind     string // procedure, function, view, trigger, event
 	Name     string
 	Definer  string // user@host
-	AsCaller bool   // it runs with the rights of whoever calls it
-	Enabled  bool   // of events: it runs on this server
-	Body     string // a hash of what it does, to compare servers
+	AsCaller bool   // SQL SECURITY INVOKER
+	Enabled  bool   // the event runs on this server
+	Body     string // hash of the body, for comparing servers
 }
 
-// column is a column by its name; nil: there is none.
+// column returns the named column, or nil.
 func (t *Table) column(name string) *Column {
 	for i := range t.Columns {
 		if strings.EqualFold(t.Columns[i].Name, name) {
@@ -122,11 +122,11 @@ func (t *Table) column(name string) *Column {
 	return nil
 }
 
-// primary is the name that servers give the index of the primary key.
+// primary is the index name of the primary key.
 const primary = "PRIMARY"
 
-// primaryKey is the explicit primary key; nil: there is none. A column of a unique index that
-// takes no NULL says PRI as well, so that is not asked.
+// primaryKey returns the explicit primary key, or nil. COLUMN_KEY is no help: it also says PRI for a unique NOT NULL
+// index.
 func (t *Table) primaryKey() *Index {
 	for _, x := range t.Indexes {
 		if x.Name == primary {

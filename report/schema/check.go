@@ -8,16 +8,15 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// kinds of checks are in a file for each subject.
 type (
 	scan  = check.Check[*sight]
 	fault = check.Fault
 )
 
-// Checks are all of them, in the order in which a person would mend what they find.
+// Checks lists all schema checks, most urgent first.
 var Checks = slices.Concat(keyChecks, copyChecks, engineChecks, foreignChecks, programChecks, partitionChecks, textChecks, indexChecks, sizeChecks)
 
-// sight is a scope in which tables are found by name.
+// indexedScope is a Scope with table lookup by name.
 type sight struct {
 	*Scope
 	tables map[string]*Table
@@ -34,7 +33,7 @@ func Judge(s *Scope) []model.Finding {
 	return check.Run(Checks, look, s.Replicas, s.Name+".")
 }
 
-// perTable is a look at one table after the other.
+// perTable applies a check to each table.
 func perTable(look func(*sight, *Table) []fault) func(*sight) []fault {
 	return func(s *sight) []fault {
 		out := make([]fault, 0, len(s.Tables)/8) // most have none
@@ -45,19 +44,18 @@ func perTable(look func(*sight, *Table) []fault) func(*sight) []fault {
 	}
 }
 
-// full is an object's name with its schema, for sentences.
+// qualified returns schema.object for display.
 func (s *sight) full(object string) string { return s.Name + "." + object }
 
-// alter is a statement to copy; empty where a name in it could do harm in a terminal.
+// alter returns an ALTER TABLE statement, or "" if a name makes it unsafe to paste.
 func (s *sight) alter(t *Table, what string) string {
 	sql := "ALTER TABLE " + quoted(s.Name) + "." + quoted(t.Name) + " " + what + ";"
-	if t.Versioned { // as a part of the statement, the setting reaches the other nodes too
+	if t.Versioned { // with SET STATEMENT, the setting replicates along with the DDL
 		sql = "SET STATEMENT system_versioning_alter_history=KEEP FOR " + sql
 	}
 	return check.Copyable(sql)
 }
 
-// quoted is a name in a statement.
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 func quotedAll(names []string) string {

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// table is a sound table; the changes make it what a test needs.
+// table returns a table without faults, with the changes applied.
 func table(name string, changes ...func(*Table)) *Table {
 	t := &Table{
 		Name: name, Engine: "InnoDB", Rows: model.N(1000), Data: model.N(1 << 20), Secondary: model.N(0),

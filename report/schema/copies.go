@@ -22,7 +22,7 @@ var copyChecks = []scan{{
 	Find: differ,
 }}
 
-// differ compares the schema with its copies. What is different in most copies is wrong here.
+// differ compares the schema across servers. The most common definition counts as correct.
 func differ(s *sight) []fault {
 	all := make([]Copy, 0, len(s.Copies)+1)
 	all = append(append(all, Copy{s.Schema, s.Node}), s.Copies...)
@@ -54,7 +54,7 @@ func differ(s *sight) []fault {
 	return out
 }
 
-// shapes are the definitions of everything in the schema by what it is: "table orders".
+// shapes returns the definition of every object, keyed by kind and name: "table orders".
 func (c *Copy) shapes(s *sight) map[string]string {
 	out := make(map[string]string, len(c.Tables)+len(c.Programs))
 	for _, t := range c.Tables {
@@ -63,7 +63,7 @@ func (c *Copy) shapes(s *sight) map[string]string {
 	for i := range c.Programs {
 		p := &c.Programs[i]
 		shape := "definer " + s.account(p.Definer)
-		if p.Kind != "view" || !s.Mixed { // each version has its own way to write the text of a view
+		if p.Kind != "view" || !s.Mixed { // each version formats view definitions differently
 			shape += "\ncode with checksum " + p.Body
 		}
 		out[p.Kind+" "+p.Name] = shape
@@ -71,8 +71,8 @@ func (c *Copy) shapes(s *sight) map[string]string {
 	return out
 }
 
-// shape is a table's definition, a line for each part. Versions that call the same by different names may run side by side
-// while a cluster is upgraded.
+// shape returns a table's definition, one line per element. It normalises spellings that differ between versions, which
+// run side by side during an upgrade.
 func (t *Table) shape() string {
 	lines := make([]string, 0, 1+len(t.Columns)+len(t.Indexes))
 	lines = append(lines, "engine "+t.Engine)
@@ -132,7 +132,7 @@ func count(all []string, one string) (n int) {
 	return n
 }
 
-// difference is what one definition has and the usual one lacks, and the other way round.
+// difference describes how a definition differs from the most common one.
 func difference(shape, usual string) string {
 	switch {
 	case shape == "":

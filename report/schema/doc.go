@@ -1,3 +1,3 @@
-// Package schema knows what in tables, indexes, keys and stored programs hurts in a Galera cluster, now or later. It judges
-// what was read and asks no server; how it is read is package gather's. Begin at check.go.
+// Package schema checks tables, indexes, keys and stored programs for what causes trouble in a Galera cluster. It
+// queries no server; package gather does. Start at check.go.
 package schema

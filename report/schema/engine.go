@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// elsewhere are engines whose tables are only a door to another place: there is nothing to replicate.
+// proxyEngines store no rows of their own, so there is nothing to replicate.
 const elsewhere = " spider connect federated blackhole sequence s3 columnstore mrg_myisam "
 
 var engineChecks = []scan{{

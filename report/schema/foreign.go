@@ -40,7 +40,7 @@ var foreignChecks = []scan{
 	},
 }
 
-// perKey is a look at one foreign key after the other.
+// perKey applies a check to each foreign key.
 func perKey(look func(*sight, *Table, *ForeignKey) *fault) func(*sight) []fault {
 	return perTable(func(s *sight, t *Table) []fault {
 		var out []fault
@@ -54,7 +54,7 @@ func perKey(look func(*sight, *Table, *ForeignKey) *fault) func(*sight) []fault 
 	})
 }
 
-// parent is the table that a key refers to; nil where another schema has it, or none.
+// parent returns the referenced table, or nil if it is missing or in another schema.
 func (s *sight) parent(k *ForeignKey) *Table {
 	if !strings.EqualFold(k.Schema, s.Name) {
 		return nil
@@ -62,7 +62,7 @@ func (s *sight) parent(k *ForeignKey) *Table {
 	return s.table(k.Parent)
 }
 
-// String is the key in words: orders.customer_id -> customers.id.
+// String returns the key as: customer_id -> customers (id).
 func (k *ForeignKey) String() string {
 	return strings.Join(k.Columns, ", ") + " -> " + k.Parent + " (" + strings.Join(k.Referred, ", ") + ")"
 }
@@ -92,8 +92,7 @@ func parentNotUnique(s *sight, t *Table, k *ForeignKey) *fault {
 	}
 }
 
-// covers reports whether the index begins with exactly these columns, in whatever order; whole:
-// and has no others.
+// covers reports whether the index starts with these columns, in any order. With whole, it must have no others.
 func (x *Index) covers(columns []string, whole bool) bool {
 	if len(x.Parts) < len(columns) || whole && len(x.Parts) != len(columns) {
 		return false
@@ -128,8 +127,7 @@ func keyTypes(s *sight, t *Table, k *ForeignKey) *fault {
 	return nil
 }
 
-// bare is a column's type as far as it matters for comparing values: without the width that is
-// only for display, and without the length of texts.
+// comparableType returns a column's type and collation without display width or string length.
 func bare(c *Column) string {
 	kind := strings.ToLower(c.Type)
 	if c.Collation != "" {
@@ -139,7 +137,7 @@ func bare(c *Column) string {
 	return unpadded(kind)
 }
 
-// unpadded is a type without the width that integers are shown with; newer versions of MySQL have none.
+// withoutDisplayWidth strips the display width of integer types, which newer MySQL versions omit.
 func unpadded(kind string) string {
 	if open, rest, cut := strings.Cut(kind, "("); cut && (strings.HasSuffix(open, "int") || open == "year") {
 		_, after, _ := strings.Cut(rest, ")")
@@ -148,7 +146,7 @@ func unpadded(kind string) string {
 	return kind
 }
 
-// cascading are the rules by which a change of the parent changes its children.
+// cascading reports whether a referential action modifies child rows.
 func cascading(rule string) bool {
 	return strings.EqualFold(rule, "CASCADE") || strings.EqualFold(rule, "SET NULL")
 }

@@ -35,8 +35,8 @@ var indexChecks = []scan{
 	},
 }
 
-// Enough is how long reads have to be counted before an index counts as unused: a month has its
-// end, but few servers run as long.
+// MinIndexStatsSpan is how long reads must have been counted before an index is called unused. A month would cover
+// month-end jobs, but few servers stay up that long.
 const Enough = 7 * 24 * time.Hour
 
 // begins reports whether an index begins with all parts of another one.
@@ -44,7 +44,7 @@ func (x *Index) begins(with *Index) bool {
 	return len(x.Parts) >= len(with.Parts) && slices.Equal(x.Parts[:len(with.Parts)], with.Parts)
 }
 
-// instead is the index that makes another one superfluous; nil: there is none.
+// coveringIndex returns an index that makes x redundant, or nil.
 func (t *Table) instead(x *Index) *Index {
 	if x.Name == primary || x.Kind != "BTREE" {
 		return nil
@@ -53,8 +53,8 @@ func (t *Table) instead(x *Index) *Index {
 		same := len(other.Parts) == len(x.Parts)
 		switch {
 		case other == x || other.Kind != "BTREE" || !other.begins(x) || other.Hidden && !x.Hidden:
-		case x.Unique && (!same || !other.Unique): // it keeps values unique that the other allows
-		case same && x.Unique == other.Unique && other.Name != primary && other.Name > x.Name: // one of two is enough: the first stays
+		case x.Unique && (!same || !other.Unique): // x enforces a constraint that other does not
+		case same && x.Unique == other.Unique && other.Name != primary && other.Name > x.Name: // of two identical indexes, keep the first by name
 		default:
 			return other
 		}
@@ -86,7 +86,7 @@ func nameOf(x *Index) string {
 	return x.Name
 }
 
-// plain is the columns of an index for people.
+// columnList returns the columns of an index for display.
 func plain(x *Index) string { return strings.ReplaceAll(x.list(), "`", "") }
 
 const again = "It is quick. Adding it again reads the whole table."
@@ -121,7 +121,7 @@ func unused(s *sight, t *Table) []fault {
 	return out
 }
 
-// counting reports whether an AUTO_INCREMENT column needs the index: it has to be the first of one.
+// autoIncrementNeeds reports whether x starts with the AUTO_INCREMENT column, which must lead some index.
 func (t *Table) counting(x *Index) bool {
 	c := t.column(x.Parts[0].Column)
 	return c != nil && c.Counts

@@ -38,7 +38,7 @@ func noPrimaryKey(s *sight, t *Table) []fault {
 		Proof: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Word())}, Cost: s.rebuilding(t),
 	}
 	if x := t.uniqueKey(); x != nil {
-		f.Level = model.LevelNotice // appliers find rows by it
+		f.Level = model.LevelNotice // appliers use it to find rows
 		f.Proof = append(f.Proof, check.Fact(s.Node, "unique index without NULLs", x.Name))
 		f.Do = []string{"Make its unique index " + x.Name + " the primary key."}
 		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+x.list()+"), DROP INDEX "+quoted(x.Name))
@@ -49,7 +49,8 @@ func noPrimaryKey(s *sight, t *Table) []fault {
 		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+quoted(t.Columns[i].Name)+")")
 		return []fault{f}
 	}
-	// No statement: an ALTER that adds a number makes nodes and replicas differ, since each numbers the rows as it stores them.
+	// Offer no statement: adding an AUTO_INCREMENT column makes nodes and replicas diverge, since each numbers the rows
+	// in its own storage order.
 	f.Cost = ""
 	f.Do = []string{
 		"Choose columns that identify each row, and make them the primary key.",
@@ -59,7 +60,7 @@ func noPrimaryKey(s *sight, t *Table) []fault {
 	return []fault{f}
 }
 
-// uniqueKey is an index that can be the primary key: unique, of whole columns without NULLs.
+// uniqueKey returns an index that could be the primary key: unique, NOT NULL and without prefixes.
 func (t *Table) uniqueKey() *Index {
 	for _, x := range t.Indexes {
 		if x.Unique && x.Kind == "BTREE" && !slices.ContainsFunc(x.Parts, func(p Part) bool {
@@ -72,7 +73,7 @@ func (t *Table) uniqueKey() *Index {
 	return nil
 }
 
-// list is the columns of an index in a statement.
+// list returns the key parts as SQL.
 func (x *Index) list() string {
 	parts := make([]string, len(x.Parts))
 	for i, p := range x.Parts {
@@ -86,18 +87,17 @@ func (x *Index) list() string {
 	return strings.Join(parts, ", ")
 }
 
-// largest is the largest value of the integer types, signed.
 var largest = map[string]float64{
 	"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "mediumint": 1<<23 - 1, "int": math.MaxInt32, "bigint": math.MaxInt64,
 }
 
-// Shares of the ids that are used.
+// Fractions of the ID range in use that raise a warning and a critical finding.
 const (
 	manyIDs = 0.75
 	fewLeft = 0.9
 )
 
-// counter is the column that counts up, how many of its ids are used, and how many there are; nil: there is none.
+// counter returns the AUTO_INCREMENT column with its next and maximum value, or nil.
 func (t *Table) counter() (c *Column, used, most float64) {
 	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Counts })
 	if i < 0 || !t.NextID.Known {
@@ -114,14 +114,14 @@ func (t *Table) counter() (c *Column, used, most float64) {
 	return c, float64(uint64(t.NextID.V)), most //nolint:gosec // servers count up to 2^64
 }
 
-// kind is a column's type without its width and sign.
+// kind returns a column's type without width and sign.
 func (c *Column) kind() string {
 	kind, _, _ := strings.Cut(strings.ToLower(c.Type), "(")
 	kind, _, _ = strings.Cut(kind, " ")
 	return kind
 }
 
-// RunsOut is the column whose ids are nearly used up; nil: there is none.
+// NearlyExhausted returns the AUTO_INCREMENT column if its IDs are nearly used up, otherwise nil.
 func (t *Table) RunsOut() *Column {
 	if c, used, most := t.counter(); c != nil && used >= manyIDs*most {
 		return c
@@ -142,7 +142,7 @@ func idsRunOut(s *sight, t *Table) []fault {
 		},
 		Do: []string{"Enlarge the column in time, and every column that refers to it. Foreign keys have to be dropped first, and added again."},
 	}
-	// A list of countries or states fills a small type by nature: most ids that were ever given are still rows.
+	// A lookup table of countries or states naturally fills a small type: most IDs ever assigned are still in use.
 	list := c.kind() == "tinyint" && float64(2*t.Rows.Or(0)*stride) >= used
 	switch {
 	case list:
@@ -157,8 +157,8 @@ func idsRunOut(s *sight, t *Table) []fault {
 	return []fault{f}
 }
 
-// enlarged is the column's definition as a BIGINT, with all else that it says: MODIFY replaces the whole. It is empty
-// where the definition is not known, or nothing larger exists.
+// enlarged returns the column's definition as BIGINT, keeping all attributes because MODIFY replaces them. It returns
+// "" if the definition is unknown or already BIGINT.
 func (c *Column) enlarged() string {
 	rest, known := strings.CutPrefix(c.Definition, c.Type)
 	if !known || c.kind() == "bigint" {
@@ -171,7 +171,7 @@ func (c *Column) enlarged() string {
 	return "bigint" + sign + rest
 }
 
-// referred reports whether a foreign key has to do with the column: servers refuse to change it then.
+// inForeignKey reports whether the column is on either side of a foreign key. Servers refuse to modify such columns.
 func (s *sight) referred(t *Table, c *Column) bool {
 	same := func(name string) bool { return strings.EqualFold(name, c.Name) }
 	return slices.ContainsFunc(s.Tables, func(o *Table) bool {
@@ -181,7 +181,7 @@ func (s *sight) referred(t *Table, c *Column) bool {
 	})
 }
 
-// rounded is a large count for a sentence.
+// rounded formats a large count in millions or billions.
 func rounded(n float64) string {
 	switch {
 	case n >= 1e9:

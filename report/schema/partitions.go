@@ -19,10 +19,11 @@ var partitionChecks = []scan{{
 	Find: perTable(partitionsEnd),
 }}
 
-// soon is how long before the last bound it is said.
+// partitionWarning is how long before the last bound the check fires.
 const soon = 14 * 24 * time.Hour
 
-// archived is when a table that takes no new rows is one that needs none: somebody would have noticed.
+// archived is how long after its last bound a table is assumed to be an archive: failing inserts would have been
+// noticed.
 const archived = 60 * 24 * time.Hour
 
 func partitionsEnd(s *sight, t *Table) []fault {
@@ -67,10 +68,10 @@ func partitionsEnd(s *sight, t *Table) []fault {
 	return []fault{f}
 }
 
-// yearZero is how many days TO_DAYS counts up to 1970.
+// yearZero is TO_DAYS('1970-01-01').
 const yearZero = 719528
 
-// day is the first day that the partition does not take, where its bound is a date.
+// day returns the partition's exclusive upper bound, if that is a date.
 func (p *Partition) day() (time.Time, bool) {
 	expression := strings.ToLower(p.Expression)
 	bound := strings.Trim(p.Bound, "'")

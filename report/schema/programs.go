@@ -52,7 +52,7 @@ func (s *sight) account(definer string) string {
 	return s.Account(definer[:at], definer[at+1:])
 }
 
-// program is a stored program by its kind and name; nil: there is none.
+// program returns the stored program of that kind and name, or nil.
 func (s *Schema) program(kind, name string) *Program {
 	for i := range s.Programs {
 		if s.Programs[i].Kind == kind && s.Programs[i].Name == name {

@@ -11,19 +11,19 @@ import (
 
 // How fast an ALTER copies a table. Two million small rows took 21 to 45 seconds on MariaDB 10.11.
 const (
-	copiedRows  = 60_000   // a second
-	copiedBytes = 60 << 20 // a second
+	copiedRows  = 60_000   // per second
+	copiedBytes = 60 << 20 // per second
 )
 
-// bytes is the size of the table with all its indexes.
+// bytes returns the size of the table including its indexes.
 func (t *Table) bytes() int64 { return t.Data.Or(0) + t.Secondary.Or(0) }
 
-// Rebuild is about how long it takes to copy the table.
+// RebuildTime estimates how long it takes to copy the table.
 func (t *Table) Rebuild() time.Duration {
 	return time.Duration(max(float64(t.Rows.Or(0))/copiedRows, float64(t.bytes())/copiedBytes) * float64(time.Second))
 }
 
-// rebuilding is the cost of a statement that copies the table.
+// rebuildCost describes the impact of a statement that copies the table.
 func (s *sight) rebuilding(t *Table) string {
 	size := "It rebuilds the table, " + phrase.Bytes(t.bytes())
 	took := t.Rebuild()
@@ -36,7 +36,7 @@ func (s *sight) rebuilding(t *Table) string {
 	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; an online schema change tool avoids that.", size, phrase.Roughly(took))
 }
 
-// What is worth a line.
+// Reporting thresholds.
 const (
 	longAlter  = time.Minute
 	longRow    = 256 << 10

@@ -27,8 +27,7 @@ var textChecks = []scan{
 	},
 }
 
-// mixedCollations looks at indexed texts that have the same name in several tables: they are
-// there to be joined.
+// mixedCollations compares indexed string columns that have the same name in several tables: they are likely join keys.
 func mixedCollations(s *sight) []fault {
 	type use struct {
 		table  *Table
@@ -68,7 +67,7 @@ func mixedCollations(s *sight) []fault {
 	return out
 }
 
-// narrow are character sets that lack most characters. ascii is chosen on purpose: for codes.
+// narrow lists character sets that lack most of Unicode. ascii is left out: it is a deliberate choice, for codes.
 var narrow = []string{"utf8", "utf8mb3", "latin1", "latin2", "cp1250", "cp1251", "cp1252", "koi8r", "greek", "hebrew", "sjis", "gbk", "big5", "ucs2"}
 
 func narrowText(s *sight, t *Table) []fault {
@@ -97,8 +96,8 @@ func narrowText(s *sight, t *Table) []fault {
 	return []fault{f}
 }
 
-// collation is the one for texts that are converted: what most columns of the schema have. It has to be named: without it,
-// MariaDB 11.8 takes the default of the session on one node, and of the appliers on the others.
+// collation returns the schema's most common case-insensitive utf8mb4 collation. A conversion must name it: otherwise
+// MariaDB 11.8 uses the session's default on one node and the appliers' default on the others.
 func (s *sight) collation() string {
 	most, count := "utf8mb4_unicode_ci", map[string]int{}
 	for i := range s.Tables {
@@ -114,7 +113,7 @@ func (s *sight) collation() string {
 	return most
 }
 
-// exact reports whether a text of the table tells upper from lower case: tokens, codes, file names.
+// caseSensitive reports whether any column has a case-sensitive collation, as for tokens, codes or file names.
 func (t *Table) exact() bool {
 	return slices.ContainsFunc(t.Columns, func(c Column) bool {
 		return strings.HasSuffix(c.Collation, "_bin") || strings.HasSuffix(c.Collation, "_cs")

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// clusterChecks are about what a member has done to the others since it started.
+// clusterChecks cover flow control and conflicts since the node started.
 var clusterChecks = []scan{
 	{
 		Kind: check.Kind{
@@ -32,7 +32,7 @@ func (s *Server) appliers() model.Num {
 }
 
 func fewAppliers(s *Server) []fault {
-	const share, enough = 0.01, 16 // of the time paused; appliers
+	const share, enough = 0.01, 16 // fraction of time paused; applier threads
 	paused, has, could := s.rate("wsrep_flow_control_paused_ns").V/1e9, s.appliers(), model.ParseReal(s.Status["wsrep_cert_deps_distance"]).V
 	if paused < share || s.status("wsrep_flow_control_sent").V == 0 || !has.Known || has.V >= enough || could < 2*float64(has.V) {
 		return nil

@@ -13,19 +13,19 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// Server is what one server has counted since it started, and how it is set.
+// Server holds the status counters and settings of one server.
 type Server struct {
 	Node      string
 	Now       time.Time
 	Status    map[string]string              // by lower-case name
-	Variables map[string]string              // the same
+	Variables map[string]string              // likewise
 	Accounts  []Account                      // nil: not read
-	Account   func(user, host string) string // how an account is written; nil: as it is
+	Account   func(user, host string) string // formats an account name; nil leaves it unchanged
 	Host      *host.Capacity                 // nil: not read
-	Settled   time.Duration                  // the uptime from which its averages count; 0: an hour
+	Settled   time.Duration                  // before averages are used; 0 means an hour
 }
 
-// Checks are all of them.
+// Checks lists all server checks.
 var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, hostChecks, trustChecks)
 
 type (
@@ -39,7 +39,7 @@ func Judge(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s
 // settled reports whether the server has run long enough for its averages to mean something.
 func (s *Server) settled() bool { return s.up() >= cmp.Or(s.Settled, time.Hour) }
 
-// TooEarly are the checks that cannot run yet, since the server has not been counting for long enough.
+// TooEarly returns the IDs of the checks that need a longer uptime.
 func (s *Server) TooEarly() []string {
 	if s.settled() {
 		return nil
@@ -52,7 +52,7 @@ func (s *Server) variable(name string) model.Num { return model.ParseNum(s.Varia
 
 func (s *Server) up() time.Duration { return time.Duration(s.status("uptime").Or(0)) * time.Second }
 
-// rate is how fast a counter has grown since the start, a second; unknown until that is long ago.
+// rate returns a counter's average per second since startup. It is unknown before MinUptime.
 func (s *Server) rate(name string) model.Real {
 	n := s.status(name)
 	if !n.Known || !s.settled() {
@@ -61,15 +61,14 @@ func (s *Server) rate(name string) model.Real {
 	return model.R(float64(n.V) / s.up().Seconds())
 }
 
-// both are a counter and a setting as evidence.
 func (s *Server) proof(status, variable string) []model.Evidence {
 	return []model.Evidence{check.Fact(s.Node, status, s.Status[strings.ToLower(status)]), check.Fact(s.Node, variable, s.Variables[variable])}
 }
 
-// nearly is the share of a limit from which on it is too close.
+// nearLimit is the fraction of a limit that raises a finding.
 const nearly = 0.85
 
-// limitChecks are about limits that refuse clients when they are reached.
+// limitChecks cover limits at which clients get errors.
 var limitChecks = []scan{
 	{
 		Kind: check.Kind{
@@ -101,7 +100,7 @@ func limit(status, variable, what, do string) func(*Server) []fault {
 	}
 }
 
-// cacheChecks are about memory and logs that are too small for the load.
+// cacheChecks cover caches and logs that are too small for the load.
 var cacheChecks = []scan{
 	{
 		Kind: check.Kind{
@@ -151,7 +150,7 @@ func redoLog(s *Server) []fault {
 }
 
 func bufferPool(s *Server) []fault {
-	const many, share = 200, 0.01 // pages a second from disk, and of all that were read
+	const many, share = 200, 0.01 // disk reads per second; fraction of all page reads
 	reads, requests := s.rate("innodb_buffer_pool_reads"), s.rate("innodb_buffer_pool_read_requests")
 	if !reads.Known || !requests.Known || reads.V < many || reads.V < share*requests.V {
 		return nil

@@ -1,3 +1,3 @@
-// Package servers knows what the counters, settings and accounts of servers say about their health: what is too small for
-// the load since their start, what runs out, who may do everything. It asks no server. Begin at counters.go.
+// Package servers checks status counters, settings, statement digests and accounts for capacity and security problems.
+// It queries no server; package gather does. Start at counters.go.
 package servers

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// Figures are what a person needs to plan, and what only a person can judge.
+// Figures returns numbers for capacity planning, which are left to the reader to judge.
 func Figures(s *Server) (out []model.Evidence) {
 	add := func(known bool, what, value string) {
 		if known {
@@ -44,7 +44,7 @@ func Figures(s *Server) (out []model.Evidence) {
 	return out
 }
 
-// sum adds up those of the values that the server has.
+// sum adds up the named values, skipping those that the server lacks.
 func sum(value func(string) model.Num, names ...string) (all model.Num) {
 	for _, name := range names {
 		if n := value(name); n.Known {

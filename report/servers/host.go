@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// The checks that need a server's host.
+// IDs of the checks that need host access.
 const (
 	MemoryShort = "memory-short"
 	SSTInClear  = "sst-in-clear"
@@ -32,14 +32,14 @@ var hostChecks = []scan{
 	},
 }
 
-// buffers is roughly the memory that the server takes with so many busy connections.
+// buffers estimates the server's memory use with the given number of busy connections.
 func (s *Server) buffers(connections model.Num) model.Num {
 	shared := sum(s.variable, "innodb_buffer_pool_size", "innodb_log_buffer_size", "key_buffer_size", "aria_pagecache_buffer_size", "query_cache_size")
 	each := sum(s.variable, "sort_buffer_size", "join_buffer_size", "read_buffer_size", "read_rnd_buffer_size", "thread_stack", "binlog_cache_size")
 	return model.Num{V: shared.V + each.V*connections.V, Known: shared.Known && connections.Known}
 }
 
-// memoryShort goes by the peak that was seen: max_connections is often set far above any use.
+// memoryShort uses the observed peak: max_connections is often set far above actual use.
 func memoryShort(s *Server) []fault {
 	needs := s.buffers(s.status("max_used_connections"))
 	if s.Host == nil || !s.Host.Memory.Known() || !needs.Known || needs.V <= s.Host.Memory.Value {

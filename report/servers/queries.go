@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// Query is what one normalised statement has cost on all servers since they started to count.
+// Query holds the totals of one normalised statement across all servers.
 type Query struct {
 	Schema   string        `json:"schema,omitempty"`
 	Text     string        `json:"text"`
@@ -24,14 +24,14 @@ type Query struct {
 	OnDisk   int64         `json:"disk_tables"`
 	Errors   int64         `json:"errors"`
 	Changed  int64         `json:"rows_changed"`
-	Plan     []string      `json:"plan,omitempty"` // of a call that was seen running, a line for each table
-	Share    float64       `json:"share"`          // of the time of all statements
+	Plan     []string      `json:"plan,omitempty"` // from a running instance, one line per table
+	Share    float64       `json:"share"`          // fraction of total statement time
 }
 
-// Average is how long one call takes.
+// Average returns the mean time per call.
 func (q *Query) Average() time.Duration { return q.Total / time.Duration(max(q.Calls, 1)) }
 
-// Costly are the statements that cost most, with their share of all.
+// Costliest returns up to most statements by descending total time, with Share set.
 func Costly(all []Query, most int) []Query {
 	total := time.Duration(0)
 	for i := range all {
@@ -46,7 +46,7 @@ func Costly(all []Query, most int) []Query {
 	return out
 }
 
-// QueryChecks look at what costs most.
+// QueryChecks lists the checks on statement digests.
 var QueryChecks = []check.Check[[]Query]{
 	{
 		Kind: check.Kind{
@@ -54,7 +54,7 @@ var QueryChecks = []check.Check[[]Query]{
 			Why: "They get slower as the table grows, push other data out of the buffer pool, and if they write, hold locks for a long time.",
 		},
 		Find: perQuery(func(q *Query) *fault {
-			const many, share = 10_000, 0.05 // rows a call, and of all time
+			const many, share = 10_000, 0.05 // rows per call; fraction of total time
 			if q.Scans*2 < q.Calls || q.Examined/max(q.Calls, 1) < many || q.Share < share {
 				return nil
 			}
@@ -115,7 +115,7 @@ var QueryChecks = []check.Check[[]Query]{
 	},
 }
 
-// perQuery is a look at one statement after the other.
+// perQuery applies a check to each statement.
 func perQuery(look func(*Query) *fault) func([]Query) []fault {
 	return func(all []Query) []fault {
 		var out []fault

@@ -15,11 +15,11 @@ import (
 // Account is an account that clients can log in with.
 type Account struct {
 	User, Host string
-	Open       bool // it has no password, and needs none
-	All        bool // it may do everything
+	Open       bool // can log in without one
+	All        bool // has SUPER and GRANT OPTION
 }
 
-// trustChecks are about who can get in, and what others can read.
+// securityChecks cover accounts and encryption.
 var trustChecks = []scan{
 	{
 		Kind: check.Kind{
@@ -59,7 +59,8 @@ var trustChecks = []scan{
 	},
 }
 
-// HidesCertificate reports whether the server has one, but did not show it: it does on encrypted connections only.
+// HidesCertificate reports whether the server has a certificate but did not report its expiry, which it only does on
+// TLS connections.
 func (s *Server) HidesCertificate() bool {
 	return s.Variables["ssl_cert"] != "" && s.Variables["have_ssl"] == "YES" && s.Status["ssl_server_not_after"] == ""
 }
@@ -89,7 +90,7 @@ func local(host string) bool {
 	return strings.HasPrefix(host, "127.") || host == "localhost" || host == "::1"
 }
 
-// accounts looks for accounts that are one thing or another.
+// accounts returns a check that reports every account matching is.
 func accounts(is func(*Account) bool, what, do string) func(*Server) []fault {
 	return func(s *Server) []fault {
 		var out []fault

@@ -1,3 +1,3 @@
-// Package summary puts what a comparison found into words: as text, in one line, and as findings. What was found is
-// package verify's; exit codes are package cli's. Begin at text.go.
+// Package summary renders the result of a comparison as text, as one line and as findings. Comparing belongs to verify,
+// exit codes to cli. Start at text.go.
 package summary

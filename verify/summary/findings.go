@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/verify"
 )
 
-// Line is the verdict with what it does not hold for.
+// Line returns the verdict and its caveats in one line.
 func Line(r *verify.Result) string {
 	var out []string
 	for _, s := range r.Servers {
@@ -30,7 +30,7 @@ func Line(r *verify.Result) string {
 	return model.Printable(text, 500)
 }
 
-// Findings are what differs, as findings.
+// Findings returns the differences as findings.
 func Findings(r *verify.Result) []model.Finding {
 	do := strings.Split(remedy(r), "\n")
 	const why = "Galera does not notice it: all nodes say Synced. Queries answer differently on each, and a write to such a row can get a node expelled."

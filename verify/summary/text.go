@@ -11,10 +11,10 @@ import (
 	"github.com/galeratop/galeratop/verify"
 )
 
-// shownMost is how many lines of a kind are printed; --json has them all.
+// maxSectionLines limits each section of the text; --json has everything.
 const shownMost = 100
 
-// Text is the result for people, the answer first; state is that of the cluster, in the words of galeratop check.
+// Text renders the result, verdict first. state is a status name of galeratop check.
 func Text(cluster, state string, r *verify.Result) string {
 	schema := make([]string, len(r.Schema))
 	for i, d := range r.Schema {
@@ -45,13 +45,12 @@ func Text(cluster, state string, r *verify.Result) string {
 	return text
 }
 
-// takenText is what an earlier comparison had found equal.
 func takenText(t *verify.Taken) string {
 	return fmt.Sprintf("%s in %s, equal when compared between %s and %s", phrase.Count(int(t.Rows), "row"), phrase.Count(t.Tables, "table"),
 		t.Began.Local().Format(time.DateTime), t.Left.Local().Format(time.DateTime))
 }
 
-// missingText are the reasons why something was not compared, with their tables.
+// missingText groups the incomplete tables by reason.
 func missingText(tables []verify.Table) (out []string) {
 	var reasons []string
 	of := map[string][]string{}
@@ -69,7 +68,7 @@ func missingText(tables []verify.Table) (out []string) {
 	return out
 }
 
-// section is a list under a title; "" for an empty one.
+// section renders a titled list, or "" if it is empty.
 func section(title string, lines []string) string {
 	if len(lines) == 0 {
 		return ""
@@ -86,7 +85,7 @@ func section(title string, lines []string) string {
 	return text.String()
 }
 
-// verdictText is the first line.
+// verdictText renders the first line.
 func verdictText(r *verify.Result) string {
 	equal, differ := 0, 0
 	for i := range r.Tables {
@@ -118,7 +117,7 @@ func verdictText(r *verify.Result) string {
 	return fmt.Sprintf("%s (%s in %s)", text, phrase.Count(int(r.Rows), "row"), phrase.Span(r.Ended.Sub(r.Began)))
 }
 
-// sidesText says who has what: 10 on db1 and db2, 12 on db3.
+// sidesText renders sides as: 10 on db1 and db2; 12 on db3.
 func sidesText(sides []verify.Side) string {
 	parts := make([]string, len(sides))
 	for i, s := range sides {
@@ -129,7 +128,6 @@ func sidesText(sides []verify.Side) string {
 	return strings.Join(parts, "; ")
 }
 
-// rowsText are the lines about differing rows.
 func rowsText(tables []verify.Table) (out []string) {
 	for i := range tables {
 		t := &tables[i]
@@ -151,7 +149,7 @@ func rowsText(tables []verify.Table) (out []string) {
 	return out
 }
 
-// rowText is one row: its key, and what differs.
+// rowText renders a row's key and differences.
 func rowText(row *verify.Row, several bool) string {
 	line := row.Key
 	switch {
@@ -177,7 +175,7 @@ func rowText(row *verify.Row, several bool) string {
 	return line + " " + strings.Join(cells, ", ")
 }
 
-// remedy says how the servers become equal again.
+// remedy returns advice on making the servers consistent again.
 func remedy(r *verify.Result) string {
 	if r.Split {
 		return "A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.\n" +
@@ -197,7 +195,7 @@ func remedy(r *verify.Result) string {
 		"members by SST (a in the console: Force an SST; wsrep_sst_donor names the donor), replicas from their source."
 }
 
-// Progress is one line.
+// Progress renders p in one line.
 func Progress(p verify.Progress) string {
 	parts := []string{p.Table}
 	if p.Step != "" {
