@@ -41,8 +41,7 @@ func (a *app) bundle() *cobra.Command {
 		Example: "galeratop bundle shop-prod\ngaleratop bundle --recording shop.gtr --from 03:10 --to 04:00 shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.runBundle(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -84,7 +83,7 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	}
 	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), phrase.Count(made.Snapshots, "snapshot"))
 	for _, what := range made.Missing {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: missing: "+model.Printable(what, 500))
+		a.warn("missing: " + model.Printable(what, 500))
 	}
 	return err
 }
@@ -107,7 +106,7 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 	}
 	s.Since = from
 	s.Past = r.Between(from, to, func(err error) {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+o.recording+": "+model.Printable(err.Error(), 500))
+		a.warn(o.recording + ": " + model.Printable(err.Error(), 500))
 	})
 	return r.Close, nil
 }
@@ -131,7 +130,7 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 	s.Cluster, s.Since = clusterName(t, first), from
 	past, notice := pastOf(t, from, now)
 	if notice != "" {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+notice)
+		a.warn(notice)
 	}
 	s.Past = func(yield func(*model.Snapshot) bool) {
 		if past != nil {

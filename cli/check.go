@@ -92,8 +92,7 @@ func (a *app) check() *cobra.Command {
 		Example: "galeratop check --format nagios shop-prod\ngaleratop check --watch shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		if watch {
 			if err := a.runWatch(ctx, f, format); err != nil {
 				return &exitError{exitUnknown, err}

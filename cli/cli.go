@@ -13,6 +13,7 @@ import (
 	"charm.land/fang/v2"
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -84,7 +85,7 @@ func (a *app) report() int {
 	}
 	if text := a.err.Error(); text != "" {
 		line := model.Printable(strings.ReplaceAll(text, "\n", "; "), 2000)
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+line)
+		a.warn(line)
 	}
 	return code
 }
@@ -96,6 +97,18 @@ func (a *app) command(do func(ctx context.Context, args []string) error) func(*c
 		return nil
 	}
 }
+
+// clusterCommand is like command, for commands whose arguments are hosts or a cluster name. It completes f first.
+func (a *app) clusterCommand(f *config.Flags, do func(context.Context) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		settleFlags(c.Flags(), f, args)
+		a.err = do(c.Context())
+		return nil
+	}
+}
+
+// warn prints a line to stderr.
+func (a *app) warn(text string) { _, _ = fmt.Fprintln(a.streams.err, "galeratop: "+text) }
 
 // exitError is an error with an exit code.
 type exitError struct {

@@ -42,7 +42,7 @@ func (a *app) announcer(ctx context.Context, argv []string) *announcer {
 	c := &announcer{
 		argv: argv, limit: 30 * time.Second, grace: 5 * time.Second, known: map[model.FindingID]model.Finding{}, waiting: make(chan news, mostReports), done: make(chan struct{}),
 		say: func(format string, args ...any) {
-			_, _ = fmt.Fprintln(a.streams.err, "galeratop: on_finding: "+model.Printable(fmt.Sprintf(format, args...), 500))
+			a.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
 		},
 	}
 	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by stop

@@ -28,54 +28,37 @@ func (a *app) equal() *cobra.Command {
 		Example: "galeratop equal shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		if !a.onTerminal() {
 			return usage("equal asks for the cluster's name and needs a terminal")
 		}
-		t, err := a.target(ctx, f)
+		t, audit, err := a.procedureTarget(ctx, f)
 		if err != nil {
 			return err
 		}
-		path, err := actions.AuditPath()
-		if err != nil {
-			return err
-		}
-		return a.equalTarget(ctx, t, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
+		return a.equalTarget(ctx, t, audit)
 	})
 	connectFlags(c.Flags(), &f)
 	return c
 }
 
 func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.Audit) error {
-	t.Refresh = recoverRefresh
-	col := collectorOf(t, hostsOf(t))
-	first, stop, err := startMembers(ctx, col, t)
+	w, stop, err := a.startWalkthrough(ctx, t, hostsOf(t), audit, true)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	if first = col.Settle(ctx, first); ctx.Err() != nil {
-		return ctx.Err()
-	}
-	w := a.walkthrough(t, first, hostsOf(t), audit)
-	go w.Follow(col.Snapshots())
 	s := w.Runner.Latest()
 	if len(s.Partings) == 0 {
 		w.Print("No differences are known in the data of this cluster.")
 		return nil
 	}
-	var ids []string
 	for i := range s.Partings {
-		for _, side := range s.Partings[i].Sides {
-			ids = append(ids, side.Nodes...)
-		}
 		for _, e := range s.Partings[i].Proof {
 			w.Print(model.Printable(fmt.Sprintf("%s, %s: %s", e.Node, e.Variable, e.Value), 500))
 		}
 	}
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
+	ids := divergedNodes(s)
 	names := make([]string, len(ids))
 	for i, id := range ids {
 		names[i] = s.Node(id).Name
@@ -92,4 +75,16 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 			return w.Runner.Equal(ids)
 		}
 	}
+}
+
+// divergedNodes returns the sorted IDs of the nodes on any side of a recorded split brain.
+func divergedNodes(s *model.Snapshot) []string {
+	var ids []string
+	for i := range s.Partings {
+		for _, side := range s.Partings[i].Sides {
+			ids = append(ids, side.Nodes...)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }

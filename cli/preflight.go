@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -48,12 +47,11 @@ func (a *app) preflight() *cobra.Command {
 		Example: "galeratop preflight --defaults-file /etc/mysql/my.cnf\ngaleratop preflight -u monitor --accept-sst db2 db3",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f.connect, args)
+	c.RunE = a.clusterCommand(&f.connect, func(ctx context.Context) error {
 		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket"} {
 			f.named = f.named || c.Flags().Changed(name)
 		}
-		f.named = f.named || len(args) > 0
+		f.named = f.named || len(f.connect.Args) > 0
 		return a.runPreflight(ctx, &f)
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
@@ -220,5 +218,5 @@ func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 		lines = append(lines, strings.TrimRight(model.Printable(line, 1000), " "))
 	}
 	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
-	return errors.Join(err)
+	return err
 }

@@ -38,8 +38,7 @@ func (a *app) record() *cobra.Command {
 		Example: "galeratop record -o shop.gtr shop-prod\ngaleratop replay --from 14:30 shop.gtr",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.runRecord(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)

@@ -1,20 +1,15 @@
 package cli
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/model"
 )
 
 // Exit codes of recover, besides the common ones.
@@ -49,8 +44,7 @@ func (a *app) recover() *cobra.Command {
 		Example: "galeratop recover --dry-run shop-prod\ngaleratop recover shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.runRecover(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -75,37 +69,21 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 	case !o.dry && !a.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
-	t, err := a.target(ctx, f)
+	t, audit, err := a.procedureTarget(ctx, f)
 	if err != nil {
 		return err
 	}
-	t.Refresh = recoverRefresh
-	path, err := actions.AuditPath()
-	if err != nil {
-		return err
-	}
-	return a.recoverTarget(ctx, t, hostsOf(t), o, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
+	return a.recoverTarget(ctx, t, hostsOf(t), o, audit)
 }
-
-const recoverRefresh = time.Second
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
-	col := collectorOf(t, hosts)
-	col.Demand(model.SubjectMembers | model.SubjectVariables)
-	first, stop, err := startMembers(ctx, col, t)
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	if o.dry || o.keep != nil {
-		if first = col.Settle(ctx, first); ctx.Err() != nil {
-			return ctx.Err()
-		}
-	}
-	w := a.walkthrough(t, first, hosts, audit)
 	w.Guide = &recovery.Assistant{Runner: w.Runner, Hosts: &hosts, Session: w.Runner.Options.Session}
-	go w.Follow(col.Snapshots())
 	if o.dry {
 		return a.preview(w.Preview(ctx), o.json)
 	}
@@ -131,25 +109,4 @@ func (a *app) preview(m *steps.Move, asJSON bool) error {
 		return &exitError{code, errSilent}
 	}
 	return nil
-}
-
-func (a *app) walkthrough(t *config.Target, first *model.Snapshot, hosts actions.Hosts, audit *actions.Audit) *walkthrough.Walkthrough {
-	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
-	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Usual()})
-	runner.Observe(first)
-	return walkthrough.New(a.in, a.out, runner)
-}
-
-// withRefusedCode maps walkthrough.ErrRefused to its exit code.
-func led(err error) error {
-	if errors.Is(err, walkthrough.ErrRefused) {
-		return &exitError{exitRefused, errSilent}
-	}
-	return err
-}
-
-// clusterName returns the cluster's name in the audit log and state files. The console and all commands must agree on
-// it.
-func clusterName(t *config.Target, first *model.Snapshot) string {
-	return cmp.Or(t.Cluster, first.Cluster, t.Seeds[0])
 }

@@ -56,8 +56,7 @@ func (a *app) health() *cobra.Command {
 		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since last-month.json -o health.html shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		level, err := a.runReport(ctx, f, o, schemas)
 		switch {
 		case err != nil:
@@ -142,7 +141,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 		if err := part.Keep(); err != nil {
 			text = "the progress cannot be saved: " + err.Error()
 		}
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+text)
+		a.warn(text)
 	}
 	s = col.Confirm(ctx, s)
 	inspector := inspect.NewInspector(t.Driver)

@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/model"
 )
 
 const rollingHelp = `rolling restarts the servers of a cluster one at a time, the one that takes the writes last. Each is drained, stopped and
@@ -38,8 +37,7 @@ func (a *app) rolling() *cobra.Command {
 		Example: "galeratop rolling --dry-run shop-prod\ngaleratop rolling --upgrade shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.runRolling(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -55,32 +53,23 @@ func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) 
 	if !o.dry && !a.onTerminal() {
 		return usage("rolling asks for the cluster's name and needs a terminal; --dry-run prints the first step without one")
 	}
-	t, err := a.target(ctx, f)
+	t, audit, err := a.procedureTarget(ctx, f)
 	if err != nil {
 		return err
 	}
-	path, err := actions.AuditPath()
-	if err != nil {
-		return err
-	}
-	return a.rollTarget(ctx, t, hostsOf(t), o, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
+	return a.rollTarget(ctx, t, hostsOf(t), o, audit)
 }
 
 // rollTarget guides the operator through a rolling restart.
 func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o rollingOptions, audit *actions.Audit) error {
-	t.Refresh = recoverRefresh
-	col := collectorOf(t, hosts)
-	col.Demand(model.SubjectMembers | model.SubjectVariables)
-	first, stop, err := startMembers(ctx, col, t)
+	if o.dry {
+		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
+	}
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	if o.dry {
-		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
-	}
-	w := a.walkthrough(t, first, hosts, audit)
-	go w.Follow(col.Snapshots())
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
 	guide.Want(rolling.Order{Upgrade: o.upgrade, Drain: o.drain, Settle: o.settle})
 	w.Guide = guide

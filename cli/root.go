@@ -26,8 +26,7 @@ func (a *app) root() *cobra.Command {
 			"galeratop demo",
 		Args: cobra.ArbitraryArgs,
 	}
-	root.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(root.Flags(), &f, args)
+	root.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.live(ctx, f, wait)
 	})
 	// -h is --host, as in the mysql client, so help uses -?.

@@ -25,7 +25,7 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 	}
 	t.Dial = a.dial
 	for _, w := range t.Warnings {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: warning: "+model.Printable(w, 500))
+		a.warn("warning: " + model.Printable(w, 500))
 	}
 	if t.NeedsPassword() {
 		password, err := a.askPassword()

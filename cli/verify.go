@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
@@ -45,8 +44,7 @@ func (a *app) verify() *cobra.Command {
 			"galeratop verify --table '!shop.log' --fast --json db1.shop",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		code, err := a.runVerify(ctx, f, o)
 		switch {
 		case err != nil:
@@ -85,12 +83,13 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 	if err != nil || o.json || !a.onTerminal() || t.ReadOnly || !endsParting(s, result) {
 		return verifyCode(result), err
 	}
-	path, err := actions.AuditPath()
+	t.Refresh = procedureRefresh
+	audit, err := auditOf(t)
 	if err != nil {
 		return 0, err
 	}
 	_, _ = fmt.Fprintln(a.out, "\nA split brain is on record for this cluster. You can now confirm that it left no differences.")
-	return verifyCode(result), a.equalTarget(ctx, t, &actions.Audit{Path: path, ReadOnly: t.ReadOnly})
+	return verifyCode(result), a.equalTarget(ctx, t, audit)
 }
 
 // verifyCode maps a result to the exit codes of check.
@@ -132,21 +131,16 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 		return nil, nil, err
 	}
 	if err != nil {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+model.Printable(err.Error(), 500))
+		a.warn(model.Printable(err.Error(), 500))
 	}
 	if kept.Err != nil {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: the progress cannot be saved: "+kept.Err.Error())
+		a.warn("the progress cannot be saved: " + kept.Err.Error())
 	}
 	return result, col.Await(ctx), nil
 }
 
 // endsParting reports whether the comparison proves that no split brain on record left different data.
 func endsParting(s *model.Snapshot, r *verify.Result) bool {
-	var ids []string
-	for i := range s.Partings {
-		for _, side := range s.Partings[i].Sides {
-			ids = append(ids, side.Nodes...)
-		}
-	}
+	ids := divergedNodes(s)
 	return len(ids) > 0 && r.Proves(ids)
 }

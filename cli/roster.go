@@ -13,11 +13,26 @@ import (
 
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
+
+// accept allows the password to be sent to a node that is known only through other servers.
+func (a *app) accept() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "accept NODE...",
+		Short: "Accept a member or a replica as yours, so that galeratop connects to it",
+		Long: "Anyone who can reach the port of a group can join it, and whoever may replicate from a server can\n" +
+			"register there under any address. A member that is in no address given to galeratop and in no\n" +
+			"wsrep_cluster_address of a trusted server is shown, but is not sent the account's password until you\n" +
+			"accept it. So is a replica that only its source lists. This applies to this user on this machine.",
+		Example: "galeratop accept 10.0.0.14:3306",
+		Args:    cobra.MinimumNArgs(1),
+	}
+	return a.rosterCommand(c, roster.Clusters.Accept, "is accepted; running consoles connect to it within a minute")
+}
 
 // forget stops a decommissioned node from being reported as missing.
 func (a *app) forget() *cobra.Command {
-	cluster := ""
 	c := &cobra.Command{
 		Use:   "forget [NODE...]",
 		Short: "Forget a node that is gone for good; without NODE, list the remembered nodes",
@@ -29,6 +44,15 @@ func (a *app) forget() *cobra.Command {
 		Example: "galeratop forget db4.shop\ngaleratop forget --cluster shop 10.0.0.14",
 		Args:    cobra.ArbitraryArgs,
 	}
+	return a.rosterCommand(c, roster.Clusters.Forget, "is forgotten; a member counts again if it rejoins")
+}
+
+// rosterEdit changes the nodes that have a name, and returns them and the names of their clusters.
+type rosterEdit func(c roster.Clusters, name, cluster string, now time.Time) ([]roster.Node, []string, error)
+
+// rosterCommand makes c apply edit to each node in its arguments, or list the roster if there are none.
+func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *cobra.Command {
+	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
 	c.RunE = a.command(func(_ context.Context, names []string) error {
 		file := roster.Usual()
@@ -36,7 +60,7 @@ func (a *app) forget() *cobra.Command {
 			return a.listRemembered(file, cluster)
 		}
 		for _, name := range names {
-			if err := a.forgetNode(file, name, cluster); err != nil {
+			if err := a.editRoster(file, edit, name, cluster, outcome); err != nil {
 				return err
 			}
 		}
@@ -45,25 +69,21 @@ func (a *app) forget() *cobra.Command {
 	return c
 }
 
-func (a *app) forgetNode(file roster.File, name, cluster string) error {
-	return a.mark(file, roster.Clusters.Forget, name, cluster, "is forgotten; a member counts again if it rejoins")
-}
-
-func (a *app) mark(file roster.File, what func(roster.Clusters, string, string, time.Time) ([]roster.Node, []string, error), name, cluster, said string) error {
+func (a *app) editRoster(file roster.File, edit rosterEdit, name, cluster, outcome string) error {
 	var (
 		marked []roster.Node
 		in     []string
 		why    error
 	)
 	_, err := file.Update(func(c *roster.Clusters) bool {
-		marked, in, why = what(*c, name, cluster, time.Now())
+		marked, in, why = edit(*c, name, cluster, time.Now())
 		return why == nil
 	})
 	switch {
 	case err != nil:
 		return err
 	case errors.Is(why, roster.ErrAmbiguous):
-		return usage("%s is a node of %s: choose one with --cluster", name, strings.Join(in, " and "))
+		return usage("%s is a node of %s: choose one with --cluster", name, phrase.And(in))
 	case why != nil:
 		return usage("%s: %v; galeratop forget lists the remembered nodes", name, why)
 	}
@@ -72,7 +92,7 @@ func (a *app) mark(file roster.File, what func(roster.Clusters, string, string, 
 		of = "" // not a real cluster name
 	}
 	for i := range marked {
-		_, _ = fmt.Fprintln(a.out, calledHere(&marked[i])+of+" "+said)
+		_, _ = fmt.Fprintln(a.out, calledHere(&marked[i])+of+" "+outcome)
 	}
 	return nil
 }

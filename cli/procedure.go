@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/model"
+)
+
+// auditOf returns the audit log for actions on a target.
+func auditOf(t *config.Target) (*actions.Audit, error) {
+	path, err := actions.AuditPath()
+	if err != nil {
+		return nil, err
+	}
+	return &actions.Audit{Path: path, ReadOnly: t.ReadOnly}, nil
+}
+
+// procedureRefresh is the poll interval of recover, rolling and equal, whatever is configured.
+const procedureRefresh = time.Second
+
+// procedureTarget resolves the flags of a command that changes a cluster step by step.
+func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Target, *actions.Audit, error) {
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	t.Refresh = procedureRefresh
+	audit, err := auditOf(t)
+	return t, audit, err
+}
+
+// startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
+// first waits for the findings to be confirmed.
+func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool) (w *walkthrough.Walkthrough, stop func(), err error) {
+	col := collectorOf(t, hosts)
+	col.Demand(model.SubjectMembers | model.SubjectVariables)
+	first, stop, err := startMembers(ctx, col, t)
+	if err != nil {
+		return nil, nil, err
+	}
+	if settle {
+		if first = col.Settle(ctx, first); ctx.Err() != nil {
+			stop()
+			return nil, nil, ctx.Err()
+		}
+	}
+	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
+	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Usual()})
+	runner.Observe(first)
+	w = walkthrough.New(a.in, a.out, runner)
+	go w.Follow(col.Snapshots())
+	return w, stop, nil
+}
+
+// withRefusedCode maps walkthrough.ErrRefused to its exit code.
+func led(err error) error {
+	if errors.Is(err, walkthrough.ErrRefused) {
+		return &exitError{exitRefused, errSilent}
+	}
+	return err
+}
+
+// clusterName returns the cluster's name in the audit log and state files. The console and all commands must agree on
+// it.
+func clusterName(t *config.Target, first *model.Snapshot) string {
+	return cmp.Or(t.Cluster, first.Cluster, t.Seeds[0])
+}
