@@ -22,6 +22,8 @@ continue, even on another terminal: the audit log keeps the progress. --abort en
 
 --dry-run prints the order and the first step, and changes nothing.`
 
+var errNothingToAbort = usage("there is no rolling restart to abort")
+
 type rollingOptions struct {
 	dry, abort, upgrade bool
 	drain, settle       time.Duration
@@ -78,7 +80,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	case err != nil:
 		return err
 	case open == nil && o.abort:
-		return usage("there is no rolling restart to abort")
+		return errNothingToAbort
 	}
 	m, err := w.Order(ctx)
 	if err != nil {

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -103,7 +104,7 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		t.Log(text)
 		abort := o
 		abort.abort = true
-		if _, err := rolls(t, sim, audit, abort); err == nil || !strings.Contains(err.Error(), "there is no rolling restart to abort") {
+		if _, err := rolls(t, sim, audit, abort); !errors.Is(err, errNothingToAbort) {
 			t.Error(err)
 		}
 	})

@@ -47,7 +47,8 @@ func (a *assembler) admit(now time.Time) {
 		case n.fedBy == "" && a.nodes.anyUp() && now.Sub(n.member) > strangerLife:
 			a.drop(n)
 		case n.failure == nil:
-			n.failed(&model.Failure{Kind: model.FailStranger, Since: now, Text: n.address + ": known only from " + n.namedBy() + ", so it was not sent the password"})
+			reason := "known only from " + n.namedBy() + ", so it was not sent the password"
+			n.failed(&model.Failure{Kind: model.FailStranger, Since: now, Text: n.address + ": " + reason, Reason: reason})
 		}
 	}
 }

@@ -23,6 +23,8 @@ type Failure struct {
 	Since time.Time   `json:"since"`
 	// Mute says that the server's port takes connections and nobody answers there: it hangs.
 	Mute bool `json:"mute,omitempty"`
+	// Reason is Text without the address. It is not recorded.
+	Reason string `json:"-"`
 }
 
 // FailureKind groups failures by what a person would do about them.

@@ -104,7 +104,7 @@ func TestACrashCostsOnlyTheLastPartAndTheRecordingGoesOn(t *testing.T) {
 		if err != nil {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
-		if _, err := Append(path); err == nil || !strings.Contains(err.Error(), "another galeratop") {
+		if _, err := Append(path); !errors.Is(err, errLocked) {
 			t.Errorf("two write it at once: %v", err)
 		}
 		if err := w.Add(recorded(500)); err != nil || w.Close() != nil {

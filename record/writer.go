@@ -20,6 +20,8 @@ const (
 	partSpan  = time.Minute
 )
 
+var errLocked = errors.New("another galeratop is writing it")
+
 // Writer appends to a recording.
 type Writer struct {
 	file  *os.File
@@ -41,7 +43,7 @@ func Append(path string) (*Writer, error) {
 	}
 	fail := func(err error) (*Writer, error) { return nil, errors.Join(err, file.Close()) }
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil { //nolint:gosec // descriptors are small
-		return fail(fmt.Errorf("%s: another galeratop is writing it", path))
+		return fail(fmt.Errorf("%s: %w", path, errLocked))
 	}
 	parts, end, cut := scan(file)
 	if _, unread := errors.AsType[*os.PathError](cut); unread || errors.Is(cut, errNewer) {

@@ -69,7 +69,6 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	if ctx.Err() != nil {
 		r.result.Interrupted, err = true, nil
 	}
-	r.result.Servers = r.result.Servers[:0]
 	for _, s := range r.servers {
 		r.result.Servers = append(r.result.Servers, Server{ID: s.node.ID, Name: s.node.Name, Version: version(s.node), Left: s.left})
 	}
@@ -90,7 +89,7 @@ func (r *run) choose() {
 	for _, n := range r.first.Nodes {
 		s := &server{node: n}
 		if !n.Up() {
-			s.left = failure(n, n.Failure)
+			s.left = failure(n.Failure)
 		}
 		r.servers = append(r.servers, s)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -135,7 +134,7 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	for i, s := range servers {
 		switch {
 		case ask.Broken(errs[i]), ask.IsServerError(errs[i], notReady):
-			s.left = failure(s.node, ask.Failure(s.node.Address, errs[i], time.Now()))
+			s.left = failure(ask.Failure(s.node.Address, errs[i], time.Now()))
 		case first == nil:
 			first = named(s, errs[i])
 		}
@@ -144,11 +143,11 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 }
 
 // failure returns why a server is unreachable.
-func failure(n *model.Node, f *model.Failure) string {
-	if f == nil {
+func failure(f *model.Failure) string {
+	if f == nil || f.Reason == "" {
 		return "it does not answer"
 	}
-	return strings.TrimPrefix(f.Text, n.Address+": ")
+	return f.Reason
 }
 
 // serverError is an error with the name of the server it came from.

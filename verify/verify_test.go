@@ -1,11 +1,13 @@
 package verify
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -273,5 +275,14 @@ func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
 	r.first.Partings[0].Sides[0].GivenUp = true
 	if odd := r.odd(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
 		t.Errorf("the odd ones out are %v", odd)
+	}
+}
+
+func TestAnUnreachableServerIsExcludedWithTheReason(t *testing.T) {
+	failed := &model.Node{Failure: ask.Failure("db1:3306", errors.New("no route"), time.Now())}
+	r := &run{first: &model.Snapshot{Nodes: []*model.Node{failed, {Failure: &model.Failure{}}, {}}}}
+	r.choose()
+	if r.servers[0].left != "no route" || len(present(r.servers)) > 0 {
+		t.Errorf("reason %q, %d servers remain", r.servers[0].left, len(present(r.servers)))
 	}
 }

@@ -1,6 +1,7 @@
 package walkthrough
 
 import (
+	"errors"
 	"io"
 	"slices"
 	"testing"
@@ -29,11 +30,11 @@ func TestWhatWasTypedBeforeItWasAskedConfirmsNothing(t *testing.T) {
 		}
 		types("q\n") // leaves, whenever it was typed
 		keyboard.asked = time.Now().Add(time.Second)
-		if _, err := keyboard.next(t.Context(), nil); err == nil {
+		if _, err := keyboard.next(t.Context(), nil); !errors.Is(err, ErrLeft) {
 			t.Error("q was typed, and it goes on")
 		}
 		_ = hands.Close()
-		if _, err := keyboard.next(t.Context(), nil); err == nil {
+		if _, err := keyboard.next(t.Context(), nil); !errors.Is(err, ErrLeft) {
 			t.Error("the input has ended, and it goes on")
 		}
 	})

@@ -35,8 +35,8 @@ var codeKinds = []struct {
 // Failure puts an error into one line that says what, where and what to do.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	text := address + ": " + model.Printable(words(kind, err), 300)
-	return &model.Failure{Kind: kind, Text: text, Since: now, Mute: isMute(err)}
+	reason := model.Printable(words(kind, err), 300)
+	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isMute(err)}
 }
 
 // KindOf sorts what went wrong.

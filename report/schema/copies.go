@@ -22,6 +22,11 @@ var copyChecks = []scan{{
 	Find: differ,
 }}
 
+// object identifies a table or stored program within a schema.
+type object struct{ kind, name string }
+
+func (o object) String() string { return o.kind + " " + o.name }
+
 // differ compares the schema across servers. The most common definition counts as correct.
 func differ(s *sight) []fault {
 	all := make([]Copy, 0, len(s.Copies)+1)
@@ -29,8 +34,8 @@ func differ(s *sight) []fault {
 	if len(all) < 2 {
 		return nil
 	}
-	shapes := map[string][]string{} // by object, one for each copy
-	var order []string
+	shapes := map[object][]string{} // by object, one for each copy
+	var order []object
 	partly := slices.ContainsFunc(all, func(c Copy) bool { return c.Partly })
 	for i := range all {
 		if partly {
@@ -44,7 +49,7 @@ func differ(s *sight) []fault {
 			shapes[name][i] = shape
 		}
 	}
-	slices.Sort(order)
+	slices.SortFunc(order, func(a, b object) int { return strings.Compare(a.String(), b.String()) })
 	var out []fault
 	for _, name := range order {
 		if f := compared(s, all, name, shapes[name]); f != nil {
@@ -54,11 +59,11 @@ func differ(s *sight) []fault {
 	return out
 }
 
-// shapes returns the definition of every object, keyed by kind and name: "table orders".
-func (c *Copy) shapes(s *sight) map[string]string {
-	out := make(map[string]string, len(c.Tables)+len(c.Programs))
+// shapes returns the definition of every object.
+func (c *Copy) shapes(s *sight) map[object]string {
+	out := make(map[object]string, len(c.Tables)+len(c.Programs))
 	for _, t := range c.Tables {
-		out["table "+t.Name] = t.shape()
+		out[object{"table", t.Name}] = t.shape()
 	}
 	for i := range c.Programs {
 		p := &c.Programs[i]
@@ -66,7 +71,7 @@ func (c *Copy) shapes(s *sight) map[string]string {
 		if p.Kind != "view" || !s.Mixed { // each version formats view definitions differently
 			shape += "\ncode with checksum " + p.Body
 		}
-		out[p.Kind+" "+p.Name] = shape
+		out[object{p.Kind, p.Name}] = shape
 	}
 	return out
 }
@@ -96,7 +101,7 @@ func (t *Table) shape() string {
 	return strings.Join(append(lines, indexes...), "\n")
 }
 
-func compared(s *sight, all []Copy, name string, shapes []string) *fault {
+func compared(s *sight, all []Copy, o object, shapes []string) *fault {
 	usual := shapes[0]
 	for _, shape := range shapes {
 		if count(shapes, shape) > count(shapes, usual) {
@@ -110,15 +115,15 @@ func compared(s *sight, all []Copy, name string, shapes []string) *fault {
 			continue
 		}
 		odd = append(odd, all[i].Node)
-		f.Proof = append(f.Proof, check.Fact(all[i].Node, name, difference(shape, usual)))
+		f.Proof = append(f.Proof, check.Fact(all[i].Node, o.String(), difference(shape, usual)))
 	}
 	if len(odd) == 0 {
 		return nil
 	}
-	kind, object, _ := strings.Cut(name, " ")
-	f.Object, f.Title = object, fmt.Sprintf("%s %s is different on %s", strings.ToUpper(kind[:1])+kind[1:], s.full(object), phrase.And(odd))
+	subject := strings.ToUpper(o.kind[:1]) + o.kind[1:] + " " + s.full(o.name)
+	f.Object, f.Title = o.name, fmt.Sprintf("%s is different on %s", subject, phrase.And(odd))
 	if len(shapes) == 2 {
-		f.Title = fmt.Sprintf("%s %s differs between %s and %s", strings.ToUpper(kind[:1])+kind[1:], s.full(object), all[0].Node, all[1].Node)
+		f.Title = fmt.Sprintf("%s differs between %s and %s", subject, all[0].Node, all[1].Node)
 	}
 	return f
 }

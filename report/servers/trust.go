@@ -121,12 +121,12 @@ func noTLS(s *Server) []fault {
 
 func groupInClear(s *Server) []fault {
 	options := model.ProviderOptions(s.Variables["wsrep_provider_options"])
-	value := cmp.Or(options["socket.ssl"], "not set") // Galera lists it only once it is configured
-	if options["socket.checksum"] == "" || !slices.Contains([]string{"not set", "no", "0", "false", "off"}, strings.ToLower(value)) {
+	value := options["socket.ssl"] // Galera lists it only once it is configured
+	if options["socket.checksum"] == "" || !slices.Contains([]string{"", "no", "0", "false", "off"}, strings.ToLower(value)) {
 		return nil
 	}
 	return []fault{{
-		Object: s.Node, Title: "The group traffic of " + s.Node + " is not encrypted", Proof: []model.Evidence{check.Fact(s.Node, "socket.ssl", value)},
+		Object: s.Node, Title: "The group traffic of " + s.Node + " is not encrypted", Proof: []model.Evidence{check.Fact(s.Node, "socket.ssl", cmp.Or(value, "not set"))},
 		Do: []string{"Set socket.ssl_key, socket.ssl_cert and socket.ssl_ca, one node at a time: with socket.dynamic=true, Galera 4 accepts both kinds meanwhile."},
 	}}
 }
