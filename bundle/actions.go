@@ -33,20 +33,20 @@ func (b *bundle) readAudit() error {
 
 // addRun adds one action to the timeline and writes its steps to out.
 func (b *bundle) takeRun(out *strings.Builder, r *actions.PastRun) {
-	told, who := func(text string) string { return text }, r.User
+	redact, who := func(text string) string { return text }, r.User
 	if b.redactor != nil {
-		told, who = b.redactor.Sentence, b.redactor.User(r.User)
+		redact, who = b.redactor.Sentence, b.redactor.User(r.User)
 	}
 	source := "action by " + who
-	b.line = append(b.line, entry{at: r.Began, source: source, what: told(r.Title)})
+	b.line = append(b.line, entry{at: r.Began, source: source, what: redact(r.Title)})
 	how := "no end is known"
 	if r.Ended {
-		how = r.Stage + ": " + told(r.Text)
-		b.line = append(b.line, entry{at: r.Last, source: source, what: told(r.Title) + ": " + how})
+		how = r.Stage + ": " + redact(r.Text)
+		b.line = append(b.line, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})
 	}
-	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), safe(told(r.Title)), safe(who), safe(how))
+	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), safe(redact(r.Title)), safe(who), safe(how))
 	for _, s := range r.Steps {
-		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", safe(s.Node), s.Stage, strings.ReplaceAll(model.Printable(told(s.Text), 2000), "`", "'"), safe(told(s.Words)))
+		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", safe(s.Node), s.Stage, strings.ReplaceAll(model.Printable(redact(s.Text), 2000), "`", "'"), safe(redact(s.Words)))
 	}
 	out.WriteString("\n")
 }

@@ -47,8 +47,8 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 		return err
 	}
 	defer stop()
-	crier := a.announcer(ctx, t.OnFinding)
-	defer crier.end()
+	hook := a.announcer(ctx, t.OnFinding)
+	defer hook.end()
 	shown, acks := shownBy(t), actions.KeptAcks()
 	var w watching
 	for {
@@ -67,7 +67,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 				}
 			}
 			if w.said != nil { // until the first verdict, nodes are still being discovered
-				crier.compare(s, v.cluster)
+				hook.compare(s, v.cluster)
 			}
 		}
 	}

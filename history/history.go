@@ -10,15 +10,18 @@ import (
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
-// series has the PromQL for each metric; %s is the node selector. Rates use a four-minute window because many servers
-// scrape only once a minute.
-var series = []struct {
+type metricQuery struct {
 	metric metrics.Metric
 	name   string
 	query  string
-}{
+}
+
+// series has the PromQL for each metric; %s is the node selector. Rates use a four-minute window because many servers
+// scrape only once a minute.
+var series = []metricQuery{
 	{metrics.Paused, "paused", `rate(mysql_global_status_wsrep_flow_control_paused_ns%s[4m]) / 1e9`},
 	{metrics.RecvQueue, "recvq", `mysql_global_status_wsrep_local_recv_queue%s`},
 	{metrics.SendQueue, "sendq", `mysql_global_status_wsrep_local_send_queue%s`},
@@ -54,14 +57,7 @@ func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time)
 	day, found := metrics.NewDay(), 0
 	for i := range list {
 		node := known.node(list[i].Metric["instance"])
-		at := slices.IndexFunc(series, func(q struct {
-			metric metrics.Metric
-			name   string
-			query  string
-		},
-		) bool {
-			return q.name == list[i].Metric["galeratop"]
-		})
+		at := slices.IndexFunc(series, func(q metricQuery) bool { return q.name == list[i].Metric["galeratop"] })
 		if node == "" || at < 0 {
 			continue
 		}
@@ -94,9 +90,5 @@ func (s *Server) nothing(ctx context.Context, until time.Time) error {
 		return errors.New("it has no metrics of mysqld_exporter")
 	}
 	slices.Sort(names)
-	more := ""
-	if len(names) > 4 {
-		names, more = names[:4], " and others"
-	}
-	return errors.New("it knows none of these nodes, but " + strings.Join(names, ", ") + more)
+	return errors.New("it has none of these nodes, only " + phrase.Some(names))
 }

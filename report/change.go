@@ -80,7 +80,7 @@ func schemaOf(name string) string {
 
 // rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
 func (r *Report) looked(f *model.Finding) bool {
-	if !slices.ContainsFunc(check.Kinds(schema.Checks), func(k check.Kind) bool { return k.ID == f.Rule }) {
+	if !slices.Contains(check.IDs(schema.Checks), f.Rule) {
 		return NameOf(f.Rule) == "" || r.ran(f.Rule)
 	}
 	return r.ran(f.Rule) && slices.ContainsFunc(r.Checked.Sizes, func(s Size) bool { return schemaOf(s.Table) == schemaOf(f.About) })

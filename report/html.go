@@ -113,7 +113,7 @@ func (r *Report) htmlQueries() g.Node {
 	const title = "Costliest statements"
 	rows := g.Map(r.Checked.Queries, func(q servers.Query) g.Node {
 		read := q.Examined / max(q.Calls, 1)
-		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), brief(q.Average())),
+		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), phrase.Millis(q.Average().Seconds())),
 			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Plan, aside)))
 	})
 	return section(title, h.P(dim("On all nodes together, since they started to count.")),

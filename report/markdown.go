@@ -51,7 +51,7 @@ func (r *Report) Markdown(out io.Writer) error {
 		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read a call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
 		for i := range r.Checked.Queries {
 			q := &r.Checked.Queries[i]
-			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), brief(q.Average()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
+			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), phrase.Millis(q.Average().Seconds()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
 		}
 	}
 	r.since(&b)
@@ -74,13 +74,6 @@ func (i *Item) markdown(b *strings.Builder, heading string) {
 	for n, do := range i.Do {
 		fmt.Fprintf(b, "%d. %s\n", n+1, cell(do))
 	}
-}
-
-func brief(d time.Duration) string {
-	if d >= time.Second {
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return phrase.Millis(d.Seconds())
 }
 
 // since writes the changes since the earlier report.

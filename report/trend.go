@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/servers"
 )
 
@@ -18,9 +19,9 @@ type Trend struct {
 // Summary describes the change.
 func (t Trend) Words() string {
 	if t.Before == 0 {
-		return "new among the costliest, " + brief(t.Now) + " a call"
+		return "new among the costliest, " + phrase.Millis(t.Now.Seconds()) + " a call"
 	}
-	return "from " + brief(t.Before) + " to " + brief(t.Now) + " a call"
+	return "from " + phrase.Millis(t.Before.Seconds()) + " to " + phrase.Millis(t.Now.Seconds()) + " a call"
 }
 
 // trends returns the statements that are new among the costliest, or whose mean time changed by over 25%.

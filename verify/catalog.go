@@ -55,7 +55,7 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 		var schemas []string
 		has[i] = nil
 		err := r.query(ctx, s, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", 1, func(row ask.Row) {
-			if schema := string([]byte(row.Raw(0))); !slices.Contains(own, strings.ToLower(schema)) {
+			if schema := strings.Clone(row.Raw(0)); !slices.Contains(own, strings.ToLower(schema)) {
 				schemas = append(schemas, schema)
 			}
 		})
@@ -65,7 +65,7 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 			}
 			sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quoteText(schema) + " AND TABLE_TYPE <> 'TEMPORARY'"
 			err = r.query(ctx, s, sql, 1, func(row ask.Row) {
-				if table := string([]byte(row.Raw(0))); Wanted(r.Tables, schema, table) {
+				if table := strings.Clone(row.Raw(0)); Wanted(r.Tables, schema, table) {
 					has[i] = append(has[i], name{schema, table})
 				}
 			})

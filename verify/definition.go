@@ -57,7 +57,7 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 	const columns = "COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, IS_NULLABLE, EXTRA, GENERATION_EXPRESSION"
 	err = list(columns, "COLUMNS", " ORDER BY ORDINAL_POSITION", 8, func(d *definition, row ask.Row) {
 		d.columns = append(d.columns, column{
-			name: string([]byte(row.Raw(0))), kind: strings.ToLower(row.Text(1, 64)), full: row.Text(2, 4096), charset: row.Text(3, 64),
+			name: strings.Clone(row.Raw(0)), kind: strings.ToLower(row.Text(1, 64)), full: row.Text(2, 4096), charset: row.Text(3, 64),
 			collation: row.Text(4, 64), nullable: row.Text(5, 8), extra: strings.ToUpper(row.Text(6, 256)), generated: row.Text(7, 4096),
 		})
 	})
@@ -66,7 +66,7 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 	}
 	const parts = "INDEX_NAME, NON_UNIQUE, COLUMN_NAME, SUB_PART, INDEX_TYPE"
 	return all, list(parts, "STATISTICS", " ORDER BY INDEX_NAME, SEQ_IN_INDEX", 5, func(d *definition, row ask.Row) {
-		name, column := string([]byte(row.Raw(0))), string([]byte(row.Raw(2)))
+		name, column := strings.Clone(row.Raw(0)), strings.Clone(row.Raw(2))
 		if len(d.indexes) == 0 || d.indexes[len(d.indexes)-1].name != name {
 			d.indexes = append(d.indexes, index{name: name, unique: row.Raw(1) == "0", whole: true, kind: row.Text(4, 64)})
 		}

@@ -1,6 +1,9 @@
 package verify
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Version is the version of Result's JSON form. Increase it when a field is removed or changes its meaning.
 const Version = 1
@@ -115,11 +118,7 @@ func (r *Result) Proves(ids []string) bool {
 		return false
 	}
 	for _, id := range ids {
-		compared := false
-		for _, s := range r.Servers {
-			compared = compared || s.ID == id && s.Left == ""
-		}
-		if !compared {
+		if !slices.ContainsFunc(r.Servers, func(s Server) bool { return s.ID == id && s.Left == "" }) {
 			return false
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -217,18 +218,15 @@ func alike(servers []*server, has []string) bool {
 
 // sides groups the remaining servers by value.
 func sides(servers []*server, has []string) (out []Side) {
-next:
 	for i, s := range servers {
 		if s.left != "" {
 			continue
 		}
-		for j := range out {
-			if out[j].Has == has[i] {
-				out[j].Servers = append(out[j].Servers, s.node.Name)
-				continue next
-			}
+		j := slices.IndexFunc(out, func(side Side) bool { return side.Has == has[i] })
+		if j < 0 {
+			j, out = len(out), append(out, Side{Has: has[i]})
 		}
-		out = append(out, Side{Servers: []string{s.node.Name}, Has: has[i]})
+		out[j].Servers = append(out[j].Servers, s.node.Name)
 	}
 	return out
 }

@@ -76,7 +76,7 @@ func (t *table) keys() string {
 func (t *table) keyOf(row ask.Row) key {
 	k := make(key, len(t.key.columns))
 	for i := range k {
-		k[i] = string([]byte(row.Raw(i)))
+		k[i] = strings.Clone(row.Raw(i))
 	}
 	return k
 }
