@@ -26,7 +26,7 @@ func (b *bundle) readAudit() error {
 		}
 	}
 	if out.Len() > 0 {
-		b.files = append(b.files, file{"actions.md", "what was done from this machine", out.String()})
+		b.files = append(b.files, file{"actions.md", "actions run from this machine", out.String()})
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (b *bundle) takeRun(out *strings.Builder, r *actions.PastRun) {
 	}
 	source := "action by " + who
 	b.line = append(b.line, entry{at: r.Began, source: source, what: redact(r.Title)})
-	how := "no end is known"
+	how := "outcome unknown"
 	if r.Ended {
 		how = r.Stage + ": " + redact(r.Text)
 		b.line = append(b.line, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})

@@ -86,7 +86,7 @@ func (b *bundle) collect(ctx context.Context, recording string) error {
 	}
 	b.readLogs(ctx)
 	if err := b.readAudit(); err != nil {
-		b.Missing = append(b.Missing, "what was done from here: "+err.Error())
+		b.Missing = append(b.Missing, "the audit log: "+err.Error())
 	}
 	findings, err := json.MarshalIndent(b.last.Findings, "", "  ")
 	if err != nil {

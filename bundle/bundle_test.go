@@ -156,7 +156,7 @@ func TestTheTimeLineHasEventsLogsAndActionsInTheirOrder(t *testing.T) {
 	if !slices.IsSorted(times) || strings.Join(sources, " ") != "galeratop log log log log galeratop action action log log" {
 		t.Errorf("%v\n%s", sources, page)
 	}
-	if !strings.Contains(page, "1 time more") || !strings.Contains(page, "no route to host") || strings.Contains(page, "old trouble") {
+	if !strings.Contains(page, "1 more time") || !strings.Contains(page, "no route to host") || strings.Contains(page, "old trouble") {
 		t.Error(page)
 	}
 }

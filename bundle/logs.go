@@ -76,7 +76,7 @@ func (b *bundle) takeLog(node string, log *host.History) {
 	}
 	about := "the error log of " + node
 	if hidden > 0 {
-		about += ", without " + phrase.Count(hidden, "line") + " that may have data in them"
+		about += ", without " + phrase.Count(hidden, "line") + " that may contain data"
 	}
 	b.files = append(b.files, file{"logs/" + fileName(node) + ".log", about, out.String()})
 }

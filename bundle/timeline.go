@@ -53,7 +53,7 @@ func (b *bundle) timeline() string {
 			begun = ""
 		}
 	}
-	fmt.Fprintf(&out, "\n## Time line\n\nTimes are %s. Lines of error logs have the time of their host.\n\n| time | source | what |\n|---|---|---|\n",
+	fmt.Fprintf(&out, "\n## Timeline\n\nTimes are %s. Error log lines use their host's clock.\n\n| time | source | what |\n|---|---|---|\n",
 		b.To.Local().Format("UTC-07:00"))
 	slices.SortStableFunc(b.line, func(a, b entry) int { return a.at.Compare(b.at) })
 	day := b.From.Local().Format(time.DateOnly)
@@ -67,7 +67,7 @@ func (b *bundle) timeline() string {
 		}
 		again := ""
 		if e.times > 0 {
-			again = fmt.Sprintf(" (and %s until %s)", phrase.Number(e.times, "time more", "times more"), e.until.Local().Format(time.TimeOnly))
+			again = fmt.Sprintf(" (and %s until %s)", phrase.Count(e.times, "more time"), e.until.Local().Format(time.TimeOnly))
 		}
 		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), safe(e.source), level, safe(e.what), again)
 	}

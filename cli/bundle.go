@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/ui"
 )
 
-const bundleHelp = `bundle writes one archive for the post-mortem: a time line in Markdown, a recording, the findings and settings, the
+const bundleHelp = `bundle writes one archive for the post-mortem: a timeline in Markdown, a recording, the findings and settings, the
 error logs of hosts that can be read, and what was done from this machine.
 
 The recording is a file of galeratop record, if you name one here or in the configuration; otherwise galeratop watches
@@ -36,7 +36,7 @@ func (a *app) bundle() *cobra.Command {
 	var o bundleOptions
 	c := &cobra.Command{
 		Use:     "bundle [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Write an archive with a time line, recording, logs and settings, for the post-mortem",
+		Short:   "Write an archive with a timeline, recording, logs and settings, for the post-mortem",
 		Long:    bundleHelp,
 		Example: "galeratop bundle shop-prod\ngaleratop bundle --recording shop.gtr --from 03:10 --to 04:00 shop-prod",
 		Args:    cobra.ArbitraryArgs,

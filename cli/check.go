@@ -75,9 +75,9 @@ var formats = map[string]func(*app, verdict, *model.Snapshot) error{
 	"json": func(a *app, _ verdict, s *model.Snapshot) error { return json.NewEncoder(a.out).Encode(s) },
 }
 
-const checkHelp = `check prints the state of the cluster and ends: exit 0 ok, 1 warning, 2 critical, 3 unknown.
+const checkHelp = `check prints the state of the cluster and exits: 0 ok, 1 warning, 2 critical, 3 unknown.
 
-With --watch it stays, and prints a line whenever the verdict changes. on_finding in the configuration names a program
+With --watch it keeps running and prints a line when the verdict changes. on_finding in the configuration names a program
 that is then run for each finding that appears or ends.`
 
 func (a *app) check() *cobra.Command {
@@ -118,7 +118,7 @@ func (a *app) check() *cobra.Command {
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVar(&format, "format", format, "text, json or nagios")
-	c.Flags().BoolVar(&watch, "watch", false, "stay, and print a line whenever the verdict changes")
+	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
 	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
 	return c

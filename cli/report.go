@@ -72,7 +72,7 @@ func (a *app) health() *cobra.Command {
 	c.Flags().StringVar(&o.format, "format", "", "html, md or json (default: by the name of the file, else md)")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
 	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
-	c.Flags().BoolVar(&o.resume, "resume", false, "do not read the schemas again that a cancelled report has read")
+	c.Flags().BoolVar(&o.resume, "resume", false, "skip the schemas that a cancelled report has already read")
 	c.Flags().StringSliceVar(&schemas, "schema", nil, "only these schemas; * and ? stand for any characters")
 	privacyFlag(c.Flags(), &f)
 	return c
@@ -137,7 +137,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 		found.Gaps = append(found.Gaps, report.Gap{What: "changes since " + part.Began.Format(time.DateTime) + " to the schemas that were read then", Why: "the report was resumed"})
 	}
 	if ctx.Err() != nil && len(part.Done) > 0 {
-		text := "cancelled; the same command with --resume goes on from here"
+		text := "cancelled; the same command with --resume continues it"
 		if err := part.Keep(); err != nil {
 			text = "the progress cannot be saved: " + err.Error()
 		}

@@ -85,7 +85,7 @@ func (x *terminal) wait(what string, ok func() bool) {
 	x.t.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			x.t.Fatalf("waited in vain for the program %s; it printed %.3000q", what, x.text())
+			x.t.Fatalf("timed out waiting for the program %s; it printed %.3000q", what, x.text())
 		}
 	}
 }

@@ -66,7 +66,7 @@ func (r *Report) Compare(with *Report) {
 	r.Since = c
 	if len(r.Checked.Free) == 0 {
 		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
-			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with its plugin disks and the FILE privilege", Checks: []string{changeKinds[0].ID},
+			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{changeKinds[0].ID},
 		})
 	}
 	r.Checked.Findings = append(r.Checked.Findings, r.fills(with.At, total(is)-total(was))...)
@@ -127,7 +127,7 @@ func (r *Report) fills(since time.Time, grown int64) []model.Finding {
 			Title: "The disk of " + f.Node + " will be full around " + r.At.Add(time.Duration(left)).Format(time.DateOnly),
 			Evidence: []model.Evidence{
 				{Node: f.Node, Variable: "free", Value: phrase.Bytes(f.Bytes)},
-				{Variable: "growth of all tables a day", Value: phrase.Bytes(int64(float64(grown) / span.Hours() * 24))},
+				{Variable: "daily growth of all tables", Value: phrase.Bytes(int64(float64(grown) / span.Hours() * 24))},
 			},
 			Do: []string{"Add space, or delete old rows in small batches. Binary logs and temporary files take space too."},
 		})

@@ -22,7 +22,7 @@ func topology(s *model.Snapshot) (out []string) {
 		default:
 			text = fmt.Sprintf("A Primary Component of %s, with a weight of %d, survives %s at once", text, q.Total, phrase.Number(q.Crashes, "crash", "crashes"))
 			if q.EvenSplit {
-				text += ", and no cut into equal halves"
+				text += ", but not an even split"
 			}
 		}
 		out = append(out, text)

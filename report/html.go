@@ -77,7 +77,7 @@ func (r *Report) htmlChecks() g.Node {
 	case len(groups) > 0:
 		found = g.Map(groups, htmlGroup)
 	case len(fine) > 0:
-		found = h.P(h.Class("ok"), g.Text("Nothing to mend was found"), g.If(len(r.Checked.Gaps) > 0, g.Text(" in what was read")), g.Text("."))
+		found = h.P(h.Class("ok"), g.Text("No problems were found"), g.If(len(r.Checked.Gaps) > 0, g.Text(" in what was read")), g.Text("."))
 	default:
 		found = h.P(g.Text("Nothing could be checked."))
 	}
@@ -106,7 +106,7 @@ func (r *Report) htmlSizes() g.Node {
 	rows := g.Map(sizes, func(s Size) g.Node {
 		return h.Tr(rowHead(s.Table), barCell(s.Bytes, sizes[0].Bytes), numberCell(s.Bytes, phrase.Bytes(s.Bytes)), numberCell(s.Rows, phrase.Int(s.Rows)))
 	})
-	return section(title, table(title, "sortable", g.Group{heads("", "table", "share of the largest"), heads("number", "size", "rows, about")}, rows))
+	return section(title, table(title, "sortable", g.Group{heads("", "table", "share of the largest"), heads("number", "size", "est. rows")}, rows))
 }
 
 func (r *Report) htmlQueries() g.Node {
@@ -116,8 +116,8 @@ func (r *Report) htmlQueries() g.Node {
 		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), phrase.Millis(q.Average().Seconds())),
 			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Plan, aside)))
 	})
-	return section(title, h.P(dim("On all nodes together, since they started to count.")),
-		table(title, "sortable", g.Group{heads("number", "time", "calls", "average", "rows read a call"), heads("", "statement")}, rows))
+	return section(title, h.P(dim("On all nodes together, since their last reset.")),
+		table(title, "sortable", g.Group{heads("number", "time", "calls", "average", "rows read/call"), heads("", "statement")}, rows))
 }
 
 func (r *Report) htmlSince() g.Node {

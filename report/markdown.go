@@ -42,13 +42,13 @@ func (r *Report) Markdown(out io.Writer) error {
 	}
 	r.capacity(&b)
 	if sizes := r.Largest(largest); len(sizes) > 0 {
-		b.WriteString("\n## Largest tables\n\n| table | size | rows, about |\n|---|--:|--:|\n")
+		b.WriteString("\n## Largest tables\n\n| table | size | est. rows |\n|---|--:|--:|\n")
 		for _, s := range sizes {
 			row(&b, s.Table, phrase.Bytes(s.Bytes), phrase.Int(s.Rows))
 		}
 	}
 	if len(r.Checked.Queries) > 0 {
-		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read a call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
+		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read/call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
 		for i := range r.Checked.Queries {
 			q := &r.Checked.Queries[i]
 			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), phrase.Millis(q.Average().Seconds()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))

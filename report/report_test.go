@@ -64,7 +64,7 @@ func TestWhatWasNotCheckedIsNotCalledFine(t *testing.T) {
 	}
 	page.Reset()
 	r.Checked = Checked{}
-	if err := r.HTML(&page); err != nil || strings.Contains(page.String(), "Nothing to mend") {
+	if err := r.HTML(&page); err != nil || strings.Contains(page.String(), "No problems") {
 		t.Errorf("no server was read: %v %s", err, page.String())
 	}
 }

@@ -82,7 +82,7 @@ func (r *run) doubts(ctx context.Context, names []name, first map[name][]Differe
 	if err != nil {
 		return err
 	}
-	return r.definitions(ctx, "looking again where the schema differs", names, func(n name, servers []*server, defs []*definition) {
+	return r.definitions(ctx, "rechecking schema differences", names, func(n name, servers []*server, defs []*definition) {
 		now := differences(n, servers, defs)
 		if caught && reflect.DeepEqual(now, first[n]) {
 			r.result.Schema = append(r.result.Schema, now...)

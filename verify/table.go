@@ -56,7 +56,7 @@ func (w *work) compare(ctx context.Context, after key) error {
 			continue
 		}
 		if end != nil && slices.Equal(end, at.after) {
-			w.missed("keys that " + w.t.servers[turn].node.Name + " gives in no order")
+			w.missed("keys that " + w.t.servers[turn].node.Name + " returns unsorted")
 			return w.settleSuspects(ctx)
 		}
 		at.upTo = end
@@ -188,7 +188,7 @@ func (w *work) rows(ctx context.Context, s span) error {
 // settleSuspects clears or confirms the differences found so far.
 func (w *work) settleSuspects(ctx context.Context) error {
 	if len(w.suspects) > 0 {
-		w.report("looking again at rows that differ", w.t.name.String(), w.progress.Tables)
+		w.report("rechecking rows that differ", w.t.name.String(), w.progress.Tables)
 	}
 	begin := time.Now()
 	different, moving, err := w.watch(ctx, w.t, w.suspects)
@@ -197,7 +197,7 @@ func (w *work) settleSuspects(ctx context.Context) error {
 	if err == nil {
 		w.moved(moving)
 	} else if len(moving) > 0 {
-		w.missed(phrase.Count(len(moving), "row") + " that differed at first, and could not be looked at again")
+		w.missed(phrase.Count(len(moving), "row") + " that differed at first, and could not be rechecked")
 	}
 	if len(different) > 0 {
 		w.differ(ctx, different)
@@ -214,7 +214,7 @@ func (w *work) moved(moving []*suspect) {
 		if s.key != nil {
 			w.moving++
 		} else {
-			w.missed("rows that no key tells apart, and that are written all the time")
+			w.missed("rows without a unique key that kept changing")
 		}
 	}
 }
@@ -233,7 +233,7 @@ func (w *work) missed(what string) {
 // finish sets the table's verdict.
 func (w *work) end(err error) {
 	if w.moving > 0 {
-		w.missed(phrase.Count(w.moving, "row") + " that " + phrase.Agree(w.moving, "was", "were") + " written all the time")
+		w.missed(phrase.Count(w.moving, "row") + " that kept changing")
 	}
 	switch {
 	case errors.Is(err, errEnough):

@@ -225,7 +225,7 @@ func TestATableWithoutAKeyIsNotCalledOneRow(t *testing.T) {
 	w := &work{run: &run{}, t: &table{}, result: &Table{}}
 	w.moved([]*suspect{{}, {key: key{"1"}}, {}})
 	w.end(nil)
-	if got := strings.Join(w.result.Missing, "; "); got != "rows that no key tells apart, and that are written all the time; 1 row that was written all the time" {
+	if got := strings.Join(w.result.Missing, "; "); got != "rows without a unique key that kept changing; 1 row that kept changing" {
 		t.Error(got)
 	}
 }

@@ -84,7 +84,7 @@ func narrowText(s *sight, t *Table) []fault {
 		return nil
 	}
 	f := fault{
-		Object: t.Name, Title: s.full(t.Name) + " stores texts as " + phrase.And(sets),
+		Object: t.Name, Title: s.full(t.Name) + " stores text as " + phrase.And(sets),
 		Proof: []model.Evidence{check.Fact(s.Node, "columns", phrase.Some(columns))},
 		Do:    []string{"Convert it together with the tables that it is joined with. If text was stored in a different character set than the column's, repair it first."},
 	}

@@ -20,7 +20,7 @@ var clusterChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "hot-rows", Name: "Nodes whose transactions often lose against those of others", Level: model.LevelNotice, Group: true,
+			ID: "hot-rows", Name: "Nodes with frequent certification conflicts", Level: model.LevelNotice, Group: true,
 			Why: "Row locks do not reach across nodes. Of two that change a row at once, one gets error 1213 and has to retry.",
 		},
 		Find: hotRows,

@@ -144,7 +144,7 @@ func redoLog(s *Server) []fault {
 	holds := time.Duration(float64(size) / rate.V * float64(time.Second))
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("The redo log of %s holds %s of writes", s.Node, phrase.Roughly(holds)),
-		Proof: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "written an hour, on average", phrase.Bytes(int64(rate.V*3600)))},
+		Proof: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "average written per hour", phrase.Bytes(int64(rate.V*3600)))},
 		Do:    []string{"Make it " + phrase.Bytes(int64(rate.V*3600*1.5)) + " in the option files of all nodes (innodb_log_file_size; innodb_redo_log_capacity on MySQL 8)."},
 	}}
 }

@@ -80,7 +80,7 @@ func section(title string, lines []string) string {
 		text.WriteString("  " + line[:len(line)-len(flush)] + model.Printable(flush, 1000) + "\n")
 	}
 	if more := len(lines) - shownMost; more > 0 {
-		text.WriteString("  and " + phrase.Number(more, "line more", "lines more") + ", see --json\n")
+		text.WriteString("  and " + phrase.Count(more, "more line") + ", see --json\n")
 	}
 	return text.String()
 }
