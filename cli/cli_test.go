@@ -69,6 +69,23 @@ func commandBy(t *testing.T, dial func(context.Context, string, string) (net.Con
 	return outcome{out.String(), err.String(), code}
 }
 
+// simulate starts a simulated cluster without sockets, so that it can run in a synctest bubble.
+func simulate(t *testing.T, o demo.Options) *demo.Cluster {
+	t.Helper()
+	o.Portless = true
+	sim, err := demo.Start(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = sim.Close() })
+	return sim
+}
+
+// refuse is a dialer for which every server is down.
+func refuse(_ context.Context, network, _ string) (net.Conn, error) {
+	return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
+}
+
 func file(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
@@ -141,11 +158,7 @@ func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 // A hung server accepts connections but never sends a greeting.
 func TestCheckCallsNothingWellBeforeAllHaveAnswered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1, Portless: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = sim.Close() })
+		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		const hung = "127.0.0.1:3307"
 		dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 			if address == hung {

@@ -16,11 +16,7 @@ const literal = "740119283"
 // clusterWithClient starts a simulated cluster with a client that runs a marked statement until the test ends.
 func gossiping(t *testing.T) *demo.Cluster {
 	t.Helper()
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 6, Seed: 1, Portless: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
+	sim := simulate(t, demo.Options{Threads: 6, Seed: 1})
 	db := actiontest.Client(t, sim, 1)
 	ctx := t.Context()
 	go func() { _, _ = db.ExecContext(ctx, "SELECT SLEEP("+literal+")") }()

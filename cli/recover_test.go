@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
@@ -28,26 +29,28 @@ func TestRecoverAsksAPersonOrOnlyLooks(t *testing.T) {
 }
 
 func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
-	a, b := closedPort(t), closedPort(t)
-	path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
-	got := command(t, "recover", "--dry-run", "--config", path, "shop")
-	if got.code != exitWatch || got.err != "" {
-		t.Fatalf("%+v", got)
-	}
-	for _, word := range []string{"Full crash: no node is in a group", a, b, "galera_recovery", "unreachable means unknown", "host_command", "LOST"} {
-		if !strings.Contains(strings.Join(strings.Fields(got.out), " "), word) {
-			t.Errorf("it does not say %q:\n%s", word, got.out)
+	synctest.Test(t, func(t *testing.T) {
+		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
+		path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
+		got := commandBy(t, refuse, "recover", "--dry-run", "--config", path, "shop")
+		if got.code != exitWatch || got.err != "" {
+			t.Fatalf("%+v", got)
 		}
-	}
-	for line := range strings.Lines(got.out) {
-		if len(strings.TrimRight(line, "\n")) > 100 {
-			t.Errorf("a line of %d columns: %s", len(line), line)
+		for _, word := range []string{"Full crash: no node is in a group", a, b, "galera_recovery", "unreachable means unknown", "host_command", "LOST"} {
+			if !strings.Contains(strings.Join(strings.Fields(got.out), " "), word) {
+				t.Errorf("it does not say %q:\n%s", word, got.out)
+			}
 		}
-	}
-	got = command(t, "recover", "--dry-run", "--json", "--config", path, "shop")
-	var m walkthrough.MoveJSON
-	if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitWatch || m.Version != 1 || m.Situation != "full-crash" ||
-		m.Kind != steps.Watch || len(m.ByHand) < 6 || len(m.Found) != 2 {
-		t.Errorf("%v %+v", err, got)
-	}
+		for line := range strings.Lines(got.out) {
+			if len(strings.TrimRight(line, "\n")) > 100 {
+				t.Errorf("a line of %d columns: %s", len(line), line)
+			}
+		}
+		got = commandBy(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
+		var m walkthrough.MoveJSON
+		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitWatch || m.Version != 1 || m.Situation != "full-crash" ||
+			m.Kind != steps.Watch || len(m.ByHand) < 6 || len(m.Found) != 2 {
+			t.Errorf("%v %+v", err, got)
+		}
+	})
 }

@@ -80,11 +80,7 @@ func rolls(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptio
 func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		sim, err := demo.Start(t.Context(), demo.Options{Threads: 4, Seed: 1, Speed: 5, Portless: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = sim.Close() })
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Speed: 5})
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 		o := rollingOptions{drain: time.Second, settle: time.Second}
 		dry := o

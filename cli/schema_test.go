@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/jsonschema-go/jsonschema"
 
@@ -118,43 +119,41 @@ func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 }
 
 func TestTheSchemaIsThatOfTheSnapshotsThatAreWritten(t *testing.T) {
-	want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want = append(want, '\n')
-	if *update {
-		if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	text, err := os.ReadFile(schemaPath)
-	if err != nil || string(text) != string(want) {
-		t.Fatalf("%s is not that of the model (%v): go test ./cli -run Schema -update", schemaPath, err)
-	}
-	var s jsonschema.Schema
-	if err := json.Unmarshal(text, &s); err != nil {
-		t.Fatal(err)
-	}
-	schema, err := s.Resolve(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	got := command(t, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
-	var snapshot map[string]any
-	if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
-		t.Fatal(err)
-	}
-	if err := schema.Validate(snapshot); err != nil {
-		t.Error(err)
-	}
-	delete(snapshot, "nodes")
-	if schema.Validate(snapshot) == nil {
-		t.Error("it accepts a snapshot without nodes")
-	}
+		want = append(want, '\n')
+		if *update {
+			if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		text, err := os.ReadFile(schemaPath)
+		if err != nil || string(text) != string(want) {
+			t.Fatalf("%s is not that of the model (%v): go test ./cli -run Schema -update", schemaPath, err)
+		}
+		var s jsonschema.Schema
+		if err := json.Unmarshal(text, &s); err != nil {
+			t.Fatal(err)
+		}
+		schema, err := s.Resolve(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
+		got := commandBy(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		var snapshot map[string]any
+		if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
+			t.Fatal(err)
+		}
+		if err := schema.Validate(snapshot); err != nil {
+			t.Error(err)
+		}
+		delete(snapshot, "nodes")
+		if schema.Validate(snapshot) == nil {
+			t.Error("it accepts a snapshot without nodes")
+		}
+	})
 }

@@ -109,6 +109,7 @@ func (x *terminal) ends() int {
 const leaveAltScreen = "\x1b[?1049l"
 
 func TestTheDemoShowsAClusterAndQuitsCleanly(t *testing.T) {
+	t.Parallel()
 	x := inTerminal(t, "demo")
 	x.shows("3 of 3 nodes Synced")
 	_, _ = x.screen.WriteString("q")
@@ -119,6 +120,7 @@ func TestTheDemoShowsAClusterAndQuitsCleanly(t *testing.T) {
 }
 
 func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
+	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGHUP, syscall.SIGTERM} {
 		x := inTerminal(t, "demo")
 		x.shows("3 of 3 nodes Synced")

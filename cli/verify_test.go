@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
@@ -74,24 +75,22 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 }
 
 func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	got := command(t, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
-	var r verify.Result
-	if err := json.Unmarshal([]byte(got.out), &r); err != nil {
-		t.Fatal(err, got.err)
-	}
-	for i := range r.Tables {
-		if want := r.Tables[i].Name != "inventory.deliveries"; want != (r.Tables[i].Verdict == verify.Equal) { // MyISAM
-			t.Errorf("%+v", r.Tables[i])
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
+		got := commandBy(t, sim.Dial, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
+		var r verify.Result
+		if err := json.Unmarshal([]byte(got.out), &r); err != nil {
+			t.Fatal(err, got.err)
 		}
-	}
-	if got.code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(stayed(r.Servers)) != 3 {
-		t.Errorf("exit code %d, %d tables, %d rows, %+v", got.code, len(r.Tables), r.Rows, r.Servers)
-	}
+		for i := range r.Tables {
+			if want := r.Tables[i].Name != "inventory.deliveries"; want != (r.Tables[i].Verdict == verify.Equal) { // MyISAM
+				t.Errorf("%+v", r.Tables[i])
+			}
+		}
+		if got.code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(stayed(r.Servers)) != 3 {
+			t.Errorf("exit code %d, %d tables, %d rows, %+v", got.code, len(r.Tables), r.Rows, r.Servers)
+		}
+	})
 }
 
 func stayed(all []verify.Server) []verify.Server {

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/config"
@@ -114,14 +115,16 @@ func TestAProgramThatHangsHoldsUpNothing(t *testing.T) {
 }
 
 // watched runs check --watch until the test has read enough of its lines.
-func watched(t *testing.T, args []string, read func(next func() string)) (code int) {
+func watched(t *testing.T, sim *demo.Cluster, args []string, read func(next func() string)) (code int) {
 	t.Helper()
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	in, out := io.Pipe()
 	done := make(chan int, 1)
 	go func() {
-		done <- run(ctx, append([]string{"check", "--watch"}, args...), streams{strings.NewReader(""), out, io.Discard})
+		a := &app{streams: streams{strings.NewReader(""), out, io.Discard}, dial: sim.Dial}
+		done <- a.run(ctx, append([]string{"check", "--watch"}, args...))
 		_ = out.CloseWithError(errors.New("it has ended"))
 	}()
 	lines := bufio.NewScanner(in)
@@ -136,73 +139,67 @@ func watched(t *testing.T, args []string, read func(next func() string)) (code i
 }
 
 func TestWatchingPrintsTheVerdictThatANodesDeathChanges(t *testing.T) {
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	code := watched(t, []string{"--format", "json", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}, func(next func() string) {
-		var before, after change
-		if err := json.Unmarshal([]byte(next()), &before); err != nil {
-			t.Fatal(err)
-		}
-		if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db2"}); err != nil {
-			t.Fatal(err)
-		}
-		if err := json.Unmarshal([]byte(next()), &after); err != nil {
-			t.Fatal(err)
-		}
-		if before.Level != "ok" || after.Level == "ok" || after.Rule == "" || !after.At.After(before.At) {
-			t.Errorf("%+v, then %+v", before, after)
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
+		code := watched(t, sim, []string{"--format", "json", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}, func(next func() string) {
+			var before, after change
+			if err := json.Unmarshal([]byte(next()), &before); err != nil {
+				t.Fatal(err)
+			}
+			if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db2"}); err != nil {
+				t.Fatal(err)
+			}
+			if err := json.Unmarshal([]byte(next()), &after); err != nil {
+				t.Fatal(err)
+			}
+			if before.Level != "ok" || after.Level == "ok" || after.Rule == "" || !after.At.After(before.At) {
+				t.Errorf("%+v, then %+v", before, after)
+			}
+		})
+		if code != 0 {
+			t.Errorf("exit %d", code)
 		}
 	})
-	if code != 0 {
-		t.Errorf("exit %d", code)
-	}
 }
 
 func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	got := command(t, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
-	text, data, found := strings.Cut(strings.TrimSuffix(got.out, "\n"), "|")
-	if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
-		t.Fatalf("%+v", got)
-	}
-	values := map[string]string{}
-	for one := range strings.FieldsSeq(data) {
-		if !performanceForm.MatchString(one) {
-			t.Errorf("%s is no performance data", one)
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
+		got := commandBy(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		text, data, found := strings.Cut(strings.TrimSuffix(got.out, "\n"), "|")
+		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
+			t.Fatalf("%+v", got)
 		}
-		label, value, _ := strings.Cut(one, "=")
-		values[label] = value
-	}
-	if values["synced"] != "3;;;0;3" || values["problems"] != "0;;;0" || values["paused"] == "" || values["recv_queue"] == "" {
-		t.Errorf("%v", values)
-	}
-	if os.Getenv("GALERATOP_LAB") != "" { // the parser of the monitoring plugins themselves
-		const count = `print scalar(() = Monitoring::Plugin::Performance->parse_perfstring($ARGV[0]))`
-		out, err := exec.Command("perl", "-MMonitoring::Plugin::Performance", "-e", count, data).CombinedOutput()
-		if err != nil || string(out) != strconv.Itoa(len(values)) {
-			t.Errorf("of %d values it reads %s: %v", len(values), out, err)
+		values := map[string]string{}
+		for one := range strings.FieldsSeq(data) {
+			if !performanceForm.MatchString(one) {
+				t.Errorf("%s is no performance data", one)
+			}
+			label, value, _ := strings.Cut(one, "=")
+			values[label] = value
 		}
-	}
+		if values["synced"] != "3;;;0;3" || values["problems"] != "0;;;0" || values["paused"] == "" || values["recv_queue"] == "" {
+			t.Errorf("%v", values)
+		}
+		if os.Getenv("GALERATOP_LAB") != "" { // the parser of the monitoring plugins themselves
+			const count = `print scalar(() = Monitoring::Plugin::Performance->parse_perfstring($ARGV[0]))`
+			out, err := exec.Command("perl", "-MMonitoring::Plugin::Performance", "-e", count, data).CombinedOutput()
+			if err != nil || string(out) != strconv.Itoa(len(values)) {
+				t.Errorf("of %d values it reads %s: %v", len(values), out, err)
+			}
+		}
+	})
 }
 
 // performanceForm follows the plugin guidelines: label=value[unit];[warn];[crit];[min];[max].
 var performanceForm = regexp.MustCompile(`^[a-z_]+=-?[0-9.]+(s|us|ms|%|B|KB|MB|TB|c)?(;[0-9.]*){0,4}$`)
 
 func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 1, Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	// A verdict takes three samples, half a second apart.
-	if got := command(t, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
-		t.Errorf("%+v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
+		// A verdict takes three samples, half a second apart.
+		if got := commandBy(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
+			t.Errorf("%+v", got)
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -64,7 +65,7 @@ func inOrder(t *testing.T, path string) int {
 	n := 0
 	from, to := r.Span()
 	for s := range r.Between(from, to, func(err error) { t.Error(err) }) {
-		if !s.At.Equal(recorded(n).At) {
+		if !s.At.Equal(modeltest.Noon.Add(time.Duration(n) * time.Second)) {
 			t.Fatalf("snapshot %d is of %v", n, s.At)
 		}
 		n++
@@ -72,27 +73,45 @@ func inOrder(t *testing.T, path string) int {
 	return n
 }
 
+// completeParts returns the bytes of a recording up to the end of its last complete part.
+func completeParts(t *testing.T, path string) []byte {
+	t.Helper()
+	r, err := Open(path)
+	if err != nil {
+		return nil
+	}
+	defer r.Close()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	last := &r.parts[len(r.parts)-1]
+	return data[:last.at+last.Size]
+}
+
 func TestARecorderThatIsKilledLosesNothingOfWhatWasWritten(t *testing.T) {
+	t.Parallel()
 	rounds := 10
 	if os.Getenv("GALERATOP_LAB") == "long" {
 		rounds = 100
 	}
-	path, before := filepath.Join(t.TempDir(), "killed.gtr"), 0
+	path := filepath.Join(t.TempDir(), "killed.gtr")
+	var before []byte
 	for range rounds {
 		cmd := writes(t.Context(), path)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Duration(rand.IntN(100)) * time.Millisecond)
+		time.Sleep(time.Duration(rand.IntN(60)) * time.Millisecond)
 		_ = cmd.Process.Kill() // SIGKILL
 		_ = cmd.Wait()
-		now := inOrder(t, path)
-		if now < before {
-			t.Fatalf("%d snapshots, and %d before the next kill", now, before)
+		now := completeParts(t, path)
+		if !bytes.HasPrefix(now, before) {
+			t.Fatalf("the %d bytes written before were changed; there are now %d", len(before), len(now))
 		}
 		before = now
 	}
-	t.Logf("%d kills, %d snapshots", rounds, before)
+	t.Logf("%d kills, %d snapshots", rounds, inOrder(t, path))
 }
 
 func TestAFullDiskCostsOnlyTheEndOfARecording(t *testing.T) {

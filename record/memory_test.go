@@ -25,6 +25,7 @@ func busy(second, threads int) *model.Snapshot {
 }
 
 func TestAQuarterOfAnHourOfABusyClusterIsRememberedWhole(t *testing.T) {
+	t.Parallel()
 	var m Memory
 	const seconds = 15 * 60
 	for i := range seconds {

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/modeltest"
@@ -21,13 +22,23 @@ import (
 // written writes a recording with one snapshot per second and returns its path.
 func written(t *testing.T, seconds int) string {
 	t.Helper()
+	return inParts(t, seconds, seconds)
+}
+
+// inParts is like written, but also ends a part after every perPart snapshots.
+func inParts(t *testing.T, seconds, perPart int) string {
+	t.Helper()
 	path := filepath.Join(t.TempDir(), "shop.gtr")
 	w, err := Append(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := range seconds {
-		if err := w.Add(recorded(i)); err != nil {
+		err := w.Add(recorded(i))
+		if (i+1)%perPart == 0 {
+			err = errors.Join(err, w.Flush())
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -89,7 +100,7 @@ func TestWhatWasWrittenIsRead(t *testing.T) {
 }
 
 func TestACrashCostsOnlyTheLastPartAndTheRecordingGoesOn(t *testing.T) {
-	whole, err := os.ReadFile(written(t, 70))
+	whole, err := os.ReadFile(inParts(t, 12, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +129,7 @@ func TestACrashCostsOnlyTheLastPartAndTheRecordingGoesOn(t *testing.T) {
 }
 
 func TestDamageIsSaidAndTheRestIsRead(t *testing.T) {
-	whole, err := os.ReadFile(written(t, 70))
+	whole, err := os.ReadFile(inParts(t, 12, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,31 +210,35 @@ func until(p *Player, second int) (first time.Time) {
 }
 
 func TestAPlayerBeginsWhereItIsToldAndGoesWhereItIsSent(t *testing.T) {
-	p := played(t, 90, false)
-	if first := until(p, 99); first.Before(recorded(90).At) {
-		t.Errorf("it began at %v", first)
-	}
-	p.Seek(recorded(20).At) // from the end, where it waits
-	if first := until(p, 99); first.Before(recorded(20).At) || first.After(recorded(40).At) {
-		t.Errorf("it went on at %v", first)
-	}
-	n := 0
-	for s := range p.Before(10 * time.Second) {
-		if n++; !s.At.Before(recorded(20).At) {
-			t.Errorf("%v is not before", s.At)
+	synctest.Test(t, func(t *testing.T) {
+		p := played(t, 90, false)
+		if first := until(p, 99); first.Before(recorded(90).At) {
+			t.Errorf("it began at %v", first)
 		}
-	}
-	if n != 10 {
-		t.Errorf("%d snapshots before", n)
-	}
+		p.Seek(recorded(20).At) // from the end, where it waits
+		if first := until(p, 99); first.Before(recorded(20).At) || first.After(recorded(40).At) {
+			t.Errorf("it went on at %v", first)
+		}
+		n := 0
+		for s := range p.Before(10 * time.Second) {
+			if n++; !s.At.Before(recorded(20).At) {
+				t.Errorf("%v is not before", s.At)
+			}
+		}
+		if n != 10 {
+			t.Errorf("%d snapshots before", n)
+		}
+	})
 }
 
 func TestALoopBeginsAnew(t *testing.T) {
-	p := played(t, 95, true)
-	until(p, 99)
-	if first := until(p, 99); first.After(recorded(50).At) {
-		t.Errorf("it went on at %v", first)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := played(t, 95, true)
+		until(p, 99)
+		if first := until(p, 99); first.After(recorded(50).At) {
+			t.Errorf("it went on at %v", first)
+		}
+	})
 }
 
 func TestTheFileBeforeIsPartOfTheRecording(t *testing.T) {
@@ -265,32 +280,34 @@ func TestTheFileBeforeIsPartOfTheRecording(t *testing.T) {
 }
 
 func TestAPlayerLeavesOutWhatIsDamagedAndSaysSo(t *testing.T) {
-	path := written(t, 200)
-	whole, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	whole[r.parts[1].at+r.parts[1].Size/2] ^= 1
-	if err := os.WriteFile(path, whole, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	p := Play(r, recorded(50).At)
-	p.SetInterval(time.Millisecond)
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	go p.Run(ctx)
-	until(p, 199)
-	if err := p.Trouble(); err == nil || !strings.Contains(err.Error(), "damaged") {
-		t.Errorf("it said %v", err)
-	}
-	if err := p.Trouble(); err != nil {
-		t.Errorf("it said it twice: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		path := written(t, 200)
+		whole, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := Open(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		whole[r.parts[1].at+r.parts[1].Size/2] ^= 1
+		if err := os.WriteFile(path, whole, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		p := Play(r, recorded(50).At)
+		p.SetInterval(time.Millisecond)
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go p.Run(ctx)
+		until(p, 199)
+		if err := p.Trouble(); err == nil || !strings.Contains(err.Error(), "damaged") {
+			t.Errorf("it said %v", err)
+		}
+		if err := p.Trouble(); err != nil {
+			t.Errorf("it said it twice: %v", err)
+		}
+	})
 }
 
 func TestRecordingsOfEachVersionAreRead(t *testing.T) {
