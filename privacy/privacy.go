@@ -127,7 +127,7 @@ func (r *Redactor) node(n *model.Node, samples map[*model.Sample]*model.Sample) 
 	out := *n
 	if n.Failure != nil {
 		f := *n.Failure
-		f.Text = r.Error(f.Text)
+		f.Text, f.Reason = r.Error(f.Text), r.Error(f.Reason)
 		out.Failure = &f
 	}
 	if n.Exit != nil {
