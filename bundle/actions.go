@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// readAudit takes what was done from this machine.
+// readAudit adds the actions that were run from this machine.
 func (b *bundle) readAudit() error {
 	if b.Audit == nil {
 		return nil
@@ -26,27 +26,27 @@ func (b *bundle) readAudit() error {
 		}
 	}
 	if out.Len() > 0 {
-		b.files = append(b.files, file{"actions.md", "what was done from this machine", out.String()})
+		b.files = append(b.files, file{"actions.md", "actions run from this machine", out.String()})
 	}
 	return nil
 }
 
-// takeRun takes one action into the time line, and its steps into the page about all.
+// addRun adds one action to the timeline and writes its steps to out.
 func (b *bundle) takeRun(out *strings.Builder, r *actions.PastRun) {
-	told, who := func(text string) string { return text }, r.User
+	redact, who := func(text string) string { return text }, r.User
 	if b.redactor != nil {
-		told, who = b.redactor.Sentence, b.redactor.User(r.User)
+		redact, who = b.redactor.Sentence, b.redactor.User(r.User)
 	}
 	source := "action by " + who
-	b.line = append(b.line, entry{at: r.Began, source: source, what: told(r.Title)})
-	how := "no end is known"
+	b.line = append(b.line, entry{at: r.Began, source: source, what: redact(r.Title)})
+	how := "outcome unknown"
 	if r.Ended {
-		how = r.Stage + ": " + told(r.Text)
-		b.line = append(b.line, entry{at: r.Last, source: source, what: told(r.Title) + ": " + how})
+		how = r.Stage + ": " + redact(r.Text)
+		b.line = append(b.line, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})
 	}
-	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), safe(told(r.Title)), safe(who), safe(how))
+	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), safe(redact(r.Title)), safe(who), safe(how))
 	for _, s := range r.Steps {
-		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", safe(s.Node), s.Stage, strings.ReplaceAll(model.Printable(told(s.Text), 2000), "`", "'"), safe(told(s.Words)))
+		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", safe(s.Node), s.Stage, strings.ReplaceAll(model.Printable(redact(s.Text), 2000), "`", "'"), safe(redact(s.Words)))
 	}
 	out.WriteString("\n")
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/ui"
 )
 
-const bundleHelp = `bundle writes one archive for the post-mortem: a time line in Markdown, a recording, the findings and settings, the
+const bundleHelp = `bundle writes one archive for the post-mortem: a timeline in Markdown, a recording, the findings and settings, the
 error logs of hosts that can be read, and what was done from this machine.
 
 The recording is a file of galeratop record, if you name one here or in the configuration; otherwise galeratop watches
@@ -31,19 +31,17 @@ type bundleOptions struct {
 	plain                       bool
 }
 
-// bundle writes what is known of an incident into one file.
 func (a *app) bundle() *cobra.Command {
 	var f config.Flags
 	var o bundleOptions
 	c := &cobra.Command{
 		Use:     "bundle [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Write an archive with a time line, recording, logs and settings, for the post-mortem",
+		Short:   "Write an archive with a timeline, recording, logs and settings, for the post-mortem",
 		Long:    bundleHelp,
 		Example: "galeratop bundle shop-prod\ngaleratop bundle --recording shop.gtr --from 03:10 --to 04:00 shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.runBundle(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -85,12 +83,12 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	}
 	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), phrase.Count(made.Snapshots, "snapshot"))
 	for _, what := range made.Missing {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: missing: "+model.Printable(what, 500))
+		a.warn("missing: " + model.Printable(what, 500))
 	}
 	return err
 }
 
-// recorded takes the snapshots of a recording.
+// bundleFromRecording fills s from the file given with --recording.
 func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	r, err := record.Open(o.recording)
 	if err != nil {
@@ -108,7 +106,7 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 	}
 	s.Since = from
 	s.Past = r.Between(from, to, func(err error) {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+o.recording+": "+model.Printable(err.Error(), 500))
+		a.warn(o.recording + ": " + model.Printable(err.Error(), 500))
 	})
 	return r.Close, nil
 }
@@ -116,7 +114,7 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 // watchFor is how long a cluster is watched for a bundle without a recording.
 const watchFor = 10 * time.Second
 
-// watched takes the snapshots of the next seconds, after those that the configured recording has.
+// bundleFromCluster fills s from the configured recording, if any, followed by a few seconds of live snapshots.
 func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	now := time.Now()
 	from, ok := ui.TimeOf(o.from, now)
@@ -132,7 +130,7 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 	s.Cluster, s.Since = clusterName(t, first), from
 	past, notice := pastOf(t, from, now)
 	if notice != "" {
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+notice)
+		a.warn(notice)
 	}
 	s.Past = func(yield func(*model.Snapshot) bool) {
 		if past != nil {
@@ -147,7 +145,7 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 	return stop, nil
 }
 
-// next are the snapshots of some seconds, and of more until what is suspected is confirmed or gone.
+// sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.
 func (a *app) next(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
 		line := a.progress()

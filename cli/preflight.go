@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -25,7 +24,6 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// preflightFlags are what preflight is told beside how to log in.
 type preflightFlags struct {
 	connect      config.Flags
 	named        bool // the command line says where or how to connect
@@ -38,7 +36,6 @@ type preflightFlags struct {
 	guard        bool
 }
 
-// preflight says what a start of the node on this host would do.
 func (a *app) preflight() *cobra.Command {
 	var f preflightFlags
 	c := &cobra.Command{
@@ -50,12 +47,11 @@ func (a *app) preflight() *cobra.Command {
 		Example: "galeratop preflight --defaults-file /etc/mysql/my.cnf\ngaleratop preflight -u monitor --accept-sst db2 db3",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f.connect, args)
+	c.RunE = a.clusterCommand(&f.connect, func(ctx context.Context) error {
 		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket"} {
 			f.named = f.named || c.Flags().Changed(name)
 		}
-		f.named = f.named || len(args) > 0
+		f.named = f.named || len(f.connect.Args) > 0
 		return a.runPreflight(ctx, &f)
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
@@ -69,7 +65,7 @@ func (a *app) preflight() *cobra.Command {
 	return c
 }
 
-// exitCodes lists them for the help.
+// exitCodes renders the exit codes for the help text.
 func exitCodes() string {
 	var b strings.Builder
 	for _, code := range preflight.Codes {
@@ -97,8 +93,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	case err != nil && f.named:
 		return err
 	case err != nil:
-		// The client reads some of the server's files too: a mistake in one is what this
-		// command has to report.
+		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
 		o.Ask = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
 	default:
 		if f.named && len(f.connect.Args) > 0 {
@@ -125,7 +120,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	return nil
 }
 
-// options are what the command line says of the node itself.
+// options converts the flags that describe the local node.
 func (f *preflightFlags) options() (gather.Options, error) {
 	o := gather.Options{Way: host.Way{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Founding: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
 	if own := host.OwnUnit(); own != "" && (f.unit == "" || f.unit == own) {
@@ -142,7 +137,7 @@ func (f *preflightFlags) options() (gather.Options, error) {
 	return o, nil
 }
 
-// askingWith asks the members over SQL with a target's account.
+// memberPoller returns a function that polls the members with the target's account.
 func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
@@ -153,8 +148,8 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 			return nil, err.Error()
 		}
 		defer stop()
-		// A second look finds the members that the first one named, and gives the rates. The error logs
-		// take longer, and only they may show that the node wrote apart from the others.
+		// Later ticks reach newly discovered members and provide rates. Error logs take longer, and may be the only
+		// evidence that the node's data has diverged.
 		for began := s.At; ctx.Err() == nil && (s.Tick < 4 || s.Looking && s.At.Sub(began) < collector.SettleLimit); {
 			select {
 			case s = <-col.Snapshots():
@@ -165,7 +160,7 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 	}
 }
 
-// readingWith reads the hosts of other members where there is a way to them.
+// hostReader returns a function that inspects another member's host, or nil without remote host access.
 func readingWith(t *config.Target) func(context.Context, string, model.Flavour) *host.State {
 	way := wayOf(t)
 	if !way.Known() || !way.Names() {
@@ -178,7 +173,7 @@ func readingWith(t *config.Target) func(context.Context, string, model.Flavour) 
 	}
 }
 
-// copySize asks a Synced member how much a full copy brings.
+// sstSize queries a Synced member for the size of its data.
 func copySize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Num {
 	if f.Snapshot == nil {
 		return model.Num{}
@@ -200,7 +195,6 @@ func copySize(ctx context.Context, t *config.Target, f *preflight.Facts) model.N
 	return model.Num{}
 }
 
-// writeVerdict prints a verdict for people.
 func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	var b strings.Builder
 	_, _ = fmt.Fprintf(&b, "%s (exit code %d)\n%s\n\n", v.Kind, v.Code, v.Text)
@@ -218,12 +212,11 @@ func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	// What servers and files say is in it: nothing of that may reach the terminal as
-	// anything but text.
+	// The text includes values from servers and files, so strip control characters.
 	var lines []string
 	for line := range strings.SplitSeq(strings.TrimRight(b.String(), "\n"), "\n") {
 		lines = append(lines, strings.TrimRight(model.Printable(line, 1000), " "))
 	}
 	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
-	return errors.Join(err)
+	return err
 }

@@ -41,12 +41,10 @@ type reportOptions struct {
 	resume                bool
 }
 
-// writers are the forms of a report.
 var writers = map[string]func(*report.Report, io.Writer) error{
 	"html": (*report.Report).HTML, "md": (*report.Report).Markdown, "json": (*report.Report).JSON,
 }
 
-// health writes the health report.
 func (a *app) health() *cobra.Command {
 	var f config.Flags
 	var o reportOptions
@@ -58,15 +56,14 @@ func (a *app) health() *cobra.Command {
 		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since last-month.json -o health.html shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(c.Flags(), &f, args)
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		level, err := a.runReport(ctx, f, o, schemas)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
 		case codeOf[level] != exitOK:
 			return &exitError{codeOf[level], errSilent}
-		case ctx.Err() != nil: // not all was read
+		case ctx.Err() != nil: // the report is incomplete
 			return &exitError{exitUnknown, errSilent}
 		}
 		return nil
@@ -75,7 +72,7 @@ func (a *app) health() *cobra.Command {
 	c.Flags().StringVar(&o.format, "format", "", "html, md or json (default: by the name of the file, else md)")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
 	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
-	c.Flags().BoolVar(&o.resume, "resume", false, "do not read the schemas again that a cancelled report has read")
+	c.Flags().BoolVar(&o.resume, "resume", false, "skip the schemas that a cancelled report has already read")
 	c.Flags().StringSliceVar(&schemas, "schema", nil, "only these schemas; * and ? stand for any characters")
 	privacyFlag(c.Flags(), &f)
 	return c
@@ -112,7 +109,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	return r.Worst(), a.writeReport(r, write, o.output)
 }
 
-// gatherReport reads the schemas while it goes on watching the cluster: some findings of the console take time to confirm.
+// gatherReport keeps polling the cluster while it reads the schemas: some findings take time to confirm.
 func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
@@ -140,11 +137,11 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 		found.Gaps = append(found.Gaps, report.Gap{What: "changes since " + part.Began.Format(time.DateTime) + " to the schemas that were read then", Why: "the report was resumed"})
 	}
 	if ctx.Err() != nil && len(part.Done) > 0 {
-		text := "cancelled; the same command with --resume goes on from here"
+		text := "cancelled; the same command with --resume continues it"
 		if err := part.Keep(); err != nil {
 			text = "the progress cannot be saved: " + err.Error()
 		}
-		_, _ = fmt.Fprintln(a.streams.err, "galeratop: "+text)
+		a.warn(text)
 	}
 	s = col.Confirm(ctx, s)
 	inspector := inspect.NewInspector(t.Driver)
@@ -171,7 +168,7 @@ func readReport(name string) (*report.Report, error) {
 	return r, nil
 }
 
-// surveyed are the servers that are read: members that are up to date, the least busy first.
+// nodesToSurvey returns the Synced members, least busy first.
 func surveyed(s *model.Snapshot) []*model.Node {
 	list := slices.DeleteFunc(slices.Clone(s.Members().Nodes), func(n *model.Node) bool { return !n.Synced() })
 	slices.SortStableFunc(list, func(a, b *model.Node) int { return cmp.Compare(a.Rates.Questions.V, b.Rates.Questions.V) })
@@ -184,10 +181,10 @@ func surveyed(s *model.Snapshot) []*model.Node {
 	return nil
 }
 
-// driver gives the settings of a connection to an address.
+// driver returns the connection settings for an address.
 type driver = func(address string) (*mysql.Config, error)
 
-// survey reads the schemas of a cluster; with no patterns all. private: accounts get pseudonyms.
+// survey reads the schemas that match the patterns, or all if there are none. With private, accounts get pseudonyms.
 func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
 	nodes := surveyed(s)
 	if len(nodes) == 0 {
@@ -223,7 +220,7 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 	}
 	if private {
 		who := privacy.NewRedactor()
-		who.Learn(s) // the cluster's pseudonyms
+		who.Learn(s) // use the same pseudonyms as the snapshot
 		v.Account = func(user, host string) string { return who.User(user) + "@" + who.Host(host) }
 	}
 	found, err := v.Run(ctx)
@@ -245,11 +242,11 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 	return found, nil
 }
 
-// writable finds out what would keep a report from being written, before minutes of work and not after. It leaves an
-// earlier report as it is.
+// checkWritable detects an unwritable output file before minutes of work are spent. It leaves an existing file
+// unchanged.
 func writable(name string) error {
 	before, err := os.Stat(name)
-	if name == "" || err == nil && !before.Mode().IsRegular() && !before.IsDir() { // a pipe would notice
+	if name == "" || err == nil && !before.Mode().IsRegular() && !before.IsDir() { // closing a pipe would send its reader EOF
 		return nil
 	}
 	file, failed := os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0o600)

@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -58,8 +59,7 @@ func (s *typist) String() string {
 	return s.text.String()
 }
 
-// rolls leads a simulated cluster through a rolling restart at a terminal where the
-// answers are typed.
+// runRollingRestart runs the rolling command on a simulated cluster and types the answers.
 func rolls(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
 	t.Helper()
 	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
@@ -80,11 +80,7 @@ func rolls(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptio
 func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		sim, err := demo.Start(t.Context(), demo.Options{Threads: 4, Seed: 1, Speed: 5, Portless: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = sim.Close() })
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Speed: 5})
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 		o := rollingOptions{drain: time.Second, settle: time.Second}
 		dry := o
@@ -104,7 +100,7 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		t.Log(text)
 		abort := o
 		abort.abort = true
-		if _, err := rolls(t, sim, audit, abort); err == nil || !strings.Contains(err.Error(), "there is no rolling restart to abort") {
+		if _, err := rolls(t, sim, audit, abort); !errors.Is(err, errNothingToAbort) {
 			t.Error(err)
 		}
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// root is the live console, and holds the other commands.
+// root runs the live console and is the parent of all other commands.
 func (a *app) root() *cobra.Command {
 	var f config.Flags
 	var wait bool
@@ -26,11 +26,10 @@ func (a *app) root() *cobra.Command {
 			"galeratop demo",
 		Args: cobra.ArbitraryArgs,
 	}
-	root.RunE = a.command(func(ctx context.Context, args []string) error {
-		settleFlags(root.Flags(), &f, args)
+	root.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.live(ctx, f, wait)
 	})
-	// -h is the mysql client's --host, so help goes without it.
+	// -h is --host, as in the mysql client, so help uses -?.
 	root.PersistentFlags().BoolP("help", "?", false, "show this help")
 	connectFlags(root.Flags(), &f)
 	screenFlags(root.Flags(), &f)

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/jsonschema-go/jsonschema"
 
@@ -23,7 +24,7 @@ var update = flag.Bool("update", false, "write the schema of snapshots anew")
 
 const schemaPath = "../docs/snapshot.schema.json"
 
-// snapshotSchema is made of the model: its types, its names and its comments.
+// snapshotSchema generates the JSON schema from the types and comments of package model.
 func snapshotSchema(t *testing.T) *jsonschema.Schema {
 	t.Helper()
 	numbers := func(names ...fmt.Stringer) *jsonschema.Schema {
@@ -47,7 +48,7 @@ func snapshotSchema(t *testing.T) *jsonschema.Schema {
 	return s
 }
 
-// comments are what the source says of types, and of fields as Type.Field.
+// comments maps Type.Field to its comment, and a string type to its constants.
 type comments map[string]string
 
 func commentsOf(t *testing.T, dir string) comments {
@@ -72,7 +73,7 @@ func commentsOf(t *testing.T, dir string) comments {
 						}
 					}
 				}
-			case *ast.ValueSpec: // a word that a type may be
+			case *ast.ValueSpec: // an enum value
 				if of, ok := n.Type.(*ast.Ident); ok && len(n.Values) == 1 {
 					if word, ok := n.Values[0].(*ast.BasicLit); ok && word.Kind == token.STRING {
 						out[of.Name] += ", " + strings.Trim(word.Value, `"`)
@@ -85,7 +86,7 @@ func commentsOf(t *testing.T, dir string) comments {
 	return out
 }
 
-// describe writes the comments into a schema, and lets objects have more than this version knows.
+// describe adds the comments to a schema, and allows unknown properties for forward compatibility.
 func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -118,43 +119,41 @@ func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 }
 
 func TestTheSchemaIsThatOfTheSnapshotsThatAreWritten(t *testing.T) {
-	want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want = append(want, '\n')
-	if *update {
-		if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	text, err := os.ReadFile(schemaPath)
-	if err != nil || string(text) != string(want) {
-		t.Fatalf("%s is not that of the model (%v): go test ./cli -run Schema -update", schemaPath, err)
-	}
-	var s jsonschema.Schema
-	if err := json.Unmarshal(text, &s); err != nil {
-		t.Fatal(err)
-	}
-	schema, err := s.Resolve(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	sim, err := demo.Start(t.Context(), demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = sim.Close() })
-	got := command(t, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
-	var snapshot map[string]any
-	if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
-		t.Fatal(err)
-	}
-	if err := schema.Validate(snapshot); err != nil {
-		t.Error(err)
-	}
-	delete(snapshot, "nodes")
-	if schema.Validate(snapshot) == nil {
-		t.Error("it accepts a snapshot without nodes")
-	}
+		want = append(want, '\n')
+		if *update {
+			if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		text, err := os.ReadFile(schemaPath)
+		if err != nil || string(text) != string(want) {
+			t.Fatalf("%s is not that of the model (%v): go test ./cli -run Schema -update", schemaPath, err)
+		}
+		var s jsonschema.Schema
+		if err := json.Unmarshal(text, &s); err != nil {
+			t.Fatal(err)
+		}
+		schema, err := s.Resolve(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
+		got := commandBy(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		var snapshot map[string]any
+		if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
+			t.Fatal(err)
+		}
+		if err := schema.Validate(snapshot); err != nil {
+			t.Error(err)
+		}
+		delete(snapshot, "nodes")
+		if schema.Validate(snapshot) == nil {
+			t.Error("it accepts a snapshot without nodes")
+		}
+	})
 }

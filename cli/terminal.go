@@ -1,13 +1,17 @@
 package cli
 
 import (
+	"fmt"
 	"os"
+	"time"
 
 	"github.com/charmbracelet/x/term"
 	"golang.org/x/sys/unix"
+
+	"github.com/galeratop/galeratop/model"
 )
 
-// terminalOf is the terminal that a stream is; nil if it is none.
+// terminalOf returns stream as a file if it is a terminal, otherwise nil.
 func terminalOf(stream any) *os.File {
 	if f, ok := stream.(*os.File); ok && term.IsTerminal(f.Fd()) {
 		return f
@@ -15,12 +19,11 @@ func terminalOf(stream any) *os.File {
 	return nil
 }
 
-// onTerminal reports whether a person can read what is printed, and answer.
+// onTerminal reports whether both stdin and stdout are terminals.
 func (a *app) onTerminal() bool { return terminalOf(a.in) != nil && terminalOf(a.out) != nil }
 
-// silence turns the terminal's echo off until restore is called. It comes before
-// the prompt: otherwise the beginning of a password that is typed at once, or pasted,
-// would be visible.
+// disableEcho turns echo off until restore is called. Call it before printing the prompt, or the start of a pasted
+// password would be visible.
 func silence(fd uintptr) (restore func()) {
 	before, err := term.GetState(fd)
 	if err != nil {
@@ -30,4 +33,30 @@ func silence(fd uintptr) (restore func()) {
 	quiet.Lflag &^= unix.ECHO
 	_ = term.SetState(fd, &quiet)
 	return func() { _ = term.SetState(fd, before) }
+}
+
+// progressLine is a status line that is redrawn in place.
+type progressLine struct {
+	out  *os.File // nil: no terminal
+	last time.Time
+}
+
+func (a *app) progress() *progressLine { return &progressLine{out: terminalOf(a.streams.err)} }
+
+func (p *progressLine) show(text string) {
+	if p.out == nil || time.Since(p.last) < 250*time.Millisecond {
+		return
+	}
+	p.last = time.Now()
+	width, _, err := term.GetSize(p.out.Fd())
+	if err != nil || width < 20 {
+		width = 80
+	}
+	_, _ = fmt.Fprint(p.out, "\r\x1b[K"+model.Printable(text, width-1))
+}
+
+func (p *progressLine) clear() {
+	if p.out != nil {
+		_, _ = fmt.Fprint(p.out, "\r\x1b[K")
+	}
 }

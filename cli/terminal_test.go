@@ -85,7 +85,7 @@ func (x *terminal) wait(what string, ok func() bool) {
 	x.t.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			x.t.Fatalf("waited in vain for the program %s; it printed %.3000q", what, x.text())
+			x.t.Fatalf("timed out waiting for the program %s; it printed %.3000q", what, x.text())
 		}
 	}
 }
@@ -109,6 +109,7 @@ func (x *terminal) ends() int {
 const leaveAltScreen = "\x1b[?1049l"
 
 func TestTheDemoShowsAClusterAndQuitsCleanly(t *testing.T) {
+	t.Parallel()
 	x := inTerminal(t, "demo")
 	x.shows("3 of 3 nodes Synced")
 	_, _ = x.screen.WriteString("q")
@@ -119,6 +120,7 @@ func TestTheDemoShowsAClusterAndQuitsCleanly(t *testing.T) {
 }
 
 func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
+	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGHUP, syscall.SIGTERM} {
 		x := inTerminal(t, "demo")
 		x.shows("3 of 3 nodes Synced")

@@ -42,16 +42,16 @@ func (r *Report) Markdown(out io.Writer) error {
 	}
 	r.capacity(&b)
 	if sizes := r.Largest(largest); len(sizes) > 0 {
-		b.WriteString("\n## Largest tables\n\n| table | size | rows, about |\n|---|--:|--:|\n")
+		b.WriteString("\n## Largest tables\n\n| table | size | est. rows |\n|---|--:|--:|\n")
 		for _, s := range sizes {
 			row(&b, s.Table, phrase.Bytes(s.Bytes), phrase.Int(s.Rows))
 		}
 	}
 	if len(r.Checked.Queries) > 0 {
-		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read a call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
+		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read/call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
 		for i := range r.Checked.Queries {
 			q := &r.Checked.Queries[i]
-			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), brief(q.Average()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
+			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), phrase.Millis(q.Average().Seconds()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
 		}
 	}
 	r.since(&b)
@@ -76,15 +76,7 @@ func (i *Item) markdown(b *strings.Builder, heading string) {
 	}
 }
 
-// brief is how long a statement takes.
-func brief(d time.Duration) string {
-	if d >= time.Second {
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return phrase.Millis(d.Seconds())
-}
-
-// since is what became of the earlier report.
+// since writes the changes since the earlier report.
 func (r *Report) since(b *strings.Builder) {
 	if r.Since == nil {
 		return
@@ -130,7 +122,6 @@ func bullets(b *strings.Builder, lines []string) {
 	}
 }
 
-// proof is the evidence of a finding in one line.
 func proof(f *model.Finding) string {
 	out := make([]string, len(f.Evidence))
 	for i, e := range f.Evidence {
@@ -151,12 +142,12 @@ func row(b *strings.Builder, cells ...any) {
 	b.WriteString("|\n")
 }
 
-// cell is a text that stays what it is within Markdown.
+// cell escapes text for Markdown.
 func cell(text string) string {
 	return strings.NewReplacer("|", "\\|", "<", "&lt;", "[", "\\[", "\n", " ").Replace(strings.TrimSpace(text))
 }
 
-// code is a text to copy. Within it, nothing but the end of a cell has to be escaped.
+// code is rendered as a code span, in which only the cell separator needs escaping.
 type code string
 
 func (c code) String() string {

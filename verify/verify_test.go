@@ -1,11 +1,13 @@
 package verify
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -223,7 +225,7 @@ func TestATableWithoutAKeyIsNotCalledOneRow(t *testing.T) {
 	w := &work{run: &run{}, t: &table{}, result: &Table{}}
 	w.moved([]*suspect{{}, {key: key{"1"}}, {}})
 	w.end(nil)
-	if got := strings.Join(w.result.Missing, "; "); got != "rows that no key tells apart, and that are written all the time; 1 row that was written all the time" {
+	if got := strings.Join(w.result.Missing, "; "); got != "rows without a unique key that kept changing; 1 row that kept changing" {
 		t.Error(got)
 	}
 }
@@ -273,5 +275,14 @@ func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
 	r.first.Partings[0].Sides[0].GivenUp = true
 	if odd := r.odd(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
 		t.Errorf("the odd ones out are %v", odd)
+	}
+}
+
+func TestAnUnreachableServerIsExcludedWithTheReason(t *testing.T) {
+	failed := &model.Node{Failure: ask.Failure("db1:3306", errors.New("no route"), time.Now())}
+	r := &run{first: &model.Snapshot{Nodes: []*model.Node{failed, {Failure: &model.Failure{}}, {}}}}
+	r.choose()
+	if r.servers[0].left != "no route" || len(present(r.servers)) > 0 {
+		t.Errorf("reason %q, %d servers remain", r.servers[0].left, len(present(r.servers)))
 	}
 }

@@ -35,8 +35,8 @@ var codeKinds = []struct {
 // Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	text := address + ": " + model.Printable(words(kind, err), 300)
-	return &model.Failure{Kind: kind, Text: text, Since: now, Mute: isMute(err)}
+	reason := model.Printable(words(kind, err), 300)
+	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isMute(err)}
 }
 
 // KindOf classifies a connection or query error.
