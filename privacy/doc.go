@@ -1,4 +1,3 @@
-// Package privacy takes out of a snapshot what is nobody's business: values in statements, users,
-// hosts. The same client has the same pseudonym on every console of a cluster. What is only cut out of
-// a text is package sqltext's. Begin with Redactor.Snapshot.
+// Package privacy redacts snapshots: it masks literals and gives users and hosts pseudonyms that are the same on every
+// console of a cluster. The masking of SQL text itself belongs in package sqltext. Start at Redactor.Snapshot.
 package privacy

@@ -10,19 +10,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// knownUsers are accounts and threads that every server has: their names tell
-// nothing about who uses it.
+// builtinUsers come with the server, so their names reveal nothing.
 var knownUsers = map[string]bool{
 	"": true, model.SystemUser: true, "event_scheduler": true, "unauthenticated user": true, "root": true,
 	"mysql": true, "mariadb.sys": true, "mysql.sys": true, "mysql.session": true, "mysql.infoschema": true,
 	"mysql.pxc.internal.session": true, "mysql.pxc.sst.user": true, "mysql.pxc.sst.role": true,
 }
 
-// knownHosts are places that every server has: on the node itself.
+// localHosts reveal nothing about a client.
 var knownHosts = map[string]bool{"": true, "localhost": true, "127.0.0.1": true, "::1": true, "%": true}
 
-// User is the pseudonym of an account: user-4k7p2x. Accounts that every server
-// has keep their names, and a pseudonym stays as it is.
+// User returns the pseudonym of an account, such as user-4k7p2x. Built-in accounts and pseudonyms are returned
+// unchanged.
 func (r *Redactor) User(name string) string {
 	if knownUsers[name] || r.issued[name] {
 		return name
@@ -38,9 +37,8 @@ func (r *Redactor) User(name string) string {
 	return p
 }
 
-// Host is the pseudonym of the place that a client comes from, without its port:
-// host-9d3m5w. Clients on the node itself stay "localhost" or as they are. A
-// client on the host of another node gets a pseudonym like all others.
+// Host returns the pseudonym of a client host, such as host-9d3m5w, and drops the port. Loopback addresses are kept; a
+// client on another node's host gets a pseudonym like any other.
 func (r *Redactor) Host(address string) string {
 	host := withoutPort(address)
 	if knownHosts[host] || r.issued[host] {
@@ -54,8 +52,8 @@ func (r *Redactor) Host(address string) string {
 	return p
 }
 
-// withoutPort is the host of an address; an IPv6 address is in brackets when it
-// has a port; process lists do without them.
+// withoutPort strips the port from an address. Process lists omit the brackets around IPv6 addresses, so both forms are
+// handled.
 func withoutPort(address string) string {
 	if strings.Count(address, ":") == 1 {
 		host, _, _ := strings.Cut(address, ":")
@@ -74,18 +72,16 @@ func withoutPort(address string) string {
 	return strings.Trim(host, "[]")
 }
 
-// letters make pseudonyms: none that are mistaken for one another, and no vowels,
-// so that no words come out. There are 28 of them.
+// alphabet has 28 characters: no look-alikes, and no vowels, so that pseudonyms never spell words.
 const letters = "23456789bcdfghjkmnpqrstvwxyz"
 
-// pseudonymLength letters give 481 million pseudonyms: among 1,000 hosts two are
-// the same with a likelihood of one in a thousand.
+// Six characters give 481 million pseudonyms; the chance of a collision among 1,000 hosts is one in a thousand.
 const pseudonymLength = 6
 
-// pseudonym names something by a keyed hash (HMAC-SHA-256), so that it has the
-// same pseudonym on every console and in every recording of the cluster, and
-// another one in another cluster. "" stays "". Whoever knows the cluster's name
-// can test a guess: pseudonyms keep names off the screen, they are no cipher.
+// pseudonym derives a name with HMAC-SHA-256 keyed by the cluster name, so it is stable across consoles and recordings
+// but differs between clusters. "" stays "".
+//
+// Anyone who knows the cluster name can test a guess: pseudonyms keep names off the screen, but are not encryption.
 func (r *Redactor) pseudonym(kind, name string) string {
 	if name == "" {
 		return ""

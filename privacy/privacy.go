@@ -9,32 +9,28 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Redactor takes out of snapshots what belongs to the users of a cluster: the
-// literals of statements, who its clients are and where they come from. Names of
-// nodes, schemas and tables stay, and so does everything that is counted: what
-// is wrong and why can still be told.
+// Redactor removes statement literals, client accounts and client hosts from snapshots. It keeps node, schema and table
+// names and all counters, so problems can still be diagnosed.
 //
-// It remembers the names that it has met, so that it finds them in sentences as
-// well, and what it has made of the newest snapshot. It is not safe for
-// concurrent use.
+// It remembers the names it has seen, to replace them in prose too, and caches the samples of the latest snapshot. It
+// is not safe for concurrent use.
 type Redactor struct {
 	key     string            // the cluster's name
 	users   map[string]string // pseudonyms by name
-	odd     []string          // users whose names are no words
+	odd     []string          // user names that contain separators
 	hosts   map[string]string
-	issued  map[string]bool   // pseudonyms, which are no names to be hidden again
-	topo    map[string]bool   // names and addresses of nodes, which stay
-	texts   map[string]string // sentences, as redacted
+	issued  map[string]bool   // pseudonyms, which must not be replaced again
+	topo    map[string]bool   // node names and addresses, which are kept
+	texts   map[string]string // cache of redacted sentences
 	samples map[*model.Sample]*model.Sample
-	// Statements as masked, in two generations: what was not asked for during a
-	// whole one is forgotten.
+	// Two-generation cache of masked statements: entries unused for a whole generation are evicted.
 	young, old map[string]string
 }
 
-// mostNames bounds what a Redactor remembers of each kind.
+// maxNames bounds each of the user, host and sentence caches.
 const mostNames = 20000
 
-// NewRedactor makes a Redactor for one cluster.
+// NewRedactor returns a Redactor for one cluster.
 func NewRedactor() *Redactor {
 	return &Redactor{
 		users: make(map[string]string), hosts: make(map[string]string), issued: make(map[string]bool),
@@ -42,7 +38,7 @@ func NewRedactor() *Redactor {
 	}
 }
 
-// Snapshot is the private copy of a snapshot.
+// Snapshot returns a redacted copy of s.
 func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	if s.Private {
 		return s
@@ -72,8 +68,7 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	return &out
 }
 
-// Learn takes in the names that are in a snapshot without making a copy of it.
-// Sentences may name a thread that has just gone.
+// Learn records the names in s without copying it. Later sentences may name a thread that has since ended.
 func (r *Redactor) Learn(s *model.Snapshot) {
 	if key := clusterKey(s); key != r.key {
 		r.key = key
@@ -105,8 +100,7 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 	}
 }
 
-// clusterKey is what the pseudonyms of a cluster have in common: its name as the
-// servers know it, whatever a console calls it.
+// clusterKey returns the key for pseudonyms: the cluster name the servers report, which is the same on every console.
 func clusterKey(s *model.Snapshot) string {
 	key := ""
 	for _, n := range s.Nodes {
@@ -136,7 +130,7 @@ func (r *Redactor) node(n *model.Node, samples map[*model.Sample]*model.Sample) 
 	if n.Sample == nil {
 		return &out
 	}
-	// A node that is late shows the same sample again.
+	// A stale node repeats its previous sample.
 	copied := r.samples[n.Sample]
 	if copied == nil {
 		copied = r.sample(n.Sample)
@@ -160,16 +154,16 @@ func (r *Redactor) sample(s *model.Sample) *model.Sample {
 func (r *Redactor) process(p *model.Process) {
 	p.User, p.Host = r.User(p.User), r.Host(p.Host)
 	p.Query = r.Query(p.Query)
-	// "User lock" and the like are the server's words; procedures can set others.
+	// States such as "User lock" come from the server, but procedures can set their own.
 	p.State = r.Query(p.State)
 }
 
-// masksKept is how many statements one generation has.
+// masksKept is the size of one cache generation.
 const masksKept = 8192
 
-// Query is MaskLiterals with a memory: process lists repeat themselves.
+// Query is sqltext.MaskLiterals with a cache, since process lists are repetitive.
 func (r *Redactor) Query(sql string) string {
-	const longest = 4096 // bytes; what is longer is not kept
+	const longest = 4096 // bytes; longer statements are not cached
 	if sql == "" || len(sql) > longest {
 		return sqltext.MaskLiterals(sql)
 	}
@@ -187,7 +181,7 @@ func (r *Redactor) Query(sql string) string {
 	return out
 }
 
-// slow redacts the parts of a copy that have texts of clients.
+// slow replaces the slow readings in s with redacted copies.
 func (r *Redactor) slow(s *model.Slow) {
 	s.Variables = redacted(r, s.Variables, func(v *model.Variables) *model.Reading {
 		v.Values = maps.Clone(v.Values)
@@ -241,19 +235,18 @@ func (r *Redactor) slow(s *model.Slow) {
 		}
 		for i := range l.Known {
 			k := &l.Known[i]
-			// Records are keys of rows. The same one keeps the same name, since that
-			// is how waits are found.
+			// Records are row keys. They get stable pseudonyms because waits are matched by record.
 			k.Object, k.Record = sqltext.MaskLiterals(k.Object), r.pseudonym("record", k.Record)
 		}
 		return &l.Reading
 	})
 }
 
-// PrivateSetting reports whether a setting's value is a statement, as that of
-// init_connect is. init_file is the name of a file, which masking leaves alone.
+// PrivateSetting reports whether a setting holds a statement, like init_connect. It also matches init_file, but masking
+// leaves a file name unchanged.
 func PrivateSetting(name string) bool { return strings.HasPrefix(name, "init_") }
 
-// MaskSetting is the private form of a setting's value.
+// MaskSetting returns the redacted value of a setting.
 func MaskSetting(name, value string) string {
 	if PrivateSetting(name) {
 		return sqltext.MaskLiterals(value)
@@ -261,7 +254,7 @@ func MaskSetting(name, value string) string {
 	return value
 }
 
-// redacted copies a part that is read seldom, nil for none.
+// redacted returns a copy of part with change applied and its error redacted, or nil if part is nil.
 func redacted[T any](r *Redactor, part *T, change func(*T) *model.Reading) *T {
 	if part == nil {
 		return nil
@@ -272,7 +265,7 @@ func redacted[T any](r *Redactor, part *T, change func(*T) *model.Reading) *T {
 	return &out
 }
 
-// Finding is the private copy of a finding.
+// Finding returns a redacted copy of f.
 func (r *Redactor) Finding(f *model.Finding) model.Finding {
 	out := *f
 	out.Title, out.Why = r.Sentence(f.Title), r.statementIn(f.Why)
@@ -291,14 +284,14 @@ func (r *Redactor) evidence(rows []model.Evidence) []model.Evidence {
 	return out
 }
 
-// Event is the private copy of an event.
+// Event returns a redacted copy of e.
 func (r *Redactor) Event(e *model.Event) model.Event {
 	out := *e
 	out.Text = r.Sentence(e.Text)
 	return out
 }
 
-// headline keeps the worst finding's title at the start of the verdict.
+// headline redacts the headline so that it still starts with the worst finding's title.
 func (r *Redactor) headline(s *model.Snapshot, findings []model.Finding) string {
 	text := s.Headline.Text
 	if len(findings) > 0 && len(text) >= len(s.Findings[0].Title) && text[:len(s.Findings[0].Title)] == s.Findings[0].Title {

@@ -13,9 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// public are the texts of a snapshot that strangers may see, by the names of the
-// types and fields that hold them. A field that is not here must not survive
-// Redact: whoever adds one decides, and this test asks.
+// public lists the snapshot fields that may survive redaction, as Type.Field. A new text field fails the test until it
+// is redacted or listed here.
 var public = []string{
 	"Snapshot.Cluster", "Snapshot.Home", "Finding.Cluster", "Node.ID", "Node.Name", "Node.Address", "Node.Link", "Node.Aliases", "Node.FedBy", "Failure.Kind",
 	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogAt.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
@@ -26,8 +25,7 @@ var public = []string{
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "Former.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Source.", "Registered.", "GroupMember.",
 }
 
-// marked fills every text of a value with a statement that has a marker of its
-// own, and tells which marker is where.
+// fillWithMarkers sets every string in v to a statement with a unique marker and records each marker's field.
 func marked(v reflect.Value, place string, markers map[string]string) {
 	switch v.Kind() {
 	case reflect.String:
@@ -196,7 +194,7 @@ func TestSentencesNameNoClient(t *testing.T) {
 func BenchmarkRedact5000Threads(b *testing.B) {
 	s, r := clients(5000), NewRedactor()
 	for b.Loop() {
-		sample := *s.Nodes[0].Sample // as the next tick brings it
+		sample := *s.Nodes[0].Sample // a new sample, as on every tick
 		s.Nodes[0].Sample = &sample
 		r.Snapshot(s)
 	}

@@ -7,25 +7,21 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// statementStart finds where a statement begins in a sentence about it, or where
-// one is announced: everything after a thread's state is its statement.
+// statementStart matches the start of a statement embedded in a sentence.
 var statementStart = regexp.MustCompile(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|alter\s|create\s|drop\s|call\s|` +
 	`with\s+\S+\s+as|load\s+data|set\s+@?\S+\s*=|execute\s|prepare\s|grant\s|revoke\s|kill\s+(?:query\s|connection\s)?\d|do\s+\S+\(|values\s*\(|xa\s|handler\s|explain\s)|/\*`)
 
-// quotedAccount is how servers name accounts in their messages, whoever they are.
+// quotedAccount matches 'user'@'host' in server messages, even for accounts not seen before.
 var quotedAccount = regexp.MustCompile("['`][^'`]*['`]@['`][^'`]*['`]")
 
-// threadStart is how sentences about a thread begin: its account, then a colon
-// before its statement.
+// threadStart matches the start of a thread description and captures the account. The statement follows the next colon.
 var threadStart = regexp.MustCompile(`\bthread \d+ of (.*?), \w+ `)
 
-// changeNamed is a sentence that names a schema change by its verb and its table, and
-// then its author: no literal is in it, but a client's name. A statement's own text
-// never reads so.
+// ddlSummary matches a sentence that gives a schema change's verb, table and author. It has a user name but no
+// literals, and real SQL never has this form.
 var changeNamed = regexp.MustCompile("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
 
-// Sentence is a sentence as it can be shown to strangers. Statements in it lose
-// their literals, accounts and hosts of clients that were met get pseudonyms.
+// Sentence redacts prose: it masks literals in embedded statements and replaces known client accounts and hosts.
 func (r *Redactor) Sentence(text string) string {
 	if text == "" {
 		return ""
@@ -53,8 +49,8 @@ func (r *Redactor) Sentence(text string) string {
 	return out
 }
 
-// masked is a statement without its literals. Advice reads like one: set read_only=ON on 10.0.0.2. A node's
-// address is no literal there. Quotes and comments are not taken apart.
+// masked masks a statement's literals but keeps node addresses, because advice can look like SQL: set read_only=ON on
+// 10.0.0.2. Text with quotes or comments is masked as a whole.
 func (r *Redactor) masked(text string) string {
 	if strings.ContainsAny(text, "'\"`#") || strings.Contains(text, "/*") || strings.Contains(text, "--") {
 		return sqltext.MaskLiterals(text)
@@ -79,11 +75,9 @@ func (r *Redactor) statementIn(text string) string {
 	return text
 }
 
-// between is what stands between words.
 const between = " @,;()'\"`="
 
-// names replaces the accounts and hosts that were met. Names of nodes stay, since
-// it is nodes that most sentences are about.
+// replaceNames replaces known accounts and hosts. Node names are kept, since most sentences are about nodes.
 func (r *Redactor) names(text string) string {
 	for _, name := range r.odd {
 		text = strings.ReplaceAll(text, name, r.users[name])
@@ -121,8 +115,8 @@ func (r *Redactor) word(word string) string {
 	return word
 }
 
-// LogLine is a message of an error log as it can be shown to strangers. Quotes there stand in quotes, unescaped: all from
-// the first to the last is hidden.
+// LogLine redacts an error log message. Logs nest quotes without escaping them, so everything from the first quote to
+// the last is masked.
 func (r *Redactor) LogLine(text string) string {
 	const quotes = "'\"`"
 	from, to := -1, -1
@@ -146,8 +140,7 @@ func (r *Redactor) LogLine(text string) string {
 	return r.Sentence(text)
 }
 
-// Error is a server's message as it can be shown to strangers: what it quotes is
-// hidden, accounts mostly.
+// Error redacts a server message by masking whatever it quotes, usually accounts.
 func (r *Redactor) Error(text string) string {
 	if !strings.ContainsAny(text, "'\"`") {
 		return r.names(text)
@@ -155,7 +148,7 @@ func (r *Redactor) Error(text string) string {
 	var out strings.Builder
 	for i := 0; i < len(text); {
 		c := text[i]
-		// An apostrophe inside of a word is none of a quote.
+		// An apostrophe inside a word does not open a quote.
 		if (c != '\'' && c != '"' && c != '`') || (i > 0 && sqltext.WordByte(text[i-1])) {
 			out.WriteByte(c)
 			i++

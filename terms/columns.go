@@ -11,11 +11,10 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Column is a column that a condition of a filter may name.
+// Column is a thread attribute that a filter can refer to.
 type Column struct {
 	Name, About string
-	// text or value is what the condition is about; wants is for values what to
-	// write behind the comparison, and read reads it.
+	// Exactly one of text and value is set. For numeric columns, expects describes a valid operand and parse parses it.
 	text  func(*threads.Thread, *Lens) string
 	value func(*threads.Thread) model.Real
 	wants string
@@ -25,7 +24,7 @@ type Column struct {
 // Numeric reports whether the column is compared rather than searched.
 func (t *Column) Numeric() bool { return t.value != nil }
 
-// Columns are the columns that filters know.
+// Columns returns the columns available to filters.
 func Columns() []Column { return termed }
 
 const (
@@ -97,7 +96,7 @@ func locksRead(t *threads.Thread) bool {
 	return s != nil && s.Slow.Locks != nil && s.Slow.Locks.Error == ""
 }
 
-// readSeconds reads 5, 0.2, 90s, 1m30s, 2h, 3d04h.
+// parseSeconds parses durations such as 5, 0.2, 90s, 1m30s, 2h and 3d04h.
 func readSeconds(text string) (float64, bool) {
 	if v, err := strconv.ParseFloat(text, 64); err == nil {
 		return v, finite(v)
@@ -123,7 +122,7 @@ func readSeconds(text string) (float64, bool) {
 	return v, finite(v)
 }
 
-// readScaled reads 5, 1e6, 2k, 1.5M with steps of the base.
+// parseScaled parses numbers such as 5, 1e6, 2k and 1.5M, where suffixes are powers of base.
 func readScaled(text string, base float64) (float64, bool) {
 	const units = "kmgt"
 	scale := 1.0
@@ -138,7 +137,7 @@ func readScaled(text string, base float64) (float64, bool) {
 
 func finite(v float64) bool { return v >= 0 && !math.IsInf(v, 0) }
 
-// wrong says what a value should have been.
+// invalidValue returns the error message for a bad operand.
 func (t *Column) wrong(got string) string {
 	if got == "" {
 		return fmt.Sprintf("%s needs %s", t.Name, t.wants)

@@ -1,4 +1,4 @@
-// Package terms is the language of the filters for threads: words, and conditions such as time>10 and
-// user=shop. What a thread is, is package model's; where filters are typed, package ui's. Begin with
-// Parse; Columns are what a condition may name.
+// Package terms implements the thread filter language: words, and conditions such as time>10 and user=shop. Threads
+// belong in package threads, and the filter prompt in package ui. Start at Parse; Columns lists what a condition can
+// refer to.
 package terms

@@ -11,17 +11,16 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Filter selects threads by conditions that all have to hold. Words apart by
-// blanks are conditions, each of one of these forms, with ! before it to invert it:
+// Filter selects the threads that meet all of its conditions. Conditions are separated by spaces, are negated by a
+// leading !, and take these forms:
 //
 //	user:app          a regular expression in a column of text
 //	user=app          exactly that text
 //	time>5 time>=1m30s trx>30 rows>=1e6 memory>64M id=42
 //	app               a regular expression over all columns together
 //
-// An expression without a capital letter ignores case. What has blanks in it, or
-// what looks like a column and is none, is put in double quotes, in which two
-// double quotes stand for one. Columns lists the columns.
+// An expression without upper-case letters ignores case. Text that contains spaces or looks like a condition goes in
+// double quotes; a quote inside them is doubled. See Columns for the column names.
 type Filter struct{ terms []term }
 
 // term is one condition.
@@ -31,13 +30,12 @@ type term struct {
 	op     string  // "" without a column
 	text   string  // the expression or the value, as typed
 	re     *regexp.Regexp
-	plain  string // in lower case, where the expression is a word that ignores case
+	plain  string // set if the expression is a lower-case literal
 	value  float64
 }
 
-// Lens is how names and texts of threads are seen by whoever filters: where
-// literals are hidden, nobody can find them by guessing. A nil function shows
-// the text as it is.
+// Lens transforms a thread's text before a filter sees it, so that redacted values cannot be found by guessing. A nil
+// function leaves the text unchanged.
 type Lens struct{ User, Host, State, Query func(string) string }
 
 func (l *Lens) user(text string) string  { return through(l.User, text) }
@@ -52,14 +50,12 @@ func through(see func(string) string, text string) string {
 	return see(text)
 }
 
-// naked shows everything.
 var naked Lens
 
-// Match reports whether all conditions hold for a thread. A condition on
-// something that is not known of the thread does not hold, inverted or not.
+// Match reports whether a thread meets all conditions. A condition on an unknown value fails even if negated.
 func (t *Filter) Match(of *threads.Thread) bool { return t.MatchSeen(of, &naked) }
 
-// MatchSeen is Match on texts as they are seen through a lens.
+// MatchThrough is like Match but sees the thread through l.
 func (t *Filter) MatchSeen(of *threads.Thread, l *Lens) bool {
 	if t == nil {
 		return true
@@ -90,8 +86,7 @@ func (c *term) match(t *threads.Thread, l *Lens) bool {
 
 var scratch = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b }}
 
-// anywhere searches all columns of text as one line, so that an expression may
-// reach from one into the next.
+// matchAnyColumn searches all text columns as one line, so an expression can span columns.
 func (c *term) anywhere(t *threads.Thread, l *Lens) bool {
 	buf, _ := scratch.Get().(*[]byte)
 	defer scratch.Put(buf)
@@ -105,8 +100,7 @@ func (c *term) anywhere(t *threads.Thread, l *Lens) bool {
 	return c.finds(unsafe.String(unsafe.SliceData(b), len(b)-1))
 }
 
-// finds searches a text. Plain words are most of what people type, and the way
-// through a regular expression takes twenty times as long.
+// matchText searches text. Most filters are plain words, for which a regular expression is twenty times slower.
 func (c *term) finds(text string) bool {
 	if c.plain != "" {
 		return phrase.ContainsFold(text, c.plain)
@@ -114,7 +108,6 @@ func (c *term) finds(text string) bool {
 	return c.re.MatchString(text)
 }
 
-// compares are the comparisons of numbers.
 var compares = map[string]func(a, b float64) bool{
 	"<":  func(a, b float64) bool { return a < b },
 	"<=": func(a, b float64) bool { return a <= b },
@@ -124,7 +117,7 @@ var compares = map[string]func(a, b float64) bool{
 	"!=": func(a, b float64) bool { return a != b },
 }
 
-// String writes the conditions so that Parse reads the same again.
+// String formats the filter so that it round-trips through Parse.
 func (t *Filter) String() string {
 	if t == nil {
 		return ""
@@ -162,9 +155,9 @@ func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`
 
 func blank(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
-// An Error says what is wrong with a filter and where.
+// Error is a syntax error in a filter.
 type Error struct {
-	Column int // of the text, in characters from 1
+	Column int // 1-based, in characters
 	What   string
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// session is a thread with something in every column.
+// session returns a thread with a value in every column.
 func session() *threads.Thread {
 	n := &model.Node{ID: "a", Name: "db2", Sample: &model.Sample{}}
 	n.Sample.Slow.Transactions = &model.Transactions{}
@@ -41,7 +41,7 @@ func TestAFilterSelectsByEveryColumn(t *testing.T) {
 		"user:app time>5 node:db2": true, "user:app time>5 node:db1": false,
 		`"two words"`: true, `"words two"`: false, `query:"two words"`: true, `query:"name = 'two"`: true, `!query:"two words"`: false,
 		"db2.*sending": true, `"user:app"`: false, `db=""`: false, `wsrep=""`: true,
-		// What is not known is neither.
+		// An unknown value matches neither a condition nor its negation.
 		"sent>0": false, "!sent>0": false, "sent<=0": false,
 	} {
 		f, err := Parse(text)

@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Parse reads a filter; empty text matches every thread. An error is a
-// *TermError.
+// Parse parses a filter; empty text matches every thread. Errors are of type *Error.
 func Parse(text string) (*Filter, error) {
 	r := termReader{text: text}
 	out := &Filter{}
@@ -29,7 +28,7 @@ func Parse(text string) (*Filter, error) {
 
 type termReader struct {
 	text string
-	at   int // byte
+	at   int // byte offset
 }
 
 func (r *termReader) skipBlanks() {
@@ -40,7 +39,7 @@ func (r *termReader) wrong(at int, format string, args ...any) error {
 	return &Error{Column: utf8.RuneCountInString(r.text[:at]) + 1, What: fmt.Sprintf(format, args...)}
 }
 
-// termHead is a column's name and what is done with it.
+// termHead matches a column name and an operator.
 var termHead = regexp.MustCompile(`^([A-Za-z_]+)(:|!=|<=|>=|<|>|=)`)
 
 func looksTermed(text string) bool { return termHead.MatchString(text) }
@@ -72,7 +71,7 @@ func (r *termReader) term() (term, error) {
 	return t, r.compile(&t, at, quoted)
 }
 
-// value reads up to the next blank, or what is between quotes.
+// value reads a quoted string, or up to the next space.
 func (r *termReader) value() (text string, quoted bool, err error) {
 	rest := r.text[r.at:]
 	if !strings.HasPrefix(rest, `"`) {
@@ -101,7 +100,7 @@ func (r *termReader) value() (text string, quoted bool, err error) {
 	return "", true, r.wrong(r.at, "unclosed quote")
 }
 
-// compile turns what was typed into what is compared.
+// compile validates a term's operator and parses its operand.
 func (r *termReader) compile(t *term, at int, quoted bool) error {
 	switch {
 	case t.column == nil, t.op == ":" && !t.column.Numeric():
@@ -147,16 +146,14 @@ func (r *termReader) expression(t *term, at int) error {
 	return r.wrong(at, "not a regular expression: %v", err)
 }
 
-// plainWord reports an expression that is nothing but small letters, digits and
-// blanks.
+// plainWord reports whether text is a lower-case ASCII literal without metacharacters.
 func plainWord(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(c rune) bool {
 		return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_' && c != ' ' && c != '-' && c != '@' && c != '='
 	})
 }
 
-// Expression compiles a regular expression as filters read it: without a capital
-// letter it ignores case.
+// Expression compiles a regular expression that ignores case unless it contains an upper-case letter.
 func Expression(pattern string) (*regexp.Regexp, error) {
 	if !capital(pattern) {
 		pattern = "(?i)" + pattern
@@ -164,7 +161,7 @@ func Expression(pattern string) (*regexp.Regexp, error) {
 	return regexp.Compile(pattern)
 }
 
-// capital reports a capital letter that stands for itself: \S is a class.
+// hasUpper reports whether pattern has an unescaped upper-case letter; \S does not count.
 func capital(pattern string) bool {
 	escaped := false
 	for _, c := range pattern {
@@ -185,7 +182,6 @@ func findTerm(name string) *Column {
 	return nil
 }
 
-// nearestTerm suggests a column for a name that is none.
 func nearestTerm(name string) string {
 	all := make([]string, len(termed))
 	for i := range termed {

@@ -11,14 +11,14 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// askMode prompts for the value of a setting, or for a choice.
+// actionPrompt prompts for the value of a node action, typed or picked from a list.
 type askMode struct {
 	console.Input
 	node, id string
 	under    console.Mode
 	question *nodes.Question
 	about    string
-	refused  string // why it is refused now
+	refused  string // why the action is currently refused
 	wrong    string // why the typed value is invalid
 }
 
@@ -32,7 +32,7 @@ func (m *askMode) Below() console.Mode { return m.under }
 
 func (m *askMode) Demand() model.Subject { return ActionDemand }
 
-// Take follows the current value and keeps the last one when the node is gone.
+// Take refreshes the current value. It keeps the last one if the node is gone.
 func (m *askMode) Take(s *console.Console) {
 	if q := nodes.QuestionOf(s.Present(), s.Session(), m.node, m.id); q != nil {
 		m.question = q
@@ -67,12 +67,12 @@ func (m *askMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// chosen is the place of the choice that is typed; -1 where it is none.
+// choiceIndex returns the index of the choice that equals the input, or -1.
 func (m *askMode) chosen() int {
 	return slices.IndexFunc(m.question.Choices, func(c nodes.Choice) bool { return c.Value == string(m.Text) })
 }
 
-// choose goes to another of the choices, from the one that is typed.
+// moveChoice replaces the input with the previous or next choice.
 func (m *askMode) choose(k string) {
 	all, at := m.question.Choices, m.chosen()
 	if at < 0 && k == "up" {
@@ -127,7 +127,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 	return e.Fit(lines, width, height)
 }
 
-// choice is one of the choices, grey and with the reason if it is refused now; room is for its name.
+// choiceLine renders one choice, dimmed and with the reason if it is refused. room is the width of its name.
 func (m *askMode) choice(e *console.Env, c *nodes.Choice, width, room int) string {
 	l, st := e.Line(width), e.St.Text
 	if c.Refused != "" {

@@ -11,9 +11,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// NodeCommands are the actions on all nodes whose name, and that of the node,
-// have all words: "desync db2". Without words there are none: they would be more
-// than all other commands.
+// NodeCommands returns the node actions that match all words, as in "desync db2". With no words it returns none, since
+// they would swamp the other commands.
 func NodeCommands(s *console.Console, words []string) []console.Action {
 	if len(words) == 0 {
 		return nil
@@ -35,7 +34,6 @@ func NodeCommands(s *console.Console, words []string) []console.Action {
 	return out
 }
 
-// command starts an action on a node by its name.
 func command(s *console.Console, node, id string) {
 	if c := choiceOf(s, node, id); c != nil {
 		begin(s, node, c)

@@ -11,42 +11,39 @@ import (
 // proposal is an action awaiting confirmation. Its plan is rebuilt with every
 // snapshot, so that what is confirmed is what is run.
 type proposal interface {
-	// plan also says what changed since the selection: "thread 42 on db1 has ended
-	// meanwhile".
+	// Plan returns the current plan and what has changed since the selection, such as a thread that has ended.
 	Plan(*model.Snapshot) (p *actions.Plan, changes []string)
 	Demand() model.Subject
-	// run is what a yes does.
+	// Run is called once the plan is confirmed.
 	Run(*console.Console, *actions.Plan) tea.Cmd
 }
 
-// reader is a proposal that must read hosts before it has a plan.
+// hostReader is a proposal that must read hosts before it has a plan.
 type reader interface {
 	proposal
-	// pending is what the plan is waiting for; "" once it is there.
+	// Pending describes what the plan is waiting for, or returns "" once it is ready.
 	Pending() string
-	// next reads what is missing or out of date.
+	// Next reads whatever is missing or stale.
 	Next(*console.Console) tea.Cmd
 }
 
-// DialogMode asks whether to run a plan. No is the default: one key, or a typed word,
-// runs it; everything else leaves the cluster as it is.
+// DialogMode shows a plan and asks for confirmation. The default is no: only y or the required word runs the plan.
 type DialogMode struct {
 	console.Scroller
 	console.Question
 	Of      proposal
-	under   console.Mode // where it was opened
+	under   console.Mode // the mode to return to
 	Plan    *actions.Plan
 	changes []string
-	Opened  int // steps when it was opened
-	// level and word never get weaker while the dialog is open: letters that are
-	// being typed must not become a yes.
+	Opened  int // number of steps when the dialog opened
+	// The confirmation level never drops while the dialog is open, or a y in a half-typed word would confirm.
 	level actions.Level
 	word  string
 	typed console.Input
 	wrong string // what was typed instead of the word
 	all   bool   // every statement is listed
 	late  string // how long the feed has been silent
-	waits string // what the plan is still waiting for; empty once it is there
+	waits string // what the plan is waiting for; empty once it is ready
 }
 
 // Propose opens the dialog for an action.
@@ -58,13 +55,12 @@ func Propose(s *console.Console, of proposal) {
 	s.Mode = m
 }
 
-// Take rebuilds the plan, also while the display is paused: an action always works on
-// the newest data.
+// Take rebuilds the plan, even while the display is paused: actions always use the newest data.
 func (m *DialogMode) Take(s *console.Console) {
 	m.Plan, m.changes = m.Of.Plan(s.Present())
 	if m.waits != "" {
 		m.Opened = len(m.Plan.Steps)
-		m.Ask(s.Now()) // until now there was nothing to read
+		m.Ask(s.Now()) // the user has not seen the plan yet
 	}
 	m.waits = ""
 	if p, ok := m.Of.(reader); ok {
@@ -78,7 +74,7 @@ func (m *DialogMode) Take(s *console.Console) {
 	}
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (m *DialogMode) Demand() model.Subject { return m.Of.Demand() }
 
 // Next reads what the plan still needs.
@@ -89,7 +85,7 @@ func (m *DialogMode) Next(s *console.Console) tea.Cmd {
 	return nil
 }
 
-// refused is why the plan may not be run now; empty when it may.
+// refusal returns why the plan cannot run now, or "".
 func (m *DialogMode) refused() string {
 	switch why := m.Plan.Refuse(); {
 	case why != "":
@@ -104,7 +100,7 @@ func (m *DialogMode) refused() string {
 	return ""
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	m.late = s.Silence()
 	switch k.String() {
@@ -138,13 +134,12 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// isTyping reports whether a key is a letter of the word that has to be typed. Such a letter does nothing by
-// itself: whoever types at once must not lose the first ones.
+// isTyping reports whether k edits the confirmation word. Such keys are harmless, so they are accepted at once and a
+// fast typist loses no letters.
 func (m *DialogMode) isTyping(k tea.KeyPressMsg) bool {
 	return m.level > actions.LevelYes && m.waits == "" && k.String() != "enter" && m.refused() == ""
 }
 
-// typeInto takes a key of the word that has to be typed.
 func (m *DialogMode) typeInto(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	if k.String() != "enter" {
 		m.wrong = ""
@@ -158,13 +153,13 @@ func (m *DialogMode) typeInto(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return m.Run(s)
 }
 
-// Run does what was confirmed.
+// Run closes the dialog and runs the confirmed plan.
 func (m *DialogMode) Run(s *console.Console) tea.Cmd {
 	s.Mode = m.under
 	return m.Of.Run(s, m.Plan)
 }
 
-// Leave closes the dialog and says so.
+// Leave closes the dialog and shows a message in the footer.
 func (m *DialogMode) Leave(s *console.Console, say string) {
 	s.Mode = m.under
 	s.Say(say)

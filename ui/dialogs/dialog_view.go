@@ -13,14 +13,13 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// verdictWords are how a precondition turned out, in words.
 var verdictWords = map[actions.Verdict]string{
 	actions.Met: "met", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "waived",
 }
 
-// How much of a long list is shown before it is asked for.
+// How many entries of a long list are shown until it is expanded.
 const (
-	fewSteps   = 8 // on a screen with room; else a third
+	fewSteps   = 8 // a third of this on small screens
 	fewLeftOut = 8
 	fewChanges = 3
 )
@@ -54,7 +53,7 @@ func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 	return append(append(lines, e.Fit(m.Below(e, text, width, room), width, room)...), question...)
 }
 
-// Title says what the plan does, as it may be shown.
+// Title returns the title of the plan, redacted in privacy mode.
 func (m *DialogMode) Title(e *console.Env) string {
 	if a, ok := m.Of.(interface{ Title(*console.Env) string }); ok {
 		return a.Title(e)
@@ -62,9 +61,8 @@ func (m *DialogMode) Title(e *console.Env) string {
 	return e.Planned(m.Plan.Title)
 }
 
-// Text is the plan in full. On a wide screen the steps are beside the reasons. On a
-// narrow one the preconditions, which are long, come first only when one of them
-// blocks the plan: otherwise they would hide the steps.
+// Text renders the whole plan, in two columns on a wide screen. On a narrow one the preconditions come first only if
+// the plan is refused, since they would push the steps out of view.
 func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	if width >= 2*console.Aside {
 		left := width/2 - draw.ColumnGap
@@ -78,7 +76,7 @@ func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	return slices.Concat(must, runs, m.words(e, width, spaced))
 }
 
-// must is the preconditions with their evidence.
+// checkLines renders the preconditions with their evidence.
 func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Checks) == 0 {
 		return nil
@@ -111,7 +109,7 @@ func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
 	return lines
 }
 
-// runs is the exact steps, and what is left out.
+// stepLines renders the steps and the exclusions.
 func (m *DialogMode) runs(e *console.Env, width int, spaced bool) []string {
 	count := phrase.Count(len(m.Plan.Steps), unitOf(m.Plan))
 	note, st := count, e.St.Dim
@@ -143,7 +141,6 @@ func (m *DialogMode) runs(e *console.Env, width int, spaced bool) []string {
 	return append(lines, m.leftOut(e, width, spaced)...)
 }
 
-// unitOf is what one step of a plan is.
 func unitOf(p *actions.Plan) string {
 	if p.OnHost() {
 		return "command"
@@ -151,8 +148,7 @@ func unitOf(p *actions.Plan) string {
 	return "statement"
 }
 
-// few is how many statements are shown at first: they must not push the effects of the
-// plan off the screen.
+// stepLimit returns how many steps are shown at first, so that the effects stay on the screen.
 func (m *DialogMode) few(spaced bool) int {
 	if spaced {
 		return fewSteps
@@ -160,8 +156,7 @@ func (m *DialogMode) few(spaced bool) int {
 	return max(1, fewSteps/3)
 }
 
-// step is one statement on one node, and what it is for. It is this console's own
-// statement: privacy leaves it as it is run.
+// step renders one step and its purpose. The statement is our own, so privacy mode shows it verbatim.
 func (m *DialogMode) step(e *console.Env, i, node, width int) []string {
 	p := &m.Plan.Steps[i]
 	var lines []string
@@ -176,11 +171,11 @@ func (m *DialogMode) step(e *console.Env, i, node, width int) []string {
 		return lines
 	}
 	about := e.Planned(p.About)
-	// One line is enough to know a statement again.
+	// One line is enough to recognise a statement.
 	return append(lines, e.Line(width).To(node+5).Put(e.St.Dim, about).String())
 }
 
-// leftOut is what was selected but is not touched.
+// excludedLines renders what was selected but will not be touched.
 func (m *DialogMode) leftOut(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Excluded) == 0 {
 		return nil
@@ -201,7 +196,6 @@ func (m *DialogMode) leftOut(e *console.Env, width int, spaced bool) []string {
 	return lines
 }
 
-// does is the predicted effects.
 func (m *DialogMode) does(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Steps) == 0 {
 		return nil
@@ -209,7 +203,7 @@ func (m *DialogMode) does(e *console.Env, width int, spaced bool) []string {
 	return e.Dots("What it does", m.Plan.Effects, width, spaced)
 }
 
-// words is the unknowns, how success is verified, and how to undo it.
+// noteLines renders the unknowns, the verification and how to undo the plan.
 func (m *DialogMode) words(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Steps) == 0 {
 		return nil
@@ -228,7 +222,7 @@ func filled(text string) []string {
 	return []string{text}
 }
 
-// question is what changed meanwhile, and what to press.
+// promptLines renders what has changed since the dialog opened, then the prompt or the refusal.
 func (m *DialogMode) asking(s *console.Console, width int) []string {
 	e := &s.Env
 	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
@@ -270,7 +264,7 @@ func (m *DialogMode) asking(s *console.Console, width int) []string {
 	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
 	switch {

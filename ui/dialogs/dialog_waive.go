@@ -10,13 +10,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// declarer is a proposal whose preconditions a person may override where they cannot
-// be proved.
+// declarer is a proposal that lets the user override preconditions that cannot be proved.
 type declarer interface {
 	Declare(*model.Snapshot, string) error
 }
 
-// Declare adds the words typed to override a precondition to the plan.
+// Declare overrides the precondition that the typed words belong to.
 func (c *Changing) Declare(now *model.Snapshot, words string) error {
 	p, err := actions.Declare(now, c.Session, c.last, words)
 	if err == nil {
@@ -25,8 +24,7 @@ func (c *Changing) Declare(now *model.Snapshot, words string) error {
 	return err
 }
 
-// waiver is what has to be typed next to override a refusal; nil when it cannot be
-// overridden.
+// waiver returns the next override to be typed, or nil if the refusal cannot be overridden.
 func (m *DialogMode) waiver() *actions.Waiver {
 	_, may := m.Of.(declarer)
 	if all := m.Plan.Waivers(); may && len(all) > 0 && m.late == "" && len(m.Plan.Steps) > 0 {
@@ -35,8 +33,7 @@ func (m *DialogMode) waiver() *actions.Waiver {
 	return nil
 }
 
-// waive takes a key of the words that override a precondition. They run nothing: the
-// plan still has to be confirmed like any other.
+// typeWaiver handles a key while an override is typed. An override runs nothing: the plan still needs confirmation.
 func (m *DialogMode) waive(s *console.Console, k tea.KeyPressMsg) {
 	if k.String() != "enter" {
 		m.wrong = ""
@@ -52,7 +49,7 @@ func (m *DialogMode) waive(s *console.Console, k tea.KeyPressMsg) {
 	m.Take(s)
 }
 
-// waiving asks for the words that override a precondition and states the risk.
+// waiverLines renders the risk of an override and the prompt for it.
 func (m *DialogMode) waiving(e *console.Env, width int) []string {
 	w := m.waiver()
 	if w == nil {

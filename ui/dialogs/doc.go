@@ -1,4 +1,3 @@
-// Package dialogs is everything that asks before it changes the cluster: the menu of a node, plans to be
-// confirmed, the progress of what runs, and the watch rule. What plans do is decided in package actions. Begin
-// at dialog.go.
+// Package dialogs holds the screens that lead to a change of the cluster: the node menu, prompts, plan confirmation,
+// run progress and the watch rule. What a plan does is decided in package actions. Start at dialog.go.
 package dialogs

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// killNames are the actions of findings that end a thread.
+// killActions lists the remedies that kill a thread, by action ID.
 var killNames = map[string]struct {
 	kind kill.Kind
 	name string
@@ -19,8 +19,7 @@ var killNames = map[string]struct {
 	"kill-connection": {kill.Connection, "kill the connection of"},
 }
 
-// Remedied is the node that the action of a finding is about; nil when this console
-// has no such action, or there is no such node.
+// RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
 func Remedied(s *console.Console, f *model.Finding) *model.Node {
 	_, kills := killNames[f.Action]
 	if nodes.NameOf(f.Action) == "" && (!kills || f.Thread == 0) {
@@ -35,8 +34,7 @@ func Remedied(s *console.Console, f *model.Finding) *model.Node {
 	return s.Present().Node(f.Nodes[0])
 }
 
-// RemedyName is what the action of a finding does: "Resync db2"; empty when it has
-// none.
+// RemedyName describes a finding's action, such as "resync db2". It returns "" if there is none.
 func RemedyName(s *console.Console, f *model.Finding) string {
 	n := Remedied(s, f)
 	if n == nil {
@@ -65,7 +63,7 @@ func Remedy(s *console.Console, f *model.Finding) {
 	}
 }
 
-// killThread asks whether to kill a thread, as it is now.
+// killThread proposes to kill a thread, if it still exists.
 func killThread(s *console.Console, n *model.Node, id uint64, kind kill.Kind) {
 	for _, t := range threads.Threads(s.Snap) {
 		if t.Node.ID == n.ID && t.ID == id {

@@ -15,18 +15,17 @@ type hosting struct {
 	desk     *console.HostReadings
 	hosts    *actions.Hosts
 	node, id string
-	all      bool // it is planned with the hosts of all nodes
+	all      bool // the plan needs the hosts of all nodes
 	session  actions.Session
-	news     *console.HostNews // what the plan was made with; nil: not read yet
+	news     *console.HostNews // the basis of the plan; nil until read
 	first    *actions.Plan
 	last     *actions.Plan
-	shown    []actions.Check // as they were when the plan was first made
+	shown    []actions.Check // from the first plan
 	waits    string
 }
 
-// How long a plan may use a reading of the hosts. A new plan, and a refused one that
-// the next reading may allow, need a fresh one; a runnable plan is confirmed as it was
-// shown, until its reading gets too old.
+// Maximum ages of a host reading. A new plan needs a fresh one, as does a refused plan, which the next reading may
+// allow. A runnable plan keeps its reading longer, so that it is confirmed as shown.
 const (
 	freshReadings   = 10 * time.Second
 	plannedReadings = 90 * time.Second
@@ -39,7 +38,7 @@ func (h *hosting) oldest() time.Duration {
 	return plannedReadings
 }
 
-// next reads the hosts.
+// Next reads the hosts if the cached reading is stale.
 func (h *hosting) Next(s *console.Console) tea.Cmd { return s.Desk.Read(s, h.node, h.all, h.oldest()) }
 
 func (h *hosting) Demand() model.Subject { return ActionDemand }
@@ -52,7 +51,7 @@ func (h *hosting) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	return p, Turned(h.shown, p.Checks)
 }
 
-// work builds the plan, again from scratch when a newer reading is there and needed.
+// build updates the plan, starting from scratch if a newer reading is both available and needed.
 func (h *hosting) work(now *model.Snapshot) *actions.Plan {
 	news := h.desk.Of(h.node, h.all)
 	node := now.Node(h.node)
@@ -75,8 +74,7 @@ func (h *hosting) work(now *model.Snapshot) *actions.Plan {
 	return service.Plan(now, h.session, actions.HostOrder{ID: h.id, Node: h.node, Hosts: h.hosts})
 }
 
-// anew builds the plan from a new reading; declarations are kept where they are still
-// asked for.
+// planFrom builds the plan from a new reading, keeping the overrides if they still apply.
 func (h *hosting) anew(now *model.Snapshot, news *console.HostNews) *actions.Plan {
 	order := news.Order
 	order.ID = h.id
@@ -96,7 +94,7 @@ func (h *hosting) anew(now *model.Snapshot, news *console.HostNews) *actions.Pla
 	return p
 }
 
-// declare adds the words typed to override a precondition to the plan.
+// Declare overrides the precondition that the typed words belong to.
 func (h *hosting) Declare(now *model.Snapshot, words string) error {
 	p, err := actions.Declare(now, h.session, h.last, words)
 	if err == nil {
@@ -105,7 +103,7 @@ func (h *hosting) Declare(now *model.Snapshot, words string) error {
 	return err
 }
 
-// run starts the plan and returns to where the menu was opened.
+// Run starts the plan and returns to where the menu was opened.
 func (h *hosting) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	s.Mode = surface(s.Mode)
 	s.Desk.Forget(h.node)

@@ -16,13 +16,13 @@ import (
 // cursor, or the tagged ones.
 type Chooser interface{ Chosen() []threads.Thread }
 
-// offerer is a pane that knows whom to kill while nothing is selected: the statement that has run longest.
+// KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
 type offerer interface {
 	Chooser
-	Longest() []threads.Thread // none, or one
+	Longest() []threads.Thread // at most one
 }
 
-// offered is what x kills while nothing is selected.
+// defaultTarget returns the thread that x kills when nothing is selected.
 func offered(s *console.Console) []threads.Thread {
 	if o, ok := chooser(s).(offerer); ok && len(o.Chosen()) == 0 && s.Powerless() == "" {
 		return o.Longest()
@@ -30,15 +30,13 @@ func offered(s *console.Console) []threads.Thread {
 	return nil
 }
 
-// matcher is a pane whose filter applies to threads: everything it shows can be
-// selected at once.
+// ThreadMatcher is a pane in which all threads that match the filter can be killed at once.
 type matcher interface {
 	Chooser
 	Matching() []threads.Thread
 }
 
-// KillKeys are the keys that kill the selection, wherever threads can be
-// selected.
+// KillKeys returns the kill bindings, or nil if threads cannot be selected here.
 func KillKeys(s *console.Console) []console.Action {
 	if chooser(s) == nil {
 		return nil
@@ -65,7 +63,7 @@ func KillKeys(s *console.Console) []console.Action {
 	return keys
 }
 
-// chooser is where threads can be selected now; nil if nowhere.
+// activeSelector returns the mode or pane that owns the thread selection, or nil.
 func chooser(s *console.Console) Chooser {
 	if c, ok := s.Mode.(Chooser); ok {
 		return c
@@ -74,7 +72,7 @@ func chooser(s *console.Console) Chooser {
 	return c
 }
 
-// unchosen is why nothing can be killed; empty when something can.
+// whyNoKill returns why the selection cannot be killed, or "".
 func unchosen(s *console.Console) string {
 	if why := s.Powerless(); why != "" {
 		return why
@@ -89,8 +87,8 @@ func unchosen(s *console.Console) string {
 	return ""
 }
 
-// KillHints are the kill keys in the footer, or in a few words why they are
-// disabled; pressing one shows the full reason.
+// KillHints returns the footer hints for the kill keys. Disabled keys get a short reason; pressing one shows the full
+// reason.
 func KillHints(s *console.Console) []console.Hint {
 	if chooser(s) == nil {
 		return nil
@@ -109,7 +107,7 @@ func KillHints(s *console.Console) []console.Hint {
 	chosen := len(chooser(s).Chosen())
 	switch {
 	case len(offered(s)) > 0:
-		t := offered(s)[0] // not always the first row: backups are passed over
+		t := offered(s)[0] // not always the first row: backups are skipped
 		return append([]console.Hint{{Keys: "x", Word: "kill " + model.Printable(s.User(t.User), 12) + " on " + t.Node.Name}}, matchHints(s)...)
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
@@ -127,7 +125,7 @@ func KillHints(s *console.Console) []console.Hint {
 	return append([]console.Hint{{Keys: "x", Word: "kill query"}, {Keys: "X", Word: "kill connection"}}, matchHints(s)...)
 }
 
-// matchHints are the keys that kill everything matching the filter.
+// matchHints returns the hint for killing everything that matches the filter.
 func matchHints(s *console.Console) []console.Hint {
 	m, ok := chooser(s).(matcher)
 	if !ok || unmatched(s, m) != "" {
@@ -172,20 +170,18 @@ func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
 	Propose(s, k)
 }
 
-// fewShown is up to how many selected threads the dialog shows the statements.
+// The dialog shows the statements if at most this many threads are selected.
 const fewShown = 2
 
-// killing is a kill awaiting confirmation. The selection is fixed:
-// no thread joins it later, and one that runs another statement by now is
-// not the query the user meant to kill.
+// killProposal is a kill awaiting confirmation. The selection is fixed: no thread is added later, and a thread's next
+// statement is not the one the user meant to kill.
 type killing struct {
-	first   *actions.Plan // against the snapshot in which it was selected
+	first   *actions.Plan // built from the snapshot of the selection
 	session actions.Session
 	shown   []threads.Thread
 }
 
-// demand is the data needed to plan a kill: full statements, and what each
-// transaction would have to roll back.
+// Demand requests full statements, and what each transaction would have to roll back.
 func (k *killing) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions
 }
@@ -207,7 +203,7 @@ func (k *killing) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	return p, changes
 }
 
-// about is what the selected threads run, if there are only a few.
+// About returns the statements of the selected threads, if there are only a few.
 func (k *killing) About(e *console.Env) []string {
 	var out []string
 	for i := range k.shown {
@@ -218,7 +214,7 @@ func (k *killing) About(e *console.Env) []string {
 	return out
 }
 
-// rowsByKey are the process rows of the selected threads in a snapshot.
+// rowsByKey looks up the selected threads in the process lists of s.
 func rowsByKey(s *model.Snapshot, chosen []threads.Thread) map[threads.ThreadKey]*model.Process {
 	wanted := make(map[threads.ThreadKey]bool, len(chosen))
 	for i := range chosen {

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// lastingText is the lines that make settings persistent, ready to paste.
+// persistText returns the lines that make settings persistent, ready to paste.
 func lastingText(all []variables.LastingLines) string {
 	parts := make([]string, len(all))
 	for i := range all {
@@ -18,7 +18,7 @@ func lastingText(all []variables.LastingLines) string {
 	return strings.Join(parts, "\n")
 }
 
-// LastingLines are they on the screen; galeratop itself writes no file.
+// PersistLines renders the lines that make settings persistent. galeratop never edits the files itself.
 func LastingLines(e *console.Env, all []variables.LastingLines, width int) []string {
 	if len(all) == 0 {
 		return nil
@@ -37,7 +37,7 @@ func LastingLines(e *console.Env, all []variables.LastingLines, width int) []str
 	return lines
 }
 
-// CopyLasting puts them into the terminal's clipboard.
+// CopyPersistLines copies the lines that make settings persistent to the clipboard.
 func CopyLasting(s *console.Console, all []variables.LastingLines) tea.Cmd {
 	if len(all) == 0 {
 		s.Say("y: there is nothing to copy")

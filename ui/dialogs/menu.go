@@ -14,15 +14,14 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// menuMode lists the actions on one node. What is typed narrows it; the cursor
-// stays with its action.
+// menuMode lists the actions on one node. Typing filters the list; the cursor stays on its action.
 type menuMode struct {
 	console.Input
 	node    string // ID
 	under   console.Mode
 	choices []actions.NodeChoice
 	at      string // ID of the action under the cursor
-	held    bool   // somebody put it there
+	held    bool   // the user has moved the cursor
 	top     int
 }
 
@@ -35,7 +34,7 @@ func openActions(s *console.Console, node string) {
 
 func (m *menuMode) Below() console.Mode { return m.under }
 
-// next reads the node's host, and rereads it from time to time.
+// Next polls the node's host.
 func (m *menuMode) Next(s *console.Console) tea.Cmd {
 	if s.Powerless() != "" {
 		return nil
@@ -56,9 +55,8 @@ func (m *menuMode) Take(s *console.Console) {
 	m.keep()
 }
 
-// keep makes sure that the cursor is on an action if there is one. For a stopped server that is
-// its start, which stands far below, unless somebody chose or typed another. No other action is
-// chosen for anybody.
+// placeCursor keeps the cursor on a listed action. For a stopped server it preselects Start, which is far down the
+// list, unless the user has moved or typed. No other action is preselected.
 func (m *menuMode) keep() {
 	found := m.found()
 	if !m.held && len(m.Text) == 0 {
@@ -71,7 +69,7 @@ func (m *menuMode) keep() {
 	}
 }
 
-// found are the actions that match all typed words.
+// matches returns the actions that match all typed words.
 func (m *menuMode) found() []actions.NodeChoice {
 	words := strings.Fields(strings.ToLower(string(m.Text)))
 	var out []actions.NodeChoice
@@ -120,19 +118,19 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// MenuReadings is how often the host of the node of a menu is read.
+// MenuPollInterval is how often an open menu reads its node's host.
 const MenuReadings = 15 * time.Second
 
 // menuPage is how far PgUp and PgDn go in a menu.
 const menuPage = 5
 
-// moved is the position after a key in a list of n; -1 when it is empty.
+// moveIndex returns the cursor position in a list of n entries after key k, or -1 if the list is empty.
 func moved(k string, at, n int) int {
 	by := map[string]int{"up": -1, "down": 1, "pgup": -menuPage, "pgdown": menuPage, "home": -n, "end": n}[k]
 	return min(max(at+by, 0), n-1)
 }
 
-// chosenAction is the action under the cursor; nil when nothing matches.
+// chosenAction returns the action under the cursor, or nil if nothing matches.
 func (m *menuMode) chosenAction() *actions.NodeChoice {
 	found := m.found()
 	if at := m.place(found); at >= 0 {

@@ -10,10 +10,9 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// menuDetail is the minimum number of lines about the action under the cursor.
 const menuDetail = 3
 
-// body draws the actions in their sections, and below them the details of the one
+// Body draws the actions in their sections, and below them the details of the one
 // under the cursor.
 func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
@@ -40,8 +39,7 @@ func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	return append(lines, detail...)
 }
 
-// detailRule is the heading of the details, and says how much of the list is out of
-// sight.
+// detailRule renders the heading of the details, with the number of lines scrolled out of view.
 func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 	c, note, more := m.chosenAction(), "", ""
 	if c.Now != "" {
@@ -59,7 +57,7 @@ func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 	return e.Rule(width, c.Name, more, note, e.St.Accent)
 }
 
-// note is what is unusual about this console.
+// note returns the read-only or production warning, if any.
 func (m *menuMode) note(s *console.Console) string {
 	switch why := s.Powerless(); {
 	case why != "":
@@ -70,7 +68,7 @@ func (m *menuMode) note(s *console.Console) string {
 	return ""
 }
 
-// list is all lines of the menu, and the one under the cursor.
+// list renders the whole menu and returns the line of the cursor.
 func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) {
 	e, section := &s.Env, ""
 	at = -1
@@ -90,14 +88,13 @@ func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) 
 	return lines, at
 }
 
-// Columns of the menu: the name and the current value; the rest is the meaning, or why
-// it is refused.
+// Column widths of the menu. The rest of the line holds the description or the refusal.
 const (
 	MenuName = 25
 	menuNow  = 12
 )
 
-// row is one action; one that is refused is grey from end to end and says why.
+// row renders one action, dimmed and with the reason if it is refused.
 func (m *menuMode) row(e *console.Env, c *actions.NodeChoice, width int) string {
 	l := e.Line(width)
 	name, now, text := e.St.Key, e.St.Accent, e.St.Text
@@ -121,7 +118,7 @@ func (m *menuMode) detail(s *console.Console, n *model.Node, width, height int) 
 	if c == nil {
 		return nil
 	}
-	lines := []string{""} // its rule is set once it is known what is out of sight
+	lines := []string{""} // placeholder for the heading, which depends on the scroll position
 	put := func(st draw.Style, text string) {
 		for _, part := range console.Prose(text, width-2) {
 			lines = append(lines, e.Line(width).To(1).Put(st, part).String())

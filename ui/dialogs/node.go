@@ -13,12 +13,12 @@ import (
 
 // nodePicker is a pane in which a node can be selected.
 type nodePicker interface {
-	// pickedNode is the ID of the node under the cursor; empty when there is none.
+	// PickedNode returns the ID of the node under the cursor, or "".
 	PickedNode() string
 }
 
-// NodeKeys are the keys for actions on a node, wherever a node can be selected.
-// They work in read-only mode too: the menu then says what is refused.
+// NodeKeys returns the bindings for node actions, or nil if the pane cannot select a node. They also work in read-only
+// mode, where the menu shows the refusals.
 func NodeKeys(s *console.Console) []console.Action {
 	p, ok := s.Pane().(nodePicker)
 	if !ok {
@@ -48,11 +48,11 @@ func NodeKeys(s *console.Console) []console.Action {
 	}
 }
 
-// ActionDemand is what actions on nodes are planned with.
+// ActionDemand is the data needed to plan node actions.
 const ActionDemand = model.SubjectVariables | model.SubjectMembers
 
-// begin asks for what an action on a node needs: a value, or the confirmation. If the
-// action is refused now, the plan shows why, and may become possible later.
+// startAction prompts for the action's value or opens its plan. A refused plan opens too: it shows the reason and may
+// become runnable.
 func begin(s *console.Console, node string, choice *actions.NodeChoice) {
 	switch why := s.Powerless(); {
 	case why != "":
@@ -66,7 +66,7 @@ func begin(s *console.Console, node string, choice *actions.NodeChoice) {
 	}
 }
 
-// choiceOf is one action on a node; nil when its server does not support it.
+// choiceOf looks up a node action. It returns nil if the server does not support it.
 func choiceOf(s *console.Console, node, id string) *actions.NodeChoice {
 	all := append(nodes.Choices(s.Present(), s.Session(), node), s.HostChoices(node)...)
 	if i := slices.IndexFunc(all, func(c actions.NodeChoice) bool { return c.ID == id }); i >= 0 {
@@ -79,30 +79,27 @@ func choiceOf(s *console.Console, node, id string) *actions.NodeChoice {
 type Changing struct {
 	Node, id, value string
 	Session         actions.Session
-	// first is the plan to be confirmed: what it would change must still be as it was
-	// then. A refused plan is rebuilt with every snapshot.
+	// First is the plan to confirm; the values it changes must stay as they were when it was built. While it is
+	// refused, every snapshot replaces it.
 	First *actions.Plan
-	// last is the most recent plan.
-	last *actions.Plan
-	// shown are the preconditions as they were when the dialog opened.
+	last  *actions.Plan
+	// initialChecks are the preconditions at the time the dialog opened.
 	shown []actions.Check
-	// since is when this console last changed what the plan is about, by the clock of
-	// the snapshots; zero: never.
+	// changedAt is the snapshot time at which this console last changed the plan's target; zero if never.
 	since time.Time
-	Also  model.Subject // in addition to actionDemand
+	Also  model.Subject // in addition to ActionDemand
 }
 
-// Demand is the data that the plan needs.
+// Demand returns the data the plan needs.
 func (c *Changing) Demand() model.Subject { return ActionDemand | c.Also }
 
-// Plan builds the plan anew from a snapshot.
+// Plan rebuilds the plan from a snapshot.
 func (c *Changing) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	p, changes := c.work(now)
 	c.last = p
 	return p, changes
 }
 
-// work builds the plan from a snapshot.
 func (c *Changing) work(now *model.Snapshot) (*actions.Plan, []string) {
 	var p *actions.Plan
 	switch {
@@ -161,7 +158,7 @@ func (c *Changing) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	return Start(s, p)
 }
 
-// surface is where a menu and its questions were opened.
+// baseMode returns the mode beneath a stack of menus and prompts.
 func surface(m console.Mode) console.Mode {
 	for {
 		u, ok := m.(interface{ Below() console.Mode })

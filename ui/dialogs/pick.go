@@ -18,13 +18,13 @@ type PickMode struct {
 	Under console.Mode
 	at    string // ID of the node under the cursor
 	top   int
-	// title, hint and then are set when the node is not for the actions menu.
+	// Title, Hint and OnPick are optional; by default the node's action menu opens.
 	Title, Hint string
 	Then        func(s *console.Console, node string)
 }
 
-// openPick asks for the node; the cursor is on one from the start, and stays on it
-// when nodes go to other components.
+// openPick opens the picker. The cursor is tied to a node from the start, so it follows that node if the components
+// change.
 func openPick(s *console.Console) {
 	m := &PickMode{Under: s.Mode}
 	if found := m.found(&s.Env); len(found) > 0 {
@@ -33,19 +33,19 @@ func openPick(s *console.Console) {
 	s.Mode = m
 }
 
-// Below is where it was opened.
+// Below returns the mode the picker was opened from.
 func (m *PickMode) Below() console.Mode { return m.Under }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (m *PickMode) Demand() model.Subject { return ActionDemand }
 
-// picked is a node of the list and its heading.
+// pickRow is a node and the heading it is listed under.
 type picked struct {
 	node *model.Node
 	head string
 }
 
-// found are the nodes whose name contains the typed text, Primary Components first.
+// matches returns the nodes whose name contains the input, Primary Components first.
 func (m *PickMode) found(e *console.Env) []picked {
 	var out []picked
 	seen := make(map[string]bool)
@@ -80,7 +80,7 @@ func (m *PickMode) place(found []picked) int {
 	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.at }))
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	found := m.found(&s.Env)
 	switch k.String() {
@@ -106,7 +106,7 @@ func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// Body draws it over the pane.
+// Body renders the screen in place of the pane.
 func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	found := m.found(e)
@@ -133,7 +133,7 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	return e.Fit(slices.Insert(visible, 0, e.Rule(width, cmp.Or(m.Title, "Actions: on which node?"), "", "", "")), width, height)
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *PickMode) Footer(s *console.Console, l *draw.Line) {
 	if !m.Typed(s, l) {
 		return

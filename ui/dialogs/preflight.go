@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// preflightMode is the answer for one node.
+// preflightMode shows the preflight verdict for one node.
 type preflightMode struct {
 	console.Scroller
 	node    string // its name
@@ -39,7 +39,7 @@ func openPreflight(s *console.Console, n *model.Node) tea.Cmd {
 	return func() tea.Msg { return preflightMsg{m, ask(ctx, snap, n)} }
 }
 
-// unasked is why the check is not available; "" when it is.
+// whyNoPreflight returns why the check is unavailable, or "".
 func unasked(s *console.Console) string {
 	if s.Opt.Preflight == nil {
 		return s.Unread

@@ -16,7 +16,7 @@ import (
 type RunMode struct {
 	console.Scroller
 	Of    *console.Running
-	Under console.Mode // where it was opened
+	Under console.Mode // the mode to return to
 }
 
 // Reopen shows the newest run again.
@@ -24,7 +24,7 @@ func Reopen(s *console.Console) {
 	s.Mode = &RunMode{Of: s.Runs[len(s.Runs)-1], Under: s.Mode}
 }
 
-// NothingRan is why there is no run to show; empty when there is.
+// WhyNoRun returns why there is no run to show, or "".
 func NothingRan(s *console.Console) string {
 	if len(s.Runs) == 0 {
 		return "nothing has been run yet"
@@ -32,12 +32,12 @@ func NothingRan(s *console.Console) string {
 	return ""
 }
 
-// Demand is the data needed to verify a run.
+// Demand returns the data needed to verify a run.
 func (m *RunMode) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | ActionDemand
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "up", "down", "pgup", "pgdown", "home", "end":
@@ -66,7 +66,7 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// Body draws it over the pane.
+// Body renders the screen in place of the pane.
 func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	e, r := &s.Env, m.Of
 	word, st := "Running", e.St.Notice
@@ -88,7 +88,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	return append(append(lines, m.Window(text, room)...), end...)
 }
 
-// Steps is one line per step and what is known about it.
+// StepLines renders each step with its progress.
 func (m *RunMode) Steps(e *console.Env, width int) []string {
 	node := 0
 	for i := range m.Of.Plan.Steps {
@@ -112,7 +112,7 @@ func (m *RunMode) Steps(e *console.Env, width int) []string {
 	return lines
 }
 
-// order is the steps as they are run; once it is over, what went wrong first.
+// order returns the step indexes in run order or, once the run is over, failures first.
 func (m *RunMode) order() []int {
 	order := make([]int, len(m.Of.Steps))
 	for i := range order {
@@ -124,7 +124,7 @@ func (m *RunMode) order() []int {
 	return order
 }
 
-// newsStyle is the style of news about a step: loud only when it matters.
+// progressStyle highlights a progress message only if the step went wrong.
 func newsStyle(e *console.Env, stage actions.Stage) draw.Style {
 	if stage > actions.Done {
 		return e.StageStyle(stage)
@@ -132,7 +132,7 @@ func newsStyle(e *console.Env, stage actions.Stage) draw.Style {
 	return e.St.Dim
 }
 
-// outcome is the result, or how it will be verified.
+// outcome renders the result or, until then, how it will be verified.
 func (m *RunMode) outcome(e *console.Env, st draw.Style, width int) []string {
 	r := m.Of
 	lines := []string{e.Line(width).String()}
@@ -153,7 +153,7 @@ func (m *RunMode) outcome(e *console.Env, st draw.Style, width int) []string {
 	return lines
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
 	if s.Said != "" {
@@ -179,8 +179,7 @@ func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 	}
 }
 
-// lasting are the lines of what a run has set; none before its end, and for what
-// is no setting.
+// persistLines returns the lines that persist the settings a finished run has changed, if any.
 func (m *RunMode) lasting(s *console.Console) []variables.LastingLines {
 	if !m.Of.Over {
 		return nil

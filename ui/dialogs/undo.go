@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// lasting is why a run cannot be undone; empty when it can.
+// whyNoUndo returns why a run cannot be undone, or "".
 func lasting(s *console.Console, r *console.Running) string {
 	switch why := s.Powerless(); {
 	case why != "":

@@ -13,20 +13,19 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Watching is the watch rule of this console: its preview and, once armed,
-// its kills. It ends with the console.
+// WatchState holds a watch rule's preview and, once armed, its kills. It does not outlive the console.
 type Watching struct {
 	*kill.Watch
-	Kills   []RuleKill       // since it was armed, the newest last, at most killsKept
-	Ordered int              // how many there were
-	ended   int              // of them, those that are over and were verified
-	log     console.WatchLog // while it is armed; nil else
+	Kills   []RuleKill       // the last killsKept since arming, oldest first
+	Ordered int              // kills attempted since arming
+	ended   int              // successful kills whose runs have been released
+	log     console.WatchLog // nil unless armed
 }
 
 const killsKept = 200
 
-// WatchMsg is the answer of the audit log: whether the arming of a rule was
-// recorded, or, without a rule, that its end was not.
+// WatchMsg is the result of writing the arming of a rule to the audit log. Without a rule, it reports a failure to log
+// a disarming.
 type WatchMsg struct {
 	of  *Watching
 	log console.WatchLog
@@ -41,7 +40,7 @@ type RuleKill struct {
 	Why string            // why it was not run
 }
 
-// state is the result of the kill, in words.
+// state returns the progress or result of the kill.
 func (k *RuleKill) state() (string, actions.Stage) {
 	if k.Why != "" {
 		return "not run: " + k.Why, actions.Stopped
@@ -56,7 +55,7 @@ func (k *RuleKill) state() (string, actions.Stage) {
 	return console.StageWords[p.Stage] + ", " + p.Text, p.Stage
 }
 
-// killed is how many of its kills were verified.
+// killed returns the number of verified kills.
 func (w *Watching) killed() int {
 	n := w.ended
 	for i := range w.Kills {
@@ -67,7 +66,7 @@ func (w *Watching) killed() int {
 	return n
 }
 
-// settle keeps of the kills that are over how they ended, and not the cluster as it was then.
+// releaseFinished keeps only the result of each finished kill, since its run holds on to a snapshot.
 func (w *Watching) settle() {
 	for i := range w.Kills {
 		if k := &w.Kills[i]; k.run != nil && k.run.Over {
@@ -79,7 +78,7 @@ func (w *Watching) settle() {
 	}
 }
 
-// keep remembers a kill, and forgets the oldest.
+// record adds a kill and drops the oldest beyond killsKept.
 func (w *Watching) keep(k RuleKill) {
 	w.Ordered++
 	w.settle()
@@ -88,10 +87,10 @@ func (w *Watching) keep(k RuleKill) {
 	}
 }
 
-// WatchDemand is what a rule's terms can be about.
+// WatchDemand is the data that a rule's terms can refer to.
 const WatchDemand = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 
-// Guard is the watch rule of this console, while it has one.
+// Watcher holds the console's watch rule, if there is one.
 type Guard struct{ Rule *Watching }
 
 // Open shows the watch rule, or asks for one.
@@ -103,7 +102,7 @@ func (o *Guard) Open(s *console.Console) {
 	s.Mode = &WatchMode{Of: o}
 }
 
-// held is why an armed rule does nothing now; empty when it works.
+// holdReason returns why an armed rule is suspended, or "".
 func held(s *console.Console) string {
 	switch {
 	case s.Paused:
@@ -114,8 +113,8 @@ func held(s *console.Console) string {
 	return ""
 }
 
-// Patrol applies the rule to a snapshot and kills what matches. A frozen
-// screen kills nothing: nobody sees it.
+// Enforce applies the rule to a snapshot and, if armed, kills what matches. Nothing is killed while the display is
+// paused, since the user would not see it.
 func (o *Guard) Patrol(s *console.Console, snap *model.Snapshot) tea.Cmd {
 	w := o.Rule
 	if w == nil || s.Paused || s.Runner == nil {
@@ -153,7 +152,7 @@ func (o *Guard) Patrol(s *console.Console, snap *model.Snapshot) tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// arming is a rule that waits to be armed.
+// armProposal is the arming of a rule, awaiting confirmation.
 type arming struct {
 	watch   *Watching
 	session actions.Session
@@ -165,20 +164,19 @@ func (a *arming) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	return kill.PlanWatch(now, a.session, a.watch.Watch), nil
 }
 
-// title shows no more of the rule than the watch screen does.
+// Title redacts the rule as the watch screen does.
 func (a *arming) Title(e *console.Env) string {
 	return "Arm the watch rule: " + ruleText(e, a.watch.Rule)
 }
 
-// run records the arming first: if that fails, the rule is not armed.
+// Run writes the audit log first. If that fails, the rule is not armed.
 func (a *arming) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	w, log := a.watch, s.Runner.Watch(p, a.watch.Watch)
 	s.Say("arming the watch rule")
 	return func() tea.Msg { return WatchMsg{w, log, log.Armed()} }
 }
 
-// Logged arms a recorded rule, if it is still the one of this
-// console.
+// HandleAudit arms a rule once that has been logged, unless the rule has since been replaced.
 func (o *Guard) Logged(s *console.Console, msg WatchMsg) tea.Cmd {
 	w := msg.of
 	switch {
@@ -197,7 +195,7 @@ func (o *Guard) Logged(s *console.Console, msg WatchMsg) tea.Cmd {
 	return nil
 }
 
-// disarm ends the rule's kills and records that.
+// disarm stops the rule and logs that.
 func (w *Watching) disarm(why string) tea.Cmd {
 	w.Disarm()
 	log := w.log
@@ -217,7 +215,7 @@ func disarmed(log console.WatchLog, why string, ordered int) tea.Cmd {
 	}
 }
 
-// End records the end of an armed rule when the console ends.
+// Close logs the disarming of a rule that is still armed when the console exits.
 func (o *Guard) End() error {
 	w := o.Rule
 	if w == nil || w.log == nil {
@@ -229,7 +227,7 @@ func (o *Guard) End() error {
 	return nil
 }
 
-// ruleText is the rule as it may be shown: its terms may name people.
+// ruleText returns the rule for display. Privacy mode omits its terms, which may name users.
 func ruleText(e *console.Env, r *kill.Rule) string {
 	if e.Privacy {
 		return r.Bare()
@@ -237,7 +235,7 @@ func ruleText(e *console.Env, r *kill.Rule) string {
 	return r.Text
 }
 
-// Bar is the line about the watch rule in the header; none without one.
+// Bar renders the header line for the watch rule, or nil if there is no rule.
 func (o *Guard) Bar(s *console.Console) []string {
 	w := o.Rule
 	if w == nil {

@@ -8,19 +8,19 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// WatchPrompt is while a watch rule is typed.
+// WatchPrompt is the editor for a watch rule.
 type WatchPrompt struct {
 	of *Guard
 	console.Input
 	err error
 }
 
-// NewWatchPrompt asks for a watch rule, beginning with a text.
+// NewWatchPrompt returns a prompt prefilled with text.
 func NewWatchPrompt(of *Guard, text string) *WatchPrompt {
 	return &WatchPrompt{of: of, Input: console.Input{Text: []rune(text)}}
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *WatchPrompt) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "esc":
@@ -48,7 +48,7 @@ var watchHelp = []string{
 	"The rule starts with a preview, which kills nothing: it lists what the rule would have killed. Only then can it be armed.",
 }
 
-// Body draws it over the pane.
+// Body renders the screen in place of the pane.
 func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	lines := []string{e.Rule(width, "Watch rule", "nothing is armed", "", "")}
@@ -74,7 +74,7 @@ func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
 	return e.Fit(lines, width, height)
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *WatchPrompt) Footer(s *console.Console, l *draw.Line) {
 	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " preview").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
 	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")

@@ -18,10 +18,10 @@ type WatchMode struct {
 	Of *Guard
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (m *WatchMode) Demand() model.Subject { return WatchDemand }
 
-// commands are what the screen offers besides scrolling.
+// commands returns the bindings other than scrolling.
 func (m *WatchMode) commands() []console.Action {
 	w := m.Of.Rule
 	armed := func() string {
@@ -52,7 +52,7 @@ func (m *WatchMode) commands() []console.Action {
 	}
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *WatchMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	if m.Of.Rule == nil {
 		s.Mode = nil
@@ -65,7 +65,7 @@ func (m *WatchMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// Body draws it over the pane.
+// Body renders the screen in place of the pane.
 func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	w, e := m.Of.Rule, &s.Env
 	if w == nil {
@@ -99,7 +99,6 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	return append(lines, m.Window(text, max(1, height-len(lines)))...)
 }
 
-// story is the status of the rule in words.
 func (m *WatchMode) story(w *Watching) string {
 	if w.Armed || len(w.Kills) > 0 {
 		return fmt.Sprintf("%d killed of %d matches; at most %d per minute", w.killed(), w.Ordered, kill.MostPerMinute)
@@ -111,7 +110,7 @@ func (m *WatchMode) story(w *Watching) string {
 	return would + fmt.Sprintf(" in %s, %d refreshes; a arms it", draw.Duration(w.Watched()), w.Looks)
 }
 
-// hits is what a preview found, the newest first.
+// hits renders the matches of the preview, newest first.
 func (m *WatchMode) hits(e *console.Env, w *Watching, width int) []string {
 	lines := []string{e.Rule(width, "What it would have killed", "newest first", strconv.Itoa(w.Total), e.St.Dim)}
 	if len(w.Hits) == 0 {
@@ -125,7 +124,7 @@ func (m *WatchMode) hits(e *console.Env, w *Watching, width int) []string {
 	return lines
 }
 
-// kills is what an armed rule did, the newest first.
+// kills renders the kills of an armed rule, newest first.
 func (m *WatchMode) kills(e *console.Env, w *Watching, width int) []string {
 	lines := []string{e.Rule(width, "What it did", "newest first", strconv.Itoa(w.Ordered), e.St.Dim)}
 	if len(w.Kills) == 0 {
@@ -140,7 +139,7 @@ func (m *WatchMode) kills(e *console.Env, w *Watching, width int) []string {
 	return lines
 }
 
-// thread draws who a thread is and what it runs.
+// thread appends a thread's identity and statement to l.
 func (m *WatchMode) thread(e *console.Env, l *draw.Line, t *threads.Thread) *draw.Line {
 	l.Field(e.St.Accent, t.Node.Name, 10, false).Fill("", " ", 1)
 	l.Field(e.St.Dim, strconv.FormatUint(t.ID, 10), 8, true).Fill("", " ", 2)
@@ -152,7 +151,7 @@ func (m *WatchMode) thread(e *console.Env, l *draw.Line, t *threads.Thread) *dra
 	return l.Put(e.St.Text, e.Query(t.Query))
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *WatchMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
 	if s.Said != "" {

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// aboutNode is everything about a node, what matters in an incident first.
+// nodeSections returns a node's detail sections, ordered by relevance in an incident.
 func aboutNode(e *console.Env, n *nodeRow) []draw.Section {
 	if n.Sample == nil {
 		return []draw.Section{linkSection(e, n)}
@@ -27,7 +27,7 @@ func aboutNode(e *console.Env, n *nodeRow) []draw.Section {
 	return append(append(first, last...), memberSection(e, n))
 }
 
-// serverSection is what a server without Galera is doing.
+// serverSection shows the workload of a server without Galera.
 func serverSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
@@ -38,7 +38,6 @@ func serverSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// linkSection is the state of the connection to the node.
 func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: n.Name, Detail: n.Address}
 	s.Facts = append(s.Facts, draw.Fact{Name: "now", Value: n.cond.String(), St: n.cond.St})
@@ -78,7 +77,6 @@ func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// identitySection identifies the server that answers.
 func identitySection(e *console.Env, n *nodeRow) draw.Section {
 	v := &n.Sample.Server
 	host := v.Hostname
@@ -108,7 +106,7 @@ func identitySection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// groupSection is the node's place in the group, as it reports it.
+// groupSection shows the node's own view of its membership.
 func groupSection(e *console.Env, n *nodeRow) draw.Section {
 	s := n.Status()
 	st := e.St.Text
@@ -128,7 +126,7 @@ func groupSection(e *console.Env, n *nodeRow) draw.Section {
 	case !n.Up():
 		st, state, was = e.St.Dim, e.St.Dim, "was "
 	case s.State() == model.StateSynced && s.Ready == model.On:
-		state = e.St.Ok // what else is wrong stands above
+		state = e.St.Ok // other problems are shown above
 	}
 	facts := []draw.Fact{
 		{Name: "component", Value: was + orUnknown(s.ClusterStatus), St: st},
@@ -157,7 +155,6 @@ func orUnknown(text string) string {
 	return text
 }
 
-// flowSection is flow control and the queues.
 func flowSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	facts := []draw.Fact{
@@ -181,7 +178,6 @@ func flowSection(e *console.Env, n *nodeRow) draw.Section {
 	return draw.Section{Title: "Flow control", Facts: facts}
 }
 
-// workSection is what the node is doing.
 func workSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
@@ -198,7 +194,7 @@ func workSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// windowSection is the node's position and what it could donate.
+// positionSection shows the node's seqno and what it could donate by IST.
 func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	s := n.Status()
 	from := draw.Seqno(s.CachedDownto)
@@ -220,7 +216,7 @@ func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// writeRate is the rate of writes now, or their mean if that is higher: a stall must not promise more time.
+// writeRate returns the higher of the current and the mean write rate, so that a stall does not inflate the IST window.
 func writeRate(e *console.Env, n *nodeRow) model.Real {
 	now, mean := galera.GroupRate(e.Snap), meanWrites(e, n)
 	if mean.V > now.V {
@@ -248,8 +244,8 @@ func afterStop(e *console.Env, n *nodeRow) string {
 	return "no other node could serve an IST: it would need an SST"
 }
 
-// Latency reads wsrep_evs_repl_latency: min/avg/max/stddev/samples in seconds,
-// all 0 until the node has measured any since the last reset.
+// Latency formats wsrep_evs_repl_latency, which is min/avg/max/stddev/samples in seconds. All are 0 until the first
+// measurement after a reset.
 func Latency(text string) string {
 	parts := strings.Split(text, "/")
 	if len(parts) < 5 {

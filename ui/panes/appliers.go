@@ -13,12 +13,11 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// mostAppliers is how many of a link's parallel appliers have a line of their own. MySQL gives work to
-// the first ones first.
+// maxAppliersListed limits the appliers listed per link. MySQL assigns work to the lowest-numbered ones first.
 const mostAppliers = 8
 
-// applierSections are the parallel appliers of a server: one by one where it tells what each does, else
-// counted by what they wait for.
+// applierSections lists a server's parallel appliers individually if it reports them, and otherwise counts them by
+// state.
 func applierSections(e *console.Env, n *nodeRow) []draw.Section {
 	var out []draw.Section
 	links := n.Links()
@@ -67,10 +66,10 @@ func busiest(all []model.Worker) (most model.Real) {
 	return most
 }
 
-// workerStates are what MySQL's parallel appliers wait for; MariaDB calls the threads Slave_worker.
+// workerStates identify MySQL's parallel appliers; MariaDB's have the command Slave_worker.
 var workerStates = []string{"Waiting for an event from Coordinator", "Waiting for preceding transaction to commit", "Applying batch of row changes"}
 
-// appliersByState says what the parallel appliers of a server do, those first of which there are most.
+// appliersByState counts a server's parallel appliers by state, most common first.
 func appliersByState(s *model.Sample) string {
 	if s == nil {
 		return ""

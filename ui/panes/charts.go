@@ -13,15 +13,15 @@ import (
 type chart struct {
 	name   string
 	metric metrics.Metric
-	most   bool    // the highest of all nodes counts, not their sum
-	top    float64 // of the scale; 0: by the highest point
-	least  float64 // of a scale by the highest point
+	most   bool    // plot the maximum over nodes instead of the sum
+	top    float64 // fixed top of the scale; 0 scales to the peak
+	least  float64 // lower bound when scaling to the peak
 	word   func(model.Real) string
-	group  bool // only a cluster has it
-	linked bool // only replicas beside no cluster have it
+	group  bool
+	linked bool // shown only for replication without a cluster
 }
 
-// charts are in the order in which they are dropped from the right.
+// charts are drawn left to right; narrow screens drop the last ones.
 var charts = []chart{
 	{name: "writes/s", metric: metrics.Replicated, least: 10, word: draw.Rate, group: true},
 	{name: "paused", metric: metrics.Paused, most: true, top: 1, word: draw.Percent, group: true},
@@ -30,13 +30,12 @@ var charts = []chart{
 	{name: "queries/s", metric: metrics.Questions, least: 100, word: draw.Rate},
 }
 
-// The room of charts.
 const (
 	chartWidth = 36
 	chartGap   = 2
 )
 
-// chartLines are as many charts as fit side by side, rows high, under their names.
+// chartLines renders as many charts as fit side by side, each rows high plus a title.
 func chartLines(e *console.Env, width, rows int) []string {
 	if rows <= 0 {
 		return nil
@@ -50,7 +49,7 @@ func chartLines(e *console.Env, width, rows int) []string {
 	}
 	list = list[:max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))]
 	room := width - chartGap*(len(list)-1)
-	each, odd := room/len(list), room%len(list) // all are as wide, and so go back as far
+	each, odd := room/len(list), room%len(list) // equal widths, so all cover the same period
 	lines := make([]string, rows+1)
 	for i, c := range list {
 		for row, part := range c.lines(e, each, rows) {
@@ -96,7 +95,7 @@ func (c *chart) lines(e *console.Env, width, rows int) []string {
 	return lines
 }
 
-// look is the colour of a column: paused writers are told from afar.
+// style returns the colour of a bar. Paused writers stand out.
 func (c *chart) look(e *console.Env, v model.Real) draw.Style {
 	if c.metric == metrics.Paused {
 		return pausedInk(e, v)
@@ -104,7 +103,7 @@ func (c *chart) look(e *console.Env, v model.Real) draw.Style {
 	return e.St.Graph
 }
 
-// now is the present value.
+// now returns the current value.
 func (c *chart) now(e *console.Env) model.Real {
 	points := e.Bars(e.Snap.Nodes, c.metric, 1, 1, c.most)
 	if len(points) == 0 {

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// searched is what the filter looks at.
+// searchText returns the text that the filter matches against.
 func (r *configRow) searched() string {
 	parts := make([]string, 0, 3+2*len(r.Cells))
 	parts = append(parts, r.Name, r.Class.String(), r.Wrong)
@@ -35,7 +35,7 @@ func (p *Configuration) head() {
 	p.List.Widths = nil
 }
 
-// How wide a value is in the matrix; Enter shows all of it.
+// Width limits for a value; the detail view shows it in full.
 const (
 	leastValue = 11
 	mostValue  = 34
@@ -69,7 +69,7 @@ func (p *Configuration) configColumns(names []string) []table.Column[configRow] 
 	return out
 }
 
-// configCellAbout explains the node columns once, at the first.
+// configCellAbout returns the help for the node columns, on the first one only.
 func configCellAbout(i int) string {
 	if i > 0 {
 		return ""
@@ -77,7 +77,7 @@ func configCellAbout(i int) string {
 	return "the running value; coloured: differs from most nodes; * set at runtime; ? not read"
 }
 
-// configSign is how bad the row is.
+// configSign returns the row's severity marker.
 func configSign(e *console.Env, r *configRow) (string, draw.Style) {
 	switch level := r.Level(); {
 	case level >= model.LevelCritical:
@@ -112,7 +112,7 @@ func configVerdict(e *console.Env, r *configRow) (string, draw.Style) {
 
 var configDrifts = [...]string{"", "", "file differs", "lost at restart", "set at runtime"}
 
-// drift is the most definite one in the row.
+// drift returns the most definite drift in the row.
 func (r *configRow) drift() settings.Drift {
 	worst := settings.DriftUnknown
 	for _, d := range r.drifts {
@@ -123,7 +123,7 @@ func (r *configRow) drift() settings.Drift {
 	return worst
 }
 
-// written is a value as people write it; of lists that differ only where they do.
+// displayValue formats node i's value. Lists that differ are reduced to the differing entries.
 func (r *configRow) written(i int) string {
 	if !r.Differs {
 		return settings.Written(r.Name, r.Cells[i].Value)
@@ -141,7 +141,7 @@ func (r *configRow) written(i int) string {
 	return settings.Written(r.Name, settings.Apart(r.Name, values)[at])
 }
 
-// configValue is a cell of the matrix.
+// configValue returns the cell for node i.
 func configValue(e *console.Env, r *configRow, i int) (string, draw.Style) {
 	if i >= len(r.Cells) || !r.Cells[i].Known {
 		return "?", e.St.Dim

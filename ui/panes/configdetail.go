@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// configDetail is everything about one setting.
+// configDetail is the detail view of one setting.
 type configDetail struct {
 	console.Scroller
 	p   *Configuration
@@ -99,7 +99,7 @@ func (m *configDetail) Body(s *console.Console, width, height int) []string {
 	return m.Window(append(lines, dialogs.LastingLines(e, m.lasting(e), width)...), height)
 }
 
-// node is the setting on one node.
+// node renders the setting on one node.
 func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []string {
 	c := &m.row.Cells[i]
 	sec := draw.Section{Title: n.Name}
@@ -113,7 +113,7 @@ func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []strin
 		return sec.Lines(e.Kit, width)
 	}
 	value, st := configValue(e, &configRow{Row: m.row.Row, drifts: make([]settings.Drift, len(m.row.Cells))}, i)
-	if c.Value != "" { // all of it, as the server has it
+	if c.Value != "" { // show the full raw value
 		if value = c.Value; settings.Written(m.row.Name, value) != value {
 			value = settings.Written(m.row.Name, value) + " (" + value + ")"
 		}
@@ -135,7 +135,7 @@ func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []strin
 	return sec.Lines(e.Kit, width)
 }
 
-// origin is where a value comes from, in words.
+// origin describes where a value comes from.
 func origin(a *model.Assignment) string {
 	var b strings.Builder
 	switch a.Origin {
@@ -160,7 +160,7 @@ func origin(a *model.Assignment) string {
 	return b.String()
 }
 
-// About says, below the list, what is wrong with the selected setting.
+// Preview renders what is wrong with the selected setting.
 func (p *Configuration) About(width, height int) []string {
 	r := p.List.Current()
 	if r == nil || height < 14 {

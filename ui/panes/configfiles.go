@@ -11,10 +11,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// filesMsg is what the option files say.
+// filesMsg carries the contents of the option files.
 type filesMsg []actions.Written
 
-// NoFiles is why the option files cannot be read; "" when they can.
+// WhyNoFiles returns why the option files cannot be read, or "".
 func NoFiles(o *console.Options) string {
 	switch {
 	case o.Files != nil:
@@ -25,15 +25,14 @@ func NoFiles(o *console.Options) string {
 	return "cannot run commands on the nodes' hosts: set host_command for the cluster in config.toml"
 }
 
-// readFiles reads them on all hosts.
+// readFiles reads the option files on all hosts.
 func readFiles(s *console.Console) tea.Cmd {
 	ctx, files, nodes := s.Ctx, s.Opt.Files, s.Snap.Nodes
 	s.Say("reading the option files on the hosts")
 	return func() tea.Msg { return filesMsg(files.Files(ctx, nodes)) }
 }
 
-// reach stores what was read. A file that can no longer be read replaces its old
-// content: stale values are not shown as current.
+// Reach stores the result. A failed read replaces earlier contents, so stale values are never shown as current.
 func (read filesMsg) Reach(s *console.Console) bool {
 	if s.Files == nil {
 		s.Files = make(map[string]*actions.Written, len(read))

@@ -20,22 +20,21 @@ type Configuration struct {
 	console.Listing[configRow]
 	e       *console.Env
 	matrix  configuration.Matrix
-	view    int    // of configViews
-	kept    bool   // somebody chose it
-	columns string // the nodes that the columns were made for
+	view    int    // index into configViews
+	kept    bool   // the user chose the view
+	columns string // the node names the columns were built for
 	number  map[string]uint64
 }
 
 // configRow is one setting on the screen.
 type configRow struct {
 	*configuration.Row
-	number uint64 // the same for the same setting as long as the console runs
+	number uint64 // stable row key for the life of the console
 	drifts []settings.Drift
 	ahead  []ahead
 }
 
-// ahead is a dangerous value in the option files of a node that is not in effect yet:
-// its next start applies it.
+// pendingDanger is a dangerous value in a node's option files that takes effect at its next start.
 type ahead struct {
 	node, value string
 	finding     model.Finding
@@ -45,7 +44,7 @@ func (a *ahead) String() string {
 	return fmt.Sprintf("The option files of %s say %s, effective at its next start. Then: %s. %s", a.node, a.value, a.finding.Title, a.finding.Why)
 }
 
-// Level is how bad the row is, including what a restart would cause.
+// Level returns the row's severity, including what a restart would cause.
 func (r *configRow) Level() model.Level {
 	level := r.Row.Level()
 	for i := range r.ahead {
@@ -54,7 +53,7 @@ func (r *configRow) Level() model.Level {
 	return level
 }
 
-// configViews are what the list shows, narrow to wide.
+// configViews are the row selections, narrowest first.
 var configViews = []struct {
 	name  string
 	shows func(*configRow) bool
@@ -64,12 +63,12 @@ var configViews = []struct {
 	{"everything", func(*configRow) bool { return true }},
 }
 
-// remarkable rows are shown in every view.
+// needsAttention reports whether the row is shown in every view.
 func (r *configRow) remarkable() bool {
 	return r.Notable() || slices.ContainsFunc(r.drifts, func(d settings.Drift) bool { return d > settings.DriftNone })
 }
 
-// NewConfiguration makes the Configuration pane.
+// NewConfiguration returns the Configuration pane.
 func NewConfiguration(e *console.Env) *Configuration {
 	p := &Configuration{e: e, number: make(map[string]uint64)}
 	p.Of, p.List = "settings", &table.Table[configRow]{
@@ -83,12 +82,12 @@ func NewConfiguration(e *console.Env) *Configuration {
 	return p
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (p *Configuration) Demand() model.Subject {
 	return model.SubjectSettings | model.SubjectVariables
 }
 
-// Refresh takes over what changed.
+// Refresh rebuilds the rows from the current snapshot.
 func (p *Configuration) Refresh() {
 	p.matrix = configuration.SideBySide(p.e.Snap)
 	rows := make([]configRow, len(p.matrix.Rows))
@@ -100,7 +99,7 @@ func (p *Configuration) Refresh() {
 	}
 	slices.SortStableFunc(rows, func(a, b configRow) int { return cmp.Compare(b.Level(), a.Level()) })
 	p.head()
-	if !p.kept && p.List.Current() == nil { // where all is well there is room for what is set
+	if !p.kept && p.List.Current() == nil { // if nothing is wrong, show the non-default settings
 		if p.view = 0; !slices.ContainsFunc(rows, func(r configRow) bool { return r.remarkable() }) {
 			p.view = 1
 		}
@@ -108,7 +107,7 @@ func (p *Configuration) Refresh() {
 	p.List.Set(rows)
 }
 
-// compare sets a row against the option files.
+// compare checks a row against the option files.
 func (p *Configuration) compare(r *configRow) {
 	r.drifts = make([]settings.Drift, len(r.Cells))
 	for i, n := range p.matrix.Nodes {
@@ -136,7 +135,7 @@ func (p *Configuration) numberOf(name string) uint64 {
 	return n
 }
 
-// Keys is what can be done here.
+// Keys returns the pane's key bindings.
 func (p *Configuration) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("setting details: the source of each value, what it means", p.open, "enter").Footed("open").Unless(p.Unselected),
@@ -159,8 +158,7 @@ func (p *Configuration) scroll(s *console.Console, by int) {
 
 func (p *Configuration) open(s *console.Console) { s.Mode = newConfigDetail(p, p.List.Current()) }
 
-// View draws the list under a line that says what it is, and what is wrong with
-// the selected setting below.
+// View renders the heading, the list and a preview of the selected setting.
 func (p *Configuration) View(width, height int) []string {
 	if height <= 0 {
 		return nil
@@ -177,11 +175,11 @@ func (p *Configuration) View(width, height int) []string {
 	}
 	about := p.About(width, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
-	lines[0] = p.rule(width) // only now it is known what fits
+	lines[0] = p.rule(width) // again, now that the layout is known
 	return p.e.Fit(append(lines, about...), width, height)
 }
 
-// empty says why there is no row.
+// emptyText explains an empty list; it returns "" if there are rows.
 func (p *Configuration) empty() string {
 	switch {
 	case len(p.List.All) == 0:
@@ -194,7 +192,6 @@ func (p *Configuration) empty() string {
 	return p.well() + " d shows them."
 }
 
-// well says that nothing is wrong.
 func (p *Configuration) well() string {
 	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Number(p.answering(), "node", "nodes"))
 }

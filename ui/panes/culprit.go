@@ -13,10 +13,10 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// never is the time beyond which a queue counts as never emptying.
+// A queue that would take longer than this to drain counts as never draining.
 const never = 7 * 24 * time.Hour
 
-// mostCulprits is how many nodes are explained; the others are named.
+// maxCulprits is how many nodes are explained; the rest are only named.
 const mostCulprits = 2
 
 // culprits says which node pauses the group and what it is doing.
@@ -43,7 +43,6 @@ func rowNames(rows []flowRow) []string {
 	return names
 }
 
-// explained explains the first nodes of a list.
 func explained(e *console.Env, rows []flowRow, width, height int) []string {
 	var lines []string
 	for i := range rows[:min(len(rows), mostCulprits)] {
@@ -55,7 +54,7 @@ func explained(e *console.Env, rows []flowRow, width, height int) []string {
 	return lines
 }
 
-// nobody is the text when no node is known to pause the group.
+// noCulpritLines renders the section when no node is known to pause the group.
 func (p *flowControl) nobody(width int) []string {
 	e, share := p.e, p.paused()
 	text, st := "Nobody: no node is asking for a pause now.", e.St.Ok
@@ -81,7 +80,7 @@ func (p *flowControl) nobody(width int) []string {
 	return lines
 }
 
-// silentMembers are the nodes that the group lists and that do not answer.
+// unreachableMembers returns the names of nodes that the group lists but that do not answer.
 func silentMembers(e *console.Env) []string {
 	var names []string
 	for _, n := range e.Snap.Nodes {
@@ -115,7 +114,7 @@ func culprit(e *console.Env, n *flowRow, width int) []string {
 	return lines
 }
 
-// thread is a thread of the node, nil when there is none of the number.
+// thread returns the node's thread with the given ID, or nil.
 func (n *flowRow) thread(id uint64) *model.Process {
 	if n.Sample == nil || id == 0 {
 		return nil
@@ -190,7 +189,7 @@ func reason(n *flowRow) string {
 // statementLines is how many lines a culprit's statement may take.
 const statementLines = 3
 
-// threadLines shows a thread of a node: who it is, for how long, its statement.
+// threadLines renders a thread's client, running time and statement.
 func threadLines(e *console.Env, role string, n *flowRow, id uint64, width int) []string {
 	p := n.thread(id)
 	if p == nil {
@@ -211,7 +210,7 @@ func threadLines(e *console.Env, role string, n *flowRow, id uint64, width int) 
 	return lines
 }
 
-// client is who a thread works for.
+// client describes a thread's owner.
 func client(e *console.Env, p *model.Process) string {
 	switch {
 	case p.System():

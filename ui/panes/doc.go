@@ -1,3 +1,3 @@
-// Package panes has the panes about the cluster and its nodes: Overview, Nodes, Flow control, Configuration and
-// Events. Those about statements are in package statements. Begin at overview.go.
+// Package panes holds the panes about the cluster and its nodes: Overview, Nodes, Flow control, Configuration, Events
+// and Health. Panes about statements belong in package statements. Start at overview.go.
 package panes

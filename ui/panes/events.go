@@ -18,11 +18,11 @@ import (
 type events struct {
 	console.Listing[eventRow]
 	e        *console.Env
-	unfolded map[int64]bool // incidents, by when they began
-	count    int            // of events
+	unfolded map[int64]bool // incidents, by start time
+	count    int            // number of events
 }
 
-// NewEvents makes the Events pane.
+// NewEvents returns the Events pane.
 func NewEvents(e *console.Env) console.Pane {
 	p := &events{e: e, unfolded: map[int64]bool{}}
 	p.Of, p.List = "events", &table.Table[eventRow]{
@@ -44,7 +44,7 @@ func (p *events) Refresh() {
 	all := p.e.Timeline(console.EventsKept)
 	rows, selected := outline(all, p.e.Snap), p.List.Current()
 	p.count = len(all)
-	if p.List.Selected { // nothing folds under the eyes of somebody who reads
+	if p.List.Selected { // do not fold rows that the user is reading
 		shown := make(map[table.RowKey]bool, p.List.Height)
 		for _, v := range p.List.Rows[min(p.List.Top, len(p.List.Rows)):min(p.List.Top+max(p.List.Height, 1), len(p.List.Rows))] {
 			shown[eventKey(v)] = true
@@ -56,14 +56,14 @@ func (p *events) Refresh() {
 		}
 	}
 	p.List.Set(rows)
-	if selected != nil && selected.Kind == model.EventIncident && p.List.Current() == nil { // merged, or not over yet at this time
+	if selected != nil && selected.Kind == model.EventIncident && p.List.Current() == nil { // merged, or still open at the time shown
 		p.List.Arrange()
 		p.List.Pick(slices.IndexFunc(p.List.Rows, func(v *eventRow) bool { return !v.At.Before(selected.At) }))
 	}
 	p.bottom()
 }
 
-// eventKey goes by time for the rows that the console adds, which have no number.
+// eventKey identifies a row by its number or, for rows the console adds, by its time.
 func eventKey(v *eventRow) table.RowKey {
 	return table.RowKey{Node: string(v.Kind), Thread: cmp.Or(v.Number, uint64(v.At.UnixNano()))} //nolint:gosec // only a name
 }
@@ -83,7 +83,7 @@ func (p *events) fold(*console.Console) {
 	p.List.Clamp()
 }
 
-// bottom shows the newest rows as long as none is selected.
+// scrollToNewest follows the newest row unless one is selected.
 func (p *events) bottom() {
 	if !p.List.Selected {
 		p.List.At, p.List.Top = max(0, len(p.List.Rows)-1), len(p.List.Rows)
@@ -113,7 +113,7 @@ func (p *events) Keys() []console.Action {
 	}, console.Moves(p))
 }
 
-// About is the first node of an event that the snapshot knows.
+// knownNode returns the first of an event's nodes that is in the snapshot, or "".
 func (p *events) About(v *eventRow) string {
 	for _, id := range v.Nodes {
 		if p.e.Snap.Node(id) != nil {
@@ -164,7 +164,6 @@ func (p *events) Back() bool {
 	return false
 }
 
-// View draws the list under a line that says what it is.
 func (p *events) View(width, height int) []string {
 	if height <= 0 {
 		return nil
@@ -185,7 +184,7 @@ func (p *events) View(width, height int) []string {
 	return p.e.Fit(append(lines, full...), width, height)
 }
 
-// full is the selected event's whole text, when it does not fit the row.
+// preview renders the selected event's full text if it may not fit its row.
 func (p *events) full(width, height int) []string {
 	v := p.List.Current()
 	if v == nil || height < 12 {
@@ -216,7 +215,7 @@ func (p *events) rule(width int) string {
 	return p.e.Rule(width, "Events", detail, note, st)
 }
 
-// eventTime is the time of day, with the date when that is not the one on the screen.
+// eventTime formats the time of an event, with the date if it differs from the snapshot's.
 func eventTime(e *console.Env, v *model.Event) string {
 	at, now := v.At.Local(), e.Snap.At.Local()
 	if at.YearDay() == now.YearDay() && at.Year() == now.Year() {
@@ -237,7 +236,7 @@ func eventNodes(e *console.Env, v *model.Event) string {
 	return strings.Join(names, ", ")
 }
 
-// mark shows what a row has to do with an incident.
+// mark returns the fold marker of a row that belongs to an incident.
 func (p *events) mark(v *eventRow) string {
 	switch {
 	case v.within.IsZero() || p.List.Filter != nil:
@@ -291,7 +290,6 @@ func (p *events) columns() []table.Column[eventRow] {
 	}
 }
 
-// levels explains the symbols of the levels.
 func levels(e *console.Env) string {
 	words := make([]string, len(e.G.Level))
 	for i, symbol := range e.G.Level {

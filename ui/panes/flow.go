@@ -17,16 +17,15 @@ type flowControl struct {
 	e      *console.Env
 	brakes []flowRow // the nodes that pause the group
 	behind []flowRow // those that fall behind without pausing it
-	scale  int       // cells for the scale and the names at the right of the time line
+	scale  int       // width of the labels to the right of the timeline
 }
 
-// NewFlowControl makes the Flow control pane.
+// NewFlowControl returns the Flow control pane.
 func NewFlowControl(e *console.Env) console.Pane {
 	return &flowControl{e: e, Listing: console.Listing[flowRow]{List: newFlowTable(e), Of: "nodes"}}
 }
 
-// demand is more than the basics: what the culprit runs, its locks, and the limits of
-// its queue.
+// Demand requests the culprit's statements, locks and queue limits.
 func (p *flowControl) Demand() model.Subject {
 	return model.SubjectMembers | model.SubjectVariables | model.SubjectTransactions | model.SubjectProcesses
 }
@@ -55,15 +54,14 @@ func (p *flowControl) Keys() []console.Action {
 	}, console.Moves(p))
 }
 
-// View draws the time line, the nodes and the culprit; the text about the culprit is
-// the last to be cut.
+// View renders the timeline, the nodes and the culprit, which is truncated last.
 func (p *flowControl) View(width, height int) []string {
 	if p.e.Snap.PlainOnly() {
 		return p.e.Fit([]string{"", p.e.Line(width).To(1).Put(p.e.St.Dim, "No flow control here: "+console.NoCluster+".").String()}, width, height)
 	}
 	lines := make([]string, 0, height+2)
 	words := p.culprits(width, height)
-	left := height - 2 - min(len(words), max(4, height/3)) // without the line of time and the head of the nodes
+	left := height - 2 - min(len(words), max(4, height/3)) // minus the two headings
 	nodes := min(len(p.List.Rows)+1, max(2, left*3/5))
 	rows := max(1, min(left-nodes-1, max(height/4, height*2/5-4), 18))
 	senders := p.senders(width, max(1, rows/2))
@@ -77,8 +75,7 @@ func (p *flowControl) View(width, height int) []string {
 	return p.e.Fit(lines, width, height)
 }
 
-// paused is the share of the last interval in which the group's writers were paused;
-// every node reports nearly the same.
+// paused returns the share of the last interval in which writers were paused. All nodes report nearly the same value.
 func (p *flowControl) paused() model.Real {
 	if f := p.e.Snap.Flow; f != nil {
 		return f.Paused
@@ -102,7 +99,6 @@ func (p *flowControl) line(width int) string {
 	return p.e.Rule(width, "Writers paused", "share of the time, by flow control", note, st)
 }
 
-// pausedStyle is the look of a paused share.
 func pausedStyle(e *console.Env, v model.Real) draw.Style {
 	switch {
 	case !v.Known:
@@ -115,14 +111,13 @@ func pausedStyle(e *console.Env, v model.Real) draw.Style {
 	return e.St.Ok
 }
 
-// The shares of paused writers from which a number is coloured.
+// Thresholds for highlighting the paused share.
 const (
 	pausedWarn = 0.05
 	pausedCrit = 0.3
 )
 
-// timeLine draws the cluster's paused share over time, under it the part of each
-// sender, and then the time.
+// timeLine renders the paused share over time, a line per sender, and the time axis.
 func (p *flowControl) timeLine(width, rows int, senders []sender) []string {
 	e := p.e
 	room := p.room(width)
@@ -145,8 +140,7 @@ func (p *flowControl) timeLine(width, rows int, senders []sender) []string {
 	return append(lines, p.times(width, room, len(points)))
 }
 
-// strip draws points with one change of colour for all neighbours that look the
-// same.
+// strip draws points, emitting one style change per run of the same colour.
 func (p *flowControl) strip(l *draw.Line, points []model.Real, block func(int) string) {
 	for i := 0; i < len(points) && l.Left() > 0; {
 		st := pausedInk(p.e, points[i])
@@ -160,7 +154,6 @@ func (p *flowControl) strip(l *draw.Line, points []model.Real, block func(int) s
 	}
 }
 
-// pausedInk is the colour of a column of the paused share.
 func pausedInk(e *console.Env, v model.Real) draw.Style {
 	switch {
 	case v.V >= pausedCrit:
@@ -171,7 +164,6 @@ func pausedInk(e *console.Env, v model.Real) draw.Style {
 	return e.St.Graph
 }
 
-// times writes how far back the time line goes.
 func (p *flowControl) times(width, room, points int) string {
 	l := p.e.Line(width)
 	back := ""
@@ -188,7 +180,7 @@ func (p *flowControl) times(width, room, points int) string {
 	return l.To(max(1+room-3, l.At)).Put(p.e.St.Dim, "now").String()
 }
 
-// history is the cluster's paused share: in each column the highest of all nodes.
+// history returns the paused share over time, as the maximum over all nodes.
 func (p *flowControl) history(width int) []model.Real {
 	if p.e.Span > 0 {
 		return p.e.LongBars(metrics.Paused, width, true)

@@ -50,7 +50,6 @@ func flowOf(e *console.Env, n *model.Node) model.FlowNode {
 	return f
 }
 
-// newFlowTable is the table of the Flow control pane: one row a node.
 func newFlowTable(e *console.Env) *table.Table[flowRow] {
 	return &table.Table[flowRow]{
 		Columns: flowColumns(e),
@@ -70,7 +69,7 @@ func newFlowTable(e *console.Env) *table.Table[flowRow] {
 	}
 }
 
-// ofNodes makes a column of flow rows from one of node rows.
+// asFlowColumn adapts a node column to flow rows.
 func ofNodes(c table.Column[nodeRow], priority int) table.Column[flowRow] {
 	out := table.Column[flowRow]{
 		Title: c.Title, About: c.About, Min: c.Min, Max: c.Max, Right: c.Right, Priority: priority, Falling: c.Falling,
@@ -129,8 +128,8 @@ func (n *flowRow) lags() bool {
 	return n.Up() && n.flow.Reason != "" && float64(n.flow.Queue.V) >= n.flow.Limit.Or(16)
 }
 
-// applied is how fast the node's seqno moves now, its own commits included. Its trend is
-// a mean of some seconds, which would contradict the writes of the group in other panes.
+// applied returns the current rate of the node's seqno, including local commits. The trend is averaged over several
+// seconds and would contradict the write rates in other panes.
 func (n *flowRow) applied() model.Real { return n.Rates.Committed }
 
 func growth(e *console.Env, v model.Real) (string, draw.Style) {

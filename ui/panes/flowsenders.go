@@ -9,24 +9,22 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// sender is a node that paused the group within the time line.
+// sender is a node that paused the group during the period shown.
 type sender struct {
 	name   string
 	points []model.Real // the paused share of the ticks in which it asked for a pause
 	sum    float64
 }
 
-// The room at the right of the time line, for the scale and the senders' names.
+// Width limits for the scale and sender names to the right of the timeline.
 const (
 	scaleLeast = 6
 	scaleMost  = 16
 )
 
-// room is the width of the time line itself.
 func (p *flowControl) room(width int) int { return max(width-p.scale-1, 1) }
 
-// senders are the nodes that paused the group most within the time line; most limits
-// their number.
+// senders returns up to most nodes that paused the group during the period shown, worst first.
 func (p *flowControl) senders(width, most int) []sender {
 	p.scale = scaleLeast
 	var all []sender
@@ -47,7 +45,7 @@ func (p *flowControl) senders(width, most int) []sender {
 	return all
 }
 
-// columns are those of a node below the time line, over the same time.
+// senderPoints returns a node's pauses over the period of the timeline.
 func (p *flowControl) columns(n *model.Node, room int) []model.Real {
 	if p.e.Span > 0 {
 		points, _ := p.e.Long(n.ID, metrics.Brake, room)
@@ -56,8 +54,7 @@ func (p *flowControl) columns(n *model.Node, room int) []model.Real {
 	return p.e.Bars([]*model.Node{n}, metrics.Brake, room, p.e.Column(room), true)
 }
 
-// senderLine draws when one node paused the group, below the same moments of the
-// time line.
+// senderLine renders one node's pauses, aligned with the timeline.
 func (p *flowControl) senderLine(x *sender, width, room int) string {
 	points := x.points[max(0, len(x.points)-room):]
 	l := p.e.Line(width).To(1 + room - len(points))

@@ -17,20 +17,20 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// health is the ninth pane: all findings, those of the console and those of the checks that somebody starts here.
+// health is the ninth pane: the live findings and those of checks run on demand.
 type health struct {
 	console.Listing[healthRow]
 	e *console.Env
 }
 
-// healthRow is a finding, and which check has it; "now" for those of the console.
+// healthRow is a finding and its source: the name of a check, or sourceLive.
 type healthRow struct {
 	model.Finding
 	of     string
-	values bool // its evidence has what rows hold
+	values bool // the evidence contains row data
 }
 
-// NewHealth makes the Health pane.
+// NewHealth returns the Health pane.
 func NewHealth(e *console.Env) console.Pane {
 	p := &health{e: e}
 	p.Of, p.List = "findings", &table.Table[healthRow]{
@@ -68,7 +68,6 @@ const now = "now"
 
 func (p *health) Demand() model.Subject { return 0 }
 
-// Refresh takes over what was found since.
 func (p *health) Refresh() {
 	all := make([]healthRow, 0, len(p.e.Snap.Findings))
 	for _, f := range p.e.Snap.Findings {
@@ -89,7 +88,7 @@ func (p *health) Refresh() {
 	p.choose()
 }
 
-// add lets privacy know the accounts that a check found: no client need have used them.
+// registerAccounts tells the redactor about accounts that a check found, which may never appear in a process list.
 func (p *health) add(r *healthRow) {
 	if !p.e.Privacy || r.of == now {
 		return
@@ -110,7 +109,7 @@ func (p *health) add(r *healthRow) {
 	}
 }
 
-// choose selects the worst finding as long as nobody selects another.
+// selectWorst selects the first finding if none is selected.
 func (p *health) choose() {
 	if !p.List.Selected {
 		p.List.Pick(0)
@@ -122,20 +121,20 @@ func (p *health) Keys() []console.Action {
 	for _, c := range p.e.Health {
 		keys = append(keys, console.Act(c.Desc, func(s *console.Console) tea.Cmd { return check(s, c) }, c.Key).Footed("check "+c.Word))
 	}
-	if f := p.List.Current(); f != nil && f.SQL != "" { // else y copies the row, as everywhere
+	if f := p.List.Current(); f != nil && f.SQL != "" { // otherwise y copies the row, as in other panes
 		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").Footed("copy SQL"))
 	}
 	return append(keys, console.Moves(p)...)
 }
 
-// checkedMsg is the end of a check.
+// checkedMsg is the result of a check.
 type checkedMsg struct {
 	of    *console.HealthCheck
 	found *console.Health
 	err   error
 }
 
-// check starts a check in the background, or ends the one that runs.
+// toggleCheck starts a check in the background, or cancels it if it is running.
 func check(s *console.Console, c *console.HealthCheck) tea.Cmd {
 	run := &c.Last
 	if run.Stop != nil {
@@ -153,7 +152,7 @@ func check(s *console.Console, c *console.HealthCheck) tea.Cmd {
 	}
 }
 
-// Reach stores what was found.
+// Reach stores the result and adds an event.
 func (m checkedMsg) Reach(s *console.Console) bool {
 	run := &m.of.Last
 	run.Stop()
@@ -214,7 +213,7 @@ func (p *health) rule(width int) string {
 	return p.e.Rule(width, "Health", p.Count(p.e, phrase.Count(len(p.List.All), "finding")), "", p.e.St.Dim)
 }
 
-// checks are a line for each check: what it found, or how far it is.
+// checks renders one line per check with its progress or result.
 func (p *health) checks(width int) []string {
 	lines := make([]string, len(p.e.Health))
 	for i, c := range p.e.Health {
@@ -236,7 +235,7 @@ func (p *health) checks(width int) []string {
 	return lines
 }
 
-// full is the selected finding with what to do.
+// preview renders the selected finding with its advice and evidence.
 func (p *health) full(width, height int) []string {
 	f := p.List.Current()
 	if f == nil || height < 4 {
@@ -270,7 +269,7 @@ func (p *health) full(width, height int) []string {
 	return lines
 }
 
-// PickedNode is the node that the selected finding is about, if it is about one alone.
+// PickedNode returns the node of the selected finding, if it has exactly one.
 func (p *health) PickedNode() string {
 	if f := p.List.Current(); f != nil && len(f.Nodes) == 1 {
 		return f.Nodes[0]

@@ -10,16 +10,16 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// quiet is the calm between two incidents. Causes and after-effects within it belong to the incident.
+// incidentGap is the margin before and after an incident. Causes and after-effects within it belong to the incident.
 const quiet = 10 * time.Second
 
-// lingering is how long a finding that is not critical may last before it is background to other incidents.
+// A non-critical finding that lasts longer than this is background, not an incident.
 const lingering = 10 * time.Minute
 
-// incident is a stretch of time with findings, all of which are over.
+// incident is a period with findings, all of which have cleared.
 type incident struct{ from, to time.Time }
 
-// incidents are those that are over at a snapshot, the oldest first.
+// incidents returns the incidents that have ended by s, oldest first.
 func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 	for i := range all {
 		v := &all[i]
@@ -41,13 +41,13 @@ func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 	})
 }
 
-// eventRow is an event, or the line that stands for an incident.
+// eventRow is an event or the summary row of an incident.
 type eventRow struct {
 	model.Event
-	within time.Time // when its incident began; zero: it has none, or is always shown
+	within time.Time // zero if the row is never folded
 }
 
-// outline puts a line before the events of each incident.
+// groupIncidents inserts a summary row before the events of each incident.
 func outline(all []model.Event, s *model.Snapshot) []eventRow {
 	rest := make([]eventRow, len(all))
 	for i := range all {
@@ -66,7 +66,8 @@ func outline(all []model.Event, s *model.Snapshot) []eventRow {
 	return append(rows, rest...)
 }
 
-// fold marks the rows that may be hidden, and puts the end of the worst finding before them. Two lines are not worth it.
+// fold marks the rows that can be hidden and prepends a summary of the worst finding. Two rows or fewer are not worth
+// folding.
 func (x incident) fold(rows []eventRow) []eventRow {
 	var worst model.Event
 	ended := map[string]time.Time{} // by rule
@@ -98,12 +99,13 @@ func (x incident) fold(rows []eventRow) []eventRow {
 	}, began}}, rows...)
 }
 
-// holds reports whether an event is the end of a finding that began in the incident.
+// contains reports whether v clears a finding that began during the incident.
 func (x incident) holds(v *model.Event) bool {
 	return v.Kind == model.EventCleared && !v.At.Add(-v.Lasted).Before(x.from)
 }
 
-// hides leaves in sight what outlasts the incident, what people did, and what else was critical.
+// hides reports whether v is folded away. User actions, other critical findings and anything that outlasts the incident
+// stay visible.
 func (x incident) hides(v, worst *model.Event, ended map[string]time.Time) bool {
 	switch v.Kind {
 	case model.EventAction, model.EventCheck, model.EventConfig, model.EventRestart:

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// arrow is a link as the topology draws it.
+// arrow is a replication link in the topology.
 type arrow struct {
 	from string
 	to   *model.Node
@@ -22,7 +22,7 @@ type arrow struct {
 	cond console.Condition
 }
 
-// arrows are all links, the worst first.
+// arrows returns all replication links, worst first.
 func arrows(e *console.Env) []arrow {
 	var out []arrow
 	for _, n := range e.Snap.Nodes {
@@ -30,7 +30,7 @@ func arrows(e *console.Env) []arrow {
 		for i := range links {
 			cond := e.LinkCondition(&links[i])
 			if !n.Up() {
-				cond = e.Condition(n) // what it said last is no longer so
+				cond = e.Condition(n) // its last sample is stale
 			}
 			out = append(out, arrow{e.Snap.SourceName(&links[i]), n, &links[i], cond})
 		}
@@ -41,7 +41,7 @@ func arrows(e *console.Env) []arrow {
 		}
 	}
 	slices.SortStableFunc(out, func(a, b arrow) int {
-		if found := a.to.Found(); found != b.to.Found() { // of the others more is known
+		if found := a.to.Found(); found != b.to.Found() { // polled replicas before merely discovered ones
 			if found {
 				return 1
 			}
@@ -52,7 +52,7 @@ func arrows(e *console.Env) []arrow {
 	return out
 }
 
-// linkLines draws who replicates from whom, in at most so many lines.
+// linkLines renders the replication links in up to most lines.
 func linkLines(e *console.Env, width, most int) []string {
 	all := arrows(e)
 	shown := all
@@ -84,8 +84,7 @@ func linkLines(e *console.Env, width, most int) []string {
 	return lines
 }
 
-// linkState says in a few words how a link is, and how late where that is known though it does not
-// run.
+// linkState summarises a link, including the lag of a stopped one if known.
 func linkState(e *console.Env, l *model.Source) string {
 	state := linkWork(e, l)
 	if !l.Running() && l.Lag().Or(0) > 0 {
@@ -112,7 +111,7 @@ func linkWork(e *console.Env, l *model.Source) string {
 	return "stopped"
 }
 
-// lateWord is by how much a link is late beyond the delay that is wanted.
+// lagText formats a link's lag beyond its configured delay.
 func lateWord(l *model.Source) string {
 	if l.LateBy == model.ByPosition {
 		return "at least " + ageWord(l.Lag())
@@ -127,7 +126,7 @@ func ageWord(n model.Num) string {
 	return draw.Duration(time.Duration(n.V) * time.Second)
 }
 
-// linkSections are what a server says of each of its links, and who replicates from it.
+// linkSections describes a server's replication sources and replicas.
 func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 	var out []draw.Section
 	links := n.Links()
@@ -194,7 +193,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 	return out
 }
 
-// linkPosition is what a link has stopped at, and the GTIDs at both of its ends.
+// linkPosition returns the statements a link failed on and the GTIDs at both ends.
 func linkPosition(e *console.Env, l *model.Source) (facts []draw.Fact) {
 	for _, does := range l.Failed {
 		facts = append(facts, e.Plain("stopped at", e.Query(does)))
@@ -209,7 +208,7 @@ func linkPosition(e *console.Env, l *model.Source) (facts []draw.Fact) {
 	return append(facts, e.Plain("GTIDs received", l.GotGTID), e.Plain("GTIDs applied", l.DoneGTID))
 }
 
-// keptLogs are the binary logs that replicas can still get.
+// keptLogs returns the range of binary logs still available to replicas.
 func keptLogs(e *console.Env, s *model.Sample) draw.Fact {
 	if s == nil {
 		return e.Plain("binary logs", draw.Unknown)
@@ -222,7 +221,7 @@ func keptLogs(e *console.Env, s *model.Sample) draw.Fact {
 	return e.Plain("binary logs", logs.Oldest+" to "+logs.Newest)
 }
 
-// unwatchedSection are the replicas of which only their source tells.
+// unwatchedSection lists the replicas known only through their source.
 func unwatchedSection(e *console.Env, n *model.Node) draw.Section {
 	s, unmet := draw.Section{Title: "Other replicas"}, e.Snap.Unmet(n)
 	for _, r := range unmet {
@@ -248,7 +247,7 @@ func flagWord(f model.Flag, otherwise string) string {
 	return otherwise
 }
 
-// sourcesOf names whom a node replicates from.
+// sourcesOf lists a node's replication sources.
 func sourcesOf(e *console.Env, n *model.Node) string { return strings.Join(e.Snap.Follows(n), ", ") }
 
 // replicates reports whether there is any asynchronous replication.
@@ -256,7 +255,7 @@ func replicates(s *model.Snapshot) bool {
 	return slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return len(n.Links()) > 0 })
 }
 
-// linkColumns are the columns of asynchronous replication, where there is any.
+// linkColumns returns the asynchronous replication columns, which are hidden if there is none.
 func linkColumns(e *console.Env) []table.Column[nodeRow] {
 	replicates := func() bool { return replicates(e.Snap) }
 	late := func(n *nodeRow) (most model.Num) {

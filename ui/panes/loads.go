@@ -12,13 +12,13 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// loads is what clients' threads have been running lately, by statement. It is made of the process
-// lists that are read anyway: digests cost the servers more, and have a pane of their own.
+// loads estimates recent load by statement. It samples the process lists, which are polled anyway; digests cost the
+// servers more and have their own pane.
 type loads struct {
-	of   map[string]float64 // looks at a running statement, the old ones counting less
+	of   map[string]float64 // decaying sample count per digest
 	tick uint64
 	past bool   // an older snapshot is shown
-	list []load // the largest first, as of some ticks ago: a list that moves cannot be read
+	list []load // largest first; rebuilt only every loadTicks, to stay readable
 }
 
 type load struct {
@@ -27,17 +27,17 @@ type load struct {
 }
 
 const (
-	fades     = 1 - 1.0/30 // how much of a look counts a tick later
-	mostLooks = 100        // at threads a tick
-	loadTicks = 15         // between two lists
+	fades     = 1 - 1.0/30
+	mostLooks = 100
+	loadTicks = 15
 )
 
-// learn takes in the statements that run now.
+// sample counts the statements running now.
 func (c *loads) learn(e *console.Env, rows []statements.BusyRow) {
 	if c.past = e.Snap.Tick < c.tick || e.Snap.Tick > c.tick && e.Behind > 0; c.past || e.Snap.Tick == c.tick {
 		return
 	}
-	// Nothing is learned while another pane is open.
+	// Ticks are missed while another pane is open.
 	missed := e.Snap.Tick - c.tick
 	if c.of == nil {
 		c.of = make(map[string]float64)
@@ -51,7 +51,7 @@ func (c *loads) learn(e *console.Env, rows []statements.BusyRow) {
 	}
 	step := max(1, len(rows)/mostLooks)
 	for i := 0; i < len(rows); i += step {
-		// Whoever waits for a lock costs nothing: it is the holder who does.
+		// Skip lock waiters: the holder causes the load.
 		if q := rows[i].Query; q != "" && rows[i].Wait == nil {
 			c.of[e.Top.Form(q)] += float64(step)
 		}
@@ -74,14 +74,14 @@ func (c *loads) sum() {
 	}
 }
 
-// holders adds the threads that findings name and that run nothing: whoever sleeps in a transaction may hold up
-// everybody else in the list.
+// appendIdleHolders adds the idle threads that findings name, since a client idle in a transaction may be blocking the
+// rest of the list.
 func holders(s *model.Snapshot, out []statements.BusyRow) []statements.BusyRow {
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		id := f.About
 		if s.Node(id) == nil && len(f.Nodes) > 0 {
-			id = f.Nodes[0] // threads of others can have the same number
+			id = f.Nodes[0] // thread IDs are unique only per node
 		}
 		place := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.ID == id })
 		if f.Thread == 0 || place < 0 {

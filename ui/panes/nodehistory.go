@@ -10,14 +10,14 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// track is one metric with its history and format.
+// track describes the graph of one metric.
 type track struct {
 	metric metrics.Metric
 	name   string
 	write  func(model.Real) string
 	least  float64 // the top of the scale is at least this
-	group  bool    // only members of a cluster have it
-	linked bool    // only replicas have it
+	group  bool
+	linked bool
 }
 
 var tracks = []track{
@@ -32,7 +32,6 @@ var tracks = []track{
 	{metric: metrics.Late, name: "behind its source", write: span, least: 10, linked: true},
 }
 
-// span writes seconds.
 func span(v model.Real) string {
 	if !v.Known {
 		return draw.Unknown
@@ -40,7 +39,7 @@ func span(v model.Real) string {
 	return draw.Duration(draw.Seconds(v.V))
 }
 
-// tracksOf are the metrics that a node has.
+// tracksOf returns the tracks that apply to a node.
 func tracksOf(n *model.Node) []track {
 	return slices.DeleteFunc(slices.Clone(tracks), func(t track) bool {
 		return t.group && n.WithoutGalera() || t.linked && len(n.Links()) == 0
@@ -81,8 +80,7 @@ func historySection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// graph draws one line of a track's graph: on the lowest its name and value, on
-// the highest the scale's top.
+// graph draws one row of a track. The bottom row carries the name and value, the top row the scale.
 func graph(e *console.Env, l *draw.Line, n *model.Node, t *track, width, row, rows int) {
 	from, space := l.At, width-graphNames-7
 	if space < 4 {

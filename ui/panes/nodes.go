@@ -10,17 +10,17 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// nodes is the second pane: a list of nodes and everything about one of them.
+// nodes is the second pane: the node list and the details of the selected node.
 type nodes struct {
 	console.Listing[nodeRow]
 	e      *console.Env
 	scroll int
-	// pageSize and most describe the detail as last drawn.
+	// pageSize and maxScroll describe the details as last drawn.
 	pageSize, most int
 	inDetail       bool
 }
 
-// NewNodes makes the Nodes pane.
+// NewNodes returns the Nodes pane.
 func NewNodes(e *console.Env) console.Pane {
 	all := nodeColumns(e)
 	return &nodes{e: e, Listing: console.Listing[nodeRow]{Of: "nodes", List: &table.Table[nodeRow]{
@@ -42,7 +42,7 @@ func (p *nodes) Refresh() {
 	p.keepOne()
 }
 
-// keepOne keeps a node selected if there are any: at first that of the verdict.
+// ensureSelection keeps a node selected, initially that of the worst finding.
 func (p *nodes) keepOne() {
 	if f := p.e.Snap.Findings; !p.List.Selected && len(f) > 0 {
 		for _, id := range append([]string{f[0].About}, f[0].Nodes...) {
@@ -56,7 +56,7 @@ func (p *nodes) keepOne() {
 	}
 }
 
-// choose selects a node.
+// Choose selects a node.
 func (p *nodes) Choose(id string) {
 	if p.List.Filter != nil {
 		p.SetFilter(nil)
@@ -106,7 +106,7 @@ func (p *nodes) Move(by int) {
 	}
 }
 
-// page always scrolls the details: the list usually has room for all nodes of a
+// Page always scrolls the details: the list usually has room for all nodes of a
 // cluster.
 func (p *nodes) Page(by int) {
 	p.scrollTo(p.scroll + by*max(1, p.pageSize-1))
@@ -145,7 +145,7 @@ func (p *nodes) View(width, height int) []string {
 	return lines
 }
 
-// divider is bold where the cursor keys act.
+// divider returns the style of the divider, highlighted while the details have focus.
 func (p *nodes) divider() draw.Style {
 	if p.inDetail {
 		return p.e.St.Accent
@@ -153,7 +153,7 @@ func (p *nodes) divider() draw.Style {
 	return p.e.St.Border
 }
 
-// closing ends a look.
+// resetFor returns the escape sequence that ends st.
 func closing(st draw.Style) string {
 	if st == "" {
 		return ""
@@ -172,7 +172,7 @@ func (p *nodes) narrow(width, height int) []string {
 	return append([]string{l.String()}, p.detail(width, height-1)...)
 }
 
-// detail draws the visible part of everything about the selected node.
+// detail renders the visible part of the selected node's details.
 func (p *nodes) detail(width, height int) []string {
 	n := p.List.Current()
 	if n == nil {

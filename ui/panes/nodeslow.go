@@ -27,7 +27,7 @@ func reading(e *console.Env, r *model.Reading) (note string, st draw.Style, ok b
 	return "", e.St.Dim, true
 }
 
-// absent is the body of a section that has nothing to show: the reason.
+// missingBody returns a section body that explains why there is no data.
 func absent(e *console.Env, r *model.Reading) func(int) []string {
 	text := "waiting for the node's answer"
 	if r != nil {
@@ -80,7 +80,7 @@ func transactionSection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// who describes a thread in a few words; look out for idle in a transaction.
+// threadSummary describes a thread, pointing out one that is idle in its transaction.
 func who(e *console.Env, p *model.Process) string {
 	switch {
 	case p == nil:
@@ -93,7 +93,7 @@ func who(e *console.Env, p *model.Process) string {
 	return e.User(p.User) + ": " + e.Query(p.Query)
 }
 
-// rest says how many rows of a list are not shown.
+// appendOverflow appends the number of omitted rows, or replaces an empty list with "none".
 func rest(e *console.Env, lines []string, n, width int) []string {
 	switch {
 	case n > 0:
@@ -146,7 +146,7 @@ var chosenVariables = []string{
 	"binlog_format", "max_connections", "auto_increment_increment", "auto_increment_offset", "long_query_time",
 }
 
-// chosenOptions are the same for wsrep_provider_options.
+// keyOptions are the wsrep_provider_options worth checking in an incident.
 var chosenOptions = []string{
 	"gcs.fc_limit", "gcs.fc_factor", "gcs.fc_master_slave", "gcs.fc_single_primary", "gcache.size", "gcache.recover",
 	"pc.weight", "evs.suspect_timeout", "evs.inactive_timeout",
@@ -178,7 +178,7 @@ func variableSection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// memberSection is the group membership as this node sees it.
+// memberSection shows the group membership as this node sees it.
 func memberSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: "Members", Detail: "as seen by this node"}
 	if m := n.Sample.Slow.Members; m != nil && m.Error == "" {

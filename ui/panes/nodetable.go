@@ -20,10 +20,9 @@ type nodeRow struct {
 	lag  model.Num // write-sets behind the most advanced node
 }
 
-// nodeRows derives the rows of a snapshot. The lag is against the highest seqno that a
-// current node reports, of several Primary Components only in the node's own: another
-// has its own seqnos. The nodes are not read at the same instant, so a few
-// write-sets mean nothing.
+// nodeRows builds the rows for a snapshot. Lag is measured against the highest seqno of any reachable node, or of the
+// node's own component if several are Primary, since their seqnos are unrelated. Nodes are not polled at the same
+// instant, so a lag of a few write-sets is noise.
 func nodeRows(e *console.Env) []nodeRow {
 	several := len(e.Snap.Components) > 1 && e.Snap.Components[1].Primary
 	newest := make(map[string]int64) // by the first node of the component
@@ -50,10 +49,10 @@ func nodeRows(e *console.Env) []nodeRow {
 	return rows
 }
 
-// nodeOrder is the natural order of names: node2 before node10.
+// nodeOrder compares names in natural order: node2 before node10.
 func nodeOrder(a, b *nodeRow) int { return phrase.CompareNatural(a.Name, b.Name) }
 
-// newNodeTable is the table of the Overview: one row per node.
+// newNodeTable returns the Overview's node table.
 func newNodeTable(e *console.Env) *table.Table[nodeRow] {
 	return &table.Table[nodeRow]{
 		Columns: nodeColumns(e),
@@ -73,7 +72,7 @@ func newNodeTable(e *console.Env) *table.Table[nodeRow] {
 	}
 }
 
-// story is what is known about a node without current values.
+// downNote summarises what is known about a node without a current sample.
 func story(e *console.Env, n *model.Node) string {
 	if n.Up() {
 		return ""
@@ -83,7 +82,7 @@ func story(e *console.Env, n *model.Node) string {
 	}
 	parts := []string{e.Absence(n)}
 	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
-		parts[0] = "takes no clients yet" // "refused" would read as if the transfer was
+		parts[0] = "takes no clients yet" // "refused" would suggest that the transfer was refused
 	}
 	if s := n.Sample; s != nil {
 		parts = append(parts, "last "+s.Status.State().String()+" at seqno "+draw.Seqno(s.Status.LastCommitted))
@@ -91,7 +90,7 @@ func story(e *console.Env, n *model.Node) string {
 	if n.Listed {
 		parts = append(parts, "the group still lists it")
 	}
-	if n.Failure != nil { // it can be long
+	if n.Failure != nil { // last, since it can be long
 		parts = append(parts, e.Failed(n.Failure.Text))
 	}
 	text := ""
@@ -104,7 +103,7 @@ func story(e *console.Env, n *model.Node) string {
 	return text
 }
 
-// rateColumn is a column of a rate; it is coloured from warn on.
+// rateColumn returns a column for a rate, highlighted at or above warn.
 func rateColumn(e *console.Env, title, about string, priority int, warn float64, of func(*nodeRow) model.Real) table.Column[nodeRow] {
 	return table.Column[nodeRow]{
 		Title: title, About: about, Min: max(5, len(title)), Max: max(5, len(title)), Right: true, Priority: priority,
@@ -124,7 +123,7 @@ func countColumn(e *console.Env, title, about string, priority int, warn, crit f
 	}
 }
 
-// sparkColumn is a column with the history of a metric, over the same time as the charts.
+// sparkColumn returns a sparkline column that covers the same period as the charts.
 func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Metric, least float64) table.Column[nodeRow] {
 	return table.Column[nodeRow]{
 		Title: title, About: about, Min: 12, Max: 20, Priority: priority,
@@ -183,7 +182,7 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 		sparkColumn(e, "recv queue", "receive queue in the last minutes", 12, metrics.RecvQueue, 8),
 		istColumn(e),
 	}
-	// Servers that know no Galera have neither seqnos nor write-sets.
+	// Servers without Galera have no seqnos or write-sets.
 	everywhere := map[string]bool{"node": true, "state": true, "run": true, "conn/max": true, "query/s": true, "queries": true}
 	for i := range columns {
 		if !everywhere[columns[i].Title] {
@@ -227,7 +226,7 @@ func senderColumn(e *console.Env) table.Column[nodeRow] {
 	}
 }
 
-// connectionsColumn is how near a node is to turning clients away.
+// connectionsColumn shows how close a node is to max_connections.
 func connectionsColumn(e *console.Env) table.Column[nodeRow] {
 	share := func(n *nodeRow) (open, most model.Num) {
 		value, _ := n.Running("max_connections")
@@ -250,7 +249,7 @@ func connectionsColumn(e *console.Env) table.Column[nodeRow] {
 	}
 }
 
-// meanWrites are the write-sets a second that a node has seen, as far back as the console remembers.
+// meanWrites returns a node's mean write-sets per second over the console's history.
 func meanWrites(e *console.Env, n *nodeRow) (perSecond model.Real) {
 	for _, m := range []metrics.Metric{metrics.Replicated, metrics.Received} {
 		if points := e.Bars([]*model.Node{n.Node}, m, 1, max(1, e.Remembered()), false); len(points) > 0 {
@@ -260,7 +259,7 @@ func meanWrites(e *console.Env, n *nodeRow) (perSecond model.Real) {
 	return perSecond
 }
 
-// istColumn is how long a node could be down and still get from this one what it missed.
+// istColumn shows how long another node could be down and still get an IST from this one.
 func istColumn(e *console.Env) table.Column[nodeRow] {
 	of := func(n *nodeRow) (window, perSecond model.Real) {
 		return console.Real64(istWindow(n.Status())), meanWrites(e, n)
@@ -274,7 +273,7 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 			case !window.Known || !n.Up():
 				return draw.Unknown, e.St.Dim
 			case perSecond.V < 0.1:
-				return "any", e.St.Dim // nothing is written
+				return "any", e.St.Dim // no writes
 			}
 			return draw.Coarse(draw.Seconds(window.V / perSecond.V)), e.St.Text
 		},
@@ -282,8 +281,8 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 	}
 }
 
-// istWindow is the number of write-sets in a node's gcache; unknown where the
-// cache is empty or the node has no seqno.
+// istWindow returns the number of write-sets in a node's gcache. It is unknown if the cache is empty or the node has no
+// seqno.
 func istWindow(s *model.Status) model.Num {
 	last, from := s.LastCommitted, s.CachedDownto
 	if !last.Known || !from.Known || last.Undefined() || from.V <= 0 || from.V > last.V {

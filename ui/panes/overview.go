@@ -13,37 +13,37 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Overview is the first pane: is the cluster in one piece, who stalls it, what runs.
+// Overview is the first pane: cluster topology, flow control and long-running statements.
 type Overview struct {
 	e       *console.Env
 	nodes   *table.Table[nodeRow]
 	queries *table.Table[statements.BusyRow]
 	busy    statements.Busy
 	loads   loads
-	rows    int       // of the queries, for which there is room
+	rows    int       // rows reserved for queries
 	since   time.Time // when they were last needed
-	many    bool      // there were too many nodes to see them all
+	many    bool      // the node count has exceeded manyNodes
 }
 
 const manyNodes = 16
 
-// NewOverview makes the Overview.
+// NewOverview returns the Overview pane.
 func NewOverview(e *console.Env) *Overview {
 	o := &Overview{e: e, nodes: newNodeTable(e), queries: statements.NewBusyTable(e)}
-	// The others are counted, unless somebody looks for them.
+	// Other rows are only counted, unless selected or filtered for.
 	o.queries.Hide = func(b *statements.BusyRow) bool {
 		return !b.Worth() && o.queries.Filter == nil && !o.queries.On(b)
 	}
 	return o
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (o *Overview) Demand() model.Subject { return model.SubjectMembers }
 
-// Refresh takes over what changed.
+// Refresh rebuilds the rows from the current snapshot.
 func (o *Overview) Refresh() {
-	// A few nodes keep their places, so that nobody acts on the wrong one. Of many, not all of which
-	// fit, the worst come first.
+	// In a small cluster nodes keep their places, so the user does not act on the wrong one. If not all fit, the worst
+	// come first.
 	if len(o.e.Snap.Nodes) > manyNodes && !o.many {
 		o.many, o.nodes.Sort = true, "state"
 	}
@@ -53,7 +53,7 @@ func (o *Overview) Refresh() {
 	o.queries.Set(holders(o.e.Snap, o.busy.Rows))
 }
 
-// Keys is what can be done here.
+// Keys returns the pane's key bindings.
 func (o *Overview) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("open the row; with none selected, explain the verdict", o.open, "enter").Footed("open").Unless(func() string {
@@ -65,7 +65,7 @@ func (o *Overview) Keys() []console.Action {
 	}, console.Moves(o))
 }
 
-// open goes into the selected row.
+// open opens the selected row, or explains the headline if there is none.
 func (o *Overview) open(s *console.Console) {
 	if n := o.nodes.Current(); n != nil {
 		s.OpenNode(n.ID)
@@ -76,7 +76,7 @@ func (o *Overview) open(s *console.Console) {
 	}
 }
 
-// Columns are those of the nodes only if the cursor is in it.
+// Columns returns the node table if the cursor is in it, and otherwise the query table.
 func (o *Overview) Columns() (of string, list console.Columned) {
 	if o.nodes.Selected {
 		return "nodes", o.nodes
@@ -84,23 +84,23 @@ func (o *Overview) Columns() (of string, list console.Columned) {
 	return "running statements", o.queries
 }
 
-// SetFilter narrows the queries.
+// SetFilter filters the queries.
 func (o *Overview) SetFilter(f *table.Filter) (shown, all int) {
 	o.queries.Filter = f
 	o.queries.Arrange()
 	return len(o.queries.Rows), len(o.queries.All)
 }
 
-// Filtered is the filter in force.
+// Filtered returns the active filter, or nil.
 func (o *Overview) Filtered() *table.Filter { return o.queries.Filter }
 
-// Back leaves the selection.
+// Back clears the selection.
 func (o *Overview) Back() bool {
 	nodes, queries := o.nodes.Leave(), o.queries.Leave()
 	return nodes || queries
 }
 
-// Move moves the one cursor through both lists.
+// Move moves the cursor across both tables.
 func (o *Overview) Move(by int) {
 	switch {
 	case o.queries.Selected:
@@ -118,7 +118,7 @@ func (o *Overview) Move(by int) {
 	}
 }
 
-// Click moves the one cursor to a row of either list, or sorts that.
+// Click selects a row or sorts by a column in either table.
 func (o *Overview) Click(x, y int) (order string) {
 	node, ofNodes := o.nodes.Click(x, y)
 	query, ofQueries := o.queries.Click(x, y)
@@ -140,7 +140,7 @@ func (o *Overview) Page(by int) {
 	o.Move(by * max(1, height-1))
 }
 
-// End ends it.
+// End moves the cursor to the first or the last row.
 func (o *Overview) End(last bool) {
 	switch {
 	case last && len(o.queries.Rows) > 0:
@@ -154,16 +154,16 @@ func (o *Overview) End(last bool) {
 	}
 }
 
-// queryLines is the minimum height of the queries: their head and three rows.
+// queryLines is the minimum height of the query section: its headings and three rows.
 const queryLines = 5
 
-// View draws graphs, nodes, what runs for long, and below that what costs most and what happened.
-// A cluster that is not in one piece shows its pieces instead of graphs.
+// View renders charts, nodes, long-running statements, top load and recent events. If the cluster is not intact, the
+// topology takes the place of the charts.
 func (o *Overview) View(width, height int) []string {
 	var lines []string
 	if whole := o.whole(); whole && height >= 18 {
 		lines = chartLines(o.e, width, min(max(height/7, 3), 7))
-	} else if !whole && slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up) { // else the rows below say it all
+	} else if !whole && slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up) { // with no node up, the table says it all
 		lines = topology(o.e, width, min(1+height/16, 5))
 	}
 	if height >= 40 && !o.whole() { // there is room for both
@@ -185,15 +185,15 @@ func (o *Overview) View(width, height int) []string {
 	}
 	if o.room() > 0 && len(o.queries.Rows) > 0 {
 		lines = o.queries.Append(lines, o.e.Kit, width, queries)
-	} else if o.room() > 0 { // their room is kept for a while
+	} else if o.room() > 0 { // keep the space reserved for a while
 		lines = append(lines, o.e.Fit(nil, width, queries)...)
 	}
 	lines = append(lines, o.below(width, height-len(lines))...)
 	return o.e.Fit(lines, width, height)
 }
 
-// room is for how many queries there is room. It grows at once and shrinks late, and never while one is selected: what
-// stands below them seldom moves.
+// reservedRows returns the number of rows for queries. It grows at once but shrinks only after a delay, and never while
+// a query is selected, so the sections below rarely move.
 func (o *Overview) room() int {
 	const late = 15 * time.Second
 	now := o.e.Snap.At
@@ -203,8 +203,7 @@ func (o *Overview) room() int {
 	return o.rows
 }
 
-// whole reports whether all servers are in one Primary Component, with nothing going on that only
-// a picture shows.
+// intact reports whether all servers are in one Primary Component and the topology would add nothing.
 func (o *Overview) whole() bool {
 	s := o.e.Snap
 	if s.PlainOnly() {
@@ -214,8 +213,7 @@ func (o *Overview) whole() bool {
 		s.Components[0].Arbitrators == 0 && len(linkLines(o.e, 200, 1)) == 0 && len(o.e.Outside()) == 0
 }
 
-// nodeRule heads the nodes: what the group does, who pauses it, and how many
-// nodes the window shows.
+// nodeRule renders the heading of the node table: group state, who pauses the group, and scroll position.
 func (o *Overview) nodeRule(width int) string {
 	var brakes []string
 	for _, n := range o.e.Snap.Nodes {
@@ -240,7 +238,7 @@ func (o *Overview) nodeRule(width int) string {
 	return o.e.Rule(width, "Nodes", strings.Join(detail, " "+o.e.G.Dot+" "), note, st)
 }
 
-// conflicts are the transactions of the group that fail because nodes write the same rows, per second.
+// conflicts returns the cluster's certification failures and brute-force aborts per second.
 func (o *Overview) conflicts() (sum model.Real) {
 	for _, n := range o.e.Snap.Nodes {
 		if n.Up() {
@@ -304,7 +302,7 @@ func (o *Overview) Describe() [][2]string {
 	return append(o.nodes.Describe(), o.queries.Describe()...)
 }
 
-// PickedNode is the node under the cursor, or the one of the query under it.
+// PickedNode returns the selected node, or the node of the selected query.
 func (o *Overview) PickedNode() string {
 	if n := o.nodes.Current(); n != nil {
 		return n.ID

@@ -9,25 +9,25 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// What stands below the queries, when rows are left.
+// Layout of the section below the queries.
 const (
 	leastBelow = 4
-	besideFrom = 120 // the width from which both lists fit side by side
+	besideFrom = 120 // minimum width for showing both lists
 )
 
-// below are what costs most and the newest events.
+// bottomLines renders the top load and the recent events.
 func (o *Overview) below(width, height int) []string {
 	switch {
 	case height < leastBelow:
 		return nil
-	case width < besideFrom || !slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up): // nothing runs that could cost
+	case width < besideFrom || !slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up): // no node up, no load
 		return o.newest(width, height)
 	}
 	left := width/2 - draw.ColumnGap
 	return console.Beside(o.e, o.costliest(left, height), o.newest(width-left-draw.ColumnGap, height), left, width)
 }
 
-// costliest are the statements that clients spend most time in.
+// costliest renders the statements that clients spend the most time in.
 func (o *Overview) costliest(width, height int) []string {
 	lines := []string{o.e.Rule(width, "Costs most", "share of the threads that run, lately", "", "")}
 	if o.loads.past {
@@ -41,10 +41,9 @@ func (o *Overview) costliest(width, height int) []string {
 	return o.e.Fit(lines, width, height)
 }
 
-// newest are the latest events, the newest first.
 func (o *Overview) newest(width, height int) []string {
 	lines := []string{o.e.Rule(width, "Events", "newest first", "", "")}
-	const enough = 200 // for some incidents
+	const enough = 200 // covers several incidents
 	all := slices.DeleteFunc(outline(o.e.Timeline(enough), o.e.Snap), func(v eventRow) bool { return !v.within.IsZero() && v.Kind != model.EventIncident })
 	for i := len(all) - 1; i >= 0 && len(lines) < height; i-- {
 		v := &all[i]

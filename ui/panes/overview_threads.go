@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// Chosen is the busy query under the cursor.
+// SelectedThreads returns the query under the cursor.
 func (o *Overview) Chosen() []threads.Thread {
 	b := o.queries.Current()
 	if b == nil {
@@ -16,11 +16,11 @@ func (o *Overview) Chosen() []threads.Thread {
 	return []threads.Thread{b.Thread}
 }
 
-// Longest is the statement that has run longest of those that may be killed and are no backup, on the selected node if
-// one is; none if none has run for a second. What waits for the group is a victim, and killing it helps nobody.
+// Longest returns the longest-running killable statement of at least a second, on the selected node if there is one. It
+// skips backups, and threads that wait for the group: those are victims, and killing them does not help.
 func (o *Overview) Longest() []threads.Thread {
 	var longest *statements.BusyRow
-	var holder time.Duration // of the longest that blocks others and is passed over
+	var holder time.Duration // age of the oldest skipped blocker
 	on := o.nodes.Current()
 	for _, b := range o.queries.Rows {
 		if on != nil && on.ID != b.Node.ID {
@@ -36,13 +36,13 @@ func (o *Overview) Longest() []threads.Thread {
 			longest = b
 		}
 	}
-	if longest == nil || longest.Time < holder { // whoever presses x then means the holder, not a bystander
+	if longest == nil || longest.Time < holder { // the user would mean the blocker, not a bystander
 		return nil
 	}
 	return []threads.Thread{longest.Thread}
 }
 
-// Matching is the busy queries that pass the filter.
+// Matching returns the queries that match the filter.
 func (o *Overview) Matching() []threads.Thread {
 	out := make([]threads.Thread, 0, len(o.queries.Rows))
 	for _, b := range o.queries.Rows {

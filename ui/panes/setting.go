@@ -17,8 +17,7 @@ import (
 // settingDemand is the data needed to plan changes of settings.
 const settingDemand = dialogs.ActionDemand | model.SubjectSettings
 
-// SettingKeys change the chosen setting: in the Configuration pane and in its
-// detail.
+// SettingKeys returns the bindings that change a setting, for the Configuration pane and its detail view.
 func SettingKeys(s *console.Console) []console.Action {
 	p, ok := s.Pane().(*Configuration)
 	if !ok {
@@ -33,8 +32,7 @@ func SettingKeys(s *console.Console) []console.Action {
 	}
 }
 
-// chosen is the setting of the detail that is open, else the one under the cursor;
-// nil: none is.
+// chosen returns the setting in the open detail view or under the cursor, or nil.
 func (p *Configuration) chosen(s *console.Console) *configRow {
 	if m, ok := s.Mode.(*configDetail); ok {
 		return &m.row
@@ -42,7 +40,7 @@ func (p *Configuration) chosen(s *console.Console) *configRow {
 	return p.List.Current()
 }
 
-// unchangeable is why the selected setting cannot be changed; empty when it can.
+// whyUnchangeable returns why the selected setting cannot be changed, or "".
 func unchangeable(s *console.Console, p *Configuration) string {
 	r := p.chosen(s)
 	switch why := s.Powerless(); {
@@ -54,7 +52,7 @@ func unchangeable(s *console.Console, p *Configuration) string {
 	return variables.Forbidden(s.Present().Nodes, r.Name)
 }
 
-// changeOne asks for the node, where there is a choice.
+// changeOne asks for the node, if there are several, and then for the value.
 func changeOne(s *console.Console, r *configRow) {
 	if all := s.Present().Nodes; len(all) == 1 {
 		s.Mode = newSettingAsk(s, r, all[0].ID)
@@ -65,11 +63,11 @@ func changeOne(s *console.Console, r *configRow) {
 	}}
 }
 
-// settingAsk is while the value of a setting is typed.
+// settingPrompt prompts for the new value of a setting.
 type settingAsk struct {
 	console.Input
 	name  string
-	node  string // ID; empty is all nodes
+	node  string // ID; empty means all nodes
 	under console.Mode
 	wrong string // why the typed value is invalid
 }
@@ -137,13 +135,13 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 	return e.Fit(lines, width, height)
 }
 
-// classWords are how values must relate, in a sentence.
+// classWords complete the sentence "The values ...".
 var classWords = map[settings.ConfigClass]string{
 	settings.ConfigFree: "of the nodes may differ", settings.ConfigEqual: "must be equal on all nodes",
 	settings.ConfigOwn: "must differ from node to node", settings.ConfigLocal: "are specific to each node",
 }
 
-// now is the present value on a node.
+// valueLine renders the current value on a node.
 func (m *settingAsk) now(s *console.Console, n *model.Node, width int) string {
 	e := &s.Env
 	l, st := e.Line(width).To(1), e.St.Dim

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// lasting are the lines for what runs, where the next restart would lose it.
+// persistLines returns the lines that persist the running value on nodes where a restart would lose it.
 func (m *configDetail) lasting(e *console.Env) []variables.LastingLines {
 	if e.Privacy && privacy.PrivateSetting(m.row.Name) {
 		return nil

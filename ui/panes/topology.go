@@ -42,14 +42,14 @@ func (p *piece) put(l *draw.Line, e *console.Env) {
 // box is a component on the screen.
 type box struct {
 	title   string
-	cluster string // where several are watched
+	cluster string // set if several clusters are monitored
 	st      draw.Style
 	pieces  []piece
 	rows    [][]piece
 	width   int // border included
 }
 
-// flow lays pieces into lines of at most width cells.
+// wrapPieces wraps pieces into lines of at most width cells.
 func flow(pieces []piece, width int) [][]piece {
 	var rows [][]piece
 	at := 0
@@ -65,8 +65,8 @@ func flow(pieces []piece, width int) [][]piece {
 	return rows
 }
 
-// fit finds the narrowest box whose pieces fill at most rows lines. It reports
-// false when that would be wider than limit; the box is then as wide as that.
+// fit finds the narrowest box that holds the pieces in at most rows lines. If that exceeds limit, it uses limit and
+// returns false.
 func (b *box) fit(rows, limit int) bool {
 	inner, sum := draw.Cells(b.title)+2, -console.Between
 	for i := range b.pieces {
@@ -83,8 +83,8 @@ func (b *box) fit(rows, limit int) bool {
 	return len(b.rows) <= rows
 }
 
-// topology draws the components side by side with a cut between them, and
-// beside or below them the nodes outside of any component and why.
+// topology renders the components side by side, separated by a cut. Nodes outside any component are listed beside or
+// below them, with the reason.
 func topology(e *console.Env, width, maxRows int) []string {
 	out := e.Outside()
 	boxes, rows := boxes(e, width, maxRows, len(out) > 0)
@@ -101,7 +101,7 @@ func topology(e *console.Env, width, maxRows int) []string {
 		}
 		used += boxes[i].width
 	}
-	// At the right each node has a line of its own, which reads best.
+	// Prefer the right side, where each node gets its own line.
 	beside := width-used >= console.OutsideWidth(out)+3
 	lines := make([]string, 0, rows+3)
 	for row := range rows + 2 {
@@ -149,7 +149,7 @@ func boxes(e *console.Env, width, maxRows int, outside bool) ([]box, int) {
 	return squeezed(e, maxRows, width), maxRows
 }
 
-// boxesIn makes the boxes in the given detail; nil when they need more room.
+// boxesIn builds the boxes at one level of detail, or returns nil if they do not fit.
 func boxesIn(e *console.Env, detail, rows, room int) (boxes []box, tallest int) {
 	for i := range e.Snap.Components {
 		b := boxOf(e, &e.Snap.Components[i], detail, rows)
@@ -200,8 +200,7 @@ func squeezed(e *console.Env, rows, width int) []box {
 	return boxes
 }
 
-// members are the pieces of a component's box, segment by segment when it has
-// several.
+// members returns the pieces of a component's box, grouped by segment if there are several.
 func members(e *console.Env, c *model.Component, detail, rows int) []piece {
 	segments := make(map[int64][]*model.Node)
 	for _, n := range e.Snap.Nodes {
@@ -266,9 +265,8 @@ func memberPieces(e *console.Env, nodes []*model.Node, detail int) []piece {
 	return pieces
 }
 
-// silentPiece is a member that its component lists and that does not answer
-// here: it may be hung, cut off from here alone, or behind a closed port while it
-// receives an SST. Nothing says that it is dead.
+// unreachablePiece describes a member that its component lists but that does not answer. It need not be dead: it may be
+// hung, unreachable only from here, or receiving an SST with its port closed.
 func silentPiece(e *console.Env, n *model.Node, c console.Condition, detail int) piece {
 	p := piece{symbol: "?", name: n.Name, word: c.Word, st: c.St}
 	switch {

@@ -1,3 +1,3 @@
-// Package procedures leads through recoveries and rolling restarts on the full screen, one step at a time. Which step
-// comes next is decided by a steps.Guide. Begin at walkthrough.go.
+// Package procedures is the console's step-by-step screen for recoveries and rolling restarts. It does not choose the
+// next step; a steps.Guide does. Start at walkthrough.go.
 package procedures

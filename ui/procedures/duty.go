@@ -13,16 +13,15 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// duty is the one thing to do next.
+// interaction is the prompt and the keys that the current step offers.
 type duty struct {
 	prompt string
 	quiet  bool // there is nothing to do but wait
-	types  bool // something is typed behind the prompt
+	types  bool // the prompt has a text input
 	hints  []console.Hint
-	keys   map[string]func(*Walkthrough, *console.Console) tea.Cmd // by the name of the key
+	keys   map[string]func(*Walkthrough, *console.Console) tea.Cmd // by key name
 }
 
-// duty finds out what is to be done.
 func (w *Walkthrough) duty(s *console.Console) duty {
 	m := w.shown()
 	switch {
@@ -40,7 +39,6 @@ func (w *Walkthrough) duty(s *console.Console) duty {
 	return duties[m.Kind](s, w, m)
 }
 
-// unattended is what can be done while it goes on by itself.
 func unattended(w *Walkthrough) duty {
 	t := duty{prompt: "It goes on by itself", quiet: true, hints: []console.Hint{{Keys: "p", Word: "pause before the next step"}}, keys: onKey("p", (*Walkthrough).pause)}
 	if w.runs() {
@@ -55,7 +53,6 @@ func onKey(key string, does func(*Walkthrough, *console.Console) tea.Cmd) map[st
 	return map[string]func(*Walkthrough, *console.Console) tea.Cmd{key: does}
 }
 
-// duties are the things to do by the kind of a step.
 var duties = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Move) duty{
 	steps.Ask:   asks,
 	steps.Act:   acts,
@@ -82,8 +79,7 @@ func asks(s *console.Console, w *Walkthrough, m *steps.Move) duty {
 	return typing(q)
 }
 
-// positions is the question whether servers are run to recover their positions: a
-// key, or in production a word.
+// forPositions asks for permission to run the servers to recover their positions: y or, in production, a typed word.
 func positions(q *steps.Question) duty {
 	if slices.Contains(q.Answers, "y") {
 		return duty{prompt: "y: " + q.Text, hints: []console.Hint{{Keys: "y", Word: "recover"}}, keys: onKey("y", func(w *Walkthrough, s *console.Console) tea.Cmd {
@@ -107,13 +103,11 @@ func positions(q *steps.Question) duty {
 	}
 }
 
-// barred is a question that a read-only console does not accept an
-// answer to.
+// forReadOnly replaces a question that a read-only console may not answer.
 func barred(*Walkthrough, *steps.Move) duty {
 	return duty{prompt: "Refused: read-only mode: no decisions or changes from here. Enter looks again", hints: []console.Hint{{Keys: "Enter", Word: "look again"}}, keys: onKey("enter", (*Walkthrough).lookAgain)}
 }
 
-// typing is a question whose answer is typed.
 func typing(q *steps.Question) duty {
 	prompt := "Type " + q.Words + " and Enter:"
 	switch {
@@ -157,7 +151,7 @@ func watches(s *console.Console, w *Walkthrough, m *steps.Move) duty {
 	return t
 }
 
-// refuses is a step that cannot be taken, or only after typing some words.
+// forRefusal handles a refused step, which a typed override may unblock.
 func refuses(s *console.Console, w *Walkthrough, m *steps.Move) duty {
 	switch {
 	case m.Question != nil && s.Opt.ReadOnly:
@@ -202,7 +196,7 @@ func (w *Walkthrough) mark(by int) tea.Cmd {
 	return nil
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (w *Walkthrough) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	name := k.String()
 	if slices.Contains([]string{"up", "down", "pgup", "pgdown", "home", "end"}, name) {

@@ -10,8 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// stepping is a recovery step awaiting confirmation. The walkthrough
-// plans it again with every snapshot.
+// stepProposal is a step awaiting confirmation. The walkthrough replans it with every snapshot.
 type stepping struct {
 	of    *Walkthrough
 	first *actions.Plan
@@ -33,7 +32,7 @@ func (p *stepping) Plan(*model.Snapshot) (*actions.Plan, []string) {
 	return m.Plan, dialogs.Turned(p.first.Checks, m.Plan.Checks)
 }
 
-// about is what is lost by it.
+// About lists what the step loses, and whether confirming it covers later steps.
 func (p *stepping) About(e *console.Env) []string {
 	m := p.of.shown()
 	if m == nil {

@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// Recovery leads out of incidents.
+// Recovery is the walkthrough for crashes, quorum loss and split brain.
 type Recovery struct{ Walkthrough }
 
-// NewRecovery is the recovery of a console; nil if it has no guide.
+// NewRecovery returns the recovery screen, or nil if g is nil.
 func NewRecovery(g steps.Guide) *Recovery {
 	if g == nil {
 		return nil
@@ -19,7 +19,7 @@ func NewRecovery(g steps.Guide) *Recovery {
 	return &Recovery{Walkthrough{guide: g, word: "Recovery", leave: "leave: R returns here", back: "R returns to the recovery"}}
 }
 
-// Unguided is why there is no recovery; empty when there is.
+// WhyUnavailable returns why recovery cannot be opened, or "".
 func (r *Recovery) Unguided(s *console.Console) string {
 	switch {
 	case r == nil:
@@ -32,8 +32,7 @@ func (r *Recovery) Unguided(s *console.Console) string {
 	return ""
 }
 
-// Keys is the key of the recovery; it is in the footer when there is
-// something to recover from.
+// Keys returns the recovery binding. It appears in the footer when a finding calls for recovery.
 func (r *Recovery) Keys(s *console.Console) []console.Action {
 	a := console.Do("recovery: step by step out of crashes, quorum loss and split brain", r.Show, "R").Unless(func() string { return r.Unguided(s) })
 	if slices.ContainsFunc(s.Snap.Findings, Recoverable) {

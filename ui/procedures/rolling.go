@@ -11,10 +11,10 @@ import (
 type Rolling struct {
 	Walkthrough
 	roller console.Roller
-	usual  rolling.Order // how long clients and joiners get
+	usual  rolling.Order // timeouts for clients and joiners
 }
 
-// NewRolling is the rolling restart of a console; nil if there is no cluster to change.
+// NewRolling returns the rolling restart screen, or nil if r is nil.
 func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 	if r == nil {
 		return nil
@@ -22,7 +22,7 @@ func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 	return &Rolling{Walkthrough{guide: r, word: "Rolling restart", leave: "leave", back: `":rolling restart" returns to it`}, r, usual}
 }
 
-// Keys are the commands of the palette.
+// Keys returns the palette commands.
 func (r *Rolling) Keys(s *console.Console) []console.Action {
 	command := func(desc string, upgrade bool) console.Action {
 		run := func(s *console.Console) tea.Cmd {
@@ -40,7 +40,7 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 	}
 }
 
-// impossible is why there is no rolling restart here; empty when there is.
+// whyUnavailable returns why a rolling restart cannot be opened, or "".
 func (r *Rolling) impossible(s *console.Console) string {
 	switch {
 	case r == nil:
@@ -55,10 +55,10 @@ func (r *Rolling) impossible(s *console.Console) string {
 	return ""
 }
 
-// UnfinishedMsg says that a rolling restart is unfinished.
+// UnfinishedMsg reports an unfinished rolling restart.
 type UnfinishedMsg struct{}
 
-// Reach shows it, unless there is something else to say.
+// Reach shows the reminder unless the footer already has a message.
 func (UnfinishedMsg) Reach(s *console.Console) bool {
 	if s.Said == "" {
 		s.Say(`a rolling restart is unfinished: the command ":rolling restart" shows it`)
@@ -66,14 +66,14 @@ func (UnfinishedMsg) Reach(s *console.Console) bool {
 	return true
 }
 
-// Offer looks for an unfinished one when the console starts.
+// CheckUnfinished looks for an unfinished rolling restart at startup.
 func (r *Rolling) Offer() tea.Cmd {
 	if r == nil {
 		return nil
 	}
 	return func() tea.Msg {
 		if p, err := r.roller.Unfinished(); err != nil || p == nil {
-			return nil // what is wrong with the log is told as soon as it is needed
+			return nil // a read error is reported when the procedure is opened
 		}
 		return UnfinishedMsg{}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// stage is how far it is.
+// progress returns the name of the situation, or how many nodes are done.
 func (w *Walkthrough) stage(m *steps.Move) string {
 	if len(m.Turns) == 0 || m.Name != w.word {
 		return m.Name
@@ -30,17 +30,15 @@ func (w *Walkthrough) stage(m *steps.Move) string {
 	return fmt.Sprintf("%d of %d done", over, len(m.Turns))
 }
 
-// turnState is the width of a node's state.
 const turnState = 18
 
-// turnColumn is a column of the turns.
 type turnColumn struct {
 	name  string
 	width int
 	cell  func(*steps.Turn, *model.Node) string
 }
 
-// What matters of nodes that are up, and of nodes that may not be.
+// Extra columns: load for running nodes, position for nodes that may be down.
 var (
 	turnLoad = []turnColumn{{"write-sets", 11, func(_ *steps.Turn, n *model.Node) string { return writesOf(n) }}, {"clients", 8, func(_ *steps.Turn, n *model.Node) string { return clientsOf(n) }}}
 	turnData = []turnColumn{{"position", 19, func(t *steps.Turn, _ *model.Node) string { return t.Position }}}
@@ -50,7 +48,7 @@ func turnStyle(e *console.Env, state steps.TurnState) draw.Style {
 	return map[steps.TurnState]draw.Style{steps.Later: e.St.Dim, steps.Now: e.St.Accent, steps.Over: e.St.Ok, steps.Dearly: e.St.Warn}[state]
 }
 
-// turns is the table of the nodes that get their turn.
+// turnTable renders the nodes in the order they are handled.
 func turns(s *console.Console, all []steps.Turn, width int) []string {
 	if len(all) == 0 {
 		return nil
@@ -98,7 +96,7 @@ func clientsOf(n *model.Node) string {
 	return "?"
 }
 
-// running is the step under way.
+// runLines renders the running step and its output.
 func (w *Walkthrough) running(e *console.Env, width, height int, spaced bool) []string {
 	lines := append(e.Part("Now", width, spaced), e.Line(width).To(1).Put(e.St.Title, e.Planned(w.run.Plan.Title)).String())
 	lines = append(lines, (&dialogs.RunMode{Of: w.run}).Steps(e, width)...)
@@ -108,7 +106,8 @@ func (w *Walkthrough) running(e *console.Env, width, height int, spaced bool) []
 	return lines
 }
 
-// Behind is the line about what goes on, or stopped, while its screen is closed; empty when nothing does.
+// BackgroundStatus describes a procedure that is running, or has stopped, while its screen is closed. Otherwise it
+// returns "".
 func (w *Walkthrough) Behind(e *console.Env) string {
 	if w.open || w.move == nil || !w.unattended() && !w.unseen {
 		return ""

@@ -39,7 +39,6 @@ func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 	return slices.Concat(head, e.Fit(w.Below(e, text, width, room), width, room), bottom)
 }
 
-// toMarked scrolls to the command that was marked.
 func (w *Walkthrough) toMarked(text []string, room int) {
 	if !w.reach {
 		return
@@ -50,8 +49,7 @@ func (w *Walkthrough) toMarked(text []string, room int) {
 	}
 }
 
-// text is the step in full: what it means and does comes first, as in explanations;
-// on a wide screen what was found stands beside it.
+// text renders the whole step. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
 func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := sidesOf(e, m, width, spaced)
 	if width < 2*console.Aside || len(m.Found) == 0 {
@@ -66,7 +64,6 @@ func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool
 	return append(lines, w.behind(e, width, spaced)...)
 }
 
-// behind is what was done so far.
 func (w *Walkthrough) behind(e *console.Env, width int, spaced bool) []string {
 	if len(w.done) == 0 {
 		return nil
@@ -78,7 +75,6 @@ func (w *Walkthrough) behind(e *console.Env, width int, spaced bool) []string {
 	return append(e.Part("Done so far", width, spaced), e.Dotted(texts, width, e.St.Dim)...)
 }
 
-// evidenceOf draws the evidence.
 func evidenceOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	return e.Proof(&model.Finding{Evidence: m.Found}, width, spaced)
 }
@@ -103,7 +99,7 @@ func meansOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	return lines
 }
 
-// lostOf is what is lost by a step. Of sides, the table has it.
+// losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func lostOf(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
 		return []string{"the own writes of the side you give up, except for the copies you choose to make"}
@@ -124,7 +120,7 @@ var sideRows = []struct {
 	{"history", func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
 }
 
-// sidesOf are the sides of a split brain, side by side.
+// sidesOf renders the sides of a split brain as a table.
 func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	if len(m.Sides) == 0 {
 		return nil
@@ -173,7 +169,7 @@ func perSecond(r model.Real) string {
 	return fmt.Sprintf("%.1f a second", r.V)
 }
 
-// byHand are the commands for a person; the marked one is what y copies.
+// manualLines renders the commands to run by hand; y copies the marked one.
 func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, spaced bool) []string {
 	if len(m.ByHand) == 0 {
 		return nil
@@ -196,10 +192,10 @@ func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, sp
 	return lines
 }
 
-// fewLost is how many lines of the losses are repeated above the prompt.
+// maxSummaryLines limits each message above the prompt.
 const fewLost = 2
 
-// bottom is the step in one line, what is lost by it, and the one thing to do.
+// bottom renders the step's title, its losses and the prompt.
 func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	e, m, t := &s.Env, w.shown(), w.duty(s)
 	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
@@ -234,8 +230,7 @@ func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	return append(lines, prompted(e, t.prompt, t.quiet, t.types, &w.typed, width)...)
 }
 
-// prompted is what to press or to type, highlighted unless there is nothing to do but
-// wait; typed text is always visible.
+// promptLines renders the prompt, highlighted unless the user only has to wait. The input is always visible.
 func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
 	var lines []string
 	for _, part := range console.Prose(prompt, width-2) {
@@ -253,7 +248,6 @@ func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.I
 	return append(lines, typed.Draw(e.Kit, e.Line(width).To(1).Put(e.St.Key, ">").To(3)).String())
 }
 
-// kindNames are what a step wants, in a word.
 var kindNames = map[steps.Kind]string{
 	steps.Ask: "Asked", steps.Act: "Next step", steps.Watch: "Waiting", steps.Done: "Done", steps.Refused: "Refused",
 }
@@ -270,7 +264,7 @@ func kindStyle(e *console.Env, k steps.Kind) draw.Style {
 	return e.St.Title
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	if s.Said != "" {
 		l.To(1).Put(s.St.Notice, s.Said)

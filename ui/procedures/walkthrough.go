@@ -14,42 +14,40 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Walkthrough is a procedure, step by step, on the full screen. It survives leaving the screen: running work
-// continues.
+// Walkthrough shows a procedure step by step. Running work continues after its screen is closed.
 type Walkthrough struct {
 	console.Scroller
 	guide   steps.Guide
-	word    string          // what it is called
+	word    string
 	leave   string          // what Esc does
 	back    string          // how to return to it
-	open    bool            // on the screen, or under a plan that is
-	move    *steps.Move     // the next step, as far as it is known; nil: not yet
+	open    bool            // visible, or beneath its plan dialog
+	move    *steps.Move     // the next step; nil until known
 	since   time.Time       // when that step was first shown
-	changed string          // the previous next step, if the cluster changed it while it was on the screen
+	changed string          // title of the step that a cluster change replaced while it was shown
 	instead bool            // the alternative to waiting is shown
 	asked   *model.Snapshot // the newest snapshot that the guide has seen
-	quiet   bool            // it was asked while the feed was silent
+	quiet   bool            // the feed was stale at the last poll
 	asking  bool
-	read    []string // IDs of nodes whose hosts were read by order
+	read    []string // IDs of nodes whose hosts the user asked to read
 	again   bool     // hosts are being read again in the background
 	busy    string   // the pending work; "" if there is none
 	began   time.Time
-	prints  []string         // what servers print meanwhile
-	run     *console.Running // the step that is run; nil: none
+	prints  []string         // server output of the pending work
+	run     *console.Running // the running step, or nil
 	typed   console.Input
 	wrong   string
 	held    bool     // Esc was pressed: nothing starts automatically until the next confirmation
 	done    []string // the steps that were run, with their results
-	marked  int      // of the commands for a person, the one to copy
-	line    int      // where it is in the text
+	marked  int      // index of the manual command to copy
+	line    int      // its line in the body
 	reach   bool     // scroll it into view
-	unseen  bool     // it stopped while nobody looked
+	unseen  bool     // it stopped while the screen was closed
 }
 
-// Then is what follows on the screen from work in the background.
+// Continuation is a message that applies the result of background work on the UI goroutine.
 type Then func(*console.Console) tea.Cmd
 
-// show shows the next step.
 func (w *Walkthrough) show(s *console.Console) {
 	w.open, w.asked, w.Top, w.unseen = true, nil, 0, false
 	if w.busy == "" && !w.unattended() {
@@ -58,10 +56,10 @@ func (w *Walkthrough) show(s *console.Console) {
 	s.Mode = w
 }
 
-// Demand is the data that steps are derived from.
+// Demand returns the data that steps are derived from.
 func (w *Walkthrough) Demand() model.Subject { return dialogs.ActionDemand }
 
-// shown is the step on the screen.
+// shown returns the step on the screen.
 func (w *Walkthrough) shown() *steps.Move {
 	if w.instead && w.move != nil && w.move.Instead != nil {
 		return w.move.Instead
@@ -69,13 +67,12 @@ func (w *Walkthrough) shown() *steps.Move {
 	return w.move
 }
 
-// runs reports whether a step is being run.
 func (w *Walkthrough) runs() bool { return w.run != nil }
 
-// unattended reports whether it goes on while nobody looks.
+// unattended reports whether the procedure continues without the user.
 func (w *Walkthrough) unattended() bool { return w.move != nil && w.move.Unattended }
 
-// Consider asks for the next step after every snapshot, or if none came for too long.
+// Poll asks the guide for the next step after each snapshot, and when the feed goes stale.
 func (w *Walkthrough) Consider(s *console.Console) tea.Cmd {
 	if !w.open && !w.unattended() || w.asking || w.busy != "" || w.runs() {
 		return nil
@@ -93,11 +90,11 @@ func (w *Walkthrough) Consider(s *console.Console) tea.Cmd {
 	}
 }
 
-// news takes over a next step that came without user action.
+// applyPoll shows a step that came from polling rather than from user input.
 func (w *Walkthrough) news(s *console.Console, m *steps.Move) tea.Cmd {
 	w.asking = false
 	if w.busy != "" || w.runs() {
-		return nil // something was started meanwhile and determines what follows
+		return nil // work started since the poll determines the next step
 	}
 	if cmd := w.Refresh(s, m); cmd != nil {
 		return cmd
@@ -106,7 +103,7 @@ func (w *Walkthrough) news(s *console.Console, m *steps.Move) tea.Cmd {
 	return w.proceed(s)
 }
 
-// goOn takes over the step that follows from what the user did.
+// advance shows the step that follows from user input.
 func (w *Walkthrough) goOn(s *console.Console, m *steps.Move) tea.Cmd {
 	w.busy = ""
 	w.Take(s, m, false)
@@ -116,8 +113,8 @@ func (w *Walkthrough) goOn(s *console.Console, m *steps.Move) tea.Cmd {
 // glance is how long a step is shown before it starts automatically.
 const glance = 2 * time.Second
 
-// proceed runs a step that was confirmed with an earlier one, after leaving time to read
-// it and press Esc; nobody has to read one that is unattended.
+// autoStart runs a step that an earlier confirmation covers. Unless the step is unattended, the user first gets time to
+// read it and press Esc.
 func (w *Walkthrough) proceed(s *console.Console) tea.Cmd {
 	m := w.shown()
 	if !m.Agreed || !m.Unattended && (w.changed != "" || s.Mode != console.Mode(w) || s.Now().Sub(w.since) < glance) {
@@ -133,7 +130,7 @@ func (w *Walkthrough) Hold() {
 	}
 }
 
-// confirmable is a step that needs its confirmation again although it was confirmed before.
+// applyHold returns m, with its earlier confirmation revoked if the user has pressed Esc since.
 func (w *Walkthrough) confirmable(m *steps.Move) *steps.Move {
 	if !w.held || !m.Agreed {
 		return m
@@ -172,9 +169,8 @@ func (w *Walkthrough) Take(s *console.Console, m *steps.Move, news bool) {
 	}
 }
 
-// Refresh reads hosts again when their data is too old to rely on
-// and someone is using it: it changes nothing there, and nothing on the
-// screen.
+// RereadStaleHosts silently rereads hosts whose readings expire while the user is deciding on a step, so that the step
+// stays on the screen. It changes nothing on the hosts.
 func (w *Walkthrough) Refresh(s *console.Console, next *steps.Move) tea.Cmd {
 	now := w.shown()
 	if now == nil || !delicate(now) || next.Kind != steps.Ask || next.Question.Need != steps.NeedRead {

@@ -12,12 +12,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// begin notes pending work.
 func (w *Walkthrough) begin(s *console.Console, what string) {
 	w.busy, w.began, w.prints, w.changed = what, s.Now(), nil, ""
 }
 
-// next goes on with the next step once some work is done.
+// advanceAfter runs work in the background, then shows the next step.
 func (w *Walkthrough) next(work func() error) tea.Cmd {
 	g := w.guide
 	return func() tea.Msg {
@@ -35,7 +34,7 @@ func (w *Walkthrough) next(work func() error) tea.Cmd {
 	}
 }
 
-// look reads hosts, or recovers positions there.
+// readHosts reads hosts or recovers their positions, as q asks.
 func (w *Walkthrough) look(s *console.Console, q *steps.Question, what string) tea.Cmd {
 	w.begin(s, what)
 	w.read = append(w.read, q.Nodes...)
@@ -52,7 +51,7 @@ func (w *Walkthrough) look(s *console.Console, q *steps.Question, what string) t
 	}), w.follow(lines))
 }
 
-// follow shows lines as they come.
+// follow streams output lines to the screen.
 func (w *Walkthrough) follow(lines <-chan string) tea.Cmd {
 	return func() tea.Msg {
 		text, ok := <-lines
@@ -96,13 +95,13 @@ func (w *Walkthrough) lookAgain(s *console.Console) tea.Cmd {
 	}
 }
 
-// pause lets the step under way come to its end, and no other begin.
+// pause lets the running step finish and starts no further one.
 func (w *Walkthrough) pause(s *console.Console) tea.Cmd {
 	w.begin(s, "pausing")
 	return w.next(w.guide.(steps.Pauser).Pause)
 }
 
-// step runs the step that was confirmed, as it was on the screen.
+// startStep runs the confirmed step with the plan that was shown.
 func (w *Walkthrough) step(s *console.Console, plan *actions.Plan) tea.Cmd {
 	m := *w.shown()
 	m.Plan = plan
@@ -122,7 +121,7 @@ func (w *Walkthrough) step(s *console.Console, plan *actions.Plan) tea.Cmd {
 	}
 }
 
-// started shows a step that is run.
+// started tracks a step that has begun to run.
 func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) tea.Cmd {
 	if m.Agreed && w.held {
 		run.Cancel()
@@ -136,23 +135,23 @@ func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) 
 	s.Runs, w.run = append(s.Runs, r), r
 	switch {
 	case m.Unattended:
-		r.Seen = true // the line about the procedure tells of it
+		r.Seen = true // the procedure's status line covers it
 	case s.Mode == console.Mode(w):
 		s.Mode = &dialogs.RunMode{Of: r, Under: w}
 	}
 	return s.Listen(r)
 }
 
-// closed waits for the state of the cluster after the run.
+// finished records the result of a run and waits for the next snapshot.
 func (w *Walkthrough) closed(s *console.Console) tea.Cmd {
-	if !w.unattended() { // else the turns tell it
+	if !w.unattended() { // otherwise the node table shows it
 		w.done = append(w.done, w.run.Summary())
 	}
 	if m, ok := s.Mode.(*dialogs.RunMode); ok && m.Of == w.run && m.Under == console.Mode(w) && w.run.Stage() == actions.Done {
 		w.run.Seen, s.Mode = true, w
 	}
 	if w.run = nil; w.unattended() {
-		w.asked = nil // nobody has to read what came of it before the next step
+		w.asked = nil // poll at once: no user needs to read the result
 		return nil
 	}
 	w.move, w.asked, w.changed, w.instead = nil, s.Latest, "", false

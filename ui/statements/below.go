@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// below is how many lines under a list show its selected row in full: none on small screens, or while no row is
-// selected. They do not depend on the rows, so that the list stays where it is.
+// previewHeight returns the height of the preview under a list: 0 on small screens or without a selection. It does not
+// depend on the row, so the list does not jump.
 func below(selected bool, height int) int {
 	if !selected || height < 24 {
 		return 0
@@ -15,7 +15,7 @@ func below(selected bool, height int) int {
 	return min(height/3, 14)
 }
 
-// under cuts what is said about the selected row to the lines that it has.
+// fitPreview truncates or pads a preview to height.
 func under(e *console.Env, lines []string, width, height int) []string {
 	if height == 0 {
 		return nil
@@ -26,7 +26,7 @@ func under(e *console.Env, lines []string, width, height int) []string {
 	return e.Fit(lines, width, height)
 }
 
-// threadBelow is the selected thread: its statement, what it does, and whom it waits for.
+// threadPreview renders the selected thread's statement, state and blocker.
 func threadBelow(e *console.Env, t *threads.Thread, width, height int) []string {
 	if height == 0 || t == nil {
 		return nil
@@ -35,7 +35,7 @@ func threadBelow(e *console.Env, t *threads.Thread, width, height int) []string 
 	return under(e, append(d.textLines(e, width), d.head(e, width)...), width, height)
 }
 
-// digestBelow is the selected digest: its text and its numbers.
+// digestPreview renders the selected digest's text and statistics.
 func (p *top) digestBelow(r *topRow, width, height int) []string {
 	if height == 0 || r == nil {
 		return nil

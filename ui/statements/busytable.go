@@ -16,25 +16,25 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// BusyRow is a client's running statement on a node, or a client that runs nothing and holds others up.
+// BusyRow is a running client statement, or an idle client that blocks others.
 type BusyRow struct {
 	threads.Thread
-	Behind int  // threads that have waited for it for a second or longer, directly or behind others
+	Behind int  // threads it has blocked for a second or more, directly or indirectly
 	Folded bool // it waits for another row, which counts it, or for flow control
 }
 
-// Worth reports whether the row deserves its line: what shows for a blink is noise, and a long queue behind one
-// thread hides the others.
+// Notable reports whether the row is listed by default. Sub-second statements are noise, and a long queue behind one
+// thread would hide everything else.
 func (b *BusyRow) Worth() bool {
 	return b.Behind > 0 || !b.Folded && b.Time >= time.Second
 }
 
-// Busy is what the Overview lists and what it leaves out.
+// Busy holds the statements that the Overview lists and counts of those it omits.
 type Busy struct {
 	Rows                 []BusyRow
 	Idle, System, Unread int
 	Folded, Held         int      // rows that wait for another one, and for flow control
-	Certifying           int      // rows that wait to be certified, without the longest of each node
+	Certifying           int      // rows awaiting certification, except each node's longest
 	Own                  []string // nodes where only the account's own threads show
 	Grant                string
 	Failed               []string // nodes without a process list, and why
@@ -62,7 +62,7 @@ func NewBusy(s *model.Snapshot) Busy {
 	return b
 }
 
-// add takes in the threads of a node. Who waits for whom is found out only where somebody does.
+// add adds a node's threads. Lock waits are resolved only if the sample shows any.
 func (b *Busy) add(n *model.Node, place int) {
 	var waiting []threads.Thread
 	if threads.ShowsWaits(n.Sample) {
@@ -89,8 +89,8 @@ func (b *Busy) add(n *model.Node, place int) {
 	}
 }
 
-// foldCommits counts the threads of a node that wait for the group, which are its victims. The one
-// that has waited longest to be certified stays: nothing else may say so.
+// foldCommits folds a node's threads that wait for the group, since they are victims. The longest certification wait
+// stays listed: it may be the only sign of the problem.
 func (b *Busy) foldCommits(rows []BusyRow) {
 	var longest *BusyRow
 	for i := range rows {
@@ -115,7 +115,7 @@ func (b *Busy) foldCommits(rows []BusyRow) {
 	}
 }
 
-// fold puts the rows of a node that wait behind the one that holds them all up.
+// fold folds a node's waiting rows into their root blocker and returns their number.
 func fold(rows []BusyRow, queues map[threads.ThreadKey]threads.ThreadKey) (folded int) {
 	at := make(map[threads.ThreadKey]*BusyRow, len(rows))
 	for i := range rows {
@@ -132,7 +132,7 @@ func fold(rows []BusyRow, queues map[threads.ThreadKey]threads.ThreadKey) (folde
 	return folded
 }
 
-// NewBusyTable is the table of the busiest queries of the cluster.
+// NewBusyTable returns the table of the cluster's longest-running statements.
 func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 	t := &table.Table[BusyRow]{
 		Columns: busyColumns(e),
@@ -175,9 +175,8 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 		{
 			Title: "time", About: "how long it has been running", Min: 6, Max: 6, Right: true,
 			Cell: func(b *BusyRow) (string, draw.Style) { return draw.Duration(b.Time), e.Patience(b.Time) },
-			// Whole seconds: within a second the order is by thread, so that short
-			// statements do not swap lines at every tick.
-			// Whoever holds others up comes before them.
+			// Blockers sort first. Times are compared in whole seconds so that short statements do not swap places on
+			// every tick.
 			Compare: func(a, b *BusyRow) int {
 				return cmp.Or(cmp.Compare(a.holds(), b.holds()), cmp.Compare(a.Time/time.Second, b.Time/time.Second))
 			}, Falling: true,
@@ -202,7 +201,7 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 	}
 }
 
-// holds is 1 for whoever holds others up, or may.
+// blockerRank returns 1 for a thread that blocks others or might, and 0 otherwise.
 func (b *BusyRow) holds() int {
 	if b.Behind > 0 || b.Idle() {
 		return 1
@@ -210,10 +209,10 @@ func (b *BusyRow) holds() int {
 	return 0
 }
 
-// Stage is what the thread does, in the words of the Queries pane.
+// Stage returns a thread's state as the Queries pane shows it.
 func Stage(e *console.Env, t *threads.Thread) string { return threadState(e, t, t.Phase()) }
 
-// OpenBusy shows everything about the thread of a running statement.
+// OpenBusy opens the detail view of a row's thread.
 func OpenBusy(s *console.Console, b *BusyRow) {
 	openThread(s, b.Thread)
 }

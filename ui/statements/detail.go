@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// detail is everything about one thread. It follows the thread from statement to
-// statement and keeps the last known state when the thread is gone.
+// detail is the detail view of one thread. It follows the thread across statements and keeps the last known state once
+// it is gone.
 type detail struct {
 	console.Scroller
 	key     threads.ThreadKey
@@ -27,8 +27,8 @@ type detail struct {
 	gone    string // why it is no longer followed
 	seen    []seenStatement
 
-	found  *model.Inspection // the last that succeeded; nil before
-	failed string            // why the last one did not
+	found  *model.Inspection // the last successful one, or nil
+	failed string            // error of the latest inspection
 	asked  time.Time
 	asking bool
 
@@ -41,23 +41,21 @@ type detail struct {
 	whole draw.SQLView
 }
 
-// seenStatement is a statement that the thread ran while open here.
+// seenStatement is a statement observed while the view was open.
 type seenStatement struct {
 	process model.Process
 	last    time.Time
 }
 
-// seenStatements bounds the history of an open thread.
 const seenStatements = 20
 
-// openThread shows everything about a thread over the pane.
 func openThread(s *console.Console, t threads.Thread) {
 	d := &detail{key: t.Key(), node: t.Node, process: *t.Process}
 	d.follow(&s.Env)
 	s.Mode = d
 }
 
-// demand is more than the basics: whole statements, transactions, lock waits.
+// Demand requests full statements, transactions and lock waits.
 func (d *detail) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 }
@@ -89,7 +87,7 @@ func (d *detail) follow(e *console.Env) {
 	}
 }
 
-// note keeps a statement in the history of the thread.
+// recordStatement adds a statement to the history, or updates its entry.
 func (d *detail) note(p *model.Process, at time.Time) {
 	if p.Query == "" {
 		return
@@ -105,8 +103,7 @@ func (d *detail) note(p *model.Process, at time.Time) {
 	}
 }
 
-// text is the statement as far as it is known: in full when the last inspection was of
-// the same one.
+// text returns the best known text of the statement: the full text if the last inspection saw the same statement.
 func (d *detail) text() string {
 	if f := d.found; f != nil && f.Text.Text != "" && f.Gone == "" && (d.process.Query == "" || d.process.Continues(&f.Process)) {
 		if f.Text.Cut && !strings.HasSuffix(f.Text.Text, "…") {
@@ -139,10 +136,10 @@ func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// surely is how much text every terminal accepts for its clipboard, in bytes.
+// safeClipboardBytes is the clipboard size that every terminal accepts.
 const surely = 70 << 10
 
-// copy puts the statement, as it may be shown, into the terminal's clipboard.
+// copy copies the statement to the clipboard, redacted in privacy mode.
 func (d *detail) copy(s *console.Console) tea.Cmd {
 	text := s.Query(d.text())
 	if text == "" {
@@ -189,7 +186,7 @@ func (d *detail) Footer(s *console.Console, l *draw.Line) {
 	console.Hints(l, s.Kit, all)
 }
 
-// chosen is the open thread, while it exists.
+// SelectedThreads returns the thread as long as it exists.
 func (d *detail) Chosen() []threads.Thread {
 	if d.gone != "" {
 		return nil

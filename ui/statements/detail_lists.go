@@ -53,7 +53,7 @@ func lockLine(e *console.Env, k *model.InspectedLock, width int) string {
 	return l.String()
 }
 
-// remarks say why a part is missing, or what it lacks.
+// remarks renders why a section is missing or incomplete.
 func remarks(e *console.Env, why, note string, width int) []string {
 	look, text := e.St.Dim, note
 	if why != "" {
@@ -69,8 +69,7 @@ func remarks(e *console.Env, why, note string, width int) []string {
 	return lines
 }
 
-// historyLines are the statements that performance_schema keeps of the thread;
-// those of the open transaction are marked.
+// historyLines renders the thread's statement history from performance_schema, marking those in the open transaction.
 func (d *detail) historyLines(e *console.Env, width int) []string {
 	if d.found == nil {
 		return nil
@@ -101,8 +100,7 @@ func (d *detail) historyLines(e *console.Env, width int) []string {
 	return append(lines, remarks(e, trouble(&h.Part), h.Note, width)...)
 }
 
-// seenLines are the statements that the thread ran since it was opened here, newest
-// first.
+// seenLines renders the statements observed since the view opened, newest first.
 func (d *detail) seenLines(e *console.Env, width int) []string {
 	if len(d.seen) < 2 {
 		return nil

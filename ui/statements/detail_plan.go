@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// planLines are the execution plan of the statement, or why there is none.
+// planLines renders the execution plan, or why there is none.
 func (d *detail) planLines(e *console.Env, width int) []string {
 	title := "EXPLAIN"
 	if d.json {
@@ -41,8 +41,7 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	return append(lines, planTable(e, p, width)...)
 }
 
-// reply is a sentence that may end in a server's own words, which may quote the
-// statement.
+// redactReply redacts the server message at the end of text, which may quote the statement.
 func reply(e *console.Env, text string) string {
 	ours, theirs, found := strings.Cut(text, ServerSays)
 	if !found {
@@ -54,8 +53,7 @@ func reply(e *console.Env, text string) string {
 // ServerSays begins what a server answered in its own words.
 const ServerSays = "the server says: "
 
-// alikeText compares two texts of a statement, either of which may be its start
-// only, without regard to white space.
+// sameStatement compares two possibly truncated statements, ignoring differences in white space.
 func alikeText(a, b string) bool {
 	a = strings.Join(strings.Fields(strings.TrimSuffix(a, "…")), " ")
 	b = strings.Join(strings.Fields(strings.TrimSuffix(b, "…")), " ")
@@ -82,11 +80,9 @@ var planColumns = []struct {
 	{"partitions", 16},
 }
 
-// leastExtra is the least room for what the server adds in words.
 const leastExtra = 22
 
-// planTable draws the rows of EXPLAIN in the server's order of columns; what has
-// no room is left out, and long words go on in the next line.
+// planTable renders EXPLAIN output in the server's column order. Columns that do not fit are dropped, and Extra wraps.
 func planTable(e *console.Env, p *model.Explanation, width int) []string {
 	widths := planWidths(p, width-1)
 	head := e.Line(width).To(1)
@@ -135,7 +131,7 @@ func planRow(e *console.Env, names, row []string, widths []int, width int) []str
 	return lines
 }
 
-// planWidths gives each column its room, 0 to those that are left out.
+// planWidths returns the width of each column, 0 if it is dropped.
 func planWidths(p *model.Explanation, width int) []int {
 	widths := make([]int, len(p.Columns))
 	left, extra, full := width, -1, false
@@ -169,8 +165,7 @@ func planWidths(p *model.Explanation, width int) []int {
 	return widths
 }
 
-// jsonLines draws a plan in JSON; what the server copied out of the statement
-// into it is shown as the statement itself may be.
+// jsonLines renders a JSON plan. Fragments of the statement in it are redacted like the statement itself.
 func jsonLines(e *console.Env, text string, width int) []string {
 	var lines []string
 	for line := range strings.SplitSeq(text, "\n") {
@@ -204,7 +199,7 @@ func JSONMember(line string) (key, value string) {
 	return "", line
 }
 
-// jsonString is where the string at the start of text ends.
+// jsonStringEnd returns the offset just past the string that text starts with.
 func jsonString(text string) int {
 	for i := 1; i < len(text); i++ {
 		switch text[i] {
@@ -217,18 +212,18 @@ func jsonString(text string) int {
 	return len(text)
 }
 
-// What may be in a plan besides texts.
+// The parts of a JSON plan that need no redaction.
 var (
-	// jsonFrame is a line between members.
+	// jsonFrame matches a line of punctuation only.
 	jsonFrame = regexp.MustCompile(`^[\s\[\]{},]*$`)
 	jsonName  = regexp.MustCompile(`^"[a-z_][a-z0-9_/-]*":$`)
 	jsonPlain = regexp.MustCompile(`^\s*(?:true|false|null|-?[0-9][0-9.eE+-]*)[\s\]},]*$`)
-	// jsonFigure are the members whose values are numbers, which MySQL quotes.
+	// jsonNumericKey matches the keys whose numeric values MySQL quotes.
 	jsonFigure = regexp.MustCompile(`^"(?:key_length|filtered|data_read_per_join|[a-z_]*cost|[a-z_]*size)":$`)
 	jsonQuoted = regexp.MustCompile(`^\s*"[0-9][0-9.eE+-]*[KMGTP]?"[\s\]},]*$`)
 )
 
-// JSONShown is a line of a plan as it may be shown.
+// RedactJSONLine masks the literals in one line of a JSON plan in privacy mode.
 func JSONShown(e *console.Env, key, value string) (shownKey, shownValue string) {
 	switch {
 	case !e.Privacy || jsonFrame.MatchString(key+value):
@@ -239,8 +234,7 @@ func JSONShown(e *console.Env, key, value string) (shownKey, shownValue string) 
 		jsonFigure.MatchString(key) && jsonQuoted.MatchString(value):
 		return key, value
 	case key == "" && value[0] != '"', !json.Valid([]byte(strings.TrimRight(value, " ,"))):
-		// Not all servers escape what they quote, so the end of it cannot be found:
-		// all of it counts as one text.
+		// Some servers do not escape quotes, so the end of the string is unknown: mask the whole value.
 		return key, " " + e.Query(strings.Trim(value, ` ",`))
 	}
 	return key, jsonTexts(e, value)

@@ -27,7 +27,7 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 	return d.Window(lines, height)
 }
 
-// head is what the thread is doing, and how current that is.
+// head renders what the thread is doing and when that was read.
 func (d *detail) head(e *console.Env, width int) []string {
 	p := &d.process
 	note, look := "", e.St.Dim
@@ -62,7 +62,6 @@ func (d *detail) head(e *console.Env, width int) []string {
 	return what.Lines(e.Kit, width)
 }
 
-// now says in one line what the thread is doing.
 func (d *detail) now(e *console.Env) draw.Fact {
 	p := &d.process
 	switch {
@@ -80,8 +79,7 @@ func (d *detail) now(e *console.Env) draw.Fact {
 	return draw.Fact{Name: "now", Value: p.Command + " for " + draw.Duration(p.Time), St: e.St.Text}
 }
 
-// openTrx is the open transaction in one line: on small screens its section is
-// below the statement.
+// openTrx summarises the open transaction, since on small screens its section is below the statement.
 func (d *detail) openTrx(e *console.Env) draw.Fact {
 	const words = "open for %s, rows modified %s, locked %s"
 	if d.found != nil && d.found.Trx.Open {
@@ -116,7 +114,6 @@ func (d *detail) blocker(e *console.Env, w *model.LockWait) string {
 	return who + ", " + text
 }
 
-// who is where the thread comes from.
 func (d *detail) who(e *console.Env) draw.Section {
 	p := &d.process
 	out := draw.Section{Title: "Who", Facts: []draw.Fact{
@@ -155,8 +152,7 @@ var shownAttributes = []struct{ key, title string }{
 	{"_server_host", "connected to"},
 }
 
-// attribute is a connection attribute as it may be shown: programs can put anything
-// into it.
+// attribute returns a connection attribute. Privacy mode hides most, since clients can put anything in them.
 func attribute(e *console.Env, a *model.Attribute) string {
 	if e.Privacy && !strings.HasPrefix(a.Name, "_client") && a.Name != "_os" {
 		return "hidden"
@@ -164,8 +160,7 @@ func attribute(e *console.Env, a *model.Attribute) string {
 	return a.Value
 }
 
-// transaction is the open transaction, from the last inspection or else from the
-// snapshot.
+// transaction describes the open transaction from the last inspection, falling back to the snapshot.
 func (d *detail) transaction(e *console.Env) draw.Section {
 	out := draw.Section{Title: "Transaction"}
 	if d.found == nil {
@@ -209,7 +204,7 @@ func (d *detail) transaction(e *console.Env) draw.Section {
 	return out
 }
 
-// trouble is why a part is missing and what would help.
+// whyMissing returns the missing grant or the error for a part, or "".
 func trouble(p *model.Part) string {
 	if p.Grant != "" {
 		return "not readable: GRANT " + p.Grant + " TO this account"
@@ -217,7 +212,7 @@ func trouble(p *model.Part) string {
 	return p.Error
 }
 
-// textLines is the statement, laid out.
+// textLines renders the formatted statement.
 func (d *detail) textLines(e *console.Env, width int) []string {
 	title, detail := "Statement", ""
 	if d.process.Query == "" && d.text() != "" {
@@ -237,10 +232,10 @@ func (d *detail) textLines(e *console.Env, width int) []string {
 	return append(lines, d.whole.Of(e.Kit, text, width)...)
 }
 
-// queryShown is the size from which a statement's size is shown, in bytes.
+// A statement's size is shown if it exceeds this many bytes.
 const queryShown = 1024
 
-// clipped cuts a note to n cells at most.
+// clipped truncates text to n cells.
 func clipped(text string, n int) string {
 	cut, _ := draw.AppendCells(nil, text, n, "…")
 	return string(cut)

@@ -1,3 +1,3 @@
-// Package statements has the panes about what runs: Queries, Top queries and Locks, and everything about one
-// thread. Panes about nodes are in package panes. Begin at queries.go.
+// Package statements holds the Queries, Top queries and Locks panes and the thread detail view. Panes about nodes
+// belong in package panes. Start at queries.go.
 package statements

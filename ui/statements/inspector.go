@@ -9,18 +9,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// inspectEvery is how often an open thread is examined.
 const inspectEvery = 3 * time.Second
 
-// The answers to what a detail asked for.
+// Results of the detail view's background requests.
 type (
-	// InspectedMsg is what an examination found.
+	// InspectedMsg is the result of inspecting a thread.
 	InspectedMsg struct {
 		d     *detail
 		found *model.Inspection
 		err   error
 	}
-	// ExplainedMsg is a plan.
+	// ExplainedMsg is the result of an EXPLAIN.
 	ExplainedMsg struct {
 		d    *detail
 		plan *model.Explanation
@@ -28,19 +27,19 @@ type (
 	}
 )
 
-// Reach hands the answer to the detail that asked.
+// Reach delivers the result to the view that requested it.
 func (m InspectedMsg) Reach(s *console.Console) bool {
 	m.d.Take(m)
 	return s.Mode == m.d
 }
 
-// Reach hands the answer to the detail that asked.
+// Reach delivers the result to the view that requested it.
 func (m ExplainedMsg) Reach(s *console.Console) bool {
 	m.d.takePlan(m)
 	return s.Mode == m.d
 }
 
-// uninspected is why a thread cannot be examined; empty when it can.
+// whyNoInspect returns why threads cannot be inspected, or "".
 func uninspected(s *console.Console) string {
 	if s.Opt.Inspector == nil {
 		return "not available: this is a recording"
@@ -48,8 +47,7 @@ func uninspected(s *console.Console) string {
 	return ""
 }
 
-// next examines the thread again when it is due. At most one request is
-// pending.
+// Next inspects the thread again when due. At most one request is in flight.
 func (d *detail) Next(s *console.Console) tea.Cmd {
 	if uninspected(s) != "" || d.asking || d.gone != "" || s.Paused {
 		return nil
@@ -65,7 +63,6 @@ func (d *detail) Next(s *console.Console) tea.Cmd {
 	}
 }
 
-// Take stores the result.
 func (d *detail) Take(msg InspectedMsg) {
 	d.asking, d.failed = false, ""
 	switch {
@@ -81,7 +78,7 @@ func (d *detail) Take(msg InspectedMsg) {
 	}
 }
 
-// explain requests a plan; a second call switches to its other form.
+// explain requests a plan. Further calls toggle between table and JSON.
 func (d *detail) explain(s *console.Console) tea.Cmd {
 	switch {
 	case d.planning:

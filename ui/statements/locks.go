@@ -12,33 +12,33 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Locks is the pane of who blocks whom: the blocking trees of all nodes.
+// Locks is the pane that shows the blocking trees of all nodes.
 type Locks struct {
 	console.Listing[lockRow]
 	e     *console.Env
 	lens  terms.Lens
 	trees []threads.Tree
-	// waiting is the number of waiting threads, passing those that match the filter.
+	// Numbers of waiting threads: in total, and matching the filter.
 	waiting, passing int
-	opened           map[table.RowKey]bool // queues of which somebody wants to see every thread
+	opened           map[table.RowKey]bool // queues the user has expanded
 }
 
 // lockRow is a thread in a tree.
 type lockRow struct {
 	*threads.Branch
 	tree *threads.Tree
-	// lasts says for each level above and for the row itself whether it is the last
-	// of its siblings; the tree lines are drawn from it.
+	// lasts records, for each ancestor and the row itself, whether it is the last sibling. It determines the tree
+	// lines.
 	lasts []bool
-	above string // the node of the thread above
-	// queue are threads on one line, which wait for the same as those above it; of is which queue.
+	above string // node name of the parent thread
+	// queue holds the waiters collapsed into this row; of identifies that queue.
 	queue []threads.Branch
 	of    table.RowKey
 }
 
 func (r *lockRow) root() bool { return len(r.lasts) == 0 }
 
-// NewLocks makes the Locks pane.
+// NewLocks returns the Locks pane.
 func NewLocks(e *console.Env) *Locks {
 	p := &Locks{e: e, lens: terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
 	p.Of, p.List = "trees of locks", &table.Table[lockRow]{
@@ -56,12 +56,12 @@ func NewLocks(e *console.Env) *Locks {
 	return p
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (p *Locks) Demand() model.Subject {
 	return model.SubjectLocks | model.SubjectTransactions | model.SubjectProcesses
 }
 
-// ReadsTerms says that the filter applies to threads.
+// ReadsTerms marks the filter as one for threads.
 func (p *Locks) ReadsTerms() {}
 
 func (p *Locks) within(f *table.Filter, b *threads.Branch) bool {
@@ -69,13 +69,13 @@ func (p *Locks) within(f *table.Filter, b *threads.Branch) bool {
 		slices.ContainsFunc(b.Behind, func(c threads.Branch) bool { return p.within(f, &c) })
 }
 
-// Refresh takes over what changed.
+// Refresh rebuilds the rows from the current snapshot.
 func (p *Locks) Refresh() {
 	p.trees = threads.Forest(p.e.Snap)
 	p.lay()
 }
 
-// lay puts the trees into rows, and counts those that wait.
+// buildRows flattens the trees and counts the waiting threads.
 func (p *Locks) lay() {
 	var rows []lockRow
 	p.waiting = 0
@@ -116,8 +116,7 @@ func (p *Locks) layTree(rows []lockRow, t *threads.Tree, b *threads.Branch, last
 	return rows
 }
 
-// Chosen is the thread that an action applies to: that of the selected row, if it
-// is known.
+// SelectedThreads returns the thread of the selected row, if it is known.
 func (p *Locks) Chosen() []threads.Thread {
 	if r := p.List.Current(); r != nil && r.Known && r.queue == nil {
 		return []threads.Thread{r.Thread}
@@ -125,7 +124,7 @@ func (p *Locks) Chosen() []threads.Thread {
 	return nil
 }
 
-// Keys is what can be done here.
+// Keys returns the pane's key bindings.
 func (p *Locks) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("open the thread, or list those on one line", p.open, "enter").Footed("open").Unless(func() string {
@@ -158,12 +157,12 @@ func (p *Locks) toRoot() {
 	p.List.Find(table.RowKey{Node: root.Node.ID, Thread: root.ID})
 }
 
-// SetFilter narrows the list, and says how much is left.
+// SetFilter applies f and returns the matching and total counts.
 func (p *Locks) SetFilter(f *table.Filter) (shown, all int) {
 	p.List.Filter = f
-	p.lay() // a filter looks for single threads
+	p.lay() // a filter expands collapsed queues
 	return p.passing, p.waiting
 }
 
-// longWait is how long a wait is before it is coloured.
+// longWait is the threshold for highlighting a wait.
 const longWait = 5 * time.Second

@@ -10,32 +10,31 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Of a long queue for one lock, the first threads have lines of their own, and the others one line together.
+// A queue of at least longQueue waiters for one lock lists the first ownLines and collapses the rest into one row.
 const (
 	ownLines  = 3
 	longQueue = 6
 )
 
-// waiter is a thread behind another one, or all that are left of a queue.
+// waiter is a waiting thread, or the collapsed rest of a queue.
 type waiter struct {
 	*threads.Branch
 	queue []threads.Branch
 	of    table.RowKey
 }
 
-// lockOf is what threads of one queue have in common.
+// lockID identifies the lock that a queue waits for.
 type lockOf struct {
 	kind   model.LockKind
 	object string
 	node   string
 }
 
-// queueKey is the queue for a lock behind a thread.
+// queueKey identifies the queue for lock l behind thread b.
 func queueKey(b *threads.Branch, l lockOf) table.RowKey {
 	return table.RowKey{Node: strings.Join([]string{b.Node.ID, l.node, string(l.kind), l.object}, "\x00"), Thread: b.ID}
 }
 
-// key is what the row is about.
 func (r *lockRow) key() table.RowKey {
 	if r.queue != nil {
 		return r.of
@@ -43,7 +42,7 @@ func (r *lockRow) key() table.RowKey {
 	return table.RowKey{Node: r.Node.ID, Thread: r.ID}
 }
 
-// queueWords say who is on the line of a queue.
+// queueSummary describes a collapsed queue; it returns "" for other rows.
 func (r *lockRow) queueWords() string {
 	if r.queue == nil {
 		return ""
@@ -55,7 +54,7 @@ func (r *lockRow) queueWords() string {
 	return fmt.Sprintf("wait for the same, %s to %s (Enter lists them)", draw.Duration(least), draw.Duration(most))
 }
 
-// fold puts the long queues behind a thread on one line each. Whoever holds up others stays on a line of its own.
+// fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.
 func (p *Locks) fold(b *threads.Branch) []waiter {
 	length := make(map[lockOf]int)
 	of := func(c *threads.Branch) lockOf { return lockOf{c.Wait.Kind, c.Wait.Object, c.Node.ID} }

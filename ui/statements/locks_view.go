@@ -16,16 +16,15 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// lockWords are the kinds of locks in words.
 var lockWords = map[model.LockKind]string{
 	model.LockRow: "row lock", model.LockMetadata: "metadata lock", model.LockTable: "LOCK TABLES",
 	model.LockGlobal: "global read lock", model.LockBackup: "backup lock", model.LockTOI: "schema change",
 }
 
-// deepest is the last level that is indented.
+// maxIndent is the number of tree levels that are indented.
 const deepest = 8
 
-// branches draws a row's place in its tree: the thread behind lines to its root.
+// branches returns the row's tree lines followed by its thread ID.
 func (r *lockRow) branches(g *draw.Glyphs) string {
 	var b strings.Builder
 	for i, last := range r.lasts {
@@ -65,7 +64,6 @@ func (r *lockRow) holdsUp() string {
 	return text
 }
 
-// waitsFor says what a thread waits for.
 func (r *lockRow) waitsFor(e *console.Env) string {
 	w := r.Wait
 	text := cmp.Or(lockWords[w.Kind], string(w.Kind))
@@ -166,7 +164,7 @@ func lockTrxColumn(e *console.Env) table.Column[lockRow] {
 	}
 }
 
-// lockStatement is what a thread runs, or why there is nothing to show.
+// lockStatement returns a thread's statement, or why there is none.
 func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 	switch {
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockTOI:
@@ -218,7 +216,7 @@ func (p *Locks) head(width int) string {
 	return p.e.Rule(width, "Locks", detail, note, p.e.St.Dim)
 }
 
-// calm says that no thread waits, and what cannot be seen.
+// emptyView renders the pane when no thread waits, including its blind spots.
 func (p *Locks) calm(lines, limits []string, width int) []string {
 	e := p.e
 	up := slices.ContainsFunc(e.Snap.Nodes, (*model.Node).Up)
@@ -245,7 +243,7 @@ func (p *Locks) calm(lines, limits []string, width int) []string {
 	return lines
 }
 
-// limits are the reasons why the trees may be incomplete, each with its nodes.
+// blindSpots returns the reasons the trees may be incomplete, each with its nodes.
 func (p *Locks) limits() []string {
 	var reasons []string
 	nodes := make(map[string][]string)
@@ -256,7 +254,7 @@ func (p *Locks) limits() []string {
 		nodes[reason] = append(nodes[reason], n.Name)
 	}
 	for _, n := range p.e.Snap.Nodes {
-		if n.Found() { // it was never asked, which a finding tells
+		if n.Found() { // discovered but never polled; a finding reports that
 			continue
 		}
 		if !n.Up() {
@@ -287,8 +285,7 @@ func (p *Locks) limits() []string {
 	return reasons
 }
 
-// About is what is known about the selected thread beyond its row, if there is
-// room.
+// Preview renders details of the selected thread, if there is room.
 func (p *Locks) About(width, height int) []string {
 	r := p.List.Current()
 	if r == nil || r.queue != nil || height < 14 {

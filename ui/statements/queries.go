@@ -11,27 +11,26 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Queries is the pane of all threads of all nodes.
+// Queries is the pane that lists the threads of all nodes.
 type Queries struct {
 	e      *console.Env
 	lens   terms.Lens
 	List   *table.Table[threads.Thread]
 	Groups *table.Table[group] // nil: not grouped
-	by     int                 // of groupings
+	by     int                 // index into Groupings
 	adding grouper
-	// inside is the group whose threads the list shows; nil: all.
+	// openGroup is the key of the group whose threads are listed; nil lists all.
 	inside *string
-	// visited is what the pane showed before another pane opened it for
-	// one digest; nil: not opened that way.
+	// saved is the view to restore after ShowDigest, or nil.
 	visited *queriesView
 
 	ShowIdle, ShowSystem bool
 	ShowQueues           bool
-	queued               map[threads.ThreadKey]bool // those in a long queue behind another thread
+	queued               map[threads.ThreadKey]bool // threads in a long queue behind another
 	reads                threadReads
 }
 
-// NewQueries makes the Queries pane.
+// NewQueries returns the Queries pane.
 func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e)}
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
@@ -40,15 +39,15 @@ func NewQueries(e *console.Env) *Queries {
 	return q
 }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (q *Queries) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 }
 
-// ReadsTerms says that the filter applies to threads.
+// ReadsTerms marks the filter as one for threads.
 func (q *Queries) ReadsTerms() {}
 
-// Refresh takes over what changed.
+// Refresh rebuilds the rows from the current snapshot.
 func (q *Queries) Refresh() {
 	old := len(q.List.All)
 	q.List.All = threads.AppendThreads(q.List.All[:0], q.e.Snap)
@@ -61,7 +60,7 @@ func (q *Queries) Refresh() {
 	q.tally()
 }
 
-// queue finds the long queues: they would hide everything else.
+// findQueues marks the threads in long queues, which would crowd out everything else.
 func (q *Queries) queue() {
 	length := make(map[threads.ThreadKey]int)
 	behind := threads.Queues(q.List.All)
@@ -76,18 +75,18 @@ func (q *Queries) queue() {
 	}
 }
 
-// folded reports a thread that is only counted, unless somebody looks for it.
+// folded reports whether a queued thread is counted rather than listed.
 func (q *Queries) folded(t *threads.Thread) bool {
 	return !q.ShowQueues && q.List.Filter == nil && q.inside == nil && len(q.queued) > 0 && q.queued[t.Key()]
 }
 
-// away reports a node whose threads are unknown now.
+// threadsUnknown reports whether a node's process list is currently unavailable.
 func (q *Queries) away(id string) bool {
 	n := q.e.Snap.Node(id)
 	return n != nil && (!n.Up() || n.Sample.Processes.Error != "")
 }
 
-// sort filters, groups and sorts again, after somebody changed how.
+// rearrange reapplies the filter, grouping and sort order.
 func (q *Queries) sort() {
 	q.List.Arrange()
 	q.tally()
@@ -112,21 +111,19 @@ func (q *Queries) tally() {
 	q.Groups.Set(q.adding.rows)
 }
 
-// serves reports a thread that works for the server, not for a client's
-// statement: appliers, replication, dump threads.
+// isServerThread reports whether t is an applier, replication, dump or similar thread.
 func serves(t *threads.Thread) bool { return !t.Active() && !t.Idle() }
 
-// unfinished is how long a client may be idle in a transaction before it
-// counts as having forgotten to end it.
+// A client idle in a transaction for this long has probably forgotten to end it.
 const unfinished = 5 * time.Second
 
-// idle reports a harmless idle client. One that stays idle in a
-// transaction holds locks and old row versions, and is never hidden.
+// harmlessIdle reports whether t is an idle client that can be hidden. One that stays idle in a transaction holds locks
+// and old row versions, so it is always listed.
 func idle(t *threads.Thread) bool {
 	return t.Idle() && t.Blocks == 0 && (t.Trx == nil || t.Time < unfinished)
 }
 
-// hides says which threads the list leaves out.
+// hides reports whether the list omits t.
 func (q *Queries) hides(t *threads.Thread) bool {
 	if q.inside != nil && q.groupOf(t) != *q.inside {
 		return true
@@ -138,8 +135,8 @@ func (q *Queries) quiet(t *threads.Thread) bool {
 	return !q.ShowIdle && idle(t) || !q.ShowSystem && serves(t)
 }
 
-// Chosen are the threads that an action applies to: the tagged ones, or else the
-// selected one. In a list of groups there are none.
+// SelectedThreads returns the tagged threads or, without tags, the one under the cursor. It returns nil while groups
+// are shown.
 func (q *Queries) Chosen() []threads.Thread {
 	if q.grouped() {
 		return nil
@@ -156,8 +153,8 @@ func (q *Queries) Chosen() []threads.Thread {
 	return out
 }
 
-// Matching are all threads that pass the filter of the list, including those
-// beyond the screen. In a list of groups they are those of the selected group.
+// Matching returns all threads that match the filter, on screen or not. While groups are shown, it is limited to the
+// selected group.
 func (q *Queries) Matching() []threads.Thread {
 	g := (*group)(nil)
 	if q.grouped() {
@@ -174,14 +171,14 @@ func (q *Queries) Matching() []threads.Thread {
 	return out
 }
 
-// SetFilter narrows the list, and says how much is left.
+// SetFilter applies f and returns the matching and total counts.
 func (q *Queries) SetFilter(f *table.Filter) (shown, all int) {
 	q.List.Filter = f
 	q.sort()
 	return len(q.List.Rows), q.reads.candidates
 }
 
-// Columns are those of the list on the screen, and what it is of.
+// Columns returns the visible table and what it lists.
 func (q *Queries) Columns() (of string, list console.Columned) {
 	if q.grouped() {
 		return Groupings[q.by].plural, q.Groups
@@ -189,7 +186,7 @@ func (q *Queries) Columns() (of string, list console.Columned) {
 	return "threads", q.List
 }
 
-// Filtered is the filter in force.
+// Filtered returns the active filter, or nil.
 func (q *Queries) Filtered() *table.Filter { return q.List.Filter }
 
 // grouped reports whether the screen shows groups.
@@ -207,7 +204,7 @@ func (q *Queries) enter(s *console.Console) {
 	q.sort()
 }
 
-// Back undoes one step inside of the pane.
+// Back goes up one level within the pane and reports whether there was one.
 func (q *Queries) Back() bool {
 	switch {
 	case q.rows().Leave():
@@ -215,7 +212,7 @@ func (q *Queries) Back() bool {
 		q.List.Filter = nil
 		q.sort()
 	case q.visited != nil:
-		return false // the shell goes on with leave
+		return false // the shell then calls Leave
 	case q.inside != nil:
 		q.inside = nil
 		q.sort()
@@ -228,7 +225,7 @@ func (q *Queries) Back() bool {
 	return true
 }
 
-// Group goes on to the next way to put threads together.
+// Group cycles to the next grouping.
 func (q *Queries) Group(s *console.Console) {
 	q.Leave()
 	switch {
@@ -261,7 +258,7 @@ func (q *Queries) toggle(what *bool, name string) func(*console.Console) {
 	}
 }
 
-// Keys is what can be done here.
+// Keys returns the pane's key bindings.
 func (q *Queries) Keys() []console.Action {
 	unselected := func() string {
 		if !q.rows().ChosenRow() {
@@ -313,7 +310,7 @@ func (q *Queries) scroll(s *console.Console, by int) {
 	}
 }
 
-// lister is a table of any rows.
+// lister is a table of any row type.
 type lister interface {
 	Move(by int) bool
 	Pick(i int)
@@ -326,7 +323,7 @@ type lister interface {
 	Describe() [][2]string
 }
 
-// rows is the table on the screen.
+// rows returns the visible table.
 func (q *Queries) rows() lister {
 	if q.grouped() {
 		return q.Groups
@@ -334,7 +331,7 @@ func (q *Queries) rows() lister {
 	return q.List
 }
 
-// Move moves the cursor by some rows.
+// Move moves the cursor by the given number of rows.
 func (q *Queries) Move(by int) { q.rows().Move(by) }
 
 // Click selects a row, or sorts by a column.
@@ -358,8 +355,8 @@ func (q *Queries) End(last bool) {
 	q.rows().Pick(n - 1)
 }
 
-// passThread reports whether a thread passes. What is hidden on the screen is
-// hidden from filters too: otherwise literals could be found out by guessing.
+// matchThread reports whether t matches f. In privacy mode the filter sees only redacted text, or literals could be
+// found by guessing.
 func passThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *terms.Lens) bool {
 	switch {
 	case f == nil || f.Terms == nil:

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// queriesView is what the Queries pane shows of its threads.
+// queriesView is a saved grouping and filter of the Queries pane.
 type queriesView struct {
 	by     int
 	groups *table.Table[group]
@@ -15,8 +15,7 @@ type queriesView struct {
 	filter *table.Filter
 }
 
-// groupOf is the group of a thread. A statement that was only partly
-// read belongs to the digest of the full one, as in the Top queries pane.
+// groupOf returns a thread's group key. As in Top queries, a truncated statement gets the digest of the full one.
 func (q *Queries) groupOf(t *threads.Thread) string {
 	switch by := &Groupings[q.by]; {
 	case by.of != nil:
@@ -27,11 +26,10 @@ func (q *Queries) groupOf(t *threads.Thread) string {
 	return q.e.Top.Form(t.Query)
 }
 
-// byDigest is the grouping by digest.
+// byDigest is the index of the digest grouping.
 var byDigest = slices.IndexFunc(Groupings, func(g grouping) bool { return g.of == nil })
 
-// ShowDigest shows only the threads running the statement of one digest, whatever
-// was shown before; going back restores that.
+// ShowDigest lists only the threads that run one digest, until Leave is called.
 func (q *Queries) ShowDigest(form string) {
 	if q.visited == nil {
 		q.visited = &queriesView{q.by, q.Groups, q.inside, q.List.Filter}
@@ -41,8 +39,7 @@ func (q *Queries) ShowDigest(form string) {
 	q.sort()
 }
 
-// Leave restores what the pane showed before showDigest; false
-// if it was not called.
+// Leave restores the view from before ShowDigest and reports whether there was one.
 func (q *Queries) Leave() bool {
 	v := q.visited
 	if v == nil {

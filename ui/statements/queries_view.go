@@ -12,16 +12,15 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// threadReads is what is known about the threads besides the list: how many it
-// hides, and what could not be read.
+// threadCounts holds the figures for the heading: what is hidden and what could not be read.
 type threadReads struct {
 	candidates   int // rows of the list without a filter
-	asleep       int // of the list, in open transactions or blocking others
+	asleep       int // listed although idle: in a transaction or blocking others
 	idle, system int // hidden
-	queued       int // hidden behind the thread that holds them up
+	queued       int // hidden behind their blocker
 	unread       int // beyond the row limit
 	outside      int // tagged, and not in the list
-	nodes        int // with a list
+	nodes        int // with a process list
 	own, failed  []string
 	grant        string
 }
@@ -57,7 +56,7 @@ func readsOf(q *Queries) threadReads {
 }
 
 func (r *threadReads) of(n *model.Node) {
-	if n.Found() { // it was never asked, which a finding tells
+	if n.Found() { // discovered but never polled; a finding reports that
 		return
 	}
 	if !n.Up() {
@@ -77,7 +76,7 @@ func (r *threadReads) of(n *model.Node) {
 	}
 }
 
-// View draws a head and the list, or the groups.
+// View renders the heading and the threads or groups.
 func (q *Queries) View(width, height int) []string {
 	lines := make([]string, 1, max(height, 0)+2)
 	if warning := q.warning(); warning != "" && height > 4 {
@@ -90,11 +89,11 @@ func (q *Queries) View(width, height int) []string {
 		lines = q.List.Append(lines, q.e.Kit, width, height-len(lines)-rest)
 		lines = append(lines, threadBelow(q.e, q.List.Current(), width, rest)...)
 	}
-	lines[0] = q.head(width) // which says which columns did not fit
+	lines[0] = q.head(width) // last, because it counts the columns that did not fit
 	return q.e.Fit(lines, width, height)
 }
 
-// head counts what is there, what is hidden, what is tagged.
+// head renders the heading with the numbers of listed, hidden and tagged threads.
 func (q *Queries) head(width int) string {
 	r := &q.reads
 	hidden := make([]string, 0, 4)
@@ -139,7 +138,7 @@ func (q *Queries) unseen() string {
 	return fmt.Sprintf("%d more columns, < >", n)
 }
 
-// Title heads the list.
+// Title returns the title of the list.
 func (q *Queries) Title() string {
 	shown, what := len(q.List.Rows), "threads"
 	if !q.ShowIdle && !q.ShowSystem {
@@ -166,7 +165,6 @@ func (q *Queries) Title() string {
 	return fmt.Sprintf("Queries%s: %d %s on %s%s", of, shown, what, phrase.Count(q.reads.nodes, "node"), behind)
 }
 
-// digestTitle is how much of a digest a title shows, in cells.
 const digestTitle = 44
 
 // warning says which threads cannot be seen and why.
@@ -185,7 +183,7 @@ func (q *Queries) warning() string {
 	return strings.Join(parts, "; ")
 }
 
-// Describe explains the columns, and the language of the filter.
+// Describe explains the columns and the filter syntax.
 func (q *Queries) Describe() [][2]string {
 	out := q.rows().Describe()
 	out = append(out, [2]string{"filter", `all words must match: app user:app user=app time>5 trx>=1m30s !node:db2 query:"two words"`})

@@ -15,7 +15,6 @@ import (
 
 type threadColumn = table.Column[threads.Thread]
 
-// newThreadTable is the table of all threads of the cluster.
 func newThreadTable(e *console.Env) *table.Table[threads.Thread] {
 	return &table.Table[threads.Thread]{
 		Columns: threadColumns(e),
@@ -89,8 +88,7 @@ func idleWord(t *threads.Thread) string {
 	return t.Command
 }
 
-// examined is how many rows a statement read. MariaDB says 0 for every SELECT,
-// which means nothing.
+// examined returns the rows a statement has read. MariaDB reports 0 for every SELECT, so 0 means unknown there.
 func examined(n *model.Node, p *model.Process) model.Num {
 	if n.Sample != nil && n.Sample.Server.Flavour == model.FlavourMariaDB && p.Examined.V == 0 {
 		return model.Num{}
@@ -110,7 +108,6 @@ func wordColumn(e *console.Env, title, about string, limit, priority int, of fun
 	}
 }
 
-// quantity is a column of a number.
 func quantity(e *console.Env, title, about string, priority int, write func(model.Num) string, of func(*threads.Thread) model.Num) threadColumn {
 	width := max(5, len(title))
 	return threadColumn{
@@ -148,7 +145,7 @@ func timeColumn(e *console.Env) threadColumn {
 			}
 			return draw.Duration(t.Time), e.Patience(t.Time)
 		},
-		// By whole seconds, which is what it shows: short statements do not swap lines at every tick.
+		// Rank by whole seconds, as displayed, so that short statements do not swap places on every tick.
 		Rank: func(t *threads.Thread) float64 { return float64(t.Time / time.Second) }, Falling: true,
 	}
 }
@@ -205,8 +202,7 @@ func blockedBy(w *model.LockWait) string {
 	return who + " " + string(w.Kind)
 }
 
-// stateColumn says in words at which stage of replication a thread is, else
-// the thread state from the server.
+// stateColumn shows a thread's replication phase, falling back to the server's thread state.
 func stateColumn(e *console.Env) threadColumn {
 	return threadColumn{
 		Title: "state", About: "replication stage (certifying, held by flow control, ...), else the server's thread state; with percent where known",

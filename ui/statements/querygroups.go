@@ -14,15 +14,15 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// grouping is a way to put threads together.
+// grouping is one way to group threads.
 type grouping struct {
 	name, plural string
-	of           func(*threads.Thread) string // nil: the normal form of its statement
+	of           func(*threads.Thread) string // nil groups by digest
 	show         func(e *console.Env, key string) string
-	wide         bool // the name needs all the room there is
+	wide         bool // the name column takes all remaining width
 }
 
-// Groupings are the ways the key cycles through, after "not grouped".
+// Groupings lists the groupings in the order that Queries.Group cycles through them.
 var Groupings = []grouping{
 	{name: "user", plural: "users", of: func(t *threads.Thread) string { return t.User }, show: (*console.Env).User},
 	{name: "host", plural: "hosts", of: func(t *threads.Thread) string { return machine(t.Host) }, show: (*console.Env).Host},
@@ -36,7 +36,6 @@ var Groupings = []grouping{
 
 func plainKey(_ *console.Env, key string) string { return key }
 
-// machine is a client's address without its port.
 func machine(host string) string {
 	if i := strings.LastIndexByte(host, ':'); i > 0 && strings.Trim(host[i+1:], "0123456789") == "" {
 		return host[:i]
@@ -44,13 +43,13 @@ func machine(host string) string {
 	return host
 }
 
-// group is the threads that have something in common, added up.
+// group holds the totals of the threads that share a key.
 type group struct {
 	key                     string
-	sum                     bool // of all groups
+	sum                     bool // this is the grand total
 	threads, running, idle  int
 	waiting, blocks         int
-	nodes                   [2]uint64 // a bit for each place
+	nodes                   [2]uint64 // bit set of node indexes
 	longest, trx            time.Duration
 	examined, sent, changed model.Num
 	memory                  model.Num
@@ -79,14 +78,13 @@ func (g *group) add(t *threads.Thread) {
 	plus(&g.memory, t.Memory)
 }
 
-// plus adds what is known.
 func plus(sum *model.Num, n model.Num) {
 	if n.Known {
 		sum.V, sum.Known = sum.V+n.V, true
 	}
 }
 
-// grouper adds threads up into groups; it keeps its memory from tick to tick.
+// grouper aggregates threads into groups, reusing its buffers between ticks.
 type grouper struct {
 	at   map[string]int
 	rows []group
@@ -112,7 +110,7 @@ func (g *grouper) add(key string, t *threads.Thread) {
 	g.all.add(t)
 }
 
-// NewGroupTable makes the list of groups.
+// NewGroupTable returns the table for a grouping.
 func NewGroupTable(e *console.Env, by *grouping) *table.Table[group] {
 	return &table.Table[group]{
 		Columns: groupColumns(e, by),
@@ -196,7 +194,7 @@ func groupTime(e *console.Env, title, about string, priority int, get func(*grou
 	}
 }
 
-// groupName is a group's name in a title.
+// groupName formats a group's name for a title.
 func groupName(e *console.Env, by *grouping, key string) string {
 	if key == "" {
 		return "no " + by.name

@@ -17,19 +17,19 @@ type top struct {
 	console.Listing[topRow]
 	e     *console.Env
 	sum   *topsql.Top
-	since bool // since the start of the counting, not the last half minute
+	since bool // totals since counting began, rather than the last 30 seconds
 	from  []topsql.Node
-	ahead bool              // the frame is frozen at a time before that of the numbers
-	names map[string]string // of nodes, by ID
+	ahead bool              // the display is paused and the numbers are newer
+	names map[string]string // node names by ID
 }
 
-// topRow is a digest with its place among all.
+// topRow is a digest and its rank.
 type topRow struct {
 	topsql.Row
 	rank int
 }
 
-// NewTop makes the Top queries pane.
+// NewTop returns the Top queries pane.
 func NewTop(e *console.Env) console.Pane {
 	p := &top{e: e, sum: e.Top, names: make(map[string]string)}
 	p.Of, p.List = "digests", &table.Table[topRow]{
@@ -45,7 +45,7 @@ func NewTop(e *console.Env) console.Pane {
 	return p
 }
 
-// Demand is whole statements on every tick, besides the digests, and who waits.
+// Demand requests digests, full statements on every tick, and transactions to detect waits.
 func (p *top) Demand() model.Subject {
 	return model.SubjectDigests | model.SubjectProcesses | model.SubjectTransactions
 }
@@ -70,8 +70,7 @@ func (p *top) fill() {
 	p.List.Set(rows)
 }
 
-// all reports whether the numbers are since the start: because they are asked
-// for, or because there are no others yet.
+// cumulative reports whether totals since the start are shown, on request or because there are no live numbers yet.
 func (p *top) all() bool { return p.since || !p.sum.Live() }
 
 func (p *top) Keys() []console.Action {
@@ -136,11 +135,9 @@ func (p *top) rule(width int) string {
 	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, fmt.Sprintf("%d digests", len(p.List.All))), p.e.St.Dim)
 }
 
-// mostNodes is how many nodes a row names.
 const mostNodes = 1
 
-// where names the nodes on which the digest runs, with each node's part of it; if that is about the same everywhere,
-// it is no news.
+// nodeShares lists the nodes that run the digest and their shares, or returns "all" if it is spread evenly.
 func (p *top) where(r *topRow) string {
 	if len(p.names) > 1 && len(r.Nodes) == len(p.names) && r.All.Load > 0 && r.Nodes[0].Load*float64(len(r.Nodes)) < 1.5*r.All.Load {
 		return "all"
@@ -161,7 +158,7 @@ func (p *top) where(r *topRow) string {
 	return strings.Join(parts, " ")
 }
 
-// Title is the digest's text, or what stands for it.
+// Title returns the digest's text, or a placeholder for the catch-all rows.
 func (p *top) Title(r *topRow) string {
 	switch r.Kind {
 	case topsql.Left:

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// share writes a digest's share with its error margin: 31% ±4.
+// share formats a digest's share with its error margin: 31% ±4.
 func (p *top) share(n *topsql.Numbers) string {
 	text := draw.Percent(n.Share)
 	if n.Share.Known && n.Doubt.V >= 0.005 {
@@ -21,7 +21,7 @@ func (p *top) share(n *topsql.Numbers) string {
 	return text
 }
 
-// mean writes a mean that was computed in seconds.
+// mean formats the mean time per call.
 func (p *top) mean(n *topsql.Numbers) string {
 	if !n.Mean.Known {
 		return draw.Unknown
@@ -31,7 +31,7 @@ func (p *top) mean(n *topsql.Numbers) string {
 
 func (p *top) calls(n *topsql.Numbers) string { return p.bound(true, n.AtLeast, draw.Rate(n.Rate)) }
 
-// took writes a time that may be unknown.
+// took formats a duration; zero means unknown.
 func took(d time.Duration) string {
 	if d <= 0 {
 		return draw.Unknown
@@ -39,7 +39,6 @@ func took(d time.Duration) string {
 	return draw.Roughly(d)
 }
 
-// numeric is a column of numbers.
 func (p *top) numeric(title, about string, width, priority int, text func(*topRow) string, of func(*topRow) float64) table.Column[topRow] {
 	return table.Column[topRow]{
 		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority, Falling: true,
@@ -54,14 +53,14 @@ func (p *top) numeric(title, about string, width, priority int, text func(*topRo
 	}
 }
 
-// real is a column of values that may be unknown; unknown sorts lowest.
+// real returns a column of values that may be unknown; those sort lowest.
 func (p *top) real(title, about string, width, priority int, of func(*topRow) model.Real) table.Column[topRow] {
 	return p.numeric(title, about, width, priority,
 		func(r *topRow) string { return draw.Rate(of(r)) }, func(r *topRow) float64 { return of(r).Or(-1) })
 }
 
 func (p *top) columns() []table.Column[topRow] {
-	// some is for columns that most servers, or calm minutes, have nothing for.
+	// some hides a column unless a row has a value for it.
 	some := func(has func(*topRow) bool) func() bool {
 		return func() bool { return slices.ContainsFunc(p.List.All, func(r topRow) bool { return has(&r) }) }
 	}
@@ -121,7 +120,6 @@ func (p *top) columns() []table.Column[topRow] {
 	}
 }
 
-// remarkable orders the notes.
 func (p *top) remarkable(r *topRow) int {
 	switch {
 	case r.New > 0:
@@ -136,7 +134,7 @@ func (p *top) remarkable(r *topRow) int {
 	return 0
 }
 
-// weight colours what takes most of the time.
+// shareStyle highlights a digest that dominates the load.
 func (p *top) weight(r *topRow) draw.Style {
 	if r.All.Share.V >= 0.5 && r.All.Load >= 1 {
 		return p.e.St.Warn

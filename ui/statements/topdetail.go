@@ -17,8 +17,7 @@ import (
 	"github.com/galeratop/galeratop/topsql"
 )
 
-// topDetail is everything about one digest. It is updated while there
-// are new numbers.
+// topDetail is the live detail view of one digest.
 type topDetail struct {
 	console.Scroller
 	p    *top
@@ -30,14 +29,13 @@ func newTopDetail(p *top, r *topRow) *topDetail { return &topDetail{p: p, row: *
 
 func (m *topDetail) Demand() model.Subject { return m.p.Demand() }
 
-// DigestShower is a pane that can show only the threads of one digest, until it
-// returns to what it showed before.
+// DigestShower is a pane that can temporarily list only the threads of one digest.
 type DigestShower interface {
 	ShowDigest(form string)
 	Leave() bool
 }
 
-// threadsPane is the pane that lists threads by digest; -1 when there is none.
+// threadsPane returns the index of the DigestShower pane, or -1.
 func threadsPane(s *console.Console) int {
 	return slices.IndexFunc(s.Panes, func(p console.Pane) bool { _, ok := p.(DigestShower); return ok })
 }
@@ -110,7 +108,7 @@ func (m *topDetail) prose(e *console.Env, text string, width int, st draw.Style)
 	return lines
 }
 
-// numbers are those of all nodes, with their units.
+// numbers returns the digest's statistics over all nodes.
 func (p *top) numbers(r *topRow) draw.Section {
 	e, n := p.e, &r.All
 	unit := func(v model.Real, what string) string {
@@ -138,7 +136,7 @@ func (p *top) numbers(r *topRow) draw.Section {
 	}}
 }
 
-// About is what is known besides numbers.
+// About returns the digest's tables, schemas and history.
 func (p *top) About(r *topRow) draw.Section {
 	e := p.e
 	tables, seen, before := draw.Unknown, "over ten minutes ago", draw.Unknown
@@ -163,7 +161,7 @@ func (p *top) About(r *topRow) draw.Section {
 	}}
 }
 
-// onNodes is one line for each node where it runs.
+// nodeLines renders the digest's statistics per node.
 func (p *top) onNodes(r *topRow, width int) []string {
 	e := p.e
 	lines := append(make([]string, 0, len(r.Nodes)+2), e.Rule(width, "Nodes", "share of each node's own time", "", ""))
@@ -195,10 +193,9 @@ func (p *top) onNodes(r *topRow, width int) []string {
 	return lines
 }
 
-// mostThreads is how many threads a digest's detail lists.
 const mostThreads = 20
 
-// threads are those that run the digest's statement now.
+// threads renders the threads currently running the digest.
 func (p *top) threads(r *topRow, width int) []string {
 	e := p.e
 	if r.Kind != topsql.Statement {
@@ -221,7 +218,7 @@ func (p *top) threads(r *topRow, width int) []string {
 	return lines
 }
 
-// example is a statement as a client sent it.
+// example renders a statement as a client sent it.
 func (p *top) example(r *topRow, width int) []string {
 	e := p.e
 	if r.Kind != topsql.Statement {

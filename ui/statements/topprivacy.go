@@ -7,11 +7,11 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// accountName is an account in a normal form, which has lost its quotes. User
-// variables look the same and go with it.
+// accountName matches an account in a normalised statement, where it has no quotes. It also matches user variables,
+// which look the same.
 var accountName = regexp.MustCompile(`\S*\s*@\s*[^@\s]\S*`)
 
-// DigestText is a normal form as it may be shown.
+// DigestText returns a normalised statement, with account names masked in privacy mode.
 func DigestText(e *console.Env, form string) string {
 	if !e.Privacy {
 		return form
@@ -23,6 +23,6 @@ func DigestText(e *console.Env, form string) string {
 	return e.Query(accountName.ReplaceAllString(form, "?"))
 }
 
-// namesAccounts reports the words after which accounts follow without a sign:
-// CREATE USER, SET DEFAULT ROLE, SET PASSWORD.
+// namesAccounts reports whether bare account names can follow word, as in CREATE USER, SET DEFAULT ROLE and SET
+// PASSWORD.
 func namesAccounts(word string) bool { return word == "user" || word == "role" || word == "password" }

@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// said is one sentence and its look.
 type said struct {
 	text string
 	st   draw.Style
 }
 
-// sources says in words where the numbers come from and their limits.
+// sources explains where the numbers come from and how reliable they are.
 func (p *top) sources() []said {
 	var counted, nothing []string
 	var out []said
@@ -60,8 +59,7 @@ func (p *top) sources() []said {
 	return append(out, p.lacks(nodes)...)
 }
 
-// spans says how long live numbers have been counted, if that is less
-// than the window, and until when statements were only partly read.
+// coverageNotes warns if counts or full statements cover only part of the period shown.
 func (p *top) spans(nodes []topsql.Node) []said {
 	var out []said
 	counted, glanced := topsql.Window, time.Duration(0)
@@ -88,7 +86,7 @@ func (p *top) spans(nodes []topsql.Node) []said {
 	return out
 }
 
-// lacks says which privilege is missing, and what did not fit in a digest table.
+// gapNotes warns of missing privileges and overflowing digest tables.
 func (p *top) lacks(nodes []topsql.Node) []said {
 	var out []said
 	without := make(map[string][]string)
@@ -112,7 +110,7 @@ func (p *top) lacks(nodes []topsql.Node) []said {
 	return out
 }
 
-// onAll completes a privilege that is given on everything.
+// withScope appends ON *.* to a global privilege.
 func onAll(grant string) string {
 	if strings.Contains(grant, " ON ") {
 		return grant
@@ -134,7 +132,7 @@ func (p *top) plusMinus() string {
 	return "±"
 }
 
-// bound marks a number as a bound.
+// bound marks text as a lower or upper bound, if it is one.
 func (p *top) bound(lower, is bool, text string) string {
 	switch {
 	case !is || text == draw.Unknown:
