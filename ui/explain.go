@@ -42,7 +42,7 @@ func (s *shell) explainWorst() {
 
 // next goes to the next or previous row that a filter has left; without a filter, to the finding after or before the verdict.
 func (s *shell) next(by int) {
-	list, moves := s.Pane().(interface{ Move(by int) })
+	list, moves := s.Pane().(console.Mover)
 	switch all := s.Snap.Findings; {
 	case moves && s.Pane().Filtered() != nil:
 		list.Move(by)

@@ -22,7 +22,7 @@ func (m *helpMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 func (m *helpMode) Body(_ *console.Console, width, height int) []string {
 	s := m.of
 	lines := s.keyGroups(width)
-	if d, ok := s.Pane().(describer); ok {
+	if d, ok := s.Pane().(console.Describer); ok {
 		lines = append(lines, s.Line(width).String(), s.Rule(width, "Columns", "", "", ""))
 		for _, c := range d.Describe() {
 			l := s.Line(width).To(2).Field(s.St.Title, c[0], 16, false)
@@ -33,9 +33,6 @@ func (m *helpMode) Body(_ *console.Console, width, height int) []string {
 	lines = append(lines, signs(&s.Console, width)...)
 	return m.Below(&s.Env, lines, width, height)
 }
-
-// describer is a pane whose columns have an explanation.
-type describer interface{ Describe() [][2]string }
 
 func helpLine(s *shell, a *console.Action, width int) string {
 	l := s.Line(width).To(2)

@@ -57,7 +57,7 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 	case m.all >= 0:
 		l.Put(s.St.Dim, fmt.Sprintf("%d of %d match; Enter keeps, Esc cancels", m.shown, m.all))
 	default:
-		if _, ok := s.Pane().(termReader); ok {
+		if _, ok := s.Pane().(console.ThreadFilterer); ok {
 			l.Put(s.St.Dim, "words: app user:app time>5 trx>1m !node:db2; ? lists columns; Enter keeps, Esc cancels")
 			return
 		}
@@ -67,11 +67,8 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 
 // readFilter reads a filter in the language of the pane.
 func readFilter(s *console.Console, typed string) (*table.Filter, error) {
-	if _, ok := s.Pane().(termReader); ok {
+	if _, ok := s.Pane().(console.ThreadFilterer); ok {
 		return table.NewThreadFilter(typed)
 	}
 	return table.NewFilter(typed)
 }
-
-// termReader is a pane whose main list is of threads.
-type termReader interface{ ReadsTerms() }

@@ -94,7 +94,7 @@ func fill(words []string, values map[string]string) ([]string, error) {
 // aboutSelected finds the values of the selected row, and its thread if the command is about one.
 func aboutSelected(s *console.Console, what string, values map[string]string) (of *threads.Thread, err error) {
 	var n *model.Node
-	if p, ok := s.Pane().(interface{ PickedNode() string }); ok {
+	if p, ok := s.Pane().(dialogs.NodePicker); ok {
 		n = s.Snap.Node(p.PickedNode())
 	}
 	if what == "thread" {

@@ -180,9 +180,7 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 		return s, tea.Quit
 	}
 	cmd, changed := s.handle(msg)
-	if m, ok := s.Mode.(interface {
-		Next(*console.Console) tea.Cmd
-	}); ok {
+	if m, ok := s.Mode.(console.Fetcher); ok {
 		cmd = tea.Batch(cmd, m.Next(&s.Console))
 	}
 	for _, w := range s.walks {
@@ -313,7 +311,7 @@ func (s *shell) resume() {
 // ask tells the feed what is on the screen, when that changed.
 func (s *shell) ask() {
 	demand := s.Pane().Demand()
-	if m, ok := s.Mode.(interface{ Demand() model.Subject }); ok {
+	if m, ok := s.Mode.(console.Demander); ok {
 		demand |= m.Demand()
 	}
 	if s.watch.Rule != nil {

@@ -68,7 +68,7 @@ func (s *Console) OpenNode(id string) {
 		return
 	}
 	for i, p := range s.Panes {
-		if n, ok := p.(nodeShower); ok {
+		if n, ok := p.(NodeShower); ok {
 			s.Previous = append(s.Previous, s.Current)
 			s.Show(i)
 			n.Choose(id)

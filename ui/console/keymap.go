@@ -68,15 +68,8 @@ func KeyName(k string) string {
 	return k
 }
 
-// mover is a list with a cursor.
-type mover interface {
-	Move(by int)
-	Page(by int)
-	End(last bool)
-}
-
 // Moves are the keys of a list.
-func Moves(m mover) []Action {
+func Moves(m Mover) []Action {
 	return []Action{
 		Do("one row down", func(*Console) { m.Move(1) }, "down", "j"),
 		Do("one row up", func(*Console) { m.Move(-1) }, "up", "k"),

@@ -38,9 +38,3 @@ type Columned interface {
 	Cells(all bool) [][]string
 	Extent() (rows, height int)
 }
-
-// nodeShower is a pane that shows everything about one node.
-type nodeShower interface {
-	Pane
-	Choose(id string)
-}

@@ -27,6 +27,12 @@ type reader interface {
 	Next(*console.Console) tea.Cmd
 }
 
+// Annotator is a proposal that adds lines below the title of its plan.
+type Annotator interface{ About(*console.Env) []string }
+
+// titler is a proposal that redacts its own title.
+type titler interface{ Title(*console.Env) string }
+
 // DialogMode shows a plan and asks for confirmation. The default is no: only y or the required word runs the plan.
 type DialogMode struct {
 	console.Scroller
@@ -45,6 +51,12 @@ type DialogMode struct {
 	late  string // how long the feed has been silent
 	waits string // what the plan is waiting for; empty once it is ready
 }
+
+var (
+	_ console.Taker    = (*DialogMode)(nil)
+	_ console.Demander = (*DialogMode)(nil)
+	_ console.Fetcher  = (*DialogMode)(nil)
+)
 
 // Propose opens the dialog for an action.
 func Propose(s *console.Console, of proposal) {

@@ -42,7 +42,7 @@ func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 	for _, part := range console.Prose(m.Title(e), width-2) {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Title, part).String())
 	}
-	if a, ok := m.Of.(interface{ About(*console.Env) []string }); ok {
+	if a, ok := m.Of.(Annotator); ok {
 		for _, text := range a.About(e) {
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, text).String())
 		}
@@ -55,7 +55,7 @@ func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 
 // Title returns the title of the plan, redacted in privacy mode.
 func (m *DialogMode) Title(e *console.Env) string {
-	if a, ok := m.Of.(interface{ Title(*console.Env) string }); ok {
+	if a, ok := m.Of.(titler); ok {
 		return a.Title(e)
 	}
 	return e.Planned(m.Plan.Title)

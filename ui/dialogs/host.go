@@ -24,6 +24,11 @@ type hosting struct {
 	waits    string
 }
 
+var (
+	_ reader   = (*hosting)(nil)
+	_ declarer = (*hosting)(nil)
+)
+
 // Maximum ages of a host reading. A new plan needs a fresh one, as does a refused plan, which the next reading may
 // allow. A runnable plan keeps its reading longer, so that it is confirmed as shown.
 const (

@@ -17,21 +17,22 @@ import (
 type Chooser interface{ Chosen() []threads.Thread }
 
 // KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
-type offerer interface {
+type KillSuggester interface {
 	Chooser
 	Longest() []threads.Thread // at most one
 }
 
 // defaultTarget returns the thread that x kills when nothing is selected.
 func offered(s *console.Console) []threads.Thread {
-	if o, ok := chooser(s).(offerer); ok && len(o.Chosen()) == 0 && s.Powerless() == "" {
+	if o, ok := chooser(s).(KillSuggester); ok && len(o.Chosen()) == 0 && s.Powerless() == "" {
 		return o.Longest()
 	}
 	return nil
 }
 
 // ThreadMatcher is a pane in which all threads that match the filter can be killed at once.
-type matcher interface {
+type ThreadMatcher interface {
+	console.Pane
 	Chooser
 	Matching() []threads.Thread
 }
@@ -51,7 +52,7 @@ func KillKeys(s *console.Console) []console.Action {
 		console.Do("kill the connection of the selected thread; asks first", func(s *console.Console) { Kill(s, chooser(s).Chosen(), kill.Connection) }, "X").
 			Unless(func() string { return unchosen(s) }),
 	}
-	if m, ok := s.Pane().(matcher); ok && chooser(s) == Chooser(m) {
+	if m, ok := s.Pane().(ThreadMatcher); ok && chooser(s) == Chooser(m) {
 		keys = append(
 			keys,
 			console.Do("kill the queries of all threads matching the filter; asks first", func(s *console.Console) { Kill(s, m.Matching(), kill.Query) }, "ctrl+k").
@@ -127,18 +128,18 @@ func KillHints(s *console.Console) []console.Hint {
 
 // matchHints returns the hint for killing everything that matches the filter.
 func matchHints(s *console.Console) []console.Hint {
-	m, ok := chooser(s).(matcher)
+	m, ok := chooser(s).(ThreadMatcher)
 	if !ok || unmatched(s, m) != "" {
 		return nil
 	}
 	return []console.Hint{{Keys: "Ctrl-K Ctrl-X", Word: fmt.Sprintf("kill all %d", len(m.Matching())), Rank: console.RankUsual}}
 }
 
-func unmatched(s *console.Console, m matcher) string {
+func unmatched(s *console.Console, m ThreadMatcher) string {
 	switch why := s.Powerless(); {
 	case why != "":
 		return why
-	case m.(console.Pane).Filtered() == nil:
+	case m.Filtered() == nil:
 		return "no filter set: this would kill every thread"
 	case len(m.Matching()) == 0:
 		return "no thread matches the filter"
@@ -180,6 +181,8 @@ type killing struct {
 	session actions.Session
 	shown   []threads.Thread
 }
+
+var _ Annotator = (*killing)(nil)
 
 // Demand requests full statements, and what each transaction would have to roll back.
 func (k *killing) Demand() model.Subject {

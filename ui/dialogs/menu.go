@@ -25,6 +25,13 @@ type menuMode struct {
 	top     int
 }
 
+var (
+	_ console.Taker    = (*menuMode)(nil)
+	_ console.Demander = (*menuMode)(nil)
+	_ console.Fetcher  = (*menuMode)(nil)
+	_ stacked          = (*menuMode)(nil)
+)
+
 // openActions shows the actions on a node.
 func openActions(s *console.Console, node string) {
 	m := &menuMode{node: node, under: s.Mode}

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// nodePicker is a pane in which a node can be selected.
-type nodePicker interface {
+// NodePicker is a pane in which a node can be selected.
+type NodePicker interface {
 	// PickedNode returns the ID of the node under the cursor, or "".
 	PickedNode() string
 }
@@ -20,7 +20,7 @@ type nodePicker interface {
 // NodeKeys returns the bindings for node actions, or nil if the pane cannot select a node. They also work in read-only
 // mode, where the menu shows the refusals.
 func NodeKeys(s *console.Console) []console.Action {
-	p, ok := s.Pane().(nodePicker)
+	p, ok := s.Pane().(NodePicker)
 	if !ok {
 		return nil
 	}
@@ -90,6 +90,8 @@ type Changing struct {
 	Also  model.Subject // in addition to ActionDemand
 }
 
+var _ declarer = (*Changing)(nil)
+
 // Demand returns the data the plan needs.
 func (c *Changing) Demand() model.Subject { return ActionDemand | c.Also }
 
@@ -158,10 +160,13 @@ func (c *Changing) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	return Start(s, p)
 }
 
+// stacked is a menu or prompt that closes when the plan it leads to is run.
+type stacked interface{ Below() console.Mode }
+
 // baseMode returns the mode beneath a stack of menus and prompts.
 func surface(m console.Mode) console.Mode {
 	for {
-		u, ok := m.(interface{ Below() console.Mode })
+		u, ok := m.(stacked)
 		if !ok {
 			return m
 		}

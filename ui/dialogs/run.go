@@ -19,6 +19,9 @@ type RunMode struct {
 	Under console.Mode // the mode to return to
 }
 
+// Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
+type Holder interface{ Hold() }
+
 // Reopen shows the newest run again.
 func Reopen(s *console.Console) {
 	s.Mode = &RunMode{Of: s.Runs[len(s.Runs)-1], Under: s.Mode}
@@ -56,7 +59,7 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		s.Mode = m.Under
 	case k.String() == "esc":
 		s.Mode = m.Under
-		if w, ok := m.Under.(interface{ Hold() }); ok {
+		if w, ok := m.Under.(Holder); ok {
 			w.Hold()
 		}
 	case k.String() == "c" && !m.Of.Cancelled:

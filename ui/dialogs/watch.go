@@ -158,6 +158,8 @@ type arming struct {
 	session actions.Session
 }
 
+var _ titler = (*arming)(nil)
+
 func (a *arming) Demand() model.Subject { return WatchDemand }
 
 func (a *arming) Plan(now *model.Snapshot) (*actions.Plan, []string) {

@@ -26,6 +26,12 @@ type Configuration struct {
 	number  map[string]uint64
 }
 
+var (
+	_ console.Pane      = (*Configuration)(nil)
+	_ console.Mover     = (*Configuration)(nil)
+	_ console.Describer = (*Configuration)(nil)
+)
+
 // configRow is one setting on the screen.
 type configRow struct {
 	*configuration.Row

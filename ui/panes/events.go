@@ -22,6 +22,12 @@ type events struct {
 	count    int            // number of events
 }
 
+var (
+	_ console.Pane      = (*events)(nil)
+	_ console.Mover     = (*events)(nil)
+	_ console.Describer = (*events)(nil)
+)
+
 // NewEvents returns the Events pane.
 func NewEvents(e *console.Env) console.Pane {
 	p := &events{e: e, unfolded: map[int64]bool{}}

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -19,6 +20,13 @@ type flowControl struct {
 	behind []flowRow // those that fall behind without pausing it
 	scale  int       // width of the labels to the right of the timeline
 }
+
+var (
+	_ console.Pane       = (*flowControl)(nil)
+	_ console.Mover      = (*flowControl)(nil)
+	_ console.Describer  = (*flowControl)(nil)
+	_ dialogs.NodePicker = (*flowControl)(nil)
+)
 
 // NewFlowControl returns the Flow control pane.
 func NewFlowControl(e *console.Env) console.Pane {

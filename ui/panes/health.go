@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -22,6 +23,13 @@ type health struct {
 	console.Listing[healthRow]
 	e *console.Env
 }
+
+var (
+	_ console.Pane       = (*health)(nil)
+	_ console.Mover      = (*health)(nil)
+	_ console.Describer  = (*health)(nil)
+	_ dialogs.NodePicker = (*health)(nil)
+)
 
 // healthRow is a finding and its source: the name of a check, or sourceLive.
 type healthRow struct {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -19,6 +20,14 @@ type nodes struct {
 	pageSize, most int
 	inDetail       bool
 }
+
+var (
+	_ console.Pane       = (*nodes)(nil)
+	_ console.Mover      = (*nodes)(nil)
+	_ console.Describer  = (*nodes)(nil)
+	_ console.NodeShower = (*nodes)(nil)
+	_ dialogs.NodePicker = (*nodes)(nil)
+)
 
 // NewNodes returns the Nodes pane.
 func NewNodes(e *console.Env) console.Pane {

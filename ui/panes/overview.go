@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
 	"github.com/galeratop/galeratop/ui/table"
@@ -24,6 +25,17 @@ type Overview struct {
 	since   time.Time // when they were last needed
 	many    bool      // the node count has exceeded manyNodes
 }
+
+var (
+	_ console.Pane           = (*Overview)(nil)
+	_ console.Mover          = (*Overview)(nil)
+	_ console.Describer      = (*Overview)(nil)
+	_ console.ThreadFilterer = (*Overview)(nil)
+	_ dialogs.NodePicker     = (*Overview)(nil)
+	_ dialogs.Chooser        = (*Overview)(nil)
+	_ dialogs.ThreadMatcher  = (*Overview)(nil)
+	_ dialogs.KillSuggester  = (*Overview)(nil)
+)
 
 const manyNodes = 16
 

@@ -16,6 +16,8 @@ type stepping struct {
 	first *actions.Plan
 }
 
+var _ dialogs.Annotator = (*stepping)(nil)
+
 // confirm shows the plan of the step.
 func (w *Walkthrough) confirm(s *console.Console) tea.Cmd {
 	dialogs.Propose(s, &stepping{w, w.shown().Plan})

@@ -45,6 +45,11 @@ type Walkthrough struct {
 	unseen  bool     // it stopped while the screen was closed
 }
 
+var (
+	_ console.Demander = (*Walkthrough)(nil)
+	_ dialogs.Holder   = (*Walkthrough)(nil)
+)
+
 // Continuation is a message that applies the result of background work on the UI goroutine.
 type Then func(*console.Console) tea.Cmd
 

@@ -41,6 +41,12 @@ type detail struct {
 	whole draw.SQLView
 }
 
+var (
+	_ console.Demander = (*detail)(nil)
+	_ console.Fetcher  = (*detail)(nil)
+	_ dialogs.Chooser  = (*detail)(nil)
+)
+
 // seenStatement is a statement observed while the view was open.
 type seenStatement struct {
 	process model.Process

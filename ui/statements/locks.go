@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -22,6 +23,14 @@ type Locks struct {
 	waiting, passing int
 	opened           map[table.RowKey]bool // queues the user has expanded
 }
+
+var (
+	_ console.Pane           = (*Locks)(nil)
+	_ console.Mover          = (*Locks)(nil)
+	_ console.Describer      = (*Locks)(nil)
+	_ console.ThreadFilterer = (*Locks)(nil)
+	_ dialogs.Chooser        = (*Locks)(nil)
+)
 
 // lockRow is a thread in a tree.
 type lockRow struct {

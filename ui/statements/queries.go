@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -29,6 +30,16 @@ type Queries struct {
 	queued               map[threads.ThreadKey]bool // threads in a long queue behind another
 	reads                threadReads
 }
+
+var (
+	_ console.Pane           = (*Queries)(nil)
+	_ console.Mover          = (*Queries)(nil)
+	_ console.Describer      = (*Queries)(nil)
+	_ console.ThreadFilterer = (*Queries)(nil)
+	_ dialogs.Chooser        = (*Queries)(nil)
+	_ dialogs.ThreadMatcher  = (*Queries)(nil)
+	_ DigestShower           = (*Queries)(nil)
+)
 
 // NewQueries returns the Queries pane.
 func NewQueries(e *console.Env) *Queries {

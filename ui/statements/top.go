@@ -23,6 +23,12 @@ type top struct {
 	names map[string]string // node names by ID
 }
 
+var (
+	_ console.Pane      = (*top)(nil)
+	_ console.Mover     = (*top)(nil)
+	_ console.Describer = (*top)(nil)
+)
+
 // topRow is a digest and its rank.
 type topRow struct {
 	topsql.Row
