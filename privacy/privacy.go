@@ -294,8 +294,10 @@ func (r *Redactor) Event(e *model.Event) model.Event {
 // headline redacts the headline so that it still starts with the worst finding's title.
 func (r *Redactor) headline(s *model.Snapshot, findings []model.Finding) string {
 	text := s.Headline.Text
-	if len(findings) > 0 && len(text) >= len(s.Findings[0].Title) && text[:len(s.Findings[0].Title)] == s.Findings[0].Title {
-		return findings[0].Title + text[len(s.Findings[0].Title):]
+	if len(findings) > 0 {
+		if rest, ok := strings.CutPrefix(text, s.Findings[0].Title); ok {
+			return findings[0].Title + rest
+		}
 	}
 	return r.Sentence(text)
 }

@@ -94,11 +94,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 		note = "now " + m.question.Present
 	}
 	lines := []string{e.Rule(width, nodes.NameOf(m.id)+" of "+name, "", note, e.St.Accent)}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	put(e.St.Text, m.about)
 	lines = append(lines, e.Line(width).String())
 	put(e.St.Text, m.question.Text)

@@ -63,9 +63,7 @@ func (m *DialogMode) waiving(e *console.Env, width int) []string {
 	if rest := len(m.Plan.Waivers()) - 1; rest > 0 {
 		text += fmt.Sprintf(" (%d more to declare after this)", rest)
 	}
-	for _, part := range console.Prose(e.Planned(text), width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Warn, part).String())
-	}
+	lines = e.AppendProse(lines, e.St.Warn, e.Planned(text), width)
 	if m.wrong != "" {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was declared", m.wrong, w.Words)).String())
 	}

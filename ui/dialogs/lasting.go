@@ -6,7 +6,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // persistText returns the lines that make settings persistent, ready to paste.
@@ -30,9 +29,7 @@ func LastingLines(e *console.Env, all []variables.LastingLines, width int) []str
 		if strings.HasPrefix(text, "#") {
 			st = e.St.Dim
 		}
-		for _, part := range draw.Wrap(text, width-2, 0) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
+		lines = e.AppendWrapped(lines, st, text, width)
 	}
 	return lines
 }

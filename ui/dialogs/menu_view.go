@@ -119,11 +119,7 @@ func (m *menuMode) detail(s *console.Console, n *model.Node, width, height int) 
 		return nil
 	}
 	lines := []string{""} // placeholder for the heading, which depends on the scroll position
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	put(e.St.Text, c.About)
 	switch {
 	case c.Refused != "":

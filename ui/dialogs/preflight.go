@@ -57,26 +57,24 @@ func (m *preflightMode) Footer(s *console.Console, l *draw.Line) { m.Scroller.Fo
 func (m *preflightMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	lines := []string{e.Rule(width, "What starting "+m.node+" would do", "checked on its host, read-only", "", "")}
-	say := func(st draw.Style, text string) {
-		for _, part := range draw.Wrap(model.Printable(text, 2000), width-2, 0) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
+	put := func(st draw.Style, text string) {
+		lines = e.AppendWrapped(lines, st, model.Printable(text, 2000), width)
 	}
 	v := m.verdict
 	if v == nil {
-		say(e.St.Dim, "Checking its option files, its data directory and the other nodes.")
+		put(e.St.Dim, "Checking its option files, its data directory and the other nodes.")
 		return m.Window(lines, height)
 	}
-	say(preflightStyle(e, v), fmt.Sprintf("%s: %s", v.Kind, preflightWords[v.Code]))
-	say(e.St.Text, v.Text)
+	put(preflightStyle(e, v), fmt.Sprintf("%s: %s", v.Kind, preflightWords[v.Code]))
+	put(e.St.Text, v.Text)
 	for i, do := range v.Do {
-		say(e.St.Text, fmt.Sprintf("%d. %s", i+1, do))
+		put(e.St.Text, fmt.Sprintf("%d. %s", i+1, do))
 	}
 	if len(v.Unasked) > 0 {
 		lines = append(lines, e.Rule(width, "Not checked", "", "", ""))
 	}
 	for _, what := range v.Unasked {
-		say(e.St.Warn, what)
+		put(e.St.Warn, what)
 	}
 	sec := draw.Section{Title: "Evidence"}
 	for _, f := range v.Evidence {

@@ -78,9 +78,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
 	}
 	lines := []string{e.Rule(width, word, r.Tally(), took, e.St.Dim)}
-	for _, part := range console.Prose(e.Planned(r.Plan.Title), width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Title, part).String())
-	}
+	lines = e.AppendProse(lines, e.St.Title, e.Planned(r.Plan.Title), width)
 	lines = append(lines, e.Line(width).String())
 	end := m.outcome(e, st, width)
 	text := append(m.Steps(e, width), LastingLines(e, m.lasting(s), width)...)
@@ -150,10 +148,7 @@ func (m *RunMode) outcome(e *console.Env, st draw.Style, width int) []string {
 	case r.Plan.Verify == "":
 		return lines
 	}
-	for _, part := range console.Prose(e.Planned(text), width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-	}
-	return lines
+	return e.AppendProse(lines, st, e.Planned(text), width)
 }
 
 // Footer renders the key hints.

@@ -57,19 +57,13 @@ func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
 		if i == 1 {
 			st = e.St.Key
 		}
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
+		lines = e.AppendProse(lines, st, text, width)
 		lines = append(lines, e.Line(width).String())
 	}
 	lines = append(lines, e.Rule(width, "The rule", "Enter starts the preview, Ctrl-U clears, Esc cancels", "", ""))
-	for _, part := range draw.Wrap(m.Marked(e.G.Cursor), width-2, 0) {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, part).String())
-	}
+	lines = e.AppendWrapped(lines, e.St.Accent, m.Marked(e.G.Cursor), width)
 	if m.err != nil {
-		for _, part := range console.Prose(m.err.Error(), width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, part).String())
-		}
+		lines = e.AppendProse(lines, e.St.Crit, m.err.Error(), width)
 	}
 	return e.Fit(lines, width, height)
 }

@@ -85,9 +85,7 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 		note, st = "on hold: "+why, e.St.Warn
 	}
 	lines := []string{e.Rule(width, title, "", note, st)}
-	for _, part := range draw.Wrap(ruleText(e, w.Rule), width-2, 0) {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, part).String())
-	}
+	lines = e.AppendWrapped(lines, e.St.Accent, ruleText(e, w.Rule), width)
 	lines = append(lines, e.Line(width).To(1).Put(e.St.Text, m.story(w)).String())
 	lines = append(lines, e.Line(width).String())
 	var text []string

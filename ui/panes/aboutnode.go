@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -129,11 +130,11 @@ func groupSection(e *console.Env, n *nodeRow) draw.Section {
 		state = e.St.Ok // other problems are shown above
 	}
 	facts := []draw.Fact{
-		{Name: "component", Value: was + orUnknown(s.ClusterStatus), St: st},
+		{Name: "component", Value: was + cmp.Or(s.ClusterStatus, draw.Unknown), St: st},
 		{Name: "state", Value: was + e.G.State[s.State()] + " " + s.State().String() + ", ready " + s.Ready.String(), St: state},
 		e.Plain("members", draw.Count(s.ClusterSize)+", weight "+draw.Count(s.ClusterWeight)),
 		e.Plain("view", "conf_id "+draw.Seqno(s.ConfID)+", index "+draw.Seqno(s.LocalIndex)+", segment "+draw.Count(s.Segment)),
-		{Name: "evs state", Value: orUnknown(s.EVSState), St: evs},
+		{Name: "evs state", Value: cmp.Or(s.EVSState, draw.Unknown), St: evs},
 		history,
 	}
 	if s.EVSDelayed != "" {
@@ -146,13 +147,6 @@ func groupSection(e *console.Env, n *nodeRow) draw.Section {
 		facts = append(facts, draw.Fact{Name: "IST", Value: s.ISTStatus, St: e.St.Notice})
 	}
 	return draw.Section{Title: "Group", Detail: "as the node sees it", Facts: facts}
-}
-
-func orUnknown(text string) string {
-	if text == "" {
-		return draw.Unknown
-	}
-	return text
 }
 
 func flowSection(e *console.Env, n *nodeRow) draw.Section {

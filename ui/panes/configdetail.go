@@ -71,25 +71,21 @@ func (m *configDetail) Body(s *console.Console, width, height int) []string {
 	}
 	e, r := &s.Env, &m.row
 	lines := []string{e.Rule(width, r.Name, r.Class.String(), "", "")}
-	say := func(st draw.Style, text string) {
-		for _, part := range draw.Wrap(text, width-2, 0) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendWrapped(lines, st, text, width) }
 	if r.Wrong != "" && len(r.Findings) == 0 {
 		_, st := configSign(e, r)
-		say(st, "The values "+r.Class.String()+" here. "+r.Wrong)
+		put(st, "The values "+r.Class.String()+" here. "+r.Wrong)
 	}
 	for _, f := range r.Findings {
-		say(e.St.Text, f.Title)
-		say(e.St.Dim, f.Why)
+		put(e.St.Text, f.Title)
+		put(e.St.Dim, f.Why)
 		for i, step := range f.Do {
-			say(e.St.Text, fmt.Sprintf("%d. %s", i+1, step))
+			put(e.St.Text, fmt.Sprintf("%d. %s", i+1, step))
 		}
 	}
 	for i := range r.ahead {
 		_, st := configSign(e, r)
-		say(st, r.ahead[i].String())
+		put(st, r.ahead[i].String())
 	}
 	for i, n := range m.p.matrix.Nodes {
 		if i < len(r.Cells) {

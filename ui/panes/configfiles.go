@@ -45,7 +45,7 @@ func (read filesMsg) Reach(s *console.Console) bool {
 			failed = append(failed, n.Name+": "+r.Written.Unknown)
 		}
 	}
-	if s.Said = "compared with the option files of " + phrase.Number(len(read)-len(failed), "node", "nodes"); len(failed) > 0 {
+	if s.Said = "compared with the option files of " + phrase.Count(len(read)-len(failed), "node"); len(failed) > 0 {
 		s.Said += "; not read: " + model.Printable(strings.Join(failed, "; "), 300)
 	}
 	s.Pane().Refresh()

@@ -199,7 +199,7 @@ func (p *Configuration) empty() string {
 }
 
 func (p *Configuration) well() string {
-	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Number(p.answering(), "node", "nodes"))
+	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Count(p.answering(), "node"))
 }
 
 func (p *Configuration) answering() int {
@@ -220,7 +220,7 @@ func (p *Configuration) rule(width int) string {
 	}
 	note := p.List.Window()
 	if n := p.List.Unseen; n > 0 && len(p.List.Rows) > 0 {
-		note = strings.TrimPrefix(fmt.Sprintf("%s, %s to the right", note, phrase.Number(n, "more node", "more nodes")), ", ")
+		note = strings.TrimPrefix(fmt.Sprintf("%s, %s to the right", note, phrase.Count(n, "more node")), ", ")
 	}
 	return p.e.Rule(width, "Configuration", detail, note, p.e.St.Dim)
 }

@@ -71,13 +71,7 @@ func (p *flowControl) nobody(width int) []string {
 	case share.V > 0:
 		text, st = "Nobody now: writers were paused for "+draw.Percent(share)+" of the last interval, too little to matter.", e.St.Text
 	}
-	parts := console.Prose(text, width-2)
-	lines := make([]string, 0, len(parts)+1)
-	lines = append(lines, e.Rule(width, "Who pauses the group", "", "", ""))
-	for _, part := range parts {
-		lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-	}
-	return lines
+	return e.AppendProse([]string{e.Rule(width, "Who pauses the group", "", "", "")}, st, text, width)
 }
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
@@ -112,19 +106,6 @@ func culprit(e *console.Env, n *flowRow, width int) []string {
 		lines = append(lines, threadLines(e, "running:", n, n.flow.Runs, width)...)
 	}
 	return lines
-}
-
-// thread returns the node's thread with the given ID, or nil.
-func (n *flowRow) thread(id uint64) *model.Process {
-	if n.Sample == nil || id == 0 {
-		return nil
-	}
-	for i := range n.Sample.Processes.Rows {
-		if p := &n.Sample.Processes.Rows[i]; p.ID == id {
-			return p
-		}
-	}
-	return nil
 }
 
 // describePause describes a node that pauses the group: the evidence, the reason, how long
@@ -191,7 +172,7 @@ const statementLines = 3
 
 // threadLines renders a thread's client, running time and statement.
 func threadLines(e *console.Env, role string, n *flowRow, id uint64, width int) []string {
-	p := n.thread(id)
+	p := n.Process(id)
 	if p == nil {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -93,14 +94,7 @@ func story(e *console.Env, n *model.Node) string {
 	if n.Failure != nil { // last, since it can be long
 		parts = append(parts, e.Failed(n.Failure.Text))
 	}
-	text := ""
-	for _, p := range parts {
-		if p != "" && text != "" {
-			text += " " + e.G.Dot + " "
-		}
-		text += p
-	}
-	return text
+	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), " "+e.G.Dot+" ")
 }
 
 // rateColumn returns a column for a rate, highlighted at or above warn.
@@ -142,7 +136,6 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 }
 
 func nodeColumns(e *console.Env) []table.Column[nodeRow] {
-	status := func(n *nodeRow) *model.Status { return n.Status() }
 	columns := []table.Column[nodeRow]{
 		{
 			Title: "node", About: "wsrep_node_name", Min: 4, Max: 20,
@@ -156,7 +149,7 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 		},
 		{
 			Title: "seqno", About: "wsrep_last_committed", Min: 6, Max: 19, Right: true, Priority: 8,
-			Cell: func(n *nodeRow) (string, draw.Style) { return draw.Seqno(status(n).LastCommitted), e.St.Text },
+			Cell: func(n *nodeRow) (string, draw.Style) { return draw.Seqno(n.Status().LastCommitted), e.St.Text },
 		},
 		countColumn(e, "lag", "write-sets behind the most advanced node; a few are measurement noise", 3, 0, 0,
 			func(n *nodeRow) model.Num { return n.lag }),
@@ -165,15 +158,15 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 		rateColumn(e, "in/s", "write-sets per second received from the group", 2, 0,
 			func(n *nodeRow) model.Real { return n.Rates.Received }),
 		countColumn(e, "recvq", "write-sets waiting to be applied, now", 1, 16, 100,
-			func(n *nodeRow) model.Num { return status(n).RecvQueue }),
+			func(n *nodeRow) model.Num { return n.Status().RecvQueue }),
 		countColumn(e, "sendq", "write-sets waiting for the network, now", 7, 16, 100,
-			func(n *nodeRow) model.Num { return status(n).SendQueue }),
+			func(n *nodeRow) model.Num { return n.Status().SendQueue }),
 		pausedColumn(e), senderColumn(e),
 		rateColumn(e, "cert/s", "certification failures per second: commits that lost to another node", 4, 1,
 			func(n *nodeRow) model.Real { return n.Rates.CertFailures }),
 		rateColumn(e, "abort/s", "brute-force aborts per second: transactions rolled back by an applied write-set", 5, 1,
 			func(n *nodeRow) model.Real { return n.Rates.BFAborts }),
-		countColumn(e, "run", "threads running", 2, 0, 0, func(n *nodeRow) model.Num { return status(n).ThreadsRunning }),
+		countColumn(e, "run", "threads running", 2, 0, 0, func(n *nodeRow) model.Num { return n.Status().ThreadsRunning }),
 		connectionsColumn(e),
 		rateColumn(e, "query/s", "client statements per second", 6, 0,
 			func(n *nodeRow) model.Real { return n.Rates.Questions }),

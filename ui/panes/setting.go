@@ -111,18 +111,14 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 		where = n.Name
 	}
 	lines := []string{e.Rule(width, m.name+" on "+where, "", "", e.St.Accent)}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	class, why := settings.ClassOf(m.name)
 	put(e.St.Text, strings.TrimSpace("The values "+classWords[class]+". "+why))
 	lines = append(lines, e.Line(width).String())
 	room := max(1, height-len(lines)-6)
 	for i, n := range s.Present().Nodes {
 		if i == room-1 && len(s.Present().Nodes) > room {
-			put(e.St.Dim, phrase.Number(len(s.Present().Nodes)-i, "more node", "more nodes"))
+			put(e.St.Dim, phrase.Count(len(s.Present().Nodes)-i, "more node"))
 			break
 		}
 		lines = append(lines, m.now(s, n, width))

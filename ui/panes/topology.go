@@ -2,6 +2,7 @@ package panes
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -209,11 +210,7 @@ func members(e *console.Env, c *model.Component, detail, rows int) []piece {
 			segments[s] = append(segments[s], n)
 		}
 	}
-	order := make([]int64, 0, len(segments))
-	for s := range segments {
-		order = append(order, s)
-	}
-	slices.Sort(order)
+	order := slices.Sorted(maps.Keys(segments))
 	var pieces []piece
 	for i, s := range order {
 		if len(order) > 1 {

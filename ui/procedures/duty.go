@@ -63,7 +63,7 @@ var duties = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Move) du
 	steps.Refused: refuses,
 }
 
-func asks(s *console.Console, w *Walkthrough, m *steps.Move) duty {
+func asks(s *console.Console, _ *Walkthrough, m *steps.Move) duty {
 	q := m.Question
 	if q.Need == steps.NeedRead {
 		return duty{prompt: "Enter: " + q.Text, hints: []console.Hint{{Keys: "Enter", Word: "read"}}, keys: onKey("enter", func(w *Walkthrough, s *console.Console) tea.Cmd {
@@ -71,7 +71,7 @@ func asks(s *console.Console, w *Walkthrough, m *steps.Move) duty {
 		})}
 	}
 	if s.Opt.ReadOnly {
-		return barred(w, m)
+		return barred()
 	}
 	if q.Need == steps.NeedPosition {
 		return positions(q)
@@ -104,7 +104,7 @@ func positions(q *steps.Question) duty {
 }
 
 // forReadOnly replaces a question that a read-only console may not answer.
-func barred(*Walkthrough, *steps.Move) duty {
+func barred() duty {
 	return duty{prompt: "Refused: read-only mode: no decisions or changes from here. Enter looks again", hints: []console.Hint{{Keys: "Enter", Word: "look again"}}, keys: onKey("enter", (*Walkthrough).lookAgain)}
 }
 
@@ -152,10 +152,10 @@ func watches(s *console.Console, w *Walkthrough, m *steps.Move) duty {
 }
 
 // forRefusal handles a refused step, which a typed override may unblock.
-func refuses(s *console.Console, w *Walkthrough, m *steps.Move) duty {
+func refuses(s *console.Console, _ *Walkthrough, m *steps.Move) duty {
 	switch {
 	case m.Question != nil && s.Opt.ReadOnly:
-		return barred(w, m)
+		return barred()
 	case m.Question != nil:
 		return typing(m.Question)
 	}

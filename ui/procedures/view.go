@@ -107,17 +107,22 @@ func lostOf(m *steps.Move) []string {
 	return m.Lost
 }
 
-// sideRows are the facts about the sides of a split brain.
-var sideRows = []struct {
+// sideRow is one row of the table that compares the sides of a split brain.
+type sideRow struct {
 	name string
+	st   draw.Style
 	of   func(*steps.Side) string
-}{
-	{"nodes", func(s *steps.Side) string { return s.Names }},
-	{"own writes", func(s *steps.Side) string { return s.Own }},
-	{"seqno", func(s *steps.Side) string { return s.Seqno.Word() }},
-	{"write-sets", func(s *steps.Side) string { return perSecond(s.Writes) }},
-	{"clients", func(s *steps.Side) string { return s.Clients.Word() }},
-	{"history", func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
+}
+
+func sideRows(e *console.Env) []sideRow {
+	return []sideRow{
+		{"nodes", e.St.Accent, func(s *steps.Side) string { return s.Names }},
+		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.Own }},
+		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Word() }},
+		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},
+		{"clients", e.St.Text, func(s *steps.Side) string { return s.Clients.Word() }},
+		{"history", e.St.Text, func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
+	}
 }
 
 // sidesOf renders the sides of a split brain as a table.
@@ -128,7 +133,7 @@ func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := e.Part("The sides", width, spaced)
 	const label = 12
 	each := (width - label - 3) / len(m.Sides)
-	for _, row := range sideRows {
+	for _, row := range sideRows(e) {
 		cellsOf, high := make([][]string, len(m.Sides)), 0
 		for i := range m.Sides {
 			if text := row.of(&m.Sides[i]); text != "" {
@@ -143,23 +148,13 @@ func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 			}
 			for i, parts := range cellsOf {
 				if n < len(parts) {
-					l.To(3+label+i*each).Clip(sideStyle(e, row.name), parts[n], each-2)
+					l.To(3+label+i*each).Clip(row.st, parts[n], each-2)
 				}
 			}
 			lines = append(lines, l.String())
 		}
 	}
 	return lines
-}
-
-func sideStyle(e *console.Env, row string) draw.Style {
-	switch row {
-	case "nodes":
-		return e.St.Accent
-	case "own writes":
-		return e.St.Warn
-	}
-	return e.St.Text
 }
 
 func perSecond(r model.Real) string {

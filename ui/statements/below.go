@@ -41,6 +41,6 @@ func (p *top) digestBelow(r *topRow, width, height int) []string {
 		return nil
 	}
 	m := &topDetail{p: p, row: *r}
-	lines := append([]string{p.e.Rule(width, "Digest", m.heading(), "", "")}, m.prose(p.e, p.Title(r), width, p.e.St.Text)...)
+	lines := p.e.AppendWrapped([]string{p.e.Rule(width, "Digest", m.heading(), "", "")}, p.e.St.Text, p.Title(r), width)
 	return under(p.e, append(lines, p.e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...), width, height)
 }

@@ -62,11 +62,7 @@ func remarks(e *console.Env, why, note string, width int) []string {
 	if text == "" {
 		return nil
 	}
-	var lines []string
-	for _, part := range console.Prose(text, width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(look, part).String())
-	}
-	return lines
+	return e.AppendProse(nil, look, text, width)
 }
 
 // historyLines renders the thread's statement history from performance_schema, marking those in the open transaction.

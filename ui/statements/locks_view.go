@@ -204,7 +204,7 @@ func (p *Locks) head(width int) string {
 		detail = "unknown"
 	}
 	if n := len(p.trees); n > 0 {
-		detail = fmt.Sprintf("%s, %s", phrase.Number(p.waiting, "thread waits", "threads wait"), phrase.Number(n, "root", "roots"))
+		detail = fmt.Sprintf("%s, %s", phrase.Number(p.waiting, "thread waits", "threads wait"), phrase.Count(n, "root"))
 	}
 	if f := p.List.Filter; f != nil {
 		detail = fmt.Sprintf("%d of %d waiting threads in trees matching /%s/", p.passing, p.waiting, p.e.Typed(f))
@@ -224,11 +224,7 @@ func (p *Locks) calm(lines, limits []string, width int) []string {
 	if !up {
 		text = "No node answers, so locks are unknown."
 	}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	lines = append(lines, e.Line(width).String())
 	put(e.St.Text, text)
 	if len(limits) > 0 && up {
@@ -318,7 +314,8 @@ func (p *Locks) About(width, height int) []string {
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.holdsUp()).String())
 	}
 	text, st := lockStatement(e, r)
-	for _, part := range draw.Wrap(text, width-4, 0)[:min(2, len(draw.Wrap(text, width-4, 0)))] {
+	parts := draw.Wrap(text, width-4, 0)
+	for _, part := range parts[:min(2, len(parts))] {
 		lines = append(lines, e.Line(width).To(3).Put(st, part).String())
 	}
 	return lines

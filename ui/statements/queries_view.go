@@ -145,12 +145,11 @@ func (q *Queries) Title() string {
 		shown, what = shown-q.reads.asleep, "running"
 	}
 	of, behind := "", ""
-	if q.inside != nil {
-		of = " of " + groupName(q.e, &Groupings[q.by], *q.inside)
-	}
 	if q.inside != nil && Groupings[q.by].wide { // its name would leave no room for the numbers
-		text, _ := draw.AppendCells(nil, strings.TrimPrefix(of, " of "), digestTitle, q.e.G.Ellipsis)
-		of, behind = "", ", "+string(text)
+		text, _ := draw.AppendCells(nil, groupName(q.e, &Groupings[q.by], *q.inside), digestTitle, q.e.G.Ellipsis)
+		behind = ", " + string(text)
+	} else if q.inside != nil {
+		of = " of " + groupName(q.e, &Groupings[q.by], *q.inside)
 	}
 	switch f := q.List.Filter; {
 	case q.grouped():

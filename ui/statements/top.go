@@ -103,9 +103,7 @@ func (p *top) View(width, height int) []string {
 	}
 	lines := []string{p.rule(width)}
 	for _, s := range p.sources() {
-		for _, part := range draw.Wrap(s.text, width-2, 0) {
-			lines = append(lines, p.e.Line(width).To(1).Put(s.st, part).String())
-		}
+		lines = p.e.AppendWrapped(lines, s.st, s.text, width)
 	}
 	if most := max(2, height/3); len(lines) > most {
 		lines = append(lines[:most-1], p.e.Line(width).To(1).Put(p.e.St.Dim, p.e.G.Ellipsis+" more in the details of a digest (Enter)").String())

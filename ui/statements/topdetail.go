@@ -77,9 +77,9 @@ func (m *topDetail) Body(s *console.Console, width, height int) []string {
 	m.follow()
 	e, p, r := &s.Env, m.p, &m.row
 	lines := []string{e.Rule(width, "Digest", m.heading(), "", "")}
-	lines = append(lines, m.prose(e, p.Title(r), width, e.St.Text)...)
+	lines = e.AppendWrapped(lines, e.St.Text, p.Title(r), width)
 	if m.gone {
-		lines = append(lines, m.prose(e, "Not seen in the last "+draw.Interval(topsql.Window)+"; showing the last known numbers.", width, e.St.Warn)...)
+		lines = e.AppendWrapped(lines, e.St.Warn, "Not seen in the last "+draw.Interval(topsql.Window)+"; showing the last known numbers.", width)
 	}
 	lines = append(lines, p.onNodes(r, width)...)
 	lines = append(lines, e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...)
@@ -87,7 +87,7 @@ func (m *topDetail) Body(s *console.Console, width, height int) []string {
 	lines = append(lines, p.example(r, width)...)
 	lines = append(lines, e.Rule(width, "Source", "", "", ""))
 	for _, s := range p.sources() {
-		lines = append(lines, m.prose(e, s.text, width, s.st)...)
+		lines = e.AppendWrapped(lines, s.st, s.text, width)
 	}
 	return m.Window(lines, height)
 }
@@ -97,15 +97,6 @@ func (m *topDetail) heading() string {
 		return "since the start"
 	}
 	return "live, over the last " + draw.Interval(topsql.Window)
-}
-
-func (m *topDetail) prose(e *console.Env, text string, width int, st draw.Style) []string {
-	parts := draw.Wrap(text, width-2, 0)
-	lines := make([]string, 0, len(parts))
-	for _, part := range parts {
-		lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-	}
-	return lines
 }
 
 // numbers returns the digest's statistics over all nodes.
@@ -231,8 +222,5 @@ func (p *top) example(r *topRow, width int) []string {
 		}
 	}
 	lines := []string{e.Rule(width, "Example", "as seen on "+p.names[r.ExampleOf], "", "")}
-	for _, part := range draw.Wrap(strings.TrimSpace(e.Query(r.Example)), width-2, 0) {
-		lines = append(lines, e.Line(width).To(1).Put("", part).String())
-	}
-	return lines
+	return e.AppendWrapped(lines, "", strings.TrimSpace(e.Query(r.Example)), width)
 }
