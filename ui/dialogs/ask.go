@@ -1,6 +1,7 @@
 package dialogs
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -13,22 +14,18 @@ import (
 
 // actionPrompt prompts for the value of a node action, typed or picked from a list.
 type askMode struct {
-	console.Input
+	Prompt
 	node, id string
-	under    console.Mode
 	question *nodes.Question
 	about    string
 	refused  string // why the action is currently refused
-	wrong    string // why the typed value is invalid
 }
 
 func newAsk(s *console.Console, node, id string) *askMode {
-	m := &askMode{node: node, id: id, under: s.Mode}
+	m := &askMode{node: node, id: id, Prompt: Prompt{Under: s.Mode}}
 	m.Take(s)
 	return m
 }
-
-func (m *askMode) Below() console.Mode { return m.under }
 
 func (m *askMode) Demand() model.Subject { return ActionDemand }
 
@@ -44,26 +41,23 @@ func (m *askMode) Take(s *console.Console) {
 
 func (m *askMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
-	case "esc":
-		s.Mode = m.under
 	case "up", "down":
 		m.choose(k.String())
-	case "enter":
-		if s.Present().Node(m.node) == nil {
-			m.wrong = "this node no longer exists"
-			return nil
-		}
-		value, err := nodes.ValueOf(s.Present(), m.node, m.id, string(m.Text))
-		if err != nil {
-			m.wrong = err.Error()
-			return nil
-		}
-		Propose(s, &Changing{Node: m.node, id: m.id, value: value, Session: s.Session()})
 	default:
-		if m.Input.Press(k) {
-			m.wrong = ""
-		}
+		m.Edit(s, k, m.submit)
 	}
+	return nil
+}
+
+func (m *askMode) submit(s *console.Console) error {
+	if s.Present().Node(m.node) == nil {
+		return errors.New("this node no longer exists")
+	}
+	value, err := nodes.ValueOf(s.Present(), m.node, m.id, string(m.Text))
+	if err != nil {
+		return err
+	}
+	Propose(s, &Changing{Node: m.node, id: m.id, value: value, Session: s.Session()})
 	return nil
 }
 
@@ -79,7 +73,7 @@ func (m *askMode) choose(k string) {
 		at = len(all)
 	}
 	if to := moved(k, at, len(all)); to >= 0 {
-		m.Input, m.wrong = console.Input{Text: []rune(all[to].Value)}, ""
+		m.Input, m.invalid = console.Input{Text: []rune(all[to].Value)}, ""
 	}
 }
 
@@ -116,11 +110,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 	if about := m.question.About; about != "" {
 		prompt = strings.ToUpper(about[:1]) + about[1:]
 	}
-	l := e.Line(width).Put(e.St.Alert, " "+prompt+": ").Put("", " ")
-	lines = append(lines, m.Draw(e.Kit, l).String())
-	put(e.St.Dim, "Nothing changes yet: Enter shows the plan, which you then confirm.")
-	put(e.St.Crit, m.wrong)
-	return e.Fit(lines, width, height)
+	return e.Fit(append(lines, m.InputLines(e, prompt, width)...), width, height)
 }
 
 // choiceLine renders one choice, dimmed and with the reason if it is refused. room is the width of its name.
@@ -143,6 +133,5 @@ func (m *askMode) Footer(s *console.Console, l *draw.Line) {
 	if len(m.question.Choices) > 0 {
 		l.To(1).Put(s.St.Key, "Up Down").Put(s.St.Dim, " choose").Put("", "  ")
 	}
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " plan").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	m.Prompt.Footer(s, l)
 }

@@ -65,18 +65,14 @@ func changeOne(s *console.Console, r *configRow) {
 
 // settingPrompt prompts for the new value of a setting.
 type settingAsk struct {
-	console.Input
-	name  string
-	node  string // ID; empty means all nodes
-	under console.Mode
-	wrong string // why the typed value is invalid
+	dialogs.Prompt
+	name string
+	node string // ID; empty means all nodes
 }
 
 func newSettingAsk(s *console.Console, r *configRow, node string) *settingAsk {
-	return &settingAsk{name: r.Name, node: node, under: s.Mode}
+	return &settingAsk{name: r.Name, node: node, Prompt: dialogs.Prompt{Under: s.Mode}}
 }
-
-func (m *settingAsk) Below() console.Mode { return m.under }
 
 func (m *settingAsk) Demand() model.Subject { return settingDemand }
 
@@ -85,22 +81,17 @@ func (m *settingAsk) order() variables.Order {
 }
 
 func (m *settingAsk) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	switch k.String() {
-	case "esc":
-		s.Mode = m.under
-	case "enter":
-		if err := variables.Check(s.Present(), m.order()); err != nil {
-			m.wrong = err.Error()
-			return nil
-		}
-		c := &dialogs.Changing{Node: m.node, Session: s.Session(), Also: settingDemand}
-		c.First = variables.Plan(s.Present(), c.Session, m.order())
-		dialogs.Propose(s, c)
-	default:
-		if m.Input.Press(k) {
-			m.wrong = ""
-		}
+	m.Edit(s, k, m.submit)
+	return nil
+}
+
+func (m *settingAsk) submit(s *console.Console) error {
+	if err := variables.Check(s.Present(), m.order()); err != nil {
+		return err
 	}
+	c := &dialogs.Changing{Node: m.node, Session: s.Session(), Also: settingDemand}
+	c.First = variables.Plan(s.Present(), c.Session, m.order())
+	dialogs.Propose(s, c)
 	return nil
 }
 
@@ -124,11 +115,7 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 		lines = append(lines, m.now(s, n, width))
 	}
 	lines = append(lines, e.Line(width).String())
-	l := e.Line(width).Put(e.St.Alert, " New value: ").Put("", " ")
-	lines = append(lines, m.Draw(e.Kit, l).String())
-	put(e.St.Dim, "Nothing is changed yet: Enter shows the plan, which you then confirm.")
-	put(e.St.Crit, m.wrong)
-	return e.Fit(lines, width, height)
+	return e.Fit(append(lines, m.InputLines(e, "New value", width)...), width, height)
 }
 
 // classWords complete the sentence "The values ...".
@@ -158,9 +145,4 @@ func (m *settingAsk) now(s *console.Console, n *model.Node, width int) string {
 		l.Put(e.St.Dim, "  option files say "+file.Value)
 	}
 	return l.String()
-}
-
-func (m *settingAsk) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " plan").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }
