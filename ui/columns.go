@@ -39,20 +39,18 @@ func (s *shell) listKeys() []console.Action {
 
 // columnsMode is the menu of a list's columns: what it is sorted by, and what it shows.
 type columnsMode struct {
-	console.Input
+	console.Chooser
 	shell *shell
 	of    string
 	list  console.Columned
-	at    string // the title under the cursor
-	top   int
 }
 
 func newColumnsMode(s *shell) *columnsMode {
 	m := &columnsMode{shell: s}
 	m.of, m.list = s.Pane().Columns()
 	for _, h := range m.list.Heads() {
-		if h.Sorted || m.at == "" {
-			m.at = h.Title
+		if h.Sorted || m.At == "" {
+			m.At = h.Title
 		}
 	}
 	return m
@@ -72,13 +70,13 @@ func (m *columnsMode) found() []table.Head {
 }
 
 func (m *columnsMode) place(found []table.Head) int {
-	return max(0, slices.IndexFunc(found, func(h table.Head) bool { return h.Title == m.at }))
+	return max(0, slices.IndexFunc(found, func(h table.Head) bool { return h.Title == m.At }))
 }
 
 func (m *columnsMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	found := m.found()
 	at := m.place(found)
-	by, moves := map[string]int{"up": -1, "down": 1, "pgup": -5, "pgdown": 5, "home": -len(found), "end": len(found)}[k.String()]
+	to, moves := console.MoveIndex(k.String(), at, len(found))
 	switch {
 	case k.String() == "esc":
 		s.Mode = nil
@@ -86,7 +84,7 @@ func (m *columnsMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case len(found) == 0:
 		m.Input.Press(k)
 	case moves:
-		m.at = found[max(0, min(at+by, len(found)-1))].Title
+		m.At = found[to].Title
 	case k.String() == "enter":
 		return m.choose(s, &found[at])
 	case k.String() == "space":
@@ -125,10 +123,9 @@ func (m *columnsMode) toggle(s *console.Console, h *table.Head) {
 
 func (m *columnsMode) Body(s *console.Console, width, height int) []string {
 	found := m.found()
-	at, room := m.place(found), max(1, height-1)
-	m.top = max(0, min(m.top, at), at-room+1)
-	lines := []string{s.Rule(width, "Columns of the "+m.of, "", "", "")}
-	for i := m.top; i < min(len(found), m.top+room); i++ {
+	at := m.place(found)
+	lines := make([]string, 0, len(found))
+	for i := range found {
 		h, l := &found[i], s.Line(width)
 		if i == at {
 			l.Over = s.St.Selection
@@ -153,7 +150,8 @@ func (m *columnsMode) Body(s *console.Console, width, height int) []string {
 	if len(found) == 0 {
 		lines = append(lines, s.Line(width).To(1).Put(s.St.Dim, "no match").String())
 	}
-	return s.Fit(lines, width, height)
+	head := s.Rule(width, "Columns of the "+m.of, "", "", "")
+	return s.Fit(slices.Insert(m.Window(lines, at, max(1, height-1)), 0, head), width, height)
 }
 
 func (m *columnsMode) Footer(s *console.Console, l *draw.Line) {

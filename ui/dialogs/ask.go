@@ -72,7 +72,7 @@ func (m *askMode) choose(k string) {
 	if at < 0 && k == "up" {
 		at = len(all)
 	}
-	if to := moved(k, at, len(all)); to >= 0 {
+	if to, ok := console.MoveIndex(k, at, len(all)); ok {
 		m.Input, m.invalid = console.Input{Text: []rune(all[to].Value)}, ""
 	}
 }

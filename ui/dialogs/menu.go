@@ -16,13 +16,11 @@ import (
 
 // menuMode lists the actions on one node. Typing filters the list; the cursor stays on its action.
 type menuMode struct {
-	console.Input
+	console.Chooser
 	node    string // ID
 	under   console.Mode
 	choices []actions.NodeChoice
-	at      string // ID of the action under the cursor
-	held    bool   // the user has moved the cursor
-	top     int
+	held    bool // the user has moved the cursor
 }
 
 var (
@@ -68,11 +66,11 @@ func (m *menuMode) keep() {
 	found := m.found()
 	if !m.held && len(m.Text) == 0 {
 		if i := slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == service.Start && c.Refused == "" }); i >= 0 {
-			m.at = found[i].ID
+			m.At = found[i].ID
 		}
 	}
 	if m.place(found) < 0 && len(found) > 0 {
-		m.at = found[0].ID
+		m.At = found[0].ID
 	}
 }
 
@@ -90,7 +88,7 @@ func (m *menuMode) found() []actions.NodeChoice {
 }
 
 func (m *menuMode) place(found []actions.NodeChoice) int {
-	return slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == m.at })
+	return slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == m.At })
 }
 
 func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
@@ -105,8 +103,8 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		}
 		s.Mode = m.under
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		if to := moved(k.String(), at, len(found)); to >= 0 {
-			m.at, m.held = found[to].ID, true
+		if to, ok := console.MoveIndex(k.String(), at, len(found)); ok {
+			m.At, m.held = found[to].ID, true
 		}
 	case "enter":
 		if at < 0 {
@@ -117,7 +115,7 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	default:
 		if m.Input.Press(k) {
 			if !m.held {
-				m.at = ""
+				m.At = ""
 			}
 			m.keep()
 		}
@@ -127,15 +125,6 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // MenuPollInterval is how often an open menu reads its node's host.
 const MenuReadings = 15 * time.Second
-
-// menuPage is how far PgUp and PgDn go in a menu.
-const menuPage = 5
-
-// moveIndex returns the cursor position in a list of n entries after key k, or -1 if the list is empty.
-func moved(k string, at, n int) int {
-	by := map[string]int{"up": -1, "down": 1, "pgup": -menuPage, "pgdown": menuPage, "home": -n, "end": n}[k]
-	return min(max(at+by, 0), n-1)
-}
 
 // chosenAction returns the action under the cursor, or nil if nothing matches.
 func (m *menuMode) chosenAction() *actions.NodeChoice {

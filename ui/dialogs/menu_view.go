@@ -2,7 +2,6 @@ package dialogs
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
@@ -26,13 +25,7 @@ func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	list, at := m.list(s, width)
 	detail := m.detail(s, n, width, height)
 	room := max(1, height-len(lines)-len(detail))
-	m.top = max(0, min(m.top, len(list)-room))
-	if at >= 0 {
-		// The head of the first section is seen with its first action.
-		m.top = max(min(m.top, max(0, at-1)), at-room+1)
-	}
-	visible := list[m.top:min(len(list), m.top+room)]
-	lines = append(lines, e.Fit(slices.Clone(visible), width, room)...)
+	lines = append(lines, e.Fit(m.Window(list, at, room), width, room)...)
 	if len(detail) > 0 {
 		detail[0] = m.detailRule(e, len(list)-room, width)
 	}
@@ -45,14 +38,14 @@ func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 	if c.Now != "" {
 		note = "now " + c.Now
 	}
-	switch below := hidden - m.top; {
+	switch below := hidden - m.Top; {
 	case hidden <= 0:
-	case m.top > 0 && below > 0:
-		more = fmt.Sprintf("%d more lines above, %d below", m.top, below)
+	case m.Top > 0 && below > 0:
+		more = fmt.Sprintf("%d more lines above, %d below", m.Top, below)
 	case below > 0:
 		more = fmt.Sprintf("%d more lines below", below)
 	default:
-		more = fmt.Sprintf("%d more lines above", m.top)
+		more = fmt.Sprintf("%d more lines above", m.Top)
 	}
 	return e.Rule(width, c.Name, more, note, e.St.Accent)
 }
@@ -77,7 +70,7 @@ func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) 
 			section = c.Section
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Title, section).String())
 		}
-		if c.ID == m.at {
+		if c.ID == m.At {
 			at = len(lines)
 		}
 		lines = append(lines, m.row(e, &c, width))
@@ -103,7 +96,7 @@ func (m *menuMode) row(e *console.Env, c *actions.NodeChoice, width int) string 
 		name, now, text = e.St.Dim, e.St.Dim, e.St.Dim
 		words = e.G.Level[3] + " " + e.Planned(c.Refused)
 	}
-	if c.ID == m.at {
+	if c.ID == m.At {
 		l.Over = e.St.Selection
 	}
 	l.Fill("", " ", 3).Field(name, c.Name, MenuName, false).Fill("", " ", 1)

@@ -14,10 +14,8 @@ import (
 
 // PickMode asks for a node where none is selected yet; nodes are listed by component.
 type PickMode struct {
-	console.Input
+	console.Chooser
 	Under console.Mode
-	at    string // ID of the node under the cursor
-	top   int
 	// Title, Hint and OnPick are optional; by default the node's action menu opens.
 	Title, Hint string
 	Then        func(s *console.Console, node string)
@@ -28,7 +26,7 @@ type PickMode struct {
 func openPick(s *console.Console) {
 	m := &PickMode{Under: s.Mode}
 	if found := m.found(&s.Env); len(found) > 0 {
-		m.at = found[0].node.ID
+		m.At = found[0].node.ID
 	}
 	s.Mode = m
 }
@@ -77,7 +75,7 @@ func (m *PickMode) found(e *console.Env) []picked {
 }
 
 func (m *PickMode) place(found []picked) int {
-	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.at }))
+	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.At }))
 }
 
 // Press handles a key press.
@@ -87,8 +85,8 @@ func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case "esc":
 		s.Mode = m.Under
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		if to := moved(k.String(), m.place(found), len(found)); to >= 0 {
-			m.at = found[to].node.ID
+		if to, ok := console.MoveIndex(k.String(), m.place(found), len(found)); ok {
+			m.At = found[to].node.ID
 		}
 	case "enter":
 		if len(found) == 0 {
@@ -127,9 +125,7 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	if len(found) == 0 {
 		list = append(list, e.Line(width).To(3).Put(e.St.Dim, "no match").String())
 	}
-	room := max(1, height-1)
-	m.top = max(min(m.top, max(0, at-1)), at-room+1)
-	visible := list[min(m.top, len(list)-1):]
+	visible := m.Window(list, at, max(1, height-1))
 	return e.Fit(slices.Insert(visible, 0, e.Rule(width, cmp.Or(m.Title, "Actions: on which node?"), "", "", "")), width, height)
 }
 
