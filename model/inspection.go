@@ -139,3 +139,6 @@ type Explanation struct {
 	Refused string `json:"refused,omitempty"`
 	Grant   string `json:"grant,omitempty"` // the privilege that was missing
 }
+
+// ServerSays precedes a server's own message in Explanation.Refused. Privacy mode masks what follows it.
+const ServerSays = "the server says: "

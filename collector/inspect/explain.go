@@ -311,7 +311,7 @@ func unexplained(err error) string {
 	case ask.IsServerError(err, errSyntax):
 		return "the server cannot parse its text: a prepared statement parameter, or a statement type without a plan"
 	}
-	return "the server says: " + sqltext.HideSecrets(model.Printable(message(err), 300))
+	return model.ServerSays + sqltext.HideSecrets(model.Printable(message(err), 300))
 }
 
 var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")

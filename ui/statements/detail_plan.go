@@ -50,8 +50,8 @@ func reply(e *console.Env, text string) string {
 	return ours + ServerSays + e.Query(theirs)
 }
 
-// ServerSays begins what a server answered in its own words.
-const ServerSays = "the server says: "
+// ServerSays precedes a server's own message.
+const ServerSays = model.ServerSays
 
 // sameStatement compares two possibly truncated statements, ignoring differences in white space.
 func alikeText(a, b string) bool {
