@@ -22,7 +22,7 @@ func LastingLines(e *console.Env, all []variables.LastingLines, width int) []str
 	if len(all) == 0 {
 		return nil
 	}
-	lines := []string{e.Line(width).String(), e.Rule(width, "To make it last", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
+	lines := []string{e.Line(width).String(), e.Rule(width, "To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
 	for text := range strings.Lines(lastingText(all)) {
 		text = strings.TrimRight(text, "\n")
 		st := e.St.Text

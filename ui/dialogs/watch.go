@@ -108,7 +108,7 @@ func held(s *console.Console) string {
 	case s.Paused:
 		return "paused"
 	case s.Late() != "":
-		return "no news"
+		return "no data"
 	}
 	return ""
 }
@@ -183,7 +183,7 @@ func (o *Guard) Logged(s *console.Console, msg WatchMsg) tea.Cmd {
 	w := msg.of
 	switch {
 	case w == nil:
-		s.Say("the watch rule is disarmed, but the audit log does not say so: " + msg.err.Error())
+		s.Say("the watch rule is disarmed, but the audit log write failed: " + msg.err.Error())
 		return nil
 	case msg.err != nil:
 		s.Say("watch rule not armed: cannot write the audit log: " + msg.err.Error())
@@ -224,7 +224,7 @@ func (o *Guard) End() error {
 		return nil
 	}
 	if err := w.log.Disarmed("the console ended", w.Ordered); err != nil {
-		return fmt.Errorf("the audit log does not say that the watch rule ended with the console: %w", err)
+		return fmt.Errorf("cannot write the end of the watch rule to the audit log: %w", err)
 	}
 	return nil
 }

@@ -147,7 +147,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			e.Plain("account", l.User+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
 		}}
 		if l.Retried.V > 0 {
-			s.Facts = append(s.Facts, e.Plain("applied again", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a long wait for a lock"))
+			s.Facts = append(s.Facts, e.Plain("retried", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
 		}
 		if l.Filtered {
 			s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
@@ -284,7 +284,7 @@ func linkColumns(e *console.Env) []table.Column[nodeRow] {
 			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(late(n)) }), Falling: true,
 		},
 		{
-			Title: "source", About: "whom it replicates from", Min: 6, Max: 20, Priority: 3, When: func() bool { return e.Snap.PlainOnly() && replicates() },
+			Title: "source", About: "its replication source", Min: 6, Max: 20, Priority: 3, When: func() bool { return e.Snap.PlainOnly() && replicates() },
 			Cell: func(n *nodeRow) (string, draw.Style) { return sourcesOf(e, n.Node), e.St.Text },
 		},
 		{

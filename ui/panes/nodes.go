@@ -90,7 +90,7 @@ func (p *nodes) Back() bool {
 
 func (p *nodes) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("into the details, to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").Footed("details").Unless(func() string {
+		console.Do("focus the details to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").Footed("details").Unless(func() string {
 			if p.inDetail {
 				return "already there"
 			}

@@ -29,9 +29,9 @@ func (o *Overview) below(width, height int) []string {
 
 // costliest renders the statements that clients spend the most time in.
 func (o *Overview) costliest(width, height int) []string {
-	lines := []string{o.e.Rule(width, "Costs most", "share of the threads that run, lately", "", "")}
+	lines := []string{o.e.Rule(width, "Top load", "recent share of running threads", "", "")}
 	if o.loads.past {
-		lines = append(lines, o.e.Line(width).To(1).Put(o.e.St.Dim, "not remembered").String())
+		lines = append(lines, o.e.Line(width).To(1).Put(o.e.St.Dim, "no history").String())
 		return o.e.Fit(lines, width, height)
 	}
 	for _, c := range o.loads.list[:min(len(o.loads.list), height-1)] {

@@ -40,9 +40,9 @@ func (w *Walkthrough) duty(s *console.Console) duty {
 }
 
 func unattended(w *Walkthrough) duty {
-	t := duty{prompt: "It goes on by itself", quiet: true, hints: []console.Hint{{Keys: "p", Word: "pause before the next step"}}, keys: onKey("p", (*Walkthrough).pause)}
+	t := duty{prompt: "Running unattended", quiet: true, hints: []console.Hint{{Keys: "p", Word: "pause before the next step"}}, keys: onKey("p", (*Walkthrough).pause)}
 	if w.runs() {
-		t.prompt = "A step is running. The next one follows by itself"
+		t.prompt = "A step is running. The next starts automatically"
 		t.hints = append(t.hints, console.Hint{Keys: "Enter", Word: "details"})
 		t.keys["enter"] = (*Walkthrough).showRun
 	}

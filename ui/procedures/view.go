@@ -102,7 +102,7 @@ func meansOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func lostOf(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"the own writes of the side you give up, except for the copies you choose to make"}
+		return []string{"writes made only on the side you give up, except for any copies you make"}
 	}
 	return m.Lost
 }

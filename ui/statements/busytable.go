@@ -187,11 +187,11 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 			Cell: func(b *BusyRow) (string, draw.Style) {
 				switch {
 				case b.Behind > 0 && b.Idle():
-					return "holds up " + phrase.Count(b.Behind, "thread") + ", asleep in a transaction", e.St.Crit
+					return "blocks " + phrase.Count(b.Behind, "thread") + ", idle in a transaction", e.St.Crit
 				case b.Behind > 0:
-					return "holds up " + phrase.Count(b.Behind, "thread") + ": " + e.Query(b.Query), e.St.Crit
+					return "blocks " + phrase.Count(b.Behind, "thread") + ": " + e.Query(b.Query), e.St.Crit
 				case b.Idle():
-					return "asleep in a transaction: others may wait for its locks", e.St.Warn
+					return "idle in a transaction: others may wait for its locks", e.St.Warn
 				case b.Query == "":
 					return b.Command, e.St.Dim
 				}

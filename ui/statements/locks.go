@@ -136,7 +136,7 @@ func (p *Locks) Chosen() []threads.Thread {
 // Keys returns the pane's key bindings.
 func (p *Locks) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("open the thread, or list those on one line", p.open, "enter").Footed("open").Unless(func() string {
+		console.Do("open the thread, or expand the queue", p.open, "enter").Footed("open").Unless(func() string {
 			if r := p.List.Current(); r != nil && r.queue == nil && !r.Known {
 				return "only the ID of this thread is known"
 			}

@@ -51,7 +51,7 @@ func (r *lockRow) queueWords() string {
 	for i := range r.queue {
 		least, most = min(least, r.queue[i].Wait.Age), max(most, r.queue[i].Wait.Age)
 	}
-	return fmt.Sprintf("wait for the same, %s to %s (Enter lists them)", draw.Duration(least), draw.Duration(most))
+	return fmt.Sprintf("on the same lock, %s to %s (Enter lists them)", draw.Duration(least), draw.Duration(most))
 }
 
 // fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.

@@ -143,7 +143,7 @@ func groupColumns(e *console.Env, by *grouping) []table.Column[group] {
 		of("threads", "its threads, including idle ones", 0, func(g *group) int { return g.threads }),
 		of("running", "its threads running a statement", 0, func(g *group) int { return g.running }),
 		of("idle", "its idle clients", 4, func(g *group) int { return g.idle }),
-		of("waiting", "its threads waiting for a lock of another", 1, func(g *group) int { return g.waiting }),
+		of("waiting", "its threads waiting for a lock", 1, func(g *group) int { return g.waiting }),
 		of("blocks", "threads waiting for one of its threads", 2, func(g *group) int { return g.blocks }),
 		of("nodes", "nodes it runs on", 5, func(g *group) int {
 			return bits.OnesCount64(g.nodes[0]) + bits.OnesCount64(g.nodes[1])

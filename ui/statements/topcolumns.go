@@ -93,7 +93,7 @@ func (p *top) columns() []table.Column[topRow] {
 		p.real("chg/s", "rows changed per second", 5, 12, func(r *topRow) model.Real { return r.All.Affected }),
 		{
 			Title: "note", About: "new: first seen in the last ten minutes; rising, falling: vs. the minutes before; " +
-				"slower: two standard deviations above its usual mean; waits: longer for locks or the group than it works", Min: 7, Max: 15, Priority: 1,
+				"slower: two standard deviations above its usual mean; waits: mostly waiting for locks or the group", Min: 7, Max: 15, Priority: 1,
 			When: some(func(r *topRow) bool { return p.note(r) != "" }),
 			Cell: func(r *topRow) (string, draw.Style) {
 				st := p.e.St.Notice
