@@ -1,6 +1,7 @@
 package dialogs
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -11,28 +12,24 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// askMode prompts for the value of a setting, or for a choice.
+// actionPrompt prompts for the value of a node action, typed or picked from a list.
 type askMode struct {
-	console.Input
+	Prompt
 	node, id string
-	under    console.Mode
 	question *nodes.Question
 	about    string
-	refused  string // why it is refused now
-	wrong    string // why the typed value is invalid
+	refused  string // why the action is currently refused
 }
 
 func newAsk(s *console.Console, node, id string) *askMode {
-	m := &askMode{node: node, id: id, under: s.Mode}
+	m := &askMode{node: node, id: id, Prompt: Prompt{Under: s.Mode}}
 	m.Take(s)
 	return m
 }
 
-func (m *askMode) Below() console.Mode { return m.under }
-
 func (m *askMode) Demand() model.Subject { return ActionDemand }
 
-// Take follows the current value and keeps the last one when the node is gone.
+// Take refreshes the current value. It keeps the last one if the node is gone.
 func (m *askMode) Take(s *console.Console) {
 	if q := nodes.QuestionOf(s.Present(), s.Session(), m.node, m.id); q != nil {
 		m.question = q
@@ -44,42 +41,39 @@ func (m *askMode) Take(s *console.Console) {
 
 func (m *askMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
-	case "esc":
-		s.Mode = m.under
 	case "up", "down":
 		m.choose(k.String())
-	case "enter":
-		if s.Present().Node(m.node) == nil {
-			m.wrong = "this node no longer exists"
-			return nil
-		}
-		value, err := nodes.ValueOf(s.Present(), m.node, m.id, string(m.Text))
-		if err != nil {
-			m.wrong = err.Error()
-			return nil
-		}
-		Propose(s, &Changing{Node: m.node, id: m.id, value: value, Session: s.Session()})
 	default:
-		if m.Input.Press(k) {
-			m.wrong = ""
-		}
+		m.Edit(s, k, m.submit)
 	}
 	return nil
 }
 
-// chosen is the place of the choice that is typed; -1 where it is none.
+func (m *askMode) submit(s *console.Console) error {
+	if s.Present().Node(m.node) == nil {
+		return errors.New("this node no longer exists")
+	}
+	value, err := nodes.ValueOf(s.Present(), m.node, m.id, string(m.Text))
+	if err != nil {
+		return err
+	}
+	Propose(s, &Changing{Node: m.node, id: m.id, value: value, Session: s.Session()})
+	return nil
+}
+
+// choiceIndex returns the index of the choice that equals the input, or -1.
 func (m *askMode) chosen() int {
 	return slices.IndexFunc(m.question.Choices, func(c nodes.Choice) bool { return c.Value == string(m.Text) })
 }
 
-// choose goes to another of the choices, from the one that is typed.
+// moveChoice replaces the input with the previous or next choice.
 func (m *askMode) choose(k string) {
 	all, at := m.question.Choices, m.chosen()
 	if at < 0 && k == "up" {
 		at = len(all)
 	}
-	if to := moved(k, at, len(all)); to >= 0 {
-		m.Input, m.wrong = console.Input{Text: []rune(all[to].Value)}, ""
+	if to, ok := console.MoveIndex(k, at, len(all)); ok {
+		m.Input, m.invalid = console.Input{Text: []rune(all[to].Value)}, ""
 	}
 }
 
@@ -94,11 +88,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 		note = "now " + m.question.Present
 	}
 	lines := []string{e.Rule(width, nodes.NameOf(m.id)+" of "+name, "", note, e.St.Accent)}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	put(e.St.Text, m.about)
 	lines = append(lines, e.Line(width).String())
 	put(e.St.Text, m.question.Text)
@@ -120,14 +110,10 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 	if about := m.question.About; about != "" {
 		prompt = strings.ToUpper(about[:1]) + about[1:]
 	}
-	l := e.Line(width).Put(e.St.Alert, " "+prompt+": ").Put("", " ")
-	lines = append(lines, m.Draw(e.Kit, l).String())
-	put(e.St.Dim, "Nothing changes yet: Enter shows the plan, which you then confirm.")
-	put(e.St.Crit, m.wrong)
-	return e.Fit(lines, width, height)
+	return e.Fit(append(lines, m.InputLines(e, prompt, width)...), width, height)
 }
 
-// choice is one of the choices, grey and with the reason if it is refused now; room is for its name.
+// choiceLine renders one choice, dimmed and with the reason if it is refused. room is the width of its name.
 func (m *askMode) choice(e *console.Env, c *nodes.Choice, width, room int) string {
 	l, st := e.Line(width), e.St.Text
 	if c.Refused != "" {
@@ -147,6 +133,5 @@ func (m *askMode) Footer(s *console.Console, l *draw.Line) {
 	if len(m.question.Choices) > 0 {
 		l.To(1).Put(s.St.Key, "Up Down").Put(s.St.Dim, " choose").Put("", "  ")
 	}
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " plan").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	m.Prompt.Footer(s, l)
 }

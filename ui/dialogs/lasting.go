@@ -6,10 +6,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// lastingText is the lines that make settings persistent, ready to paste.
+// persistText returns the lines that make settings persistent, ready to paste.
 func lastingText(all []variables.LastingLines) string {
 	parts := make([]string, len(all))
 	for i := range all {
@@ -18,26 +17,24 @@ func lastingText(all []variables.LastingLines) string {
 	return strings.Join(parts, "\n")
 }
 
-// LastingLines are they on the screen; galeratop itself writes no file.
+// PersistLines renders the lines that make settings persistent. galeratop never edits the files itself.
 func LastingLines(e *console.Env, all []variables.LastingLines, width int) []string {
 	if len(all) == 0 {
 		return nil
 	}
-	lines := []string{e.Line(width).String(), e.Rule(width, "To make it last", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
+	lines := []string{e.Line(width).String(), e.Rule(width, "To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
 	for text := range strings.Lines(lastingText(all)) {
 		text = strings.TrimRight(text, "\n")
 		st := e.St.Text
 		if strings.HasPrefix(text, "#") {
 			st = e.St.Dim
 		}
-		for _, part := range draw.Wrap(text, width-2, 0) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
+		lines = e.AppendWrapped(lines, st, text, width)
 	}
 	return lines
 }
 
-// CopyLasting puts them into the terminal's clipboard.
+// CopyPersistLines copies the lines that make settings persistent to the clipboard.
 func CopyLasting(s *console.Console, all []variables.LastingLines) tea.Cmd {
 	if len(all) == 0 {
 		s.Say("y: there is nothing to copy")

@@ -14,17 +14,21 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// menuMode lists the actions on one node. What is typed narrows it; the cursor
-// stays with its action.
+// menuMode lists the actions on one node. Typing filters the list; the cursor stays on its action.
 type menuMode struct {
-	console.Input
+	console.Chooser
 	node    string // ID
 	under   console.Mode
 	choices []actions.NodeChoice
-	at      string // ID of the action under the cursor
-	held    bool   // somebody put it there
-	top     int
+	held    bool // the user has moved the cursor
 }
+
+var (
+	_ console.Taker    = (*menuMode)(nil)
+	_ console.Demander = (*menuMode)(nil)
+	_ console.Fetcher  = (*menuMode)(nil)
+	_ stacked          = (*menuMode)(nil)
+)
 
 // openActions shows the actions on a node.
 func openActions(s *console.Console, node string) {
@@ -35,7 +39,7 @@ func openActions(s *console.Console, node string) {
 
 func (m *menuMode) Below() console.Mode { return m.under }
 
-// next reads the node's host, and rereads it from time to time.
+// Next polls the node's host.
 func (m *menuMode) Next(s *console.Console) tea.Cmd {
 	if s.Powerless() != "" {
 		return nil
@@ -56,22 +60,21 @@ func (m *menuMode) Take(s *console.Console) {
 	m.keep()
 }
 
-// keep makes sure that the cursor is on an action if there is one. For a stopped server that is
-// its start, which stands far below, unless somebody chose or typed another. No other action is
-// chosen for anybody.
+// placeCursor keeps the cursor on a listed action. For a stopped server it preselects Start, which is far down the
+// list, unless the user has moved or typed. No other action is preselected.
 func (m *menuMode) keep() {
 	found := m.found()
 	if !m.held && len(m.Text) == 0 {
 		if i := slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == service.Start && c.Refused == "" }); i >= 0 {
-			m.at = found[i].ID
+			m.At = found[i].ID
 		}
 	}
 	if m.place(found) < 0 && len(found) > 0 {
-		m.at = found[0].ID
+		m.At = found[0].ID
 	}
 }
 
-// found are the actions that match all typed words.
+// matches returns the actions that match all typed words.
 func (m *menuMode) found() []actions.NodeChoice {
 	words := strings.Fields(strings.ToLower(string(m.Text)))
 	var out []actions.NodeChoice
@@ -85,7 +88,7 @@ func (m *menuMode) found() []actions.NodeChoice {
 }
 
 func (m *menuMode) place(found []actions.NodeChoice) int {
-	return slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == m.at })
+	return slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == m.At })
 }
 
 func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
@@ -100,8 +103,8 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		}
 		s.Mode = m.under
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		if to := moved(k.String(), at, len(found)); to >= 0 {
-			m.at, m.held = found[to].ID, true
+		if to, ok := console.MoveIndex(k.String(), at, len(found)); ok {
+			m.At, m.held = found[to].ID, true
 		}
 	case "enter":
 		if at < 0 {
@@ -112,7 +115,7 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	default:
 		if m.Input.Press(k) {
 			if !m.held {
-				m.at = ""
+				m.At = ""
 			}
 			m.keep()
 		}
@@ -120,19 +123,10 @@ func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// MenuReadings is how often the host of the node of a menu is read.
+// MenuPollInterval is how often an open menu reads its node's host.
 const MenuReadings = 15 * time.Second
 
-// menuPage is how far PgUp and PgDn go in a menu.
-const menuPage = 5
-
-// moved is the position after a key in a list of n; -1 when it is empty.
-func moved(k string, at, n int) int {
-	by := map[string]int{"up": -1, "down": 1, "pgup": -menuPage, "pgdown": menuPage, "home": -n, "end": n}[k]
-	return min(max(at+by, 0), n-1)
-}
-
-// chosenAction is the action under the cursor; nil when nothing matches.
+// chosenAction returns the action under the cursor, or nil if nothing matches.
 func (m *menuMode) chosenAction() *actions.NodeChoice {
 	found := m.found()
 	if at := m.place(found); at >= 0 {

@@ -2,7 +2,6 @@ package dialogs
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
@@ -10,10 +9,9 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// menuDetail is the minimum number of lines about the action under the cursor.
 const menuDetail = 3
 
-// body draws the actions in their sections, and below them the details of the one
+// Body draws the actions in their sections, and below them the details of the one
 // under the cursor.
 func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
@@ -27,39 +25,32 @@ func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	list, at := m.list(s, width)
 	detail := m.detail(s, n, width, height)
 	room := max(1, height-len(lines)-len(detail))
-	m.top = max(0, min(m.top, len(list)-room))
-	if at >= 0 {
-		// The head of the first section is seen with its first action.
-		m.top = max(min(m.top, max(0, at-1)), at-room+1)
-	}
-	visible := list[m.top:min(len(list), m.top+room)]
-	lines = append(lines, e.Fit(slices.Clone(visible), width, room)...)
+	lines = append(lines, e.Fit(m.Window(list, at, room), width, room)...)
 	if len(detail) > 0 {
 		detail[0] = m.detailRule(e, len(list)-room, width)
 	}
 	return append(lines, detail...)
 }
 
-// detailRule is the heading of the details, and says how much of the list is out of
-// sight.
+// detailRule renders the heading of the details, with the number of lines scrolled out of view.
 func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 	c, note, more := m.chosenAction(), "", ""
 	if c.Now != "" {
 		note = "now " + c.Now
 	}
-	switch below := hidden - m.top; {
+	switch below := hidden - m.Top; {
 	case hidden <= 0:
-	case m.top > 0 && below > 0:
-		more = fmt.Sprintf("%d more lines above, %d below", m.top, below)
+	case m.Top > 0 && below > 0:
+		more = fmt.Sprintf("%d more lines above, %d below", m.Top, below)
 	case below > 0:
 		more = fmt.Sprintf("%d more lines below", below)
 	default:
-		more = fmt.Sprintf("%d more lines above", m.top)
+		more = fmt.Sprintf("%d more lines above", m.Top)
 	}
 	return e.Rule(width, c.Name, more, note, e.St.Accent)
 }
 
-// note is what is unusual about this console.
+// note returns the read-only or production warning, if any.
 func (m *menuMode) note(s *console.Console) string {
 	switch why := s.Powerless(); {
 	case why != "":
@@ -70,7 +61,7 @@ func (m *menuMode) note(s *console.Console) string {
 	return ""
 }
 
-// list is all lines of the menu, and the one under the cursor.
+// list renders the whole menu and returns the line of the cursor.
 func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) {
 	e, section := &s.Env, ""
 	at = -1
@@ -79,7 +70,7 @@ func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) 
 			section = c.Section
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Title, section).String())
 		}
-		if c.ID == m.at {
+		if c.ID == m.At {
 			at = len(lines)
 		}
 		lines = append(lines, m.row(e, &c, width))
@@ -90,14 +81,13 @@ func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) 
 	return lines, at
 }
 
-// Columns of the menu: the name and the current value; the rest is the meaning, or why
-// it is refused.
+// Column widths of the menu. The rest of the line holds the description or the refusal.
 const (
 	MenuName = 25
 	menuNow  = 12
 )
 
-// row is one action; one that is refused is grey from end to end and says why.
+// row renders one action, dimmed and with the reason if it is refused.
 func (m *menuMode) row(e *console.Env, c *actions.NodeChoice, width int) string {
 	l := e.Line(width)
 	name, now, text := e.St.Key, e.St.Accent, e.St.Text
@@ -106,7 +96,7 @@ func (m *menuMode) row(e *console.Env, c *actions.NodeChoice, width int) string 
 		name, now, text = e.St.Dim, e.St.Dim, e.St.Dim
 		words = e.G.Level[3] + " " + e.Planned(c.Refused)
 	}
-	if c.ID == m.at {
+	if c.ID == m.At {
 		l.Over = e.St.Selection
 	}
 	l.Fill("", " ", 3).Field(name, c.Name, MenuName, false).Fill("", " ", 1)
@@ -121,12 +111,8 @@ func (m *menuMode) detail(s *console.Console, n *model.Node, width, height int) 
 	if c == nil {
 		return nil
 	}
-	lines := []string{""} // its rule is set once it is known what is out of sight
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	lines := []string{""} // placeholder for the heading, which depends on the scroll position
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	put(e.St.Text, c.About)
 	switch {
 	case c.Refused != "":

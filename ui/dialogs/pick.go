@@ -14,38 +14,36 @@ import (
 
 // PickMode asks for a node where none is selected yet; nodes are listed by component.
 type PickMode struct {
-	console.Input
+	console.Chooser
 	Under console.Mode
-	at    string // ID of the node under the cursor
-	top   int
-	// title, hint and then are set when the node is not for the actions menu.
+	// Title, Hint and OnPick are optional; by default the node's action menu opens.
 	Title, Hint string
 	Then        func(s *console.Console, node string)
 }
 
-// openPick asks for the node; the cursor is on one from the start, and stays on it
-// when nodes go to other components.
+// openPick opens the picker. The cursor is tied to a node from the start, so it follows that node if the components
+// change.
 func openPick(s *console.Console) {
 	m := &PickMode{Under: s.Mode}
 	if found := m.found(&s.Env); len(found) > 0 {
-		m.at = found[0].node.ID
+		m.At = found[0].node.ID
 	}
 	s.Mode = m
 }
 
-// Below is where it was opened.
+// Below returns the mode the picker was opened from.
 func (m *PickMode) Below() console.Mode { return m.Under }
 
-// Demand is the data that it needs.
+// Demand returns the data to poll while this is shown.
 func (m *PickMode) Demand() model.Subject { return ActionDemand }
 
-// picked is a node of the list and its heading.
+// pickRow is a node and the heading it is listed under.
 type picked struct {
 	node *model.Node
 	head string
 }
 
-// found are the nodes whose name contains the typed text, Primary Components first.
+// matches returns the nodes whose name contains the input, Primary Components first.
 func (m *PickMode) found(e *console.Env) []picked {
 	var out []picked
 	seen := make(map[string]bool)
@@ -77,18 +75,18 @@ func (m *PickMode) found(e *console.Env) []picked {
 }
 
 func (m *PickMode) place(found []picked) int {
-	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.at }))
+	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.At }))
 }
 
-// Press takes a key.
+// Press handles a key press.
 func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	found := m.found(&s.Env)
 	switch k.String() {
 	case "esc":
 		s.Mode = m.Under
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		if to := moved(k.String(), m.place(found), len(found)); to >= 0 {
-			m.at = found[to].node.ID
+		if to, ok := console.MoveIndex(k.String(), m.place(found), len(found)); ok {
+			m.At = found[to].node.ID
 		}
 	case "enter":
 		if len(found) == 0 {
@@ -106,7 +104,7 @@ func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// Body draws it over the pane.
+// Body renders the screen in place of the pane.
 func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	found := m.found(e)
@@ -127,13 +125,11 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	if len(found) == 0 {
 		list = append(list, e.Line(width).To(3).Put(e.St.Dim, "no match").String())
 	}
-	room := max(1, height-1)
-	m.top = max(min(m.top, max(0, at-1)), at-room+1)
-	visible := list[min(m.top, len(list)-1):]
+	visible := m.Window(list, at, max(1, height-1))
 	return e.Fit(slices.Insert(visible, 0, e.Rule(width, cmp.Or(m.Title, "Actions: on which node?"), "", "", "")), width, height)
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *PickMode) Footer(s *console.Console, l *draw.Line) {
 	if !m.Typed(s, l) {
 		return

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// aboutNode is everything about a node, what matters in an incident first.
+// nodeSections returns a node's detail sections, ordered by relevance in an incident.
 func aboutNode(e *console.Env, n *nodeRow) []draw.Section {
 	if n.Sample == nil {
 		return []draw.Section{linkSection(e, n)}
@@ -27,7 +28,7 @@ func aboutNode(e *console.Env, n *nodeRow) []draw.Section {
 	return append(append(first, last...), memberSection(e, n))
 }
 
-// serverSection is what a server without Galera is doing.
+// serverSection shows the workload of a server without Galera.
 func serverSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
@@ -38,7 +39,6 @@ func serverSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// linkSection is the state of the connection to the node.
 func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: n.Name, Detail: n.Address}
 	s.Facts = append(s.Facts, draw.Fact{Name: "now", Value: n.cond.String(), St: n.cond.St})
@@ -78,7 +78,6 @@ func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// identitySection identifies the server that answers.
 func identitySection(e *console.Env, n *nodeRow) draw.Section {
 	v := &n.Sample.Server
 	host := v.Hostname
@@ -108,7 +107,7 @@ func identitySection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// groupSection is the node's place in the group, as it reports it.
+// groupSection shows the node's own view of its membership.
 func groupSection(e *console.Env, n *nodeRow) draw.Section {
 	s := n.Status()
 	st := e.St.Text
@@ -128,14 +127,14 @@ func groupSection(e *console.Env, n *nodeRow) draw.Section {
 	case !n.Up():
 		st, state, was = e.St.Dim, e.St.Dim, "was "
 	case s.State() == model.StateSynced && s.Ready == model.On:
-		state = e.St.Ok // what else is wrong stands above
+		state = e.St.Ok // other problems are shown above
 	}
 	facts := []draw.Fact{
-		{Name: "component", Value: was + orUnknown(s.ClusterStatus), St: st},
+		{Name: "component", Value: was + cmp.Or(s.ClusterStatus, draw.Unknown), St: st},
 		{Name: "state", Value: was + e.G.State[s.State()] + " " + s.State().String() + ", ready " + s.Ready.String(), St: state},
 		e.Plain("members", draw.Count(s.ClusterSize)+", weight "+draw.Count(s.ClusterWeight)),
 		e.Plain("view", "conf_id "+draw.Seqno(s.ConfID)+", index "+draw.Seqno(s.LocalIndex)+", segment "+draw.Count(s.Segment)),
-		{Name: "evs state", Value: orUnknown(s.EVSState), St: evs},
+		{Name: "evs state", Value: cmp.Or(s.EVSState, draw.Unknown), St: evs},
 		history,
 	}
 	if s.EVSDelayed != "" {
@@ -150,14 +149,6 @@ func groupSection(e *console.Env, n *nodeRow) draw.Section {
 	return draw.Section{Title: "Group", Detail: "as the node sees it", Facts: facts}
 }
 
-func orUnknown(text string) string {
-	if text == "" {
-		return draw.Unknown
-	}
-	return text
-}
-
-// flowSection is flow control and the queues.
 func flowSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	facts := []draw.Fact{
@@ -181,7 +172,6 @@ func flowSection(e *console.Env, n *nodeRow) draw.Section {
 	return draw.Section{Title: "Flow control", Facts: facts}
 }
 
-// workSection is what the node is doing.
 func workSection(e *console.Env, n *nodeRow) draw.Section {
 	s, r := n.Status(), &n.Rates
 	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
@@ -198,7 +188,7 @@ func workSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// windowSection is the node's position and what it could donate.
+// positionSection shows the node's seqno and what it could donate by IST.
 func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	s := n.Status()
 	from := draw.Seqno(s.CachedDownto)
@@ -220,7 +210,7 @@ func windowSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-// writeRate is the rate of writes now, or their mean if that is higher: a stall must not promise more time.
+// writeRate returns the higher of the current and the mean write rate, so that a stall does not inflate the IST window.
 func writeRate(e *console.Env, n *nodeRow) model.Real {
 	now, mean := galera.GroupRate(e.Snap), meanWrites(e, n)
 	if mean.V > now.V {
@@ -248,8 +238,8 @@ func afterStop(e *console.Env, n *nodeRow) string {
 	return "no other node could serve an IST: it would need an SST"
 }
 
-// Latency reads wsrep_evs_repl_latency: min/avg/max/stddev/samples in seconds,
-// all 0 until the node has measured any since the last reset.
+// Latency formats wsrep_evs_repl_latency, which is min/avg/max/stddev/samples in seconds. All are 0 until the first
+// measurement after a reset.
 func Latency(text string) string {
 	parts := strings.Split(text, "/")
 	if len(parts) < 5 {

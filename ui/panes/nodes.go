@@ -6,21 +6,30 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// nodes is the second pane: a list of nodes and everything about one of them.
+// nodes is the second pane: the node list and the details of the selected node.
 type nodes struct {
 	console.Listing[nodeRow]
 	e      *console.Env
 	scroll int
-	// pageSize and most describe the detail as last drawn.
+	// pageSize and maxScroll describe the details as last drawn.
 	pageSize, most int
 	inDetail       bool
 }
 
-// NewNodes makes the Nodes pane.
+var (
+	_ console.Pane       = (*nodes)(nil)
+	_ console.Mover      = (*nodes)(nil)
+	_ console.Describer  = (*nodes)(nil)
+	_ console.NodeShower = (*nodes)(nil)
+	_ dialogs.NodePicker = (*nodes)(nil)
+)
+
+// NewNodes returns the Nodes pane.
 func NewNodes(e *console.Env) console.Pane {
 	all := nodeColumns(e)
 	return &nodes{e: e, Listing: console.Listing[nodeRow]{Of: "nodes", List: &table.Table[nodeRow]{
@@ -42,7 +51,7 @@ func (p *nodes) Refresh() {
 	p.keepOne()
 }
 
-// keepOne keeps a node selected if there are any: at first that of the verdict.
+// ensureSelection keeps a node selected, initially that of the worst finding.
 func (p *nodes) keepOne() {
 	if f := p.e.Snap.Findings; !p.List.Selected && len(f) > 0 {
 		for _, id := range append([]string{f[0].About}, f[0].Nodes...) {
@@ -56,7 +65,7 @@ func (p *nodes) keepOne() {
 	}
 }
 
-// choose selects a node.
+// Choose selects a node.
 func (p *nodes) Choose(id string) {
 	if p.List.Filter != nil {
 		p.SetFilter(nil)
@@ -81,7 +90,7 @@ func (p *nodes) Back() bool {
 
 func (p *nodes) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("into the details, to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").Footed("details").Unless(func() string {
+		console.Do("focus the details to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").Footed("details").Unless(func() string {
 			if p.inDetail {
 				return "already there"
 			}
@@ -106,7 +115,7 @@ func (p *nodes) Move(by int) {
 	}
 }
 
-// page always scrolls the details: the list usually has room for all nodes of a
+// Page always scrolls the details: the list usually has room for all nodes of a
 // cluster.
 func (p *nodes) Page(by int) {
 	p.scrollTo(p.scroll + by*max(1, p.pageSize-1))
@@ -145,7 +154,7 @@ func (p *nodes) View(width, height int) []string {
 	return lines
 }
 
-// divider is bold where the cursor keys act.
+// divider returns the style of the divider, highlighted while the details have focus.
 func (p *nodes) divider() draw.Style {
 	if p.inDetail {
 		return p.e.St.Accent
@@ -153,7 +162,7 @@ func (p *nodes) divider() draw.Style {
 	return p.e.St.Border
 }
 
-// closing ends a look.
+// resetFor returns the escape sequence that ends st.
 func closing(st draw.Style) string {
 	if st == "" {
 		return ""
@@ -172,7 +181,7 @@ func (p *nodes) narrow(width, height int) []string {
 	return append([]string{l.String()}, p.detail(width, height-1)...)
 }
 
-// detail draws the visible part of everything about the selected node.
+// detail renders the visible part of the selected node's details.
 func (p *nodes) detail(width, height int) []string {
 	n := p.List.Current()
 	if n == nil {

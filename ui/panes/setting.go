@@ -17,8 +17,7 @@ import (
 // settingDemand is the data needed to plan changes of settings.
 const settingDemand = dialogs.ActionDemand | model.SubjectSettings
 
-// SettingKeys change the chosen setting: in the Configuration pane and in its
-// detail.
+// SettingKeys returns the bindings that change a setting, for the Configuration pane and its detail view.
 func SettingKeys(s *console.Console) []console.Action {
 	p, ok := s.Pane().(*Configuration)
 	if !ok {
@@ -33,8 +32,7 @@ func SettingKeys(s *console.Console) []console.Action {
 	}
 }
 
-// chosen is the setting of the detail that is open, else the one under the cursor;
-// nil: none is.
+// chosen returns the setting in the open detail view or under the cursor, or nil.
 func (p *Configuration) chosen(s *console.Console) *configRow {
 	if m, ok := s.Mode.(*configDetail); ok {
 		return &m.row
@@ -42,7 +40,7 @@ func (p *Configuration) chosen(s *console.Console) *configRow {
 	return p.List.Current()
 }
 
-// unchangeable is why the selected setting cannot be changed; empty when it can.
+// whyUnchangeable returns why the selected setting cannot be changed, or "".
 func unchangeable(s *console.Console, p *Configuration) string {
 	r := p.chosen(s)
 	switch why := s.Powerless(); {
@@ -54,7 +52,7 @@ func unchangeable(s *console.Console, p *Configuration) string {
 	return variables.Forbidden(s.Present().Nodes, r.Name)
 }
 
-// changeOne asks for the node, where there is a choice.
+// changeOne asks for the node, if there are several, and then for the value.
 func changeOne(s *console.Console, r *configRow) {
 	if all := s.Present().Nodes; len(all) == 1 {
 		s.Mode = newSettingAsk(s, r, all[0].ID)
@@ -65,20 +63,16 @@ func changeOne(s *console.Console, r *configRow) {
 	}}
 }
 
-// settingAsk is while the value of a setting is typed.
+// settingPrompt prompts for the new value of a setting.
 type settingAsk struct {
-	console.Input
-	name  string
-	node  string // ID; empty is all nodes
-	under console.Mode
-	wrong string // why the typed value is invalid
+	dialogs.Prompt
+	name string
+	node string // ID; empty means all nodes
 }
 
 func newSettingAsk(s *console.Console, r *configRow, node string) *settingAsk {
-	return &settingAsk{name: r.Name, node: node, under: s.Mode}
+	return &settingAsk{name: r.Name, node: node, Prompt: dialogs.Prompt{Under: s.Mode}}
 }
-
-func (m *settingAsk) Below() console.Mode { return m.under }
 
 func (m *settingAsk) Demand() model.Subject { return settingDemand }
 
@@ -87,22 +81,17 @@ func (m *settingAsk) order() variables.Order {
 }
 
 func (m *settingAsk) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	switch k.String() {
-	case "esc":
-		s.Mode = m.under
-	case "enter":
-		if err := variables.Check(s.Present(), m.order()); err != nil {
-			m.wrong = err.Error()
-			return nil
-		}
-		c := &dialogs.Changing{Node: m.node, Session: s.Session(), Also: settingDemand}
-		c.First = variables.Plan(s.Present(), c.Session, m.order())
-		dialogs.Propose(s, c)
-	default:
-		if m.Input.Press(k) {
-			m.wrong = ""
-		}
+	m.Edit(s, k, m.submit)
+	return nil
+}
+
+func (m *settingAsk) submit(s *console.Console) error {
+	if err := variables.Check(s.Present(), m.order()); err != nil {
+		return err
 	}
+	c := &dialogs.Changing{Node: m.node, Session: s.Session(), Also: settingDemand}
+	c.First = variables.Plan(s.Present(), c.Session, m.order())
+	dialogs.Propose(s, c)
 	return nil
 }
 
@@ -113,37 +102,29 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 		where = n.Name
 	}
 	lines := []string{e.Rule(width, m.name+" on "+where, "", "", e.St.Accent)}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
-	}
+	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
 	class, why := settings.ClassOf(m.name)
 	put(e.St.Text, strings.TrimSpace("The values "+classWords[class]+". "+why))
 	lines = append(lines, e.Line(width).String())
 	room := max(1, height-len(lines)-6)
 	for i, n := range s.Present().Nodes {
 		if i == room-1 && len(s.Present().Nodes) > room {
-			put(e.St.Dim, phrase.Number(len(s.Present().Nodes)-i, "more node", "more nodes"))
+			put(e.St.Dim, phrase.Count(len(s.Present().Nodes)-i, "more node"))
 			break
 		}
 		lines = append(lines, m.now(s, n, width))
 	}
 	lines = append(lines, e.Line(width).String())
-	l := e.Line(width).Put(e.St.Alert, " New value: ").Put("", " ")
-	lines = append(lines, m.Draw(e.Kit, l).String())
-	put(e.St.Dim, "Nothing is changed yet: Enter shows the plan, which you then confirm.")
-	put(e.St.Crit, m.wrong)
-	return e.Fit(lines, width, height)
+	return e.Fit(append(lines, m.InputLines(e, "New value", width)...), width, height)
 }
 
-// classWords are how values must relate, in a sentence.
+// classWords complete the sentence "The values ...".
 var classWords = map[settings.ConfigClass]string{
 	settings.ConfigFree: "of the nodes may differ", settings.ConfigEqual: "must be equal on all nodes",
 	settings.ConfigOwn: "must differ from node to node", settings.ConfigLocal: "are specific to each node",
 }
 
-// now is the present value on a node.
+// valueLine renders the current value on a node.
 func (m *settingAsk) now(s *console.Console, n *model.Node, width int) string {
 	e := &s.Env
 	l, st := e.Line(width).To(1), e.St.Dim
@@ -164,9 +145,4 @@ func (m *settingAsk) now(s *console.Console, n *model.Node, width int) string {
 		l.Put(e.St.Dim, "  option files say "+file.Value)
 	}
 	return l.String()
-}
-
-func (m *settingAsk) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " plan").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }

@@ -10,12 +10,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// stepping is a recovery step awaiting confirmation. The walkthrough
-// plans it again with every snapshot.
+// stepProposal is a step awaiting confirmation. The walkthrough replans it with every snapshot.
 type stepping struct {
 	of    *Walkthrough
 	first *actions.Plan
 }
+
+var _ dialogs.Annotator = (*stepping)(nil)
 
 // confirm shows the plan of the step.
 func (w *Walkthrough) confirm(s *console.Console) tea.Cmd {
@@ -33,7 +34,7 @@ func (p *stepping) Plan(*model.Snapshot) (*actions.Plan, []string) {
 	return m.Plan, dialogs.Turned(p.first.Checks, m.Plan.Checks)
 }
 
-// about is what is lost by it.
+// About lists what the step loses, and whether confirming it covers later steps.
 func (p *stepping) About(e *console.Env) []string {
 	m := p.of.shown()
 	if m == nil {

@@ -39,7 +39,6 @@ func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 	return slices.Concat(head, e.Fit(w.Below(e, text, width, room), width, room), bottom)
 }
 
-// toMarked scrolls to the command that was marked.
 func (w *Walkthrough) toMarked(text []string, room int) {
 	if !w.reach {
 		return
@@ -50,8 +49,7 @@ func (w *Walkthrough) toMarked(text []string, room int) {
 	}
 }
 
-// text is the step in full: what it means and does comes first, as in explanations;
-// on a wide screen what was found stands beside it.
+// text renders the whole step. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
 func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := sidesOf(e, m, width, spaced)
 	if width < 2*console.Aside || len(m.Found) == 0 {
@@ -66,7 +64,6 @@ func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool
 	return append(lines, w.behind(e, width, spaced)...)
 }
 
-// behind is what was done so far.
 func (w *Walkthrough) behind(e *console.Env, width int, spaced bool) []string {
 	if len(w.done) == 0 {
 		return nil
@@ -78,7 +75,6 @@ func (w *Walkthrough) behind(e *console.Env, width int, spaced bool) []string {
 	return append(e.Part("Done so far", width, spaced), e.Dotted(texts, width, e.St.Dim)...)
 }
 
-// evidenceOf draws the evidence.
 func evidenceOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	return e.Proof(&model.Finding{Evidence: m.Found}, width, spaced)
 }
@@ -103,28 +99,33 @@ func meansOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	return lines
 }
 
-// lostOf is what is lost by a step. Of sides, the table has it.
+// losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func lostOf(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"the own writes of the side you give up, except for the copies you choose to make"}
+		return []string{"writes made only on the side you give up, except for any copies you make"}
 	}
 	return m.Lost
 }
 
-// sideRows are the facts about the sides of a split brain.
-var sideRows = []struct {
+// sideRow is one row of the table that compares the sides of a split brain.
+type sideRow struct {
 	name string
+	st   draw.Style
 	of   func(*steps.Side) string
-}{
-	{"nodes", func(s *steps.Side) string { return s.Names }},
-	{"own writes", func(s *steps.Side) string { return s.Own }},
-	{"seqno", func(s *steps.Side) string { return s.Seqno.Word() }},
-	{"write-sets", func(s *steps.Side) string { return perSecond(s.Writes) }},
-	{"clients", func(s *steps.Side) string { return s.Clients.Word() }},
-	{"history", func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
 }
 
-// sidesOf are the sides of a split brain, side by side.
+func sideRows(e *console.Env) []sideRow {
+	return []sideRow{
+		{"nodes", e.St.Accent, func(s *steps.Side) string { return s.Names }},
+		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.Own }},
+		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Word() }},
+		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},
+		{"clients", e.St.Text, func(s *steps.Side) string { return s.Clients.Word() }},
+		{"history", e.St.Text, func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
+	}
+}
+
+// sidesOf renders the sides of a split brain as a table.
 func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	if len(m.Sides) == 0 {
 		return nil
@@ -132,7 +133,7 @@ func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := e.Part("The sides", width, spaced)
 	const label = 12
 	each := (width - label - 3) / len(m.Sides)
-	for _, row := range sideRows {
+	for _, row := range sideRows(e) {
 		cellsOf, high := make([][]string, len(m.Sides)), 0
 		for i := range m.Sides {
 			if text := row.of(&m.Sides[i]); text != "" {
@@ -147,23 +148,13 @@ func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 			}
 			for i, parts := range cellsOf {
 				if n < len(parts) {
-					l.To(3+label+i*each).Clip(sideStyle(e, row.name), parts[n], each-2)
+					l.To(3+label+i*each).Clip(row.st, parts[n], each-2)
 				}
 			}
 			lines = append(lines, l.String())
 		}
 	}
 	return lines
-}
-
-func sideStyle(e *console.Env, row string) draw.Style {
-	switch row {
-	case "nodes":
-		return e.St.Accent
-	case "own writes":
-		return e.St.Warn
-	}
-	return e.St.Text
 }
 
 func perSecond(r model.Real) string {
@@ -173,7 +164,7 @@ func perSecond(r model.Real) string {
 	return fmt.Sprintf("%.1f a second", r.V)
 }
 
-// byHand are the commands for a person; the marked one is what y copies.
+// manualLines renders the commands to run by hand; y copies the marked one.
 func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, spaced bool) []string {
 	if len(m.ByHand) == 0 {
 		return nil
@@ -196,10 +187,10 @@ func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, sp
 	return lines
 }
 
-// fewLost is how many lines of the losses are repeated above the prompt.
+// maxSummaryLines limits each message above the prompt.
 const fewLost = 2
 
-// bottom is the step in one line, what is lost by it, and the one thing to do.
+// bottom renders the step's title, its losses and the prompt.
 func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	e, m, t := &s.Env, w.shown(), w.duty(s)
 	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
@@ -234,8 +225,7 @@ func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	return append(lines, prompted(e, t.prompt, t.quiet, t.types, &w.typed, width)...)
 }
 
-// prompted is what to press or to type, highlighted unless there is nothing to do but
-// wait; typed text is always visible.
+// promptLines renders the prompt, highlighted unless the user only has to wait. The input is always visible.
 func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
 	var lines []string
 	for _, part := range console.Prose(prompt, width-2) {
@@ -253,7 +243,6 @@ func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.I
 	return append(lines, typed.Draw(e.Kit, e.Line(width).To(1).Put(e.St.Key, ">").To(3)).String())
 }
 
-// kindNames are what a step wants, in a word.
 var kindNames = map[steps.Kind]string{
 	steps.Ask: "Asked", steps.Act: "Next step", steps.Watch: "Waiting", steps.Done: "Done", steps.Refused: "Refused",
 }
@@ -270,7 +259,7 @@ func kindStyle(e *console.Env, k steps.Kind) draw.Style {
 	return e.St.Title
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	if s.Said != "" {
 		l.To(1).Put(s.St.Notice, s.Said)

@@ -53,7 +53,7 @@ func lockLine(e *console.Env, k *model.InspectedLock, width int) string {
 	return l.String()
 }
 
-// remarks say why a part is missing, or what it lacks.
+// remarks renders why a section is missing or incomplete.
 func remarks(e *console.Env, why, note string, width int) []string {
 	look, text := e.St.Dim, note
 	if why != "" {
@@ -62,15 +62,10 @@ func remarks(e *console.Env, why, note string, width int) []string {
 	if text == "" {
 		return nil
 	}
-	var lines []string
-	for _, part := range console.Prose(text, width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(look, part).String())
-	}
-	return lines
+	return e.AppendProse(nil, look, text, width)
 }
 
-// historyLines are the statements that performance_schema keeps of the thread;
-// those of the open transaction are marked.
+// historyLines renders the thread's statement history from performance_schema, marking those in the open transaction.
 func (d *detail) historyLines(e *console.Env, width int) []string {
 	if d.found == nil {
 		return nil
@@ -101,8 +96,7 @@ func (d *detail) historyLines(e *console.Env, width int) []string {
 	return append(lines, remarks(e, trouble(&h.Part), h.Note, width)...)
 }
 
-// seenLines are the statements that the thread ran since it was opened here, newest
-// first.
+// seenLines renders the statements observed since the view opened, newest first.
 func (d *detail) seenLines(e *console.Env, width int) []string {
 	if len(d.seen) < 2 {
 		return nil
