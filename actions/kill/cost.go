@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// cost adds up what killing a target means.
+// addCost records what killing a target rolls back or leaves open.
 func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	trx := k.transaction(n, t.key.Thread)
 	if trx == nil {
@@ -22,8 +22,7 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 		k.longest = max(k.longest, trx.Age)
 		return
 	}
-	// A transaction that is older than its statement was begun by another one. Ages
-	// are whole seconds.
+	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
 	if trx.Age > t.seen.Time+time.Second {
 		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
 			t.what(), span(trx.Age), phrase.Number(int(trx.Modified), "row", "rows"), phrase.Number(int(trx.Locked), "row", "rows")))
@@ -34,7 +33,7 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	k.longest = max(k.longest, trx.Age)
 }
 
-// finish puts everything that concerns the plan as a whole into it.
+// finish fills in what applies to the plan as a whole.
 func (k *killPlanner) finish() *actions.Plan {
 	p := k.plan
 	p.Title = k.title()
@@ -88,7 +87,7 @@ func (k *killPlanner) title() string {
 	return fmt.Sprintf("Kill %d %s on %s", k.count, words.many, where)
 }
 
-// confirm sets how strictly the plan has to be confirmed.
+// setConfirmation sets the confirmation level and the word to type.
 func (k *killPlanner) confirm() {
 	p := k.plan
 	p.Level = actions.LevelYes

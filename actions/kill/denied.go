@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// denied reads the text of errors 1095 and 1979, which servers give for two
-// things: want of a privilege, and threads that they protect.
+// explainDenied explains errors 1095 and 1979. Servers use them both for a missing privilege and for protected threads;
+// only the message tells which.
 func denied(s *model.Server, code uint16, text string) string {
 	if lower := strings.ToLower(text); strings.Contains(lower, "not owner") {
 		return fmt.Sprintf("not killed: the account may not kill other accounts' threads: it lacks %s (error %d)", killGrant(s), code)
@@ -16,7 +16,7 @@ func denied(s *model.Server, code uint16, text string) string {
 	return fmt.Sprintf("not killed: the server protects this thread: %s (error %d)", text, code)
 }
 
-// killGrant is the privilege that ending others' threads needs.
+// killGrant returns the privilege needed to kill other accounts' threads.
 func killGrant(s *model.Server) string {
 	switch {
 	case s.Flavour == model.FlavourMariaDB && s.Release >= 100502:

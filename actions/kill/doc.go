@@ -1,3 +1,3 @@
-// Package kill ends queries and connections, chosen by hand or by a watch rule. Which threads may
-// not be ended is decided in threads, and how a plan is run in actions. Begin at plan.go, Plan.
+// Package kill kills queries and connections, selected by hand or by a watch rule. Package threads decides which
+// threads are protected, and package actions runs the plans. Start at Plan in plan.go.
 package kill

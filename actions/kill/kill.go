@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Kind is what of a thread is ended.
+// Kind says whether a thread's query or its connection is killed.
 type Kind int
 
 // The kinds of kill.
@@ -30,19 +30,19 @@ var killConnection = &actions.Action{
 
 func init() { actions.Register(killQuery, killConnection) }
 
-// killWords are the words for a kind.
+// killWords holds the action ID and the nouns of each kind.
 var killWords = map[Kind]struct{ action, one, many string }{
 	Query:      {"kill-query", "query", "queries"},
 	Connection: {"kill-connection", "connection", "connections"},
 }
 
-// killSubject is what a plan to kill works on.
+// killSubject is the Subject of a kill plan.
 type killSubject struct {
 	kind    Kind
 	targets []*killTarget
 }
 
-// killTarget is one thread that was chosen, as it was when it was chosen.
+// killTarget is a thread as it was when it was selected.
 type killTarget struct {
 	key  threads.ThreadKey
 	node string // its name
@@ -50,42 +50,38 @@ type killTarget struct {
 	at   time.Time // a moment just before the process list was read
 
 	// Filled in by the run.
-	killed model.Process // the row that was read before the statement
-	asked  time.Time     // when the statement was sent
-	again  int           // how often it was sent once more
-	most   int64         // rows that were still to be rolled back, at first
-	left   int64         // and when last looked at
-	since  time.Time     // of most
+	killed model.Process // the row read just before the KILL
+	asked  time.Time     // when the KILL was sent
+	again  int           // how often it was resent
+	most   int64         // the most rows seen waiting for rollback
+	left   int64         // rows waiting for rollback at the last poll
+	since  time.Time     // when peakRows was seen
 }
 
-// what names the target for people.
+// label names the target for display.
 func (t *killTarget) what() string { return fmt.Sprintf("thread %d on %s", t.key.Thread, t.node) }
 
-// client is who is behind the thread: its account, and where from.
 func client(p *model.Process) string { return p.User + "@" + p.Host }
 
-// sameConnection reports whether a row shows the connection that was seen. No
-// server gives out an id that is in use, and MariaDB and MySQL give one out again
-// only after their counter of 32 bits went round. So it is the same when it has
-// been doing what it does since before it was seen, or when it is the same
-// account from the same port. Both are needed: inside a procedure with the rights
-// of its definer a row shows the definer in place of the client. read is when the
-// row had arrived, at a moment before the older one was read.
+// sameConnection reports whether a row shows the connection that was seen earlier. No server reuses an ID that is in
+// use, and MariaDB and MySQL reuse one only after their 32-bit counter wraps. So it is the same connection if its
+// current command started before it was seen, or if account and port match. Both tests are needed: inside a SQL
+// SECURITY DEFINER procedure the row shows the definer instead of the client.
+//
+// read is when the new row arrived; at is just before the old one was read.
 func sameConnection(now, seen *model.Process, read, at time.Time) bool {
 	return now.ID == seen.ID && ((now.User == seen.User && now.Host == seen.Host) || unbroken(now, read, at))
 }
 
-// unbroken reports whether the thread has been in its command since before the
-// moment. Only MariaDB, which names query ids, tells times that are exact enough.
+// runningSince reports whether the thread's current command started before at. Only MariaDB, recognised by its query
+// IDs, reports times precise enough for this.
 func unbroken(now *model.Process, read, at time.Time) bool {
 	return now.QueryID.Known && now.Time >= read.Sub(at)
 }
 
-// sameStatement reports whether a row shows the statement that was seen in the
-// thread: by its query id, or because it has been running since before it was
-// seen. MariaDB gives each statement inside a stored procedure a query id of its
-// own while the time stays that of the CALL. Where times are whole seconds, the
-// text has to agree as well.
+// sameStatement reports whether a row shows the statement that was seen earlier: it has the same query ID, or started
+// before it was seen. MariaDB gives each statement in a stored procedure its own query ID, while the time stays that of
+// the CALL. Where times are in whole seconds, the text must match too.
 func sameStatement(now, seen *model.Process, read, at time.Time) bool {
 	switch {
 	case !now.Active() || !seen.Active() || !sameConnection(now, seen, read, at):
@@ -96,7 +92,7 @@ func sameStatement(now, seen *model.Process, read, at time.Time) bool {
 	return now.Time+time.Second >= read.Sub(at) && now.Continues(seen)
 }
 
-// unlike says why a row is not what was chosen any more; "" when it is.
+// mismatch returns why a row no longer shows what was selected, or nil.
 func (t *killTarget) unlike(kind Kind, now *model.Process, read time.Time) string {
 	switch {
 	case !sameConnection(now, t.seen, read, t.at):

@@ -21,16 +21,15 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// How many of each there are on every node.
+// Clients of each kind per node.
 const (
 	churners   = 80
 	victims    = 60
 	bystanders = 30
 )
 
-// churn is the application of the test: clients that come and go, clients that
-// may be killed when they were chosen, and clients that look just like them and
-// are never chosen.
+// churn is the test's workload: short-lived clients, victims that may be selected and killed, and look-alike bystanders
+// that are never selected.
 type churn struct {
 	t       *testing.T
 	ctx     context.Context
@@ -38,15 +37,15 @@ type churn struct {
 	victims map[string]*victim // by the mark in their statement
 
 	connections atomic.Int64 // short ones
-	reused      atomic.Int64 // of those, with an id that another one had before
-	innocent    atomic.Int64 // clients that were hit though nobody chose them
-	ended       atomic.Int64 // clients that were hit and had been chosen
+	reused      atomic.Int64 // of those, with a reused ID
+	innocent    atomic.Int64 // clients killed without being selected
+	ended       atomic.Int64 // clients killed after being selected
 	ids         sync.Map
 }
 
-// victim is a client whose statements take for ever.
+// victim is a client whose statements never end.
 type victim struct {
-	round  atomic.Int64 // of its present statement
+	round  atomic.Int64 // of its current statement
 	chosen atomic.Int64 // the round in which it was chosen
 }
 
@@ -85,7 +84,7 @@ func open(ctx context.Context, address string) (driver.Conn, error) {
 	return connector.Connect(ctx)
 }
 
-// ask runs a statement and reads one number from its answer.
+// query runs a statement that returns one number.
 func query(ctx context.Context, conn driver.Conn, query string) (int64, error) {
 	rows, err := conn.(driver.QueryerContext).QueryContext(ctx, query, nil)
 	if err != nil {
@@ -104,8 +103,7 @@ func query(ctx context.Context, conn driver.Conn, query string) (int64, error) {
 	return n.Int64, err
 }
 
-// suffer runs one long statement after the other and counts how they end: SLEEP
-// answers 1 when it was interrupted in a way that the client does not see as an
+// runSleeper runs long statements in a loop and counts how they end. An interrupted SLEEP may return 1 instead of an
 // error.
 func (ch *churn) suffer(address, mark string, v *victim) {
 	var conn driver.Conn
@@ -139,7 +137,7 @@ func (ch *churn) suffer(address, mark string, v *victim) {
 	}
 }
 
-// hit counts a client that nobody had chosen.
+// hit counts a client that was killed without being selected.
 func (ch *churn) hit(err error) {
 	if ch.ctx.Err() == nil {
 		ch.innocent.Add(1)
@@ -147,7 +145,7 @@ func (ch *churn) hit(err error) {
 	}
 }
 
-// comeAndGo makes short connections.
+// runShortConnections connects and disconnects in a loop.
 func (ch *churn) comeAndGo(n *cluster.Node) {
 	for ch.ctx.Err() == nil {
 		conn, err := open(ch.ctx, n.Address)
@@ -171,7 +169,7 @@ func (ch *churn) comeAndGo(n *cluster.Node) {
 	}
 }
 
-// choose marks victims that are on screen as chosen, up to a number.
+// choose selects a limited number of the victims in the snapshot.
 func (ch *churn) choose(s *model.Snapshot, most int) (keys []threads.ThreadKey) {
 	for _, t := range threads.Threads(s) {
 		var node string
@@ -189,14 +187,12 @@ func (ch *churn) choose(s *model.Snapshot, most int) (keys []threads.ThreadKey) 
 	return keys
 }
 
-// nobodyElse kills thousands of threads by the code path of the console while
-// clients come and go, and counts from the clients' side who was hit.
+// nobodyElse kills thousands of threads through the console's code path while clients come and go, and counts on the
+// client side who was hit.
 //
-// MariaDB's thread ids count up to 2^32-1; then the server looks for the largest
-// gap between the ids in use and goes on there (recalculate_thread_id_range), so
-// that ids are given out again, but never one that is in use. Where this process
-// may write to the server's memory, the counter is moved close to its end again
-// and again, and the short connections get ids that others had before them.
+// MariaDB's thread IDs count up to 2^32-1 and then continue in the largest gap between the IDs in use
+// (recalculate_thread_id_range), so IDs are reused, but never while in use. If this process can write to the server's
+// memory, it keeps moving the counter near its end, so that short connections get reused IDs.
 func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	want := int64(400)
 	if os.Getenv("GALERATOP_LAB") == "long" {
@@ -230,8 +226,7 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// killAll ends the threads, those of each node in a run of their own, all at the
-// same time, and counts how the steps ended.
+// killAll kills the threads in one concurrent run per node, and counts the steps by result.
 func killAll(t *testing.T, console *actiontest.Console, kind Kind, keys []threads.ThreadKey, count map[actions.Stage]int64) (ordered int64) {
 	byNode := make(map[string][]threads.ThreadKey)
 	for _, k := range keys {

@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// protectedClasses are the threads of MariaDB that nobody may end. The sessions
-// that PXC runs for itself exist on PXC only; model has them in a table.
+// protectedClasses are the MariaDB threads that must not be killed. PXC's internal sessions are covered by a table test
+// elsewhere.
 var protectedClasses = []struct {
 	name, reason string
 	is           func(*threads.Thread) bool
@@ -67,8 +67,8 @@ func protectedThreads(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, <-altering)
 }
 
-// replicate makes one node an asynchronous replica of another for the length of
-// the test. It applies nothing: what it is sent came to it through the group.
+// replicate makes one node an asynchronous replica of another until the test ends. It applies nothing, since it already
+// gets the writes through the group.
 func replicate(t *testing.T, from, to *cluster.Node) {
 	t.Helper()
 	host, port, _ := strings.Cut(from.Address, ":")

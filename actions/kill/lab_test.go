@@ -17,8 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// TestKillOnARealCluster walks one cluster of three through all that can be
-// killed and cannot. The parts leave it healthy behind them.
+// The subtests share one cluster, and each leaves it healthy.
 func TestKillOnARealCluster(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("max_connections", "1000"),
 		// For a replica, whose dump thread may not be killed.
@@ -43,9 +42,8 @@ func TestKillOnARealCluster(t *testing.T) {
 	}
 }
 
-// background runs a statement and delivers its error. It asks for rows, since
-// the driver's Exec of a prepared SELECT misses an error that comes behind the
-// columns, and waits for ever.
+// background runs a statement and delivers its error. It uses Query because the driver's Exec of a prepared SELECT
+// misses an error that follows the column definitions, and hangs.
 func background(ctx context.Context, conn *sql.Conn, query string, args ...any) <-chan error {
 	out := make(chan error, 1)
 	go func() { out <- actiontest.Drain(ctx, conn, query, args...) }()
@@ -92,7 +90,7 @@ func everyStatement(t *testing.T, c *cluster.Cluster) {
 	for _, s := range []struct {
 		name, query string
 		args        []any
-	}{ // Galera tells a client that is killed in a lock wait of a deadlock, 1213.
+	}{ // Galera reports a deadlock (1213) to a client that is killed in a lock wait.
 		{"a plain statement", "SELECT SLEEP(600)", nil},
 		{"a prepared statement", "SELECT SLEEP(?)", []any{600}},
 		{"a procedure that waits", "CALL nap()", nil},
@@ -181,9 +179,8 @@ func bigRollback(t *testing.T, c *cluster.Cluster) {
 	t.Logf("%q", seen)
 }
 
-// inCertification stops a member: its group waits for it, and with the group
-// every commit. It would wait for three seconds only, and then commit without
-// that member; here it is patient.
+// inCertification freezes a member, which blocks every commit. The EVS timeouts are raised, or the group would drop the
+// member after three seconds.
 func inCertification(t *testing.T, c *cluster.Cluster) {
 	patience := func(ctx context.Context, options string) {
 		for _, n := range c.Nodes() {

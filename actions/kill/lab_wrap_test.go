@@ -13,8 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// wrap moves the servers' counters of thread ids close to their end every two
-// seconds, where that is possible.
+// wrapThreadIDs moves each server's thread ID counter near its end every two seconds, if possible.
 func wrap(t *testing.T, ch *churn, c *cluster.Cluster) {
 	t.Helper()
 	counters := make([]*idCounter, 0, 3)
@@ -44,7 +43,7 @@ func wrap(t *testing.T, ch *churn, c *cluster.Cluster) {
 	})
 }
 
-// idCounter is the place of a server's counter in its memory.
+// idCounter is the address of the counter in a server's memory.
 type idCounter struct {
 	memory string
 	at     int64
@@ -74,7 +73,7 @@ func findCounter(pid int) (*idCounter, error) {
 	return nil, fmt.Errorf("%s does not name its counter", program)
 }
 
-// loadedAt is where the program begins in the memory of its process.
+// loadedAt returns the load address of a process's executable.
 func loadedAt(pid int) (base uint64, err error) {
 	maps, err := os.Open(fmt.Sprintf("/proc/%d/maps", pid))
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Plan works out what ending the chosen threads means.
+// Plan returns the plan to kill the chosen threads.
 func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey, kind Kind) *actions.Plan {
 	subject := &killSubject{kind: kind}
 	k := newKillPlanner(s, session, subject)
@@ -37,7 +37,7 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 	return k.finish()
 }
 
-// replan works the rest of a kill out again.
+// replan rebuilds the remaining steps against a newer snapshot.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
 	subject := p.Subject.(*killSubject)
 	k := newKillPlanner(s, session, subject)
@@ -55,7 +55,7 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 	return k.finish()
 }
 
-// killPlanner works one plan out.
+// killPlanner builds one plan.
 type killPlanner struct {
 	snapshot *model.Snapshot
 	plan     *actions.Plan
@@ -63,13 +63,13 @@ type killPlanner struct {
 	met      map[threads.ThreadKey]bool
 	byID     map[*model.Node]map[uint64]*model.Process
 	trx      map[*model.Node]map[uint64]*model.Transaction
-	nodes    []*model.Node // on which something is killed, as they come
+	nodes    []*model.Node // those with a target, in order of appearance
 	count    int
 	rollback int64 // rows to roll back, of all targets
 	longest  time.Duration
 	open     []string // transactions that stay open
 	unsure   bool     // a transaction may stay open
-	blind    bool     // no reading of a target's node knows its transactions
+	blind    bool     // the transactions of a target's node could not be read
 }
 
 func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSubject) *killPlanner {
@@ -84,7 +84,7 @@ func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSub
 	}
 }
 
-// rows are the processes of a node, by thread.
+// rows returns the process list of a node, by thread ID.
 func (k *killPlanner) rows(n *model.Node) map[uint64]*model.Process {
 	if rows := k.byID[n]; rows != nil || n.Sample == nil {
 		return rows
@@ -98,7 +98,7 @@ func (k *killPlanner) rows(n *model.Node) map[uint64]*model.Process {
 	return rows
 }
 
-// transaction is the open transaction of a thread; nil: none, or not known.
+// transaction returns a thread's open transaction; nil if it has none or that is unknown.
 func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transaction {
 	t := n.Sample.Slow.Transactions
 	if t == nil || t.Error != "" {
@@ -125,7 +125,7 @@ func (k *killPlanner) exclude(target int, reason string) {
 	k.plan.Excluded = append(k.plan.Excluded, actions.Exclusion{What: what, Reason: reason, Target: target})
 }
 
-// add takes a target in, or leaves it out with the reason.
+// add adds the step for a target, or excludes it with a reason.
 func (k *killPlanner) add(target int, n *model.Node) {
 	t := k.subject.targets[target]
 	if reason := k.unfit(t, n); reason != "" {
@@ -140,7 +140,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	})
 }
 
-// unfit says why a target cannot be killed; "" when it can.
+// refusal returns why a target cannot be killed, or nil.
 func (k *killPlanner) unfit(t *killTarget, n *model.Node) string {
 	if !n.Up() {
 		return n.Name + " does not answer; unreachable does not mean down"
@@ -150,7 +150,7 @@ func (k *killPlanner) unfit(t *killTarget, n *model.Node) string {
 	}
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
-		// The list may be cut, and the row is read again before the statement.
+		// The list may be truncated, and the row is reread before the KILL anyway.
 		if p := &n.Sample.Processes; t.seen != nil && (p.Left > 0 || p.Error != "") {
 			return ""
 		}
@@ -165,7 +165,7 @@ func (k *killPlanner) unfit(t *killTarget, n *model.Node) string {
 	case k.subject.kind == Query && !now.Active():
 		return "it is idle, with no query to kill: X ends the connection"
 	}
-	// A row of the same sample is what was seen.
+	// The thread was selected from this very sample.
 	if n.Sample.At.Equal(t.at) {
 		return ""
 	}
@@ -194,8 +194,8 @@ func (k *killPlanner) prepare(n *model.Node) {
 	}
 }
 
-// killText is the statement. MariaDB names the query that is meant, so that a
-// later one of the same session cannot be hit.
+// killStatement returns the KILL to send. On MariaDB it names the query ID, so that it cannot hit a later query of the
+// same session.
 func killText(kind Kind, n *model.Node, p *model.Process) string {
 	switch maria := n.Sample.Server.Flavour == model.FlavourMariaDB; {
 	case kind == Connection:
@@ -208,8 +208,8 @@ func killText(kind Kind, n *model.Node, p *model.Process) string {
 	return fmt.Sprintf("KILL QUERY %d", p.ID)
 }
 
-// about is who a thread works for and what it does. The statement itself is left
-// out: it may hold customers' data, and passwords.
+// describeThread returns a thread's client and activity. It omits the statement text, which may contain customer data
+// and passwords.
 func about(p *model.Process) string {
 	if !p.Active() {
 		return fmt.Sprintf("%s, idle for %s", client(p), span(p.Time))
@@ -217,8 +217,7 @@ func about(p *model.Process) string {
 	return fmt.Sprintf("%s, %s for %s", client(p), verb(p), span(p.Time))
 }
 
-// verb is the first word of a thread's statement; everything else of it may be
-// data.
+// verb returns the first word of a thread's statement; the rest may be data.
 func verb(p *model.Process) string {
 	query := strings.TrimLeft(p.Query, " (")
 	end := strings.IndexFunc(query, func(r rune) bool { return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') })
@@ -231,7 +230,7 @@ func verb(p *model.Process) string {
 	return strings.ToUpper(query)
 }
 
-// span is a duration as people say it.
+// span is phrase.Span with fractions of a second below 10 s: most kills take effect within milliseconds.
 func span(d time.Duration) string {
 	switch {
 	case d < time.Second:

@@ -14,12 +14,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Rule says which threads are killed without asking for each: those that
-// are at the same statement for long enough and to which all terms apply.
-//
-//	kill query|connection after DURATION where TERMS
-//
-// as in "kill query after 60 s where user:report".
+// Rule selects threads to kill without confirmation: those that have been in one statement long enough and match all
+// terms. Its syntax is "kill query|connection after DURATION where TERMS"; see ExampleRule.
 type Rule struct {
 	Kind  Kind
 	After time.Duration
@@ -28,17 +24,16 @@ type Rule struct {
 	bare  string // Text up to the terms
 }
 
-// The bounds on how long a watch rule waits.
+// The bounds of a rule's duration.
 const (
 	leastAfter = time.Second
 	mostAfter  = 24 * time.Hour
 )
 
-// ExampleRule is a rule, for whoever types the first one.
+// ExampleRule shows the syntax of a rule.
 const ExampleRule = "kill query after 60 s where user:report"
 
-// ParseRule reads a rule; an error says what is wrong and at which
-// character, from 1.
+// ParseRule parses a rule. Errors give the character position, counted from 1.
 func ParseRule(text string) (*Rule, error) {
 	p := &ruleParser{text: model.Printable(text, 0)}
 	r := &Rule{}
@@ -67,11 +62,10 @@ func ParseRule(text string) (*Rule, error) {
 	return r, nil
 }
 
-// Bare is the rule without its terms, which may name people.
+// Redacted returns the rule without its terms, which may name people.
 func (r *Rule) Bare() string { return r.bare + " ..." }
 
-// Match reports whether the rule applies to a thread now. It never does to
-// threads that may not be killed.
+// Match reports whether the rule applies to a thread now. Protected threads never match.
 func (r *Rule) Match(t *threads.Thread) bool {
 	if t.Time < r.After || r.Kind == Query && !t.Active() {
 		return false
@@ -79,7 +73,7 @@ func (r *Rule) Match(t *threads.Thread) bool {
 	return r.terms.Match(t) && threads.Protected(t.Process, t.Node.Sample) == ""
 }
 
-// ruleParser reads a rule word by word; after the first error it reads nothing.
+// ruleParser parses a rule word by word and stops at the first error.
 type ruleParser struct {
 	text string
 	at   int
@@ -90,7 +84,7 @@ func (p *ruleParser) wrong(at int, format string, args ...any) error {
 	return fmt.Errorf("character %d: "+format, append([]any{p.character(at)}, args...)...)
 }
 
-// character is the number of the character at a byte, from 1.
+// character converts a byte offset to a character position, counted from 1.
 func (p *ruleParser) character(at int) int { return utf8.RuneCountInString(p.text[:at]) + 1 }
 
 func (p *ruleParser) blanks() {
@@ -99,7 +93,7 @@ func (p *ruleParser) blanks() {
 	}
 }
 
-// next is the next word and where it begins.
+// next returns the next word and its offset.
 func (p *ruleParser) next() (word string, start int) {
 	p.blanks()
 	start = p.at
@@ -109,7 +103,7 @@ func (p *ruleParser) next() (word string, start int) {
 	return p.text[start:p.at], start
 }
 
-// word expects one of some words, whatever their case.
+// expect consumes one of the given words, ignoring case.
 func (p *ruleParser) word(one ...string) string {
 	if p.err != nil {
 		return ""
@@ -129,14 +123,13 @@ func (p *ruleParser) word(one ...string) string {
 	return ""
 }
 
-// durationUnits are the units of a rule's duration.
 var durationUnits = map[string]time.Duration{
 	"s": time.Second, "sec": time.Second, "second": time.Second, "seconds": time.Second,
 	"m": time.Minute, "min": time.Minute, "minute": time.Minute, "minutes": time.Minute,
 	"h": time.Hour, "hour": time.Hour, "hours": time.Hour,
 }
 
-// duration reads "60 s", "60s" or "5 min".
+// duration parses "60 s", "60s" or "5 min".
 func (p *ruleParser) duration() time.Duration {
 	if p.err != nil {
 		return 0

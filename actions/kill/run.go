@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Errors with which servers answer KILL.
+// Errors that KILL can return.
 const (
 	errNoThread    = 1094 // ER_NO_SUCH_THREAD
 	errKillDenied  = 1095 // ER_KILL_DENIED_ERROR
@@ -21,8 +21,8 @@ const (
 	errUnready     = 1047 // ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for application use"
 )
 
-// attempts is how often a statement's query id is looked up and killed again: a
-// stored procedure goes from one to the next in the meantime.
+// maxAttempts limits how often a query ID is looked up and killed: a stored procedure may move on to its next ID in
+// between.
 const attempts = 20
 
 // execute runs one step of a kill.
@@ -44,7 +44,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	return k.kill(ctx)
 }
 
-// killer ends one thread.
+// killer kills one thread.
 type killer struct {
 	run    *actions.Run
 	link   *actions.Link
@@ -54,8 +54,8 @@ type killer struct {
 	ran    []string
 }
 
-// kill reads the row, and if it still shows what was chosen, kills it. Both go
-// over the same connection, so that it is the same server.
+// kill rereads the thread's row and sends the KILL if it still shows what was selected. Both use one connection, so
+// they reach the same server.
 func (k *killer) kill(ctx context.Context) actions.Outcome {
 	for attempt := range attempts {
 		if o, ok := k.look(ctx); !ok {
@@ -63,8 +63,8 @@ func (k *killer) kill(ctx context.Context) actions.Outcome {
 		}
 		sql := killText(k.kind, k.node, &k.target.killed)
 		if attempt == attempts-1 && k.kind == Query {
-			// It has been the same statement all the time, with query ids that do not
-			// last: inside a stored procedure. The thread's id is all that is left.
+			// Still the same statement, but its query IDs keep changing: a stored procedure. Fall back to the thread
+			// ID.
 			sql = fmt.Sprintf("KILL QUERY %d", k.target.killed.ID)
 		}
 		k.ran = append(k.ran, sql)
@@ -88,12 +88,12 @@ func (k *killer) out(stage actions.Stage, text string) actions.Outcome {
 	return actions.Outcome{Stage: stage, Text: text, Ran: k.sent()}
 }
 
-// sent are the statements, of many only the last ones.
+// sent returns the last few statements that were sent.
 func (k *killer) sent() []string {
 	return k.ran[max(0, len(k.ran)-3):]
 }
 
-// look reads the thread's row again; ok is false when it is not to be killed.
+// recheck rereads the thread's row. It returns false and the outcome if the thread must not be killed.
 func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
 	found, err := k.link.Threads(ctx, k.target.key.Thread)
 	if err != nil {
@@ -109,7 +109,7 @@ func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
 		}
 		return k.out(actions.Stopped, "not killed: "+reason), false
 	}
-	// What this console's own connections are is known now, not at the last sample.
+	// Use this console's current connections, not those of the last sample.
 	sample := *k.node.Sample
 	sample.Processes.Own = k.link.Session.Own()
 	if reason := threads.Protected(now, &sample); reason != "" {
@@ -119,8 +119,8 @@ func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
 	return actions.Outcome{}, true
 }
 
-// gone is the outcome for a thread that is not there. An account that sees only
-// its own threads cannot know.
+// gone returns the outcome for a missing thread. An account that sees only its own threads cannot tell whether it has
+// ended.
 func (k *killer) gone() actions.Outcome {
 	if server := k.link.Session.Server; !server.CanSeeAll {
 		return k.out(actions.Stopped, "not killed: the thread is not visible; the account lacks PROCESS on "+k.node.Name)
@@ -128,7 +128,7 @@ func (k *killer) gone() actions.Outcome {
 	return k.out(actions.Done, "already gone: its connection had ended")
 }
 
-// refused is the outcome of a KILL that the server did not take.
+// refused returns the outcome of a KILL that the server rejected.
 func (k *killer) refused(code uint16, text string) actions.Outcome {
 	switch code {
 	case errNoThread:
@@ -143,7 +143,7 @@ func (k *killer) refused(code uint16, text string) actions.Outcome {
 	return k.out(actions.Wrong, fmt.Sprintf("not killed: error %d: %s", code, text))
 }
 
-// give is how long the verifier waits between two looks, at first and at most.
+// The first and the longest interval between the polls of verify.
 const (
 	firstLook = 20 * time.Millisecond
 	lastLook  = 500 * time.Millisecond

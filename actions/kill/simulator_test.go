@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// asleep starts a client whose statement takes a minute, and reports its error.
+// startSleeper starts a client whose statement takes a minute, and delivers its error.
 func asleep(t *testing.T, sim *demo.Cluster, node int, mark string) <-chan error {
 	t.Helper()
 	db := actiontest.Client(t, sim, node)
@@ -148,7 +148,7 @@ func TestAGivenUpRunSaysWhatWasNotDone(t *testing.T) {
 	})
 }
 
-// plan is a plan against the newest snapshot.
+// plan plans a kill against the newest snapshot.
 func plan(c *actiontest.Console, kind Kind, keys ...threads.ThreadKey) *actions.Plan {
 	return Plan(c.Latest(), c.Options.Session, keys, kind)
 }

@@ -11,11 +11,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// batch bounds how many threads one look asks for.
+// batchSize limits the number of threads in one query.
 const batch = 200
 
-// verify looks at the killed threads until each is what it should be, the
-// patience ends, or someone cancels.
+// verify polls the killed threads until all kills have taken effect, the timeout expires, or the run is cancelled.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	deadline := time.NewTimer(r.Runner.Options.Patience)
 	defer deadline.Stop()
@@ -39,8 +38,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	}
 }
 
-// lookAtKilled looks at all steps' threads once and returns the steps that are
-// still open.
+// pollKilled polls the threads of all steps once and returns the steps still pending.
 func lookAtKilled(ctx context.Context, r *actions.Run, steps []int) []int {
 	byNode := make(map[string][]int)
 	var order []string
@@ -62,7 +60,7 @@ func lookAtKilled(ctx context.Context, r *actions.Run, steps []int) []int {
 	return open
 }
 
-// killedRows is what a server says of killed threads.
+// killedRows is the result of one poll of a server.
 type killedRows struct {
 	read    time.Time
 	threads map[uint64]*model.Process
@@ -102,22 +100,20 @@ func lookOnNode(ctx context.Context, r *actions.Run, node string, steps []int) (
 	return open
 }
 
-// How often and after what time an order to end a statement is given again.
+// How often, and after what delay, KILL QUERY is resent.
 const (
 	mostAgain  = 3
 	againAfter = time.Second
 )
 
-// overtaken reports whether a stored procedure went on to its next statement after
-// the server had taken the order to end it. MariaDB forgets an order that comes in
-// the moment in which a statement of a procedure ends.
+// needsResend reports whether a stored procedure moved on to its next statement although the server accepted the KILL.
+// MariaDB loses a KILL that arrives just as a statement of a procedure ends.
 func (t *killTarget) overtaken(kind Kind, p *model.Process, now time.Time) bool {
 	return kind == Query && p != nil && t.again < mostAgain && now.Sub(t.asked) >= againAfter &&
 		p.QueryID.Known && p.QueryID != t.killed.QueryID && !committing(strings.ToLower(p.State))
 }
 
-// askAgain gives the order once more, after the same look at the thread as before
-// the first time. What becomes of it shows at the next look.
+// resend repeats the KILL, with the same checks as the first time. The next poll shows the result.
 func askAgain(ctx context.Context, r *actions.Run, n *model.Node, step int) {
 	subject := r.Plan.Subject.(*killSubject)
 	t := subject.targets[r.Plan.Steps[step].Target]
@@ -139,9 +135,9 @@ func readKilled(ctx context.Context, r *actions.Run, n *model.Node, ids []uint64
 		return nil, err
 	}
 	out := &killedRows{threads: make(map[uint64]*model.Process), trx: make(map[uint64]*model.Transaction)}
-	// Transactions first: a thread that is gone afterwards has none any more.
+	// Read transactions first: a thread that is gone afterwards has none left.
 	found, err := l.Transactions(ctx, ids...)
-	if l.Session == nil { // else the account may not read them
+	if l.Session == nil { // connection lost; other errors mean that the account may not read them
 		return nil, err
 	}
 	for i := range found {
@@ -158,7 +154,7 @@ func readKilled(ctx context.Context, r *actions.Run, n *model.Node, ids []uint64
 	return out, nil
 }
 
-// judge says how a killed thread is now.
+// progress returns the stage and a description of a killed thread.
 func (t *killTarget) judge(kind Kind, seen *killedRows, now time.Time) (actions.Stage, string) {
 	after := span(now.Sub(t.asked))
 	p, trx := seen.threads[t.key.Thread], seen.trx[t.key.Thread]
@@ -175,7 +171,7 @@ func (t *killTarget) judge(kind Kind, seen *killedRows, now time.Time) (actions.
 	return actions.Verifying, t.pending(p, trx, now)
 }
 
-// stillOpen tells of the transaction that a killed statement leaves behind.
+// stillOpen describes the transaction that a killed statement leaves open.
 func stillOpen(trx *model.Transaction) string {
 	if trx == nil {
 		return "; the connection stays"
@@ -186,7 +182,7 @@ func stillOpen(trx *model.Transaction) string {
 	return fmt.Sprintf("; the connection stays, and its transaction is still open with %s changed and holds its locks: X ends it", phrase.Number(int(trx.Modified), "row", "rows"))
 }
 
-// pending says why a thread that the server was told to kill is still there.
+// pending explains why a killed thread is still there.
 func (t *killTarget) pending(p *model.Process, trx *model.Transaction, now time.Time) string {
 	state := strings.ToLower(p.State)
 	switch {
@@ -200,8 +196,7 @@ func (t *killTarget) pending(p *model.Process, trx *model.Transaction, now time.
 	return "KILL accepted, the thread has not ended yet"
 }
 
-// committing reports whether the state is one in which a kill is put off until
-// the write-set is certified and committed.
+// committing reports whether a thread in this state defers a kill until its write-set is certified and committed.
 func committing(state string) bool {
 	for _, part := range []string{"certif", "commit", "flow control", "replicat"} {
 		if strings.Contains(state, part) {
@@ -211,13 +206,13 @@ func committing(state string) bool {
 	return false
 }
 
-// falls reports whether the transaction has fewer changed rows than before.
+// shrinking reports whether the transaction has fewer modified rows than before.
 func (t *killTarget) falls(trx *model.Transaction) bool {
 	t.most = max(t.most, trx.Modified)
 	return trx.Modified < t.most
 }
 
-// rollingBack is the progress of a rollback with an estimate of its end.
+// rollingBack describes the progress of a rollback and estimates the time left.
 func (t *killTarget) rollingBack(trx *model.Transaction, now time.Time) string {
 	if t.since.IsZero() || trx.Modified > t.left {
 		t.since, t.most, t.left = now, max(t.most, trx.Modified), trx.Modified

@@ -11,52 +11,48 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Watch is a rule at work over the snapshots of one console. It begins as a
-// preview, which only counts what it would have killed, and is told when it is
-// armed. It is pure: who has it kills what it names.
+// Watch applies a rule to successive snapshots. It starts as a preview, which only counts what it would kill, until it
+// is armed. It does no I/O: the caller kills the threads that it returns.
 type Watch struct {
 	Rule  *Rule
-	Began time.Time // of the first snapshot it saw, by the snapshots' clock
-	Looks int       // snapshots that it saw
-	Hits  []Hit     // what it applied to, the newest last, at most hitsKept
-	Total int       // of hits, also those no longer kept
+	Began time.Time // time of the first snapshot
+	Looks int       // number of snapshots seen
+	Hits  []Hit     // the last maxHits matches, newest last
+	Total int       // all matches, including those dropped from Hits
 	Armed bool
-	// Over says why it disarmed itself; "" while it did not.
+	// DisarmReason says why the watch disarmed itself; "" if it did not.
 	Over string
 
 	at    time.Time // of the newest snapshot
 	last  map[threads.ThreadKey]*model.Process
 	told  map[threads.ThreadKey]*model.Process
-	spent []time.Time // when the kills of the last minute were named
+	spent []time.Time // times of the kills within the last minute
 }
 
-// Hit is a statement to which a rule applied.
+// Hit is a statement that matched a rule.
 type Hit struct {
 	Thread threads.Thread
 	At     time.Time // of the snapshot that showed it
 }
 
-// The bounds of a watch.
+// The limits of a watch.
 const (
-	// MostPerMinute is how many threads a rule may kill within a minute. One
-	// more disarms it: either the rule is wrong or its kills do not help.
+	// MaxPerMinute is how many threads a rule may kill within a minute. One more disarms it: either the rule is wrong
+	// or its kills do not help.
 	MostPerMinute = 10
 	hitsKept      = 200
-	// A preview is long enough after one of the rule's own durations, and in any
-	// case after so many snapshots; never after fewer than so few.
+	// A preview lasts for the rule's duration, within these bounds on the number of snapshots.
 	previewMost  = 300
 	previewLeast = 10
 )
 
-// NewWatch begins the preview of a rule.
+// NewWatch starts the preview of a rule.
 func NewWatch(r *Rule) *Watch {
 	return &Watch{Rule: r, last: make(map[threads.ThreadKey]*model.Process), told: make(map[threads.ThreadKey]*model.Process)}
 }
 
-// Look takes over a snapshot and returns the threads to which the rule applies
-// and that it has not named before: in the preview what it would kill, armed
-// what it kills. A thread must match in two snapshots in a row, so that no
-// single odd reading kills anything; a silence between them begins again.
+// Observe returns the threads of a snapshot that match the rule and were not returned before. A thread must match in
+// two consecutive snapshots, so that one odd sample kills nothing; a gap between them restarts the count.
 func (w *Watch) Look(s *model.Snapshot) []threads.Thread {
 	if w.Looks++; w.Looks == 1 {
 		w.Began = s.At
@@ -92,7 +88,7 @@ func (w *Watch) Look(s *model.Snapshot) []threads.Thread {
 	return w.name(s, due)
 }
 
-// name counts what is due. Armed, it names no more than the limit allows.
+// record counts the hits. When armed, it cuts them off at the rate limit.
 func (w *Watch) name(s *model.Snapshot, due []threads.Thread) []threads.Thread {
 	for len(w.spent) > 0 && s.At.Sub(w.spent[0]) >= time.Minute {
 		w.spent = w.spent[1:]
@@ -115,13 +111,13 @@ func (w *Watch) name(s *model.Snapshot, due []threads.Thread) []threads.Thread {
 	return due
 }
 
-// patience is for how long a reading counts as current.
+// maxSampleAge returns the age at which a sample becomes stale.
 func patience(s *model.Snapshot) time.Duration { return 2*s.Interval + 2*time.Second }
 
-// Watched is for how long it has been watching.
+// Watched returns the time between the first and the newest snapshot.
 func (w *Watch) Watched() time.Duration { return w.at.Sub(w.Began) }
 
-// Early is what the preview still lacks; "" when it was long enough.
+// PreviewPending describes the progress of an unfinished preview; "" once it has run long enough.
 func (w *Watch) Early() string {
 	switch left := w.Rule.After - w.Watched(); {
 	case w.Looks < previewLeast:
@@ -134,18 +130,17 @@ func (w *Watch) Early() string {
 
 func whole(d time.Duration) string { return d.Truncate(time.Second).String() }
 
-// Arm lets the rule kill from the next snapshot on, also what the preview
-// already named and still runs.
+// Arm makes the rule kill from the next snapshot on, including threads that matched in the preview and still run.
 func (w *Watch) Arm() {
 	w.Armed, w.Over = true, ""
 	w.Hits, w.Total, w.spent = nil, 0, nil
 	clear(w.told)
 }
 
-// Disarm ends the rule's kills.
+// Disarm stops the rule from killing.
 func (w *Watch) Disarm() { w.Armed = false }
 
-// PlanWatch plans to arm a rule after its preview.
+// PlanWatch returns the plan to arm a rule after its preview.
 func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan {
 	seen := actions.Check{
 		Text:     "the preview ran long enough",
@@ -179,10 +174,10 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 	return p
 }
 
-// hitsLogged is how many threads of a preview the audit log names.
+// hitsLogged limits the preview hits written to the audit log.
 const hitsLogged = 50
 
-// Preview is what the rule did so far, for the audit log.
+// Preview summarises the hits so far for the audit log.
 func (w *Watch) Preview() *actions.Preview {
 	out := &actions.Preview{Rule: w.Rule.Text, Watched: w.Watched(), Looks: w.Looks, Total: w.Total}
 	for i := max(0, len(w.Hits)-hitsLogged); i < len(w.Hits); i++ {

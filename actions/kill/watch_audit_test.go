@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// previewed is a rule and the snapshot after its preview, which found one query.
+// previewed returns a watch whose preview found one query, and its last snapshot.
 func previewed(t *testing.T) (*Watch, actiontest.World) {
 	t.Helper()
 	w := actiontest.NewWorld()

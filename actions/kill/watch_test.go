@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// ward builds the snapshots that a watch rule looks at.
+// snapshotFeed builds the snapshots for a watch.
 type ward struct {
 	tick uint64
 	at   time.Time
@@ -32,7 +32,7 @@ func (w *ward) begin(id uint64, user string, runs time.Duration) {
 	})
 }
 
-// after is the snapshot of a moment later.
+// after advances the time and returns a snapshot.
 func (w *ward) after(d time.Duration) *model.Snapshot {
 	w.tick++
 	w.at = w.at.Add(d)
@@ -44,8 +44,7 @@ func (w *ward) after(d time.Duration) *model.Snapshot {
 	return &model.Snapshot{Tick: w.tick, At: w.at, Interval: time.Second, Cluster: "shop-prod", Nodes: []*model.Node{n}}
 }
 
-// look lets the rule look at n snapshots, a second apart, and collects what it
-// names.
+// feed passes n snapshots, a second apart, to the watch and returns the threads it reports.
 func (w *ward) look(watch *Watch, n int) (named []uint64) {
 	for range n {
 		for _, t := range watch.Look(w.after(time.Second)) {

@@ -17,7 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// withoutQuorum leaves db1 of a simulated cluster, without quorum.
+// withoutQuorum crashes db2 and db3 and returns the plan to make db1 Primary.
 func withoutQuorum(c *actiontest.Console, sim *demo.Cluster) *actions.Plan {
 	c.T.Helper()
 	for _, name := range []string{"db2", "db3"} {
@@ -146,8 +146,7 @@ func TestWhoWasDeclaredDeadIsAskedOnceMoreJustBefore(t *testing.T) {
 	})
 }
 
-// twoSteps is a plan of two statements: to let the clients of a drained node of
-// PXC back.
+// twoSteps returns a plan of two statements: undraining a PXC node.
 func twoSteps(t *testing.T) (*actiontest.Console, *actions.Plan) {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{Flavour: model.FlavourPXC}, actions.Session{})
@@ -249,7 +248,7 @@ func TestWhatAnotherConsoleDoesBetweenTwoStepsStopsTheRun(t *testing.T) {
 	})
 }
 
-// sendTo runs a statement that is none of the console's.
+// sendTo runs a statement behind the console's back.
 func sendTo(t *testing.T, driver func(string) (*mysql.Config, error), address, sql string) {
 	t.Helper()
 	cfg, err := driver(address)
@@ -300,9 +299,7 @@ func TestTheAuditLogAloneTellsWhatWasSentAndHoldsNoSecret(t *testing.T) {
 	})
 }
 
-// A jump of the wall clock must neither make what is on screen stale nor keep it
-// fresh: ages are taken by the monotonic clock, which only times that were taken
-// from it have.
+// A jump of the wall clock must not affect staleness, so these times need a monotonic clock reading.
 func TestAgesAreTakenByAClockThatDoesNotJump(t *testing.T) {
 	c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 	s := c.Latest()

@@ -9,27 +9,27 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Case is a node in a snapshot, as preconditions look at it.
+// Case is the input of a precondition: one node in a snapshot.
 type Case struct {
 	*model.Snapshot
 	node  *model.Node
 	value string
-	// before is the node when the plan was first made; nil while that is made.
+	// before is the node as it was when the plan was first made; nil if there is no plan yet.
 	before *model.Node
-	// declared are the words that were typed to override preconditions.
+	// declared holds the words typed to waive preconditions.
 	declared []string
-	told     []*actions.Reading // by hosts, of members that may be stopped
-	// final is set just before a statement, when all was read again.
+	told     []*actions.Reading // from the hosts of members that may be stopped
+	// final is set just before a statement is sent, when everything has been reread.
 	final   bool
-	members *lastMembers // read just before; nil where not
+	members *lastMembers // read only if final
 	log     *logStart    // likewise
-	asked   time.Time    // when the statement was sent; for what is seen after
+	asked   time.Time    // when the statement was sent; for verification
 	ended   time.Time    // when it was answered; likewise
-	agent   *model.Node  // where it was sent to; for what is seen after
+	agent   *model.Node  // the node it was sent to; likewise
 }
 
-// CaseOf is a node as the preconditions of other kinds of actions look at it; declared are the
-// words that were typed.
+// CaseOf returns a Case, so that other packages can reuse these preconditions. declared holds the waiver words typed so
+// far.
 func CaseOf(s *model.Snapshot, n *model.Node, declared []string) *Case {
 	return &Case{Snapshot: s, node: n, declared: declared}
 }
@@ -46,7 +46,7 @@ type lastMembers struct {
 	err  string // why it could not be read
 }
 
-// readLogStart reads where the binary logs of the server begin that a replica is to go on at.
+// readLogStart reads where the binary logs of a replica's new source begin.
 func readLogStart(ctx context.Context, r *actions.Run, c *Case) *logStart {
 	_, to := c.move()
 	if to == nil || !to.Up() || to.Sample.Server.Flavour != model.FlavourMariaDB {

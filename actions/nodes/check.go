@@ -15,7 +15,7 @@ import (
 // Check is one precondition of an action on a node.
 type Check func(*Case) actions.Check
 
-// Answers is the first of all preconditions.
+// Answers requires a reachable node with a fresh sample. It comes before all other preconditions.
 func Answers(c *Case) actions.Check {
 	text := c.node.Name + " answers"
 	switch {
@@ -27,7 +27,6 @@ func Answers(c *Case) actions.Check {
 	return actions.Judged(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
 
-// isSynced requires a full member.
 func isSynced(c *Case) actions.Check {
 	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node))
 }
@@ -36,7 +35,7 @@ func isPrimary(c *Case) actions.Check {
 	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node))
 }
 
-// Standing is a node's place in the group in words.
+// StateText describes a node's cluster status and local state: "Primary, Synced".
 func Standing(n *model.Node) string {
 	s := n.Status()
 	status := s.ClusterStatus
@@ -49,7 +48,7 @@ func Standing(n *model.Node) string {
 	return status + ", " + s.State().String()
 }
 
-// Others are the nodes besides this one for which the condition holds.
+// Others returns the other nodes that satisfy ok.
 func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
 	var out []*model.Node
 	for _, n := range c.Nodes {
@@ -60,7 +59,7 @@ func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
 	return out
 }
 
-// Primary is the Primary Component that the node is in; nil: in none.
+// Primary returns the node's Primary Component, or nil.
 func (c *Case) Primary() *model.Component {
 	for i := range c.Components {
 		if p := &c.Components[i]; p.Primary && slices.Contains(p.Nodes, c.node.ID) {
@@ -70,8 +69,7 @@ func (c *Case) Primary() *model.Component {
 	return nil
 }
 
-// Primaries are the nodes that say they are in a Primary Component, by
-// component.
+// Primaries returns all Primary Components.
 func (c *Case) Primaries() []*model.Component {
 	var out []*model.Component
 	for i := range c.Components {
@@ -82,7 +80,7 @@ func (c *Case) Primaries() []*model.Component {
 	return out
 }
 
-// OnePrimary requires that there is no split brain.
+// OnePrimary requires exactly one Primary Component.
 func OnePrimary(c *Case) actions.Check {
 	const text = "there is one Primary Component"
 	all := c.Primaries()
@@ -100,7 +98,7 @@ func OnePrimary(c *Case) actions.Check {
 		"; the losing side must come back by SST, never by IST")
 }
 
-// Named lists nodes by their IDs for people.
+// JoinNames lists the names of the nodes with these IDs.
 func (c *Case) Named(ids []string) string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
@@ -112,7 +110,7 @@ func (c *Case) Named(ids []string) string {
 	return phrase.And(out)
 }
 
-// Stable requires that the membership is not just changing.
+// Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {
 	state := c.node.Status().EVSState
 	const text = "the membership is stable"
@@ -122,7 +120,7 @@ func Stable(c *Case) actions.Check {
 	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state)
 }
 
-// ServesNobody requires that the node is no donor just now.
+// NotDonor requires that the node is not serving a state transfer or a backup.
 func ServesNobody(c *Case) actions.Check {
 	text := c.node.Name + " is not serving a joiner"
 	for i := range c.Transfers {
@@ -136,7 +134,7 @@ func ServesNobody(c *Case) actions.Check {
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
 
-// Unseen is what a node without a name is called.
+// UnknownNode stands in for the name of a node that is not monitored.
 const Unseen = "a node not visible here"
 
 // takesClients reports whether a node serves clients now.
@@ -149,7 +147,7 @@ func takesClients(n *model.Node) bool {
 	return n.Synced()
 }
 
-// AnotherServes requires someone to go to for the clients.
+// AnotherServes requires another node that can take the clients.
 func AnotherServes(c *Case) actions.Check {
 	rest := c.Others(takesClients)
 	const text = "another node can take the clients"
@@ -159,8 +157,7 @@ func AnotherServes(c *Case) actions.Check {
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
 }
 
-// anotherSynced requires someone who could serve a joiner: neither desynced nor a
-// donor already.
+// anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.
 func anotherSynced(c *Case) actions.Check {
 	const text = "another node stays Synced and can be a donor"
 	rest := c.Others((*model.Node).Synced)

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Actions are the actions that the node's server knows, in the order of the menu.
+// Actions returns the actions that the node's server supports, in menu order.
 func Actions(n *model.Node) []actions.NodeAction {
 	var out []actions.NodeAction
 	for _, row := range nodeRows {
@@ -18,8 +18,7 @@ func Actions(n *model.Node) []actions.NodeAction {
 	return out
 }
 
-// Choices are the actions that the node's server knows, each with the reason
-// for which it is refused now.
+// Choices returns the supported actions, each with the reason if it is currently refused.
 func Choices(s *model.Snapshot, session actions.Session, node string) []actions.NodeChoice {
 	n := s.Node(node)
 	if n == nil {
@@ -41,7 +40,7 @@ func Choices(s *model.Snapshot, session actions.Session, node string) []actions.
 	return out
 }
 
-// now is the present value of the first setting that the row would change.
+// currentValue returns the value of the first setting that the action would change.
 func (row *nodeRow) now(n *model.Node) string {
 	if n.Sample == nil {
 		return ""
@@ -57,7 +56,7 @@ func (row *nodeRow) now(n *model.Node) string {
 	return ""
 }
 
-// anew works the plan out for the settings that the node has now.
+// anew plans the action from scratch, against the node's current settings.
 func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
 	return Plan(s, session, subject.node, subject.row.id, subject.value)

@@ -12,20 +12,18 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Members that cannot be asked. Whether one is dead, or goes on as a Primary
-// Component behind a cut network, cannot be seen from here: it takes a person
-// who knows, and who declares it by typing.
+// Unreachable members. From here a dead member looks the same as one that is Primary behind a network partition, so the
+// operator has to declare it dead.
 
-// IsDead are the words that declare a member dead.
+// DeadWords returns what must be typed to declare a member dead.
 func IsDead(name string) string { return name + " is dead" }
 
-// secondPrimary is the risk in declaring a member dead.
+// secondPrimaryRisk describes the risk of declaring a member dead.
 func secondPrimary(name string) string {
 	return name + " may be Primary somewhere, and this causes a split brain: both sides take writes, and one side's writes are lost"
 }
 
-// DeadName is what a node is called when it is declared dead: its address too,
-// where the name alone does not tell it from others.
+// DeadName returns the name under which a node is declared dead. It includes the address if the name is ambiguous.
 func (c *Case) DeadName(n *model.Node) string {
 	if slices.ContainsFunc(c.Nodes, func(m *model.Node) bool { return m != n && m.Name == n.Name }) {
 		return n.Name + " at " + n.Address
@@ -33,10 +31,10 @@ func (c *Case) DeadName(n *model.Node) string {
 	return n.Name
 }
 
-// silent reports whether a node does not answer, or not any more.
+// silent reports whether a node is unreachable or its sample is stale.
 func (c *Case) silent(n *model.Node) bool { return !n.Up() || n.Age > actions.Freshness(c.Snapshot) }
 
-// TheDeadAreSilent requires that nobody answers who was declared dead.
+// DeadStaySilent requires that no node declared dead answers.
 func TheDeadAreSilent(c *Case) actions.Check {
 	const text = "no node declared dead answers"
 	for _, n := range c.Others((*model.Node).Up) {
@@ -72,8 +70,7 @@ func allAnswer(c *Case) actions.Check {
 	return out
 }
 
-// DeadRisk is what comes of declaring a silent node dead when it is not, and what
-// is known of it.
+// DeadRisk describes the risk of wrongly declaring a node dead, with its last known state.
 func (c *Case) DeadRisk(n *model.Node) string {
 	name := c.DeadName(n)
 	text := secondPrimary(name)
@@ -87,9 +84,8 @@ func (c *Case) DeadRisk(n *model.Node) string {
 	return text
 }
 
-// allKnown requires that the members of the last Primary Component are all on the
-// screen, arbitrators included: someone else may be Primary still. Servers keep
-// them in a table.
+// allKnown requires that every member of the last Primary Component is monitored, arbitrators included: any other may
+// still be Primary. Servers keep that membership in a table.
 func allKnown(c *Case) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	if c.Looking {
@@ -127,8 +123,7 @@ func allKnown(c *Case) actions.Check {
 	return withLost(actions.Unproven(text, "cannot be reached and may still be Primary: "+phrase.And(lost)), lost)
 }
 
-// arbitratorsHere is how many members without a server are in the node's own
-// component, and so are known not to be Primary elsewhere.
+// arbitratorsHere counts the arbitrators in the node's own component, which therefore cannot be Primary elsewhere.
 func (c *Case) arbitratorsHere() int {
 	home := c.home()
 	if home == nil {
@@ -137,7 +132,7 @@ func (c *Case) arbitratorsHere() int {
 	return max(int(home.Size.Or(0))-len(home.Members), 0)
 }
 
-// withLost adds the waivers for members that are not on the screen.
+// withLost adds a waiver for each unmonitored member.
 func withLost(out actions.Check, lost []string) actions.Check {
 	for _, name := range lost {
 		out.Waivers = append(out.Waivers, actions.Waiver{Risk: secondPrimary(name), Words: IsDead(name)})
@@ -148,8 +143,7 @@ func withLost(out actions.Check, lost []string) actions.Check {
 	return out
 }
 
-// former is the table of the last members, as it was read just before, or with
-// the snapshot; nil where the server has none.
+// memberTable returns the last membership, freshly read or from the snapshot; nil if the server has no such table.
 func (c *Case) former() *lastMembers {
 	if c.final || !ask.KeepsMembers(&c.node.Sample.Server) {
 		return c.members
@@ -164,7 +158,7 @@ func (c *Case) former() *lastMembers {
 	}
 }
 
-// unfollowed are addresses of members that no node on the screen has.
+// unmonitored returns the member addresses that belong to no known node.
 func (c *Case) unfollowed() []string {
 	var out []string
 	for i := range c.Components {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// quorumLost is a group of which one node is left, without quorum.
+// quorumLost returns a group with one node left, without quorum.
 func quorumLost() actiontest.World {
 	w := actiontest.Group(model.FlavourMariaDB)
 	w.LoseQuorum()

@@ -57,7 +57,7 @@ var desyncRows = []*nodeRow{
 	},
 }
 
-// settingKnown requires that the present value was read.
+// settingKnown requires that the current value has been read.
 func settingKnown(l lever) Check {
 	return func(c *Case) actions.Check {
 		name := l.name(c.node)
@@ -75,8 +75,7 @@ func isDesynced(c *Case) actions.Check {
 	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value)
 }
 
-// burden warns of a resync that holds up the group: the node asks for a pause
-// when its queue is over its limit.
+// queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.
 func burden(c *Case) []string {
 	queue, limit := c.node.Status().RecvQueue, galera.QueueLimit(c.node)
 	switch {

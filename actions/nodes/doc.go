@@ -1,4 +1,4 @@
-// Package nodes has the actions on a node by statements to its server, from desync to replication,
-// and what must be true before them. Single settings belong to variables, and what needs the host to
-// service. Begin at rows.go: each action is a row of data, listed there by section.
+// Package nodes has the actions that change a node over SQL, from desync to replication, and their preconditions.
+// Arbitrary settings belong in variables, and anything that needs host access in service. Start at rows.go: each action
+// is a row of data, listed there by section.
 package nodes

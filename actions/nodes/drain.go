@@ -55,12 +55,12 @@ var drainRows = []*nodeRow{
 	},
 }
 
-// drainable requires that the node's way of turning clients away is known.
+// drainable requires that the node's drain setting has been read.
 func drainable(c *Case) actions.Check {
 	return settingKnown(c.gate())(c)
 }
 
-// gate is the lever with which this node turns clients away.
+// drainSetting returns the setting that turns clients away on this node.
 func (c *Case) gate() lever {
 	if c.node.Sample.Server.Flavour == model.FlavourPXC {
 		return maintaining
@@ -80,7 +80,7 @@ func drained(c *Case) []string {
 	}
 }
 
-// Connections says how many are open on a node, for people.
+// Connections describes how many connections a node has open.
 func Connections(n *model.Node) string {
 	open := n.Status().ThreadsConnected
 	if !open.Known {

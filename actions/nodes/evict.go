@@ -13,10 +13,10 @@ import (
 
 var evicting = lever{option: "evs.evict"}
 
-// memberUUID stands for the id under which the group knows the node.
+// memberUUID is a placeholder for the node's wsrep_gcomm_uuid.
 const memberUUID = "{gcomm uuid}"
 
-// evictRows shut a member out, and let it in again.
+// evictRows evict a member and clear the eviction list.
 var evictRows = []*nodeRow{
 	{
 		id: "evict", name: "Evict", title: "Evict {node} from the group for good",
@@ -72,7 +72,7 @@ var evictRows = []*nodeRow{
 	},
 }
 
-// quorumWithout requires that the rest stays Primary when the node is torn out.
+// quorumWithout requires that the rest stays Primary after the eviction, which counts like a crash.
 func quorumWithout(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	all := c.Primaries()
@@ -88,7 +88,7 @@ func quorumWithout(c *Case) actions.Check {
 	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total))
 }
 
-// unwell is the first precondition of an eviction.
+// silentOrDelayed keeps a healthy node from being evicted.
 func unwell(c *Case) actions.Check {
 	text := c.node.Name + " does not answer, or is delayed in the group"
 	if !c.node.Up() {
@@ -122,7 +122,7 @@ func knownToTheGroup(c *Case) actions.Check {
 	return actions.Judged(true, text, id)
 }
 
-// firstHealthy is a Synced node that gives an order in another one's place.
+// firstHealthy returns a Synced node to run the eviction on.
 func firstHealthy(c *Case) []*model.Node {
 	if all := c.Others((*model.Node).Synced); len(all) > 0 {
 		return all[:1]
@@ -139,8 +139,8 @@ func healthyAgent(c *Case) actions.Check {
 	return actions.Judged(true, text, all[0].Name)
 }
 
-// evictors are the nodes that remember an eviction: the list spreads to all
-// members, and each forgets it for itself (seen on Galera 26.4).
+// evictors returns the nodes with a non-empty eviction list. The list spreads to all members, but must be cleared on
+// each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
 	var out []*model.Node
 	for _, n := range c.Nodes {
@@ -151,8 +151,7 @@ func evictors(c *Case) []*model.Node {
 	return out
 }
 
-// evicted are the instances that are shut out, with the names of those nodes
-// that are known.
+// evicted returns the evicted UUIDs, with node names where known.
 func evicted(c *Case) []string {
 	var out []string
 	for _, n := range evictors(c) {
@@ -179,7 +178,7 @@ func somebodyIsOut(c *Case) actions.Check {
 	return actions.Judged(true, text, phrase.And(all))
 }
 
-// Lists reports whether a node's view has the other as a member.
+// Lists reports whether other is a member of n's view.
 func Lists(n, other *model.Node) bool {
 	members, _ := n.Status().Members()
 	return slices.ContainsFunc(members, other.Has)

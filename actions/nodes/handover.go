@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// LinkEffects are what a server's end does to replication from and to it, and where that could go on.
+// LinkEffects describes how stopping a server affects replication from and to it, and which servers could take over.
 func LinkEffects(c *Case) []string {
 	var out []string
 	s, n := c.Whole(), c.node
@@ -38,7 +38,7 @@ func LinkEffects(c *Case) []string {
 	return out
 }
 
-// standIn says which member could take over a link, or why none can.
+// takeoverAdvice says which member could take over a link, or why none can.
 func standIn(s *model.Snapshot, n *model.Node, l *model.Source) string {
 	why := "no other Synced member has a link to it"
 	for _, o := range galera.Counterparts(s, n, l) {
@@ -53,7 +53,7 @@ func standIn(s *model.Snapshot, n *model.Node, l *model.Source) string {
 	return "nobody can take over: " + why
 }
 
-// otherSource says where a replica could go on without its source, by the preconditions of that move.
+// newSourceAdvice says which other source a replica could use, judged by the preconditions of move-replica.
 func otherSource(s *model.Snapshot, replica, source *model.Node) string {
 	if !replica.Up() {
 		return replica.Name + " does not answer, and cannot be moved to another source"

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestChannelsOfMySQLServersAreMendedOneByOne has a replica of two sources, of which one channel has an odd name.
+// The replica has two sources, and one channel name needs quoting.
 func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 3)
@@ -47,8 +47,7 @@ func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
 	m.same("s1.t", m.heir, m.replica)
 }
 
-// TestMySQLServersWithoutGTIDsSkipOneTransactionOnly breaks a long transaction at its end, while other appliers have the next
-// ones ready.
+// A long transaction fails at its end, while other appliers have the next ones ready.
 func TestMySQLServersWithoutGTIDsSkipOneTransactionOnly(t *testing.T) {
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 2, cluster.WithOption("gtid_mode", "OFF"), cluster.WithOption("enforce_gtid_consistency", "OFF"))

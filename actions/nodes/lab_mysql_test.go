@@ -26,7 +26,7 @@ func (m *mysqlTrio) do(n *cluster.Node, statements ...string) {
 	actiontest.Must(m.T, n.Exec(m.Context(), statements...))
 }
 
-// same waits until all the servers have the same rows in a table.
+// waitEqual waits until all the servers have the same rows in a table.
 func (m *mysqlTrio) same(table string, servers ...*cluster.Node) {
 	m.Helper()
 	ctx, cancel := context.WithTimeout(m.Context(), 30*time.Second)
@@ -41,7 +41,7 @@ func (m *mysqlTrio) same(table string, servers ...*cluster.Node) {
 	}
 }
 
-// runs carries an action out as soon as nothing speaks against it.
+// run runs an action as soon as it is allowed.
 func (m *mysqlTrio) runs(n *cluster.Node, id, value string, want actions.Stage, text string) {
 	m.Helper()
 	r, _ := m.console.CarryOut(ready(m.console, n.Address, id, value))
@@ -50,7 +50,7 @@ func (m *mysqlTrio) runs(n *cluster.Node, id, value string, want actions.Stage, 
 	}
 }
 
-// refuses wants an action to be refused for a reason.
+// waitRefused waits until an action is refused for the given reason.
 func (m *mysqlTrio) refuses(n *cluster.Node, id, value, reason string) {
 	m.Helper()
 	m.console.Until(id+" is refused: "+reason, func(s *model.Snapshot) bool {
@@ -58,8 +58,8 @@ func (m *mysqlTrio) refuses(n *cluster.Node, id, value, reason string) {
 	})
 }
 
-// TestLinksOfMySQLServersAreMovedAndMended has a replica with parallel appliers skip the transaction that it stopped at, and
-// go on at another source: while the old one is being written, and when it is dead.
+// A replica with parallel appliers skips a failed transaction and changes source, both under writes and after its
+// source has died.
 func TestLinksOfMySQLServersAreMovedAndMended(t *testing.T) {
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 3)
@@ -93,8 +93,8 @@ func TestLinksOfMySQLServersAreMovedAndMended(t *testing.T) {
 	}
 }
 
-// skips breaks a long transaction at its end, while the appliers beside it have the next ones ready. They stop too, with an
-// error of their own, and the last of them is the one that SHOW REPLICA STATUS names.
+// skips makes a long transaction fail at its end, while the other appliers have the next ones ready. They stop with
+// errors of their own, and SHOW REPLICA STATUS reports the last of those.
 func (m *mysqlTrio) skips() {
 	m.do(m.replica, "SET sql_log_bin = 0", "DELETE FROM shop.large WHERE id = 20000", "INSERT INTO shop.few VALUES (3, 1)", "SET sql_log_bin = 1", "STOP REPLICA SQL_THREAD")
 	m.do(m.source, "UPDATE shop.large SET v = v + 1", "INSERT INTO shop.t VALUES (1, 1)", "INSERT INTO shop.t VALUES (2, 1)", "INSERT INTO shop.few VALUES (3, 1)")
@@ -120,7 +120,7 @@ func (m *mysqlTrio) stops() {
 	}
 }
 
-// skipsReadOnly is about a replica as it should be: not even administrators write there.
+// skipsReadOnly covers a replica with super_read_only.
 func (m *mysqlTrio) skipsReadOnly() {
 	m.do(m.replica, "SET sql_log_bin = 0", "INSERT INTO shop.few VALUES (4, 1)", "SET sql_log_bin = 1")
 	p := does(m.console, m.replica.Address, "read-only", "", "read_only is ON")

@@ -17,8 +17,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// TestALinkIntoARealClusterIsTakenOver kills the member that replicates from outside while
-// the source is being written, and lets another one go on: no write is lost or comes twice.
+// The member that replicates from outside crashes under writes and another takes over. No write is lost or applied
+// twice.
 func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
@@ -99,7 +99,7 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 	}
 }
 
-// TestAReplicaGoesOnAtAnotherWhenItsSourceDies lets one of two replicas follow the other.
+// One of two replicas is pointed at the other.
 func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))

@@ -14,8 +14,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// TestActionsOnNodesOfARealCluster walks one cluster of three through every
-// action. Each part leaves it healthy, the last one ends it.
+// The subtests share one cluster. All but the last leave it healthy.
 func TestActionsOnNodesOfARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
@@ -64,7 +63,7 @@ func turnSettings(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// refusedByNode tells of error 1047, "WSREP has not yet prepared node for application use".
+// refusedByNode reports whether err is 1047, "WSREP has not yet prepared node for application use".
 func refusedByNode(err error) bool {
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && e.Number == 1047
@@ -138,7 +137,7 @@ func reconnectNode(t *testing.T, c *cluster.Cluster) {
 
 func evictAndBack(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
-	// A group that would find out by itself within seconds shows nothing.
+	// Raise the timeouts, or the group would drop the node by itself within seconds.
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
 	}

@@ -9,15 +9,13 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lever is a setting of a server: a global variable, by the names that servers
-// give it, the one to be preferred first; or an option of the provider.
+// setting is either a provider option or a global variable. A variable lists all its aliases, the preferred one first.
 type lever struct {
 	option string
 	names  []string
 }
 
-// name is how people call it on the node: an option of the provider by its own name,
-// whatever the variable in which its server has it.
+// name returns the setting's name on the node. A provider option keeps its own name, whichever variable holds it.
 func (l lever) name(n *model.Node) string {
 	if l.option != "" {
 		return l.option
@@ -30,8 +28,8 @@ func (l lever) name(n *model.Node) string {
 	return l.names[0]
 }
 
-// plugin is the variable of its own that an option is on a server with the
-// provider plugin, where wsrep_provider_options cannot be set; "" elsewhere.
+// plugin returns the option's own variable on a server with the provider plugin, where wsrep_provider_options is
+// read-only; otherwise "".
 func (l lever) plugin(n *model.Node) string {
 	if _, ok := n.Running(model.PluginVariable(bootstrapping.option)); !ok {
 		return ""
@@ -39,13 +37,12 @@ func (l lever) plugin(n *model.Node) string {
 	return model.PluginVariable(l.option)
 }
 
-// value is what it is set to now.
 func (l lever) value(n *model.Node) (value string, ok bool) {
 	name := l.name(n)
 	return n.Running(name)
 }
 
-// set is the statement that gives it a value.
+// set returns the statement that assigns value.
 func (l lever) set(n *model.Node, value string) string {
 	name := l.name(n)
 	if plugin := l.plugin(n); l.option != "" && plugin != "" {
@@ -59,7 +56,7 @@ func (l lever) set(n *model.Node, value string) string {
 	return fmt.Sprintf("SET GLOBAL %s = '%s'", name, value)
 }
 
-// bare are the words that servers take without quotes.
+// unquoted lists the keywords that servers accept without quotes.
 var bare = map[string]bool{"ON": true, "OFF": true, "ALL": true, "ALL_KILL": true, "NONE": true, "MAINTENANCE": true, "DISABLED": true}
 
 // equal compares two values as a server would.
@@ -82,7 +79,7 @@ var (
 	maintaining = lever{names: []string{"pxc_maint_mode"}}
 )
 
-// open is the value with which a node takes clients.
+// undrained returns the value with which a node accepts clients.
 func (l lever) open() string {
 	if slices.Equal(l.names, maintaining.names) {
 		return "DISABLED"

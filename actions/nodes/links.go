@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// endRows take a server out of the replication for good: after a failover, or a migration.
+// endRows remove a server's replication links for good, after a failover or a migration.
 var endRows = []*nodeRow{{
 	id: "end-replication", name: "End replication", title: "End replication on {node} for good",
 	about: "forgets its source: for a replica that has taken over", level: actions.LevelNode, links: true, plain: true,
@@ -56,7 +56,7 @@ func followsSomebody(c *Case) actions.Check {
 	return actions.Judged(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.Follows(c.node)))
 }
 
-// unapplied says what a link has received and not applied; "" where that is nothing.
+// unapplied describes what a link has received but not applied; "" if nothing.
 func unapplied(l *model.Source) string {
 	got, _ := gtid.ParseSet(l.GotGTID)
 	done, _ := gtid.ParseSet(l.DoneGTID)
@@ -83,8 +83,8 @@ func allApplied(c *Case) actions.Check {
 	return actions.Judged(true, text, places(c))
 }
 
-// resendable requires that nothing is lost with the relay logs. A replica that follows by GTID
-// throws them away when it starts after both threads were stopped, and asks its source again.
+// resendable requires that nothing is lost with the relay logs. A GTID replica discards them when it starts after both
+// threads were stopped, and fetches the events again.
 func resendable(c *Case) actions.Check {
 	const text = "what it has received but not applied can be sent again"
 	links := c.node.Links()
@@ -96,7 +96,7 @@ func resendable(c *Case) actions.Check {
 	return actions.Judged(true, text, "nothing is waiting, or the source answers")
 }
 
-// thrownAway says what of a link would be lost with its relay logs; "" where nothing.
+// relayLogLoss describes what a link would lose with its relay logs; "" if nothing.
 func (c *Case) thrownAway(l *model.Source) string {
 	rest, from := unapplied(l), c.SourceOf(l)
 	if rest == "" || !l.GTID || c.node.Sample.Server.Flavour != model.FlavourMariaDB {
@@ -112,7 +112,7 @@ func (c *Case) thrownAway(l *model.Source) string {
 	return why
 }
 
-// notInCharge keeps a server that has taken over from being made like its old source.
+// notPromoted keeps a promoted replica from following its old source again.
 func notInCharge(c *Case) actions.Check {
 	const text = "it has not taken over from its source"
 	if l := c.failed(); replication.TookOver(c.Snapshot, c.node, l) {
@@ -121,8 +121,8 @@ func notInCharge(c *Case) actions.Check {
 	return actions.Judged(true, text, "no other server depends on its own writes")
 }
 
-// ranBefore reports whether a thread of a link ran before the action: undoing it by stopping all
-// links, or starting them, would do more than take it back.
+// anyLinkWas reports whether any link satisfied was before the action. Starting or stopping all links would then do
+// more than undo it.
 func ranBefore(c *Case, was func(*model.Source) bool) bool {
 	return c.before != nil && slices.ContainsFunc(c.before.Links(), func(l model.Source) bool { return was(&l) })
 }

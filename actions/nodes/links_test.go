@@ -13,7 +13,7 @@ func TestNothingThatOnlyAReplicaHasIsThrownAway(t *testing.T) {
 	for name, c := range map[string]struct {
 		id     string
 		change func(actiontest.World)
-		reason string // "" where it may
+		reason string // "" if allowed
 	}{
 		"stopped while its source is dead": {"stop-replication", func(w actiontest.World) { dies(w); link(w, 2).GotGTID = "0-1-9" }, "2 transactions would be lost"},
 		"stopped while its source lives":   {"stop-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, ""},
@@ -48,8 +48,7 @@ func TestNothingIsSkippedOnAServerThatHasTakenOver(t *testing.T) {
 	}
 }
 
-// A source that is back after a failover is kept from writing, and the replica that has taken over
-// is let write: neither has a source.
+// After a failover the old source is made read-only and the promoted replica writable. Neither has a source.
 func TestAServerWithoutASourceIsMadeReadOnlyAndWritable(t *testing.T) {
 	for id, now := range map[string]string{"read-only": "OFF", "writable": "ON"} {
 		w := replicas()

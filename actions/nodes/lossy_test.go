@@ -13,26 +13,24 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// fate is what becomes of a statement on its way to the server.
+// fault is what happens to a statement on its way to the server.
 type fate int
 
 const (
 	delivered  fate = iota
-	swallowed       // the server never gets it and OK comes back, as from servers that say OK and do nothing
+	swallowed       // dropped, but answered with OK, like a server that ignores it
 	lostBefore      // the connection breaks before the server gets it
-	lostAfter       // the server does it, and the connection breaks before its answer comes
+	lostAfter       // the server runs it, but the connection breaks before the reply
 )
 
-// wiretap is what lies between a console and its servers. It keeps what was sent
-// to change something, and decides the fate of each such statement.
+// wiretap sits between a console and its servers. It records every modifying statement and injects faults.
 type wiretap struct {
 	mutex sync.Mutex
 	sent  []string
 	fate  func(sql string) fate
 }
 
-// listen puts a wiretap into the console's own connections of runs, not into those
-// that watch.
+// intercept taps the connections of runs, but not the collector's.
 func listen(c *actiontest.Console, decide func(sql string) fate) *wiretap {
 	w := &wiretap{fate: decide}
 	driver := c.Options.Driver
@@ -51,14 +49,14 @@ func listen(c *actiontest.Console, decide func(sql string) fate) *wiretap {
 	return w
 }
 
-// statements are what was sent to change something.
+// statements returns the modifying statements sent so far.
 func (w *wiretap) statements() string {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return strings.Join(w.sent, "; ")
 }
 
-// changes reports whether a statement changes anything, be it its session.
+// changes reports whether a statement changes anything, even just its session.
 func changes(sql string) bool {
 	return strings.HasPrefix(sql, "SET GLOBAL") || sql == shutdown || sql == actions.DirtyReads
 }
@@ -108,7 +106,7 @@ func (t *tapped) Read(b []byte) (int, error) {
 
 func always(f fate) func(string) fate { return func(string) fate { return f } }
 
-// impatient shortens how long an effect of an action is waited for.
+// shortenTimeout shortens an action's verification timeout until the test ends.
 func impatient(c *actiontest.Console, t *testing.T, id string) {
 	t.Helper()
 	row := rowOf(id)

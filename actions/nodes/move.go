@@ -14,9 +14,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// moveRows let a replica go on at another source. Both MariaDB and MySQL keep the account, TLS,
-// filters and delay of a link when only its host and port change, and throw away what it has
-// received and not applied.
+// moveRows point a replica at another source. When only host and port change, MariaDB and MySQL keep the link's
+// account, TLS, filters and delay, and discard what was received but not applied.
 var moveRows = []*nodeRow{
 	{
 		id: "move-replica", name: "Change source", title: "Make {node} replicate from {value}",
@@ -80,10 +79,10 @@ var moveRows = []*nodeRow{
 	},
 }
 
-// moveTo names a move for people: the new source, and of several links the one that is meant.
+// moveTo returns the label of a move: the new source, and the link if there are several.
 func moveTo(n *model.Node, l *model.Source, to *model.Node) string { return linkName(n, l, to.Name) }
 
-// linkName adds to a source which of a node's links is meant, if there are several.
+// linkName appends the connection name to source if the node has several links.
 func linkName(n *model.Node, l *model.Source, source string) string {
 	if len(n.Links()) < 2 {
 		return source
@@ -94,7 +93,7 @@ func linkName(n *model.Node, l *model.Source, source string) string {
 	return source + " (connection " + l.Connection + ")"
 }
 
-// movesOf are the other servers that a link of the node does not lead to.
+// movesOf returns the labels of all moves to a server other than the link's current source.
 func movesOf(c *Case) []string {
 	var out []string
 	c.eachMove(func(l *model.Source, to *model.Node) {
@@ -114,7 +113,7 @@ func (c *Case) eachMove(do func(*model.Source, *model.Node)) {
 	}
 }
 
-// move is the link that is to go on elsewhere, and where; to is nil while that is not chosen.
+// move returns the selected link and its new source; to is nil until one is selected.
 func (c *Case) move() (l *model.Source, to *model.Node) {
 	l = c.link()
 	c.eachMove(func(link *model.Source, o *model.Node) {
@@ -125,7 +124,7 @@ func (c *Case) move() (l *model.Source, to *model.Node) {
 	return l, to
 }
 
-// linkOf is a node's link by its name; nil where it has none.
+// linkOf returns a node's link by connection name, or nil.
 func linkOf(n *model.Node, connection string) *model.Source {
 	if n == nil {
 		return nil
@@ -137,7 +136,7 @@ func linkOf(n *model.Node, connection string) *model.Source {
 	return nil
 }
 
-// onLink is a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
+// linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
 func (c *Case) onLink(l *model.Source, verb, rest string) string {
 	if c.node.Sample.Server.Flavour != model.FlavourMariaDB {
 		return strings.TrimRight(verb+" REPLICA "+rest, " ") + " FOR CHANNEL " + actions.Quoted(l.Connection)
@@ -172,7 +171,7 @@ func changeSource(c *Case) []string {
 	return []string{change, c.onLink(l, "START", "")}
 }
 
-// ofSource is a precondition of the new source; it is met while none is chosen.
+// sourceCheck wraps a precondition on the new source. It is met until a source is selected.
 func ofSource(text string, check func(*Case, *model.Source, *model.Node, string) actions.Check) Check {
 	return func(c *Case) actions.Check {
 		l, to := c.move()
@@ -200,7 +199,7 @@ func someSource(c *Case) actions.Check {
 	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now")
 }
 
-// sameLink requires that the link still leads to where it did when this was chosen.
+// sameLink requires that the link's source has not changed since the plan was made.
 func sameLink(c *Case) actions.Check {
 	const text = "its link is as it was when this was chosen"
 	l, _ := c.move()
@@ -211,8 +210,8 @@ func sameLink(c *Case) actions.Check {
 	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it leads to "+c.SourceName(l))
 }
 
-// sourceReachable requires an address that means the same server to the replica: one that leads
-// into a tunnel here would send the replication account elsewhere.
+// sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
+// send the replication credentials elsewhere.
 func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	host, port, err := net.SplitHostPort(to.Address)
 	if err != nil || strings.ContainsAny(host, `/\'`) {
@@ -248,7 +247,7 @@ func noRing(c *Case, _ *model.Source, to *model.Node, text string) actions.Check
 	if slices.Contains(above, c.node) {
 		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name)
 	}
-	if p := c.Primary(); p != nil { // what one member gets, all have
+	if p := c.Primary(); p != nil { // what one member receives reaches all of them
 		i := slices.IndexFunc(above, func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) })
 		switch {
 		case i == 0:
@@ -278,9 +277,8 @@ func logsForReplicas(_ *Case, _ *model.Source, to *model.Node, text string) acti
 	return actions.Judged(true, text, "log_bin and "+loggingUpdates.name(to)+" are ON")
 }
 
-// hasAll requires that the new source has all that the replica has. Between live servers one is
-// always a little ahead in what is known here: what is missing is on its way then, and waited
-// for once the link is stopped.
+// hasAll requires that the new source has every transaction that the replica has. Samples of live servers always differ
+// a little; the missing transactions are then in flight, and are waited for once the link is stopped.
 func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check {
 	at := galera.GoesOn(c.Snapshot, c.node, l, to)
 	switch {
@@ -305,7 +303,7 @@ func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check
 	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks)
 }
 
-// supplied reports whether the new source gets what the old one does, and both work.
+// sameUpstream reports whether the old and the new source are both healthy and receive the same writes.
 func (c *Case) supplied(l *model.Source, to *model.Node) bool {
 	old := c.SourceOf(l)
 	if old == nil || !old.Up() {
@@ -319,8 +317,8 @@ func (c *Case) supplied(l *model.Source, to *model.Node) bool {
 		slices.ContainsFunc(galera.Upstream(c.Snapshot, to), func(n *model.Node) bool { return slices.Contains(above, n) })
 }
 
-// logsGoBack requires that the new source still has the binary logs from where the replica is.
-// MariaDB sends what it has without a word about a gap, unless gtid_strict_mode is on.
+// logsGoBack requires that the new source still has the binary logs from the replica's position on. Unless
+// gtid_strict_mode is on, MariaDB silently skips a gap.
 func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.Check {
 	switch {
 	case c.node.Sample.Server.Flavour != model.FlavourMariaDB:
@@ -345,7 +343,7 @@ func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.C
 	return actions.Judged(true, text, place(l))
 }
 
-// missedBefore says what a replica at a position would miss of a log; "" where nothing.
+// logGap describes the gap between a replica's position and the start of a log; "" if there is none.
 func missedBefore(log *logStart, done, now gtid.Position) string {
 	for _, id := range log.After {
 		if at, known := done.In(id.Domain); !known || at.Number < id.Number {
@@ -367,7 +365,7 @@ func missedBefore(log *logStart, done, now gtid.Position) string {
 	return ""
 }
 
-// caughtUp waits until the link stands still and the new source has all that it received.
+// caughtUp verifies that the link is stopped and the new source has everything it received.
 func caughtUp(c *Case) (actions.Stage, string) {
 	l, to := c.move()
 	switch {

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// replicas is a world of plain servers: db1 feeds db2 and db3.
+// replicas returns plain servers: db2 and db3 replicate from db1.
 func replicas() actiontest.World {
 	w := actiontest.NewWorld()
 	for i, n := range w.Nodes {
@@ -34,16 +34,16 @@ func fed(host string) model.Source {
 	return model.Source{Host: host, Port: model.N(3306), Receives: model.On, Applies: model.On, GTID: true, GotGTID: "0-1-7", DoneGTID: "0-1-7", User: "repl"}
 }
 
-// link is the only link of a node.
+// link returns the only link of a node.
 func link(w actiontest.World, node int) *model.Source { return &w.On(node).Slow.Replication.Sources[0] }
 
-// dies takes the first server away: its replicas keep trying to connect.
+// loseSource makes db1 unreachable; its replicas keep trying to connect.
 func dies(w actiontest.World) {
 	w.Silence(1)
 	link(w, 2).Receives, link(w, 3).Receives = model.Unknown, model.Unknown
 }
 
-// behind takes the last transaction from db2.
+// fallBehind removes the last transaction from db2.
 func behind(w actiontest.World) {
 	w.On(2).Slow.Replication.Logged, link(w, 2).GotGTID, link(w, 2).DoneGTID = "0-1-6", "0-1-6", "0-1-6"
 }
@@ -51,7 +51,7 @@ func behind(w actiontest.World) {
 func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(actiontest.World)
-		reason string // "" where it may
+		reason string // "" if allowed
 	}{
 		"both live":                    {func(actiontest.World) {}, ""},
 		"the source is dead":           {func(w actiontest.World) { dies(w) }, ""},
@@ -118,7 +118,7 @@ func TestAMoveIsOffWhenSomebodyElseMovedTheLink(t *testing.T) {
 	}
 }
 
-// What is undone depends on how far it got.
+// The undo depends on how far the move got.
 func TestTheUndoOfAMoveLeadsBack(t *testing.T) {
 	w := replicas()
 	p := Plan(w.Snapshot, actions.Session{}, "db3", "move-replica", "db2")
@@ -133,8 +133,7 @@ func TestTheUndoOfAMoveLeadsBack(t *testing.T) {
 	}
 }
 
-// MariaDB sends what it has, without a word about a gap: a server that was rebuilt from a backup
-// has no log of what was in that.
+// MariaDB silently skips a gap, and a server restored from a backup has no binary log of the backup's contents.
 func TestALogThatBeginsLaterIsNoSource(t *testing.T) {
 	at := func(after, first string) *logStart {
 		return &logStart{LogStart: ask.LogStart{After: gtid.Parse(after), First: gtid.Parse(first)}}

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// NameOf is what an action on a node is called in a menu; "" when there
-// is none of that name.
+// NameOf returns the menu name of an action; "" if the ID is unknown.
 func NameOf(id string) string {
 	if row := rowOf(id); row != nil {
 		return row.name
@@ -20,8 +19,7 @@ func NameOf(id string) string {
 	return ""
 }
 
-// fits reports whether the row is for the node's server. One that never answered
-// may be any.
+// appliesTo reports whether the node's server supports the action. A server that never answered may be of any flavour.
 func (row *nodeRow) fits(n *model.Node) bool {
 	if n.Sample == nil {
 		return !row.links && !row.outside
@@ -34,9 +32,8 @@ func (row *nodeRow) fits(n *model.Node) bool {
 	return row.flavours == nil || slices.Contains(row.flavours, server.Flavour)
 }
 
-// Plan works an action on a node out; value is what ValueOf read, "" where
-// the action asks for none. told is what hosts told lately: it can prove silent
-// members stopped.
+// Plan returns the plan for an action on a node. value comes from ValueOf, or is "" if the action takes none. Recent
+// host readings can prove that unreachable members are stopped.
 func Plan(s *model.Snapshot, session actions.Session, node, id, value string, told ...*actions.Reading) *actions.Plan {
 	row := rowOf(id)
 	if row == nil {
@@ -55,13 +52,13 @@ func planRow(s *model.Snapshot, session actions.Session, subject *nodeSubject) *
 	return p
 }
 
-// replan works the rest of an action on a node out again.
+// replan rebuilds the remaining steps against a newer snapshot.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
 	return planNode(s, session, p.Subject.(*nodeSubject), p, from)
 }
 
-// undo is the opposite action, with the old value. It knows the settings that the run has
-// read, which snapshots show later.
+// undo plans the opposite action with the old value. It uses the settings that the run read back, which snapshots show
+// only later.
 func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
 	row, value := rowOf(subject.row.opposite), ""
@@ -88,8 +85,7 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 	return undo
 }
 
-// overtaken says that a setting is no longer what the plan made it; "" when all
-// are, and where that is not known.
+// changedAfterRun refuses an undo if a setting is known to have been changed since the run.
 func (t *nodeSubject) overtaken(s *model.Snapshot) string {
 	for i := range t.targets {
 		target := &t.targets[i]
@@ -105,8 +101,7 @@ func (t *nodeSubject) overtaken(s *model.Snapshot) string {
 	return ""
 }
 
-// planNode makes a plan. old is the plan that is worked out again, from a step
-// on; nil for the first.
+// planNode builds a plan. If old is not nil, it rebuilds that plan starting at step from.
 func planNode(s *model.Snapshot, session actions.Session, subject *nodeSubject, old *actions.Plan, from int) *actions.Plan {
 	s = galera.Around(subject.newest(s), subject.node)
 	c := &rowCase{&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, told: subject.told}, subject.row}
@@ -116,7 +111,6 @@ func planNode(s *model.Snapshot, session actions.Session, subject *nodeSubject, 
 	return c.plan(session, subject, old, from)
 }
 
-// plan is the plan for the case.
 func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actions.Plan, from int) *actions.Plan {
 	row := c.row
 	p := &actions.Plan{
@@ -156,13 +150,13 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	return p
 }
 
-// words fills a title in.
+// formatTitle fills in the placeholders of the title.
 func (row *nodeRow) words(node, value string) string {
 	return strings.NewReplacer("{node}", node, "{value}", value).Replace(row.title)
 }
 
-// checks goes through the preconditions. What a node that does not answer was
-// last seen to say proves nothing, so that the first one may end it.
+// addChecks evaluates the preconditions. It stops if the first one fails: the last sample of an unreachable node proves
+// nothing.
 func (c *rowCase) checks(p *actions.Plan) {
 	for _, check := range c.row.checks {
 		found := check(c.Case)
@@ -173,7 +167,7 @@ func (c *rowCase) checks(p *actions.Plan) {
 	}
 }
 
-// targets are the statements that are needed here, as settings are now.
+// targets returns the statements needed, given the current settings.
 func (c *rowCase) targets() []nodeTarget {
 	if c.node.Sample == nil {
 		return nil
@@ -208,7 +202,7 @@ func (c *rowCase) targets() []nodeTarget {
 	return out
 }
 
-// steps are the statements of the targets; what a node needs before the first.
+// steps returns a step for each target, preceded by any session setup that it needs.
 func (c *Case) steps(subject *nodeSubject) []actions.Step {
 	var out []actions.Step
 	for i := range subject.targets {
@@ -227,7 +221,6 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 
 func shuts(t *nodeTarget) bool { return t.turn.sql == shutdown }
 
-// statement is what is sent to the node.
 func (t *nodeTarget) statement(c *Case, n *model.Node) string {
 	if t.turn.sql != "" {
 		return t.turn.sql
@@ -245,7 +238,7 @@ func (t *nodeTarget) statement(c *Case, n *model.Node) string {
 	return t.turn.lever.set(n, to)
 }
 
-// about says what a setting is now.
+// about describes the current value of the setting.
 func (t *nodeTarget) about(n *model.Node) string {
 	if t.was == "" || t.turn.order {
 		return ""
@@ -254,8 +247,8 @@ func (t *nodeTarget) about(n *model.Node) string {
 	return fmt.Sprintf("%s is %s now", name, t.was)
 }
 
-// moved says that the node has left the group and joined it again since the plan
-// was made, or that others are in its component now; "" when it has not.
+// membershipChanged refuses the plan if the node has rejoined the group, or its component has changed, since the plan
+// was made.
 func (c *Case) moved(subject *nodeSubject) string {
 	if subject.asked.IsZero() && subject.before != nil {
 		was, is := subject.before.Status().GcommUUID, c.node.Status().GcommUUID
@@ -269,7 +262,7 @@ func (c *Case) moved(subject *nodeSubject) string {
 	return ""
 }
 
-// others are the nodes in the node's component besides it, in words.
+// peerNames lists the other nodes of the node's component.
 func (c *Case) others() string {
 	home := c.home()
 	if home == nil || len(home.Nodes) < 2 {
@@ -278,8 +271,7 @@ func (c *Case) others() string {
 	return c.Named(slices.DeleteFunc(slices.Clone(home.Nodes), func(id string) bool { return id == c.node.ID }))
 }
 
-// changed says that a setting is no longer what it was when the plan was made;
-// "" when all are.
+// changed refuses the plan if a setting or statement differs from when the plan was made.
 func (c *Case) changed(subject *nodeSubject, rest []actions.Step) string {
 	for i := range rest {
 		if rest[i].Target < 0 {
@@ -305,7 +297,7 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) string {
 	return ""
 }
 
-// already says that there is nothing to do.
+// nothingToDo explains why the plan has no steps.
 func (c *rowCase) already() string {
 	for i := range c.row.turns {
 		t := &c.row.turns[i]
@@ -317,7 +309,7 @@ func (c *rowCase) already() string {
 	return "nothing to do"
 }
 
-// undoing is how it is undone, in words.
+// undoText describes how to undo the action.
 func (c *rowCase) undoing(subject *nodeSubject) string {
 	opposite := rowOf(c.row.opposite)
 	if opposite == nil {

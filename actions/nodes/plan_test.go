@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// planned works an action on db1 out, after the change.
+// planned plans an action on db1.
 func planned(w actiontest.World, session actions.Session, id, value string) *actions.Plan {
 	galera.Complete(w.Snapshot)
 	return Plan(w.Snapshot, session, "db1", id, value)

@@ -49,7 +49,7 @@ var primaryRows = []*nodeRow{{
 	patience: 30 * time.Second, limit: 15 * time.Second, everywhere: true, members: true,
 }}
 
-// home is the component that the node is in, Primary or not.
+// component returns the node's component, Primary or not.
 func (c *Case) home() *model.Component {
 	for i := range c.Components {
 		if slices.Contains(c.Components[i].Nodes, c.node.ID) {
@@ -59,8 +59,7 @@ func (c *Case) home() *model.Component {
 	return nil
 }
 
-// isCutOff requires a node that is linked to the group and outside of any Primary
-// Component: on a Primary one the server says OK and does nothing.
+// isCutOff requires a connected, non-Primary node. On a Primary node pc.bootstrap returns OK and does nothing.
 func isCutOff(c *Case) actions.Check {
 	s, text := c.node.Status(), c.node.Name+" is connected and non-Primary"
 	switch {
@@ -74,7 +73,7 @@ func isCutOff(c *Case) actions.Check {
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
 
-// NoPrimary requires that nobody is Primary.
+// NoPrimary requires that no other node is Primary or joining a Primary Component.
 func NoPrimary(c *Case) actions.Check {
 	const text = "no Primary Component exists"
 	found := c.Others(func(n *model.Node) bool { return n.Status().InPrimary() && n.Up() })
@@ -101,7 +100,7 @@ func sharedHistory(c *Case) actions.Check {
 	if strings.Trim(mine, "0-") == "" {
 		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")")
 	}
-	// Whoever was given up comes back by SST, whatever its history is.
+	// A node that was given up comes back by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.Of(n).History != mine })
 	if len(other) > 0 {
 		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History))
@@ -109,8 +108,7 @@ func sharedHistory(c *Case) actions.Check {
 	return actions.Judged(true, text, mine)
 }
 
-// appliedAll requires that nobody has write-sets to apply: until then its seqno is
-// not its position.
+// appliedAll requires empty receive queues: until then a node's seqno is not its final position.
 func appliedAll(c *Case) actions.Check {
 	const text = "no write-sets are queued, so seqnos can be compared"
 	for _, n := range c.Nodes {
@@ -126,7 +124,7 @@ func appliedAll(c *Case) actions.Check {
 	return actions.Judged(true, text, "all queues are empty")
 }
 
-// mostAdvanced requires the node that lacks nothing that another one has.
+// mostAdvanced requires that no reachable node has a higher seqno.
 func mostAdvanced(c *Case) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
 	mine := c.node.Status().LastCommitted

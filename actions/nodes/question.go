@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// question is a number that has to be typed before an action can be planned, or one of
-// several choices.
+// question defines the input that an action needs: a number, or one of several choices.
 type question struct {
 	choices     func(*Case) []string
 	about       string // what is chosen: "new source"
@@ -20,11 +19,11 @@ type question struct {
 	whole       bool
 }
 
-// Question is what a person is asked before an action can be planned.
+// Question is the prompt for the input that an action needs.
 type Question struct {
 	Text    string // "gcs.fc_limit on db1: a number from 1 to 1000000, now 16"
-	Present string // the value now, "" when it is not known
-	About   string // what is chosen: "new source"; "" of a number
+	Present string // the current value; "" if unknown
+	About   string // what is chosen: "new source"; "" for a number
 	Choices []Choice
 }
 
@@ -34,7 +33,7 @@ type Choice struct {
 	Refused string // why it is refused now; "" when it is not
 }
 
-// words are the bounds in words.
+// rangeText describes the valid numbers.
 func (q *question) words() string {
 	kind := "a number"
 	if q.whole {
@@ -45,7 +44,7 @@ func (q *question) words() string {
 
 func numeral(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// choose takes one of the choices, however its letters are written.
+// choose returns the choice that matches text, ignoring case.
 func (q *question) choose(c *Case, text string) (string, error) {
 	all := q.choices(c)
 	for _, value := range all {
@@ -56,7 +55,7 @@ func (q *question) choose(c *Case, text string) (string, error) {
 	return "", fmt.Errorf("%q is no %s: choose %s", model.Printable(text, 40), q.about, strings.Join(all, ", "))
 }
 
-// read takes what was typed; the value is as it is sent.
+// parse validates a number and returns it in the form sent to the server.
 func (q *question) read(n *model.Node, text string) (string, error) {
 	name := q.lever.name(n)
 	v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
@@ -66,8 +65,7 @@ func (q *question) read(n *model.Node, text string) (string, error) {
 	return numeral(v), nil
 }
 
-// QuestionOf is what has to be typed for an action on a node; nil for one that
-// asks for nothing.
+// QuestionOf returns the prompt of an action; nil if it takes no input.
 func QuestionOf(s *model.Snapshot, session actions.Session, node, id string) *Question {
 	row, n := rowOf(id), s.Node(node)
 	if row == nil || row.ask == nil || n == nil {
@@ -89,7 +87,7 @@ func QuestionOf(s *model.Snapshot, session actions.Session, node, id string) *Qu
 	return q
 }
 
-// ValueOf reads what was typed.
+// ValueOf validates and normalises the input for an action.
 func ValueOf(s *model.Snapshot, node, id, text string) (string, error) {
 	row, n := rowOf(id), s.Node(node)
 	if row == nil || row.ask == nil {

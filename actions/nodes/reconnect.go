@@ -40,7 +40,7 @@ var reconnectRows = []*nodeRow{
 	},
 }
 
-// addressJoins requires an address that leads to others.
+// addressJoins requires a wsrep_cluster_address that joins rather than bootstraps.
 func addressJoins(c *Case) actions.Check {
 	const text = "its wsrep_cluster_address names members to join"
 	address, ok := c.node.Running("wsrep_cluster_address")
@@ -53,8 +53,7 @@ func addressJoins(c *Case) actions.Check {
 	return actions.Judged(address != "", text, "it is "+address)
 }
 
-// reachesOthers requires that the node is not the last member: alone it would
-// leave the group and end it.
+// notLastMember requires another Primary node: the group ends when its last member leaves.
 func reachesOthers(c *Case) actions.Check {
 	const text = "another node is in the Primary Component"
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
@@ -64,8 +63,8 @@ func reachesOthers(c *Case) actions.Check {
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
 }
 
-// oneHistory requires no trace of a split brain: whoever was Primary apart from the
-// others keeps the same history and would get IST over rows that differ.
+// oneHistory requires no sign of a split brain. A node that was Primary on its own keeps the same history, and would
+// get IST on top of different rows.
 func oneHistory(c *Case) actions.Check {
 	found := OnePrimary(c)
 	if found.Verdict != actions.Met {
@@ -83,8 +82,8 @@ func oneHistory(c *Case) actions.Check {
 	return actions.Judged(true, text, history(c.node))
 }
 
-// history is the history that a node's data belong to. One that has left the
-// group, or was evicted, shows zeros in place of the group's.
+// history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
+// cluster's UUID.
 func history(n *model.Node) string {
 	s := n.Status()
 	if strings.Trim(s.ClusterStateUUID, "0-") == "" {
@@ -93,8 +92,7 @@ func history(n *model.Node) string {
 	return s.ClusterStateUUID
 }
 
-// neverApart requires that the node's data did not part from the group's: it has the same
-// history all the same.
+// notDiverged requires that the node's data has not diverged from the group's, which its state UUID would not show.
 func neverApart(c *Case) actions.Check {
 	text := c.node.Name + " took no writes on its own"
 	why := apart.Why(c.Snapshot, c.node.ID, apart.Of(c.node))
@@ -111,8 +109,7 @@ func neverApart(c *Case) actions.Check {
 	return out
 }
 
-// servedByIST requires that the node can be brought up to date while it runs: a
-// full copy needs a restart, and a server that is offered one ends.
+// servedByIST requires that IST is possible. An SST needs a restart, and a running server that is offered one exits.
 func servedByIST(c *Case) actions.Check {
 	const text = "it can come back by IST"
 	f := galera.ForecastJoin(c.Snapshot, galera.JoinerOf(c.node), galera.GroupRate(c.Snapshot))
@@ -130,7 +127,7 @@ func notVotedOut(c *Case) actions.Check {
 		"its state is "+c.node.Status().State().String())
 }
 
-// returned looks for a node that left the group and is back.
+// verifyRejoined checks that the node left the group and is Synced again.
 func returned(c *Case) (actions.Stage, string) {
 	s := c.node.Status()
 	switch {

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// refusals are what each action is refused for, and with which words.
+// refusals lists why each action is refused, in the form that actiontest.RefusedFor takes.
 var refusals = []struct {
 	id, value string
 	change    func(w actiontest.World)
@@ -411,7 +411,7 @@ func TestTheLosingSideOfASplitBrainIsStoppedOnceAPersonSaysThatItIs(t *testing.T
 	}
 }
 
-// parted has db1 write apart from the others, before they were one group again.
+// parted records that db1 diverged before the group merged again.
 func parted(w actiontest.World) {
 	w.Partings = []model.Parting{{Since: actiontest.Noon, Known: model.PartingLogged, Sides: []model.PartedSide{{Nodes: []string{"db1"}}, {Nodes: []string{"db2", "db3"}}}}}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Statements for all links of a server. MySQL has had the new words since 8.0.22, MariaDB
-// has them for single links only.
+// Statements for all links of a server. MySQL has had the REPLICA keyword since 8.0.22; MariaDB has it for single links
+// only.
 var (
 	startLinks = []turn{{flavours: onMariaDB, sql: "START ALL SLAVES", order: true}, {flavours: onMySQL, sql: "START REPLICA", order: true}}
 	stopLinks  = []turn{{flavours: onMariaDB, sql: "STOP ALL SLAVES", order: true}, {flavours: onMySQL, sql: "STOP REPLICA", order: true}}
@@ -115,8 +115,7 @@ var replicationRows = []*nodeRow{
 	},
 }
 
-// knowsLinks requires that the account may see replication, and that the server knows the
-// statement.
+// knowsLinks requires that the account can read the replication status and that the server supports the statements.
 func knowsLinks(c *Case) actions.Check {
 	const text = "its links can be read"
 	r := c.node.Sample.Slow.Replication
@@ -142,7 +141,7 @@ func linksStopped(c *Case) actions.Check {
 	return actions.Judged(false, text, "all of them run")
 }
 
-// getsNothing keeps clients from writing beside what a source sends.
+// notReplicating keeps clients from writing while a source does.
 func getsNothing(c *Case) actions.Check {
 	const text = "no link brings it writes"
 	for _, l := range c.node.Links() {
@@ -163,12 +162,12 @@ func linksRun(c *Case) actions.Check {
 	return actions.Judged(false, text, "none does")
 }
 
-// successors are the other members that answer and do something for a link to the same source.
+// successors returns the other reachable members with an active link to the same source.
 func (c *Case) successors(l *model.Source) []*model.Node {
 	return slices.DeleteFunc(galera.Counterparts(c.Snapshot, c.node, l), func(o *model.Node) bool { return !o.Up() || galera.LinkTo(o, l).Idle() })
 }
 
-// notOvertaken keeps a link stopped that another member has taken over.
+// notTakenOver keeps a link stopped once another member has taken it over.
 func notOvertaken(c *Case) actions.Check {
 	const text = "no other member has continued from there"
 	links := c.node.Links()
@@ -180,7 +179,7 @@ func notOvertaken(c *Case) actions.Check {
 	return actions.Judged(true, text, places(c))
 }
 
-// overtaken says that another member has gone on in place of a link; "" where none has.
+// takenOver describes how another member has taken over a link; "" if none has.
 func (c *Case) overtaken(l *model.Source) string {
 	if others := c.successors(l); len(others) > 0 && !c.node.WithoutGalera() {
 		return actions.Names(others) + " " + phrase.Agree(len(others), "replicates", "replicate") + " from " + c.SourceName(l) + ": transactions would be applied twice"
@@ -191,7 +190,7 @@ func (c *Case) overtaken(l *model.Source) string {
 	return ""
 }
 
-// link is the node's first link, an empty one where it has none.
+// link returns the node's first link, or an empty one.
 func (c *Case) link() *model.Source {
 	if links := c.node.Links(); len(links) > 0 {
 		return &links[0]
@@ -203,8 +202,8 @@ func oneLink(c *Case) actions.Check {
 	return actions.Judged(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link"))
 }
 
-// nobodyElseReplicates requires that every other member says it does not follow the source:
-// of one that is silent and still a member nobody knows.
+// nobodyElseReplicates requires every other member to confirm that it does not replicate from the source. An
+// unreachable member might.
 func nobodyElseReplicates(c *Case) actions.Check {
 	const text = "no other member replicates from there"
 	p := c.Primary()
@@ -225,8 +224,7 @@ func nobodyElseReplicates(c *Case) actions.Check {
 	return actions.Judged(true, text, "none of "+phrase.Count(len(p.Nodes), "member")+" does")
 }
 
-// queueEmpty requires that the node has all that the cluster has: its own binary log is what
-// tells the position.
+// queueEmpty requires that the node has applied everything, because the position is taken from its own binary log.
 func queueEmpty(c *Case) actions.Check {
 	queue := c.node.Status().RecvQueue
 	return actions.Judged(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Word()+" wait")
@@ -257,7 +255,7 @@ func places(c *Case) string {
 	return phrase.And(out)
 }
 
-// place is how far a link has applied.
+// linkPosition describes how far a link has applied.
 func place(l *model.Source) string {
 	if l.GTID && l.DoneGTID != "" {
 		return "GTID " + l.DoneGTID
@@ -265,7 +263,7 @@ func place(l *model.Source) string {
 	return l.Executed.String()
 }
 
-// since are the links as they were read after the statement; nil until then.
+// freshLinks returns the links once they have been read after the statement; nil until then.
 func (c *Case) since() []model.Source {
 	if !c.node.Up() || c.node.Sample.Slow.Replication == nil || !c.node.Sample.Slow.Replication.At.After(c.asked) {
 		return nil
@@ -273,11 +271,11 @@ func (c *Case) since() []model.Source {
 	return c.node.Links()
 }
 
-// settles is how long appliers get to reach the next event that stops them: both threads run as soon
-// as they are started, and a reading that began before that shows them stopped.
+// settleTime is how long appliers get to reach an event that stops them. Both threads report running as soon as they
+// start, while a sample begun earlier still shows them stopped.
 const settles = time.Second
 
-// settled are the links as they are a moment after they were started; nil until then.
+// settledLinks returns the links once they have been read settleTime after the statement; nil until then.
 func (c *Case) settled() []model.Source {
 	links := c.since()
 	if links == nil || c.node.Sample.Slow.Replication.At.Before(c.ended.Add(settles)) {
@@ -319,7 +317,7 @@ func linksStop(c *Case) (actions.Stage, string) {
 	return actions.Done, "stopped at " + places(c)
 }
 
-// LinkReturns warns of a server that starts a link which another member has taken over.
+// LinkRestartWarnings warns if starting the server would resume a link that another member has taken over.
 func LinkReturns(c *Case) []string {
 	links := c.node.Links()
 	for i := range links {

@@ -8,68 +8,64 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// nodeRow is one action on a node: what it does in words, what it turns on the
-// server, what must be the case before and what is to be seen after.
+// nodeRow declares one action on a node: its texts, statements, preconditions and verification.
 type nodeRow struct {
 	id    string // in the audit log, and in model.Finding.Action
 	name  string // in a menu: "Desync"
 	about string // what it does and what for, in one line
 	title string // of a plan; {node} and {value} are filled in
 	level actions.Level
-	// fits limits the row to some servers; nil: all.
+	// flavours limits the action to some servers; nil means all.
 	flavours []model.Flavour
-	// links is for nodes that replicate from others only, plain for servers without
-	// Galera too, and outside for no others.
+	// needsLinks limits the action to replicas. allowsPlain extends it to servers without Galera, and onlyPlain limits
+	// it to them.
 	links, plain, outside bool
-	ask                   *question // what has to be typed; nil: nothing
+	ask                   *question // the input it needs, if any
 	turns                 []turn    // what is sent, in this order
 	checks                []Check
 	effects               func(*Case) []string
 	unknowns              []string
 	verify                string
-	// seen looks for the effect in a newer snapshot; nil: the settings having
-	// their new values is all of it.
+	// checkEffect looks for the effect in a newer snapshot. If nil, the new values of the settings are enough.
 	seen     func(*Case) (actions.Stage, string)
-	patience time.Duration // how long the effect is waited for; 0: the runner's
-	limit    time.Duration // of the statement; 0: the usual
-	// opposite is the action that undoes this one, with the old value where it
-	// asks for one; "" when none does. undo says how else it is undone.
+	patience time.Duration // 0: the runner's default
+	limit    time.Duration // 0: the default
+	// opposite is the ID of the action that undoes this one, given the old value if it takes one. If there is none,
+	// undo describes the alternative.
 	opposite string
 	undo     string
-	// back is the action and the value that undo this one where that depends on how far it got.
+	// undoWith returns the undo action and its value, if they depend on how far the run got.
 	back func(*Case) (id, value string)
-	// everywhere has all nodes read again just before, not just this one; and the
-	// members of the last Primary Component; and where the log of a new source begins.
+	// What to reread just before running, besides this node: all nodes, the members of the last Primary Component, and
+	// the start of the new source's binary log.
 	everywhere, members, logs bool
 }
 
-// turn is one statement of a row.
+// statementSpec declares one statement of an action.
 type turn struct {
 	flavours []model.Flavour // nil: all
 	lever    lever
-	to       string // the new value; "" is what was typed
-	sql      string // in place of a lever: the whole statement
-	// reckon is the new value where the case decides it.
+	to       string // the new value; "" means the user's input
+	sql      string // a literal statement, instead of a setting
+	// compute derives the new value from the case.
 	reckon func(*Case) string
-	// script is in place of a lever too: statements that one session runs in a row.
+	// script returns statements to run in one session, instead of a setting.
 	script func(*Case) []string
-	// seen looks for the effect of this one alone, with what all servers say then; nil: that
-	// of the row is looked for.
+	// checkEffect verifies this statement alone, against freshly read servers. If nil, the row's is used.
 	seen func(*Case) (actions.Stage, string)
-	// order says that the lever is an order and no setting: it has no value that
-	// could be compared.
+	// isCommand marks a one-off command, which has no value to compare or read back.
 	order bool
-	// agents says where an order is given in place of the node itself.
+	// runOn returns the nodes to send the statement to, instead of the node itself.
 	agents func(*Case) []*model.Node
 }
 
-// nodeSection is actions on a node that belong together.
+// nodeSection is a group of related actions.
 type nodeSection struct {
-	name string // heads them in a menu
+	name string // the heading in the menu
 	rows []*nodeRow
 }
 
-// nodeSections is every action on a node, in the order of the menu.
+// nodeSections lists every action on a node, in menu order.
 var nodeSections = []nodeSection{
 	{"Flow control", desyncRows},
 	{"Clients", drainRows},
@@ -99,21 +95,19 @@ func rowOf(id string) *nodeRow {
 	return nil
 }
 
-// nodeSubject is what a plan for a node works on.
+// nodeSubject is the Subject of a plan for a node.
 type nodeSubject struct {
 	row   *nodeRow
 	node  string // ID
 	value string // what was typed
-	// targets are the settings as they were when the plan was first made; steps
-	// point at them.
+	// targets holds the settings as they were when the plan was first made. Steps refer to them by index.
 	targets []nodeTarget
 	before  *model.Node        // when the plan was first made
-	company string             // who was in its component then
+	company string             // the other nodes of its component then
 	asked   time.Time          // when the last statement was sent
 	ended   time.Time          // when it was answered
-	told    []*actions.Reading // what the hosts of members told lately
-	// read are nodes as they were when a new value was seen on them: settings come
-	// with snapshots only now and then.
+	told    []*actions.Reading // recent readings of the members' hosts
+	// readBack holds nodes as they were reread after a change, because snapshots refresh settings only occasionally.
 	read map[string]*model.Node
 }
 
@@ -121,12 +115,12 @@ type nodeSubject struct {
 type nodeTarget struct {
 	turn *turn
 	node string // ID
-	was  string // the value; "" of an order
+	was  string // the old value; "" for a command
 	to   string
-	all  []string // of a script
+	all  []string // the statements of a script
 }
 
-// rowCase is one seen by a row.
+// rowCase is a Case together with the action being planned.
 type rowCase struct {
 	*Case
 	row *nodeRow

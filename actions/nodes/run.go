@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 )
 
-// execute runs one step of an action on a node: everything that it rests on
-// is read from the servers again, and the plan worked out against that.
+// execute runs one step. It first rereads everything that the step depends on and checks the plan against that.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*nodeSubject)
@@ -40,8 +39,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	return l.Order(ctx, limit, st.Text)
 }
 
-// present is the case with what servers say this very moment: the node and those
-// that give orders in its place, or all of them.
+// rereadCase returns the case with fresh samples of the node and of those that receive statements, or of all nodes.
 func present(ctx context.Context, r *actions.Run, subject *nodeSubject) (*rowCase, error) {
 	now := *r.Runner.Latest()
 	now.Nodes = slices.Clone(now.Nodes)

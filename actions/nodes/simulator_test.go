@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ready waits until an action on a node is not refused, and plans it.
+// ready waits until an action on a node is allowed, and returns its plan.
 func ready(c *actiontest.Console, node, id, value string) *actions.Plan {
 	c.T.Helper()
 	at := c.NodeID(node)
@@ -31,7 +31,7 @@ func ready(c *actiontest.Console, node, id, value string) *actions.Plan {
 	return p
 }
 
-// does runs an action on a node and wants it to be seen to work.
+// mustRun runs an action on a node and expects it to be verified.
 func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 	c.T.Helper()
 	p := ready(c, node, id, value)
@@ -48,7 +48,7 @@ func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 	return p
 }
 
-// undoes runs the opposite of a plan, as soon as its node answers, and its settings were read again.
+// mustUndo undoes a plan as soon as its node answers and its settings have been reread.
 func undoes(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	var undo *actions.Plan

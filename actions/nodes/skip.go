@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// skipRows pass over a transaction that cannot be applied.
+// skipRows skip a transaction that cannot be applied.
 var skipRows = []*nodeRow{{
 	id: "skip-transaction", name: "Skip one transaction", title: "Skip the transaction that {node} stopped at, and never apply it",
 	about: "a last resort when an event cannot be applied: its data then differs from the source's", level: actions.LevelNode, links: true, plain: true,
@@ -42,7 +42,7 @@ var skipRows = []*nodeRow{{
 	seen:     skipped, patience: 30 * time.Second,
 }}
 
-// failed is the first link whose applier an error stopped, an empty one where there is none.
+// failedLink returns the first link whose applier stopped with an error, or an empty one.
 func (c *Case) failed() *model.Source {
 	links := c.node.Links()
 	for i := range links {
@@ -64,7 +64,7 @@ func eventOf(l *model.Source) string {
 	return "the transaction at " + l.Executed.String()
 }
 
-// skipStatements are a single one on MariaDB: a counter that is set and not used up at once would
+// skipStatements returns a single compound statement on MariaDB: a skip counter that is set but not used at once would
 // hit whatever comes next.
 func skipStatements(c *Case) []string {
 	l := c.failed()
@@ -78,8 +78,7 @@ func skipStatements(c *Case) []string {
 	return []string{"SET GLOBAL sql_replica_skip_counter = 1", start}
 }
 
-// stoppedByEvent requires an error that is about the data: others go away with their cause, and
-// the transaction is applied then.
+// stoppedByEvent requires a data error. Other errors go away with their cause, and the transaction then applies.
 func stoppedByEvent(c *Case) actions.Check {
 	const text = "an event that cannot be applied has stopped it"
 	l := c.failed()
@@ -92,7 +91,7 @@ func stoppedByEvent(c *Case) actions.Check {
 	return actions.Judged(true, text, fmt.Sprintf("error %d at %s", l.SQLError.Code, eventOf(l)))
 }
 
-// sameEvent keeps another transaction from being skipped than the one that was shown.
+// sameEvent ensures that only the transaction that was shown is skipped.
 func sameEvent(c *Case) actions.Check {
 	const text = "it is still stopped at the event that was shown"
 	l := c.failed()
@@ -103,14 +102,13 @@ func atSameEvent(l, was *model.Source) bool {
 	if was == nil || l.Address() != was.Address() || l.FailedGTID != was.FailedGTID {
 		return false
 	}
-	// MySQL's words name the applier, which is another one at the next attempt.
+	// MySQL's error text names the worker, which differs from one attempt to the next.
 	return gtid.One(l.FailedGTID) != "" || l.SQLError == was.SQLError && l.Executed == was.Executed
 }
 
-// skipIsExact requires that the server can skip this very transaction. With several GTID domains
-// MariaDB's parallel appliers leave it open which is the next one. The counter is refused while
-// they are on; right after they were switched off it hits a transaction that was applied, and
-// the position goes back (seen on 10.11).
+// skipIsExact requires that the server can skip exactly this transaction. With several GTID domains, MariaDB's parallel
+// appliers leave the next transaction undefined. The skip counter is rejected while they are on; right after they are
+// switched off it hits a transaction that was already applied, and the position moves back (seen on 10.11).
 func skipIsExact(c *Case) actions.Check {
 	const text = "the server can skip this transaction and no other"
 	l := c.failed()
@@ -142,11 +140,11 @@ func skipIsExact(c *Case) actions.Check {
 	return actions.Judged(true, text, "it is known by its GTID, or the next one")
 }
 
-// logHeader is where the first event of a binary log is, which is no transaction.
+// logHeader is the offset of the first event of a binary log, which is not a transaction.
 const logHeader = 4
 
-// serial reports whether a MySQL replica commits in the order of its source. Releases before
-// 8.0.26 have other names for all of this.
+// commitsInOrder reports whether a MySQL replica commits in the order of its source. Releases before 8.0.26 name these
+// variables differently.
 func serial(n *model.Node) bool {
 	order, _ := n.Running("replica_preserve_commit_order")
 	workers, _ := n.Running("replica_parallel_workers")

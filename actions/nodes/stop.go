@@ -14,7 +14,7 @@ import (
 
 const shutdown = "SHUTDOWN"
 
-// stopRows end a server.
+// stopRows shut a server down.
 var stopRows = []*nodeRow{
 	{
 		id: "stop", name: "Stop", title: "Stop the server of {node}",
@@ -45,8 +45,8 @@ var stopRows = []*nodeRow{
 	},
 }
 
-// QuorumAfterStop requires that the rest stays Primary when the node leaves, also
-// when members that do not answer turn out to have crashed.
+// QuorumAfterStop requires that the rest stays Primary when the node leaves, even if all unreachable members have
+// crashed.
 func QuorumAfterStop(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	p := c.Primary()
@@ -71,8 +71,7 @@ func QuorumAfterStop(c *Case) actions.Check {
 	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence)
 }
 
-// OthersSynced requires that every other member is well: nobody joins, nobody
-// donates, nobody is silent.
+// OthersSynced requires that no other member is joining, donating or unreachable.
 func OthersSynced(c *Case) actions.Check {
 	const text = "all other members are Synced"
 	p := c.Primary()
@@ -110,7 +109,7 @@ func oneSide(c *Case) actions.Check {
 	return out
 }
 
-// window is how long the node may be away.
+// istWindow describes how long the node can be away and still get IST.
 func window(c *Case) string {
 	for _, w := range galera.Windows(c.Snapshot, galera.GroupRate(c.Snapshot)) {
 		if w.Node == c.node.ID {
@@ -120,7 +119,7 @@ func window(c *Case) string {
 	return "no donor seen that could serve it by IST: it may need an SST"
 }
 
-// stopped looks for a node that is gone, and a group that goes on.
+// verifyStopped checks that the node is gone and the others are Primary without it.
 func stopped(c *Case) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.asked) {
 		return actions.Verifying, "it still answers: shutdown in progress"

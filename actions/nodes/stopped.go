@@ -11,11 +11,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Members whose servers are stopped, as their hosts prove. They cannot be Primary
-// anywhere, and nobody has to declare them dead; but one may have writes that nobody
-// else has.
+// Members that a host reading proves stopped. They cannot be Primary and need not be declared dead, but may have writes
+// that no other node has.
 
-// hostOf is what the host of a silent node told lately of its server; nil: nothing.
+// hostReading returns a recent reading of an unreachable node's host, or nil.
 func (c *Case) hostOf(n *model.Node) *actions.Reading {
 	for _, r := range c.told {
 		if r.Node == n.ID && c.silent(n) && !n.Since.After(r.At) && c.At.Sub(r.At) <= actions.ReadingLife && r.Err == nil && r.State.Server.Known() {
@@ -25,8 +24,7 @@ func (c *Case) hostOf(n *model.Node) *actions.Reading {
 	return nil
 }
 
-// proof is the reading that proves the server of a silent node stopped; nil: nothing
-// does.
+// stoppedReading returns the reading that proves an unreachable node stopped, or nil.
 func (c *Case) proof(n *model.Node) *actions.Reading {
 	if r := c.hostOf(n); r != nil && !r.State.Server.Value.Running {
 		return r
@@ -34,7 +32,7 @@ func (c *Case) proof(n *model.Node) *actions.Reading {
 	return nil
 }
 
-// unproven are the silent nodes that may still run.
+// maybeRunning returns the unreachable nodes that are not proven stopped.
 func (c *Case) unproven() []*model.Node {
 	return c.Others(func(n *model.Node) bool { return c.silent(n) && c.proof(n) == nil })
 }
@@ -60,8 +58,7 @@ func stoppedAreBehind(c *Case) actions.Check {
 	return actions.Judged(true, text, cmp.Or(strings.Join(words, "; "), "none is proven stopped"))
 }
 
-// beyond says where a stopped node is, and what would be lost without it; "" when
-// nothing is.
+// stoppedPosition describes a stopped node's position and what would be lost without it; lost is "" if nothing.
 func (c *Case) beyond(n *model.Node) (at, lost string) {
 	r, mine := c.proof(n), c.node.Status()
 	p, g := r.Position(), &r.State.Grastate
@@ -82,7 +79,7 @@ func (c *Case) beyond(n *model.Node) (at, lost string) {
 	return fmt.Sprintf("is at seqno %d", p.Seqno), ""
 }
 
-// askHosts has the hosts that told of silent nodes tell it once more.
+// rereadHosts refreshes the host readings of unreachable nodes.
 func askHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*actions.Reading) []*actions.Reading {
 	before := map[string]*actions.Reading{}
 	for _, reading := range told {

@@ -26,7 +26,7 @@ var threadRows = []*nodeRow{
 				why := c.overtaken(p.link)
 				return why == "" || !p.applies(), orElse(why, place(p.link))
 			}),
-			// Even if only the applier is started, MariaDB throws the relay logs away first (seen on 10.11).
+			// MariaDB discards the relay logs even if only the applier is started (seen on 10.11).
 			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
 				return why == "" || !p.link.Idle(), orElse(why, "nothing is waiting, or the source answers")
@@ -115,8 +115,8 @@ func (p *part) isLast() bool {
 	return (p.receives() || p.link.Receives == model.Off) && (p.applies() || p.link.Applies == model.Off)
 }
 
-// parts are all that can be started and stopped by itself. A whole link is one only where there are
-// several: all of them have an action of their own.
+// parts returns everything that can be started or stopped separately. A whole link counts only if there are several;
+// otherwise start-replication and stop-replication cover it.
 func (c *Case) parts() []part {
 	links := c.node.Links()
 	out := make([]part, 0, 3*len(links))
@@ -130,7 +130,7 @@ func (c *Case) parts() []part {
 	return out
 }
 
-// part is what was chosen; nil while nothing is, or where it is gone.
+// selectedPart returns nil if nothing is selected yet or the part is gone.
 func (c *Case) part() *part {
 	all := c.parts()
 	if i := slices.IndexFunc(all, func(p part) bool { return p.name == c.value }); i >= 0 {
@@ -151,8 +151,8 @@ func partsThat(qualify func(*part) bool) func(*Case) []string {
 	}
 }
 
-// changedPart is what an action changes, by what was so before it: taking it back must leave alone
-// what ran, or stood, already.
+// changedPart returns the name of the part that the action actually changes. An undo must leave alone a thread that was
+// already running, or already stopped.
 func (c *Case) changedPart(was func(*part) bool) string {
 	p := c.part()
 	if p == nil || c.before == nil {
@@ -184,7 +184,7 @@ func linksNow(c *Case) string {
 	return phrase.And(out)
 }
 
-// onPart is START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.
+// partStatement returns START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.
 func (c *Case) onPart(verb string) []string {
 	p := c.part()
 	if p == nil {
@@ -193,7 +193,7 @@ func (c *Case) onPart(verb string) []string {
 	return []string{c.onLink(p.link, verb, p.thread)}
 }
 
-// ofPart is a precondition of what was chosen; it is met while nothing is.
+// partCheck wraps a precondition on the selected part. It is met until one is selected.
 func ofPart(text string, met func(*Case, *part) (bool, string)) Check {
 	return func(c *Case) actions.Check {
 		p := c.part()

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// twoLinks is a world in which db3 follows db1 and, over a connection of its own, db2.
+// twoLinks returns a world in which db3 replicates from db1 and, over a named connection, from db2.
 func twoLinks() actiontest.World {
 	w := replicas()
 	second := fed("db2")

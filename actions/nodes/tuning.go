@@ -15,7 +15,7 @@ var (
 	weighing    = lever{option: "pc.weight"}
 )
 
-// valueRead is how a setting is verified that is in force as soon as it is set.
+// verifyByValue describes the verification of a setting that takes effect at once.
 const valueRead = "the setting is checked until it has its new value"
 
 // tuningRows set a number on a node.
@@ -90,8 +90,7 @@ var tuningRows = []*nodeRow{
 	},
 }
 
-// unlike tells of nodes with another value: settings of flow control should be
-// the same everywhere.
+// mismatchEffects warns of nodes with another value: flow control settings should be the same everywhere.
 func unlike(c *Case, l lever) []string {
 	if c.value == "" {
 		return nil
@@ -107,7 +106,7 @@ func unlike(c *Case, l lever) []string {
 	return []string{fmt.Sprintf("%s then differs from %s (%s there); the node with the lowest limit pauses the group first", c.node.Name, actions.Names(differ), value)}
 }
 
-// Quorum is the quorum of the component that the node is in; nil: not known.
+// Quorum returns the quorum of the node's Primary Component; nil if unknown.
 func (c *Case) Quorum() *model.Quorum {
 	if p := c.Primary(); p != nil {
 		return p.Quorum
@@ -138,7 +137,7 @@ func votesLeft(c *Case) actions.Check {
 	return actions.Judged(total > 0, text, fmt.Sprintf("the total weight would be %d", total))
 }
 
-// Forecast says what losses the component survives.
+// Forecast describes which failures the component would survive.
 func Forecast(q *model.Quorum, n *model.Node) string {
 	text := fmt.Sprintf("total weight %d, ", q.Total)
 	switch {

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// verify watches for the effect of a step until it is seen, the patience
-// ends, or someone cancels. Settings are read again from the server; everything
-// else comes with the snapshots.
+// verify polls for the effect of a step until it is seen, the timeout expires, or the run is cancelled. Settings are
+// reread from the server; everything else comes from snapshots.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*nodeSubject)
 	patience := r.Runner.Options.Patience
@@ -21,7 +20,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	r.Watch(steps, patience, func(i int) (actions.Stage, string) { return sight(ctx, r, subject, r.Plan.Steps[i].Target) })
 }
 
-// sight looks for the effect of one statement.
+// verifyTarget checks once for the effect of one statement.
 func sight(ctx context.Context, r *actions.Run, subject *nodeSubject, target int) (actions.Stage, string) {
 	t := &subject.targets[target]
 	s := galera.Around(r.Runner.Latest(), subject.node)
@@ -58,13 +57,13 @@ func sight(ctx context.Context, r *actions.Run, subject *nodeSubject, target int
 		return actions.Verifying, name + " is still " + now
 	}
 	subject.note(fresh)
-	if row.seen == nil || t.turn.reckon != nil { // what the row is for comes with a later step
+	if row.seen == nil || t.turn.reckon != nil { // the action's real effect comes with a later step
 		return actions.Done, name + " is " + now + ", it was " + t.was
 	}
 	return row.seen(c)
 }
 
-// note keeps what was read of a node.
+// remember caches a reread node.
 func (t *nodeSubject) note(n *model.Node) {
 	if t.read == nil {
 		t.read = make(map[string]*model.Node)
@@ -72,7 +71,7 @@ func (t *nodeSubject) note(n *model.Node) {
 	t.read[n.ID] = n
 }
 
-// newest is the snapshot with the settings that were read since.
+// withReadBack returns the snapshot, updated with the settings that were read back since.
 func (t *nodeSubject) newest(s *model.Snapshot) *model.Snapshot {
 	now := s
 	for i, n := range s.Nodes {
@@ -98,7 +97,7 @@ func (t *nodeSubject) newest(s *model.Snapshot) *model.Snapshot {
 	return now
 }
 
-// put replaces the node by a newer reading of it.
+// replaceNode swaps in a newer sample of the node.
 func (c *Case) put(fresh *model.Node) {
 	s := *c.Snapshot
 	s.Nodes = append([]*model.Node(nil), s.Nodes...)

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// strayed handles nodes whose data differs from the group's, whatever their position
-// says. An IST would keep the rows that differ.
+// diverged handles nodes whose data differs from the group's, whatever their position says. An IST would keep the rows
+// that differ.
 func strayed(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -28,7 +28,7 @@ func strayed(w *world) *steps.Move {
 	return nil
 }
 
-// apartness says why a node's data is not the group's; "" when nothing says so.
+// divergence returns why a node's data differs from the group's; "" if nothing suggests that.
 func (w *world) apartness(n *node) string {
 	switch {
 	case slices.Contains(w.Choices.Losers, n.ID):
@@ -52,13 +52,12 @@ func (w *world) apartness(n *node) string {
 	return apart.Why(w.Snapshot, n.ID, nowhere)
 }
 
-// nowhere is the position of a node that does not report one.
+// noPosition is the position of a node that does not report one.
 var nowhere = apart.Position{Seqno: -1}
 
 const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to come back by SST, which replaces all its data with a donor's."
 
-// bringByCopy stops a node, keeps a copy of its data if wanted, and brings it back
-// by SST only.
+// rejoinBySST stops a node, keeps a copy of its data if wanted, and forces an SST.
 func (w *world) bringByCopy(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
 	if !w.reaches() {
@@ -89,7 +88,7 @@ func (w *world) bringByCopy(n *node, why string) *steps.Move {
 	return nil
 }
 
-// replaceData is for a stopped node that is to get an SST.
+// replaceData returns the next step towards an SST for a stopped node.
 func (w *world) replaceData(n *node, means string) *steps.Move {
 	found := w.rows([]*node{n})
 	if m := w.founds(n); m != nil {
@@ -138,7 +137,7 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	return w.act(order, m)
 }
 
-// onlyHas describes the data that no other node has, with figures if known.
+// uniqueWrites describes the data that no other node has, with figures if known.
 func (w *world) onlyHas(n *node) string {
 	for i := range w.Partings {
 		p := &w.Partings[i]

@@ -18,8 +18,8 @@ func (w *world) askRead(nodes []*node, means string) *steps.Move {
 	}
 }
 
-// askPosition asks to recover positions. It is confirmed like any plan that makes no
-// lasting change. A server that was just kept from telling its position is not asked again before that is corrected.
+// askPosition asks to recover positions, confirmed like any plan that makes no lasting change. If a server just failed
+// to report its position, the cause must be fixed first.
 func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	if slices.ContainsFunc(nodes, func(n *node) bool { return n.reading.Hindered != nil }) {
 		return w.hindered()
@@ -45,7 +45,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 }
 
-// askDead asks a person to declare a node lost.
+// askDead asks the operator to declare a node lost.
 func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
 	words := n.words
 	return &steps.Move{
@@ -59,7 +59,6 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 	}
 }
 
-// refuse is a move that cannot be made.
 func (w *world) refuse(title, means string, found []*node, do ...string) *steps.Move {
 	return &steps.Move{Kind: steps.Refused, Title: title, Means: means, Found: w.rows(found), Will: do}
 }
@@ -96,9 +95,8 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	return &m
 }
 
-// agreed reports whether a step was confirmed together with an earlier one. That was about this
-// incident: a node that has been in the group since is asked about again, unless it is on the
-// side that is given up.
+// agreed reports whether a step was confirmed together with an earlier one. That covers one incident only: it lapses
+// once the node has been back in the group, unless its side was given up.
 func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
@@ -123,7 +121,7 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	}
 }
 
-// end is for a server that runs, does not answer, and is not worth waiting for.
+// stopOrKill ends a running, unresponsive server that is not worth waiting for.
 func (w *world) end(n *node, m steps.Move) *steps.Move {
 	if kill := (steps.Order{Node: n.ID, Action: service.Kill}); !n.deaf() && w.agreed(kill) {
 		m.Title = "Kill the server of " + n.Name + ", like the one before"
@@ -133,7 +131,7 @@ func (w *world) end(n *node, m steps.Move) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
-// byHand shows commands for a person and waits for their effect, if the hosts cannot be reached.
+// byHand shows commands for the operator to run and waits for their effect.
 func (w *world) byHand(title, means string, found []*node, commands []steps.HandCommand) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Watch, Title: title, Found: w.rows(found), Means: means, ByHand: commands,

@@ -17,9 +17,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Assistant keeps the evidence of one walk: the newest snapshot is the runner's,
-// what hosts reported and what a person said are kept here. Its methods may be called
-// from any goroutine; Read and Start do I/O, the others do not.
+// Assistant is the steps.Guide of a recovery. It keeps the host readings and the operator's choices, and takes the
+// snapshot from the runner. It is safe for concurrent use; Read, Freshen and Start block on hosts.
 type Assistant struct {
 	Runner  *actions.Runner
 	Hosts   *actions.Hosts
@@ -38,7 +37,7 @@ func (a *Assistant) now() time.Time {
 	return time.Now()
 }
 
-// Evidence is everything known right now.
+// Evidence returns everything known right now.
 func (a *Assistant) Evidence() (*Evidence, error) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -51,7 +50,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	e.Choices.Torn, e.Choices.Copied = maps.Clone(a.choices.Torn), maps.Clone(a.choices.Copied)
 	e.Choices.Agreed, e.Choices.Unheeded, e.Choices.Ended = maps.Clone(a.choices.Agreed), maps.Clone(a.choices.Unheeded), maps.Clone(a.choices.Ended)
 	if s := e.Snapshot; s != nil {
-		// As the runner has it for a plan.
+		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
 			e.Stale = "the last sample of the cluster is " + phrase.Span(age) + " old: too old to act on"
 		}
@@ -59,7 +58,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	return e, nil
 }
 
-// Next is the next step as the world is now.
+// Next returns the next step for the current state.
 func (a *Assistant) Next() *steps.Move {
 	e, err := a.Evidence()
 	if err != nil {
@@ -71,8 +70,7 @@ func (a *Assistant) Next() *steps.Move {
 	return Next(e)
 }
 
-// Read does what a question of NeedRead or NeedPosition asks for. Whatever cannot
-// be read is in the next move.
+// Read performs a NeedRead or NeedPosition question. Failures show up in the next move.
 func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node, text string)) {
 	s := a.Runner.Latest()
 	if s == nil {
@@ -95,8 +93,8 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 	all.Wait()
 }
 
-// Freshen rereads hosts before their readings expire, so that a walk that is waiting
-// is not interrupted by questions whose answer is known.
+// Freshen rereads hosts before their readings expire, so that a waiting recovery is not interrupted by needless
+// questions.
 func (a *Assistant) Freshen(ctx context.Context) {
 	s := a.Runner.Latest()
 	if s == nil || !a.Hosts.Known() {
@@ -119,8 +117,7 @@ func (a *Assistant) Freshen(ctx context.Context) {
 	}
 }
 
-// look reads hosts. A position that was recovered stays valid while nothing was
-// written on the host since.
+// readHosts refreshes host readings. A recovered position stays valid as long as nothing was written on the host.
 func (a *Assistant) look(ctx context.Context, nodes []*model.Node) {
 	fresh := a.Hosts.LookAll(ctx, nodes, a.now)
 	a.mutex.Lock()
@@ -128,7 +125,7 @@ func (a *Assistant) look(ctx context.Context, nodes []*model.Node) {
 	a.keep(fresh)
 }
 
-// keep stores readings of hosts, unless newer ones are known.
+// store saves host readings, unless newer ones are known.
 func (a *Assistant) keep(readings []*actions.Reading) {
 	if a.readings == nil {
 		a.readings = map[string]*actions.Reading{}
@@ -140,8 +137,7 @@ func (a *Assistant) keep(readings []*actions.Reading) {
 	}
 }
 
-// recover finds the position of a stopped server, by a plan like any other, so
-// that it is guarded and written down.
+// recoverPosition finds the position of a stopped server. It runs a regular plan, so that it is checked and audited.
 func (a *Assistant) recover(ctx context.Context, n *model.Node, line func(node, text string)) {
 	e, err := a.Evidence()
 	if err != nil {
@@ -183,8 +179,8 @@ func (a *Assistant) Again(m *steps.Move) {
 	}
 }
 
-// forget makes a reading too old to be decided on. What it says is still compared
-// with the next one, so that a position need not be recovered twice.
+// expire marks a reading as stale. It is kept for comparison with the next one, so that a position need not be
+// recovered twice.
 func (a *Assistant) forget(id string) {
 	if old := a.readings[id]; old != nil {
 		expired := *old
@@ -193,8 +189,8 @@ func (a *Assistant) forget(id string) {
 	}
 }
 
-// Answer takes what a person typed for the move's question; the error says what
-// is wanted instead. Words have to be typed exactly.
+// Answer records the answer to the move's question. Declarations must be typed exactly; the error says what is
+// expected.
 func (a *Assistant) Answer(m *steps.Move, text string) error {
 	q := m.Question
 	if q == nil {
@@ -219,7 +215,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	return nil
 }
 
-// spelled writes y and n out where yes and no are the answers.
+// expandYesNo expands y and n if yes and no are valid answers.
 func spelled(q *steps.Question, text string) string {
 	for _, word := range []string{"yes", "no"} {
 		if text == word[:1] && slices.Contains(q.Answers, word) {
@@ -229,7 +225,7 @@ func spelled(q *steps.Question, text string) string {
 	return text
 }
 
-// with is a copy of a map, which others may read, with one more entry.
+// withEntry returns a copy of m with one more entry; others may still be reading m.
 func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 	out := maps.Clone(m)
 	if out == nil {
@@ -265,9 +261,8 @@ func (a *Assistant) choose(name string) error {
 	return nil
 }
 
-// Start runs the plan of a move after it was confirmed. Everything that it rests
-// on is read again before. If the next step is another one by now, nothing is run
-// and that one is given back.
+// Start runs the plan of a confirmed move, after rereading everything it depends on. If the next step has changed by
+// then, it runs nothing and returns that step.
 func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	if m.Kind != steps.Act {
 		return nil, m
@@ -287,7 +282,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	plan := now.Plan
 	if !slices.EqualFunc(plan.Steps, m.Plan.Steps, func(a, b actions.Step) bool { return a.Text == b.Text }) {
-		plan = m.Plan // names that bear the time: what was shown is what is run
+		plan = m.Plan // file names contain the time: run exactly what was shown
 	}
 	run := a.Runner.Start(ctx, plan)
 	if n := a.Runner.Latest().Node(m.Order.Node); m.Order.Action == service.Stop && n != nil && !n.Up() {
@@ -296,12 +291,11 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	return run, nil
 }
 
-// heedLimit is how long a server that does not answer gets to react to a stop. One that is
-// looking for its group ignores it; once that is known, it can be killed.
+// stopTimeout is how long an unresponsive server gets to react to a stop. One that is looking for its group ignores it;
+// once that is known, it can be killed.
 const heedLimit = 20 * time.Second
 
-// restsOn are the nodes whose hosts a move depends on: all that do not answer,
-// and its own.
+// dependencies returns the nodes whose hosts a move depends on: its own and all unreachable ones.
 func (a *Assistant) restsOn(m *steps.Move) []*model.Node {
 	s, out := a.Runner.Latest(), []*model.Node(nil)
 	if s == nil {
@@ -315,7 +309,7 @@ func (a *Assistant) restsOn(m *steps.Move) []*model.Node {
 	return out
 }
 
-// same reports whether two moves order the same thing, in the same steps.
+// sameMove reports whether two moves have the same order and the same steps.
 func same(a, b *steps.Move) bool {
 	if a.Kind != steps.Act || b.Kind != steps.Act || *a.Order != *b.Order || len(a.Plan.Steps) != len(b.Plan.Steps) {
 		return false
@@ -328,13 +322,13 @@ func same(a, b *steps.Move) bool {
 	return true
 }
 
-// Ended records how a run ended, and what hosts reported during it. Unless its effect
-// was seen there, what is known about its node may be out of date.
+// Ended records the result of a run and the host readings taken during it. Unless the run succeeded, the reading of its
+// node expires.
 func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.Reading) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.keep(told)
-	delete(a.choices.Agreed, *m.Order) // once: when it did not work, a person decides what follows
+	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
 	if m.Order.Action == service.Stop {
 		a.choices.Unheeded = with(a.choices.Unheeded, m.Order.Node, result.Stage == actions.NotYet)
 		a.choices.Ended = with(a.choices.Ended, m.Order.Node, a.now())
@@ -364,12 +358,12 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		delete(a.choices.Copied, m.Order.Node)
 		delete(a.choices.Way, m.Order.Node)
 	case slices.Contains([]string{service.Bootstrap, service.MarkAndBootstrap, opMakePrimary}, m.Order.Action):
-		// What was declared about the cluster was about this crash and no other.
+		// Declarations about the cluster apply to this crash only.
 		a.choices.Deaf = false
 		a.choices.Others = a.choices.Others || !a.choices.Words[everybodyStopped].IsZero()
 		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, deadWords("")) })
 	case m.Order.Action == service.Start:
-		delete(a.choices.Way, m.Order.Node) // it was about this absence
+		delete(a.choices.Way, m.Order.Node) // it applied to this outage only
 		delete(a.choices.Unheeded, m.Order.Node)
 	}
 }
@@ -382,8 +376,8 @@ func failedToStart(r actions.Result) bool {
 		!slices.ContainsFunc(r.Steps[:last], func(p actions.Progress) bool { return p.Stage != actions.Done })
 }
 
-// remember records which nodes' writes are given up before it happens: a node of the
-// losing side that is stopped, or one that was declared lost.
+// recordGivenUp persists whose writes a move gives up, before it runs: a node of the losing side that is stopped, or
+// one that was declared lost.
 func (a *Assistant) remember(m *steps.Move) error {
 	e, err := a.Evidence()
 	if err != nil {
@@ -405,7 +399,7 @@ func (a *Assistant) remember(m *steps.Move) error {
 	return a.Runner.GiveUp(losers)
 }
 
-// givenUp are the IDs of all nodes whose writes were given up.
+// givenUp returns the IDs of all nodes whose writes were given up.
 func givenUp(s *model.Snapshot) []string {
 	var out []string
 	for i := 0; s != nil && i < len(s.Nodes); i++ {

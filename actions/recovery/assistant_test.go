@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 )
 
-// seated is an assistant in front of a town, whose hosts cannot be reached.
+// newAssistant returns an assistant for a fixture. All its host commands fail.
 func seated(t *testing.T, w town, path string) *Assistant {
 	t.Helper()
 	audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
@@ -105,7 +105,7 @@ func TestWhatAHostToldDuringARunNeedNotBeReadOnceMore(t *testing.T) {
 }
 
 func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
-	path := t.TempDir() // a directory is no log
+	path := t.TempDir() // a directory cannot be read as a file
 	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: Cannot read which side was given up before", path)
 }
 
@@ -115,7 +115,7 @@ func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 	a := seated(t, w, "")
 	m := a.Next()
 	expect(t, "before", m, "full-crash act bootstrap db2")
-	// The hosts are read again, and cannot be any more.
+	// Start rereads the hosts, which now fails.
 	run, instead := a.Start(t.Context(), m)
 	if run != nil || instead == nil {
 		t.Fatalf("it was run: %v", run)
@@ -184,8 +184,7 @@ func TestOneWordBringsTheOthersBackToo(t *testing.T) {
 	}
 }
 
-// What an interrupted copy leaves may be so broken that the unit cannot start the server, not
-// even to receive a whole one.
+// An interrupted SST can leave data so broken that the server does not start, not even for a new SST.
 func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T) {
 	a := seated(t, given(), "")
 	a.choices.Copy = map[string]bool{"db3:3306": false}
@@ -198,7 +197,7 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		}
 		return r
 	}
-	// The copy that somebody wants to keep could not be made: nothing may be removed.
+	// The requested copy failed, so nothing may be removed.
 	a.Ended(m, ended(actions.Wrong, actions.Stopped, actions.Stopped), nil)
 	a.readings = given().Readings
 	expect(t, "after another step went wrong", a.Next(), "apart act force-sst db3")

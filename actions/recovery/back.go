@@ -20,7 +20,7 @@ func leftovers(w *world) *steps.Move {
 	for _, n := range w.at(isStopped) {
 		left := n.reading.State.Clearable()
 		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.apartness(n) != "" {
-			continue // its last view goes with the rest of what it knows
+			continue // the forced SST removes gvwstate.dat anyway
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
 			return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
@@ -38,7 +38,7 @@ func leftovers(w *world) *steps.Move {
 	return nil
 }
 
-// cutOff is for nodes that answer from outside the Primary Component.
+// cutOff handles nodes that answer from outside the Primary Component.
 func cutOff(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -58,12 +58,12 @@ func cutOff(w *world) *steps.Move {
 	return nil
 }
 
-// stopped is for nodes that are to be started, one at a time.
+// stopped starts stopped nodes, one at a time.
 func stopped(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	// One that cannot start keeps no other from it.
+	// A node that cannot start must not block the others.
 	list := slices.DeleteFunc(w.at(isStopped), func(n *node) bool { return w.hindrance(n) != nil })
 	var crashed []*node
 	for _, n := range list {
@@ -81,7 +81,7 @@ func stopped(w *world) *steps.Move {
 	return w.hindered()
 }
 
-// misnamed refuses to start a node that calls its cluster something else than the members do.
+// refuseWrongName refuses to start a node whose wsrep_cluster_name differs from the members'.
 func (w *world) misnamed(n *node) *steps.Move {
 	own := n.reading.State.Options.Value.Values["wsrep_cluster_name"]
 	for _, m := range w.at(inPrimary) {
@@ -95,7 +95,7 @@ func (w *world) misnamed(n *node) *steps.Move {
 	return nil
 }
 
-// founds refuses to start a node that would not join the group.
+// refuseUnlessJoining refuses to start a node that would not join the group.
 func (w *world) founds(n *node) *steps.Move {
 	if m := w.misnamed(n); m != nil {
 		return m
@@ -113,7 +113,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	if m := w.founds(n); m != nil {
 		return m
 	}
-	// Data without a position may lie beside a grastate.dat that claims one. A plain start would go by that.
+	// grastate.dat may claim a position that the data does not have, and a plain start would trust it.
 	if at := n.reading.Position(); w.positionOf(n).none != "" && !n.reading.Torn() {
 		if why := apart.Why(w.Snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno}); why != "" {
 			return w.bringByCopy(n, why)
@@ -155,10 +155,10 @@ func (w *world) startNode(n *node) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
 }
 
-// donorLife is how long the known size of a donor's data may be relied on.
+// donorReadingTTL is how long the measured size of a donor's data stays valid.
 const donorLife = 15 * time.Minute
 
-// donorUnread asks how much data an SST copies; nil if that is known.
+// askDonorSize asks to measure how much data an SST copies; nil if that is known.
 func (w *world) donorUnread() *steps.Move {
 	var first *node
 	for _, n := range w.at(inPrimary) {
@@ -175,7 +175,7 @@ func (w *world) donorUnread() *steps.Move {
 	return w.askRead([]*node{first}, "An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
 }
 
-// startByHand is for silent nodes whose hosts cannot be reached.
+// startByHand handles unreachable nodes when there is no host access.
 func (w *world) startByHand() *steps.Move {
 	list := w.at(unread, unreadable)
 	if len(list) == 0 {
@@ -190,7 +190,7 @@ func (w *world) startByHand() *steps.Move {
 		})
 }
 
-// hung is for servers that run and do not answer.
+// hung handles servers that run but do not answer.
 func hung(w *world) *steps.Move {
 	if list := w.at(runs); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
@@ -216,8 +216,7 @@ func hung(w *world) *steps.Move {
 	return nil
 }
 
-// silent is for the rest: nodes whose hosts give no answer, and those that refuse
-// this console.
+// silent handles the rest: nodes whose hosts cannot be read, and those that reject this console.
 func silent(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil

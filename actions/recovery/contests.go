@@ -12,7 +12,7 @@ import (
 
 const compareFirst = "compare what each side has before you choose: waiting changes nothing"
 
-// primaryApart is between Primary Components that live side by side.
+// concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func primaryApart(w *world) *contest {
 	c := &contest{title: "Which side is kept?", means: splitMeans, will: "stop application writes to the side that you will give up, now, at the load balancer"}
 	for _, p := range w.primaries {
@@ -21,7 +21,7 @@ func primaryApart(w *world) *contest {
 	return c
 }
 
-// membersOf are the nodes of a component, with silent ones that no other one claims too.
+// membersOf returns the nodes of a component, including unreachable ones that no other component claims.
 func (w *world) membersOf(c *model.Component) []*node {
 	claimed := func(id string) bool {
 		return slices.ContainsFunc(w.primaries, func(o *model.Component) bool { return o != c && slices.Contains(slices.Concat(o.Nodes, o.Silent), id) })
@@ -29,7 +29,7 @@ func (w *world) membersOf(c *model.Component) []*node {
 	return w.of(slices.Concat(c.Nodes, slices.DeleteFunc(slices.Clone(c.Silent), claimed)))
 }
 
-// knownApart is between the sides of a split brain that is over.
+// pastSplit returns the conflict between the sides of a split brain that is over.
 func knownApart(w *world) *contest {
 	p := w.undecided()
 	if p == nil {
@@ -56,8 +56,8 @@ func (n *node) isEmpty() bool {
 	return n.stand == isStopped && (n.reading.Halfway() || n.reading.State.Empty)
 }
 
-// lastData is for when all nodes are down and every node with data was given up: one of them
-// has to be kept after all.
+// onlyLosersLeft returns the conflict when all nodes are down and every node with data was given up: one of them must
+// be kept after all.
 func lastData(w *world) *contest {
 	c := &contest{
 		title: "Whose data is kept after all? What is left was given up",
@@ -74,15 +74,15 @@ func lastData(w *world) *contest {
 	return c
 }
 
-// lastSeenApart is between nodes that are all down, and were last seen in several Primary
-// Components. Their seqnos say nothing about one another although the history is the same.
+// splitWhenLastSeen returns the conflict between nodes that are all down and were last seen in different Primary
+// Components. Their seqnos are not comparable, despite the shared history.
 func lastSeenApart(w *world) *contest {
 	sides := w.sidesLastSeen()
-	if len(w.candidates()) > 0 { // else one that was given up is all that there is
+	if len(w.candidates()) > 0 { // otherwise only given-up sides are left
 		sides = slices.DeleteFunc(sides, w.Choices.gaveUp)
 	}
 	if len(sides) < 2 || slices.ContainsFunc(slices.Concat(sides...), func(n *node) bool { return n.ID == w.Choices.Keep }) {
-		return nil // the others are losers then, and so no candidates
+		return nil // the others are losers then, so not candidates
 	}
 	return &contest{
 		title: "Which side is kept? The nodes were in a split brain when they went down",
@@ -95,8 +95,8 @@ func (c *Choices) gaveUp(side []*node) bool {
 	return !slices.ContainsFunc(side, func(n *node) bool { return !slices.Contains(c.Losers, n.ID) })
 }
 
-// downApart is between stopped nodes whose files say that they were last in Primary Components
-// that had no member in common. Unlike error logs, these files are not rotated away.
+// splitOnDisk returns the conflict between stopped nodes whose state files show that their last Primary Components were
+// disjoint. Unlike error logs, these files are not rotated away.
 func downApart(w *world) *contest {
 	all, here := w.candidates(), map[string]bool{}
 	for _, c := range all {
@@ -122,8 +122,8 @@ func downApart(w *world) *contest {
 	}
 }
 
-// lastMembers are the members of the node's last Primary Component by its files, itself
-// first; nil: they do not tell. The last one of a group that was stopped is marked safe.
+// lastMembers returns the members of the node's last Primary Component from its files, itself first; nil if unknown.
+// The last node of a cleanly stopped group is marked safe.
 func (c *candidate) lastMembers() []string {
 	switch v, g := c.reading.State.Gvwstate, c.reading.State.Grastate.Value; {
 	case !v.Known():
@@ -136,7 +136,7 @@ func (c *candidate) lastMembers() []string {
 	return nil
 }
 
-// oneOrder reports whether the error logs prove that the data of nodes do not part.
+// sharedLineage reports whether the error logs prove that the nodes' data has not diverged.
 func (e *Evidence) oneOrder(all []candidate) bool {
 	for i, a := range all {
 		for _, b := range all[:i] {
@@ -148,8 +148,9 @@ func (e *Evidence) oneOrder(all []candidate) bool {
 	return true
 }
 
-// beyondSides is between the side of a split brain that was kept and stopped nodes that were on none, and of which no
-// log proves that they have its data. One that is ahead of it would otherwise be bootstrapped, and replace what was chosen.
+// unknownSide returns the conflict between the kept side of a split brain and stopped nodes that were on no side,
+// unless a log proves that they have its data. Otherwise one that is ahead would be bootstrapped and replace the chosen
+// data.
 func beyondSides(w *world) *contest {
 	all := w.candidates()
 	for i := range w.Partings {
@@ -191,8 +192,7 @@ func nodesIn(all []candidate) []*node {
 	return out
 }
 
-// severalHistories is between nodes that belong to different histories, while no node is
-// Primary.
+// severalHistories returns the conflict between nodes of different histories while none is Primary.
 func severalHistories(w *world) *contest {
 	var order []string
 	of := map[string][]*node{}
@@ -224,8 +224,8 @@ func severalHistories(w *world) *contest {
 	return c
 }
 
-// besideGroup is between the only Primary Component and nodes outside of it whose data is
-// not part of its history: the group was bootstrapped again without them, from older data or from none.
+// leftBehind returns the conflict between the only Primary Component and outside nodes whose data is not part of its
+// history: the group was bootstrapped without them, from older data or none.
 func besideGroup(w *world) *contest {
 	group := w.membersOf(w.primaries[0])
 	var strays []*node
@@ -245,8 +245,8 @@ func besideGroup(w *world) *contest {
 	}
 }
 
-// claims says why a node outside of the group has writes of its own, which nobody has
-// given up yet; "" where it has none.
+// ownWrites returns the evidence that a node outside the group has writes of its own that were not given up; "" if
+// there is none.
 func (w *world) claims(n *node) string {
 	switch {
 	case slices.Contains(w.Choices.Losers, n.ID), n.WithoutGalera(), n.Exit != nil && n.Exit.Reason == model.ExitOutvoted, n.Status().State() == model.StateInconsistent:
@@ -270,13 +270,13 @@ func (w *world) claims(n *node) string {
 	return apart.Strays(w.Snapshot, n.ID, at)
 }
 
-// sampledSince reports whether the group was asked where it stands after the host of a
-// stopped node was: before, it may have seemed to be behind.
+// sampledSince reports whether the group was sampled after a stopped node's host was read. An older sample can make the
+// group seem behind.
 func (ms members) sampledSince(n *node) bool {
 	return slices.ContainsFunc(ms.at(inPrimary), func(o *node) bool { return o.Sample.At.After(n.reading.At) })
 }
 
-// contestedGroup asks before anything is replaced.
+// contestedGroup asks whose data to keep before any is replaced.
 func contestedGroup(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// fullCrash is for a cluster without any node in a group: all are stopped, crashed, or
-// waiting for the others. Everything has to be known before one node is bootstrapped.
+// fullCrash handles a cluster with no node in a group: all are stopped, crashed, or waiting for the others. Every
+// node's state must be known before one is bootstrapped.
 func fullCrash(w *world) *steps.Move {
 	if len(w.primaries) > 0 || len(w.at(inPrimary, onTheWay, inNone)) > 0 {
 		return nil
@@ -47,7 +47,7 @@ func crashUnreadable(w *world) *steps.Move {
 		"if it is not, there will be two clusters, or writes that only "+n.Name+" has are lost; this cluster loses them in any case")
 }
 
-// crashRunning is for servers that run without being in a group.
+// crashRunning handles servers that run without being in a group.
 func crashRunning(w *world) *steps.Move {
 	list := w.at(runs, outside)
 	if len(list) == 0 {
@@ -63,7 +63,7 @@ func crashRunning(w *world) *steps.Move {
 	out := steps.Move{Found: m.Found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
 	for _, o := range list[1:] {
 		out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Stop})
-		if n.deaf() { // only confirming one kill confirms the others
+		if n.deaf() { // only a confirmed kill covers further kills
 			out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Kill})
 		}
 	}
@@ -77,14 +77,13 @@ func crashRunning(w *world) *steps.Move {
 	return m
 }
 
-// inVain reports whether it is pointless to wait for a server that is looking for its group:
-// a member that it needs is lost or was stopped for the same reason, or it was told to stop
-// and ignores that.
+// waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
+// the same reason, or it is ignoring a stop.
 func (w *world) inVain(n *node) bool {
 	return n.stopping() && w.Choices.Unheeded[n.ID] || w.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(w.members, func(o *node) bool { return o.dead })
 }
 
-// crashPositions wants the position of every stopped node.
+// crashPositions requires the position of every stopped node.
 func crashPositions(w *world) *steps.Move {
 	var list []*node
 	for _, n := range w.at(isStopped) {

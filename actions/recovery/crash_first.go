@@ -45,7 +45,7 @@ func crashHistories(w *world) *steps.Move {
 	return nil
 }
 
-// crashSides finds that the nodes were in a split brain when they were last seen.
+// crashSides asks for a side if the nodes were last seen in a split brain.
 func crashSides(w *world) *steps.Move {
 	if c := lastSeenApart(w); c != nil {
 		return w.ask(c)
@@ -53,8 +53,8 @@ func crashSides(w *world) *steps.Move {
 	return nil
 }
 
-// first orders candidates: the most advanced; of several the one that the provider
-// itself holds safe, then one whose grastate.dat is whole.
+// bestCandidate returns the most advanced candidate. Ties go to one marked safe_to_bootstrap, then to one with an
+// intact grastate.dat.
 func first(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn), phrase.CompareNatural(a.Name, b.Name))
@@ -65,7 +65,7 @@ func (c *candidate) safe() bool {
 	return c.reading.Safe()
 }
 
-// crashFirst bootstraps from the most advanced node.
+// crashBootstrap bootstraps from the most advanced node.
 func crashFirst(w *world) *steps.Move {
 	all := w.candidates()
 	best := first(all)
@@ -82,7 +82,7 @@ func crashFirst(w *world) *steps.Move {
 	return w.act(order, m)
 }
 
-// cover has the step that brings a first node back cover the start of the stopped ones.
+// coverStarts makes the confirmation of m also cover starting the other stopped nodes.
 func (w *world) cover(m *steps.Move, first *node) {
 	rest := slices.DeleteFunc(w.at(isStopped), func(n *node) bool { return n.ID == first.ID || slices.Contains(w.Choices.Losers, n.ID) })
 	for _, n := range rest {

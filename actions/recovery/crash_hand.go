@@ -2,7 +2,7 @@ package recovery
 
 import "github.com/galeratop/galeratop/actions/steps"
 
-// crashByHand is what to do where no command reaches the hosts.
+// crashByHand returns manual instructions for when there is no host access.
 func (w *world) crashByHand() *steps.Move {
 	list := make([]steps.HandCommand, 0, 3*len(w.members)+3)
 	for _, n := range w.members {

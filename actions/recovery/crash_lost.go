@@ -10,7 +10,7 @@ import (
 
 const flushing = "innodb_flush_log_at_trx_commit"
 
-// lostBy is what a bootstrap from the node gives up.
+// lostBy describes what a bootstrap from the node gives up.
 func (ms members) lostBy(best candidate) []string {
 	var out []string
 	for _, n := range ms {
@@ -24,9 +24,9 @@ func (ms members) lostBy(best candidate) []string {
 	return out
 }
 
-// lostByCrash says that the newest commits may not have reached any disk. No position
-// tells: a node that lost them recovers one without them. Only the last one that was
-// stopped in order proves that there was nothing more: after any other the rest went on.
+// lostByCrash warns that the newest commits may not have reached any disk. Positions cannot show this: a node that lost
+// them recovers an earlier position. Only the last node to stop cleanly proves that there were no more; after any
+// other, the rest kept running.
 func (ms members) lostByCrash(best candidate) string {
 	if g := best.reading.State.Grastate.Value; g != nil && g.Exact() && g.SafeToBootstrap {
 		return ""
@@ -34,7 +34,7 @@ func (ms members) lostByCrash(best candidate) string {
 	return lostIfCrashed(slices.DeleteFunc(ms.at(isStopped), func(n *node) bool { return n.reading.Recovered == nil }))
 }
 
-// lostIfCrashed says it of nodes that crashed.
+// lostIfCrashed returns that warning for the given nodes; "" if all flushed every commit.
 func lostIfCrashed(nodes []*node) string {
 	var loose, untold []string
 	for _, n := range nodes {
@@ -55,8 +55,8 @@ func lostIfCrashed(nodes []*node) string {
 	return ""
 }
 
-// wasDurable reports whether a node had each commit on its disk before it confirmed it:
-// as its server said while it ran, else by its option files, where 1 is the default.
+// wasDurable reports whether a node flushed each commit before acknowledging it. It uses the last running value, or
+// else the option files, where the default is 1.
 func wasDurable(n *node) (durable, known bool) {
 	if durable, known = configuration.Durable(n.Node); known {
 		return durable, true

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// crashArbitrators wants every garbd of the cluster stopped: one that is left
-// alone stays Primary, and servers that start abort with a misleading message.
+// crashArbitrators requires every garbd of the cluster to be stopped. One left alone stays Primary, and starting
+// servers abort with a misleading message.
 func crashArbitrators(w *world) *steps.Move {
 	const means = "An arbitrator left alone stays Primary. A server started next to it aborts with the misleading " +
 		"\"Group requested repl_proto_ver: 127\"."
@@ -38,8 +38,7 @@ func crashArbitrators(w *world) *steps.Move {
 	return nil
 }
 
-// arbitratorsSeen is how many arbitrators were in the newest Primary view that any
-// node reported.
+// arbitratorsSeen counts the arbitrators in the newest Primary view that any node reported.
 func (ms members) arbitratorsSeen() int {
 	var newest *model.Node
 	for _, n := range ms {
@@ -63,8 +62,7 @@ func (ms members) arbitratorsSeen() int {
 	return max(0, int(newest.Status().ClusterSize.Or(0))-len(members))
 }
 
-// crowded is a stopped node whose last view had more members than nodes are known; nil: there
-// is none.
+// withLargerView returns a stopped node whose last view had more members than there are known nodes, or nil.
 func (ms members) crowded() *node {
 	for _, n := range ms.at(isStopped) {
 		if g := n.reading.State.Gvwstate; g.Known() && g.Value != nil && len(g.Value.Members) > len(ms) {
@@ -74,7 +72,7 @@ func (ms members) crowded() *node {
 	return nil
 }
 
-// group is wsrep_cluster_name, "" if unknown.
+// clusterName returns wsrep_cluster_name; "" if unknown.
 func (ms members) group() string {
 	for _, n := range ms {
 		if n.Sample != nil && n.Sample.Server.ClusterName != "" {
@@ -89,11 +87,10 @@ func (ms members) group() string {
 	return ""
 }
 
-// everybodyStopped declares that no member is left that cannot be looked at.
+// allStoppedWords declares that all members that cannot be checked are stopped.
 const everybodyStopped = "all members are stopped"
 
-// crashStrangers wants every member known that a server's option file or last view
-// names, arbitrators included.
+// crashUnknownMembers requires that every member named in an option file or last view is known, arbitrators included.
 func crashStrangers(w *world) *steps.Move {
 	strangers, arbitrators, crowded := w.strangers(), w.arbitratorsSeen(), w.crowded()
 	if len(strangers) == 0 && arbitrators == 0 && crowded == nil || w.said(everybodyStopped) {
@@ -122,7 +119,7 @@ func crashStrangers(w *world) *steps.Move {
 	return m
 }
 
-// stranger is a member that is listed somewhere but is none of the known nodes.
+// unknownMember is a member that is listed somewhere but matches no known node.
 type stranger struct{ address, by, in string }
 
 func (w *world) strangers() []stranger {
@@ -156,8 +153,8 @@ func (w *world) strangers() []stranger {
 	return out
 }
 
-// loggedStrangers are the names of members of the newest view in the error logs that are none of
-// the nodes, as an arbitrator is. A node whose log was not read may go by one of them.
+// unknownInLogs returns the members of the newest logged view that match no node, such as an arbitrator. Each node
+// whose log was not read may account for one of them.
 func (w *world) loggedStrangers() []string {
 	v := apart.Latest(w.Logs)
 	if v == nil {
@@ -177,7 +174,7 @@ func (w *world) loggedStrangers() []string {
 	return names
 }
 
-// called reports whether a host is the node's.
+// hasHost reports whether a host name or IP address belongs to the node.
 func (n *node) called(bare string) bool {
 	all := append([]string{n.Address, n.Name}, n.Aliases...)
 	if n.Sample != nil {
@@ -192,7 +189,7 @@ func (n *node) called(bare string) bool {
 	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(bareHost(a), bare) })
 }
 
-// bareHost is an address without its port.
+// bareHost strips the port from an address.
 func bareHost(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
 		return host

@@ -16,8 +16,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// fallen is a full crash of three nodes, read and recovered: db2 is the most
-// advanced.
+// allCrashed returns three crashed nodes with recovered positions; db2 is the most advanced.
 func fallen() town {
 	t := newTown(3)
 	t.goneAll()
@@ -187,13 +186,13 @@ func TestAFullCrash(t *testing.T) {
 
 func (t town) safe(i int) { t.Readings[t.node(i).ID].State.Grastate.Value.SafeToBootstrap = true }
 
-// decided has db1 kept after a split brain, and db3 given up.
+// decided records a split brain in which db1 was kept and db3 given up.
 func (t town) decided() {
 	t.Snapshot.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1:3306"}}, {Nodes: []string{"db3:3306"}, GivenUp: true}}}}
 	t.Choices.Losers = []string{"db3:3306"}
 }
 
-// left has a node that crashed leave its last view behind.
+// setGvwstate gives a crashed node its last view.
 func (t town) left(i int, members ...int) {
 	g := &host.Gvwstate{Me: strconv.Itoa(i)}
 	for _, m := range members {
@@ -202,7 +201,7 @@ func (t town) left(i int, members ...int) {
 	t.Readings[t.node(i).ID].State.Gvwstate.Value = g
 }
 
-// arbitrator has the last view have one more member, without an address.
+// addArbitrator adds a member without an address to the last view.
 func (t town) arbitrator() {
 	for i := range t.Snapshot.Nodes {
 		t.status(i+1, "wsrep_cluster_size", "4", "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306,")
@@ -210,13 +209,12 @@ func (t town) arbitrator() {
 	}
 }
 
-// torn has the nodes last seen on two sides: db1 against the others.
+// splitViews puts db1 and the others into separate Primary Components.
 func (t town) torn() {
 	t.view(1)
 	t.view(2, 3)
 }
 
-// TestTheFirstNodeIsAlwaysTheMostAdvanced tries random worlds of 3 to 7 nodes.
 func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 	const lost = "commits confirmed in the last second or so before the crash may be lost"
 	running := func(t town, value string) {
@@ -291,7 +289,7 @@ func TestTheFirstNodeIsAlwaysTheMostAdvanced(t *testing.T) {
 	}
 }
 
-// truth is what a test knows of a world that it made up.
+// truth holds the facts of a generated world.
 type truth struct {
 	known     map[string]bool
 	at        map[string]int64 // seqno of the candidates

@@ -1,11 +1,5 @@
-// Package recovery leads a person out of an incident, one confirmed step at a
-// time: out of a full crash, a lost quorum, a split brain, and back into the
-// group with single nodes.
-//
-// Next is the whole of it: a pure function from what is known now (Evidence) to
-// the one next step (Move). Nothing is remembered between steps but what a person
-// said, so that a walk may be broken off anywhere and taken up again, two consoles
-// do not fight, and a changed world changes the next step.
-//
-// An Assistant keeps the evidence, reads hosts and runs plans. It is the steps.Guide of a recovery.
+// Package recovery guides an operator out of a full crash, a lost quorum, a split brain or the loss of single nodes,
+// one confirmed step at a time. It renders nothing and stores no progress, only the operator's choices, so a recovery
+// can be interrupted anywhere, followed from two consoles, and adapts when the cluster changes. Start at Next in
+// situation.go, a pure function from Evidence to the next move; Assistant gathers the evidence and runs the plans.
 package recovery

@@ -14,7 +14,7 @@ import (
 // Evidence is everything known at one time.
 type Evidence struct {
 	Snapshot *model.Snapshot
-	Stale    string // why the snapshot may not be relied on; "" when it may
+	Stale    string // why the snapshot is too old to use; "" if it is fresh
 	Session  actions.Session
 	Hosts    *actions.Hosts
 	// Readings are the latest readings of hosts, by node ID. Old ones count as not read.
@@ -24,42 +24,41 @@ type Evidence struct {
 	Choices Choices
 }
 
-// Choices are what a person said. The zero value is nothing.
+// Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
 type Choices struct {
-	// Words are what was typed to declare something, "db3 is dead", and when. They
-	// count for an hour, and about a node as long as it does not answer.
+	// Words maps typed declarations, such as "db3 is dead", to their time. They expire after an hour, or when their
+	// node answers.
 	Words map[string]time.Time
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
 	// They come back by SST only, no matter who is Primary later.
 	Losers []string
-	// Copy says by node ID whether a copy of its data is kept before an SST; a node
-	// that is missing was not decided on.
+	// Copy says by node ID whether to keep a copy of the data before an SST; absent means undecided.
 	Copy map[string]bool
-	// Copied is when the data of nodes was copied for an SST that has not come yet, by node ID.
+	// Copied says by node ID when the data was copied for a pending SST.
 	Copied map[string]time.Time
 	// Way says by node ID how a node comes back if no log shows whether it wrote apart
 	// from the others: wayIST or waySST.
 	Way map[string]string
-	// Unheeded are the IDs of nodes whose servers were told to stop from here, and did not.
+	// IgnoredStop holds the IDs of nodes that ignored a stop from this console.
 	Unheeded map[string]bool
-	// Deaf is set when pc.bootstrap was set on a server, and changed nothing.
+	// IgnoredBootstrap is set when pc.bootstrap had no effect.
 	Deaf bool
-	// Torn are the IDs of nodes whose servers did not start when they were last told to.
+	// StartFailed holds the IDs of nodes whose last start failed.
 	Torn map[string]bool
-	// Others says that members were declared stopped before that are none of the nodes.
+	// OthersStopped is set when unmonitored members were declared stopped.
 	Others bool
-	// Ended is when servers were stopped from here, by the IDs of their nodes.
+	// StoppedAt says by node ID when this console stopped the server.
 	Ended map[string]time.Time
 	// Agreed are the steps that were confirmed together with an earlier one, and when.
 	Agreed map[steps.Order]time.Time
 }
 
-// wordsLife is how long words count. An incident that lasts longer has changed.
+// declarationTTL is how long a declaration is valid. After that the incident has probably changed.
 const wordsLife = time.Hour
 
-// said reports whether words were typed that still count.
+// declared reports whether the words were typed and are still valid.
 func (w *world) said(words string) bool {
 	at, ok := w.Choices.Words[words]
 	if !ok || w.At.Sub(at) > wordsLife {
@@ -74,11 +73,10 @@ func (w *world) said(words string) bool {
 	return true
 }
 
-// readingLife is how long a reading may be decided on. A plan reads again before
-// it does anything.
+// readingTTL is how long decisions may rely on a host reading. A plan rereads the host before it acts.
 const readingLife = time.Minute
 
-// stand is where a node is, as far as that can be known.
+// nodeState classifies a node by what is known about it.
 type stand int
 
 const (
@@ -86,9 +84,9 @@ const (
 	onTheWay                // answers, is joining one
 	inNone                  // answers, connected to a group that is not Primary
 	outside                 // answers, connected to no group, or voted out
-	barred                  // runs, and does not let this console in
-	unread                  // does not answer, and its host was not asked lately
-	unreadable              // does not answer, and its host does not tell whether it runs
+	barred                  // runs, but rejects this console
+	unread                  // does not answer; no recent host reading
+	unreadable              // does not answer; its host does not show whether it runs
 	runs                    // does not answer; its process runs
 	isStopped               // does not answer; proven stopped
 )
@@ -99,13 +97,13 @@ type node struct {
 	stand   stand
 	reading *actions.Reading // fresh; nil: none
 	dead    bool             // does not answer and was declared lost
-	words   string           // that declare it lost
-	// unheeded says that it was told to stop from here, and did not.
+	words   string           // what to type to declare it lost
+	// ignoredStop is set if it ignored a stop from this console.
 	unheeded bool
 }
 
-// stopping reports whether a node that runs was told to stop: by systemd's word, else by
-// what was tried from here.
+// stopping reports whether a running node was told to stop, according to systemd or else to this console's own
+// attempts.
 func (n *node) stopping() bool {
 	if n.stand != runs || n.reading.Service == nil {
 		return false
@@ -113,13 +111,13 @@ func (n *node) stopping() bool {
 	return n.reading.Service.Stopping || n.unheeded && n.reading.Service.Init != host.Systemd
 }
 
-// deaf reports whether a node that runs ignores a normal stop: it was told to, or is frozen.
-// systemd continues a frozen server when it stops it; other service managers would wait forever.
+// needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
+// a frozen server to stop it; other service managers would wait forever.
 func (n *node) deaf() bool {
 	return n.stopping() || n.stand == runs && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
 }
 
-// world is the evidence in the form in which situations look at it.
+// world is the evidence, prepared for the situations.
 type world struct {
 	*Evidence
 	*model.Snapshot
@@ -149,7 +147,7 @@ func newWorld(e *Evidence) *world {
 	return w
 }
 
-// place finds out where a node is.
+// classify determines the state of a node.
 func (w *world) place(n *model.Node) *node {
 	out := &node{Node: n, words: deadWords(n.Name), unheeded: w.Choices.Unheeded[n.ID]}
 	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o != n && o.Name == n.Name }) {
@@ -169,7 +167,7 @@ func (w *world) place(n *model.Node) *node {
 	return out
 }
 
-// answeringStand is where a node is that answers.
+// reachableState returns the state of a node that answers.
 func answeringStand(n *model.Node) stand {
 	s := n.Status()
 	switch {
@@ -183,7 +181,7 @@ func answeringStand(n *model.Node) stand {
 	return outside
 }
 
-// silentStand is the state of a node that does not answer, as read on its host.
+// unreachableState returns the state of a node that does not answer, from its host reading.
 func (n *node) silentStand() stand {
 	switch {
 	case n.Failure != nil && barring[n.Failure.Kind]:
@@ -198,19 +196,19 @@ func (n *node) silentStand() stand {
 	return isStopped
 }
 
-// barring are the failures of servers that run and do not let us in.
+// rejections are the failures that mean a server runs but rejects this console.
 var barring = map[model.FailureKind]bool{
 	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
 	model.FailStranger: true,
 }
 
-// unaccepted reports whether a node says non-Primary only because its state has
-// yet to arrive: it knows the number of the view, unlike one that lost quorum.
+// awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost
+// quorum, it has a view ID.
 func unaccepted(s *model.Status) bool {
 	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 }
 
-// at are the nodes in one of the places, those declared lost left out.
+// inState returns the nodes in any of the states, except those declared lost.
 func (ms members) at(places ...stand) []*node {
 	var out []*node
 	for _, n := range ms {
@@ -230,12 +228,12 @@ func (ms members) find(id string) *node {
 	return nil
 }
 
-// deadIDs are the IDs of the nodes that were declared lost.
+// deadIDs returns the IDs of the nodes declared lost.
 func (ms members) deadIDs() []string {
 	return ids(slices.DeleteFunc(slices.Clone(ms), func(n *node) bool { return !n.dead }))
 }
 
-// of are the nodes with these IDs.
+// withIDs returns the nodes with these IDs.
 func (ms members) of(list []string) []*node {
 	var out []*node
 	for _, n := range ms {
@@ -246,11 +244,10 @@ func (ms members) of(list []string) []*node {
 	return out
 }
 
-// reaches reports whether commands can be run on hosts.
+// hasHostAccess reports whether commands can be run on hosts.
 func (e *Evidence) reaches() bool { return e.Hosts.Known() }
 
-// finding reports whether a rule has found something, about the node if one is
-// given.
+// finding returns a finding of the rule, about the given node if any; nil if there is none.
 func (w *world) finding(rule, about string) *model.Finding {
 	for i := range w.Findings {
 		if f := &w.Findings[i]; f.Rule == rule && (about == "" || f.About == about) {

@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
-// remedies are what to do before a server is started that did not start, by the cause that it told. The first word of
-// each is a verb of the person's.
+// remedies says how to fix each cause of a failed start. Each text begins with an imperative.
 var remedies = map[host.Cause]func(n *node) string{
 	host.CauseOwner: func(n *node) string {
 		dir := n.reading.State.DataDir.Value.Path
 		user, _, _ := strings.Cut(n.reading.State.Data.Value.Owner, ":")
-		if user == "" || user == "root" { // the directory went to root with its files
+		if user == "" || user == "root" { // root owns the directory too
 			user = "mysql"
 		}
 		return "give its files back to the account that runs the server: as root, " + host.Line([]string{"find", dir, "!", "-user", user}) +
@@ -34,8 +33,8 @@ var remedies = map[host.Cause]func(n *node) string{
 	host.CauseKeys:    func(*node) string { return "give it back the keys that its data is encrypted with" },
 }
 
-// hindrance is what keeps a stopped server from telling its position, or kept it from starting when it was last told to, for
-// a reason that this assistant does not know; nil: nothing known.
+// startBlocker returns what keeps a stopped server from recovering its position, or the unrecognised failure of its
+// last start; nil if there is neither.
 func (w *world) hindrance(n *node) *host.Failure {
 	if n.reading.Hindered != nil {
 		return n.reading.Hindered
@@ -46,7 +45,7 @@ func (w *world) hindrance(n *node) *host.Failure {
 	return nil
 }
 
-// hindered is for a server that something keeps from starting. A person corrects that, or decides to do without its data.
+// blockedStart handles a server that cannot start. The operator fixes the cause or gives up its data.
 func (w *world) hindered() *steps.Move {
 	list := w.at(isStopped)
 	i := slices.IndexFunc(list, func(n *node) bool { return w.hindrance(n) != nil })
@@ -73,7 +72,7 @@ func (w *world) hindered() *steps.Move {
 	return m
 }
 
-// unusable is why a stopped server cannot go on with its data, in its own words; "" when nothing says so.
+// unusable returns the server's own message on why it cannot use its data, or "".
 func (n *node) unusable() string {
 	if h := n.reading.Hindered; h != nil && h.Cause == "" {
 		return h.Text
@@ -81,11 +80,11 @@ func (n *node) unusable() string {
 	return n.reading.Broken
 }
 
-// starting are the actions that need a server that can start.
+// startActions are the actions that start a server.
 var starting = []string{service.Start, service.Bootstrap, service.MarkAndBootstrap, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew}
 
-// afterFailure says with a start why the one before failed. What is wrong may have been corrected since, which only
-// the next start can tell, so it is offered, but never without being asked for.
+// noteFailedStart adds to a start why the previous one failed. Only another attempt can show whether the cause is
+// fixed, so the start is offered, but needs its own confirmation.
 func (n *node) afterFailure(o steps.Order, m *steps.Move) {
 	if n.reading == nil || n.stand != isStopped || !slices.Contains(starting, o.Action) {
 		return
@@ -108,7 +107,7 @@ func (n *node) afterFailure(o steps.Order, m *steps.Move) {
 	m.Agreed = false
 }
 
-// mayBeBroken reports whether a server failed to start, perhaps for its data, and nobody has checked that.
+// mayBeBroken reports whether a start failed, possibly on corrupt data, and the data has not been checked since.
 func (n *node) mayBeBroken() bool {
 	r, f := n.reading, &n.reading.State.Failed.Value
 	return f.Text != "" && (f.Cause == host.CauseCorrupt || f.Cause == "") && r.Recovered == nil && r.Broken == ""

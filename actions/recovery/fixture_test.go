@@ -27,8 +27,7 @@ const (
 	zero    = "00000000-0000-0000-0000-000000000000"
 )
 
-// town is a cluster whose evidence a test makes up. All nodes are Synced members
-// of one component at first.
+// fixture is synthetic evidence. Initially all nodes are Synced members of one component.
 type town struct{ *Evidence }
 
 func newTown(n int) town {
@@ -74,7 +73,7 @@ func newTown(n int) town {
 	return t
 }
 
-// logOf is the error log of a node that has always been in one view with the others.
+// logOf returns the error log of a node that was always in one view with the others.
 func logOf(i int, members []model.Member) *apart.Log {
 	var text strings.Builder
 	text.WriteString("2026-11-23  9:00:00 0 [Note] Starting MariaDB server_uid u" + strconv.Itoa(i) + "= as process 7\n" +
@@ -113,7 +112,7 @@ func (t town) view(nodes ...int) {
 	}
 }
 
-// alone takes the Primary Component away from nodes that answer.
+// alone makes reachable nodes non-Primary.
 func (t town) alone(nodes ...int) {
 	for _, i := range nodes {
 		t.status(i, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "18446744073709551615", "wsrep_cluster_size", "1",
@@ -121,7 +120,7 @@ func (t town) alone(nodes ...int) {
 	}
 }
 
-// gone makes nodes fall silent; those that remain drop them from their view.
+// gone makes nodes unreachable.
 func (t town) gone(nodes ...int) {
 	for _, i := range nodes {
 		n := t.node(i)
@@ -131,15 +130,13 @@ func (t town) gone(nodes ...int) {
 	}
 }
 
-// goneAll makes all nodes fall silent.
 func (t town) goneAll() {
 	for i := range t.Snapshot.Nodes {
 		t.gone(i + 1)
 	}
 }
 
-// read makes a reading of a node's host: its server is stopped gracefully at the
-// seqno.
+// read adds a host reading of a server that stopped cleanly at seqno.
 func (t town) read(i int, seqno int64) *actions.Reading {
 	n := t.node(i)
 	values := map[string]string{"wsrep_cluster_name": "shop", "wsrep_cluster_address": "gcomm://" + strings.Join(t.hosts(), ","), "datadir": "/var/lib/mysql"}
@@ -165,21 +162,21 @@ func (t town) hosts() []string {
 	return out
 }
 
-// crashed makes a reading of a node whose position was recovered.
+// crashed adds a host reading with a recovered position.
 func (t town) crashed(i int, seqno int64) *actions.Reading {
 	r := t.read(i, -1)
 	r.Recovered = &host.Position{UUID: history, Seqno: seqno}
 	return r
 }
 
-// unread makes a reading that failed.
+// unreadable adds a failed host reading.
 func (t town) unreadable(i int) {
 	t.Readings[t.node(i).ID] = &actions.Reading{
 		Node: t.node(i).ID, At: noon.Add(-time.Second), State: &host.State{}, Err: errors.New(t.node(i).Name + " cannot be reached: no route to host"),
 	}
 }
 
-// running makes a reading of a host on which the server runs.
+// running adds a host reading of a running server.
 func (t town) running(i int) *actions.Reading {
 	r := t.read(i, -1)
 	r.State.Server = host.Part[host.Server]{Value: host.Server{Running: true, PID: "4711"}}
@@ -199,7 +196,7 @@ func (t town) says(words ...string) {
 	}
 }
 
-// next is the move, with everything derived that follows from the nodes.
+// next completes the snapshot and returns the next move.
 func (t town) next() *steps.Move {
 	findings := t.Snapshot.Findings
 	galera.Complete(t.Snapshot)
@@ -207,7 +204,7 @@ func (t town) next() *steps.Move {
 	return Next(t.Evidence)
 }
 
-// say is a move in one line: "full-crash act bootstrap db2: title".
+// signature identifies a move by its IDs and nodes: "full-crash act bootstrap db2".
 func say(m *steps.Move) string {
 	out := m.Situation + " " + string(m.Kind)
 	switch {
@@ -219,7 +216,7 @@ func say(m *steps.Move) string {
 	return strings.Join(strings.Fields(out), " ") + ": " + m.Title
 }
 
-// all is every word of a move.
+// moveText renders everything that a move shows.
 func all(m *steps.Move) string {
 	lines := append([]string{say(m), m.Means}, m.Will...)
 	lines = append(lines, m.Lost...)
@@ -238,7 +235,7 @@ func all(m *steps.Move) string {
 	return strings.Join(lines, "\n")
 }
 
-// expect fails unless the move begins as wanted and says all the words.
+// expect checks that a move's signature starts with begins and that its text contains all the words.
 func expect(t *testing.T, name string, m *steps.Move, begins string, words ...string) {
 	t.Helper()
 	text := all(m)

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// blind is for a view on which nothing may be decided.
+// blind handles a snapshot that is missing, stale or incomplete.
 func blind(w *world) *steps.Move {
 	switch {
 	case w.Evidence.Snapshot == nil || len(w.members) == 0:
@@ -30,8 +30,7 @@ func blind(w *world) *steps.Move {
 	return nil
 }
 
-// lockedOut is for servers that run and say nothing: while no Primary Component is
-// seen, one may be hidden behind them.
+// lockedOut handles servers that reject this console while no Primary Component is visible: they might be one.
 func lockedOut(w *world) *steps.Move {
 	shut := w.at(barred)
 	if len(shut) == 0 || len(w.primaries) > 0 {
@@ -51,7 +50,7 @@ func lockedOut(w *world) *steps.Move {
 		"fix the account, certificate or limit that the error names; recovery then continues by itself")
 }
 
-// twoClusters is for nodes that never were one cluster.
+// twoClusters handles nodes that never were one cluster.
 func twoClusters(w *world) *steps.Move {
 	f := w.finding("two-clusters", "")
 	if f == nil || len(w.primaries) < 2 {
@@ -60,7 +59,7 @@ func twoClusters(w *world) *steps.Move {
 	return &steps.Move{Kind: steps.Refused, Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
 }
 
-// well is the end.
+// healthy ends the recovery.
 func well(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -110,8 +109,8 @@ func (n *node) donates() bool {
 	return n.Status().State() == model.StateDonor && known && !strings.EqualFold(byHand, "ON")
 }
 
-// justStopped waits for the next sample of a server that its host has seen stopped since the last one: by that one it
-// would still be a member, and be stopped again.
+// justStopped waits for a new sample of a server that stopped after its last one. Otherwise it would still look like a
+// member and be stopped again.
 func justStopped(w *world) *steps.Move {
 	for _, n := range w.members {
 		if n.Up() && n.silentStand() == isStopped && n.reading.At.After(n.Sample.At) {

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// without is a cluster of three without db3, which stopped gracefully at 990.
+// oneStopped returns three nodes, of which db3 stopped cleanly at seqno 990.
 func without() town {
 	t := newTown(3)
 	t.gone(3)

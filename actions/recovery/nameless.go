@@ -12,8 +12,8 @@ import (
 const namelessMeans = "All members had lost their grastate.dat and regrouped by their last view, with nothing to compare. Each kept its own rows and says Synced. " +
 	"Such a group works, but no node can join it by IST, and rows that differ stay different."
 
-// nameless is for a group without a history. Once a person has said whose rows count, and the
-// others are stopped, the last member is bootstrapped: that founds one.
+// nameless handles a group without a history. Once the operator has chosen whose rows to keep and the others are
+// stopped, the last member is bootstrapped, which starts a history.
 func nameless(w *world) *steps.Move {
 	members := w.namelessMembers()
 	switch {
@@ -42,7 +42,7 @@ func nameless(w *world) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
-// namelessMembers are the members of a group without a history whose rows are not given up.
+// namelessMembers returns the members of a group without a history, except those given up.
 func (w *world) namelessMembers() []*node {
 	members := w.at(inPrimary)
 	if len(w.primaries) != 1 || !slices.ContainsFunc(members, func(n *node) bool { return n.Synced() && n.Status().Nameless() }) {
@@ -51,7 +51,7 @@ func (w *world) namelessMembers() []*node {
 	return slices.DeleteFunc(members, func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
 }
 
-// uncompared is between nodes that were, or are, in a group without a history.
+// uncompared returns the conflict between nodes that are or were in a group without a history.
 func uncompared(w *world) *contest {
 	all := w.namelessMembers()
 	if len(w.primaries) == 0 {

@@ -11,14 +11,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// The actions over SQL that moves order; those on hosts are named by actions.
+// IDs of the SQL actions that moves use; package service has those of host actions.
 const (
 	opMakePrimary = "make-primary"
 	opReconnect   = "reconnect"
 	opStopSQL     = "stop"
 )
 
-// overSQL are the actions that need no way to the hosts.
+// overSQL lists the actions that need no host access.
 var overSQL = []string{opMakePrimary, opReconnect, opStopSQL}
 
 // bootstraps reports whether an order starts a server as the first of a cluster.
@@ -26,7 +26,7 @@ func bootstraps(o steps.Order) bool {
 	return o.Action == service.Bootstrap || o.Action == service.MarkAndBootstrap
 }
 
-// plan works an order out, with the words that were typed for it.
+// plan builds the plan for an order and applies the declarations made so far.
 func (w *world) plan(o steps.Order) *actions.Plan {
 	p := w.fresh(o)
 	for {
@@ -56,7 +56,7 @@ func (w *world) fresh(o steps.Order) *actions.Plan {
 	})
 }
 
-// readings are the readings of hosts that are still usable.
+// readings returns the host readings that are still usable.
 func (w *world) readings() []*actions.Reading {
 	var out []*actions.Reading
 	for _, n := range w.members {
@@ -67,7 +67,7 @@ func (w *world) readings() []*actions.Reading {
 	return out
 }
 
-// leftOut are the nodes whose positions are not compared.
+// leftOut returns the IDs of the nodes whose positions are not compared.
 func (w *world) leftOut() []string {
 	var out []string
 	for _, n := range w.members {
@@ -78,13 +78,12 @@ func (w *world) leftOut() []string {
 	return out
 }
 
-// forecast is by which way a stopped node would come back.
+// forecast predicts whether a stopped node would get IST or SST.
 func (w *world) forecast(n *node) galera.JoinForecast {
 	p := w.positionOf(n)
 	j := galera.JoinerOf(n.Node)
 	if j.UUID, j.Seqno, j.Blank = p.UUID, model.N(p.Seqno), p.none; p.torn && p.none == "" {
-		// The provider believes a recovered position only beside a history in
-		// grastate.dat (galera replicator_smm.cpp).
+		// The provider trusts a recovered position only if grastate.dat has a history (galera replicator_smm.cpp).
 		j.Blank = "its grastate.dat is missing or has no history, as after a crash during a schema change"
 	}
 	return galera.ForecastJoin(w.Snapshot, j, galera.GroupRate(w.Snapshot))

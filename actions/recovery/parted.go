@@ -12,8 +12,7 @@ const readLogs = "Reading the nodes' error logs"
 const partedMeans = "They were Primary at the same time, and both took writes. Galera cannot tell such data apart: going by seqno, it lets the nodes back into one group, " +
 	"or rejects the one that happens to be ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 
-// reading waits for the logs: they may show that data diverged, which decides which nodes
-// come back and how.
+// awaitLogs waits for the error logs: they may show that data diverged, which decides which nodes come back and how.
 func reading(w *world) *steps.Move {
 	if !w.Looking || !w.reaches() || len(w.primaries) > 1 {
 		return nil
@@ -21,8 +20,8 @@ func reading(w *world) *steps.Move {
 	return &steps.Move{Kind: steps.Watch, Title: readLogs, Found: w.rows(w.members), Means: "After a split brain, only they show whose rows differ. This takes a few seconds."}
 }
 
-// undecided is a parting without a chosen side; nil: there is none. Where all of its sides were
-// given up for the data of somebody else, there is nothing left to choose.
+// undecided returns a divergence with no side chosen, or nil. If all its sides were given up for another node's data,
+// there is nothing left to choose.
 func (w *world) undecided() *model.Parting {
 	kept := slices.ContainsFunc(w.members, func(n *node) bool {
 		return !slices.Contains(w.Choices.Losers, n.ID) && (n.stand == inPrimary || n.stand == isStopped && !n.isEmpty())
@@ -42,8 +41,8 @@ func (w *world) undecided() *model.Parting {
 	return nil
 }
 
-// differentData is for what a split brain has left behind, once its sides are not Primary
-// beside one another any more. A person chooses a side; only then anything is replaced.
+// differentData handles the diverged data of a split brain that is over. Nothing is replaced until the operator has
+// chosen a side.
 func differentData(w *world) *steps.Move {
 	if len(w.primaries) > 1 {
 		return nil
@@ -59,7 +58,7 @@ func differentData(w *world) *steps.Move {
 		if n.stand != inPrimary && n.stand != onTheWay {
 			continue
 		}
-		// All of them, before anybody gets an SST: one of them might be its donor.
+		// Stop all losers before any SST: one of them might become the donor.
 		return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Means: partedMeans})
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// leaves has a split brain of db3 against the others leave its data behind.
+// pastSplit records that db3 diverged from the others.
 func (t town) leaves(losers ...string) {
 	p := model.Parting{Since: noon.Add(-time.Hour), Known: model.PartingLogged, Sides: []model.PartedSide{{Nodes: []string{"db1:3306", "db2:3306"}}, {Nodes: []string{"db3:3306"}}}}
 	for i := range p.Sides {
@@ -45,7 +45,7 @@ func TestWhatASplitBrainHasLeftBehindIsAPersonsChoice(t *testing.T) {
 	}
 }
 
-// db1 is given up and to be stopped, but db3 is a donor: once db2 has its data, it can be.
+// db1 was given up, but cannot be stopped while db3 is a donor for db2.
 func TestWhatANodeOnItsWayInWillAllowIsWaitedFor(t *testing.T) {
 	for state, begins := range map[string]string{"4": "parted act service-stop db1", "2": "parted watch: Waiting for db3 to be Synced: it is a donor"} {
 		w := newTown(3)

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A position does not show whose write-sets lead up to it. The error logs do: where both the
-// node's and a member's have its seqno in the order of one view, an IST brings what it lacks
-// and nothing else.
+// A position does not show which write-sets led up to it, but the error logs do. If the node's log and a member's place
+// its seqno in the same view, an IST brings exactly what it lacks.
 
 // How a node comes back if its logs do not decide it.
 const (
@@ -19,15 +18,13 @@ const (
 	wayIST = "ist"
 )
 
-// proven reports whether the rows of a stopped node are known to be those of the group, up
-// to where it stands.
+// proven reports whether a stopped node's rows are known to match the group's, up to its position.
 func (w *world) proven(n *node) bool {
 	at := w.positionOf(n)
 	return slices.ContainsFunc(w.at(inPrimary), func(o *node) bool { return w.Logs[n.ID].Shares(w.Logs[o.ID], at.Seqno) == apart.Shared })
 }
 
-// askWay lets a person say how a node comes back if nothing shows whether it wrote apart
-// from the others; nil: it was said.
+// askWay asks for SST or IST when nothing shows whether a node diverged. It returns nil once IST was chosen.
 func (w *world) askWay(n *node) *steps.Move {
 	if w.Choices.Way[n.ID] == wayIST {
 		return nil
@@ -48,8 +45,7 @@ func (w *world) askWay(n *node) *steps.Move {
 	}
 }
 
-// equality says what is known of whether the members hold the same rows, and whether that
-// is a proof.
+// equality describes the evidence that the members hold the same rows, and reports whether it is proof.
 func (w *world) equality(members []*node) (words string, proven bool) {
 	all := make([]*model.Node, len(members))
 	for i, n := range members {

@@ -15,7 +15,7 @@ import (
 const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. One must be made Primary by hand, but only if no other node is Primary anywhere: " +
 	"two would be a split brain. Unreachable means unknown, never dead."
 
-// noPrimary is for nodes that lost quorum and still see some group.
+// noPrimary handles nodes that lost quorum but are still connected to a group.
 func noPrimary(w *world) *steps.Move {
 	if len(w.primaries) > 0 || len(w.at(inNone, onTheWay)) == 0 {
 		return nil
@@ -31,8 +31,8 @@ func noPrimary(w *world) *steps.Move {
 	return nil
 }
 
-// quorumSettles waits while seqnos or memberships still move. That can be for ever: a server that asks for a
-// state transfer in vain applies nothing. Once it is stopped, its position is on its disk.
+// quorumSettles waits while seqnos or the membership are changing. That can last forever: a server stuck requesting a
+// state transfer applies nothing. Once it is stopped, its position is on disk.
 func quorumSettles(w *world) *steps.Move {
 	for _, n := range w.at(inNone) {
 		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members)}
@@ -52,7 +52,7 @@ func quorumSettles(w *world) *steps.Move {
 	return nil
 }
 
-// quorumUnread looks for a Primary Component, or for more writes, behind silence.
+// quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
 	if list := w.at(unread); len(list) > 0 && w.reaches() {
 		return w.askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
@@ -60,7 +60,7 @@ func quorumUnread(w *world) *steps.Move {
 	return nil
 }
 
-// quorumRuns is for a server that runs and does not answer: it may be Primary.
+// quorumRuns handles a server that runs but does not answer: it may be Primary.
 func quorumRuns(w *world) *steps.Move {
 	list := w.at(runs)
 	if len(list) == 0 {
@@ -91,8 +91,7 @@ func quorumPositions(w *world) *steps.Move {
 	return nil
 }
 
-// quorumHistories is for nodes that wait for a group, and are of another history than some
-// that are stopped.
+// quorumHistories handles waiting nodes whose history differs from that of other nodes.
 func quorumHistories(w *world) *steps.Move {
 	if c := severalHistories(w); c != nil {
 		return w.ask(c)
@@ -105,8 +104,8 @@ func quorumHistories(w *world) *steps.Move {
 	return nil
 }
 
-// quorumBlank is for a server that was started into a group that is gone. It has not learned
-// the history of its own data yet, without which it cannot be made Primary.
+// quorumBlank handles a server that was started after its group was gone. It has not learned the history of its data,
+// so it cannot be made Primary.
 func quorumBlank(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil || strings.Trim(n.Status().ClusterStateUUID, "0-") != "" {
@@ -116,7 +115,7 @@ func quorumBlank(w *world) *steps.Move {
 		n.Name+" was started and waits for a group that is gone. It knows no history, so it cannot be made Primary, and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 
-// stopWaiting stops a server that waits for its group, so that the cluster is bootstrapped.
+// stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
 func (w *world) stopWaiting(n *node, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 		Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
@@ -125,8 +124,8 @@ func (w *world) stopWaiting(n *node, purpose, from, means string) *steps.Move {
 	})
 }
 
-// quorumAhead is for a stopped node with writes that no answering node has. The answering
-// nodes serve no clients: once stopped too, they are rebuilt from it, and nothing is lost.
+// quorumAhead handles a stopped node that is ahead of all reachable ones. Those serve no clients, so they can be
+// stopped and rebuilt from it without loss.
 func quorumAhead(w *world) *steps.Move {
 	best := w.mostAdvanced()
 	if best == nil {
@@ -142,8 +141,8 @@ func quorumAhead(w *world) *steps.Move {
 	return nil
 }
 
-// quorumDeaf is for servers that ignore pc.bootstrap: the group's lower layer calls itself Primary
-// still, as when all were joiners whose donor has left.
+// quorumIgnoredBootstrap handles servers that ignore pc.bootstrap because the group communication layer still considers
+// itself Primary, as when all were joiners whose donor left.
 func quorumDeaf(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil || !w.Choices.Deaf || !w.reaches() {
@@ -159,8 +158,7 @@ func quorumDeaf(w *world) *steps.Move {
 	return m
 }
 
-// mostAdvanced is the node to make Primary: the one that has applied most, of
-// several one that sees most others.
+// mostAdvanced returns the node to make Primary: the highest seqno wins, then the largest component.
 func (ms members) mostAdvanced() *node {
 	list := ms.at(inNone)
 	if len(list) == 0 {

@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// survivor is a cluster of three of which two crashed at once: db1 answers and is
-// not Primary.
+// survivor returns three nodes of which two crashed at once: db1 answers and is non-Primary.
 func survivor() town {
 	t := newTown(3)
 	t.alone(1)
@@ -20,7 +19,7 @@ func survivor() town {
 	return t
 }
 
-// parted is a cluster of three that all answer and see nobody.
+// allIsolated returns three reachable nodes that each see no other.
 func parted() town {
 	t := newTown(3)
 	t.alone(1, 2, 3)

@@ -6,12 +6,12 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
-// oneLeads declares that this person alone is recovering the cluster.
+// soleOperatorWords declares that nobody else is recovering the cluster.
 const oneLeads = "nobody else recovers it"
 
-// rival finds that somebody works against the choice made here: a server was stopped, since
-// its side was given up, and is Primary again without anybody of the side that is kept. Two who
-// keep different sides would keep stopping each other's servers, while clients write to both.
+// rival detects another operator working against the choice made here: a server that was given up and stopped is
+// Primary again, without any node of the kept side. The two would keep stopping each other's servers while clients
+// write to both.
 func rival(w *world) *steps.Move {
 	for _, n := range w.of(w.Choices.Losers) {
 		ended, stopped := w.Choices.Ended[n.ID]

@@ -14,24 +14,23 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// contest is a choice between sides that each have writes of their own. Neither seqnos nor
-// numbers of nodes nor who is Primary now decide it: a person does.
+// conflict is a choice between sides that each have writes of their own. Only the operator can decide it; seqnos, node
+// counts and who is Primary do not.
 type contest struct {
 	title, means string
 	proof        []model.Evidence
 	sides        [][]*node
-	// hollow are the nodes of each side that have no data any more: nobody would keep them,
-	// but they go with their side.
+	// emptyNodes holds each side's nodes that have no data left. They cannot be chosen, but share their side's fate.
 	hollow [][]*node
-	gone   []*node // of sides that have no data at all any more
-	// fork is the first seqno that each side has filled by itself, and since when.
+	gone   []*node // nodes of sides with no data left at all
+	// fork is the first seqno at which the sides differ; since is its time.
 	fork  model.Num
 	since time.Time
-	will  string // what to do before
-	lost  string // what a side that is not kept loses, if no seqno shows it; "" if one may
+	will  string // what to do before choosing
+	lost  string // what a discarded side loses; "" to derive it from seqnos
 }
 
-// contested is the choice that is open now; nil: none is.
+// openConflict returns the conflict that awaits a decision, or nil.
 func (w *world) contested() *contest {
 	looks := []func(*world) *contest{lastSeenApart, severalHistories, beyondSides, uncompared, downApart, lastData}
 	switch len(w.primaries) {
@@ -52,7 +51,7 @@ func (w *world) contested() *contest {
 	return nil
 }
 
-// ask lets a person choose.
+// askSide asks which side to keep.
 func (w *world) ask(c *contest) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Ask, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
@@ -80,8 +79,8 @@ func (w *world) ask(c *contest) *steps.Move {
 	return m
 }
 
-// own is what only one of the sides has. The fork is a seqno of one history, and says nothing of a side that counts in
-// another: that one may stand far below it and still have taken writes all the while.
+// own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:
+// such a side may be far below it and still have taken writes all along.
 func (c *contest) own(side int) string {
 	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
 	s, shared, foreign := sideOf(c.sides[side]), false, false
@@ -99,7 +98,7 @@ func (c *contest) own(side int) string {
 	return written(model.Num{}, time.Time{}, s.Seqno)
 }
 
-// forkOf is where the data of sides parted, by their error logs.
+// forkOf returns where the sides diverged, according to their error logs.
 func (e *Evidence) forkOf(sides [][]*node) (at model.Num, since time.Time) {
 	for i, side := range sides {
 		for _, other := range sides[:i] {
@@ -115,7 +114,7 @@ func (e *Evidence) forkOf(sides [][]*node) (at model.Num, since time.Time) {
 	return at, since
 }
 
-// logOf is the log of one of the nodes that went on together; nil: none can be read.
+// logOf returns the error log of any node of a side; nil if none can be read.
 func (e *Evidence) logOf(side []*node) *apart.Log {
 	for _, n := range side {
 		if l := e.Logs[n.ID]; l != nil {
@@ -125,7 +124,7 @@ func (e *Evidence) logOf(side []*node) *apart.Log {
 	return nil
 }
 
-// written is what a side has written since the sides parted, as far as that can be told.
+// writesSince describes what a side wrote after the fork, as far as known.
 func written(fork model.Num, since time.Time, last model.Num) string {
 	from := ""
 	if !since.IsZero() {
@@ -140,7 +139,7 @@ func written(fork model.Num, since time.Time, last model.Num) string {
 	return fmt.Sprintf("the write-sets %d to %d, %s%s", fork.V, last.V, phrase.Number(int(last.V-fork.V+1), "transaction or schema change", "transactions and schema changes"), from)
 }
 
-// sideOf is what there is to say about nodes that went on together.
+// sideOf summarises the nodes of one side.
 func sideOf(nodes []*node) steps.Side {
 	s := steps.Side{Names: names(nodes), Nodes: ids(nodes)}
 	for _, n := range nodes {
@@ -164,8 +163,7 @@ func sideOf(nodes []*node) steps.Side {
 	return s
 }
 
-// standsAt is the position of a node's data, from its server, its disk, or what its
-// server said last.
+// lastPosition returns a node's position from disk if it is stopped, or else from its last sample.
 func (n *node) standsAt() host.Position {
 	if n.stand == isStopped {
 		if p := n.reading.Position(); p.Exact() {
@@ -176,9 +174,8 @@ func (n *node) standsAt() host.Position {
 	return host.Position{UUID: at.History, Seqno: at.Seqno}
 }
 
-// sidesOf is the ID of the node to keep, and who loses: the nodes of all sides but that of
-// the named one. Losers of an older split brain stay losers, unless that would leave no node
-// on the side that is kept.
+// resolveChoice returns the ID of the node to keep and those of the losers: all nodes on other sides than the named
+// one. Losers of an earlier split brain stay losers, unless that would empty the kept side.
 func (w *world) sidesOf(name string) (keep string, losers []string) {
 	c := w.contested()
 	if c == nil {

@@ -5,13 +5,13 @@ import "github.com/galeratop/galeratop/actions/steps"
 // Situation is one kind of trouble, and how to get out of it.
 type Situation struct {
 	ID   string
-	Name string // in words
-	// next is the step out of it; nil when the world is not in this situation.
+	Name string // for display
+	// next returns the next step; nil if the situation does not apply.
 	next func(*world) *steps.Move
 }
 
-// Situations are all recognised ones. The first that fits counts: what is
-// about the whole cluster comes before what is about one node.
+// Situations lists all recognised situations. The first match wins, so cluster-wide ones come before those of a single
+// node.
 var Situations = []Situation{
 	{"blind", "Too little is known to decide anything", blind},
 	{"just-stopped", "A server has just stopped", justStopped},
@@ -40,7 +40,7 @@ var Situations = []Situation{
 	{"well", "One Primary Component", well},
 }
 
-// Next is the one next step, as the world is now. It is never nil.
+// Next returns the single next step for the evidence. It never returns nil.
 func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
 	for i := range Situations {

@@ -12,8 +12,7 @@ import (
 const splitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the network is back. " +
 	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report Synced with rows that differ: it has to come back by SST."
 
-// foundedAlone is for a node that was started as the first one of a new cluster
-// while its peers were up.
+// bootstrappedAlone handles a node that was bootstrapped while its peers were up.
 func foundedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", "")
 	if f == nil || len(w.primaries) < 2 || w.Choices.Keep != "" {
@@ -29,7 +28,7 @@ func foundedAlone(w *world) *steps.Move {
 	})
 }
 
-// splitBrain is for several Primary Components.
+// splitBrain handles several Primary Components.
 func splitBrain(w *world) *steps.Move {
 	if len(w.primaries) < 2 {
 		return nil
@@ -59,7 +58,7 @@ func splitBrain(w *world) *steps.Move {
 	return nil
 }
 
-// kept is the Primary Component of the node that a person named, which may be silent by now.
+// kept returns the Primary Component of the chosen node, which may be unreachable by now.
 func (w *world) kept() *model.Component {
 	for _, p := range w.primaries {
 		if slices.ContainsFunc(w.membersOf(p), func(n *node) bool { return n.ID == w.Choices.Keep }) {
@@ -69,9 +68,8 @@ func (w *world) kept() *model.Component {
 	return nil
 }
 
-// allGivenUp reports whether all sides but one were given up: a choice that was
-// made in another split brain is none in this one. Beside the node that is kept there may
-// be others in its component whose data parted from it earlier.
+// allGivenUp reports whether all other sides were given up; a choice from an earlier split brain does not count. The
+// kept component may still contain nodes that diverged earlier.
 func (w *world) allGivenUp(keep *model.Component) bool {
 	for _, p := range w.primaries {
 		for _, id := range p.Nodes {
@@ -83,7 +81,7 @@ func (w *world) allGivenUp(keep *model.Component) bool {
 	return true
 }
 
-// stopLoser takes a node of a side that was given up out.
+// stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Title = "Stop the server of " + n.Name + ", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
@@ -96,7 +94,6 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
-// componentOf is the component that a node is in; nil: none.
 func (w *world) componentOf(id string) *model.Component {
 	for i := range w.Components {
 		if slices.Contains(w.Components[i].Nodes, id) {
@@ -106,7 +103,7 @@ func (w *world) componentOf(id string) *model.Component {
 	return nil
 }
 
-// sides are the Primary Components side by side.
+// sides summarises each Primary Component.
 func (w *world) sides() []steps.Side {
 	out := make([]steps.Side, 0, len(w.primaries))
 	for _, p := range w.primaries {
@@ -115,14 +112,13 @@ func (w *world) sides() []steps.Side {
 	return out
 }
 
-// view is a Primary Component as some of its nodes knew it last.
+// view is a Primary Component as some of its nodes last saw it.
 type view struct {
 	members []string
 	nodes   []*node
 }
 
-// sidesLastSeen groups the nodes by their last views of a Primary Component; views
-// that share a member are one.
+// sidesLastSeen groups the nodes by their last Primary views, merging views that share a member.
 func (ms members) sidesLastSeen() [][]*node {
 	var views []view
 	for _, n := range ms {
@@ -133,7 +129,7 @@ func (ms members) sidesLastSeen() [][]*node {
 	return nodesOf(views)
 }
 
-// joined adds a view, as one with those that share a member with it.
+// mergeView adds a view, merging it with those that share a member.
 func joined(views []view, next view) []view {
 	var rest []view
 	for _, v := range views {
@@ -155,8 +151,8 @@ func nodesOf(views []view) [][]*node {
 	return out
 }
 
-// lastView are the members of the Primary Component in which the node was last
-// seen, itself among them; nil: in none, or it did not report them.
+// lastView returns the members of the Primary Component in which the node was last seen, including itself; nil if it
+// was in none or did not report them.
 func (n *node) lastView() []string {
 	if n.Sample == nil || !n.Status().InPrimary() {
 		return nil
@@ -169,8 +165,7 @@ func (n *node) lastView() []string {
 	return slices.DeleteFunc(append(out, members...), func(m string) bool { return m == "" })
 }
 
-// losers are all nodes whose side was given up, by choice, or because they are apart from
-// those who are Primary now.
+// losers returns the IDs of nodes that were given up by choice, or have diverged from the current Primary Component.
 func (w *world) losers() []string {
 	out := slices.Clone(w.Choices.Losers)
 	if f := w.finding("founded-alone", ""); f != nil && w.Choices.Keep == "" && len(w.primaries) > 1 {
@@ -185,10 +180,9 @@ func (w *world) losers() []string {
 	return out
 }
 
-// givenUp are the nodes whose writes an order may give up: those that were
-// declared lost, unless they are known to have nothing that the chosen one lacks.
-// The group will pass their position with other writes, and an IST would then keep
-// theirs: they come back by SST only.
+// givenUpBy returns the nodes whose writes an order may give up: those declared lost, unless they are known not to be
+// ahead of the chosen node. The group will reuse their seqnos for other writes, and an IST would keep their own, so
+// they must come back by SST.
 func (w *world) givenUp(o steps.Order) []string {
 	var uuid string
 	var seqno int64
@@ -202,7 +196,7 @@ func (w *world) givenUp(o steps.Order) []string {
 	default:
 		return nil
 	}
-	// What founds a new history has no common one with the others any more.
+	// A node that starts a new history no longer shares one with the others.
 	anew := bootstraps(o) && w.positionOf(n).torn
 	var out []string
 	for _, n := range w.members {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// split is a split brain: db1 and db2 against db3, which wrote less.
+// split returns a split brain: db1 and db2 against db3, which wrote less.
 func split() town {
 	t := newTown(3)
 	t.view(1, 2)
@@ -25,7 +25,7 @@ func split() town {
 	return t
 }
 
-// founded is an accidental bootstrap of db3.
+// strayBootstrap returns an accidental bootstrap of db3.
 func founded() town {
 	t := split()
 	t.Snapshot.Findings = nil
@@ -33,7 +33,7 @@ func founded() town {
 	return t
 }
 
-// given is the split brain after db3's server was stopped.
+// loserStopped returns the split brain after db3 was given up and stopped.
 func given() town {
 	t := split()
 	t.Snapshot.Findings = nil

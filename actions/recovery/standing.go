@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// rows say of each node where it is.
+// rows returns the state of each node as evidence.
 func (w *world) rows(nodes []*node) []model.Evidence {
 	out := make([]model.Evidence, 0, len(nodes))
 	for _, n := range nodes {
@@ -43,7 +43,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 	return out
 }
 
-// hostRows are the other relevant facts read on a host.
+// hostRows returns the other relevant facts from a host reading.
 func hostRows(n *node) []model.Evidence {
 	s := n.reading.State
 	var out []model.Evidence
@@ -86,7 +86,7 @@ func seqnoWord(n model.Num) string {
 	return strconv.FormatInt(n.V, 10)
 }
 
-// silence is why a node does not answer.
+// connectionError returns why a node does not answer.
 func (n *node) silence() string {
 	if n.Failure != nil {
 		return n.Failure.Text
@@ -94,7 +94,7 @@ func (n *node) silence() string {
 	return "it does not answer: unreachable means unknown"
 }
 
-// unreadable is why it is unknown whether the server on a node's host runs.
+// hostError returns why the host does not show whether the server runs.
 func (n *node) unreadable() string {
 	switch r := n.reading; {
 	case r == nil:
@@ -110,7 +110,7 @@ func (n *node) unreadable() string {
 // position is where a stopped node's data is in a history.
 type position struct {
 	host.Position
-	none    string // why it is no candidate for anything; "" when it may be
+	none    string // why the node has no usable position; "" if it may have one
 	unknown string // why it is unknown; "" if it is known
 	recover bool   // it has to be recovered first
 	torn    bool   // grastate.dat is missing or has no history: somebody removed it, or a schema change was running
@@ -128,7 +128,6 @@ func (p position) text() string {
 	return p.String()
 }
 
-// positionOf is where a stopped node is.
 func (w *world) positionOf(n *node) position {
 	r := n.reading
 	if n.stand != isStopped {

@@ -48,7 +48,7 @@ func TestADonorThatSendsNothingIsFoundOut(t *testing.T) {
 	}
 }
 
-// A joiner that waits for its data may not heed a stop: stopping it again and again leads nowhere.
+// A joiner that waits for its data may ignore a stop, so repeating it is useless.
 func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 	w := without()
 	w.status(1, "wsrep_local_state", "2")
@@ -60,8 +60,7 @@ func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 	expect(t, "told to stop", Next(w.Evidence), "joining act service-kill db3")
 }
 
-// db1 was about to be replaced by a copy that never came whole: whoever keeps the data of db2
-// gives it up as well, though nobody could choose it.
+// The SST into db1 never finished. It cannot be chosen, but keeping db2 must give it up too.
 func TestASideWithoutWholeDataIsGivenUpWithTheOthers(t *testing.T) {
 	w := fallen()
 	w.Snapshot.Partings = []model.Parting{{Since: noon.Add(-time.Hour), Known: model.PartingLogged, Sides: []model.PartedSide{
@@ -74,8 +73,8 @@ func TestASideWithoutWholeDataIsGivenUpWithTheOthers(t *testing.T) {
 	}
 }
 
-// db1 and db3 were Primary apart, and both were given up for what db2 has, which nobody here had seen
-// Primary: asking again which of the two is kept would undo the answer for ever.
+// db1 and db3 were Primary separately, and both were given up for db2, which was never seen Primary here. Asking again
+// between the two would keep undoing that answer.
 func TestSidesThatWereGivenUpAreNotChosenAgain(t *testing.T) {
 	w := newTown(3)
 	w.view(1)

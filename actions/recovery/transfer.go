@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// outdated is for members that answer again after a hang or a cut, and still show the group as it
-// was: until they are told, they call themselves Synced.
+// outdated handles members that answer again after a hang or a partition but still report the old view. Until they
+// notice, they claim to be Synced.
 func outdated(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -31,8 +31,7 @@ func outdated(w *world) *steps.Move {
 	return nil
 }
 
-// joining is for nodes on their way in. One at a time: a second joiner would take
-// a second donor out of service.
+// joining waits for a joiner. Nodes join one at a time: a second would take another donor out of service.
 func joining(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -76,11 +75,11 @@ func queue(n *node) string {
 	return ""
 }
 
-// firstBytes is how long a donor may take to begin with an SST.
+// sstStartTimeout is how long a donor may take to start sending an SST.
 const firstBytes = 30 * time.Second
 
-// idleDonor finds that a donor sends nothing to the node that waits for it: its last joiner died
-// silently, and it stays a donor forever. Once no joiner is waiting, it is restarted.
+// idleDonor detects a donor that sends nothing to its joiner: its previous joiner died silently, and it stays a donor
+// forever. It is restarted once no joiner is waiting.
 func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 	donor, joiner := w.find(t.DonorID), w.find(t.JoinerID)
 	if donor == nil || joiner == nil || t.Kind != model.SST || w.At.Sub(t.Since) < firstBytes || !w.reaches() {
@@ -124,8 +123,8 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 	return m
 }
 
-// replacing tells what a joiner loses whose group began anew without it. It can be stopped as long
-// as nothing was copied.
+// warnOverwrite adds what a joiner loses if its group was bootstrapped without it, and offers to stop it while its data
+// is not yet replaced.
 func (w *world) replacing(t *model.Transfer, m *steps.Move) {
 	f := apart.Founded(w.Snapshot, w.Logs)
 	if f == nil {
@@ -142,7 +141,7 @@ func (w *world) replacing(t *model.Transfer, m *steps.Move) {
 	})
 }
 
-// unfounded is what is lost because a group began anew.
+// lostByNewHistory describes the writes lost because the group started a new history.
 func (ms members) unfounded(f *model.Founding) []string {
 	var out []string
 	for _, x := range f.Without {
@@ -151,7 +150,7 @@ func (ms members) unfounded(f *model.Founding) []string {
 			continue
 		}
 		after := ""
-		if f.Base.Known && x.History == f.Without[0].History { // it is a seqno of that one
+		if f.Base.Known && x.History == f.Without[0].History { // Base is a seqno of that history
 			after = " after seqno " + f.Base.Word()
 		}
 		out = append(out, fmt.Sprintf("what %s had written%s, up to seqno %d of the previous history: %s started a new one without it at %s",
@@ -160,7 +159,7 @@ func (ms members) unfounded(f *model.Founding) []string {
 	return out
 }
 
-// stuckDonor is for a donor whose joiner died silently.
+// stuckDonor handles a donor whose joiner died silently.
 func stuckDonor(w *world) *steps.Move {
 	f := w.finding("donor-stuck", "")
 	if f == nil || len(w.primaries) != 1 {
@@ -197,10 +196,10 @@ func stuckDonor(w *world) *steps.Move {
 	return m
 }
 
-// strayLook is how often a host is looked at on which a script is to end.
+// strayPollInterval is how often a host with a stray script is reread.
 const strayLook = 5 * time.Second
 
-// strays are the transfer scripts that run on a host whose server is stopped.
+// strayScripts returns the PIDs of transfer scripts on a host whose server is stopped.
 func strays(r *actions.Reading) []string {
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || r.State.Server.Value.Running {
 		return nil
@@ -208,8 +207,8 @@ func strays(r *actions.Reading) []string {
 	return r.State.Server.Value.Scripts
 }
 
-// strayTransfer is for a script that outlived its server. It often waits for a node that is gone, and for ever:
-// until it ends, the position of the server is not read, nor is it started.
+// strayTransfer handles a script that outlived its server, often waiting forever for a node that is gone. Until it
+// ends, the server is not started and its position is not recovered.
 func strayTransfer(w *world) *steps.Move {
 	for _, n := range w.at(isStopped) {
 		scripts := strays(n.reading)
@@ -228,7 +227,7 @@ func strayTransfer(w *world) *steps.Move {
 	return nil
 }
 
-// unreadHosts wants to know what silent nodes are.
+// unreadHosts asks to read the hosts of unreachable nodes.
 func unreadHosts(w *world) *steps.Move {
 	list := w.at(unread)
 	if len(list) == 0 || len(w.primaries) != 1 || !w.reaches() {

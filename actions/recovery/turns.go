@@ -9,13 +9,13 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
-// turns are the nodes with their positions: who is in the group, whose turn it is, and who follows.
+// turns lists the nodes with their positions: which are in the group, which is next, and which follow.
 func (w *world) turns(m *steps.Move) []steps.Turn {
 	if len(w.members) < 2 || len(w.primaries) > 1 {
 		return nil // nodes are compared by sides, or not yet
 	}
 	all := slices.Clone(w.members)
-	if len(w.primaries) == 0 { // nothing moves the positions, and they decide
+	if len(w.primaries) == 0 { // positions are fixed now, and decide the order
 		slices.SortStableFunc(all, func(a, b *node) int { return cmp.Compare(w.seqnoOf(b), w.seqnoOf(a)) })
 	}
 	several, known := len(w.histories()) > 1, false
@@ -40,7 +40,7 @@ func (w *world) turns(m *steps.Move) []steps.Turn {
 	return out
 }
 
-// seqnoOf is how far a node has come; -1 where that is not known.
+// seqnoOf returns -1 if the seqno is unknown.
 func (w *world) seqnoOf(n *node) int64 {
 	if p := w.positionOf(n); p.unknown == "" && p.none == "" && !p.recover {
 		return p.Seqno
@@ -51,7 +51,7 @@ func (w *world) seqnoOf(n *node) int64 {
 	return -1
 }
 
-// historyOf is the UUID of the history that a node's data belongs to; "" where that is not known.
+// historyOf returns the state UUID of a node's data; "" if unknown.
 func (w *world) historyOf(n *node) string {
 	if n.Up() {
 		return n.Status().LocalStateUUID
@@ -71,7 +71,7 @@ func (w *world) histories() []string {
 
 const unplaced = "?"
 
-// placeOf is a node's position in few words, with the beginning of its history where there are several.
+// shortPosition formats a node's seqno, prefixed with the start of its UUID if there are several histories.
 func (w *world) placeOf(n *node, several bool) string {
 	at := w.seqnoOf(n)
 	if at < 0 {

@@ -14,35 +14,35 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Assistant is the steps.Guide of a rolling restart. All that it knows is in the journal, except
-// who runs it: this console, once somebody has typed the cluster's name here.
+// Assistant is the steps.Guide of a rolling restart. All its state is in the journal, except whether this console runs
+// the steps, which it does once the cluster's name was typed here.
 type Assistant struct {
 	Runner  *actions.Runner
 	Hosts   *actions.Hosts
 	Audit   *actions.Audit
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
-	// Wish is what is begun if no rolling restart is unfinished. Its nodes are sorted here.
+	// Requested is the order to start unless a rolling restart is unfinished. The Assistant fills in its nodes.
 	Wish Order
 
-	looking  sync.Mutex // hosts are read by one at a time
+	looking  sync.Mutex // serialises host reads
 	mutex    sync.Mutex
-	readings []*actions.Reading // what hosts told last
+	readings []*actions.Reading // the latest host readings
 	at       time.Time          // of the view
-	view     *View              // nil: not looked yet
-	wrong    error              // why there is no newer one
-	proc     *actions.Procedure // nil: the rates of writes are not known yet
-	begun    bool               // the journal has it
+	view     *View              // nil until the first poll
+	wrong    error              // why the view could not be refreshed
+	proc     *actions.Procedure // nil until the write rates are known
+	begun    bool               // it is in the journal
 	leads    bool               // this console runs its steps
 }
 
 const (
-	// known is how long it counts what the host of a node tells that answers. To read it all means
-	// some twenty commands there. Before anything is done, it is read again.
+	// readingTTL is how long the host reading of a reachable node is cached. A full reading takes about twenty
+	// commands, and is repeated before every action anyway.
 	known = 30 * time.Second
-	// every is how often hosts that do not answer, and the journal, are read.
+	// pollInterval is how often the journal and the hosts of unreachable nodes are read.
 	every = 2 * time.Second
-	// Abort is typed to end a rolling restart as it is.
+	// Abort is the answer that ends a rolling restart where it stands.
 	Abort = "abort"
 )
 
@@ -53,7 +53,7 @@ func (a *Assistant) now() time.Time {
 	return time.Now()
 }
 
-// cluster is the cluster's name in the journal.
+// cluster returns the cluster's name in the journal.
 func (a *Assistant) cluster() string {
 	if a.Session.Cluster != "" {
 		return a.Session.Cluster
@@ -64,7 +64,7 @@ func (a *Assistant) cluster() string {
 	return ""
 }
 
-// Unfinished is the rolling restart that was begun and has not ended; nil: there is none.
+// Unfinished returns the rolling restart that was started and has not ended, or nil.
 func (a *Assistant) Unfinished() (*actions.Procedure, error) {
 	h, err := a.Audit.History(a.cluster())
 	if err != nil {
@@ -73,7 +73,7 @@ func (a *Assistant) Unfinished() (*actions.Procedure, error) {
 	return Open(h), nil
 }
 
-// Want plans another rolling restart, unless this console runs one.
+// Request replaces the requested order, unless this console is running one.
 func (a *Assistant) Want(o Order) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -82,7 +82,7 @@ func (a *Assistant) Want(o Order) {
 	}
 }
 
-// Freshen reads the journal, and the hosts of which something new may be told.
+// Freshen rereads the journal and the hosts whose readings may be stale.
 func (a *Assistant) Freshen(ctx context.Context) {
 	a.looking.Lock()
 	defer a.looking.Unlock()
@@ -104,7 +104,7 @@ func (a *Assistant) Freshen(ctx context.Context) {
 	a.follow(v.History)
 }
 
-// look makes a new view; what hosts told before counts a while.
+// readView builds a new view, reusing the host readings that are still valid.
 func (a *Assistant) look(ctx context.Context, s *model.Snapshot, told []*actions.Reading) (*View, error) {
 	now := a.now()
 	told = slices.DeleteFunc(slices.Clone(told), func(r *actions.Reading) bool {
@@ -124,14 +124,14 @@ func (a *Assistant) look(ctx context.Context, s *model.Snapshot, told []*actions
 	return v, err
 }
 
-// decide is the next move on the newest snapshot.
+// decide returns the next move for the newest snapshot.
 func (a *Assistant) decide() Move {
 	v := *a.view
 	v.Snapshot, v.Now = a.Runner.Latest(), a.now()
 	return Next(&v, a.proc)
 }
 
-// follow takes the procedure from the journal: another console may have paused it.
+// syncProcedure reloads the procedure from the journal: another console may have paused it.
 func (a *Assistant) follow(h *actions.History) {
 	if a.proc == nil || !a.begun {
 		if open := Open(h); open != nil {
@@ -159,7 +159,7 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	return err
 }
 
-// Next is the next step as the world is now. The end is in the journal before it is shown.
+// Next returns the next step for the current state. Completion is written to the journal before it is shown.
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -190,7 +190,7 @@ func (a *Assistant) Next() *steps.Move {
 // Read does nothing: hosts are read by Freshen.
 func (*Assistant) Read(context.Context, *steps.Question, func(node, text string)) {}
 
-// Again makes everything be read again.
+// Again drops the cached readings.
 func (a *Assistant) Again(*steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -201,7 +201,7 @@ func (a *Assistant) forget() {
 	a.readings, a.at, a.wrong = nil, time.Time{}, nil
 }
 
-// Answer begins a rolling restart, goes on with it, or aborts it.
+// Answer starts, resumes or aborts a rolling restart.
 func (a *Assistant) Answer(m *steps.Move, text string) error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -234,7 +234,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	return nil
 }
 
-// set writes a new state of the procedure into the journal.
+// setState writes a new state of the procedure to the journal.
 func (a *Assistant) set(state string) error {
 	p := *a.proc
 	if err := Set(a.Audit, a.cluster(), &p, state, a.now()); err != nil {
@@ -245,7 +245,7 @@ func (a *Assistant) set(state string) error {
 	return nil
 }
 
-// Pause pauses it: the step under way comes to its end, and no other is started.
+// Pause lets the current step finish and starts no other.
 func (a *Assistant) Pause() error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -255,7 +255,7 @@ func (a *Assistant) Pause() error {
 	return a.set(Paused)
 }
 
-// Start runs a step, which checks everything again before.
+// Start runs a step, which first rechecks its preconditions.
 func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -266,5 +266,5 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	return a.Runner.Start(ctx, m.Plan), nil
 }
 
-// Ended has everything read again.
+// Ended drops the cached readings.
 func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) { a.Again(nil) }

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 )
 
-// The last node may calm down between two readings of the log.
+// The last node may catch up between two reads of the journal.
 func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
 	s, clock := newStage(), func() time.Time { return noon }
 	a := &Assistant{

@@ -1,5 +1,4 @@
-// Package rolling restarts the servers of a cluster one after the other, with an
-// upgrade in between where one is configured. What to do next follows from what is
-// seen now and from what the journal tells of the moves before: nothing is kept in
-// memory, so that any console can go on where another one ended.
+// Package rolling restarts the servers of a cluster one at a time, optionally upgrading each. It renders nothing and
+// keeps no progress in memory: the next move follows from the snapshot and the journal, so any console can resume where
+// another left off. Start at Next in next.go.
 package rolling

@@ -22,14 +22,13 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// consoleOn is a console without a screen on a real cluster. It notes when no two
-// nodes were Primary in a snapshot.
+// labConsole is a headless console on a real cluster. It counts the snapshots with fewer than two Primary nodes.
 type consoleOn struct {
 	*Assistant
 	lonely atomic.Int64
 }
 
-// openOn waits until as many nodes are Synced.
+// openLabConsole waits until the given number of nodes is Synced.
 func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) *consoleOn {
 	t.Helper()
 	driver := func(address string) (*mysql.Config, error) {
@@ -54,7 +53,7 @@ func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) 
 			out.Runner.Observe(s)
 			primary := 0
 			for _, n := range s.Nodes {
-				// On a busy machine an answer may be late: that is no node less.
+				// On a busy machine a reply may be late; the node still counts.
 				if (n.Up() || n.Link == model.LinkStale) && n.Status().InPrimary() {
 					primary++
 				}
@@ -83,7 +82,7 @@ func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) 
 	}
 }
 
-// walk goes from step to step until the one that ends it, or after as many plans as are given.
+// drive follows the steps to the end, or until it has run the given number of plans.
 func (c *consoleOn) walk(t *testing.T, plans int) *steps.Move {
 	t.Helper()
 	limit := time.Now().Add(2 * time.Minute)
@@ -138,8 +137,7 @@ func TestThreeNodesAreUpgradedUnderLoad(t *testing.T) {
 	}
 }
 
-// rolls restarts all nodes under load, with an upgrade in between, and changes the
-// console in the middle.
+// rollUnderLoad restarts and upgrades all nodes under load, switching consoles halfway.
 func rolls(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	load, err := c.Load(t.Context(), cluster.LoadOptions{Threads: 3, Items: 1000, Pause: 20 * time.Millisecond})
@@ -189,8 +187,7 @@ func rolls(t *testing.T, c *cluster.Cluster) {
 	t.Logf("%+v; %+v", did, end.Turns)
 }
 
-// kept wants every order that a client was told of on every node, and the same rows
-// everywhere.
+// checkNoLoss expects every acknowledged order on every node, and identical rows.
 func kept(t *testing.T, c *cluster.Cluster, orders int64) {
 	t.Helper()
 	if err := c.Equal(t.Context(), "shop.orders"); err != nil {

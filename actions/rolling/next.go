@@ -19,36 +19,35 @@ type Kind int
 
 // The kinds of moves.
 const (
-	Wait     Kind = iota // nothing is to be done now; Why says what is waited for
+	Wait     Kind = iota // nothing to do yet; Why says what it waits for
 	Act                  // Plan is to be run
-	Stopped              // a person has to look: paused, or a move failed
-	Refused              // it cannot go on as it was ordered
-	Finished             // every node has had its turn, or it was aborted
+	Stopped              // needs the operator: paused, or a step failed
+	Refused              // it cannot continue as ordered
+	Finished             // all nodes were restarted, or it was aborted
 )
 
-// Move is what is to be done next.
+// Move is the next thing to do.
 type Move struct {
 	Kind Kind
-	Node string        // name of the node whose turn it is; "" if nobody's
-	Plan *actions.Plan // of Act
-	Why  string        // in words
-	Done []Outcome     // of the nodes that had their turn
-	Left []string      // names of the nodes whose turn is still to come, this one's first
-	// Recover says that the recovery leads out of what is in the way: the console's R, or
-	// galeratop recover.
+	Node string        // name of the current node, if any
+	Plan *actions.Plan // set for Act
+	Why  string        // for display
+	Done []Outcome     // the nodes already restarted
+	Left []string      // names of the remaining nodes, the current one first
+	// Recover is set if the obstacle calls for a recovery: R in the console, or galeratop recover.
 	Recover bool
 }
 
-// Outcome is what came of a node that had its turn.
+// Outcome is how a restarted node came back.
 type Outcome struct {
 	Node string // its name
 	Came actions.Arrival
-	Text string // in words: "it came back by IST"
+	Text string // for display: "it came back by IST"
 }
 
 func (o Outcome) String() string { return o.Node + ": " + o.Text }
 
-// View is all that a move is decided on.
+// View is the input of Next.
 type View struct {
 	Snapshot *model.Snapshot
 	Session  actions.Session
@@ -59,11 +58,10 @@ type View struct {
 	Others   *actions.Others
 }
 
-// calmQueue is how many write-sets may wait to be applied on a node of a calm
-// cluster.
+// maxQuietQueue is the longest receive queue that still counts as caught up.
 const calmQueue = 10
 
-// Next is the move that follows.
+// Next returns the next move of a procedure.
 func Next(v *View, p *actions.Procedure) Move {
 	o, err := OrderOf(p)
 	if err != nil {
@@ -76,7 +74,7 @@ func Next(v *View, p *actions.Procedure) Move {
 	return m
 }
 
-// turn is the state of a procedure.
+// progress is the state of a procedure, derived from the journal.
 type turn struct {
 	*View
 	procedure *actions.Procedure
@@ -84,12 +82,12 @@ type turn struct {
 	runs      []actions.PastRun // of the procedure
 	done      []Outcome
 	left      []string
-	member    Member      // whose turn it is
-	node      *model.Node // the same, on the screen; nil: nobody's turn, or not there
+	member    Member      // the current member
+	node      *model.Node // its node; nil if none is left or it is not in the snapshot
 	last      *actions.PastRun
 }
 
-// sort finds out who had its turn.
+// partition splits the members into done and remaining.
 func (t *turn) sort() {
 	for i := range t.History.Runs {
 		if r := &t.History.Runs[i]; r.Part == t.procedure.ID {
@@ -111,7 +109,7 @@ func (t *turn) sort() {
 	}
 }
 
-// find is the node of a member of the order; nil: it is not on the screen.
+// find returns a member's node; nil if it is not in the snapshot.
 func (t *turn) find(m Member) *model.Node {
 	for _, n := range t.Snapshot.Nodes {
 		if n.Address == m.Address || n.Name == m.Name && m.Name != "" {
@@ -121,16 +119,16 @@ func (t *turn) find(m Member) *model.Node {
 	return nil
 }
 
-// of are the runs of an action for a member, the newest last. A console that was
-// started while the server was stopped knows no name of it but its address.
+// runsOf returns a member's runs of the given actions, newest last. A console started while the server was down knows
+// it only by its address.
 func (t *turn) of(m Member, ids ...string) []actions.PastRun {
 	return slices.DeleteFunc(slices.Clone(t.runs), func(r actions.PastRun) bool {
 		return !slices.Contains(ids, r.Action) || len(r.Steps) == 0 || r.Steps[0].Node != m.Name && r.Steps[0].Node != m.Address
 	})
 }
 
-// isBack reports whether a node was stopped and started since the procedure began:
-// by the journal, or where that was cut off, by the server's own word.
+// isBack reports whether a node was stopped and started since the procedure began, according to the journal or, if that
+// was interrupted, to the server's uptime.
 func (t *turn) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	stops, starts := t.of(m, service.Stop), t.of(m, service.Start)
 	if len(stops) == 0 {
@@ -147,7 +145,6 @@ func (t *turn) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	return "", "Synced; how it came back was not seen", true
 }
 
-// startedAfter reports whether a server began to run after a moment.
 func (t *turn) startedAfter(n *model.Node, moment time.Time) bool {
 	up := n.Status().Uptime
 	return up.Known && n.Sample.At.Add(-time.Duration(up.V)*time.Second).After(moment)
@@ -157,7 +154,6 @@ func (t *turn) wasUpgraded(m Member) bool {
 	return slices.ContainsFunc(t.of(m, service.Upgrade), func(r actions.PastRun) bool { return r.Stage == actions.Done.String() })
 }
 
-// move decides.
 func (t *turn) move() Move {
 	switch t.procedure.State {
 	case Aborted:
@@ -186,7 +182,7 @@ func (t *turn) move() Move {
 	return t.goAway()
 }
 
-// remaining says where the node is whose turn it is.
+// remaining describes the state in which the current node is left.
 func (t *turn) remaining() string {
 	if t.node == nil {
 		return "no node is being restarted"
@@ -203,7 +199,7 @@ func (t *turn) remaining() string {
 	return t.member.Name + " would be next"
 }
 
-// failure says which move failed since a person last said to go on.
+// failure describes a step that failed since the operator last resumed; "" if none did.
 func (t *turn) failure() string {
 	if t.last == nil || !t.last.Ended || t.last.Stage == actions.Done.String() || t.last.Began.Before(t.procedure.At) {
 		return ""
@@ -215,7 +211,7 @@ func (t *turn) wait(why string) Move {
 	return Move{Kind: Wait, Node: t.member.Name, Why: why}
 }
 
-// broken waits for what does not pass by itself.
+// waitForRecovery waits on a problem that will not clear by itself.
 func (t *turn) broken(why string) Move {
 	m := t.wait(why + ". If this persists, use the recovery: R in the console, or galeratop recover; the restart continues afterwards")
 	m.Recover = true
@@ -226,7 +222,7 @@ func (t *turn) broken(why string) Move {
 // answer.
 func (t *turn) isDown() bool { return !t.node.Up() && len(t.of(t.member, service.Stop)) > 0 }
 
-// comeBack upgrades and starts the node that was stopped.
+// bringUp upgrades and starts the stopped node.
 func (t *turn) comeBack() Move {
 	id := service.Start
 	if t.order.Upgrade && !t.wasUpgraded(t.member) {
@@ -239,7 +235,7 @@ func (t *turn) comeBack() Move {
 	return m
 }
 
-// goAway drains and stops the node, when all others are well.
+// takeDown drains and stops the node, once all others are healthy.
 func (t *turn) goAway() Move {
 	if started := t.of(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
 		return t.wait(t.node.Name + " is joining: it is " + t.node.Status().ClusterStatus + ", " + t.node.Status().State().String())
@@ -270,11 +266,10 @@ func (t *turn) goAway() Move {
 	return t.host(service.Stop)
 }
 
-// shortestStop is how long a node is away at least.
+// minDowntime is the shortest time for which a restarted node is away.
 const shortestStop = time.Minute
 
-// costsSST says why the node would not come back by IST after a short stop; "" if it
-// would.
+// sstRisk returns why the node would not get IST after a short stop; "" if it would.
 func (t *turn) costsSST() string {
 	f := galera.ForecastJoin(t.Snapshot, galera.JoinerOf(t.node), galera.GroupRate(t.Snapshot))
 	words := f.Words(t.Snapshot)
@@ -287,16 +282,14 @@ func (t *turn) costsSST() string {
 	return ""
 }
 
-// isOutside reports whether a node that answers is in no Primary Component, nor on its way
-// into one.
+// isOutside reports whether a reachable node is neither in a Primary Component nor joining one.
 func isOutside(n *model.Node) bool {
 	return !n.Status().InPrimary() && n.Status().State() != model.StateJoining
 }
 
-const drain = "drain" // the action over SQL
+const drain = "drain" // an action of package nodes
 
-// drained is the run that drained the node; nil when none did, or when its server was
-// started since: that takes clients again.
+// drained returns the run that drained the node; nil if there is none or a restart has undone it.
 func (t *turn) drained() *actions.PastRun {
 	drains := t.of(t.member, drain)
 	if len(drains) == 0 {
@@ -309,8 +302,8 @@ func (t *turn) drained() *actions.PastRun {
 	return last
 }
 
-// calmOr is the move, once all nodes are Synced with nothing to apply, nobody is
-// being served, and whoever came last is settled.
+// whenQuiet returns m once all nodes are Synced and caught up, no state transfer is running, and the last joiner has
+// settled. Until then it waits.
 func (t *turn) calmOr(m Move) Move {
 	for _, n := range t.Snapshot.Members().Nodes {
 		queue := n.Status().RecvQueue
@@ -342,15 +335,14 @@ func (t *turn) calmOr(m Move) Move {
 	return m
 }
 
-// host is an operation on the node's host.
+// hostAction returns the move for an action on the node's host.
 func (t *turn) host(id string) Move {
 	return t.act(service.Plan(t.Snapshot, t.Session, actions.HostOrder{
 		ID: id, Node: t.node.ID, Hosts: t.Hosts, Readings: t.Readings, Others: t.Others,
 	}))
 }
 
-// act is a plan as a move. One that is refused now is waited for: what is in its
-// way is shown, and may pass.
+// act turns a plan into a move. A refused plan becomes a wait, since the obstacle may clear.
 func (t *turn) act(p *actions.Plan) Move {
 	p.Part = t.procedure.ID
 	if why := p.Refuse(); why != "" {

@@ -22,7 +22,7 @@ var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
 const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 
-// stage is a healthy group of three and a rolling restart of it that has begun.
+// fixture is a healthy group of three with a rolling restart in progress.
 type stage struct {
 	*View
 	procedure actions.Procedure
@@ -78,7 +78,7 @@ func newStage() *stage {
 	return st
 }
 
-// stop takes db3 away.
+// stop stops db3.
 func (s *stage) stop() {
 	s.Snapshot.Nodes[2].Link = model.LinkDown
 	s.Readings[2].State.Server.Value = host.Server{}
@@ -114,7 +114,7 @@ func (s *stage) provider(db3, others string) {
 	}
 }
 
-// did is a run of the procedure that ended some time ago.
+// addRun records a past run of the procedure.
 func (s *stage) did(action, node, stage string, ago time.Duration) {
 	s.History.Runs = append(s.History.Runs, actions.PastRun{
 		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it came back by IST", Came: actions.CameByIST,
@@ -232,7 +232,7 @@ func diedStarting(s *stage) {
 	s.did(service.Start, "db3", "", 20*time.Second)
 }
 
-// back is a node that had its turn.
+// restarted records that a node was drained, stopped and started.
 func back(s *stage, node string, ago time.Duration) {
 	s.did("drain", node, "done", ago+3*time.Second)
 	s.did(service.Stop, node, "done", ago+2*time.Second)

@@ -25,31 +25,29 @@ const (
 	Ended   = "done"
 )
 
-// Order is what was ordered: the details of the procedure in the journal.
+// Order holds the parameters of a rolling restart, as stored in the journal.
 type Order struct {
-	Nodes   []Member `json:"nodes"` // in the order of their turns
+	Nodes   []Member `json:"nodes"` // in restart order
 	Upgrade bool     `json:"upgrade"`
-	// Drain is how long the clients of a drained node get to go away; 0: nodes are not
-	// drained.
+	// Drain is how long clients get to leave a drained node; 0 disables draining.
 	Drain time.Duration `json:"drain_ns"`
-	// Settle is how long a node that has just joined is left alone before the next one
-	// goes: it could be made its donor.
+	// Settle is the pause after a node has joined, since it could become the next node's donor.
 	Settle time.Duration `json:"settle_ns"`
 }
 
-// The usual times.
+// The defaults of Order.Drain and Order.Settle.
 const (
 	DrainFor  = 10 * time.Second
 	SettleFor = 30 * time.Second
 )
 
-// Member is a node that gets its turn.
+// Member is a node to restart.
 type Member struct {
 	Name    string `json:"name"`
 	Address string `json:"address"`
 }
 
-// OrderOf is what was ordered.
+// OrderOf decodes the order of a procedure.
 func OrderOf(p *actions.Procedure) (*Order, error) {
 	var o Order
 	if err := json.Unmarshal(p.Details, &o); err != nil || p.Kind != Name || len(o.Nodes) == 0 {
@@ -58,10 +56,8 @@ func OrderOf(p *actions.Procedure) (*Order, error) {
 	return &o, nil
 }
 
-// Turns are the nodes of a cluster in the order of their turns: those that write
-// little first, the one that takes the writes last, so that its clients have to go
-// elsewhere only once; the nodes of a segment one after the other. Nodes that do
-// about as much keep the order of their names.
+// RestartOrder sorts the members by write rate, so that the main writer goes last and its clients move only once. The
+// nodes of a segment stay together; nodes with similar load are sorted by name.
 func Turns(s *model.Snapshot) []Member {
 	nodes := slices.Clone(s.Members().Nodes)
 	writes := map[int64]float64{}
@@ -85,14 +81,13 @@ func Turns(s *model.Snapshot) []Member {
 	return out
 }
 
-// magnitude makes figures equal of which none is about twice the other: those of
-// one second say no more.
+// magnitude buckets a value by powers of two: a one-second rate is no more precise than that.
 func magnitude(v float64) int { return int(math.Log2(max(v, 0) + 1)) }
 
 func segment(n *model.Node) int64 { return n.Status().Segment.Or(0) }
 
-// Begin writes into the journal that a rolling restart begins. Another one that was not
-// brought to an end is an error: it goes on, or is aborted first.
+// Begin records the start of a rolling restart in the journal. It fails if another one is unfinished, which must be
+// resumed or aborted first.
 func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.Procedure, error) {
 	h, err := a.History(cluster)
 	if err != nil {
@@ -108,8 +103,7 @@ func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.P
 	return p, Set(a, cluster, p, Begun, now)
 }
 
-// Draft is a rolling restart that nothing is written down about, to see what its
-// first move would be.
+// Draft returns a procedure that is not in the journal, to preview its first move.
 func Draft(o Order) (*actions.Procedure, error) {
 	if len(o.Nodes) == 0 {
 		return nil, errors.New("no node to restart")
@@ -121,7 +115,7 @@ func Draft(o Order) (*actions.Procedure, error) {
 	return &p, err
 }
 
-// Open is the rolling restart that was begun and has not ended; nil: there is none.
+// Open returns the rolling restart that was started and has not ended, or nil.
 func Open(h *actions.History) *actions.Procedure {
 	for _, p := range slices.Backward(h.Procedures) {
 		if p.Kind == Name && (p.State == Begun || p.State == Paused) {
@@ -131,9 +125,8 @@ func Open(h *actions.History) *actions.Procedure {
 	return nil
 }
 
-// Set writes a new state into the journal: Paused, Begun to go on, Aborted or Ended. To
-// abort leaves everything as it is; a node that is stopped then stays so, which the
-// last move says.
+// SetState writes a new state to the journal: Paused, Begun to resume, Aborted or Ended. Aborting changes no server: a
+// stopped node stays stopped, as the last move says.
 func Set(a *actions.Audit, cluster string, p *actions.Procedure, state string, now time.Time) error {
 	p.State, p.At = state, now
 	return a.Tell(cluster, *p, now)

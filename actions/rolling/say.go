@@ -12,13 +12,13 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// The situations of a rolling restart, by whether its servers are upgraded.
+// situations holds the situation's ID and name, by whether servers are upgraded.
 var situations = map[bool][2]string{
 	false: {"rolling-restart", "Rolling restart"},
 	true:  {"rolling-upgrade", "Rolling upgrade"},
 }
 
-// order is what was ordered, or would be.
+// order returns the current order, or else the requested one.
 func (a *Assistant) order() Order {
 	if a.proc != nil {
 		if o, err := OrderOf(a.proc); err == nil {
@@ -34,7 +34,7 @@ func (a *Assistant) named(m *steps.Move) *steps.Move {
 	return m
 }
 
-// said is a move as the step that a person is led through.
+// toStep converts a move into the step shown to the operator.
 func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
 	out := &steps.Move{Node: idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
@@ -65,7 +65,7 @@ func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 	return out
 }
 
-// word is what somebody types to agree: the cluster's name as its servers give it, like everywhere else.
+// confirmWord returns what must be typed to confirm: the cluster's name as its servers report it.
 func (a *Assistant) word(s *model.Snapshot) string { return cmp.Or(s.Cluster, a.Session.Cluster) }
 
 func (a *Assistant) question(text string, answers ...string) *steps.Question {
@@ -81,7 +81,7 @@ func idOf(s *model.Snapshot, name string) string {
 	return ""
 }
 
-// turns are the nodes in their order.
+// turns lists the nodes in restart order.
 func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 	out := make([]steps.Turn, len(o.Nodes))
 	for i, member := range o.Nodes {
@@ -100,7 +100,7 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 	return out
 }
 
-// cameBack is what came of a node in few words: IST is what was promised.
+// cameBack summarises an outcome. Only IST, or having missed nothing, counts as planned.
 func cameBack(o *Outcome) (steps.TurnState, string) {
 	switch o.Came {
 	case actions.CameByIST:
@@ -121,7 +121,7 @@ func mostWrites(s *model.Snapshot, m Member) bool {
 	})
 }
 
-// promises is what happens to each node.
+// describeOrder lists what happens to each node.
 func promises(o *Order) []string {
 	var out []string
 	if o.Drain > 0 {
@@ -137,7 +137,8 @@ func promises(o *Order) []string {
 		"if a step fails, the restart stops until you tell it to go on")
 }
 
-// linkEffects is what the restarts do to asynchronous replication. It is said at the start: nobody confirms the single steps.
+// linkEffects describes the effects on asynchronous replication. They are shown up front, because the individual steps
+// are not confirmed.
 func linkEffects(s *model.Snapshot) (out []string) {
 	for _, n := range s.Members().Nodes {
 		out = append(out, nodes.LinkEffects(nodes.CaseOf(s, n, nil))...)

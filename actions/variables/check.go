@@ -17,11 +17,11 @@ import (
 type settingCase struct {
 	*model.Snapshot
 	subject *settingSubject
-	nodes   []*model.Node // that are to have the value
+	nodes   []*model.Node // the nodes to change
 }
 
-// every goes through the nodes: what is found at the first that does not pass, or
-// at all, those with the same together.
+// every evaluates a precondition on each node. It reports the first failure, or else all nodes grouped by their
+// evidence.
 func (c *settingCase) every(text string, find func(*model.Node) (evidence string, verdict actions.Verdict)) actions.Check {
 	var order []string
 	found := make(map[string][]*model.Node)
@@ -44,7 +44,7 @@ func (c *settingCase) every(text string, find func(*model.Node) (evidence string
 	return actions.Judged(len(all) > 0, text, strings.Join(all, "; "))
 }
 
-// answering requires every node that is to be set there, and seen just now.
+// answering requires a fresh sample of every node to change.
 func (c *settingCase) answering() actions.Check {
 	return c.every(phrase.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) (string, actions.Verdict) {
 		found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
@@ -55,7 +55,7 @@ func (c *settingCase) answering() actions.Check {
 	})
 }
 
-// whole requires the one Primary Component, and all of its nodes within reach.
+// allReachable requires exactly one Primary Component, with all its nodes reachable.
 func (c *settingCase) whole() actions.Check {
 	const text = "all nodes of the one Primary Component can be reached"
 	group := nodes.CaseOf(c.Snapshot, nil, nil)
@@ -69,7 +69,7 @@ func (c *settingCase) whole() actions.Check {
 	return actions.Judged(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
 }
 
-// known requires the present value.
+// known requires that the current value has been read.
 func (c *settingCase) known() actions.Check {
 	return c.every("the current "+c.subject.name+" is known", func(n *model.Node) (string, actions.Verdict) {
 		a, ok := c.subject.present(n)
@@ -95,7 +95,7 @@ func (c *settingCase) dynamic() actions.Check {
 	})
 }
 
-// formed requires a value of the right kind.
+// validValue requires a value of the right type.
 func (c *settingCase) formed() actions.Check {
 	return c.every("the value has the right type", func(n *model.Node) (string, actions.Verdict) {
 		a, _ := c.subject.present(n)
@@ -107,7 +107,7 @@ func (c *settingCase) formed() actions.Check {
 	})
 }
 
-// wanted is what was typed, or of an undo what the node had before.
+// wanted returns the typed value or, for an undo, the node's old value.
 func (t *settingSubject) wanted(node string) string {
 	if target := t.target(node); t.undo && target != nil {
 		return target.to
@@ -115,7 +115,7 @@ func (t *settingSubject) wanted(node string) string {
 	return t.value
 }
 
-// then is the value that a node will have.
+// valueAfter returns the value that a node will have after the change.
 func (c *settingCase) then(n *model.Node) (value string, ok bool) {
 	a, ok := c.subject.present(n)
 	for _, to := range c.nodes {
@@ -128,7 +128,7 @@ func (c *settingCase) then(n *model.Node) (value string, ok bool) {
 	return a.Value, ok
 }
 
-// dangers are the findings that the new value would lead to, one of each rule.
+// dangers returns the findings that the new value would cause, one per rule.
 func (c *settingCase) dangers() []model.Finding {
 	var out []model.Finding
 	seen := make(map[string]bool)
@@ -144,7 +144,7 @@ func (c *settingCase) dangers() []model.Finding {
 	return out
 }
 
-// harmless requires no value of which a rule says that it is critical.
+// harmless requires that the value causes no critical finding.
 func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	const text = "the value is not dangerous"
 	for _, f := range found {
@@ -160,7 +160,7 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	return actions.Judged(true, text, "no rule objects to it")
 }
 
-// sameEverywhere requires that a setting that must be equal does not come to differ.
+// sameEverywhere keeps a setting that must be equal on all nodes from diverging.
 func (c *settingCase) sameEverywhere(why string) actions.Check {
 	text := c.subject.name + " ends up the same on all nodes"
 	mine, _ := c.then(c.nodes[0])
@@ -183,18 +183,17 @@ func (c *settingCase) sameEverywhere(why string) actions.Check {
 	return check
 }
 
-// shared reports whether all nodes of the component are set.
+// clusterWide reports whether all nodes of the component are changed.
 func (c *settingCase) shared() bool { return c.subject.node == "" }
 
-// others are the nodes in Primary Components that answer and are not the first that
-// is to be set.
+// others returns the reachable Primary nodes, except the first one to change.
 func (c *settingCase) others() []*model.Node {
 	return nodes.CaseOf(c.Snapshot, c.nodes[0], nil).Others(func(n *model.Node) bool {
 		return n.Up() && n.Status().InPrimary()
 	})
 }
 
-// values says who has which value now: "db2 has 16 and db3 has 200".
+// values lists the nodes' values: "db2 has 16 and db3 has 200".
 func (c *settingCase) values(nodes []*model.Node) string {
 	out := make([]string, len(nodes))
 	for i, n := range nodes {
@@ -204,7 +203,7 @@ func (c *settingCase) values(nodes []*model.Node) string {
 	return phrase.And(out)
 }
 
-// distinct requires that a setting that must differ still does.
+// distinct requires that a setting that must be unique per node stays so.
 func (c *settingCase) distinct(why string) actions.Check {
 	text := c.subject.name + " differs from node to node"
 	mine, _ := c.then(c.nodes[0])

@@ -1,4 +1,3 @@
-// Package variables gives a setting another value while servers run, on one node or on all, and
-// says which lines make it last. Settings that an action of package nodes changes are refused
-// here. Begin at plan.go, Plan.
+// Package variables changes a setting at runtime, on one node or on all, and generates the configuration lines that
+// persist it. Settings with an action of their own in package nodes are refused here. Start at Plan in plan.go.
 package variables

@@ -15,8 +15,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// TestSettingsOfARealCluster walks one cluster of three through drift, danger and
-// change of settings. Every part takes back what it did.
+// The subtests share one cluster, and each reverts its changes.
 func TestSettingsOfARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "innodb_autoinc_lock_mode", "1"), cluster.WithNodeOption("db2", "max_connect_errors", "77"),
@@ -36,7 +35,7 @@ func TestSettingsOfARealCluster(t *testing.T) {
 	}
 }
 
-// has wants the servers to have values of a setting, in the order of the nodes.
+// expectValues checks a setting on each node, in order.
 func has(t *testing.T, c *cluster.Cluster, name string, want ...string) {
 	t.Helper()
 	for i, value := range want {
@@ -125,7 +124,7 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// planted are settings that are set on one node alone, with what has to be found.
+// planted lists settings to change on a single node, with the expected findings.
 var planted = []struct {
 	node        int
 	name, value string
@@ -147,7 +146,7 @@ var planted = []struct {
 	{3, "gcs.fc_limit", "100", true, ""},
 	{2, "gcs.fc_factor", "0.5", true, ""},
 	{1, "pc.ignore_quorum", "true", true, "ignores-quorum"},
-	{1, "pc.ignore_sb", "true", true, ""}, // the rule tells of one of both
+	{1, "pc.ignore_sb", "true", true, ""}, // the rule reports only one of the two
 	{2, "default_storage_engine", "Aria", true, "storage-engine"},
 	{1, "wsrep_auto_increment_control", "OFF", false, "autoinc-control"},
 	{2, "log_output", "'TABLE'", false, "log-table"},
@@ -158,7 +157,7 @@ var planted = []struct {
 	{3, "wsrep_node_address", "'127.0.0.1'", false, ""},
 }
 
-// plant sets what is planted, or what was there before.
+// plant sets each planted setting to value(i).
 func plant(t *testing.T, c *cluster.Cluster, value func(i int) string) {
 	t.Helper()
 	for i := range planted {
@@ -184,7 +183,7 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 	defer plant(t, c, func(i int) string { return before[i] })
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	readSettings(console)
-	// Rules want to see a thing several times before they tell of it.
+	// Rules report a finding only after seeing it several times.
 	s := console.Until("the findings", func(s *model.Snapshot) bool {
 		return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "settings-differ" }) &&
 			slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "log-table" })
@@ -210,7 +209,7 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s on db%d: no finding of %s", p.name, p.node, p.rule)
 		}
 	}
-	// What only a start sets, with what must differ and does.
+	// Startup-only settings, and those that rightly differ per node.
 	if r := row("innodb_autoinc_lock_mode"); r.Wrong == "" || !slices.ContainsFunc(r.Findings, func(f *model.Finding) bool { return f.Rule == "autoinc-lock" }) {
 		t.Errorf("%+v", r)
 	}
@@ -280,7 +279,7 @@ func driftingSettings(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s on db%d: %q, not %q; %+v, %+v", a.name, a.node, got, a.want, is, files[n.ID].Setting(a.name))
 		}
 	}
-	// What makes the option last keeps those that are in the file.
+	// Persisting one option keeps the others in the file.
 	one := s.Node(console.NodeID("db1"))
 	lines := Lasting([]*model.Node{one}, "gcs.fc_factor", files)
 	if len(lines) != 1 || lines[0].Partial || !strings.Contains(lines[0].OptionFile[1], "gcache.size=16M; gmcast.listen_addr=") || !strings.HasSuffix(lines[0].OptionFile[1], "; gcs.fc_factor=0.5") {

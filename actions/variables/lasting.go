@@ -9,16 +9,15 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// LastingLines are what makes a setting last on some nodes: those with the same
-// lines together.
+// ConfigLines are the lines that persist a setting, with the nodes they apply to.
 type LastingLines struct {
 	Nodes []*model.Node
-	Path  string // of the option file that sets it, where the server tells; ""
+	Path  string // of the option file that sets it, if the server reports it
 	settings.Lasting
 }
 
-// Lasting are the lines that make a setting last with the values that the nodes
-// run with: by node what its option files say, where they were read.
+// PersistCurrent returns the lines that persist the nodes' running values. files holds the option files that were read,
+// by node ID.
 func Lasting(nodes []*model.Node, name string, files map[string]*actions.Written) []LastingLines {
 	return lasting(nodes, canonical(name), files, func(n *model.Node) (string, bool) {
 		a, _, ok := settings.AssignmentOf(n, canonical(name))
@@ -26,8 +25,8 @@ func Lasting(nodes []*model.Node, name string, files map[string]*actions.Written
 	})
 }
 
-// LastingOf are the lines that make last what a plan has set, as the servers have
-// it; none for other plans, and of nodes that were not set.
+// PersistPlan returns the lines that persist the values that a plan set and read back. It skips unchanged nodes, and
+// returns nil for other kinds of plan.
 func LastingOf(s *model.Snapshot, p *actions.Plan, files map[string]*actions.Written) []LastingLines {
 	subject, ok := p.Subject.(*settingSubject)
 	if !ok {
@@ -82,7 +81,7 @@ func (l *LastingLines) same(o *LastingLines) bool {
 	return l.Path == o.Path && l.Partial == o.Partial && slices.Equal(l.OptionFile, o.OptionFile)
 }
 
-// Text is all of it as it can be pasted: comments say what is for what.
+// Text renders the lines for pasting, with a comment above each format.
 func (l *LastingLines) Text() string {
 	var b strings.Builder
 	head := "# " + actions.Names(l.Nodes)

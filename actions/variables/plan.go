@@ -13,14 +13,12 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Plan works out how a setting is given another value: on one node, or on
-// all nodes of the Primary Component, one after the other.
+// Plan returns the plan to change a setting on one node, or on each node of the Primary Component in turn.
 func Plan(s *model.Snapshot, session actions.Session, o Order) *actions.Plan {
 	return planSetting(s, session, &settingSubject{name: canonical(o.Name), node: o.Node, value: strings.TrimSpace(o.Value)}, nil, 0)
 }
 
-// Check tells what is wrong with a value that was typed, as far as that can
-// be seen before there is a plan.
+// Check validates a typed value, as far as possible without a plan.
 func Check(s *model.Snapshot, o Order) error {
 	name := canonical(o.Name)
 	for _, n := range settingNodes(s, &settingSubject{name: name, node: o.Node}) {
@@ -37,7 +35,7 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 	return planSetting(s, session, p.Subject.(*settingSubject), p, from)
 }
 
-// anew works the plan out for the values that the nodes have now.
+// anew plans the change from scratch, against the nodes' current values.
 func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	of := p.Subject.(*settingSubject)
 	if of.undo {
@@ -46,7 +44,7 @@ func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 	return planSetting(s, session, &settingSubject{name: of.name, node: of.node, value: of.value, read: of.read}, nil, 0)
 }
 
-// place is a node of the cluster whose setting it is; "" for the one that the snapshot is about.
+// anchorNode returns a node that identifies the cluster to change; "" means the snapshot's main cluster.
 func (t *settingSubject) place() string {
 	if t.node == "" && t.undo && len(t.targets) > 0 {
 		return t.targets[0].node
@@ -54,8 +52,7 @@ func (t *settingSubject) place() string {
 	return t.node
 }
 
-// settingNodes are those that are to have the value: the one, those of an undo, or
-// all that the Primary Component has.
+// settingNodes returns the nodes to change: the selected one, those of an undo, or the whole Primary Component.
 func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 	var ids []string
 	switch {
@@ -119,7 +116,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	return p
 }
 
-// title says what is done; the value of an undo is each node's own.
+// title omits the value for an undo, where each node has its own.
 func (c *settingCase) title() string {
 	t := c.subject
 	where := "all nodes of the Primary Component"
@@ -134,8 +131,8 @@ func (c *settingCase) title() string {
 	return fmt.Sprintf("Set %s to %s on %s", t.name, valueWord(t.value), where)
 }
 
-// check goes through the preconditions. Each rests on those before it, so that the
-// first that fails for what nobody can declare ends it.
+// check evaluates the preconditions. Each depends on the previous ones, so it stops at the first failure that cannot be
+// waived.
 func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	if p.Refused != "" {
 		return nil
@@ -153,7 +150,7 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	}
 	dangers = c.dangers()
 	if c.subject.undo {
-		return dangers // what was there before is not argued about, but named
+		return dangers // restoring the old value is allowed; its dangers are only shown
 	}
 	p.Add(c.harmless(dangers))
 	switch class, why := settings.ClassOf(c.subject.name); class {
@@ -166,7 +163,7 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	return dangers
 }
 
-// aim makes the targets and their steps, as settings are now.
+// addSteps builds the targets and their steps from the current values.
 func (c *settingCase) aim(p *actions.Plan) {
 	t := c.subject
 	if !t.undo {
@@ -196,8 +193,7 @@ func (c *settingCase) aim(p *actions.Plan) {
 	}
 }
 
-// joined says that a node has come into the component since the plan was made; ""
-// when none has.
+// joined refuses the plan if a node has joined the component since it was made.
 func (c *settingCase) joined() string {
 	for _, n := range c.nodes {
 		if c.shared() && c.subject.target(n.ID) == nil {
@@ -207,8 +203,7 @@ func (c *settingCase) joined() string {
 	return ""
 }
 
-// changed says that a value is no longer what it was when the plan was made; ""
-// when all are.
+// changed refuses the plan if a node has left or its value has changed since it was made.
 func (c *settingCase) changed(rest []actions.Step) string {
 	for i := range rest {
 		t := &c.subject.targets[rest[i].Target]
@@ -225,7 +220,7 @@ func (c *settingCase) changed(rest []actions.Step) string {
 	return ""
 }
 
-// overtaken says that a value is no longer the one that the plan was made for.
+// changedSince refuses the step if the value is no longer the one it was planned for.
 func (t *settingTarget) overtaken(name, node, now string) string {
 	if settings.SameMeaning(name, now, t.was) {
 		return ""
@@ -233,8 +228,7 @@ func (t *settingTarget) overtaken(name, node, now string) string {
 	return fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, node, valueWord(now), valueWord(t.was))
 }
 
-// level is how strictly it is confirmed: the node's name for one, the cluster's for
-// all and for what a rule warns of.
+// setConfirmation asks for the node's name, or for the cluster's if all nodes change or a rule warns of the value.
 func (c *settingCase) level(p *actions.Plan, dangers []model.Finding) {
 	level := actions.LevelNode
 	if c.shared() || slices.ContainsFunc(dangers, func(f model.Finding) bool { return f.Level >= model.LevelWarning }) {
@@ -246,7 +240,7 @@ func (c *settingCase) level(p *actions.Plan, dangers []model.Finding) {
 	}
 }
 
-// predict tells what comes of it, and how it is undone.
+// predict fills in the plan's effects, unknowns and undo.
 func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	if p.Refused != "" || len(p.Steps) == 0 {
 		return

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// settled is a group whose nodes have told all of their settings.
+// groupWithSettings returns a group whose settings have all been read.
 func settled() actiontest.World {
 	w := actiontest.Group(model.FlavourMariaDB)
 	for _, n := range w.Nodes {
@@ -77,7 +77,7 @@ func TestASettingIsChangedOnOneNodeOrOnAll(t *testing.T) {
 		{"gcs.fc_limit", "64", "", plugin, "db1: SET GLOBAL wsrep_provider_gcs_fc_limit = 64; db2: SET GLOBAL wsrep_provider_gcs_fc_limit = 64; db3: SET GLOBAL wsrep_provider_gcs_fc_limit = 64", actions.LevelCluster, "wsrep_provider_gcs_fc_limit = 16"},
 		{"evs.suspect_timeout", "PT9.5S", "db1", plugin, "db1: SET GLOBAL wsrep_provider_evs_suspect_timeout = 9.5", actions.LevelNode, "= 5.000000"},
 		{"wsrep_provider_cert_log_conflicts", "yes", "db1", plugin, "db1: SET GLOBAL wsrep_provider_cert_log_conflicts = ON", actions.LevelNode, "= OFF"},
-		// What brings nodes together needs no word.
+		// A change that makes more nodes agree needs no waiver.
 		{"gcs.fc_limit", "64", "db1", func(w actiontest.World) {
 			assign(w, 2, "wsrep_provider_options", model.Assignment{Value: "gcs.fc_limit = 64"})
 		}, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'", actions.LevelNode, "gcs.fc_limit=16"},
@@ -232,7 +232,7 @@ func TestWhatWasSetIsToldAsLinesForTheFilesOfEachNode(t *testing.T) {
 	}
 }
 
-// FuzzSettingStatement holds that whatever is typed stays one literal of one SET.
+// FuzzSettingStatement checks that any input stays a single literal in a single SET.
 func FuzzSettingStatement(f *testing.F) {
 	for _, seed := range [][3]string{
 		{"init_connect", "'; DROP TABLE t; --", ""},

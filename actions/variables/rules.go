@@ -8,14 +8,13 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// elsewhere are settings that an action of their own changes, which knows what
-// they lead to.
+// dedicatedActions maps settings to the actions that change them with the proper checks.
 var elsewhere = map[string]string{
 	"wsrep_desync": "desync or resync", "wsrep_reject_queries": "drain or undrain", "pxc_maint_mode": "drain or undrain",
 	"pc.bootstrap": "make-primary", "evs.evict": "evict or unevict", "wsrep_cluster_address": "reconnect", "pc.weight": "weight",
 }
 
-// never are settings that are not changed here, and why.
+// blocked maps the settings that are never changed here to the reason.
 var never = map[string]string{
 	"wsrep_on":               "with wsrep_on OFF, clients write to this node only and the nodes' data diverges; ON is the normal state",
 	"wsrep_provider":         "the library is loaded when the server starts: set it in the option file and restart the node",
@@ -27,9 +26,8 @@ var never = map[string]string{
 	"auto_increment_offset":  "Galera sets it on every membership change",
 }
 
-// restarted are settings that take effect only with a restart, by name or by the
-// beginning of it, whatever the server says about them: options of the provider
-// are told by no server.
+// staticSettings lists, by name or prefix, settings that need a restart whatever the server says. No server reports
+// this for provider options.
 var restarted = []string{
 	"gcache.*", "gmcast.segment", "gmcast.listen_addr", "gmcast.group", "gmcast.mcast_*", "gmcast.version", "gcs.fc_single_primary",
 	"gcs.fc_master_slave", "gcs.sync_donor", "pc.recovery", "pc.version", "pc.npvo", "evs.version", "protonet.*", "ist.recv_*", "base_*",
@@ -45,14 +43,12 @@ func needsRestart(name string, a *model.Assignment) bool {
 	})
 }
 
-// secret reports whether the value of a setting is a credential: it would stand in
-// the audit log.
+// secret reports whether a setting's value is a credential, which must not reach the audit log.
 func secret(name string) bool {
 	return name == "wsrep_sst_auth" || strings.HasSuffix(name, "password") || strings.Contains(name, "keyring")
 }
 
-// forbidden is why a setting is not changed here whatever the value; "" when it
-// may be.
+// forbidden returns why a setting is never changed here, or nil.
 func forbidden(name string) string {
 	switch {
 	case !settingName.MatchString(name):
@@ -67,8 +63,8 @@ func forbidden(name string) string {
 	return ""
 }
 
-// Forbidden is why a setting cannot be changed on any of the nodes while
-// they run, whatever the value; "" when it can, as far as that is known.
+// Forbidden returns why a setting cannot be changed at runtime on the nodes, whatever the value; "" if no reason is
+// known.
 func Forbidden(nodes []*model.Node, name string) string {
 	name = canonical(name)
 	if why := forbidden(name); why != "" {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// ask reads the setting from the server of a node.
+// query reads the setting from a node's server.
 func (t *settingSubject) ask(ctx context.Context, r *actions.Run, n *model.Node) (value string, err error) {
 	l, err := r.Link(ctx, n)
 	if err != nil {
@@ -36,7 +36,7 @@ func (t *settingSubject) ask(ctx context.Context, r *actions.Run, n *model.Node)
 	return value, nil
 }
 
-// execute gives one node its value, if it still has the old one.
+// execute sets the value on one node, provided it still has the old one.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st, subject := &r.Plan.Steps[step], r.Plan.Subject.(*settingSubject)
 	t := &subject.targets[st.Target]
@@ -57,7 +57,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	return out
 }
 
-// verify reads the value until it is another one than before.
+// verify polls the value until it changes.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*settingSubject)
 	r.Watch(steps, r.Runner.Options.Patience, func(i int) (actions.Stage, string) {
@@ -65,7 +65,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	})
 }
 
-// sight looks for the new value on a node.
+// verifyStep checks once for the new value on a node.
 func (t *settingSubject) sight(ctx context.Context, r *actions.Run, st *actions.Step) (actions.Stage, string) {
 	target := &t.targets[st.Target]
 	n := r.Runner.Latest().Node(st.Node)
@@ -89,7 +89,7 @@ func (t *settingSubject) sight(ctx context.Context, r *actions.Run, st *actions.
 	return actions.Wrong, fmt.Sprintf("%s is %s%s, not the requested %s: the server changed it, or someone else did", t.name, valueWord(now), was, valueWord(target.to))
 }
 
-// undo is the plan that gives every node that was set its old value.
+// undo plans restoring the old value on every node that was changed.
 func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*settingSubject)
 	next := &settingSubject{name: subject.name, node: subject.node, undo: true, read: maps.Clone(subject.read)}

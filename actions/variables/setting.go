@@ -10,30 +10,27 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// Order is a setting that someone wants to have another value while the
-// servers run.
+// Order is a request to change a setting at runtime.
 type Order struct {
-	Name  string // a variable, or with a dot in its name an option of the provider
+	Name  string // a variable, or a provider option if it contains a dot
 	Value string // as it was typed
-	// Node is the one to be set, by its ID; "" is all nodes of the Primary Component.
+	// Node is the ID of the node to change; "" means the whole Primary Component.
 	Node string
 }
 
-// setVariableID names the action that changes settings.
 const setVariableID = "set-variable"
 
 var setVariable = &actions.Action{ID: setVariableID, Replan: replan, Anew: anew, Undo: undo, Execute: execute, Verify: verify}
 
 func init() { actions.Register(setVariable) }
 
-// settingSubject is what a plan for a setting works on.
+// settingSubject is the Subject of a plan for a setting.
 type settingSubject struct {
 	name    string
-	node    string // ID; "" is all of the component
-	value   string // as it was typed; of an undo each target has its own
+	node    string // ID; "" means the whole component
+	value   string // as typed; in an undo each target has its own
 	targets []settingTarget
-	// read are values as servers said them since: settings come with snapshots only
-	// now and then.
+	// readBack holds values queried during the run, because snapshots refresh settings only occasionally.
 	read map[string]settingReading
 	undo bool
 }
@@ -42,7 +39,7 @@ type settingSubject struct {
 type settingTarget struct {
 	node    string // ID
 	was, to string
-	got     string // what the server made of it, once it was read back
+	got     string // the value read back
 	sent    bool   // the statement was sent, and not refused
 	known   bool   // it was read back
 }
@@ -52,11 +49,10 @@ type settingReading struct {
 	at    time.Time
 }
 
-// settingName is how a name may be spelt: nothing else ever gets into a statement.
+// settingName matches valid names. Nothing else ever reaches a statement.
 var settingName = regexp.MustCompile(`^[a-z0-9_]+(\.[a-z0-9_]+)*$`)
 
-// canonical is the name under which a setting is judged: the plugin's variable
-// wsrep_provider_gcs_fc_limit is the option gcs.fc_limit.
+// canonical normalises a name: the plugin variable wsrep_provider_gcs_fc_limit becomes the option gcs.fc_limit.
 func canonical(name string) string {
 	name = strings.ToLower(strings.TrimSpace(name))
 	if option, ok := settings.OptionOfPlugin(name); ok && strings.Contains(option, ".") {
@@ -65,8 +61,8 @@ func canonical(name string) string {
 	return name
 }
 
-// serverName is the variable in which a node's server has the setting: for an
-// option of the provider the list of all of them, or its own with the plugin.
+// serverName returns the variable that holds a setting on a node. For a provider option that is wsrep_provider_options,
+// or its own variable with the plugin.
 func serverName(n *model.Node, name string) string {
 	if !strings.Contains(name, ".") {
 		return name
@@ -77,7 +73,7 @@ func serverName(n *model.Node, name string) string {
 	return "wsrep_provider_options"
 }
 
-// present is the value of the setting on a node as it was read last.
+// current returns the most recently read value on a node.
 func (t *settingSubject) present(n *model.Node) (a model.Assignment, ok bool) {
 	a, at, ok := settings.AssignmentOf(n, t.name)
 	if r, known := t.read[n.ID]; known && ok && r.at.After(at) {
@@ -86,7 +82,7 @@ func (t *settingSubject) present(n *model.Node) (a model.Assignment, ok bool) {
 	return a, ok
 }
 
-// note keeps what a server said of the setting.
+// remember caches a queried value.
 func (t *settingSubject) note(node, value string, at time.Time) {
 	if t.read == nil {
 		t.read = make(map[string]settingReading)
@@ -94,7 +90,6 @@ func (t *settingSubject) note(node, value string, at time.Time) {
 	t.read[node] = settingReading{value, at}
 }
 
-// target is what is to be done on a node; nil: nothing.
 func (t *settingSubject) target(node string) *settingTarget {
 	for i := range t.targets {
 		if t.targets[i].node == node {

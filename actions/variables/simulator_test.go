@@ -26,7 +26,7 @@ func readSettings(c *actiontest.Console) {
 	})
 }
 
-// ready waits until a setting can be changed, and plans it; node "" is all.
+// ready waits until a setting can be changed, and returns the plan; node "" means all.
 func ready(c *actiontest.Console, name, value, node string) *actions.Plan {
 	c.T.Helper()
 	if node != "" {
@@ -40,7 +40,7 @@ func ready(c *actiontest.Console, name, value, node string) *actions.Plan {
 	return p
 }
 
-// sets runs a plan for a setting and wants it to be seen in force.
+// mustSet runs a plan and expects the value to be verified.
 func sets(c *actiontest.Console, p *actions.Plan, text string) {
 	c.T.Helper()
 	result, news := c.CarryOut(p)
@@ -50,7 +50,7 @@ func sets(c *actiontest.Console, p *actions.Plan, text string) {
 	}
 }
 
-// unsets takes such a plan back at once.
+// mustUndo undoes such a plan at once.
 func unsets(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	undo := actions.Undo(c.Latest(), c.Options.Session, p)

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-// longestValue bounds what is sent as a value, in bytes.
+// maxValueLen limits the length of a value, in bytes.
 const longestValue = 4096
 
 var (
@@ -23,7 +23,7 @@ var (
 
 var errValueForm = errors.New("a value may contain only printable characters and no backslash")
 
-// wellFormed refuses what could be read as something else than a value.
+// wellFormed rejects input that could be parsed as more than a value.
 func wellFormed(name, value string) error {
 	switch {
 	case len(value) > longestValue:
@@ -36,8 +36,7 @@ func wellFormed(name, value string) error {
 	return nil
 }
 
-// shaped is a value in the form in which a server that has another one now takes
-// it: a size in bytes, a switch as ON or OFF.
+// normalize converts a value to the type of the current one, now: sizes to bytes, booleans to ON or OFF.
 func shaped(name, value, now string) (string, error) {
 	value = strings.TrimSpace(value)
 	if err := wellFormed(name, value); err != nil {
@@ -62,14 +61,13 @@ func shaped(name, value, now string) (string, error) {
 	return value, nil
 }
 
-// named settings are words, also where the word is of digits only.
+// isIdentifier reports whether a setting is a string even if it has only digits.
 func named(name string) bool {
 	class, _ := settings.ClassOf(name)
 	return class == settings.ConfigOwn && name != "auto_increment_offset"
 }
 
-// inBytes is a size with a unit as servers take it at runtime, where units are not
-// known.
+// inBytes converts a size to bytes, because SET does not accept unit suffixes.
 func inBytes(digits, unit string) (string, error) {
 	n, err := strconv.ParseInt(digits, 10, 64)
 	shift := map[string]uint{"k": 10, "m": 20, "g": 30, "t": 40}[strings.ToLower(unit)]
@@ -79,8 +77,7 @@ func inBytes(digits, unit string) (string, error) {
 	return strconv.FormatInt(n<<shift, 10), nil
 }
 
-// optionShape refuses a value for an option of the provider that is of another
-// kind than the present one.
+// checkOptionType rejects a provider option value whose type differs from the current one's.
 func optionShape(name, value, now string) error {
 	_, wasPeriod := settings.ParsePeriod(now)
 	wasPeriod = wasPeriod || settings.OptionLasts(name) // a plain number of seconds with the provider plugin
@@ -101,8 +98,7 @@ func optionShape(name, value, now string) error {
 	return nil
 }
 
-// literal is a value as it is written into SET for a variable that is something
-// else now: numbers and switches bare, the rest as a string.
+// literal formats a value for SET: numbers and booleans bare, the rest quoted. The current value, now, gives the type.
 func literal(name, value, now string) string {
 	_, isSwitch := model.ParseBool(now)
 	if numeralForm.MatchString(value) && numeralForm.MatchString(now) && !named(name) || isSwitch && (value == "ON" || value == "OFF") {
@@ -111,8 +107,7 @@ func literal(name, value, now string) string {
 	return actions.Quoted(value)
 }
 
-// assignment is the statement that gives a setting of a node a value, for a server
-// that has another one now.
+// assignment returns the statement that changes a setting from now to value.
 func assignment(n *model.Node, name, value, now string) string {
 	server := serverName(n, name)
 	if strings.Contains(name, ".") && server == "wsrep_provider_options" {
@@ -124,8 +119,7 @@ func assignment(n *model.Node, name, value, now string) string {
 	return "SET GLOBAL " + server + " = " + literal(name, value, now)
 }
 
-// plain writes the value of a provider's option as the variables of the provider
-// plugin take it: seconds, bytes, ON and OFF.
+// pluginLiteral formats an option value for the provider plugin's variables: seconds, bytes, ON or OFF.
 func plain(value string) string {
 	if numeralForm.MatchString(value) {
 		return value

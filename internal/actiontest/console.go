@@ -23,15 +23,14 @@ import (
 // Main runs the tests of a package, and fails if they leave goroutines behind.
 func Main(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// Console is what a screen is made of, without the screen: a collector that
-// feeds a runner.
+// Console is a headless console: a collector that feeds a runner.
 type Console struct {
 	T *testing.T
 	*actions.Runner
 	Demand func(model.Subject)
 }
 
-// OpenConsole watches the cluster of the seeds until the test ends.
+// OpenConsole polls the cluster of the seeds until the test ends.
 func OpenConsole(t *testing.T, seeds []string, driver func(address string) (*mysql.Config, error), session actions.Session) *Console {
 	t.Helper()
 	feed := collector.New(collector.Options{Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver})
@@ -53,7 +52,7 @@ func OpenConsole(t *testing.T, seeds []string, driver func(address string) (*mys
 	return c
 }
 
-// Until waits for a snapshot of which the condition holds.
+// Until waits for a snapshot that satisfies ok.
 func (c *Console) Until(what string, ok func(*model.Snapshot) bool) *model.Snapshot {
 	c.T.Helper()
 	limit := time.After(40 * time.Second)
@@ -70,7 +69,7 @@ func (c *Console) Until(what string, ok func(*model.Snapshot) bool) *model.Snaps
 	}
 }
 
-// Screen is a snapshot as text, for the message of a test that failed.
+// SnapshotText renders a snapshot for a failure message.
 func Screen(s *model.Snapshot) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, s.Headline.Text)
@@ -83,7 +82,7 @@ func Screen(s *model.Snapshot) string {
 	return b.String()
 }
 
-// Thread waits until a thread is on screen for which the condition holds.
+// Thread waits for a thread that satisfies ok.
 func (c *Console) Thread(what string, ok func(*threads.Thread) bool) threads.Thread {
 	c.T.Helper()
 	var found threads.Thread
@@ -99,7 +98,7 @@ func (c *Console) Thread(what string, ok func(*threads.Thread) bool) threads.Thr
 	return found
 }
 
-// CarryOut runs a plan and returns its end and all its news.
+// RunPlan runs a plan and returns its result and all progress updates.
 func (c *Console) CarryOut(p *actions.Plan) (actions.Result, []actions.Progress) {
 	c.T.Helper()
 	run := c.Start(context.Background(), p)
@@ -110,20 +109,20 @@ func (c *Console) CarryOut(p *actions.Plan) (actions.Result, []actions.Progress)
 	return run.Result(), all
 }
 
-// Log are the lines of the audit log.
+// Log returns the lines of the console's audit log.
 func (c *Console) Log() []actions.AuditLine {
 	c.T.Helper()
 	return ReadLog(c.T, c.Options.Audit)
 }
 
-// ReadLog are the lines of an audit log.
+// ReadLog returns the lines of an audit log.
 func ReadLog(t *testing.T, a *actions.Audit) (out []actions.AuditLine) {
 	t.Helper()
 	Must(t, a.Each(func(line *actions.AuditLine) { out = append(out, *line) }))
 	return out
 }
 
-// Logged is a plan as the audit log has it.
+// Logged returns a plan as the audit log records it.
 func Logged(t *testing.T, p *actions.Plan) actions.AuditLine {
 	t.Helper()
 	a := AuditIn(t)
@@ -131,8 +130,7 @@ func Logged(t *testing.T, p *actions.Plan) actions.AuditLine {
 	return ReadLog(t, a)[0]
 }
 
-// Simulated is a console on a simulated cluster where nothing happens by itself. Inside of a
-// testing/synctest bubble nobody waits for it.
+// Simulated opens a console on a quiet simulated cluster. Inside a testing/synctest bubble it takes no real time.
 func Simulated(t *testing.T, o demo.Options, session actions.Session) (*Console, *demo.Cluster) {
 	t.Helper()
 	o.Threads, o.Seed, o.Portless = 4, Seed(t), true
@@ -146,15 +144,15 @@ func Simulated(t *testing.T, o demo.Options, session actions.Session) (*Console,
 	return c, sim
 }
 
-// Seed is a test's own. Servers of clusters with the same seed have the same IDs, and the
-// consoles of one process tell by these which threads are their own.
+// Seed returns a seed unique to the test. Clusters with the same seed have the same server IDs, which the consoles of
+// one process use to recognise their own threads.
 func Seed(t *testing.T) uint64 {
 	h := fnv.New64a()
 	_, _ = io.WriteString(h, t.Name())
 	return h.Sum64()
 }
 
-// Client is an application's connections to a simulated node, by its number from 0.
+// Client opens an application's connection pool to a simulated node, numbered from 0.
 func Client(t *testing.T, sim *demo.Cluster, node int) *sql.DB {
 	t.Helper()
 	cfg, err := sim.Driver(sim.Addresses()[node])
@@ -162,7 +160,7 @@ func Client(t *testing.T, sim *demo.Cluster, node int) *sql.DB {
 	return Connections(t, cfg)
 }
 
-// Connections are closed when the test ends.
+// OpenDB opens a connection pool that is closed when the test ends.
 func Connections(t *testing.T, cfg *mysql.Config) *sql.DB {
 	t.Helper()
 	connector, err := mysql.NewConnector(cfg)
@@ -172,7 +170,7 @@ func Connections(t *testing.T, cfg *mysql.Config) *sql.DB {
 	return db
 }
 
-// NodeID is the ID of a node by its name.
+// NodeID waits for the named node and returns its ID.
 func (c *Console) NodeID(name string) string {
 	c.T.Helper()
 	var id string
@@ -186,7 +184,7 @@ func (c *Console) NodeID(name string) string {
 	return id
 }
 
-// Declares types words that override preconditions.
+// Declare waives preconditions by their words, and fails the test if the plan is still refused.
 func (c *Console) Declares(p *actions.Plan, words ...string) *actions.Plan {
 	c.T.Helper()
 	out, err := actions.Declare(c.Latest(), c.Options.Session, p, words...)
@@ -196,8 +194,7 @@ func (c *Console) Declares(p *actions.Plan, words ...string) *actions.Plan {
 	return out
 }
 
-// NonPrimary waits until the console sees the nodes outside of a Primary
-// Component.
+// WaitNonPrimary waits until the console sees the nodes as non-Primary.
 func (c *Console) NonPrimary(names ...string) {
 	c.T.Helper()
 	for _, name := range names {

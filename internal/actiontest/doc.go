@@ -1,4 +1,4 @@
-// Package actiontest is what the tests of actions share: made-up clusters, and a console without
-// a screen on simulated or real ones. What only one kind of action needs is in its own tests.
-// Begin at world.go, Group, and console.go, Simulated.
+// Package actiontest has the fixtures that the tests of actions share: synthetic snapshots, and a headless console on a
+// simulated or real cluster. Helpers for only one kind of action stay in its own tests. Start at Group in world.go and
+// Simulated in console.go.
 package actiontest

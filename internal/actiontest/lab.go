@@ -13,7 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// LabUser logs in to real servers; the password of an account is its name.
+// LabUser returns the driver configuration of a lab account, whose password is its name.
 func LabUser(name string) func(address string) (*mysql.Config, error) {
 	return func(address string) (*mysql.Config, error) {
 		cfg := mysql.NewConfig()
@@ -23,8 +23,8 @@ func LabUser(name string) func(address string) (*mysql.Config, error) {
 	}
 }
 
-// LabConsole is a console that sees all members of a real cluster. It may show other servers too:
-// an idle source keeps the connection of a replica long after that one has stopped.
+// LabConsole opens a console and waits until it sees all members of a real cluster. It may show other servers too: an
+// idle source keeps a replica's connection long after the replica has stopped.
 func LabConsole(t *testing.T, c *cluster.Cluster, user string, session actions.Session) *Console {
 	t.Helper()
 	out := OpenConsole(t, c.Addresses(), LabUser(user), session)
@@ -36,7 +36,7 @@ func LabConsole(t *testing.T, c *cluster.Cluster, user string, session actions.S
 	return out
 }
 
-// Must ends the test at an error.
+// Must fails the test on an error.
 func Must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -44,7 +44,7 @@ func Must(t *testing.T, err error) {
 	}
 }
 
-// LabClient is a connection of an application.
+// LabClient opens an application connection to a real node.
 func LabClient(t *testing.T, n *cluster.Node, params string) *sql.Conn {
 	t.Helper()
 	db, err := sql.Open("mysql", "lab:lab@tcp("+n.Address+")/"+params)
@@ -69,7 +69,7 @@ func Drain(ctx context.Context, conn *sql.Conn, query string, args ...any) error
 	return rows.Err()
 }
 
-// Status is one status variable, as the server itself says it.
+// Status reads one status variable directly from the server.
 func Status(t *testing.T, n *cluster.Node, name string) string {
 	t.Helper()
 	all, err := n.Status(t.Context(), name)
@@ -77,7 +77,7 @@ func Status(t *testing.T, n *cluster.Node, name string) string {
 	return all[name]
 }
 
-// Scalar is the one value that a query has for its answer.
+// Scalar runs a query that returns a single value.
 func Scalar(t *testing.T, n *cluster.Node, query string) string {
 	t.Helper()
 	var out string
@@ -85,7 +85,7 @@ func Scalar(t *testing.T, n *cluster.Node, query string) string {
 	return out
 }
 
-// LabHosts are the hosts of a real cluster's nodes.
+// LabHosts returns access to the hosts of a real cluster.
 func LabHosts(c *cluster.Cluster) *actions.Hosts {
 	h := service.Of(c)
 	return &actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}

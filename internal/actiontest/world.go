@@ -16,13 +16,13 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Noon is when the snapshots begin.
+// Noon is the time of the first snapshot.
 var Noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
-// World is a snapshot of db1, db2 and db3 for planners.
+// World is a synthetic snapshot of db1, db2 and db3 to make plans against.
 type World struct{ *model.Snapshot }
 
-// NewWorld is a world of servers that answer and say nothing of a group.
+// NewWorld returns three reachable servers without any group status.
 func NewWorld() World {
 	s := &model.Snapshot{Tick: 1, At: Noon, Interval: time.Second, Cluster: "shop"}
 	for _, name := range []string{"db1", "db2", "db3"} {
@@ -39,11 +39,10 @@ func NewWorld() World {
 	return World{s}
 }
 
-// On is the newest sample of a node, by its number from 1.
+// On returns the sample of a node, numbered from 1.
 func (w World) On(node int) *model.Sample { return w.Nodes[node-1].Sample }
 
-// Thread adds a thread; what is not given is a client's query that has been
-// running for 5 s.
+// Thread adds a thread. By default it is a client query that has been running for 5 s.
 func (w World) Thread(node int, p model.Process) threads.ThreadKey {
 	if p.User == "" {
 		p.User = "app"
@@ -65,7 +64,7 @@ func (w World) Transaction(node int, t model.Transaction) {
 	*rows = append(*rows, t)
 }
 
-// Later is the world some time on, its samples taken anew.
+// Later returns a copy of the world with time and samples advanced by d.
 func (w World) Later(d time.Duration) World {
 	s := *w.Snapshot
 	s.Tick++
@@ -84,7 +83,7 @@ func (w World) Later(d time.Duration) World {
 	return World{&s}
 }
 
-// Group is a world whose three nodes are Synced members of one component.
+// Group returns a world whose three nodes are Synced members of one component.
 func Group(flavour model.Flavour) World {
 	w := NewWorld()
 	for i, n := range w.Nodes {
@@ -141,7 +140,7 @@ func (w World) Status(node int, rows ...string) {
 	}
 }
 
-// Silence makes a node stop to answer.
+// Silence makes a node unreachable.
 func (w World) Silence(node int) { w.Nodes[node-1].Link = model.LinkDown }
 
 // LoseQuorum takes the Primary Component away: every node sees itself alone.
@@ -160,13 +159,13 @@ func (w World) SplitBrain() {
 	}
 }
 
-// AuditIn is an empty audit log.
+// TempAudit returns an empty audit log in a temporary directory.
 func AuditIn(t *testing.T) *actions.Audit {
 	t.Helper()
 	return &actions.Audit{Path: filepath.Join(t.TempDir(), "state", "audit.jsonl")}
 }
 
-// Say is a plan as text, for comparing parts of it.
+// PlanText renders a plan for assertions and failure messages.
 func Say(p *actions.Plan) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nlevel %d, word %q\nrefused: %s\n", p.Title, p.Level, p.Word, p.Refuse())
@@ -185,7 +184,7 @@ func Say(p *actions.Plan) string {
 	return b.String()
 }
 
-// CrashedReading is what the host of a crashed node tells.
+// CrashedReading returns the host reading of a crashed node.
 func CrashedReading() *actions.Reading {
 	return &actions.Reading{Node: "db1:3306", State: &host.State{
 		Server:   host.Part[host.Server]{},
