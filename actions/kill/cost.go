@@ -25,7 +25,7 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
 	if trx.Age > t.seen.Time+time.Second {
 		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
-			t.what(), span(trx.Age), phrase.Number(int(trx.Modified), "row", "rows"), phrase.Number(int(trx.Locked), "row", "rows")))
+			t.what(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
 		return
 	}
 	k.unsure = true
@@ -109,8 +109,7 @@ func (k *killPlanner) connectionEffects() {
 		"connections are closed; their clients lose them and may reconnect"))
 	switch {
 	case k.rollback > 0:
-		p.Effects = append(p.Effects, fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
-			phrase.Number(int(k.rollback), "changed row is", "changed rows are"), k.where(), span(k.longest)))
+		p.Effects = append(p.Effects, k.rollbackEffect())
 	case !k.blind:
 		p.Effects = append(p.Effects, "nothing to roll back, as far as seen")
 	}
@@ -125,8 +124,7 @@ func (k *killPlanner) queryEffects() {
 	p.Effects = append(p.Effects, phrase.Number(k.count, "statement ends with error 1317, its connection stays",
 		"statements end with error 1317, their connections stay"))
 	if k.rollback > 0 {
-		p.Effects = append(p.Effects, fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
-			phrase.Number(int(k.rollback), "changed row is", "changed rows are"), k.where(), span(k.longest)))
+		p.Effects = append(p.Effects, k.rollbackEffect())
 	}
 	if n := len(k.open); n > 0 {
 		text := "its transaction stays open and keeps its locks; X ends it"
@@ -160,12 +158,9 @@ func (k *killPlanner) commonUnknowns() {
 	k.plan.Unknowns = append(k.plan.Unknowns, "whether the application will run it again")
 }
 
-func (k *killPlanner) where() string {
-	names := make([]string, len(k.nodes))
-	for i, n := range k.nodes {
-		names[i] = n.Name
-	}
-	return strings.Join(names, ", ")
+func (k *killPlanner) rollbackEffect() string {
+	return fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
+		phrase.Number(int(k.rollback), "changed row is", "changed rows are"), actions.Names(k.nodes), span(k.longest))
 }
 
 func more(n int) string {

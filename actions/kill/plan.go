@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -146,7 +147,7 @@ func (k *killPlanner) unfit(t *killTarget, n *model.Node) string {
 		return n.Name + " does not answer; unreachable does not mean down"
 	}
 	if n.Age > actions.Freshness(k.snapshot) {
-		return fmt.Sprintf("the last sample of %s is %s old", n.Name, n.Age.Round(time.Second))
+		return fmt.Sprintf("the last sample of %s is %s old", n.Name, phrase.Span(n.Age))
 	}
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
@@ -237,8 +238,6 @@ func span(d time.Duration) string {
 		return d.Round(10 * time.Millisecond).String()
 	case d < 10*time.Second:
 		return d.Round(100 * time.Millisecond).String()
-	case d < time.Hour:
-		return d.Round(time.Second).String()
 	}
-	return strings.TrimSuffix(d.Round(time.Minute).String(), "0s")
+	return phrase.Span(d)
 }

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -114,7 +115,7 @@ func (p *ruleParser) word(one ...string) string {
 			return w
 		}
 	}
-	expected := strings.Join(one, " or ")
+	expected := phrase.Or(one)
 	if got == "" {
 		p.err = p.wrong(start, "expected %s", expected)
 	} else {

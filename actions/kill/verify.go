@@ -3,6 +3,7 @@ package kill
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,9 +52,7 @@ func lookAtKilled(ctx context.Context, r *actions.Run, steps []int) []int {
 	}
 	var open []int
 	for _, id := range order {
-		for all := byNode[id]; len(all) > 0; {
-			some := all[:min(len(all), batch)]
-			all = all[len(some):]
+		for some := range slices.Chunk(byNode[id], batch) {
 			open = append(open, lookOnNode(ctx, r, id, some)...)
 		}
 	}
@@ -179,7 +178,7 @@ func stillOpen(trx *model.Transaction) string {
 	if trx.Modified == 0 {
 		return "; the connection stays, with an open transaction that has changed nothing"
 	}
-	return fmt.Sprintf("; the connection stays, and its transaction is still open with %s changed and holds its locks: X ends it", phrase.Number(int(trx.Modified), "row", "rows"))
+	return fmt.Sprintf("; the connection stays, and its transaction is still open with %s changed and holds its locks: X ends it", phrase.Count(int(trx.Modified), "row"))
 }
 
 // pending explains why a killed thread is still there.
@@ -220,7 +219,7 @@ func (t *killTarget) rollingBack(trx *model.Transaction, now time.Time) string {
 	done := t.most - trx.Modified
 	took := now.Sub(t.since)
 	t.left = trx.Modified
-	text := "rolling back, " + phrase.Number(int(trx.Modified), "row", "rows") + " left"
+	text := "rolling back, " + phrase.Count(int(trx.Modified), "row") + " left"
 	if done > 0 && took >= 100*time.Millisecond {
 		left := time.Duration(float64(took) * float64(trx.Modified) / float64(done))
 		text += ", about " + span(left)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -128,7 +129,7 @@ func (w *Watch) Early() string {
 	return ""
 }
 
-func whole(d time.Duration) string { return d.Truncate(time.Second).String() }
+func whole(d time.Duration) string { return phrase.Span(d.Truncate(time.Second)) }
 
 // Arm makes the rule kill from the next snapshot on, including threads that matched in the preview and still run.
 func (w *Watch) Arm() {

@@ -22,7 +22,7 @@ func Answers(c *Case) actions.Check {
 	case !c.node.Up():
 		return actions.Unproven(text, "no answer; unreachable does not mean down")
 	case c.node.Age > actions.Freshness(c.Snapshot):
-		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", c.node.Age.Round(time.Second)))
+		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age)))
 	}
 	return actions.Judged(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
@@ -38,10 +38,7 @@ func isPrimary(c *Case) actions.Check {
 // StateText describes a node's cluster status and local state: "Primary, Synced".
 func Standing(n *model.Node) string {
 	s := n.Status()
-	status := s.ClusterStatus
-	if status == "" {
-		status = "in no group"
-	}
+	status := cmp.Or(s.ClusterStatus, "in no group")
 	if !s.LocalState.Known {
 		return status
 	}

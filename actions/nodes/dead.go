@@ -3,8 +3,6 @@ package nodes
 import (
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
@@ -79,7 +77,7 @@ func (c *Case) DeadRisk(n *model.Node) string {
 		text += fmt.Sprintf("; when last seen it was ahead, at seqno %d against %d: writes that only it has are lost", theirs.V, mine.V)
 	}
 	if f := n.Failure; f != nil {
-		text += fmt.Sprintf("; it has not answered for %s (%s)", max(c.At.Sub(f.Since), 0).Round(time.Second), f.Kind)
+		text += fmt.Sprintf("; it has not answered for %s (%s)", phrase.Span(max(c.At.Sub(f.Since), 0)), f.Kind)
 	}
 	return text
 }
@@ -96,6 +94,9 @@ func allKnown(c *Case) actions.Check {
 	if table != nil && table.err != "" {
 		out := actions.Unproven(text, "mysql.wsrep_cluster_members cannot be read: "+table.err)
 		out.Waivers = []actions.Waiver{{Risk: "a member or an arbitrator that is not on the screen may still be Primary: this then causes a split brain", Words: "all members are on the screen"}}
+		if len(lost) > 0 {
+			out.Evidence += "; not on the screen: " + phrase.And(lost)
+		}
 		return withLost(out, lost)
 	}
 	evidence, arbitrators := "this server keeps no table of members; every listed address is monitored", 0
@@ -136,9 +137,6 @@ func (c *Case) arbitratorsHere() int {
 func withLost(out actions.Check, lost []string) actions.Check {
 	for _, name := range lost {
 		out.Waivers = append(out.Waivers, actions.Waiver{Risk: secondPrimary(name), Words: IsDead(name)})
-	}
-	if len(lost) > 0 && !strings.Contains(out.Evidence, lost[0]) {
-		out.Evidence += "; not on the screen: " + phrase.And(lost)
 	}
 	return out
 }

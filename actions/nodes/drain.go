@@ -25,7 +25,7 @@ var drainRows = []*nodeRow{
 		},
 		checks: []Check{Answers, drainable, AnotherServes}, effects: drained,
 		unknowns: []string{"how soon the load balancer notices, and where it sends the clients"},
-		verify:   "the setting is checked until it has its new value",
+		verify:   valueRead,
 		seen:     turnedAway,
 	},
 	{
@@ -41,7 +41,7 @@ var drainRows = []*nodeRow{
 			}
 		},
 		unknowns: []string{"how long the rollbacks take", "how soon the load balancer notices, and where it sends the clients"},
-		verify:   "the setting is checked until it has its new value",
+		verify:   valueRead,
 		seen:     turnedAway,
 	},
 	{
@@ -50,7 +50,7 @@ var drainRows = []*nodeRow{
 		turns:   []turn{{lever: rejecting, to: "NONE"}, {flavours: onPXC, lever: maintaining, to: "DISABLED"}},
 		checks:  []Check{Answers, settingKnown(rejecting), isPrimary},
 		effects: func(c *Case) []string { return []string{c.node.Name + " answers clients again"} },
-		verify:  "the setting is checked until it has its new value",
+		verify:  valueRead,
 		seen:    func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
 	},
 }
@@ -86,7 +86,7 @@ func Connections(n *model.Node) string {
 	if !open.Known {
 		return "an unknown number"
 	}
-	return phrase.Number(int(open.V), "connection", "connections")
+	return phrase.Count(int(open.V), "connection")
 }
 
 func openTransactions(n *model.Node) string {

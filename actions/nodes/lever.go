@@ -38,8 +38,7 @@ func (l lever) plugin(n *model.Node) string {
 }
 
 func (l lever) value(n *model.Node) (value string, ok bool) {
-	name := l.name(n)
-	return n.Running(name)
+	return n.Running(l.name(n))
 }
 
 // set returns the statement that assigns value.

@@ -44,7 +44,7 @@ var primaryRows = []*nodeRow{{
 		if !c.node.Synced() {
 			return actions.Verifying, "Primary; its state is " + c.node.Status().State().String()
 		}
-		return actions.Done, "Primary and Synced, " + phrase.Number(int(c.node.Status().ClusterSize.Or(1)), "member", "members")
+		return actions.Done, "Primary and Synced, " + phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
 	},
 	patience: 30 * time.Second, limit: 15 * time.Second, everywhere: true, members: true,
 }}

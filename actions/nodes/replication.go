@@ -99,7 +99,7 @@ var replicationRows = []*nodeRow{
 		effects: func(c *Case) []string {
 			return []string{"clients that write to " + c.node.Name + " get an error", "accounts with SUPER or READ_ONLY ADMIN can still write", "it lasts until the next restart: put read_only=ON into its option file too"}
 		},
-		verify: "the setting is checked until it has its new value",
+		verify: valueRead,
 	},
 	{
 		id: "writable", name: "Make writable", title: "Let clients write to {node}",
@@ -111,7 +111,7 @@ var replicationRows = []*nodeRow{
 			}
 			return []string{"what is written to " + c.node.Name + " from now on is missing on its source"}
 		},
-		verify: "the setting is checked until it has its new value",
+		verify: valueRead,
 	},
 }
 

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,12 +25,12 @@ var threadRows = []*nodeRow{
 			ofPart("it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
 			ofPart("no other member has continued from there", func(c *Case, p *part) (bool, string) {
 				why := c.overtaken(p.link)
-				return why == "" || !p.applies(), orElse(why, place(p.link))
+				return why == "" || !p.applies(), cmp.Or(why, place(p.link))
 			}),
 			// MariaDB discards the relay logs even if only the applier is started (seen on 10.11).
 			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
-				return why == "" || !p.link.Idle(), orElse(why, "nothing is waiting, or the source answers")
+				return why == "" || !p.link.Idle(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
@@ -66,7 +67,7 @@ var threadRows = []*nodeRow{
 			ofPart("it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
 			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
-				return why == "" || !p.isLast(), orElse(why, "nothing is waiting, or the source answers")
+				return why == "" || !p.isLast(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
@@ -214,13 +215,6 @@ func samePart(c *Case, p *part) (ok bool, found string) {
 		return false, "its name has a backslash: do it by hand"
 	}
 	return was == nil || was.Address() == p.link.Address(), "it leads to " + c.SourceName(p.link)
-}
-
-func orElse(text, other string) string {
-	if text == "" {
-		return other
-	}
-	return text
 }
 
 func partRuns(c *Case) (actions.Stage, string) {

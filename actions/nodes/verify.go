@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -13,10 +14,7 @@ import (
 // reread from the server; everything else comes from snapshots.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*nodeSubject)
-	patience := r.Runner.Options.Patience
-	if subject.row.patience > 0 {
-		patience = subject.row.patience
-	}
+	patience := cmp.Or(subject.row.patience, r.Runner.Options.Patience)
 	r.Watch(steps, patience, func(i int) (actions.Stage, string) { return sight(ctx, r, subject, r.Plan.Steps[i].Target) })
 }
 
@@ -100,7 +98,7 @@ func (t *nodeSubject) newest(s *model.Snapshot) *model.Snapshot {
 // replaceNode swaps in a newer sample of the node.
 func (c *Case) put(fresh *model.Node) {
 	s := *c.Snapshot
-	s.Nodes = append([]*model.Node(nil), s.Nodes...)
+	s.Nodes = slices.Clone(s.Nodes)
 	for i, n := range s.Nodes {
 		if n.ID == fresh.ID {
 			s.Nodes[i] = fresh

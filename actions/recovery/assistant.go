@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
@@ -361,7 +362,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		// Declarations about the cluster apply to this crash only.
 		a.choices.Deaf = false
 		a.choices.Others = a.choices.Others || !a.choices.Words[everybodyStopped].IsZero()
-		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, deadWords("")) })
+		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, nodes.IsDead("")) })
 	case m.Order.Action == service.Start:
 		delete(a.choices.Way, m.Order.Node) // it applied to this outage only
 		delete(a.choices.Unheeded, m.Order.Node)

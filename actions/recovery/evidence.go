@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
@@ -66,7 +67,7 @@ func (w *world) said(words string) bool {
 	}
 	for _, n := range w.Nodes {
 		// A node that has answered since was not dead, or the declaration no longer applies.
-		if (words == deadWords(n.Name) || words == deadWords(n.Name+" at "+n.Address)) && n.Since.After(at) {
+		if (words == nodes.IsDead(n.Name) || words == nodes.IsDead(n.Name+" at "+n.Address)) && n.Since.After(at) {
 			return false
 		}
 	}
@@ -149,9 +150,9 @@ func newWorld(e *Evidence) *world {
 
 // classify determines the state of a node.
 func (w *world) place(n *model.Node) *node {
-	out := &node{Node: n, words: deadWords(n.Name), unheeded: w.Choices.Unheeded[n.ID]}
+	out := &node{Node: n, words: nodes.IsDead(n.Name), unheeded: w.Choices.Unheeded[n.ID]}
 	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o != n && o.Name == n.Name }) {
-		out.words = deadWords(n.Name + " at " + n.Address)
+		out.words = nodes.IsDead(n.Name + " at " + n.Address)
 	}
 	if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= readingLife && !n.Since.After(r.At) {
 		out.reading = r

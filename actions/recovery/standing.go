@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -23,7 +24,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 	s := n.Status()
 	switch n.stand {
 	case inPrimary, onTheWay, inNone, outside:
-		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", orUnknown(s.ClusterStatus), s.State(), seqnoWord(s.LastCommitted)))}
+		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoWord(s.LastCommitted)))}
 	case isStopped:
 		return append([]model.Evidence{row(n.Name, "host", "the server is stopped, position "+w.positionOf(n).text())}, hostRows(n)...)
 	case runs:
@@ -70,13 +71,6 @@ func bit(b bool) int {
 		return 1
 	}
 	return 0
-}
-
-func orUnknown(text string) string {
-	if text == "" {
-		return "unknown"
-	}
-	return text
 }
 
 func seqnoWord(n model.Num) string {

@@ -70,7 +70,7 @@ func joining(w *world) *steps.Move {
 
 func queue(n *node) string {
 	if q := n.Status().RecvQueue; q.Known && q.V > 0 {
-		return ", " + phrase.Number(int(q.V), "write-set", "write-sets") + " to apply"
+		return ", " + phrase.Count(int(q.V), "write-set") + " to apply"
 	}
 	return ""
 }

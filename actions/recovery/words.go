@@ -26,6 +26,3 @@ func ids(nodes []*node) []string {
 func row(node, variable, value string) model.Evidence {
 	return model.Evidence{Node: node, Variable: variable, Value: model.Printable(value, 300)}
 }
-
-// deadWords are typed to declare a member lost.
-func deadWords(name string) string { return name + " is dead" }

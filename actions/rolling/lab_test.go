@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 	"go.uber.org/goleak"
 )
 
@@ -31,11 +30,7 @@ type consoleOn struct {
 // openLabConsole waits until the given number of nodes is Synced.
 func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) *consoleOn {
 	t.Helper()
-	driver := func(address string) (*mysql.Config, error) {
-		cfg := mysql.NewConfig()
-		cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, "ops", "ops", &mysql.NopLogger{}
-		return cfg, nil
-	}
+	driver := actiontest.LabUser("ops")
 	hosts := *actiontest.LabHosts(c)
 	session := actions.Session{Cluster: "shop"}
 	out := &consoleOn{Assistant: &Assistant{

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kind is the kind of a move.
@@ -261,7 +262,7 @@ func (t *turn) goAway() Move {
 		return t.act(nodes.Plan(t.Snapshot, t.Session, t.node.ID, drain, ""))
 	}
 	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
-		return t.wait(fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, rest.Round(time.Second)))
+		return t.wait(fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
 	}
 	return t.host(service.Stop)
 }
@@ -328,7 +329,7 @@ func (t *turn) calmOr(m Move) Move {
 			continue
 		}
 		if rest := t.order.Settle - t.Now.Sub(r.Last); rest > 0 && m.Kind != Finished {
-			return t.wait(fmt.Sprintf("%s has just joined and may become the next donor; waiting %s more", r.Steps[0].Node, rest.Round(time.Second)))
+			return t.wait(fmt.Sprintf("%s has just joined and may become the next donor; waiting %s more", r.Steps[0].Node, phrase.Span(rest)))
 		}
 		break
 	}
