@@ -35,6 +35,7 @@ type Action struct {
 
 // Outcome is how a step went.
 type Outcome struct {
+	Code  string // of the refusal, if one stopped the step
 	Stage Stage
 	Text  string
 	Ran   []string // the statements that were sent, or commands that were begun, exactly

@@ -38,6 +38,8 @@ type Check struct {
 	// Waivers override the precondition when the words of all of them are typed;
 	// nil: nothing does.
 	Waivers []Waiver
+	// Code identifies why the precondition is not met; see RefusedAs.
+	Code string
 }
 
 // Judged is a precondition that is met or failed.
@@ -65,6 +67,7 @@ type Step struct {
 
 // Exclusion is something that was chosen and is left out.
 type Exclusion struct {
+	Code   string // identifies the Reason
 	What   string // "thread 7 on db1 (system user)"
 	Reason string
 
@@ -105,6 +108,8 @@ type Plan struct {
 	Replaces bool
 	Tick     uint64
 	Session  Session
+
+	refusedCode string // set by Reject
 }
 
 // Refuse is the reason for which a plan may not be run: what it says itself, or

@@ -13,6 +13,7 @@ import (
 
 // Result is how a run ended.
 type Result struct {
+	Code  string     // of the refusal, if rechecking the plan stopped the run
 	Stage Stage      // Done when every step is done, else the worst of the steps'
 	Text  string     // in words, what was and what was not done
 	Steps []Progress // the last news of each step
@@ -34,6 +35,7 @@ type Run struct {
 	cancel   chan struct{}
 	once     sync.Once
 	finished chan struct{}
+	stopCode string // becomes Result.Code
 
 	mutex   sync.Mutex
 	steps   []Progress
@@ -248,6 +250,7 @@ func (r *Run) again(from int) string {
 		r.rest.Tick = s.Tick
 	}
 	if reason := r.rest.Refuse(); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
+		r.stopCode = r.rest.RefusalCode()
 		return reason
 	}
 	return ""
@@ -290,6 +293,7 @@ func (r *Run) step(ctx context.Context, i int) string {
 	r.Tell(Progress{Step: i, Stage: Running})
 	begin := time.Now()
 	o := r.action.Execute(ctx, r, i)
+	r.stopCode = o.Code
 	if err := r.Record(i, o, time.Since(begin)); err != nil {
 		return fmt.Sprintf("the audit log can no longer be written: %v", err)
 	}
@@ -372,7 +376,7 @@ func (r *Run) end(stopped string) {
 	r.mutex.Lock()
 	steps := slices.Clone(r.steps)
 	r.mutex.Unlock()
-	result := Result{Stage: Done, Steps: steps}
+	result := Result{Code: r.stopCode, Stage: Done, Steps: steps}
 	for i, s := range steps {
 		if r.Plan.Steps[i].Target >= 0 || s.Stage == Wrong {
 			result.Stage = max(result.Stage, s.Stage)

@@ -40,14 +40,14 @@ func (k *killPlanner) finish() *actions.Plan {
 	k.confirm()
 	switch {
 	case p.Session.ReadOnly:
-		p.Refused = actions.ReadOnly
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	case k.count == 0 && len(p.Excluded) == 1:
-		p.Refused = p.Excluded[0].What + ": " + p.Excluded[0].Reason
+		p.Reject(actions.NewRefusal(p.Excluded[0].Code, p.Excluded[0].What+": "+p.Excluded[0].Reason))
 	case k.count == 0 && len(p.Excluded) > 1:
-		p.Refused = fmt.Sprintf("none of the %d chosen threads can be killed; the first is %s: %s",
-			len(p.Excluded), p.Excluded[0].What, p.Excluded[0].Reason)
+		p.Reject(actions.NewRefusal(p.Excluded[0].Code, fmt.Sprintf("none of the %d chosen threads can be killed; the first is %s: %s",
+			len(p.Excluded), p.Excluded[0].What, p.Excluded[0].Reason)))
 	case k.count == 0:
-		p.Refused = "no thread was selected"
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "no thread was selected"))
 	}
 	switch {
 	case k.count == 0:

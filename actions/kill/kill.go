@@ -93,16 +93,16 @@ func sameStatement(now, seen *model.Process, read, at time.Time) bool {
 }
 
 // mismatch returns why a row no longer shows what was selected, or nil.
-func (t *killTarget) unlike(kind Kind, now *model.Process, read time.Time) string {
+func (t *killTarget) unlike(kind Kind, now *model.Process, read time.Time) *actions.Refusal {
 	switch {
 	case !sameConnection(now, t.seen, read, t.at):
-		return fmt.Sprintf("the id belongs to another session now: %s, not %s", client(now), client(t.seen))
+		return actions.NewRefusal("other-session", fmt.Sprintf("the id belongs to another session now: %s, not %s", client(now), client(t.seen)))
 	case kind == Connection:
-		return ""
+		return nil
 	case !now.Active():
-		return "its statement has ended: the session is idle"
+		return actions.NewRefusal("idle", "its statement has ended: the session is idle")
 	case !sameStatement(now, t.seen, read, t.at):
-		return "its statement has ended: the session is running another one"
+		return actions.NewRefusal("other-statement", "its statement has ended: the session is running another one")
 	}
-	return ""
+	return nil
 }

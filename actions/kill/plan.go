@@ -25,7 +25,7 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 		subject.targets = append(subject.targets, target)
 		n := s.Node(key.Node)
 		if n == nil {
-			k.exclude(len(subject.targets)-1, actions.ErrNodeGone.Error())
+			k.exclude(len(subject.targets)-1, actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 			continue
 		}
 		target.node = n.Name
@@ -50,7 +50,7 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 		if n := s.Node(subject.targets[at].key.Node); n != nil {
 			k.add(at, n)
 		} else {
-			k.exclude(at, actions.ErrNodeGone.Error())
+			k.exclude(at, actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 		}
 	}
 	return k.finish()
@@ -117,19 +117,19 @@ func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transacti
 	return all[thread]
 }
 
-func (k *killPlanner) exclude(target int, reason string) {
+func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 	t := k.subject.targets[target]
 	what := t.what()
 	if t.seen != nil {
 		what += " (" + client(t.seen) + ")"
 	}
-	k.plan.Excluded = append(k.plan.Excluded, actions.Exclusion{What: what, Reason: reason, Target: target})
+	k.plan.Excluded = append(k.plan.Excluded, actions.Exclusion{What: what, Code: reason.Code, Reason: reason.Text, Target: target})
 }
 
 // add adds the step for a target, or excludes it with a reason.
 func (k *killPlanner) add(target int, n *model.Node) {
 	t := k.subject.targets[target]
-	if reason := k.unfit(t, n); reason != "" {
+	if reason := k.unfit(t, n); reason != nil {
 		k.exclude(target, reason)
 		return
 	}
@@ -142,33 +142,33 @@ func (k *killPlanner) add(target int, n *model.Node) {
 }
 
 // refusal returns why a target cannot be killed, or nil.
-func (k *killPlanner) unfit(t *killTarget, n *model.Node) string {
+func (k *killPlanner) unfit(t *killTarget, n *model.Node) *actions.Refusal {
 	if !n.Up() {
-		return n.Name + " does not answer; unreachable does not mean down"
+		return actions.NewRefusal(actions.CodeUnreachable, n.Name+" does not answer; unreachable does not mean down")
 	}
 	if n.Age > actions.Freshness(k.snapshot) {
-		return fmt.Sprintf("the last sample of %s is %s old", n.Name, phrase.Span(n.Age))
+		return actions.NewRefusal(actions.CodeStale, fmt.Sprintf("the last sample of %s is %s old", n.Name, phrase.Span(n.Age)))
 	}
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
 		// The list may be truncated, and the row is reread before the KILL anyway.
 		if p := &n.Sample.Processes; t.seen != nil && (p.Left > 0 || p.Error != "") {
-			return ""
+			return nil
 		}
-		return "it is gone: its connection has ended"
+		return actions.NewRefusal("thread-gone", "it is gone: its connection has ended")
 	}
 	if reason := threads.Protected(now, n.Sample); reason != "" {
-		return reason
+		return actions.NewRefusal("protected", reason)
 	}
 	switch {
 	case now.Command == "Killed":
-		return "it is already being killed"
+		return actions.NewRefusal("being-killed", "it is already being killed")
 	case k.subject.kind == Query && !now.Active():
-		return "it is idle, with no query to kill: X ends the connection"
+		return actions.NewRefusal("idle", "it is idle, with no query to kill: X ends the connection")
 	}
 	// The thread was selected from this very sample.
 	if n.Sample.At.Equal(t.at) {
-		return ""
+		return nil
 	}
 	return t.unlike(k.subject.kind, now, n.Sample.At)
 }

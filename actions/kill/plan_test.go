@@ -19,6 +19,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 		session actions.Session
 		want    []string
 		not     string
+		refused string
 	}{
 		"one query on MariaDB is named by its query id": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -84,13 +85,13 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, Command: "Query", Query: "ALTER TABLE t ADD b INT"})}
 			},
-			want: []string{"refused: thread 7 on db1 (app@10.0.0.9:4711): a statement in total order isolation"},
+			refused: "protected: 7 db1 app@10.0.0.9:4711 total order isolation",
 		},
 		"an idle thread has no query": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, Command: "Sleep"})}
 			},
-			want: []string{"refused: thread 7 on db1", "it is idle", "X ends the connection"},
+			refused: "idle: 7 db1 X",
 		},
 		"an idle connection can be ended": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -126,29 +127,29 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				w.Nodes[1].Link = model.LinkStale
 				return []threads.ThreadKey{w.Thread(2, model.Process{ID: 7})}
 			},
-			want: []string{"db2 does not answer; unreachable does not mean down"},
+			refused: "unreachable: db2",
 		},
 		"an old reading of a node is left out": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Nodes[1].Age = 4 * time.Second
 				return []threads.ThreadKey{w.Thread(2, model.Process{ID: 7})}
 			},
-			want: []string{"refused:", "the last sample of db2 is 4s old"},
+			refused: "stale: db2 4s",
 		},
 		"a thread that is gone": {
-			make: func(actiontest.World) []threads.ThreadKey { return []threads.ThreadKey{{Node: "db1", Thread: 77}} },
-			want: []string{"refused: thread 77 on db1: it is gone"},
+			make:    func(actiontest.World) []threads.ThreadKey { return []threads.ThreadKey{{Node: "db1", Thread: 77}} },
+			refused: "thread-gone: 77 db1",
 		},
 		"nothing chosen": {
-			make: func(actiontest.World) []threads.ThreadKey { return nil },
-			want: []string{"refused: no thread was selected"},
+			make:    func(actiontest.World) []threads.ThreadKey { return nil },
+			refused: "nothing-to-do",
 		},
 		"a read-only console": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
 			session: actions.Session{ReadOnly: true},
-			want:    []string{"refused: this console is read-only"},
+			refused: "read-only",
 		},
 		"what cannot be read is unknown": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -162,7 +163,11 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 	} {
 		w := actiontest.NewWorld()
 		chosen := c.make(w)
-		text := actiontest.Say(Plan(w.Snapshot, c.session, chosen, c.kind))
+		p := Plan(w.Snapshot, c.session, chosen, c.kind)
+		if !actiontest.RefusedFor(p, c.refused) {
+			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(p), c.refused)
+		}
+		text := actiontest.Say(p)
 		for _, want := range c.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s: %q is not in\n%s", name, want, text)
@@ -184,23 +189,23 @@ func TestAChangedWorldTakesThreadsOutOfAPlan(t *testing.T) {
 		"nothing changed":                    {query: model.N(9), change: func(actiontest.World, *model.Process) {}},
 		"a query without an id that goes on": {change: func(actiontest.World, *model.Process) {}},
 		"a procedure goes to its next query": {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.QueryID = model.N(10) }},
-		"another statement runs":             {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.QueryID, p.Time = model.N(10), time.Millisecond }, reason: "is running another one"},
-		"the same text runs again":           {change: func(_ actiontest.World, p *model.Process) { p.QueryID, p.Time = model.N(10), 500*time.Millisecond }, reason: "is running another one"},
+		"another statement runs":             {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.QueryID, p.Time = model.N(10), time.Millisecond }, reason: "other-statement"},
+		"the same text runs again":           {change: func(_ actiontest.World, p *model.Process) { p.QueryID, p.Time = model.N(10), 500*time.Millisecond }, reason: "other-statement"},
 		"the statement ended":                {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.Command = "Sleep" }, reason: "idle"},
-		"another client has the id":          {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.Host, p.Time = "10.0.0.9:4712", time.Millisecond }, reason: "another session"},
+		"another client has the id":          {query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.Host, p.Time = "10.0.0.9:4712", time.Millisecond }, reason: "other-session"},
 		"another client sleeps under the id": {kind: Connection, query: model.N(9), change: func(_ actiontest.World, p *model.Process) {
 			p.Host, p.Time, p.Command = "10.0.0.9:4712", time.Millisecond, "Sleep"
-		}, reason: "another session"},
+		}, reason: "other-session"},
 		"a procedure shows its definer": {query: model.N(9), change: func(_ actiontest.World, p *model.Process) {
 			p.User, p.Host, p.QueryID = "root", "localhost", model.N(10)
 		}},
-		"another account has the connection": {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.User, p.Time = "root", time.Millisecond }, reason: "another session now: root@10.0.0.9:4711, not app@10.0.0.9:4711"},
+		"another account has the connection": {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.User, p.Time = "root", time.Millisecond }, reason: "other-session: root@10.0.0.9:4711 app@10.0.0.9:4711"},
 		"a connection runs something else":   {kind: Connection, query: model.N(9), change: func(_ actiontest.World, p *model.Process) { p.QueryID, p.Time = model.N(10), 0 }},
-		"the thread begins to change tables": {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.Query = "ALTER TABLE t ADD b INT" }, reason: "total order isolation"},
-		"it is being killed":                 {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.Command = "Killed" }, reason: "already being killed"},
+		"the thread begins to change tables": {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.Query = "ALTER TABLE t ADD b INT" }, reason: "protected: total order isolation"},
+		"it is being killed":                 {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.Command = "Killed" }, reason: "being-killed"},
 		"the list is cut and lacks it":       {kind: Connection, change: func(w actiontest.World, p *model.Process) { w.On(1).Processes.Left, p.ID = 3, 1000 }},
-		"the list is complete and lacks it":  {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.ID = 1000 }, reason: "it is gone"},
-		"the node stops answering":           {kind: Connection, change: func(w actiontest.World, _ *model.Process) { w.Nodes[0].Link = model.LinkStale }, reason: "does not answer"},
+		"the list is complete and lacks it":  {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.ID = 1000 }, reason: "thread-gone"},
+		"the node stops answering":           {kind: Connection, change: func(w actiontest.World, _ *model.Process) { w.Nodes[0].Link = model.LinkStale }, reason: "unreachable"},
 	} {
 		w := actiontest.NewWorld()
 		key := w.Thread(1, model.Process{ID: 7, QueryID: c.query})
@@ -208,8 +213,8 @@ func TestAChangedWorldTakesThreadsOutOfAPlan(t *testing.T) {
 		next := w.Later(time.Second)
 		c.change(next, &next.On(1).Processes.Rows[0])
 		again := replan(next.Snapshot, actions.Session{}, p, 0)
-		if got := again.Refuse(); (got == "") != (c.reason == "") || !strings.Contains(got, c.reason) {
-			t.Errorf("%s: %q, want %q", name, got, c.reason)
+		if !actiontest.RefusedFor(again, c.reason) {
+			t.Errorf("%s: %q, want %q", name, actiontest.RefusalText(again), c.reason)
 		}
 	}
 }

@@ -103,11 +103,11 @@ func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
 		return k.gone(), false
 	}
 	now := &found[0]
-	if reason := k.target.unlike(k.kind, now, k.run.Runner.Options.Clock()); reason != "" {
+	if reason := k.target.unlike(k.kind, now, k.run.Runner.Options.Clock()); reason != nil {
 		if len(k.ran) > 0 && k.kind == Query {
 			return k.out(actions.Done, "its statement ended on its own"), false
 		}
-		return k.out(actions.Stopped, "not killed: "+reason), false
+		return k.out(actions.Stopped, "not killed: "+reason.Text), false
 	}
 	// Use this console's current connections, not those of the last sample.
 	sample := *k.node.Sample

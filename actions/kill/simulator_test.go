@@ -105,7 +105,7 @@ func TestTheConsolesOwnConnectionsAreLeftOut(t *testing.T) {
 			return len(chosen) > 0
 		})
 		p := plan(c, Connection, chosen...)
-		if len(p.Steps) > 0 || !strings.Contains(p.Refuse(), "own connection") {
+		if len(p.Steps) > 0 || !actiontest.RefusedFor(p, "protected: own connection") {
 			t.Errorf("%s", actiontest.Say(p))
 		}
 	})

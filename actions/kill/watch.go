@@ -153,7 +153,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 	}
 	p := &actions.Plan{
 		Action: "arm-watch-rule", Title: "Arm the watch rule: " + w.Rule.Text, Cluster: cmp.Or(sess.Cluster, s.Cluster),
-		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen},
+		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen.RefusedAs("preview-too-short")},
 		Effects: []string{
 			"While it is armed, this console kills every match without asking.",
 			fmt.Sprintf("At most %d kills a minute: one more, and it disarms itself and says so.", MostPerMinute),
@@ -170,7 +170,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		p.Word = p.Cluster
 	}
 	if sess.ReadOnly {
-		p.Refused = actions.ReadOnly
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	}
 	return p
 }

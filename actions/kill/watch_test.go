@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -135,7 +136,7 @@ func TestAPreviewMustBeLongEnough(t *testing.T) {
 	} {
 		w, watch, n := newWard(), watchOf(t, rule), 0
 		for watch.Early() != "" {
-			if p := PlanWatch(w.after(0), actions.Session{}, watch); p.Refuse() == "" {
+			if p := PlanWatch(w.after(0), actions.Session{}, watch); !actiontest.RefusedFor(p, "preview-too-short") {
 				t.Fatalf("%s: may be armed after %d looks", rule, n)
 			}
 			w.look(watch, 1)
@@ -161,8 +162,8 @@ func TestArmingIsTypedAndInProductionWithTheClustersName(t *testing.T) {
 	if p := PlanWatch(s, actions.Session{Production: true}, watch); p.Level != actions.LevelCluster || p.Word != "shop-prod" {
 		t.Errorf("in production level %d, word %q", p.Level, p.Word)
 	}
-	if p := PlanWatch(s, actions.Session{ReadOnly: true}, watch); !strings.Contains(p.Refuse(), "read-only") {
-		t.Errorf("read-only says %q", p.Refuse())
+	if p := PlanWatch(s, actions.Session{ReadOnly: true}, watch); !actiontest.RefusedFor(p, "read-only") {
+		t.Errorf("read-only says %q", actiontest.RefusalText(p))
 	}
 }
 

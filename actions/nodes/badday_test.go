@@ -140,7 +140,7 @@ func TestWhoWasDeclaredDeadIsAskedOnceMoreJustBefore(t *testing.T) {
 			t.Fatalf("%v %s", err, actiontest.Say(p))
 		}
 		result := runner.Start(t.Context(), p).Result()
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "db2 and db3 are Primary: a second one would be a split brain") {
+		if !actiontest.StoppedFor(result, "primary-exists: db2 db3") {
 			t.Errorf("%+v", result)
 		}
 	})
@@ -241,7 +241,7 @@ func TestWhatAnotherConsoleDoesBetweenTwoStepsStopsTheRun(t *testing.T) {
 			return delivered
 		})
 		result, _ := c.CarryOut(p)
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "pxc_maint_mode on db2 is now DISABLED, it was MAINTENANCE when this was chosen: someone else has changed it") ||
+		if !actiontest.StoppedFor(result, "changed-by-other: pxc_maint_mode db2 DISABLED MAINTENANCE") ||
 			strings.Contains(tap.statements(), "pxc_maint_mode") {
 			t.Errorf("%+v after %q", result, tap.statements())
 		}

@@ -20,19 +20,19 @@ func Answers(c *Case) actions.Check {
 	text := c.node.Name + " answers"
 	switch {
 	case !c.node.Up():
-		return actions.Unproven(text, "no answer; unreachable does not mean down")
+		return actions.Unproven(text, "no answer; unreachable does not mean down").RefusedAs(actions.CodeUnreachable)
 	case c.node.Age > actions.Freshness(c.Snapshot):
-		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age)))
+		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age))).RefusedAs(actions.CodeStale)
 	}
 	return actions.Judged(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
 
 func isSynced(c *Case) actions.Check {
-	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node))
+	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-synced")
 }
 
 func isPrimary(c *Case) actions.Check {
-	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node))
+	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-primary")
 }
 
 // StateText describes a node's cluster status and local state: "Primary, Synced".
@@ -85,14 +85,14 @@ func OnePrimary(c *Case) actions.Check {
 		return actions.Judged(true, text, c.Named(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 	}
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is in one")
+		return actions.Judged(false, text, "no node that answers is in one").RefusedAs("no-primary")
 	}
 	sides := make([]string, len(all))
 	for i, p := range all {
 		sides[i] = c.Named(p.Nodes)
 	}
 	return actions.Judged(false, text, "SPLIT BRAIN: there are several, one with "+strings.Join(sides, "; one with ")+
-		"; the losing side must come back by SST, never by IST")
+		"; the losing side must come back by SST, never by IST").RefusedAs("split-brain")
 }
 
 // JoinNames lists the names of the nodes with these IDs.
@@ -114,7 +114,7 @@ func Stable(c *Case) actions.Check {
 	if state == "" {
 		return actions.Judged(true, text, "the server does not report wsrep_evs_state")
 	}
-	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state)
+	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state).RefusedAs("unstable")
 }
 
 // NotDonor requires that the node is not serving a state transfer or a backup.
@@ -122,11 +122,11 @@ func ServesNobody(c *Case) actions.Check {
 	text := c.node.Name + " is not serving a joiner"
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.DonorID == c.node.ID {
-			return actions.Judged(false, text, "it is the donor of "+cmp.Or(t.Joiner, Unseen)+": the transfer would fail")
+			return actions.Judged(false, text, "it is the donor of "+cmp.Or(t.Joiner, Unseen)+": the transfer would fail").RefusedAs("donor")
 		}
 	}
 	if value, ok := c.node.Running("wsrep_desync"); c.node.Status().State() == model.StateDonor && (!ok || equal(value, "OFF")) {
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and was not desynced by hand: a state transfer or a backup is running")
+		return actions.Judged(false, text, "it is "+Standing(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
 	}
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
@@ -149,7 +149,7 @@ func AnotherServes(c *Case) actions.Check {
 	rest := c.Others(takesClients)
 	const text = "another node can take the clients"
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced and accepts clients")
+		return actions.Judged(false, text, "no other node that answers is Synced and accepts clients").RefusedAs("last-serving")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
 }
@@ -159,7 +159,7 @@ func anotherSynced(c *Case) actions.Check {
 	const text = "another node stays Synced and can be a donor"
 	rest := c.Others((*model.Node).Synced)
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced")
+		return actions.Judged(false, text, "no other node that answers is Synced").RefusedAs("last-synced")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
 }

@@ -37,7 +37,7 @@ func TheDeadAreSilent(c *Case) actions.Check {
 	const text = "no node declared dead answers"
 	for _, n := range c.Others((*model.Node).Up) {
 		if slices.Contains(c.declared, IsDead(c.DeadName(n))) {
-			return actions.Judged(false, text, n.Name+" answers, it is "+Standing(n))
+			return actions.Judged(false, text, n.Name+" answers, it is "+Standing(n)).RefusedAs("dead-answers")
 		}
 	}
 	if len(c.declared) == 0 {
@@ -58,10 +58,10 @@ func allAnswer(c *Case) actions.Check {
 	}
 	for _, n := range silent {
 		if r := c.hostOf(n); r != nil {
-			return actions.Judged(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary")
+			return actions.Judged(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary").RefusedAs("member-running")
 		}
 	}
-	out := actions.Unproven(text, actions.Names(silent)+" "+phrase.Agree(len(silent), "does", "do")+" not answer and may still be Primary; unreachable does not mean down")
+	out := actions.Unproven(text, actions.Names(silent)+" "+phrase.Agree(len(silent), "does", "do")+" not answer and may still be Primary; unreachable does not mean down").RefusedAs("member-unreachable")
 	for _, n := range silent {
 		out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: IsDead(c.DeadName(n))})
 	}
@@ -87,12 +87,12 @@ func (c *Case) DeadRisk(n *model.Node) string {
 func allKnown(c *Case) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	if c.Looking {
-		return actions.Unproven(text, "members named by the servers are still being looked up")
+		return actions.Unproven(text, "members named by the servers are still being looked up").RefusedAs("discovering")
 	}
 	lost := c.unfollowed()
 	table := c.former()
 	if table != nil && table.err != "" {
-		out := actions.Unproven(text, "mysql.wsrep_cluster_members cannot be read: "+table.err)
+		out := actions.Unproven(text, "mysql.wsrep_cluster_members cannot be read: "+table.err).RefusedAs("members-unreadable")
 		out.Waivers = []actions.Waiver{{Risk: "a member or an arbitrator that is not on the screen may still be Primary: this then causes a split brain", Words: "all members are on the screen"}}
 		if len(lost) > 0 {
 			out.Evidence += "; not on the screen: " + phrase.And(lost)
@@ -121,7 +121,7 @@ func allKnown(c *Case) actions.Check {
 	if len(lost) == 0 {
 		return actions.Judged(true, text, evidence)
 	}
-	return withLost(actions.Unproven(text, "cannot be reached and may still be Primary: "+phrase.And(lost)), lost)
+	return withLost(actions.Unproven(text, "cannot be reached and may still be Primary: "+phrase.And(lost)).RefusedAs("member-unknown"), lost)
 }
 
 // arbitratorsHere counts the arbitrators in the node's own component, which therefore cannot be Primary elsewhere.

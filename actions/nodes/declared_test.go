@@ -27,8 +27,8 @@ func TestSilentMembersAreDeclaredDeadOneByOne(t *testing.T) {
 	w := quorumLost()
 	w.Status(3, "wsrep_last_committed", "1002")
 	p := planned(w, actions.Session{Cluster: "shop"}, "make-primary", "")
-	if got := p.Refuse(); got != "requires that every known member answers or is proven stopped; found: db2 and db3 do not answer and may still be Primary; unreachable does not mean down" {
-		t.Error(got)
+	if !actiontest.RefusedFor(p, "member-unreachable: db2 db3") {
+		t.Error(actiontest.RefusalText(p))
 	}
 	open := p.Waivers()
 	if len(open) != 2 || open[0].Words != "db2 is dead" || open[1].Words != "db3 is dead" ||
@@ -65,8 +65,8 @@ func TestADeclarationThatTurnsOutWrongRefuses(t *testing.T) {
 	next := w.Later(time.Second)
 	next.Nodes[2].Link = model.LinkUp
 	galera.Complete(next.Snapshot)
-	if got := actions.Replan(next.Snapshot, actions.Session{}, p).Refuse(); got != "requires that no node declared dead answers; found: db3 answers, it is non-Primary, Initialized" {
-		t.Error(got)
+	if got := actions.Replan(next.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "dead-answers: db3 non-Primary Initialized") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 

@@ -64,7 +64,7 @@ func settingKnown(l lever) Check {
 		text := "the current " + name + " is known"
 		value, ok := l.value(c.node)
 		if !ok {
-			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet")
+			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 		}
 		return actions.Judged(true, text, "it is "+value)
 	}
@@ -72,7 +72,7 @@ func settingKnown(l lever) Check {
 
 func isDesynced(c *Case) actions.Check {
 	value, _ := desyncing.value(c.node)
-	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value)
+	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value).RefusedAs("not-desynced")
 }
 
 // queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.

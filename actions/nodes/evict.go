@@ -77,15 +77,15 @@ func quorumWithout(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	all := c.Primaries()
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is Primary")
+		return actions.Judged(false, text, "no node that answers is Primary").RefusedAs("no-primary")
 	}
 	p := all[0]
 	if p.Quorum == nil {
-		return actions.Unproven(text, "the weights of the members are not known, or do not add up")
+		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
 	gone := append([]string{c.node.ID}, p.Silent...)
 	rest := p.Quorum.Without(gone...).Total
-	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total))
+	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
 }
 
 // silentOrDelayed keeps a healthy node from being evicted.
@@ -101,14 +101,14 @@ func unwell(c *Case) actions.Check {
 	if len(saying) > 0 {
 		return actions.Judged(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
 	}
-	return actions.Judged(false, text, "it answers and no member reports it as delayed; to take it out, stop it")
+	return actions.Judged(false, text, "it answers and no member reports it as delayed; to take it out, stop it").RefusedAs("healthy")
 }
 
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
-		return actions.Judged(false, text, "no Primary node that answers lists it: it is already out of the group")
+		return actions.Judged(false, text, "no Primary node that answers lists it: it is already out of the group").RefusedAs("not-listed")
 	}
 	return actions.Judged(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
 }
@@ -117,7 +117,7 @@ func knownToTheGroup(c *Case) actions.Check {
 	const text = "its group ID is known"
 	id := c.node.Status().GcommUUID
 	if id == "" || strings.Trim(id, "0123456789abcdefABCDEF-") != "" {
-		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here")
+		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here").RefusedAs("uuid-unknown")
 	}
 	return actions.Judged(true, text, id)
 }
@@ -134,7 +134,7 @@ func healthyAgent(c *Case) actions.Check {
 	const text = "a Synced node can evict it"
 	all := firstHealthy(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no other node is Synced")
+		return actions.Judged(false, text, "no other node is Synced").RefusedAs("last-synced")
 	}
 	return actions.Judged(true, text, all[0].Name)
 }
@@ -173,7 +173,7 @@ func somebodyIsOut(c *Case) actions.Check {
 	const text = "there is an eviction to forget"
 	all := evicted(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "wsrep_evs_evict_list is empty on every node that answers")
+		return actions.Judged(false, text, "wsrep_evs_evict_list is empty on every node that answers").RefusedAs("no-evictions")
 	}
 	return actions.Judged(true, text, phrase.And(all))
 }

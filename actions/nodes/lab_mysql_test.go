@@ -54,7 +54,7 @@ func (m *mysqlTrio) runs(n *cluster.Node, id, value string, want actions.Stage, 
 func (m *mysqlTrio) refuses(n *cluster.Node, id, value, reason string) {
 	m.Helper()
 	m.console.Until(id+" is refused: "+reason, func(s *model.Snapshot) bool {
-		return strings.Contains(Plan(s, m.console.Options.Session, m.console.NodeID(n.Address), id, value).Refuse(), reason)
+		return actiontest.RefusedFor(Plan(s, m.console.Options.Session, m.console.NodeID(n.Address), id, value), reason)
 	})
 }
 
@@ -124,7 +124,7 @@ func (m *mysqlTrio) stops() {
 func (m *mysqlTrio) skipsReadOnly() {
 	m.do(m.replica, "SET sql_log_bin = 0", "INSERT INTO shop.few VALUES (4, 1)", "SET sql_log_bin = 1")
 	p := does(m.console, m.replica.Address, "read-only", "", "read_only is ON")
-	m.refuses(m.replica, "writable", "", "no link brings it writes")
+	m.refuses(m.replica, "writable", "", "replicating")
 	m.do(m.replica, "SET GLOBAL super_read_only = ON")
 	m.do(m.source, "INSERT INTO shop.few VALUES (4, 1)", "INSERT INTO shop.few VALUES (5, 1)")
 	m.runs(m.replica, "skip-transaction", "", actions.Done, "both threads run")
@@ -167,11 +167,11 @@ func (m *mysqlTrio) findsLogs() {
 
 func (m *mysqlTrio) inherits() {
 	m.do(m.heir, "INSERT INTO shop.t VALUES (50, 1)")
-	m.refuses(m.heir, "move-replica", m.replica.Address, "part of it written on "+m.heir.Address+" itself")
+	m.refuses(m.heir, "move-replica", m.replica.Address, "errant-writes: "+m.heir.Address)
 	m.source.Crash()
 	m.runs(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
 	m.runs(m.heir, "end-replication", "", actions.Done, "it has no source")
 	m.do(m.heir, "INSERT INTO shop.t VALUES (51, 1)")
 	m.same("shop.t", m.heir, m.replica)
-	m.refuses(m.replica, "skip-transaction", "", "no applier is stopped by an error")
+	m.refuses(m.replica, "skip-transaction", "", "no-error")
 }

@@ -76,7 +76,7 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 			break
 		}
 		// What the dead member had sent may still be applied between plan and statement.
-		if r.Stage != actions.Stopped || !strings.Contains(r.Text, "start over") {
+		if !actiontest.StoppedFor(r, "outdated") {
 			t.Fatalf("%+v", r)
 		}
 	}
@@ -149,7 +149,7 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 		if r.Stage == actions.Done {
 			break
 		}
-		if r.Stage != actions.Stopped || !strings.Contains(r.Text, "start over") {
+		if !actiontest.StoppedFor(r, "outdated") {
 			t.Fatalf("%+v", r)
 		}
 	}

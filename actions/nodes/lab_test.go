@@ -100,7 +100,7 @@ func twoConsoles(t *testing.T, c *cluster.Cluster) {
 	late := ready(first, "db3", "fc-limit", "100")
 	quick := does(second, "db3", "fc-limit", "50", "gcs.fc_limit is 50")
 	result, _ := first.CarryOut(late)
-	if result.Stage != actions.Stopped || !strings.Contains(result.Text, "gcs.fc_limit on db3 is now 50, it was 16 when this was chosen: someone else has changed it") {
+	if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db3 50 16") {
 		t.Errorf("%+v", result)
 	}
 	undoes(second, quick)
@@ -120,8 +120,8 @@ func nothingToMakePrimary(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	for _, name := range []string{"db1", "db2", "db3"} {
 		p := Plan(console.Latest(), console.Options.Session, console.NodeID(name), "make-primary", "")
-		if !strings.Contains(p.Refuse(), "it is Primary already") || p.Waivers() != nil {
-			t.Errorf("%s: %q, %v", name, p.Refuse(), p.Waivers())
+		if !actiontest.RefusedFor(p, "already-primary") || p.Waivers() != nil {
+			t.Errorf("%s: %q, %v", name, actiontest.RefusalText(p), p.Waivers())
 		}
 	}
 }
@@ -165,8 +165,8 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, c.Node(3).Isolate(t.Context()))
 	console.NonPrimary("db3")
 	p := Plan(console.Latest(), console.Options.Session, console.NodeID("db3"), "make-primary", "")
-	if !strings.Contains(p.Refuse(), "db1 and db2 are Primary: a second one would be a split brain") || p.Waivers() != nil {
-		t.Errorf("%q, %v", p.Refuse(), p.Waivers())
+	if !actiontest.RefusedFor(p, "primary-exists: db1 db2") || p.Waivers() != nil {
+		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
 	}
 	for i := range 5 {
 		actiontest.Must(t, c.Node(1).Exec(t.Context(), fmt.Sprintf("INSERT INTO acting.stock VALUES (%d)", 100+i)))
@@ -174,14 +174,14 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, c.Node(1).Isolate(t.Context()))
 	console.NonPrimary("db1", "db2")
 	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db3"), "make-primary", "")
-	if !strings.Contains(p.Refuse(), "make db1 Primary instead") || p.Waivers() != nil {
-		t.Errorf("%q, %v", p.Refuse(), p.Waivers())
+	if !actiontest.RefusedFor(p, "behind: db3 db1") || p.Waivers() != nil {
+		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
 	}
 	// Another console is quicker: the second pc.bootstrap does not happen.
 	second := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	late := ready(second, "db2", "make-primary", "")
 	does(console, "db1", "make-primary", "", "Primary and Synced, 1 member")
-	if result, _ := second.CarryOut(late); result.Stage != actions.Stopped || !strings.Contains(result.Text, "db1 is Primary: a second one would be a split brain") {
+	if result, _ := second.CarryOut(late); !actiontest.StoppedFor(result, "primary-exists: db1") {
 		t.Errorf("%+v", result)
 	}
 	for _, n := range c.Nodes() {
@@ -209,8 +209,8 @@ func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	c.Node(2).Crash()
 	console.NonPrimary("db1")
 	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db1"), "make-primary", "")
-	if !strings.Contains(p.Refuse(), "db2 and db3 do not answer and may still be Primary; unreachable does not mean down") || len(p.Waivers()) != 2 {
-		t.Errorf("%q, %v", p.Refuse(), p.Waivers())
+	if !actiontest.RefusedFor(p, "member-unreachable: db2 db3") || len(p.Waivers()) != 2 {
+		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
 	}
 	if result, _ := console.CarryOut(p); result.Stage != actions.Stopped {
 		t.Errorf("it ran though it was refused: %+v", result)
@@ -225,8 +225,8 @@ func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("the last member is %s", got)
 	}
 	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db2"), "stop", "")
-	if !strings.Contains(p.Refuse(), "db2 is the last member: no Primary Component would be left") {
-		t.Error(p.Refuse())
+	if !actiontest.RefusedFor(p, "last-member: db2") {
+		t.Error(actiontest.RefusalText(p))
 	}
 	if err := c.Node(2).Exec(context.Background(), "INSERT INTO acting.stock VALUES (999)"); err != nil {
 		t.Errorf("the last member takes no writes: %v", err)

@@ -53,7 +53,7 @@ func forgetLinks(c *Case) []string {
 }
 
 func followsSomebody(c *Case) actions.Check {
-	return actions.Judged(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.Follows(c.node)))
+	return actions.Judged(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.Follows(c.node))).RefusedAs("no-links")
 }
 
 // unapplied describes what a link has received but not applied; "" if nothing.
@@ -77,7 +77,7 @@ func allApplied(c *Case) actions.Check {
 	links := c.node.Links()
 	for i := range links {
 		if rest := unapplied(&links[i]); rest != "" {
-			return actions.Judged(false, text, "not applied yet: "+rest+" from "+c.SourceName(&links[i]))
+			return actions.Judged(false, text, "not applied yet: "+rest+" from "+c.SourceName(&links[i])).RefusedAs("unapplied")
 		}
 	}
 	return actions.Judged(true, text, places(c))
@@ -90,7 +90,7 @@ func resendable(c *Case) actions.Check {
 	links := c.node.Links()
 	for i := range links {
 		if why := c.thrownAway(&links[i]); why != "" {
-			return actions.Judged(false, text, why)
+			return actions.Judged(false, text, why).RefusedAs("relay-log-loss")
 		}
 	}
 	return actions.Judged(true, text, "nothing is waiting, or the source answers")
@@ -116,7 +116,7 @@ func (c *Case) thrownAway(l *model.Source) string {
 func notInCharge(c *Case) actions.Check {
 	const text = "it has not taken over from its source"
 	if l := c.failed(); replication.TookOver(c.Snapshot, c.node, l) {
-		return actions.Judged(false, text, fmt.Sprintf("others replicate from it, and it has writes that %s lacks: end its replication instead", c.SourceName(l)))
+		return actions.Judged(false, text, fmt.Sprintf("others replicate from it, and it has writes that %s lacks: end its replication instead", c.SourceName(l))).RefusedAs("promoted")
 	}
 	return actions.Judged(true, text, "no other server depends on its own writes")
 }

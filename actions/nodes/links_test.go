@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -15,25 +14,25 @@ func TestNothingThatOnlyAReplicaHasIsThrownAway(t *testing.T) {
 		change func(actiontest.World)
 		reason string // "" if allowed
 	}{
-		"stopped while its source is dead": {"stop-replication", func(w actiontest.World) { dies(w); link(w, 2).GotGTID = "0-1-9" }, "2 transactions would be lost"},
+		"stopped while its source is dead": {"stop-replication", func(w actiontest.World) { dies(w); link(w, 2).GotGTID = "0-1-9" }, "relay-log-loss: 2 db1"},
 		"stopped while its source lives":   {"stop-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, ""},
 		"all is applied":                   {"stop-replication", func(w actiontest.World) { dies(w) }, ""},
 		"started while its source is dead": {"start-replication", func(w actiontest.World) {
 			dies(w)
 			link(w, 2).GotGTID, link(w, 2).Receives, link(w, 2).Applies = "0-1-9", model.Off, model.Off
-		}, "2 transactions would be lost"},
-		"ended before all is applied": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, "not applied yet: 2 transactions from db1"},
+		}, "relay-log-loss: 2 db1"},
+		"ended before all is applied": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, "unapplied: 2 db1"},
 		"ended before all is applied, by position": {"end-replication", func(w actiontest.World) {
 			l := link(w, 2)
 			l.GTID, l.Received, l.Executed = false, model.LogAt{File: "bin.000002", Pos: 4}, model.LogAt{File: "bin.000001", Pos: 900}
-		}, "not applied yet: transactions up to bin.000002:4"},
-		"ended before all is applied, on MySQL": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID, link(w, 2).DoneGTID = "ab-c:1-9", "ab-c:1-7" }, "not applied yet: transactions"},
+		}, "unapplied: bin.000002:4"},
+		"ended before all is applied, on MySQL": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID, link(w, 2).DoneGTID = "ab-c:1-9", "ab-c:1-7" }, "unapplied: 8-9"},
 		"ended":                                 {"end-replication", func(w actiontest.World) { dies(w) }, ""},
 	} {
 		w := replicas()
 		c.change(w)
-		if reason := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, c.id, "").Refuse(); (c.reason == "") != (reason == "") || !strings.Contains(reason, c.reason) {
-			t.Errorf("%s: refused with %q, not %q", name, reason, c.reason)
+		if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, c.id, ""); !actiontest.RefusedFor(got, c.reason) {
+			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(got), c.reason)
 		}
 	}
 }
@@ -43,8 +42,8 @@ func TestNothingIsSkippedOnAServerThatHasTakenOver(t *testing.T) {
 	w.On(3).Slow.Replication.Sources[0].Host = "db2"
 	w.On(2).Slow.Replication.Position = "0-2-9"
 	link(w, 2).Applies, link(w, 2).SQLError = model.Off, model.ReplicationError{Code: 1062, Text: "Duplicate entry"}
-	if reason := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, "skip-transaction", "").Refuse(); !strings.Contains(reason, "end its replication instead") {
-		t.Errorf("%q", reason)
+	if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, "skip-transaction", ""); !actiontest.RefusedFor(got, "promoted") {
+		t.Errorf("%q", actiontest.RefusalText(got))
 	}
 }
 
@@ -57,8 +56,8 @@ func TestAServerWithoutASourceIsMadeReadOnlyAndWritable(t *testing.T) {
 			t.Errorf("%s: %s", id, reason)
 		}
 		w.Set(2, "read_only", now)
-		if reason := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, id, "").Refuse(); (id == "writable") != strings.Contains(reason, "no link brings it writes") {
-			t.Errorf("%s, a replica that works: %q", id, reason)
+		if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, id, ""); (id == "writable") != actiontest.RefusedFor(got, "replicating") {
+			t.Errorf("%s, a replica that works: %q", id, actiontest.RefusalText(got))
 		}
 	}
 }

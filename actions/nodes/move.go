@@ -179,9 +179,9 @@ func ofSource(text string, check func(*Case, *model.Source, *model.Node, string)
 		case to == nil:
 			return actions.Judged(true, text, "no new source was chosen yet")
 		case to.Failure != nil && to.Failure.Kind == model.FailStranger:
-			return actions.Unproven(text, to.Name+" was never connected to: accept it first")
+			return actions.Unproven(text, to.Name+" was never connected to: accept it first").RefusedAs("source-unaccepted")
 		case !to.Up() || to.Age > actions.Freshness(c.Snapshot):
-			return actions.Unproven(text, to.Name+" does not answer")
+			return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 		}
 		return check(c, l, to, text)
 	}
@@ -190,13 +190,13 @@ func ofSource(text string, check func(*Case, *model.Source, *model.Node, string)
 func someSource(c *Case) actions.Check {
 	const text = "there is another server to replicate from"
 	if c.value == "" {
-		return actions.Judged(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers")
+		return actions.Judged(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers").RefusedAs("no-other-server")
 	}
 	l, to := c.move()
 	if to == nil {
-		return actions.Judged(false, text, c.value+" is not known here")
+		return actions.Judged(false, text, c.value+" is not known here").RefusedAs("source-unknown")
 	}
-	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now")
+	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
 }
 
 // sameLink requires that the link's source has not changed since the plan was made.
@@ -205,9 +205,9 @@ func sameLink(c *Case) actions.Check {
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
 	if strings.Contains(l.Connection, `\`) {
-		return actions.Judged(false, text, "its name has a backslash: do it by hand")
+		return actions.Judged(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
 	}
-	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it leads to "+c.SourceName(l))
+	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it leads to "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
 // sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
@@ -215,16 +215,16 @@ func sameLink(c *Case) actions.Check {
 func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	host, port, err := net.SplitHostPort(to.Address)
 	if err != nil || strings.ContainsAny(host, `/\'`) {
-		return actions.Judged(false, text, to.Address+" is valid on this host only")
+		return actions.Judged(false, text, to.Address+" is valid on this host only").RefusedAs("local-address")
 	}
 	if ip := net.ParseIP(host); strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback() {
 		here, there := &c.node.Sample.Server, &to.Sample.Server
 		if here.Hostname == "" || here.Hostname != there.Hostname || port != there.Port.Word() {
-			return actions.Judged(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use")
+			return actions.Judged(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use").RefusedAs("tunnel")
 		}
 	}
 	if to.Elsewhere > 0 {
-		return actions.Judged(false, text, "several servers answer at "+to.Address)
+		return actions.Judged(false, text, "several servers answer at "+to.Address).RefusedAs("load-balancer")
 	}
 	return actions.Judged(true, text, to.Address)
 }
@@ -232,11 +232,11 @@ func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) acti
 func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	id, known := c.node.Running("server_id")
 	if _, there := to.Running("server_id"); !known || !there {
-		return actions.Unproven(text, "not read yet")
+		return actions.Unproven(text, "not read yet").RefusedAs("settings-unread")
 	}
 	for _, o := range append(c.Replicas(to), to) {
 		if o != c.node && o.Setting("server_id") == id {
-			return actions.Judged(false, text, o.Name+" has "+id+" too")
+			return actions.Judged(false, text, o.Name+" has "+id+" too").RefusedAs("same-server-id")
 		}
 	}
 	return actions.Judged(true, text, "it is "+id)
@@ -245,15 +245,15 @@ func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.
 func noRing(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	above := galera.Upstream(c.Snapshot, to)
 	if slices.Contains(above, c.node) {
-		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name)
+		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name).RefusedAs("ring")
 	}
 	if p := c.Primary(); p != nil { // what one member receives reaches all of them
 		i := slices.IndexFunc(above, func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) })
 		switch {
 		case i == 0:
-			return actions.Judged(false, text, to.Name+" is a member of the same cluster")
+			return actions.Judged(false, text, to.Name+" is a member of the same cluster").RefusedAs("same-cluster")
 		case i > 0:
-			return actions.Judged(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster")
+			return actions.Judged(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster").RefusedAs("cluster-ring")
 		}
 	}
 	return actions.Judged(true, text, "it does not")
@@ -268,10 +268,10 @@ func logsForReplicas(_ *Case, _ *model.Source, to *model.Node, text string) acti
 	for _, l := range []lever{logging, loggingUpdates} {
 		value, ok := l.value(to)
 		if !ok {
-			return actions.Unproven(text, l.name(to)+" has not been read yet")
+			return actions.Unproven(text, l.name(to)+" has not been read yet").RefusedAs("settings-unread")
 		}
 		if model.ParseFlag(value) != model.On {
-			return actions.Judged(false, text, l.name(to)+" is "+value+" on "+to.Name)
+			return actions.Judged(false, text, l.name(to)+" is "+value+" on "+to.Name).RefusedAs("no-binlog")
 		}
 	}
 	return actions.Judged(true, text, "log_bin and "+loggingUpdates.name(to)+" are ON")
@@ -283,11 +283,11 @@ func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check
 	at := galera.GoesOn(c.Snapshot, c.node, l, to)
 	switch {
 	case at.Why != "":
-		return actions.Judged(false, text, at.Why)
+		return actions.Judged(false, text, at.Why).RefusedAs("gtid-unusable")
 	case at.Lacks == "":
 		return actions.Judged(true, text, place(l))
 	case at.Own:
-		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself")
+		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself").RefusedAs("errant-writes")
 	case c.supplied(l, to) && (!c.final || !l.Idle()):
 		return actions.Judged(true, text, "all but the newest, which is on its way and waited for")
 	}
@@ -295,12 +295,12 @@ func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check
 	for i := range links {
 		if o := &links[i]; gtid.Covers(o.GotGTID, at.Lacks) {
 			if o.Applies == model.On {
-				return actions.Unproven(text, to.Name+" has received "+at.Lacks+" and is still applying it")
+				return actions.Unproven(text, to.Name+" has received "+at.Lacks+" and is still applying it").RefusedAs("source-applying")
 			}
-			return actions.Judged(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped")
+			return actions.Judged(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped").RefusedAs("source-stopped")
 		}
 	}
-	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks)
+	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks).RefusedAs("source-behind")
 }
 
 // sameUpstream reports whether the old and the new source are both healthy and receive the same writes.
@@ -324,21 +324,21 @@ func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.C
 	case c.node.Sample.Server.Flavour != model.FlavourMariaDB:
 		lost, known := galera.Purged(c.node, to)
 		if !known {
-			return actions.Unproven(text, "gtid_purged cannot be compared")
+			return actions.Unproven(text, "gtid_purged cannot be compared").RefusedAs("purged-unknown")
 		}
 		if lost != "" {
-			return actions.Judged(false, text, "purged: "+lost)
+			return actions.Judged(false, text, "purged: "+lost).RefusedAs("logs-purged")
 		}
 		return actions.Judged(true, text, "nothing that it needs is purged")
 	case !c.final:
 		return actions.Judged(true, text, "read just before")
 	case c.log == nil:
-		return actions.Unproven(text, to.Name+" does not answer")
+		return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 	case c.log.err != "":
-		return actions.Unproven(text, "they cannot be read: "+c.log.err)
+		return actions.Unproven(text, "they cannot be read: "+c.log.err).RefusedAs("logs-unreadable")
 	}
 	if missed := missedBefore(c.log, gtid.Parse(l.DoneGTID), gtid.Parse(to.Sample.Slow.Replication.Position)); missed != "" {
-		return actions.Judged(false, text, missed)
+		return actions.Judged(false, text, missed).RefusedAs("log-gap")
 	}
 	return actions.Judged(true, text, place(l))
 }

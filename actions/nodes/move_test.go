@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -56,37 +55,37 @@ func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 		"both live":                    {func(actiontest.World) {}, ""},
 		"the source is dead":           {func(w actiontest.World) { dies(w) }, ""},
 		"a little behind":              {func(w actiontest.World) { behind(w) }, ""},
-		"one is missing":               {func(w actiontest.World) { dies(w); behind(w) }, "db2 lacks 0-1-7"},
-		"one is only received":         {func(w actiontest.World) { dies(w); link(w, 3).GotGTID = "0-1-8" }, "db2 lacks 0-1-8"},
-		"it wrote by itself":           {func(w actiontest.World) { w.On(3).Slow.Replication.Logged = "0-1-7,0-3-8" }, "db2 lacks 0-3-8, part of it written on db3 itself"},
-		"no binary log":                {func(w actiontest.World) { w.Set(2, "log_bin", "OFF") }, "log_bin is OFF on db2"},
-		"a log of its own writes only": {func(w actiontest.World) { w.Set(2, "log_slave_updates", "OFF") }, "log_slave_updates is OFF on db2"},
-		"one server_id":                {func(w actiontest.World) { w.Set(2, "server_id", "3") }, "db2 has 3 too"},
-		"a ring":                       {func(w actiontest.World) { link(w, 2).Host = "db3" }, "db2 gets its writes from db3"},
-		"by file and position":         {func(w actiontest.World) { link(w, 3).GTID = false }, "let it follow by GTID first"},
-		"another kind":                 {func(w actiontest.World) { w.On(2).Server.Flavour = model.FlavourPlain }, "MariaDB and MySQL have different GTIDs"},
-		"a tunnel":                     {func(w actiontest.World) { w.Nodes[1].Address = "127.0.0.1:13306" }, "give galeratop the address that servers use"},
-		"a load balancer":              {func(w actiontest.World) { w.Nodes[1].Elsewhere = 3 }, "several servers answer at db2:3306"},
+		"one is missing":               {func(w actiontest.World) { dies(w); behind(w) }, "source-behind: db2 0-1-7"},
+		"one is only received":         {func(w actiontest.World) { dies(w); link(w, 3).GotGTID = "0-1-8" }, "source-behind: db2 0-1-8"},
+		"it wrote by itself":           {func(w actiontest.World) { w.On(3).Slow.Replication.Logged = "0-1-7,0-3-8" }, "errant-writes: db2 0-3-8 db3"},
+		"no binary log":                {func(w actiontest.World) { w.Set(2, "log_bin", "OFF") }, "no-binlog: log_bin OFF db2"},
+		"a log of its own writes only": {func(w actiontest.World) { w.Set(2, "log_slave_updates", "OFF") }, "no-binlog: log_slave_updates OFF db2"},
+		"one server_id":                {func(w actiontest.World) { w.Set(2, "server_id", "3") }, "same-server-id: db2 3"},
+		"a ring":                       {func(w actiontest.World) { link(w, 2).Host = "db3" }, "ring: db2 db3"},
+		"by file and position":         {func(w actiontest.World) { link(w, 3).GTID = false }, "gtid-unusable: position GTID"},
+		"another kind":                 {func(w actiontest.World) { w.On(2).Server.Flavour = model.FlavourPlain }, "gtid-unusable: MariaDB MySQL"},
+		"a tunnel":                     {func(w actiontest.World) { w.Nodes[1].Address = "127.0.0.1:13306" }, "tunnel: 127.0.0.1:13306"},
+		"a load balancer":              {func(w actiontest.World) { w.Nodes[1].Elsewhere = 3 }, "load-balancer: db2:3306"},
 		"one is received there and not applied": {func(w actiontest.World) {
 			dies(w)
 			behind(w)
 			link(w, 2).GotGTID, link(w, 2).Applies = "0-1-7", model.Off
-		}, "db2 has received 0-1-7 but not applied it"},
+		}, "source-stopped: db2 0-1-7"},
 		"nobody has accepted it": {func(w actiontest.World) {
 			w.Silence(2)
 			w.Nodes[1].Failure = &model.Failure{Kind: model.FailStranger}
-		}, "db2 was never connected to: accept it first"},
-		"it is silent": {func(w actiontest.World) { w.Silence(2) }, "db2 does not answer"},
+		}, "source-unaccepted: db2"},
+		"it is silent": {func(w actiontest.World) { w.Silence(2) }, "source-unreachable: db2"},
 		"a member that numbers by itself": {func(w actiontest.World) {
 			w.Status(2, "wsrep_cluster_status", "Primary", "wsrep_cluster_size", "1", "wsrep_local_state", "4")
 			w.On(2).Server.WsrepOn, w.On(2).Server.Provider = model.On, "galera"
-		}, "wsrep_gtid_mode is not ON on db2"},
+		}, "gtid-unusable: wsrep_gtid_mode db2"},
 	} {
 		w := replicas()
 		c.change(w)
 		p := Plan(w.Snapshot, actions.Session{}, "db3", "move-replica", "db2")
-		if got := p.Refuse(); (got == "") != (c.reason == "") || !strings.Contains(got, c.reason) {
-			t.Errorf("%s: refused with %q, not %q", name, got, c.reason)
+		if !actiontest.RefusedFor(p, c.reason) {
+			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(p), c.reason)
 		}
 	}
 }
@@ -113,8 +112,8 @@ func TestAMoveIsOffWhenSomebodyElseMovedTheLink(t *testing.T) {
 	moved := *later.On(3).Slow.Replication
 	moved.Sources = []model.Source{fed("db9")}
 	later.On(3).Slow.Replication = &moved
-	if got := actions.Replan(later.Snapshot, actions.Session{}, p).Refuse(); !strings.Contains(got, "its link is as it was when this was chosen; found: it leads to db9") {
-		t.Error(got)
+	if got := actions.Replan(later.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "link-changed: db9") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 
@@ -171,8 +170,8 @@ func TestOnlyTheTransactionThatWasShownIsSkipped(t *testing.T) {
 	next.Sources = slices.Clone(next.Sources)
 	next.Sources[0].SQLError.Text = "Duplicate entry '2', end_log_pos 99"
 	later.On(3).Slow.Replication = &next
-	if got := actions.Replan(later.Snapshot, actions.Session{}, p).Refuse(); !strings.Contains(got, "it is still stopped at the event that was shown") {
-		t.Errorf("%q", got)
+	if got := actions.Replan(later.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "event-changed") {
+		t.Errorf("%q", actiontest.RefusalText(got))
 	}
 }
 
@@ -187,8 +186,8 @@ func TestMySQLSkipsATransactionByItsGTID(t *testing.T) {
 		t.Errorf("%q %+v", p.Refuse(), p.Steps)
 	}
 	link(w, 3).FailedGTID = ""
-	if got := Plan(w.Snapshot, actions.Session{}, "db3", "skip-transaction", "").Refuse(); !strings.Contains(got, "the server does not tell its GTID") {
-		t.Error(got)
+	if got := Plan(w.Snapshot, actions.Session{}, "db3", "skip-transaction", ""); !actiontest.RefusedFor(got, "gtid-unknown") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 
@@ -210,8 +209,8 @@ func TestALinkIntoAClusterMovesToAnotherSourceOutside(t *testing.T) {
 		reason string
 	}{
 		"another replica of its source":     {from("old1"), "7-1-9", ""},
-		"one that lacks something":          {from("old9"), "7-1-10", "old2 lacks 7-1-10"},
-		"one that follows the same cluster": {from("db2"), "7-1-9", "old2 gets its writes from db2, a member of the same cluster"},
+		"one that lacks something":          {from("old9"), "7-1-10", "source-behind: old2 7-1-10"},
+		"one that follows the same cluster": {from("db2"), "7-1-9", "cluster-ring: old2 db2"},
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
 		w.Set(1, "server_id", "77", "gtid_slave_pos", "7-1-9")
@@ -219,8 +218,8 @@ func TestALinkIntoAClusterMovesToAnotherSourceOutside(t *testing.T) {
 		link.GotGTID = c.into
 		w.On(1).Slow.Replication = &model.Replication{Position: "5-77-4,7-1-9", Logged: "5-77-4,7-1-9", Sources: []model.Source{link}}
 		w.Nodes = append(w.Nodes, outside("old1"), outside("old2", c.link))
-		if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[0].ID, "move-replica", "old2").Refuse(); (got == "") != (c.reason == "") || !strings.Contains(got, c.reason) {
-			t.Errorf("%s: refused with %q, not %q", name, got, c.reason)
+		if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[0].ID, "move-replica", "old2"); !actiontest.RefusedFor(got, c.reason) {
+			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(got), c.reason)
 		}
 	}
 }

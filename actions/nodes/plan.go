@@ -37,7 +37,9 @@ func (row *nodeRow) fits(n *model.Node) bool {
 func Plan(s *model.Snapshot, session actions.Session, node, id, value string, told ...*actions.Reading) *actions.Plan {
 	row := rowOf(id)
 	if row == nil {
-		return &actions.Plan{Action: id, Title: id, Refused: "there is no node action " + id, Session: session}
+		p := &actions.Plan{Action: id, Title: id, Session: session}
+		p.Reject(actions.NewRefusal("unknown-action", "there is no node action "+id))
+		return p
 	}
 	return planRow(s, session, &nodeSubject{row: row, node: node, value: value, before: s.Node(node), told: told})
 }
@@ -46,8 +48,8 @@ func Plan(s *model.Snapshot, session actions.Session, node, id, value string, to
 func planRow(s *model.Snapshot, session actions.Session, subject *nodeSubject) *actions.Plan {
 	row, value := subject.row, subject.value
 	p := planNode(s, session, subject, nil, 0)
-	if row.ask != nil && value == "" && p.Refused == "" {
-		p.Refused = "no value was given"
+	if row.ask != nil && value == "" {
+		p.Reject(actions.NewRefusal("no-value", "no value was given"))
 	}
 	return p
 }
@@ -79,14 +81,12 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 	next := &nodeSubject{row: row, node: subject.node, value: value, before: s.Node(subject.node), read: subject.read}
 	s = next.newest(s)
 	undo := planRow(s, session, next)
-	if reason := subject.overtaken(s); reason != "" {
-		undo.Refused = cmp.Or(undo.Refused, reason)
-	}
+	undo.Reject(subject.overtaken(s))
 	return undo
 }
 
 // changedAfterRun refuses an undo if a setting is known to have been changed since the run.
-func (t *nodeSubject) overtaken(s *model.Snapshot) string {
+func (t *nodeSubject) overtaken(s *model.Snapshot) *actions.Refusal {
 	for i := range t.targets {
 		target := &t.targets[i]
 		n := s.Node(target.node)
@@ -95,10 +95,10 @@ func (t *nodeSubject) overtaken(s *model.Snapshot) string {
 		}
 		if now, ok := target.turn.lever.value(n); ok && !equal(now, target.to) && !equal(now, target.was) {
 			name := target.turn.lever.name(n)
-			return fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", name, n.Name, now, target.to)
+			return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", name, n.Name, now, target.to))
 		}
 	}
-	return ""
+	return nil
 }
 
 // planNode builds a plan. If old is not nil, it rebuilds that plan starting at step from.
@@ -119,7 +119,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	}
 	if c.node == nil {
 		p.Title = row.words(subject.node, subject.value)
-		p.Refused = actions.ErrNodeGone.Error()
+		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 		return p
 	}
 	p.Title = row.words(c.node.Name, c.value)
@@ -128,9 +128,9 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	}
 	switch {
 	case session.ReadOnly:
-		p.Refused = actions.ReadOnly
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	case !row.fits(c.node):
-		p.Refused = c.node.Name + " does not support this"
+		p.Reject(actions.NewRefusal("unsupported", c.node.Name+" does not support this"))
 	}
 	c.checks(p)
 	if old == nil {
@@ -138,10 +138,10 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		p.Steps = c.steps(subject)
 	} else {
 		p.Steps = old.Steps[min(from, len(old.Steps)):]
-		p.Refused = cmp.Or(p.Refused, c.moved(subject), c.changed(subject, p.Steps))
+		p.Reject(cmp.Or(c.moved(subject), c.changed(subject, p.Steps)))
 	}
 	if p.Refuse() == "" && len(p.Steps) == 0 {
-		p.Refused = c.already()
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.already()))
 	}
 	if row.effects != nil && c.node.Sample != nil {
 		p.Effects = row.effects(c.Case)
@@ -249,17 +249,17 @@ func (t *nodeTarget) about(n *model.Node) string {
 
 // membershipChanged refuses the plan if the node has rejoined the group, or its component has changed, since the plan
 // was made.
-func (c *Case) moved(subject *nodeSubject) string {
+func (c *Case) moved(subject *nodeSubject) *actions.Refusal {
 	if subject.asked.IsZero() && subject.before != nil {
 		was, is := subject.before.Status().GcommUUID, c.node.Status().GcommUUID
 		if was != "" && strings.Trim(is, "0-") != "" && was != is {
-			return c.node.Name + " has left and rejoined the group since this was chosen: start over"
+			return actions.NewRefusal("rejoined", c.node.Name+" has left and rejoined the group since this was chosen: start over")
 		}
 	}
 	if with := c.others(); subject.row.members && with != subject.company {
-		return fmt.Sprintf("%s saw %s when this was chosen and now sees %s: start over", c.node.Name, subject.company, with)
+		return actions.NewRefusal("component-changed", fmt.Sprintf("%s saw %s when this was chosen and now sees %s: start over", c.node.Name, subject.company, with))
 	}
-	return ""
+	return nil
 }
 
 // peerNames lists the other nodes of the node's component.
@@ -272,7 +272,7 @@ func (c *Case) others() string {
 }
 
 // changed refuses the plan if a setting or statement differs from when the plan was made.
-func (c *Case) changed(subject *nodeSubject, rest []actions.Step) string {
+func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refusal {
 	for i := range rest {
 		if rest[i].Target < 0 {
 			continue
@@ -281,20 +281,20 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) string {
 		n := c.Node(t.node)
 		switch {
 		case n == nil:
-			return rest[i].Name + " is no longer known"
+			return actions.NewRefusal(actions.CodeNodeGone, rest[i].Name+" is no longer known")
 		case t.turn.reckon != nil && t.turn.reckon(c) != t.to:
-			return "the cluster has moved on since this was chosen: start over"
+			return actions.NewRefusal("outdated", "the cluster has moved on since this was chosen: start over")
 		case t.turn.script != nil && !slices.Equal(t.turn.script(c), t.all):
-			return "this is no longer what was chosen: start over"
+			return actions.NewRefusal("outdated", "this is no longer what was chosen: start over")
 		case t.turn.order || t.turn.sql != "":
 			continue
 		}
 		name := t.turn.lever.name(n)
 		if now, ok := t.turn.lever.value(n); ok && !equal(now, t.was) {
-			return fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, n.Name, now, t.was)
+			return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, n.Name, now, t.was))
 		}
 	}
-	return ""
+	return nil
 }
 
 // nothingToDo explains why the plan has no steps.

@@ -64,11 +64,11 @@ func isCutOff(c *Case) actions.Check {
 	s, text := c.node.Status(), c.node.Name+" is connected and non-Primary"
 	switch {
 	case s.InPrimary():
-		return actions.Judged(false, text, "it is Primary already")
+		return actions.Judged(false, text, "it is Primary already").RefusedAs("already-primary")
 	case s.Connected != model.On || !strings.EqualFold(s.ClusterStatus, model.NonPrimary):
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and not connected to a group: start it or reconnect it instead")
+		return actions.Judged(false, text, "it is "+Standing(c.node)+" and not connected to a group: start it or reconnect it instead").RefusedAs("disconnected")
 	case s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining:
-		return actions.Judged(false, text, "it is joining a Primary Component")
+		return actions.Judged(false, text, "it is joining a Primary Component").RefusedAs("joining")
 	}
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
@@ -78,14 +78,14 @@ func NoPrimary(c *Case) actions.Check {
 	const text = "no Primary Component exists"
 	found := c.Others(func(n *model.Node) bool { return n.Status().InPrimary() && n.Up() })
 	if len(found) > 0 {
-		return actions.Judged(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain")
+		return actions.Judged(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
 	}
 	joining := c.Others(func(n *model.Node) bool {
 		s := n.Status()
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		return actions.Judged(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here")
+		return actions.Judged(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {
 		return actions.Judged(true, text, "no node answers; the next checks show whether one is Primary out of sight")
@@ -98,12 +98,12 @@ func sharedHistory(c *Case) actions.Check {
 	const text = "all nodes share one history"
 	mine := c.node.Status().ClusterStateUUID
 	if strings.Trim(mine, "0-") == "" {
-		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")")
+		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")").RefusedAs("no-history")
 	}
 	// A node that was given up comes back by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.Of(n).History != mine })
 	if len(other) > 0 {
-		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History))
+		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History)).RefusedAs("other-history")
 	}
 	return actions.Judged(true, text, mine)
 }
@@ -116,9 +116,9 @@ func appliedAll(c *Case) actions.Check {
 		switch {
 		case !n.Up():
 		case !queue.Known:
-			return actions.Unproven(text, n.Name+" does not report its queue")
+			return actions.Unproven(text, n.Name+" does not report its queue").RefusedAs("queue-unknown")
 		case queue.V > 0:
-			return actions.Judged(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V))
+			return actions.Judged(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V)).RefusedAs("queue-not-empty")
 		}
 	}
 	return actions.Judged(true, text, "all queues are empty")
@@ -129,13 +129,13 @@ func mostAdvanced(c *Case) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
 	mine := c.node.Status().LastCommitted
 	if !mine.Known || mine.V < 0 {
-		return actions.Unproven(text, "its wsrep_last_committed is not known")
+		return actions.Unproven(text, "its wsrep_last_committed is not known").RefusedAs("seqno-unknown")
 	}
 	var best *model.Node
 	for _, n := range c.Others((*model.Node).Up) {
 		theirs := n.Status().LastCommitted
 		if !theirs.Known {
-			return actions.Unproven(text, "wsrep_last_committed of "+n.Name+" is not known")
+			return actions.Unproven(text, "wsrep_last_committed of "+n.Name+" is not known").RefusedAs("seqno-unknown")
 		}
 		if theirs.V > mine.V && (best == nil || theirs.V > best.Status().LastCommitted.V) {
 			best = n
@@ -143,7 +143,7 @@ func mostAdvanced(c *Case) actions.Check {
 	}
 	if best != nil {
 		return actions.Judged(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: make %s Primary instead",
-			c.node.Name, mine.V, best.Name, best.Status().LastCommitted.V, best.Name))
+			c.node.Name, mine.V, best.Name, best.Status().LastCommitted.V, best.Name)).RefusedAs("behind")
 	}
 	return actions.Judged(true, text, fmt.Sprintf("it is at seqno %d", mine.V))
 }

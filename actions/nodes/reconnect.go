@@ -45,12 +45,12 @@ func addressJoins(c *Case) actions.Check {
 	const text = "its wsrep_cluster_address names members to join"
 	address, ok := c.node.Running("wsrep_cluster_address")
 	if !ok {
-		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet")
+		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 	}
 	if settings.FoundsAlone(address) {
-		return actions.Judged(false, text, "it is "+address+": that would bootstrap a second cluster")
+		return actions.Judged(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
 	}
-	return actions.Judged(address != "", text, "it is "+address)
+	return actions.Judged(address != "", text, "it is "+address).RefusedAs("no-address")
 }
 
 // notLastMember requires another Primary node: the group ends when its last member leaves.
@@ -58,7 +58,7 @@ func reachesOthers(c *Case) actions.Check {
 	const text = "another node is in the Primary Component"
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	if len(rest) == 0 {
-		return actions.Judged(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin")
+		return actions.Judged(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin").RefusedAs("last-primary")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
 }
@@ -73,10 +73,10 @@ func oneHistory(c *Case) actions.Check {
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
-			return actions.Judged(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs))
+			return actions.Judged(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs)).RefusedAs("other-history")
 		}
 		if mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted; mine.Known && theirs.Known && !c.node.Status().InPrimary() && mine.V > theirs.V {
-			return actions.Judged(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V))
+			return actions.Judged(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V)).RefusedAs("ahead")
 		}
 	}
 	return actions.Judged(true, text, history(c.node))
@@ -99,7 +99,7 @@ func neverApart(c *Case) actions.Check {
 	if why == "" {
 		return actions.Judged(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}
-	out := actions.Judged(false, text, why+": it must come back by SST only")
+	out := actions.Judged(false, text, why+": it must come back by SST only").RefusedAs("diverged")
 	if c.Apart(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
 			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",
@@ -117,14 +117,14 @@ func servedByIST(c *Case) actions.Check {
 	case galera.ProspectIST:
 		return actions.Judged(true, text, f.Why)
 	case galera.ProspectUnknown:
-		return actions.Unproven(text, f.Why)
+		return actions.Unproven(text, f.Why).RefusedAs("ist-unknown")
 	}
-	return actions.Judged(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead")
+	return actions.Judged(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead").RefusedAs("needs-sst")
 }
 
 func notVotedOut(c *Case) actions.Check {
 	return actions.Judged(c.node.Status().State() != model.StateInconsistent, c.node.Name+" was not voted out as inconsistent",
-		"its state is "+c.node.Status().State().String())
+		"its state is "+c.node.Status().State().String()).RefusedAs("inconsistent")
 }
 
 // verifyRejoined checks that the node left the group and is Synced again.

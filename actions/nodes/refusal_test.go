@@ -20,78 +20,78 @@ var refusals = []struct {
 	change    func(w actiontest.World)
 	reason    string
 }{
-	{"desync", "", func(w actiontest.World) { w.Silence(1) }, "db1 answers; found: no answer; unreachable does not mean down"},
-	{"desync", "", func(w actiontest.World) { w.Nodes[0].Age = 9 * time.Second }, "db1 answers; found: last sample is 9s old"},
-	{"desync", "", func(w actiontest.World) { w.On(1).Slow.Variables = nil }, "the current wsrep_desync is known; found: the settings of db1 have not been read yet"},
-	{"desync", "", func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, "wsrep_desync on db1 is already ON"},
-	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "3") }, "db1 is a Synced member of the Primary Component; found: it is Primary, Joined"},
-	{"resync", "", func(actiontest.World) {}, "db1 was desynced by hand; found: its wsrep_desync is OFF"},
-	{"desync", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "2"); w.Silence(3) }, "another node stays Synced and can be a donor; found: no other node that answers is"},
-	{"desync", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "another node stays Synced"},
-	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "db1 is a Synced member of the Primary Component; found: it is Primary, Donor/Desynced"},
+	{"desync", "", func(w actiontest.World) { w.Silence(1) }, "unreachable: db1"},
+	{"desync", "", func(w actiontest.World) { w.Nodes[0].Age = 9 * time.Second }, "stale: db1 9s"},
+	{"desync", "", func(w actiontest.World) { w.On(1).Slow.Variables = nil }, "settings-unread: wsrep_desync db1"},
+	{"desync", "", func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, "nothing-to-do: wsrep_desync db1 ON"},
+	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "3") }, "not-synced: db1 Joined"},
+	{"resync", "", func(actiontest.World) {}, "not-desynced: db1 OFF"},
+	{"desync", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "2"); w.Silence(3) }, "last-synced"},
+	{"desync", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "last-synced"},
+	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "not-synced: db1 Donor/Desynced"},
 	{"resync", "", func(w actiontest.World) {
 		w.Set(1, "wsrep_desync", "ON")
 		w.Status(1, "wsrep_cluster_status", "non-Primary")
-	}, "db1 is in the Primary Component; found: it is non-Primary"},
-	{"drain", "", func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, "wsrep_reject_queries on db1 is already ALL"},
-	{"drain", "", func(w actiontest.World) { w.Set(2, "wsrep_reject_queries", "ALL"); w.Silence(3) }, "another node can take the clients; found: no other node that answers is Synced and accepts clients"},
-	{"drain-kill", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "another node can take the clients"},
-	{"undrain", "", func(actiontest.World) {}, "wsrep_reject_queries on db1 is already NONE"},
+	}, "not-primary: db1 non-Primary"},
+	{"drain", "", func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, "nothing-to-do: wsrep_reject_queries db1 ALL"},
+	{"drain", "", func(w actiontest.World) { w.Set(2, "wsrep_reject_queries", "ALL"); w.Silence(3) }, "last-serving"},
+	{"drain-kill", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "last-serving"},
+	{"undrain", "", func(actiontest.World) {}, "nothing-to-do: wsrep_reject_queries db1 NONE"},
 	{"undrain", "", func(w actiontest.World) {
 		w.Set(1, "wsrep_reject_queries", "ALL")
 		w.Status(1, "wsrep_cluster_status", "non-Primary")
-	}, "db1 is in the Primary Component; found: it is non-Primary"},
-	{"fc-limit", "16", func(actiontest.World) {}, "gcs.fc_limit on db1 is already 16"},
-	{"fc-limit", "", func(actiontest.World) {}, "no value was given"},
-	{"fc-factor", "1", func(actiontest.World) {}, "gcs.fc_factor on db1 is already 1.0"},
-	{"appliers", "4", func(actiontest.World) {}, "wsrep_slave_threads on db1 is already 4"},
+	}, "not-primary: db1 non-Primary"},
+	{"fc-limit", "16", func(actiontest.World) {}, "nothing-to-do: gcs.fc_limit db1 16"},
+	{"fc-limit", "", func(actiontest.World) {}, "no-value"},
+	{"fc-factor", "1", func(actiontest.World) {}, "nothing-to-do: gcs.fc_factor db1 1.0"},
+	{"appliers", "4", func(actiontest.World) {}, "nothing-to-do: wsrep_slave_threads db1 4"},
 	{"weight", "0", func(w actiontest.World) {
 		w.Set(2, "wsrep_provider_options", "pc.weight = 0")
 		w.Set(3, "wsrep_provider_options", "pc.weight = 0")
 		for i := range w.Nodes {
 			w.Status(i+1, "wsrep_cluster_weight", "1")
 		}
-	}, "at least one member keeps a weight; found: the total weight would be 0"},
-	{"weight", "3", func(w actiontest.World) { w.LoseQuorum() }, "db1 is in the Primary Component; found: it is non-Primary"},
-	{"weight", "3", func(w actiontest.World) { w.Status(1, "wsrep_evs_state", "GATHER") }, "the membership is stable; found: wsrep_evs_state is GATHER"},
+	}, "zero-weight"},
+	{"weight", "3", func(w actiontest.World) { w.LoseQuorum() }, "not-primary: db1 non-Primary"},
+	{"weight", "3", func(w actiontest.World) { w.Status(1, "wsrep_evs_state", "GATHER") }, "unstable: GATHER"},
 	{"weight", "3", func(w actiontest.World) {
 		for i := range w.Nodes {
 			w.Status(i+1, "wsrep_cluster_weight", "9")
 		}
-	}, "the weights of all members are known; found: they do not add up"},
-	{"reconnect", "", func(w actiontest.World) { w.Set(1, "wsrep_cluster_address", "gcomm://") }, "it is gcomm://: that would bootstrap a second cluster"},
-	{"reconnect", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "db1 is the last one that answers: if it leaves"},
-	{"reconnect", "", func(w actiontest.World) { w.SplitBrain() }, "SPLIT BRAIN: there are several, one with db2 and db3; one with db1; the losing side must come back by SST, never by IST"},
+	}, "weights-unknown"},
+	{"reconnect", "", func(w actiontest.World) { w.Set(1, "wsrep_cluster_address", "gcomm://") }, "would-bootstrap: gcomm://"},
+	{"reconnect", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "last-primary: db1"},
+	{"reconnect", "", func(w actiontest.World) { w.SplitBrain() }, "split-brain: db2 db3; db1; SST"},
 	{"reconnect", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1", "wsrep_incoming_addresses", "db1:3306", "wsrep_last_committed", "1007")
-	}, "it is ahead of db2, at seqno 1007 against 1000: it took writes on its own and must come back by SST"},
+	}, "ahead: db2 1007 1000 SST"},
 	{"reconnect", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_incoming_addresses", "")
-	}, "db1 was not voted out as inconsistent; found: its state is Inconsistent"},
-	{"reconnect", "", func(w actiontest.World) { w.Status(1, "wsrep_last_committed", "50") }, "it can come back by IST; found: the group's gcache has moved past it by 57 write-sets: a running server cannot take an SST; stop it and start it instead"},
+	}, "inconsistent: db1"},
+	{"reconnect", "", func(w actiontest.World) { w.Status(1, "wsrep_last_committed", "50") }, "needs-sst: 57"},
 	{"reconnect", "", func(w actiontest.World) {
 		for i := range w.Nodes {
 			w.On(i + 1).Status.CachedDownto = model.Num{}
 		}
-	}, "it can come back by IST; found: no member reports what its gcache holds"},
+	}, "ist-unknown: gcache"},
 	{"reconnect", "", func(w actiontest.World) {
 		parted(w)
-	}, "db1 took no writes on its own; found: it wrote apart from the others since "},
+	}, "diverged: db1"},
 	{"reconnect", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_local_state_uuid", "ffff", "wsrep_incoming_addresses", "db1:3306", "wsrep_cluster_state_uuid", "0000-00")
-	}, "its history is ffff, that of db2 is 4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77: it must come back by SST"},
-	{"unevict", "", func(actiontest.World) {}, "there is an eviction to forget; found: wsrep_evs_evict_list is empty on every node that answers"},
-	{"evict", "", func(actiontest.World) {}, "it answers and no member reports it as delayed; to take it out, stop it"},
-	{"evict", "", func(w actiontest.World) { w.Silence(1); w.Silence(2) }, "the rest stays Primary without it; found: weight 1 of 3 remains"},
-	{"evict", "", func(w actiontest.World) { w.Silence(1); w.On(1).Status.GcommUUID = "" }, "its wsrep_gcomm_uuid was never seen here"},
-	{"evict", "", func(w actiontest.World) { w.Silence(1); w.On(1).Status.GcommUUID = "x'; DROP" }, "its group ID is known"},
+	}, "other-history: ffff db2 4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77 SST"},
+	{"unevict", "", func(actiontest.World) {}, "no-evictions"},
+	{"evict", "", func(actiontest.World) {}, "healthy"},
+	{"evict", "", func(w actiontest.World) { w.Silence(1); w.Silence(2) }, "quorum-lost: 1 3"},
+	{"evict", "", func(w actiontest.World) { w.Silence(1); w.On(1).Status.GcommUUID = "" }, "uuid-unknown"},
+	{"evict", "", func(w actiontest.World) { w.Silence(1); w.On(1).Status.GcommUUID = "x'; DROP" }, "uuid-unknown"},
 	{"evict", "", func(w actiontest.World) {
 		w.Silence(1)
 		for _, n := range []int{2, 3} {
 			w.Status(n, "wsrep_cluster_size", "2", "wsrep_cluster_weight", "2", "wsrep_incoming_addresses", "db2:3306,db3:3306")
 		}
-	}, "it is already out of the group"},
-	{"stop", "", func(w actiontest.World) { w.Silence(2) }, "the rest stays Primary without it; found: weight 2 of 3 remains, and db2 does not answer and may be lost"},
+	}, "not-listed"},
+	{"stop", "", func(w actiontest.World) { w.Silence(2) }, "quorum-lost: 2 3 db2"},
 	{"stop", "", func(w actiontest.World) {
 		w.Set(1, "wsrep_provider_options", "pc.weight = 1")
 		for _, n := range []int{2, 3} {
@@ -100,74 +100,74 @@ var refusals = []struct {
 		for i := range w.Nodes {
 			w.Status(i+1, "wsrep_cluster_weight", "1")
 		}
-	}, "the rest stays Primary without it; found: weight 0 of 1 remains"},
-	{"stop", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "db1 is the last member: no Primary Component would be left"},
-	{"stop", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "3") }, "all other members are Synced; found: db2 is Primary, Joined"},
+	}, "quorum-lost: 0 1"},
+	{"stop", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "last-member: db1"},
+	{"stop", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "3") }, "others-not-synced: db2 Joined"},
 	{"stop", "", func(w actiontest.World) {
 		for _, n := range []int{2, 3} {
 			w.Set(n, "wsrep_desync", "ON")
 			w.Status(n, "wsrep_local_state", "2", "wsrep_desync_count", "1")
 		}
-	}, "another node stays Synced and can be a donor; found: no other node that answers is"},
+	}, "last-synced"},
 	{"stop", "", func(w actiontest.World) {
 		w.Set(2, "wsrep_reject_queries", "ALL")
 		w.Set(3, "wsrep_reject_queries", "ALL")
-	}, "another node can take the clients"},
-	{"stop", "", func(w actiontest.World) { w.SplitBrain() }, "SPLIT BRAIN: there are several, one with db2 and db3; one with db1"},
-	{"stop", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "db1 is not serving a joiner"},
-	{"stop", "", func(w actiontest.World) { w.LoseQuorum() }, "there is one Primary Component; found: no node that answers is in one"},
-	{"make-primary", "", func(actiontest.World) {}, "db1 is connected and non-Primary; found: it is Primary already"},
+	}, "last-serving"},
+	{"stop", "", func(w actiontest.World) { w.SplitBrain() }, "split-brain: db2 db3; db1"},
+	{"stop", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "donor: db1"},
+	{"stop", "", func(w actiontest.World) { w.LoseQuorum() }, "no-primary"},
+	{"make-primary", "", func(actiontest.World) {}, "already-primary: db1"},
 	{"make-primary", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1", "wsrep_incoming_addresses", "db1:3306")
-	}, "no Primary Component exists; found: db2 and db3 are Primary: a second one would be a split brain"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Silence(3) }, "every known member answers or is proven stopped; found: db3 does not answer and may still be Primary; unreachable does not mean down"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Looking = true }, "members named by the servers are still being looked up"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_last_committed", "1002") }, "db1 is at seqno 1000, db3 at 1002: make db3 Primary instead"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_cluster_state_uuid", "ffff") }, "all nodes share one history; found: db1 has 4a9c1f6e"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_local_recv_queue", "9") }, "db3 is still applying 9: wait for it"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(1, "wsrep_incoming_addresses", "db1:3306,db9:3306") }, "cannot be reached and may still be Primary: db9:3306"},
+	}, "primary-exists: db2 db3"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Silence(3) }, "member-unreachable: db3"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Looking = true }, "discovering"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_last_committed", "1002") }, "behind: db1 1000 db3 1002 db3"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_cluster_state_uuid", "ffff") }, "other-history: db1 4a9c1f6e db3 ffff"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(3, "wsrep_local_recv_queue", "9") }, "queue-not-empty: db3 9"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(1, "wsrep_incoming_addresses", "db1:3306,db9:3306") }, "member-unknown: db9:3306"},
 	{"make-primary", "", func(w actiontest.World) {
 		w.LoseQuorum()
 		w.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF")
-	}, "not connected to a group"},
-	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(1, "wsrep_evs_state", "GATHER") }, "wsrep_evs_state is GATHER"},
-	{"start-replication", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "a thread of a link is stopped; found: all of them run"},
-	{"start-replication", "", func(actiontest.World) {}, "db1 does not support this"},
+	}, "disconnected"},
+	{"make-primary", "", func(w actiontest.World) { w.LoseQuorum(); w.Status(1, "wsrep_evs_state", "GATHER") }, "unstable: GATHER"},
+	{"start-replication", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "link-running"},
+	{"start-replication", "", func(actiontest.World) {}, "unsupported: db1"},
 	{"start-replication", "", func(w actiontest.World) {
 		follows(w, 1, model.Off, model.Off)
 		follows(w, 2, model.On, model.On)
-	}, "no other member has continued from there; found: db2 replicates from old: transactions would be applied twice"},
+	}, "taken-over: db2 old"},
 	{"take-over-replication", "", func(w actiontest.World) {
 		follows(w, 1, model.Off, model.Off)
 		follows(w, 2, model.On, model.On)
-	}, "no other member replicates from there; found: db2 does: stop it there first"},
-	{"take-over-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "the cluster's position there is known; found: this needs MariaDB and a link that follows by GTID"},
-	{"stop-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "a thread of a link runs; found: none does"},
+	}, "other-replicates: db2"},
+	{"take-over-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "position-unknown: MariaDB GTID"},
+	{"stop-replication", "", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "link-stopped"},
 	{"stop-replication", "", func(w actiontest.World) {
 		follows(w, 1, model.On, model.On)
 		w.On(1).Slow.Replication.Error = "the account lacks SLAVE MONITOR"
-	}, "its links can be read; found: the account lacks SLAVE MONITOR"},
-	{"read-only", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "db1 does not support this"},
-	{"writable", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "db1 does not support this"},
-	{"start-link", "applying from old", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "it is stopped; found: "},
-	{"stop-link", "applying from old", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "it runs; found: "},
-	{"move-replica", "db2", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "the new source does not replicate from it; found: db2 is a member of the same cluster"},
-	{"skip-transaction", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "an event that cannot be applied has stopped it; found: no applier is stopped by an error"},
-	{"skip-transaction", "", func(w actiontest.World) { stoppedAt(w, 1, 1205, "0-1-7") }, "error 1205 is not about the data: remove its cause, then start replication"},
+	}, "links-unreadable: SLAVE MONITOR"},
+	{"read-only", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "unsupported: db1"},
+	{"writable", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "unsupported: db1"},
+	{"start-link", "applying from old", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "link-running"},
+	{"stop-link", "applying from old", func(w actiontest.World) { follows(w, 1, model.Off, model.Off) }, "link-stopped"},
+	{"move-replica", "db2", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "same-cluster: db2"},
+	{"skip-transaction", "", func(w actiontest.World) { follows(w, 1, model.On, model.On) }, "no-error"},
+	{"skip-transaction", "", func(w actiontest.World) { stoppedAt(w, 1, 1205, "0-1-7") }, "not-data-error: 1205"},
 	{"skip-transaction", "", func(w actiontest.World) {
 		stoppedAt(w, 1, 1062, "0-1-7,5-1-2")
 		w.Set(1, "slave_parallel_threads", "4")
-	}, "with parallel appliers and 2 GTID domains"},
+	}, "parallel-domains: 2"},
 	{"skip-transaction", "", func(w actiontest.World) {
 		stoppedAt(w, 1, 1062, "0-1-7,5-1-2")
 		w.Set(1, "slave_parallel_threads", "0")
-	}, "with parallel appliers and 2 GTID domains"},
+	}, "parallel-domains: 2"},
 	{"end-replication", "", func(w actiontest.World) {
 		follows(w, 1, model.On, model.On)
 		l := &w.On(1).Slow.Replication.Sources[0]
 		l.GTID, l.DoneGTID, l.GotGTID = true, "0-1-7", "0-1-9"
-	}, "not applied yet: 2 transactions from old"},
-	{"dance", "", func(actiontest.World) {}, "there is no node action dance"},
+	}, "unapplied: 2 old"},
+	{"dance", "", func(actiontest.World) {}, "unknown-action: dance"},
 }
 
 // follows makes a node replicate from a server outside of the cluster.
@@ -195,8 +195,8 @@ func TestActionsOnANodeAreRefusedWithTheReason(t *testing.T) {
 	for _, c := range refusals {
 		w := actiontest.Group(model.FlavourMariaDB)
 		c.change(w)
-		if p := planned(w, actions.Session{}, c.id, c.value); !strings.Contains(p.Refuse(), c.reason) {
-			t.Errorf("%s: refused with %q, not %q", c.id, p.Refuse(), c.reason)
+		if p := planned(w, actions.Session{}, c.id, c.value); !actiontest.RefusedFor(p, c.reason) {
+			t.Errorf("%s: refused with %q, not %q", c.id, actiontest.RefusalText(p), c.reason)
 		}
 	}
 }
@@ -208,8 +208,8 @@ func TestAReadOnlyConsoleAndAServerWithoutGaleraRefuseEveryActionOnANode(t *test
 			t.Errorf("%s, read-only: %q", row.id, p.Refuse())
 		}
 		w.On(1).Server.Flavour = model.FlavourPlain
-		if p := planned(w, actions.Session{}, row.id, "2"); p.Refuse() != "db1 does not support this" {
-			t.Errorf("%s, no Galera: %q", row.id, p.Refuse())
+		if p := planned(w, actions.Session{}, row.id, "2"); !actiontest.RefusedFor(p, "unsupported: db1") {
+			t.Errorf("%s, no Galera: %q", row.id, actiontest.RefusalText(p))
 		}
 	}
 }
@@ -217,8 +217,8 @@ func TestAReadOnlyConsoleAndAServerWithoutGaleraRefuseEveryActionOnANode(t *test
 func TestANodeThatIsGoneRefusesEveryActionOnIt(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
 	for _, row := range nodeRows {
-		if p := Plan(w.Snapshot, actions.Session{}, "db7", row.id, "2"); p.Refuse() != "this node is no longer known" {
-			t.Errorf("%s: %q", row.id, p.Refuse())
+		if p := Plan(w.Snapshot, actions.Session{}, "db7", row.id, "2"); !actiontest.RefusedFor(p, "node-gone") {
+			t.Errorf("%s: %q", row.id, actiontest.RefusalText(p))
 		}
 	}
 }
@@ -241,8 +241,8 @@ func TestASettingThatSomebodyElseChangedStopsThePlan(t *testing.T) {
 	next := w.Later(3 * time.Second)
 	next.Set(1, "wsrep_provider_options", "gcs.fc_limit = 200; pc.weight = 1")
 	galera.Complete(next.Snapshot)
-	if got := actions.Replan(next.Snapshot, actions.Session{}, p).Refuse(); got != "gcs.fc_limit on db1 is now 200, it was 16 when this was chosen: someone else has changed it" {
-		t.Error(got)
+	if got := actions.Replan(next.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "changed-by-other: gcs.fc_limit db1 200 16") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 
@@ -252,14 +252,14 @@ func TestAStoppedMemberNeedNotBeDeclaredDeadButItsWritesAreGivenUpByWord(t *test
 		reason, words string
 	}{
 		"it is behind":               {func(*actions.Reading) {}, "", ""},
-		"it is ahead":                {func(r *actions.Reading) { r.Recovered.Seqno = 1003 }, "db3 is at seqno 1003, ahead", "db3 is dead"},
-		"where it is, is not known":  {func(r *actions.Reading) { r.Recovered = nil }, "recover it first", "db3 is dead"},
-		"it has another history":     {func(r *actions.Reading) { r.Recovered.UUID = "ffff" }, "has another history", "db3 is dead"},
+		"it is ahead":                {func(r *actions.Reading) { r.Recovered.Seqno = 1003 }, "stopped-has-writes: db3 1003", "db3 is dead"},
+		"where it is, is not known":  {func(r *actions.Reading) { r.Recovered = nil }, "stopped-has-writes: db3 unknown", "db3 is dead"},
+		"it has another history":     {func(r *actions.Reading) { r.Recovered.UUID = "ffff" }, "stopped-has-writes: db3 ffff", "db3 is dead"},
 		"it has none":                {func(r *actions.Reading) { r.Recovered, r.State.Grastate.Value = nil, nil }, "", ""},
-		"it runs":                    {func(r *actions.Reading) { r.State.Server.Value = host.Server{Running: true, PID: "7"} }, "the server of db3 is running, as process 7", ""},
-		"whether it runs is unknown": {func(r *actions.Reading) { r.State.Server.Unknown = "hidden" }, "db3 does not answer and may still be Primary", "db3 is dead"},
-		"it was read long ago":       {func(r *actions.Reading) { r.At = r.At.Add(-3 * time.Minute) }, "db3 does not answer and may still be Primary", "db3 is dead"},
-		"its host is out of reach":   {func(r *actions.Reading) { r.Err = errors.New("no route") }, "db3 does not answer and may still be Primary", "db3 is dead"},
+		"it runs":                    {func(r *actions.Reading) { r.State.Server.Value = host.Server{Running: true, PID: "7"} }, "member-running: db3 7", ""},
+		"whether it runs is unknown": {func(r *actions.Reading) { r.State.Server.Unknown = "hidden" }, "member-unreachable: db3", "db3 is dead"},
+		"it was read long ago":       {func(r *actions.Reading) { r.At = r.At.Add(-3 * time.Minute) }, "member-unreachable: db3", "db3 is dead"},
+		"its host is out of reach":   {func(r *actions.Reading) { r.Err = errors.New("no route") }, "member-unreachable: db3", "db3 is dead"},
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
 		w.LoseQuorum()
@@ -273,8 +273,8 @@ func TestAStoppedMemberNeedNotBeDeclaredDeadButItsWritesAreGivenUpByWord(t *test
 		if open := p.Waivers(); len(open) > 0 {
 			words = open[0].Words
 		}
-		if !strings.Contains(p.Refuse(), c.reason) || (c.reason == "") != (p.Refuse() == "") || words != c.words {
-			t.Errorf("%s: refused with %q, asks for %q", name, p.Refuse(), words)
+		if !actiontest.RefusedFor(p, c.reason) || words != c.words {
+			t.Errorf("%s: refused with %q, asks for %q", name, actiontest.RefusalText(p), words)
 		}
 	}
 }
@@ -290,15 +290,15 @@ func TestMakingANodePrimaryWantsEveryFormerMember(t *testing.T) {
 	}{
 		"all are here":         {&lastMembers{rows: former}, ""},
 		"no such table":        {nil, ""},
-		"the table is denied":  {&lastMembers{err: "SELECT command denied"}, "mysql.wsrep_cluster_members cannot be read: SELECT command denied"},
-		"a member is not seen": {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "db4", Address: "db4:3306"})}, "cannot be reached and may still be Primary: db4 at db4:3306"},
-		"an arbitrator":        {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "garb"})}, "cannot be reached and may still be Primary: the arbitrator"},
-		"two arbitrators":      {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "garb"}, model.Member{Name: "garb"})}, "each of the 2 arbitrators"},
+		"the table is denied":  {&lastMembers{err: "SELECT command denied"}, "members-unreadable: mysql.wsrep_cluster_members SELECT command denied"},
+		"a member is not seen": {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "db4", Address: "db4:3306"})}, "member-unknown: db4 db4:3306"},
+		"an arbitrator":        {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "garb"})}, "member-unknown: arbitrator"},
+		"two arbitrators":      {&lastMembers{rows: append(slices.Clone(former), model.Member{Name: "garb"}, model.Member{Name: "garb"})}, "member-unknown: 2 arbitrators"},
 	} {
 		subject := &nodeSubject{row: rowOf("make-primary"), node: "db1"}
 		c0 := &Case{Snapshot: w.Snapshot, node: w.Nodes[0], final: true, members: c.read}
-		if got := (&rowCase{c0, subject.row}).plan(actions.Session{}, subject, nil, 0).Refuse(); !strings.HasSuffix(got, c.reason) || c.reason == "" && got != "" {
-			t.Errorf("%s: %q", name, got)
+		if got := (&rowCase{c0, subject.row}).plan(actions.Session{}, subject, nil, 0); !actiontest.RefusedFor(got, c.reason) {
+			t.Errorf("%s: %q", name, actiontest.RefusalText(got))
 		}
 	}
 }
@@ -365,8 +365,8 @@ func TestWhatSomebodyElseChangedSinceIsNotUndone(t *testing.T) {
 	p := planned(w, actions.Session{}, "fc-limit", "64")
 	w.Set(1, "wsrep_provider_options", "gcs.fc_limit = 200; pc.weight = 1")
 	galera.Complete(w.Snapshot)
-	if got := actions.Undo(w.Snapshot, actions.Session{}, p).Refuse(); got != "gcs.fc_limit on db1 is now 200, this had set it to 64: someone else has changed it since" {
-		t.Error(got)
+	if got := actions.Undo(w.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "changed-by-other: gcs.fc_limit db1 200 64") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 
@@ -377,8 +377,8 @@ func TestANodeThatJoinedAnewStopsThePlan(t *testing.T) {
 		next := w.Later(time.Second)
 		next.Status(1, "wsrep_gcomm_uuid", "ffffffff-0009")
 		galera.Complete(next.Snapshot)
-		if got := actions.Replan(next.Snapshot, actions.Session{}, p).Refuse(); got != "db1 has left and rejoined the group since this was chosen: start over" {
-			t.Errorf("%s: %q", id, got)
+		if got := actions.Replan(next.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "rejoined: db1") {
+			t.Errorf("%s: %q", id, actiontest.RefusalText(got))
 		}
 	}
 }
@@ -392,8 +392,8 @@ func TestOtherCompanyStopsAPlanToMakeANodePrimary(t *testing.T) {
 		next.Status(n, "wsrep_cluster_size", "2", "wsrep_incoming_addresses", "db1:3306,db2:3306")
 	}
 	galera.Complete(next.Snapshot)
-	if got := actions.Replan(next.Snapshot, actions.Session{}, p).Refuse(); got != "db1 saw no other node when this was chosen and now sees db2: start over" {
-		t.Error(got)
+	if got := actions.Replan(next.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "component-changed: db1 db2") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 

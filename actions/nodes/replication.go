@@ -122,11 +122,11 @@ func knowsLinks(c *Case) actions.Check {
 	server := &c.node.Sample.Server
 	switch {
 	case r == nil:
-		return actions.Unproven(text, "not read yet")
+		return actions.Unproven(text, "not read yet").RefusedAs("links-unread")
 	case r.Error != "":
-		return actions.Unproven(text, r.Error)
+		return actions.Unproven(text, r.Error).RefusedAs("links-unreadable")
 	case server.Flavour != model.FlavourMariaDB && server.Release < 80022:
-		return actions.Judged(false, text, "releases before 8.0.22 use different statements")
+		return actions.Judged(false, text, "releases before 8.0.22 use different statements").RefusedAs("old-release")
 	}
 	return actions.Judged(true, text, phrase.Count(len(r.Sources), "link")+" to "+phrase.And(c.Follows(c.node)))
 }
@@ -138,7 +138,7 @@ func linksStopped(c *Case) actions.Check {
 			return actions.Judged(true, text, linkWords(&l))
 		}
 	}
-	return actions.Judged(false, text, "all of them run")
+	return actions.Judged(false, text, "all of them run").RefusedAs("link-running")
 }
 
 // notReplicating keeps clients from writing while a source does.
@@ -146,7 +146,7 @@ func getsNothing(c *Case) actions.Check {
 	const text = "no link brings it writes"
 	for _, l := range c.node.Links() {
 		if l.Receives != model.Off && l.Applies != model.Off {
-			return actions.Judged(false, text, linkWords(&l))
+			return actions.Judged(false, text, linkWords(&l)).RefusedAs("replicating")
 		}
 	}
 	return actions.Judged(true, text, "none runs")
@@ -159,7 +159,7 @@ func linksRun(c *Case) actions.Check {
 			return actions.Judged(true, text, linkWords(&l))
 		}
 	}
-	return actions.Judged(false, text, "none does")
+	return actions.Judged(false, text, "none does").RefusedAs("link-stopped")
 }
 
 // successors returns the other reachable members with an active link to the same source.
@@ -173,7 +173,7 @@ func notOvertaken(c *Case) actions.Check {
 	links := c.node.Links()
 	for i := range links {
 		if why := c.overtaken(&links[i]); why != "" {
-			return actions.Judged(false, text, why)
+			return actions.Judged(false, text, why).RefusedAs("taken-over")
 		}
 	}
 	return actions.Judged(true, text, places(c))
@@ -199,7 +199,7 @@ func (c *Case) link() *model.Source {
 }
 
 func oneLink(c *Case) actions.Check {
-	return actions.Judged(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link"))
+	return actions.Judged(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link")).RefusedAs("not-one-link")
 }
 
 // nobodyElseReplicates requires every other member to confirm that it does not replicate from the source. An
@@ -208,18 +208,18 @@ func nobodyElseReplicates(c *Case) actions.Check {
 	const text = "no other member replicates from there"
 	p := c.Primary()
 	if p == nil {
-		return actions.Judged(false, text, "it is "+Standing(c.node))
+		return actions.Judged(false, text, "it is "+Standing(c.node)).RefusedAs("not-primary")
 	}
 	if seen := len(p.Nodes) + p.Arbitrators; p.Size.Or(0) > int64(seen) {
-		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here, and another may do it", seen, p.Size.V))
+		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here, and another may do it", seen, p.Size.V)).RefusedAs("member-unreachable")
 	}
 	for _, o := range c.Others(func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) }) {
 		if r := o.Sample.Slow.Replication; r == nil || r.Error != "" {
-			return actions.Unproven(text, "the links of "+o.Name+" cannot be read")
+			return actions.Unproven(text, "the links of "+o.Name+" cannot be read").RefusedAs("links-unreadable")
 		}
 	}
 	if others := c.successors(c.link()); len(others) > 0 {
-		return actions.Judged(false, text, actions.Names(others)+" "+phrase.Agree(len(others), "does", "do")+": stop it there first")
+		return actions.Judged(false, text, actions.Names(others)+" "+phrase.Agree(len(others), "does", "do")+": stop it there first").RefusedAs("other-replicates")
 	}
 	return actions.Judged(true, text, "none of "+phrase.Count(len(p.Nodes), "member")+" does")
 }
@@ -227,14 +227,14 @@ func nobodyElseReplicates(c *Case) actions.Check {
 // queueEmpty requires that the node has applied everything, because the position is taken from its own binary log.
 func queueEmpty(c *Case) actions.Check {
 	queue := c.node.Status().RecvQueue
-	return actions.Judged(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Word()+" wait")
+	return actions.Judged(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Word()+" wait").RefusedAs("queue-not-empty")
 }
 
 func placeKnown(c *Case) actions.Check {
 	const text = "the cluster's position there is known"
 	at, why := galera.AppliedHere(c.Snapshot, c.node, c.link())
 	if why != "" {
-		return actions.Unproven(text, why)
+		return actions.Unproven(text, why).RefusedAs("position-unknown")
 	}
 	return actions.Judged(true, text, at.String())
 }

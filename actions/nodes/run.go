@@ -20,8 +20,8 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if subject.row.logs {
 		c.log = readLogStart(ctx, r, c.Case)
 	}
-	if reason := c.plan(r.Runner.Options.Session, subject, r.Plan, step).Refuse(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
+	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refuse() != "" {
+		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refuse()}
 	}
 	l, err := r.Link(ctx, c.Node(st.Node))
 	if err != nil {

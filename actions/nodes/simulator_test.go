@@ -93,11 +93,11 @@ func TestASimulatedNodeIsStoppedAndTheLastOnesAreNot(t *testing.T) {
 		does(c, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
 		does(c, "db2", "stop", "", "stopped; db1 is Primary without it")
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "stop", "")
-		if !strings.Contains(p.Refuse(), "db1 is the last member") {
-			t.Error(p.Refuse())
+		if !actiontest.RefusedFor(p, "last-member: db1") {
+			t.Error(actiontest.RefusalText(p))
 		}
-		if got := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "reconnect", "").Refuse(); !strings.Contains(got, "db1 is the last one that answers") {
-			t.Error(got)
+		if got := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "reconnect", ""); !actiontest.RefusedFor(got, "last-primary: db1") {
+			t.Error(actiontest.RefusalText(got))
 		}
 	})
 }
@@ -164,8 +164,8 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 		for _, name := range []string{"db1", "db2", "db3"} {
-			if p := Plan(c.Latest(), actions.Session{}, c.NodeID(name), "make-primary", ""); !strings.Contains(p.Refuse(), "is Primary already") {
-				t.Error(p.Refuse())
+			if p := Plan(c.Latest(), actions.Session{}, c.NodeID(name), "make-primary", ""); !actiontest.RefusedFor(p, "already-primary") {
+				t.Error(actiontest.RefusalText(p))
 			}
 		}
 		for _, name := range []string{"db2", "db3"} {
@@ -178,8 +178,8 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 			return n.Up() && !n.Status().InPrimary()
 		})
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "make-primary", "")
-		if !strings.Contains(p.Refuse(), "unreachable does not mean down") {
-			t.Error(p.Refuse())
+		if !actiontest.RefusedFor(p, "member-unreachable") {
+			t.Error(actiontest.RefusalText(p))
 		}
 		if result, _ := c.CarryOut(p); result.Stage != actions.Stopped {
 			t.Errorf("%+v", result)
@@ -201,7 +201,7 @@ func TestWhatChangedSinceItWasConfirmedStopsTheRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, _ := c.CarryOut(p)
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "gcs.fc_limit on db2 is now 200, it was 16 when this was chosen: someone else has changed it") {
+		if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db2 200 16") {
 			t.Errorf("%+v", result)
 		}
 		if lines := c.Log(); lines[1].Step == nil || len(lines[1].Step.Ran) != 0 {

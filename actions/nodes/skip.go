@@ -84,9 +84,9 @@ func stoppedByEvent(c *Case) actions.Check {
 	l := c.failed()
 	switch {
 	case l.SQLError.Code == 0:
-		return actions.Judged(false, text, "no applier is stopped by an error")
+		return actions.Judged(false, text, "no applier is stopped by an error").RefusedAs("no-error")
 	case !replication.AboutData(l.SQLError):
-		return actions.Judged(false, text, fmt.Sprintf("error %d is not about the data: remove its cause, then start replication", l.SQLError.Code))
+		return actions.Judged(false, text, fmt.Sprintf("error %d is not about the data: remove its cause, then start replication", l.SQLError.Code)).RefusedAs("not-data-error")
 	}
 	return actions.Judged(true, text, fmt.Sprintf("error %d at %s", l.SQLError.Code, eventOf(l)))
 }
@@ -95,7 +95,7 @@ func stoppedByEvent(c *Case) actions.Check {
 func sameEvent(c *Case) actions.Check {
 	const text = "it is still stopped at the event that was shown"
 	l := c.failed()
-	return actions.Judged(c.before == nil || atSameEvent(l, linkOf(c.before, l.Connection)), text, fmt.Sprintf("error %d at %s", l.SQLError.Code, l.Executed))
+	return actions.Judged(c.before == nil || atSameEvent(l, linkOf(c.before, l.Connection)), text, fmt.Sprintf("error %d at %s", l.SQLError.Code, l.Executed)).RefusedAs("event-changed")
 }
 
 func atSameEvent(l, was *model.Source) bool {
@@ -118,24 +118,24 @@ func skipIsExact(c *Case) actions.Check {
 		switch {
 		case !l.GTID || domains < 2:
 		case !known:
-			return actions.Unproven(text, "slave_parallel_threads has not been read yet")
+			return actions.Unproven(text, "slave_parallel_threads has not been read yet").RefusedAs("settings-unread")
 		case threads != "0" || l.RelayPos.V <= logHeader:
 			return actions.Judged(false, text, fmt.Sprintf("with parallel appliers and %s it cannot tell the next one: "+
-				"STOP ALL SLAVES, SET GLOBAL slave_parallel_threads = 0, START ALL SLAVES, and skip where it stops again", phrase.Count(domains, "GTID domain")))
+				"STOP ALL SLAVES, SET GLOBAL slave_parallel_threads = 0, START ALL SLAVES, and skip where it stops again", phrase.Count(domains, "GTID domain"))).RefusedAs("parallel-domains")
 		}
 		return actions.Judged(true, text, "it is the next one to be applied")
 	}
 	mode, known := c.node.Running("gtid_mode")
 	switch {
 	case !known:
-		return actions.Unproven(text, "gtid_mode has not been read yet")
+		return actions.Unproven(text, "gtid_mode has not been read yet").RefusedAs("settings-unread")
 	case !c.node.WithoutGalera():
-		return actions.Judged(false, text, "with Galera for MySQL, only this member would consider it applied")
+		return actions.Judged(false, text, "with Galera for MySQL, only this member would consider it applied").RefusedAs("mysql-galera")
 	case gtid.One(l.FailedGTID) != "":
 	case !equal(mode, "OFF"):
-		return actions.Unproven(text, "the server does not tell its GTID")
+		return actions.Unproven(text, "the server does not tell its GTID").RefusedAs("gtid-unknown")
 	case !serial(c.node):
-		return actions.Judged(false, text, "parallel appliers may have left others out: set replica_preserve_commit_order=ON")
+		return actions.Judged(false, text, "parallel appliers may have left others out: set replica_preserve_commit_order=ON").RefusedAs("commit-order")
 	}
 	return actions.Judged(true, text, "it is known by its GTID, or the next one")
 }

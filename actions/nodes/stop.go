@@ -58,17 +58,17 @@ func QuorumAfterStop(c *Case) actions.Check {
 	}
 	q := p.Quorum
 	if q == nil || q.Vote(c.node.ID) == nil {
-		return actions.Unproven(text, "the weights of the members are not known, or do not add up")
+		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
 	w := q.Vote(c.node.ID).Weight
 	evidence := fmt.Sprintf("weight %d of %d remains", q.Total-w, q.Total)
 	if len(q.Votes) == 1 {
-		return actions.Judged(false, text, c.node.Name+" is the last member: no Primary Component would be left")
+		return actions.Judged(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
 	}
 	if len(p.Silent) > 0 {
 		evidence += ", and " + c.Named(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
 	}
-	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence)
+	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
 }
 
 // OthersSynced requires that no other member is joining, donating or unreachable.
@@ -82,7 +82,7 @@ func OthersSynced(c *Case) actions.Check {
 		return actions.Judged(true, text, c.node.Name+" is outside the Primary Component")
 	}
 	if len(p.Silent) > 0 {
-		return actions.Unproven(text, c.Named(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer")
+		return actions.Unproven(text, c.Named(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
 	}
 	var bad []string
 	for _, n := range c.Others(func(n *model.Node) bool { return slices.Contains(p.Nodes, n.ID) }) {
@@ -91,7 +91,7 @@ func OthersSynced(c *Case) actions.Check {
 		}
 	}
 	if bad != nil {
-		return actions.Judged(false, text, strings.Join(bad, "; "))
+		return actions.Judged(false, text, strings.Join(bad, "; ")).RefusedAs("others-not-synced")
 	}
 	return actions.Judged(true, text, c.Named(p.Nodes)+" were checked")
 }

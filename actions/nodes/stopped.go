@@ -51,7 +51,7 @@ func stoppedAreBehind(c *Case) actions.Check {
 		}
 	}
 	if len(open) > 0 {
-		out := actions.Unproven(text, strings.Join(words, "; "))
+		out := actions.Unproven(text, strings.Join(words, "; ")).RefusedAs("stopped-has-writes")
 		out.Waivers = open
 		return out
 	}

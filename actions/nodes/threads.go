@@ -21,14 +21,14 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("START") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("its link is as it was when this was chosen", samePart),
-			ofPart("it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
-			ofPart("no other member has continued from there", func(c *Case, p *part) (bool, string) {
+			ofPart("link-changed", "its link is as it was when this was chosen", samePart),
+			ofPart("link-running", "it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
+			ofPart("taken-over", "no other member has continued from there", func(c *Case, p *part) (bool, string) {
 				why := c.overtaken(p.link)
 				return why == "" || !p.applies(), cmp.Or(why, place(p.link))
 			}),
 			// MariaDB discards the relay logs even if only the applier is started (seen on 10.11).
-			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
 				return why == "" || !p.link.Idle(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
@@ -63,9 +63,9 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("STOP") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("its link is as it was when this was chosen", samePart),
-			ofPart("it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
-			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+			ofPart("link-changed", "its link is as it was when this was chosen", samePart),
+			ofPart("link-stopped", "it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
+			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
 				return why == "" || !p.isLast(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
@@ -195,17 +195,17 @@ func (c *Case) onPart(verb string) []string {
 }
 
 // partCheck wraps a precondition on the selected part. It is met until one is selected.
-func ofPart(text string, met func(*Case, *part) (bool, string)) Check {
+func ofPart(code, text string, met func(*Case, *part) (bool, string)) Check {
 	return func(c *Case) actions.Check {
 		p := c.part()
 		switch {
 		case c.value == "":
 			return actions.Judged(true, text, "nothing was chosen yet")
 		case p == nil:
-			return actions.Judged(false, text, "there is no "+c.value)
+			return actions.Judged(false, text, "there is no "+c.value).RefusedAs("part-gone")
 		}
 		ok, found := met(c, p)
-		return actions.Judged(ok, text, found)
+		return actions.Judged(ok, text, found).RefusedAs(code)
 	}
 }
 

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -57,19 +56,19 @@ func TestAThreadIsLeftAloneWhereTransactionsWouldBeLost(t *testing.T) {
 		change    func(*model.Source)
 		reason    string
 	}{
-		"the last one stops, and the source is dead":   {"stop-link", "applying from db1", func(l *model.Source) { l.Receives = model.Off }, "2 transactions would be lost"},
-		"the applier starts after both were stopped":   {"start-link", "applying from db1", func(l *model.Source) { l.Receives, l.Applies = model.Off, model.Off }, "2 transactions would be lost"},
+		"the last one stops, and the source is dead":   {"stop-link", "applying from db1", func(l *model.Source) { l.Receives = model.Off }, "relay-log-loss: 2 db1"},
+		"the applier starts after both were stopped":   {"start-link", "applying from db1", func(l *model.Source) { l.Receives, l.Applies = model.Off, model.Off }, "relay-log-loss: 2 db1"},
 		"the applier starts while the other one tries": {"start-link", "applying from db1", func(l *model.Source) { l.Applies = model.Off }, ""},
 		"the receiver stops, and the applier goes on":  {"stop-link", "receiving from db1", func(*model.Source) {}, ""},
-		"it runs already": {"start-link", "applying from db1", func(*model.Source) {}, "applying runs"},
-		"it is gone":      {"start-link", "applying from db9", func(*model.Source) {}, "there is no applying from db9"},
+		"it runs already": {"start-link", "applying from db1", func(*model.Source) {}, "link-running"},
+		"it is gone":      {"start-link", "applying from db9", func(*model.Source) {}, "part-gone: db9"},
 	} {
 		w := replicas()
 		dies(w)
 		link(w, 2).GotGTID = "0-1-9"
 		c.change(link(w, 2))
-		if got := Plan(w.Snapshot, actions.Session{}, "db2", c.id, c.value).Refuse(); (got == "") != (c.reason == "") || !strings.Contains(got, c.reason) {
-			t.Errorf("%s: refused with %q, not %q", name, got, c.reason)
+		if got := Plan(w.Snapshot, actions.Session{}, "db2", c.id, c.value); !actiontest.RefusedFor(got, c.reason) {
+			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(got), c.reason)
 		}
 	}
 }

@@ -118,7 +118,7 @@ func votesKnown(c *Case) actions.Check {
 	const text = "the weights of all members are known"
 	q := c.Quorum()
 	if q == nil || q.Vote(c.node.ID) == nil {
-		return actions.Unproven(text, "they do not add up to the weight of the component, or have not been read yet")
+		return actions.Unproven(text, "they do not add up to the weight of the component, or have not been read yet").RefusedAs("weights-unknown")
 	}
 	evidence := fmt.Sprintf("%d in total", q.Total)
 	if q.Assumed {
@@ -134,7 +134,7 @@ func votesLeft(c *Case) actions.Check {
 		return actions.Judged(true, text, "no value was chosen yet")
 	}
 	total := q.Reweighed(c.node.ID, weight.V).Total
-	return actions.Judged(total > 0, text, fmt.Sprintf("the total weight would be %d", total))
+	return actions.Judged(total > 0, text, fmt.Sprintf("the total weight would be %d", total)).RefusedAs("zero-weight")
 }
 
 // Forecast describes which failures the component would survive.

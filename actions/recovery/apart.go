@@ -61,7 +61,7 @@ const copyMeans = "IST trusts the seqno and would silently keep the rows that di
 func (w *world) bringByCopy(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
 	if !w.reaches() {
-		return w.byHand("Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.HandCommand{
+		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.HandCommand{
 			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
 			{Node: n.Name, Line: "cp -a /var/lib/mysql /var/lib/mysql.kept", Why: "if its data is worth keeping and there is room"},
 			{Node: n.Name, Line: "grep -r wsrep_cluster_address /etc/my*", Why: "it must list the other nodes; never an empty gcomm://"},
@@ -77,7 +77,7 @@ func (w *world) bringByCopy(n *node, why string) *steps.Move {
 		})
 	case runs:
 		m := &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows([]*node{n}),
 			Means: "It may be receiving its SST, which keeps its port closed, or be hung. " + means,
 		}
 		m.Instead = w.end(n, steps.Move{Found: m.Found, Means: means})

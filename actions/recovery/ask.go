@@ -26,7 +26,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
-		return w.refuse("Refused: "+title, "this console is read-only: it cannot run a server, not even briefly", nodes)
+		return w.refuse(actions.CodeReadOnly, "Refused: "+title, "this console is read-only: it cannot run a server, not even briefly", nodes)
 	}
 	word := "y"
 	if w.Session.Production {
@@ -49,7 +49,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
 	words := n.words
 	return &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Title: "Is " + n.Name + " lost for good?", Found: w.rows(found), Means: means,
+		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " lost for good?", Found: w.rows(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it: its state then shows here, and you need not type anything",
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,
@@ -59,8 +59,8 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 	}
 }
 
-func (w *world) refuse(title, means string, found []*node, do ...string) *steps.Move {
-	return &steps.Move{Kind: steps.Refused, Title: title, Means: means, Found: w.rows(found), Will: do}
+func (w *world) refuse(code, title, means string, found []*node, do ...string) *steps.Move {
+	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Means: means, Found: w.rows(found), Will: do}
 }
 
 // act turns an order into a plan. A refused plan becomes a refusal; one that waits
@@ -86,11 +86,11 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		return w.askWaiver(asked[0], &m)
 	}
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
-	m.Title = "Refused: " + m.Title
+	m.Code, m.Title = m.Plan.RefusalCode(), "Refused: "+m.Title
 	members := w.at(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil
-		m.Means = "Not yet: " + reason + ". Once the transfer is over, that may change."
+		m.Code, m.Means = "donor-busy", "Not yet: "+reason+". Once the transfer is over, that may change."
 	}
 	return &m
 }
@@ -114,7 +114,7 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	}
 	return &steps.Move{
 		GivesUp: about,
-		Kind:    steps.Ask, Node: m.Node, Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refuse(),
+		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refuse(),
 		Will:     []string{"if it is true, type: " + asked.Words},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Risk: asked.Risk, Text: "declare it"},
@@ -132,9 +132,9 @@ func (w *world) end(n *node, m steps.Move) *steps.Move {
 }
 
 // byHand shows commands for the operator to run and waits for their effect.
-func (w *world) byHand(title, means string, found []*node, commands []steps.HandCommand) *steps.Move {
+func (w *world) byHand(code, title, means string, found []*node, commands []steps.HandCommand) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Watch, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
+		Kind: steps.Watch, Code: code, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
 		Will: []string{"galeratop waits for the effect, then shows the next step; with host_command set for the cluster in config.toml, it can run the commands itself"},
 	}
 }

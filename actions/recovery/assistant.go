@@ -64,7 +64,7 @@ func (a *Assistant) Next() *steps.Move {
 	e, err := a.Evidence()
 	if err != nil {
 		return &steps.Move{
-			Situation: "memory", Name: "Earlier choices cannot be read", Kind: steps.Refused, Title: "Cannot read which side was given up before", Means: err.Error(),
+			Situation: "memory", Name: "Earlier choices cannot be read", Kind: steps.Refused, Code: "choices-unreadable", Title: "Cannot read which side was given up before", Means: err.Error(),
 			Will: []string{"make that file readable: it records which side of a split brain was given up"},
 		}
 	}
@@ -279,7 +279,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		return nil, now
 	}
 	if err := a.remember(now); err != nil {
-		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Title: "Refused: " + m.Title, Means: err.Error(), Found: m.Found}
+		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: "Refused: " + m.Title, Means: err.Error(), Found: m.Found}
 	}
 	plan := now.Plan
 	if !slices.EqualFunc(plan.Steps, m.Plan.Steps, func(a, b actions.Step) bool { return a.Text == b.Text }) {

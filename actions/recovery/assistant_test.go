@@ -106,7 +106,7 @@ func TestWhatAHostToldDuringARunNeedNotBeReadOnceMore(t *testing.T) {
 
 func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
 	path := t.TempDir() // a directory cannot be read as a file
-	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: Cannot read which side was given up before", path)
+	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: choices-unreadable", path)
 }
 
 func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
@@ -126,7 +126,7 @@ func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 func TestAStaleViewDecidesNothing(t *testing.T) {
 	a := seated(t, fallen(), "")
 	a.Clock = func() time.Time { return noon.Add(10 * time.Second) }
-	expect(t, "stale", a.Next(), "blind refused: Last sample is too old", "10s old")
+	expect(t, "stale", a.Next(), "blind refused: stale", "10s old")
 }
 
 func TestWhoWasDeclaredLostComesBackBySSTOnly(t *testing.T) {
@@ -210,7 +210,7 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		want string
 	}{
 		"it reads its data":       {func(r *actions.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
-		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3: Let db3 come back by SST, without the files"},
+		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
 	} {
 		a.readings = given().Readings
 		c.told(a.readings["db3:3306"])

@@ -45,7 +45,7 @@ func cutOff(w *world) *steps.Move {
 	}
 	if list := w.at(inNone, outside); len(list) > 0 {
 		n := list[0]
-		m := &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
+		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
 		m.Means = "It runs but is connected to no group: it is starting, has left, or was rejected. Its error log says why."
 		if n.stand == inNone {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
@@ -89,7 +89,7 @@ func (w *world) misnamed(n *node) *steps.Move {
 		if own == "" || home == "" || own == home {
 			continue
 		}
-		return w.refuse("Started now, "+n.Name+" would not find the group", "Its option files say wsrep_cluster_name="+own+"; "+m.Name+" says "+home+", and refuses nodes of another cluster.", []*node{n},
+		return w.refuse("wrong-cluster-name", "Started now, "+n.Name+" would not find the group", "Its option files say wsrep_cluster_name="+own+"; "+m.Name+" says "+home+", and refuses nodes of another cluster.", []*node{n},
 			"correct wsrep_cluster_name in its option files", "once that is done, its host is read again and it is started")
 	}
 	return nil
@@ -104,7 +104,7 @@ func (w *world) founds(n *node) *steps.Move {
 	if !f.Known() || f.Value == "" {
 		return nil
 	}
-	return w.refuse("Starting "+n.Name+" would bootstrap a second cluster", f.Value+". The next normal start would bootstrap a cluster of its own.", []*node{n},
+	return w.refuse("would-bootstrap", "Starting "+n.Name+" would bootstrap a second cluster", f.Value+". The next normal start would bootstrap a cluster of its own.", []*node{n},
 		"put the addresses of the others into its wsrep_cluster_address, remove whatever makes it bootstrap, and make sure that configuration management does not restore it",
 		"once that is done, its host is read again and it is started")
 }
@@ -122,7 +122,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	forecast := w.forecast(n)
 	words := forecast.Words(w.Snapshot)
 	m := steps.Move{
-		Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
+		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
 		Means: "It is stopped, and the group runs without it.",
 		Will:  []string{n.Name + " starts and joins " + names(w.at(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
@@ -134,7 +134,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	switch forecast.Kind {
 	case galera.ProspectImpossible:
 		return &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
+			Kind: steps.Watch, Code: "cannot-join-yet", Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
 			Will: []string{"it is started once that is over"},
 		}
 	case galera.ProspectSST:
@@ -182,7 +182,7 @@ func (w *world) startByHand() *steps.Move {
 		return nil
 	}
 	n := list[0]
-	return w.byHand("Bring "+n.Name+" back by hand: no command reaches its host",
+	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: no command reaches its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.HandCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			{Node: n.Name, Line: "tail -n 80 /var/log/mysql/error.log", Why: "why it stopped, or what it is doing"},
@@ -195,7 +195,7 @@ func hung(w *world) *steps.Move {
 	if list := w.at(runs); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
 		m := &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value
@@ -231,7 +231,7 @@ func silent(w *world) *steps.Move {
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.at(barred) {
-		return w.refuse(n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
+		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ const compareFirst = "compare what each side has before you choose: waiting chan
 
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func primaryApart(w *world) *contest {
-	c := &contest{title: "Which side is kept?", means: splitMeans, will: "stop application writes to the side that you will give up, now, at the load balancer"}
+	c := &contest{code: "concurrent-primaries", title: "Which side is kept?", means: splitMeans, will: "stop application writes to the side that you will give up, now, at the load balancer"}
 	for _, p := range w.primaries {
 		c.sides = append(c.sides, w.membersOf(p))
 	}
@@ -35,7 +35,7 @@ func knownApart(w *world) *contest {
 	if p == nil {
 		return nil
 	}
-	c := &contest{title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, will: compareFirst}
+	c := &contest{code: "past-split", title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, will: compareFirst}
 	for _, s := range p.Sides {
 		all := w.of(s.Nodes)
 		side, hollow := slices.DeleteFunc(slices.Clone(all), (*node).isEmpty), slices.DeleteFunc(all, func(n *node) bool { return !n.isEmpty() })
@@ -60,7 +60,7 @@ func (n *node) isEmpty() bool {
 // be kept after all.
 func lastData(w *world) *contest {
 	c := &contest{
-		title: "Whose data is kept after all? What is left was given up",
+		code: "only-losers", title: "Whose data is kept after all? What is left was given up",
 		means: "The only stopped nodes with complete data are ones that were given up before.", will: compareFirst,
 	}
 	for _, n := range w.at(isStopped) {
@@ -85,7 +85,7 @@ func lastSeenApart(w *world) *contest {
 		return nil // the others are losers then, so not candidates
 	}
 	return &contest{
-		title: "Which side is kept? The nodes were in a split brain when they went down",
+		code: "split-last-seen", title: "Which side is kept? The nodes were in a split brain when they went down",
 		means: splitMeans + " Their seqnos cannot be compared, although they share one history.", sides: sides, will: compareFirst,
 	}
 }
@@ -117,7 +117,7 @@ func downApart(w *world) *contest {
 		return nil
 	}
 	return &contest{
-		title: "Which side is kept? Their files show that the nodes were not in one group when they went down",
+		code: "split-on-disk", title: "Which side is kept? Their files show that the nodes were not in one group when they went down",
 		means: splitMeans + " Their seqnos cannot be compared, although they share one history. The error logs say no more.", sides: nodesOf(views), will: compareFirst,
 	}
 }
@@ -173,7 +173,7 @@ func beyondSides(w *world) *contest {
 			continue
 		}
 		c := &contest{
-			title: "Whose data is kept? Nothing shows which side of the split brain the data of " + names(nodesIn(others)) + " came from",
+			code: "unknown-side", title: "Whose data is kept? Nothing shows which side of the split brain the data of " + names(nodesIn(others)) + " came from",
 			means: "Their seqnos cannot be compared with those of the side that was kept.", sides: [][]*node{nodesIn(kept)}, will: compareFirst,
 		}
 		for _, o := range others {
@@ -214,7 +214,7 @@ func severalHistories(w *world) *contest {
 		return nil
 	}
 	c := &contest{
-		title: "Whose history is kept? The nodes belong to different ones",
+		code: "several-histories", title: "Whose history is kept? The nodes belong to different ones",
 		means: "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, and only you can say which one is the cluster.",
 		will:  "find out which history holds your data: check the error logs, and when each history began",
 	}
@@ -239,7 +239,7 @@ func besideGroup(w *world) *contest {
 		return nil
 	}
 	return &contest{
-		title: "Whose data is kept? The group went on without what " + names(strays) + " " + phrase.Agree(len(strays), "has", "have"),
+		code: "left-behind", title: "Whose data is kept? The group went on without what " + names(strays) + " " + phrase.Agree(len(strays), "has", "have"),
 		means: "The Primary Component was bootstrapped again, or went on, without these writes. Being Primary now, or having more nodes, does not make its data the right one.",
 		proof: proof, sides: [][]*node{group, strays}, will: compareFirst,
 	}

@@ -55,7 +55,7 @@ func crashRunning(w *world) *steps.Move {
 	}
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + ": its server runs but is in no group",
+		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + ": its server runs but is in no group",
 		Means: "It is starting, or waiting for the others: after a crash, servers re-form the old group by themselves, but only once all its last members are back. " +
 			"Positions cannot be compared while it runs.",
 		Will: []string{"if it finds its group, the next step follows from that"},

@@ -21,13 +21,13 @@ func crashArbitrators(w *world) *steps.Move {
 	for _, n := range w.at(isStopped) {
 		garbds := n.reading.State.Arbitrators
 		if !garbds.Known() {
-			return w.refuse("Whether an arbitrator runs on the host of "+n.Name+" is unknown", means+" "+garbds.Unknown, []*node{n})
+			return w.refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown", means+" "+garbds.Unknown, []*node{n})
 		}
 		for _, g := range garbds.Value {
 			if g.Group != "" && w.group() != "" && g.Group != w.group() {
 				continue
 			}
-			m := w.byHand("Stop the arbitrator on the host of "+n.Name, means, []*node{n}, []steps.HandCommand{
+			m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+n.Name, means, []*node{n}, []steps.HandCommand{
 				{Node: n.Name, Line: "systemctl stop garb", Why: "garbd runs there as process " + g.PID + "; if no unit started it: kill " + g.PID},
 			})
 			m.Found = append(m.Found, row(n.Name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))

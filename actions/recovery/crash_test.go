@@ -33,25 +33,25 @@ func TestAFullCrash(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{"nothing read yet", func(t town) { clear(t.Readings) }, "full-crash ask read: Read the hosts of db1, db2 and db3", []string{"unreachable means unknown, never dead"}},
-		{"one host is not read", func(t town) { delete(t.Readings, "db3:3306") }, "full-crash ask read: Read the host of db3", nil},
-		{"a reading is old", func(t town) { t.Readings["db3:3306"].At = noon.Add(-2 * time.Minute) }, "full-crash ask read: Read the host of db3", nil},
-		{"a reading is from before the node answered last", func(t town) { t.node(3).Since = noon }, "full-crash ask read: Read the host of db3", nil},
-		{"a host cannot be read", func(t town) { t.unreadable(3) }, "full-crash ask words db3 is dead: Is db3 lost for good?", []string{"no route to host", "two clusters"}},
+		{"nothing read yet", func(t town) { clear(t.Readings) }, "full-crash ask read: (db1 db2 db3)", []string{"unreachable means unknown, never dead"}},
+		{"one host is not read", func(t town) { delete(t.Readings, "db3:3306") }, "full-crash ask read: (db3)", nil},
+		{"a reading is old", func(t town) { t.Readings["db3:3306"].At = noon.Add(-2 * time.Minute) }, "full-crash ask read: (db3)", nil},
+		{"a reading is from before the node answered last", func(t town) { t.node(3).Since = noon }, "full-crash ask read: (db3)", nil},
+		{"a host cannot be read", func(t town) { t.unreadable(3) }, "full-crash ask words db3 is dead: declare-lost (db3)", []string{"no route to host", "two clusters"}},
 		{"whether the server runs cannot be read", func(t town) { t.Readings["db3:3306"].State.Server.Unknown = "the processes of other users are hidden" }, "full-crash ask words db3 is dead", []string{"processes of other users"}},
 		{"it was declared lost", func(t town) { t.unreadable(3); t.says("db3 is dead") }, "full-crash act mark-bootstrap db2", []string{"whatever db3 committed beyond seqno 1007"}},
 		{"a node was on no side of a split brain, and its log is gone", func(t town) {
 			t.decided()
 			delete(t.Logs, "db2:3306")
-		}, "full-crash ask side: Whose data is kept? Nothing shows which side", []string{"unless db1 is kept", "unless db2 is kept"}},
+		}, "full-crash ask side: unknown-side (db1 db2)", []string{"unless db1 is kept", "unless db2 is kept"}},
 		{"a node was on no side, and its log proves the data of the one that is kept", func(t town) { t.decided() }, "full-crash act mark-bootstrap db2", nil},
 		{"a script outlived its server", func(t town) {
 			t.Readings["db1:3306"].Recovered = nil
 			t.Readings["db1:3306"].State.Server.Value.Scripts = []string{"2792"}
-		}, "stray-transfer watch: Waiting for the state transfer script of db1 to end", []string{"db1: kill 2792"}},
-		{"a position is to be recovered", func(t town) { t.Readings["db1:3306"].Recovered = nil }, "full-crash ask position: Recover the position of db1", []string{"joins no group"}},
-		{"the most advanced is to be marked", func(town) {}, "full-crash act mark-bootstrap db2: Bootstrap the cluster from db2", []string{"seqno 1007", "db1 host the server is stopped, position " + history + ":1000", "db3 host"}},
-		{"the most advanced is marked", func(t town) { t.safe(2) }, "full-crash act bootstrap db2: Bootstrap the cluster from db2", []string{"no node of the history " + history + " is ahead of it", "one at a time"}},
+		}, "stray-transfer watch: stray-script (db1)", []string{"db1: kill 2792"}},
+		{"a position is to be recovered", func(t town) { t.Readings["db1:3306"].Recovered = nil }, "full-crash ask position: (db1)", []string{"joins no group"}},
+		{"the most advanced is to be marked", func(town) {}, "full-crash act mark-bootstrap db2", []string{"seqno 1007", "db1 host the server is stopped, position " + history + ":1000", "db3 host"}},
+		{"the most advanced is marked", func(t town) { t.safe(2) }, "full-crash act bootstrap db2", []string{"no node of the history " + history + " is ahead of it", "one at a time"}},
 		{"a less advanced one is marked", func(t town) { t.safe(1) }, "full-crash act mark-bootstrap db2", []string{"safe_to_bootstrap 1"}},
 		{"a tie goes to the one that is marked", func(t town) { t.crashed(3, 1007); t.safe(3) }, "full-crash act bootstrap db3", []string{"2 nodes are at that seqno", "marks it safe"}},
 		{"a tie goes to the one whose grastate.dat is whole", func(t town) {
@@ -64,7 +64,7 @@ func TestAFullCrash(t *testing.T) {
 			}
 		}, "full-crash act mark-bootstrap db2", []string{"all others get an SST"}},
 		{"a graceful stop needs no recovery", func(t town) { t.read(1, 1010) }, "full-crash act mark-bootstrap db1", []string{"seqno 1010"}},
-		{"mixed histories", func(t town) { t.Readings["db3:3306"].Recovered.UUID = foreign }, "full-crash ask side: Whose history is kept?", []string{foreign, history, "cannot be compared"}},
+		{"mixed histories", func(t town) { t.Readings["db3:3306"].Recovered.UUID = foreign }, "full-crash ask side: several-histories (db1 db2 db3)", []string{foreign, history, "cannot be compared"}},
 		{"mixed histories, one left out", func(t town) { t.Readings["db3:3306"].Recovered.UUID = foreign; t.says("db3 is dead") }, "full-crash act mark-bootstrap db2", nil},
 		{"one has no history", func(t town) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} }, "full-crash act mark-bootstrap db3", []string{"db2 host the server is stopped, position none: its data belongs to no history"}},
 		{"one has no database", func(t town) {
@@ -76,13 +76,13 @@ func TestAFullCrash(t *testing.T) {
 			for i := range 3 {
 				t.Readings[t.node(i+1).ID].State.Grastate.Value, t.Readings[t.node(i+1).ID].State.Empty = nil, true
 			}
-		}, "full-crash refused: No node has a position", []string{"restore a backup"}},
+		}, "full-crash refused: no-position", []string{"restore a backup"}},
 		{"somebody removed every grastate.dat", func(t town) {
 			for i := range 3 {
 				r := t.Readings[t.node(i+1).ID]
 				r.State.Grastate.Value, r.Recovered = nil, nil
 			}
-		}, "full-crash ask position: Recover the positions of db1, db2 and db3", nil},
+		}, "full-crash ask position: (db1 db2 db3)", nil},
 		{"without a grastate.dat the most advanced founds a new history", func(t town) {
 			for i := range 3 {
 				r := t.Readings[t.node(i+1).ID]
@@ -91,33 +91,33 @@ func TestAFullCrash(t *testing.T) {
 		}, "full-crash act bootstrap db3", []string{"all others get an SST"}},
 		{"a grastate.dat cannot be read", func(t town) { t.Readings["db1:3306"].State.Grastate.Unknown = "permission denied" }, "full-crash ask words db1 is dead", []string{"permission denied"}},
 		{"a recovery failed", func(t town) { t.Readings["db1:3306"].Err = errors.New("its position cannot be recovered: disk full") }, "full-crash ask words db1 is dead", []string{"disk full"}},
-		{"a server runs", func(t town) { t.running(3) }, "full-crash watch: Waiting for db3: its server runs but is in no group", []string{"process 4711", "instead full-crash act service-stop db3"}},
-		{"a server waits for a member that is lost", func(t town) { t.running(1); t.unreadable(3); t.says("db3 is dead") }, "full-crash act service-stop db1: Stop the server of db1", nil},
+		{"a server runs", func(t town) { t.running(3) }, "full-crash watch: no-group (db3)", []string{"process 4711", "instead full-crash act service-stop db3"}},
+		{"a server waits for a member that is lost", func(t town) { t.running(1); t.unreadable(3); t.says("db3 is dead") }, "full-crash act service-stop db1", nil},
 		{"another one that waited for the same group was stopped", func(t town) {
 			t.running(3)
 			t.Choices.Agreed = map[steps.Order]time.Time{{Node: "db3:3306", Action: service.Stop}: noon}
-		}, "full-crash act service-stop db3: Stop the server of db3", nil},
+		}, "full-crash act service-stop db3", nil},
 		{"that was in an earlier crash, and it has been in the group since", func(t town) {
 			t.running(3)
 			t.node(3).Member = noon.Add(-time.Minute)
 			t.Choices.Agreed = map[steps.Order]time.Time{{Node: "db3:3306", Action: service.Stop}: noon.Add(-time.Hour / 2)}
-		}, "full-crash watch: Waiting for db3", nil},
+		}, "full-crash watch: no-group (db3)", nil},
 		{"another one that waited for the same group had to be killed", func(t town) {
 			t.running(3)
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.Agreed = map[steps.Order]time.Time{{Node: "db3:3306", Action: service.Stop}: noon, {Node: "db3:3306", Action: service.Kill}: noon}
-		}, "full-crash act service-kill db3: Kill the server of db3", nil},
+		}, "full-crash act service-kill db3", nil},
 		{"a server answers and is in no group", func(t town) {
 			t.node(3).Link = model.LinkUp
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
-		}, "full-crash watch: Waiting for db3", nil},
+		}, "full-crash watch: no-group (db3)", nil},
 		{"an arbitrator runs", func(t town) {
 			t.Readings["db3:3306"].State.Arbitrators.Value = []host.Arbitrator{{PID: "99", Group: "shop", Name: "garb"}}
-		}, "full-crash watch: Stop the arbitrator on the host of db3", []string{"repl_proto_ver: 127", "systemctl stop garb", "kill 99"}},
+		}, "full-crash watch: stop-arbitrator; db3", []string{"repl_proto_ver: 127", "systemctl stop garb", "kill 99"}},
 		{"an arbitrator of another cluster runs", func(t town) {
 			t.Readings["db3:3306"].State.Arbitrators.Value = []host.Arbitrator{{PID: "99", Group: "books"}}
 		}, "full-crash act mark-bootstrap db2", nil},
-		{"whether one runs is not known", func(t town) { t.Readings["db3:3306"].State.Arbitrators.Unknown = "hidden" }, "full-crash refused: Whether an arbitrator runs on the host of db3 is unknown", nil},
+		{"whether one runs is not known", func(t town) { t.Readings["db3:3306"].State.Arbitrators.Unknown = "hidden" }, "full-crash refused: arbitrator-unknown; db3", nil},
 		{"an arbitrator was a member", func(t town) { t.arbitrator() }, "full-crash ask words all members are stopped", []string{"pgrep garbd", "arbitrators in the last Primary Component 1"}},
 		{"an arbitrator was declared stopped", func(t town) { t.arbitrator(); t.says("all members are stopped") }, "full-crash act mark-bootstrap db2", nil},
 		{"a member that is not known here", func(t town) {
@@ -136,10 +136,10 @@ func TestAFullCrash(t *testing.T) {
 			t.Readings["db1:3306"].State.Options.Value.Values["wsrep_cluster_address"] = "gcomm://db1,10.0.0.9"
 			t.says("all members are stopped")
 		}, "full-crash act mark-bootstrap db2", nil},
-		{"a member is not accepted", func(t town) { t.node(3).Failure.Kind = model.FailStranger }, "locked-out refused: db3 is not accepted", []string{"galeratop accept db3:3306"}},
-		{"a server does not let us in", func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "locked-out refused: db3 runs, state unknown", []string{"It may be Primary"}},
-		{"a server that runs is not declared dead", func(t town) { t.running(3); t.says("db3 is dead") }, "full-crash watch: Waiting for db3", nil},
-		{"they were in a split brain", func(t town) { t.torn() }, "full-crash ask side: Which side is kept?", []string{"cannot be compared", "unless db1 is kept", "unless db2 and db3 are kept"}},
+		{"a member is not accepted", func(t town) { t.node(3).Failure.Kind = model.FailStranger }, "locked-out refused: unaccepted; db3", []string{"galeratop accept db3:3306"}},
+		{"a server does not let us in", func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "locked-out refused: rejected; db3", []string{"It may be Primary"}},
+		{"a server that runs is not declared dead", func(t town) { t.running(3); t.says("db3 is dead") }, "full-crash watch: no-group (db3)", nil},
+		{"they were in a split brain", func(t town) { t.torn() }, "full-crash ask side: split-last-seen (db1 db2 db3)", []string{"cannot be compared", "unless db1 is kept", "unless db2 and db3 are kept"}},
 		{"a side of a split brain was chosen", func(t town) {
 			t.torn()
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306", "db3:3306"}
@@ -149,7 +149,7 @@ func TestAFullCrash(t *testing.T) {
 			t.left(2, 2, 3)
 			t.left(3, 2, 3)
 			clear(t.Logs)
-		}, "full-crash ask side: Which side is kept?", []string{"not in one group", "unless db1 is kept", "unless db2 and db3 are kept"}},
+		}, "full-crash ask side: split-on-disk (db1 db2 db3)", []string{"not in one group", "unless db1 is kept", "unless db2 and db3 are kept"}},
 		{"a side that crashed apart was given up", func(t town) {
 			t.left(1, 1)
 			t.left(2, 2, 3)
@@ -157,14 +157,14 @@ func TestAFullCrash(t *testing.T) {
 			clear(t.Logs)
 			t.Choices.Losers = []string{"db2:3306", "db3:3306"}
 		}, "full-crash act mark-bootstrap db1", nil},
-		{"their logs are gone, and two are marked as the last of a group", func(t town) { t.safe(1); t.safe(3); clear(t.Logs) }, "full-crash ask side: Which side is kept?", []string{"unless db1 is kept", "unless db3 is kept"}},
+		{"their logs are gone, and two are marked as the last of a group", func(t town) { t.safe(1); t.safe(3); clear(t.Logs) }, "full-crash ask side: split-on-disk (db1 db3)", []string{"unless db1 is kept", "unless db3 is kept"}},
 		{"two are marked, and the logs say that they were together", func(t town) { t.safe(1); t.safe(3) }, "full-crash act mark-bootstrap db2", nil},
 		{"their last views have other members by the same logs", func(t town) { t.left(1, 1); t.left(2, 2, 3); t.left(3, 2, 3) }, "full-crash act mark-bootstrap db2", nil},
 		{"a last view names members that came back since", func(t town) { t.left(1, 1, 8, 9); t.left(2, 2, 3); t.left(3, 2, 3); clear(t.Logs) }, "full-crash act mark-bootstrap db2", nil},
-		{"not yet asked", func(t town) { t.node(3).Link = model.LinkConnecting }, "blind watch: Waiting for a first reply from db3", nil},
-		{"a stale view", func(t town) { t.Stale = "the last sample of the cluster is 9s old: too old to act on" }, "blind refused: Last sample is too old", []string{"9s old"}},
-		{"nothing known", func(t town) { t.Snapshot.Nodes = nil }, "blind refused: No data on the cluster yet", nil},
-		{"no way to the hosts", func(t town) { t.Hosts = nil }, "full-crash watch: Bring the cluster back by hand", []string{"db3: galera_recovery", "galera_new_cluster", "a lone garbd stays Primary", "host_command"}},
+		{"not yet asked", func(t town) { t.node(3).Link = model.LinkConnecting }, "blind watch: connecting; db3", nil},
+		{"a stale view", func(t town) { t.Stale = "the last sample of the cluster is 9s old: too old to act on" }, "blind refused: stale", []string{"9s old"}},
+		{"nothing known", func(t town) { t.Snapshot.Nodes = nil }, "blind refused: no-data", nil},
+		{"no way to the hosts", func(t town) { t.Hosts = nil }, "full-crash watch: bootstrap-by-hand", []string{"db3: galera_recovery", "galera_new_cluster", "a lone garbd stays Primary", "host_command"}},
 		{"nobody was ever seen to answer", func(t town) {
 			for _, n := range t.Snapshot.Nodes {
 				n.Sample, n.Name = nil, n.Address

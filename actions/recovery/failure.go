@@ -57,7 +57,7 @@ func (w *world) hindered() *steps.Move {
 	if remedy := remedies[f.Cause]; remedy != nil {
 		first = remedy(n)
 	}
-	m := w.refuse("Correct what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n}, first, "once that is done, Enter looks again")
+	m := w.refuse("cannot-start", "Correct what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n}, first, "once that is done, Enter looks again")
 	m.Node = n.ID
 	switch {
 	case len(w.primaries) == 0:

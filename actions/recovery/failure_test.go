@@ -12,9 +12,9 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{host.CauseOwner, "stopped act start db3: Start db3", []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
-		{host.CausePort, "stopped act start db3: Start db3", []string{"ss -ltnp"}},
-		{host.CauseAlone, "stopped act start db3: Start db3", []string{"failed at 2026-11-23 11:59:00: it says why"}},
+		{host.CauseOwner, "stopped act start db3: IST", []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
+		{host.CausePort, "stopped act start db3: IST", []string{"ss -ltnp"}},
+		{host.CauseAlone, "stopped act start db3: IST", []string{"failed at 2026-11-23 11:59:00: it says why"}},
 		{"", "stopped ask position", []string{"it says why"}},
 		{host.CauseCorrupt, "stopped ask", []string{"it says why"}},
 	} {
@@ -28,7 +28,7 @@ func TestWhoCannotTellItsPositionIsNotDead(t *testing.T) {
 	w := fallen()
 	r := w.read(2, -1)
 	r.Hindered = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
-	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: Correct what keeps db2 from starting", "it says why", "chown", "Enter looks again")
+	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why", "chown", "Enter looks again")
 }
 
 func TestAServerThatCannotStartKeepsNoOtherFromIt(t *testing.T) {
@@ -44,9 +44,9 @@ func TestWhereNobodyFindsTheReasonAnSSTHelps(t *testing.T) {
 	w := without()
 	r := w.read(3, 900)
 	r.Hindered = &host.Failure{Text: "it says why"}
-	expect(t, "hindered", w.next(), "stopped refused way: Correct what keeps db3 from starting", "it says why", "type sst")
+	expect(t, "hindered", w.next(), "stopped refused way: cannot-start (db3)", "it says why", "type sst")
 	w.Choices.Way = map[string]string{"db3:3306": waySST}
-	expect(t, "replaced", w.next(), "apart ask copy: Keep a copy of the data of db3 first?")
+	expect(t, "replaced", w.next(), "apart ask copy: (db3)")
 	w.Choices.Copy = map[string]bool{"db3:3306": false}
 	expect(t, "without a copy", w.next(), "apart act force-sst-anew db3", "it says why")
 }
@@ -56,5 +56,5 @@ func TestANodeWithAnotherClusterNameIsNotStarted(t *testing.T) {
 	w.node(1).Sample.Server.ClusterName = "shop"
 	r := w.read(3, 900)
 	r.State.Options.Value.Values["wsrep_cluster_name"] = "shpo"
-	expect(t, "misspelled", w.next(), "stopped refused: Started now, db3 would not find the group", "shpo", "correct wsrep_cluster_name")
+	expect(t, "misspelled", w.next(), "stopped refused: wrong-cluster-name; db3", "shpo", "correct wsrep_cluster_name")
 }

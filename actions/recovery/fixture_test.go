@@ -204,7 +204,7 @@ func (t town) next() *steps.Move {
 	return Next(t.Evidence)
 }
 
-// signature identifies a move by its IDs and nodes: "full-crash act bootstrap db2".
+// signature identifies a move by its IDs and nodes: "full-crash act bootstrap db2", "hung watch: unresponsive (db3)".
 func say(m *steps.Move) string {
 	out := m.Situation + " " + string(m.Kind)
 	switch {
@@ -213,12 +213,20 @@ func say(m *steps.Move) string {
 	case m.Order != nil:
 		out += " " + m.Order.Action + " " + strings.TrimSuffix(m.Order.Node, ":3306")
 	}
-	return strings.Join(strings.Fields(out), " ") + ": " + m.Title
+	out = strings.Join(strings.Fields(out), " ") + ": " + m.Code
+	about := m.Node
+	if q := m.Question; q != nil && about == "" {
+		about = strings.Join(q.Nodes, " ")
+	}
+	if about != "" && m.Order == nil {
+		out = strings.TrimSpace(out) + " (" + strings.ReplaceAll(about, ":3306", "") + ")"
+	}
+	return strings.TrimSuffix(out, ": ")
 }
 
 // moveText renders everything that a move shows.
 func all(m *steps.Move) string {
-	lines := append([]string{say(m), m.Means}, m.Will...)
+	lines := append([]string{say(m), m.Title, m.Means}, m.Will...)
 	lines = append(lines, m.Lost...)
 	for _, r := range m.Found {
 		lines = append(lines, r.Node+" "+r.Variable+" "+r.Value)
@@ -236,10 +244,12 @@ func all(m *steps.Move) string {
 }
 
 // expect checks that a move's signature starts with begins and that its text contains all the words.
+// Anything after "; " in begins must appear in the title.
 func expect(t *testing.T, name string, m *steps.Move, begins string, words ...string) {
 	t.Helper()
 	text := all(m)
-	if !strings.HasPrefix(text, begins) {
+	prefix, inTitle, _ := strings.Cut(begins, "; ")
+	if !strings.HasPrefix(text, prefix) || !strings.Contains(m.Title, inTitle) {
 		t.Errorf("%s: %s\nwant %s", name, text, begins)
 		return
 	}

@@ -14,9 +14,9 @@ import (
 func blind(w *world) *steps.Move {
 	switch {
 	case w.Evidence.Snapshot == nil || len(w.members) == 0:
-		return &steps.Move{Kind: steps.Refused, Title: "No data on the cluster yet", Means: "no node has been sampled"}
+		return &steps.Move{Kind: steps.Refused, Code: "no-data", Title: "No data on the cluster yet", Means: "no node has been sampled"}
 	case w.Stale != "":
-		return &steps.Move{Kind: steps.Refused, Title: "Last sample is too old", Means: w.Stale}
+		return &steps.Move{Kind: steps.Refused, Code: "stale", Title: "Last sample is too old", Means: w.Stale}
 	}
 	var yet []*node
 	for _, n := range w.members {
@@ -25,7 +25,7 @@ func blind(w *world) *steps.Move {
 		}
 	}
 	if len(yet) > 0 {
-		return &steps.Move{Kind: steps.Watch, Title: "Waiting for a first reply from " + names(yet), Means: "it is not known yet whether they answer"}
+		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from " + names(yet), Means: "it is not known yet whether they answer"}
 	}
 	return nil
 }
@@ -39,13 +39,13 @@ func lockedOut(w *world) *steps.Move {
 	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailStranger }); i >= 0 {
 		n := shut[i]
 		return w.refuse(
-			n.Name+" is not accepted, so it was not asked",
+			"unaccepted", n.Name+" is not accepted, so it was not asked",
 			"Only the group lists it, or did. It may be Primary; nothing is done until that is known.", shut,
 			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
 			"if it is not, find out who joined the group, then forget it: galeratop forget "+n.Address)
 	}
 	return w.refuse(
-		names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
+		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server runs there but refuses this console. It may be Primary; nothing is done until that is known.", shut,
 		"fix the account, certificate or limit that the error names; recovery then continues by itself")
 }
@@ -56,7 +56,7 @@ func twoClusters(w *world) *steps.Move {
 	if f == nil || len(w.primaries) < 2 {
 		return nil
 	}
-	return &steps.Move{Kind: steps.Refused, Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
+	return &steps.Move{Kind: steps.Refused, Code: "two-clusters", Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
 }
 
 // healthy ends the recovery.
@@ -69,7 +69,7 @@ func well(w *world) *steps.Move {
 	if i := slices.IndexFunc(behind, (*node).donates); i >= 0 {
 		n := behind[i]
 		return &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
+			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
 			Means: "Its joiner is gone, or is none of the nodes here. Until its transfer script notices, it applies none of the group's writes, or falls behind.",
 		}
 	}
@@ -87,12 +87,12 @@ func well(w *world) *steps.Move {
 	}
 	switch {
 	case len(left) == 0 && proven:
-		m.Title = "The cluster is whole: " + m.Title
+		m.Code, m.Title = "whole", "The cluster is whole: "+m.Title
 	case len(left) == 0:
-		m.Title = "The cluster serves: " + m.Title
+		m.Code, m.Title = "unverified", "The cluster serves: "+m.Title
 		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")
 	default:
-		m.Title = "The cluster serves: " + m.Title + ", without " + names(left)
+		m.Code, m.Title = "incomplete", "The cluster serves: "+m.Title+", without "+names(left)
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out. If its server starts again, check it before it takes clients.")
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {
@@ -114,7 +114,7 @@ func (n *node) donates() bool {
 func justStopped(w *world) *steps.Move {
 	for _, n := range w.members {
 		if n.Up() && n.silentStand() == isStopped && n.reading.At.After(n.Sample.At) {
-			return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
+			return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
 		}
 	}
 	return nil

@@ -31,32 +31,32 @@ func TestASingleNode(t *testing.T) {
 		{"one is desynced", newTown(3), func(t town) {
 			t.status(3, "wsrep_local_state", "2", "wsrep_desync_count", "1")
 			t.node(3).Sample.Slow.Variables.Values["wsrep_desync"] = "ON"
-		}, "well done: The cluster is whole: db1, db2 and db3 are in one Primary Component", []string{"db3 is desynced, by hand or for a backup"}},
+		}, "well done: whole; db1, db2 and db3 are in one Primary Component", []string{"db3 is desynced, by hand or for a backup"}},
 		{"one serves somebody who has gone", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "well watch", nil},
-		{"nothing is wrong", newTown(3), func(town) {}, "well done: The cluster is whole: db1, db2 and db3 are Synced", nil},
+		{"nothing is wrong", newTown(3), func(town) {}, "well done: whole; db1, db2 and db3 are Synced", nil},
 		{"one woke up and still shows the group as it was", newTown(3), func(t town) {
 			t.status(1, "wsrep_cluster_conf_id", "6")
 			t.status(2, "wsrep_cluster_size", "2")
 			t.status(3, "wsrep_cluster_size", "2")
-		}, "outdated watch: Waiting for db1", nil},
-		{"an arbitrator was stopped on the way", newTown(3), func(t town) { t.Choices.Others = true }, "well done: The cluster is whole", []string{"systemctl start garb"}},
+		}, "outdated watch: old-view (db1)", nil},
+		{"an arbitrator was stopped on the way", newTown(3), func(t town) { t.Choices.Others = true }, "well done: whole", []string{"systemctl start garb"}},
 		{"it began anew without the writes of one", newTown(3), func(t town) {
 			t.Logs["db1:3306"].Founded = &apart.View{At: t.Snapshot.At.Add(-time.Hour)}
 			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].Known = apart.Position{History: foreign, Seqno: 900}, t.Snapshot.At.Add(-2*time.Hour)
 		}, "well done", []string{"what db3 had written, up to seqno 900"}},
-		{"its host is read", without(), func(t town) { clear(t.Readings) }, "unread ask read: Read the host of db3", nil},
-		{"it comes back by IST", without(), func(town) {}, "stopped act start db3: Start db3, which comes back by IST", []string{"IST from db"}},
-		{"its logs are gone, so nothing tells whose rows it has", without(), func(t town) { delete(t.Logs, "db3:3306") }, "stopped ask way: Does db3 have the rows of the group?", []string{"an SST gives it the rows of the group", "type ist"}},
-		{"and it is rebuilt", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: Keep a copy of the data of db3", nil},
-		{"and somebody knows where it was", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: Start db3, which comes back by IST", nil},
-		{"the rows of one are in doubt", newTown(3), func(t town) { delete(t.Logs, "db2:3306") }, "well done: The cluster serves: db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
-		{"how much it will receive is looked up", without(), func(t town) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: Read the host of db1", []string{"room for it"}},
-		{"it comes back by SST", without(), func(t town) { t.read(3, 5) }, "stopped act start db3: Start db3, which comes back by SST", []string{"its data is replaced by a donor's"}},
-		{"it crashed", without(), func(t town) { t.read(3, -1) }, "stopped ask position: Recover the position of db3", []string{"IST or SST"}},
-		{"it crashed and is ahead", without(), func(t town) { t.crashed(3, 1004) }, "contested ask side: Whose data is kept?", []string{"ahead of the group at 1000"}},
+		{"its host is read", without(), func(t town) { clear(t.Readings) }, "unread ask read: (db3)", nil},
+		{"it comes back by IST", without(), func(town) {}, "stopped act start db3: IST", []string{"IST from db"}},
+		{"its logs are gone, so nothing tells whose rows it has", without(), func(t town) { delete(t.Logs, "db3:3306") }, "stopped ask way: (db3)", []string{"an SST gives it the rows of the group", "type ist"}},
+		{"and it is rebuilt", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
+		{"and somebody knows where it was", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
+		{"the rows of one are in doubt", newTown(3), func(t town) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
+		{"how much it will receive is looked up", without(), func(t town) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
+		{"it comes back by SST", without(), func(t town) { t.read(3, 5) }, "stopped act start db3: SST", []string{"its data is replaced by a donor's"}},
+		{"it crashed", without(), func(t town) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
+		{"it crashed and is ahead", without(), func(t town) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
 		{"it is of another history", without(), func(t town) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},
 		{"it is of a group without a history", without(), func(t town) { t.crashed(3, 10).Recovered.UUID = "00000000-0000-0000-0000-000000000000" }, "contested ask side", []string{"without a history"}},
-		{"its next start would found a cluster", without(), func(t town) { t.Readings["db3:3306"].State.Founds.Value = "wsrep_new_cluster is in the option files" }, "stopped refused: Starting db3 would bootstrap a second cluster", nil},
+		{"its next start would found a cluster", without(), func(t town) { t.Readings["db3:3306"].State.Founds.Value = "wsrep_new_cluster is in the option files" }, "stopped refused: would-bootstrap; db3", nil},
 		{"one at a time", newTown(4), func(t town) {
 			t.gone(3, 4)
 			t.view(1, 2)
@@ -65,14 +65,14 @@ func TestASingleNode(t *testing.T) {
 			t.status(2, "wsrep_local_state", "2", "wsrep_desync_count", "1")
 			t.status(1, "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306", "wsrep_cluster_size", "3")
 			t.status(2, "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306", "wsrep_cluster_size", "3")
-		}, "joining watch: Waiting for db3, which receives its data from db2", []string{"a second donor"}},
-		{"it catches up", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "3", "wsrep_local_recv_queue", "70") }, "joining watch: Waiting for db3 to be Synced: Joined, 70 write-sets to apply", nil},
+		}, "joining watch: transfer (db3); db2", []string{"a second donor"}},
+		{"it catches up", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "3", "wsrep_local_recv_queue", "70") }, "joining watch: catching-up (db3); Joined, 70 write-sets", nil},
 		{"it waits for a donor in vain", newTown(3), func(t town) {
 			t.status(3, "wsrep_local_state", "1", "wsrep_cluster_status", "non-Primary")
 			t.running(3)
 			t.found("joiner-stuck", "db3:3306")
-		}, "joining act service-stop db3: Stop the server of db3, which cannot get a donor", []string{"nothing: it serves no clients yet"}},
-		{"a donor serves nobody", newTown(3), func(t town) { t.found("donor-stuck", "db2:3306") }, "stuck-donor ask read: Read the host of db2", nil},
+		}, "joining act service-stop db3: no-donor", []string{"nothing: it serves no clients yet"}},
+		{"a donor serves nobody", newTown(3), func(t town) { t.found("donor-stuck", "db2:3306") }, "stuck-donor ask read: (db2)", nil},
 		{"its script still runs", newTown(3), func(t town) {
 			t.running(2).State.Server.Value.Scripts = []string{"812"}
 			t.found("donor-stuck", "db2:3306")
@@ -82,10 +82,10 @@ func TestASingleNode(t *testing.T) {
 			t.view(1, 2)
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", zero, "wsrep_last_committed", "-1")
 			t.running(3)
-		}, "apart act service-stop db3: Stop the server of db3", []string{"left the group as inconsistent", "IST trusts the seqno"}},
+		}, "apart act service-stop db3", []string{"left the group as inconsistent", "IST trusts the seqno"}},
 		{"it was voted out and stopped", without(), func(t town) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
-		}, "apart ask copy: Keep a copy of the data of db3", []string{"voted out"}},
+		}, "apart ask copy: (db3)", []string{"voted out"}},
 		{"it runs without Galera", newTown(3), func(t town) {
 			t.view(1, 2)
 			t.running(3)
@@ -99,45 +99,45 @@ func TestASingleNode(t *testing.T) {
 			t.node(3).Sample.Server.WsrepOn = model.Off
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
 			t.found("no-member", "db3:3306")
-		}, "well done: The cluster is whole: db1 and db2 are Synced", nil},
+		}, "well done: whole; db1 and db2 are Synced", nil},
 		{"a transfer left files behind", without(), func(t town) {
 			t.Readings["db3:3306"].State.Leftovers.Value = []string{"sst_in_progress"}
 		}, "leftovers act clear-leftovers db3", []string{"sst_in_progress"}},
 		{"only what the next transfer removes by itself is left", without(), func(t town) {
 			t.crashed(3, 990).State.Leftovers.Value = []string{".sst"}
-		}, "stopped act start db3: Start db3, which comes back by SST", nil},
+		}, "stopped act start db3: SST", nil},
 		{"on half a copy it founded a history of its own", without(), func(t town) {
 			r := t.read(3, -1)
 			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
 		}, "stopped ask copy", []string{foreign}},
-		{"the way between the servers is broken", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: Waiting for db3 to find the Primary Component", []string{"network between the servers", "instead cut-off"}},
-		{"its server runs and does not answer", without(), func(t town) { t.running(3) }, "hung watch: Waiting for db3: its server runs", []string{"keeps its port closed", "instead hung act service-stop db3"}},
+		{"the way between the servers is broken", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
+		{"its server runs and does not answer", without(), func(t town) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
 		{"and was told to stop by somebody", without(), func(t town) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
-		}, "hung watch: Waiting for db3: its server runs", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
+		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
 		{"and heeds no stop, where no systemd tells", without(), func(t town) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Own: map[host.Operation][]string{host.Kill: {"end-it"}}}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.Unheeded = map[string]bool{"db3:3306": true}
-		}, "hung watch: Waiting for db3: its server runs", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
+		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
 		{"it is frozen, and systemd would continue it", without(), func(t town) {
 			t.running(3).State.Server.Value.Frozen = true
 			t.node(3).Sample.At = noon.Add(-time.Minute)
-		}, "hung watch: Waiting for db3: its server runs", []string{"kill -CONT 4711", "instead hung act service-stop db3"}},
+		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-stop db3"}},
 		{"it is frozen, where nothing would continue it", without(), func(t town) {
 			r := t.running(3)
 			r.State.Server.Value.Frozen = true
 			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Own: map[host.Operation][]string{host.Kill: {"end-it"}}}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
-		}, "hung watch: Waiting for db3: its server runs", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
-		{"its host cannot be read", without(), func(t town) { t.unreadable(3) }, "silent ask words db3 is dead: Is db3 lost for good?", []string{"no route to host"}},
-		{"it was declared lost", without(), func(t town) { t.unreadable(3); t.says("db3 is dead") }, "well done: The cluster serves: db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
-		{"it does not let us in", without(), func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: db3 runs, state unknown", nil},
-		{"no way to the hosts", without(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "silent watch: Bring db3 back by hand", []string{"never as a bootstrap"}},
+		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
+		{"its host cannot be read", without(), func(t town) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
+		{"it was declared lost", without(), func(t town) { t.unreadable(3); t.says("db3 is dead") }, "well done: incomplete; db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
+		{"it does not let us in", without(), func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
+		{"no way to the hosts", without(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
 		{"its data directory is empty", without(), func(t town) {
 			t.Readings["db3:3306"].State.Grastate, t.Readings["db3:3306"].State.Empty = host.Part[*host.Grastate]{}, true
-		}, "stopped act start db3: Start db3, which comes back by SST", nil},
+		}, "stopped act start db3: SST", nil},
 	} {
 		c.change(c.world)
 		c.world.Snapshot.At = noon.Add(time.Millisecond)

@@ -34,10 +34,10 @@ func nameless(w *world) *steps.Move {
 		Lost: []string{"nothing: its data stays where it is"},
 	}
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
-		return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
 	}
 	if !w.reaches() {
-		return w.byHand(m.Title, m.Means, []*node{n}, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
+		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n}, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
@@ -65,7 +65,7 @@ func uncompared(w *world) *contest {
 		return nil
 	}
 	c := &contest{
-		title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, will: compareFirst,
+		code: "uncompared", title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, will: compareFirst,
 		lost: "rows that only it has",
 	}
 	for _, n := range all {

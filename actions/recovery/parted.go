@@ -17,7 +17,7 @@ func reading(w *world) *steps.Move {
 	if !w.Looking || !w.reaches() || len(w.primaries) > 1 {
 		return nil
 	}
-	return &steps.Move{Kind: steps.Watch, Title: readLogs, Found: w.rows(w.members), Means: "After a split brain, only they show whose rows differ. This takes a few seconds."}
+	return &steps.Move{Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Means: "After a split brain, only they show whose rows differ. This takes a few seconds."}
 }
 
 // undecided returns a divergence with no side chosen, or nil. If all its sides were given up for another node's data,

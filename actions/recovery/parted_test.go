@@ -47,7 +47,7 @@ func TestWhatASplitBrainHasLeftBehindIsAPersonsChoice(t *testing.T) {
 
 // db1 was given up, but cannot be stopped while db3 is a donor for db2.
 func TestWhatANodeOnItsWayInWillAllowIsWaitedFor(t *testing.T) {
-	for state, begins := range map[string]string{"4": "parted act service-stop db1", "2": "parted watch: Waiting for db3 to be Synced: it is a donor"} {
+	for state, begins := range map[string]string{"4": "parted act service-stop db1", "2": "parted watch: donor-busy (db3)"} {
 		w := newTown(3)
 		w.gone(2)
 		w.view(1, 3)

@@ -21,7 +21,7 @@ func noPrimary(w *world) *steps.Move {
 		return nil
 	}
 	if w.Looking {
-		return &steps.Move{Kind: steps.Watch, Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
 	}
 	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumDeaf, quorumMake} {
 		if m := step(w); m != nil {
@@ -38,10 +38,10 @@ func quorumSettles(w *world) *steps.Move {
 		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members)}
 		switch {
 		case s.EVSState != "" && !strings.EqualFold(s.EVSState, "OPERATIONAL"):
-			m.Title, m.Means = "Waiting for the membership to settle", quorumMeans
+			m.Code, m.Title, m.Means = "unstable", "Waiting for the membership to settle", quorumMeans
 			m.Found = append(m.Found, row(n.Name, "wsrep_evs_state", s.EVSState))
 		case s.RecvQueue.Known && s.RecvQueue.V > 0:
-			m.Title = fmt.Sprintf("Waiting for %s to apply its queue: %d write-sets", n.Name, s.RecvQueue.V)
+			m.Code, m.Title = "applying", fmt.Sprintf("Waiting for %s to apply its queue: %d write-sets", n.Name, s.RecvQueue.V)
 			m.Means = "Until its queue is empty, its seqno is not its position, and the most advanced node is not known."
 		default:
 			continue
@@ -68,7 +68,7 @@ func quorumRuns(w *world) *steps.Move {
 	}
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows(w.members),
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
@@ -111,14 +111,14 @@ func quorumBlank(w *world) *steps.Move {
 	if n == nil || strings.Trim(n.Status().ClusterStateUUID, "0-") != "" {
 		return nil
 	}
-	return w.stopWaiting(n, "so that its data can be compared with the others'", "the most advanced one",
+	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
 		n.Name+" was started and waits for a group that is gone. It knows no history, so it cannot be made Primary, and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 
 // stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
-func (w *world) stopWaiting(n *node, purpose, from, means string) *steps.Move {
+func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-		Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
+		Code: code, Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
 		Will: []string{"once no server is left waiting for its group, the cluster is bootstrapped from " + from + ", and the others join it"},
 		Lost: []string{"nothing: its data stays where it is"},
 	})
@@ -133,7 +133,7 @@ func quorumAhead(w *world) *steps.Move {
 	}
 	for _, c := range w.candidates() {
 		if c.UUID == best.Status().ClusterStateUUID && c.Seqno > best.Status().LastCommitted.V {
-			return w.stopWaiting(best, "so that the cluster comes back from "+c.Name, c.Name, fmt.Sprintf(
+			return w.stopWaiting(best, "stopped-ahead", "so that the cluster comes back from "+c.Name, c.Name, fmt.Sprintf(
 				"%s is stopped and at seqno %d; %s, the most advanced one that answers, is at %d and serves no clients. If made Primary, it would lose the write-sets %d to %d, which only %s has.",
 				c.Name, c.Seqno, best.Name, best.Status().LastCommitted.V, best.Status().LastCommitted.V+1, c.Seqno, c.Name))
 		}
@@ -148,7 +148,7 @@ func quorumDeaf(w *world) *steps.Move {
 	if n == nil || !w.Choices.Deaf || !w.reaches() {
 		return nil
 	}
-	m := w.stopWaiting(n, "which ignores pc.bootstrap", "the most advanced one",
+	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced one",
 		"The setting was accepted but changed nothing: a server ignores it if its connection to the group calls itself Primary while the group does not. It serves no clients.")
 	for _, o := range w.at(inNone) {
 		if o != n && m.Kind == steps.Act {
@@ -175,7 +175,7 @@ func (ms members) mostAdvanced() *node {
 func quorumMake(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil {
-		m := &steps.Move{Kind: steps.Watch, Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
+		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
 		if list := w.at(onTheWay); len(list) > 0 {
 			m.Node = list[0].ID
 			m.Instead = w.end(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
@@ -186,7 +186,7 @@ func quorumMake(w *world) *steps.Move {
 		return m
 	}
 	if n.Sample.Slow.Members == nil && ask.KeepsMembers(&n.Sample.Server) {
-		return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
+		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
 	}
 	m := steps.Move{
 		GivesUp: w.deadIDs(),

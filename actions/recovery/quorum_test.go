@@ -36,42 +36,42 @@ func TestALostQuorum(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{"all answer", parted(), func(town) {}, "no-primary act make-primary db2: Make the component of db2 the Primary one", []string{"two would be a split brain", "db1 says non-Primary, Initialized, seqno 1000"}},
+		{"all answer", parted(), func(town) {}, "no-primary act make-primary db2", []string{"two would be a split brain", "db1 says non-Primary, Initialized, seqno 1000"}},
 		{"equal ones: the one that sees most", parted(), func(t town) {
 			t.status(2, "wsrep_last_committed", "1000")
 			t.status(3, "wsrep_cluster_size", "2")
 		}, "no-primary act make-primary db3", nil},
-		{"one still applies", parted(), func(t town) { t.status(3, "wsrep_local_recv_queue", "12"); t.running(3) }, "no-primary watch: Waiting for db3 to apply its queue: 12 write-sets", []string{"instead no-primary act service-stop db3"}},
-		{"the membership moves", parted(), func(t town) { t.status(3, "wsrep_evs_state", "GATHER"); t.running(3) }, "no-primary watch: Waiting for the membership to settle", []string{"GATHER", "instead no-primary act service-stop db3"}},
-		{"the table of members is awaited", parted(), func(t town) { t.node(2).Sample.Slow.Members = nil }, "no-primary watch: Waiting for the member table of db2", nil},
+		{"one still applies", parted(), func(t town) { t.status(3, "wsrep_local_recv_queue", "12"); t.running(3) }, "no-primary watch: applying (db3); 12 write-sets", []string{"instead no-primary act service-stop db3"}},
+		{"the membership moves", parted(), func(t town) { t.status(3, "wsrep_evs_state", "GATHER"); t.running(3) }, "no-primary watch: unstable (db3)", []string{"GATHER", "instead no-primary act service-stop db3"}},
+		{"the table of members is awaited", parted(), func(t town) { t.node(2).Sample.Slow.Members = nil }, "no-primary watch: members-unread (db2)", nil},
 		{"an arbitrator was a member", parted(), func(t town) {
 			t.node(2).Sample.Slow.Members = &model.Members{Rows: []model.Member{{Name: "garb"}}}
 		}, "no-primary ask words the arbitrator is dead", nil},
-		{"histories differ", parted(), func(t town) { t.status(3, "wsrep_cluster_state_uuid", foreign) }, "no-primary ask side: Whose history is kept?", []string{"side db1 and db2", "side db3"}},
-		{"one is joining somewhere", parted(), func(t town) { t.status(3, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary refused make-primary db2", []string{"db3 is joining one that is not visible here"}},
-		{"one asks for a donor, and nobody is left", survivor(), func(t town) { t.status(1, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary ask read: Read the host of db1", []string{"cannot get another"}},
+		{"histories differ", parted(), func(t town) { t.status(3, "wsrep_cluster_state_uuid", foreign) }, "no-primary ask side: several-histories (db1 db2 db3)", []string{"side db1 and db2", "side db3"}},
+		{"one is joining somewhere", parted(), func(t town) { t.status(3, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary refused make-primary db2: primary-hidden", []string{"db3 is joining"}},
+		{"one asks for a donor, and nobody is left", survivor(), func(t town) { t.status(1, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary ask read: (db1)", []string{"cannot get another"}},
 		{"read-only", parted(), func(t town) { t.Session.ReadOnly = true }, "no-primary refused", []string{"read-only"}},
-		{"the silent are looked at first", survivor(), func(t town) { clear(t.Readings) }, "no-primary ask read: Read the hosts of db2 and db3", []string{"Primary somewhere else"}},
-		{"a position is recovered", survivor(), func(t town) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: Recover the position of db2", nil},
+		{"the silent are looked at first", survivor(), func(t town) { clear(t.Readings) }, "no-primary ask read: (db2 db3)", []string{"Primary somewhere else"}},
+		{"a position is recovered", survivor(), func(t town) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: (db2)", nil},
 		{"stopped ones need not be declared dead", survivor(), func(town) {}, "no-primary act make-primary db1", []string{"the server is stopped, position " + history + ":998"}},
-		{"the silent are never declared dead by themselves", survivor(), func(t town) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: Before: Make the component of db1", []string{"unreachable does not mean down", "split brain"}},
+		{"the silent are never declared dead by themselves", survivor(), func(t town) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
 		{"one was declared", survivor(), func(t town) { t.unreadable(2); t.unreadable(3); t.says("db2 is dead") }, "no-primary ask words db3 is dead", nil},
 		{"all were declared", survivor(), func(t town) { t.unreadable(2); t.unreadable(3); t.says(both...) }, "no-primary act make-primary db1", []string{"declared lost"}},
-		{"one is ahead", survivor(), func(t town) { t.crashed(3, 1003); t.running(1) }, "no-primary act service-stop db1: Stop the server of db1, so that the cluster comes back from db3", []string{"write-sets 1001 to 1003", "serves no clients"}},
+		{"one is ahead", survivor(), func(t town) { t.crashed(3, 1003); t.running(1) }, "no-primary act service-stop db1: stopped-ahead; db3", []string{"write-sets 1001 to 1003", "serves no clients"}},
 		{"it was started since, and has no history", survivor(), func(t town) {
 			t.status(1, "wsrep_cluster_state_uuid", zero, "wsrep_last_committed", "0")
 			t.running(1)
-		}, "no-primary act service-stop db1: Stop the server of db1, so that its data can be compared", []string{"cannot be made Primary", "serves no clients"}},
+		}, "no-primary act service-stop db1: no-history", []string{"cannot be made Primary", "serves no clients"}},
 		{"one has half a copy only", survivor(), func(t town) {
 			t.crashed(3, 1003)
 			t.Readings["db3:3306"].State.Leftovers.Value = []string{"sst_in_progress"}
 			t.Readings["db3:3306"].Recovered = nil
 		}, "no-primary act make-primary db1", nil},
 		{"one is ahead and is given up", survivor(), func(t town) { t.crashed(3, 1003); t.says(both...) }, "no-primary act make-primary db1", []string{"whatever db3 committed"}},
-		{"one runs and does not answer", survivor(), func(t town) { t.running(2); t.says(both...) }, "no-primary watch: Waiting for db2: its server runs", []string{"be Primary for clients", "instead no-primary"}},
+		{"one runs and does not answer", survivor(), func(t town) { t.running(2); t.says(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
 		{"a host cannot be read", survivor(), func(t town) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},
 		{"no way to the hosts", survivor(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},
-		{"one does not let us in", survivor(), func(t town) { t.node(2).Failure.Kind = model.FailAccess; t.says(both...) }, "locked-out refused: db2 runs", nil},
+		{"one does not let us in", survivor(), func(t town) { t.node(2).Failure.Kind = model.FailAccess; t.says(both...) }, "locked-out refused: rejected; db2", nil},
 	} {
 		c.change(c.world)
 		expect(t, c.name, c.world.next(), c.begins, c.words...)
@@ -93,7 +93,7 @@ func TestProductionIsConfirmedByTheNameOfTheCluster(t *testing.T) {
 		t.Errorf("%+v", m.Question)
 	}
 	w.Session.ReadOnly = true
-	expect(t, "read-only", w.next(), "no-primary refused: Refused: Recover the position of db2", "read-only")
+	expect(t, "read-only", w.next(), "no-primary refused: read-only; db2", "read-only")
 }
 
 func TestADeclarationEndsWithWhatItWasAbout(t *testing.T) {

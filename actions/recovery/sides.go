@@ -17,6 +17,7 @@ import (
 // conflict is a choice between sides that each have writes of their own. Only the operator can decide it; seqnos, node
 // counts and who is Primary do not.
 type contest struct {
+	code         string // becomes Move.Code
 	title, means string
 	proof        []model.Evidence
 	sides        [][]*node
@@ -54,7 +55,7 @@ func (w *world) contested() *contest {
 // askSide asks which side to keep.
 func (w *world) ask(c *contest) *steps.Move {
 	m := &steps.Move{
-		Kind: steps.Ask, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
+		Kind: steps.Ask, Code: c.code, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
 		Will: []string{
 			c.will, "the nodes of the other side are stopped one by one; you can keep a copy of their data; then they get an SST",
 		},

@@ -52,5 +52,5 @@ func Next(e *Evidence) *steps.Move {
 			return m
 		}
 	}
-	return &steps.Move{Situation: "blind", Name: Situations[0].Name, Kind: steps.Refused, Title: "The assistant does not know this cluster state", Found: w.rows(w.members)}
+	return &steps.Move{Situation: "blind", Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not know this cluster state", Found: w.rows(w.members)}
 }

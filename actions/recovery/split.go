@@ -37,14 +37,14 @@ func splitBrain(w *world) *steps.Move {
 	if keep == nil || !w.allGivenUp(keep) {
 		if w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil {
 			return &steps.Move{
-				Kind: steps.Watch, Title: "Several Primary Components are seen: looking again", Found: w.rows(w.members), Sides: w.sides(),
+				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components are seen: looking again", Found: w.rows(w.members), Sides: w.sides(),
 				Means: "While the membership changes, nodes may briefly show two views.",
 			}
 		}
 		c := primaryApart(w)
 		if at, _ := w.forkOf(c.sides); !at.Known && w.Looking && w.reaches() {
 			return &steps.Move{
-				Kind: steps.Watch, Title: readLogs, Found: w.rows(w.members), Sides: w.sides(),
+				Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Sides: w.sides(),
 				Means: "They show what each side has written by itself, which is what you give up by choosing. This takes a few seconds.",
 			}
 		}
@@ -83,11 +83,11 @@ func (w *world) allGivenUp(keep *model.Component) bool {
 
 // stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
-	m.Title = "Stop the server of " + n.Name + ", whose side is given up"
+	m.Code, m.Title = "given-up", "Stop the server of "+n.Name+", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
 	if !w.reaches() {
-		hand := w.byHand(m.Title, m.Means, nil, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
+		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 		return hand
 	}

@@ -51,11 +51,11 @@ func TestASplitBrain(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{"seen once only", split(), func(t town) { t.Snapshot.Findings = nil }, "split-brain watch: Several Primary Components are seen: looking again", nil},
-		{"a person chooses", split(), func(town) {}, "split-brain ask side: Which side is kept?", []string{"by SST", "how much is unknown", "load balancer"}},
-		{"what each side wrote is looked up first", split(), func(t town) { t.Snapshot.Looking = true }, "split-brain watch: Reading the nodes' error logs", nil},
+		{"seen once only", split(), func(t town) { t.Snapshot.Findings = nil }, "split-brain watch: unconfirmed", nil},
+		{"a person chooses", split(), func(town) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
+		{"what each side wrote is looked up first", split(), func(t town) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
 		{"without a way to the hosts nothing is waited for", split(), func(t town) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
-		{"the other side is stopped", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: Stop the server of db3, whose side is given up", []string{"its data stays where it is"}},
+		{"the other side is stopped", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{"its data stays where it is"}},
 		{"a silent member was named", split(), func(t town) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}
@@ -64,26 +64,26 @@ func TestASplitBrain(t *testing.T) {
 		{"a choice of another split brain is none", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306"} }, "split-brain ask side", nil},
 		{"no way to the hosts", split(), func(t town) {
 			t.Choices.Keep, t.Choices.Losers, t.Hosts = "db1:3306", []string{"db3:3306"}, nil
-		}, "split-brain watch: Stop the server of db3", []string{"db3: systemctl stop mariadb", "until its grastate.dat is removed"}},
-		{"two clusters that never were one", split(), func(t town) { t.Snapshot.Findings = nil; t.found("two-clusters", "") }, "two-clusters refused: two-clusters was found", nil},
-		{"the newcomer is stopped", founded(), func(town) {}, "founded-alone act service-stop db3: Stop the server of db3", []string{"founded-alone was found", "SST only"}},
+		}, "split-brain watch: stop-by-hand (db3)", []string{"db3: systemctl stop mariadb", "until its grastate.dat is removed"}},
+		{"two clusters that never were one", split(), func(t town) { t.Snapshot.Findings = nil; t.found("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
+		{"the newcomer is stopped", founded(), func(town) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
 		{"the newcomer may be kept", founded(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
-		{"the copy is asked for", given(), func(town) {}, "apart ask copy: Keep a copy of the data of db3 first?", []string{"silently keep the rows that differ"}},
-		{"never by IST", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": false} }, "apart act force-sst db3: Let db3 come back by SST", []string{"no copy is kept", "cannot get IST"}},
+		{"the copy is asked for", given(), func(town) {}, "apart ask copy: (db3)", []string{"silently keep the rows that differ"}},
+		{"never by IST", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": false} }, "apart act force-sst db3", []string{"no copy is kept", "cannot get IST"}},
 		{"never by IST, and the copy was made before", given(), func(t town) {
 			t.Choices.Copy, t.Choices.Copied = map[string]bool{"db3:3306": true}, map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
-		}, "apart act force-sst db3: Let db3 come back by SST", []string{"the copy made earlier still has it"}},
-		{"never by IST, with a copy", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3: Keep a copy", []string{"the copy still has it"}},
+		}, "apart act force-sst db3", []string{"the copy made earlier still has it"}},
+		{"never by IST, with a copy", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3", []string{"the copy still has it"}},
 		{"another console knows by what was last seen", given(), func(t town) { t.Choices = Choices{} }, "apart ask copy", []string{"it was last seen Primary without any of the present members, db1 and db2"}},
 		{"its cached writes go too when it has no position any more", given(), func(t town) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Choices.Copy = map[string]bool{"db3:3306": false}
-		}, "apart act force-sst db3: Let db3 come back by SST", nil},
+		}, "apart act force-sst db3", nil},
 		{"what founded it is mended first", given(), func(t town) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Readings["db3:3306"].State.Founds.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
-		}, "apart refused: Starting db3 would bootstrap a second cluster", []string{"configuration management"}},
-		{"by hand", given(), func(t town) { t.Hosts = nil }, "apart watch: Bring db3 back by SST, by hand", []string{"rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", "cp -a"}},
+		}, "apart refused: would-bootstrap; db3", []string{"configuration management"}},
+		{"by hand", given(), func(t town) { t.Hosts = nil }, "apart watch: sst-by-hand; db3", []string{"rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", "cp -a"}},
 	} {
 		c.change(c.world)
 		expect(t, c.name, c.world.next(), c.begins, c.words...)

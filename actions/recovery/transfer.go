@@ -23,7 +23,7 @@ func outdated(w *world) *steps.Move {
 	for _, n := range w.at(inPrimary) {
 		if galera.HasOldView(w.Snapshot, n.Node) {
 			return &steps.Move{
-				Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
+				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
 				Means: "Its view of the group is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
 			}
 		}
@@ -39,7 +39,7 @@ func joining(w *world) *steps.Move {
 	for _, n := range w.at(inPrimary, onTheWay) {
 		if f := w.finding("joiner-stuck", n.ID); f != nil {
 			return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-				Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
+				Code: "no-donor", Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
 				Will: []string{"it is stopped, checked and started again; then it asks for a donor again"}, Lost: []string{"nothing: it serves no clients yet"},
 			})
 		}
@@ -61,7 +61,7 @@ func joining(w *world) *steps.Move {
 				means = "It is requesting the writes it lacks."
 			}
 			return &steps.Move{
-				Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queue(n), Found: w.rows(w.members), Means: means,
+				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queue(n), Found: w.rows(w.members), Means: means,
 			}
 		}
 	}
@@ -94,7 +94,7 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 		return nil
 	}
 	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
-		Title: "Stop the server of " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
+		Code: "idle-donor", Title: "Stop the server of " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
 		Means: donor.Name + " calls itself a donor, but no transfer script runs on its host. It has to be restarted, which is possible once no node is joining.",
 		Will:  []string{"then " + donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
 	})
@@ -113,7 +113,7 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 		title += fmt.Sprintf(", %.0f%% done", t.Progress.V)
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
 		Means: "One node comes back at a time: a second joiner would take a second donor out of service. A large SST takes hours.",
 	}
 	if t.Why != "" {
@@ -170,7 +170,7 @@ func stuckDonor(w *world) *steps.Move {
 		return nil
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
+		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
 	}
 	if !w.reaches() {
 		m.ByHand = []steps.HandCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
@@ -216,7 +216,7 @@ func strayTransfer(w *world) *steps.Move {
 			continue
 		}
 		m := &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "stray-script", Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: w.rows([]*node{n}),
 			Means: "Its server is stopped, but a script still reads or writes its data. If the other end of the transfer is gone, it never ends: kill it.",
 		}
 		for _, pid := range scripts {

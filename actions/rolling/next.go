@@ -30,6 +30,7 @@ const (
 // Move is the next thing to do.
 type Move struct {
 	Kind Kind
+	Code string        // identifies the reason; "" for Act
 	Node string        // name of the current node, if any
 	Plan *actions.Plan // set for Act
 	Why  string        // for display
@@ -66,7 +67,7 @@ const calmQueue = 10
 func Next(v *View, p *actions.Procedure) Move {
 	o, err := OrderOf(p)
 	if err != nil {
-		return Move{Kind: Refused, Why: err.Error()}
+		return Move{Kind: Refused, Code: "bad-order", Why: err.Error()}
 	}
 	t := &turn{View: v, procedure: p, order: o}
 	t.sort()
@@ -158,24 +159,24 @@ func (t *turn) wasUpgraded(m Member) bool {
 func (t *turn) move() Move {
 	switch t.procedure.State {
 	case Aborted:
-		return Move{Kind: Finished, Why: "aborted; " + t.remaining()}
+		return Move{Kind: Finished, Code: "aborted", Why: "aborted; " + t.remaining()}
 	case Paused:
-		return Move{Kind: Stopped, Why: "paused; " + t.remaining()}
+		return Move{Kind: Stopped, Code: "paused", Why: "paused; " + t.remaining()}
 	}
 	if len(t.left) == 0 {
-		return t.calmOr(Move{Kind: Finished, Why: "all nodes have been restarted"})
+		return t.calmOr(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
 	}
 	if t.order.Upgrade && len(t.Hosts.Own[host.Upgrade]) == 0 {
-		return Move{Kind: Refused, Node: t.left[0], Why: "no upgrade command is configured: set upgrade under the cluster's service in config.toml"}
+		return Move{Kind: Refused, Code: "no-upgrade-command", Node: t.left[0], Why: "no upgrade command is configured: set upgrade under the cluster's service in config.toml"}
 	}
 	if t.node == nil {
-		return Move{Kind: Refused, Node: t.left[0], Why: t.left[0] + " is no longer on the screen"}
+		return Move{Kind: Refused, Code: actions.CodeNodeGone, Node: t.left[0], Why: t.left[0] + " is no longer on the screen"}
 	}
 	if why := t.failure(); why != "" {
-		return Move{Kind: Stopped, Node: t.member.Name, Why: why}
+		return Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: why}
 	}
 	if t.Others != nil && len(t.Others.Busy) > 0 {
-		return t.wait(strings.Join(t.Others.Busy, "; "))
+		return t.wait("busy", strings.Join(t.Others.Busy, "; "))
 	}
 	if t.isDown() {
 		return t.comeBack()
@@ -208,13 +209,13 @@ func (t *turn) failure() string {
 	return fmt.Sprintf("%q did not succeed: %s; check it, then continue", t.last.Title, t.last.Text)
 }
 
-func (t *turn) wait(why string) Move {
-	return Move{Kind: Wait, Node: t.member.Name, Why: why}
+func (t *turn) wait(code, why string) Move {
+	return Move{Kind: Wait, Code: code, Node: t.member.Name, Why: why}
 }
 
 // waitForRecovery waits on a problem that will not clear by itself.
-func (t *turn) broken(why string) Move {
-	m := t.wait(why + ". If this persists, use the recovery: R in the console, or galeratop recover; the restart continues afterwards")
+func (t *turn) broken(code, why string) Move {
+	m := t.wait(code, why+". If this persists, use the recovery: R in the console, or galeratop recover; the restart continues afterwards")
 	m.Recover = true
 	return m
 }
@@ -231,7 +232,7 @@ func (t *turn) comeBack() Move {
 	}
 	m := t.host(id)
 	if m.Kind == Wait {
-		return t.broken(m.Why)
+		return t.broken(m.Code, m.Why)
 	}
 	return m
 }
@@ -239,20 +240,20 @@ func (t *turn) comeBack() Move {
 // takeDown drains and stops the node, once all others are healthy.
 func (t *turn) goAway() Move {
 	if started := t.of(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
-		return t.wait(t.node.Name + " is joining: it is " + t.node.Status().ClusterStatus + ", " + t.node.Status().State().String())
+		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
 	calm := t.calmOr(Move{Kind: Act})
 	if calm.Kind != Act {
 		return calm
 	}
 	if len(t.Snapshot.Partings) > 0 {
-		return t.broken("the data of the members has diverged: a node that is stopped now may not come back by IST")
+		return t.broken("diverged", "the data of the members has diverged: a node that is stopped now may not come back by IST")
 	}
 	if lost := galera.WayBack(t.Snapshot, t.node.ID); lost != "" && !t.order.Upgrade {
-		return Move{Kind: Refused, Node: t.member.Name, Why: lost + ": a restart is not enough, it needs a rolling upgrade"}
+		return Move{Kind: Refused, Code: "needs-upgrade", Node: t.member.Name, Why: lost + ": a restart is not enough, it needs a rolling upgrade"}
 	}
 	if why := t.costsSST(); why != "" {
-		return t.wait(why)
+		return t.wait("sst-risk", why)
 	}
 	if t.order.Drain <= 0 {
 		return t.host(service.Stop)
@@ -262,7 +263,7 @@ func (t *turn) goAway() Move {
 		return t.act(nodes.Plan(t.Snapshot, t.Session, t.node.ID, drain, ""))
 	}
 	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
-		return t.wait(fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
+		return t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
 	}
 	return t.host(service.Stop)
 }
@@ -311,17 +312,17 @@ func (t *turn) calmOr(m Move) Move {
 		switch {
 		case n.Nowhere():
 		case !n.Up():
-			return t.broken(n.Name + " does not answer: all nodes must be in the cluster before one is stopped")
+			return t.broken(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is stopped")
 		case isOutside(n):
-			return t.broken(n.Name + " is outside the Primary Component: all nodes must be in the cluster before one is stopped")
+			return t.broken("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
 		case !n.Synced():
-			return t.wait(n.Name + " is " + n.Status().ClusterStatus + ", " + n.Status().State().String())
+			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
 		case !queue.Known || queue.V > calmQueue:
-			return t.wait(fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
+			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
 		}
 	}
 	for i := range t.Snapshot.Transfers {
-		return t.wait(t.Snapshot.Transfers[i].Donor + " is serving " + t.Snapshot.Transfers[i].Joiner)
+		return t.wait("transfer", t.Snapshot.Transfers[i].Donor+" is serving "+t.Snapshot.Transfers[i].Joiner)
 	}
 	for i := range slices.Backward(t.runs) {
 		r := &t.runs[i]
@@ -329,7 +330,7 @@ func (t *turn) calmOr(m Move) Move {
 			continue
 		}
 		if rest := t.order.Settle - t.Now.Sub(r.Last); rest > 0 && m.Kind != Finished {
-			return t.wait(fmt.Sprintf("%s has just joined and may become the next donor; waiting %s more", r.Steps[0].Node, phrase.Span(rest)))
+			return t.wait("settling", fmt.Sprintf("%s has just joined and may become the next donor; waiting %s more", r.Steps[0].Node, phrase.Span(rest)))
 		}
 		break
 	}
@@ -348,9 +349,9 @@ func (t *turn) act(p *actions.Plan) Move {
 	p.Part = t.procedure.ID
 	if why := p.Refuse(); why != "" {
 		if t.Session.ReadOnly || !t.Hosts.Known() {
-			return Move{Kind: Refused, Node: t.member.Name, Why: why}
+			return Move{Kind: Refused, Code: "plan-refused", Node: t.member.Name, Why: why}
 		}
-		return t.wait(p.Title + " must wait: " + why)
+		return t.wait("plan-refused", p.Title+" must wait: "+why)
 	}
 	return Move{Kind: Act, Node: t.member.Name, Plan: p, Why: p.Title}
 }

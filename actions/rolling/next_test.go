@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -141,7 +142,7 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 	}{
 		"the first is drained":          {func(*stage) {}, Act, "drain", ""},
 		"without a drain it is stopped": {func(s *stage) { s.order.Drain = 0 }, Act, service.Stop, ""},
-		"clients get time to go":        {func(s *stage) { s.did("drain", "db3", "done", 4*time.Second) }, Wait, "", "db3 is drained; its clients have 6s left to disconnect"},
+		"clients get time to go":        {func(s *stage) { s.did("drain", "db3", "done", 4*time.Second) }, Wait, "", "draining: db3 6s"},
 		"then it is stopped":            {func(s *stage) { s.did("drain", "db3", "done", time.Minute) }, Act, service.Stop, ""},
 		"it was started again since": {func(s *stage) {
 			s.did("drain", "db3", "done", time.Minute)
@@ -159,54 +160,54 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			s.stop()
 		}, Act, service.Upgrade, ""},
 		"a console died during the stop":  {func(s *stage) { s.did(service.Stop, "db3", "", time.Minute); s.stop() }, Act, service.Start, ""},
-		"a console died during the start": {func(s *stage) { diedStarting(s); s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "20") }, Wait, "", "db3 has just joined"},
+		"a console died during the start": {func(s *stage) { diedStarting(s); s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "20") }, Wait, "", "settling: db3"},
 		"an upgraded one is started": {func(s *stage) {
 			s.order.Upgrade = true
 			s.did(service.Stop, "db3", "done", 2*time.Minute)
 			s.did(service.Upgrade, "db3", "done", time.Minute)
 			s.stop()
 		}, Act, service.Start, ""},
-		"who has just joined is left alone": {func(s *stage) { back(s, "db3", 10*time.Second) }, Wait, "", "db3 has just joined and may become the next donor; waiting 20s more"},
+		"who has just joined is left alone": {func(s *stage) { back(s, "db3", 10*time.Second) }, Wait, "", "settling: db3 20s"},
 		"then comes the next":               {func(s *stage) { back(s, "db3", time.Minute) }, Act, "drain", ""},
 		"all had their turn": {func(s *stage) {
 			for _, name := range []string{"db3", "db2", "db1"} {
 				back(s, name, time.Minute)
 			}
-		}, Finished, "", "all nodes have been restarted"},
-		"a node is not Synced":   {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "3") }, Wait, "", "db1 is Primary, Joined"},
-		"a node lags":            {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_recv_queue", "99") }, Wait, "", "db1 has 99 write-sets to apply"},
-		"a node does not answer": {func(s *stage) { s.Snapshot.Nodes[0].Link = model.LinkDown }, Wait, "", "db1 does not answer: all nodes must be in the cluster before one is stopped. If this persists, use the recovery"},
+		}, Finished, "", "completed"},
+		"a node is not Synced":   {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "3") }, Wait, "", "not-synced: db1 Joined"},
+		"a node lags":            {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_recv_queue", "99") }, Wait, "", "lagging: db1 99"},
+		"a node does not answer": {func(s *stage) { s.Snapshot.Nodes[0].Link = model.LinkDown }, Wait, "", "unreachable: db1 galeratop recover"},
 		"a node is outside": {func(s *stage) {
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_cluster_status", "Disconnected")
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "0")
-		}, Wait, "", "db1 is outside the Primary Component: all nodes must be in the cluster before one is stopped. If this"},
+		}, Wait, "", "outside: db1 galeratop recover"},
 		"a replica beside the cluster is no member": {func(s *stage) { s.replica("db3") }, Act, "drain", ""},
 		"the members' data has diverged": {func(s *stage) {
 			s.Snapshot.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}}}
-		}, Wait, "", "galeratop recover"},
-		"another console is busy": {func(s *stage) { s.Others = &actions.Others{Busy: []string{"a run"}} }, Wait, "", "a run"},
+		}, Wait, "", "diverged: galeratop recover"},
+		"another console is busy": {func(s *stage) { s.Others = &actions.Others{Busy: []string{"a run"}} }, Wait, "", "busy: a run"},
 		"nobody could serve it by IST": {func(s *stage) {
 			for _, n := range s.Snapshot.Nodes {
 				n.Sample.Status.Set("wsrep_local_cached_downto", "1001")
 			}
-		}, Wait, "", "db3 would not come back by IST: not known: no member reports what its gcache holds"},
+		}, Wait, "", "sst-risk: db3 gcache"},
 		"it wrote apart from the others": {func(s *stage) {
 			s.order.Drain = 0
 			s.did(service.Stop, "db3", "done", time.Minute)
 			s.stop()
 			s.Readings[2].State.Grastate.Value.UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77"
-		}, Wait, "", "its history is ffffffff"},
-		"a move failed":                          {func(s *stage) { s.did(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "did not succeed"},
+		}, Wait, "", "plan-refused: ffffffff"},
+		"a move failed":                          {func(s *stage) { s.did(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
 		"a person said to go on":                 {func(s *stage) { s.did(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
-		"paused":                                 {func(s *stage) { s.procedure.State = Paused }, Stopped, "", "paused; no node has been stopped yet"},
-		"aborted in the middle":                  {func(s *stage) { s.did(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "db3 IS STOPPED and has to be started"},
-		"aborted behind a drain":                 {func(s *stage) { s.did("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "db3 WAS DRAINED and turns its clients away until someone undrains it"},
-		"a node is gone for good":                {func(s *stage) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "db3 is no longer on the screen"},
-		"the last old one is not only restarted": {func(s *stage) { s.provider("26.4.20", "26.4.23") }, Refused, "", "THERE IS NO WAY BACK: Galera 26.4.20 is older than Galera 26.4.23 on db1 and db2"},
+		"paused":                                 {func(s *stage) { s.procedure.State = Paused }, Stopped, "", "paused: no node stopped"},
+		"aborted in the middle":                  {func(s *stage) { s.did(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
+		"aborted behind a drain":                 {func(s *stage) { s.did("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
+		"a node is gone for good":                {func(s *stage) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
+		"the last old one is not only restarted": {func(s *stage) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: 26.4.20 26.4.23 db1 db2"},
 		"the last old one is upgraded":           {func(s *stage) { s.provider("26.4.20", "26.4.23"); s.order.Upgrade = true }, Act, "drain", ""},
-		"no upgrade is configured":               {func(s *stage) { s.order.Upgrade = true; s.Hosts.Own = nil }, Refused, "", "no upgrade command is configured"},
-		"read-only":                              {func(s *stage) { s.Session.ReadOnly = true }, Refused, "", "read-only"},
-		"the host is out of reach":               {func(s *stage) { s.order.Drain = 0; s.Readings[2].Err = errors.New("db3 cannot be reached") }, Wait, "", "db3 cannot be reached"},
+		"no upgrade is configured":               {func(s *stage) { s.order.Upgrade = true; s.Hosts.Own = nil }, Refused, "", "no-upgrade-command"},
+		"read-only":                              {func(s *stage) { s.Session.ReadOnly = true }, Refused, "", "plan-refused: read-only"},
+		"the host is out of reach":               {func(s *stage) { s.order.Drain = 0; s.Readings[2].Err = errors.New("db3 cannot be reached") }, Wait, "", "plan-refused: db3 cannot be reached"},
 	} {
 		s := newStage()
 		c.change(s)
@@ -221,8 +222,8 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 		if m.Recover != strings.Contains(m.Why, "galeratop recover") {
 			t.Errorf("%s: recover %t, %q", name, m.Recover, m.Why)
 		}
-		if m.Kind != c.kind || action != c.action || !strings.Contains(m.Why, c.why) {
-			t.Errorf("%s: kind %d, %q, %q", name, m.Kind, action, m.Why)
+		if m.Kind != c.kind || action != c.action || !actiontest.Matches(m.Code, m.Why, c.why) {
+			t.Errorf("%s: kind %d, %q, %s: %q", name, m.Kind, action, m.Code, m.Why)
 		}
 	}
 }
@@ -275,7 +276,7 @@ func TestOneRollingRestartAtATimeAndItCanBeTakenUpAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Begin(a, "shop", order, noon); err == nil || !strings.Contains(err.Error(), "has not ended") {
+	if _, err := Begin(a, "shop", order, noon); !errors.Is(err, errUnfinished) {
 		t.Error(err)
 	}
 	for _, state := range []string{Paused, Begun, Aborted} {

@@ -86,6 +86,8 @@ func magnitude(v float64) int { return int(math.Log2(max(v, 0) + 1)) }
 
 func segment(n *model.Node) int64 { return n.Status().Segment.Or(0) }
 
+var errUnfinished = errors.New("has not ended: resume or abort it")
+
 // Begin records the start of a rolling restart in the journal. It fails if another one is unfinished, which must be
 // resumed or aborted first.
 func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.Procedure, error) {
@@ -94,7 +96,7 @@ func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.P
 		return nil, err
 	}
 	if open := Open(h); open != nil {
-		return nil, fmt.Errorf("a rolling restart started at %s has not ended: resume or abort it", open.At.Format(time.DateTime))
+		return nil, fmt.Errorf("a rolling restart started at %s %w", open.At.Format(time.DateTime), errUnfinished)
 	}
 	p, err := Draft(o)
 	if err != nil {

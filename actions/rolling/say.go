@@ -37,7 +37,7 @@ func (a *Assistant) named(m *steps.Move) *steps.Move {
 // toStep converts a move into the step shown to the operator.
 func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
-	out := &steps.Move{Node: idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
+	out := &steps.Move{Code: m.Code, Node: idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
 	switch {
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false

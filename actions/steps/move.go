@@ -19,6 +19,7 @@ const (
 
 // Move is the single next step, and what it rests on. All texts are printable.
 type Move struct {
+	Code      string // tells moves of one situation apart where their order or question does not
 	Situation string // ID of what the procedure takes the world for
 	Name      string // of the situation, in words
 	Kind      Kind

@@ -22,13 +22,14 @@ type settingCase struct {
 
 // every evaluates a precondition on each node. It reports the first failure, or else all nodes grouped by their
 // evidence.
-func (c *settingCase) every(text string, find func(*model.Node) (evidence string, verdict actions.Verdict)) actions.Check {
+func (c *settingCase) every(text string, find func(*model.Node) actions.Check) actions.Check {
 	var order []string
 	found := make(map[string][]*model.Node)
 	for _, n := range c.nodes {
-		evidence, verdict := find(n)
-		if verdict != actions.Met {
-			return actions.Check{Text: text, Evidence: n.Name + ": " + evidence, Verdict: verdict}
+		check := find(n)
+		evidence := check.Evidence
+		if check.Verdict != actions.Met {
+			return actions.Check{Text: text, Evidence: n.Name + ": " + evidence, Verdict: check.Verdict, Code: check.Code}
 		}
 		if found[evidence] == nil {
 			order = append(order, evidence)
@@ -46,12 +47,12 @@ func (c *settingCase) every(text string, find func(*model.Node) (evidence string
 
 // answering requires a fresh sample of every node to change.
 func (c *settingCase) answering() actions.Check {
-	return c.every(phrase.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) (string, actions.Verdict) {
+	return c.every(phrase.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) actions.Check {
 		found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
 		if found.Verdict == actions.Met {
-			return "", actions.Met
+			return actions.Check{Verdict: actions.Met}
 		}
-		return found.Evidence, found.Verdict
+		return found
 	})
 }
 
@@ -61,25 +62,26 @@ func (c *settingCase) whole() actions.Check {
 	group := nodes.CaseOf(c.Snapshot, nil, nil)
 	all := group.Primaries()
 	if len(all) != 1 {
-		return actions.Judged(false, text, nodes.OnePrimary(group).Evidence)
+		found := nodes.OnePrimary(group)
+		return actions.Judged(false, text, found.Evidence).RefusedAs(found.Code)
 	}
 	if silent := all[0].Silent; len(silent) > 0 {
-		return actions.Unproven(text, group.Named(silent)+" "+phrase.Agree(len(silent), "is", "are")+" in it but not answering; unreachable does not mean down")
+		return actions.Unproven(text, group.Named(silent)+" "+phrase.Agree(len(silent), "is", "are")+" in it but not answering; unreachable does not mean down").RefusedAs("member-unreachable")
 	}
 	return actions.Judged(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
 }
 
 // known requires that the current value has been read.
 func (c *settingCase) known() actions.Check {
-	return c.every("the current "+c.subject.name+" is known", func(n *model.Node) (string, actions.Verdict) {
+	return c.every("the current "+c.subject.name+" is known", func(n *model.Node) actions.Check {
 		a, ok := c.subject.present(n)
 		if ok {
-			return valueWord(a.Value), actions.Met
+			return actions.Check{Verdict: actions.Met, Evidence: valueWord(a.Value)}
 		}
 		if s := n.Sample.Slow.Settings; s != nil && len(s.Rows) > 0 {
-			return "its server has no such setting", actions.Failed
+			return actions.Check{Verdict: actions.Failed, Code: "no-such-setting", Evidence: "its server has no such setting"}
 		}
-		return "its settings have not been read yet", actions.Unknown
+		return actions.Check{Verdict: actions.Unknown, Code: "settings-unread", Evidence: "its settings have not been read yet"}
 	})
 }
 
@@ -87,23 +89,23 @@ func valueWord(value string) string { return cmp.Or(model.Printable(value, 80), 
 
 // dynamic requires a setting that can be changed while the server runs.
 func (c *settingCase) dynamic() actions.Check {
-	return c.every("it can be changed while the server runs", func(n *model.Node) (string, actions.Verdict) {
+	return c.every("it can be changed while the server runs", func(n *model.Node) actions.Check {
 		if a, _ := c.subject.present(n); needsRestart(c.subject.name, &a) {
-			return "it takes effect only after a restart: set it in the option file and restart the node", actions.Failed
+			return actions.Check{Verdict: actions.Failed, Code: "needs-restart", Evidence: "it takes effect only after a restart: set it in the option file and restart the node"}
 		}
-		return "", actions.Met
+		return actions.Check{Verdict: actions.Met}
 	})
 }
 
 // validValue requires a value of the right type.
 func (c *settingCase) formed() actions.Check {
-	return c.every("the value has the right type", func(n *model.Node) (string, actions.Verdict) {
+	return c.every("the value has the right type", func(n *model.Node) actions.Check {
 		a, _ := c.subject.present(n)
 		to, err := shaped(c.subject.name, c.subject.wanted(n.ID), a.Value)
 		if err != nil {
-			return err.Error(), actions.Failed
+			return actions.Check{Verdict: actions.Failed, Code: "bad-value", Evidence: err.Error()}
 		}
-		return valueWord(to), actions.Met
+		return actions.Check{Verdict: actions.Met, Evidence: valueWord(to)}
 	})
 }
 
@@ -149,7 +151,7 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	const text = "the value is not dangerous"
 	for _, f := range found {
 		if f.Level >= model.LevelCritical {
-			check := actions.Judged(false, text, "result: "+f.Title)
+			check := actions.Judged(false, text, "result: "+f.Title).RefusedAs("dangerous")
 			check.Waivers = []actions.Waiver{{Risk: f.Why, Words: c.subject.name + "=" + c.subject.value, Meant: true}}
 			return check
 		}
@@ -178,7 +180,7 @@ func (c *settingCase) sameEverywhere(why string) actions.Check {
 	case len(with) > 0 || c.shared():
 		return actions.Judged(true, text, "more nodes agree than before; "+c.values(apart)+" still "+phrase.Agree(len(apart), "differs", "differ"))
 	}
-	check := actions.Judged(false, text, c.values(apart)+"; change it on all nodes")
+	check := actions.Judged(false, text, c.values(apart)+"; change it on all nodes").RefusedAs("would-differ")
 	check.Waivers = []actions.Waiver{{Risk: why, Words: "only " + c.nodes[0].Name, Meant: true}}
 	return check
 }
@@ -208,11 +210,11 @@ func (c *settingCase) distinct(why string) actions.Check {
 	text := c.subject.name + " differs from node to node"
 	mine, _ := c.then(c.nodes[0])
 	if len(c.nodes) > 1 {
-		return actions.Judged(false, text, "all nodes would get the same value. "+why)
+		return actions.Judged(false, text, "all nodes would get the same value. "+why).RefusedAs("same-everywhere")
 	}
 	for _, n := range c.others() {
 		if value, ok := c.then(n); ok && mine != "" && !strings.EqualFold(mine, "AUTO") && settings.SameMeaning(c.subject.name, value, mine) {
-			return actions.Judged(false, text, n.Name+" has "+valueWord(value)+" already. "+why)
+			return actions.Judged(false, text, n.Name+" has "+valueWord(value)+" already. "+why).RefusedAs("value-taken")
 		}
 	}
 	return actions.Judged(true, text, "no other node that answers has "+valueWord(mine))

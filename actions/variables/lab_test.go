@@ -101,7 +101,7 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	p = ready(console, "max_connections", "300", "")
 	actiontest.Must(t, c.Node(2).Exec(t.Context(), "SET GLOBAL max_connections = 400"))
 	result, _ = console.CarryOut(p)
-	if result.Steps[2].Stage != actions.Stopped || !strings.Contains(result.Text, "max_connections on db2 is now 400, it was 151 when this was chosen: someone else has changed it") {
+	if result.Steps[2].Stage != actions.Stopped || !actiontest.StoppedFor(result, "changed-by-other: max_connections db2 400 151") {
 		t.Errorf("%+v", result)
 	}
 	has(t, c, "max_connections", map[actions.Stage]string{actions.Done: "300", actions.Stopped: "151"}[result.Steps[0].Stage], "400", "151")
@@ -109,11 +109,11 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL max_connections = 151"))
 	}
 	for name, want := range map[string]string{
-		"innodb_autoinc_lock_mode": "takes effect only after a restart", "performance_schema": "takes effect only after a restart",
-		"gcache.size": "takes effect only after a restart", "nothing_like_that": "its server has no such setting",
+		"innodb_autoinc_lock_mode": "needs-restart", "performance_schema": "needs-restart",
+		"gcache.size": "needs-restart", "nothing_like_that": "no-such-setting",
 	} {
-		if got := Plan(console.Latest(), actions.Session{}, Order{Name: name, Value: "1"}).Refuse(); !strings.Contains(got, want) {
-			t.Errorf("%s is refused with %q", name, got)
+		if got := Plan(console.Latest(), actions.Session{}, Order{Name: name, Value: "1"}); !actiontest.RefusedFor(got, want) {
+			t.Errorf("%s is refused with %q", name, actiontest.RefusalText(got))
 		}
 	}
 	reader := actiontest.LabConsole(t, c, "mon", actions.Session{})

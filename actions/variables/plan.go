@@ -91,13 +91,13 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	p.Title = c.title()
 	switch {
 	case session.ReadOnly:
-		p.Refused = actions.ReadOnly
-	case forbidden(subject.name) != "":
-		p.Refused = forbidden(subject.name)
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
+	case forbidden(subject.name) != nil:
+		p.Reject(forbidden(subject.name))
 	case len(c.nodes) == 0 && subject.node != "":
-		p.Refused = actions.ErrNodeGone.Error()
+		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 	case len(c.nodes) == 0:
-		p.Refused = "no node that answers is in a Primary Component: choose one node"
+		p.Reject(actions.NewRefusal("no-primary", "no node that answers is in a Primary Component: choose one node"))
 	}
 	dangers := c.check(p)
 	if old == nil {
@@ -105,11 +105,11 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	} else {
 		p.Steps, p.Excluded = old.Steps[min(from, len(old.Steps)):], old.Excluded
 		if p.Refuse() == "" || p.Waivers() != nil {
-			p.Refused = cmp.Or(c.joined(), c.changed(p.Steps))
+			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
 	if p.Refuse() == "" && len(p.Steps) == 0 {
-		p.Refused = fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), valueWord(subject.value))
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), valueWord(subject.value))))
 	}
 	c.level(p, dangers)
 	c.predict(p, dangers)
@@ -184,7 +184,7 @@ func (c *settingCase) aim(p *actions.Plan) {
 		i := slices.IndexFunc(t.targets, func(t settingTarget) bool { return t.node == n.ID })
 		t.targets[i].was, t.targets[i].to = a.Value, to
 		if settings.SameMeaning(t.name, a.Value, to) {
-			p.Excluded = append(p.Excluded, actions.Exclusion{What: n.Name, Reason: "its " + t.name + " is " + valueWord(a.Value) + " already", Target: i})
+			p.Excluded = append(p.Excluded, actions.Exclusion{What: n.Name, Code: actions.CodeNothingToDo, Reason: "its " + t.name + " is " + valueWord(a.Value) + " already", Target: i})
 			continue
 		}
 		p.Steps = append(p.Steps, actions.Step{
@@ -194,38 +194,38 @@ func (c *settingCase) aim(p *actions.Plan) {
 }
 
 // joined refuses the plan if a node has joined the component since it was made.
-func (c *settingCase) joined() string {
+func (c *settingCase) joined() *actions.Refusal {
 	for _, n := range c.nodes {
 		if c.shared() && c.subject.target(n.ID) == nil {
-			return n.Name + " has joined since this was chosen: start over"
+			return actions.NewRefusal("component-changed", n.Name+" has joined since this was chosen: start over")
 		}
 	}
-	return ""
+	return nil
 }
 
 // changed refuses the plan if a node has left or its value has changed since it was made.
-func (c *settingCase) changed(rest []actions.Step) string {
+func (c *settingCase) changed(rest []actions.Step) *actions.Refusal {
 	for i := range rest {
 		t := &c.subject.targets[rest[i].Target]
 		n := c.Node(t.node)
 		if n == nil || c.shared() && !c.subject.undo && !slices.Contains(c.nodes, n) {
-			return rest[i].Name + " is no longer in the Primary Component"
+			return actions.NewRefusal("component-changed", rest[i].Name+" is no longer in the Primary Component")
 		}
 		if a, ok := c.subject.present(n); ok {
-			if reason := t.overtaken(c.subject.name, n.Name, a.Value); reason != "" {
+			if reason := t.overtaken(c.subject.name, n.Name, a.Value); reason != nil {
 				return reason
 			}
 		}
 	}
-	return ""
+	return nil
 }
 
 // changedSince refuses the step if the value is no longer the one it was planned for.
-func (t *settingTarget) overtaken(name, node, now string) string {
+func (t *settingTarget) overtaken(name, node, now string) *actions.Refusal {
 	if settings.SameMeaning(name, now, t.was) {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, node, valueWord(now), valueWord(t.was))
+	return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, node, valueWord(now), valueWord(t.was)))
 }
 
 // setConfirmation asks for the node's name, or for the cluster's if all nodes change or a rule warns of the value.

@@ -102,64 +102,64 @@ func TestASettingIsRefusedWithTheReason(t *testing.T) {
 		change            func(actiontest.World)
 		want              string
 	}{
-		{"max_connections; DROP TABLE t", "1", "db1", nil, "a setting's name has only letters, digits, underscores and dots"},
-		{"max_connections`", "1", "db1", nil, "a setting's name has only"},
-		{"", "1", "db1", nil, "a setting's name has only"},
-		{"wsrep_desync", "ON", "db1", nil, "there is an action for wsrep_desync that checks its consequences: desync or resync, under a"},
-		{"wsrep_reject_queries", "ALL", "db1", nil, "drain or undrain"},
-		{"pxc_maint_mode", "MAINTENANCE", "db1", nil, "drain or undrain"},
-		{"pc.bootstrap", "1", "db1", nil, "make-primary"},
-		{"wsrep_provider_pc_bootstrap", "ON", "db1", nil, "make-primary"},
-		{"evs.evict", "x", "db1", nil, "evict or unevict"},
-		{"wsrep_cluster_address", "gcomm://", "db1", nil, "reconnect"},
-		{"pc.weight", "0", "db1", nil, "weight"},
-		{"wsrep_on", "OFF", "", nil, "clients write to this node only"},
-		{"wsrep_provider", "none", "", nil, "loaded when the server starts"},
-		{"wsrep_provider_options", "pc.ignore_sb=true", "", nil, "set its options one by one"},
-		{"gmcast.isolate", "1", "db1", nil, "cuts the node off"},
-		{"wsrep_sst_auth", "sst:secret", "db1", nil, "would end up in the audit log"},
-		{"auto_increment_offset", "2", "db1", nil, "Galera sets it on every"},
-		{"no_such_thing", "1", "db1", nil, "the current no_such_thing is known; found: db1: its server has no such setting"},
-		{"version", "11", "db1", nil, "it takes effect only after a restart"},
-		{"gcache.size", "1G", "db1", nil, "it takes effect only after a restart"},
-		{"pc.recovery", "false", "", nil, "it takes effect only after a restart"},
-		{"gmcast.segment", "1", "db1", nil, "it takes effect only after a restart"},
-		{"gcs.fc_limit", "64;pc.ignore_sb=true", "db1", nil, "may not contain ; or = or quotes"},
-		{"gcs.fc_limit", "many", "", nil, `gcs.fc_limit is a number, now 16; "many" is not`},
-		{"pc.ignore_sb", "perhaps", "", nil, "is a switch, now false"},
-		{"evs.suspect_timeout", "soon", "", nil, "is a duration like PT5S, now PT5S"},
-		{"gcs.fc_limit", "", "", nil, "no value was given"},
-		{"max_connections", "many", "", nil, `max_connections is a number, now 151; "many" is not`},
-		{"max_connections", "", "db1", nil, "max_connections is a number"},
-		{"max_connections", "9999999999G", "db1", nil, "is too large"},
-		{"init_connect", `SET @a = "\"`, "db1", nil, "printable characters and no backslash"},
-		{"init_connect", "a\nb", "db1", nil, "printable characters"},
-		{"init_connect", "a\xff", "db1", nil, "printable characters"},
-		{"init_connect", strings.Repeat("a", 5000), "db1", nil, "longer than"},
-		{"max_connections", "151", "", nil, "max_connections on db1, db2 and db3 is already 151"},
-		{"max_connections", "200", "db9", nil, "this node is no longer known"},
-		{"max_connections", "200", "db1", func(w actiontest.World) { w.Silence(1) }, "the node answers; found: db1: no answer; unreachable does not mean down"},
-		{"max_connections", "200", "db1", func(w actiontest.World) { w.Nodes[0].Age = time.Minute }, "last sample is 1m0s old"},
-		{"max_connections", "200", "", func(w actiontest.World) { w.Nodes[2].Link = model.LinkStale }, "db3 is in it but not answering; unreachable does not mean down"},
-		{"max_connections", "200", "", actiontest.World.SplitBrain, "SPLIT BRAIN"},
-		{"max_connections", "200", "", actiontest.World.LoseQuorum, "no node that answers is in a Primary Component"},
+		{"max_connections; DROP TABLE t", "1", "db1", nil, "bad-name"},
+		{"max_connections`", "1", "db1", nil, "bad-name"},
+		{"", "1", "db1", nil, "bad-name"},
+		{"wsrep_desync", "ON", "db1", nil, "dedicated-action: wsrep_desync desync resync"},
+		{"wsrep_reject_queries", "ALL", "db1", nil, "dedicated-action: drain undrain"},
+		{"pxc_maint_mode", "MAINTENANCE", "db1", nil, "dedicated-action: drain undrain"},
+		{"pc.bootstrap", "1", "db1", nil, "dedicated-action: make-primary"},
+		{"wsrep_provider_pc_bootstrap", "ON", "db1", nil, "dedicated-action: make-primary"},
+		{"evs.evict", "x", "db1", nil, "dedicated-action: evict unevict"},
+		{"wsrep_cluster_address", "gcomm://", "db1", nil, "dedicated-action: reconnect"},
+		{"pc.weight", "0", "db1", nil, "dedicated-action: pc.weight weight"},
+		{"wsrep_on", "OFF", "", nil, "blocked: wsrep_on"},
+		{"wsrep_provider", "none", "", nil, "blocked: wsrep_provider"},
+		{"wsrep_provider_options", "pc.ignore_sb=true", "", nil, "blocked: wsrep_provider_options"},
+		{"gmcast.isolate", "1", "db1", nil, "blocked: gmcast.isolate"},
+		{"wsrep_sst_auth", "sst:secret", "db1", nil, "secret"},
+		{"auto_increment_offset", "2", "db1", nil, "blocked: auto_increment_offset"},
+		{"no_such_thing", "1", "db1", nil, "no-such-setting: no_such_thing db1"},
+		{"version", "11", "db1", nil, "needs-restart"},
+		{"gcache.size", "1G", "db1", nil, "needs-restart"},
+		{"pc.recovery", "false", "", nil, "needs-restart"},
+		{"gmcast.segment", "1", "db1", nil, "needs-restart"},
+		{"gcs.fc_limit", "64;pc.ignore_sb=true", "db1", nil, "bad-value: db1 ; ="},
+		{"gcs.fc_limit", "many", "", nil, "bad-value: gcs.fc_limit number 16 many"},
+		{"pc.ignore_sb", "perhaps", "", nil, "bad-value: switch false perhaps"},
+		{"evs.suspect_timeout", "soon", "", nil, "bad-value: duration PT5S soon"},
+		{"gcs.fc_limit", "", "", nil, "bad-value: no value gcs.fc_limit"},
+		{"max_connections", "many", "", nil, "bad-value: max_connections number 151 many"},
+		{"max_connections", "", "db1", nil, "bad-value: max_connections number"},
+		{"max_connections", "9999999999G", "db1", nil, "bad-value: 9999999999G large"},
+		{"init_connect", `SET @a = "\"`, "db1", nil, "bad-value: backslash"},
+		{"init_connect", "a\nb", "db1", nil, "bad-value: printable"},
+		{"init_connect", "a\xff", "db1", nil, "bad-value: printable"},
+		{"init_connect", strings.Repeat("a", 5000), "db1", nil, "bad-value: 4096"},
+		{"max_connections", "151", "", nil, "nothing-to-do: max_connections db1 db2 db3 151"},
+		{"max_connections", "200", "db9", nil, "node-gone"},
+		{"max_connections", "200", "db1", func(w actiontest.World) { w.Silence(1) }, "unreachable: db1"},
+		{"max_connections", "200", "db1", func(w actiontest.World) { w.Nodes[0].Age = time.Minute }, "stale: 1m0s"},
+		{"max_connections", "200", "", func(w actiontest.World) { w.Nodes[2].Link = model.LinkStale }, "member-unreachable: db3"},
+		{"max_connections", "200", "", actiontest.World.SplitBrain, "split-brain"},
+		{"max_connections", "200", "", actiontest.World.LoseQuorum, "no-primary"},
 		{"max_connections", "200", "db1", func(w actiontest.World) {
 			w.On(1).Slow.Settings = nil
-		}, "its settings have not been read yet"},
-		{"wsrep_node_name", "db2", "db1", nil, "wsrep_node_name differs from node to node; found: db2 has db2 already. Donors are chosen by name"},
-		{"wsrep_node_name", "x", "", nil, "all nodes would get the same"},
+		}, "settings-unread"},
+		{"wsrep_node_name", "db2", "db1", nil, "value-taken: wsrep_node_name db2 db2"},
+		{"wsrep_node_name", "x", "", nil, "same-everywhere"},
 		// These can be overridden by words; see below.
-		{"pc.ignore_sb", "true", "", nil, "the value is not dangerous; found: result: db1 would go on without quorum"},
-		{"binlog_format", "STATEMENT", "", nil, "writes STATEMENT instead of ROW"},
-		{"gcs.fc_limit", "64", "db1", nil, "gcs.fc_limit ends up the same on all nodes; found: db2 has 16 and db3 has 16; change it on all nodes"},
+		{"pc.ignore_sb", "true", "", nil, "dangerous: db1 quorum"},
+		{"binlog_format", "STATEMENT", "", nil, "dangerous: STATEMENT ROW"},
+		{"gcs.fc_limit", "64", "db1", nil, "would-differ: gcs.fc_limit db2 16 db3 16"},
 	} {
 		w := settled()
 		if c.change != nil {
 			c.change(w)
 		}
 		p := planned(w, c.name, c.value, c.node)
-		if !strings.Contains(p.Refuse(), c.want) {
-			t.Errorf("%s=%s on %q: refused with %q, not %q", c.name, c.value, c.node, p.Refuse(), c.want)
+		if !actiontest.RefusedFor(p, c.want) {
+			t.Errorf("%s=%s on %q: refused with %q, not %q", c.name, c.value, c.node, actiontest.RefusalText(p), c.want)
 		}
 	}
 	w := settled()
@@ -197,15 +197,15 @@ func TestASettingThatSomebodyElseChangedIsLeftAlone(t *testing.T) {
 	w := settled()
 	p := planned(w, "max_connections", "200", "")
 	assign(w, 2, "max_connections", model.Assignment{Value: "300"})
-	if got := actions.Replan(w.Snapshot, actions.Session{}, p).Refuse(); got != "max_connections on db2 is now 300, it was 151 when this was chosen: someone else has changed it" {
-		t.Error(got)
+	if got := actions.Replan(w.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "changed-by-other: max_connections db2 300 151") {
+		t.Error(actiontest.RefusalText(got))
 	}
 	w = settled()
 	p = planned(w, "max_connections", "200", "")
 	w.Silence(3)
 	galera.Complete(w.Snapshot)
-	if got := actions.Replan(w.Snapshot, actions.Session{}, p).Refuse(); !strings.Contains(got, "unreachable does not mean down") {
-		t.Error(got)
+	if got := actions.Replan(w.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "member-unreachable") {
+		t.Error(actiontest.RefusalText(got))
 	}
 }
 
@@ -247,7 +247,7 @@ func FuzzSettingStatement(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name, value, now string) {
 		name = canonical(name)
-		if forbidden(name) != "" {
+		if forbidden(name) != nil {
 			return
 		}
 		to, err := shaped(name, value, now)

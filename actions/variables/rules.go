@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -49,26 +50,26 @@ func secret(name string) bool {
 }
 
 // forbidden returns why a setting is never changed here, or nil.
-func forbidden(name string) string {
+func forbidden(name string) *actions.Refusal {
 	switch {
 	case !settingName.MatchString(name):
-		return "a setting's name has only letters, digits, underscores and dots: " + model.Printable(name, 60) + " is not one"
+		return actions.NewRefusal("bad-name", "a setting's name has only letters, digits, underscores and dots: "+model.Printable(name, 60)+" is not one")
 	case elsewhere[name] != "":
-		return "there is an action for " + name + " that checks its consequences: " + elsewhere[name] + ", under a"
+		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+elsewhere[name]+", under a")
 	case never[name] != "":
-		return name + " is not set here: " + never[name]
+		return actions.NewRefusal("blocked", name+" is not set here: "+never[name])
 	case secret(name):
-		return name + " is not set here: its value is a credential and would end up in the audit log"
+		return actions.NewRefusal("secret", name+" is not set here: its value is a credential and would end up in the audit log")
 	}
-	return ""
+	return nil
 }
 
 // Forbidden returns why a setting cannot be changed at runtime on the nodes, whatever the value; "" if no reason is
 // known.
 func Forbidden(nodes []*model.Node, name string) string {
 	name = canonical(name)
-	if why := forbidden(name); why != "" {
-		return why
+	if why := forbidden(name); why != nil {
+		return why.Text
 	}
 	for _, n := range nodes {
 		if a, _, ok := settings.AssignmentOf(n, name); ok && needsRestart(name, &a) {

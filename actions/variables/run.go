@@ -45,8 +45,8 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
 	}
-	if reason := t.overtaken(subject.name, n.Name, now); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
+	if reason := t.overtaken(subject.name, n.Name, now); reason != nil {
+		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: "not run: " + reason.Text}
 	}
 	l, err := r.Link(ctx, n)
 	if err != nil {
@@ -105,12 +105,12 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 	for i := range subject.targets {
 		t := &subject.targets[i]
 		n := s.Node(t.node)
-		if !t.sent || n == nil || undo.Refused != "" {
+		if !t.sent || n == nil {
 			continue
 		}
 		now, ok := next.present(n)
 		if ok && !settings.SameMeaning(subject.name, now.Value, t.was) && !settings.SameMeaning(subject.name, now.Value, t.to) && !settings.SameMeaning(subject.name, now.Value, t.got) {
-			undo.Refused = fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", subject.name, n.Name, valueWord(now.Value), valueWord(t.to))
+			undo.Reject(actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", subject.name, n.Name, valueWord(now.Value), valueWord(t.to))))
 		}
 	}
 	return undo

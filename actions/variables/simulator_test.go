@@ -110,7 +110,7 @@ func TestASettingStopsAtTheFirstNodeThatDoesNotTakeIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, _ := c.CarryOut(p)
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "2 not run of 3") && !strings.Contains(result.Text, "gcs.fc_limit on db2 is 100 now, it was 16 when this was chosen") {
+		if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db2 100 16") {
 			t.Errorf("%+v", result)
 		}
 		if got := result.Steps[2].Stage; got != actions.Stopped {

@@ -1,0 +1,36 @@
+package actiontest
+
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+)
+
+// RefusedFor reports whether a plan is refused as described by want; see Matches. "" expects no refusal.
+func RefusedFor(p *actions.Plan, want string) bool {
+	if want == "" {
+		return p.Refuse() == ""
+	}
+	return Matches(p.RefusalCode(), p.Refuse(), want)
+}
+
+// StoppedFor reports whether a run was stopped by the refusal that want describes; see Matches.
+func StoppedFor(r actions.Result, want string) bool {
+	return r.Stage == actions.Stopped && Matches(r.Code, r.Text, want)
+}
+
+// Matches compares a reason with want, which is a code, optionally followed by a colon and facts that the text must
+// contain in that order: "behind: db1 1000 db3 1002".
+func Matches(code, text, want string) bool {
+	wantCode, facts, _ := strings.Cut(want, ":")
+	for fact := range strings.FieldsSeq(facts) {
+		var found bool
+		if _, text, found = strings.Cut(text, fact); !found {
+			return false
+		}
+	}
+	return code == wantCode
+}
+
+// RefusalText renders a plan's refusal with its code, for failure messages.
+func RefusalText(p *actions.Plan) string { return p.RefusalCode() + ": " + p.Refuse() }
