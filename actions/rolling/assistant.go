@@ -209,7 +209,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	switch q := m.Question; {
 	case q == nil || a.proc == nil:
 		return errors.New("there is no question to answer here")
-	case text != q.Words && !slices.Contains(q.Answers, text):
+	case !slices.Contains(q.Answers, text):
 		return fmt.Errorf("%q is not %q: nothing was started", model.Printable(text, 80), q.Answers[0])
 	case text == Abort:
 		return a.set(Aborted)

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/actiontest"
 )
 
 // The last node may catch up between two reads of the journal.
@@ -34,5 +35,16 @@ func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
 	}
 	if open, err := a.Unfinished(); open != nil || err != nil {
 		t.Errorf("unfinished: %+v, %v", open, err)
+	}
+}
+
+func TestAnEmptyAnswerStartsNothing(t *testing.T) {
+	s, clock := newStage(), func() time.Time { return noon }
+	p, err := Draft(s.order)
+	actiontest.Must(t, err)
+	a := &Assistant{Runner: actions.NewRunner(actions.Options{Clock: clock}), Audit: actiontest.AuditIn(t), Session: s.Session, Clock: clock, proc: p}
+	a.Runner.Observe(s.Snapshot)
+	if err := a.Answer(a.said(s.Snapshot, Move{Kind: Wait}), " "); err == nil || a.begun {
+		t.Errorf("begun %t, error %v", a.begun, err)
 	}
 }
