@@ -301,7 +301,10 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refus
 func (c *rowCase) already() string {
 	for i := range c.row.turns {
 		t := &c.row.turns[i]
-		if now, ok := t.lever.value(c.node); t.sql == "" && !t.order && ok {
+		if t.sql != "" || t.order {
+			continue
+		}
+		if now, ok := t.lever.value(c.node); ok {
 			name := t.lever.name(c.node)
 			return fmt.Sprintf("%s on %s is already %s", name, c.node.Name, now)
 		}

@@ -425,3 +425,13 @@ func TestWhatASplitBrainLeftIsReconnectedOnlyByWhoVouchesForItsData(t *testing.T
 		t.Errorf("%v %s", err, actiontest.Say(p))
 	}
 }
+
+func TestAPlanMadeBeforeTheFirstSampleStaysRefused(t *testing.T) {
+	w := actiontest.Group(model.FlavourMariaDB)
+	w.Nodes[0].Sample = nil
+	w.Silence(1)
+	p := planned(w, actions.Session{}, "stop", "")
+	if got := actions.Replan(actiontest.Group(model.FlavourMariaDB).Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "nothing-to-do") {
+		t.Error(actiontest.RefusalText(got))
+	}
+}
