@@ -208,3 +208,19 @@ func TestAWatchKeepsNoSampleAlive(t *testing.T) {
 		t.Errorf("%+v", bare)
 	}
 }
+
+func TestTheMemoryOfAWatchIsBounded(t *testing.T) {
+	w, watch := newWard(), watchOf(t, "kill query after 1 s where user:report")
+	watch.Arm()
+	for id := range uint64(3 * hitsKept) {
+		w.rows = nil
+		w.begin(id+1, "report", time.Hour)
+		w.look(watch, 7)
+	}
+	if watch.Total != 3*hitsKept || len(watch.Hits) != hitsKept || len(watch.told) != 1 || len(watch.last) != 1 || len(watch.spent) > MostPerMinute {
+		t.Errorf("after %d kills: %d hits, %d and %d threads, %d times", watch.Total, len(watch.Hits), len(watch.told), len(watch.last), len(watch.spent))
+	}
+	if slices.ContainsFunc(watch.Hits, func(h Hit) bool { return h.Thread.Node.Sample != nil }) {
+		t.Error("a hit keeps its sample alive")
+	}
+}
