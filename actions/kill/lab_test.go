@@ -28,7 +28,7 @@ func TestKillOnARealCluster(t *testing.T) {
 		run  func(*testing.T, *cluster.Cluster)
 	}{
 		{"every way of running a statement", everyStatement},
-		{"a transaction that stays open is told", leftOpen},
+		{"a transaction that stays open is reported", leftOpen},
 		{"a big rollback is followed to its end", bigRollback},
 		{"a commit in certification is waited for", inCertification},
 		{"protected threads are refused with the reason", protectedThreads},

@@ -100,14 +100,14 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			kind: Connection,
 			want: []string{"db1: KILL CONNECTION 7 (app@10.0.0.9:4711, idle for 1m0s)", "nothing to roll back"},
 		},
-		"a transaction that stays open is told": {
+		"a transaction that stays open is reported": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Transaction(1, model.Transaction{Thread: 7, Age: time.Minute, Modified: 12345, Locked: 20000})
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
 			want: []string{"its transaction stays open and keeps its locks; X ends it (thread 7 on db1: open for 1m0s, 12,345 rows changed, 20,000 rows locked)"},
 		},
-		"a rollback is told with its size": {
+		"a rollback is reported with its size": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Transaction(1, model.Transaction{Thread: 7, Age: time.Minute, Modified: 12345})
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
@@ -115,7 +115,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			kind: Connection,
 			want: []string{"12,345 changed rows are rolled back, on db1 only", "at most 1m0s"},
 		},
-		"a node that is not ready is told to act all the same": {
+		"a node that is not ready gets dirty reads first": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.On(3).Status.Ready = model.Off
 				return []threads.ThreadKey{w.Thread(3, model.Process{ID: 7}), w.Thread(3, model.Process{ID: 8})}
@@ -230,7 +230,7 @@ func TestServersOfWholeSecondsTellStatementsApartByTextAndTime(t *testing.T) {
 		"its time is rounded down":          {"SELECT 1", 5 * time.Second, true},
 		"another text":                      {"SELECT 2", 6 * time.Second, false},
 		"the same text, but begun since":    {"SELECT 1", 0, false},
-		"a glance had cut the text":         {"SELECT 1 FROM t", 6 * time.Second, true},
+		"the first text was truncated":      {"SELECT 1 FROM t", 6 * time.Second, true},
 		"the row names no statement at all": {"", 6 * time.Second, false},
 	} {
 		now := seen

@@ -88,5 +88,5 @@ func burden(c *Case) []string {
 	case float64(queue.V) < limit.V:
 		return []string{fmt.Sprintf("%d write-sets are queued there, below the %.0f at which it would block the writers", queue.V, limit.V)}
 	}
-	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. From %.0f on, it blocks ALL WRITERS in the group until they are applied; better wait until it has caught up", queue.V, limit.V)}
+	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. From %.0f on, it blocks ALL WRITERS in the group until they are applied; wait until it has caught up", queue.V, limit.V)}
 }

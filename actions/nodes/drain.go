@@ -49,7 +49,7 @@ var drainRows = []*nodeRow{
 		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: "drain",
 		turns:   []turn{{lever: rejecting, to: "NONE"}, {flavours: onPXC, lever: maintaining, to: "DISABLED"}},
 		checks:  []Check{Answers, settingKnown(rejecting), isPrimary},
-		effects: func(c *Case) []string { return []string{c.node.Name + " answers clients again"} },
+		effects: func(c *Case) []string { return []string{c.node.Name + " accepts clients again"} },
 		verify:  valueRead,
 		seen:    func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
 	},

@@ -23,7 +23,7 @@ func TestActionsOnNodesOfARealCluster(t *testing.T) {
 		name string
 		run  func(*testing.T, *cluster.Cluster)
 	}{
-		{"settings are turned and turned back", turnSettings},
+		{"settings are changed and restored", turnSettings},
 		{"clients of a drained node are refused, and then not", drainAndBack},
 		{"connections of a drained node are closed", drainAndDisconnect},
 		{"what another console changed is noticed", twoConsoles},

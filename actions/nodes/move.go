@@ -43,25 +43,25 @@ var moveRows = []*nodeRow{
 				return nil
 			}
 			out := []string{
-				c.node.Name + " goes on from where it is, and gets the writes of " + to.Name + " from then on",
+				c.node.Name + " resumes from its position and gets the writes of " + to.Name + " from then on",
 				"account, TLS, filters and delay of the link stay as they are",
 			}
 			if others := galera.Counterparts(c.Snapshot, c.node, l); len(others) > 0 && !c.node.WithoutGalera() {
-				out = append(out, "the links that stand by on "+actions.Names(others)+" still lead to "+c.SourceName(l)+": change them too, or they cannot take over")
+				out = append(out, "the standby links on "+actions.Names(others)+" still point at "+c.SourceName(l)+": change them too, or they cannot take over")
 			}
 			if links := to.Links(); len(links) > 0 {
 				text := to.Name + " replicates from " + phrase.And(c.Follows(to)) + " itself"
 				if slices.ContainsFunc(links, func(l model.Source) bool { return !l.Running() }) {
-					text += ", and does not work either: " + c.node.Name + " receives only what clients write to " + to.Name
+					text += ", and that link is down: " + c.node.Name + " receives only what clients write to " + to.Name
 				}
 				out = append(out, text)
 			}
 			if e := l.SQLError; e.Code != 0 {
-				out = append(out, fmt.Sprintf("the event that stopped it comes again: error %d, %s", e.Code, e.Text))
+				out = append(out, fmt.Sprintf("the event that stopped it recurs: error %d, %s", e.Code, e.Text))
 			}
 			return out
 		},
-		unknowns: []string{"whether the new source lets the replication account in, and whether it can be reached from there"},
+		unknowns: []string{"whether the new source accepts the replication account, and whether it can be reached from there"},
 		verify:   "its link is watched until both threads run with the new source, or one reports an error",
 		undo:     "switch back to the old source the same way",
 		seen:     movedOn, patience: 30 * time.Second, everywhere: true, logs: true,
@@ -201,13 +201,13 @@ func someSource(c *Case) actions.Check {
 
 // sameLink requires that the link's source has not changed since the plan was made.
 func sameLink(c *Case) actions.Check {
-	const text = "its link is as it was when this was chosen"
+	const text = "its link is unchanged since planning"
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
 	if strings.Contains(l.Connection, `\`) {
 		return actions.Judged(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
 	}
-	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it leads to "+c.SourceName(l)).RefusedAs("link-changed")
+	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
 // sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
@@ -289,7 +289,7 @@ func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check
 	case at.Own:
 		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself").RefusedAs("errant-writes")
 	case c.supplied(l, to) && (!c.final || !l.Idle()):
-		return actions.Judged(true, text, "all but the newest, which is on its way and waited for")
+		return actions.Judged(true, text, "all but the newest, which is in flight and awaited")
 	}
 	links := to.Links()
 	for i := range links {
@@ -388,7 +388,7 @@ func movedOn(c *Case) (actions.Stage, string) {
 	e := l.Error()
 	switch {
 	case to == nil || c.SourceOf(l) != to:
-		return actions.Verifying, "it still leads to " + c.SourceName(l)
+		return actions.Verifying, "it still uses " + c.SourceName(l)
 	case l.Running():
 		return actions.Done, "replicates from " + to.Name + "; " + place(l)
 	case e.Code != 0:

@@ -33,10 +33,10 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "error 1047", "Undrain"},
 		{"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE", "sends it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED"},
 		{"drain-kill", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL_KILL", "rolled back", "Undrain"},
-		{"undrain", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelYes, "db1: SET GLOBAL wsrep_reject_queries = NONE", "answers clients again", "Drain"},
+		{"undrain", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelYes, "db1: SET GLOBAL wsrep_reject_queries = NONE", "accepts clients again", "Drain"},
 		{
 			"undrain", "", percona, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL", "pxc_maint_mode", "MAINTENANCE") }, actions.LevelYes,
-			"db1: SET GLOBAL wsrep_reject_queries = NONE; db1: SET GLOBAL pxc_maint_mode = DISABLED", "answers", "Drain",
+			"db1: SET GLOBAL wsrep_reject_queries = NONE; db1: SET GLOBAL pxc_maint_mode = DISABLED", "accepts clients", "Drain",
 		},
 		{"fc-limit", "64", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'", "differs from db2 and db3 (16 there)", "gcs.fc_limit=16"},
 		{

@@ -143,7 +143,7 @@ func linksStopped(c *Case) actions.Check {
 
 // notReplicating keeps clients from writing while a source does.
 func getsNothing(c *Case) actions.Check {
-	const text = "no link brings it writes"
+	const text = "no link is replicating"
 	for _, l := range c.node.Links() {
 		if l.Receives != model.Off && l.Applies != model.Off {
 			return actions.Judged(false, text, linkWords(&l)).RefusedAs("replicating")
@@ -185,7 +185,7 @@ func (c *Case) overtaken(l *model.Source) string {
 		return actions.Names(others) + " " + phrase.Agree(len(others), "replicates", "replicate") + " from " + c.SourceName(l) + ": transactions would be applied twice"
 	}
 	if galera.Overtaken(c.Snapshot, c.node, l) {
-		return "the cluster has applied " + c.node.Sample.Slow.Replication.Position + ", this link stands at " + l.DoneGTID + ": let it take over instead"
+		return "the cluster has applied " + c.node.Sample.Slow.Replication.Position + ", this link is at " + l.DoneGTID + ": let it take over instead"
 	}
 	return ""
 }
@@ -211,7 +211,7 @@ func nobodyElseReplicates(c *Case) actions.Check {
 		return actions.Judged(false, text, "it is "+Standing(c.node)).RefusedAs("not-primary")
 	}
 	if seen := len(p.Nodes) + p.Arbitrators; p.Size.Or(0) > int64(seen) {
-		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here, and another may do it", seen, p.Size.V)).RefusedAs("member-unreachable")
+		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here; another one might", seen, p.Size.V)).RefusedAs("member-unreachable")
 	}
 	for _, o := range c.Others(func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) }) {
 		if r := o.Sample.Slow.Replication; r == nil || r.Error != "" {
@@ -284,7 +284,7 @@ func (c *Case) settled() []model.Source {
 	return links
 }
 
-const tooEarly = "started; watching whether it goes on"
+const tooEarly = "started; checking that it stays up"
 
 func linksStart(c *Case) (actions.Stage, string) {
 	links := c.settled()

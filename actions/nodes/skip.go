@@ -133,7 +133,7 @@ func skipIsExact(c *Case) actions.Check {
 		return actions.Judged(false, text, "with Galera for MySQL, only this member would consider it applied").RefusedAs("mysql-galera")
 	case gtid.One(l.FailedGTID) != "":
 	case !equal(mode, "OFF"):
-		return actions.Unproven(text, "the server does not tell its GTID").RefusedAs("gtid-unknown")
+		return actions.Unproven(text, "its GTID is not reported").RefusedAs("gtid-unknown")
 	case !serial(c.node):
 		return actions.Judged(false, text, "parallel appliers may have left others out: set replica_preserve_commit_order=ON").RefusedAs("commit-order")
 	}

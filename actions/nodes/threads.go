@@ -21,7 +21,7 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("START") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("link-changed", "its link is as it was when this was chosen", samePart),
+			ofPart("link-changed", "its link is unchanged since planning", samePart),
 			ofPart("link-running", "it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
 			ofPart("taken-over", "no other member has continued from there", func(c *Case, p *part) (bool, string) {
 				why := c.overtaken(p.link)
@@ -63,7 +63,7 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("STOP") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("link-changed", "its link is as it was when this was chosen", samePart),
+			ofPart("link-changed", "its link is unchanged since planning", samePart),
 			ofPart("link-stopped", "it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
 			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
@@ -214,7 +214,7 @@ func samePart(c *Case, p *part) (ok bool, found string) {
 	if strings.Contains(p.link.Connection, `\`) {
 		return false, "its name has a backslash: do it by hand"
 	}
-	return was == nil || was.Address() == p.link.Address(), "it leads to " + c.SourceName(p.link)
+	return was == nil || was.Address() == p.link.Address(), "it uses " + c.SourceName(p.link)
 }
 
 func partRuns(c *Case) (actions.Stage, string) {

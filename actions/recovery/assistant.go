@@ -19,7 +19,7 @@ import (
 )
 
 // Assistant is the steps.Guide of a recovery. It keeps the host readings and the operator's choices, and takes the
-// snapshot from the runner. It is safe for concurrent use; Read, Freshen and Start block on hosts.
+// snapshot from the runner. It is safe for concurrent use; Read, Refresh and Start block on hosts.
 type Assistant struct {
 	Runner  *actions.Runner
 	Hosts   *actions.Hosts

@@ -164,7 +164,7 @@ func TestAFullCrash(t *testing.T) {
 		{"not yet asked", func(t town) { t.node(3).Link = model.LinkConnecting }, "blind watch: connecting; db3", nil},
 		{"a stale view", func(t town) { t.Stale = "the last sample of the cluster is 9s old: too old to act on" }, "blind refused: stale", []string{"9s old"}},
 		{"nothing known", func(t town) { t.Snapshot.Nodes = nil }, "blind refused: no-data", nil},
-		{"no way to the hosts", func(t town) { t.Hosts = nil }, "full-crash watch: bootstrap-by-hand", []string{"db3: galera_recovery", "galera_new_cluster", "a lone garbd stays Primary", "host_command"}},
+		{"no host access", func(t town) { t.Hosts = nil }, "full-crash watch: bootstrap-by-hand", []string{"db3: galera_recovery", "galera_new_cluster", "a lone garbd stays Primary", "host_command"}},
 		{"nobody was ever seen to answer", func(t town) {
 			for _, n := range t.Snapshot.Nodes {
 				n.Sample, n.Name = nil, n.Address

@@ -22,7 +22,7 @@ var remedies = map[host.Cause]func(n *node) string{
 	},
 	host.CauseOptions: func(*node) string { return "correct that option in its option files" },
 	host.CausePort: func(*node) string {
-		return "end whatever listens on its port: as root, ss -ltnp names the process"
+		return "stop the process using its port: as root, ss -ltnp names the process"
 	},
 	host.CauseSpace:  func(*node) string { return "make room on the disk that is full: df -h shows it" },
 	host.CauseMemory: func(*node) string { return "free memory on its host, or lower innodb_buffer_pool_size" },
@@ -30,7 +30,7 @@ var remedies = map[host.Cause]func(n *node) string{
 		return "find the other server that uses its data, and stop that one: fuser -v " + n.reading.State.DataDir.Value.Path + "/ibdata1 names it"
 	},
 	host.CauseLibrary: func(*node) string { return "install the Galera library, or correct wsrep_provider in its option files" },
-	host.CauseKeys:    func(*node) string { return "give it back the keys that its data is encrypted with" },
+	host.CauseKeys:    func(*node) string { return "restore the encryption keys for its data" },
 }
 
 // startBlocker returns what keeps a stopped server from recovering its position, or the unrecognised failure of its
@@ -57,7 +57,7 @@ func (w *world) hindered() *steps.Move {
 	if remedy := remedies[f.Cause]; remedy != nil {
 		first = remedy(n)
 	}
-	m := w.refuse("cannot-start", "Correct what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n}, first, "once that is done, Enter looks again")
+	m := w.refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n}, first, "once that is done, Enter looks again")
 	m.Node = n.ID
 	switch {
 	case len(w.primaries) == 0:
@@ -66,7 +66,7 @@ func (w *world) hindered() *steps.Move {
 		m.Lost, m.GivesUp = []string{"without it, " + risk}, []string{n.ID}
 		m.Question = &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.words, Answers: []string{n.words}, Risk: risk, Text: "declare " + n.Name + " lost"}
 	case f.Cause == "":
-		m.Will = append(m.Will, "or, if nobody finds the reason, let an SST replace its data: type "+waySST)
+		m.Will = append(m.Will, "or, if no cause can be found, let an SST replace its data: type "+waySST)
 		m.Question = &steps.Question{Need: steps.NeedWay, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}
 	}
 	return m
@@ -95,7 +95,7 @@ func (n *node) afterFailure(o steps.Order, m *steps.Move) {
 	}
 	remedy := remedies[f.Cause]
 	if remedy == nil { // there may have been no group then
-		again := "look into its error log"
+		again := "check its error log"
 		if f.Cause == host.CauseAlone {
 			again = "check that wsrep_cluster_address lists the members, that port 4567 is open between the hosts, and that all or none use TLS"
 		}

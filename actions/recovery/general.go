@@ -89,10 +89,10 @@ func well(w *world) *steps.Move {
 	case len(left) == 0 && proven:
 		m.Code, m.Title = "whole", "The cluster is whole: "+m.Title
 	case len(left) == 0:
-		m.Code, m.Title = "unverified", "The cluster serves: "+m.Title
+		m.Code, m.Title = "unverified", "The cluster is up: "+m.Title
 		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")
 	default:
-		m.Code, m.Title = "incomplete", "The cluster serves: "+m.Title+", without "+names(left)
+		m.Code, m.Title = "incomplete", "The cluster is up: "+m.Title+", without "+names(left)
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out. If its server starts again, check it before it takes clients.")
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {

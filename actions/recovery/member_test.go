@@ -67,7 +67,7 @@ func TestASingleNode(t *testing.T) {
 			t.status(2, "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306", "wsrep_cluster_size", "3")
 		}, "joining watch: transfer (db3); db2", []string{"a second donor"}},
 		{"it catches up", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "3", "wsrep_local_recv_queue", "70") }, "joining watch: catching-up (db3); Joined, 70 write-sets", nil},
-		{"it waits for a donor in vain", newTown(3), func(t town) {
+		{"it is stuck waiting for a donor", newTown(3), func(t town) {
 			t.status(3, "wsrep_local_state", "1", "wsrep_cluster_status", "non-Primary")
 			t.running(3)
 			t.found("joiner-stuck", "db3:3306")
@@ -110,13 +110,13 @@ func TestASingleNode(t *testing.T) {
 			r := t.read(3, -1)
 			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
 		}, "stopped ask copy", []string{foreign}},
-		{"the way between the servers is broken", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
+		{"the network between the servers is down", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
 		{"its server runs and does not answer", without(), func(t town) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
 		{"and was told to stop by somebody", without(), func(t town) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
-		{"and heeds no stop, where no systemd tells", without(), func(t town) {
+		{"and ignores a stop, without systemd", without(), func(t town) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Own: map[host.Operation][]string{host.Kill: {"end-it"}}}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.Unheeded = map[string]bool{"db3:3306": true}
@@ -134,7 +134,7 @@ func TestASingleNode(t *testing.T) {
 		{"its host cannot be read", without(), func(t town) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
 		{"it was declared lost", without(), func(t town) { t.unreadable(3); t.says("db3 is dead") }, "well done: incomplete; db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
 		{"it does not let us in", without(), func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
-		{"no way to the hosts", without(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
+		{"no host access", without(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
 		{"its data directory is empty", without(), func(t town) {
 			t.Readings["db3:3306"].State.Grastate, t.Readings["db3:3306"].State.Empty = host.Part[*host.Grastate]{}, true
 		}, "stopped act start db3: SST", nil},

@@ -70,7 +70,7 @@ func TestALostQuorum(t *testing.T) {
 		{"one is ahead and is given up", survivor(), func(t town) { t.crashed(3, 1003); t.says(both...) }, "no-primary act make-primary db1", []string{"whatever db3 committed"}},
 		{"one runs and does not answer", survivor(), func(t town) { t.running(2); t.says(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
 		{"a host cannot be read", survivor(), func(t town) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},
-		{"no way to the hosts", survivor(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},
+		{"no host access", survivor(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},
 		{"one does not let us in", survivor(), func(t town) { t.node(2).Failure.Kind = model.FailAccess; t.says(both...) }, "locked-out refused: rejected; db2", nil},
 	} {
 		c.change(c.world)

@@ -54,7 +54,7 @@ func TestASplitBrain(t *testing.T) {
 		{"seen once only", split(), func(t town) { t.Snapshot.Findings = nil }, "split-brain watch: unconfirmed", nil},
 		{"a person chooses", split(), func(town) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
 		{"what each side wrote is looked up first", split(), func(t town) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
-		{"without a way to the hosts nothing is waited for", split(), func(t town) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
+		{"without host access nothing is waited for", split(), func(t town) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
 		{"the other side is stopped", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{"its data stays where it is"}},
 		{"a silent member was named", split(), func(t town) {
 			t.gone(1)
@@ -62,7 +62,7 @@ func TestASplitBrain(t *testing.T) {
 		}, "split-brain act service-stop db3", nil},
 		{"the larger side may be given up", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
 		{"a choice of another split brain is none", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306"} }, "split-brain ask side", nil},
-		{"no way to the hosts", split(), func(t town) {
+		{"no host access", split(), func(t town) {
 			t.Choices.Keep, t.Choices.Losers, t.Hosts = "db1:3306", []string{"db3:3306"}, nil
 		}, "split-brain watch: stop-by-hand (db3)", []string{"db3: systemctl stop mariadb", "until its grastate.dat is removed"}},
 		{"two clusters that never were one", split(), func(t town) { t.Snapshot.Findings = nil; t.found("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
@@ -79,7 +79,7 @@ func TestASplitBrain(t *testing.T) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Choices.Copy = map[string]bool{"db3:3306": false}
 		}, "apart act force-sst db3", nil},
-		{"what founded it is mended first", given(), func(t town) {
+		{"the cause of its bootstrap is fixed first", given(), func(t town) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Readings["db3:3306"].State.Founds.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
 		}, "apart refused: would-bootstrap; db3", []string{"configuration management"}},

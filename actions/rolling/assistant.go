@@ -187,7 +187,7 @@ func (a *Assistant) Next() *steps.Move {
 	return a.named(a.said(s, m))
 }
 
-// Read does nothing: hosts are read by Freshen.
+// Read does nothing: hosts are read by Refresh.
 func (*Assistant) Read(context.Context, *steps.Question, func(node, text string)) {}
 
 // Again drops the cached readings.

@@ -44,7 +44,7 @@ func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 	case m.Kind == Refused && !a.begun:
 		out.Kind = steps.Refused
 	case m.Kind == Refused:
-		out.Kind, out.Means = steps.Refused, "It cannot go on. To abort it leaves the servers as they are."
+		out.Kind, out.Means = steps.Refused, "It cannot go on. Aborting leaves the servers as they are."
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"
