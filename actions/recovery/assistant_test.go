@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -110,17 +111,19 @@ func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
 }
 
 func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
-	w := fallen()
-	w.safe(2)
-	a := seated(t, w, "")
-	m := a.Next()
-	expect(t, "before", m, "full-crash act bootstrap db2")
-	// Start rereads the hosts, which now fails.
-	run, instead := a.Start(t.Context(), m)
-	if run != nil || instead == nil {
-		t.Fatalf("it was run: %v", run)
-	}
-	expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+	synctest.Test(t, func(t *testing.T) {
+		w := fallen()
+		w.safe(2)
+		a := seated(t, w, "")
+		m := a.Next()
+		expect(t, "before", m, "full-crash act bootstrap db2")
+		// Start rereads the hosts, which now fails.
+		run, instead := a.Start(t.Context(), m)
+		if run != nil || instead == nil {
+			t.Fatalf("it was run: %v", run)
+		}
+		expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+	})
 }
 
 func TestAStaleViewDecidesNothing(t *testing.T) {

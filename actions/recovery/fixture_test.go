@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -81,8 +82,17 @@ func logOf(i int, members []model.Member) *apart.Log {
 	for k, m := range members {
 		_, _ = fmt.Fprintf(&text, "\t%d: %08d-0000-11f0-9b1e-8e0d5e3c1a77, %s\n", k, k, m.Name)
 	}
-	return apart.Read(text.String()+"====\n", time.UTC)
+	parsed, ok := parsedLogs.Load(text.String())
+	if !ok {
+		parsed = apart.Read(text.String()+"====\n", time.UTC)
+		parsedLogs.Store(text.String(), parsed)
+	}
+	log := *parsed.(*apart.Log) // tests change its fields
+	return &log
 }
+
+// parsedLogs caches logOf by the text of the log: thousands of random worlds share a few logs.
+var parsedLogs sync.Map
 
 // member makes a node a Synced member of a Primary Component.
 func (t town) member(i, size int, all []string) {
