@@ -32,6 +32,7 @@ type Action struct {
 
 // Outcome is the result of executing a step.
 type Outcome struct {
+	Code  string // of the refusal, if one stopped the step
 	Stage Stage
 	Text  string
 	Ran   []string // the exact statements sent or commands started

@@ -37,6 +37,8 @@ type Check struct {
 	Verdict  Verdict
 	// Waivers override the precondition once all their phrases are typed. If nil, it cannot be overridden.
 	Waivers []Waiver
+	// Code identifies why the precondition is not met; see RefusedAs.
+	Code string
 }
 
 // Summary returns the precondition followed by its evidence, if any.
@@ -72,6 +74,7 @@ type Step struct {
 
 // Exclusion is a selected target that the plan leaves out.
 type Exclusion struct {
+	Code   string // identifies the Reason
 	What   string // "thread 7 on db1 (system user)"
 	Reason string
 
@@ -110,6 +113,8 @@ type Plan struct {
 	Replaces bool
 	Tick     uint64
 	Session  Session
+
+	refusedCode string // set by Reject
 }
 
 // Refusal returns why the plan may not run: Refused, or the first precondition that is neither met nor waived. It

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// cost adds up what killing a target means.
+// addCost records what killing a target rolls back or leaves open.
 func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	trx := k.transaction(n, t.key.Thread)
 	if trx == nil {
@@ -22,11 +22,10 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 		k.longest = max(k.longest, trx.Age)
 		return
 	}
-	// A transaction that is older than its statement was begun by another one. Ages
-	// are whole seconds.
+	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
 	if trx.Age > t.seen.Time+time.Second {
 		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
-			t.what(), span(trx.Age), phrase.Number(int(trx.Modified), "row", "rows"), phrase.Number(int(trx.Locked), "row", "rows")))
+			t.what(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
 		return
 	}
 	k.unsure = true
@@ -34,21 +33,21 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	k.longest = max(k.longest, trx.Age)
 }
 
-// finish puts everything that concerns the plan as a whole into it.
+// finish fills in what applies to the plan as a whole.
 func (k *killPlanner) finish() *actions.Plan {
 	p := k.plan
 	p.Title = k.title()
 	k.confirm()
 	switch {
 	case p.Session.ReadOnly:
-		p.Refused = actions.ReadOnly
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	case k.count == 0 && len(p.Excluded) == 1:
-		p.Refused = p.Excluded[0].What + ": " + p.Excluded[0].Reason
+		p.Reject(actions.NewRefusal(p.Excluded[0].Code, p.Excluded[0].What+": "+p.Excluded[0].Reason))
 	case k.count == 0 && len(p.Excluded) > 1:
-		p.Refused = fmt.Sprintf("none of the %d chosen threads can be killed; the first is %s: %s",
-			len(p.Excluded), p.Excluded[0].What, p.Excluded[0].Reason)
+		p.Reject(actions.NewRefusal(p.Excluded[0].Code, fmt.Sprintf("none of the %d chosen threads can be killed; the first is %s: %s",
+			len(p.Excluded), p.Excluded[0].What, p.Excluded[0].Reason)))
 	case k.count == 0:
-		p.Refused = "no thread was selected"
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "no thread was selected"))
 	}
 	switch {
 	case k.count == 0:
@@ -88,7 +87,7 @@ func (k *killPlanner) title() string {
 	return fmt.Sprintf("Kill %d %s on %s", k.count, words.many, where)
 }
 
-// confirm sets how strictly the plan has to be confirmed.
+// setConfirmation sets the confirmation level and the word to type.
 func (k *killPlanner) confirm() {
 	p := k.plan
 	p.Level = actions.LevelYes
@@ -110,8 +109,7 @@ func (k *killPlanner) connectionEffects() {
 		"connections are closed; their clients lose them and may reconnect"))
 	switch {
 	case k.rollback > 0:
-		p.Effects = append(p.Effects, fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
-			phrase.Number(int(k.rollback), "changed row is", "changed rows are"), k.where(), span(k.longest)))
+		p.Effects = append(p.Effects, k.rollbackEffect())
 	case !k.blind:
 		p.Effects = append(p.Effects, "nothing to roll back, as far as seen")
 	}
@@ -126,8 +124,7 @@ func (k *killPlanner) queryEffects() {
 	p.Effects = append(p.Effects, phrase.Number(k.count, "statement ends with error 1317, its connection stays",
 		"statements end with error 1317, their connections stay"))
 	if k.rollback > 0 {
-		p.Effects = append(p.Effects, fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
-			phrase.Number(int(k.rollback), "changed row is", "changed rows are"), k.where(), span(k.longest)))
+		p.Effects = append(p.Effects, k.rollbackEffect())
 	}
 	if n := len(k.open); n > 0 {
 		text := "its transaction stays open and keeps its locks; X ends it"
@@ -161,12 +158,9 @@ func (k *killPlanner) commonUnknowns() {
 	k.plan.Unknowns = append(k.plan.Unknowns, "whether the application will run it again")
 }
 
-func (k *killPlanner) where() string {
-	names := make([]string, len(k.nodes))
-	for i, n := range k.nodes {
-		names[i] = n.Name
-	}
-	return strings.Join(names, ", ")
+func (k *killPlanner) rollbackEffect() string {
+	return fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
+		phrase.Number(int(k.rollback), "changed row is", "changed rows are"), actions.Names(k.nodes), span(k.longest))
 }
 
 func more(n int) string {

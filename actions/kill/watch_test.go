@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// ward builds the snapshots that a watch rule looks at.
+// snapshotFeed builds the snapshots for a watch.
 type ward struct {
 	tick uint64
 	at   time.Time
@@ -32,7 +33,7 @@ func (w *ward) begin(id uint64, user string, runs time.Duration) {
 	})
 }
 
-// after is the snapshot of a moment later.
+// after advances the time and returns a snapshot.
 func (w *ward) after(d time.Duration) *model.Snapshot {
 	w.tick++
 	w.at = w.at.Add(d)
@@ -44,8 +45,7 @@ func (w *ward) after(d time.Duration) *model.Snapshot {
 	return &model.Snapshot{Tick: w.tick, At: w.at, Interval: time.Second, Cluster: "shop-prod", Nodes: []*model.Node{n}}
 }
 
-// look lets the rule look at n snapshots, a second apart, and collects what it
-// names.
+// feed passes n snapshots, a second apart, to the watch and returns the threads it reports.
 func (w *ward) look(watch *Watch, n int) (named []uint64) {
 	for range n {
 		for _, t := range watch.Look(w.after(time.Second)) {
@@ -136,7 +136,7 @@ func TestAPreviewMustBeLongEnough(t *testing.T) {
 	} {
 		w, watch, n := newWard(), watchOf(t, rule), 0
 		for watch.Early() != "" {
-			if p := PlanWatch(w.after(0), actions.Session{}, watch); p.Refuse() == "" {
+			if p := PlanWatch(w.after(0), actions.Session{}, watch); !actiontest.RefusedFor(p, "preview-too-short") {
 				t.Fatalf("%s: may be armed after %d looks", rule, n)
 			}
 			w.look(watch, 1)
@@ -162,8 +162,8 @@ func TestArmingIsTypedAndInProductionWithTheClustersName(t *testing.T) {
 	if p := PlanWatch(s, actions.Session{Production: true}, watch); p.Level != actions.LevelCluster || p.Word != "shop-prod" {
 		t.Errorf("in production level %d, word %q", p.Level, p.Word)
 	}
-	if p := PlanWatch(s, actions.Session{ReadOnly: true}, watch); !strings.Contains(p.Refuse(), "read-only") {
-		t.Errorf("read-only says %q", p.Refuse())
+	if p := PlanWatch(s, actions.Session{ReadOnly: true}, watch); !actiontest.RefusedFor(p, "read-only") {
+		t.Errorf("read-only says %q", actiontest.RefusalText(p))
 	}
 }
 
@@ -206,5 +206,21 @@ func TestAWatchKeepsNoSampleAlive(t *testing.T) {
 	thread := threads.Thread{Node: node, Process: &model.Process{ID: 7}, Trx: &model.Transaction{}}
 	if bare := thread.Bare(); bare.Node.Sample != nil || bare.Trx != nil || bare.Key() != thread.Key() {
 		t.Errorf("%+v", bare)
+	}
+}
+
+func TestTheMemoryOfAWatchIsBounded(t *testing.T) {
+	w, watch := newWard(), watchOf(t, "kill query after 1 s where user:report")
+	watch.Arm()
+	for id := range uint64(3 * hitsKept) {
+		w.rows = nil
+		w.begin(id+1, "report", time.Hour)
+		w.look(watch, 7)
+	}
+	if watch.Total != 3*hitsKept || len(watch.Hits) != hitsKept || len(watch.told) != 1 || len(watch.last) != 1 || len(watch.spent) > MostPerMinute {
+		t.Errorf("after %d kills: %d hits, %d and %d threads, %d times", watch.Total, len(watch.Hits), len(watch.told), len(watch.last), len(watch.spent))
+	}
+	if slices.ContainsFunc(watch.Hits, func(h Hit) bool { return h.Thread.Node.Sample != nil }) {
+		t.Error("a hit keeps its sample alive")
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// withoutQuorum leaves db1 of a simulated cluster, without quorum.
+// withoutQuorum crashes db2 and db3 and returns the plan to make db1 Primary.
 func withoutQuorum(c *actiontest.Console, sim *demo.Cluster) *actions.Plan {
 	c.T.Helper()
 	for _, name := range []string{"db2", "db3"} {
@@ -140,14 +140,13 @@ func TestWhoWasDeclaredDeadIsAskedOnceMoreJustBefore(t *testing.T) {
 			t.Fatalf("%v %s", err, actiontest.Say(p))
 		}
 		result := runner.Start(t.Context(), p).Result()
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "db2 and db3 are Primary: a second one would be a split brain") {
+		if !actiontest.StoppedFor(result, "primary-exists: db2 db3") {
 			t.Errorf("%+v", result)
 		}
 	})
 }
 
-// twoSteps is a plan of two statements: to let the clients of a drained node of
-// PXC back.
+// twoSteps returns a plan of two statements: undraining a PXC node.
 func twoSteps(t *testing.T) (*actiontest.Console, *actions.Plan) {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{Flavour: model.FlavourPXC}, actions.Session{})
@@ -242,14 +241,14 @@ func TestWhatAnotherConsoleDoesBetweenTwoStepsStopsTheRun(t *testing.T) {
 			return delivered
 		})
 		result, _ := c.CarryOut(p)
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "pxc_maint_mode on db2 is now DISABLED, it was MAINTENANCE when this was chosen: someone else has changed it") ||
+		if !actiontest.StoppedFor(result, "changed-by-other: pxc_maint_mode db2 DISABLED MAINTENANCE") ||
 			strings.Contains(tap.statements(), "pxc_maint_mode") {
 			t.Errorf("%+v after %q", result, tap.statements())
 		}
 	})
 }
 
-// sendTo runs a statement that is none of the console's.
+// sendTo runs a statement behind the console's back.
 func sendTo(t *testing.T, driver func(string) (*mysql.Config, error), address, sql string) {
 	t.Helper()
 	cfg, err := driver(address)
@@ -300,9 +299,7 @@ func TestTheAuditLogAloneTellsWhatWasSentAndHoldsNoSecret(t *testing.T) {
 	})
 }
 
-// A jump of the wall clock must neither make what is on screen stale nor keep it
-// fresh: ages are taken by the monotonic clock, which only times that were taken
-// from it have.
+// A jump of the wall clock must not affect staleness, so these times need a monotonic clock reading.
 func TestAgesAreTakenByAClockThatDoesNotJump(t *testing.T) {
 	c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 	s := c.Latest()

@@ -15,41 +15,37 @@ import (
 // Check is one precondition of an action on a node.
 type Check func(*Case) actions.Check
 
-// Answers is the first of all preconditions.
+// Answers requires a reachable node with a fresh sample. It comes before all other preconditions.
 func Answers(c *Case) actions.Check {
 	text := c.node.Name + " answers"
 	switch {
 	case !c.node.Up():
-		return actions.Unproven(text, "no answer; unreachable does not mean down")
+		return actions.Unproven(text, "no answer; unreachable does not mean down").RefusedAs(actions.CodeUnreachable)
 	case c.node.Age > actions.Freshness(c.Snapshot):
-		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", c.node.Age.Round(time.Second)))
+		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age))).RefusedAs(actions.CodeStale)
 	}
 	return actions.Judged(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
 
-// isSynced requires a full member.
 func isSynced(c *Case) actions.Check {
-	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node))
+	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-synced")
 }
 
 func isPrimary(c *Case) actions.Check {
-	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node))
+	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-primary")
 }
 
-// Standing is a node's place in the group in words.
+// StateText describes a node's cluster status and local state: "Primary, Synced".
 func Standing(n *model.Node) string {
 	s := n.Status()
-	status := s.ClusterStatus
-	if status == "" {
-		status = "in no group"
-	}
+	status := cmp.Or(s.ClusterStatus, "in no group")
 	if !s.LocalState.Known {
 		return status
 	}
 	return status + ", " + s.State().String()
 }
 
-// Others are the nodes besides this one for which the condition holds.
+// Others returns the other nodes that satisfy ok.
 func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
 	var out []*model.Node
 	for _, n := range c.Nodes {
@@ -60,7 +56,7 @@ func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
 	return out
 }
 
-// Primary is the Primary Component that the node is in; nil: in none.
+// Primary returns the node's Primary Component, or nil.
 func (c *Case) Primary() *model.Component {
 	for i := range c.Components {
 		if p := &c.Components[i]; p.Primary && slices.Contains(p.Nodes, c.node.ID) {
@@ -70,8 +66,7 @@ func (c *Case) Primary() *model.Component {
 	return nil
 }
 
-// Primaries are the nodes that say they are in a Primary Component, by
-// component.
+// Primaries returns all Primary Components.
 func (c *Case) Primaries() []*model.Component {
 	var out []*model.Component
 	for i := range c.Components {
@@ -82,7 +77,7 @@ func (c *Case) Primaries() []*model.Component {
 	return out
 }
 
-// OnePrimary requires that there is no split brain.
+// OnePrimary requires exactly one Primary Component.
 func OnePrimary(c *Case) actions.Check {
 	const text = "there is one Primary Component"
 	all := c.Primaries()
@@ -90,17 +85,17 @@ func OnePrimary(c *Case) actions.Check {
 		return actions.Judged(true, text, c.Named(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 	}
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is in one")
+		return actions.Judged(false, text, "no node that answers is in one").RefusedAs("no-primary")
 	}
 	sides := make([]string, len(all))
 	for i, p := range all {
 		sides[i] = c.Named(p.Nodes)
 	}
 	return actions.Judged(false, text, "SPLIT BRAIN: there are several, one with "+strings.Join(sides, "; one with ")+
-		"; the losing side must come back by SST, never by IST")
+		"; the losing side must come back by SST, never by IST").RefusedAs("split-brain")
 }
 
-// Named lists nodes by their IDs for people.
+// JoinNames lists the names of the nodes with these IDs.
 func (c *Case) Named(ids []string) string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
@@ -112,31 +107,31 @@ func (c *Case) Named(ids []string) string {
 	return phrase.And(out)
 }
 
-// Stable requires that the membership is not just changing.
+// Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {
 	state := c.node.Status().EVSState
 	const text = "the membership is stable"
 	if state == "" {
 		return actions.Judged(true, text, "the server does not report wsrep_evs_state")
 	}
-	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state)
+	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state).RefusedAs("unstable")
 }
 
-// ServesNobody requires that the node is no donor just now.
+// NotDonor requires that the node is not serving a state transfer or a backup.
 func ServesNobody(c *Case) actions.Check {
 	text := c.node.Name + " is not serving a joiner"
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.DonorID == c.node.ID {
-			return actions.Judged(false, text, "it is the donor of "+cmp.Or(t.Joiner, Unseen)+": the transfer would fail")
+			return actions.Judged(false, text, "it is the donor of "+cmp.Or(t.Joiner, Unseen)+": the transfer would fail").RefusedAs("donor")
 		}
 	}
 	if value, ok := c.node.Running("wsrep_desync"); c.node.Status().State() == model.StateDonor && (!ok || equal(value, "OFF")) {
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and was not desynced by hand: a state transfer or a backup is running")
+		return actions.Judged(false, text, "it is "+Standing(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
 	}
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
 
-// Unseen is what a node without a name is called.
+// UnknownNode stands in for the name of a node that is not monitored.
 const Unseen = "a node not visible here"
 
 // takesClients reports whether a node serves clients now.
@@ -149,23 +144,22 @@ func takesClients(n *model.Node) bool {
 	return n.Synced()
 }
 
-// AnotherServes requires someone to go to for the clients.
+// AnotherServes requires another node that can take the clients.
 func AnotherServes(c *Case) actions.Check {
 	rest := c.Others(takesClients)
 	const text = "another node can take the clients"
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced and accepts clients")
+		return actions.Judged(false, text, "no other node that answers is Synced and accepts clients").RefusedAs("last-serving")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
 }
 
-// anotherSynced requires someone who could serve a joiner: neither desynced nor a
-// donor already.
+// anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.
 func anotherSynced(c *Case) actions.Check {
 	const text = "another node stays Synced and can be a donor"
 	rest := c.Others((*model.Node).Synced)
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced")
+		return actions.Judged(false, text, "no other node that answers is Synced").RefusedAs("last-synced")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
 }

@@ -57,14 +57,14 @@ var desyncRows = []*nodeRow{
 	},
 }
 
-// settingKnown requires that the present value was read.
+// settingKnown requires that the current value has been read.
 func settingKnown(l lever) Check {
 	return func(c *Case) actions.Check {
 		name := l.name(c.node)
 		text := "the current " + name + " is known"
 		value, ok := l.value(c.node)
 		if !ok {
-			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet")
+			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 		}
 		return actions.Judged(true, text, "it is "+value)
 	}
@@ -72,11 +72,10 @@ func settingKnown(l lever) Check {
 
 func isDesynced(c *Case) actions.Check {
 	value, _ := desyncing.value(c.node)
-	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value)
+	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value).RefusedAs("not-desynced")
 }
 
-// burden warns of a resync that holds up the group: the node asks for a pause
-// when its queue is over its limit.
+// queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.
 func burden(c *Case) []string {
 	queue, limit := c.node.Status().RecvQueue, galera.QueueLimit(c.node)
 	switch {
@@ -89,5 +88,5 @@ func burden(c *Case) []string {
 	case float64(queue.V) < limit.V:
 		return []string{fmt.Sprintf("%d write-sets are queued there, below the %.0f at which it would block the writers", queue.V, limit.V)}
 	}
-	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. From %.0f on, it blocks ALL WRITERS in the group until they are applied; better wait until it has caught up", queue.V, limit.V)}
+	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. From %.0f on, it blocks ALL WRITERS in the group until they are applied; wait until it has caught up", queue.V, limit.V)}
 }

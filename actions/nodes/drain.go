@@ -25,7 +25,7 @@ var drainRows = []*nodeRow{
 		},
 		checks: []Check{Answers, drainable, AnotherServes}, effects: drained,
 		unknowns: []string{"how soon the load balancer notices, and where it sends the clients"},
-		verify:   "the setting is checked until it has its new value",
+		verify:   valueRead,
 		seen:     turnedAway,
 	},
 	{
@@ -41,7 +41,7 @@ var drainRows = []*nodeRow{
 			}
 		},
 		unknowns: []string{"how long the rollbacks take", "how soon the load balancer notices, and where it sends the clients"},
-		verify:   "the setting is checked until it has its new value",
+		verify:   valueRead,
 		seen:     turnedAway,
 	},
 	{
@@ -49,18 +49,18 @@ var drainRows = []*nodeRow{
 		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: "drain",
 		turns:   []turn{{lever: rejecting, to: "NONE"}, {flavours: onPXC, lever: maintaining, to: "DISABLED"}},
 		checks:  []Check{Answers, settingKnown(rejecting), isPrimary},
-		effects: func(c *Case) []string { return []string{c.node.Name + " answers clients again"} },
-		verify:  "the setting is checked until it has its new value",
+		effects: func(c *Case) []string { return []string{c.node.Name + " accepts clients again"} },
+		verify:  valueRead,
 		seen:    func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
 	},
 }
 
-// drainable requires that the node's way of turning clients away is known.
+// drainable requires that the node's drain setting has been read.
 func drainable(c *Case) actions.Check {
 	return settingKnown(c.gate())(c)
 }
 
-// gate is the lever with which this node turns clients away.
+// drainSetting returns the setting that turns clients away on this node.
 func (c *Case) gate() lever {
 	if c.node.Sample.Server.Flavour == model.FlavourPXC {
 		return maintaining
@@ -80,13 +80,13 @@ func drained(c *Case) []string {
 	}
 }
 
-// Connections says how many are open on a node, for people.
+// Connections describes how many connections a node has open.
 func Connections(n *model.Node) string {
 	open := n.Status().ThreadsConnected
 	if !open.Known {
 		return "an unknown number"
 	}
-	return phrase.Number(int(open.V), "connection", "connections")
+	return phrase.Count(int(open.V), "connection")
 }
 
 func openTransactions(n *model.Node) string {

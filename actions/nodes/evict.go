@@ -13,10 +13,10 @@ import (
 
 var evicting = lever{option: "evs.evict"}
 
-// memberUUID stands for the id under which the group knows the node.
+// memberUUID is a placeholder for the node's wsrep_gcomm_uuid.
 const memberUUID = "{gcomm uuid}"
 
-// evictRows shut a member out, and let it in again.
+// evictRows evict a member and clear the eviction list.
 var evictRows = []*nodeRow{
 	{
 		id: "evict", name: "Evict", title: "Evict {node} from the group for good",
@@ -72,23 +72,23 @@ var evictRows = []*nodeRow{
 	},
 }
 
-// quorumWithout requires that the rest stays Primary when the node is torn out.
+// quorumWithout requires that the rest stays Primary after the eviction, which counts like a crash.
 func quorumWithout(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	all := c.Primaries()
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is Primary")
+		return actions.Judged(false, text, "no node that answers is Primary").RefusedAs("no-primary")
 	}
 	p := all[0]
 	if p.Quorum == nil {
-		return actions.Unproven(text, "the weights of the members are not known, or do not add up")
+		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
 	gone := append([]string{c.node.ID}, p.Silent...)
 	rest := p.Quorum.Without(gone...).Total
-	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total))
+	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
 }
 
-// unwell is the first precondition of an eviction.
+// silentOrDelayed keeps a healthy node from being evicted.
 func unwell(c *Case) actions.Check {
 	text := c.node.Name + " does not answer, or is delayed in the group"
 	if !c.node.Up() {
@@ -101,14 +101,14 @@ func unwell(c *Case) actions.Check {
 	if len(saying) > 0 {
 		return actions.Judged(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
 	}
-	return actions.Judged(false, text, "it answers and no member reports it as delayed; to take it out, stop it")
+	return actions.Judged(false, text, "it answers and no member reports it as delayed; to take it out, stop it").RefusedAs("healthy")
 }
 
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
-		return actions.Judged(false, text, "no Primary node that answers lists it: it is already out of the group")
+		return actions.Judged(false, text, "no Primary node that answers lists it: it is already out of the group").RefusedAs("not-listed")
 	}
 	return actions.Judged(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
 }
@@ -117,12 +117,12 @@ func knownToTheGroup(c *Case) actions.Check {
 	const text = "its group ID is known"
 	id := c.node.Status().GcommUUID
 	if id == "" || strings.Trim(id, "0123456789abcdefABCDEF-") != "" {
-		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here")
+		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here").RefusedAs("uuid-unknown")
 	}
 	return actions.Judged(true, text, id)
 }
 
-// firstHealthy is a Synced node that gives an order in another one's place.
+// firstHealthy returns a Synced node to run the eviction on.
 func firstHealthy(c *Case) []*model.Node {
 	if all := c.Others((*model.Node).Synced); len(all) > 0 {
 		return all[:1]
@@ -134,13 +134,13 @@ func healthyAgent(c *Case) actions.Check {
 	const text = "a Synced node can evict it"
 	all := firstHealthy(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no other node is Synced")
+		return actions.Judged(false, text, "no other node is Synced").RefusedAs("last-synced")
 	}
 	return actions.Judged(true, text, all[0].Name)
 }
 
-// evictors are the nodes that remember an eviction: the list spreads to all
-// members, and each forgets it for itself (seen on Galera 26.4).
+// evictors returns the nodes with a non-empty eviction list. The list spreads to all members, but must be cleared on
+// each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
 	var out []*model.Node
 	for _, n := range c.Nodes {
@@ -151,8 +151,7 @@ func evictors(c *Case) []*model.Node {
 	return out
 }
 
-// evicted are the instances that are shut out, with the names of those nodes
-// that are known.
+// evicted returns the evicted UUIDs, with node names where known.
 func evicted(c *Case) []string {
 	var out []string
 	for _, n := range evictors(c) {
@@ -174,12 +173,12 @@ func somebodyIsOut(c *Case) actions.Check {
 	const text = "there is an eviction to forget"
 	all := evicted(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "wsrep_evs_evict_list is empty on every node that answers")
+		return actions.Judged(false, text, "wsrep_evs_evict_list is empty on every node that answers").RefusedAs("no-evictions")
 	}
 	return actions.Judged(true, text, phrase.And(all))
 }
 
-// Lists reports whether a node's view has the other as a member.
+// Lists reports whether other is a member of n's view.
 func Lists(n, other *model.Node) bool {
 	members, _ := n.Status().Members()
 	return slices.ContainsFunc(members, other.Has)

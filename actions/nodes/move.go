@@ -14,9 +14,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// moveRows let a replica go on at another source. Both MariaDB and MySQL keep the account, TLS,
-// filters and delay of a link when only its host and port change, and throw away what it has
-// received and not applied.
+// moveRows point a replica at another source. When only host and port change, MariaDB and MySQL keep the link's
+// account, TLS, filters and delay, and discard what was received but not applied.
 var moveRows = []*nodeRow{
 	{
 		id: "move-replica", name: "Change source", title: "Make {node} replicate from {value}",
@@ -44,25 +43,25 @@ var moveRows = []*nodeRow{
 				return nil
 			}
 			out := []string{
-				c.node.Name + " goes on from where it is, and gets the writes of " + to.Name + " from then on",
+				c.node.Name + " resumes from its position and gets the writes of " + to.Name + " from then on",
 				"account, TLS, filters and delay of the link stay as they are",
 			}
 			if others := galera.Counterparts(c.Snapshot, c.node, l); len(others) > 0 && !c.node.WithoutGalera() {
-				out = append(out, "the links that stand by on "+actions.Names(others)+" still lead to "+c.SourceName(l)+": change them too, or they cannot take over")
+				out = append(out, "the standby links on "+actions.Names(others)+" still point at "+c.SourceName(l)+": change them too, or they cannot take over")
 			}
 			if links := to.Links(); len(links) > 0 {
 				text := to.Name + " replicates from " + phrase.And(c.Follows(to)) + " itself"
 				if slices.ContainsFunc(links, func(l model.Source) bool { return !l.Running() }) {
-					text += ", and does not work either: " + c.node.Name + " receives only what clients write to " + to.Name
+					text += ", and that link is down: " + c.node.Name + " receives only what clients write to " + to.Name
 				}
 				out = append(out, text)
 			}
 			if e := l.SQLError; e.Code != 0 {
-				out = append(out, fmt.Sprintf("the event that stopped it comes again: error %d, %s", e.Code, e.Text))
+				out = append(out, fmt.Sprintf("the event that stopped it recurs: error %d, %s", e.Code, e.Text))
 			}
 			return out
 		},
-		unknowns: []string{"whether the new source lets the replication account in, and whether it can be reached from there"},
+		unknowns: []string{"whether the new source accepts the replication account, and whether it can be reached from there"},
 		verify:   "its link is watched until both threads run with the new source, or one reports an error",
 		undo:     "switch back to the old source the same way",
 		seen:     movedOn, patience: 30 * time.Second, everywhere: true, logs: true,
@@ -80,10 +79,10 @@ var moveRows = []*nodeRow{
 	},
 }
 
-// moveTo names a move for people: the new source, and of several links the one that is meant.
+// moveTo returns the label of a move: the new source, and the link if there are several.
 func moveTo(n *model.Node, l *model.Source, to *model.Node) string { return linkName(n, l, to.Name) }
 
-// linkName adds to a source which of a node's links is meant, if there are several.
+// linkName appends the connection name to source if the node has several links.
 func linkName(n *model.Node, l *model.Source, source string) string {
 	if len(n.Links()) < 2 {
 		return source
@@ -94,7 +93,7 @@ func linkName(n *model.Node, l *model.Source, source string) string {
 	return source + " (connection " + l.Connection + ")"
 }
 
-// movesOf are the other servers that a link of the node does not lead to.
+// movesOf returns the labels of all moves to a server other than the link's current source.
 func movesOf(c *Case) []string {
 	var out []string
 	c.eachMove(func(l *model.Source, to *model.Node) {
@@ -114,7 +113,7 @@ func (c *Case) eachMove(do func(*model.Source, *model.Node)) {
 	}
 }
 
-// move is the link that is to go on elsewhere, and where; to is nil while that is not chosen.
+// move returns the selected link and its new source; to is nil until one is selected.
 func (c *Case) move() (l *model.Source, to *model.Node) {
 	l = c.link()
 	c.eachMove(func(link *model.Source, o *model.Node) {
@@ -125,7 +124,7 @@ func (c *Case) move() (l *model.Source, to *model.Node) {
 	return l, to
 }
 
-// linkOf is a node's link by its name; nil where it has none.
+// linkOf returns a node's link by connection name, or nil.
 func linkOf(n *model.Node, connection string) *model.Source {
 	if n == nil {
 		return nil
@@ -137,7 +136,7 @@ func linkOf(n *model.Node, connection string) *model.Source {
 	return nil
 }
 
-// onLink is a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
+// linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
 func (c *Case) onLink(l *model.Source, verb, rest string) string {
 	if c.node.Sample.Server.Flavour != model.FlavourMariaDB {
 		return strings.TrimRight(verb+" REPLICA "+rest, " ") + " FOR CHANNEL " + actions.Quoted(l.Connection)
@@ -172,7 +171,7 @@ func changeSource(c *Case) []string {
 	return []string{change, c.onLink(l, "START", "")}
 }
 
-// ofSource is a precondition of the new source; it is met while none is chosen.
+// sourceCheck wraps a precondition on the new source. It is met until a source is selected.
 func ofSource(text string, check func(*Case, *model.Source, *model.Node, string) actions.Check) Check {
 	return func(c *Case) actions.Check {
 		l, to := c.move()
@@ -180,9 +179,9 @@ func ofSource(text string, check func(*Case, *model.Source, *model.Node, string)
 		case to == nil:
 			return actions.Judged(true, text, "no new source was chosen yet")
 		case to.Failure != nil && to.Failure.Kind == model.FailStranger:
-			return actions.Unproven(text, to.Name+" was never connected to: accept it first")
+			return actions.Unproven(text, to.Name+" was never connected to: accept it first").RefusedAs("source-unaccepted")
 		case !to.Up() || to.Age > actions.Freshness(c.Snapshot):
-			return actions.Unproven(text, to.Name+" does not answer")
+			return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 		}
 		return check(c, l, to, text)
 	}
@@ -191,41 +190,41 @@ func ofSource(text string, check func(*Case, *model.Source, *model.Node, string)
 func someSource(c *Case) actions.Check {
 	const text = "there is another server to replicate from"
 	if c.value == "" {
-		return actions.Judged(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers")
+		return actions.Judged(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers").RefusedAs("no-other-server")
 	}
 	l, to := c.move()
 	if to == nil {
-		return actions.Judged(false, text, c.value+" is not known here")
+		return actions.Judged(false, text, c.value+" is not known here").RefusedAs("source-unknown")
 	}
-	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now")
+	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
 }
 
-// sameLink requires that the link still leads to where it did when this was chosen.
+// sameLink requires that the link's source has not changed since the plan was made.
 func sameLink(c *Case) actions.Check {
-	const text = "its link is as it was when this was chosen"
+	const text = "its link is unchanged since planning"
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
 	if strings.Contains(l.Connection, `\`) {
-		return actions.Judged(false, text, "its name has a backslash: do it by hand")
+		return actions.Judged(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
 	}
-	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it leads to "+c.SourceName(l))
+	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
-// sourceReachable requires an address that means the same server to the replica: one that leads
-// into a tunnel here would send the replication account elsewhere.
+// sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
+// send the replication credentials elsewhere.
 func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	host, port, err := net.SplitHostPort(to.Address)
 	if err != nil || strings.ContainsAny(host, `/\'`) {
-		return actions.Judged(false, text, to.Address+" is valid on this host only")
+		return actions.Judged(false, text, to.Address+" is valid on this host only").RefusedAs("local-address")
 	}
 	if ip := net.ParseIP(host); strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback() {
 		here, there := &c.node.Sample.Server, &to.Sample.Server
 		if here.Hostname == "" || here.Hostname != there.Hostname || port != there.Port.Word() {
-			return actions.Judged(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use")
+			return actions.Judged(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use").RefusedAs("tunnel")
 		}
 	}
 	if to.Elsewhere > 0 {
-		return actions.Judged(false, text, "several servers answer at "+to.Address)
+		return actions.Judged(false, text, "several servers answer at "+to.Address).RefusedAs("load-balancer")
 	}
 	return actions.Judged(true, text, to.Address)
 }
@@ -233,11 +232,11 @@ func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) acti
 func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	id, known := c.node.Running("server_id")
 	if _, there := to.Running("server_id"); !known || !there {
-		return actions.Unproven(text, "not read yet")
+		return actions.Unproven(text, "not read yet").RefusedAs("settings-unread")
 	}
 	for _, o := range append(c.Replicas(to), to) {
 		if o != c.node && o.Setting("server_id") == id {
-			return actions.Judged(false, text, o.Name+" has "+id+" too")
+			return actions.Judged(false, text, o.Name+" has "+id+" too").RefusedAs("same-server-id")
 		}
 	}
 	return actions.Judged(true, text, "it is "+id)
@@ -246,15 +245,15 @@ func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.
 func noRing(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	above := galera.Upstream(c.Snapshot, to)
 	if slices.Contains(above, c.node) {
-		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name)
+		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name).RefusedAs("ring")
 	}
-	if p := c.Primary(); p != nil { // what one member gets, all have
+	if p := c.Primary(); p != nil { // what one member receives reaches all of them
 		i := slices.IndexFunc(above, func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) })
 		switch {
 		case i == 0:
-			return actions.Judged(false, text, to.Name+" is a member of the same cluster")
+			return actions.Judged(false, text, to.Name+" is a member of the same cluster").RefusedAs("same-cluster")
 		case i > 0:
-			return actions.Judged(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster")
+			return actions.Judged(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster").RefusedAs("cluster-ring")
 		}
 	}
 	return actions.Judged(true, text, "it does not")
@@ -269,43 +268,42 @@ func logsForReplicas(_ *Case, _ *model.Source, to *model.Node, text string) acti
 	for _, l := range []lever{logging, loggingUpdates} {
 		value, ok := l.value(to)
 		if !ok {
-			return actions.Unproven(text, l.name(to)+" has not been read yet")
+			return actions.Unproven(text, l.name(to)+" has not been read yet").RefusedAs("settings-unread")
 		}
 		if model.ParseFlag(value) != model.On {
-			return actions.Judged(false, text, l.name(to)+" is "+value+" on "+to.Name)
+			return actions.Judged(false, text, l.name(to)+" is "+value+" on "+to.Name).RefusedAs("no-binlog")
 		}
 	}
 	return actions.Judged(true, text, "log_bin and "+loggingUpdates.name(to)+" are ON")
 }
 
-// hasAll requires that the new source has all that the replica has. Between live servers one is
-// always a little ahead in what is known here: what is missing is on its way then, and waited
-// for once the link is stopped.
+// hasAll requires that the new source has every transaction that the replica has. Samples of live servers always differ
+// a little; the missing transactions are then in flight, and are waited for once the link is stopped.
 func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check {
 	at := galera.GoesOn(c.Snapshot, c.node, l, to)
 	switch {
 	case at.Why != "":
-		return actions.Judged(false, text, at.Why)
+		return actions.Judged(false, text, at.Why).RefusedAs("gtid-unusable")
 	case at.Lacks == "":
 		return actions.Judged(true, text, place(l))
 	case at.Own:
-		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself")
+		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself").RefusedAs("errant-writes")
 	case c.supplied(l, to) && (!c.final || !l.Idle()):
-		return actions.Judged(true, text, "all but the newest, which is on its way and waited for")
+		return actions.Judged(true, text, "all but the newest, which is in flight and awaited")
 	}
 	links := to.Links()
 	for i := range links {
 		if o := &links[i]; gtid.Covers(o.GotGTID, at.Lacks) {
 			if o.Applies == model.On {
-				return actions.Unproven(text, to.Name+" has received "+at.Lacks+" and is still applying it")
+				return actions.Unproven(text, to.Name+" has received "+at.Lacks+" and is still applying it").RefusedAs("source-applying")
 			}
-			return actions.Judged(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped")
+			return actions.Judged(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped").RefusedAs("source-stopped")
 		}
 	}
-	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks)
+	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks).RefusedAs("source-behind")
 }
 
-// supplied reports whether the new source gets what the old one does, and both work.
+// sameUpstream reports whether the old and the new source are both healthy and receive the same writes.
 func (c *Case) supplied(l *model.Source, to *model.Node) bool {
 	old := c.SourceOf(l)
 	if old == nil || !old.Up() {
@@ -319,33 +317,33 @@ func (c *Case) supplied(l *model.Source, to *model.Node) bool {
 		slices.ContainsFunc(galera.Upstream(c.Snapshot, to), func(n *model.Node) bool { return slices.Contains(above, n) })
 }
 
-// logsGoBack requires that the new source still has the binary logs from where the replica is.
-// MariaDB sends what it has without a word about a gap, unless gtid_strict_mode is on.
+// logsGoBack requires that the new source still has the binary logs from the replica's position on. Unless
+// gtid_strict_mode is on, MariaDB silently skips a gap.
 func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.Check {
 	switch {
 	case c.node.Sample.Server.Flavour != model.FlavourMariaDB:
 		lost, known := galera.Purged(c.node, to)
 		if !known {
-			return actions.Unproven(text, "gtid_purged cannot be compared")
+			return actions.Unproven(text, "gtid_purged cannot be compared").RefusedAs("purged-unknown")
 		}
 		if lost != "" {
-			return actions.Judged(false, text, "purged: "+lost)
+			return actions.Judged(false, text, "purged: "+lost).RefusedAs("logs-purged")
 		}
 		return actions.Judged(true, text, "nothing that it needs is purged")
 	case !c.final:
 		return actions.Judged(true, text, "read just before")
 	case c.log == nil:
-		return actions.Unproven(text, to.Name+" does not answer")
+		return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 	case c.log.err != "":
-		return actions.Unproven(text, "they cannot be read: "+c.log.err)
+		return actions.Unproven(text, "they cannot be read: "+c.log.err).RefusedAs("logs-unreadable")
 	}
 	if missed := missedBefore(c.log, gtid.Parse(l.DoneGTID), gtid.Parse(to.Sample.Slow.Replication.Position)); missed != "" {
-		return actions.Judged(false, text, missed)
+		return actions.Judged(false, text, missed).RefusedAs("log-gap")
 	}
 	return actions.Judged(true, text, place(l))
 }
 
-// missedBefore says what a replica at a position would miss of a log; "" where nothing.
+// logGap describes the gap between a replica's position and the start of a log; "" if there is none.
 func missedBefore(log *logStart, done, now gtid.Position) string {
 	for _, id := range log.After {
 		if at, known := done.In(id.Domain); !known || at.Number < id.Number {
@@ -367,7 +365,7 @@ func missedBefore(log *logStart, done, now gtid.Position) string {
 	return ""
 }
 
-// caughtUp waits until the link stands still and the new source has all that it received.
+// caughtUp verifies that the link is stopped and the new source has everything it received.
 func caughtUp(c *Case) (actions.Stage, string) {
 	l, to := c.move()
 	switch {
@@ -390,7 +388,7 @@ func movedOn(c *Case) (actions.Stage, string) {
 	e := l.Error()
 	switch {
 	case to == nil || c.SourceOf(l) != to:
-		return actions.Verifying, "it still leads to " + c.SourceName(l)
+		return actions.Verifying, "it still uses " + c.SourceName(l)
 	case l.Running():
 		return actions.Done, "replicates from " + to.Name + "; " + place(l)
 	case e.Code != 0:

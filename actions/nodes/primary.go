@@ -44,12 +44,12 @@ var primaryRows = []*nodeRow{{
 		if !c.node.Synced() {
 			return actions.Verifying, "Primary; its state is " + c.node.Status().State().String()
 		}
-		return actions.Done, "Primary and Synced, " + phrase.Number(int(c.node.Status().ClusterSize.Or(1)), "member", "members")
+		return actions.Done, "Primary and Synced, " + phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
 	},
 	patience: 30 * time.Second, limit: 15 * time.Second, everywhere: true, members: true,
 }}
 
-// home is the component that the node is in, Primary or not.
+// component returns the node's component, Primary or not.
 func (c *Case) home() *model.Component {
 	for i := range c.Components {
 		if slices.Contains(c.Components[i].Nodes, c.node.ID) {
@@ -59,34 +59,33 @@ func (c *Case) home() *model.Component {
 	return nil
 }
 
-// isCutOff requires a node that is linked to the group and outside of any Primary
-// Component: on a Primary one the server says OK and does nothing.
+// isCutOff requires a connected, non-Primary node. On a Primary node pc.bootstrap returns OK and does nothing.
 func isCutOff(c *Case) actions.Check {
 	s, text := c.node.Status(), c.node.Name+" is connected and non-Primary"
 	switch {
 	case s.InPrimary():
-		return actions.Judged(false, text, "it is Primary already")
+		return actions.Judged(false, text, "it is Primary already").RefusedAs("already-primary")
 	case s.Connected != model.On || !strings.EqualFold(s.ClusterStatus, model.NonPrimary):
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and not connected to a group: start it or reconnect it instead")
+		return actions.Judged(false, text, "it is "+Standing(c.node)+" and not connected to a group: start it or reconnect it instead").RefusedAs("disconnected")
 	case s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining:
-		return actions.Judged(false, text, "it is joining a Primary Component")
+		return actions.Judged(false, text, "it is joining a Primary Component").RefusedAs("joining")
 	}
 	return actions.Judged(true, text, "it is "+Standing(c.node))
 }
 
-// NoPrimary requires that nobody is Primary.
+// NoPrimary requires that no other node is Primary or joining a Primary Component.
 func NoPrimary(c *Case) actions.Check {
 	const text = "no Primary Component exists"
 	found := c.Others(func(n *model.Node) bool { return n.Status().InPrimary() && n.Up() })
 	if len(found) > 0 {
-		return actions.Judged(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain")
+		return actions.Judged(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
 	}
 	joining := c.Others(func(n *model.Node) bool {
 		s := n.Status()
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		return actions.Judged(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here")
+		return actions.Judged(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {
 		return actions.Judged(true, text, "no node answers; the next checks show whether one is Primary out of sight")
@@ -99,18 +98,17 @@ func sharedHistory(c *Case) actions.Check {
 	const text = "all nodes share one history"
 	mine := c.node.Status().ClusterStateUUID
 	if strings.Trim(mine, "0-") == "" {
-		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")")
+		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")").RefusedAs("no-history")
 	}
-	// Whoever was given up comes back by SST, whatever its history is.
+	// A node that was given up comes back by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.Of(n).History != mine })
 	if len(other) > 0 {
-		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History))
+		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History)).RefusedAs("other-history")
 	}
 	return actions.Judged(true, text, mine)
 }
 
-// appliedAll requires that nobody has write-sets to apply: until then its seqno is
-// not its position.
+// appliedAll requires empty receive queues: until then a node's seqno is not its final position.
 func appliedAll(c *Case) actions.Check {
 	const text = "no write-sets are queued, so seqnos can be compared"
 	for _, n := range c.Nodes {
@@ -118,26 +116,26 @@ func appliedAll(c *Case) actions.Check {
 		switch {
 		case !n.Up():
 		case !queue.Known:
-			return actions.Unproven(text, n.Name+" does not report its queue")
+			return actions.Unproven(text, n.Name+" does not report its queue").RefusedAs("queue-unknown")
 		case queue.V > 0:
-			return actions.Judged(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V))
+			return actions.Judged(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V)).RefusedAs("queue-not-empty")
 		}
 	}
 	return actions.Judged(true, text, "all queues are empty")
 }
 
-// mostAdvanced requires the node that lacks nothing that another one has.
+// mostAdvanced requires that no reachable node has a higher seqno.
 func mostAdvanced(c *Case) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
 	mine := c.node.Status().LastCommitted
 	if !mine.Known || mine.V < 0 {
-		return actions.Unproven(text, "its wsrep_last_committed is not known")
+		return actions.Unproven(text, "its wsrep_last_committed is not known").RefusedAs("seqno-unknown")
 	}
 	var best *model.Node
 	for _, n := range c.Others((*model.Node).Up) {
 		theirs := n.Status().LastCommitted
 		if !theirs.Known {
-			return actions.Unproven(text, "wsrep_last_committed of "+n.Name+" is not known")
+			return actions.Unproven(text, "wsrep_last_committed of "+n.Name+" is not known").RefusedAs("seqno-unknown")
 		}
 		if theirs.V > mine.V && (best == nil || theirs.V > best.Status().LastCommitted.V) {
 			best = n
@@ -145,7 +143,7 @@ func mostAdvanced(c *Case) actions.Check {
 	}
 	if best != nil {
 		return actions.Judged(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: make %s Primary instead",
-			c.node.Name, mine.V, best.Name, best.Status().LastCommitted.V, best.Name))
+			c.node.Name, mine.V, best.Name, best.Status().LastCommitted.V, best.Name)).RefusedAs("behind")
 	}
 	return actions.Judged(true, text, fmt.Sprintf("it is at seqno %d", mine.V))
 }

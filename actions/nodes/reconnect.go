@@ -40,32 +40,31 @@ var reconnectRows = []*nodeRow{
 	},
 }
 
-// addressJoins requires an address that leads to others.
+// addressJoins requires a wsrep_cluster_address that joins rather than bootstraps.
 func addressJoins(c *Case) actions.Check {
 	const text = "its wsrep_cluster_address names members to join"
 	address, ok := c.node.Running("wsrep_cluster_address")
 	if !ok {
-		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet")
+		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 	}
 	if settings.FoundsAlone(address) {
-		return actions.Judged(false, text, "it is "+address+": that would bootstrap a second cluster")
+		return actions.Judged(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
 	}
-	return actions.Judged(address != "", text, "it is "+address)
+	return actions.Judged(address != "", text, "it is "+address).RefusedAs("no-address")
 }
 
-// reachesOthers requires that the node is not the last member: alone it would
-// leave the group and end it.
+// notLastMember requires another Primary node: the group ends when its last member leaves.
 func reachesOthers(c *Case) actions.Check {
 	const text = "another node is in the Primary Component"
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	if len(rest) == 0 {
-		return actions.Judged(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin")
+		return actions.Judged(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin").RefusedAs("last-primary")
 	}
 	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
 }
 
-// oneHistory requires no trace of a split brain: whoever was Primary apart from the
-// others keeps the same history and would get IST over rows that differ.
+// oneHistory requires no sign of a split brain. A node that was Primary on its own keeps the same history, and would
+// get IST on top of different rows.
 func oneHistory(c *Case) actions.Check {
 	found := OnePrimary(c)
 	if found.Verdict != actions.Met {
@@ -74,17 +73,17 @@ func oneHistory(c *Case) actions.Check {
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
-			return actions.Judged(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs))
+			return actions.Judged(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs)).RefusedAs("other-history")
 		}
 		if mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted; mine.Known && theirs.Known && !c.node.Status().InPrimary() && mine.V > theirs.V {
-			return actions.Judged(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V))
+			return actions.Judged(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V)).RefusedAs("ahead")
 		}
 	}
 	return actions.Judged(true, text, history(c.node))
 }
 
-// history is the history that a node's data belong to. One that has left the
-// group, or was evicted, shows zeros in place of the group's.
+// history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
+// cluster's UUID.
 func history(n *model.Node) string {
 	s := n.Status()
 	if strings.Trim(s.ClusterStateUUID, "0-") == "" {
@@ -93,15 +92,14 @@ func history(n *model.Node) string {
 	return s.ClusterStateUUID
 }
 
-// neverApart requires that the node's data did not part from the group's: it has the same
-// history all the same.
+// notDiverged requires that the node's data has not diverged from the group's, which its state UUID would not show.
 func neverApart(c *Case) actions.Check {
 	text := c.node.Name + " took no writes on its own"
 	why := apart.Why(c.Snapshot, c.node.ID, apart.Of(c.node))
 	if why == "" {
 		return actions.Judged(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}
-	out := actions.Judged(false, text, why+": it must come back by SST only")
+	out := actions.Judged(false, text, why+": it must come back by SST only").RefusedAs("diverged")
 	if c.Apart(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
 			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",
@@ -111,8 +109,7 @@ func neverApart(c *Case) actions.Check {
 	return out
 }
 
-// servedByIST requires that the node can be brought up to date while it runs: a
-// full copy needs a restart, and a server that is offered one ends.
+// servedByIST requires that IST is possible. An SST needs a restart, and a running server that is offered one exits.
 func servedByIST(c *Case) actions.Check {
 	const text = "it can come back by IST"
 	f := galera.ForecastJoin(c.Snapshot, galera.JoinerOf(c.node), galera.GroupRate(c.Snapshot))
@@ -120,17 +117,17 @@ func servedByIST(c *Case) actions.Check {
 	case galera.ProspectIST:
 		return actions.Judged(true, text, f.Why)
 	case galera.ProspectUnknown:
-		return actions.Unproven(text, f.Why)
+		return actions.Unproven(text, f.Why).RefusedAs("ist-unknown")
 	}
-	return actions.Judged(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead")
+	return actions.Judged(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead").RefusedAs("needs-sst")
 }
 
 func notVotedOut(c *Case) actions.Check {
 	return actions.Judged(c.node.Status().State() != model.StateInconsistent, c.node.Name+" was not voted out as inconsistent",
-		"its state is "+c.node.Status().State().String())
+		"its state is "+c.node.Status().State().String()).RefusedAs("inconsistent")
 }
 
-// returned looks for a node that left the group and is back.
+// verifyRejoined checks that the node left the group and is Synced again.
 func returned(c *Case) (actions.Stage, string) {
 	s := c.node.Status()
 	switch {

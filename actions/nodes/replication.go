@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Statements for all links of a server. MySQL has had the new words since 8.0.22, MariaDB
-// has them for single links only.
+// Statements for all links of a server. MySQL has had the REPLICA keyword since 8.0.22; MariaDB has it for single links
+// only.
 var (
 	startLinks = []turn{{flavours: onMariaDB, sql: "START ALL SLAVES", order: true}, {flavours: onMySQL, sql: "START REPLICA", order: true}}
 	stopLinks  = []turn{{flavours: onMariaDB, sql: "STOP ALL SLAVES", order: true}, {flavours: onMySQL, sql: "STOP REPLICA", order: true}}
@@ -99,7 +99,7 @@ var replicationRows = []*nodeRow{
 		effects: func(c *Case) []string {
 			return []string{"clients that write to " + c.node.Name + " get an error", "accounts with SUPER or READ_ONLY ADMIN can still write", "it lasts until the next restart: put read_only=ON into its option file too"}
 		},
-		verify: "the setting is checked until it has its new value",
+		verify: valueRead,
 	},
 	{
 		id: "writable", name: "Make writable", title: "Let clients write to {node}",
@@ -111,23 +111,22 @@ var replicationRows = []*nodeRow{
 			}
 			return []string{"what is written to " + c.node.Name + " from now on is missing on its source"}
 		},
-		verify: "the setting is checked until it has its new value",
+		verify: valueRead,
 	},
 }
 
-// knowsLinks requires that the account may see replication, and that the server knows the
-// statement.
+// knowsLinks requires that the account can read the replication status and that the server supports the statements.
 func knowsLinks(c *Case) actions.Check {
 	const text = "its links can be read"
 	r := c.node.Sample.Slow.Replication
 	server := &c.node.Sample.Server
 	switch {
 	case r == nil:
-		return actions.Unproven(text, "not read yet")
+		return actions.Unproven(text, "not read yet").RefusedAs("links-unread")
 	case r.Error != "":
-		return actions.Unproven(text, r.Error)
+		return actions.Unproven(text, r.Error).RefusedAs("links-unreadable")
 	case server.Flavour != model.FlavourMariaDB && server.Release < 80022:
-		return actions.Judged(false, text, "releases before 8.0.22 use different statements")
+		return actions.Judged(false, text, "releases before 8.0.22 use different statements").RefusedAs("old-release")
 	}
 	return actions.Judged(true, text, phrase.Count(len(r.Sources), "link")+" to "+phrase.And(c.Follows(c.node)))
 }
@@ -139,15 +138,15 @@ func linksStopped(c *Case) actions.Check {
 			return actions.Judged(true, text, linkWords(&l))
 		}
 	}
-	return actions.Judged(false, text, "all of them run")
+	return actions.Judged(false, text, "all of them run").RefusedAs("link-running")
 }
 
-// getsNothing keeps clients from writing beside what a source sends.
+// notReplicating keeps clients from writing while a source does.
 func getsNothing(c *Case) actions.Check {
-	const text = "no link brings it writes"
+	const text = "no link is replicating"
 	for _, l := range c.node.Links() {
 		if l.Receives != model.Off && l.Applies != model.Off {
-			return actions.Judged(false, text, linkWords(&l))
+			return actions.Judged(false, text, linkWords(&l)).RefusedAs("replicating")
 		}
 	}
 	return actions.Judged(true, text, "none runs")
@@ -160,38 +159,38 @@ func linksRun(c *Case) actions.Check {
 			return actions.Judged(true, text, linkWords(&l))
 		}
 	}
-	return actions.Judged(false, text, "none does")
+	return actions.Judged(false, text, "none does").RefusedAs("link-stopped")
 }
 
-// successors are the other members that answer and do something for a link to the same source.
+// successors returns the other reachable members with an active link to the same source.
 func (c *Case) successors(l *model.Source) []*model.Node {
 	return slices.DeleteFunc(galera.Counterparts(c.Snapshot, c.node, l), func(o *model.Node) bool { return !o.Up() || galera.LinkTo(o, l).Idle() })
 }
 
-// notOvertaken keeps a link stopped that another member has taken over.
+// notTakenOver keeps a link stopped once another member has taken it over.
 func notOvertaken(c *Case) actions.Check {
 	const text = "no other member has continued from there"
 	links := c.node.Links()
 	for i := range links {
 		if why := c.overtaken(&links[i]); why != "" {
-			return actions.Judged(false, text, why)
+			return actions.Judged(false, text, why).RefusedAs("taken-over")
 		}
 	}
 	return actions.Judged(true, text, places(c))
 }
 
-// overtaken says that another member has gone on in place of a link; "" where none has.
+// takenOver describes how another member has taken over a link; "" if none has.
 func (c *Case) overtaken(l *model.Source) string {
 	if others := c.successors(l); len(others) > 0 && !c.node.WithoutGalera() {
 		return actions.Names(others) + " " + phrase.Agree(len(others), "replicates", "replicate") + " from " + c.SourceName(l) + ": transactions would be applied twice"
 	}
 	if galera.Overtaken(c.Snapshot, c.node, l) {
-		return "the cluster has applied " + c.node.Sample.Slow.Replication.Position + ", this link stands at " + l.DoneGTID + ": let it take over instead"
+		return "the cluster has applied " + c.node.Sample.Slow.Replication.Position + ", this link is at " + l.DoneGTID + ": let it take over instead"
 	}
 	return ""
 }
 
-// link is the node's first link, an empty one where it has none.
+// link returns the node's first link, or an empty one.
 func (c *Case) link() *model.Source {
 	if links := c.node.Links(); len(links) > 0 {
 		return &links[0]
@@ -200,43 +199,42 @@ func (c *Case) link() *model.Source {
 }
 
 func oneLink(c *Case) actions.Check {
-	return actions.Judged(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link"))
+	return actions.Judged(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link")).RefusedAs("not-one-link")
 }
 
-// nobodyElseReplicates requires that every other member says it does not follow the source:
-// of one that is silent and still a member nobody knows.
+// nobodyElseReplicates requires every other member to confirm that it does not replicate from the source. An
+// unreachable member might.
 func nobodyElseReplicates(c *Case) actions.Check {
 	const text = "no other member replicates from there"
 	p := c.Primary()
 	if p == nil {
-		return actions.Judged(false, text, "it is "+Standing(c.node))
+		return actions.Judged(false, text, "it is "+Standing(c.node)).RefusedAs("not-primary")
 	}
 	if seen := len(p.Nodes) + p.Arbitrators; p.Size.Or(0) > int64(seen) {
-		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here, and another may do it", seen, p.Size.V))
+		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here; another one might", seen, p.Size.V)).RefusedAs("member-unreachable")
 	}
 	for _, o := range c.Others(func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) }) {
 		if r := o.Sample.Slow.Replication; r == nil || r.Error != "" {
-			return actions.Unproven(text, "the links of "+o.Name+" cannot be read")
+			return actions.Unproven(text, "the links of "+o.Name+" cannot be read").RefusedAs("links-unreadable")
 		}
 	}
 	if others := c.successors(c.link()); len(others) > 0 {
-		return actions.Judged(false, text, actions.Names(others)+" "+phrase.Agree(len(others), "does", "do")+": stop it there first")
+		return actions.Judged(false, text, actions.Names(others)+" "+phrase.Agree(len(others), "does", "do")+": stop it there first").RefusedAs("other-replicates")
 	}
 	return actions.Judged(true, text, "none of "+phrase.Count(len(p.Nodes), "member")+" does")
 }
 
-// queueEmpty requires that the node has all that the cluster has: its own binary log is what
-// tells the position.
+// queueEmpty requires that the node has applied everything, because the position is taken from its own binary log.
 func queueEmpty(c *Case) actions.Check {
 	queue := c.node.Status().RecvQueue
-	return actions.Judged(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Word()+" wait")
+	return actions.Judged(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Word()+" wait").RefusedAs("queue-not-empty")
 }
 
 func placeKnown(c *Case) actions.Check {
 	const text = "the cluster's position there is known"
 	at, why := galera.AppliedHere(c.Snapshot, c.node, c.link())
 	if why != "" {
-		return actions.Unproven(text, why)
+		return actions.Unproven(text, why).RefusedAs("position-unknown")
 	}
 	return actions.Judged(true, text, at.String())
 }
@@ -257,7 +255,7 @@ func places(c *Case) string {
 	return phrase.And(out)
 }
 
-// place is how far a link has applied.
+// linkPosition describes how far a link has applied.
 func place(l *model.Source) string {
 	if l.GTID && l.DoneGTID != "" {
 		return "GTID " + l.DoneGTID
@@ -265,7 +263,7 @@ func place(l *model.Source) string {
 	return l.Executed.String()
 }
 
-// since are the links as they were read after the statement; nil until then.
+// freshLinks returns the links once they have been read after the statement; nil until then.
 func (c *Case) since() []model.Source {
 	if !c.node.Up() || c.node.Sample.Slow.Replication == nil || !c.node.Sample.Slow.Replication.At.After(c.asked) {
 		return nil
@@ -273,11 +271,11 @@ func (c *Case) since() []model.Source {
 	return c.node.Links()
 }
 
-// settles is how long appliers get to reach the next event that stops them: both threads run as soon
-// as they are started, and a reading that began before that shows them stopped.
+// settleTime is how long appliers get to reach an event that stops them. Both threads report running as soon as they
+// start, while a sample begun earlier still shows them stopped.
 const settles = time.Second
 
-// settled are the links as they are a moment after they were started; nil until then.
+// settledLinks returns the links once they have been read settleTime after the statement; nil until then.
 func (c *Case) settled() []model.Source {
 	links := c.since()
 	if links == nil || c.node.Sample.Slow.Replication.At.Before(c.ended.Add(settles)) {
@@ -286,7 +284,7 @@ func (c *Case) settled() []model.Source {
 	return links
 }
 
-const tooEarly = "started; watching whether it goes on"
+const tooEarly = "started; checking that it stays up"
 
 func linksStart(c *Case) (actions.Stage, string) {
 	links := c.settled()
@@ -319,7 +317,7 @@ func linksStop(c *Case) (actions.Stage, string) {
 	return actions.Done, "stopped at " + places(c)
 }
 
-// LinkReturns warns of a server that starts a link which another member has taken over.
+// LinkRestartWarnings warns if starting the server would resume a link that another member has taken over.
 func LinkReturns(c *Case) []string {
 	links := c.node.Links()
 	for i := range links {

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ready waits until an action on a node is not refused, and plans it.
+// ready waits until an action on a node is allowed, and returns its plan.
 func ready(c *actiontest.Console, node, id, value string) *actions.Plan {
 	c.T.Helper()
 	at := c.NodeID(node)
@@ -31,7 +31,7 @@ func ready(c *actiontest.Console, node, id, value string) *actions.Plan {
 	return p
 }
 
-// does runs an action on a node and wants it to be seen to work.
+// mustRun runs an action on a node and expects it to be verified.
 func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 	c.T.Helper()
 	p := ready(c, node, id, value)
@@ -48,7 +48,7 @@ func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 	return p
 }
 
-// undoes runs the opposite of a plan, as soon as its node answers, and its settings were read again.
+// mustUndo undoes a plan as soon as its node answers and its settings have been reread.
 func undoes(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	var undo *actions.Plan
@@ -93,11 +93,11 @@ func TestASimulatedNodeIsStoppedAndTheLastOnesAreNot(t *testing.T) {
 		does(c, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
 		does(c, "db2", "stop", "", "stopped; db1 is Primary without it")
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "stop", "")
-		if !strings.Contains(p.Refuse(), "db1 is the last member") {
-			t.Error(p.Refuse())
+		if !actiontest.RefusedFor(p, "last-member: db1") {
+			t.Error(actiontest.RefusalText(p))
 		}
-		if got := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "reconnect", "").Refuse(); !strings.Contains(got, "db1 is the last one that answers") {
-			t.Error(got)
+		if got := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "reconnect", ""); !actiontest.RefusedFor(got, "last-primary: db1") {
+			t.Error(actiontest.RefusalText(got))
 		}
 	})
 }
@@ -164,8 +164,8 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 		for _, name := range []string{"db1", "db2", "db3"} {
-			if p := Plan(c.Latest(), actions.Session{}, c.NodeID(name), "make-primary", ""); !strings.Contains(p.Refuse(), "is Primary already") {
-				t.Error(p.Refuse())
+			if p := Plan(c.Latest(), actions.Session{}, c.NodeID(name), "make-primary", ""); !actiontest.RefusedFor(p, "already-primary") {
+				t.Error(actiontest.RefusalText(p))
 			}
 		}
 		for _, name := range []string{"db2", "db3"} {
@@ -178,8 +178,8 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 			return n.Up() && !n.Status().InPrimary()
 		})
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "make-primary", "")
-		if !strings.Contains(p.Refuse(), "unreachable does not mean down") {
-			t.Error(p.Refuse())
+		if !actiontest.RefusedFor(p, "member-unreachable") {
+			t.Error(actiontest.RefusalText(p))
 		}
 		if result, _ := c.CarryOut(p); result.Stage != actions.Stopped {
 			t.Errorf("%+v", result)
@@ -201,7 +201,7 @@ func TestWhatChangedSinceItWasConfirmedStopsTheRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, _ := c.CarryOut(p)
-		if result.Stage != actions.Stopped || !strings.Contains(result.Text, "gcs.fc_limit on db2 is now 200, it was 16 when this was chosen: someone else has changed it") {
+		if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db2 200 16") {
 			t.Errorf("%+v", result)
 		}
 		if lines := c.Log(); lines[1].Step == nil || len(lines[1].Step.Ran) != 0 {

@@ -14,7 +14,7 @@ import (
 
 const shutdown = "SHUTDOWN"
 
-// stopRows end a server.
+// stopRows shut a server down.
 var stopRows = []*nodeRow{
 	{
 		id: "stop", name: "Stop", title: "Stop the server of {node}",
@@ -45,8 +45,8 @@ var stopRows = []*nodeRow{
 	},
 }
 
-// QuorumAfterStop requires that the rest stays Primary when the node leaves, also
-// when members that do not answer turn out to have crashed.
+// QuorumAfterStop requires that the rest stays Primary when the node leaves, even if all unreachable members have
+// crashed.
 func QuorumAfterStop(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	p := c.Primary()
@@ -58,21 +58,20 @@ func QuorumAfterStop(c *Case) actions.Check {
 	}
 	q := p.Quorum
 	if q == nil || q.Vote(c.node.ID) == nil {
-		return actions.Unproven(text, "the weights of the members are not known, or do not add up")
+		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
 	w := q.Vote(c.node.ID).Weight
 	evidence := fmt.Sprintf("weight %d of %d remains", q.Total-w, q.Total)
 	if len(q.Votes) == 1 {
-		return actions.Judged(false, text, c.node.Name+" is the last member: no Primary Component would be left")
+		return actions.Judged(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
 	}
 	if len(p.Silent) > 0 {
 		evidence += ", and " + c.Named(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
 	}
-	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence)
+	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
 }
 
-// OthersSynced requires that every other member is well: nobody joins, nobody
-// donates, nobody is silent.
+// OthersSynced requires that no other member is joining, donating or unreachable.
 func OthersSynced(c *Case) actions.Check {
 	const text = "all other members are Synced"
 	p := c.Primary()
@@ -83,7 +82,7 @@ func OthersSynced(c *Case) actions.Check {
 		return actions.Judged(true, text, c.node.Name+" is outside the Primary Component")
 	}
 	if len(p.Silent) > 0 {
-		return actions.Unproven(text, c.Named(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer")
+		return actions.Unproven(text, c.Named(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
 	}
 	var bad []string
 	for _, n := range c.Others(func(n *model.Node) bool { return slices.Contains(p.Nodes, n.ID) }) {
@@ -92,7 +91,7 @@ func OthersSynced(c *Case) actions.Check {
 		}
 	}
 	if bad != nil {
-		return actions.Judged(false, text, strings.Join(bad, "; "))
+		return actions.Judged(false, text, strings.Join(bad, "; ")).RefusedAs("others-not-synced")
 	}
 	return actions.Judged(true, text, c.Named(p.Nodes)+" were checked")
 }
@@ -110,7 +109,7 @@ func oneSide(c *Case) actions.Check {
 	return out
 }
 
-// window is how long the node may be away.
+// istWindow describes how long the node can be away and still get IST.
 func window(c *Case) string {
 	for _, w := range galera.Windows(c.Snapshot, galera.GroupRate(c.Snapshot)) {
 		if w.Node == c.node.ID {
@@ -120,7 +119,7 @@ func window(c *Case) string {
 	return "no donor seen that could serve it by IST: it may need an SST"
 }
 
-// stopped looks for a node that is gone, and a group that goes on.
+// verifyStopped checks that the node is gone and the others are Primary without it.
 func stopped(c *Case) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.asked) {
 		return actions.Verifying, "it still answers: shutdown in progress"

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,16 +21,16 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("START") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("its link is as it was when this was chosen", samePart),
-			ofPart("it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
-			ofPart("no other member has continued from there", func(c *Case, p *part) (bool, string) {
+			ofPart("link-changed", "its link is unchanged since planning", samePart),
+			ofPart("link-running", "it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
+			ofPart("taken-over", "no other member has continued from there", func(c *Case, p *part) (bool, string) {
 				why := c.overtaken(p.link)
-				return why == "" || !p.applies(), orElse(why, place(p.link))
+				return why == "" || !p.applies(), cmp.Or(why, place(p.link))
 			}),
-			// Even if only the applier is started, MariaDB throws the relay logs away first (seen on 10.11).
-			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+			// MariaDB discards the relay logs even if only the applier is started (seen on 10.11).
+			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
-				return why == "" || !p.link.Idle(), orElse(why, "nothing is waiting, or the source answers")
+				return why == "" || !p.link.Idle(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
@@ -62,11 +63,11 @@ var threadRows = []*nodeRow{
 		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("STOP") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("its link is as it was when this was chosen", samePart),
-			ofPart("it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
-			ofPart("what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+			ofPart("link-changed", "its link is unchanged since planning", samePart),
+			ofPart("link-stopped", "it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
+			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
 				why := c.thrownAway(p.link)
-				return why == "" || !p.isLast(), orElse(why, "nothing is waiting, or the source answers")
+				return why == "" || !p.isLast(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
@@ -115,8 +116,8 @@ func (p *part) isLast() bool {
 	return (p.receives() || p.link.Receives == model.Off) && (p.applies() || p.link.Applies == model.Off)
 }
 
-// parts are all that can be started and stopped by itself. A whole link is one only where there are
-// several: all of them have an action of their own.
+// parts returns everything that can be started or stopped separately. A whole link counts only if there are several;
+// otherwise start-replication and stop-replication cover it.
 func (c *Case) parts() []part {
 	links := c.node.Links()
 	out := make([]part, 0, 3*len(links))
@@ -130,7 +131,7 @@ func (c *Case) parts() []part {
 	return out
 }
 
-// part is what was chosen; nil while nothing is, or where it is gone.
+// selectedPart returns nil if nothing is selected yet or the part is gone.
 func (c *Case) part() *part {
 	all := c.parts()
 	if i := slices.IndexFunc(all, func(p part) bool { return p.name == c.value }); i >= 0 {
@@ -151,8 +152,8 @@ func partsThat(qualify func(*part) bool) func(*Case) []string {
 	}
 }
 
-// changedPart is what an action changes, by what was so before it: taking it back must leave alone
-// what ran, or stood, already.
+// changedPart returns the name of the part that the action actually changes. An undo must leave alone a thread that was
+// already running, or already stopped.
 func (c *Case) changedPart(was func(*part) bool) string {
 	p := c.part()
 	if p == nil || c.before == nil {
@@ -184,7 +185,7 @@ func linksNow(c *Case) string {
 	return phrase.And(out)
 }
 
-// onPart is START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.
+// partStatement returns START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.
 func (c *Case) onPart(verb string) []string {
 	p := c.part()
 	if p == nil {
@@ -193,18 +194,18 @@ func (c *Case) onPart(verb string) []string {
 	return []string{c.onLink(p.link, verb, p.thread)}
 }
 
-// ofPart is a precondition of what was chosen; it is met while nothing is.
-func ofPart(text string, met func(*Case, *part) (bool, string)) Check {
+// partCheck wraps a precondition on the selected part. It is met until one is selected.
+func ofPart(code, text string, met func(*Case, *part) (bool, string)) Check {
 	return func(c *Case) actions.Check {
 		p := c.part()
 		switch {
 		case c.value == "":
 			return actions.Judged(true, text, "nothing was chosen yet")
 		case p == nil:
-			return actions.Judged(false, text, "there is no "+c.value)
+			return actions.Judged(false, text, "there is no "+c.value).RefusedAs("part-gone")
 		}
 		ok, found := met(c, p)
-		return actions.Judged(ok, text, found)
+		return actions.Judged(ok, text, found).RefusedAs(code)
 	}
 }
 
@@ -213,14 +214,7 @@ func samePart(c *Case, p *part) (ok bool, found string) {
 	if strings.Contains(p.link.Connection, `\`) {
 		return false, "its name has a backslash: do it by hand"
 	}
-	return was == nil || was.Address() == p.link.Address(), "it leads to " + c.SourceName(p.link)
-}
-
-func orElse(text, other string) string {
-	if text == "" {
-		return other
-	}
-	return text
+	return was == nil || was.Address() == p.link.Address(), "it uses " + c.SourceName(p.link)
 }
 
 func partRuns(c *Case) (actions.Stage, string) {

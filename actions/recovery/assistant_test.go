@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -19,7 +20,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 )
 
-// seated is an assistant in front of a town, whose hosts cannot be reached.
+// newAssistant returns an assistant for a fixture. All its host commands fail.
 func seated(t *testing.T, w town, path string) *Assistant {
 	t.Helper()
 	audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
@@ -105,28 +106,30 @@ func TestWhatAHostToldDuringARunNeedNotBeReadOnceMore(t *testing.T) {
 }
 
 func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
-	path := t.TempDir() // a directory is no log
-	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: Cannot read which side was given up before", path)
+	path := t.TempDir() // a directory cannot be read as a file
+	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: choices-unreadable", path)
 }
 
 func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
-	w := fallen()
-	w.safe(2)
-	a := seated(t, w, "")
-	m := a.Next()
-	expect(t, "before", m, "full-crash act bootstrap db2")
-	// The hosts are read again, and cannot be any more.
-	run, instead := a.Start(t.Context(), m)
-	if run != nil || instead == nil {
-		t.Fatalf("it was run: %v", run)
-	}
-	expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+	synctest.Test(t, func(t *testing.T) {
+		w := fallen()
+		w.safe(2)
+		a := seated(t, w, "")
+		m := a.Next()
+		expect(t, "before", m, "full-crash act bootstrap db2")
+		// Start rereads the hosts, which now fails.
+		run, instead := a.Start(t.Context(), m)
+		if run != nil || instead == nil {
+			t.Fatalf("it was run: %v", run)
+		}
+		expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+	})
 }
 
 func TestAStaleViewDecidesNothing(t *testing.T) {
 	a := seated(t, fallen(), "")
 	a.Clock = func() time.Time { return noon.Add(10 * time.Second) }
-	expect(t, "stale", a.Next(), "blind refused: Last sample is too old", "10s old")
+	expect(t, "stale", a.Next(), "blind refused: stale", "10s old")
 }
 
 func TestWhoWasDeclaredLostComesBackBySSTOnly(t *testing.T) {
@@ -184,8 +187,7 @@ func TestOneWordBringsTheOthersBackToo(t *testing.T) {
 	}
 }
 
-// What an interrupted copy leaves may be so broken that the unit cannot start the server, not
-// even to receive a whole one.
+// An interrupted SST can leave data so broken that the server does not start, not even for a new SST.
 func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T) {
 	a := seated(t, given(), "")
 	a.choices.Copy = map[string]bool{"db3:3306": false}
@@ -198,7 +200,7 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		}
 		return r
 	}
-	// The copy that somebody wants to keep could not be made: nothing may be removed.
+	// The requested copy failed, so nothing may be removed.
 	a.Ended(m, ended(actions.Wrong, actions.Stopped, actions.Stopped), nil)
 	a.readings = given().Readings
 	expect(t, "after another step went wrong", a.Next(), "apart act force-sst db3")
@@ -211,7 +213,7 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		want string
 	}{
 		"it reads its data":       {func(r *actions.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
-		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3: Let db3 come back by SST, without the files"},
+		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
 	} {
 		a.readings = given().Readings
 		c.told(a.readings["db3:3306"])

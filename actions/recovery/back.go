@@ -20,7 +20,7 @@ func leftovers(w *world) *steps.Move {
 	for _, n := range w.at(isStopped) {
 		left := n.reading.State.Clearable()
 		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.apartness(n) != "" {
-			continue // its last view goes with the rest of what it knows
+			continue // the forced SST removes gvwstate.dat anyway
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
 			return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
@@ -38,14 +38,14 @@ func leftovers(w *world) *steps.Move {
 	return nil
 }
 
-// cutOff is for nodes that answer from outside the Primary Component.
+// cutOff handles nodes that answer from outside the Primary Component.
 func cutOff(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
 	if list := w.at(inNone, outside); len(list) > 0 {
 		n := list[0]
-		m := &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
+		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
 		m.Means = "It runs but is connected to no group: it is starting, has left, or was rejected. Its error log says why."
 		if n.stand == inNone {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
@@ -58,12 +58,12 @@ func cutOff(w *world) *steps.Move {
 	return nil
 }
 
-// stopped is for nodes that are to be started, one at a time.
+// stopped starts stopped nodes, one at a time.
 func stopped(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	// One that cannot start keeps no other from it.
+	// A node that cannot start must not block the others.
 	list := slices.DeleteFunc(w.at(isStopped), func(n *node) bool { return w.hindrance(n) != nil })
 	var crashed []*node
 	for _, n := range list {
@@ -81,7 +81,7 @@ func stopped(w *world) *steps.Move {
 	return w.hindered()
 }
 
-// misnamed refuses to start a node that calls its cluster something else than the members do.
+// refuseWrongName refuses to start a node whose wsrep_cluster_name differs from the members'.
 func (w *world) misnamed(n *node) *steps.Move {
 	own := n.reading.State.Options.Value.Values["wsrep_cluster_name"]
 	for _, m := range w.at(inPrimary) {
@@ -89,13 +89,13 @@ func (w *world) misnamed(n *node) *steps.Move {
 		if own == "" || home == "" || own == home {
 			continue
 		}
-		return w.refuse("Started now, "+n.Name+" would not find the group", "Its option files say wsrep_cluster_name="+own+"; "+m.Name+" says "+home+", and refuses nodes of another cluster.", []*node{n},
+		return w.refuse("wrong-cluster-name", "Started now, "+n.Name+" would not find the group", "Its option files say wsrep_cluster_name="+own+"; "+m.Name+" says "+home+", and refuses nodes of another cluster.", []*node{n},
 			"correct wsrep_cluster_name in its option files", "once that is done, its host is read again and it is started")
 	}
 	return nil
 }
 
-// founds refuses to start a node that would not join the group.
+// refuseUnlessJoining refuses to start a node that would not join the group.
 func (w *world) founds(n *node) *steps.Move {
 	if m := w.misnamed(n); m != nil {
 		return m
@@ -104,7 +104,7 @@ func (w *world) founds(n *node) *steps.Move {
 	if !f.Known() || f.Value == "" {
 		return nil
 	}
-	return w.refuse("Starting "+n.Name+" would bootstrap a second cluster", f.Value+". The next normal start would bootstrap a cluster of its own.", []*node{n},
+	return w.refuse("would-bootstrap", "Starting "+n.Name+" would bootstrap a second cluster", f.Value+". The next normal start would bootstrap a cluster of its own.", []*node{n},
 		"put the addresses of the others into its wsrep_cluster_address, remove whatever makes it bootstrap, and make sure that configuration management does not restore it",
 		"once that is done, its host is read again and it is started")
 }
@@ -113,7 +113,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	if m := w.founds(n); m != nil {
 		return m
 	}
-	// Data without a position may lie beside a grastate.dat that claims one. A plain start would go by that.
+	// grastate.dat may claim a position that the data does not have, and a plain start would trust it.
 	if at := n.reading.Position(); w.positionOf(n).none != "" && !n.reading.Torn() {
 		if why := apart.Why(w.Snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno}); why != "" {
 			return w.bringByCopy(n, why)
@@ -122,7 +122,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	forecast := w.forecast(n)
 	words := forecast.Words(w.Snapshot)
 	m := steps.Move{
-		Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
+		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
 		Means: "It is stopped, and the group runs without it.",
 		Will:  []string{n.Name + " starts and joins " + names(w.at(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
@@ -134,7 +134,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	switch forecast.Kind {
 	case galera.ProspectImpossible:
 		return &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
+			Kind: steps.Watch, Code: "cannot-join-yet", Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
 			Will: []string{"it is started once that is over"},
 		}
 	case galera.ProspectSST:
@@ -155,10 +155,10 @@ func (w *world) startNode(n *node) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
 }
 
-// donorLife is how long the known size of a donor's data may be relied on.
+// donorReadingTTL is how long the measured size of a donor's data stays valid.
 const donorLife = 15 * time.Minute
 
-// donorUnread asks how much data an SST copies; nil if that is known.
+// askDonorSize asks to measure how much data an SST copies; nil if that is known.
 func (w *world) donorUnread() *steps.Move {
 	var first *node
 	for _, n := range w.at(inPrimary) {
@@ -175,14 +175,14 @@ func (w *world) donorUnread() *steps.Move {
 	return w.askRead([]*node{first}, "An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
 }
 
-// startByHand is for silent nodes whose hosts cannot be reached.
+// startByHand handles unreachable nodes when there is no host access.
 func (w *world) startByHand() *steps.Move {
 	list := w.at(unread, unreadable)
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
-	return w.byHand("Bring "+n.Name+" back by hand: no command reaches its host",
+	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: no command reaches its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.HandCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			{Node: n.Name, Line: "tail -n 80 /var/log/mysql/error.log", Why: "why it stopped, or what it is doing"},
@@ -190,12 +190,12 @@ func (w *world) startByHand() *steps.Move {
 		})
 }
 
-// hung is for servers that run and do not answer.
+// hung handles servers that run but do not answer.
 func hung(w *world) *steps.Move {
 	if list := w.at(runs); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
 		m := &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value
@@ -216,8 +216,7 @@ func hung(w *world) *steps.Move {
 	return nil
 }
 
-// silent is for the rest: nodes whose hosts give no answer, and those that refuse
-// this console.
+// silent handles the rest: nodes whose hosts cannot be read, and those that reject this console.
 func silent(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -232,7 +231,7 @@ func silent(w *world) *steps.Move {
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.at(barred) {
-		return w.refuse(n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
+		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
 	}
 	return nil
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// blind is for a view on which nothing may be decided.
+// blind handles a snapshot that is missing, stale or incomplete.
 func blind(w *world) *steps.Move {
 	switch {
 	case w.Evidence.Snapshot == nil || len(w.members) == 0:
-		return &steps.Move{Kind: steps.Refused, Title: "No data on the cluster yet", Means: "no node has been sampled"}
+		return &steps.Move{Kind: steps.Refused, Code: "no-data", Title: "No data on the cluster yet", Means: "no node has been sampled"}
 	case w.Stale != "":
-		return &steps.Move{Kind: steps.Refused, Title: "Last sample is too old", Means: w.Stale}
+		return &steps.Move{Kind: steps.Refused, Code: "stale", Title: "Last sample is too old", Means: w.Stale}
 	}
 	var yet []*node
 	for _, n := range w.members {
@@ -25,13 +25,12 @@ func blind(w *world) *steps.Move {
 		}
 	}
 	if len(yet) > 0 {
-		return &steps.Move{Kind: steps.Watch, Title: "Waiting for a first reply from " + names(yet), Means: "it is not known yet whether they answer"}
+		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from " + names(yet), Means: "it is not known yet whether they answer"}
 	}
 	return nil
 }
 
-// lockedOut is for servers that run and say nothing: while no Primary Component is
-// seen, one may be hidden behind them.
+// lockedOut handles servers that reject this console while no Primary Component is visible: they might be one.
 func lockedOut(w *world) *steps.Move {
 	shut := w.at(barred)
 	if len(shut) == 0 || len(w.primaries) > 0 {
@@ -40,27 +39,27 @@ func lockedOut(w *world) *steps.Move {
 	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailStranger }); i >= 0 {
 		n := shut[i]
 		return w.refuse(
-			n.Name+" is not accepted, so it was not asked",
+			"unaccepted", n.Name+" is not accepted, so it was not asked",
 			"Only the group lists it, or did. It may be Primary; nothing is done until that is known.", shut,
 			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
 			"if it is not, find out who joined the group, then forget it: galeratop forget "+n.Address)
 	}
 	return w.refuse(
-		names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
+		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server runs there but refuses this console. It may be Primary; nothing is done until that is known.", shut,
 		"fix the account, certificate or limit that the error names; recovery then continues by itself")
 }
 
-// twoClusters is for nodes that never were one cluster.
+// twoClusters handles nodes that never were one cluster.
 func twoClusters(w *world) *steps.Move {
 	f := w.finding("two-clusters", "")
 	if f == nil || len(w.primaries) < 2 {
 		return nil
 	}
-	return &steps.Move{Kind: steps.Refused, Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
+	return &steps.Move{Kind: steps.Refused, Code: "two-clusters", Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
 }
 
-// well is the end.
+// healthy ends the recovery.
 func well(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -70,7 +69,7 @@ func well(w *world) *steps.Move {
 	if i := slices.IndexFunc(behind, (*node).donates); i >= 0 {
 		n := behind[i]
 		return &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
+			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
 			Means: "Its joiner is gone, or is none of the nodes here. Until its transfer script notices, it applies none of the group's writes, or falls behind.",
 		}
 	}
@@ -88,12 +87,12 @@ func well(w *world) *steps.Move {
 	}
 	switch {
 	case len(left) == 0 && proven:
-		m.Title = "The cluster is whole: " + m.Title
+		m.Code, m.Title = "whole", "The cluster is whole: "+m.Title
 	case len(left) == 0:
-		m.Title = "The cluster serves: " + m.Title
+		m.Code, m.Title = "unverified", "The cluster is up: "+m.Title
 		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")
 	default:
-		m.Title = "The cluster serves: " + m.Title + ", without " + names(left)
+		m.Code, m.Title = "incomplete", "The cluster is up: "+m.Title+", without "+names(left)
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out. If its server starts again, check it before it takes clients.")
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {
@@ -110,12 +109,12 @@ func (n *node) donates() bool {
 	return n.Status().State() == model.StateDonor && known && !strings.EqualFold(byHand, "ON")
 }
 
-// justStopped waits for the next sample of a server that its host has seen stopped since the last one: by that one it
-// would still be a member, and be stopped again.
+// justStopped waits for a new sample of a server that stopped after its last one. Otherwise it would still look like a
+// member and be stopped again.
 func justStopped(w *world) *steps.Move {
 	for _, n := range w.members {
 		if n.Up() && n.silentStand() == isStopped && n.reading.At.After(n.Sample.At) {
-			return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
+			return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
 		}
 	}
 	return nil

@@ -12,8 +12,8 @@ import (
 const namelessMeans = "All members had lost their grastate.dat and regrouped by their last view, with nothing to compare. Each kept its own rows and says Synced. " +
 	"Such a group works, but no node can join it by IST, and rows that differ stay different."
 
-// nameless is for a group without a history. Once a person has said whose rows count, and the
-// others are stopped, the last member is bootstrapped: that founds one.
+// nameless handles a group without a history. Once the operator has chosen whose rows to keep and the others are
+// stopped, the last member is bootstrapped, which starts a history.
 func nameless(w *world) *steps.Move {
 	members := w.namelessMembers()
 	switch {
@@ -34,15 +34,15 @@ func nameless(w *world) *steps.Move {
 		Lost: []string{"nothing: its data stays where it is"},
 	}
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
-		return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
 	}
 	if !w.reaches() {
-		return w.byHand(m.Title, m.Means, []*node{n}, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
+		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n}, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
-// namelessMembers are the members of a group without a history whose rows are not given up.
+// namelessMembers returns the members of a group without a history, except those given up.
 func (w *world) namelessMembers() []*node {
 	members := w.at(inPrimary)
 	if len(w.primaries) != 1 || !slices.ContainsFunc(members, func(n *node) bool { return n.Synced() && n.Status().Nameless() }) {
@@ -51,7 +51,7 @@ func (w *world) namelessMembers() []*node {
 	return slices.DeleteFunc(members, func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
 }
 
-// uncompared is between nodes that were, or are, in a group without a history.
+// uncompared returns the conflict between nodes that are or were in a group without a history.
 func uncompared(w *world) *contest {
 	all := w.namelessMembers()
 	if len(w.primaries) == 0 {
@@ -65,7 +65,7 @@ func uncompared(w *world) *contest {
 		return nil
 	}
 	c := &contest{
-		title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, will: compareFirst,
+		code: "uncompared", title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, will: compareFirst,
 		lost: "rows that only it has",
 	}
 	for _, n := range all {

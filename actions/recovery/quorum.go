@@ -15,13 +15,13 @@ import (
 const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. One must be made Primary by hand, but only if no other node is Primary anywhere: " +
 	"two would be a split brain. Unreachable means unknown, never dead."
 
-// noPrimary is for nodes that lost quorum and still see some group.
+// noPrimary handles nodes that lost quorum but are still connected to a group.
 func noPrimary(w *world) *steps.Move {
 	if len(w.primaries) > 0 || len(w.at(inNone, onTheWay)) == 0 {
 		return nil
 	}
 	if w.Looking {
-		return &steps.Move{Kind: steps.Watch, Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
 	}
 	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumDeaf, quorumMake} {
 		if m := step(w); m != nil {
@@ -31,17 +31,17 @@ func noPrimary(w *world) *steps.Move {
 	return nil
 }
 
-// quorumSettles waits while seqnos or memberships still move. That can be for ever: a server that asks for a
-// state transfer in vain applies nothing. Once it is stopped, its position is on its disk.
+// quorumSettles waits while seqnos or the membership are changing. That can last forever: a server stuck requesting a
+// state transfer applies nothing. Once it is stopped, its position is on disk.
 func quorumSettles(w *world) *steps.Move {
 	for _, n := range w.at(inNone) {
 		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members)}
 		switch {
 		case s.EVSState != "" && !strings.EqualFold(s.EVSState, "OPERATIONAL"):
-			m.Title, m.Means = "Waiting for the membership to settle", quorumMeans
+			m.Code, m.Title, m.Means = "unstable", "Waiting for the membership to settle", quorumMeans
 			m.Found = append(m.Found, row(n.Name, "wsrep_evs_state", s.EVSState))
 		case s.RecvQueue.Known && s.RecvQueue.V > 0:
-			m.Title = fmt.Sprintf("Waiting for %s to apply its queue: %d write-sets", n.Name, s.RecvQueue.V)
+			m.Code, m.Title = "applying", fmt.Sprintf("Waiting for %s to apply its queue: %d write-sets", n.Name, s.RecvQueue.V)
 			m.Means = "Until its queue is empty, its seqno is not its position, and the most advanced node is not known."
 		default:
 			continue
@@ -52,7 +52,7 @@ func quorumSettles(w *world) *steps.Move {
 	return nil
 }
 
-// quorumUnread looks for a Primary Component, or for more writes, behind silence.
+// quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
 	if list := w.at(unread); len(list) > 0 && w.reaches() {
 		return w.askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
@@ -60,7 +60,7 @@ func quorumUnread(w *world) *steps.Move {
 	return nil
 }
 
-// quorumRuns is for a server that runs and does not answer: it may be Primary.
+// quorumRuns handles a server that runs but does not answer: it may be Primary.
 func quorumRuns(w *world) *steps.Move {
 	list := w.at(runs)
 	if len(list) == 0 {
@@ -68,7 +68,7 @@ func quorumRuns(w *world) *steps.Move {
 	}
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows(w.members),
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
@@ -91,8 +91,7 @@ func quorumPositions(w *world) *steps.Move {
 	return nil
 }
 
-// quorumHistories is for nodes that wait for a group, and are of another history than some
-// that are stopped.
+// quorumHistories handles waiting nodes whose history differs from that of other nodes.
 func quorumHistories(w *world) *steps.Move {
 	if c := severalHistories(w); c != nil {
 		return w.ask(c)
@@ -105,28 +104,28 @@ func quorumHistories(w *world) *steps.Move {
 	return nil
 }
 
-// quorumBlank is for a server that was started into a group that is gone. It has not learned
-// the history of its own data yet, without which it cannot be made Primary.
+// quorumBlank handles a server that was started after its group was gone. It has not learned the history of its data,
+// so it cannot be made Primary.
 func quorumBlank(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil || strings.Trim(n.Status().ClusterStateUUID, "0-") != "" {
 		return nil
 	}
-	return w.stopWaiting(n, "so that its data can be compared with the others'", "the most advanced one",
+	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
 		n.Name+" was started and waits for a group that is gone. It knows no history, so it cannot be made Primary, and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 
-// stopWaiting stops a server that waits for its group, so that the cluster is bootstrapped.
-func (w *world) stopWaiting(n *node, purpose, from, means string) *steps.Move {
+// stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
+func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-		Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
+		Code: code, Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
 		Will: []string{"once no server is left waiting for its group, the cluster is bootstrapped from " + from + ", and the others join it"},
 		Lost: []string{"nothing: its data stays where it is"},
 	})
 }
 
-// quorumAhead is for a stopped node with writes that no answering node has. The answering
-// nodes serve no clients: once stopped too, they are rebuilt from it, and nothing is lost.
+// quorumAhead handles a stopped node that is ahead of all reachable ones. Those serve no clients, so they can be
+// stopped and rebuilt from it without loss.
 func quorumAhead(w *world) *steps.Move {
 	best := w.mostAdvanced()
 	if best == nil {
@@ -134,7 +133,7 @@ func quorumAhead(w *world) *steps.Move {
 	}
 	for _, c := range w.candidates() {
 		if c.UUID == best.Status().ClusterStateUUID && c.Seqno > best.Status().LastCommitted.V {
-			return w.stopWaiting(best, "so that the cluster comes back from "+c.Name, c.Name, fmt.Sprintf(
+			return w.stopWaiting(best, "stopped-ahead", "so that the cluster comes back from "+c.Name, c.Name, fmt.Sprintf(
 				"%s is stopped and at seqno %d; %s, the most advanced one that answers, is at %d and serves no clients. If made Primary, it would lose the write-sets %d to %d, which only %s has.",
 				c.Name, c.Seqno, best.Name, best.Status().LastCommitted.V, best.Status().LastCommitted.V+1, c.Seqno, c.Name))
 		}
@@ -142,14 +141,14 @@ func quorumAhead(w *world) *steps.Move {
 	return nil
 }
 
-// quorumDeaf is for servers that ignore pc.bootstrap: the group's lower layer calls itself Primary
-// still, as when all were joiners whose donor has left.
+// quorumIgnoredBootstrap handles servers that ignore pc.bootstrap because the group communication layer still considers
+// itself Primary, as when all were joiners whose donor left.
 func quorumDeaf(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil || !w.Choices.Deaf || !w.reaches() {
 		return nil
 	}
-	m := w.stopWaiting(n, "which ignores pc.bootstrap", "the most advanced one",
+	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced one",
 		"The setting was accepted but changed nothing: a server ignores it if its connection to the group calls itself Primary while the group does not. It serves no clients.")
 	for _, o := range w.at(inNone) {
 		if o != n && m.Kind == steps.Act {
@@ -159,8 +158,7 @@ func quorumDeaf(w *world) *steps.Move {
 	return m
 }
 
-// mostAdvanced is the node to make Primary: the one that has applied most, of
-// several one that sees most others.
+// mostAdvanced returns the node to make Primary: the highest seqno wins, then the largest component.
 func (ms members) mostAdvanced() *node {
 	list := ms.at(inNone)
 	if len(list) == 0 {
@@ -177,7 +175,7 @@ func (ms members) mostAdvanced() *node {
 func quorumMake(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil {
-		m := &steps.Move{Kind: steps.Watch, Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
+		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
 		if list := w.at(onTheWay); len(list) > 0 {
 			m.Node = list[0].ID
 			m.Instead = w.end(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
@@ -188,7 +186,7 @@ func quorumMake(w *world) *steps.Move {
 		return m
 	}
 	if n.Sample.Slow.Members == nil && ask.KeepsMembers(&n.Sample.Server) {
-		return &steps.Move{Kind: steps.Watch, Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
+		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
 	}
 	m := steps.Move{
 		GivesUp: w.deadIDs(),

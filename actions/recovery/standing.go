@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// rows say of each node where it is.
+// rows returns the state of each node as evidence.
 func (w *world) rows(nodes []*node) []model.Evidence {
 	out := make([]model.Evidence, 0, len(nodes))
 	for _, n := range nodes {
@@ -23,7 +24,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 	s := n.Status()
 	switch n.stand {
 	case inPrimary, onTheWay, inNone, outside:
-		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", orUnknown(s.ClusterStatus), s.State(), seqnoWord(s.LastCommitted)))}
+		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoWord(s.LastCommitted)))}
 	case isStopped:
 		return append([]model.Evidence{row(n.Name, "host", "the server is stopped, position "+w.positionOf(n).text())}, hostRows(n)...)
 	case runs:
@@ -43,7 +44,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 	return out
 }
 
-// hostRows are the other relevant facts read on a host.
+// hostRows returns the other relevant facts from a host reading.
 func hostRows(n *node) []model.Evidence {
 	s := n.reading.State
 	var out []model.Evidence
@@ -72,13 +73,6 @@ func bit(b bool) int {
 	return 0
 }
 
-func orUnknown(text string) string {
-	if text == "" {
-		return "unknown"
-	}
-	return text
-}
-
 func seqnoWord(n model.Num) string {
 	if !n.Known || n.V < 0 {
 		return "unknown"
@@ -86,7 +80,7 @@ func seqnoWord(n model.Num) string {
 	return strconv.FormatInt(n.V, 10)
 }
 
-// silence is why a node does not answer.
+// connectionError returns why a node does not answer.
 func (n *node) silence() string {
 	if n.Failure != nil {
 		return n.Failure.Text
@@ -94,7 +88,7 @@ func (n *node) silence() string {
 	return "it does not answer: unreachable means unknown"
 }
 
-// unreadable is why it is unknown whether the server on a node's host runs.
+// hostError returns why the host does not show whether the server runs.
 func (n *node) unreadable() string {
 	switch r := n.reading; {
 	case r == nil:
@@ -110,7 +104,7 @@ func (n *node) unreadable() string {
 // position is where a stopped node's data is in a history.
 type position struct {
 	host.Position
-	none    string // why it is no candidate for anything; "" when it may be
+	none    string // why the node has no usable position; "" if it may have one
 	unknown string // why it is unknown; "" if it is known
 	recover bool   // it has to be recovered first
 	torn    bool   // grastate.dat is missing or has no history: somebody removed it, or a schema change was running
@@ -128,7 +122,6 @@ func (p position) text() string {
 	return p.String()
 }
 
-// positionOf is where a stopped node is.
 func (w *world) positionOf(n *node) position {
 	r := n.reading
 	if n.stand != isStopped {

@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// outdated is for members that answer again after a hang or a cut, and still show the group as it
-// was: until they are told, they call themselves Synced.
+// outdated handles members that answer again after a hang or a partition but still report the old view. Until they
+// notice, they claim to be Synced.
 func outdated(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -23,7 +23,7 @@ func outdated(w *world) *steps.Move {
 	for _, n := range w.at(inPrimary) {
 		if galera.HasOldView(w.Snapshot, n.Node) {
 			return &steps.Move{
-				Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
+				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
 				Means: "Its view of the group is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
 			}
 		}
@@ -31,8 +31,7 @@ func outdated(w *world) *steps.Move {
 	return nil
 }
 
-// joining is for nodes on their way in. One at a time: a second joiner would take
-// a second donor out of service.
+// joining waits for a joiner. Nodes join one at a time: a second would take another donor out of service.
 func joining(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
@@ -40,7 +39,7 @@ func joining(w *world) *steps.Move {
 	for _, n := range w.at(inPrimary, onTheWay) {
 		if f := w.finding("joiner-stuck", n.ID); f != nil {
 			return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-				Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
+				Code: "no-donor", Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
 				Will: []string{"it is stopped, checked and started again; then it asks for a donor again"}, Lost: []string{"nothing: it serves no clients yet"},
 			})
 		}
@@ -62,7 +61,7 @@ func joining(w *world) *steps.Move {
 				means = "It is requesting the writes it lacks."
 			}
 			return &steps.Move{
-				Kind: steps.Watch, Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queue(n), Found: w.rows(w.members), Means: means,
+				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queue(n), Found: w.rows(w.members), Means: means,
 			}
 		}
 	}
@@ -71,16 +70,16 @@ func joining(w *world) *steps.Move {
 
 func queue(n *node) string {
 	if q := n.Status().RecvQueue; q.Known && q.V > 0 {
-		return ", " + phrase.Number(int(q.V), "write-set", "write-sets") + " to apply"
+		return ", " + phrase.Count(int(q.V), "write-set") + " to apply"
 	}
 	return ""
 }
 
-// firstBytes is how long a donor may take to begin with an SST.
+// sstStartTimeout is how long a donor may take to start sending an SST.
 const firstBytes = 30 * time.Second
 
-// idleDonor finds that a donor sends nothing to the node that waits for it: its last joiner died
-// silently, and it stays a donor forever. Once no joiner is waiting, it is restarted.
+// idleDonor detects a donor that sends nothing to its joiner: its previous joiner died silently, and it stays a donor
+// forever. It is restarted once no joiner is waiting.
 func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 	donor, joiner := w.find(t.DonorID), w.find(t.JoinerID)
 	if donor == nil || joiner == nil || t.Kind != model.SST || w.At.Sub(t.Since) < firstBytes || !w.reaches() {
@@ -95,7 +94,7 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 		return nil
 	}
 	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
-		Title: "Stop the server of " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
+		Code: "idle-donor", Title: "Stop the server of " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
 		Means: donor.Name + " calls itself a donor, but no transfer script runs on its host. It has to be restarted, which is possible once no node is joining.",
 		Will:  []string{"then " + donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
 	})
@@ -114,7 +113,7 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 		title += fmt.Sprintf(", %.0f%% done", t.Progress.V)
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
 		Means: "One node comes back at a time: a second joiner would take a second donor out of service. A large SST takes hours.",
 	}
 	if t.Why != "" {
@@ -124,8 +123,8 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 	return m
 }
 
-// replacing tells what a joiner loses whose group began anew without it. It can be stopped as long
-// as nothing was copied.
+// warnOverwrite adds what a joiner loses if its group was bootstrapped without it, and offers to stop it while its data
+// is not yet replaced.
 func (w *world) replacing(t *model.Transfer, m *steps.Move) {
 	f := apart.Founded(w.Snapshot, w.Logs)
 	if f == nil {
@@ -142,7 +141,7 @@ func (w *world) replacing(t *model.Transfer, m *steps.Move) {
 	})
 }
 
-// unfounded is what is lost because a group began anew.
+// lostByNewHistory describes the writes lost because the group started a new history.
 func (ms members) unfounded(f *model.Founding) []string {
 	var out []string
 	for _, x := range f.Without {
@@ -151,7 +150,7 @@ func (ms members) unfounded(f *model.Founding) []string {
 			continue
 		}
 		after := ""
-		if f.Base.Known && x.History == f.Without[0].History { // it is a seqno of that one
+		if f.Base.Known && x.History == f.Without[0].History { // Base is a seqno of that history
 			after = " after seqno " + f.Base.Word()
 		}
 		out = append(out, fmt.Sprintf("what %s had written%s, up to seqno %d of the previous history: %s started a new one without it at %s",
@@ -160,7 +159,7 @@ func (ms members) unfounded(f *model.Founding) []string {
 	return out
 }
 
-// stuckDonor is for a donor whose joiner died silently.
+// stuckDonor handles a donor whose joiner died silently.
 func stuckDonor(w *world) *steps.Move {
 	f := w.finding("donor-stuck", "")
 	if f == nil || len(w.primaries) != 1 {
@@ -171,7 +170,7 @@ func stuckDonor(w *world) *steps.Move {
 		return nil
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
+		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
 	}
 	if !w.reaches() {
 		m.ByHand = []steps.HandCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
@@ -197,10 +196,10 @@ func stuckDonor(w *world) *steps.Move {
 	return m
 }
 
-// strayLook is how often a host is looked at on which a script is to end.
+// strayPollInterval is how often a host with a stray script is reread.
 const strayLook = 5 * time.Second
 
-// strays are the transfer scripts that run on a host whose server is stopped.
+// strayScripts returns the PIDs of transfer scripts on a host whose server is stopped.
 func strays(r *actions.Reading) []string {
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || r.State.Server.Value.Running {
 		return nil
@@ -208,8 +207,8 @@ func strays(r *actions.Reading) []string {
 	return r.State.Server.Value.Scripts
 }
 
-// strayTransfer is for a script that outlived its server. It often waits for a node that is gone, and for ever:
-// until it ends, the position of the server is not read, nor is it started.
+// strayTransfer handles a script that outlived its server, often waiting forever for a node that is gone. Until it
+// ends, the server is not started and its position is not recovered.
 func strayTransfer(w *world) *steps.Move {
 	for _, n := range w.at(isStopped) {
 		scripts := strays(n.reading)
@@ -217,7 +216,7 @@ func strayTransfer(w *world) *steps.Move {
 			continue
 		}
 		m := &steps.Move{
-			Kind: steps.Watch, Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "stray-script", Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: w.rows([]*node{n}),
 			Means: "Its server is stopped, but a script still reads or writes its data. If the other end of the transfer is gone, it never ends: kill it.",
 		}
 		for _, pid := range scripts {
@@ -228,7 +227,7 @@ func strayTransfer(w *world) *steps.Move {
 	return nil
 }
 
-// unreadHosts wants to know what silent nodes are.
+// unreadHosts asks to read the hosts of unreachable nodes.
 func unreadHosts(w *world) *steps.Move {
 	list := w.at(unread)
 	if len(list) == 0 || len(w.primaries) != 1 || !w.reaches() {

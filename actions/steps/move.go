@@ -19,6 +19,7 @@ const (
 
 // Move is the next step and the evidence for it. All texts are safe to print.
 type Move struct {
+	Code      string // tells moves of one situation apart where their order or question does not
 	Situation string // ID of the diagnosed situation
 	Name      string // the situation's display name
 	Kind      Kind
