@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// linear is a colour as light: three parts from 0 to 1.
+// linear is a colour in linear RGB.
 type linear [3]float64
 
 func lightOf(c color.Color) linear {
@@ -28,7 +28,7 @@ func contrast(a, b linear) float64 {
 	return (max(x, y) + 0.05) / (min(x, y) + 0.05)
 }
 
-// lab is where the eye places a colour.
+// lab converts to CIELAB.
 func (c linear) lab() [3]float64 {
 	f := func(v float64) float64 {
 		if v > 0.008856 {
@@ -47,7 +47,7 @@ func distance(a, b linear) float64 {
 	return math.Hypot(math.Hypot(x[0]-y[0], x[1]-y[1]), x[2]-y[2])
 }
 
-// without is a colour as people see it who lack one kind of cones (Machado and others, 2009).
+// without simulates a missing cone type (Machado et al., 2009).
 func (c linear) without(m [3][3]float64) (out linear) {
 	for i := range m {
 		for j := range c {
@@ -63,7 +63,7 @@ var blindness = map[string][3][3]float64{
 	"deuteranopia": {{0.367322, 0.860646, -0.227968}, {0.280085, 0.672501, 0.047413}, {-0.011820, 0.042940, 0.968881}},
 }
 
-// grounds are usual backgrounds of terminals.
+// backgrounds are typical terminal backgrounds, keyed by Theme.Light.
 var grounds = map[bool]color.Color{false: color.Gray{0x1c}, true: color.White}
 
 func TestTextCanBeReadAndStatesDiffer(t *testing.T) {

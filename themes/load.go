@@ -30,8 +30,8 @@ func Names() []string {
 	return names
 }
 
-// Load finds a theme by the name of a built-in one or by the path of a file.
-// Text with a separator or the ending .toml is a path.
+// Load returns a built-in theme or reads a theme file. An argument that contains a path separator or ends in .toml is a
+// path.
 func Load(nameOrPath string) (*Theme, error) {
 	if strings.ContainsRune(nameOrPath, filepath.Separator) || strings.HasSuffix(nameOrPath, ".toml") {
 		data, err := os.ReadFile(nameOrPath)
@@ -47,8 +47,7 @@ func Load(nameOrPath string) (*Theme, error) {
 	return Parse(nameOrPath+".toml", data)
 }
 
-// Parse reads a theme file. Roles that it does not mention look like plain
-// text. Errors are one line with the file, the line and the key.
+// Parse parses a theme file. Omitted roles render as plain text. Errors are one line and name the file, line and key.
 func Parse(file string, data []byte) (*Theme, error) {
 	if err := syntax(file, data); err != nil {
 		return nil, err
@@ -75,7 +74,7 @@ func Parse(file string, data []byte) (*Theme, error) {
 	return t, nil
 }
 
-// syntax reports what is no TOML at all, with its line.
+// checkSyntax returns an error with a line number if data is not valid TOML.
 func syntax(file string, data []byte) error {
 	var whole map[string]any
 	err := toml.Unmarshal(data, &whole)
@@ -124,7 +123,6 @@ func keyOf(e *unstable.Node) string {
 	return strings.Join(parts, ".")
 }
 
-// lineOf is the line of an expression's key.
 func lineOf(p *unstable.Parser, e *unstable.Node) int {
 	it := e.Key()
 	it.Next()

@@ -1,5 +1,3 @@
-// Package themes reads the colours of the console: one TOML file a theme, which
-// gives each role on the screen a look.
 package themes
 
 import "image/color"
@@ -10,26 +8,26 @@ type Role uint8
 // The roles.
 const (
 	Text       Role = iota
-	Dim             // less important, or out of date
-	Accent          // names and numbers to find first
+	Dim             // secondary or stale
+	Accent          // highlighted names and numbers
 	Title           // section titles and column headings
 	Key             // keys in the footer and in help
-	OK              // as it should be
+	OK              // healthy
 	Notice          // worth knowing
-	Warn            // wrong, service goes on
-	Crit            // wrong, service is in danger
+	Warn            // a problem that does not threaten service
+	Crit            // a problem that threatens service
 	Border          // boxes and rules
 	Graph           // sparklines and graphs
 	Bar             // the header line
 	BarStrong       // the cluster's name in it
-	BarDim          // what is least important in it
+	BarDim          // secondary text in it
 	Production      // the header line over a production cluster
 	Alarm           // the verdict when critical
 	Alert           // the verdict when a warning
 	Selection       // the row under the cursor
-	Keyword         // of SQL: SELECT, FROM
-	Literal         // of SQL: texts and numbers
-	Comment         // of SQL
+	Keyword         // SQL keywords
+	Literal         // SQL strings and numbers
+	Comment         // SQL comments
 	roles
 )
 
@@ -40,16 +38,16 @@ var roleNames = [roles]string{
 	Keyword: "keyword", Literal: "literal", Comment: "comment",
 }
 
-// String is the role's key in a theme file.
+// String returns the role's key in a theme file.
 func (r Role) String() string { return roleNames[r] }
 
-// Style is the look of a role. A nil colour is the terminal's own.
+// Style is the appearance of a role. A nil colour is the terminal's default.
 type Style struct {
 	Foreground, Background        color.Color
 	Bold, Dim, Underline, Reverse bool
 }
 
-// Theme is the look of all roles.
+// Theme assigns a style to every role.
 type Theme struct {
 	Name string
 	// Light is true when the theme is made for a light background.
@@ -57,5 +55,5 @@ type Theme struct {
 	styles [roles]Style
 }
 
-// Style returns the look of a role.
+// Style returns the style of a role.
 func (t *Theme) Style(r Role) Style { return t.styles[r] }

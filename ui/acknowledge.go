@@ -17,7 +17,6 @@ type acksMsg struct {
 	err  error
 }
 
-// acked applies a change of acknowledgements.
 func (s *shell) acked(m acksMsg) {
 	if m.err != nil {
 		s.Say("not acknowledged: " + m.err.Error())
@@ -33,7 +32,7 @@ func (s *shell) acked(m acksMsg) {
 	s.Say(m.said)
 }
 
-// acksOf reads the acknowledgements for a snapshot; it may block, so not for Update.
+// acksOf reads the acknowledgements for a snapshot. It may block, so do not call it from Update.
 func acksOf(kept console.Acks, snap *model.Snapshot) []diagnosis.Ack {
 	if kept == nil {
 		return nil
@@ -41,7 +40,7 @@ func acksOf(kept console.Acks, snap *model.Snapshot) []diagnosis.Ack {
 	return kept.Of(snap)
 }
 
-// unacknowledged is why nothing can be acknowledged; empty when it can.
+// whyNoAck returns why nothing can be acknowledged, or "".
 func (s *shell) unacknowledged() string {
 	switch {
 	case s.Opt.Acks == nil:
@@ -65,7 +64,7 @@ func (s *shell) toggleAck(f *model.Finding) tea.Cmd {
 	}
 }
 
-// ackSpan is how long a finding would stay acknowledged.
+// ackSpan formats how long a finding would stay acknowledged.
 func ackSpan(f *model.Finding) string {
 	lasts := diagnosis.AckUsual
 	if f.Level == model.LevelCritical {
@@ -74,7 +73,6 @@ func ackSpan(f *model.Finding) string {
 	return strconv.Itoa(int(lasts.Hours())) + "h"
 }
 
-// ackedUntil says until when a finding is acknowledged; empty when it is not.
 func ackedUntil(f *model.Finding) string {
 	if f.Acknowledged.IsZero() {
 		return ""

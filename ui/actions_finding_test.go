@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// found is a world in which a finding is there until a tick.
+// withFinding adds a finding that lasts until the given tick.
 func found(w *world, f model.Finding, until uint64) *world {
 	f.Rule, f.Level, f.Title, f.Since = "some-rule", model.LevelWarning, "db2 is desynced by hand", noon
 	f.Do = []string{"Ask whether somebody works on it."}

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
-// stoppedDB2 is a cluster whose db2 is stopped and no member any more.
+// stoppedDB2 is a cluster whose db2 has stopped and left the group.
 func stoppedDB2() *world {
 	w := settledCluster()
 	w.with(func(_ uint64, n *model.Node) {
@@ -30,8 +30,7 @@ func stoppedDB2() *world {
 	})
 }
 
-// told is what the host of a node tells at the second tick: its server is stopped
-// or runs.
+// hostReading returns a node's host reading at the second tick.
 func told(w *world, id string, runs bool) *actions.Reading {
 	w.tick = 1
 	s := w.Next()
@@ -54,7 +53,7 @@ func told(w *world, id string, runs bool) *actions.Reading {
 	return r
 }
 
-// hosted watches a console that reaches hosts; db2 is chosen.
+// withHosts runs a test on a console with host access and db2 selected.
 func hosted(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	r := &fakeRunner{hosts: actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}}}

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// settledCluster is a cluster whose nodes tell all settings that actions change.
+// settledCluster is a cluster whose nodes report every setting that actions change.
 func settledCluster() *world {
 	return cluster(3).with(func(_ uint64, n *model.Node) {
 		set(n, "wsrep_desync", "OFF")
@@ -19,7 +19,7 @@ func settledCluster() *world {
 	})
 }
 
-// set gives a node another value of a setting.
+// set sets a server variable.
 func set(n *model.Node, name, value string) { n.Sample.Slow.Variables.Values[name] = value }
 
 // desynced is a cluster whose db2 is desynced by hand from a tick on.
@@ -40,7 +40,7 @@ func quorumLost() *world {
 	})
 }
 
-// acting watches a console that can change the cluster; db2 is chosen.
+// withActions runs a test on a console with a fake runner and db2 selected.
 func acting(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	r := &fakeRunner{}
@@ -53,7 +53,6 @@ func acting(t *testing.T, w *world, opt console.Options, width, height int, test
 	})
 }
 
-// actionSizes are the sizes of the screens of actions.
 var actionSizes = [][2]int{{160, 50}, {80, 24}}
 
 func TestScreensOfActionsLookAsTheyDid(t *testing.T) {

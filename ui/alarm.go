@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// Titles and notifications show outside of the terminal, and stay in lists there: they have the level and the cluster's
-// name, and nothing of its clients.
+// Window titles and notifications appear outside the terminal and may be stored there, so they contain only the level
+// and the cluster name, never client data.
 
-// windowTitle says how the cluster is now, also while the screen shows the past.
+// windowTitle reflects the current verdict, even while the screen shows the past.
 func windowTitle(s *console.Console) string {
 	if s.Latest == nil {
 		return "galeratop"
@@ -24,7 +24,7 @@ func windowTitle(s *console.Console) string {
 	if s.Silence() != "" {
 		word = "NO DATA"
 	}
-	// ASCII only: some terminals take a byte of another character for the end of the sequence.
+	// ASCII only: some terminals mistake a byte of a multi-byte character for the end of the sequence.
 	name := strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
 			return '?'
@@ -34,15 +34,15 @@ func windowTitle(s *console.Console) string {
 	return strings.TrimSpace(word+" "+name) + " - galeratop"
 }
 
-// alarm calls somebody who looks elsewhere when the verdict gets worse.
+// alarm rings the bell and sends a notification when the verdict gets worse.
 type alarm struct {
 	seen [len(levelWords)]time.Time // when the verdict was last at least that bad
 }
 
-// rearm is how long a level has to be over before it rings again: a verdict may come and go.
+// rearm is how long a level must stay clear before it rings again, in case the verdict flaps.
 const rearm = time.Minute
 
-// ring takes the newest verdict; the first one rings no bell.
+// ring records the latest verdict and rings if it is worse. The first verdict never rings.
 func (a *alarm) ring(s *console.Console) tea.Cmd {
 	level, now := min(s.Latest.Headline.Level, model.LevelCritical), s.Now()
 	worse := !a.seen[model.LevelOK].IsZero() && level >= model.LevelWarning && a.seen[model.LevelOK].Sub(a.seen[level]) > rearm

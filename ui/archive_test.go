@@ -13,8 +13,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// archives are the files of screens that somebody found right, one for each subject: the part
-// of a screen's name before its first hyphen.
+// archives holds the golden files, one per subject: the part of a screen's name before the first hyphen.
 type archives struct {
 	mutex sync.Mutex
 	files map[string]*archive
@@ -28,7 +27,7 @@ type archive struct {
 
 var pictures = &archives{files: map[string]*archive{}}
 
-// golden compares a text with the one of that name, or keeps it with -update.
+// golden compares got with the named golden screen, or stores it with -update.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
 	want, known := pictures.meet(t, name, got)
@@ -41,7 +40,7 @@ func golden(t *testing.T, name, got string) {
 	}
 }
 
-// meet gives the text of that name, and takes the new one.
+// lookup returns the named golden screen and marks it as used.
 func (a *archives) meet(t *testing.T, name, got string) (want string, known bool) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -66,8 +65,7 @@ func (a *archives) meet(t *testing.T, name, got string) (want string, known bool
 	return want, known
 }
 
-// close writes what -update has changed. After a run of all tests, whatever none of them drew is
-// gone from the files, or reported.
+// close writes the files with -update. After a full run, unused screens are removed or reported.
 func (a *archives) close() error {
 	all := flag.Lookup("test.run").Value.String() == "" && flag.Lookup("test.skip").Value.String() == ""
 	for _, f := range a.files {
@@ -95,7 +93,7 @@ func (a *archives) close() error {
 	return nil
 }
 
-// drawn runs the tests and then closes the files.
+// goldenRunner runs the tests and then closes the golden files.
 type drawn struct{ *testing.M }
 
 func (d drawn) Run() int {

@@ -14,18 +14,18 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// betweenMode is what changed between two moments, of which the later may be the present.
+// diffMode shows what changed between two points in time.
 type betweenMode struct {
 	console.Scroller
 	of       *shell
 	from, to time.Time // to is zero for the present
-	second   bool      // the keys move the later one
+	second   bool      // the keys move to instead of from
 }
 
-// lately is how far back the first moment is where nobody has gone to one.
+// defaultDiffSpan is how far back the diff starts if the user has never rewound.
 const lately = 5 * time.Minute
 
-// between compares the moment on the screen, or else the one last shown of the past, with the present.
+// openDiff compares the paused or last visited snapshot with the present.
 func (s *shell) between() {
 	m := &betweenMode{of: s, from: s.Snap.At}
 	switch {
@@ -52,7 +52,7 @@ func (m *betweenMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// shift moves one of the moments, by a snapshot or to an event.
+// shift moves one end by a snapshot or to the next event.
 func (m *betweenMode) shift(key string) {
 	s := m.of
 	at := m.from
@@ -88,7 +88,7 @@ func (m *betweenMode) until() time.Time {
 	return m.to
 }
 
-// at is the console as it was at a time, and the snapshot of then.
+// envAt returns a copy of the Env as of time t.
 func (s *shell) at(t time.Time) *console.Env {
 	e := s.Env
 	e.Snap, e.Behind, e.Then = s.Present(), 0, nil
@@ -117,7 +117,7 @@ func (m *betweenMode) Body(_ *console.Console, width, height int) []string {
 
 func clock(e *console.Env) string { return e.Snap.At.Local().Format(time.TimeOnly) }
 
-// row is a line with a name before it, wrapped.
+// row renders a label followed by wrapped text.
 func (m *betweenMode) row(width int, name string, st draw.Style, text string) []string {
 	s := m.of
 	lines := console.Prose(text, width-16)
@@ -144,7 +144,7 @@ func (m *betweenMode) verdicts(a, b *console.Env, width int) []string {
 	return append(m.row(width, "was", s.St.Level(a.Snap.Headline.Level), then), m.row(width, "is", s.St.Level(b.Snap.Headline.Level), now)...)
 }
 
-// findings are those that only one of the moments has.
+// findings renders the findings that appeared or cleared.
 func (m *betweenMode) findings(a, b *console.Env, width int) (lines []string) {
 	only := func(of, other *console.Env, word string) {
 		for i := range of.Snap.Findings {
@@ -172,7 +172,7 @@ func (m *betweenMode) part(width int, title string, lines []string) []string {
 	return slices.Insert(lines, 0, m.of.Rule(width, title, "", "", ""))
 }
 
-// nodes are the states and settings that changed, and who came and went.
+// nodes renders changed states and settings, and nodes that came or went.
 func (m *betweenMode) nodes(a, b *console.Env, width int) (lines []string) {
 	s := m.of
 	for _, now := range b.Snap.Nodes {
@@ -200,7 +200,7 @@ func (m *betweenMode) nodes(a, b *console.Env, width int) (lines []string) {
 	return m.part(width, "Nodes", lines)
 }
 
-// loads are what a node may have more or less of, and from where on that is worth a word.
+// loads are the metrics to compare, each with the smallest change worth showing.
 var loads = []struct {
 	name   string
 	metric metrics.Metric
@@ -215,10 +215,10 @@ var loads = []struct {
 	{"conflicts/s", metrics.Conflicts, 1, draw.Rate},
 }
 
-// loadTicks is over how many snapshots a load is taken: one alone says little.
+// loadTicks is how many snapshots a load is averaged over; a single one is too noisy.
 const loadTicks = 10
 
-// loads are those that are half as much again, or less by as much.
+// loads renders the metrics that changed by a factor of 1.5 or more.
 func (m *betweenMode) loads(a, b *console.Env, width int) (lines []string) {
 	for _, n := range b.Snap.Nodes {
 		for _, l := range loads {
@@ -245,7 +245,6 @@ func mean(e *console.Env, node string, metric metrics.Metric) model.Real {
 	return model.R(sum / float64(n))
 }
 
-// events are what happened meanwhile.
 func (m *betweenMode) events(a, b *console.Env, width int) (lines []string) {
 	for _, v := range m.of.Log.All {
 		if v.At.After(a.Snap.At) && !v.At.After(b.Snap.At) {

@@ -10,10 +10,10 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// bigMode is the verdict in letters that a room can read, for a screen on the wall.
+// bigMode shows the verdict in large letters, for a wall display.
 type bigMode struct{ of *shell }
 
-// letters are those of the levels, and of NO DATA.
+// letters is a font that covers the level names and NO DATA.
 var letters = map[rune][]string{
 	'A': {" ### ", "#   #", "#####", "#   #", "#   #"},
 	'C': {" ####", "#    ", "#    ", "#    ", " ####"},
@@ -31,7 +31,7 @@ var letters = map[rune][]string{
 	' ': {"  ", "  ", "  ", "  ", "  "},
 }
 
-// inLetters draws a word, each point several cells wide.
+// banner renders a word in large letters; each pixel is wide cells across.
 func inLetters(word, point string, wide int) []string {
 	lines := make([]string, 5)
 	for _, c := range word {
@@ -53,7 +53,7 @@ func (m *bigMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return m.of.press(k)
 }
 
-// Body never shows a level that is not known now: old news is no news.
+// Body shows NO DATA instead of a stale level.
 func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	h := s.Snap.Headline
 	word, st := levelWords[min(int(h.Level), len(levelWords)-1)], s.St.Level(h.Level)
@@ -82,7 +82,7 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	return s.Fit(slices.Concat(above, lines), width, height)
 }
 
-// nodes are the members with their states, those in trouble in words.
+// nodes renders each node's symbol and name, plus its state unless it is Synced.
 func (*bigMode) nodes(s *console.Console, width int) []string {
 	var lines []string
 	var l *draw.Line

@@ -8,13 +8,13 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// bundledMsg is the end of the writing of a bundle.
+// bundledMsg is the result of writing a bundle.
 type bundledMsg struct {
 	text string
 	err  error
 }
 
-// Reach says what came of it.
+// Apply shows the result.
 func (m bundledMsg) Reach(s *console.Console) bool {
 	if m.err != nil {
 		m.text = "no bundle was written: " + m.err.Error()
@@ -23,7 +23,7 @@ func (m bundledMsg) Reach(s *console.Console) bool {
 	return true
 }
 
-// bundle writes what is remembered into an archive, while the console goes on.
+// bundle writes the console's history to an archive in the background.
 func (s *shell) bundle() tea.Cmd {
 	past, log, write, ctx := s.past.Copy(), *s.Log, s.Opt.Bundle, s.Ctx
 	s.Say("writing the bundle")

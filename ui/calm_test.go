@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// A screen that people keep open must not flicker: what changes is seen.
+// A screen that stays open must not flicker, so that real changes stand out.
 func TestInACalmMinuteNineOfTenCellsOfTheOverviewStay(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 30}, {160, 50}} {
 		watch(t, cluster(3), console.Options{}, size[0], size[1], func(s *screen) {

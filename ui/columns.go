@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// listKeys are those of every list.
+// listKeys returns the keys that all lists share.
 func (s *shell) listKeys() []console.Action {
 	choose := console.Do("sort and columns; S reverses", func(c *console.Console) { c.Mode = newColumnsMode(s) }, "s")
 	_, list := s.Pane().Columns()
@@ -37,7 +37,7 @@ func (s *shell) listKeys() []console.Action {
 	}
 }
 
-// columnsMode is the menu of a list's columns: what it is sorted by, and what it shows.
+// columnsMode is the menu for sorting a list and choosing its columns.
 type columnsMode struct {
 	console.Input
 	shell *shell
@@ -58,10 +58,10 @@ func newColumnsMode(s *shell) *columnsMode {
 	return m
 }
 
-// asUsual is the entry that forgets what was chosen.
+// resetEntry is the menu entry that restores the defaults.
 const asUsual = "as usual"
 
-// found are the columns that match what was typed, by their titles first.
+// matches returns the columns that match the typed text, title matches first.
 func (m *columnsMode) found() []table.Head {
 	all := append(m.list.Heads(), table.Head{Title: asUsual, About: "back to the defaults"})
 	words := strings.Fields(strings.ToLower(string(m.Text)))
@@ -164,7 +164,7 @@ func (m *columnsMode) Footer(s *console.Console, l *draw.Line) {
 	l.Put(s.St.Key, "  letters").Put(s.St.Dim, " filter").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }
 
-// keepLooks remembers what was chosen for all lists. Of several writers at a time, the last writes the newest.
+// savePrefs saves the preferences of all lists. If saves overlap, whichever runs last writes the newest state.
 func (s *shell) keepLooks() tea.Cmd {
 	if s.Opt.KeepLooks == nil {
 		return nil
@@ -179,10 +179,9 @@ func (s *shell) keepLooks() tea.Cmd {
 	}
 }
 
-// keptMsg says whether the lists are remembered.
 type keptMsg struct{ err error }
 
-// Reach says what went wrong.
+// Apply shows the error, if any.
 func (m keptMsg) Reach(s *console.Console) bool {
 	if m.err != nil {
 		s.Say("not remembered for the next time: " + m.err.Error())

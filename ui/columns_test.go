@@ -94,8 +94,8 @@ func TestASelectedRowStaysOnItsLineWhateverTheOthersDo(t *testing.T) {
 	}
 }
 
-// rowName is what does not change in a row as long as it is about the same: its first word, or the last of a digest,
-// which begins with its rank.
+// rowName returns the stable part of a row: usually its first word, but the last for a digest, which starts with its
+// rank.
 func rowName(pane, text string) string {
 	words := strings.Fields(text)
 	switch {
@@ -109,7 +109,7 @@ func rowName(pane, text string) string {
 	return words[0]
 }
 
-// selectedLine is where the selected row is, and its text.
+// selectedLine returns the line number and text of the selected row.
 func (s *screen) selectedLine() (int, string) {
 	for y := header; y < s.term.Height(); y++ {
 		if c := s.term.CellAt(0, y); c != nil && c.Style.Attrs&(1<<5) != 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// agreed are settings of a node whose group agrees.
+// commonSettings returns a node's settings in a cluster without drift.
 func agreed(n *model.Node) map[string]model.Assignment {
 	file := func(value string) model.Assignment {
 		return model.Assignment{Value: value, Origin: model.OriginFile, Path: "/etc/mysql/conf.d/galera.cnf"}
@@ -135,8 +135,7 @@ func TestOptionFilesAreComparedWithWhatRuns(t *testing.T) {
 	})
 }
 
-// pushed are option files into which somebody has brought a danger that does not
-// run yet.
+// dangerousFiles are option files with a dangerous setting that is not in effect yet.
 type pushed struct{}
 
 func (pushed) Files(_ context.Context, nodes []*model.Node) []actions.Written {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// mostCopied is how many bytes most terminals take for the clipboard.
+// maxClipboard is the clipboard size, in bytes, that most terminals accept.
 const mostCopied = 64 << 10
 
 // copyRow copies the selected row as text, a line for each column.
@@ -32,7 +32,7 @@ func copyRow(s *console.Console) tea.Cmd {
 	return tea.SetClipboard(strings.Join(lines, "\n"))
 }
 
-// markdownCell keeps a client's text from becoming a link, a picture or another cell of a ticket.
+// markdownCell escapes client text so that it cannot become a link, an image or another cell.
 var markdownCell = strings.NewReplacer(`\`, `\\`, "|", `\|`, "<", "&lt;", "[", `\[`, "*", `\*`, "`", "\\`")
 
 // copyList copies the list as a Markdown table, filtered and sorted as it is.

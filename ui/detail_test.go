@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// fakeInspector answers from what a test gives it, and counts what is under way.
+// fakeInspector returns canned results and counts concurrent calls.
 type fakeInspector struct {
 	mu       sync.Mutex
 	asked    []model.Process

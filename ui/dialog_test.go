@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/ui/panes"
 )
 
-// fakeRunner remembers what it was told to run, and runs as the test says.
+// fakeRunner records plans and lets the test drive their progress.
 type fakeRunner struct {
 	mu       sync.Mutex
 	plans    []*actions.Plan
@@ -24,12 +24,10 @@ type fakeRunner struct {
 	observed int
 	// finish ends every run at once, as done.
 	finish bool
-	// logged is what the audit log was told of watch rules; unwritable is why it
-	// cannot be.
+	// logged holds the audit log entries of watch rules; unwritable makes those writes fail.
 	logged     []string
 	unwritable error
-	// hosts is how hosts are reached; order is what they told. asked counts how
-	// often they were read.
+	// order fakes reading the hosts; asked counts the calls.
 	hosts actions.Hosts
 	order func(node string, all bool) (actions.HostOrder, error)
 	asked int
@@ -37,7 +35,6 @@ type fakeRunner struct {
 
 func (r *fakeRunner) Hosts() *actions.Hosts { return &r.hosts }
 
-// Order is what hosts tell.
 func (r *fakeRunner) Order(_ context.Context, node string, all bool) (actions.HostOrder, error) {
 	r.mu.Lock()
 	r.asked++
@@ -46,7 +43,6 @@ func (r *fakeRunner) Order(_ context.Context, node string, all bool) (actions.Ho
 	return answer(node, all)
 }
 
-// Watch is an audit log of watch rules.
 func (r *fakeRunner) Watch(*actions.Plan, *kill.Watch) console.WatchLog { return fakeWatchLog{r} }
 
 type fakeWatchLog struct{ *fakeRunner }
@@ -82,7 +78,7 @@ func (r *fakeRunner) Start(_ context.Context, p *actions.Plan) console.Job {
 	return j
 }
 
-// ran are the statements of all plans so far.
+// ran returns the statements of all plans so far.
 func (r *fakeRunner) ran() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -118,7 +114,7 @@ func (p *proposed) Plan(s *model.Snapshot) (*actions.Plan, []string) { return p.
 
 func (p *proposed) Run(s *console.Console, plan *actions.Plan) tea.Cmd { return dialogs.Start(s, plan) }
 
-// proposing watches a console whose key ! proposes the plan.
+// withPlan runs a test on a console whose ! key proposes the plan.
 func proposing(t *testing.T, opt console.Options, width, height int, plan func(*model.Snapshot) *actions.Plan, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	twoPanes(t)
@@ -131,8 +127,7 @@ func proposing(t *testing.T, opt console.Options, width, height int, plan func(*
 	})
 }
 
-// twoPanes leaves the first two panes: the screens of these tests are not about
-// which others there are.
+// twoPanes keeps only the first two panes, so that adding a pane does not affect the test.
 func twoPanes(t *testing.T) {
 	old := registry
 	t.Cleanup(func() { registry = old })

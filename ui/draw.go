@@ -4,13 +4,12 @@ import (
 	"strings"
 )
 
-// The smallest screen that shows anything of use.
+// The smallest usable screen.
 const (
 	leastWidth  = 40
 	leastHeight = 10
 )
 
-// draw builds the screen.
 func (s *shell) draw() {
 	if s.Width <= 0 || s.Height <= 0 {
 		s.content = ""
@@ -29,7 +28,7 @@ func (s *shell) lines() []string {
 	return append(lines, s.footer())
 }
 
-// body is the pane, or what a mode puts over it.
+// body renders the pane, or the mode that covers it.
 func (s *shell) body(width, height int) []string {
 	if s.Mode != nil {
 		s.Doing = "a dialog"

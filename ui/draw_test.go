@@ -15,13 +15,13 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// still makes a shell without a program, for tests of what it draws.
+// staticShell returns a shell without a Bubble Tea program, for rendering tests.
 func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	t.Helper()
 	if opt.Theme == "" {
 		opt.Theme = "dark"
 	}
-	opt.Readable = cmp.Or(opt.Readable, -1) // whoever wrote the test has read it
+	opt.Readable = cmp.Or(opt.Readable, -1) // no confirm delay
 	s, err := newShell(t.Context(), newFakeFeed(), opt)
 	if err != nil {
 		t.Fatal(err)
@@ -34,8 +34,7 @@ func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	return s
 }
 
-// exact expects lines to be exactly as wide as the screen, by either way in
-// which terminals measure.
+// checkSize expects lines to fill the screen exactly, by both grapheme width and wcwidth.
 func exact(t testing.TB, lines []string, width, height int) {
 	t.Helper()
 	if len(lines) != height {

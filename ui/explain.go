@@ -24,8 +24,8 @@ type explainMode struct {
 	console.Scroller
 	of     *shell
 	chosen model.Finding // as last seen
-	place  int           // of it in the list
-	over   time.Time     // when it was first missing; zero while it is there
+	place  int           // position in the list
+	over   time.Time     // when it cleared; zero while active
 	opened time.Time     // when it was chosen
 }
 
@@ -40,7 +40,7 @@ func (s *shell) explainWorst() {
 	}
 }
 
-// next goes to the next or previous row that a filter has left; without a filter, to the finding after or before the verdict.
+// next moves to the next or previous filter match or, without a filter, finding.
 func (s *shell) next(by int) {
 	list, moves := s.Pane().(interface{ Move(by int) })
 	switch all := s.Snap.Findings; {
@@ -53,7 +53,6 @@ func (s *shell) next(by int) {
 	}
 }
 
-// unexplained is why there is nothing to explain; empty when there is.
 func (s *shell) unexplained() string {
 	if len(s.Snap.Findings) == 0 {
 		return "no finding to explain"
@@ -80,8 +79,7 @@ func (m *explainMode) follow(e *console.Env) []model.Finding {
 	return slices.Insert(slices.Clone(list), m.place, m.chosen)
 }
 
-// worse is a finding that is worse than the selected one and appeared while that was
-// being read; nil when there is none.
+// worse returns a more severe finding that appeared after the current one was opened, or nil.
 func (m *explainMode) worse(e *console.Env) *model.Finding {
 	if all := e.Snap.Findings; len(all) > 0 && all[0].Level > m.chosen.Level && all[0].Since.After(m.opened) {
 		return &all[0]
@@ -124,7 +122,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// acts runs the action of a key on the finding; it reports whether there was one.
+// runAction opens the finding's remedy or the recovery, and reports whether it handled the key.
 func (m *explainMode) acts(s *shell, k tea.KeyPressMsg) bool {
 	switch {
 	case !m.over.IsZero():
@@ -186,7 +184,7 @@ func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 	}
 }
 
-// ticket is a finding as text for tickets and chats, whose readers are later and elsewhere.
+// ticket formats a finding as Markdown, with full dates and time zones for readers elsewhere.
 func (s *shell) ticket(f *model.Finding, over time.Time) string {
 	const form = time.DateTime + " MST"
 	state, at := "seen at", s.Snap.At
@@ -234,7 +232,6 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 	return lines
 }
 
-// row draws a finding in the list.
 func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width int) string {
 	l := e.Line(width)
 	st, age := e.St.Level(f.Level), cmp.Or(ackedUntil(f), "for "+e.Ago(f.Since))
@@ -250,7 +247,7 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 	return l.Fill("", " ", room+1-l.At).Put(e.St.Dim, age).Done("")
 }
 
-// text is the whole explanation of the chosen finding.
+// text renders the explanation of the selected finding.
 func (m *explainMode) text(width int, spaced bool) []string {
 	e, f := &m.of.Env, &m.chosen
 	st, word := e.St.Level(f.Level), levelWords[min(int(f.Level), 3)]
@@ -288,7 +285,7 @@ func (m *explainMode) text(width int, spaced bool) []string {
 	return append(lines, console.Beside(e, words, e.Proof(f, width-left-draw.ColumnGap, spaced), left, width)...)
 }
 
-// remedy is what to do, in order, and the key for it if there is one.
+// remedy renders the "What to do" steps and the keys that perform them.
 func (m *explainMode) remedy(width int, spaced bool) []string {
 	s, f := m.of, &m.chosen
 	e := &s.Env

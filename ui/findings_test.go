@@ -13,8 +13,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// TestEveryFindingIsExplainedOnOneScreen draws the explanation of one finding of
-// every rule, as the tests of the rules found it, on a small terminal.
+// The sample findings, one per rule, are written by the tests of the rules.
 func TestEveryFindingIsExplainedOnOneScreen(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("..", "testdata", "findings.json"))
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// splitFindings are what a diagnosis says of a split brain.
 func splitFindings() []model.Finding {
 	return []model.Finding{
 		{
@@ -54,7 +53,7 @@ func splitFindings() []model.Finding {
 	}
 }
 
-// happened is the first n events of a cluster with a split brain.
+// sampleEvents returns the first n events of a cluster with a split brain.
 func happened(n int) []model.Event {
 	f := splitFindings()
 	all := []model.Event{
@@ -149,7 +148,6 @@ func stall() *world {
 	return w
 }
 
-// flowFixture is flow control as the model reckons it.
 func flowFixture(s *model.Snapshot, stalled bool) *model.Flow {
 	f := &model.Flow{}
 	for _, n := range s.Nodes {

@@ -15,19 +15,19 @@ import (
 // noon is when the fixtures' first tick was.
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// world builds snapshots of a cluster that behaves the same in every run.
+// world generates deterministic snapshots of a cluster.
 type world struct {
 	nodes   []*model.Node
 	at      time.Time
 	tick    uint64
 	load    float64 // 1 is a busy shop
-	threads int     // running sentStatements a node
+	threads int     // running statements per node
 	change  []func(tick uint64, n *model.Node)
 	garbd   int
 	tell    func(s *model.Snapshot) // what a diagnosis adds
 }
 
-// cluster is n healthy nodes that are idle.
+// cluster returns n healthy nodes.
 func cluster(n int) *world {
 	w := &world{at: noon, load: 1, threads: 5}
 	for i := range n {
@@ -258,9 +258,9 @@ func incident() *world {
 	return w
 }
 
-// fakeFeed hands out what it is given and remembers what it was asked.
+// fakeFeed delivers the test's snapshots and records calls.
 type fakeFeed struct {
-	accepted []string // IDs of strangers
+	accepted []string // node IDs
 	ch       chan *model.Snapshot
 	demands  chan model.Subject
 	interval chan time.Duration

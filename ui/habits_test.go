@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// click clicks where a text first stands below the header.
+// click clicks the first occurrence of text below the header.
 func (s *screen) click(text string) *screen {
 	s.t.Helper()
 	for y, line := range s.Text() {
@@ -22,7 +22,7 @@ func (s *screen) click(text string) *screen {
 	return s.Has(text)
 }
 
-// sent are the contents of the OSC sequences of a kind that the terminal got.
+// sent returns the payloads of the OSC sequences of one kind.
 func (s *screen) sent(kind string) (out []string) {
 	s.out.mu.Lock()
 	defer s.out.mu.Unlock()

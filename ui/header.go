@@ -13,14 +13,14 @@ import (
 	"github.com/galeratop/galeratop/ui/procedures"
 )
 
-// header is three lines: the cluster, its health, the panes. A watch rule adds one.
+// header renders three lines: cluster, verdict and tabs. A watch rule adds a fourth.
 func (s *shell) header() []string {
 	lines := []string{identityLine(&s.Console), verdictLine(&s.Console, s.verdictKeys())}
 	lines = append(lines, s.watch.Bar(&s.Console)...)
 	return append(lines, tabs(&s.Console))
 }
 
-// identityLine names the cluster and how this console looks at it.
+// identityLine renders the cluster name, versions and console settings.
 func identityLine(s *console.Console) string {
 	bar, strong, faint := s.St.Bar, s.St.BarStrong, s.St.BarDim
 	if s.Opt.Production {
@@ -41,7 +41,7 @@ func identityLine(s *console.Console) string {
 	return l.Done(bar)
 }
 
-// settingsText are the console's own settings, what is out of the ordinary first.
+// settingsText lists the console's settings, unusual ones first.
 func settingsText(s *console.Console) string {
 	var parts []string
 	if s.Opt.Demo != "" {
@@ -60,8 +60,7 @@ func settingsText(s *console.Console) string {
 	return strings.Join(parts, "  ")
 }
 
-// versions are the servers' flavour and version and the provider's; when they
-// differ, from the oldest to the newest.
+// versions returns the server and Galera versions, as a range if the servers differ.
 func versions(snap *model.Snapshot) string {
 	var servers []model.Server
 	provider := ""
@@ -90,8 +89,7 @@ func versions(snap *model.Snapshot) string {
 
 var levelWords = [...]string{"OK", "NOTICE", "WARNING", "CRITICAL"}
 
-// verdictLine says how the cluster is, in words. A critical verdict colours the
-// whole line, to be seen from afar.
+// verdictLine renders the verdict. A critical one colours the whole line so that it is visible from a distance.
 func verdictLine(s *console.Console, keys string) string {
 	h := s.Snap.Headline
 	level := min(int(h.Level), len(levelWords)-1)
@@ -136,7 +134,7 @@ func verdictLine(s *console.Console, keys string) string {
 	return l.Done(back)
 }
 
-// verdictKeys lead from a bad verdict to what can be done about it.
+// verdictKeys returns the key hints shown next to a bad verdict.
 func (s *shell) verdictKeys() string {
 	if s.Mode != nil || len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
 		return ""
@@ -168,7 +166,7 @@ func headline(s *console.Console) (text, more, since string) {
 	return s.Told(worst.Title), more, since
 }
 
-// ageText says that the screen does not show the present.
+// ageText returns a warning if the screen is not live, otherwise "".
 func ageText(s *console.Console) string {
 	switch {
 	case s.Rewound:
@@ -183,7 +181,7 @@ func ageText(s *console.Console) string {
 	return ""
 }
 
-// worseNow tells whoever looks at an older snapshot that the cluster got worse meanwhile.
+// worseNow mentions the current level if it is worse than that of the displayed snapshot.
 func worseNow(s *console.Console) string {
 	if now := s.Present().Headline.Level; now >= model.LevelWarning && now > s.Snap.Headline.Level {
 		return ", now " + levelWords[min(int(now), len(levelWords)-1)] + " "
@@ -191,10 +189,9 @@ func worseNow(s *console.Console) string {
 	return " "
 }
 
-// tabsFrom is where the tabs begin.
+// tabsStart is the column of the first tab.
 const tabsFrom = 2
 
-// filterText is the filter of the pane; "" where there is none.
 func filterText(s *console.Console) string {
 	f := s.Pane().Filtered()
 	if f == nil {
@@ -203,8 +200,7 @@ func filterText(s *console.Console) string {
 	return " filter /" + s.Typed(f) + "/ "
 }
 
-// tabNames are the longest names of all panes that fit side by side, and how many pieces of the rule
-// fit between them.
+// tabNames returns the longest form of tab label that fits, and the gap between tabs.
 func tabNames(s *console.Console) (name func(int) string, between int) {
 	room := s.Width - tabsFrom - draw.Cells(filterText(s))
 	for _, form := range []struct {
@@ -230,7 +226,6 @@ func tabNames(s *console.Console) (name func(int) string, between int) {
 	}, 1
 }
 
-// tabs is the bar of panes.
 func tabs(s *console.Console) string {
 	name, between := tabNames(s)
 	l := s.Line(s.Width)
@@ -252,8 +247,7 @@ func tabs(s *console.Console) string {
 	return l.String()
 }
 
-// footer is what a mode asks for, else the last message, else the keys that
-// matter here.
+// footer renders the mode's prompt, else the last message, else the key hints.
 func (s *shell) footer() string {
 	l := s.Line(s.Width)
 	if s.unpasted != "" {
@@ -273,8 +267,7 @@ func (s *shell) footer() string {
 	return l.String()
 }
 
-// background is the line about runs that are not on the screen; empty when there is
-// none.
+// background returns the status line for background runs, or "".
 func (s *shell) background() (text string, st draw.Style) {
 	for _, w := range s.walks {
 		if text := w.Behind(&s.Env); text != "" {
@@ -294,8 +287,8 @@ func (s *shell) background() (text string, st draw.Style) {
 	return "", ""
 }
 
-// footKeys are the keys that matter here: kill keys first, greyed with the reason when
-// unavailable; other unavailable keys are left out.
+// footerKeys returns the key hints. Kill keys come first and are greyed out with a reason when disabled; other disabled
+// keys are omitted.
 func (s *shell) footKeys() []console.Hint {
 	out := dialogs.KillHints(&s.Console)
 	for _, a := range slices.Concat(s.recovery.Keys(&s.Console), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.shellKeys()) {

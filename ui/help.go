@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// helpMode is the list of all keys here and what the columns mean.
+// helpMode lists the keys, columns and symbols of the current pane.
 type helpMode struct {
 	console.Scroller
 	of *shell

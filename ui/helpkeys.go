@@ -10,20 +10,19 @@ import (
 	"github.com/galeratop/galeratop/ui/panes"
 )
 
-// keyGroup is keys that belong together in the help.
+// keyGroup is a section of the help.
 type keyGroup struct {
 	title string
 	keys  []console.Action
-	more  [][2]string // those that need no line each
+	more  [][2]string // summary lines that cover several keys
 }
 
-// Keys that everybody tries anyway, or that stand on one line with others.
+// unlistedKeys get no help line of their own: they are obvious or mentioned on another line.
 var familiar = []string{"down", "up", "pgdown", "pgup", "home", "end", "tab", "shift+tab", "esc", "ctrl+z", "?", "[", "]", "{", "}", "+", "-", "ctrl+d", "ctrl+u", "N", "S", "Y"}
 
-// timely keys are about the past.
+// timeKeys go in the Time section.
 var timely = []string{"z", "@", "Z", "H", "w"}
 
-// groups are all keys by what they are for.
 func (s *shell) groups() []keyGroup {
 	c := &s.Console
 	group := func(title string, more [][2]string, lists ...[]console.Action) keyGroup {
@@ -50,7 +49,7 @@ func (s *shell) groups() []keyGroup {
 	}, func(g keyGroup) bool { return len(g.keys)+len(g.more) == 0 })
 }
 
-// twoColumns is the width from which the help has two.
+// twoColumns is the minimum width for two-column help.
 const twoColumns = 76
 
 // keyGroups draws the keys, in two columns of about the same height if there is room.
@@ -90,10 +89,10 @@ func drawKeys(s *console.Console, groups []keyGroup, width int) (lines []string)
 	return lines
 }
 
-// helpKeys is the room for the names of keys.
+// keyWidth is the width of the key column.
 const helpKeys = 8
 
-// shortHelp is a key and what it does; of one that does nothing now, why.
+// shortHelp renders a key, its description and, if it is disabled, the reason.
 func shortHelp(s *console.Console, a *console.Action, width int) string {
 	name, desc, why := a.Binding.Help().Key, a.Binding.Help().Desc, a.Reason()
 	if name == "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// shortCut is a cluster with an event in each of its first seconds, and what it left behind.
+// briefIncident is a cluster with an event in each of its first seconds, and findings that remain.
 func shortCut(left ...model.Finding) *world {
 	all := []model.Event{
 		{Kind: model.EventLink, Text: "the cause"},

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/themes"
 )
 
-// press gives a key to the mode, or to the pane's and the shell's actions.
+// press dismisses messages and dispatches a key.
 func (s *shell) press(k tea.KeyPressMsg) tea.Cmd {
 	s.Said, s.unpasted = "", ""
 	if k.String() == "ctrl+c" {
@@ -26,7 +26,7 @@ func (s *shell) press(k tea.KeyPressMsg) tea.Cmd {
 	return s.obey(k)
 }
 
-// obey does what a key says; messages stay.
+// dispatch routes a key to the mode or to an action, leaving messages on screen.
 func (s *shell) obey(k tea.KeyPressMsg) tea.Cmd {
 	if s.Mode != nil {
 		return s.pressMode(k)
@@ -45,8 +45,7 @@ func (s *shell) obey(k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// pressMode gives a key to the mode; if threads can be selected in it, they can
-// be killed there too.
+// pressMode passes a key to the mode. Kill keys work in any mode that selects threads.
 func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
 	if _, ok := s.Mode.(dialogs.Chooser); ok {
 		if cmd, found := s.PressAction(k, dialogs.KillKeys(&s.Console)); found {
@@ -65,12 +64,12 @@ func paneNames(s *console.Console) string {
 	return strings.Join(names, ", ")
 }
 
-// actions is everything the keys can do now, the pane's own first.
+// actions returns all key bindings in order of precedence.
 func (s *shell) actions() []console.Action {
 	return slices.Concat(s.ownKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
-// plain is for what needs no console to be given.
+// plain adapts a function without arguments for console.Do.
 func plain(run func()) func(*console.Console) { return func(*console.Console) { run() } }
 
 func (s *shell) shellKeys() []console.Action {
@@ -112,13 +111,13 @@ func (s *shell) shellKeys() []console.Action {
 	return keys
 }
 
-// turnTo goes to a pane by its key; Esc does not lead back from there.
+// switchPane shows a pane and clears the Esc history.
 func turnTo(s *console.Console, i int) {
 	s.Previous = nil
 	s.Show(i)
 }
 
-// pause freezes the screen, or returns to live data.
+// togglePause freezes the screen or returns to live data.
 func (s *shell) pause() {
 	if s.Paused = !s.Paused; !s.Paused {
 		s.resume()
@@ -139,7 +138,7 @@ func (s *shell) back() {
 	}
 }
 
-// comeBack shows the pane that led to this one, if one did.
+// previousPane returns to the pane that led to this one, if any.
 func comeBack(s *console.Console) {
 	if len(s.Previous) == 0 {
 		return
@@ -161,7 +160,7 @@ func pace(s *console.Console, by int) {
 	s.Say("refresh every " + draw.Interval(next))
 }
 
-// nextTheme goes through the built-in themes.
+// nextTheme cycles through the built-in themes.
 func (s *shell) nextTheme() {
 	names := themes.Names()
 	next := names[0]

@@ -11,8 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// steady is a cluster in which every node runs one report; from a tick on the
-// rows of a node can be changed.
+// steady is a cluster in which every node runs one report.
 func steady() *world {
 	w := cluster(3)
 	w.threads = 1

@@ -7,14 +7,12 @@ import (
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// asked is what a real server says when it is asked for one of its settings.
 func asked(t *testing.T, n *lab.Node, name string) string {
 	t.Helper()
 	return setting(t, n.DB(), name)
 }
 
-// TestActionsOnRealNodesAreDoneFromTheKeyboard goes through the life of a node
-// under work, key by key, and asks the servers themselves what came of it.
+// Each action is checked against the servers themselves.
 func TestActionsOnRealNodesAreDoneFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)

@@ -33,7 +33,7 @@ func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 	c.Node(2).Crash()
 	s.Press("2", "Home", "Down").shows("db2 is down or cut off")
 	does(t, c.Node(1), "INSERT INTO back.t VALUES (2)")
-	// Where a crashed node stands is known once its position is recovered.
+	// A crashed node's seqno is unknown until its position is recovered.
 	s.Press("a").shows("Actions on db2", "On its host: data").Press("recover position").shows("Shows the plan").Press("Enter")
 	s.shows("Recover the position of db2", "Run this?").Press("y").showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press("a").shows("Actions on db2").Press("starts the service").shows("confirm by typing db2").Press("Enter")

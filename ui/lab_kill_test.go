@@ -29,7 +29,7 @@ import (
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// labScreen is the console on real servers and an emulated terminal.
+// labScreen is the console on real or simulated servers and an emulated terminal.
 type labScreen struct {
 	t     *testing.T
 	term  *vt.SafeEmulator
@@ -41,8 +41,7 @@ type labScreen struct {
 	close func() // ends the console, as a lost connection does
 }
 
-// labConsole starts the console on a cluster, with everything that the program
-// gives it.
+// labConsole starts the console on a lab cluster.
 func labConsole(t *testing.T, c *lab.Cluster) *labScreen {
 	t.Helper()
 	return onServers(t, c.Addresses()[:1], actiontest.LabUser("ops"), console.Options{Interval: time.Second}).shows("3 of 3 nodes Synced")
@@ -55,7 +54,7 @@ func onServers(t *testing.T, seeds []string, driver func(string) (*mysql.Config,
 	return onHosts(t, seeds, driver, actions.Hosts{}, opt)
 }
 
-// onHosts starts the console where commands reach the hosts of the servers.
+// onHosts is onServers with host access.
 func onHosts(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
 	t.Helper()
 	return onHostsAgain(t, filepath.Join(t.TempDir(), "audit.jsonl"), seeds, driver, hosts, opt)
@@ -74,7 +73,7 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	s.out = &tap{to: s.term}
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
-	opt.Readable = -1 // the test reads fast
+	opt.Readable = -1 // no confirm delay
 	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book}
 	if hosts.Known() {
 		look.Log, look.Size = hosts.Log, hosts.Size
@@ -84,7 +83,7 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	go func() { defer close(collected); feed.Run(ctx) }()
 	feed.Await(ctx)
 	answers := make(chan struct{})
-	go func() { // what the terminal answers to questions must be taken off it
+	go func() { // drain the terminal's replies
 		defer close(answers)
 		for buf := make([]byte, 4096); ; {
 			if _, err := s.term.Read(buf); err != nil {
@@ -162,7 +161,7 @@ func (s *labScreen) Press(keys ...string) *labScreen {
 		for len(s.keys.ch) > 0 { // a busy machine reads late
 			time.Sleep(5 * time.Millisecond)
 		}
-		time.Sleep(150 * time.Millisecond) // so that Esc and the next key are two
+		time.Sleep(150 * time.Millisecond) // so that Esc and the next key are not read as one sequence
 	}
 	return s
 }
@@ -193,7 +192,6 @@ func newLabClient(t *testing.T, n *lab.Node) *labClient {
 	return x
 }
 
-// does runs statements one after the other.
 func (x *labClient) does(statements ...string) {
 	x.t.Helper()
 	for _, sql := range statements {
@@ -203,7 +201,7 @@ func (x *labClient) does(statements ...string) {
 	}
 }
 
-// begins runs a statement that has to wait; the channel says how it ended.
+// execAsync starts a statement that will block, and delivers its result.
 func (x *labClient) begins(sql string) <-chan error {
 	ended := make(chan error, 1)
 	go func() {
@@ -221,8 +219,7 @@ func (x *labClient) gone() {
 	}
 }
 
-// killRoot looks for a thread in the Locks pane, chooses the root of its tree,
-// which must be itself, and ends its connection, key by key.
+// killRoot finds a root blocker in the Locks pane and kills its connection from the keyboard.
 func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 	s.t.Helper()
 	s.Press("6", "/", fmt.Sprintf("id=%d", x.id), "Enter").shows(fmt.Sprintf("blocks %d", holds)).Press("Home", "X")
@@ -230,8 +227,7 @@ func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 	s.Press("Esc", "Esc", "Esc")
 }
 
-// TestKillingTheRootFromThePaneClearsWhatItHoldsUp is told from the clients'
-// side: what waited goes on, and nobody else loses anything.
+// Checked from the clients' side: the waiters proceed and nobody else is affected.
 func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
@@ -263,7 +259,7 @@ func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
 	}
 }
 
-// endsWell waits for statements that were begun.
+// awaitSuccess expects the pending statements to succeed.
 func endsWell(t *testing.T, waiting map[string]<-chan error) {
 	t.Helper()
 	for what, ended := range waiting {

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/service"
 )
 
-// rescueConsole starts the console on a real cluster whose hosts take commands.
+// rescueConsole starts the console on a lab cluster, with host access.
 func rescueConsole(t *testing.T, c *lab.Cluster) *labScreen {
 	t.Helper()
 	h := service.Of(c)
@@ -30,8 +30,8 @@ func does(t *testing.T, n *lab.Node, statements ...string) {
 	}
 }
 
-// stocked gives a cluster a table t with one row in a schema, and waits until all nodes
-// have it: a crash before a schema change is through costs a node its history.
+// createTable creates schema.t with one row and waits until all nodes have it: a node that crashes during DDL loses its
+// position.
 func stocked(t *testing.T, c *lab.Cluster, schema string) {
 	t.Helper()
 	does(t, c.Node(1), "CREATE DATABASE "+schema, "CREATE TABLE "+schema+".t (i INT PRIMARY KEY)", "INSERT INTO "+schema+".t VALUES (1)")
@@ -40,7 +40,7 @@ func stocked(t *testing.T, c *lab.Cluster, schema string) {
 	}
 }
 
-// whole expects all nodes in one Primary Component, with the same rows in a table.
+// checkWhole expects all nodes in one Primary Component, with the same rows in a table.
 func whole(t *testing.T, c *lab.Cluster, table string) {
 	t.Helper()
 	for _, n := range c.Nodes() {
@@ -80,7 +80,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	whole(t, c, "crash.t")
-	// One word marks the first node, bootstraps it and starts the others.
+	// One confirmation marks the first node, bootstraps it and starts the others.
 	first := strings.Fields(strings.TrimPrefix(r.steps[0], "Mark "))[0]
 	if at["db1"] >= most || at[first] != most || len(r.steps) != 1 || len(r.declared) > 0 {
 		t.Errorf("of %v confirmed %q, declared %q", at, r.steps, r.declared)
@@ -88,8 +88,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	t.Logf("positions %v; confirmed %q", at, r.steps)
 }
 
-// TestARealLostQuorumIsEndedKeyByKey leaves one server of three, which takes no
-// statement any more.
+// One server of three survives and refuses queries.
 func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)

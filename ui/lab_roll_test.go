@@ -31,8 +31,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", Hasty: true}).shows("3 of 3 nodes Synced")
 	s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Type galera_lab")
 	s.Press("lab", "Enter").shows(`"lab" is not "galera_lab`, "nothing was started")
-	// On a busy machine the view may be too old when it is confirmed: then nothing is begun,
-	// and whoever sits there types the word again.
+	// On a busy machine the snapshot may be stale at confirmation. Nothing starts then, so confirm again.
 	for s.spells().leaves(wanted); strings.Contains(s.text(), "the last sample is"); s.spells().leaves(wanted) {
 		s.t.Log("the view was too old")
 	}

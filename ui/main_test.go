@@ -13,9 +13,8 @@ var update = flag.Bool("update", false, "write the golden screens anew")
 
 func TestMain(m *testing.M) {
 	time.Local = time.UTC   // the clock in the header is local
-	debug.SetGCPercent(400) // thousands of frames are made and forgotten here
-	// A terminal may answer a question after the program has ended. The library's
-	// reader then keeps waiting for somebody who takes the answer, until the process
-	// ends, which for the console is at once.
+	debug.SetGCPercent(400) // the tests produce a lot of short-lived frames
+	// If the terminal replies to a query after the program has ended, the library's reader blocks until the process
+	// exits. The real console exits at once.
 	goleak.VerifyTestMain(drawn{m}, goleak.IgnoreTopFunction("github.com/charmbracelet/ultraviolet.(*TerminalReader).sendEvents"))
 }

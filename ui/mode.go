@@ -65,7 +65,7 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 	}
 }
 
-// readFilter reads a filter in the language of the pane.
+// parseFilter parses a filter in the current pane's syntax.
 func readFilter(s *console.Console, typed string) (*table.Filter, error) {
 	if _, ok := s.Pane().(termReader); ok {
 		return table.NewThreadFilter(typed)
@@ -73,5 +73,5 @@ func readFilter(s *console.Console, typed string) (*table.Filter, error) {
 	return table.NewFilter(typed)
 }
 
-// termReader is a pane whose main list is of threads.
+// termReader is a pane that lists threads and filters them by terms.
 type termReader interface{ ReadsTerms() }

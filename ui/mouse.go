@@ -7,10 +7,10 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// wheelRows is how far one step of the wheel goes.
+// wheelRows is the number of rows per wheel step.
 const wheelRows = 3
 
-// turned moves the cursor, or scrolls, as the arrow keys do. Nobody has read the message line because of it.
+// handleWheel acts like the arrow keys, but does not dismiss messages.
 func (s *shell) turned(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 	key := tea.KeyPressMsg{Code: tea.KeyDown}
 	switch m.Button {
@@ -29,7 +29,7 @@ func (s *shell) turned(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 	return cmd
 }
 
-// clicked opens a tab, selects a row or sorts by a column. No click confirms anything.
+// handleClick opens a tab, selects a row or sorts by a column. A click never confirms anything.
 func (s *shell) clicked(m tea.MouseClickMsg) tea.Cmd {
 	switch y := m.Y - len(s.header()); {
 	case m.Button != tea.MouseLeft || s.Mode != nil || m.Y >= s.Height-1:
@@ -56,7 +56,7 @@ func clickTab(s *console.Console, x int) {
 	}
 }
 
-// release gives the mouse back to the terminal, to select text, or takes it again.
+// toggleMouse turns mouse capture off, so that text can be selected, or back on.
 func (s *shell) release(c *console.Console) {
 	if s.mouseless = !s.mouseless; s.mouseless {
 		c.Say("the mouse selects text now; M gives it back to galeratop")
@@ -65,7 +65,7 @@ func (s *shell) release(c *console.Console) {
 	c.Say("the wheel scrolls; tabs, rows and column heads can be clicked")
 }
 
-// pasted types what was pasted into the input that is open, unless that confirms something.
+// handlePaste types pasted text into the open input, unless it is a confirmation.
 func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
 	switch s.Mode.(type) {
 	case console.Paster:
@@ -88,10 +88,9 @@ func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
 	return cmd
 }
 
-// functionKeys are what hands that know htop look for.
+// functionKeys maps htop's function keys to their equivalents here.
 var functionKeys = map[string]rune{"f1": '?', "f3": '/', "f4": '/', "f2": 's', "f6": 's', "f9": 'x', "f10": 'q'}
 
-// known turns a function key into the key that does the same here.
 func known(k tea.KeyPressMsg) tea.KeyPressMsg {
 	if r, ok := functionKeys[k.String()]; ok {
 		return tea.KeyPressMsg{Code: r, Text: string(r)}

@@ -75,7 +75,7 @@ func TestHtopsFunctionKeysDoWhatHandsExpect(t *testing.T) {
 	}
 }
 
-// cellOf is the column at which a text stands in a line, from 0.
+// cellOf returns the zero-based column of text in line.
 func cellOf(line, text string) int {
 	before, _, _ := strings.Cut(line, text)
 	return draw.Cells(before)

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// drawnLines are the lines of a frame of 160x50 that have a text, without their colours.
+// drawnLines returns the unstyled lines of a 160x50 frame that contain text.
 func (s *shell) drawnLines(text string) (out []string) {
 	s.Width, s.Height = 160, 50
 	for _, l := range s.lines() {

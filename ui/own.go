@@ -21,7 +21,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// ownKeys are the commands of the user. Their keys come before all others.
+// userKeys returns the user-defined commands, which override all other keys.
 func (s *shell) ownKeys() []console.Action {
 	keys := make([]console.Action, 0, len(s.Opt.Commands))
 	for i := range s.Opt.Commands {
@@ -53,7 +53,7 @@ func (s *shell) ownKeys() []console.Action {
 	return keys
 }
 
-// newOwnRun fills in what a command is about.
+// newUserRun expands a command's placeholders from the selection.
 func newOwnRun(s *console.Console, c *console.OwnCommand) (*ownRun, error) {
 	values := map[string]string{"{cluster}": s.Session().Cluster}
 	r := &ownRun{}
@@ -74,8 +74,8 @@ func newOwnRun(s *console.Console, c *console.OwnCommand) (*ownRun, error) {
 	return r, err
 }
 
-// fill puts values in the places of their marks. What comes from servers is an argument of its own or a part
-// of one, and never an option.
+// expandArgs substitutes placeholders. Values come from servers, so they stay within one argument and must never become
+// an option.
 func fill(words []string, values map[string]string) ([]string, error) {
 	pairs := make([]string, 0, 2*len(values))
 	for mark, value := range values {
@@ -91,7 +91,7 @@ func fill(words []string, values map[string]string) ([]string, error) {
 	return out, nil
 }
 
-// aboutSelected finds the values of the selected row, and its thread if the command is about one.
+// selectionValues adds the selected row's placeholders to values. For a thread command it returns the thread.
 func aboutSelected(s *console.Console, what string, values map[string]string) (of *threads.Thread, err error) {
 	var n *model.Node
 	if p, ok := s.Pane().(interface{ PickedNode() string }); ok {
@@ -119,14 +119,14 @@ func aboutSelected(s *console.Console, what string, values map[string]string) (o
 	return of, nil
 }
 
-// ownMode asks before a dangerous command is run.
+// confirmUserMode confirms a dangerous user command.
 type ownMode struct {
 	console.Question
 	name string
 	run  *ownRun
 }
 
-// Press takes the answer.
+// Press handles the answer.
 func (m *ownMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.String() == "esc" || k.String() == "n":
@@ -155,7 +155,7 @@ func (m *ownMode) Body(s *console.Console, width, height int) []string {
 	return s.Fit(lines, width, height)
 }
 
-// Footer says how to answer.
+// Footer renders the key hints.
 func (m *ownMode) Footer(s *console.Console, l *draw.Line) {
 	if m.Early {
 		l.To(1).Put(s.St.Warn, console.TooEarly)
@@ -164,33 +164,33 @@ func (m *ownMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1).Put(s.St.Key, "y").Put(s.St.Dim, " run it").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }
 
-// runs reports whether a thread is still that of the same client.
+// stillRunning reports whether the thread is still listed for the same client.
 func runs(s *model.Snapshot, t *threads.Thread) bool {
 	p := s.Node(t.Node.ID).Process(t.ID)
 	return p != nil && p.User == t.User && p.Host == t.Host
 }
 
-// launch runs a program in the place of the screen, until it has ended and somebody has read what it said.
+// launch suspends the screen until the program has exited and the user presses Enter.
 func (r *ownRun) launch() tea.Cmd {
 	return tea.Exec(r, func(error) tea.Msg { return nil })
 }
 
-// ownRun is a command of the user with all that it needs.
+// userRun is a user command that is ready to run.
 type ownRun struct {
 	argv     []string
-	shown    []string        // the same without what privacy hides
-	of       *threads.Thread // nil: it is about none
+	shown    []string        // argv, redacted for display
+	of       *threads.Thread // nil unless it is a thread command
 	in       io.Reader
 	out, err io.Writer
 }
 
-// SetStdin is for the program that draws the screen.
+// SetStdin implements tea.ExecCommand.
 func (r *ownRun) SetStdin(in io.Reader) { r.in = in }
 
-// SetStdout is the same.
+// SetStdout implements tea.ExecCommand.
 func (r *ownRun) SetStdout(out io.Writer) { r.out = out }
 
-// SetStderr is the same.
+// SetStderr implements tea.ExecCommand.
 func (r *ownRun) SetStderr(err io.Writer) { r.err = err }
 
 // Run runs the program.
@@ -199,8 +199,8 @@ func (r *ownRun) Run() error {
 	c := exec.Command(r.argv[0], r.argv[1:]...) //nolint:gosec,noctx // the user's own configuration names it, and it ends when its user ends it
 	c.Stdin, c.Stdout, c.Stderr = r.in, r.out, r.err
 	result := "It has ended."
-	// Ctrl+C ends the program and not the console, which needs no such signal: it reads the key itself.
-	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // a program inherits what is ignored, not what is handled
+	// Ctrl-C must stop the child, not the console, which reads that key itself and needs no SIGINT.
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // a child inherits ignored signals, but not handled ones
 	err := c.Start()
 	signal.Ignore(os.Interrupt)
 	if err == nil {

@@ -19,8 +19,8 @@ type paletteMode struct {
 	at int
 }
 
-// matches are the actions whose description contains all typed words, or else their letters in order. Until something is
-// typed, those that were used last come first: the same words always lead to the same command.
+// matches returns the actions whose description contains all typed words, falling back to fuzzy matching. Recent
+// commands come first only while nothing is typed, so the same words always select the same command.
 func (m *paletteMode) matches() []console.Action {
 	s, words := m.of, strings.Fields(strings.ToLower(string(m.Text)))
 	all := s.actions()
@@ -42,7 +42,7 @@ func (m *paletteMode) matches() []console.Action {
 		return out
 	}
 	for _, near := range fuzzy.Find(strings.Join(words, ""), names) {
-		// Scattered letters are no abbreviation: "alert" must not acknowledge the verdict.
+		// Reject scattered matches: "alert" must not acknowledge the verdict.
 		if at := near.MatchedIndexes; at[len(at)-1]-at[0] < 2*len(at) {
 			out = append(out, all[near.Index])
 		}

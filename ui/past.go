@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// rewindKeys go through what the console remembers.
+// rewindKeys returns the keys for navigating history.
 func (s *shell) rewindKeys() []console.Action {
 	empty := func() string {
 		if s.past.Len() < 2 {
@@ -61,12 +61,12 @@ func (s *shell) rewindKeys() []console.Action {
 func (s *shell) step(by int) {
 	from := s.past.Find(s.Snap.At)
 	if by < 0 && s.past.Time(from).Before(s.Snap.At) {
-		from++ // of a large cluster not every snapshot is remembered
+		from++ // on a large cluster not every snapshot is kept
 	}
 	s.show(from + by)
 }
 
-// show shows a remembered snapshot; beyond the newest is the present.
+// showSnapshot shows the i-th kept snapshot. Going past the newest returns to live data.
 func (s *shell) show(i int) {
 	last := s.past.Len() - 1
 	switch {
@@ -88,7 +88,7 @@ func (s *shell) show(i int) {
 	s.Refresh()
 }
 
-// topAt samples the remembered threads of the time before a moment.
+// topAt computes the top statements from the kept process lists before at.
 func topAt(past *record.Memory, at time.Time) *topsql.Top {
 	top := topsql.New()
 	top.Past = true
@@ -98,14 +98,14 @@ func topAt(past *record.Memory, at time.Time) *topsql.Top {
 	return top
 }
 
-// hindsight gives the graphs the time before an old snapshot when the history of the present no longer has it.
+// loadPastHistory rebuilds the graph history for an old snapshot once the live history no longer covers it.
 func (s *shell) hindsight() {
 	if s.Then == nil && s.Hist.Ticks() > depth && s.Hist.Len()-s.Behind < depth/2 && s.past.Len() > 0 {
 		s.Then = s.past.History(s.past.Find(s.Snap.At), depth)
 	}
 }
 
-// goTo shows what was known at a time.
+// goTo shows the snapshot at the given time.
 func (s *shell) goTo(at time.Time) {
 	switch oldest := s.past.Time(0); {
 	case s.seek(at):
@@ -120,7 +120,7 @@ func (s *shell) goTo(at time.Time) {
 	}
 }
 
-// remembered says how far the past goes back.
+// describeHistory returns the length and memory size of the history.
 func (s *shell) remembered() string {
 	span := time.Duration(0)
 	if s.Latest != nil {
@@ -129,7 +129,7 @@ func (s *shell) remembered() string {
 	return fmt.Sprintf("%s are remembered, in %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
 }
 
-// toEvent goes to the event before or after what is shown. A recording may have one that has not been played.
+// toEvent jumps to the previous or next event. In a recording it also searches the unplayed part.
 func (s *shell) toEvent(back bool) tea.Cmd {
 	ctx, from := s.Ctx, s.Snap.At
 	p, replay := s.Feed.(player)
@@ -145,7 +145,7 @@ func (s *shell) toEvent(back bool) tea.Cmd {
 	return nil
 }
 
-// eventMsg is when the event was that somebody looked for; zero: there is none.
+// eventMsg is the result of an event search; at is zero if none was found.
 type eventMsg struct {
 	at   time.Time
 	back bool
@@ -162,7 +162,7 @@ func (s *shell) reached(m eventMsg) {
 	}
 }
 
-// eventFrom is the next event before or after a time; nil: there is none.
+// eventFrom returns the nearest event before or after a time, or nil.
 func eventFrom(s *console.Console, at time.Time, back bool) *model.Event {
 	all := s.Log.All
 	if back {
@@ -188,7 +188,7 @@ type timeMode struct {
 	wrong bool
 }
 
-// Press takes the time.
+// Press edits or submits the time.
 func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch name := k.String(); {
 	case name == "esc":
@@ -216,7 +216,7 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // Body leaves the pane visible.
 func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 
-// Footer is where the time is typed.
+// Footer renders the prompt.
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
@@ -226,7 +226,7 @@ func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	l.Put(s.St.Dim, "14:32, or 3m for three minutes ago, and Enter; Home first, End last, Esc cancels")
 }
 
-// TimeOf reads a time of day, the last before now, or how long ago it was.
+// ParseTime parses a time of day, meaning its last occurrence, or a duration before now.
 func TimeOf(text string, now time.Time) (time.Time, bool) {
 	text = strings.TrimSuffix(strings.TrimSpace(text), " ago")
 	if ago, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil && ago >= 0 {

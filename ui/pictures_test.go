@@ -21,13 +21,13 @@ import (
 // The pictures of README and docs are made from the demo: go test ./ui -run Pictures -pictures ../docs
 var filmedInto = flag.String("pictures", "", "draw the pictures of the documentation into this directory")
 
-// filmed is the console on a scenario of the demo, with a camera.
+// filmed is a console on a demo scenario that can capture frames.
 type filmed struct {
 	*labScreen
 	frames []film.Frame
 }
 
-// shoot plays a scenario, and draws what was kept of it, if that has a name.
+// shoot plays a scenario and, given a name, writes the captured frames as SVG.
 func shoot(t *testing.T, name, scenario string, width, height int, play func(*filmed)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -63,7 +63,7 @@ func (s *filmed) sees(texts ...string) *filmed {
 	return s
 }
 
-// keep takes a picture that the loop shows for so long, above a caption.
+// keep captures a frame with its display time and caption.
 func (s *filmed) keep(long time.Duration, caption string) {
 	f := film.Frame{For: long}
 	for y := range s.term.Height() {
@@ -156,7 +156,7 @@ func TestPicturesShowEveryPane(t *testing.T) {
 			time.Sleep(p.after)
 			for _, key := range append(p.keys, "") {
 				if key == "" {
-					time.Sleep(12 * time.Second) // more is read first
+					time.Sleep(12 * time.Second) // wait for slow polls
 					continue
 				}
 				s.Press(key)

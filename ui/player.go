@@ -22,7 +22,7 @@ type player interface {
 	Trouble() error
 }
 
-// played looks after a recording that is played, once a second.
+// pollPlayer checks for the end of the recording and for read errors, once a second.
 func played(s *console.Console) {
 	p, ok := s.Feed.(player)
 	if !ok {
@@ -34,7 +34,7 @@ func played(s *console.Console) {
 	}
 }
 
-// seek has a recording played from a time that is not remembered; it reports whether there is one that has it.
+// seek restarts playback at a time outside the kept history, and reports whether it did.
 func (s *shell) seek(at time.Time) bool {
 	p, ok := s.Feed.(player)
 	if !ok || !at.After(s.Present().At) && !at.Before(s.past.Time(0)) {
@@ -53,7 +53,7 @@ func (s *shell) seek(at time.Time) bool {
 	return true
 }
 
-// onDay is a time of day on the day on which a recording has it.
+// onDay moves a time to the next day if that brings it within the recording.
 func onDay(s *console.Console, at time.Time) time.Time {
 	if p, ok := s.Feed.(player); ok {
 		from, to := p.Span()
@@ -64,8 +64,8 @@ func onDay(s *console.Console, at time.Time) time.Time {
 	return at
 }
 
-// rewind forgets what was played when a recording goes on at another time, and recalls what was before that. A snapshot
-// from before the jump may still be on its way.
+// resetAfterSeek clears the history once playback has jumped, and reloads what precedes the new position. A snapshot
+// from before the jump may still be in flight.
 func (s *shell) rewind(next *model.Snapshot) tea.Cmd {
 	if _, ok := s.Feed.(player); !ok || s.Latest == nil {
 		return nil
@@ -80,7 +80,7 @@ func (s *shell) rewind(next *model.Snapshot) tea.Cmd {
 	return s.recall
 }
 
-// ends are the first and the last moment that can be gone to.
+// timeRange returns the earliest and latest time that can be shown.
 func (s *shell) ends() (oldest, newest time.Time) {
 	if p, ok := s.Feed.(player); ok {
 		return p.Span()

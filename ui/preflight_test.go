@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// founding says of every node that its start would found a second cluster.
 func founding(_ context.Context, _ *model.Snapshot, n *model.Node) *preflight.Verdict {
 	return &preflight.Verdict{
 		Kind: preflight.SecondCluster, Code: preflight.CodeHarm, Harm: true,

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// speaker makes statements whose every literal is a marker of its own.
+// markerSource generates statements in which every literal is a unique marker.
 type speaker struct {
 	*rand.Rand
 	markers map[string]bool
@@ -51,7 +51,7 @@ func (r *speaker) condition() string {
 	return column + r.of("=", " = ", ">", " <> ", " LIKE ", " IN (", "<=") + r.literal()
 }
 
-// statement may end anywhere, as cut ones do.
+// statement returns a random statement, sometimes truncated.
 func (r *speaker) statement() string {
 	sql := r.of("", "", "/* request # */ ", "/*# ") +
 		[]func() string{
@@ -79,11 +79,10 @@ func (r *speaker) statement() string {
 	return model.Printable(sqltext.HideSecrets(sql), 0)
 }
 
-// gossip is a cluster in which every text that a client may have sent is marked.
+// markedCluster is a cluster in which all client-supplied text contains markers.
 func gossip(r *speaker) *world { return gossipIn(r, splitBrain()) }
 
-// gossipIn marks the texts of any cluster. A client keeps its name, and a
-// statement with a number its text.
+// withMarkers adds markers to any cluster. They are stable per client and per query ID.
 func gossipIn(r *speaker, w *world) *world {
 	tell := w.tell
 	if tell == nil {
@@ -146,7 +145,7 @@ func gossipIn(r *speaker, w *world) *world {
 	return w
 }
 
-// reveals is the first marker that a frame shows, wrapped or not.
+// reveals returns the first marker in a frame, even if it is wrapped.
 func reveals(frame string, markers map[string]bool) string {
 	text := ansi.Strip(frame)
 	text += "\n" + strings.Join(strings.Fields(text), "")

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// gossiper is an Inspector whose every text is marked.
+// markedInspector puts markers into every text it returns.
 type gossiper struct{ *speaker }
 
 func (r gossiper) Inspect(_ context.Context, _ string, _ *model.Server, p model.Process) (*model.Inspection, error) {
@@ -80,7 +80,7 @@ func (r gossiper) Explain(_ context.Context, _ string, _ *model.Server, p model.
 	return x, nil
 }
 
-// talker runs plans and quotes accounts and statements in what it tells of them.
+// markedRunner quotes accounts and statements in its progress messages.
 type talker struct{ *speaker }
 
 func (talker) Observe(*model.Snapshot) {}
@@ -105,7 +105,7 @@ func (r talker) Start(_ context.Context, p *actions.Plan) console.Job {
 	return j
 }
 
-// tourist goes through the console with privacy on and reads every frame.
+// privacyTour navigates the console and checks every frame for markers.
 type tourist struct {
 	t      *testing.T
 	r      *speaker
@@ -131,7 +131,6 @@ func visit(t *testing.T, r *speaker, w *world, opt console.Options, pane string,
 	return v
 }
 
-// look expects no marker on the frame.
 func (v *tourist) look() {
 	v.t.Helper()
 	if v.s.err != nil {
@@ -197,9 +196,8 @@ func (v *tourist) tick(n int) *tourist {
 	return v
 }
 
-// privately runs a tour on a big and on a small screen, with what several
-// speakers say. It expects texts on some of the frames: the tours went where they
-// were to go, and what is no secret stays readable.
+// privately runs a tour with several seeds on a large and a small screen. Each of shows must appear in some frame,
+// which proves that the tour got there and that harmless text stays readable.
 func privately(t *testing.T, build func() *world, pane string, tour func(*tourist), shows ...string) {
 	t.Helper()
 	var frames strings.Builder
@@ -259,7 +257,7 @@ func TestPrivacyHoldsInTheDetailOfAThreadAndItsPlans(t *testing.T) {
 		}
 		v.tick(2).Press("?", "Esc", "Esc", "Esc")
 	},
-		// What the server reckons is no literal of a client.
+		// Optimizer estimates are not client literals.
 		"4812331", " 258 ", `"key_length": "258"`, `"query_cost": "55.10"`, `"filtered": 11.25`, `"created", "PRIMARY"`,
 		"pushed condition (o.a =", `"attached_condition": "o.a = `, "key ?", "waits for", "hidden", "libmariadb", "the server says: ",
 	)
@@ -299,7 +297,7 @@ func TestPrivacyHoldsForStrangersWhoTakeOverTheIdsOfTheChosen(t *testing.T) {
 				p.User, p.Host, p.QueryID, p.Time = "usr"+v.r.marker(), v.r.of("app#.shop:4000"), model.N(99), time.Millisecond
 			}
 		})
-		v.Press("z") // the frame knows only who was there before
+		v.Press("z") // the paused snapshot has only the earlier clients
 		dialogs.Kill(&v.s.Console, threads.Threads(v.s.Snap), kill.Connection)
 		v.tick(1).Press("Tab", "PgDn", "PgDn", "PgDn", "PgDn", "Esc", "z")
 	}, "belongs to another session now: user-")

@@ -83,8 +83,7 @@ func TestHiddenLiteralsCannotBeFoundByFiltering(t *testing.T) {
 	})
 }
 
-// Procedures can put words of their own into the state. With privacy on nobody
-// finds literals in it either.
+// Stored procedures can put arbitrary text into the thread state.
 func TestHiddenWordsOfAStateCannotBeFoundByFiltering(t *testing.T) {
 	for private, found := range map[bool]string{false: "3 of", true: "0 of"} {
 		w := queue(3).with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows[0].State = "import of 'Meier 9377'" })
@@ -110,7 +109,7 @@ func TestThreadsAreGroupedWithTotalsAndOpened(t *testing.T) {
 
 func TestTagsFollowTheirThreadsAndEndWithThem(t *testing.T) {
 	w := queue(3)
-	w.on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows[0].Host = "10.9.9.9:1" }) // the number, taken again
+	w.on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows[0].Host = "10.9.9.9:1" }) // the thread ID is reused
 	w.on("db3", 4, func(n *model.Node) { n.Link = model.LinkStale })
 	w.on("db2", 6, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[1:] })
 	watch(t, w, console.Options{}, 160, 40, func(s *screen) {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// recalledMsg is what was recorded before the console was started.
+// recordedMsg carries the history recorded before the console started.
 type recalledMsg struct {
 	past   record.Memory
 	hist   *metrics.History
@@ -20,7 +20,7 @@ type recalledMsg struct {
 	last   *model.Snapshot
 }
 
-// recall reads it in the background: a screen does not wait for the past.
+// loadRecorded runs in the background so that it does not delay the first screen.
 func (s *shell) recall() tea.Msg {
 	if s.Opt.Past == nil {
 		return nil
@@ -32,7 +32,7 @@ func (s *shell) recall() tea.Msg {
 		}
 		m.last, m.events = snap, append(m.events, snap.Events...)
 		lean := *snap
-		lean.Events = nil // found by their time
+		lean.Events = nil // looked up by time instead
 		m.hist.Add(snap)
 		m.day.Add(snap)
 		m.past.Add(&lean, record.Pack(snap), snap.At)
@@ -43,7 +43,7 @@ func (s *shell) recall() tea.Msg {
 	return m
 }
 
-// gap adds the ticks that nobody recorded, so that graphs have them at their width.
+// gap adds empty ticks for unrecorded time, to keep graphs to scale.
 func (m *recalledMsg) gap(until time.Time) {
 	interval := max(m.last.Interval, 100*time.Millisecond)
 	for range min(int(until.Sub(m.last.At)/interval)-1, depth) {
@@ -52,14 +52,14 @@ func (m *recalledMsg) gap(until time.Time) {
 	}
 }
 
-// recalled puts the recorded past before what the console has seen itself.
+// applyRecorded prepends the recorded history to the console's own.
 func (s *shell) recalled(m *recalledMsg) {
 	until := m.last.At
 	if s.past.Len() > 0 {
 		until = s.past.Time(0)
 	}
 	if until.Before(m.last.At) {
-		return // a recording is played from another time meanwhile
+		return // playback has jumped in the meantime
 	}
 	m.gap(until)
 	m.hist.Append(s.Hist)

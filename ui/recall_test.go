@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// before are the snapshots of the minutes until a time before noon, with an event in the last of them.
+// recordedPast yields some minutes of snapshots ending at noon+until, with an event in the last.
 func before(w *world, minutes int, until time.Duration) func(context.Context) iter.Seq[*model.Snapshot] {
 	return func(context.Context) iter.Seq[*model.Snapshot] {
 		return func(yield func(*model.Snapshot) bool) {

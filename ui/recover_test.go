@@ -18,13 +18,13 @@ import (
 	"github.com/galeratop/galeratop/ui/procedures"
 )
 
-// fakeGuide knows the steps that a test gives it, and notes what it was told.
+// fakeGuide returns the test's moves and records calls.
 type fakeGuide struct {
 	mu     sync.Mutex
 	move   *steps.Move
 	then   *steps.Move   // follows from a reading, an answer, or a run
 	prints []string      // what a reading prints
-	slow   time.Duration // what a reading, or a start, takes
+	slow   time.Duration // duration of Read and Start
 	told   []string
 	run    *fakeGuided
 }
@@ -98,7 +98,7 @@ func (*fakeGuided) Result() actions.Result { return actions.Result{Stage: action
 
 func (*fakeGuided) Readings() []*actions.Reading { return nil }
 
-// crashed is what is found of three nodes that crashed.
+// crashed returns the evidence for three crashed nodes.
 func crashed() []model.Evidence {
 	var out []model.Evidence
 	for i, seqno := range []int{48210, 48377, 48302} {
@@ -223,7 +223,7 @@ func handMove() *steps.Move {
 	return m
 }
 
-// led watches a console whose recovery begins with a step, and opens it.
+// withRecovery runs a test with the recovery open at the given move.
 func led(t *testing.T, m *steps.Move, opt console.Options, width, height int, test func(*screen, *fakeGuide)) {
 	t.Helper()
 	twoPanes(t)
@@ -413,7 +413,7 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter: go on with this step")
 		g.wants(t)
 	})
-	// It changes between the word and the run.
+	// The step changes between confirmation and start.
 	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod")
 		g.set(wordsMove())
@@ -449,7 +449,7 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 		s.Tick(1).Press("R").Has("Next step: Bootstrap the cluster from db2").Lacks("The next step has changed")
 		g.wants(t)
 	})
-	// What was begun goes on.
+	// Work in progress continues.
 	led(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.slow, g.then = 5*time.Second, actMove()
 		s.Press("Enter", "Esc").Row(-1).Has("reading hosts continues; R returns to the recovery")

@@ -14,11 +14,10 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// fakeRoller knows the steps that a test gives it.
 type fakeRoller struct {
 	fakeGuide
 	open *actions.Procedure
-	err  error // of a pause
+	err  error // returned by Pause
 }
 
 func (r *fakeRoller) Unfinished() (*actions.Procedure, error) { return r.open, nil }
@@ -83,7 +82,7 @@ func restarted() *steps.Move {
 
 var byIST = steps.Turn{Name: "db3", State: steps.Over, Text: "done, by IST"}
 
-// rolled watches a console that can restart servers; the rolling restart is on the screen.
+// withRolling runs a test with the rolling restart open at the given move.
 func rolled(t *testing.T, opt console.Options, m *steps.Move, width, height int, test func(*screen, *fakeRoller)) {
 	t.Helper()
 	r := &fakeRoller{fakeGuide: fakeGuide{move: m, then: drains("db3")}}
@@ -129,7 +128,7 @@ func TestARollingRestartBeginsWhenTheClustersNameIsTyped(t *testing.T) {
 	})
 }
 
-// ends ends the step under way; what follows is the next one.
+// ends finishes the running step and sets the next.
 func (r *fakeRoller) ends(s *screen, then *steps.Move) *screen {
 	r.then = then
 	close(r.run.news)
@@ -164,7 +163,7 @@ func TestWhatIsLeftGoesOnAndIsToldInTheFooter(t *testing.T) {
 		s.Row(-1).Has("Rolling restart: 0 of 3 done; Drain db3", ":rolling restart")
 		r.ends(s, drains("db2", byIST)).Row(-1).Has("1 of 3 done; Drain db2")
 		openRolling(s).Has("A step is running", "Drain db2").Press("Esc", "2")
-		// Its end is told to whoever looks at something else.
+		// The end is announced on other panes too.
 		r.ends(s, restarted()).Tick(5).Row(-1).Has("3 of 3 done; all nodes have been restarted")
 		openRolling(s).Press("Esc", "2").Tick(1).Row(-1).Lacks("restarted")
 	})

@@ -19,10 +19,10 @@ import (
 // ErrTerminalLost is returned by Run when the terminal went away.
 var ErrTerminalLost = errors.New("the terminal went away")
 
-// errStopped ends Run after SIGTERM or SIGINT: no failure.
+// errStopped signals a clean exit on SIGTERM or SIGINT.
 var errStopped = errors.New("stopped by a signal")
 
-// patience is how long a terminal that accepts no more output may delay the exit.
+// exitTimeout is how long a blocked terminal may delay the exit.
 const patience = 900 * time.Millisecond
 
 // Run shows the console until the user quits, which returns nil, ctx is
@@ -44,7 +44,7 @@ func Run(ctx context.Context, feed console.Feed, opt console.Options) error {
 	return run(ctx, feed, opt, options...)
 }
 
-// run is Run without a terminal's peculiarities.
+// run is Run without the terminal setup.
 func run(ctx context.Context, feed console.Feed, opt console.Options, options ...tea.ProgramOption) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -71,7 +71,7 @@ func run(ctx context.Context, feed console.Feed, opt console.Options, options ..
 	case err = <-done:
 		return errors.Join(outcome(ctx, s, err), s.watch.End())
 	case <-time.After(patience):
-		// It hangs in a write to a terminal that accepts nothing: leave it there.
+		// The program is blocked writing to the terminal; abandon it.
 		return ended(ctx)
 	}
 }
@@ -89,7 +89,7 @@ func outcome(ctx context.Context, s *shell, err error) error {
 	return err
 }
 
-// ended is what Run returns when its context is done.
+// contextError returns the result of Run after cancellation.
 func ended(ctx context.Context) error {
 	if cause := context.Cause(ctx); !errors.Is(cause, errStopped) {
 		return cause
@@ -113,8 +113,7 @@ func (s *shell) withStack() error {
 	return fmt.Errorf("%w (stack in %s)", s.err, f.Name())
 }
 
-// terminal prepares the real terminal: it must be one that can show a screen,
-// and its loss, by signal or by a failing read or write, ends the console.
+// terminal checks that the terminal can show the console, and cancels ctx on a signal or a failed read or write.
 func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]tea.ProgramOption) (restore func(), err error) {
 	if !term.IsTerminal(os.Stdout.Fd()) {
 		return nil, errors.New("the console needs a terminal; without one use galeratop check or galeratop record")
@@ -128,8 +127,7 @@ func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]te
 	if term.IsTerminal(os.Stdin.Fd()) {
 		*options = append(*options, tea.WithInput(&tty{os.Stdin, lost}))
 		if before, err := term.GetState(os.Stdin.Fd()); err == nil {
-			// Doing this twice is harmless: the program may have been left
-			// hanging on a terminal that takes no output.
+			// The program may be blocked and never restore the terminal; doing it twice is harmless.
 			restore = func() { _ = term.Restore(os.Stdin.Fd(), before) }
 		}
 	}
@@ -150,14 +148,13 @@ func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]te
 	return restore, nil
 }
 
-// tty is a terminal that reports its loss. Bubble Tea takes the end of its
-// input for silence and drops what it cannot write.
+// tty detects a lost terminal. Bubble Tea itself ignores EOF on input and failed writes.
 type tty struct {
 	*os.File
 	lost func()
 }
 
-// Read reports a terminal that hung up: it reads as ended or broken.
+// Read treats EOF or an error as a hangup.
 func (t *tty) Read(p []byte) (int, error) {
 	n, err := t.File.Read(p)
 	if err != nil || (n == 0 && len(p) > 0) {
@@ -166,7 +163,7 @@ func (t *tty) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Write reports a terminal that takes no more.
+// Write treats an error as a hangup.
 func (t *tty) Write(p []byte) (int, error) {
 	n, err := t.File.Write(p)
 	if err != nil {

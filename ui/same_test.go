@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// collected are all snapshots of servers, as a console gets them, for some time.
+// collected runs a collector for span and returns its snapshots.
 func collected(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), span time.Duration) (out []*model.Snapshot) {
 	t.Helper()
 	c := collector.New(collector.Options{Seeds: seeds, Interval: time.Second, Driver: driver})
@@ -35,7 +35,7 @@ func collected(t *testing.T, seeds []string, driver func(string) (*mysql.Config,
 	return out
 }
 
-// shows plays snapshots to a console and returns the frames of all panes at every fifth.
+// renderFrames renders all panes at every fifth snapshot.
 func shows(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 	t.Helper()
 	s, err := newShell(t.Context(), newFakeFeed(), console.Options{Theme: "dark", ReadOnly: true})
@@ -56,7 +56,7 @@ func shows(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 	return frames
 }
 
-// replaysAlike expects that the recording of a split brain shows what the live console showed, line by line.
+// checkReplay expects a recording of the snapshots to render exactly like the originals.
 func replaysAlike(t *testing.T, live []*model.Snapshot) {
 	t.Helper()
 	if !slices.ContainsFunc(live, func(s *model.Snapshot) bool {

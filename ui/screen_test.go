@@ -49,7 +49,7 @@ type tap struct {
 }
 
 func (t *tap) Write(p []byte) (int, error) {
-	// What a terminal's line discipline does, and the program counts on.
+	// Emulate the tty's newline translation, which the program relies on.
 	_, err := t.to.Write([]byte(strings.ReplaceAll(string(p), "\n", "\r\n")))
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -106,7 +106,7 @@ func startOn(t *testing.T, feed console.Feed, opt console.Options, width, height
 	s.out = &tap{to: s.term}
 	go s.answer()
 	if opt.Readable == 0 {
-		opt.Readable = -1 // whoever wrote the test has read it
+		opt.Readable = -1 // no confirm delay
 	}
 	if opt.Theme == "" {
 		opt.Theme = "dark"
@@ -134,7 +134,7 @@ func (s *screen) answer() {
 	}
 }
 
-// settle waits until the program has drawn what it was told.
+// settle waits until the program is idle and has rendered.
 func (s *screen) settle() *screen {
 	time.Sleep(150 * time.Millisecond)
 	synctest.Wait()
@@ -150,8 +150,7 @@ func (s *screen) Tick(n int) *screen {
 	return s.settle()
 }
 
-// Past delivers n snapshots of a time that nobody looks at, so that most of their frames are
-// never drawn.
+// Past delivers n snapshots in quick succession.
 func (s *screen) Past(n int) *screen {
 	for range n {
 		s.feed.ch <- s.world.Next()
@@ -271,12 +270,10 @@ func (s *screen) Selected() string {
 	return ""
 }
 
-// header is what all screens have on top: the cluster, the verdict and the tabs. Only those of
-// the overview keep it, so that a new tab changes one file.
+// header is the height of the header. Only the overview goldens include it, so that a new tab changes one file.
 const header = 3
 
-// Golden compares the screen with what it looked like when somebody found it right;
-// styled keeps the colours too.
+// Golden compares the screen with its golden file, including colours if styled is set.
 func (s *screen) Golden(name string, styled bool) *screen {
 	s.t.Helper()
 	golden(s.t, name, cropped(name, s.Text()))

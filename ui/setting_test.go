@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// onSetting is the Configuration pane with the setting that has these letters
-// chosen.
+// onSetting selects the first matching setting in the Configuration pane.
 func (s *screen) onSetting(letters string) *screen {
 	s.Tick(3).Press("7").Tick(1).Press("/")
 	for _, c := range letters {

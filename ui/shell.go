@@ -27,34 +27,34 @@ import (
 	"github.com/galeratop/galeratop/topsql"
 )
 
-// depth is how many ticks the console remembers for its graphs.
+// historyTicks is how many ticks are kept for graphs.
 const depth = 1200
 
 // shell is the only Bubble Tea model. It takes in snapshots, keys and the results of background
 // work, and assembles header, pane and footer.
 type shell struct {
 	console.Console
-	demanded model.Subject // as the feed was told
+	demanded model.Subject // last sent to the feed
 
 	theme     *themes.Theme
-	auto      bool // the terminal's background decides
+	auto      bool // pick the theme by the terminal's background
 	profile   colorprofile.Profile
-	raw       *model.Snapshot // latest, as it came
-	acks      []diagnosis.Ack // that hold for it
+	raw       *model.Snapshot // Latest before acknowledgements
+	acks      []diagnosis.Ack // those that apply to raw
 	watch     dialogs.Guard
-	recovery  *procedures.Recovery      // nil: there is no cluster to change
-	rolling   *procedures.Rolling       // the same
-	walks     []*procedures.Walkthrough // of both
+	recovery  *procedures.Recovery      // nil without a live cluster
+	rolling   *procedures.Rolling       // likewise
+	walks     []*procedures.Walkthrough // of recovery and rolling
 	snapshots <-chan *model.Snapshot
 	clock     *time.Ticker
 
-	mouseless bool   // the terminal has the mouse
-	unpasted  string // why pasted text did nothing, until the next key
+	mouseless bool   // mouse capture is off
+	unpasted  string // shown until the next key
 	past      record.Memory
-	asked     int                                   // for how many nodes' metrics of the day before; -1: in vain
-	visited   time.Time                             // the moment of the past that was shown last
-	sought    time.Time                             // where a recording was sent to; zero: it has come there
-	chosen    atomic.Pointer[map[string]table.Look] // for lists, to be remembered
+	asked     int                                   // node count at the last loadDay; -1: it failed
+	visited   time.Time                             // the last time rewound to
+	sought    time.Time                             // zero once playback has arrived
+	chosen    atomic.Pointer[map[string]table.Look] // read by savePrefs in the background
 
 	used  []string // commands that were run from the palette, the oldest first
 	alarm alarm
@@ -120,11 +120,10 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	return s, nil
 }
 
-// restyle rebuilds the styles. The panes hold the env, whose styles change in
-// place.
+// restyle rebuilds the styles in place, since panes hold a pointer to them.
 func (s *shell) restyle() { *s.St = *draw.NewStyles(s.theme, s.profile) }
 
-// Init starts to wait for the feed.
+// Init starts waiting for the feed.
 func (s *shell) Init() tea.Cmd {
 	s.clock = time.NewTicker(time.Second)
 	s.ask()
@@ -135,19 +134,19 @@ func (s *shell) Init() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// The messages that wait makes.
+// The messages that wait returns.
 type (
 	snapshotMsg struct {
 		*model.Snapshot
 		acks    []diagnosis.Ack
 		threads record.Threads
-		audited []actions.PastRun // nil: as before
+		audited []actions.PastRun // nil: unchanged
 	}
 	endedMsg  struct{}
 	secondMsg struct{}
 )
 
-// wait blocks until the feed has news or a second is over.
+// wait blocks until the next snapshot or the next second.
 func (s *shell) wait() tea.Msg {
 	select {
 	case snap, ok := <-s.snapshots:
@@ -234,7 +233,7 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	return s.handleResult(msg)
 }
 
-// receive takes a snapshot with what was read beside it, and waits for the next.
+// receive handles a snapshot message and waits for the next.
 func (s *shell) receive(msg snapshotMsg) tea.Cmd {
 	s.raw, s.acks = msg.Snapshot, msg.acks
 	if msg.audited != nil {
@@ -246,7 +245,7 @@ func (s *shell) receive(msg snapshotMsg) tea.Cmd {
 	return tea.Batch(s.wait, cmd, rewound, s.lookBack(), s.alarm.ring(&s.Console))
 }
 
-// handleResult takes the results of background work.
+// handleResult handles the results of background work.
 func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	switch msg := msg.(type) {
 	case console.ProgressMsg:
@@ -270,8 +269,7 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	return nil, false
 }
 
-// take handles a snapshot. While the screen is frozen it only goes into the
-// history.
+// addSnapshot records a snapshot and, unless paused, displays it.
 func (s *shell) take(snap *model.Snapshot) tea.Cmd {
 	s.Hist.Add(snap)
 	s.Day.Add(snap)
@@ -289,8 +287,7 @@ func (s *shell) take(snap *model.Snapshot) tea.Cmd {
 	return cmd
 }
 
-// act passes a snapshot to everything involved in changing the
-// cluster, frozen frame or not.
+// notifyActions passes a snapshot to everything that can change the cluster, even while paused.
 func (s *shell) act(snap *model.Snapshot) tea.Cmd {
 	if s.Runner != nil {
 		s.Runner.Observe(snap)
@@ -310,7 +307,7 @@ func (s *shell) resume() {
 	s.Refresh()
 }
 
-// ask tells the feed what is on the screen, when that changed.
+// updateDemand tells the feed which data the screen needs, if that has changed.
 func (s *shell) ask() {
 	demand := s.Pane().Demand()
 	if m, ok := s.Mode.(interface{ Demand() model.Subject }); ok {
@@ -325,7 +322,6 @@ func (s *shell) ask() {
 	}
 }
 
-// useTheme changes the theme.
 func (s *shell) useTheme(name string) {
 	t, err := themes.Load(name)
 	if err != nil {
@@ -336,7 +332,7 @@ func (s *shell) useTheme(name string) {
 	s.restyle()
 }
 
-// View gives the screen that Update drew.
+// View returns the screen that Update rendered.
 func (s *shell) View() tea.View {
 	v := tea.NewView(s.content)
 	v.AltScreen, v.WindowTitle = true, windowTitle(&s.Console)

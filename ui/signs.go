@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// signs explains the symbols.
+// legend explains the symbols.
 func signs(s *console.Console, width int) []string {
 	sign := func(st draw.Style, symbol, text string) string {
 		return s.Line(width).To(2).Field(st, symbol, 16, false).Put("", text).String()

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// setting is what a server says when it is asked for one of its settings.
+// setting queries a global variable.
 func setting(t *testing.T, db *sql.DB, name string) string {
 	t.Helper()
 	var value string
@@ -49,7 +49,7 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_reject_queries = ALL", "Type db2 and Enter").Press("db2", "Enter")
 		s.shows("Finished", "1 done", "it turns clients away")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "ALL")
-		// What is found then leads back; the Nodes pane reads settings more often.
+		// The resulting finding offers the undo; the Nodes pane polls settings more often.
 		s.Press("Esc", "2").shows("refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
 		s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "NONE")

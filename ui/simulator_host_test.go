@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// onSimulatedHosts is the console on a simulated cluster whose hosts take commands.
+// onSimulatedHosts starts the console on a simulated cluster, with host access.
 func onSimulatedHosts(t *testing.T, opt console.Options) (*labScreen, *demo.Cluster) {
 	t.Helper()
 	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Speed: 5})
@@ -26,7 +26,7 @@ func onSimulatedHosts(t *testing.T, opt console.Options) (*labScreen, *demo.Clus
 	return onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced"), sim
 }
 
-// happens lets something happen to the simulated cluster.
+// inject applies actions to the simulated cluster.
 func (s *labScreen) happens(sim *demo.Cluster, all ...demo.Action) *labScreen {
 	s.t.Helper()
 	for _, a := range all {

@@ -28,8 +28,7 @@ func onSimulator(t *testing.T, opt console.Options) (*labScreen, *demo.Cluster) 
 	return onServers(t, sim.Addresses()[:1], sim.Driver, opt).shows("3 of 3 nodes Synced"), sim
 }
 
-// sleeper is a client whose statement takes so many seconds; its end is
-// delivered.
+// sleeper starts a SELECT SLEEP and delivers its result.
 func sleeper(t *testing.T, sim *demo.Cluster, node, seconds int) <-chan error {
 	t.Helper()
 	db := actiontest.Client(t, sim, node)
@@ -41,7 +40,7 @@ func sleeper(t *testing.T, sim *demo.Cluster, node, seconds int) <-chan error {
 	return ended
 }
 
-// killed expects that a client's statement was ended, spared that it runs on.
+// killed expects a client's statement to be interrupted.
 func killed(t *testing.T, what string, ended <-chan error) {
 	t.Helper()
 	select {
@@ -71,7 +70,7 @@ func (s *labScreen) lists(filter string, threads int) *labScreen {
 
 var wanted = regexp.MustCompile(`Type (\S+) and Enter`)
 
-// spells types the word that the dialog wants.
+// confirm types the word that the dialog asks for.
 func (s *labScreen) spells() *labScreen {
 	s.t.Helper()
 	found := wanted.FindStringSubmatch(s.shows("Type ", " and Enter").text())
@@ -81,7 +80,7 @@ func (s *labScreen) spells() *labScreen {
 	return s.Press(found[1], "Enter")
 }
 
-// logged is how often the audit log has each text.
+// logged counts the occurrences of each text in the audit log.
 func (s *labScreen) logged(texts ...string) []int {
 	raw, err := os.ReadFile(s.audit)
 	if err != nil {

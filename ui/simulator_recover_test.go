@@ -17,8 +17,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// practising is the console on a simulated cluster whose hosts take commands, and
-// to which something happens.
+// onIncident starts the console on a simulated cluster with host access, then injects faults.
 func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*labScreen, *demo.Cluster) {
 	t.Helper()
 	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Ledger: true, Speed: 5})
@@ -37,8 +36,7 @@ func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 	return s, sim
 }
 
-// rescuer sits at the keyboard: does what the prompt asks for, as far as the test
-// lets it.
+// rescuer answers recovery prompts as an operator would.
 type rescuer struct {
 	side, copy string
 	words      []string
@@ -46,14 +44,13 @@ type rescuer struct {
 	declared   []string
 }
 
-// prompts are the prompts, and what the rescuer presses for them; the first that
-// is on the screen counts.
+// prompts maps prompts to the rescuer's keys; the first match wins.
 var prompts = []struct {
 	prompt *regexp.Regexp
 	keys   func(*rescuer, []string) []string
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
-	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walk comes back by itself
+	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
 	{regexp.MustCompile(`Enter: (read the host|show the plan|go on with this step)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
 	{regexp.MustCompile(`y: recover the position`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
@@ -91,8 +88,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 			}
 			keys := l.keys(r, m)
 			if title := confirmed.FindStringSubmatch(text); title != nil && len(keys) == 2 {
-				// On a busy machine a view may be too old when a step is confirmed: it is not
-				// run, and confirmed once more.
+				// On a busy machine a stale snapshot may force a second confirmation of the same step.
 				r.steps = slices.Compact(append(r.steps, title[1]))
 			}
 			if len(keys) > 0 {
@@ -104,7 +100,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 	}
 }
 
-// leaves waits until a prompt is gone, or a while: some come again.
+// awaitGone waits briefly for a prompt to disappear; some reappear.
 func (s *labScreen) leaves(prompt *regexp.Regexp) {
 	for end := time.Now().Add(3 * time.Second); time.Now().Before(end) && prompt.MatchString(s.text()); {
 		time.Sleep(20 * time.Millisecond)
@@ -119,7 +115,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
-		// One word brings them all back.
+		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
 		}
@@ -127,7 +123,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	})
 }
 
-// isWhole wants all three nodes in one group, with the same rows once the writes end.
+// checkSimWhole expects all three nodes in one group, with the same rows once writes stop.
 func isWhole(t *testing.T, sim *demo.Cluster) {
 	t.Helper()
 	all := []string{"db1", "db2", "db3"}

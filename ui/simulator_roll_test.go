@@ -20,13 +20,11 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// hasty is a console whose rolling restart waits for nobody longer than it must.
 func hasty() console.Options {
 	return console.Options{Hasty: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod"}
 }
 
-// hostsOf are the hosts of a simulated cluster, and what happens to each command
-// first: an error makes it fail.
+// hostsOf returns simulated hosts that call first before each command; an error fails the command.
 func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) actions.Hosts {
 	through := func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		if err := first(name, argv); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// spans are those of the graphs.
+// spans are the graph time ranges that H cycles through.
 var spans = []time.Duration{0, time.Hour, 6 * time.Hour, metrics.DaySpan}
 
 func (s *shell) nextSpan() {
@@ -25,20 +25,20 @@ func (s *shell) nextSpan() {
 		s.Say("graphs show the last minutes")
 		return
 	}
-	if s.Latest != nil && len(s.Latest.Nodes) != s.asked { // it failed, or there are more nodes now
+	if s.Latest != nil && len(s.Latest.Nodes) != s.asked { // the fetch failed, or the node count changed
 		s.asked = 0
 	}
 	s.Say("graphs show the last " + s.SpanWord() + ", as far as known")
 }
 
-// dayMsg is what the nodes were like in the day before.
+// dayMsg carries the metrics of the previous 24 hours.
 type dayMsg struct {
 	of  *shell
 	day *metrics.Day
 	err error
 }
 
-// Reach takes it over, or says once why there is nothing.
+// Apply merges the metrics or shows the error.
 func (m dayMsg) Reach(s *console.Console) bool {
 	if m.err != nil {
 		m.of.asked = -1
@@ -50,8 +50,8 @@ func (m dayMsg) Reach(s *console.Console) bool {
 	return true
 }
 
-// lookBack asks for the metrics of the day before as soon as the nodes are known, and again only when somebody wants
-// graphs of that time and there is more to know. The console goes on meanwhile.
+// loadDay fetches the previous 24 hours of metrics in the background once the nodes are known. It fetches again only
+// when nextSpan asks for it.
 func (s *shell) lookBack() tea.Cmd {
 	if s.asked != 0 || s.Opt.History == nil || s.Latest == nil || s.Latest.Looking {
 		return nil

@@ -25,7 +25,7 @@ func TestAMemberThatOnlyTheGroupNamesIsAskedForAYesOnly(t *testing.T) {
 			t.Errorf("accepted %q", s.feed.accepted)
 		}
 	})
-	// What is accepted is so for all consoles.
+	// Accepting affects all consoles, so read-only mode refuses it.
 	watch(t, w, console.Options{ReadOnly: true}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("j", "j", "j", "Enter").Row(-1).Has("read-only mode")
 		if s.Press("y"); len(s.feed.accepted) > 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// task is the first screen of the console on a scenario of the demo, for somebody who has read nothing.
+// task starts the console on a demo scenario, as a first-time user sees it.
 func task(t *testing.T, scenario string, width, height int, do func(*labScreen, *demo.Cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

@@ -9,8 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// alike is shopping where two more threads run the bad query: one with other
-// values, one of which only the start was read; and one that runs another.
+// sameDigest is shopping with two more threads running the bad query: one with other values, one truncated.
 func alike() *world {
 	return shopping().with(func(tick uint64, n *model.Node) {
 		if n.Name != "db2" || tick < 70 {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Number makes a cell of a value that is bad above some thresholds.
+// Number styles a cell by its value. A threshold of 0 is disabled.
 func (e *Env) Number(text string, v model.Real, warn, crit float64) (string, draw.Style) {
 	switch {
 	case !v.Known:
@@ -23,7 +23,7 @@ func (e *Env) Number(text string, v model.Real, warn, crit float64) (string, dra
 	return text, e.St.Text
 }
 
-// Real64 is an integer as a value to compare or draw.
+// Real64 converts a Num to a Real.
 func Real64(n model.Num) model.Real { return model.Real{V: float64(n.V), Known: n.Known} }
 
 // ByReal compares by a value; unknown sorts first.
@@ -40,7 +40,7 @@ func ByReal[T any](of func(*T) model.Real) func(a, b *T) int {
 	}
 }
 
-// PercentCell is a share, the higher the louder.
+// PercentCell formats a fraction and highlights high values.
 func (e *Env) PercentCell(v model.Real) (string, draw.Style) {
 	return e.Number(draw.Percent(v), v, 0.05, 0.3)
 }
@@ -62,7 +62,7 @@ func (e *Env) Quantity(name, text string, v model.Real, warn, crit float64) draw
 	return draw.Fact{Name: name, Value: value, St: st}
 }
 
-// Patience is the look of how long something has been running.
+// DurationStyle returns the style for a statement's running time.
 func (e *Env) Patience(d time.Duration) draw.Style {
 	switch {
 	case d >= veryLongQuery:

@@ -12,8 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Console is what panes, dialogs and procedures share: the frame on the screen, the newest
-// snapshot, what is open, and what can be done.
+// Console is the state that panes, dialogs and procedures share.
 type Console struct {
 	Env
 	Ctx  context.Context
@@ -26,12 +25,12 @@ type Console struct {
 	Current  int
 	Previous []int  // panes to go back to
 	Mode     Mode   // nil: keys go to the pane
-	Explain  func() // the verdict
+	Explain  func() // opens the explanation of the verdict
 
 	Interval time.Duration
 	Latest   *model.Snapshot
-	Arrived  time.Time // of snap, by the clock here: a recording has its own
-	Newest   time.Time // of latest
+	Arrived  time.Time // when Snap arrived, by the local clock; a recording has its own
+	Newest   time.Time // when Latest arrived
 	Paused   bool
 	Rewound  bool // the screen shows the past
 	Ended    bool
@@ -41,16 +40,16 @@ type Console struct {
 	Desk     HostReadings
 
 	Width, Height int
-	Doing         string // what to name if it panics
+	Doing         string // named in the error after a panic
 }
 
-// Refresh lets the visible pane take over what changed.
+// Refresh updates the visible pane.
 func (s *Console) Refresh() {
 	s.Doing = "pane " + strings.ToLower(s.Names[s.Current])
 	s.Pane().Refresh()
 }
 
-// Pane is the visible pane.
+// Pane returns the visible pane.
 func (s *Console) Pane() Pane { return s.Panes[s.Current] }
 
 // Show makes a pane visible.
@@ -76,11 +75,10 @@ func (s *Console) OpenNode(id string) {
 	}
 }
 
-// Say shows a line in the footer until the next key.
+// Notify shows a message in the footer until the next key press.
 func (s *Console) Say(text string) { s.Said = text }
 
-// Late says how long the feed has been silent, if that is too long; empty when it
-// is not.
+// LiveDataAge is like StaleFor, but returns "" while paused.
 func (s *Console) Late() string {
 	if s.Paused {
 		return ""
@@ -88,8 +86,7 @@ func (s *Console) Late() string {
 	return s.Silence()
 }
 
-// Silence is how long the feed has been silent, if that is longer than it should
-// be, frozen frame or not.
+// StaleFor returns the age of the latest snapshot if the next one is overdue, or "".
 func (s *Console) Silence() string {
 	if s.Newest.IsZero() {
 		return ""
@@ -115,7 +112,7 @@ func (s *Console) PressAction(k tea.KeyPressMsg, among []Action) (cmd tea.Cmd, f
 	return nil, false
 }
 
-// Hide turns privacy on or off.
+// TogglePrivacy turns privacy mode on or off.
 func (s *Console) Hide() {
 	s.Privacy = !s.Privacy
 	if s.Snap.Private {
@@ -124,10 +121,10 @@ func (s *Console) Hide() {
 	s.Refresh()
 }
 
-// ShowsPast is why nothing can be changed while the screen shows the past.
+// ShowsPast is the reason given for refusing changes while rewound.
 const ShowsPast = "the screen shows the past, z returns to the present"
 
-// Powerless is why this console cannot change anything; empty when it can.
+// WhyReadOnly returns why this console cannot change anything, or "" if it can.
 func (s *Console) Powerless() string {
 	switch {
 	case s.Opt.ReadOnly:
@@ -140,7 +137,7 @@ func (s *Console) Powerless() string {
 	return ""
 }
 
-// Present is the newest snapshot, also while an older one is on the screen.
+// Present returns the latest snapshot, even while an older one is displayed.
 func (s *Console) Present() *model.Snapshot {
 	if s.Latest != nil {
 		return s.Latest
@@ -148,7 +145,7 @@ func (s *Console) Present() *model.Snapshot {
 	return s.Snap
 }
 
-// Session is what actions need to know of this console.
+// Session returns the console settings that actions depend on.
 func (s *Console) Session() actions.Session {
 	return actions.Session{Cluster: s.Present().Cluster, Production: s.Opt.Production, ReadOnly: s.Opt.ReadOnly}
 }

@@ -13,40 +13,37 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Env is what every pane draws from: the newest snapshot, the past, the looks.
-// The shell owns it; panes only read.
+// Env is what panes render from: the displayed snapshot, history and styles. The shell owns it; panes only read it.
 type Env struct {
 	draw.Kit
 	Snap    *model.Snapshot // never nil
 	Hist    *metrics.History
-	Day     *metrics.Day  // the same, minute by minute
-	Span    time.Duration // of the graphs; 0: as many seconds as have room
+	Day     *metrics.Day  // history at one-minute resolution
+	Span    time.Duration // graph time range; 0: as many ticks as fit
 	Log     *EventLog
-	Audited []actions.PastRun // what was done from this machine
+	Audited []actions.PastRun // actions run from this machine
 	Checked []model.Event     // the results of health checks
-	Top     *topsql.Top       // what statements cost, of every snapshot
-	// behind is how many ticks of the history are newer than the snapshot, while the
-	// display is paused.
+	Top     *topsql.Top       // statement costs over all snapshots
+	// Behind is how many ticks of Hist are newer than Snap while the display is paused.
 	Behind int
-	// Then is the history up to the snapshot, where Hist does not go back that far; else nil.
+	// PastHist is the history up to Snap if Hist does not go back that far, otherwise nil.
 	Then *metrics.History
-	// TopThen is what statements cost just before the snapshot, while that is of the past; else nil.
+	// PastTop returns the statement costs just before Snap. It is nil unless rewound.
 	TopThen func() *topsql.Top
 	Privacy bool
 	private *privacy.Redactor // nil before the first snapshot
-	learned *model.Snapshot   // whose clients it knows
-	// files are what the option files on the nodes' hosts said when somebody asked,
-	// by node; unread is why they cannot be read, "" when they can.
+	learned *model.Snapshot   // the last snapshot the redactor saw
+	// Files holds the option files last read from each node's host. WhyNoFiles is set if they cannot be read.
 	Files  map[string]*actions.Written
 	Unread string
-	// Health are the checks that can be started here.
+	// Health lists the checks that can be started here.
 	Health []*HealthCheck
-	// Looks are what somebody chose for lists, by the lists' names.
+	// Prefs holds the user's table preferences by list name.
 	Looks  map[string]*table.Look
 	points []model.Real // scratch
 }
 
-// past is the history that has the snapshot shown, and how many ticks of it are newer.
+// past returns the history that contains Snap, and how many of its ticks are newer.
 func (e *Env) past() (h *metrics.History, behind int) {
 	if e.Then != nil {
 		return e.Then, 0
@@ -54,13 +51,13 @@ func (e *Env) past() (h *metrics.History, behind int) {
 	return e.Hist, e.Behind
 }
 
-// Remembered is how many ticks graphs can show up to the snapshot.
+// HistoryLen returns how many ticks of history there are up to Snap.
 func (e *Env) Remembered() int {
 	h, behind := e.past()
 	return max(0, h.Len()-behind)
 }
 
-// Look is what somebody chose for a list.
+// PrefsFor returns the preferences for a list, creating them if needed.
 func (e *Env) Look(list string) *table.Look {
 	if e.Looks == nil {
 		e.Looks = make(map[string]*table.Look)
@@ -71,8 +68,7 @@ func (e *Env) Look(list string) *table.Look {
 	return e.Looks[list]
 }
 
-// History is the newest points of a metric up to the snapshot shown, at most n.
-// The slice is good until the next call.
+// History returns the last n points of a metric up to Snap, or fewer. The slice is valid until the next call.
 func (e *Env) History(node string, m metrics.Metric, n int) []model.Real {
 	h, behind := e.past()
 	if need := n + behind; need > len(e.points) {
@@ -83,17 +79,17 @@ func (e *Env) History(node string, m metrics.Metric, n int) []model.Real {
 	return points[max(0, len(points)-n):]
 }
 
-// Long are the newest columns of a node's graph over the chosen span, and how long each is. There may be fewer than asked for.
+// LongHistory returns at most columns points of a node's metric over Span, and the time each covers.
 func (e *Env) Long(node string, m metrics.Metric, columns int) ([]model.Real, time.Duration) {
 	each := max(1, int((e.Span/time.Minute+time.Duration(columns)-1)/time.Duration(max(1, columns))))
 	points := make([]model.Real, min(columns, int(e.Span/time.Minute)/each))
 	return e.Day.Columns(node, m, e.Snap.At, each, points), time.Duration(each) * time.Minute
 }
 
-// SpanWord is the span of the graphs in hours.
+// SpanLabel formats Span in hours.
 func (e *Env) SpanWord() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
 
-// LongBars are those of all nodes: their sum, or the highest where most counts.
+// LongBars sums LongHistory over all nodes, or takes the maximum if most is set.
 func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Real) {
 	for _, n := range e.Snap.Nodes {
 		points, _ := e.Long(n.ID, m, columns)
@@ -113,11 +109,11 @@ func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Re
 	return out
 }
 
-// The graphs of the Overview go back some minutes.
+// graphSpan is the time range of the Overview graphs.
 const graphSpan = 5 * time.Minute
 
-// Column is how many ticks a column of a graph of the last minutes stands for. A console that has just been started
-// has less to show, and shows it larger; the scale doubles, so that it seldom changes.
+// TicksPerColumn returns the scale of the short-term graphs. With little history it zooms in; the scale doubles so that
+// it rarely changes.
 func (e *Env) Column(columns int) int {
 	all := int(graphSpan / max(e.Snap.Interval, time.Second))
 	full := max(1, (all+columns-1)/max(1, columns))
@@ -128,9 +124,8 @@ func (e *Env) Column(columns int) int {
 	return ticks
 }
 
-// Bars are the newest columns of a graph about some nodes, of which each stands for so many
-// ticks: their mean, or the highest where most counts. They begin at fixed ticks, so that the
-// graph stands still until a column is full.
+// Bars returns the latest columns of a graph over some nodes. Each is the mean of their sum over ticks ticks, or the
+// maximum if most is set. Columns start at fixed ticks, so the graph scrolls only when one is full.
 func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most bool) []model.Real {
 	h, behind := e.past()
 	now := int(h.Ticks()) - behind //nolint:gosec // a console does not run for billions of years
@@ -139,7 +134,7 @@ func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most 
 	}
 	first := max((now-1)/ticks-columns+1, 0)
 	out, counted := make([]model.Real, (now-1)/ticks-first+1), make([]int, (now-1)/ticks-first+1)
-	// The past that can be shown is longer than the history of graphs.
+	// The console can rewind further than the graph history reaches.
 	span := max(min(now-first*ticks, e.Remembered()), 0)
 	sums := make([]model.Real, span)
 	for _, n := range of {

@@ -7,17 +7,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// EventsKept is how many events the console remembers, the newest.
+// EventsKept is how many recent events the console keeps.
 const EventsKept = 5000
 
-// EventLog is all events that were seen: a snapshot carries only the newest.
+// EventLog accumulates events, since a snapshot carries only the latest.
 type EventLog struct {
 	All    []model.Event // the oldest first, by Number
 	Missed uint64        // never seen: too many came between two snapshots
-	before uint64        // how many were recalled; the others are numbered after them
+	before uint64        // number of prepended events; live ones are numbered after them
 }
 
-// Recall puts the events of a recording before all others. Their snapshots are found by time.
+// Prepend inserts recorded events before all others. They are matched to snapshots by time.
 func (g *EventLog) Recall(older []model.Event) {
 	older = slices.Clone(older[max(0, len(older)-EventsKept):])
 	for i := range older {
@@ -28,7 +28,7 @@ func (g *EventLog) Recall(older []model.Event) {
 	g.take(live)
 }
 
-// take appends events with their numbers in this log.
+// appendAll appends events, renumbering them for this log.
 func (g *EventLog) take(events []model.Event) {
 	for _, e := range events {
 		e.Number += g.before
@@ -61,8 +61,7 @@ func (g *EventLog) Add(events []model.Event) {
 	g.take(events[first:])
 }
 
-// foreign reports whether the events come from another diagnosis, which numbers them
-// from the start.
+// foreign reports whether the events come from another diagnosis, whose numbering starts over.
 func (g *EventLog) foreign(events []model.Event) bool {
 	e := &events[len(events)-1]
 	i, found := slices.BinarySearchFunc(g.All, e.Number+g.before, byNumber)
@@ -89,7 +88,7 @@ func (g *EventLog) last() uint64 {
 	return g.All[len(g.All)-1].Number
 }
 
-// Until is the events up to what a snapshot shows, at most eventsKept.
+// Until returns the events up to a snapshot, at most EventsKept.
 func (g *EventLog) Until(s *model.Snapshot) []model.Event {
 	n := len(g.All)
 	if len(s.Events) > 0 {

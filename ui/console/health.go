@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// HealthCheck is a check that somebody starts in the Health pane: of schemas and servers, or of rows. It changes nothing
-// on the servers, and takes seconds to hours.
+// HealthCheck is an on-demand check of schemas, servers or rows in the Health pane. It is read-only and takes seconds
+// to hours.
 type HealthCheck struct {
 	Key  string
-	Word string // of what, for the footer and the list: "schemas"
+	Word string // label for the footer and the list: "schemas"
 	Desc string
 	Run  func(ctx context.Context, s *model.Snapshot, progress func(string)) (*Health, error)
 	Last HealthRun
@@ -22,14 +22,14 @@ type HealthCheck struct {
 type Health struct {
 	Findings []model.Finding
 	Summary  string // "120 tables"
-	Values   bool   // the evidence has what rows hold
+	Values   bool   // the evidence contains row data
 }
 
-// HealthRun is how far a check is, and what the last one found.
+// HealthRun holds a check's progress and its last result.
 type HealthRun struct {
-	Found  *Health // nil until the first has ended
+	Found  *Health // nil until the first run ends
 	At     time.Time
 	Failed string
-	Stop   context.CancelFunc // of the one that runs; nil: none does
-	Reads  atomic.Value       // what that reads now, a string
+	Stop   context.CancelFunc // nil unless running
+	Reads  atomic.Value       // progress text, a string
 }

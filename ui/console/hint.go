@@ -2,7 +2,7 @@ package console
 
 import "github.com/galeratop/galeratop/ui/draw"
 
-// Hint is one entry of a footer: keys and what they do, or why they are dead.
+// Hint is a footer entry: keys and what they do, or why they are disabled.
 type Hint struct {
 	Keys, Word string
 	Dead       bool

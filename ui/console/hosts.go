@@ -9,24 +9,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// HostReadings caches what operations on hosts are planned with: the last readings of
-// hosts and of the audit log, by node.
+// HostReadings caches, by node, the host and audit log readings that host operations are planned from.
 type HostReadings struct {
 	news   map[string]*HostNews
 	asking map[string]bool
-	now    time.Time // of the shell, at the last look
+	now    time.Time // the console's clock at the last read
 }
 
-// HostNews is what was read for operations on one node's host.
+// HostReading is what was read for operations on one node's host.
 type HostNews struct {
 	Order actions.HostOrder
 	Err   error
-	all   bool // with the hosts of all nodes
+	all   bool // includes the hosts of all nodes
 	at    time.Time
 	place place
 }
 
-// place is the state of a node: once it changes, the readings of its host are stale.
+// nodeState invalidates a host reading when it changes.
 type place struct {
 	link   model.Link
 	state  model.State
@@ -40,13 +39,12 @@ func placeOf(n *model.Node) place {
 	return place{n.Link, n.Status().State(), n.Status().ClusterStatus}
 }
 
-// hostMsg is what was read for a node.
 type hostMsg struct {
 	node string
 	HostNews
 }
 
-// Of is what was read for a node; nil when nothing was, or, with all, not every host.
+// Of returns the cached reading for a node, or nil. If all is set, the reading must cover every host.
 func (d *HostReadings) Of(node string, all bool) *HostNews {
 	if n := d.news[node]; n != nil && (n.all || !all) {
 		return n
@@ -81,7 +79,7 @@ func (d *HostReadings) Read(s *Console, node string, all bool, oldest time.Durat
 	}
 }
 
-// reach stores what was read.
+// Apply caches the reading.
 func (msg hostMsg) Reach(s *Console) bool {
 	s.Desk.now = s.Now()
 	news := msg.HostNews
@@ -94,10 +92,10 @@ func (msg hostMsg) Reach(s *Console) bool {
 	return true
 }
 
-// Forget drops what was read for a node: a command on its host has changed it.
+// Forget invalidates a node's reading, after a command has changed its host.
 func (d *HostReadings) Forget(node string) { delete(d.news, node) }
 
-// HostChoices are the operations on a node's host, based on what has been read of it.
+// HostChoices returns the operations on a node's host, based on the cached reading.
 func (s *Console) HostChoices(node string) []actions.NodeChoice {
 	if s.Runner == nil {
 		return nil
@@ -122,7 +120,7 @@ func (s *Console) HostChoices(node string) []actions.NodeChoice {
 	return all
 }
 
-// Reading says what is being read for a node.
+// Reading returns the text to show while a read is in progress.
 func (*HostReadings) Reading(now *model.Snapshot, node string, all bool) string {
 	name := node
 	if n := now.Node(node); n != nil {

@@ -13,16 +13,16 @@ import (
 // Input is one line of text being typed, with the editing keys of a shell.
 type Input struct {
 	Text  []rune
-	after int // characters behind the cursor
+	after int // characters after the cursor
 }
 
-// Paster is a mode that takes pasted text: one that embeds an Input. Confirmations keep theirs in a field, since a
-// clipboard must not confirm anything.
+// Paster is a mode that accepts pasted text because it embeds an Input. Confirmations use a named field instead, since
+// a paste must not confirm anything.
 type Paster interface{ takesPaste() }
 
 func (*Input) takesPaste() {}
 
-// mostTyped bounds a line, whatever is in the clipboard.
+// maxInput limits the line length, pasted text included.
 const mostTyped = 1000
 
 func (i *Input) cursor() int { return max(0, len(i.Text)-i.after) }
@@ -36,7 +36,7 @@ func (i *Input) Press(k tea.KeyPressMsg) bool {
 	editor.SetValue(string(i.Text))
 	editor.SetCursor(i.cursor())
 	if i.cursor() == len(i.Text)-1 && key.Matches(k, editor.KeyMap.DeleteWordForward) {
-		k = tea.KeyPressMsg{Code: tea.KeyDelete} // the editor would look beyond the end
+		k = tea.KeyPressMsg{Code: tea.KeyDelete} // the editor would index past the end
 	}
 	editor, _ = editor.Update(k)
 	before := i.Text
@@ -45,7 +45,7 @@ func (i *Input) Press(k tea.KeyPressMsg) bool {
 	return !slices.Equal(before, i.Text)
 }
 
-// Draw appends the text to a line, scrolled so that the cursor is in sight.
+// Draw appends the text to a line, scrolled to keep the cursor visible.
 func (i *Input) Draw(k draw.Kit, l *draw.Line) *draw.Line {
 	before, after := i.Text[:i.cursor()], i.Text[i.cursor():]
 	for len(before) > 0 && draw.Wider(string(before), l.Left()-3) {
@@ -58,13 +58,13 @@ func (i *Input) Draw(k draw.Kit, l *draw.Line) *draw.Line {
 	return l.Put(k.St.Selection, string(after[0])).Put(k.St.Text, string(after[1:]))
 }
 
-// Marked is the text with a mark at the cursor, for where it is wrapped.
+// WithCursor returns the text with mark inserted at the cursor, for callers that wrap it.
 func (i *Input) Marked(mark string) string {
 	return string(i.Text[:i.cursor()]) + mark + string(i.Text[i.cursor():])
 }
 
-// Typed begins the footer of a list that letters narrow: with what was typed, or with a message, after which there is
-// no room for more.
+// StartFooter starts the footer of a type-to-filter list with the typed text or the pending message. It reports whether
+// there is room for more.
 func (i *Input) Typed(s *Console, l *draw.Line) (room bool) {
 	l.To(1)
 	if s.Said != "" {

@@ -10,9 +10,9 @@ import (
 type Action struct {
 	Binding key.Binding
 	Run     func(*Console) tea.Cmd
-	// dead says why the key does nothing now; empty when it works.
+	// WhyDisabled returns why the key is disabled, or "".
 	Dead func() string
-	Foot string // its word in the footer; empty: not shown there
+	Foot string // empty: not shown in the footer
 	Rank int    // priority in the footer: lower ranks get their space first
 }
 
@@ -26,26 +26,26 @@ func Do(desc string, run func(*Console), keys ...string) Action {
 	return Act(desc, func(s *Console) tea.Cmd { run(s); return nil }, keys...)
 }
 
-// The ranks of entries of the footer.
+// Footer priorities.
 const (
 	rankFirst = iota
 	RankUsual
 	RankSpare
 )
 
-// Footed puts the action into the footer, under one word.
+// InFooter shows the action in the footer with the given label.
 func (a Action) Footed(word string) Action { a.Foot, a.Rank = word, RankUsual; return a }
 
-// Spare puts the action into the footer if there is room left.
+// InFooterIfRoom is like InFooter, with the lowest priority.
 func (a Action) Spare(word string) Action { a.Foot, a.Rank = word, RankSpare; return a }
 
-// Always puts the action into the footer before all others.
+// AlwaysInFooter is like InFooter, with the highest priority.
 func (a Action) Always(word string) Action { a.Foot = word; return a }
 
-// Unless gives the action a reason not to work.
+// Unless disables the action whenever the function returns a reason.
 func (a Action) Unless(dead func() string) Action { a.Dead = dead; return a }
 
-// Reason is why the key is dead now, empty when it works.
+// Reason returns why the action is disabled, or "".
 func (a *Action) Reason() string {
 	if a.Dead == nil {
 		return ""
@@ -60,7 +60,7 @@ var keyNames = map[string]string{
 	"ctrl+d": "Ctrl-D", "ctrl+u": "Ctrl-U",
 }
 
-// KeyName is what a key is called on the screen.
+// KeyName returns the display name of a key.
 func KeyName(k string) string {
 	if n, ok := keyNames[k]; ok {
 		return n
@@ -75,7 +75,7 @@ type mover interface {
 	End(last bool)
 }
 
-// Moves are the keys of a list.
+// Moves returns the cursor keys of a list.
 func Moves(m mover) []Action {
 	return []Action{
 		Do("one row down", func(*Console) { m.Move(1) }, "down", "j"),

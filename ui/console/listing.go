@@ -6,8 +6,7 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Listing is the main list of a pane, which embeds it for the cursor, the filter and the columns, and replaces what
-// works differently there.
+// Listing is a pane's main list. Panes embed it for cursor, filter and column handling, and override methods as needed.
 type Listing[T any] struct {
 	List *table.Table[T]
 	Of   string // what it lists
@@ -34,26 +33,26 @@ func (p *Listing[T]) Click(x, y int) (order string) {
 	return order
 }
 
-// SetFilter narrows the list, and says how much is left.
+// SetFilter applies a filter and returns the matching and total row counts.
 func (p *Listing[T]) SetFilter(f *table.Filter) (shown, all int) {
 	p.List.Filter = f
 	p.List.Arrange()
 	return len(p.List.Rows), len(p.List.All)
 }
 
-// Filtered is the filter in force.
+// Filtered returns the active filter, or nil.
 func (p *Listing[T]) Filtered() *table.Filter { return p.List.Filter }
 
-// Back leaves the selected row.
+// Back clears the selection and reports whether there was one.
 func (p *Listing[T]) Back() bool { return p.List.Leave() }
 
-// Columns are those of the list.
+// Columns returns the list and its name.
 func (p *Listing[T]) Columns() (of string, list Columned) { return p.Of, p.List }
 
 // Describe explains the columns.
 func (p *Listing[T]) Describe() [][2]string { return p.List.Describe() }
 
-// Unselected is why nothing can be done with the selected row; empty when there is one.
+// WhyNoRow returns a reason for Action.Unless if no row is selected, otherwise "".
 func (p *Listing[T]) Unselected() string {
 	if p.List.Current() == nil {
 		return "no row selected"
@@ -61,7 +60,7 @@ func (p *Listing[T]) Unselected() string {
 	return ""
 }
 
-// Count says how many rows match the filter; without one it is as given.
+// Count describes how many rows match the filter. Without a filter it returns all.
 func (p *Listing[T]) Count(e *Env, all string) string {
 	if f := p.List.Filter; f != nil {
 		return fmt.Sprintf("%d of %d match /%s/", len(p.List.Rows), len(p.List.All), e.Typed(f))

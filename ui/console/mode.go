@@ -9,26 +9,23 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// Mode is a state in which keys do not go to the pane. Each mode is a type of its
-// own.
+// Mode is a dialog, prompt or overlay that receives keys instead of the pane.
 type Mode interface {
 	Press(*Console, tea.KeyPressMsg) tea.Cmd
-	// body covers the pane; nil leaves it visible.
+	// Body returns the lines that cover the pane, or nil to leave it visible.
 	Body(s *Console, width, height int) []string
 	Footer(*Console, *draw.Line)
 }
 
-// Reply is the answer to a request made outside of Update: it knows where
-// it belongs, and whether the screen has to be redrawn.
+// Reply is the result of background work. Apply stores it and reports whether to redraw.
 type Reply interface {
 	Reach(s *Console) bool
 }
 
-// Taker is a mode that follows the newest snapshot also while the frame is
-// frozen.
+// SnapshotListener is a mode that follows the latest snapshot even while the display is paused.
 type Taker interface{ Take(*Console) }
 
-// HasAll reports whether a text has all words, which are in lower case.
+// HasAll reports whether text contains all words, ignoring case. The words must be lower case.
 func HasAll(text string, words []string) bool {
 	text = strings.ToLower(text)
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })

@@ -10,18 +10,17 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Condition is a node's state as a symbol, a word and a look.
+// Condition is a node's state as a symbol, a label and a style.
 type Condition struct {
 	Symbol, Word string
 	St           draw.Style
 	Level        model.Level
 }
 
-// String is symbol and word.
+// String returns the symbol and the label.
 func (c Condition) String() string { return c.Symbol + " " + c.Word }
 
-// Condition is the state of a node, worst first: whether it answers,
-// whether it is in the group, its state in the group.
+// Condition returns a node's state. Reachability takes precedence, then group membership, then the wsrep state.
 func (e *Env) Condition(n *model.Node) Condition {
 	level := e.conditionOf
 	if n.Link != model.LinkUp {
@@ -44,7 +43,7 @@ func (e *Env) Condition(n *model.Node) Condition {
 	return e.inGroup(n)
 }
 
-// inGroup is the condition of a node that answers and runs with Galera.
+// inGroup returns the condition of a reachable Galera node.
 func (e *Env) inGroup(n *model.Node) Condition {
 	level, s := e.conditionOf, n.Status()
 	symbol := e.G.State[s.State()]
@@ -72,7 +71,7 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	return level(model.LevelWarning, symbol, s.State().String())
 }
 
-// synced is the condition of a node that is Synced, which does not mean that it serves clients well.
+// synced returns the condition of a Synced node, which may still be failing its clients.
 func (e *Env) synced(n *model.Node) Condition {
 	if n.Status().Ready == model.Off {
 		return e.conditionOf(model.LevelCritical, e.G.Down, "not ready")
@@ -89,11 +88,10 @@ func (e *Env) synced(n *model.Node) Condition {
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }
 
-// refusals are the rules that detect a Synced node refusing clients, with the
-// word for its row.
+// refusalLabels maps the rules that detect a node refusing clients to the label for its row.
 var refusals = map[string]string{"rejects-queries": "rejecting", "turns-away": "turns away", "maintenance": "maintenance"}
 
-// refusal says that a node refuses some or all clients; empty when it serves them.
+// refusal returns a label if the node refuses some or all clients, otherwise "".
 func (e *Env) refusal(n *model.Node) string {
 	for i := range e.Snap.Findings {
 		if f := &e.Snap.Findings[i]; f.About == n.ID && refusals[f.Rule] != "" {
@@ -103,7 +101,7 @@ func (e *Env) refusal(n *model.Node) string {
 	return ""
 }
 
-// troubles are what is wrong with a Synced node, in words for its row.
+// ruleLabels maps rule IDs to the label for the affected node's row.
 var troubles = map[string]string{
 	"flow-control": "applies slowly", "flow-control-standstill": "applies slowly", "read-lock": "read lock",
 	"certification-hung": "hangs", "zombie": "applies nothing", "disk-full": "disk full", "slow-answer": "slow to answer",
@@ -119,11 +117,11 @@ var troubles = map[string]string{
 	"link-parallel": "wrong setting", "links-unread": "link stopped",
 }
 
-// trouble is the worst finding about a node itself; nil: none.
+// worstFinding returns the worst finding about this particular node, or nil.
 func (e *Env) trouble(n *model.Node) (worst *model.Finding) {
 	for i := range e.Snap.Findings {
 		f := &e.Snap.Findings[i]
-		// The node of the thread that a finding is about comes first.
+		// A finding about a thread lists that thread's node first.
 		only := len(f.Nodes) == 1 || f.Thread != 0
 		if (f.About == n.ID || f.About == "" && only && len(f.Nodes) > 0 && f.Nodes[0] == n.ID) && (worst == nil || f.Level > worst.Level) {
 			worst = f
@@ -136,10 +134,10 @@ func (e *Env) conditionOf(l model.Level, symbol, word string) Condition {
 	return Condition{symbol, word, e.St.Level(l), l}
 }
 
-// unheard is the state of a node that does not answer now.
+// unreachable returns the condition of a node that is not responding.
 func (e *Env) unheard(n *model.Node) Condition {
 	switch t := e.TransferTo(n.ID); {
-	case n.Sample == nil && n.Origin: // its replica may reach it all the same
+	case n.Sample == nil && n.Origin: // its replica may still reach it
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "source")
 	case n.Found() && n.Failure != nil && n.Failure.Kind == model.FailStranger:
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "not accepted")
@@ -158,8 +156,7 @@ func (e *Env) unheard(n *model.Node) Condition {
 	return e.conditionOf(model.LevelCritical, e.G.Down, "no answer")
 }
 
-// Absence says in one line why a node does not answer, and since when; empty
-// when it does.
+// Absence returns why and for how long a node has been unreachable, or "".
 func (e *Env) Absence(n *model.Node) string {
 	if n.Link == model.LinkUp || n.Link == model.LinkConnecting && n.Failure == nil {
 		return ""
@@ -174,7 +171,7 @@ func (e *Env) Absence(n *model.Node) string {
 	return text
 }
 
-// Ago is how long before the snapshot something happened; empty when unknown.
+// Ago formats the time from t to the snapshot, or returns "" if unknown.
 func (e *Env) Ago(t time.Time) string {
 	if t.IsZero() || e.Snap.At.Before(t) {
 		return ""
@@ -182,11 +179,10 @@ func (e *Env) Ago(t time.Time) string {
 	return draw.Duration(e.Snap.At.Sub(t))
 }
 
-// NoCluster is why servers without Galera lack what is for clusters.
+// NoCluster is the reason given when a feature needs Galera.
 const NoCluster = "these servers run without Galera"
 
-// plainCondition is the state of a server that runs without Galera and should; ok is
-// false for one that is meant to be a member.
+// plainCondition returns the state of a server without Galera; ok is false if it should be a cluster member.
 func (e *Env) plainCondition(n *model.Node) (c Condition, ok bool) {
 	links := n.Links()
 	switch {
@@ -210,7 +206,7 @@ func (e *Env) plainCondition(n *model.Node) (c Condition, ok bool) {
 	return c, false
 }
 
-// placeCondition is the state of a member of MySQL Group Replication.
+// groupCondition returns the state of a MySQL Group Replication member.
 func (e *Env) placeCondition(m *model.GroupMember) Condition {
 	if m.Online() {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], strings.ToLower(m.Role))
@@ -218,7 +214,7 @@ func (e *Env) placeCondition(m *model.GroupMember) Condition {
 	return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], strings.ToLower(m.State))
 }
 
-// LinkCondition is the state of one link of asynchronous replication.
+// LinkCondition returns the state of an asynchronous replication link.
 func (e *Env) LinkCondition(l *model.Source) Condition {
 	late := time.Duration(l.Lag().Or(0)) * time.Second
 	switch {

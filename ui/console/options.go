@@ -20,7 +20,7 @@ import (
 // Options configures the console.
 type Options struct {
 	Cluster    string        // shown until a snapshot names the cluster
-	Interval   time.Duration // between snapshots, as the feed was started
+	Interval   time.Duration // the feed's initial interval
 	Theme      string        // a built-in name, a path, or "auto": by the terminal's background
 	NoColor    bool
 	ASCII      bool
@@ -32,39 +32,36 @@ type Options struct {
 	Notice     string // one line shown at the start until a key is pressed
 	// Acks stores which findings were acknowledged; nil for a recording.
 	Acks Acks
-	// Audited are the latest runs in the audit log, nil while it has nothing new. It reads a file. None for a recording.
+	// Audited reads the latest runs from the audit log, returning nil if nothing is new. Unset for a recording.
 	Audited func() []actions.PastRun
-	// Inspector examines single threads; nil where there is no server to
-	// ask, as in a recording.
+	// Inspector examines single threads; nil without live servers, as in a recording.
 	Inspector Inspector
-	// Files reads option files on hosts; nil where no command can be run there.
+	// Files reads option files on hosts; nil without host access.
 	Files Files
-	// Preflight says what starting a node would do; nil where no command can be run
-	// on its host.
+	// Preflight predicts what starting a node would do; nil without host access.
 	Preflight Preflight
-	// Health are the checks of the Health pane; none where there is no server to ask.
+	// Health lists the checks of the Health pane; empty without live servers.
 	Health []*HealthCheck
-	// Past are snapshots from before the console was started, each with the events that are new in it; nil: none.
+	// Past yields snapshots recorded before the console started, each with only its new events. Optional.
 	Past func(ctx context.Context) iter.Seq[*model.Snapshot]
-	// History reads what the nodes were like in the day before a time; nil: nobody knows.
+	// History fetches the nodes' metrics for the 24 hours before until. Optional.
 	History func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error)
-	// Bundle writes the remembered past into an archive for the post-mortem, and returns what to say about it; nil: it cannot.
+	// Bundle writes the snapshots to a post-mortem archive and returns a message for the user. Optional.
 	Bundle func(ctx context.Context, past iter.Seq[*model.Snapshot]) (string, error)
-	// Looks are what was chosen for the lists of this cluster; KeepLooks remembers what is chosen now; nil: nothing does.
+	// Prefs holds the saved table preferences for this cluster. SavePrefs, if set, saves them.
 	Looks     map[string]table.Look
 	KeepLooks func(now func() map[string]table.Look) error
-	// Commands are the user's own; HostOf is the host name of an address in them.
+	// Commands are user-defined. HostOf maps an address to the value of their {host} placeholder.
 	Commands []OwnCommand
 	HostOf   func(address string) string
-	// Runner runs what changes the cluster; nil where there is none to change.
+	// Runner runs plans; nil without a live cluster.
 	Runner     *actions.Runner
-	FakeRunner PlanRunner // in its place, for tests
-	// Recovery guides out of incidents, Rolling restarts servers one after the other; nil where there
-	// is no cluster to change.
+	FakeRunner PlanRunner // replaces Runner in tests
+	// Recovery and Rolling guide recoveries and rolling restarts; nil without a live cluster.
 	Recovery steps.Guide
 	Rolling  Roller
-	Hasty    bool // for tests: clients and joiners get a second each
-	// readable is how long a question is shown before a key can answer it; 0: the default.
+	Hasty    bool // for tests: drain and settle for one second each
+	// ConfirmDelay is how long a prompt is shown before it accepts an answer; 0: the default.
 	Readable time.Duration
 	// Input and Output replace the terminal, for tests; nil is the terminal.
 	Input  io.Reader
@@ -77,7 +74,7 @@ var intervals = []time.Duration{
 	5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute,
 }
 
-// Step is the next interval above (by > 0) or below the present one.
+// NextInterval returns the next longer (by > 0) or shorter refresh interval.
 func Step(now time.Duration, by int) time.Duration {
 	if by > 0 {
 		for _, d := range intervals {
@@ -95,14 +92,14 @@ func Step(now time.Duration, by int) time.Duration {
 	return intervals[0]
 }
 
-// Acks keep which findings were acknowledged on this machine.
+// Acks stores which findings were acknowledged on this machine.
 type Acks interface {
 	Of(*model.Snapshot) []diagnosis.Ack
 	Toggle(*model.Snapshot, *model.Finding) ([]diagnosis.Ack, error)
 }
 
-// Files reads the option files on the hosts of nodes; actions.Hosts implements it.
-// It runs commands there and takes up to some seconds.
+// Files reads the option files on the nodes' hosts; actions.Hosts implements it. It runs remote commands and can take a
+// few seconds.
 type Files interface {
 	Files(ctx context.Context, nodes []*model.Node) []actions.Written
 }
@@ -120,8 +117,8 @@ type Inspector interface {
 	Explain(ctx context.Context, address string, server *model.Server, p model.Process, json bool) (*model.Explanation, error)
 }
 
-// Roller leads through rolling restarts; rolling.Assistant is one. It reads files: it is called outside of
-// Update, but for Want.
+// Roller guides rolling restarts; rolling.Assistant implements it. It reads files, so only Want may be called from
+// Update.
 type Roller interface {
 	steps.Guide
 	steps.Pauser

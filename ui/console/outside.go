@@ -36,7 +36,7 @@ func (e *Env) Outside() []Outsider {
 	}
 	var out []Outsider
 	for _, n := range e.Snap.Nodes {
-		if in[n.ID] || n.Sample == nil && n.Origin || n.Found() { // an arrow tells of it
+		if in[n.ID] || n.Sample == nil && n.Origin || n.Found() { // shown as a replication arrow instead
 			continue
 		}
 		c := e.Condition(n)
@@ -45,9 +45,8 @@ func (e *Env) Outside() []Outsider {
 	return out
 }
 
-// why says why a node is outside. A member that the group still lists is
-// not gone, whatever its port says: it may be hung, cut off from here alone, or
-// receiving an SST, during which a node has no SQL port.
+// whyOutside explains why a node is in no component. An unreachable member that the group still lists is not gone: it
+// may be hung, unreachable only from here, or receiving an SST, during which its SQL port is closed.
 func (e *Env) why(n *model.Node, c Condition) string {
 	why := e.Absence(n)
 	switch {
@@ -62,7 +61,7 @@ func (e *Env) why(n *model.Node, c Condition) string {
 	return why
 }
 
-// OutsideWidth is how wide they are in one column.
+// OutsideWidth returns the width of the widest entry.
 func OutsideWidth(out []Outsider) int {
 	w := 0
 	for i := range out {
@@ -71,7 +70,7 @@ func OutsideWidth(out []Outsider) int {
 	return w
 }
 
-// OutsideLine draws the part of the list for one of several lines.
+// OutsideLine renders one row of the list, which is centred vertically in rows.
 func OutsideLine(l *draw.Line, e *Env, out []Outsider, row, rows int) {
 	first := max(0, (rows-len(out))/2)
 	i := row - first
@@ -131,10 +130,10 @@ func (e *Env) fits(out []Outsider, width int) bool {
 	return sum <= width
 }
 
-// Between is the space between pieces of a box.
+// BoxGap is the space between the items in a box.
 const Between = 3
 
-// BoxTitle names a component: kind, size, and with more room what it survives.
+// BoxTitle returns a component's kind and size, plus its crash tolerance at detail 0.
 func (e *Env) BoxTitle(c *model.Component, detail int) string {
 	kind := "Primary"
 	if !c.Primary {
@@ -151,7 +150,7 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 	if name := e.ClusterOf(c); name != "" {
 		title = name + " " + e.G.Dot + " " + title
 	}
-	if detail <= 1 && c.Primary && c.ConfID.Known && len(e.Snap.Components) > 1 { // to be compared
+	if detail <= 1 && c.Primary && c.ConfID.Known && len(e.Snap.Components) > 1 { // only useful for comparison
 		title += " " + e.G.Dot + " conf_id " + draw.Count(c.ConfID)
 	}
 	if detail == 0 && c.Quorum != nil && c.Size.V > 1 {
@@ -160,7 +159,7 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 	return title
 }
 
-// ClusterOf is the name of a component's cluster, where several are watched.
+// ClusterOf returns a component's cluster name if several clusters are monitored, otherwise "".
 func (e *Env) ClusterOf(c *model.Component) string {
 	abroad := e.Snap.Abroad()
 	if abroad == nil {
@@ -179,7 +178,6 @@ func crashes(n int) string {
 	return strconv.Itoa(n) + " crashes at once"
 }
 
-// Details is how many ways there are to draw a box, the longest first: what the component survives, and each member with its
-// state in words; the same without the quorum; the word only where it is not
-// Synced; all Synced members as one number.
+// DetailLevels is the number of box layouts. From longest to shortest: crash tolerance and every member's state;
+// without the tolerance; states only if not Synced; Synced members as a count.
 const Details = 4

@@ -1,9 +1,9 @@
 package console
 
-// OwnCommand is a program of the user's that a key starts.
+// UserCommand is a user-defined command bound to a key.
 type OwnCommand struct {
 	Key, Name string
 	On        string   // cluster, node or thread
 	Argv      []string // with placeholders
-	Dangerous bool     // it asks first, and a read-only console refuses it
+	Dangerous bool     // needs confirmation; refused in read-only mode
 }

@@ -5,32 +5,31 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Pane is one screen of the console: a plain struct that draws the env it was
-// made with. It does no I/O and starts nothing.
+// Pane is one screen of the console. It renders the Env it was created with, does no I/O and starts no goroutines.
 type Pane interface {
-	// demand is the slow data that the pane shows.
+	// Demand returns the slow-polled data that the pane shows.
 	Demand() model.Subject
-	// keys is what the pane does on top of the shell's own keys.
+	// Keys returns the pane's own key bindings.
 	Keys() []Action
-	// refresh takes over a new snapshot or changed settings.
+	// Refresh updates the pane after a new snapshot or a settings change.
 	Refresh()
 	// View draws the pane in exactly height lines of exactly width cells.
 	View(width, height int) []string
-	// setFilter narrows the pane's main list and says how much is left of it.
+	// SetFilter filters the main list and returns the matching and total row counts.
 	SetFilter(*table.Filter) (shown, all int)
 	Filtered() *table.Filter
-	// Columns are those of the list that the cursor is in, or the main one, and what it is of.
+	// Columns returns the focused list, or else the main one, and its name.
 	Columns() (of string, list Columned)
-	// Click takes a click at one of its cells. If that sorts a list, it says how.
+	// Click handles a click in the pane. If that sorts a list, it describes the new order.
 	Click(x, y int) (order string)
-	// back undoes one step inside of the pane; false when there is none.
+	// Back goes back one step within the pane and reports whether it could.
 	Back() bool
 }
 
-// Columned is a list whose columns can be chosen and sorted by.
+// ColumnList is a list whose columns can be toggled and sorted.
 type Columned interface {
 	Heads() []table.Head
-	// SortOn sorts by a column, or reverses the order; both say what the order is now.
+	// SortOn and Reverse return a description of the new order.
 	SortOn(title string) string
 	Reverse() string
 	Toggle(title string) // shows or hides a column
@@ -39,7 +38,7 @@ type Columned interface {
 	Extent() (rows, height int)
 }
 
-// nodeShower is a pane that shows everything about one node.
+// nodePane is a pane that shows one node in detail.
 type nodeShower interface {
 	Pane
 	Choose(id string)

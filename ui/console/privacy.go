@@ -7,13 +7,11 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// What strangers may not see goes through one of these on its way to the screen,
-// to a filter, and into the clipboard: literals of statements, and who and where
-// the clients are. Panes keep what the servers said, since kills and closer looks
-// need the true identity of a thread; so P works at once on all that is shown,
-// the frozen frame and the past included.
+// Sensitive text (statement literals, client users and hosts) passes through these methods on its way to the screen, a
+// filter or the clipboard. Panes keep the raw values, because kills and inspections need a thread's real identity.
+// Toggling privacy therefore takes effect at once, even when paused or rewound.
 
-// Query is the text of a statement as it may be shown.
+// Query returns a statement, with literals masked in privacy mode.
 func (e *Env) Query(text string) string {
 	if !e.Privacy {
 		return text
@@ -21,7 +19,7 @@ func (e *Env) Query(text string) string {
 	return e.redactor().Query(text)
 }
 
-// User is the name of an account as it may be shown.
+// User returns an account name, or its pseudonym in privacy mode.
 func (e *Env) User(name string) string {
 	if !e.Privacy || e.Snap.Private {
 		return name
@@ -29,7 +27,7 @@ func (e *Env) User(name string) string {
 	return e.redactor().User(name)
 }
 
-// Host is where a client is, as it may be shown.
+// Host returns a client address, or its pseudonym in privacy mode.
 func (e *Env) Host(address string) string {
 	if !e.Privacy || e.Snap.Private {
 		return address
@@ -37,8 +35,7 @@ func (e *Env) Host(address string) string {
 	return e.redactor().Host(address)
 }
 
-// Told is a sentence, redacted if privacy is on: findings and events name
-// statements and clients.
+// Redact masks statements and clients in the text of a finding or event, in privacy mode.
 func (e *Env) Told(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
@@ -46,11 +43,11 @@ func (e *Env) Told(text string) string {
 	return e.redactor().Sentence(text)
 }
 
-// Planned is a sentence of an action as it may be shown. It holds no statement of
-// a client, but accounts, and messages of servers in the end; its numbers stay.
+// RedactPlan is Redact for the text of an action, which may contain accounts and server messages but no client
+// statements. Numbers are kept.
 func (e *Env) Planned(text string) string { return e.Failed(text) }
 
-// Failed is a server's message as it may be shown: it may quote an account.
+// RedactError is Redact for a server message, which may quote an account.
 func (e *Env) Failed(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
@@ -58,7 +55,7 @@ func (e *Env) Failed(text string) string {
 	return e.redactor().Error(text)
 }
 
-// Setting is the value of a variable as it may be shown.
+// Setting returns a variable's value, masked as needed in privacy mode.
 func (e *Env) Setting(name, value string) string {
 	if !e.Privacy {
 		return value
@@ -66,7 +63,7 @@ func (e *Env) Setting(name, value string) string {
 	return privacy.MaskSetting(name, value)
 }
 
-// Conceal takes from a row of settings what may not be shown.
+// RedactRow masks a row of settings in place, in privacy mode.
 func (e *Env) Conceal(r *configuration.Row) {
 	if !e.Privacy {
 		return
@@ -77,15 +74,13 @@ func (e *Env) Conceal(r *configuration.Row) {
 	}
 }
 
-// State is what the server says that a thread does, as it may be shown:
-// procedures can put words of their own there.
+// State masks a thread state like a query: stored procedures can put arbitrary text there.
 func (e *Env) State(text string) string { return e.Query(text) }
 
-// Object is what a lock is on, as it may be shown: clients name their own locks
-// as they like.
+// Object masks a lock name like a query: clients choose the names of user locks.
 func (e *Env) Object(name string) string { return e.Query(name) }
 
-// Typed is a filter that was typed before, as it may be shown: it may name people.
+// FilterText returns a filter's text. Privacy mode hides it, since it may name people.
 func (e *Env) Typed(f *table.Filter) string {
 	if e.Privacy {
 		return e.G.Ellipsis
@@ -93,9 +88,8 @@ func (e *Env) Typed(f *table.Filter) string {
 	return f.String()
 }
 
-// Meet takes in who the clients of a snapshot are, with privacy off as well:
-// sentences about them may be on the screen when they are long gone and P is
-// pressed.
+// LearnClients registers a snapshot's clients with the redactor. It runs even with privacy off: text about clients that
+// are long gone may be on screen when P is pressed.
 func (e *Env) Meet(s *model.Snapshot) {
 	if e.private == nil {
 		e.private = privacy.NewRedactor()
@@ -106,7 +100,7 @@ func (e *Env) Meet(s *model.Snapshot) {
 	}
 }
 
-// redactor knows the clients of the frame and of those before.
+// redactor returns a redactor that knows all clients seen so far.
 func (e *Env) redactor() *privacy.Redactor {
 	e.Meet(e.Snap)
 	return e.private

@@ -7,13 +7,12 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Roomy is the height from which there is a blank line before every part.
+// RoomyHeight is the minimum height at which sections are separated by blank lines.
 const Roomy = 30
 
-// measure is how wide prose may be to read well.
 const measure = 96
 
-// Prose wraps text at a width at which it reads well.
+// Prose wraps text, capping the width for readability.
 func Prose(text string, width int) []string {
 	lines := draw.Wrap(strings.TrimSpace(text), min(width, measure), 0)
 	for i := range lines {
@@ -22,10 +21,10 @@ func Prose(text string, width int) []string {
 	return lines
 }
 
-// Aside is the least width of the proof beside the words.
+// MinColumnWidth is the width each side needs to show evidence next to the explanation.
 const Aside = 65
 
-// Part begins a part of the explanation.
+// Heading renders a section heading, after a blank line if spaced is set.
 func (e *Env) Part(title string, width int, spaced bool) []string {
 	var lines []string
 	if spaced {
@@ -34,7 +33,7 @@ func (e *Env) Part(title string, width int, spaced bool) []string {
 	return append(lines, e.Rule(width, title, "", "", ""))
 }
 
-// Meaning is what the finding means.
+// Meaning renders a finding's "What it means" section.
 func (e *Env) Meaning(f *model.Finding, width int, spaced bool) []string {
 	if f.Why == "" {
 		return nil
@@ -46,7 +45,7 @@ func (e *Env) Meaning(f *model.Finding, width int, spaced bool) []string {
 	return lines
 }
 
-// Proof is the evidence, as a table.
+// Evidence renders a finding's evidence as a table.
 func (e *Env) Proof(f *model.Finding, width int, spaced bool) []string {
 	if len(f.Evidence) == 0 {
 		return nil
@@ -101,7 +100,7 @@ func Beside(e *Env, a, b []string, left, width int) []string {
 	return lines
 }
 
-// Dots is a part of the plan with texts; nothing where there are none.
+// BulletSection renders a titled bullet list, or nothing if texts is empty.
 func (e *Env) Dots(title string, texts []string, width int, spaced bool) []string {
 	if len(texts) == 0 {
 		return nil
@@ -109,7 +108,7 @@ func (e *Env) Dots(title string, texts []string, width int, spaced bool) []strin
 	return append(e.Part(title, width, spaced), e.Dotted(texts, width, e.St.Text)...)
 }
 
-// Dotted are texts of a plan with a dot before each.
+// Bullets renders plan texts as a bullet list.
 func (e *Env) Dotted(texts []string, width int, st draw.Style) []string {
 	var lines []string
 	for _, text := range texts {
@@ -124,7 +123,7 @@ func (e *Env) Dotted(texts []string, width int, st draw.Style) []string {
 	return lines
 }
 
-// Output is the latest output of the servers.
+// Output renders the tail of the server output.
 func (e *Env) Output(said []string, width, height int) []string {
 	lines := e.Part("Output", width, false)
 	said = said[max(0, len(said)-height):]

@@ -2,24 +2,24 @@ package console
 
 import "time"
 
-// Readable is how long a question is shown before a key counts as an answer. Keys that were typed
-// ahead, or pasted text, were meant for something else.
+// ConfirmDelay is how long a prompt is shown before a key counts as an answer. Type-ahead and pasted text were meant
+// for something else.
 const Readable = 500 * time.Millisecond
 
-// Question is when something was first asked, and whether keys came too early for it.
+// Question guards a prompt against type-ahead.
 type Question struct {
 	asked time.Time
 	Early bool
 }
 
-// Ask begins a new question.
+// Ask starts the delay.
 func (q *Question) Ask(now time.Time) { *q = Question{asked: now} }
 
-// Unread reports whether a key comes too early to be an answer.
+// TooSoon reports whether a key arrives too early to be an answer.
 func (q *Question) Unread(s *Console) bool {
 	q.Early = s.Now().Sub(q.asked) < s.Opt.Readable
 	return q.Early
 }
 
-// TooEarly says why a key did nothing.
+// TooEarly is the message for such a key.
 const TooEarly = "key ignored: it came before you could read this"

@@ -41,22 +41,22 @@ type Job interface {
 type Running struct {
 	Plan      *actions.Plan
 	Job       Job
-	Steps     []actions.Progress // the newest of each
-	Whole     actions.Progress   // the newest of the run itself
+	Steps     []actions.Progress // latest progress of each step
+	Whole     actions.Progress   // latest progress of the run itself
 	Began     time.Time
 	Took      time.Duration // once it is over
-	Until     time.Time     // At of the newest snapshot when it was over
+	Until     time.Time     // time of the latest snapshot when it ended
 	Over      bool
 	Cancelled bool
-	Seen      bool // its end was shown
-	// talks says that the output of its steps is kept, in said.
+	Seen      bool // its result has been shown
+	// KeepOutput enables collecting step output in Output.
 	Talks bool
 	Said  []string
-	// ended is done once it is over; nil: nothing.
+	// OnEnd, if set, runs when the run ends.
 	Ended tea.Cmd
 }
 
-// ProgressMsg is the progress of a run; over says that it was the last.
+// ProgressMsg reports the progress or the end of a run.
 type ProgressMsg struct {
 	of   *Running
 	news actions.Progress
@@ -81,7 +81,7 @@ func (s *Console) Listen(r *Running) tea.Cmd {
 	}
 }
 
-// Progressed handles progress of a run.
+// HandleProgress records a run's progress and waits for more.
 func (s *Console) Progressed(msg ProgressMsg) tea.Cmd {
 	r := msg.of
 	r.update(msg.news)
@@ -104,7 +104,7 @@ func (r *Running) update(news actions.Progress) {
 	}
 }
 
-// First is the newest progress of its first step; without steps, of the run itself.
+// First returns the latest progress of the first step, or the run's stage if it has no steps.
 func (r *Running) First() *actions.Progress {
 	if len(r.Steps) == 0 {
 		return &actions.Progress{Stage: r.Stage()}
@@ -113,8 +113,7 @@ func (r *Running) First() *actions.Progress {
 	return &first
 }
 
-// Settled drops the line about finished runs once a key was pressed
-// with it on the screen, and forgets all of them but the last.
+// DismissRuns marks finished runs as seen, after a key press, and drops all of them but the last.
 func (s *Console) Settled() {
 	kept := s.Runs[:0]
 	for i, r := range s.Runs {
@@ -126,13 +125,13 @@ func (s *Console) Settled() {
 	s.Runs = kept
 }
 
-// StageWords are the stages for people.
+// StageWords are the display names of the stages.
 var StageWords = [...]string{
 	actions.Waiting: "waiting", actions.Running: "running", actions.Verifying: "verifying", actions.Done: "done",
 	actions.NotYet: "not yet", actions.Stopped: "not run", actions.Wrong: "FAILED",
 }
 
-// Tally says how many steps are at which stage, what is wrong first.
+// Tally counts the steps by stage, failures first.
 func (r *Running) Tally() string {
 	var n [len(StageWords)]int
 	for _, p := range r.Steps {
@@ -149,7 +148,7 @@ func (r *Running) Tally() string {
 	return strings.Join(parts, ", ")
 }
 
-// Stage is the worst of how its steps ended, or where the run is.
+// Stage returns the worst outcome so far, or Running.
 func (r *Running) Stage() actions.Stage {
 	worst := r.Whole.Stage
 	if worst < actions.Done {
@@ -166,7 +165,7 @@ func (r *Running) Stage() actions.Stage {
 	return worst
 }
 
-// Summary is the run in one line.
+// Summary describes the run in one line.
 func (r *Running) Summary() string {
 	text := r.Plan.Title + ": " + r.Tally()
 	if len(r.Steps) == 1 && r.Steps[0].Text != "" {
@@ -178,7 +177,7 @@ func (r *Running) Summary() string {
 	return text
 }
 
-// StageStyle is the look of a stage.
+// StageStyle returns the style for a stage.
 func (e *Env) StageStyle(stage actions.Stage) draw.Style {
 	switch stage {
 	case actions.Done:
@@ -191,7 +190,7 @@ func (e *Env) StageStyle(stage actions.Stage) draw.Style {
 	return e.St.Notice
 }
 
-// Runs is what runs plans in this console; nil when nothing does.
+// PlanRunner returns the configured runner, or nil.
 func (o *Options) Runs() PlanRunner {
 	switch {
 	case o.FakeRunner != nil:
@@ -202,7 +201,7 @@ func (o *Options) Runs() PlanRunner {
 	return nil
 }
 
-// live runs plans on a real cluster.
+// liveRunner adapts actions.Runner to PlanRunner.
 type live struct{ *actions.Runner }
 
 // Start runs a plan.
@@ -211,5 +210,5 @@ func (l live) Start(ctx context.Context, p *actions.Plan) Job { return l.Runner.
 // Watch prepares the audit log entries of a watch rule.
 func (l live) Watch(p *actions.Plan, w *kill.Watch) WatchLog { return l.LogWatch(p, w.Preview()) }
 
-// KeepLines is how much of what servers print is kept.
+// KeepLines is how many lines of server output are kept.
 const KeepLines = 500

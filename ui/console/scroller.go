@@ -9,10 +9,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// Scroller is a text over the pane, with the keys to scroll it.
+// Scroller scrolls text that covers the pane.
 type Scroller struct{ Top, Height, Lines int }
 
-// Press takes a key.
+// Press handles a key.
 func (m *Scroller) Press(s *Console, k tea.KeyPressMsg) {
 	by := 0
 	switch k.String() {
@@ -40,14 +40,14 @@ func (m *Scroller) Press(s *Console, k tea.KeyPressMsg) {
 	m.Top = max(0, min(m.Top+by, m.Lines-m.Height))
 }
 
-// Window cuts the visible part out of all lines.
+// Window returns the visible lines.
 func (m *Scroller) Window(lines []string, height int) []string {
 	m.Lines, m.Height = len(lines), height
 	m.Top = max(0, min(m.Top, m.Lines-m.Height))
 	return lines[m.Top:min(len(lines), m.Top+height)]
 }
 
-// Below is window with a last line that says how much more there is.
+// WindowWithMore is like Window, but uses the last line to show how many lines follow.
 func (m *Scroller) Below(e *Env, lines []string, width, height int) []string {
 	visible := m.Window(lines, height)
 	if more := len(lines) - m.Top - height; more > 0 && height > 2 {
@@ -57,7 +57,7 @@ func (m *Scroller) Below(e *Env, lines []string, width, height int) []string {
 	return visible
 }
 
-// Footer draws the keys that it has.
+// Footer renders the key hints.
 func (m *Scroller) Footer(s *Console, l *draw.Line) {
 	l.To(1).Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
 	if m.Lines > m.Height {

@@ -7,17 +7,18 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// accepter is a feed that does not connect to a server that only the group or a source names, unless it is accepted.
+// accepter is a feed that waits for approval before connecting to a server known only from the group or a replication
+// source.
 type accepter interface{ Accept(id string) }
 
-// strangerMode asks whether the password may be sent to such a member.
+// acceptMode asks whether the password may be sent to such a server.
 type strangerMode struct {
 	Question
 	node  *model.Node
 	under Mode
 }
 
-// meets opens the question for a node that needs it; it reports whether it did.
+// askToAccept prompts for a node that needs approval, and reports whether it needs it.
 func (s *Console) meets(id string) bool {
 	n := s.Snap.Node(id)
 	if _, can := s.Feed.(accepter); !can || n == nil || n.Failure == nil || n.Failure.Kind != model.FailStranger {

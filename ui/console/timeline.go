@@ -10,10 +10,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// actionsShown is how far back actions are listed: whoever arrives late has to know what was tried.
+// actionsShown is how far back actions are listed, so that someone joining an incident sees what was tried.
 const actionsShown = 24 * time.Hour
 
-// Timeline is what happened and what people did, up to the snapshot shown: the newest, the oldest of them first.
+// Timeline returns the latest events and actions up to Snap, oldest first.
 func (e *Env) Timeline(most int) []model.Event {
 	seen := e.Log.Until(e.Snap)
 	seen = seen[max(0, len(seen)-most):]
@@ -37,7 +37,7 @@ func (e *Env) Timeline(most int) []model.Event {
 	return all[max(0, len(all)-most):]
 }
 
-// action is a run as an event, with its outcome before its title: a narrow screen cuts off the end.
+// action converts a run to an event. The outcome comes first because narrow screens truncate the end.
 func (e *Env) action(r *actions.PastRun) model.Event {
 	v := model.Event{At: r.Began, Kind: model.EventAction, Level: model.LevelNotice}
 	var names []string

@@ -7,12 +7,11 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// TransferTo is the state transfer that a node receives, nil when there is none.
+// TransferTo returns the state transfer that a node is receiving, or nil.
 func (e *Env) TransferTo(id string) *model.Transfer {
 	return e.transfer(func(t *model.Transfer) bool { return t.JoinerID == id })
 }
 
-// transferFrom is the state transfer that a node gives.
 func (e *Env) transferFrom(id string) *model.Transfer {
 	return e.transfer(func(t *model.Transfer) bool { return t.DonorID == id })
 }
@@ -26,7 +25,7 @@ func (e *Env) transfer(is func(*model.Transfer) bool) *model.Transfer {
 	return nil
 }
 
-// TransferWord is a donor's or joiner's state with the kind of the transfer.
+// TransferWord appends the transfer kind (IST or SST) to a state label.
 func TransferWord(word string, t *model.Transfer) string {
 	if t == nil || t.Kind == "" {
 		return word
@@ -34,10 +33,10 @@ func TransferWord(word string, t *model.Transfer) string {
 	return word + " " + string(t.Kind)
 }
 
-// mostTransfers is how many transfers the topology shows.
+// maxTransfers is how many transfers the topology shows.
 const mostTransfers = 3
 
-// TransferLines draws who sends its state to whom.
+// TransferLines renders a donor-to-joiner arrow for each transfer.
 func (e *Env) TransferLines(width int) []string {
 	shown := e.Snap.Transfers[:min(len(e.Snap.Transfers), mostTransfers)]
 	lines := make([]string, 0, len(shown))

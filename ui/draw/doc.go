@@ -1,3 +1,3 @@
-// Package draw makes lines of exact width: looks, symbols, numbers, sparklines, sections and laid out SQL. It
-// knows levels, states and unknown numbers, but no clusters. Begin at line.go.
+// Package draw renders fixed-width lines: styles, symbols, numbers, sparklines, sections and formatted SQL. It knows
+// about levels, states and unknown values, but not about clusters. Start at line.go.
 package draw

@@ -6,20 +6,20 @@ import "strings"
 type Fact struct {
 	Name, Value string
 	St          Style
-	Whole       bool // it is never cut, however many lines it takes
+	Whole       bool // exempt from wrapLimit
 }
 
-// Section is a titled block of the Nodes pane. Narrow ones stand side by side.
+// Section is a titled block of facts. Narrow sections are laid out side by side.
 type Section struct {
 	Title, Detail string
 	Note          string // at the right: age, failure
 	NoteStyle     Style
 	Facts         []Fact
-	// wide draws the body over the full width instead of facts.
+	// Wide, if set, renders a full-width body instead of Facts.
 	Wide func(width int) []string
 }
 
-// The room for the names of facts.
+// Width limits of the name column.
 const (
 	leastName = 20
 	mostName  = 32
@@ -55,8 +55,8 @@ func (s *Section) Lines(k Kit, width int) []string {
 	return lines
 }
 
-// Wrap cuts text into at most limit lines of width cells, at blanks where it
-// can; limit 0 means as many as it takes. A word that fits on a line is never cut: half a seqno is another one.
+// Wrap splits text into at most limit lines (0: unlimited) of width cells, at spaces where possible. A word that fits
+// on a line is never split: half a seqno reads as a different one.
 func Wrap(text string, width, limit int) []string {
 	width = max(width, 1)
 	var lines []string
@@ -85,7 +85,6 @@ func Wrap(text string, width, limit int) []string {
 	return append(lines, text)
 }
 
-// word is the first one of a text.
 func word(text string) string {
 	if end := strings.IndexAny(text, " ,;"); end >= 0 {
 		return text[:end]
@@ -106,8 +105,7 @@ func Wider(text string, width int) bool {
 	return false
 }
 
-// Arrange lays sections out: narrow ones in as many columns as the width has
-// room for, filled evenly, wide ones below or between them.
+// Arrange lays out sections: narrow ones in as many balanced columns as fit, wide ones across the full width.
 func (k Kit) Arrange(sections []Section, width, _ int) []string {
 	var out []string
 	var narrow []Section

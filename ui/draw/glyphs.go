@@ -2,8 +2,7 @@ package draw
 
 import "github.com/galeratop/galeratop/model"
 
-// Glyphs are the characters beyond letters that the screen draws with, all one
-// cell wide.
+// Glyphs is a set of drawing characters, each one cell wide.
 type Glyphs struct {
 	Ellipsis, Dot, Rule, Cut    string
 	Box                         [6]string // corners ╭ ╮ ╰ ╯, then ─ and │
@@ -18,7 +17,7 @@ type Glyphs struct {
 	Cursor, Top, Tee            string
 }
 
-// Unicode is for all usual terminals.
+// Unicode is the default set.
 var Unicode = &Glyphs{
 	Ellipsis: "…", Dot: "·", Rule: "─", Cut: "╱",
 	Box:   [6]string{"╭", "╮", "╰", "╯", "─", "│"},
@@ -33,7 +32,7 @@ var Unicode = &Glyphs{
 	Ascending: "▲", Descending: "▼", More: "▼", Cursor: "▏", Top: "╴", Tee: "├",
 }
 
-// ASCII are for terminals and fonts that have nothing else.
+// ASCII is the set for terminals and fonts without Unicode.
 var ASCII = &Glyphs{
 	Ellipsis: "~", Dot: "-", Rule: "-", Cut: "/",
 	Box:   [6]string{"+", "+", "+", "+", "-", "|"},

@@ -1,6 +1,6 @@
 package draw
 
-// Kit is what to draw with: the looks of a theme, and the characters.
+// Kit bundles the styles and glyphs to draw with.
 type Kit struct {
 	St *Styles
 	G  *Glyphs

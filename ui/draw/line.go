@@ -12,18 +12,17 @@ import (
 type Line struct {
 	Buf       []byte
 	At, width int
-	// over replaces every look: the row under the cursor.
+	// Over, if set, overrides every style, as for the selected row.
 	Over Style
 	g    *Glyphs
 }
 
-// newLine starts a line of the given width.
 func newLine(g *Glyphs, width int) *Line {
 	width = max(width, 0)
 	return &Line{g: g, width: width, Buf: make([]byte, 0, width+width/2)}
 }
 
-// Left is how many cells are free.
+// Left returns the number of free cells.
 func (l *Line) Left() int { return l.width - l.At }
 
 // Put appends text, with an ellipsis where it does not fit.
@@ -32,13 +31,13 @@ func (l *Line) Put(st Style, text string) *Line {
 	return l
 }
 
-// To appends blanks up to a column.
+// To pads with spaces up to a column.
 func (l *Line) To(column int) *Line {
 	l.Fill("", " ", column-l.At)
 	return l
 }
 
-// Fill appends n times one character.
+// Fill appends a glyph n times.
 func (l *Line) Fill(st Style, glyph string, n int) *Line {
 	n = min(n, l.Left())
 	if n <= 0 {
@@ -67,16 +66,16 @@ func (l *Line) Field(st Style, text string, width int, right bool) *Line {
 	return l.To(start + width)
 }
 
-// Done pads with one look to the line's width: bars and selected rows.
+// Done pads the line to its width in the given style and returns it.
 func (l *Line) Done(st Style) string {
 	l.Fill(st, " ", l.Left())
 	return string(l.Buf)
 }
 
-// String is the line, padded with blanks to its width.
+// String returns the line, padded with spaces.
 func (l *Line) String() string { return l.Done("") }
 
-// Begin starts a look.
+// Begin starts a style.
 func (l *Line) Begin(st Style) {
 	if l.Over != "" {
 		st = l.Over
@@ -84,7 +83,7 @@ func (l *Line) Begin(st Style) {
 	l.Buf = append(l.Buf, st...)
 }
 
-// End ends it.
+// End ends a style.
 func (l *Line) End(st Style) {
 	if st != "" || l.Over != "" {
 		l.Buf = append(l.Buf, Reset...)
@@ -116,9 +115,8 @@ func (l *Line) Append(other *Line) *Line {
 	return l
 }
 
-// AppendCells appends at most width cells of text and says how many it filled.
-// It trusts no text: characters that move the cursor, have no width of their
-// own or are measured differently by different terminals never get through.
+// AppendCells appends at most width cells of text and returns how many it filled. The text is untrusted: control
+// characters, zero-width characters and those whose width depends on the terminal are dropped or replaced.
 func AppendCells(dst []byte, text string, width int, ellipsis string) ([]byte, int) {
 	at, mark, markAt := 0, len(dst), 0 // where an ellipsis still fits
 	for i := 0; i < len(text); {
@@ -154,8 +152,7 @@ func cellsLeft(text string) bool {
 	return false
 }
 
-// cell is what to draw for the first character of text, how many bytes that
-// takes from text, and how many cells it fills: 0, 1 or 2.
+// cell returns what to draw for the first character of text, its size in bytes, and its width: 0, 1 or 2.
 func cell(text string) (drawn string, size, width int) {
 	if c := text[0]; c < utf8.RuneSelf {
 		if c < ' ' || c == 0x7f {
@@ -193,7 +190,7 @@ func joins(r rune) bool {
 	return false
 }
 
-// Cells is how many cells text fills when nothing is cut.
+// Cells returns the display width of text.
 func Cells(text string) int {
 	n := 0
 	for i := 0; i < len(text); {

@@ -12,7 +12,7 @@ import (
 // Unknown is shown for values no server reported.
 const Unknown = "-"
 
-// Short writes a quantity in at most five characters: 0, 0.3, 12, 1.2k, 123k.
+// Short formats a quantity in at most five characters: 0, 0.3, 12, 1.2k, 123k.
 func Short(v float64) string {
 	switch {
 	case v < 0:
@@ -38,7 +38,7 @@ func Short(v float64) string {
 	return "huge"
 }
 
-// Rate writes a rate, or that it is unknown.
+// Rate is Short for a value that may be unknown.
 func Rate(r model.Real) string {
 	if !r.Known {
 		return Unknown
@@ -46,7 +46,7 @@ func Rate(r model.Real) string {
 	return Short(r.V)
 }
 
-// Count writes an integer in full.
+// Count formats an integer in full.
 func Count(n model.Num) string {
 	if !n.Known {
 		return Unknown
@@ -54,7 +54,7 @@ func Count(n model.Num) string {
 	return strconv.FormatInt(n.V, 10)
 }
 
-// ShortCount writes an integer in at most five characters.
+// ShortCount formats an integer in at most five characters.
 func ShortCount(n model.Num) string {
 	if !n.Known {
 		return Unknown
@@ -65,7 +65,7 @@ func ShortCount(n model.Num) string {
 	return Short(float64(n.V))
 }
 
-// Seqno writes a write-set's number in full; Galera's -1 is no number.
+// Seqno formats a sequence number in full, and Galera's -1 as "none".
 func Seqno(n model.Num) string {
 	if n.Undefined() {
 		return "none"
@@ -73,7 +73,7 @@ func Seqno(n model.Num) string {
 	return Count(n)
 }
 
-// Percent writes a share of 1.
+// Percent formats a fraction as a percentage.
 func Percent(r model.Real) string {
 	switch {
 	case !r.Known:
@@ -86,7 +86,7 @@ func Percent(r model.Real) string {
 	return strconv.Itoa(int(r.V*100+0.5)) + "%"
 }
 
-// Bytes writes a size in binary units: 0, 812, 1.2K, 34M.
+// Bytes formats a size in binary units: 0, 812, 1.2K, 34M.
 func Bytes(v float64) string {
 	if v < 1024 {
 		return Short(v)
@@ -103,7 +103,7 @@ func Bytes(v float64) string {
 	return "huge"
 }
 
-// BytesPerSecond writes a rate of bytes.
+// BytesPerSecond formats a throughput.
 func BytesPerSecond(r model.Real) string {
 	if !r.Known {
 		return Unknown
@@ -111,8 +111,8 @@ func BytesPerSecond(r model.Real) string {
 	return Bytes(r.V) + "B/s"
 }
 
-// Duration writes a time span in two units at most, whole seconds, so that it
-// changes once a second and no more: <1s, 7s, 2m03s, 1h04m, 3d04h.
+// Duration formats d in at most two units and whole seconds, so that it changes at most once a second: <1s, 7s, 2m03s,
+// 1h04m, 3d04h.
 func Duration(d time.Duration) string {
 	s := int64(d / time.Second)
 	switch {
@@ -132,7 +132,7 @@ func Duration(d time.Duration) string {
 	return fmt.Sprintf("%dd%02dh", s/86400, s/3600%24)
 }
 
-// Roughly writes how long something took: 340us, 12ms, 1.2s, then as duration.
+// Roughly formats a latency: 340us, 12ms, 1.2s, then like Duration.
 func Roughly(d time.Duration) string {
 	switch {
 	case d < time.Millisecond:
@@ -145,7 +145,7 @@ func Roughly(d time.Duration) string {
 	return Duration(d)
 }
 
-// Coarse writes a time span in its largest unit: 40s, 19m, 5h, 12d.
+// Coarse formats d in a single unit: 40s, 19m, 5h, 12d.
 func Coarse(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:
@@ -158,15 +158,15 @@ func Coarse(d time.Duration) string {
 	return strconv.Itoa(int(d.Hours()/24)) + "d"
 }
 
-// Interval writes a refresh interval: 0.5s, 10s.
+// Interval formats a refresh interval: 0.5s, 10s.
 func Interval(d time.Duration) string {
 	return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + "s"
 }
 
-// Seconds is a time span given in seconds.
+// Seconds converts seconds to a duration.
 func Seconds(v float64) time.Duration { return time.Duration(v * float64(time.Second)) }
 
-// Uptime writes how long a server has been up.
+// Uptime formats a server's uptime, or returns "" if unknown.
 func Uptime(n model.Num) string {
 	if !n.Known {
 		return ""

@@ -9,24 +9,24 @@ import (
 // system run a shell. It finds them even where the server ignores them, as in a comment for another
 // version, and the author of the statement may have put them there on purpose.
 
-// fileCommands are its words that touch files, programs and other servers.
+// fileCommands are the client commands that touch files, programs or other servers.
 const fileCommands = `(system|source|tee|pager|edit|connect|ssl_session_data_print)\b`
 
-// clientCommands finds them where the client takes them for commands: at the start, or behind
-// what it takes for the end of a statement. What that is can be changed anywhere.
+// clientCommands matches them where the client would run them: at the start or after a delimiter. The delimiter itself
+// can be changed anywhere.
 var clientCommands = regexp.MustCompile(`(?is)(?:^|;)(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*` + fileCommands + `|\b(delimiter)\s|(\\r)[ \t]+\S`)
 
-// Behind such an end, and behind a command, every line may begin another command.
+// After a delimiter or a command, any line may start another command.
 var (
 	anEnd       = regexp.MustCompile(`(?is);|^(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*(?:help|use)\b`)
 	lineCommand = regexp.MustCompile(`(?im)^\s*` + fileCommands)
 )
 
-// harmless behind a backslash are the escapes of SQL. Any other letter stands for itself there.
+// sqlEscapes are the characters that have a meaning after a backslash in SQL. Any other stands for itself.
 const harmless = `0'"bnrtZ\%_`
 
-// Pasteable is a statement without backslashes that such a client takes for commands; to the
-// server it means the same. command is a word that it would run, and that cannot be taken out.
+// Pasteable removes the backslashes that the client would treat as commands, without changing what the statement means
+// to the server. If a client command remains, its name is returned too.
 func Pasteable(text string) (same, command string) {
 	var b strings.Builder
 	escaped := false

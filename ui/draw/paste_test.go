@@ -35,7 +35,7 @@ func TestACopiedStatementLeadsTheClientToNoOtherServer(t *testing.T) {
 	}
 }
 
-// The real client runs what it finds in a statement that the server would take.
+// The real client runs commands hidden in statements that are valid to the server.
 func TestARealClientRunsNothingOutOfACopiedStatement(t *testing.T) {
 	client, err := exec.LookPath("mariadb")
 	if err != nil {

@@ -1,7 +1,6 @@
 package draw
 
-// Rule draws a section's head: its title, what belongs to it, and at the right
-// a notk.
+// Rule renders a section heading: title, detail and a right-aligned note.
 func (k Kit) Rule(width int, title, detail, note string, noteStyle Style) string {
 	l := k.Line(width)
 	l.Fill(k.St.Border, k.G.Rule, 2).Fill("", " ", 1).Put(k.St.Title, title).Fill("", " ", 1)
@@ -20,7 +19,7 @@ func (k Kit) Rule(width int, title, detail, note string, noteStyle Style) string
 	return l.String()
 }
 
-// Fit cuts or fills lines to exactly height.
+// Fit truncates or pads lines to exactly height.
 func (k Kit) Fit(lines []string, width, height int) []string {
 	height = max(height, 0)
 	if len(lines) > height {

@@ -6,9 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Spark appends a sparkline of the newest points, the newest at the right. The
-// scale is from 0 to top; a point that is not known leaves a gap, and 0 has the
-// lowest block, so that missing data and zero look different.
+// Spark appends a sparkline scaled from 0 to top, newest point on the right. Unknown points leave a gap and 0 gets the
+// lowest block, so missing data and zero look different.
 func (l *Line) Spark(st Style, points []model.Real, width int, top float64) *Line {
 	width = min(width, l.Left())
 	if width <= 0 {
@@ -25,7 +24,7 @@ func (l *Line) Spark(st Style, points []model.Real, width int, top float64) *Lin
 	return l
 }
 
-// Bar is the block for one point; floor is how many eighths lie below it.
+// Bar returns the block for one point; floor is how many eighths lie below it.
 func (g *Glyphs) Bar(p model.Real, top float64, floor int) string {
 	if !p.Known {
 		return g.gap
@@ -39,7 +38,7 @@ func (g *Glyphs) Bar(p model.Real, top float64, floor int) string {
 	return g.Spark[min(h, steps)-1]
 }
 
-// Graph draws the points on several lines, the highest first.
+// Graph returns a function that gives each point's glyph in one row of a multi-row graph. Row 0 is the top.
 func Graph(g *Glyphs, points []model.Real, top float64, row, rows int) func(int) string {
 	steps := len(g.Spark)
 	floor := (rows - 1 - row) * steps
@@ -62,7 +61,7 @@ func Graph(g *Glyphs, points []model.Real, top float64, row, rows int) func(int)
 	}
 }
 
-// Peak is the highest known point, at least least.
+// Peak returns the highest known point, or least if that is higher.
 func Peak(points []model.Real, least float64) float64 {
 	top := least
 	for _, p := range points {

@@ -7,7 +7,7 @@ import (
 	"github.com/DataDog/go-sqllexer"
 )
 
-// sqlRole is what a piece of a statement is, for its colour.
+// sqlRole is a syntax highlighting class.
 type sqlRole uint8
 
 const (
@@ -17,24 +17,21 @@ const (
 	sqlComment
 )
 
-// sqlSpan is a piece of a statement that has one look.
 type sqlSpan struct {
 	role sqlRole
 	text string
 }
 
-// sqlLine is one line of a statement that is laid out, before it is wrapped.
+// sqlLine is one line of a formatted statement, before wrapping.
 type sqlLine struct {
 	indent int // cells
 	spans  []sqlSpan
 }
 
-// shownSQL limits how much of a statement is formatted, in bytes: nobody reads
-// more, and the screen must not wait for it.
+// maxSQLBytes limits how much of a statement is formatted, to keep rendering fast.
 const shownSQL = 32 << 10
 
-// layoutSQL puts the clauses of a statement on lines of their own. What the
-// lexer cannot make whole again is left as it is, line by line.
+// layoutSQL puts each clause on its own line. Text that does not round-trip through the lexer is left as is.
 func layoutSQL(text string) []sqlLine {
 	lexer := sqllexer.New(text, sqllexer.WithDBMS(sqllexer.DBMSMySQL))
 	l := &sqlLayout{}
@@ -61,7 +58,7 @@ func plainSQL(text string) []sqlLine {
 	return out
 }
 
-// sqlLayout is a statement on its way through layoutSQL.
+// sqlLayout is the state of layoutSQL.
 type sqlLayout struct {
 	lines   []sqlLine
 	spans   []sqlSpan
@@ -69,24 +66,23 @@ type sqlLayout struct {
 	gap     bool   // white space before the next token
 	parens  []int  // open brackets: the indentation around a subquery, which has lines of its own; -1 for others
 	opened  bool   // the last token opened a bracket
-	last    string // word before, upper case
+	last    string // previous word, upper case
 	between bool   // the next AND belongs to BETWEEN
 }
 
-// clauses begin a line; those that are true are indented below the clause that
-// they belong to.
+// clauses are the keywords that start a line; true means indented.
 var clauses = map[string]bool{
 	"SELECT": false, "FROM": false, "WHERE": false, "GROUP": false, "HAVING": false, "ORDER": false, "LIMIT": false,
 	"UNION": false, "EXCEPT": false, "INTERSECT": false, "VALUES": false, "SET": false, "LEFT": true, "RIGHT": true,
 	"INNER": true, "CROSS": true, "JOIN": true, "STRAIGHT_JOIN": true, "NATURAL": true, "AND": true, "OR": true,
 }
 
-// joined are words that end in the same line what the word before began.
+// joined maps a clause keyword to the words after which it stays on the same line.
 var joined = map[string]string{
 	"JOIN": "LEFT RIGHT INNER CROSS OUTER NATURAL", "LEFT": "NATURAL", "RIGHT": "NATURAL", "SET": "CHARACTER", "FROM": "DELETE",
 }
 
-// words are keywords that the lexer takes for names.
+// extraKeywords are keywords that the lexer treats as identifiers.
 var words = map[string]bool{
 	"FOR": true, "BETWEEN": true, "ASC": true, "DESC": true, "OUTER": true, "INNER": true, "CROSS": true, "STRAIGHT_JOIN": true,
 	"NATURAL": true, "INTERVAL": true, "CASE": true, "WHEN": true, "THEN": true, "ELSE": true, "END": true, "EXISTS": true,
@@ -163,7 +159,7 @@ func (l *sqlLayout) bracket(value string) {
 	l.opened, l.last = false, value
 }
 
-// depth is the indentation of a clause in the present bracket.
+// depth returns the clause indentation of the current subquery.
 func (l *sqlLayout) depth() int {
 	n := 0
 	for _, around := range l.parens {
@@ -174,7 +170,7 @@ func (l *sqlLayout) depth() int {
 	return min(n, 24)
 }
 
-// clause begins a line, where the word begins a clause here.
+// clause starts a new line if word starts a clause in this context.
 func (l *sqlLayout) clause(word string) {
 	if word == "SELECT" && l.opened {
 		l.parens[len(l.parens)-1] = l.indent

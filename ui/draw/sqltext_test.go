@@ -38,7 +38,7 @@ LIMIT 20`
 	}
 }
 
-// Whatever the text, nothing of it is lost or added besides white space.
+// Layout may change only white space.
 func FuzzLayoutLosesNothing(f *testing.F) {
 	f.Add(longStatement)
 	f.Add("insert into t values (1,'abc")

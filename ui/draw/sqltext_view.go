@@ -6,16 +6,15 @@ import (
 	"unicode/utf8"
 )
 
-// SQLView is a statement drawn for one width; it is kept, since laying out costs
-// more than a refresh may.
+// SQLView caches a rendered statement, since formatting is too slow to repeat on every refresh.
 type SQLView struct {
 	text  string
 	width int
-	key   Style // tells themes apart
+	key   Style // detects a theme change
 	lines []string
 }
 
-// Of draws the statement, which may be shown as it is.
+// Of renders a statement. The caller must have redacted it.
 func (v *SQLView) Of(k Kit, text string, width int) []string {
 	if v.lines != nil && v.text == text && v.width == width && v.key == k.St.Keyword {
 		return v.lines
@@ -39,7 +38,7 @@ func (v *SQLView) Of(k Kit, text string, width int) []string {
 	return v.lines
 }
 
-// sql wraps one line; what follows its first row is indented further.
+// sql wraps one line, indenting the continuation rows.
 func (k Kit) sql(line sqlLine, width int) []string {
 	looks := [...]Style{sqlPlain: k.St.Text, sqlKeyword: k.St.Keyword, sqlLiteral: k.St.literal, sqlComment: k.St.comment}
 	var out []string

@@ -8,18 +8,18 @@ import (
 	"github.com/galeratop/galeratop/themes"
 )
 
-// Style is the escape sequence that begins a look; empty is plain text.
+// Style is an SGR escape sequence; empty is plain text.
 type Style string
 
-// Reset ends every look.
+// Reset clears all styles.
 const Reset = "\x1b[m"
 
-// Styles are the looks of all roles, made once for a theme and a terminal.
+// Styles holds the style of every role for one theme and colour profile.
 type Styles struct {
 	Text, Dim, Accent, Title, Key Style
 	Ok, Notice, Warn, Crit        Style
 	Border, Graph                 Style
-	GraphWarn, GraphCrit          Style // columns of a graph that are bad
+	GraphWarn, GraphCrit          Style // graph columns above a threshold
 	Bar, BarStrong, BarDim        Style
 	Production, Alarm, Alert      Style
 	Selection                     Style
@@ -31,7 +31,7 @@ type Styles struct {
 // reversed: a symbol or a word carries the meaning anyway.
 func NewStyles(t *themes.Theme, profile colorprofile.Profile) *Styles {
 	of := func(r themes.Role) Style { return sequence(t.Style(r), profile) }
-	// A column is drawn in the colour that makes its text stand out, whether that is in front or behind.
+	// Graph columns use the role's distinctive colour, which may be its background.
 	ink := func(r themes.Role) Style {
 		s := t.Style(r)
 		if s.Background != nil && !s.Reverse {
@@ -82,7 +82,7 @@ func sequence(s themes.Style, profile colorprofile.Profile) Style {
 	return Style(a.String())
 }
 
-// Level is the look of a verdict.
+// Level returns the style for a severity level.
 func (s *Styles) Level(l model.Level) Style {
 	return [...]Style{s.Ok, s.Notice, s.Warn, s.Crit}[min(int(l), 3)]
 }

@@ -6,7 +6,7 @@ type drawn struct {
 	cols             []shown
 }
 
-// Click takes a click at a cell of the pane. One on a row selects it; one on a head sorts by that column, and says how.
+// Click handles a click in pane coordinates. It selects a row, or sorts by a header and describes the new order.
 func (t *Table[T]) Click(x, y int) (selected bool, order string) {
 	line := y - t.drawn.line - 1
 	switch {
@@ -15,7 +15,7 @@ func (t *Table[T]) Click(x, y int) (selected bool, order string) {
 	case line == -1:
 		return false, t.clickHead(x)
 	}
-	i, between := t.Top+line, t.blank // lines above the row at At that are no rows
+	i, between := t.Top+line, t.blank // filler lines above the row at At
 	if t.gone {
 		between++
 	}

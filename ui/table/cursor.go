@@ -7,15 +7,15 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// place is where the selected row stays while the list around it changes.
+// place keeps the selected row on its screen line while the list changes.
 type place[T any] struct {
 	held  bool // new rows must not move it
-	blank int  // lines above it, where there are too few rows
-	last  T    // the row as it last was
-	gone  bool // it has ended; it stays in sight, before the row at At
+	blank int  // padding above it when there are too few rows
+	last  T    // its last known value
+	gone  bool // it has ended, but is still drawn before the row at At
 }
 
-// follow finds the selected row again. New rows leave it on its line of the screen, and in sight when it is gone.
+// follow finds the selected row again. If stay is set, the row keeps its screen line, even when it is gone.
 func (t *Table[T]) follow(stay bool) {
 	line := t.At - t.Top + t.blank
 	at := slices.IndexFunc(t.Rows, func(r *T) bool { return t.Selected && t.Key(r) == t.cursor })
@@ -36,7 +36,7 @@ func (t *Table[T]) follow(stay bool) {
 	t.Clamp()
 }
 
-// knows reports whether a row is there, though hidden.
+// contains reports whether a row exists, even if hidden.
 func (t *Table[T]) knows(key RowKey) bool {
 	for i := range t.All {
 		if t.Key(&t.All[i]) == key {
@@ -46,8 +46,8 @@ func (t *Table[T]) knows(key RowKey) bool {
 	return false
 }
 
-// hold puts the selected row back on its line, out of order if necessary:
-// the row the user is about to act on must not move.
+// holdLine puts the selected row back on its line, out of order if necessary: the row the user is about to act on must
+// not move.
 func (t *Table[T]) hold(line int) {
 	top := max(0, min(t.Top, len(t.Rows)-max(t.Height, 1)))
 	if to := min(top+line, len(t.Rows)-1); !t.Ordered && to >= 0 && to != t.At {
@@ -58,7 +58,7 @@ func (t *Table[T]) hold(line int) {
 	t.keep(line)
 }
 
-// keep scrolls so that the selected row is on a line, below blank ones if there are too few rows.
+// scrollToLine puts the selected row on the given line, padding above if there are too few rows.
 func (t *Table[T]) keep(line int) {
 	if t.Height > 0 {
 		line = min(line, t.Height-1)
@@ -81,8 +81,7 @@ func (t *Table[T]) Clamp() {
 	}
 }
 
-// Move moves the cursor by some rows; the first move only shows it. It reports
-// false when the cursor already stood at that end.
+// Move moves the cursor; the first move only reveals it. It reports whether the target was within the list.
 func (t *Table[T]) Move(by int) bool {
 	if len(t.Rows) == 0 {
 		t.drop()
@@ -100,7 +99,7 @@ func (t *Table[T]) Move(by int) bool {
 	return moved
 }
 
-// Pick selects a row by its place.
+// Pick selects a row by index.
 func (t *Table[T]) Pick(i int) {
 	if i < 0 || i >= len(t.Rows) {
 		return
@@ -110,7 +109,7 @@ func (t *Table[T]) Pick(i int) {
 	t.Clamp()
 }
 
-// Find selects a row by what it is about.
+// Find selects a row by key and reports whether it was found.
 func (t *Table[T]) Find(key RowKey) bool {
 	for i := range t.Rows {
 		if t.Key(t.Rows[i]) == key {
@@ -121,10 +120,10 @@ func (t *Table[T]) Find(key RowKey) bool {
 	return false
 }
 
-// On reports whether a row is the selected one.
+// IsSelected reports whether row is the selected one.
 func (t *Table[T]) On(row *T) bool { return t.Selected && t.Key(row) == t.cursor }
 
-// Current is the selected row, nil when there is none.
+// Current returns the selected row, or nil.
 func (t *Table[T]) Current() *T {
 	if !t.Selected || t.gone || t.At >= len(t.Rows) {
 		return nil
@@ -132,10 +131,10 @@ func (t *Table[T]) Current() *T {
 	return t.Rows[t.At]
 }
 
-// Extent is how many rows there are and how many the screen shows.
+// Extent returns the number of rows and how many fit on screen.
 func (t *Table[T]) Extent() (rows, height int) { return len(t.Rows), t.Height }
 
-// Window says which rows the screen shows; empty when it shows all.
+// Window describes the visible range, or returns "" if all rows fit.
 func (t *Table[T]) Window() string {
 	if len(t.Rows) <= t.Height || t.Height <= 0 {
 		return ""
@@ -143,26 +142,26 @@ func (t *Table[T]) Window() string {
 	return fmt.Sprintf("%d to %d of %d", t.Top+1, min(t.Top+t.Height, len(t.Rows)), len(t.Rows))
 }
 
-// ChosenRow reports whether a row is selected.
+// HasSelection reports whether a row is selected.
 func (t *Table[T]) ChosenRow() bool { return t.Current() != nil }
 
-// drop leaves no row selected; the next move goes on from here.
+// drop clears the selection but keeps the position.
 func (t *Table[T]) drop() { t.Selected, t.place = false, place[T]{} }
 
-// Unselect leaves the list without a selected row.
+// Unselect clears the selection and scrolls to the top.
 func (t *Table[T]) Unselect() {
 	t.drop()
 	t.At, t.Top = 0, 0
 }
 
-// Leave is Unselect; it reports whether a row was selected.
+// Leave calls Unselect and reports whether a row was selected.
 func (t *Table[T]) Leave() bool {
 	was := t.Selected
 	t.Unselect()
 	return was
 }
 
-// visible are the rows on the screen.
+// visible renders the rows on screen.
 func (t *Table[T]) visible(k draw.Kit, cols []shown, width, gap int) []string {
 	lines := make([]string, 0, t.Height+2)
 	for i := t.Top; i <= len(t.Rows) && len(lines) < t.Height; i++ {
@@ -181,7 +180,7 @@ func (t *Table[T]) visible(k draw.Kit, cols []shown, width, gap int) []string {
 	return lines[:min(len(lines), t.Height)]
 }
 
-// ended is the selected row after its end.
+// ended renders a selected row that no longer exists.
 func (t *Table[T]) ended(k draw.Kit, cols []shown, width, gap int) string {
 	const word = " ended "
 	l := k.Line(width - len(word))

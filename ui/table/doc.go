@@ -1,3 +1,3 @@
-// Package table is a list of rows with columns as data, which is sorted, filtered, scrolled and marked. It does
-// not know what its rows are. Begin at Column.
+// Package table is a generic table with sorting, filtering, scrolling and tagging. It does not know what its rows mean;
+// panes define the columns. Start at Column.
 package table

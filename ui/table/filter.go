@@ -17,11 +17,10 @@ type Filter struct {
 	typed  string
 	re     *regexp.Regexp
 	invert bool
-	Terms  *terms.Filter // of threads; then there is no re
+	Terms  *terms.Filter // set instead of re for thread filters
 }
 
-// NewThreadFilter reads a filter of threads, in the language of terms.Parse;
-// nothing but blanks is none.
+// NewThreadFilter parses a filter with terms.Parse. Blank text yields nil.
 func NewThreadFilter(typed string) (*Filter, error) {
 	terms, err := terms.Parse(typed)
 	if err != nil || terms.Empty() {
@@ -30,7 +29,7 @@ func NewThreadFilter(typed string) (*Filter, error) {
 	return &Filter{typed: typed, Terms: terms}, nil
 }
 
-// NewFilter reads a filter; empty text is none, which is nil.
+// NewFilter parses a regular expression filter. Empty text yields nil.
 func NewFilter(typed string) (*Filter, error) {
 	pattern, invert := strings.CutPrefix(typed, "!")
 	if pattern == "" {
@@ -49,7 +48,7 @@ func NewFilter(typed string) (*Filter, error) {
 	return &Filter{typed: typed, re: re, invert: invert}, nil
 }
 
-// String is what was typed.
+// String returns the filter as typed.
 func (f *Filter) String() string {
 	if f == nil {
 		return ""
@@ -57,7 +56,6 @@ func (f *Filter) String() string {
 	return f.typed
 }
 
-// pass reports whether a text passes.
 func (f *Filter) pass(text string) bool {
 	return f == nil || f.re == nil || f.re.MatchString(text) != f.invert
 }

@@ -2,23 +2,23 @@ package table
 
 import "slices"
 
-// Look is what somebody chose for a list. Consoles remember it, so columns go by their titles.
+// Prefs holds the user's sort order and column choices. It is saved to disk, so columns are identified by title.
 type Look struct {
-	Sort    string          `json:"sort,omitempty"` // "": as the list does by itself
+	Sort    string          `json:"sort,omitempty"` // "": the table's default
 	Reverse bool            `json:"reverse,omitempty"`
 	Columns map[string]bool `json:"columns,omitempty"` // true: shown whatever the width; false: hidden
 }
 
-// Head is a column as the menu of columns shows it.
+// Head describes a column for the column menu.
 type Head struct {
 	Title, About  string
 	Sorts, Sorted bool
-	Falling       bool // if it is sorted by
+	Falling       bool // only meaningful if Sorted
 	Shown, Hidden bool // neither: the screen has no room for it
-	Fixed         bool // it says which row it is
+	Fixed         bool // identifies the row; cannot be hidden
 }
 
-// Heads are the columns that have anything to say.
+// Heads returns the titled columns that currently apply.
 func (t *Table[T]) Heads() []Head {
 	by := t.by()
 	out := make([]Head, 0, len(t.Columns))
@@ -34,7 +34,7 @@ func (t *Table[T]) Heads() []Head {
 	return out
 }
 
-// fixed columns say which row it is: whoever acts on one has to see them.
+// fixed reports whether a column identifies the row. Users must see those to act safely.
 func (t *Table[T]) fixed(i int) bool { return i < max(t.Frozen, t.Keep, 1) }
 
 func (t *Table[T]) hidden(i int) bool {
@@ -42,10 +42,10 @@ func (t *Table[T]) hidden(i int) bool {
 	return chosen && !on && !t.fixed(i)
 }
 
-// pinned columns were asked for: others make room for them.
+// pinned reports whether the user asked for a column; others make room for it.
 func (t *Table[T]) pinned(i int) bool { return t.look().Columns[t.Columns[i].Title] }
 
-// look is never nil.
+// prefs never returns nil.
 func (t *Table[T]) look() *Look {
 	if t.Look == nil {
 		t.Look = &Look{}
@@ -53,7 +53,7 @@ func (t *Table[T]) look() *Look {
 	return t.Look
 }
 
-// by is the column that the rows are sorted by; -1: they are not.
+// sortColumn returns the index of the sort column, or -1.
 func (t *Table[T]) by() int {
 	for _, title := range []string{t.look().Sort, t.Sort} {
 		for i := range t.Columns {
@@ -65,10 +65,9 @@ func (t *Table[T]) by() int {
 	return -1
 }
 
-// falling reports whether a column that is sorted by has its largest value first.
 func (t *Table[T]) falling(c *Column[T]) bool { return c.Falling != t.look().Reverse }
 
-// SortOn sorts by a column, and reverses the order if it already is.
+// SortOn sorts by a column, or reverses the order if it is already the sort column.
 func (t *Table[T]) SortOn(title string) string {
 	if by := t.by(); by >= 0 && t.Columns[by].Title == title {
 		return t.Reverse()
@@ -97,7 +96,7 @@ func (t *Table[T]) sorting() string {
 	return "sorted by " + c.Title + ", " + order
 }
 
-// Toggle hides a column that is on the screen, and shows one that is not, in the place of others.
+// Toggle hides a visible column, or shows an invisible one at the expense of others.
 func (t *Table[T]) Toggle(title string) {
 	for i := range t.Columns {
 		if t.Columns[i].Title != title || t.fixed(i) {
@@ -115,7 +114,7 @@ func (t *Table[T]) Toggle(title string) {
 	}
 }
 
-// Reset forgets what was chosen.
+// Reset restores the default order and columns.
 func (t *Table[T]) Reset() {
 	*t.look() = Look{}
 	t.Arrange()

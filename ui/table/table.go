@@ -9,36 +9,34 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// RowKey is what a row is about; the cursor follows it wherever it moves.
+// RowKey identifies a row, so that the cursor can follow it.
 type RowKey struct {
 	Node   string
 	Thread uint64
 }
 
-// Column is one column of a table, as data.
+// Column defines a table column.
 type Column[T any] struct {
 	Title    string
 	About    string // one line in the help
-	Min, Max int    // cells; a max of 0 takes what is left
-	Share    int    // minimum percent of the screen, besides min
+	Min, Max int    // in cells; a Max of 0 takes the remaining width
+	Share    int    // minimum width as a percentage of the screen
 	Right    bool
-	// when says whether the column has anything to say of what is shown; nil: always.
+	// When reports whether the column applies to the current data; nil: always.
 	When     func() bool
 	Priority int // 0 always stays; the highest is dropped first
-	// seldom says that the column is usually blank: when space is short it goes
-	// first, as long as no row on the screen has had anything in it.
+	// Sparse marks a column that is usually blank. It is dropped first, unless it has shown a value.
 	Seldom bool
-	// cell is the text of a row and its look.
+	// Cell returns a row's text and style.
 	Cell func(*T) (string, draw.Style)
-	// draw replaces cell where text is not enough: sparklines.
+	// Draw replaces Cell for graphics such as sparklines.
 	Draw func(l *draw.Line, row *T, width int)
-	// compare sorts ascending; rank and word are the same for large tables, whose
-	// sort asks once for each row: a number, or a text. None: no sort by this
-	// column.
+	// Compare sorts ascending. Rank and Word are alternatives for large tables: they return a sort key and are called
+	// once per row. With none of them, the column is not sortable.
 	Compare func(a, b *T) int
 	Rank    func(*T) float64
 	Word    func(*T) string
-	// falling says that it sorts largest first by default.
+	// Descending sorts largest first by default.
 	Falling bool
 }
 
@@ -47,36 +45,35 @@ type Column[T any] struct {
 type Table[T any] struct {
 	Columns []Column[T]
 	Key     func(*T) RowKey
-	Tie     func(a, b *T) int // orders rows that the sort finds equal, always the same way
-	// text is what the filter searches; match, when it is there, decides instead.
+	Tie     func(a, b *T) int // deterministic tie-breaker
+	// Text returns what the filter searches. Match, if set, decides instead.
 	Text  func(*T) string
 	Match func(*Filter, *T) bool
-	// hide says which rows are never shown, regardless of the filter.
+	// Hide reports whether a row is hidden regardless of the filter.
 	Hide func(*T) bool
-	// note, when it returns text, replaces the cells after the first keep ones.
+	// Note, if it returns text, replaces all but the first Keep cells.
 	Note func(*T) (text string, st draw.Style)
 	Keep int
-	// faded rows are drawn dim: their values are out of date.
+	// Faded reports whether a row is stale and should be dimmed.
 	Faded func(*T) bool
-	// frozen columns stay when the others are scrolled; 0: no scrolling.
+	// Frozen is how many columns stay put in horizontal scrolling; 0 disables scrolling.
 	Frozen int
-	// tight narrows columns to their minimum width before dropping any.
+	// Tight narrows columns to their minimum width before dropping any.
 	Tight bool
-	// Ordered rows belong together as they came, like those of a tree: the selected one keeps its line of the
-	// screen by scrolling, never by leaving its neighbours.
+	// Ordered is for rows whose order matters, as in a tree: the selected row keeps its screen line by scrolling, never
+	// by reordering.
 	Ordered bool
-	// Look is what somebody chose; it outlives the table.
+	// Prefs holds the user's choices and outlives the table.
 	Look *Look
-	// tags are rows that the user marked and what they were then. A row that
-	// changed its identity loses its tag.
+	// Tags maps tagged rows to their Identity when tagged. A row loses its tag if that changes.
 	Tags map[RowKey]string
-	Sign func(*T) string // identity that a tagged row must keep; nil: no tags
+	Sign func(*T) string // nil disables tagging
 
-	Sort   string // the column to sort by, unless somebody chose another; "": rows stay as they came
+	Sort   string // default sort column; "": input order
 	Filter *Filter
 
 	All      []T
-	Rows     []*T // of all, those that pass the filter, in order
+	Rows     []*T // All, filtered and sorted
 	Selected bool
 	cursor   RowKey
 	At, Top  int
@@ -85,32 +82,31 @@ type Table[T any] struct {
 	seen     []int  // columns on the screen
 	Height   int    // rows on the screen when it was last drawn
 	Widths   []int  // per column, grown to the content since the last resize
-	used     []bool // per seldom column, whether it had content since then
+	used     []bool // per Sparse column, whether it has had content since then
 	forWidth int
-	Foot     *T  // drawn below all rows: their total
+	Foot     *T  // totals row
 	left     int // columns scrolled away behind the frozen ones
-	mostLeft int // that still shows something new
+	mostLeft int // the largest useful value of left
 	Unseen   int // columns that did not fit when it was last drawn
 	keyed    []keyed[T]
 }
 
-// keyed is a row with what it is sorted by.
+// keyed is a row with its sort key.
 type keyed[T any] struct {
 	rank float64
 	word string
 	row  *T
 }
 
-// Set replaces the rows. The selected row stays selected, and on the same line
-// of the screen, wherever it went. When it is gone, it stays in sight until the
-// cursor moves on: the row in its place was never selected.
+// Set replaces the rows. The selected row stays selected and on the same screen line. If it is gone, it remains visible
+// until the cursor moves, so that another row is never selected by accident.
 func (t *Table[T]) Set(rows []T) {
 	t.All = rows
 	t.arrange()
 	t.follow(true)
 }
 
-// Arrange filters and sorts again, after somebody changed how.
+// Arrange reapplies the filter and the sort order after they change.
 func (t *Table[T]) Arrange() {
 	t.arrange()
 	t.follow(false)
@@ -152,7 +148,7 @@ func (t *Table[T]) sort() {
 	t.sortKeyed(&t.Columns[by])
 }
 
-// sortKeyed asks each row once for what it is sorted by.
+// sortKeyed computes each row's sort key only once.
 func (t *Table[T]) sortKeyed(c *Column[T]) {
 	t.keyed = slices.Grow(t.keyed[:0], len(t.Rows))
 	for _, row := range t.Rows {
@@ -198,7 +194,7 @@ func (t *Table[T]) Describe() (out [][2]string) {
 	return out
 }
 
-// Absent reports whether the column has nothing to say.
+// Absent reports whether the column does not apply to the current data.
 func (c *Column[T]) Absent() bool { return c.When != nil && !c.When() }
 
 func (t *Table[T]) compare() func(a, b *T) int {
@@ -218,8 +214,7 @@ func (t *Table[T]) compare() func(a, b *T) int {
 	}
 }
 
-// Scroll moves the columns behind the frozen ones by some; it says whether it
-// could.
+// Scroll scrolls the unfrozen columns and reports whether they moved.
 func (t *Table[T]) Scroll(by int) bool {
 	to := max(0, min(t.left+by, t.mostLeft))
 	moved := to != t.left
@@ -227,7 +222,7 @@ func (t *Table[T]) Scroll(by int) bool {
 	return moved
 }
 
-// Tag marks the selected row, or removes its mark.
+// Tag toggles the tag of the selected row.
 func (t *Table[T]) Tag() {
 	row := t.Current()
 	if row == nil || t.Sign == nil {
@@ -252,8 +247,8 @@ func (t *Table[T]) Tagged(row *T) bool {
 	return there
 }
 
-// Prune drops the tags of rows that are gone or became something else. away
-// reports nodes of which nothing is known now: their tags stay.
+// Prune drops the tags of rows that are gone or changed identity. Tags are kept on nodes for which away reports that
+// there is no current data.
 func (t *Table[T]) Prune(away func(node string) bool) {
 	if len(t.Tags) == 0 {
 		return

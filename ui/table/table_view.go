@@ -6,15 +6,14 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// shown is a column on the screen and its width now.
 type shown struct {
 	index, width int
 }
 
-// measured is how many rows count for the width of columns.
+// measuredRows is how many rows are sampled for column widths.
 const measured = 200
 
-// Append draws the column heads and the rows that fit below the lines of a pane, in exactly height more lines.
+// Append renders the table in exactly height lines and appends them to above.
 func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []string {
 	if t.drawn = (drawn{}); height <= 0 {
 		return above
@@ -75,7 +74,7 @@ func (t *Table[T]) row(k draw.Kit, cols []shown, i, width, gap int) string {
 	return t.cells(k, l, cols, t.Rows[i], gap)
 }
 
-// total is the foot, in the look of the head.
+// total renders the totals row in the header style.
 func (t *Table[T]) total(k draw.Kit, cols []shown, width, gap int) string {
 	l := k.Line(width)
 	l.Over = k.St.Title
@@ -109,8 +108,8 @@ func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shown, row *T, gap int
 			st = k.St.Dim
 		}
 		if st == k.St.Dim {
-			// Blanks in the same look as what stands between them: a row of dim
-			// numbers then needs one change of colour on the wire, not one each.
+			// Style the padding too, so that a run of dim numbers needs one colour change on the wire instead of one
+			// each.
 			l.Fill(st, " ", before)
 			before = 0
 			if col.Right {
@@ -123,8 +122,8 @@ func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shown, row *T, gap int
 	return l.String()
 }
 
-// layout selects the columns that fit and their widths. A column is as wide as
-// its widest text so far and never shrinks, so that the screen stays calm.
+// layout picks the columns that fit and their widths. Columns grow to their widest text and never shrink, to avoid
+// jitter.
 func (t *Table[T]) layout(width, gap int) []shown {
 	if t.forWidth != width || len(t.Widths) != len(t.Columns) {
 		t.forWidth, t.Widths, t.used = width, make([]int, len(t.Columns)), make([]bool, len(t.Columns))
@@ -184,10 +183,10 @@ func (t *Table[T]) window(cols []shown, width, gap int) []shown {
 	return cols
 }
 
-// TagMark stands before a tagged row.
+// TagMark precedes a tagged row.
 const TagMark = "*"
 
-// gutter is the room for tags.
+// gutter returns the width reserved for TagMark.
 func (t *Table[T]) gutter() int {
 	if t.Sign == nil {
 		return 0
@@ -195,8 +194,7 @@ func (t *Table[T]) gutter() int {
 	return 1
 }
 
-// sampled are the rows that count for the widths: of a table that may have
-// thousands, only those on the screen.
+// sampled returns the rows to measure: only the visible ones for tables that may have thousands.
 func (t *Table[T]) sampled() []*T {
 	if t.Frozen > 0 {
 		return t.Rows[min(t.Top, len(t.Rows)):min(t.Top+t.Height, len(t.Rows))]
@@ -231,7 +229,7 @@ func (t *Table[T]) leastImportant(cols []shown) int {
 	return drop
 }
 
-// least is how narrow the columns can be without hiding their content.
+// minWidth returns the total width with every column at its minimum.
 func (t *Table[T]) least(cols []shown, gap int) int {
 	sum := gap * (len(cols) - 1)
 	for _, c := range cols {
@@ -240,8 +238,7 @@ func (t *Table[T]) least(cols []shown, gap int) int {
 	return sum
 }
 
-// shrink shrinks the widest columns when none may be dropped, as long as
-// it can from those that are wider than they must be.
+// shrink narrows the widest columns, preferring those above their minimum.
 func (t *Table[T]) shrink(cols []shown, excess int) {
 	for ; excess > 0; excess-- {
 		widest, over := 0, false
@@ -258,7 +255,7 @@ func (t *Table[T]) shrink(cols []shown, excess int) {
 	}
 }
 
-// stretch gives what is left to the column without a limit, else to drawn ones.
+// stretch gives spare width to the unlimited column, or else to the graphical ones.
 func (t *Table[T]) stretch(cols []shown, spare int) {
 	if spare <= 0 {
 		return

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Cells are the heads and then the rows as text, uncut and with the columns that the screen has no room for: of all
-// rows, or of the selected one.
+// Cells returns the header and either all rows or the selected one as untruncated text, including columns that do not
+// fit on screen.
 func (t *Table[T]) Cells(all bool) [][]string {
 	rows := t.Rows
 	if !all {
@@ -26,7 +26,7 @@ func (t *Table[T]) Cells(all bool) [][]string {
 	return out
 }
 
-// text is a cell at a place in its row. As on the screen, a note stands in for values that are no longer true.
+// text returns one cell. As on screen, a Note replaces stale values.
 func (t *Table[T]) text(row *T, column, place int) string {
 	if t.Note != nil && place >= t.Keep {
 		switch note, _ := t.Note(row); {
