@@ -91,7 +91,7 @@ func syntax(file string, data []byte) error {
 func (t *Theme) set(table, key string, value *unstable.Node) error {
 	text := string(value.Data)
 	if value.Kind != unstable.String && value.Kind != unstable.Integer {
-		return fmt.Errorf("%s: must be text in quotes", key)
+		return fmt.Errorf("%s: must be a quoted string", key)
 	}
 	if table == "" {
 		if key != "background" {

@@ -50,8 +50,8 @@ func TestMistakesAreNamedWithFileLineKeyAndTheNearest(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"[roles]\nok = \"green\"\nwarm = \"red\"\n", `x.toml:3: unknown role "warm"; did you mean warn?`},
 		{"[roles]\nok = \"gren\"\n", `x.toml:2: ok: "gren" is neither colour nor attribute; did you mean green?`},
-		{"[roles]\n\nok = \"#12\"\n", `x.toml:3: ok: "#12" is no colour, write #rrggbb`},
-		{"[roles]\nok = [1]\n", "x.toml:2: ok: must be text in quotes"},
+		{"[roles]\n\nok = \"#12\"\n", `x.toml:3: ok: "#12" is not a colour; use #rrggbb`},
+		{"[roles]\nok = [1]\n", "x.toml:2: ok: must be a quoted string"},
 		{"background = \"grey\"\n", `x.toml:1: background: "grey" is neither "dark" nor "light"`},
 		{"backgrund = \"dark\"\n", `x.toml:1: unknown key "backgrund", outside of [roles] there is only "background"`},
 		{"\n[colors]\n", "x.toml:2: unknown table [colors], the only one is [roles]"},

@@ -24,7 +24,7 @@ var colourNames = []string{
 	"bright-blue", "bright-magenta", "bright-cyan", "bright-white",
 }
 
-// parseStyle reads "COLOUR on COLOUR ATTRIBUTE...", every part of which may be
+// parseStyle parses "COLOUR on COLOUR ATTRIBUTE...", every part of which may be
 // absent.
 func parseStyle(text string) (Style, error) {
 	var s Style
@@ -55,7 +55,7 @@ func parseColour(word string) (color.Color, error) {
 	if hex, ok := strings.CutPrefix(word, "#"); ok {
 		v, err := strconv.ParseUint(hex, 16, 32)
 		if err != nil || len(hex) != 6 {
-			return nil, fmt.Errorf("%q is no colour, write #rrggbb", word)
+			return nil, fmt.Errorf("%q is not a colour; use #rrggbb", word)
 		}
 		return color.RGBA{R: uint8(v >> 16), G: uint8(v >> 8), B: uint8(v), A: 0xff}, nil
 	}

@@ -110,5 +110,5 @@ func (*bigMode) nodes(s *console.Console, width int) []string {
 }
 
 func (*bigMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "B").Put(s.St.Dim, " back; any other key does what it always does")
+	l.To(1).Put(s.St.Key, "B").Put(s.St.Dim, " back; other keys work as usual")
 }

@@ -59,7 +59,7 @@ func newColumnsMode(s *shell) *columnsMode {
 }
 
 // resetEntry is the menu entry that restores the defaults.
-const asUsual = "as usual"
+const asUsual = "reset"
 
 // matches returns the columns that match the typed text, title matches first.
 func (m *columnsMode) found() []table.Head {
@@ -102,7 +102,7 @@ func (m *columnsMode) choose(s *console.Console, h *table.Head) tea.Cmd {
 	switch {
 	case h.Title == asUsual:
 		m.list.Reset()
-		s.Say(m.of + " as usual")
+		s.Say(m.of + " reset to defaults")
 	case !h.Sorts:
 		s.Say(m.of + " cannot be sorted by " + h.Title)
 		return nil
@@ -117,7 +117,7 @@ func (m *columnsMode) toggle(s *console.Console, h *table.Head) {
 	switch {
 	case h.Title == asUsual:
 	case h.Fixed:
-		s.Say(h.Title + " always stays: it says which row is which")
+		s.Say(h.Title + " cannot be hidden: it identifies the row")
 	default:
 		m.list.Toggle(h.Title)
 	}
@@ -184,7 +184,7 @@ type keptMsg struct{ err error }
 // Apply shows the error, if any.
 func (m keptMsg) Reach(s *console.Console) bool {
 	if m.err != nil {
-		s.Say("not remembered for the next time: " + m.err.Error())
+		s.Say("cannot save list settings: " + m.err.Error())
 	}
 	return m.err != nil
 }

@@ -17,8 +17,8 @@ func TestColumnsAreHiddenAndShownInTheMenu(t *testing.T) {
 		s.Press("s").Has("Columns of the threads").Line("memory").Has("no room").Press("memory", " ").Line("memory").Has("shown")
 		s.Press("Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "user", " ").Line("user").Has("hidden")
 		s.Press("Esc").Line("node ").Has("memory").Lacks("user")
-		s.Press("s", "node", " ").Row(-1).Has("node always stays")
-		s.Press("Esc", "s", "usual", "Enter").Line("node ").Has("user").Lacks("memory")
+		s.Press("s", "node", " ").Row(-1).Has("node cannot be hidden")
+		s.Press("Esc", "s", "reset", "Enter").Line("node ").Has("user").Lacks("memory")
 	})
 }
 
@@ -26,7 +26,7 @@ func TestEveryListHasAMenuOfItsColumns(t *testing.T) {
 	watch(t, queue(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2)
 		for i := range registry {
-			s.Press(registry[i].key, "s").Has("Columns of the ", "as usual").Press("Esc").Lacks("Columns of the ")
+			s.Press(registry[i].key, "s").Has("Columns of the ", "reset").Press("Esc").Lacks("Columns of the ")
 		}
 	})
 }

@@ -41,11 +41,11 @@ func (s *shell) groups() []keyGroup {
 		}
 	}
 	return slices.DeleteFunc([]keyGroup{
-		group("Your own", nil, s.ownKeys()),
+		group("Custom", nil, s.ownKeys()),
 		group(s.Names[s.Current], [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
 		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}}, everywhere),
 		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
-		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "to the event before, after"}, {"+ -", "refresh less, more often"}}, past),
+		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "previous, next event"}, {"+ -", "refresh less, more often"}}, past),
 	}, func(g keyGroup) bool { return len(g.keys)+len(g.more) == 0 })
 }
 

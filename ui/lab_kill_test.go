@@ -145,7 +145,7 @@ func (s *labScreen) showsWithin(limit time.Duration, texts ...string) *labScreen
 			return s
 		}
 		if time.Now().After(end) {
-			s.t.Fatalf("waited in vain for %q:\n%s", missing, now)
+			s.t.Fatalf("timed out waiting for %q:\n%s", missing, now)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (s *shell) release(c *console.Console) {
 		c.Say("the mouse selects text now; M gives it back to galeratop")
 		return
 	}
-	c.Say("the wheel scrolls; tabs, rows and column heads can be clicked")
+	c.Say("the wheel scrolls; tabs, rows and headers can be clicked")
 }
 
 // handlePaste types pasted text into the open input, unless it is a confirmation.
@@ -73,7 +73,7 @@ func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
 		s.Say("pasted text ignored: press / first to filter by it")
 		return nil
 	default:
-		s.unpasted = "pasted text ignored: type it, so that no clipboard confirms anything by mistake"
+		s.unpasted = "pasted text ignored: type it, so that nothing is confirmed by accident"
 		return nil
 	}
 	const most = 500

@@ -16,7 +16,7 @@ func TestLagIsReckonedWithinANodesOwnGroup(t *testing.T) {
 }
 
 func TestARowSaysThatItsNodeTurnsClientsAway(t *testing.T) {
-	for rule, word := range map[string]string{"rejects-queries": "rejecting", "turns-away": "turns away"} {
+	for rule, word := range map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing"} {
 		w := cluster(3)
 		w.tell = func(s *model.Snapshot) {
 			s.Findings = []model.Finding{{Rule: rule, About: s.Nodes[1].ID, Nodes: []string{s.Nodes[1].ID}, Level: model.LevelWarning, Title: "db2 does"}}

@@ -81,7 +81,7 @@ func fill(words []string, values map[string]string) ([]string, error) {
 	for mark, value := range values {
 		pairs = append(pairs, mark, strings.ReplaceAll(value, "\x00", ""))
 		if strings.HasPrefix(value, "-") && slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word, mark) }) {
-			return nil, fmt.Errorf("%s is %q, which a program would take for an option", mark, model.Printable(value, 60))
+			return nil, fmt.Errorf("%s is %q, which a program would read as an option", mark, model.Printable(value, 60))
 		}
 	}
 	out, with := make([]string, len(words)), strings.NewReplacer(pairs...)
@@ -110,7 +110,7 @@ func aboutSelected(s *console.Console, what string, values map[string]string) (o
 	case n == nil:
 		return nil, errors.New("select a node first")
 	case n.Failure != nil && n.Failure.Kind == model.FailStranger:
-		return nil, errors.New(n.Name + " was not accepted yet")
+		return nil, errors.New(n.Name + " is not accepted yet")
 	}
 	values["{node}"], values["{address}"], values["{host}"] = n.Name, n.Address, n.Address
 	if s.Opt.HostOf != nil {
@@ -198,7 +198,7 @@ func (r *ownRun) Run() error {
 	_, _ = fmt.Fprintln(r.out, "$ "+model.Printable(strings.Join(r.shown, " "), 2000))
 	c := exec.Command(r.argv[0], r.argv[1:]...) //nolint:gosec,noctx // the user's own configuration names it, and it ends when its user ends it
 	c.Stdin, c.Stdout, c.Stderr = r.in, r.out, r.err
-	result := "It has ended."
+	result := "Finished."
 	// Ctrl-C must stop the child, not the console, which reads that key itself and needs no SIGINT.
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // a child inherits ignored signals, but not handled ones
 	err := c.Start()
@@ -207,7 +207,7 @@ func (r *ownRun) Run() error {
 		err = c.Wait()
 	}
 	if err != nil {
-		result = "It failed: " + model.Printable(err.Error(), 300) + "."
+		result = "Failed: " + model.Printable(err.Error(), 300) + "."
 	}
 	_, _ = fmt.Fprint(r.out, "\n"+result+" Enter returns to galeratop.")
 	_, _ = bufio.NewReader(r.in).ReadString('\n')

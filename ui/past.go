@@ -21,7 +21,7 @@ import (
 func (s *shell) rewindKeys() []console.Action {
 	empty := func() string {
 		if s.past.Len() < 2 {
-			return "nothing is remembered yet"
+			return "no history yet"
 		}
 		return ""
 	}
@@ -44,13 +44,13 @@ func (s *shell) rewindKeys() []console.Action {
 	return []console.Action{
 		console.Do("rewind: one snapshot back", plain(func() { s.step(-1) }), "[").Unless(empty),
 		console.Do("one snapshot forward, up to the present", plain(func() { s.step(1) }), "]").Unless(live),
-		console.Act("rewind to the event before", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
+		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time: 14:32, or 3m for three minutes ago", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").Unless(nowhere),
 		console.Do("what changed from the moment shown until now", plain(s.between), "Z").Unless(empty),
-		console.Act("bundle for the post-mortem: what is remembered, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
+		console.Act("bundle for the post-mortem: history, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
 			if s.Opt.Bundle == nil {
-				return "not from here"
+				return "not available"
 			}
 			return empty()
 		}),
@@ -114,7 +114,7 @@ func (s *shell) goTo(at time.Time) {
 		s.pause()
 	case at.Before(oldest):
 		s.show(0)
-		s.Say("nothing is remembered of " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, of " + oldest.Local().Format("15:04:05"))
+		s.Say("no history for " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, at " + oldest.Local().Format("15:04:05"))
 	default:
 		s.show(s.past.Find(at))
 	}
@@ -126,7 +126,7 @@ func (s *shell) remembered() string {
 	if s.Latest != nil {
 		span = s.Latest.At.Sub(s.past.Time(0))
 	}
-	return fmt.Sprintf("%s are remembered, in %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
+	return fmt.Sprintf("%s of history, using %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
 }
 
 // toEvent jumps to the previous or next event. In a recording it also searches the unplayed part.
@@ -156,9 +156,9 @@ func (s *shell) reached(m eventMsg) {
 	case !m.at.IsZero():
 		s.goTo(m.at)
 	case m.back:
-		s.Say("no event before")
+		s.Say("no earlier event")
 	default:
-		s.Say("no event after")
+		s.Say("no later event")
 	}
 }
 
@@ -220,7 +220,7 @@ func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
-		l.Put(s.St.Crit, "no such time: 14:32, 14:32:10, or 3m for three minutes ago")
+		l.Put(s.St.Crit, "invalid time: 14:32, 14:32:10, or 3m for three minutes ago")
 		return
 	}
 	l.Put(s.St.Dim, "14:32, or 3m for three minutes ago, and Enter; Home first, End last, Esc cancels")

@@ -28,7 +28,7 @@ func TestTheConsoleGoesBackToWhatItHasShown(t *testing.T) {
 func TestTheLastStepForwardIsThePresent(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("[").Has("PAST").Press("]").Lacks("PAST").Tick(1).Row(0).Has("12:00:06")
-		s.Press("@", "nonsense", "Enter").Row(-1).Has("no such time")
+		s.Press("@", "nonsense", "Enter").Row(-1).Has("invalid time")
 	})
 }
 
@@ -45,7 +45,7 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 
 func TestATimeThatIsNotRememberedIsNotTakenForOneThatIs(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(20).Press("@", "5m", "Enter").Row(-1).Has("nothing is remembered of").Has("the oldest snapshot, of 12:00:01")
+		s.Tick(20).Press("@", "5m", "Enter").Row(-1).Has("no history for").Has("the oldest snapshot, at 12:00:01")
 		s.Press("@", "0s", "Enter").Lacks("PAST").Tick(1).Row(0).Has("12:00:21")
 	})
 }

@@ -67,6 +67,6 @@ func (s *shell) recalled(m *recalledMsg) {
 	s.Day.Merge(m.day)
 	s.past.Recall(&m.past)
 	s.Log.Recall(m.events)
-	s.Say("the recording has the " + draw.Duration(until.Sub(s.past.Time(0))) + " before: [ and @ go there")
+	s.Say("loaded " + draw.Duration(until.Sub(s.past.Time(0))) + " of recorded history: [ and @ rewind")
 	s.Refresh()
 }

@@ -28,7 +28,7 @@ func (s *shell) nextSpan() {
 	if s.Latest != nil && len(s.Latest.Nodes) != s.asked { // the fetch failed, or the node count changed
 		s.asked = 0
 	}
-	s.Say("graphs show the last " + s.SpanWord() + ", as far as known")
+	s.Say("graphs show the last " + s.SpanWord() + ", where available")
 }
 
 // dayMsg carries the metrics of the previous 24 hours.

@@ -89,7 +89,7 @@ func (e *Env) synced(n *model.Node) Condition {
 }
 
 // refusalLabels maps the rules that detect a node refusing clients to the label for its row.
-var refusals = map[string]string{"rejects-queries": "rejecting", "turns-away": "turns away", "maintenance": "maintenance"}
+var refusals = map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing", "maintenance": "maintenance"}
 
 // refusal returns a label if the node refuses some or all clients, otherwise "".
 func (e *Env) refusal(n *model.Node) string {
@@ -106,9 +106,9 @@ var troubles = map[string]string{
 	"flow-control": "applies slowly", "flow-control-standstill": "applies slowly", "read-lock": "read lock",
 	"certification-hung": "hangs", "zombie": "applies nothing", "disk-full": "disk full", "slow-answer": "slow to answer",
 	"idle-transaction": "idle in trx", "huge-transaction": "huge trx", "ddl-stall": "schema change", "no-writes": "stops writes", "connections": "connections",
-	"empty-gcomm": "gcomm://", "flapping": "comes and goes", "unreplicated": "not replicated",
+	"empty-gcomm": "gcomm://", "flapping": "flapping", "unreplicated": "not replicated",
 	"link-broken": "link broken", "link-stopped": "link stopped", "link-lost": "link lost", "replica-lags": "lags",
-	"founded-alone": "own cluster", "lone-founder": "own cluster", "founded-anew": "founded anew", "last-survivor": "last one left",
+	"founded-alone": "own cluster", "lone-founder": "own cluster", "founded-anew": "new cluster", "last-survivor": "last one left",
 	"apart": "different data", "nameless": "never compared", "ignores-quorum": "ignores quorum", "many-servers": "load balancer",
 	"binlog-format": "wrong setting", "autoinc-lock": "wrong setting", "storage-engine": "wrong setting", "same-server-id": "same server_id",
 	"send-queue": "sends slowly", "clock-skew": "wrong clock", "semi-sync-stall": "commits wait", "source-returned": "writable",

@@ -80,7 +80,7 @@ func (t *Table[T]) SortOn(title string) string {
 // Reverse reverses the order.
 func (t *Table[T]) Reverse() string {
 	if t.by() < 0 {
-		return "this list has an order of its own"
+		return "this list has a fixed order"
 	}
 	t.look().Reverse = !t.look().Reverse
 	t.Arrange()
