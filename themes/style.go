@@ -3,6 +3,7 @@ package themes
 import (
 	"fmt"
 	"image/color"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,14 +63,9 @@ func parseColour(word string) (color.Color, error) {
 	if v, err := strconv.ParseUint(word, 10, 8); err == nil {
 		return ansi.IndexedColor(v), nil
 	}
-	for i, name := range colourNames {
-		if name == word {
-			return ansi.BasicColor(i), nil
-		}
+	if i := slices.Index(colourNames, word); i >= 0 {
+		return ansi.BasicColor(i), nil
 	}
-	words := append([]string{"default", "on"}, colourNames...)
-	for name := range attributes {
-		words = append(words, name)
-	}
+	words := slices.Concat([]string{"default", "on"}, colourNames, slices.Collect(maps.Keys(attributes)))
 	return nil, fmt.Errorf("%q is neither colour nor attribute; %s", word, phrase.Hint(word, slices.Sorted(slices.Values(words))))
 }

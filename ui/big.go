@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -86,7 +85,7 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 func (*bigMode) nodes(s *console.Console, width int) []string {
 	var lines []string
 	var l *draw.Line
-	put := func(n *model.Node) {
+	for _, n := range s.Snap.Nodes {
 		c := s.Condition(n)
 		text := n.Name
 		if !n.Synced() {
@@ -99,9 +98,6 @@ func (*bigMode) nodes(s *console.Console, width int) []string {
 			l = s.Line(width).To(2)
 		}
 		l.Put(c.St, c.Symbol+" ").Put(s.St.Text, text).Fill("", " ", 3)
-	}
-	for _, n := range s.Snap.Nodes {
-		put(n)
 	}
 	if l != nil {
 		lines = append(lines, l.String())

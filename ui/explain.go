@@ -60,15 +60,11 @@ func (s *shell) unexplained() string {
 	return ""
 }
 
-func sameFinding(a, b *model.Finding) bool {
-	return a.Rule == b.Rule && a.About == b.About && a.Cluster == b.Cluster
-}
-
 // follow looks up the selected finding in the snapshot and returns the list: all
 // findings, and the selected one in its old place when it is over.
 func (m *explainMode) follow(e *console.Env) []model.Finding {
 	list := e.Snap.Findings
-	if i := slices.IndexFunc(list, func(f model.Finding) bool { return sameFinding(&f, &m.chosen) }); i >= 0 {
+	if i := slices.IndexFunc(list, func(f model.Finding) bool { return f.ID() == m.chosen.ID() }); i >= 0 {
 		m.chosen, m.place, m.over = list[i], i, time.Time{}
 		return list
 	}
@@ -145,13 +141,7 @@ func (m *explainMode) Body(s *console.Console, width, height int) []string {
 		lines = m.list(e, list, width, max(3, height/3))
 	}
 	text := m.text(width, height >= console.Roomy)
-	room := height - len(lines)
-	visible := m.Window(text, room)
-	if m.Top+room < len(text) && room > 2 {
-		more := fmt.Sprintf("%s %d more lines, PgDn", e.G.More, len(text)-m.Top-room+1)
-		visible = append(slices.Clone(visible[:room-1]), e.Line(width).To(1).Put(e.St.Notice, more).String())
-	}
-	return append(lines, visible...)
+	return append(lines, m.Below(e, text, width, height-len(lines))...)
 }
 
 func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
@@ -209,15 +199,11 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 	for i := range e.Snap.Findings {
 		count[min(int(e.Snap.Findings[i].Level), len(count)-1)]++
 	}
-	detail := ""
+	var detail []string
 	for level, n := range slices.Backward(count[:]) {
-		if n == 0 {
-			continue
+		if n > 0 {
+			detail = append(detail, fmt.Sprintf("%d %s", n, model.Level(level)))
 		}
-		if detail != "" {
-			detail += ", "
-		}
-		detail += fmt.Sprintf("%d %s", n, model.Level(level))
 	}
 	rows := min(len(list), height-1)
 	first := max(0, min(m.place-rows/2, len(list)-rows))
@@ -225,7 +211,7 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 	if rows < len(list) {
 		note = fmt.Sprintf("%d to %d of %d", first+1, first+rows, len(list))
 	}
-	lines := []string{e.Rule(width, "Findings", detail, note, e.St.Dim)}
+	lines := []string{e.Rule(width, "Findings", strings.Join(detail, ", "), note, e.St.Dim)}
 	for i := first; i < first+rows; i++ {
 		lines = append(lines, m.row(e, &list[i], i == m.place, width))
 	}

@@ -163,12 +163,7 @@ func pace(s *console.Console, by int) {
 // nextTheme cycles through the built-in themes.
 func (s *shell) nextTheme() {
 	names := themes.Names()
-	next := names[0]
-	for i, n := range names {
-		if n == s.theme.Name {
-			next = names[(i+1)%len(names)]
-		}
-	}
+	next := names[(slices.Index(names, s.theme.Name)+1)%len(names)]
 	s.auto = false
 	s.useTheme(next)
 	s.Say("theme " + next)

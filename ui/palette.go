@@ -86,17 +86,13 @@ func (m *paletteMode) Body(_ *console.Console, width, height int) []string {
 	lines := []string{s.Rule(width, "Commands", "", "", "")}
 	first := max(0, m.at-height+2)
 	for i := first; i < min(len(found), first+height); i++ {
-		l := strings.Builder{}
-		if i == m.at {
-			over := s.Line(width)
-			over.Over = s.St.Selection
-			h := found[i].Binding.Help()
-			over.Fill("", " ", 2).Field("", h.Key, 16, false).Put("", h.Desc)
-			l.WriteString(over.String())
-		} else {
-			l.WriteString(helpLine(s, &found[i], width))
+		if i != m.at {
+			lines = append(lines, helpLine(s, &found[i], width))
+			continue
 		}
-		lines = append(lines, l.String())
+		l, h := s.Line(width), found[i].Binding.Help()
+		l.Over = s.St.Selection
+		lines = append(lines, l.Fill("", " ", 2).Field("", h.Key, 16, false).Put("", h.Desc).String())
 	}
 	return s.Fit(lines, width, height)
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -14,12 +15,7 @@ import (
 var spans = []time.Duration{0, time.Hour, 6 * time.Hour, metrics.DaySpan}
 
 func (s *shell) nextSpan() {
-	for i, span := range spans {
-		if span == s.Span {
-			s.Span = spans[(i+1)%len(spans)]
-			break
-		}
-	}
+	s.Span = spans[(slices.Index(spans, s.Span)+1)%len(spans)]
 	s.Refresh()
 	if s.Span == 0 {
 		s.Say("graphs show the last minutes")

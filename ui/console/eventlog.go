@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -71,15 +72,7 @@ func (g *EventLog) foreign(events []model.Event) bool {
 	return !g.All[i].At.Equal(e.At) || g.All[i].Text != e.Text
 }
 
-func byNumber(e model.Event, number uint64) int {
-	switch {
-	case e.Number < number:
-		return -1
-	case e.Number > number:
-		return 1
-	}
-	return 0
-}
+func byNumber(e model.Event, number uint64) int { return cmp.Compare(e.Number, number) }
 
 func (g *EventLog) last() uint64 {
 	if len(g.All) == 0 {

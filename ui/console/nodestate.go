@@ -27,9 +27,7 @@ func (e *Env) Condition(n *model.Node) Condition {
 		return e.unheard(n)
 	}
 	switch {
-	case n.Sample == nil:
-		return level(model.LevelNotice, e.G.Connecting, "connecting")
-	case e.Snap.Unplaced(n):
+	case n.Sample == nil, e.Snap.Unplaced(n):
 		return level(model.LevelNotice, e.G.Connecting, "connecting")
 	case n.WithoutGalera():
 		if c, ok := e.plainCondition(n); ok {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -49,10 +50,7 @@ func (e *Env) Outside() []Outsider {
 // may be hung, unreachable only from here, or receiving an SST, during which its SQL port is closed.
 func (e *Env) why(n *model.Node, c Condition) string {
 	why := e.Absence(n)
-	switch {
-	case why == "":
-		why = c.Word
-	case n.Link == model.LinkStale:
+	if why == "" || n.Link == model.LinkStale {
 		why = c.Word
 	}
 	if !n.Up() && n.Listed {
@@ -140,11 +138,8 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 		kind = "non-Primary"
 	}
 	size := "? members"
-	switch {
-	case c.Size.Known && c.Size.V == 1:
-		size = "1 member"
-	case c.Size.Known:
-		size = strconv.FormatInt(c.Size.V, 10) + " members"
+	if c.Size.Known {
+		size = phrase.Count(int(c.Size.V), "member")
 	}
 	title := kind + " " + e.G.Dot + " " + size
 	if name := e.ClusterOf(c); name != "" {

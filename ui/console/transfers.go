@@ -42,10 +42,7 @@ func (e *Env) TransferLines(width int) []string {
 	lines := make([]string, 0, len(shown))
 	for i := range shown {
 		t := &shown[i]
-		kind := string(t.Kind)
-		if kind == "" {
-			kind = "state transfer"
-		}
+		kind := cmp.Or(string(t.Kind), "state transfer")
 		l := e.Line(width).To(2).Put(e.St.Warn, e.G.State[model.StateDonor]).Fill("", " ", 1)
 		l.Put(e.St.Accent, cmp.Or(t.Donor, "unknown donor")).Fill("", " ", 1)
 		l.Fill(e.St.Notice, e.G.Rule, 2).Put(e.St.Notice, " "+kind+" ").Fill(e.St.Notice, e.G.Rule, 2).Put(e.St.Notice, e.G.To+" ")
@@ -53,7 +50,7 @@ func (e *Env) TransferLines(width int) []string {
 		if t.Progress.Known {
 			l.Put(e.St.Text, "  "+draw.Percent(model.R(t.Progress.V/100)))
 		}
-		if ago := e.Ago(t.Since); ago != "" && !t.Since.IsZero() {
+		if ago := e.Ago(t.Since); ago != "" {
 			l.Put(e.St.Text, "  for "+ago)
 		}
 		if t.Guessed {

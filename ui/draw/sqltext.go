@@ -120,7 +120,6 @@ func (l *sqlLayout) take(token *sqllexer.Token) {
 	_, clause := clauses[word]
 	switch {
 	case clause:
-		keyword = true
 		l.clause(word)
 	case word == "BETWEEN":
 		l.between = true

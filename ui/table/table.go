@@ -140,9 +140,7 @@ func (t *Table[T]) sort() {
 		return
 	}
 	if c := &t.Columns[by]; c.Rank == nil && c.Word == nil {
-		if compare := t.compare(); compare != nil {
-			slices.SortStableFunc(t.Rows, compare)
-		}
+		slices.SortStableFunc(t.Rows, t.compare(c))
 		return
 	}
 	t.sortKeyed(&t.Columns[by])
@@ -197,11 +195,7 @@ func (t *Table[T]) Describe() (out [][2]string) {
 // Absent reports whether the column does not apply to the current data.
 func (c *Column[T]) Absent() bool { return c.When != nil && !c.When() }
 
-func (t *Table[T]) compare() func(a, b *T) int {
-	c := &t.Columns[t.by()]
-	if c.Compare == nil {
-		return nil
-	}
+func (t *Table[T]) compare(c *Column[T]) func(a, b *T) int {
 	sign := 1
 	if t.falling(c) {
 		sign = -1
