@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -83,7 +82,7 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 		return s
 	}
 	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return rank(&a) - rank(&b) })
-	out.Headline = verdictBeside(&out, known)
+	out.Headline = verdictBeside(&out)
 	return &out
 }
 
@@ -99,24 +98,15 @@ func rank(f *model.Finding) int {
 	return 0
 }
 
-// verdictBeside is the verdict where so many of the findings are acknowledged.
-func verdictBeside(s *model.Snapshot, known int) model.Headline {
-	h := model.Headline{Text: s.Findings[0].Title}
+// verdictBeside returns the verdict when some findings are acknowledged.
+func verdictBeside(s *model.Snapshot) model.Headline {
+	h := model.Headline{Text: LeadOf(s.Findings).Text()}
 	for i := range s.Findings {
 		level := s.Findings[i].Level
 		if !s.Findings[i].Acknowledged.IsZero() && level > model.LevelNotice {
 			level--
 		}
 		h.Level = max(h.Level, level)
-	}
-	rest := besides(s.Findings)
-	switch {
-	case s.Findings[0].Acknowledged.IsZero():
-		h.Text += fmt.Sprintf(" (%s, %d acknowledged)", rest, known)
-	case rest != "":
-		h.Text += " (acknowledged, " + rest + ")"
-	default:
-		h.Text += " (acknowledged until " + s.Findings[0].Acknowledged.Local().Format("15:04") + ")"
 	}
 	return h
 }

@@ -222,7 +222,8 @@ func (d *Diagnosis) rank(id string) int {
 // Verdict is the worst finding in words, with counts of the rest; without any,
 // what the nodes say of themselves.
 func Verdict(s *model.Snapshot) model.Headline {
-	if len(s.Findings) == 0 || s.Findings[0].Kind == model.KindStanding {
+	lead := LeadOf(s.Findings)
+	if lead.Finding == nil {
 		// What is not confirmed yet is no alarm, but it is not calm either.
 		h := headline(s)
 		h.Level = min(h.Level, model.LevelWarning)
@@ -231,12 +232,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 		}
 		return h
 	}
-	worst := s.Findings[0]
-	h := model.Headline{Level: worst.Level, Text: worst.Title}
-	if rest := besides(s.Findings); rest != "" {
-		h.Text += " (" + rest + ")"
-	}
-	return h
+	return model.Headline{Level: lead.Finding.Level, Text: lead.Text()}
 }
 
 // besides counts the findings after the first: further problems, or else the notices, which must not

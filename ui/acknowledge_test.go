@@ -18,7 +18,7 @@ func TestAnAcknowledgedFindingLeadsNoMoreAndCanBeTakenBack(t *testing.T) {
 		s.Tick(1).Row(1).Has("The next restart of db3", "1 acknowledged")
 		s.Press("v", "Up", "Up").Has("The next restart of db3").Press("Down", "Down").Has("Two Primary Components exist", "acknowledged until ")
 		s.Row(-1).Has("A unacknowledge")
-		s.Press("A", "Esc").Row(1).Has("CRITICAL", "Split brain: db1", "(+2 more)")
+		s.Press("A", "Esc").Row(1).Has("CRITICAL", "Split brain: db1", "(+1 more)")
 	})
 }
 

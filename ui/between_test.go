@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -21,6 +22,7 @@ func eventful() *world {
 		}
 		if s.Tick >= 30 && s.Tick < 60 {
 			s.Findings = []model.Finding{{Rule: "donor", About: "db2", Level: model.LevelWarning, Title: "db2 donates"}}
+			s.Headline = diagnosis.Verdict(s)
 		}
 	}
 	return w
@@ -28,9 +30,9 @@ func eventful() *world {
 
 func TestOneKeyTellsWhatChangedSinceTheMomentShown(t *testing.T) {
 	watch(t, eventful(), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "db2 donates", "Synced, was Donor", "queries/s 90k")
-		s.Lacks("began to donate").Press("{").Has("from 12:00:30").Press("[").Has("from 12:00:29", "began to donate").Lacks("Synced, was Donor", "db2 donates")
-		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "db2 donates", "Donor/Desynced, was Synced").Lacks("90k")
+		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s 90k")
+		s.Lacks("began to donate").Press("{").Has("from 12:00:30").Press("[").Has("from 12:00:29", "began to donate").Lacks("Synced, was Donor", "▲ db2 donates")
+		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("90k")
 		s.Press("Esc").Row(0).Has("12:00:40").Press("z", "Z").Has("What changed from 12:00:40 to now")
 	})
 }

@@ -56,9 +56,10 @@ func (m *bigMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	h := s.Snap.Headline
 	word, st := levelWords[min(int(h.Level), len(levelWords)-1)], s.St.Level(h.Level)
-	text, more, since := headline(&m.of.Console)
+	v := headline(s)
+	text := v.text + v.more + v.since
 	if old := s.Silence(); old != "" {
-		word, st, text, more, since = "NO DATA", s.St.Crit, "for "+old+"; before that: "+h.Text, "", ""
+		word, st, text = "NO DATA", s.St.Crit, "for "+old+"; before that: "+s.Told(h.Text)
 	}
 	wide := 1
 	if big := inLetters(word, "#", 2); draw.Cells(big[0]) < width-4 {
@@ -72,7 +73,7 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 		center(st, line)
 	}
 	lines = append(lines, s.Line(width).String())
-	for _, part := range console.Prose(s.Planned(text+more+since), width-4) {
+	for _, part := range console.Prose(s.Planned(text), width-4) {
 		center(s.St.Text, part)
 	}
 	lines = append(lines, s.Line(width).String())

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -35,5 +37,18 @@ func TestTheSelectedThreadIsShownUnderTheList(t *testing.T) {
 	})
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("4", "i", "Down").Lacks("── Statement") // every line is needed for the list
+	})
+}
+
+func TestAStaleBigVerdictIsRedacted(t *testing.T) {
+	w := cluster(3)
+	w.tell = func(s *model.Snapshot) {
+		s.Findings = []model.Finding{{Level: model.LevelWarning, Title: "db1 runs SELECT * FROM cards WHERE number = 41114111"}}
+		s.Headline = diagnosis.Verdict(s)
+	}
+	watch(t, w, console.Options{Privacy: true}, 120, 30, func(s *screen) {
+		s.Tick(2).Press("B")
+		time.Sleep(20 * time.Second)
+		s.settle().Has("before that: ").Lacks("4111")
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -42,22 +43,28 @@ func TestTheVerdictSaysForHowLongAndIsNotCutBeforeTheCounts(t *testing.T) {
 	for _, width := range []int{80, 160} {
 		watch(t, splitBrain(), console.Options{}, width, 24, func(s *screen) {
 			s.Tick(17).Row(1).Lacks(" for ").Row(-1).Lacks("v why")
-			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2", "(+2 more)", "for 12s").Row(-1).Has("v why")
+			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2", "(+1 more)", "for 12s").Row(-1).Has("v why")
 		})
 	}
 }
 
 func TestTheVerdictShowsItsCauseWhateverTheServersAreCalled(t *testing.T) {
-	for title, want := range map[string]string{
-		"db2 stopped replicating from db1: it already has a row with that key":                                 "db2 stopped replicating from db1: it already has a row wi…  for 12s",
-		"127.252.30.13:13306 stopped replicating from 127.252.30.11:13306: it already has a row with that key": "127.252.30.13:13306 stopped…: it already has a row with t…  for 12s",
+	const broken = "%s stopped replicating from %s: it already has a row with that key"
+	for _, c := range []struct{ title, a, b, want string }{
+		{broken, "db2", "db1", "db2 stopped replicating from db1: it already has a row wi…  for 12s"},
+		{broken, "127.252.30.13:13306", "127.252.30.11:13306", "…30.13 stopped replicating from …30.11: it already has a …  for 12s"},
+		{broken, "db2.shop.example.com", "db1.shop.example.com", "db2… stopped replicating from db1…: it already has a row …  for 12s"},
+		{broken, "shop-prod-node-10", "shop-prod-node-1", "…node-10 stopped replicating from …node-1: it already has…  for 12s"},
+		{"%s lags behind %s", "shop-prod-db2", "shop-prod-db1", "shop-prod-db2 lags behind shop-prod-db1 (+1 notice)  for 12s"},
+		{"Even a clean stop of %s would stop all writes: %s holds no weight", "db1", "db2", "Even a clean stop of db1 would stop all writes: db2"},
 	} {
 		w := cluster(3)
+		w.nodes[0].Name, w.nodes[1].Name = c.a, c.b
 		w.tell = func(s *model.Snapshot) {
-			s.Findings = []model.Finding{{Level: model.LevelCritical, Title: title, Since: w.at.Add(-11 * time.Second)}, {Level: model.LevelNotice}}
-			s.Headline = model.Headline{Level: model.LevelCritical, Text: title + " (+1 notice)"}
+			s.Findings = []model.Finding{{Level: model.LevelCritical, Title: fmt.Sprintf(c.title, c.a, c.b), Since: w.at.Add(-11 * time.Second)}, {Level: model.LevelNotice}}
+			s.Headline = diagnosis.Verdict(s)
 		}
-		watch(t, w, console.Options{}, 80, 24, func(s *screen) { s.Tick(1).Row(1).Has("✗ CRITICAL  " + want) })
+		watch(t, w, console.Options{}, 80, 24, func(s *screen) { s.Tick(1).Row(1).Has("✗ CRITICAL  " + c.want) })
 	}
 }
 

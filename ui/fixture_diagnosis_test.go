@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -97,10 +98,10 @@ func splitBrain() *world {
 		switch {
 		case split(s.Tick):
 			s.Findings = splitFindings()
-			s.Headline = model.Headline{Level: model.LevelCritical, Text: s.Findings[0].Title + " (+2 more)"}
+			s.Headline = diagnosis.Verdict(s)
 		case s.Tick >= 60:
 			s.Findings = splitFindings()[1:]
-			s.Headline = model.Headline{Level: model.LevelWarning, Text: s.Findings[0].Title + " (+1 more)"}
+			s.Headline = diagnosis.Verdict(s)
 		}
 	}
 	return w

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -110,22 +111,15 @@ func verdictLine(s *console.Console, keys string) string {
 	default:
 		l.Put(s.St.Level(h.Level), word)
 	}
-	verdict, more, since := headline(s)
-	if l.At+1+draw.Cells(more)+draw.Cells(since) >= room/2 {
-		since = ""
+	v := headline(s)
+	if l.At+1+draw.Cells(v.more)+draw.Cells(v.since) >= room/2 {
+		v.since = ""
 	}
-	if strings.Contains(more, "notice") && l.At+1+draw.Cells(verdict+more+since) > room {
-		more = ""
+	if v.minor && l.At+1+draw.Cells(v.text+v.more+v.since) > room {
+		v.more = ""
 	}
-	left := room - l.At - draw.Cells(more+since)
-	// A cause comes last. It must be seen even if the servers before it have long names.
-	if who, why, ok := strings.Cut(" "+verdict, ": "); ok && draw.Cells(verdict) >= left && draw.Cells(who) > left*2/3 {
-		l.Clip(text, who, left/2)
-		verdict, left = ": "+why, left-left/2
-	} else {
-		verdict = " " + verdict
-	}
-	l.Clip(text, verdict, left).Clip(text, more, room-l.At).Clip(faint, since, room-l.At)
+	left := room - l.At - draw.Cells(v.more+v.since)
+	l.Clip(text, " "+abbreviateNodes(&s.Env, v.text, left-1), left).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
 	if age != "" {
 		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
 	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {
@@ -148,22 +142,27 @@ func (s *shell) verdictKeys() string {
 	return "v why "
 }
 
-// headline is the verdict in three parts, only the first of which may be cut: the worst
-// finding, how many others there are, and how long it has lasted.
-func headline(s *console.Console) (text, more, since string) {
-	h := s.Snap.Headline
+// verdictParts is the verdict, split so that truncating its text keeps the rest visible.
+type verdictParts struct {
+	text  string
+	more  string // counts the other findings
+	minor bool   // more may be dropped for lack of room
+	since string
+}
+
+func headline(s *console.Console) verdictParts {
 	if len(s.Snap.Findings) == 0 {
-		return h.Text, "", ""
+		return verdictParts{text: s.Snap.Headline.Text}
 	}
-	worst := &s.Snap.Findings[0]
-	more, ok := strings.CutPrefix(h.Text, worst.Title)
-	if !ok {
-		return s.Told(h.Text), "", "" // all is well but for a notice
+	lead := diagnosis.LeadOf(s.Snap.Findings)
+	if lead.Finding == nil {
+		return verdictParts{text: s.Told(s.Snap.Headline.Text)}
 	}
-	if ago := s.Ago(worst.Since); ago != "" && !worst.Timed {
-		since = "  for " + ago
+	v := verdictParts{text: s.Told(lead.Finding.Title), more: lead.Suffix, minor: lead.Minor}
+	if ago := s.Ago(lead.Finding.Since); ago != "" && !lead.Finding.Timed {
+		v.since = "  for " + ago
 	}
-	return s.Told(worst.Title), more, since
+	return v
 }
 
 // ageText returns a warning if the screen is not live, otherwise "".

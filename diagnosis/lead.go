@@ -1,0 +1,44 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Lead is a verdict in parts, for displays that have to shorten it.
+type Lead struct {
+	Finding *model.Finding // the verdict starts with its title
+	Suffix  string         // follows the title, as in " (+2 more)"
+	Minor   bool           // Suffix only counts notices
+}
+
+// Text returns the whole verdict.
+func (l Lead) Text() string { return l.Finding.Title + l.Suffix }
+
+// LeadOf returns the verdict for a snapshot's sorted findings. Finding is nil if none of them makes the headline.
+func LeadOf(all []model.Finding) Lead {
+	acked := 0
+	for i := range all {
+		if !all[i].Acknowledged.IsZero() {
+			acked++
+		}
+	}
+	if len(all) == 0 || acked == 0 && all[0].Kind == model.KindStanding {
+		return Lead{}
+	}
+	l, rest := Lead{Finding: &all[0]}, besides(all)
+	switch until := l.Finding.Acknowledged; {
+	case !until.IsZero() && rest == "":
+		l.Suffix = " (acknowledged until " + until.Local().Format("15:04") + ")"
+	case !until.IsZero():
+		l.Suffix = " (acknowledged, " + rest + ")"
+	case acked > 0:
+		l.Suffix = fmt.Sprintf(" (%s, %d acknowledged)", rest, acked)
+	case rest != "":
+		l.Suffix = " (" + rest + ")"
+		l.Minor = !slices.ContainsFunc(all[1:], func(f model.Finding) bool { return f.Level >= model.LevelWarning })
+	}
+	return l
+}
