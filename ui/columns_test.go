@@ -109,16 +109,6 @@ func rowName(pane, text string) string {
 	return words[0]
 }
 
-// selectedLine returns the line number and text of the selected row.
-func (s *screen) selectedLine() (int, string) {
-	for y := header; y < s.term.Height(); y++ {
-		if c := s.term.CellAt(0, y); c != nil && c.Style.Attrs&(1<<5) != 0 {
-			return y, s.Row(y).text
-		}
-	}
-	return 0, ""
-}
-
 func TestARowThatEndedStaysInSightAndIsNotActedOn(t *testing.T) {
 	w := cluster(3)
 	w.on("db1", 3, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[1:] })

@@ -186,9 +186,9 @@ func TestThePaletteRunsACommandByItsWords(t *testing.T) {
 func TestThemesChangeWithoutARestart(t *testing.T) {
 	watch(t, cluster(3), console.Options{Theme: "auto"}, 80, 24, func(s *screen) {
 		s.Tick(1)
-		before := s.term.Render()
+		before := s.styled()
 		s.Press("T").Row(-1).Has("theme light")
-		if s.term.Render() == before {
+		if s.styled() == before {
 			t.Error("nothing changed its colour")
 		}
 	})
@@ -230,7 +230,7 @@ func TestANodeThatNeverAnsweredHasNoValues(t *testing.T) {
 
 func TestQuitCtrlCAndCancellationEndTheConsole(t *testing.T) {
 	for key, want := range map[string]error{"q": nil, "Ctrl-C": nil} {
-		watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+		watch(t, cluster(3), withTerminal(console.Options{}), 80, 24, func(s *screen) {
 			s.Tick(1).Press(key)
 			if err := s.Wait(); !errors.Is(err, want) {
 				t.Errorf("%s: %v", key, err)
@@ -240,7 +240,7 @@ func TestQuitCtrlCAndCancellationEndTheConsole(t *testing.T) {
 			}
 		})
 	}
-	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, cluster(3), withTerminal(console.Options{}), 80, 24, func(s *screen) {
 		s.Tick(1)
 		began := time.Now()
 		s.cancel()
@@ -259,7 +259,7 @@ func TestAPanicInAPaneRestoresTheTerminalAndIsOneLine(t *testing.T) {
 	old := registry
 	defer func() { registry = old }()
 	registry = []entry{old[0], {"2", "Broken", "Broken", "a bug", func(e *console.Env) console.Pane { return broken{panes.NewOverview(e)} }}}
-	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, cluster(3), withTerminal(console.Options{}), 80, 24, func(s *screen) {
 		s.Tick(1).Press("2")
 		err := s.Wait()
 		if err == nil || err.Error() != "internal error in pane broken: index out of range" {

@@ -213,7 +213,7 @@ func TestARecordingHasNoServerToAsk(t *testing.T) {
 
 func TestAStatementIsCopiedAsItMayBeShown(t *testing.T) {
 	for _, private := range []bool{false, true} {
-		watch(t, cluster(3), console.Options{Inspector: &fakeInspector{}, Privacy: private}, 120, 30, func(s *screen) {
+		watch(t, cluster(3), withTerminal(console.Options{Inspector: &fakeInspector{}, Privacy: private}), 120, 30, func(s *screen) {
 			s.Tick(1).openFirst()
 			before := s.out.count()
 			s.Press("y").Row(-1).Has("copied")

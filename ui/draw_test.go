@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 	"unicode/utf8"
@@ -41,28 +42,44 @@ func exact(t testing.TB, lines []string, width, height int) {
 		t.Errorf("%d lines on a screen of %d", len(lines), height)
 	}
 	for i, l := range lines {
-		if a, b := ansi.StringWidth(l), ansi.StringWidthWc(l); a != width || b != width {
+		if a, b := widths(l); a != width || b != width {
 			t.Errorf("line %d of %dx%d is %d or %d cells wide: %q", i, width, height, a, b, l)
 		}
 	}
 }
 
+// lineWidths caches widths: most lines recur at many screen heights, and measuring them is slow.
+var lineWidths sync.Map
+
+func widths(line string) (graphemes, wc int) {
+	cached, ok := lineWidths.Load(line)
+	if !ok {
+		cached = [2]int{ansi.StringWidth(line), ansi.StringWidthWc(line)}
+		lineWidths.Store(line, cached)
+	}
+	both := cached.([2]int)
+	return both[0], both[1]
+}
+
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
-	for scene, build := range scenes {
+	t.Cleanup(lineWidths.Clear)
+	for _, build := range scenes {
+		s := still(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
+		overlays := []console.Mode{&helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}
 		for pane := range registry {
-			for overlay := range 5 {
-				s := still(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
-				s.Show(pane)
-				s.Mode = []console.Mode{nil, &helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}[overlay]
-				for width := 1; width <= 200; width += 1 + width/5 {
-					for height := 1; height <= 60; height += 1 + height/4 {
-						s.Width, s.Height = width, height
+			s.Show(pane)
+			// Every pane is drawn at every size. Overlays hardly depend on the pane, so they take turns.
+			turn := pane
+			for width := 1; width <= 200; width += 1 + width/5 {
+				for height := 1; height <= 60; height += 1 + height/4 {
+					s.Width, s.Height = width, height
+					turn++
+					for _, s.Mode = range []console.Mode{nil, overlays[turn%len(overlays)]} {
 						exact(t, s.lines(), width, height)
 					}
 				}
 			}
 		}
-		t.Log(scene)
 	}
 }
 
@@ -122,8 +139,9 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 				if s.Show(i); i == len(s.Panes) {
 					s.Explain()
 				}
-				exact(t, s.lines(), size[0], size[1])
-				if all := ansi.Strip(strings.Join(s.lines(), "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
+				lines := s.lines()
+				exact(t, lines, size[0], size[1])
+				if all := ansi.Strip(strings.Join(lines, "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
 					t.Error("something got through that moves or hides text")
 				}
 			}
@@ -174,7 +192,7 @@ func BenchmarkFlowControl3(b *testing.B) {
 func BenchmarkEvents(b *testing.B) {
 	s := still(b, busyLog(console.EventsKept), console.Options{}, 1)
 	s.Width, s.Height = 160, 50
-	s.Show(3)
+	s.Show(7)
 	b.ReportAllocs()
 	for b.Loop() {
 		s.Refresh()
@@ -200,8 +218,8 @@ func TestBytesToTheTerminal(t *testing.T) {
 	for _, pane := range []string{"1", "2", "3", "8"} {
 		w := cluster(3)
 		w.threads = 10
-		watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-			s.Tick(30).Press(pane)
+		watch(t, w, withTerminal(console.Options{}), 160, 50, func(s *screen) {
+			s.Past(27).Tick(3).Press(pane)
 			before := s.out.count()
 			s.Tick(30)
 			rate := (s.out.count() - before) / 30

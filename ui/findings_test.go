@@ -29,13 +29,13 @@ func TestEveryFindingIsExplainedOnOneScreen(t *testing.T) {
 	for _, f := range all {
 		t.Run(f.Rule, func(t *testing.T) {
 			f.Since = noon.Add(3 * time.Second)
-			w := cluster(3)
+			w := cluster(3).skip(9)
 			w.tell = func(s *model.Snapshot) {
 				s.Findings = []model.Finding{f}
 				s.Headline = model.Headline{Level: f.Level, Text: f.Title}
 			}
 			watch(t, w, console.Options{NoColor: true}, 80, 24, func(s *screen) {
-				s.Tick(10).Press("v").Golden("finding-"+f.Rule, false)
+				s.Tick(1).Press("v").Golden("finding-"+f.Rule, false)
 			})
 		})
 	}

@@ -53,6 +53,19 @@ func (w *world) on(name string, from uint64, change func(n *model.Node)) *world 
 	})
 }
 
+// skip advances the clock by n ticks without producing their snapshots.
+func (w *world) skip(n uint64) *world {
+	w.tick += n
+	return w
+}
+
+// bare is a single node without threads or slow data, for tests that need thousands of snapshots.
+func bare() *world {
+	w := cluster(1)
+	w.threads = 0
+	return w.with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows, n.Sample.Slow = nil, model.Slow{} })
+}
+
 // wave is a smooth deterministic number between 0 and 1.
 func wave(tick uint64, seed int) float64 {
 	x := float64(tick)*0.7 + float64(seed)*1.9

@@ -37,8 +37,8 @@ func TestScreensLookAsTheyDid(t *testing.T) {
 				}
 				name := fmt.Sprintf("%s-%s-%dx%d", scene, look, size[0], size[1])
 				t.Run(name, func(t *testing.T) {
-					watch(t, build(), opt, size[0], size[1], func(s *screen) {
-						s.Tick(30).Golden("overview-"+name, look == "colour").uncoloured(look != "colour")
+					watch(t, build(), withTerminal(opt), size[0], size[1], func(s *screen) {
+						s.Past(27).Tick(3).Golden("overview-"+name, look == "colour").uncoloured(look != "colour")
 						s.Press("2").Golden("nodes-"+name, look == "colour").uncoloured(look != "colour")
 					})
 				})
@@ -52,7 +52,7 @@ var colours = regexp.MustCompile(`\x1b\[[0-9;:]*(3|4|9|10)[0-9][0-9;:]*m`)
 // uncoloured expects no colour at all, only bold, faint and reverse.
 func (s *screen) uncoloured(really bool) {
 	s.t.Helper()
-	if found := colours.FindString(s.term.Render()); really && found != "" {
+	if found := colours.FindString(s.styled()); really && found != "" {
 		s.t.Errorf("a screen without colours has %q", found)
 	}
 }

@@ -67,7 +67,7 @@ func TestThePaletteFindsAbbreviationsAndOffersWhatWasUsedLast(t *testing.T) {
 }
 
 func TestRowsAreCopiedAsTheyMayBeShown(t *testing.T) {
-	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, cluster(3), withTerminal(console.Options{}), 80, 24, func(s *screen) {
 		copied := func(keys ...string) string {
 			all := s.Press(keys...).sent("52;c")
 			text, _ := base64.StdEncoding.DecodeString(all[len(all)-1])
@@ -88,7 +88,7 @@ func TestRowsAreCopiedAsTheyMayBeShown(t *testing.T) {
 
 func TestTheBellRingsOnceWhenTheVerdictGetsWorseAndOnlyIfWanted(t *testing.T) {
 	for bell, want := range map[bool]int{true: 2, false: 0} {
-		watch(t, cluster(3), console.Options{Bell: bell}, 80, 24, func(s *screen) {
+		watch(t, cluster(3), withTerminal(console.Options{Bell: bell}), 80, 24, func(s *screen) {
 			for _, level := range []model.Level{model.LevelOK, model.LevelWarning, model.LevelOK, model.LevelWarning, model.LevelCritical, model.LevelCritical} {
 				snap := s.world.Next()
 				snap.Cluster, snap.Headline.Level = "shop\a\x1b]9;x", level

@@ -31,14 +31,16 @@ import (
 
 // labScreen is the console on real or simulated servers and an emulated terminal.
 type labScreen struct {
-	t     *testing.T
-	term  *vt.SafeEmulator
-	keys  *keyboard
-	out   *tap
-	drawn int    // bytes that were written when it was last looked at
-	shown string // what it showed then
-	audit string // path of its audit log
-	close func() // ends the console, as a lost connection does
+	t      *testing.T
+	term   *vt.SafeEmulator
+	frames *frames // replaces term if set
+	frame  string  // the last of them
+	keys   *keyboard
+	out    *tap
+	drawn  int    // bytes that were written when it was last looked at
+	shown  string // what it showed then
+	audit  string // path of its audit log
+	close  func() // ends the console, as a lost connection does
 }
 
 // labConsole starts the console on a lab cluster.
@@ -66,11 +68,16 @@ func onHostsAgain(t *testing.T, audit string, seeds []string, driver func(string
 	return onScreen(t, 160, 50, audit, seeds, driver, hosts, opt)
 }
 
-// onScreen is onHostsAgain on a terminal of some size.
+// onScreen is onHostsAgain on a terminal of some size. In a synctest bubble, opt.Output = io.Discard skips painting it.
 func onScreen(t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
 	t.Helper()
 	s := &labScreen{t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
 	s.out = &tap{to: s.term}
+	output := tea.WithOutput(s.out)
+	if opt.Output == io.Discard {
+		s.frames = &frames{}
+		output = s.frames.attach
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
 	opt.Readable = -1 // no confirm delay
@@ -98,7 +105,7 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	opt.Recovery = &recovery.Assistant{Runner: opt.Runner, Hosts: &hosts, Session: session}
 	go func() {
 		defer close(ended)
-		err := run(ctx, feed, opt, tea.WithInput(s.keys), tea.WithOutput(s.out), tea.WithWindowSize(width, height),
+		err := run(ctx, feed, opt, tea.WithInput(s.keys), output, tea.WithWindowSize(width, height),
 			tea.WithEnvironment([]string{"TERM=xterm-256color"}), tea.WithColorProfile(colorprofile.ANSI256))
 		if err != nil && ctx.Err() == nil {
 			t.Errorf("the console ended: %v", err)
@@ -120,6 +127,12 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 }
 
 func (s *labScreen) text() string {
+	if s.frames != nil {
+		if frame := s.frames.current(s.t); frame != s.frame {
+			s.frame, s.shown = frame, ansi.Strip(frame)
+		}
+		return s.shown
+	}
 	if n := s.out.count(); n != s.drawn {
 		s.drawn, s.shown = n, ansi.Strip(s.term.Render())
 	}

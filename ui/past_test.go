@@ -87,7 +87,7 @@ func TestThePastOfALargeClusterIsSteppedThroughWhole(t *testing.T) {
 }
 
 func TestGraphsReachAsFarBackAsTheConsoleRemembers(t *testing.T) {
-	watch(t, cluster(1), console.Options{}, 120, 70, func(s *screen) {
+	watch(t, bare(), console.Options{}, 120, 70, func(s *screen) {
 		s.Tick(200).Press("2", "z").Past(1800).Lacks("nothing yet").Row(0).Has("12:03:20")
 		s.Has("up to 3m").Press("z", "@", "12:15", "Enter").Has("up to 15m").Press("[", "@", "12:03", "Enter").Has("up to 3m")
 	})

@@ -19,7 +19,7 @@ func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for shop := cluster(3); shop.tick < 1800; {
+	for shop := bare(); shop.tick < 1800; {
 		s := shop.Next()
 		s.Version, s.Events = model.SnapshotVersion, nil
 		if shop.tick == 1200 {

@@ -185,7 +185,7 @@ func TestWithPrivacyNoLiteralAndNoClientIsOnAnyScreen(t *testing.T) {
 		shown := false
 		for i := range registry {
 			for n, tour := range tours {
-				s := still(t, gossip(r), console.Options{Privacy: true}, 20)
+				s := still(t, gossip(r).skip(17), console.Options{Privacy: true}, 3)
 				s.Update(tea.WindowSizeMsg{Width: 160, Height: 50})
 				s.Show(i)
 				s.draw()

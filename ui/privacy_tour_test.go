@@ -30,7 +30,10 @@ func (r gossiper) Inspect(_ context.Context, _ string, _ *model.Server, p model.
 	}
 	i := &model.Inspection{At: noon, Thread: p.ID, Process: p}
 	if p.Query != "" {
-		text := p.Query + "\n" + r.statement()
+		text := p.Query
+		if !strings.HasSuffix(text, "…") { // nothing follows a cut, which may be inside a string
+			text += "\n" + r.statement()
+		}
 		i.Text = model.StatementText{Text: text, Bytes: int64(len(text)), Cut: r.IntN(2) == 0}
 	}
 	i.Trx = model.InspectedTrx{Open: true, State: "LOCK WAIT", Age: time.Minute, Isolation: "REPEATABLE READ", Requested: r.marker()}
@@ -119,7 +122,7 @@ type tourist struct {
 func visit(t *testing.T, r *speaker, w *world, opt console.Options, pane string, width, height int) *tourist {
 	t.Helper()
 	opt.Inspector, opt.FakeRunner = gossiper{r}, talker{r}
-	v := &tourist{t: t, r: r, w: w, s: still(t, w, opt, 20), been: []string{pane}}
+	v := &tourist{t: t, r: r, w: w, s: still(t, w.skip(17), opt, 3), been: []string{pane}}
 	v.s.Update(tea.WindowSizeMsg{Width: width, Height: height})
 	for i, name := range v.s.Names {
 		if name == pane {

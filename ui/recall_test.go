@@ -29,7 +29,7 @@ func before(w *world, minutes int, until time.Duration) func(context.Context) it
 }
 
 func TestTheConsoleGoesBackToWhatWasRecordedBeforeItsStart(t *testing.T) {
-	watch(t, splitBrain(), console.Options{Past: before(cluster(3), 10, -30*time.Second)}, 120, 30, func(s *screen) {
+	watch(t, splitBrain(), console.Options{Past: before(bare(), 10, -30*time.Second)}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("@", "11:55", "Enter").Has("PAST").Row(0).Has("11:55:00")
 		s.Press("z", "8").Has("a recorded event").Lacks("PAST")
 		s.Press("@", "11:59:40", "Enter").Has("a recorded event").Row(0).Has("11:59:30")

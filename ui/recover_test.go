@@ -478,7 +478,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 }
 
 func TestCommandsForAPersonAreCopied(t *testing.T) {
-	led(t, handMove(), console.Options{}, 80, 24, func(s *screen, _ *fakeGuide) {
+	led(t, handMove(), withTerminal(console.Options{}), 80, 24, func(s *screen, _ *fakeGuide) {
 		before := s.out.count()
 		s.Press("y").Row(-1).Has("copied the command for db1")
 		if got := clipboard(t, s.out.bytes[before:]); got != "cat /var/lib/mysql/grastate.dat" {

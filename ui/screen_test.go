@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/vt"
 )
@@ -63,18 +65,61 @@ func (t *tap) count() int {
 	return len(t.bytes)
 }
 
-// screen is the console on an emulated terminal, inside of a synctest bubble.
+// frames reads the current frame from a running program. Painting every frame on an emulated terminal costs more than
+// rendering it, so only the tests that are about the terminal do that.
+type frames struct {
+	program atomic.Pointer[tea.Program]
+}
+
+// frameRequest is answered inside the event loop, and never reaches the shell.
+type frameRequest chan string
+
+// attach is the program option that replaces the renderer.
+func (f *frames) attach(p *tea.Program) {
+	tea.WithOutput(io.Discard)(p)
+	tea.WithoutRenderer()(p)
+	tea.WithFilter(func(m tea.Model, msg tea.Msg) tea.Msg {
+		if reply, ok := msg.(frameRequest); ok {
+			reply <- m.View().Content
+			return nil
+		}
+		return msg
+	})(p)
+	f.program.Store(p)
+}
+
+// current returns the styled frame. It must be called in a synctest bubble.
+func (f *frames) current(t *testing.T) string {
+	t.Helper()
+	synctest.Wait()
+	reply := make(frameRequest, 1)
+	f.program.Load().Send(reply)
+	if synctest.Wait(); len(reply) == 0 {
+		t.Fatal("the console has ended")
+	}
+	return <-reply
+}
+
+// withTerminal makes a screen run on an emulated terminal.
+func withTerminal(opt console.Options) console.Options {
+	opt.Output = &tap{}
+	return opt
+}
+
+// screen is a running console inside a synctest bubble.
 type screen struct {
-	t      *testing.T
-	term   *vt.SafeEmulator
-	keys   *keyboard
-	out    *tap
-	feed   *fakeFeed
-	world  *world
-	cancel context.CancelFunc
-	ended  chan error
-	err    error
-	over   bool
+	t             *testing.T
+	term          *vt.SafeEmulator // nil unless withTerminal
+	out           *tap             // likewise
+	frames        frames
+	width, height int
+	keys          *keyboard
+	feed          *fakeFeed
+	world         *world
+	cancel        context.CancelFunc
+	ended         chan error
+	err           error
+	over          bool
 }
 
 // watch runs a test on a screen of the given size.
@@ -100,11 +145,9 @@ func startOn(t *testing.T, feed console.Feed, opt console.Options, width, height
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &screen{
-		t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(),
+		t: t, width: width, height: height, keys: newKeyboard(),
 		cancel: cancel, ended: make(chan error, 1),
 	}
-	s.out = &tap{to: s.term}
-	go s.answer()
 	if opt.Readable == 0 {
 		opt.Readable = -1 // no confirm delay
 	}
@@ -112,8 +155,16 @@ func startOn(t *testing.T, feed console.Feed, opt console.Options, width, height
 		opt.Theme = "dark"
 	}
 	options := []tea.ProgramOption{
-		tea.WithInput(s.keys), tea.WithOutput(s.out), tea.WithWindowSize(width, height),
+		tea.WithInput(s.keys), tea.WithWindowSize(width, height),
 		tea.WithEnvironment([]string{"TERM=xterm-256color"}), tea.WithColorProfile(colorprofile.ANSI256),
+	}
+	if s.out, _ = opt.Output.(*tap); s.out != nil {
+		s.term = vt.NewSafeEmulator(width, height)
+		s.out.to = s.term
+		go s.answer()
+		options = append(options, tea.WithOutput(s.out))
+	} else {
+		options = append(options, s.frames.attach)
 	}
 	go func() { s.ended <- run(ctx, feed, opt, options...) }()
 	return s.settle()
@@ -177,9 +228,24 @@ func (s *screen) Press(keys ...string) *screen {
 	return s
 }
 
+// styled returns the screen with its escape sequences.
+func (s *screen) styled() string {
+	if s.term != nil {
+		return s.term.Render()
+	}
+	return s.frames.current(s.t)
+}
+
+// cells returns the screen as a grid of cells.
+func (s *screen) cells() uv.ScreenBuffer {
+	grid := uv.NewScreenBuffer(s.width, s.height)
+	uv.NewStyledString(s.styled()).Draw(grid, grid.Bounds())
+	return grid
+}
+
 // Text is what the screen shows, line by line.
 func (s *screen) Text() []string {
-	lines := strings.Split(s.term.Render(), "\n")
+	lines := strings.Split(s.styled(), "\n")
 	for i := range lines {
 		lines[i] = strings.TrimRight(ansi.Strip(strings.TrimSuffix(lines[i], "\r")), " ")
 	}
@@ -261,13 +327,20 @@ func (r row) Lacks(texts ...string) *screen {
 
 // Selected is the text of the line in reverse video; empty when there is none.
 func (s *screen) Selected() string {
-	for y := 3; y < s.term.Height(); y++ {
-		c := s.term.CellAt(0, y)
-		if c != nil && c.Style.Attrs&(1<<5) != 0 {
-			return s.Row(y).text
+	_, text := s.selectedLine()
+	return text
+}
+
+// selectedLine returns the line number and text of the selected row.
+func (s *screen) selectedLine() (int, string) {
+	for y, line := range strings.Split(s.styled(), "\n")[header:] {
+		first := uv.NewScreenBuffer(1, 1)
+		uv.NewStyledString(line).Draw(first, first.Bounds())
+		if first.CellAt(0, 0).Style.Attrs&uv.AttrReverse != 0 {
+			return header + y, strings.TrimRight(ansi.Strip(line), " \r")
 		}
 	}
-	return ""
+	return 0, ""
 }
 
 // header is the height of the header. Only the overview goldens include it, so that a new tab changes one file.
@@ -278,7 +351,7 @@ func (s *screen) Golden(name string, styled bool) *screen {
 	s.t.Helper()
 	golden(s.t, name, cropped(name, s.Text()))
 	if styled {
-		golden(s.t, name+" in colour", cropped(name, strings.Split(strings.ReplaceAll(s.term.Render(), "\r\n", "\n"), "\n")))
+		golden(s.t, name+" in colour", cropped(name, strings.Split(strings.ReplaceAll(s.cells().Render(), "\r\n", "\n"), "\n")))
 	}
 	return s
 }
@@ -312,7 +385,9 @@ func (s *screen) Wait() error {
 	if !s.over {
 		s.over, s.err = true, <-s.ended
 		s.keys.unplug()
-		_ = s.term.Close()
+		if s.term != nil {
+			_ = s.term.Close()
+		}
 	}
 	return s.err
 }

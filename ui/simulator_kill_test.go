@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"strings"
@@ -24,7 +25,7 @@ func onSimulator(t *testing.T, opt console.Options) (*labScreen, *demo.Cluster) 
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	opt.Interval = 200 * time.Millisecond
+	opt.Interval, opt.Output = 200*time.Millisecond, io.Discard
 	return onServers(t, sim.Addresses()[:1], sim.Driver, opt).shows("3 of 3 nodes Synced"), sim
 }
 

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -25,7 +26,7 @@ func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	opt.Interval, opt.Cluster = 200*time.Millisecond, "shop-prod"
+	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
 	hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	s := onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced")
 	for _, a := range happens {

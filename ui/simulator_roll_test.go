@@ -21,7 +21,7 @@ import (
 )
 
 func hasty() console.Options {
-	return console.Options{Hasty: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod"}
+	return console.Options{Hasty: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod", Output: io.Discard}
 }
 
 // hostsOf returns simulated hosts that call first before each command; an error fails the command.

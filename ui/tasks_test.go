@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,7 +21,7 @@ func task(t *testing.T, scenario string, width, height int, do func(*labScreen, 
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = sim.Close() })
-		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
+		opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
 		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, actions.Hosts{}, opt), sim)
 	})
 }
