@@ -4,15 +4,17 @@ import (
 	"context"
 	"errors"
 	"image/color"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/panes"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/model"
 )
 
 func TestTheConsoleSaysThatItConnectsUntilTheFirstSnapshot(t *testing.T) {
@@ -282,5 +284,99 @@ func TestWhoPausesTheGroupIsSaidInWords(t *testing.T) {
 		s.Past(22).Tick(3).Line("── Nodes").Has("writers paused by db1")
 		s.Line("db1   ●").Has("◀ NOW").Line("db4   ◌").Has("stale 8s")
 		s.Has("╱╱", "non-Primary · 1 member").Press("2").Has("IS PAUSING THE GROUP").Press("j").Has("is paused by another node")
+	})
+}
+
+func TestATerminalThatHungUpIsNoticed(t *testing.T) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	lost := 0
+	tell := func() { lost++ }
+	in, out := &tty{r, tell}, &tty{w, tell}
+	if _, err := out.Write([]byte("x")); err != nil || lost != 0 {
+		t.Fatalf("a good write: %v, lost %d times", err, lost)
+	}
+	if _, err := in.Read(make([]byte, 10)); err != nil || lost != 0 {
+		t.Fatalf("a good read: %v, lost %d times", err, lost)
+	}
+	_ = w.Close()
+	if _, err := in.Read(make([]byte, 10)); err == nil || lost != 1 {
+		t.Errorf("the end of input: %v, lost %d times", err, lost)
+	}
+	if _, err := out.Write([]byte("x")); err == nil || lost != 2 {
+		t.Errorf("a failing write: %v, lost %d times", err, lost)
+	}
+	_ = r.Close()
+}
+
+func TestTheStackOfAPanicGoesToAFileOnlyWhenAskedFor(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("TMPDIR", dir)
+	t.Setenv("GALERATOP_DEBUG", "")
+	s := &shell{err: errors.New("internal error in pane overview: oops"), stack: []byte("goroutine 1")}
+	if got := s.withStack().Error(); got != "internal error in pane overview: oops" {
+		t.Errorf("got %s", got)
+	}
+	t.Setenv("GALERATOP_DEBUG", "1")
+	if got := s.withStack().Error(); !strings.Contains(got, dir) || strings.Contains(got, "\n") {
+		t.Errorf("got %s", got)
+	}
+	files, err := filepath.Glob(filepath.Join(dir, "galeratop-panic-*.txt"))
+	if err != nil || len(files) != 1 {
+		t.Errorf("got %v, %v", files, err)
+	}
+}
+
+func TestWithoutATerminalTheConsoleSaysWhatElseThereIs(t *testing.T) {
+	stdout := os.Stdout
+	defer func() { os.Stdout = stdout }()
+	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer null.Close() //nolint:errcheck // a test
+	os.Stdout = null
+	if err := Run(t.Context(), newFakeFeed(), console.Options{}); err == nil || !strings.Contains(err.Error(), "galeratop check") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func (f *fakeFeed) Accept(id string) { f.accepted = append(f.accepted, id) }
+
+func TestAMemberThatOnlyTheGroupNamesIsAskedForAYesOnly(t *testing.T) {
+	w := cluster(3)
+	w.on("db3", 0, func(n *model.Node) {
+		n.Link, n.Sample, n.Failure = model.LinkDown, nil, &model.Failure{Kind: model.FailStranger, Text: "10.0.0.13:3306: only the group names it", Since: noon}
+	})
+	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("j", "j", "j", "Enter").Has("Connect to 10.0.0.13:3306?", "gets your account's password", "y connects")
+		s.Press("n").Row(-1).Has("nothing was sent to 10.0.0.13:3306")
+		if len(s.feed.accepted) > 0 {
+			t.Errorf("accepted %q", s.feed.accepted)
+		}
+		s.Press("Enter", "y").Row(-1).Has("connecting to 10.0.0.13:3306")
+		if len(s.feed.accepted) != 1 {
+			t.Errorf("accepted %q", s.feed.accepted)
+		}
+	})
+	// Accepting affects all consoles, so read-only mode refuses it.
+	watch(t, w, console.Options{ReadOnly: true}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("j", "j", "j", "Enter").Row(-1).Has("read-only mode")
+		if s.Press("y"); len(s.feed.accepted) > 0 {
+			t.Errorf("accepted %q", s.feed.accepted)
+		}
+	})
+}
+
+func TestAReplicaThatOnlyItsSourceNamesIsAskedForToo(t *testing.T) {
+	w := cluster(3)
+	w.on("db3", 0, func(n *model.Node) {
+		n.Link, n.Sample, n.Failure, n.FedBy = model.LinkDown, nil, &model.Failure{Kind: model.FailStranger, Text: "known only from its source", Since: noon}, "db1"
+	})
+	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Has("db1 ──▶ db3  not accepted")
+		s.Press("j", "j", "j", "Enter").Has("Unknown replica", "Connect to 10.0.0.13:3306?", "db1 lists it as its replica", "y connects")
 	})
 }

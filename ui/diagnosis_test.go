@@ -1,7 +1,11 @@
 package ui
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -36,35 +40,6 @@ func TestPanesOfTheDiagnosisLookAsTheyDid(t *testing.T) {
 				})
 			})
 		}
-	}
-}
-
-func TestTheVerdictSaysForHowLongAndIsNotCutBeforeTheCounts(t *testing.T) {
-	for _, width := range []int{80, 160} {
-		watch(t, splitBrain(), console.Options{}, width, 24, func(s *screen) {
-			s.Tick(17).Row(1).Lacks(" for ").Row(-1).Lacks("v why")
-			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2", "(+1 more)", "for 12s").Row(-1).Has("v why")
-		})
-	}
-}
-
-func TestTheVerdictShowsItsCauseWhateverTheServersAreCalled(t *testing.T) {
-	const broken = "%s stopped replicating from %s: it already has a row with that key"
-	for _, c := range []struct{ title, a, b, want string }{
-		{broken, "db2", "db1", "db2 stopped replicating from db1: it already has a row wi…  for 12s"},
-		{broken, "127.252.30.13:13306", "127.252.30.11:13306", "…30.13 stopped replicating from …30.11: it already has a …  for 12s"},
-		{broken, "db2.shop.example.com", "db1.shop.example.com", "db2… stopped replicating from db1…: it already has a row …  for 12s"},
-		{broken, "shop-prod-node-10", "shop-prod-node-1", "…node-10 stopped replicating from …node-1: it already has…  for 12s"},
-		{"%s lags behind %s", "shop-prod-db2", "shop-prod-db1", "shop-prod-db2 lags behind shop-prod-db1 (+1 notice)  for 12s"},
-		{"Even a clean stop of %s would stop all writes: %s holds no weight", "db1", "db2", "Even a clean stop of db1 would stop all writes: db2"},
-	} {
-		w := cluster(3)
-		w.nodes[0].Name, w.nodes[1].Name = c.a, c.b
-		w.tell = func(s *model.Snapshot) {
-			s.Findings = []model.Finding{{Level: model.LevelCritical, Title: fmt.Sprintf(c.title, c.a, c.b), Since: w.at.Add(-11 * time.Second)}, {Level: model.LevelNotice}}
-			s.Headline = diagnosis.Verdict(s)
-		}
-		watch(t, w, console.Options{}, 80, 24, func(s *screen) { s.Tick(1).Row(1).Has("✗ CRITICAL  " + c.want) })
 	}
 }
 
@@ -121,61 +96,6 @@ func TestPrivacyHidesStatementsInFindingsAndEvents(t *testing.T) {
 	watch(t, splitBrain(), console.Options{Privacy: true}, 160, 50, func(s *screen) {
 		s.Past(27).Tick(3).Press("v", "Down", "Down").Has("db1 runs SELECT * FROM cards WHERE number = ?").Lacks("4111")
 	})
-}
-
-func TestEventsFollowTheNewestUnlessOneIsSelected(t *testing.T) {
-	watch(t, busyLog(100), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Press("8").Row(3).Has("100, newest at the bottom", "following")
-		last := func() string { return s.Row(-2).text }
-		if !strings.Contains(last(), "12:01:39") {
-			t.Errorf("the last is %q", last())
-		}
-		if s.Tick(5); !strings.Contains(last(), "12:01:44") {
-			t.Errorf("it did not follow: %q", last())
-		}
-		s.Press("Up", "Up")
-		before := s.Selected()
-		s.Tick(5).Row(3).Has("newer, End")
-		if before == "" || s.Selected() != before {
-			t.Errorf("the cursor went from %q to %q", before, s.Selected())
-		}
-		if s.Press("End"); s.Selected() != "" || !strings.Contains(last(), "12:01:49") {
-			t.Errorf("End does not follow: %q", last())
-		}
-		s.Press("Home").Has("12:00:00").Press("Esc").Lacks("12:00:00")
-	})
-}
-
-func TestEventsAreFilteredAndOpenTheirNode(t *testing.T) {
-	watch(t, splitBrain(), console.Options{}, 120, 40, func(s *screen) {
-		s.Past(27).Tick(3).Press("8", "/", "s", "p", "l", "i", "t", "Enter").Has("Split brain", "3 of 30 match").Lacks("conf_id 118")
-		s.Press("Up", "Enter").Has("── db3").Press("Esc").Has("match /split/").Press("Esc", "Esc").Has("conf_id 118")
-		s.Press("/", "!", "d", "b", "3", "Enter").Has("conf_id 118").Lacks("db3 sees").Press("Enter").Row(-1).Has("no row selected")
-	})
-}
-
-func TestThePastOfTheClusterIsLongerThanASnapshots(t *testing.T) {
-	var g console.EventLog
-	all := happened(8000)
-	for i := 0; i+200 <= len(all); i += 100 {
-		g.Add(all[i : i+200])
-	}
-	s := &model.Snapshot{Events: all[7999:]}
-	if got := g.Until(s); len(got) != console.EventsKept || got[len(got)-1].Number != 8000 || g.Missed != 0 || len(g.All) > console.EventsKept*2 {
-		t.Errorf("%d kept, %d missed", len(got), g.Missed)
-	}
-	if got := g.Until(&model.Snapshot{Events: all[6999:7000]}); got[len(got)-1].Number != 7000 {
-		t.Error("a frozen frame shows later events")
-	}
-	later := happened(9000)
-	if g.Add(later[8500:]); g.Missed != 500 {
-		t.Errorf("%d missed", g.Missed)
-	}
-	other := happened(3)
-	other[2].Text = "another feed"
-	if g.Add(other); len(g.All) != 3 || g.Missed != 0 {
-		t.Errorf("the events of two feeds are mixed: %d", len(g.All))
-	}
 }
 
 func TestFlowControlNamesTheCulprit(t *testing.T) {
@@ -246,4 +166,84 @@ func TestTwoPrimaryComponentsLookWrong(t *testing.T) {
 	if line := s.lines()[3]; strings.Count(line, string(s.St.Crit)+s.G.Box[0]) != 2 {
 		t.Errorf("both boxes should be in the colour of danger: %q", line)
 	}
+}
+
+// The sample findings, one per rule, are written by the tests of the rules.
+func TestEveryFindingIsExplainedOnOneScreen(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join("..", "testdata", "findings.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []model.Finding
+	if err := json.Unmarshal(text, &all); err != nil {
+		t.Fatal(err)
+	}
+	if want := len(diagnosis.Rules()); len(all) != want {
+		t.Fatalf("%d findings for %d rules", len(all), want)
+	}
+	for _, f := range all {
+		t.Run(f.Rule, func(t *testing.T) {
+			f.Since = noon.Add(3 * time.Second)
+			w := cluster(3).skip(9)
+			w.tell = func(s *model.Snapshot) {
+				s.Findings = []model.Finding{f}
+				s.Headline = model.Headline{Level: f.Level, Text: f.Title}
+			}
+			watch(t, w, console.Options{NoColor: true}, 80, 24, func(s *screen) {
+				s.Tick(1).Press("v").Golden("finding-"+f.Rule, false)
+			})
+		})
+	}
+}
+
+func TestACopiedFindingSaysWhenItWasOver(t *testing.T) {
+	s := &shell{}
+	s.Snap = &model.Snapshot{Cluster: "shop", At: noon.Add(time.Minute)}
+	f := &model.Finding{Level: model.LevelCritical, Title: "Split brain", Since: noon}
+	for over, want := range map[time.Time]string{{}: ", seen at 2026-03-01 12:01:00 ", noon.Add(time.Second): ", over since 2026-03-01 12:00:01 "} {
+		if got := s.ticket(f, over); !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}
+
+func TestHealthShowsWhatAChecksFoundWithItsStatement(t *testing.T) {
+	schemas := &console.HealthCheck{Key: "c", Word: "schemas", Desc: "check schemas", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) {
+		return &console.Health{Summary: "12 tables", Findings: []model.Finding{{
+			Rule: "no-primary-key", About: "shop.log", Level: model.LevelWarning, Title: "shop.log has no primary key", SQL: "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);",
+		}}}, nil
+	}}
+	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{schemas}}, 120, 30, func(s *screen) {
+		s.Tick(1).Press("9").Has("not checked yet").Lacks("ALTER TABLE")
+		s.Press("c").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
+		s.Press("y").Row(-1).Has("copied the statement")
+	})
+	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(1).Press("9").Has("── Health").Lacks("not checked yet")
+	})
+}
+
+func TestHealthHidesRowsAndAccountsWithPrivacy(t *testing.T) {
+	found := &console.Health{Summary: "done", Values: true, Findings: []model.Finding{
+		{Rule: "rows-differ", About: "shop.customers", Level: model.LevelCritical, Title: "1 row of shop.customers differs", Evidence: []model.Evidence{
+			{Variable: "row", Value: "id=5: email is ada@example.com on db1, bob@example.com on db2"},
+		}},
+		{Rule: "no-password", About: "deploy@%", Level: model.LevelWarning, Title: "deploy@% needs no password"},
+	}}
+	rows := &console.HealthCheck{Key: "d", Word: "rows", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) { return found, nil }}
+	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{rows}}, 120, 30, func(s *screen) {
+		s.Tick(1).Press("9", "d").Has("ada@example.com", "deploy@%")
+		s.Press("P").Has("1 row of shop.customers differs", "needs no password").Lacks("ada@").Lacks("deploy")
+		s.Press("Down").Has("Selected").Lacks("deploy")
+	})
+}
+
+func TestAFindingThatIsCutSaysSo(t *testing.T) {
+	long := cluster(3)
+	long.tell = func(s *model.Snapshot) {
+		s.Findings = []model.Finding{{Rule: "x", Title: "Trouble", Why: strings.Repeat("It is long. ", 100), Do: []string{"Do not restart it."}}}
+	}
+	watch(t, long, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(1).Press("9").Has("more lines need a larger screen")
+	})
 }

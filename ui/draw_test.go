@@ -153,66 +153,6 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 	}
 }
 
-func benchmark(b *testing.B, nodes, threads, width, height int) {
-	w := cluster(nodes)
-	w.threads = threads
-	s := still(b, w, console.Options{}, 60)
-	s.Width, s.Height = width, height
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-	b.ReportMetric(float64(len(s.content)), "B/frame")
-}
-
-func BenchmarkOverview3(b *testing.B) { benchmark(b, 3, 20, 160, 50) }
-
-func BenchmarkOverview100(b *testing.B) { benchmark(b, 100, 200, 160, 50) }
-
-func BenchmarkNodes3(b *testing.B) {
-	s := still(b, cluster(3), console.Options{}, 60)
-	s.Width, s.Height = 160, 50
-	s.Show(1)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-}
-
-func BenchmarkFlowControl3(b *testing.B) {
-	s := still(b, stall(), console.Options{}, 200)
-	s.Width, s.Height = 160, 50
-	s.Show(2)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-}
-
-func BenchmarkEvents(b *testing.B) {
-	s := still(b, busyLog(console.EventsKept), console.Options{}, 1)
-	s.Width, s.Height = 160, 50
-	s.Show(7)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.Refresh()
-		s.draw()
-	}
-}
-
-// BenchmarkSnapshot100 is what a snapshot costs beside drawing it: filter and
-// sort of 20,000 threads.
-func BenchmarkSnapshot100(b *testing.B) {
-	w := cluster(100)
-	w.threads = 200
-	s := still(b, w, console.Options{}, 10)
-	snap := w.Next()
-	b.ReportAllocs()
-	for b.Loop() {
-		s.take(snap)
-	}
-}
-
 // TestBytesToTheTerminal measures a busy minute; the figure is in the log.
 func TestBytesToTheTerminal(t *testing.T) {
 	for _, pane := range []string{"1", "2", "3", "8"} {
@@ -254,16 +194,4 @@ func TestColumnsStayAlignedBesideWideCharacters(t *testing.T) {
 	if at < 0 {
 		t.Fatal("no row found")
 	}
-}
-
-func TestALinkOfADeadReplicaIsNotShownAsItWas(t *testing.T) {
-	w := cluster(3)
-	w.on("db3", 0, func(n *model.Node) {
-		n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{{Host: "old", Port: model.N(3306), Receives: model.On, Applies: model.On, Behind: model.N(0)}}}
-	})
-	w.on("db3", 5, func(n *model.Node) { n.Link = model.LinkDown })
-	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(2).Has("old ──▶ db3  0s behind")
-		s.Tick(6).Has("old ──▶ db3").Lacks("0s behind")
-	})
 }

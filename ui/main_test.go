@@ -2,11 +2,18 @@ package ui
 
 import (
 	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
 	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
+	"golang.org/x/tools/txtar"
 )
 
 var update = flag.Bool("update", false, "write the golden screens anew")
@@ -17,4 +24,98 @@ func TestMain(m *testing.M) {
 	// If the terminal replies to a query after the program has ended, the library's reader blocks until the process
 	// exits. The real console exits at once.
 	goleak.VerifyTestMain(drawn{m}, goleak.IgnoreTopFunction("github.com/charmbracelet/ultraviolet.(*TerminalReader).sendEvents"))
+}
+
+// archives holds the golden files, one per subject: the part of a screen's name before the first hyphen.
+type archives struct {
+	mutex sync.Mutex
+	files map[string]*archive
+}
+
+type archive struct {
+	path string
+	text map[string]string // by name of the screen
+	used map[string]bool
+}
+
+var pictures = &archives{files: map[string]*archive{}}
+
+// golden compares got with the named golden screen, or stores it with -update.
+func golden(t *testing.T, name, got string) {
+	t.Helper()
+	want, known := pictures.meet(t, name, got)
+	switch {
+	case *update:
+	case !known:
+		t.Errorf("nobody has looked at %s yet; run the test with -update, and look", name)
+	case want != got:
+		t.Errorf("%s differs:\n%s", name, firstDifference(want, got))
+	}
+}
+
+// lookup returns the named golden screen and marks it as used.
+func (a *archives) meet(t *testing.T, name, got string) (want string, known bool) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	subject, _, _ := strings.Cut(name, "-")
+	f := a.files[subject]
+	if f == nil {
+		f = &archive{path: filepath.Join("testdata", subject+".txtar"), text: map[string]string{}, used: map[string]bool{}}
+		a.files[subject] = f
+		if text, err := os.ReadFile(f.path); err == nil {
+			for _, s := range txtar.Parse(text).Files {
+				f.text[s.Name] = string(s.Data)
+			}
+		} else if !os.IsNotExist(err) {
+			t.Fatal(err)
+		}
+	}
+	want, known = f.text[name]
+	f.used[name] = true
+	if *update {
+		f.text[name] = got
+	}
+	return want, known
+}
+
+// close writes the files with -update. After a full run, unused screens are removed or reported.
+func (a *archives) close() error {
+	all := flag.Lookup("test.run").Value.String() == "" && flag.Lookup("test.skip").Value.String() == ""
+	for _, f := range a.files {
+		var out txtar.Archive
+		for name, text := range f.text {
+			switch {
+			case f.used[name] || !all:
+				out.Files = append(out.Files, txtar.File{Name: name, Data: []byte(text)})
+			case !*update:
+				return fmt.Errorf("%s has %s, which no test draws: run all with -update", f.path, name)
+			}
+		}
+		if !*update {
+			continue
+		}
+		slices.SortFunc(out.Files, func(x, y txtar.File) int { return strings.Compare(x.Name, y.Name) })
+		text := txtar.Format(&out)
+		if again := txtar.Parse(text); len(again.Files) != len(out.Files) {
+			return fmt.Errorf("%s: a screen has a line that separates screens there", f.path)
+		}
+		if err := os.WriteFile(f.path, text, 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// goldenRunner runs the tests and then closes the golden files.
+type drawn struct{ *testing.M }
+
+func (d drawn) Run() int {
+	code := d.M.Run()
+	if code == 0 {
+		if err := pictures.close(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			return 1
+		}
+	}
+	return code
 }

@@ -1,11 +1,14 @@
 package ui
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
+
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -136,4 +139,133 @@ func TestAVerdictOfOKHasNoAgeAndNobodyIsMissedWhoWasNeverAsked(t *testing.T) {
 			s.Press(pane).Tick(2).Lacks("copy")
 		}
 	})
+}
+
+func TestALinkOfADeadReplicaIsNotShownAsItWas(t *testing.T) {
+	w := cluster(3)
+	w.on("db3", 0, func(n *model.Node) {
+		n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{{Host: "old", Port: model.N(3306), Receives: model.On, Applies: model.On, Behind: model.N(0)}}}
+	})
+	w.on("db3", 5, func(n *model.Node) { n.Link = model.LinkDown })
+	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Has("old ──▶ db3  0s behind")
+		s.Tick(6).Has("old ──▶ db3").Lacks("0s behind")
+	})
+}
+
+// scenes are the situations that the golden screens show.
+var scenes = map[string]func() *world{
+	"calm": func() *world { return cluster(3) },
+	"nine": func() *world {
+		w := cluster(9)
+		w.garbd = 1
+		for _, n := range w.nodes[5:] {
+			w.on(n.Name, 0, func(n *model.Node) { n.Sample.Status.Segment = model.N(1) })
+		}
+		return w.on("db6", 0, func(n *model.Node) {
+			n.Sample.Status.LocalState, n.Sample.Status.DesyncCount = model.N(2), model.N(1)
+		})
+	},
+	"incident": incident,
+}
+
+var sizes = [][2]int{{160, 50}, {120, 30}, {80, 24}}
+
+func TestScreensLookAsTheyDid(t *testing.T) {
+	looks := map[string]console.Options{"colour": {}, "plain": {NoColor: true}, "ascii": {NoColor: true, ASCII: true}}
+	for scene, build := range scenes {
+		for look, opt := range looks {
+			for _, size := range sizes {
+				if look != "colour" && size[0] == 120 || look == "ascii" && size[0] != 80 {
+					continue
+				}
+				name := fmt.Sprintf("%s-%s-%dx%d", scene, look, size[0], size[1])
+				t.Run(name, func(t *testing.T) {
+					watch(t, build(), withTerminal(opt), size[0], size[1], func(s *screen) {
+						s.Past(27).Tick(3).Golden("overview-"+name, look == "colour").uncoloured(look != "colour")
+						s.Press("2").Golden("nodes-"+name, look == "colour").uncoloured(look != "colour")
+					})
+				})
+			}
+		}
+	}
+}
+
+var colours = regexp.MustCompile(`\x1b\[[0-9;:]*(3|4|9|10)[0-9][0-9;:]*m`)
+
+// uncoloured expects no colour at all, only bold, faint and reverse.
+func (s *screen) uncoloured(really bool) {
+	s.t.Helper()
+	if found := colours.FindString(s.styled()); really && found != "" {
+		s.t.Errorf("a screen without colours has %q", found)
+	}
+}
+
+// A screen that stays open must not flicker, so that real changes stand out.
+func TestInACalmMinuteNineOfTenCellsOfTheOverviewStay(t *testing.T) {
+	for _, size := range [][2]int{{80, 24}, {120, 30}, {160, 50}} {
+		watch(t, cluster(3), console.Options{}, size[0], size[1], func(s *screen) {
+			before := s.Past(27).Tick(3).Text()
+			changed, all := 0, 0
+			for range 60 {
+				now := s.Tick(1).Text()
+				for y := range now {
+					changed += differing([]rune(before[y]), []rune(now[y]))
+					all += size[0]
+				}
+				before = now
+			}
+			if share := float64(changed) / float64(all); share > 0.1 {
+				t.Errorf("%dx%d: %.0f %% of the cells change each second", size[0], size[1], share*100)
+			} else {
+				t.Logf("%dx%d: %.1f %%", size[0], size[1], share*100)
+			}
+		})
+	}
+}
+
+// differing counts the places at which two lines differ.
+func differing(a, b []rune) (n int) {
+	for i := range max(len(a), len(b)) {
+		if i >= len(a) || i >= len(b) || a[i] != b[i] {
+			n++
+		}
+	}
+	return n
+}
+
+func TestLagIsReckonedWithinANodesOwnGroup(t *testing.T) {
+	w := splitBrain()
+	w.on("db3", 0, func(n *model.Node) { n.Sample.Status.LastCommitted = model.N(9_000_000) })
+	watch(t, w, console.Options{}, 120, 50, func(s *screen) {
+		s.Past(27).Tick(3).Press("Down", "Enter").Has("0 write-sets behind its component").Lacks("k write-sets behind", "M write-sets behind")
+	})
+}
+
+func TestARowSaysThatItsNodeTurnsClientsAway(t *testing.T) {
+	for rule, word := range map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing"} {
+		w := cluster(3)
+		w.tell = func(s *model.Snapshot) {
+			s.Findings = []model.Finding{{Rule: rule, About: s.Nodes[1].ID, Nodes: []string{s.Nodes[1].ID}, Level: model.LevelWarning, Title: "db2 does"}}
+		}
+		for _, size := range [][2]int{{80, 24}, {160, 50}} {
+			watch(t, w, console.Options{}, size[0], size[1], func(s *screen) { s.Tick(5).Has("▲ " + word) })
+		}
+	}
+}
+
+func TestReplicasThatWereNeverAskedTakeNoRoomFromMembers(t *testing.T) {
+	shoot(t, "", "replicas", 80, 24, func(s *filmed) {
+		s.shows("report-db")
+		for key, title := range map[string]string{"3": "Receive queues", "7": "settings compared"} {
+			s.Press(key)
+			if _, text, _ := strings.Cut(s.shows(title, "db3").text(), title); strings.Contains(text, "report-db") {
+				t.Errorf("pane %s:\n%s", key, text)
+			}
+		}
+	})
+}
+
+func TestAReplicaWithWritesOfItsOwnIsMarkedInItsRow(t *testing.T) {
+	shoot(t, "", "errant-write", 80, 24, func(s *filmed) { s.showsWithin(time.Minute, "▲ errant writes") })
 }

@@ -1,10 +1,15 @@
 package ui
 
 import (
+	"context"
+	"errors"
+	"iter"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -106,4 +111,126 @@ func TestTopQueriesAreThoseOfTheMomentShown(t *testing.T) {
 		}
 		s.Press("5", "@", "45s", "Enter").Has("PAST", "earlier_table").Lacks("later_table")
 	})
+}
+
+// eventful is a cluster that has trouble from its 30th second to its 60th, and more load from then on.
+func eventful() *world {
+	w := cluster(3).on("db2", 30, func(n *model.Node) {
+		if n.Sample.At.Before(noon.Add(59 * time.Second)) {
+			n.Sample.Status.LocalState = model.N(int64(model.StateDonor))
+		}
+	}).on("db3", 60, func(n *model.Node) { n.Rates.Questions = model.R(90_000) })
+	w.tell = func(s *model.Snapshot) {
+		if s.Tick >= 30 {
+			s.Events = []model.Event{{Number: 1, At: noon.Add(30 * time.Second), Text: "db2 began to donate"}}
+		}
+		if s.Tick >= 30 && s.Tick < 60 {
+			s.Findings = []model.Finding{{Rule: "donor", About: "db2", Level: model.LevelWarning, Title: "db2 donates"}}
+			s.Headline = diagnosis.Verdict(s)
+		}
+	}
+	return w
+}
+
+func TestOneKeyTellsWhatChangedSinceTheMomentShown(t *testing.T) {
+	watch(t, eventful(), console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s 90k")
+		s.Lacks("began to donate").Press("{").Has("from 12:00:30").Press("[").Has("from 12:00:29", "began to donate").Lacks("Synced, was Donor", "▲ db2 donates")
+		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("90k")
+		s.Press("Esc").Row(0).Has("12:00:40").Press("z", "Z").Has("What changed from 12:00:40 to now")
+	})
+}
+
+func TestHomeAndEndGoToTheEndsOfThePast(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(20).Press("@", "Home").Row(0).Has("12:00:01").Press("@", "End").Lacks("PAST").Row(0).Has("12:00:20")
+	})
+}
+
+func TestGraphsShowTheDayBeforeTheConsoleWasStarted(t *testing.T) {
+	asked := 0
+	opt := console.Options{History: func(_ context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
+		asked++
+		day := metrics.NewDay()
+		for minute := range 24 * 60 {
+			day.Fill(nodes[0].ID, metrics.Paused, until.Add(-time.Duration(minute)*time.Minute), 1)
+		}
+		return day, nil
+	}}
+	watch(t, cluster(3), opt, 160, 50, func(s *screen) {
+		full := "████████████████████"
+		s.Tick(3).Row(-1).Has("H: graphs of the last 1h, 6h or 24h")
+		s.Lacks(full).Press("H").Has("paused 0%  last 1h", full).Press("H").Has("6h", full).Press("H").Has("24h", full)
+		s.Press("2").Has("up to 24h back", full).Press("3").Has("24h ago", full).Press("H").Lacks(full)
+	})
+	if asked != 1 {
+		t.Errorf("asked %d times", asked)
+	}
+}
+
+func TestTheDayBeforeIsAskedForAgainByWhoeverWantsToSeeIt(t *testing.T) {
+	asked := 0
+	opt := console.Options{History: func(_ context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
+		if asked++; asked == 1 {
+			return nil, errors.New("prometheus.example does not answer")
+		}
+		day := metrics.NewDay()
+		for minute := range 24 * 60 {
+			day.Fill(nodes[0].ID, metrics.Paused, until.Add(-time.Duration(minute)*time.Minute), 1)
+		}
+		return day, nil
+	}}
+	watch(t, cluster(3), opt, 160, 50, func(s *screen) {
+		s.Tick(3).Row(-1).Has("does not answer")
+		s.Tick(3).Press("H").Tick(3).Has("████████████████████").Press("H").Tick(3)
+	})
+	if asked != 2 {
+		t.Errorf("asked %d times", asked)
+	}
+}
+
+func TestThatNobodyKnowsTheDayBeforeIsSaidOnce(t *testing.T) {
+	opt := console.Options{History: func(ctx context.Context, _ []*model.Node, _ time.Time) (*metrics.Day, error) {
+		select {
+		case <-ctx.Done():
+		case <-time.After(10 * time.Second):
+		}
+		return nil, errors.New("prometheus.example does not answer")
+	}}
+	watch(t, cluster(3), opt, 120, 30, func(s *screen) {
+		s.Tick(5).Row(0).Has("12:00:05") // it does not wait
+		s.Tick(10).Row(-1).Has("prometheus.example does not answer")
+		s.Press("Esc").Tick(30).Row(-1).Lacks("prometheus")
+	})
+}
+
+func TestTheRememberedPastIsBundledWithEachEventOnce(t *testing.T) {
+	taken, events := 0, map[uint64]int{}
+	opt := console.Options{Past: before(cluster(3), 1, -10*time.Second), Bundle: func(_ context.Context, past iter.Seq[*model.Snapshot]) (string, error) {
+		for s := range past {
+			taken++
+			for _, e := range s.Events {
+				events[e.Number]++
+			}
+		}
+		return "written: /tmp/x.tar.gz", nil
+	}}
+	watch(t, splitBrain(), opt, 120, 30, func(s *screen) {
+		s.Tick(30).Press("w").Row(-1).Has("/tmp/x.tar.gz")
+	})
+	if taken != 90 || len(events) != 31 {
+		t.Errorf("%d snapshots, %d events", taken, len(events))
+	}
+	for number, times := range events {
+		if times != 1 {
+			t.Errorf("event %d comes %d times", number, times)
+		}
+	}
+}
+
+func TestABundleThatCannotBeWrittenIsSaid(t *testing.T) {
+	opt := console.Options{Bundle: func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
+		return "", errors.New("permission denied")
+	}}
+	watch(t, cluster(3), opt, 120, 30, func(s *screen) { s.Tick(5).Press("w").Row(-1).Has("permission denied") })
 }

@@ -241,21 +241,3 @@ func TestARecordingMadeInPrivateIsShownAsSuch(t *testing.T) {
 		s.Press("P").Row(-1).Has("nothing to reveal").Has("user-")
 	})
 }
-
-func BenchmarkPrivateFrameOf5000Threads(b *testing.B) {
-	for _, private := range []bool{false, true} {
-		b.Run(fmt.Sprintf("privacy=%t", private), func(b *testing.B) {
-			w := cluster(5)
-			w.threads = 1000
-			s := still(b, w, console.Options{Privacy: private}, 2)
-			s.Update(tea.WindowSizeMsg{Width: 160, Height: 50})
-			for b.Loop() {
-				b.StopTimer()
-				snap := w.Next()
-				b.StartTimer()
-				s.take(snap)
-				s.draw()
-			}
-		})
-	}
-}

@@ -282,3 +282,13 @@ func TestQueriesLookAsTheyDid(t *testing.T) {
 		s.Past(9).Tick(3).Press("4", "j", " ").Golden("queries-tagged-ascii-80x24", true).uncoloured(true)
 	})
 }
+
+func TestTheSelectedThreadIsShownUnderTheList(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
+		s.Tick(2).Press("4", "i").Lacks("── Statement").Press("Down").Has("── Thread ", "── Statement")
+		s.Press("Esc").Lacks("── Statement")
+	})
+	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("4", "i", "Down").Lacks("── Statement") // every line is needed for the list
+	})
+}

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,37 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
+
+func TestEventsFollowTheNewestUnlessOneIsSelected(t *testing.T) {
+	watch(t, busyLog(100), console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(1).Press("8").Row(3).Has("100, newest at the bottom", "following")
+		last := func() string { return s.Row(-2).text }
+		if !strings.Contains(last(), "12:01:39") {
+			t.Errorf("the last is %q", last())
+		}
+		if s.Tick(5); !strings.Contains(last(), "12:01:44") {
+			t.Errorf("it did not follow: %q", last())
+		}
+		s.Press("Up", "Up")
+		before := s.Selected()
+		s.Tick(5).Row(3).Has("newer, End")
+		if before == "" || s.Selected() != before {
+			t.Errorf("the cursor went from %q to %q", before, s.Selected())
+		}
+		if s.Press("End"); s.Selected() != "" || !strings.Contains(last(), "12:01:49") {
+			t.Errorf("End does not follow: %q", last())
+		}
+		s.Press("Home").Has("12:00:00").Press("Esc").Lacks("12:00:00")
+	})
+}
+
+func TestEventsAreFilteredAndOpenTheirNode(t *testing.T) {
+	watch(t, splitBrain(), console.Options{}, 120, 40, func(s *screen) {
+		s.Past(27).Tick(3).Press("8", "/", "s", "p", "l", "i", "t", "Enter").Has("Split brain", "3 of 30 match").Lacks("conf_id 118")
+		s.Press("Up", "Enter").Has("── db3").Press("Esc").Has("match /split/").Press("Esc", "Esc").Has("conf_id 118")
+		s.Press("/", "!", "d", "b", "3", "Enter").Has("conf_id 118").Lacks("db3 sees").Press("Enter").Row(-1).Has("no row selected")
+	})
+}
 
 // briefIncident is a cluster with an event in each of its first seconds, and findings that remain.
 func shortCut(left ...model.Finding) *world {

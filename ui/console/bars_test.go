@@ -1,4 +1,4 @@
-package ui
+package console
 
 import (
 	"testing"
@@ -6,12 +6,11 @@ import (
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/console"
 )
 
 func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {
 	s := &model.Snapshot{Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}, Rates: model.Rates{Questions: model.R(5)}}}}
-	e := &console.Env{Snap: s, Hist: metrics.NewHistory(4)}
+	e := &Env{Snap: s, Hist: metrics.NewHistory(4)}
 	for range 20 {
 		e.Hist.Add(s)
 	}
@@ -25,7 +24,7 @@ func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {
 
 func TestTheGraphsOfAYoungConsoleShowWhatThereIsLarger(t *testing.T) {
 	s := &model.Snapshot{Interval: time.Second, Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}}}
-	e := &console.Env{Snap: s, Hist: metrics.NewHistory(1000)}
+	e := &Env{Snap: s, Hist: metrics.NewHistory(1000)}
 	for _, at := range [][2]int{{10, 2}, {100, 4}, {400, 8}} {
 		for e.Remembered() < at[0] {
 			e.Hist.Add(s)
