@@ -215,7 +215,8 @@ func (d *Diagnosis) rank(id string) int {
 
 // Verdict returns the headline: the worst finding's title and a count of the rest, or else a summary of the nodes.
 func Verdict(s *model.Snapshot) model.Headline {
-	if len(s.Findings) == 0 || s.Findings[0].Kind == model.KindStanding {
+	lead := LeadOf(s.Findings)
+	if lead.Finding == nil {
 		// An unconfirmed problem is at most a warning.
 		h := headline(s)
 		h.Level = min(h.Level, model.LevelWarning)
@@ -224,12 +225,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 		}
 		return h
 	}
-	worst := s.Findings[0]
-	h := model.Headline{Level: worst.Level, Text: worst.Title}
-	if rest := besides(s.Findings); rest != "" {
-		h.Text += " (" + rest + ")"
-	}
-	return h
+	return model.Headline{Level: lead.Finding.Level, Text: lead.Text()}
 }
 
 // countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are

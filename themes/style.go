@@ -3,6 +3,7 @@ package themes
 import (
 	"fmt"
 	"image/color"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +25,7 @@ var colourNames = []string{
 	"bright-blue", "bright-magenta", "bright-cyan", "bright-white",
 }
 
-// parseStyle reads "COLOUR on COLOUR ATTRIBUTE...", every part of which may be
+// parseStyle parses "COLOUR on COLOUR ATTRIBUTE...", every part of which may be
 // absent.
 func parseStyle(text string) (Style, error) {
 	var s Style
@@ -55,21 +56,16 @@ func parseColour(word string) (color.Color, error) {
 	if hex, ok := strings.CutPrefix(word, "#"); ok {
 		v, err := strconv.ParseUint(hex, 16, 32)
 		if err != nil || len(hex) != 6 {
-			return nil, fmt.Errorf("%q is no colour, write #rrggbb", word)
+			return nil, fmt.Errorf("%q is not a colour; use #rrggbb", word)
 		}
 		return color.RGBA{R: uint8(v >> 16), G: uint8(v >> 8), B: uint8(v), A: 0xff}, nil
 	}
 	if v, err := strconv.ParseUint(word, 10, 8); err == nil {
 		return ansi.IndexedColor(v), nil
 	}
-	for i, name := range colourNames {
-		if name == word {
-			return ansi.BasicColor(i), nil
-		}
+	if i := slices.Index(colourNames, word); i >= 0 {
+		return ansi.BasicColor(i), nil
 	}
-	words := append([]string{"default", "on"}, colourNames...)
-	for name := range attributes {
-		words = append(words, name)
-	}
+	words := slices.Concat([]string{"default", "on"}, colourNames, slices.Collect(maps.Keys(attributes)))
 	return nil, fmt.Errorf("%q is neither colour nor attribute; %s", word, phrase.Hint(word, slices.Sorted(slices.Values(words))))
 }

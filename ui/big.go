@@ -5,15 +5,14 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// bigMode is the verdict in letters that a room can read, for a screen on the wall.
+// bigMode shows the verdict in large letters, for a wall display.
 type bigMode struct{ of *shell }
 
-// letters are those of the levels, and of NO DATA.
+// letters is a font that covers the level names and NO DATA.
 var letters = map[rune][]string{
 	'A': {" ### ", "#   #", "#####", "#   #", "#   #"},
 	'C': {" ####", "#    ", "#    ", "#    ", " ####"},
@@ -31,7 +30,7 @@ var letters = map[rune][]string{
 	' ': {"  ", "  ", "  ", "  ", "  "},
 }
 
-// inLetters draws a word, each point several cells wide.
+// banner renders a word in large letters; each pixel is wide cells across.
 func inLetters(word, point string, wide int) []string {
 	lines := make([]string, 5)
 	for _, c := range word {
@@ -53,13 +52,14 @@ func (m *bigMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return m.of.press(k)
 }
 
-// Body never shows a level that is not known now: old news is no news.
+// Body shows NO DATA instead of a stale level.
 func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	h := s.Snap.Headline
 	word, st := levelWords[min(int(h.Level), len(levelWords)-1)], s.St.Level(h.Level)
-	text, more, since := headline(&m.of.Console)
+	v := headline(s)
+	text := v.text + v.more + v.since
 	if old := s.Silence(); old != "" {
-		word, st, text, more, since = "NO DATA", s.St.Crit, "for "+old+"; before that: "+h.Text, "", ""
+		word, st, text = "NO DATA", s.St.Crit, "for "+old+"; before that: "+s.Told(h.Text)
 	}
 	wide := 1
 	if big := inLetters(word, "#", 2); draw.Cells(big[0]) < width-4 {
@@ -73,7 +73,7 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 		center(st, line)
 	}
 	lines = append(lines, s.Line(width).String())
-	for _, part := range console.Prose(s.Planned(text+more+since), width-4) {
+	for _, part := range console.Prose(s.Planned(text), width-4) {
 		center(s.St.Text, part)
 	}
 	lines = append(lines, s.Line(width).String())
@@ -82,11 +82,11 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	return s.Fit(slices.Concat(above, lines), width, height)
 }
 
-// nodes are the members with their states, those in trouble in words.
+// nodes renders each node's symbol and name, plus its state unless it is Synced.
 func (*bigMode) nodes(s *console.Console, width int) []string {
 	var lines []string
 	var l *draw.Line
-	put := func(n *model.Node) {
+	for _, n := range s.Snap.Nodes {
 		c := s.Condition(n)
 		text := n.Name
 		if !n.Synced() {
@@ -100,9 +100,6 @@ func (*bigMode) nodes(s *console.Console, width int) []string {
 		}
 		l.Put(c.St, c.Symbol+" ").Put(s.St.Text, text).Fill("", " ", 3)
 	}
-	for _, n := range s.Snap.Nodes {
-		put(n)
-	}
 	if l != nil {
 		lines = append(lines, l.String())
 	}
@@ -110,5 +107,5 @@ func (*bigMode) nodes(s *console.Console, width int) []string {
 }
 
 func (*bigMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "B").Put(s.St.Dim, " back; any other key does what it always does")
+	l.To(1).Put(s.St.Key, "B").Put(s.St.Dim, " back; other keys work as usual")
 }

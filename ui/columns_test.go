@@ -17,8 +17,8 @@ func TestColumnsAreHiddenAndShownInTheMenu(t *testing.T) {
 		s.Press("s").Has("Columns of the threads").Line("memory").Has("no room").Press("memory", " ").Line("memory").Has("shown")
 		s.Press("Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "user", " ").Line("user").Has("hidden")
 		s.Press("Esc").Line("node ").Has("memory").Lacks("user")
-		s.Press("s", "node", " ").Row(-1).Has("node always stays")
-		s.Press("Esc", "s", "usual", "Enter").Line("node ").Has("user").Lacks("memory")
+		s.Press("s", "node", " ").Row(-1).Has("node cannot be hidden")
+		s.Press("Esc", "s", "reset", "Enter").Line("node ").Has("user").Lacks("memory")
 	})
 }
 
@@ -26,7 +26,7 @@ func TestEveryListHasAMenuOfItsColumns(t *testing.T) {
 	watch(t, queue(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2)
 		for i := range registry {
-			s.Press(registry[i].key, "s").Has("Columns of the ", "as usual").Press("Esc").Lacks("Columns of the ")
+			s.Press(registry[i].key, "s").Has("Columns of the ", "reset").Press("Esc").Lacks("Columns of the ")
 		}
 	})
 }
@@ -94,8 +94,8 @@ func TestASelectedRowStaysOnItsLineWhateverTheOthersDo(t *testing.T) {
 	}
 }
 
-// rowName is what does not change in a row as long as it is about the same: its first word, or the last of a digest,
-// which begins with its rank.
+// rowName returns the stable part of a row: usually its first word, but the last for a digest, which starts with its
+// rank.
 func rowName(pane, text string) string {
 	words := strings.Fields(text)
 	switch {
@@ -107,16 +107,6 @@ func rowName(pane, text string) string {
 		return words[1]
 	}
 	return words[0]
-}
-
-// selectedLine is where the selected row is, and its text.
-func (s *screen) selectedLine() (int, string) {
-	for y := header; y < s.term.Height(); y++ {
-		if c := s.term.CellAt(0, y); c != nil && c.Style.Attrs&(1<<5) != 0 {
-			return y, s.Row(y).text
-		}
-	}
-	return 0, ""
 }
 
 func TestARowThatEndedStaysInSightAndIsNotActedOn(t *testing.T) {

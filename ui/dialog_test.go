@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
@@ -16,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/ui/panes"
 )
 
-// fakeRunner remembers what it was told to run, and runs as the test says.
+// fakeRunner records plans and lets the test drive their progress.
 type fakeRunner struct {
 	mu       sync.Mutex
 	plans    []*actions.Plan
@@ -24,12 +25,10 @@ type fakeRunner struct {
 	observed int
 	// finish ends every run at once, as done.
 	finish bool
-	// logged is what the audit log was told of watch rules; unwritable is why it
-	// cannot be.
+	// logged holds the audit log entries of watch rules; unwritable makes those writes fail.
 	logged     []string
 	unwritable error
-	// hosts is how hosts are reached; order is what they told. asked counts how
-	// often they were read.
+	// order fakes reading the hosts; asked counts the calls.
 	hosts actions.Hosts
 	order func(node string, all bool) (actions.HostOrder, error)
 	asked int
@@ -37,7 +36,6 @@ type fakeRunner struct {
 
 func (r *fakeRunner) Hosts() *actions.Hosts { return &r.hosts }
 
-// Order is what hosts tell.
 func (r *fakeRunner) Order(_ context.Context, node string, all bool) (actions.HostOrder, error) {
 	r.mu.Lock()
 	r.asked++
@@ -46,7 +44,6 @@ func (r *fakeRunner) Order(_ context.Context, node string, all bool) (actions.Ho
 	return answer(node, all)
 }
 
-// Watch is an audit log of watch rules.
 func (r *fakeRunner) Watch(*actions.Plan, *kill.Watch) console.WatchLog { return fakeWatchLog{r} }
 
 type fakeWatchLog struct{ *fakeRunner }
@@ -82,7 +79,7 @@ func (r *fakeRunner) Start(_ context.Context, p *actions.Plan) console.Job {
 	return j
 }
 
-// ran are the statements of all plans so far.
+// ran returns the statements of all plans so far.
 func (r *fakeRunner) ran() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -118,7 +115,7 @@ func (p *proposed) Plan(s *model.Snapshot) (*actions.Plan, []string) { return p.
 
 func (p *proposed) Run(s *console.Console, plan *actions.Plan) tea.Cmd { return dialogs.Start(s, plan) }
 
-// proposing watches a console whose key ! proposes the plan.
+// withPlan runs a test on a console whose ! key proposes the plan.
 func proposing(t *testing.T, opt console.Options, width, height int, plan func(*model.Snapshot) *actions.Plan, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	twoPanes(t)
@@ -131,8 +128,7 @@ func proposing(t *testing.T, opt console.Options, width, height int, plan func(*
 	})
 }
 
-// twoPanes leaves the first two panes: the screens of these tests are not about
-// which others there are.
+// twoPanes keeps only the first two panes, so that adding a pane does not affect the test.
 func twoPanes(t *testing.T) {
 	old := registry
 	t.Cleanup(func() { registry = old })
@@ -311,5 +307,53 @@ func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
 		if len(r.plans) > 0 {
 			t.Error("ran on what was")
 		}
+	})
+}
+
+func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
+	proposing(t, console.Options{}, 120, 30, manyPlan, func(s *screen, r *fakeRunner) {
+		s.Press("!", "31 threads", "Enter").Has("Running", "31 waiting")
+		news := r.jobs[0].news
+		news <- actions.Progress{Step: 0, Stage: actions.Running}
+		news <- actions.Progress{Step: 1, Stage: actions.Verifying, Text: "the server said OK"}
+		news <- actions.Progress{Step: 2, Stage: actions.Done, Text: "gone after 0.4 s"}
+		s.settle().Has("1 done, 1 verifying, 1 running, 28 waiting", "gone after 0.4 s").Golden("run-many-120x30", true)
+		for i := range 31 {
+			news <- actions.Progress{Step: i, Stage: actions.Done, Text: "gone"}
+		}
+		news <- actions.Progress{Step: 3, Stage: actions.Wrong, Text: "needs GRANT CONNECTION ADMIN ON *.*"}
+		news <- actions.Progress{Step: 4, Stage: actions.NotYet, Text: "rolls back, about 20 s left"}
+		news <- actions.Progress{Step: -1, Stage: actions.Wrong, Text: "29 of 31 threads are gone"}
+		close(news)
+		s.settle().Tick(2).Has("Finished", "1 FAILED, 1 not yet, 29 done", "needs GRANT CONNECTION ADMIN ON *.*", "29 of 31 threads are gone")
+		s.Row(-1).Has("Any key").Golden("run-over-120x30", true)
+		s.Press("y").Has("Running for 1s").Row(-1).Lacks("finished")
+		s.Press("J").Has("Finished", "29 of 31 threads are gone").Press("Esc").Has("Running for 1s")
+	})
+}
+
+func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
+	proposing(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
+		s.Press("J").Row(-1).Has("nothing has been run yet")
+		s.Press("!", "y", "Esc").Has("Running for 1s").Row(-1).Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
+		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Verifying}
+		s.settle().Row(-1).Has("1 verifying")
+		s.Press("J").Has("Running").Press("Esc", "2").Row(-1).Has("running:")
+		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "gone after 0.4 s"}
+		close(r.jobs[0].news)
+		s.settle().Row(-1).Has("finished: Kill the query of thread 1000 on db1: done, gone after 0.4 s")
+		s.Press("1").Row(-1).Lacks("finished")
+	})
+}
+
+func TestARunCanBeCancelledOnce(t *testing.T) {
+	proposing(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
+		s.Press("!", "31 threads", "Enter", "c").Has("Cancelled: steps not yet started are skipped").Row(-1).Lacks("cancel")
+		if !r.jobs[0].cancelled {
+			t.Error("nobody told the run")
+		}
+		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Stopped, Text: "cancelled"}
+		close(r.jobs[0].news)
+		s.settle().Has("Finished", "1 not run")
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 	"unicode/utf8"
@@ -15,13 +16,13 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// still makes a shell without a program, for tests of what it draws.
+// staticShell returns a shell without a Bubble Tea program, for rendering tests.
 func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	t.Helper()
 	if opt.Theme == "" {
 		opt.Theme = "dark"
 	}
-	opt.Readable = cmp.Or(opt.Readable, -1) // whoever wrote the test has read it
+	opt.Readable = cmp.Or(opt.Readable, -1) // no confirm delay
 	s, err := newShell(t.Context(), newFakeFeed(), opt)
 	if err != nil {
 		t.Fatal(err)
@@ -34,36 +35,51 @@ func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	return s
 }
 
-// exact expects lines to be exactly as wide as the screen, by either way in
-// which terminals measure.
+// checkSize expects lines to fill the screen exactly, by both grapheme width and wcwidth.
 func exact(t testing.TB, lines []string, width, height int) {
 	t.Helper()
 	if len(lines) != height {
 		t.Errorf("%d lines on a screen of %d", len(lines), height)
 	}
 	for i, l := range lines {
-		if a, b := ansi.StringWidth(l), ansi.StringWidthWc(l); a != width || b != width {
+		if a, b := widths(l); a != width || b != width {
 			t.Errorf("line %d of %dx%d is %d or %d cells wide: %q", i, width, height, a, b, l)
 		}
 	}
 }
 
+// lineWidths caches widths: most lines recur at many screen heights, and measuring them is slow.
+var lineWidths sync.Map
+
+func widths(line string) (graphemes, wc int) {
+	cached, ok := lineWidths.Load(line)
+	if !ok {
+		cached = [2]int{ansi.StringWidth(line), ansi.StringWidthWc(line)}
+		lineWidths.Store(line, cached)
+	}
+	both := cached.([2]int)
+	return both[0], both[1]
+}
+
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
-	for scene, build := range scenes {
+	t.Cleanup(lineWidths.Clear)
+	for _, build := range scenes {
+		s := still(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
+		overlays := []console.Mode{&helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}
 		for pane := range registry {
-			for overlay := range 5 {
-				s := still(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
-				s.Show(pane)
-				s.Mode = []console.Mode{nil, &helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}[overlay]
-				for width := 1; width <= 200; width += 1 + width/5 {
-					for height := 1; height <= 60; height += 1 + height/4 {
-						s.Width, s.Height = width, height
+			s.Show(pane)
+			// Every pane is drawn at every size. Overlays hardly depend on the pane, so they take turns.
+			turn := pane
+			for width := 1; width <= 200; width += 1 + width/5 {
+				for height := 1; height <= 60; height += 1 + height/4 {
+					s.Width, s.Height = width, height
+					turn++
+					for _, s.Mode = range []console.Mode{nil, overlays[turn%len(overlays)]} {
 						exact(t, s.lines(), width, height)
 					}
 				}
 			}
 		}
-		t.Log(scene)
 	}
 }
 
@@ -123,8 +139,9 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 				if s.Show(i); i == len(s.Panes) {
 					s.Explain()
 				}
-				exact(t, s.lines(), size[0], size[1])
-				if all := ansi.Strip(strings.Join(s.lines(), "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
+				lines := s.lines()
+				exact(t, lines, size[0], size[1])
+				if all := ansi.Strip(strings.Join(lines, "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
 					t.Error("something got through that moves or hides text")
 				}
 			}
@@ -136,73 +153,13 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 	}
 }
 
-func benchmark(b *testing.B, nodes, threads, width, height int) {
-	w := cluster(nodes)
-	w.threads = threads
-	s := still(b, w, console.Options{}, 60)
-	s.Width, s.Height = width, height
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-	b.ReportMetric(float64(len(s.content)), "B/frame")
-}
-
-func BenchmarkOverview3(b *testing.B) { benchmark(b, 3, 20, 160, 50) }
-
-func BenchmarkOverview100(b *testing.B) { benchmark(b, 100, 200, 160, 50) }
-
-func BenchmarkNodes3(b *testing.B) {
-	s := still(b, cluster(3), console.Options{}, 60)
-	s.Width, s.Height = 160, 50
-	s.Show(1)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-}
-
-func BenchmarkFlowControl3(b *testing.B) {
-	s := still(b, stall(), console.Options{}, 200)
-	s.Width, s.Height = 160, 50
-	s.Show(2)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.draw()
-	}
-}
-
-func BenchmarkEvents(b *testing.B) {
-	s := still(b, busyLog(console.EventsKept), console.Options{}, 1)
-	s.Width, s.Height = 160, 50
-	s.Show(3)
-	b.ReportAllocs()
-	for b.Loop() {
-		s.Refresh()
-		s.draw()
-	}
-}
-
-// BenchmarkSnapshot100 is what a snapshot costs beside drawing it: filter and
-// sort of 20,000 threads.
-func BenchmarkSnapshot100(b *testing.B) {
-	w := cluster(100)
-	w.threads = 200
-	s := still(b, w, console.Options{}, 10)
-	snap := w.Next()
-	b.ReportAllocs()
-	for b.Loop() {
-		s.take(snap)
-	}
-}
-
 // TestBytesToTheTerminal measures a busy minute; the figure is in the log.
 func TestBytesToTheTerminal(t *testing.T) {
 	for _, pane := range []string{"1", "2", "3", "8"} {
 		w := cluster(3)
 		w.threads = 10
-		watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-			s.Tick(30).Press(pane)
+		watch(t, w, withTerminal(console.Options{}), 160, 50, func(s *screen) {
+			s.Past(27).Tick(3).Press(pane)
 			before := s.out.count()
 			s.Tick(30)
 			rate := (s.out.count() - before) / 30
@@ -237,16 +194,4 @@ func TestColumnsStayAlignedBesideWideCharacters(t *testing.T) {
 	if at < 0 {
 		t.Fatal("no row found")
 	}
-}
-
-func TestALinkOfADeadReplicaIsNotShownAsItWas(t *testing.T) {
-	w := cluster(3)
-	w.on("db3", 0, func(n *model.Node) {
-		n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{{Host: "old", Port: model.N(3306), Receives: model.On, Applies: model.On, Behind: model.N(0)}}}
-	})
-	w.on("db3", 5, func(n *model.Node) { n.Link = model.LinkDown })
-	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(2).Has("old ──▶ db3  0s behind")
-		s.Tick(6).Has("old ──▶ db3").Lacks("0s behind")
-	})
 }

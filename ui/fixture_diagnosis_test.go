@@ -4,11 +4,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// splitFindings are what a diagnosis says of a split brain.
 func splitFindings() []model.Finding {
 	return []model.Finding{
 		{
@@ -54,7 +54,7 @@ func splitFindings() []model.Finding {
 	}
 }
 
-// happened is the first n events of a cluster with a split brain.
+// sampleEvents returns the first n events of a cluster with a split brain.
 func happened(n int) []model.Event {
 	f := splitFindings()
 	all := []model.Event{
@@ -98,10 +98,10 @@ func splitBrain() *world {
 		switch {
 		case split(s.Tick):
 			s.Findings = splitFindings()
-			s.Headline = model.Headline{Level: model.LevelCritical, Text: s.Findings[0].Title + " (+2 more)"}
+			s.Headline = diagnosis.Verdict(s)
 		case s.Tick >= 60:
 			s.Findings = splitFindings()[1:]
-			s.Headline = model.Headline{Level: model.LevelWarning, Text: s.Findings[0].Title + " (+1 more)"}
+			s.Headline = diagnosis.Verdict(s)
 		}
 	}
 	return w
@@ -149,7 +149,6 @@ func stall() *world {
 	return w
 }
 
-// flowFixture is flow control as the model reckons it.
 func flowFixture(s *model.Snapshot, stalled bool) *model.Flow {
 	f := &model.Flow{}
 	for _, n := range s.Nodes {

@@ -1,171 +1,13 @@
 package ui
 
 import (
-	"cmp"
-	"context"
 	"database/sql"
 	"fmt"
-	"io"
-	"path/filepath"
-	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/ui/console"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/charmbracelet/colorprofile"
-	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/vt"
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/recovery"
-	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/internal/actiontest"
-	"github.com/go-sql-driver/mysql"
-
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 )
-
-// labScreen is the console on real servers and an emulated terminal.
-type labScreen struct {
-	t     *testing.T
-	term  *vt.SafeEmulator
-	keys  *keyboard
-	out   *tap
-	drawn int    // bytes that were written when it was last looked at
-	shown string // what it showed then
-	audit string // path of its audit log
-	close func() // ends the console, as a lost connection does
-}
-
-// labConsole starts the console on a cluster, with everything that the program
-// gives it.
-func labConsole(t *testing.T, c *lab.Cluster) *labScreen {
-	t.Helper()
-	return onServers(t, c.Addresses()[:1], actiontest.LabUser("ops"), console.Options{Interval: time.Second}).shows("3 of 3 nodes Synced")
-}
-
-// onServers starts the console on servers, real ones or simulated, with the real
-// collector and the real runner.
-func onServers(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), opt console.Options) *labScreen {
-	t.Helper()
-	return onHosts(t, seeds, driver, actions.Hosts{}, opt)
-}
-
-// onHosts starts the console where commands reach the hosts of the servers.
-func onHosts(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
-	t.Helper()
-	return onHostsAgain(t, filepath.Join(t.TempDir(), "audit.jsonl"), seeds, driver, hosts, opt)
-}
-
-// onHostsAgain is onHosts with an audit log that another console may have written.
-func onHostsAgain(t *testing.T, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
-	t.Helper()
-	return onScreen(t, 160, 50, audit, seeds, driver, hosts, opt)
-}
-
-// onScreen is onHostsAgain on a terminal of some size.
-func onScreen(t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
-	t.Helper()
-	s := &labScreen{t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
-	s.out = &tap{to: s.term}
-	ctx, cancel := context.WithCancel(t.Context())
-	book := apart.New("")
-	opt.Readable = -1 // the test reads fast
-	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book}
-	if hosts.Known() {
-		look.Log, look.Size = hosts.Log, hosts.Size
-	}
-	feed := collector.New(look)
-	collected, ended := make(chan struct{}), make(chan struct{})
-	go func() { defer close(collected); feed.Run(ctx) }()
-	feed.Await(ctx)
-	answers := make(chan struct{})
-	go func() { // what the terminal answers to questions must be taken off it
-		defer close(answers)
-		for buf := make([]byte, 4096); ; {
-			if _, err := s.term.Read(buf); err != nil {
-				return
-			}
-		}
-	}()
-	opt.Theme = cmp.Or(opt.Theme, "dark")
-	session := actions.Session{Cluster: opt.Cluster, Production: opt.Production, ReadOnly: opt.ReadOnly}
-	opt.Runner = actions.NewRunner(actions.Options{Driver: driver, Audit: &actions.Audit{Path: s.audit}, Session: session, Hosts: hosts, Apart: book})
-	opt.Rolling = &rolling.Assistant{Runner: opt.Runner, Hosts: &hosts, Audit: &actions.Audit{Path: s.audit}, Session: session}
-	opt.Recovery = &recovery.Assistant{Runner: opt.Runner, Hosts: &hosts, Session: session}
-	go func() {
-		defer close(ended)
-		err := run(ctx, feed, opt, tea.WithInput(s.keys), tea.WithOutput(s.out), tea.WithWindowSize(width, height),
-			tea.WithEnvironment([]string{"TERM=xterm-256color"}), tea.WithColorProfile(colorprofile.ANSI256))
-		if err != nil && ctx.Err() == nil {
-			t.Errorf("the console ended: %v", err)
-		}
-	}()
-	s.close = sync.OnceFunc(func() {
-		cancel()
-		<-ended
-		s.keys.unplug()
-		if pipe, ok := s.term.InputPipe().(io.Closer); ok {
-			_ = pipe.Close() // Close itself would race with the reader
-		}
-		<-answers
-		_ = s.term.Close()
-		<-collected
-	})
-	t.Cleanup(s.close)
-	return s
-}
-
-func (s *labScreen) text() string {
-	if n := s.out.count(); n != s.drawn {
-		s.drawn, s.shown = n, ansi.Strip(s.term.Render())
-	}
-	return s.shown
-}
-
-// shows waits until all texts are on the screen.
-func (s *labScreen) shows(texts ...string) *labScreen {
-	s.t.Helper()
-	return s.showsWithin(30*time.Second, texts...)
-}
-
-func (s *labScreen) showsWithin(limit time.Duration, texts ...string) *labScreen {
-	s.t.Helper()
-	for end := time.Now().Add(limit); ; time.Sleep(20 * time.Millisecond) {
-		now, missing := s.text(), ""
-		for _, text := range texts {
-			if !strings.Contains(now, text) {
-				missing = text
-			}
-		}
-		if missing == "" {
-			return s
-		}
-		if time.Now().After(end) {
-			s.t.Fatalf("waited in vain for %q:\n%s", missing, now)
-		}
-	}
-}
-
-// Press presses keys, by name or as typed text.
-func (s *labScreen) Press(keys ...string) *labScreen {
-	for _, k := range keys {
-		raw, ok := keyBytes[k]
-		if !ok {
-			raw = k
-		}
-		s.keys.ch <- []byte(raw)
-		for len(s.keys.ch) > 0 { // a busy machine reads late
-			time.Sleep(5 * time.Millisecond)
-		}
-		time.Sleep(150 * time.Millisecond) // so that Esc and the next key are two
-	}
-	return s
-}
 
 // labClient is a session of an application.
 type labClient struct {
@@ -193,7 +35,6 @@ func newLabClient(t *testing.T, n *lab.Node) *labClient {
 	return x
 }
 
-// does runs statements one after the other.
 func (x *labClient) does(statements ...string) {
 	x.t.Helper()
 	for _, sql := range statements {
@@ -203,7 +44,7 @@ func (x *labClient) does(statements ...string) {
 	}
 }
 
-// begins runs a statement that has to wait; the channel says how it ended.
+// execAsync starts a statement that will block, and delivers its result.
 func (x *labClient) begins(sql string) <-chan error {
 	ended := make(chan error, 1)
 	go func() {
@@ -221,8 +62,7 @@ func (x *labClient) gone() {
 	}
 }
 
-// killRoot looks for a thread in the Locks pane, chooses the root of its tree,
-// which must be itself, and ends its connection, key by key.
+// killRoot finds a root blocker in the Locks pane and kills its connection from the keyboard.
 func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 	s.t.Helper()
 	s.Press("6", "/", fmt.Sprintf("id=%d", x.id), "Enter").shows(fmt.Sprintf("blocks %d", holds)).Press("Home", "X")
@@ -230,8 +70,7 @@ func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 	s.Press("Esc", "Esc", "Esc")
 }
 
-// TestKillingTheRootFromThePaneClearsWhatItHoldsUp is told from the clients'
-// side: what waited goes on, and nobody else loses anything.
+// Checked from the clients' side: the waiters proceed and nobody else is affected.
 func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
@@ -263,7 +102,7 @@ func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
 	}
 }
 
-// endsWell waits for statements that were begun.
+// awaitSuccess expects the pending statements to succeed.
 func endsWell(t *testing.T, waiting map[string]<-chan error) {
 	t.Helper()
 	for what, ended := range waiting {

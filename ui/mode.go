@@ -65,7 +65,7 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 	}
 }
 
-// readFilter reads a filter in the language of the pane.
+// parseFilter parses a filter in the current pane's syntax.
 func readFilter(s *console.Console, typed string) (*table.Filter, error) {
 	if _, ok := s.Pane().(console.ThreadFilterer); ok {
 		return table.NewThreadFilter(typed)

@@ -17,11 +17,11 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// rewindKeys go through what the console remembers.
+// rewindKeys returns the keys for navigating history.
 func (s *shell) rewindKeys() []console.Action {
 	empty := func() string {
 		if s.past.Len() < 2 {
-			return "nothing is remembered yet"
+			return "no history yet"
 		}
 		return ""
 	}
@@ -44,13 +44,13 @@ func (s *shell) rewindKeys() []console.Action {
 	return []console.Action{
 		console.Do("rewind: one snapshot back", plain(func() { s.step(-1) }), "[").Unless(empty),
 		console.Do("one snapshot forward, up to the present", plain(func() { s.step(1) }), "]").Unless(live),
-		console.Act("rewind to the event before", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
+		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time: 14:32, or 3m for three minutes ago", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").Unless(nowhere),
 		console.Do("what changed from the moment shown until now", plain(s.between), "Z").Unless(empty),
-		console.Act("bundle for the post-mortem: what is remembered, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
+		console.Act("bundle for the post-mortem: history, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
 			if s.Opt.Bundle == nil {
-				return "not from here"
+				return "not available"
 			}
 			return empty()
 		}),
@@ -61,12 +61,12 @@ func (s *shell) rewindKeys() []console.Action {
 func (s *shell) step(by int) {
 	from := s.past.Find(s.Snap.At)
 	if by < 0 && s.past.Time(from).Before(s.Snap.At) {
-		from++ // of a large cluster not every snapshot is remembered
+		from++ // on a large cluster not every snapshot is kept
 	}
 	s.show(from + by)
 }
 
-// show shows a remembered snapshot; beyond the newest is the present.
+// showSnapshot shows the i-th kept snapshot. Going past the newest returns to live data.
 func (s *shell) show(i int) {
 	last := s.past.Len() - 1
 	switch {
@@ -88,7 +88,7 @@ func (s *shell) show(i int) {
 	s.Refresh()
 }
 
-// topAt samples the remembered threads of the time before a moment.
+// topAt computes the top statements from the kept process lists before at.
 func topAt(past *record.Memory, at time.Time) *topsql.Top {
 	top := topsql.New()
 	top.Past = true
@@ -98,14 +98,14 @@ func topAt(past *record.Memory, at time.Time) *topsql.Top {
 	return top
 }
 
-// hindsight gives the graphs the time before an old snapshot when the history of the present no longer has it.
+// loadPastHistory rebuilds the graph history for an old snapshot once the live history no longer covers it.
 func (s *shell) hindsight() {
 	if s.Then == nil && s.Hist.Ticks() > depth && s.Hist.Len()-s.Behind < depth/2 && s.past.Len() > 0 {
 		s.Then = s.past.History(s.past.Find(s.Snap.At), depth)
 	}
 }
 
-// goTo shows what was known at a time.
+// goTo shows the snapshot at the given time.
 func (s *shell) goTo(at time.Time) {
 	switch oldest := s.past.Time(0); {
 	case s.seek(at):
@@ -114,22 +114,22 @@ func (s *shell) goTo(at time.Time) {
 		s.pause()
 	case at.Before(oldest):
 		s.show(0)
-		s.Say("nothing is remembered of " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, of " + oldest.Local().Format("15:04:05"))
+		s.Say("no history for " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, at " + oldest.Local().Format("15:04:05"))
 	default:
 		s.show(s.past.Find(at))
 	}
 }
 
-// remembered says how far the past goes back.
+// describeHistory returns the length and memory size of the history.
 func (s *shell) remembered() string {
 	span := time.Duration(0)
 	if s.Latest != nil {
 		span = s.Latest.At.Sub(s.past.Time(0))
 	}
-	return fmt.Sprintf("%s are remembered, in %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
+	return fmt.Sprintf("%s of history, using %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
 }
 
-// toEvent goes to the event before or after what is shown. A recording may have one that has not been played.
+// toEvent jumps to the previous or next event. In a recording it also searches the unplayed part.
 func (s *shell) toEvent(back bool) tea.Cmd {
 	ctx, from := s.Ctx, s.Snap.At
 	p, replay := s.Feed.(player)
@@ -145,7 +145,7 @@ func (s *shell) toEvent(back bool) tea.Cmd {
 	return nil
 }
 
-// eventMsg is when the event was that somebody looked for; zero: there is none.
+// eventMsg is the result of an event search; at is zero if none was found.
 type eventMsg struct {
 	at   time.Time
 	back bool
@@ -156,13 +156,13 @@ func (s *shell) reached(m eventMsg) {
 	case !m.at.IsZero():
 		s.goTo(m.at)
 	case m.back:
-		s.Say("no event before")
+		s.Say("no earlier event")
 	default:
-		s.Say("no event after")
+		s.Say("no later event")
 	}
 }
 
-// eventFrom is the next event before or after a time; nil: there is none.
+// eventFrom returns the nearest event before or after a time, or nil.
 func eventFrom(s *console.Console, at time.Time, back bool) *model.Event {
 	all := s.Log.All
 	if back {
@@ -188,7 +188,7 @@ type timeMode struct {
 	wrong bool
 }
 
-// Press takes the time.
+// Press edits or submits the time.
 func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch name := k.String(); {
 	case name == "esc":
@@ -216,17 +216,17 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // Body leaves the pane visible.
 func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 
-// Footer is where the time is typed.
+// Footer renders the prompt.
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
-		l.Put(s.St.Crit, "no such time: 14:32, 14:32:10, or 3m for three minutes ago")
+		l.Put(s.St.Crit, "invalid time: 14:32, 14:32:10, or 3m for three minutes ago")
 		return
 	}
 	l.Put(s.St.Dim, "14:32, or 3m for three minutes ago, and Enter; Home first, End last, Esc cancels")
 }
 
-// TimeOf reads a time of day, the last before now, or how long ago it was.
+// ParseTime parses a time of day, meaning its last occurrence, or a duration before now.
 func TimeOf(text string, now time.Time) (time.Time, bool) {
 	text = strings.TrimSuffix(strings.TrimSpace(text), " ago")
 	if ago, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil && ago >= 0 {

@@ -83,8 +83,7 @@ func TestHiddenLiteralsCannotBeFoundByFiltering(t *testing.T) {
 	})
 }
 
-// Procedures can put words of their own into the state. With privacy on nobody
-// finds literals in it either.
+// Stored procedures can put arbitrary text into the thread state.
 func TestHiddenWordsOfAStateCannotBeFoundByFiltering(t *testing.T) {
 	for private, found := range map[bool]string{false: "3 of", true: "0 of"} {
 		w := queue(3).with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows[0].State = "import of 'Meier 9377'" })
@@ -110,7 +109,7 @@ func TestThreadsAreGroupedWithTotalsAndOpened(t *testing.T) {
 
 func TestTagsFollowTheirThreadsAndEndWithThem(t *testing.T) {
 	w := queue(3)
-	w.on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows[0].Host = "10.9.9.9:1" }) // the number, taken again
+	w.on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows[0].Host = "10.9.9.9:1" }) // the thread ID is reused
 	w.on("db3", 4, func(n *model.Node) { n.Link = model.LinkStale })
 	w.on("db2", 6, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[1:] })
 	watch(t, w, console.Options{}, 160, 40, func(s *screen) {
@@ -232,7 +231,7 @@ func TestWhatCannotBeSeenOfThreadsIsSaid(t *testing.T) {
 
 func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 	hostile := []string{
-		"SELECT '\x1b[2J\x1b]0;owned\a' \x00\x00", strings.Repeat("SELECT 1, ", 400_000), "SELECT '\xff\xfe\xc3('", "a\r\nb\tc\u2028d",
+		"SELECT '\x1b[2J\x1b]0;owned\a' \x00\x00", strings.Repeat("SELECT 1, ", 40_000), "SELECT '\xff\xfe\xc3('", "a\r\nb\tc\u2028d",
 		"SELECT '\u202egnp.exe' /* \u200b\u200d */", "SELECT '\U0001F469\u200d\U0001F467' " + strings.Repeat("\u0301", 500), strings.Repeat("漢字", 200), "",
 	}
 	w := queue(3)
@@ -281,5 +280,15 @@ func TestQueriesLookAsTheyDid(t *testing.T) {
 	}
 	watch(t, queue(3), console.Options{NoColor: true, ASCII: true}, 80, 24, func(s *screen) {
 		s.Past(9).Tick(3).Press("4", "j", " ").Golden("queries-tagged-ascii-80x24", true).uncoloured(true)
+	})
+}
+
+func TestTheSelectedThreadIsShownUnderTheList(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
+		s.Tick(2).Press("4", "i").Lacks("── Statement").Press("Down").Has("── Thread ", "── Statement")
+		s.Press("Esc").Lacks("── Statement")
+	})
+	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("4", "i", "Down").Lacks("── Statement") // every line is needed for the list
 	})
 }

@@ -1,16 +1,21 @@
 package ui
 
 import (
+	"context"
 	"database/sql"
+	"io"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// setting is what a server says when it is asked for one of its settings.
+// setting queries a global variable.
 func setting(t *testing.T, db *sql.DB, name string) string {
 	t.Helper()
 	var value string
@@ -49,7 +54,7 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_reject_queries = ALL", "Type db2 and Enter").Press("db2", "Enter")
 		s.shows("Finished", "1 done", "it turns clients away")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "ALL")
-		// What is found then leads back; the Nodes pane reads settings more often.
+		// The resulting finding offers the undo; the Nodes pane polls settings more often.
 		s.Press("Esc", "2").shows("refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
 		s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "NONE")
@@ -139,7 +144,7 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 		s, sim := onSimulator(t, console.Options{})
 		s.Press("7").shows("Configuration", "settings compared").Press("/", "max_conn", "Enter").shows("2000").Press("Down", "C").shows("max_connections on all nodes")
 		s.Press("3000", "Enter").shows("Set max_connections to 3000 on db1, db2 and db3", "Type shop-prod and Enter").Press("shop-prod", "Enter")
-		s.shows("Finished", "3 done", "To make it last", "max_connections = 3000", "u undo", "y copy the lines")
+		s.shows("Finished", "3 done", "To persist it", "max_connections = 3000", "u undo", "y copy the lines")
 		for i := range 3 {
 			s.wants(setting(t, actiontest.Client(t, sim, i), "max_connections"), "3000")
 		}
@@ -151,5 +156,61 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 		s.shows("gcs.fc_limit on db2", "must be equal on all nodes").Press("64", "Enter").shows("only db2", "db1 has 16 and db3")
 		s.Press("only db2", "Enter").shows("Type db2 and Enter").Press("db2", "Enter").shows("Finished", "gcs.fc_limit is 64, it was 16", "wsrep_provider_options = gcs.fc_limit=64")
 		s.Press("Esc", "t").shows("Changed since the console started")
+	})
+}
+
+// onSimulatedHosts starts the console on a simulated cluster, with host access.
+func onSimulatedHosts(t *testing.T, opt console.Options) (*labScreen, *demo.Cluster) {
+	t.Helper()
+	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Speed: 5})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = sim.Close() })
+	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
+	hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	return onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced"), sim
+}
+
+// inject applies actions to the simulated cluster.
+func (s *labScreen) happens(sim *demo.Cluster, all ...demo.Action) *labScreen {
+	s.t.Helper()
+	for _, a := range all {
+		if err := sim.Do(a); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	return s
+}
+
+func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onSimulatedHosts(t, console.Options{})
+		s.Press("Down", "Down").happens(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
+		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
+		s.shows("Start the server of db2", "systemctl start mariadb", "met").spells().shows("Finished", "1 done", "Synced; it came back by IST").Press("Esc")
+		s.shows("3 of 3 nodes Synced")
+	})
+}
+
+func TestAnSSTIsForcedFromTheKeyboardAndACopyIsKept(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onSimulatedHosts(t, console.Options{})
+		s.happens(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
+		s.shows("Copy the data of db3 and let it come back by SST", "Type shop-prod and Enter").Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
+		s.spells().showsWithin(2*time.Minute, "Finished", " done", "it came back by SST").Press("Esc").shows("3 of 3 nodes Synced")
+	})
+}
+
+func TestWhatADeadTransferLeftIsClearedFromTheKeyboard(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onSimulatedHosts(t, console.Options{})
+		s.Press("Down", "Down", "Down").happens(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer")
+		s.happens(sim, demo.Action{Do: demo.Wipe, Node: "db3"}, demo.Action{Do: demo.Launch, Node: "db3"}).shows("receives its data")
+		s.happens(sim, demo.Action{Do: demo.Strand, Node: "db3"}).Press("a", "leftovers").shows("confirm by typing db3").Press("Enter")
+		s.shows("Remove failed state transfer leftovers on db3", "sst_in_progress").spells().shows("Finished", "done")
 	})
 }

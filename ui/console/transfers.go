@@ -7,12 +7,11 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// TransferTo is the state transfer that a node receives, nil when there is none.
+// TransferTo returns the state transfer that a node is receiving, or nil.
 func (e *Env) TransferTo(id string) *model.Transfer {
 	return e.transfer(func(t *model.Transfer) bool { return t.JoinerID == id })
 }
 
-// transferFrom is the state transfer that a node gives.
 func (e *Env) transferFrom(id string) *model.Transfer {
 	return e.transfer(func(t *model.Transfer) bool { return t.DonorID == id })
 }
@@ -26,7 +25,7 @@ func (e *Env) transfer(is func(*model.Transfer) bool) *model.Transfer {
 	return nil
 }
 
-// TransferWord is a donor's or joiner's state with the kind of the transfer.
+// TransferWord appends the transfer kind (IST or SST) to a state label.
 func TransferWord(word string, t *model.Transfer) string {
 	if t == nil || t.Kind == "" {
 		return word
@@ -34,19 +33,16 @@ func TransferWord(word string, t *model.Transfer) string {
 	return word + " " + string(t.Kind)
 }
 
-// mostTransfers is how many transfers the topology shows.
+// maxTransfers is how many transfers the topology shows.
 const mostTransfers = 3
 
-// TransferLines draws who sends its state to whom.
+// TransferLines renders a donor-to-joiner arrow for each transfer.
 func (e *Env) TransferLines(width int) []string {
 	shown := e.Snap.Transfers[:min(len(e.Snap.Transfers), mostTransfers)]
 	lines := make([]string, 0, len(shown))
 	for i := range shown {
 		t := &shown[i]
-		kind := string(t.Kind)
-		if kind == "" {
-			kind = "state transfer"
-		}
+		kind := cmp.Or(string(t.Kind), "state transfer")
 		l := e.Line(width).To(2).Put(e.St.Warn, e.G.State[model.StateDonor]).Fill("", " ", 1)
 		l.Put(e.St.Accent, cmp.Or(t.Donor, "unknown donor")).Fill("", " ", 1)
 		l.Fill(e.St.Notice, e.G.Rule, 2).Put(e.St.Notice, " "+kind+" ").Fill(e.St.Notice, e.G.Rule, 2).Put(e.St.Notice, e.G.To+" ")
@@ -54,7 +50,7 @@ func (e *Env) TransferLines(width int) []string {
 		if t.Progress.Known {
 			l.Put(e.St.Text, "  "+draw.Percent(model.R(t.Progress.V/100)))
 		}
-		if ago := e.Ago(t.Since); ago != "" && !t.Since.IsZero() {
+		if ago := e.Ago(t.Since); ago != "" {
 			l.Put(e.St.Text, "  for "+ago)
 		}
 		if t.Guessed {

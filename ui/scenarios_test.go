@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// task is the first screen of the console on a scenario of the demo, for somebody who has read nothing.
+// task starts the console on a demo scenario, as a first-time user sees it.
 func task(t *testing.T, scenario string, width, height int, do func(*labScreen, *demo.Cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -20,7 +21,7 @@ func task(t *testing.T, scenario string, width, height int, do func(*labScreen, 
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = sim.Close() })
-		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
+		opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
 		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, actions.Hosts{}, opt), sim)
 	})
 }
@@ -57,7 +58,7 @@ func TestNoScreenIsReassuringAboutWhatGotWorseOrIsUnknown(t *testing.T) {
 		{"split-brain", "SPLIT BRAIN", "8", "superseded after"},
 		{"gcomm", "second cluster", "2", "check its wsrep_cluster_address"},
 		{"full-crash", "Running: unknown", "2", "unknown: no Primary node answers"},
-		{"metadata-lock", "holds up", "1", "kill: select a thread"},
+		{"metadata-lock", ", idle in a transaction", "1", "kill: select a thread"},
 	} {
 		task(t, c.scenario, 160, 50, func(s *labScreen, _ *demo.Cluster) { s.showsWithin(time.Minute, c.once).Press(c.pane).shows(c.then) })
 	}

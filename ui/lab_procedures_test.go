@@ -9,13 +9,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/actiontest"
-	"github.com/galeratop/galeratop/ui/console"
-
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 	"github.com/galeratop/galeratop/internal/lab/service"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
-// rescueConsole starts the console on a real cluster whose hosts take commands.
+// rescueConsole starts the console on a lab cluster, with host access.
 func rescueConsole(t *testing.T, c *lab.Cluster) *labScreen {
 	t.Helper()
 	h := service.Of(c)
@@ -30,8 +29,8 @@ func does(t *testing.T, n *lab.Node, statements ...string) {
 	}
 }
 
-// stocked gives a cluster a table t with one row in a schema, and waits until all nodes
-// have it: a crash before a schema change is through costs a node its history.
+// createTable creates schema.t with one row and waits until all nodes have it: a node that crashes during DDL loses its
+// position.
 func stocked(t *testing.T, c *lab.Cluster, schema string) {
 	t.Helper()
 	does(t, c.Node(1), "CREATE DATABASE "+schema, "CREATE TABLE "+schema+".t (i INT PRIMARY KEY)", "INSERT INTO "+schema+".t VALUES (1)")
@@ -40,7 +39,7 @@ func stocked(t *testing.T, c *lab.Cluster, schema string) {
 	}
 }
 
-// whole expects all nodes in one Primary Component, with the same rows in a table.
+// checkWhole expects all nodes in one Primary Component, with the same rows in a table.
 func whole(t *testing.T, c *lab.Cluster, table string) {
 	t.Helper()
 	for _, n := range c.Nodes() {
@@ -80,7 +79,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	whole(t, c, "crash.t")
-	// One word marks the first node, bootstraps it and starts the others.
+	// One confirmation marks the first node, bootstraps it and starts the others.
 	first := strings.Fields(strings.TrimPrefix(r.steps[0], "Mark "))[0]
 	if at["db1"] >= most || at[first] != most || len(r.steps) != 1 || len(r.declared) > 0 {
 		t.Errorf("of %v confirmed %q, declared %q", at, r.steps, r.declared)
@@ -88,8 +87,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	t.Logf("positions %v; confirmed %q", at, r.steps)
 }
 
-// TestARealLostQuorumIsEndedKeyByKey leaves one server of three, which takes no
-// statement any more.
+// One server of three survives and refuses queries.
 func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
@@ -150,4 +148,41 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 		t.Errorf("the copy of its data: %v, %v", kept, err)
 	}
 	t.Logf("confirmed %q", r.steps)
+}
+
+// TestRealServersAreRestartedOneAfterTheOtherKeyByKey restarts three real servers
+// under load: each comes back by IST, and writes never fail for want of a quorum.
+func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
+	t.Parallel()
+	c := lab.Start(t, 3)
+	load, err := c.Load(t.Context(), lab.LoadOptions{Threads: 3, Items: 1000, Pause: 20 * time.Millisecond})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pids := map[string]int{}
+	for _, n := range c.Nodes() {
+		pids[n.Name] = n.PID()
+	}
+	h := service.Of(c)
+	hosts := actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}
+	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", Hasty: true}).shows("3 of 3 nodes Synced")
+	s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Type galera_lab")
+	s.Press("lab", "Enter").shows(`"lab" is not "galera_lab`, "nothing was started")
+	// On a busy machine the snapshot may be stale at confirmation. Nothing starts then, so confirm again.
+	for s.spells().leaves(wanted); strings.Contains(s.text(), "the last sample is"); s.spells().leaves(wanted) {
+		s.t.Log("the view was too old")
+	}
+	s.showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted")
+	t.Log(s.text())
+	for _, n := range c.Nodes() {
+		if got := n.Transfer(); got != "IST" || n.PID() == pids[n.Name] {
+			t.Errorf("%s came back by %q, process %d as before: %t", n.Name, got, n.PID(), n.PID() == pids[n.Name])
+		}
+	}
+	did := load.Stop()
+	whole(t, c, "shop.orders")
+	var orders int64
+	if err := c.Node(1).DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM shop.orders").Scan(&orders); err != nil || did.Orders == 0 || orders < did.Orders {
+		t.Errorf("%d orders are there, clients were told of %d: %v", orders, did.Orders, err)
+	}
 }

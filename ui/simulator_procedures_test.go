@@ -2,10 +2,14 @@ package ui
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,8 +21,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// practising is the console on a simulated cluster whose hosts take commands, and
-// to which something happens.
+// onIncident starts the console on a simulated cluster with host access, then injects faults.
 func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*labScreen, *demo.Cluster) {
 	t.Helper()
 	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Ledger: true, Speed: 5})
@@ -26,7 +29,7 @@ func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	opt.Interval, opt.Cluster = 200*time.Millisecond, "shop-prod"
+	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
 	hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	s := onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced")
 	for _, a := range happens {
@@ -37,8 +40,7 @@ func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 	return s, sim
 }
 
-// rescuer sits at the keyboard: does what the prompt asks for, as far as the test
-// lets it.
+// rescuer answers recovery prompts as an operator would.
 type rescuer struct {
 	side, copy string
 	words      []string
@@ -46,14 +48,13 @@ type rescuer struct {
 	declared   []string
 }
 
-// prompts are the prompts, and what the rescuer presses for them; the first that
-// is on the screen counts.
+// prompts maps prompts to the rescuer's keys; the first match wins.
 var prompts = []struct {
 	prompt *regexp.Regexp
 	keys   func(*rescuer, []string) []string
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
-	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walk comes back by itself
+	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
 	{regexp.MustCompile(`Enter: (read the host|show the plan|go on with this step)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
 	{regexp.MustCompile(`y: recover the position`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
@@ -91,8 +92,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 			}
 			keys := l.keys(r, m)
 			if title := confirmed.FindStringSubmatch(text); title != nil && len(keys) == 2 {
-				// On a busy machine a view may be too old when a step is confirmed: it is not
-				// run, and confirmed once more.
+				// On a busy machine a stale snapshot may force a second confirmation of the same step.
 				r.steps = slices.Compact(append(r.steps, title[1]))
 			}
 			if len(keys) > 0 {
@@ -104,7 +104,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 	}
 }
 
-// leaves waits until a prompt is gone, or a while: some come again.
+// awaitGone waits briefly for a prompt to disappear; some reappear.
 func (s *labScreen) leaves(prompt *regexp.Regexp) {
 	for end := time.Now().Add(3 * time.Second); time.Now().Before(end) && prompt.MatchString(s.text()); {
 		time.Sleep(20 * time.Millisecond)
@@ -119,7 +119,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
-		// One word brings them all back.
+		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
 		}
@@ -127,7 +127,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	})
 }
 
-// isWhole wants all three nodes in one group, with the same rows once the writes end.
+// checkSimWhole expects all three nodes in one group, with the same rows once writes stop.
 func isWhole(t *testing.T, sim *demo.Cluster) {
 	t.Helper()
 	all := []string{"db1", "db2", "db3"}
@@ -184,6 +184,72 @@ func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 		s, _ := practising(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
 		s.shows("R recovery").Press("R").shows("Enter: read the hosts").Press("Enter").shows("Recover the positions of", "this console is read-only")
 		s.Press("y").shows("this console is read-only").Press("Esc").shows("R returns to the recovery")
+		if _, err := os.Stat(s.audit); err == nil {
+			t.Error("something was written down")
+		}
+	})
+}
+
+func hasty() console.Options {
+	return console.Options{Hasty: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod", Output: io.Discard}
+}
+
+// hostsOf returns simulated hosts that call first before each command; an error fails the command.
+func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) actions.Hosts {
+	through := func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+		if err := first(name, argv); err != nil {
+			_, _ = fmt.Fprintln(stderr, err)
+			return 1, nil
+		}
+		return sim.RunOnHost(ctx, name, argv, stdout, stderr)
+	}
+	return actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
+}
+
+// TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard lets the first
+// console die in the middle; the next one goes on from the audit log.
+func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := practising(t, console.Options{Hasty: true})
+		s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Drain db", "Type shop-prod and Enter")
+		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done", "done, by IST").close()
+		well := func(string, []string) error { return nil }
+		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), hasty())
+		s.shows("a rolling restart is unfinished").Press(":", "rolling restart", "Enter").shows("not being run from here")
+		s.Press("shop-prod", "Enter").showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted").Press("Esc").shows("3 of 3 nodes Synced")
+	})
+}
+
+func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Speed: 5})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = sim.Close() })
+		var mended atomic.Bool
+		failing := func(_ string, argv []string) error {
+			if !mended.Load() && slices.Contains(argv, "start") && strings.Contains(strings.Join(argv, " "), "systemctl") {
+				return errors.New("Job for mariadb.service failed")
+			}
+			return nil
+		}
+		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), hasty()).shows("3 of 3 nodes Synced")
+		s.Press(":", "rolling restart", "Enter").shows("Drain db", "Type shop-prod").Press("shop-prod", "Enter")
+		s.showsWithin(time.Minute, "did not succeed", "Job for mariadb.service failed", "0 of 3 done", "Type shop-prod or abort and Enter to continue")
+		mended.Store(true)
+		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter to continue")
+		s.Press("abort", "Enter").shows("aborted;", "Nothing left to do")
+	})
+}
+
+func TestAReadOnlyConsoleRestartsNothing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := practising(t, console.Options{ReadOnly: true})
+		s.Press(":", "rolling restart", "Enter").shows("Refused: this console is read-only").Press("shop-prod", "Enter", "Esc")
 		if _, err := os.Stat(s.audit); err == nil {
 			t.Error("something was written down")
 		}
