@@ -16,7 +16,7 @@ type Acks struct {
 }
 
 // DefaultAcks returns the store shared by all consoles of this user.
-func KeptAcks() *Acks {
+func DefaultAcks() *Acks {
 	var a Acks
 	if dir := statefile.Dir(); dir != "" {
 		a.File.Path = filepath.Join(dir, "acknowledged.json")

@@ -13,14 +13,14 @@ type Action struct {
 	// the whole run.
 	Independent bool
 	// Exclusive refuses to start while another console is working on the cluster.
-	Alone bool
+	Exclusive bool
 	// Concurrent allows the same action to run on other nodes at the same time.
-	Besides bool
+	Concurrent bool
 	// Replan rebuilds the plan against a newer snapshot, starting at the given step. Targets are matched by
 	// Step.Target.
 	Replan func(s *model.Snapshot, session Session, p *Plan, from int) *Plan
 	// PlanAfresh rebuilds the plan as if it had just been chosen. If nil, Replan is used.
-	Anew func(s *model.Snapshot, session Session, p *Plan) *Plan
+	PlanAfresh func(s *model.Snapshot, session Session, p *Plan) *Plan
 	// Undo returns the plan that reverts a completed one. It is nil if the action cannot be undone.
 	Undo func(s *model.Snapshot, session Session, p *Plan) *Plan
 	// Execute runs one step. The outcome's stage is Verifying or a final one.
@@ -32,11 +32,11 @@ type Action struct {
 
 // Outcome is the result of executing a step.
 type Outcome struct {
-	Code  string // of the refusal, if one stopped the step
-	Stage Stage
-	Text  string
-	Ran   []string // the exact statements sent or commands started
-	Said  []string // the tail of the commands' output
+	Code   string // of the refusal, if one stopped the step
+	Stage  Stage
+	Text   string
+	Ran    []string // the exact statements sent or commands started
+	Output []string // the tail of the commands' output
 }
 
 var actionTable []*Action

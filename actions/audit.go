@@ -53,7 +53,7 @@ type AuditLine struct {
 	Plan    *auditPlan    `json:"plan,omitempty"` // for intent
 	Step    *auditStep    `json:"step,omitempty"` // for step and verified
 	Result  *auditResult  `json:"result,omitempty"`
-	Watch   *Preview      `json:"watch,omitempty"` // for armed and disarmed
+	Watch   *WatchReport  `json:"watch,omitempty"` // for armed and disarmed
 
 	Procedure *Procedure    `json:"procedure,omitempty"`
 	GivenUp   *auditGivenUp `json:"given_up,omitempty"`
@@ -127,21 +127,21 @@ type auditExclusion struct {
 }
 
 type auditStep struct {
-	Index int           `json:"index"` // into the plan's steps
-	Node  string        `json:"node"`
-	At    string        `json:"address"`
-	Ran   []string      `json:"ran,omitempty"`  // the exact statements sent
-	Said  []string      `json:"said,omitempty"` // the tail of the commands' output
-	Stage string        `json:"stage"`
-	Text  string        `json:"text,omitempty"`
-	Took  time.Duration `json:"took_ns"`
+	Index   int           `json:"index"` // into the plan's steps
+	Node    string        `json:"node"`
+	Address string        `json:"address"`
+	Ran     []string      `json:"ran,omitempty"`  // the exact statements sent
+	Output  []string      `json:"said,omitempty"` // the tail of the commands' output
+	Stage   string        `json:"stage"`
+	Text    string        `json:"text,omitempty"`
+	Took    time.Duration `json:"took_ns"`
 }
 
 type auditResult struct {
-	Stage string        `json:"stage"`
-	Text  string        `json:"text"`
-	Took  time.Duration `json:"took_ns"`
-	Came  Arrival       `json:"came,omitempty"` // how a started node caught up
+	Stage   string        `json:"stage"`
+	Text    string        `json:"text"`
+	Took    time.Duration `json:"took_ns"`
+	Arrival Arrival       `json:"came,omitempty"` // how a started node caught up
 }
 
 var stageNames = [...]string{"waiting", "running", "verifying", "done", "not yet", "stopped", "wrong"}
@@ -163,9 +163,9 @@ type auditRun struct {
 
 // begin logs a run's intent.
 func (a *Audit) begin(r *Run) (*auditRun, error) {
-	out := &auditRun{audit: a, run: r, id: token()}
+	out := &auditRun{audit: a, run: r, id: randomID()}
 	line := out.line("intent")
-	line.Plan = planned(r.Plan, r.rest.Tick)
+	line.Plan = auditPlanOf(r.Plan, r.rest.Tick)
 	return out, a.write(line)
 }
 
@@ -178,7 +178,7 @@ func (a *auditRun) line(event string) *AuditLine {
 
 func (a *auditRun) step(i int, o Outcome, took time.Duration) error {
 	line := a.line("step")
-	line.Step = &auditStep{i, a.run.Plan.Steps[i].Name, a.run.Plan.Steps[i].Node, o.Ran, o.Said, o.Stage.String(), o.Text, took}
+	line.Step = &auditStep{i, a.run.Plan.Steps[i].Name, a.run.Plan.Steps[i].Node, o.Ran, o.Output, o.Stage.String(), o.Text, took}
 	return a.audit.write(line)
 }
 
@@ -190,11 +190,11 @@ func (a *auditRun) verified(i int, stage Stage, text string, took time.Duration)
 
 func (a *auditRun) end(result Result, took time.Duration) error {
 	line := a.line("end")
-	line.Result = &auditResult{result.Stage.String(), result.Text, took, a.run.Came}
+	line.Result = &auditResult{result.Stage.String(), result.Text, took, a.run.Arrival}
 	return a.audit.write(line)
 }
 
-func planned(p *Plan, tick uint64) *auditPlan {
+func auditPlanOf(p *Plan, tick uint64) *auditPlan {
 	out := &auditPlan{
 		Title: p.Title, Part: p.Part, Level: int(p.Level), Word: p.Word, Production: p.Session.Production, Tick: tick,
 		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp,
@@ -237,7 +237,7 @@ func (a *Audit) write(line *AuditLine) error {
 	}
 	defer func() { _ = f.Close() }()
 	text = append(text, '\n')
-	if torn(f) {
+	if endsMidLine(f) {
 		text = append([]byte{'\n'}, text...)
 	}
 	if _, err := f.Write(text); err != nil {
@@ -246,7 +246,7 @@ func (a *Audit) write(line *AuditLine) error {
 	if err := f.Sync(); err != nil {
 		return err
 	}
-	return a.enter(line)
+	return a.addToJournal(line)
 }
 
 // open reopens the log for every line, to allow rotation.
@@ -261,7 +261,7 @@ func (a *Audit) open() (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := a.keep(f); err != nil {
+	if err := a.ensurePrivate(f); err != nil {
 		_ = f.Close()
 		return nil, err
 	}
@@ -269,7 +269,7 @@ func (a *Audit) open() (*os.File, error) {
 }
 
 // ensurePrivate makes sure the log is a regular file that only its owner can access.
-func (a *Audit) keep(f *os.File) error {
+func (a *Audit) ensurePrivate(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {
 		return err
@@ -288,7 +288,7 @@ func (a *Audit) keep(f *os.File) error {
 
 // endsMidLine reports whether the last line is incomplete, as after a full disk or a crash. A race with another writer
 // only causes an empty line, which readers skip.
-func torn(f *os.File) bool {
+func endsMidLine(f *os.File) bool {
 	var last [1]byte
 	end, err := f.Seek(0, io.SeekEnd)
 	if err != nil || end == 0 {
@@ -299,7 +299,7 @@ func torn(f *os.File) bool {
 }
 
 func thisConsole() *auditConsole {
-	c := &auditConsole{ID: token(), PID: os.Getpid(), Sudo: model.Printable(os.Getenv("SUDO_USER"), 64)}
+	c := &auditConsole{ID: randomID(), PID: os.Getpid(), Sudo: model.Printable(os.Getenv("SUDO_USER"), 64)}
 	c.Host, _ = os.Hostname()
 	if u, err := user.Current(); err == nil {
 		c.User = u.Username
@@ -307,26 +307,26 @@ func thisConsole() *auditConsole {
 	return c
 }
 
-func token() string {
+func randomID() string {
 	var b [8]byte
 	_, _ = rand.Read(b[:])
 	return hex.EncodeToString(b[:])
 }
 
 // WatchReport describes a watch rule in the audit log.
-type Preview struct {
+type WatchReport struct {
 	Rule    string        `json:"rule"` // as typed
 	Watched time.Duration `json:"watched_ns"`
 	Looks   int           `json:"looks"`
 	// Total counts the threads the preview would have killed, and Would lists the newest. Once the rule is disarmed,
 	// Total counts the kills it ordered.
-	Total int          `json:"total"`
-	Would []PreviewHit `json:"would_have_killed,omitempty"`
-	Why   string       `json:"why,omitempty"` // the reason for disarming
+	Total int        `json:"total"`
+	Would []WatchHit `json:"would_have_killed,omitempty"`
+	Why   string     `json:"why,omitempty"` // the reason for disarming
 }
 
 // WatchHit is a thread that matched a rule.
-type PreviewHit struct {
+type WatchHit struct {
 	At     time.Time     `json:"time"` // of the snapshot that showed it
 	Node   string        `json:"node"`
 	Thread uint64        `json:"thread"`

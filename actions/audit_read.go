@@ -11,7 +11,7 @@ import (
 
 // ReadLog reads the log for display; no decision may depend on it. Incomplete lines are skipped, and a missing log
 // counts as empty.
-func (a *Audit) Logged(cluster string) (*History, error) {
+func (a *Audit) ReadLog(cluster string) (*History, error) {
 	h := &History{}
 	err := a.Each(func(line *AuditLine) {
 		if line.Cluster == cluster {

@@ -8,7 +8,7 @@ import (
 )
 
 // beginRun logs the intent of a run.
-func begun(t *testing.T, a *Audit, id string) *auditRun {
+func beginRun(t *testing.T, a *Audit, id string) *auditRun {
 	t.Helper()
 	p := somePlan()
 	p.Action, p.Part = id, "part"
@@ -19,11 +19,11 @@ func begun(t *testing.T, a *Audit, id string) *auditRun {
 
 func TestTheLogTellsWhatWasBegunAndHowItEnded(t *testing.T) {
 	a := auditIn(t)
-	if h, err := a.Logged("shop"); err != nil || h.Runs != nil {
+	if h, err := a.ReadLog("shop"); err != nil || h.Runs != nil {
 		t.Fatalf("without a log: %+v, %v", h, err)
 	}
-	first := begun(t, a, "restart")
-	must(t, first.step(0, Outcome{Stage: Verifying, Text: "the command has ended", Said: []string{"hello"}}, time.Second))
+	first := beginRun(t, a, "restart")
+	must(t, first.step(0, Outcome{Stage: Verifying, Text: "the command has ended", Output: []string{"hello"}}, time.Second))
 	must(t, first.verified(0, Done, "Synced", time.Second))
 	must(t, first.end(Result{Stage: Done, Text: "Synced"}, time.Second))
 	f, err := os.OpenFile(a.Path, os.O_APPEND|os.O_WRONLY, 0)
@@ -31,21 +31,21 @@ func TestTheLogTellsWhatWasBegunAndHowItEnded(t *testing.T) {
 	_, err = f.WriteString(`{"v":1,"torn`)
 	must(t, err)
 	must(t, f.Close())
-	begun(t, a, "start")
-	h, err := a.Logged("shop")
+	beginRun(t, a, "start")
+	h, err := a.ReadLog("shop")
 	must(t, err)
 	if len(h.Runs) != 2 || !h.Runs[0].Ended || h.Runs[0].Stage != "done" || h.Runs[0].Steps[0].Words != "Synced" || h.Runs[0].Part != "part" ||
 		h.Runs[1].Ended || h.Runs[1].Steps[0].Stage != "waiting" || h.Runs[1].PID != os.Getpid() {
 		t.Errorf("%+v", h.Runs)
 	}
-	if other, err := a.Logged("another"); err != nil || other.Runs != nil {
+	if other, err := a.ReadLog("another"); err != nil || other.Runs != nil {
 		t.Errorf("%+v, %v", other, err)
 	}
 }
 
-func TestOfTwoThatBeginAtOnceTheFirstInTheLogGoesOn(t *testing.T) {
+func TestTheFirstOfTwoConcurrentRunsProceeds(t *testing.T) {
 	a := auditIn(t)
-	first, second := begun(t, a, "restart"), begun(t, a, "service-stop")
+	first, second := beginRun(t, a, "restart"), beginRun(t, a, "service-stop")
 	if got := a.busy("shop", first.id); got != "" {
 		t.Errorf("the first is kept back: %s", got)
 	}
@@ -56,8 +56,8 @@ func TestOfTwoThatBeginAtOnceTheFirstInTheLogGoesOn(t *testing.T) {
 	if got := a.busy("shop", second.id); got != "" {
 		t.Errorf("after the end of the first: %s", got)
 	}
-	begun(t, a, "kill-query")
-	if got := a.busy("shop", begun(t, a, "start").id); !strings.Contains(got, "another run") {
+	beginRun(t, a, "kill-query")
+	if got := a.busy("shop", beginRun(t, a, "start").id); !strings.Contains(got, "another run") {
 		t.Errorf("the stop is still on its way: %q", got)
 	}
 }
@@ -84,17 +84,17 @@ func TestPositionsOfSeveralNodesAreRecoveredAtOnce(t *testing.T) {
 	}
 }
 
-func TestAKillKeepsNobodyBack(t *testing.T) {
+func TestAKillBlocksNoOtherRun(t *testing.T) {
 	a := auditIn(t)
-	begun(t, a, "kill-query")
-	if got := a.busy("shop", begun(t, a, "start").id); got != "" {
+	beginRun(t, a, "kill-query")
+	if got := a.busy("shop", beginRun(t, a, "start").id); got != "" {
 		t.Error(got)
 	}
 }
 
 func TestAConsoleThatDiedIsToldApartFromOneAtWork(t *testing.T) {
 	a := auditIn(t)
-	begun(t, a, "restart")
+	beginRun(t, a, "restart")
 	h, err := a.History("shop")
 	must(t, err)
 	r := h.Runs[0]
@@ -107,32 +107,32 @@ func TestAConsoleThatDiedIsToldApartFromOneAtWork(t *testing.T) {
 		t.Error("no process has that number")
 	}
 	r.Host = "elsewhere"
-	if !r.Alive(now) || r.Alive(now.Add(silence)) {
+	if !r.Alive(now) || r.Alive(now.Add(remoteRunTimeout)) {
 		t.Error("on another machine, silence tells")
 	}
 	h.Runs[0].PID = 1 << 30
-	if got := h.CutOff(now); len(got) != 1 {
+	if got := h.Interrupted(now); len(got) != 1 {
 		t.Errorf("%+v", got)
 	}
 	done := h.Runs[0]
 	done.Ended = true
 	h.Runs = append(h.Runs, done)
-	if got := h.CutOff(now); got != nil {
+	if got := h.Interrupted(now); got != nil {
 		t.Errorf("something was done on the node since: %+v", got)
 	}
 	o, err := a.Others("shop", now)
 	must(t, err)
-	if len(o.Busy) != 1 || o.CutOff != nil || !strings.Contains(o.Busy[0], "started by ") {
+	if len(o.Busy) != 1 || o.Interrupted != nil || !strings.Contains(o.Busy[0], "started by ") {
 		t.Errorf("%+v", o)
 	}
 }
 
-func TestAProcedureIsReadAsItWasToldLast(t *testing.T) {
+func TestAProcedureHasItsLastLoggedState(t *testing.T) {
 	a := auditIn(t)
 	p := NewProcedure("rolling-restart")
 	for _, state := range []string{"begun", "paused"} {
 		p.State = state
-		must(t, a.Tell("shop", p, noon))
+		must(t, a.LogProcedure("shop", p, noon))
 	}
 	h, err := a.History("shop")
 	must(t, err)
@@ -144,7 +144,7 @@ func TestAProcedureIsReadAsItWasToldLast(t *testing.T) {
 func TestTheLogIsFollowedThroughHalfLinesAndRotation(t *testing.T) {
 	a := auditIn(t)
 	tail, other := Tail{Path: a.Path, Cluster: "shop"}, Tail{Path: a.Path, Cluster: "another"}
-	run := begun(t, a, "restart")
+	run := beginRun(t, a, "restart")
 	line, err := os.ReadFile(a.Path)
 	must(t, err)
 	must(t, os.WriteFile(a.Path, line[:20], 0o600))
@@ -158,7 +158,7 @@ func TestTheLogIsFollowedThroughHalfLinesAndRotation(t *testing.T) {
 	}
 	must(t, os.Rename(a.Path, a.Path+".1"))
 	must(t, run.end(Result{Stage: Done}, time.Second))
-	begun(t, a, "start")
+	beginRun(t, a, "start")
 	if got := tail.Runs(); len(got) != 2 || !got[0].Ended || got[1].Ended || first[0].Ended {
 		t.Errorf("after the rotation: %+v", got)
 	}
@@ -167,9 +167,9 @@ func TestTheLogIsFollowedThroughHalfLinesAndRotation(t *testing.T) {
 func TestWatchRulesAndDecisionsAreFollowedLikeRuns(t *testing.T) {
 	a := auditIn(t)
 	tail := Tail{Path: a.Path, Cluster: "shop"}
-	rule := NewRunner(Options{Audit: a}).LogWatch(somePlan(), &Preview{})
+	rule := NewRunner(Options{Audit: a}).LogWatch(somePlan(), &WatchReport{})
 	must(t, rule.Armed())
-	must(t, a.Tell("shop", NewProcedure("rolling-restart"), time.Now()))
+	must(t, a.LogProcedure("shop", NewProcedure("rolling-restart"), time.Now()))
 	if got := tail.Runs(); len(got) != 2 || got[0].Ended || !got[1].Ended {
 		t.Fatalf("armed: %+v", got)
 	}
@@ -182,7 +182,7 @@ func TestWatchRulesAndDecisionsAreFollowedLikeRuns(t *testing.T) {
 func TestAConsoleThatDiesIsNoticedWithoutANewLine(t *testing.T) {
 	a := auditIn(t)
 	tail := Tail{Path: a.Path, Cluster: "shop"}
-	begun(t, a, "restart")
+	beginRun(t, a, "restart")
 	if got := tail.Runs(); len(got) != 1 || got[0].Died {
 		t.Fatalf("while it lives: %+v", got)
 	}

@@ -12,9 +12,9 @@ import (
 type Tail struct {
 	Path, Cluster string
 
-	file os.FileInfo
-	read int64
-	seen History
+	file   os.FileInfo
+	offset int64
+	seen   History
 }
 
 // These limits keep a very long log cheap to follow.
@@ -25,7 +25,7 @@ const (
 
 // Runs returns the latest runs, oldest first, or nil if nothing changed.
 func (t *Tail) Runs() []PastRun {
-	text := t.more()
+	text := t.readNew()
 	changed := len(text) > 0
 	for text := range bytes.Lines(text) {
 		var line AuditLine
@@ -69,15 +69,15 @@ func (t *Tail) add(line *AuditLine) {
 }
 
 // readNew returns the lines completed since the last call.
-func (t *Tail) more() []byte {
+func (t *Tail) readNew() []byte {
 	info, err := os.Stat(t.Path)
 	if err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	if !os.SameFile(info, t.file) || info.Size() < t.read { // rotated
-		t.file, t.read = info, 0
+	if !os.SameFile(info, t.file) || info.Size() < t.offset { // rotated
+		t.file, t.offset = info, 0
 	}
-	if info.Size() == t.read {
+	if info.Size() == t.offset {
 		return nil
 	}
 	f, err := os.Open(t.Path)
@@ -85,10 +85,10 @@ func (t *Tail) more() []byte {
 		return nil
 	}
 	defer func() { _ = f.Close() }()
-	t.read = max(t.read, info.Size()-tailBytes)
-	text := make([]byte, info.Size()-t.read)
-	n, _ := f.ReadAt(text, t.read)
+	t.offset = max(t.offset, info.Size()-tailBytes)
+	text := make([]byte, info.Size()-t.offset)
+	n, _ := f.ReadAt(text, t.offset)
 	text = text[:bytes.LastIndexByte(text[:n], '\n')+1]
-	t.read += int64(len(text))
+	t.offset += int64(len(text))
 	return text
 }

@@ -43,7 +43,7 @@ func TestTheAuditLogIsForItsOwnerOnly(t *testing.T) {
 	}
 }
 
-func TestTheAuditLogTellsTheWholePlan(t *testing.T) {
+func TestTheAuditLogRecordsTheWholePlan(t *testing.T) {
 	a := auditIn(t)
 	run, err := a.begin(loggedRun(somePlan()))
 	if err != nil {
@@ -132,7 +132,7 @@ func TestNothingIsDoneThatCannotBeWrittenDown(t *testing.T) {
 		"a directory that cannot be":  {Path: filepath.Join(blocked, "audit.jsonl")},
 		"a device in place of a file": {Path: "/dev/null"},
 	} {
-		r := rehearse(t, true)
+		r := newFakeAction(t, true)
 		r.runner.Options.Audit = audit
 		if got := r.result(r.plan()); got.Stage != Stopped || !strings.Contains(got.Text, "audit log") || r.done != nil {
 			t.Errorf("%s: %+v", name, got)

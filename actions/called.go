@@ -9,7 +9,7 @@ import (
 
 // ConfirmName returns what the user types to confirm an action on a node: its name, or its address if another node
 // claims the same name. Servers choose their own names.
-func Called(s *model.Snapshot, n *model.Node) string {
+func ConfirmName(s *model.Snapshot, n *model.Node) string {
 	if slices.ContainsFunc(s.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
 		return n.Address
 	}

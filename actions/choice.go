@@ -7,11 +7,11 @@ type NodeAction struct{ ID, Name, About string }
 type NodeChoice struct {
 	ID, Name, About string
 	Section         string // menu heading
-	Now             string // current value of what it changes; "" if none or unknown
+	Current         string // current value of what it changes; "" if none or unknown
 	Level           Level  // already raised for production
 	Refused         string // why it is refused; "" if allowed
-	Seen            string // the reason, if a check failed and is not merely unproven
-	Asks            bool   // the user must type a value first
+	CertainRefusal  string // the reason, if a check failed and is not merely unproven
+	NeedsValue      bool   // the user must type a value first
 	OnHost          bool   // it runs on the node's host
-	Everywhere      bool   // planning needs the hosts of all nodes
+	AllHosts        bool   // planning needs the hosts of all nodes
 }

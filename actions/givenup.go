@@ -43,14 +43,14 @@ func (r *Runner) GiveUp(ids []string) error {
 }
 
 // DivergenceErr returns an error if the record of diverged data is unreliable.
-func (r *Runner) Remembers() error { return r.apart.Trouble() }
+func (r *Runner) DivergenceErr() error { return r.apart.Err() }
 
 func (a *Audit) givenUp(cluster string, losers []Loser, now time.Time) error {
-	return a.write(&AuditLine{Version: AuditVersion, At: now, Event: "given-up", Run: token(), Cluster: cluster, Action: "give-up", GivenUp: &auditGivenUp{losers}})
+	return a.write(&AuditLine{Version: AuditVersion, At: now, Event: "given-up", Run: randomID(), Cluster: cluster, Action: "give-up", GivenUp: &auditGivenUp{losers}})
 }
 
 // recordDivergence records that a run gave up its node's data, or replaced it by SST.
-func (r *Runner) settleApart(p *Plan, stage Stage) {
+func (r *Runner) recordDivergence(p *Plan, stage Stage) {
 	s := r.Latest()
 	if s == nil || s.Node(p.Host) == nil {
 		return
@@ -58,7 +58,7 @@ func (r *Runner) settleApart(p *Plan, stage Stage) {
 	id := p.Host
 	switch {
 	case p.Replaces && stage == Done:
-		_ = r.apart.Rebuilt(s, id, "", r.Options.Clock()) // its log and files show this too
+		_ = r.apart.MarkRebuilt(s, id, "", r.Options.Clock()) // its log and files show this too
 	case len(p.GivenUp) > 0 && !s.GivenUp(id):
 		_ = r.apart.GiveUp(s, append(givenUp(s), id), r.Options.Clock())
 	}
@@ -77,7 +77,7 @@ func givenUp(s *model.Snapshot) []string {
 
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
 // audit log can be written.
-func (r *Runner) Equal(ids []string) error {
+func (r *Runner) DeclareEqual(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)
 	}
@@ -89,11 +89,11 @@ func (r *Runner) Equal(ids []string) error {
 		return errors.New("there is no audit log, and nothing is recorded without one")
 	}
 	now := r.Options.Clock()
-	line := &AuditLine{Version: AuditVersion, At: now, Event: "rows-equal", Run: token(), Cluster: cmp.Or(r.Options.Session.Cluster, s.Cluster), Action: "equal", Equal: &auditGivenUp{auditNodes(s, ids)}}
+	line := &AuditLine{Version: AuditVersion, At: now, Event: "rows-equal", Run: randomID(), Cluster: cmp.Or(r.Options.Session.Cluster, s.Cluster), Action: "equal", Equal: &auditGivenUp{auditNodes(s, ids)}}
 	if err := r.Options.Audit.write(line); err != nil {
 		return fmt.Errorf("the audit log cannot be written: %w", err)
 	}
-	return r.apart.Equal(s, ids, now)
+	return r.apart.MarkEqual(s, ids, now)
 }
 
 func auditNodes(s *model.Snapshot, ids []string) []Loser {

@@ -8,7 +8,7 @@ import (
 
 // An old transfer's directory may remain next to newer data, which must not be called incomplete and replaced without
 // asking.
-func TestDataIsIncompleteUntilAServerHasEndedWithIt(t *testing.T) {
+func TestDataIsIncompleteUntilACleanShutdown(t *testing.T) {
 	for name, c := range map[string]struct {
 		left  []string
 		seqno int64
@@ -21,7 +21,7 @@ func TestDataIsIncompleteUntilAServerHasEndedWithIt(t *testing.T) {
 	} {
 		r := actiontest.CrashedReading()
 		r.State.Leftovers.Value, r.State.Grastate.Value.Seqno = c.left, c.seqno
-		if got := r.Halfway(); got != c.want {
+		if got := r.IncompleteSST(); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -96,7 +96,7 @@ func (h *History) add(line *AuditLine) {
 	case s != nil && s.Index >= 0 && s.Index < len(r.Steps):
 		r.Steps[s.Index].Stage, r.Steps[s.Index].Words = s.Stage, s.Text
 	case line.Result != nil:
-		r.Ended, r.Stage, r.Text, r.Came = true, line.Result.Stage, line.Result.Text, line.Result.Came
+		r.Ended, r.Stage, r.Text, r.Came = true, line.Result.Stage, line.Result.Text, line.Result.Arrival
 	}
 }
 
@@ -107,12 +107,12 @@ func (h *History) Open() []PastRun {
 
 // remoteRunTimeout is how long a run on another machine, whose process cannot be checked, may log nothing before it
 // counts as dead.
-const silence = 10 * time.Minute
+const remoteRunTimeout = 10 * time.Minute
 
 // Alive reports whether the console that started the run may still be running.
 func (r *PastRun) Alive(now time.Time) bool {
 	if name, err := os.Hostname(); err != nil || name != r.Host {
-		return now.Sub(r.Last) < silence
+		return now.Sub(r.Last) < remoteRunTimeout
 	}
 	return processAlive(r.PID)
 }
@@ -129,7 +129,7 @@ func processAlive(pid int) bool {
 }
 
 // Describe summarises an unfinished run in one line.
-func (r *PastRun) Words(now time.Time) string {
+func (r *PastRun) Describe(now time.Time) string {
 	last := ""
 	for _, s := range r.Steps {
 		if s.Stage != Waiting.String() {
@@ -153,21 +153,21 @@ func (a *Audit) busy(cluster, id string) string {
 		return a.Journal().Path + " was just removed: try again"
 	}
 	for i := range at {
-		if r := &h.Runs[i]; !r.Ended && !r.lets(&h.Runs[at]) && r.Alive(now) {
-			return "another run is in progress in this cluster: " + r.Words(now)
+		if r := &h.Runs[i]; !r.Ended && !r.allowsConcurrent(&h.Runs[at]) && r.Alive(now) {
+			return "another run is in progress in this cluster: " + r.Describe(now)
 		}
 	}
 	return ""
 }
 
-func (r *PastRun) lets(other *PastRun) bool {
+func (r *PastRun) allowsConcurrent(other *PastRun) bool {
 	kind := actionOf(r.Action)
-	return kind != nil && kind.Besides && r.Action == other.Action && !sameNode(r, other)
+	return kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
 }
 
 // Interrupted returns the runs whose console died mid-run, oldest first; they may have left work half done. A run is
 // dropped once a later one has ended on the same node.
-func (h *History) CutOff(now time.Time) []PastRun {
+func (h *History) Interrupted(now time.Time) []PastRun {
 	var out []PastRun
 	for i := range h.Runs {
 		r := &h.Runs[i]
@@ -187,8 +187,8 @@ func sameNode(a, b *PastRun) bool {
 
 // Others describes other consoles' unfinished runs on a cluster, one line each.
 type Others struct {
-	Busy   []string // still running
-	CutOff []string // their console died
+	Busy        []string // still running
+	Interrupted []string // their console died
 }
 
 // Others reads the unfinished runs from the journal.
@@ -200,20 +200,20 @@ func (a *Audit) Others(cluster string, now time.Time) (Others, error) {
 	var o Others
 	for _, r := range h.Open() {
 		if r.Alive(now) {
-			o.Busy = append(o.Busy, r.Words(now))
+			o.Busy = append(o.Busy, r.Describe(now))
 		}
 	}
-	for _, r := range h.CutOff(now) {
-		o.CutOff = append(o.CutOff, r.Words(now))
+	for _, r := range h.Interrupted(now) {
+		o.Interrupted = append(o.Interrupted, r.Describe(now))
 	}
 	return o, nil
 }
 
 // LogProcedure logs the state of a procedure.
-func (a *Audit) Tell(cluster string, p Procedure, now time.Time) error {
+func (a *Audit) LogProcedure(cluster string, p Procedure, now time.Time) error {
 	p.At, p.User = time.Time{}, "" // the line has its own
 	return a.write(&AuditLine{Version: AuditVersion, At: now, Event: "procedure", Run: p.ID, Cluster: cluster, Action: p.Kind, Procedure: &p})
 }
 
 // NewProcedure returns a procedure with a random ID.
-func NewProcedure(kind string) Procedure { return Procedure{ID: token(), Kind: kind} }
+func NewProcedure(kind string) Procedure { return Procedure{ID: randomID(), Kind: kind} }

@@ -10,20 +10,20 @@ import (
 )
 
 // NodeOptions holds the contents of a node's option files.
-type Written struct {
+type NodeOptions struct {
 	Node    string // ID
-	Written host.Part[host.Written]
+	Options host.Part[host.FileOptions]
 }
 
 // Files reads the nodes' option files concurrently and returns them in node order.
-func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []Written {
-	out := make([]Written, len(nodes))
+func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []NodeOptions {
+	out := make([]NodeOptions, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {
 		all.Go(func() {
 			name, facts := h.Of(n)
-			written := host.ReadWritten(ctx, h.Way, name, facts)
-			out[i] = Written{Node: n.ID, Written: written}
+			written := host.ReadFileOptions(ctx, h.Transport, name, facts)
+			out[i] = NodeOptions{Node: n.ID, Options: written}
 		})
 	}
 	all.Wait()
@@ -31,15 +31,15 @@ func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []Written {
 }
 
 // Setting looks up a variable or a provider option (a name with a dot) in the files.
-func (w *Written) Setting(name string) settings.FileSetting {
-	if w == nil || !w.Written.Known() {
+func (w *NodeOptions) Setting(name string) settings.FileSetting {
+	if w == nil || !w.Options.Known() {
 		return settings.FileSetting{}
 	}
-	return settings.FileSettingOf(w.Written.Value.Values, name)
+	return settings.FileSettingOf(w.Options.Value.Values, name)
 }
 
 // Capacity reads the memory, disk and SST options of a node's host.
 func (h *Hosts) Capacity(ctx context.Context, n *model.Node) host.Capacity {
 	name, facts := h.Of(n)
-	return host.ReadCapacity(ctx, h.Way, name, facts)
+	return host.ReadCapacity(ctx, h.Transport, name, facts)
 }

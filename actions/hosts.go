@@ -18,11 +18,11 @@ import (
 // Hosts is how the hosts of a cluster's nodes are reached. The zero value reaches
 // none.
 type Hosts struct {
-	Way host.Way
+	Transport host.Transport
 	// Name maps a node's address to its host. If nil, the port is stripped.
 	Name func(address string) string
 	// Custom holds configured commands that replace the defaults.
-	Own map[host.Operation][]string
+	Custom map[host.Operation][]string
 	// DefaultsFile returns the --defaults-file of the server at an address. It may be nil.
 	DefaultsFile func(address string) string
 	// User is the OS user the servers run as; mysql if empty.
@@ -30,7 +30,7 @@ type Hosts struct {
 }
 
 // Known reports whether commands can be run on hosts at all.
-func (h *Hosts) Known() bool { return h != nil && h.Way.Known() }
+func (h *Hosts) Known() bool { return h != nil && h.Transport.Known() }
 
 // Of returns a node's host name and the facts its server last reported.
 func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
@@ -41,10 +41,10 @@ func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 	} else {
 		name = n.Address
 	}
-	if n.Failure != nil && n.Failure.Kind == model.FailStranger {
+	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		name = host.Stranger
 	}
-	facts.User, facts.Unit = h.User, host.StartedUnit(h.Own)
+	facts.User, facts.Unit = h.User, host.StartedUnit(h.Custom)
 	if h.DefaultsFile != nil {
 		facts.DefaultsFile = h.DefaultsFile(n.Address)
 	}
@@ -68,9 +68,9 @@ type Reading struct {
 	// Broken is the server's error if position recovery found its data unreadable.
 	Broken string
 	// StartFailure is any other error that kept the server from recovering its position.
-	Hindered *host.Failure
-	Outdated string // why an earlier recovered position is no longer valid
-	Err      error  // why the host could not be inspected
+	StartFailure *host.Failure
+	Outdated     string // why an earlier recovered position is no longer valid
+	Err          error  // why the host could not be inspected
 	// Flavour comes from the server or else the host; "" if unknown.
 	Flavour model.Flavour
 	// Service starts and stops the server. If ServiceErr is set, it has only the configured commands.
@@ -82,7 +82,7 @@ type Reading struct {
 }
 
 // IncompleteSST reports whether a state transfer to the node never finished, leaving its data unusable.
-func (r *Reading) Halfway() bool {
+func (r *Reading) IncompleteSST() bool {
 	// A clean shutdown proves the data was complete, whatever an old transfer left behind.
 	whole := r.State.Grastate.Value != nil && r.State.Grastate.Value.Exact()
 	return slices.ContainsFunc(r.State.Leftovers.Value, func(f string) bool { return f == "sst_in_progress" || f == ".sst" && !whole })
@@ -100,13 +100,13 @@ func (r *Reading) Position() host.Position {
 }
 
 // LacksHistory reports whether grastate.dat is missing or has no history UUID.
-func (r *Reading) Torn() bool {
-	return r.State.Grastate.Value == nil || !r.State.Grastate.Value.History()
+func (r *Reading) LacksHistory() bool {
+	return r.State.Grastate.Value == nil || !r.State.Grastate.Value.HasHistory()
 }
 
 // SafeToBootstrap reports whether the server would agree to bootstrap. Without a grastate.dat it considers itself a new
 // node, and agrees.
-func (r *Reading) Safe() bool {
+func (r *Reading) SafeToBootstrap() bool {
 	g := &r.State.Grastate
 	return g.Known() && (g.Value == nil || g.Value.SafeToBootstrap)
 }
@@ -121,28 +121,28 @@ func (r *Reading) Build() galera.Build {
 }
 
 // Inspect reads a node's host. If the node never answered, it detects the server's flavour first.
-func (h *Hosts) Look(ctx context.Context, n *model.Node, now func() time.Time) *Reading {
-	return h.Glance(ctx, n, nil, now)
+func (h *Hosts) Inspect(ctx context.Context, n *model.Node, now func() time.Time) *Reading {
+	return h.Poll(ctx, n, nil, now)
 }
 
 // Poll is like Inspect, but reuses an earlier reading's scan of the data directory.
-func (h *Hosts) Glance(ctx context.Context, n *model.Node, before *Reading, now func() time.Time) *Reading {
+func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now func() time.Time) *Reading {
 	name, facts := h.Of(n)
 	if before != nil && before.State != nil && before.State.Data.Known() {
-		facts.Counted = &before.State.Data.Value
+		facts.CachedData = &before.State.Data.Value
 	}
 	r := &Reading{Node: n.ID}
-	way := h.Way.Bundled()
+	way := h.Transport.Bundled()
 	version := func() { r.Installed, r.InstalledErr = host.Installed(ctx, way, name) }
 	parts := []func(){
-		func() { r.State, r.Err = host.Look(ctx, way, name, facts) },
-		func() { r.Service, r.ServiceErr = host.Detect(ctx, way, name, facts.Flavour, h.Own) },
+		func() { r.State, r.Err = host.Inspect(ctx, way, name, facts) },
+		func() { r.Service, r.ServiceErr = host.Detect(ctx, way, name, facts.Flavour, h.Custom) },
 	}
 	if facts.Flavour != "" {
 		parts = append(parts, version)
-	} else if version(); host.OutOfReach(r.InstalledErr) {
-		r.State, r.Err, r.ServiceErr = host.Unread(name, r.InstalledErr), r.InstalledErr, r.InstalledErr
-		r.Service, parts = &host.Service{Own: h.Own}, nil
+	} else if version(); host.IsUnreachable(r.InstalledErr) {
+		r.State, r.Err, r.ServiceErr = host.UnknownState(name, r.InstalledErr), r.InstalledErr, r.InstalledErr
+		r.Service, parts = &host.Service{Custom: h.Custom}, nil
 	}
 	facts.Flavour = cmp.Or(facts.Flavour, r.Installed.Flavour)
 	r.Flavour = facts.Flavour
@@ -156,11 +156,11 @@ func (h *Hosts) Glance(ctx context.Context, n *model.Node, before *Reading, now 
 }
 
 // InspectAll inspects the nodes' hosts concurrently and returns the readings in node order.
-func (h *Hosts) LookAll(ctx context.Context, nodes []*model.Node, now func() time.Time) []*Reading {
+func (h *Hosts) InspectAll(ctx context.Context, nodes []*model.Node, now func() time.Time) []*Reading {
 	out := make([]*Reading, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {
-		all.Go(func() { out[i] = h.Look(ctx, n, now) })
+		all.Go(func() { out[i] = h.Inspect(ctx, n, now) })
 	}
 	all.Wait()
 	return out
@@ -168,37 +168,37 @@ func (h *Hosts) LookAll(ctx context.Context, nodes []*model.Node, now func() tim
 
 // Log parses the history of a node's data from its error logs.
 func (h *Hosts) Log(ctx context.Context, n *model.Node) (*apart.Log, error) {
-	told, err := h.read(ctx, n, host.ReadHistory)
+	told, err := h.readLog(ctx, n, host.ReadHistory)
 	if err != nil {
 		return nil, err
 	}
-	return apart.Read(told.Text, told.Zone), nil
+	return apart.ParseLog(told.Text, told.Zone), nil
 }
 
 // LogTail returns the unfiltered end of a node's error log.
-func (h *Hosts) LogEnd(ctx context.Context, n *model.Node) (*host.History, error) {
-	return h.read(ctx, n, host.ReadLog)
+func (h *Hosts) LogTail(ctx context.Context, n *model.Node) (*host.History, error) {
+	return h.readLog(ctx, n, host.ReadLog)
 }
 
 // readLog calls log, first detecting the flavour if the node never answered.
-func (h *Hosts) read(ctx context.Context, n *model.Node, log func(context.Context, host.Way, string, host.Facts) (*host.History, error)) (*host.History, error) {
+func (h *Hosts) readLog(ctx context.Context, n *model.Node, log func(context.Context, host.Transport, string, host.Facts) (*host.History, error)) (*host.History, error) {
 	name, facts := h.Of(n)
 	if facts.Flavour == "" {
-		switch installed, err := host.Installed(ctx, h.Way, name); {
+		switch installed, err := host.Installed(ctx, h.Transport, name); {
 		case err == nil:
 			facts.Flavour = installed.Flavour
-		case !h.Way.Contained(): // a stopped container runs no commands, but still has a log
+		case !h.Transport.InContainer(): // a stopped container runs no commands, but still has a log
 			return nil, err
 		}
 	}
-	return log(ctx, h.Way, name, facts)
+	return log(ctx, h.Transport, name, facts)
 }
 
 // Size returns the size of a node's data in bytes. flavour is used if the node never answered.
 func (h *Hosts) Size(ctx context.Context, n *model.Node, flavour model.Flavour) (int64, error) {
 	name, facts := h.Of(n)
 	facts.Flavour = cmp.Or(facts.Flavour, flavour)
-	size := host.DataSize(ctx, h.Way, name, facts)
+	size := host.DataSize(ctx, h.Transport, name, facts)
 	if !size.Known() {
 		return 0, errors.New(size.Unknown)
 	}

@@ -36,7 +36,7 @@ func journalError(err error) error {
 }
 
 // addToJournal skips kills: they neither block other runs nor wait for them.
-func (a *Audit) enter(line *AuditLine) error {
+func (a *Audit) addToJournal(line *AuditLine) error {
 	kind := actionOf(line.Action)
 	if kind != nil && kind.Independent || line.Watch != nil {
 		return nil

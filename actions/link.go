@@ -15,8 +15,8 @@ import (
 type links struct {
 	driver func(address string) (*mysql.Config, error)
 
-	mutex sync.Mutex // guards the map: nodes may be queried concurrently, one goroutine each
-	of    map[string]*Link
+	mutex  sync.Mutex // guards the map: nodes may be queried concurrently, one goroutine each
+	byNode map[string]*Link
 }
 
 // Link is a connection to one node. Its session settings are restored after a reconnect.
@@ -28,24 +28,24 @@ type Link struct {
 
 // Timeouts for connecting and for one statement.
 const (
-	dialLimit      = 5 * time.Second
-	StatementLimit = 5 * time.Second
+	dialTimeout      = 5 * time.Second
+	StatementTimeout = 5 * time.Second
 )
 
 // connect returns a connected link. The server must be the one that was sampled and must not have restarted since,
 // because a restart reuses thread IDs.
-func (l *links) to(ctx context.Context, n *model.Node) (*Link, error) {
+func (l *links) connect(ctx context.Context, n *model.Node) (*Link, error) {
 	out := l.get(n)
 	if out.Session != nil {
 		return out, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, dialLimit)
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	session, err := ask.Dial(ctx, l.driver, n.Address, n.Sample.Server.SparePort)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
-	if err = same(ctx, session, n); err == nil {
+	if err = checkSameServer(ctx, session, n); err == nil {
 		for _, sql := range out.setup {
 			if err = session.Exec(ctx, sql); err != nil {
 				break
@@ -61,21 +61,21 @@ func (l *links) to(ctx context.Context, n *model.Node) (*Link, error) {
 }
 
 // Link returns the run's connection to a node.
-func (r *Run) Link(ctx context.Context, n *model.Node) (*Link, error) { return r.links.to(ctx, n) }
+func (r *Run) Link(ctx context.Context, n *model.Node) (*Link, error) { return r.links.connect(ctx, n) }
 
 // get returns a node's link, connected or not.
 func (l *links) get(n *model.Node) *Link {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	out := l.of[n.ID]
+	out := l.byNode[n.ID]
 	if out == nil {
 		out = &Link{node: n}
-		l.of[n.ID] = out
+		l.byNode[n.ID] = out
 	}
 	return out
 }
 
-func same(ctx context.Context, s *ask.Session, n *model.Node) error {
+func checkSameServer(ctx context.Context, s *ask.Session, n *model.Node) error {
 	if s.Server.UUID != n.Sample.Server.UUID {
 		return fmt.Errorf("the server that answers at %s is not the one on screen: is it a load balancer?", n.Address)
 	}
@@ -91,41 +91,41 @@ func same(ctx context.Context, s *ask.Session, n *model.Node) error {
 
 // Exec runs one statement. A broken connection is dropped, and the next step reconnects.
 func (l *Link) Exec(ctx context.Context, sql string) error {
-	return l.execWithin(ctx, StatementLimit, sql)
+	return l.execWithin(ctx, StatementTimeout, sql)
 }
 
 func (l *Link) execWithin(ctx context.Context, limit time.Duration, sql string) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	return l.Check(l.Session.Exec(ctx, sql))
+	return l.DropIfBroken(l.Session.Exec(ctx, sql))
 }
 
 // sample reads status and variables.
-func (l *Link) look(ctx context.Context) (*model.Sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementLimit)
+func (l *Link) sample(ctx context.Context) (*model.Sample, error) {
+	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
 	defer cancel()
-	sample, err := l.Session.Look(ctx)
-	return sample, l.Check(err)
+	sample, err := l.Session.Sample(ctx)
+	return sample, l.DropIfBroken(err)
 }
 
 // Threads reads rows of the process list.
 func (l *Link) Threads(ctx context.Context, ids ...uint64) ([]model.Process, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementLimit)
+	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
 	defer cancel()
 	rows, err := l.Session.Threads(ctx, ids)
-	return rows, l.Check(err)
+	return rows, l.DropIfBroken(err)
 }
 
 // Transactions reads open transactions.
 func (l *Link) Transactions(ctx context.Context, ids ...uint64) ([]model.Transaction, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementLimit)
+	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
 	defer cancel()
 	rows, err := l.Session.Transactions(ctx, ids)
-	return rows, l.Check(err)
+	return rows, l.DropIfBroken(err)
 }
 
 // DropIfBroken closes the connection unless err is nil or came from the server. It returns err.
-func (l *Link) Check(err error) error {
+func (l *Link) DropIfBroken(err error) error {
 	if err != nil {
 		if _, _, own := ask.ServerError(err); !own {
 			l.Session.Close()
@@ -136,7 +136,7 @@ func (l *Link) Check(err error) error {
 }
 
 func (l *links) close() {
-	for _, one := range l.of {
+	for _, one := range l.byNode {
 		if one.Session != nil {
 			one.Session.Close()
 		}

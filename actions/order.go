@@ -19,7 +19,7 @@ type HostOrder struct {
 	Losers []string
 	// Ignored lists the IDs of stopped nodes whose positions do not count when choosing the bootstrap node, because
 	// their writes were given up or their data is incomplete.
-	Left []string
+	Ignored []string
 	// Others holds other consoles' runs; nil if the journal was not read.
 	Others *Others
 }
@@ -44,9 +44,9 @@ func (r *Runner) Order(ctx context.Context, node string, all bool) (HostOrder, e
 	if all {
 		nodes = s.Nodes
 	}
-	ctx, cancel := context.WithTimeout(ctx, LookLimit)
+	ctx, cancel := context.WithTimeout(ctx, InspectTimeout)
 	defer cancel()
-	o.Readings = r.recovered(r.Options.Hosts.LookAll(ctx, nodes, r.Options.Clock))
+	o.Readings = r.withRecovered(r.Options.Hosts.InspectAll(ctx, nodes, r.Options.Clock))
 	if r.Options.Audit == nil {
 		return o, nil
 	}
@@ -59,30 +59,30 @@ func (r *Runner) Order(ctx context.Context, node string, all bool) (HostOrder, e
 }
 
 // TrackReadings keeps an operation's readings available to later orders for the node.
-func (r *Runner) Remember(node string, v visit) {
+func (r *Runner) TrackReadings(node string, v readingSource) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.visited[node] = v
+	r.lastOperation[node] = v
 }
 
 // withRecovered adds the positions that earlier operations recovered.
-func (r *Runner) recovered(readings []*Reading) []*Reading {
+func (r *Runner) withRecovered(readings []*Reading) []*Reading {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for i, reading := range readings {
-		if last := r.visited[reading.Node]; last != nil {
-			readings[i] = reading.Following(last.Reading(reading.Node))
+		if last := r.lastOperation[reading.Node]; last != nil {
+			readings[i] = reading.CarryOver(last.Reading(reading.Node))
 		}
 	}
 	return readings
 }
 
 // InspectTimeout limits the inspection of hosts before and after a command.
-const LookLimit = time.Minute
+const InspectTimeout = time.Minute
 
 // Readings returns the latest readings taken by a host operation.
 func (r *Run) Readings() []*Reading {
-	if v, ok := r.Plan.Subject.(visit); ok {
+	if v, ok := r.Plan.Subject.(readingSource); ok {
 		return v.All()
 	}
 	return nil
@@ -90,4 +90,4 @@ func (r *Run) Readings() []*Reading {
 
 // MaxReadingAge is how long a reading may be used for planning. The host is always inspected again just before a
 // command.
-const ReadingLife = 2 * time.Minute
+const MaxReadingAge = 2 * time.Minute

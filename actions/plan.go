@@ -50,7 +50,7 @@ func (c *Check) Summary() string {
 }
 
 // Require returns a check that is Met if ok, and Failed otherwise.
-func Judged(ok bool, text, evidence string) Check {
+func Require(ok bool, text, evidence string) Check {
 	if ok {
 		return Check{Text: text, Evidence: evidence, Verdict: Met}
 	}
@@ -90,7 +90,7 @@ type Plan struct {
 	Cluster  string
 	Level    Level  // already raised for production
 	Word     string // what has to be typed at LevelNode and LevelCluster
-	Over     string // for host commands: the node's address and the transport
+	Route    string // for host commands: the node's address and the transport
 	Checks   []Check
 	Steps    []Step
 	Excluded []Exclusion
@@ -119,29 +119,29 @@ type Plan struct {
 
 // Refusal returns why the plan may not run: Refused, or the first precondition that is neither met nor waived. It
 // returns "" if the plan may run.
-func (p *Plan) Refuse() string {
+func (p *Plan) Refusal() string {
 	if p.Refused != "" {
 		return p.Refused
 	}
 	for _, c := range p.Checks {
 		if c.Verdict != Met && c.Verdict != Waived {
-			return c.wanted()
+			return c.refusal()
 		}
 	}
 	return ""
 }
 
 // CertainRefusal is like Refusal, but ignores preconditions that are merely unproven.
-func (p *Plan) Seen() string {
+func (p *Plan) CertainRefusal() string {
 	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict == Failed })
 	if p.Refused != "" || i < 0 {
 		return p.Refused
 	}
-	return p.Checks[i].wanted()
+	return p.Checks[i].refusal()
 }
 
 // ShortRefusal is like Refusal, but returns only the evidence, to fit in a list.
-func (p *Plan) Found() string {
+func (p *Plan) ShortRefusal() string {
 	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict != Met && c.Verdict != Waived })
 	if p.Refused != "" || i < 0 {
 		return p.Refused
@@ -150,7 +150,7 @@ func (p *Plan) Found() string {
 }
 
 // refusal describes an unmet precondition. Without the prefix it would read as if it were met.
-func (c *Check) wanted() string { return "requires that " + c.Text + "; found: " + c.Evidence }
+func (c *Check) refusal() string { return "requires that " + c.Text + "; found: " + c.Evidence }
 
 // Stage is the state of a step or a whole run.
 type Stage int

@@ -16,14 +16,14 @@ import (
 func TestAReadOnlyConsoleWritesNothingDown(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
 	audit := &Audit{Path: path, ReadOnly: true}
-	if err := audit.Tell("shop", Procedure{ID: "1"}, time.Now()); err == nil {
+	if err := audit.LogProcedure("shop", Procedure{ID: "1"}, time.Now()); err == nil {
 		t.Error("it told how a rolling restart goes on")
 	}
 	book := apart.New("")
 	r := NewRunner(Options{Audit: audit, Apart: book, Session: Session{Cluster: "shop", ReadOnly: true}})
 	s := &model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "a:1", Name: "db1", Address: "a:1"}, {ID: "b:1", Name: "db2", Address: "b:1"}}}
 	r.Observe(s)
-	if r.GiveUp([]string{"a:1"}) == nil || r.Equal([]string{"a:1", "b:1"}) == nil {
+	if r.GiveUp([]string{"a:1"}) == nil || r.DeclareEqual([]string{"a:1", "b:1"}) == nil {
 		t.Error("it decided whose rows count")
 	}
 	if book.Fill(s); len(s.Partings) > 0 {

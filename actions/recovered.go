@@ -8,18 +8,20 @@ import (
 
 // CarryOver returns r with the position recovery result of an earlier reading, if that is still valid. before may be
 // nil.
-func (r *Reading) Following(before *Reading) *Reading {
-	if before == nil || !before.tried() || r.tried() {
+func (r *Reading) CarryOver(before *Reading) *Reading {
+	if before == nil || !before.recoveryTried() || r.recoveryTried() {
 		return r
 	}
 	with := *r // readings are shared
 	if with.Outdated = ranSince(before, r); with.Outdated == "" {
-		with.Recovered, with.Broken, with.Hindered = before.Recovered, before.Broken, before.Hindered
+		with.Recovered, with.Broken, with.StartFailure = before.Recovered, before.Broken, before.StartFailure
 	}
 	return &with
 }
 
-func (r *Reading) tried() bool { return r.Recovered != nil || r.Broken != "" || r.Hindered != nil }
+func (r *Reading) recoveryTried() bool {
+	return r.Recovered != nil || r.Broken != "" || r.StartFailure != nil
+}
 
 // ranSince returns why a server may have run on the data between two readings, or "". Any server that runs writes
 // grastate.dat or its error log. A briefly unknown process state is ignored here, and checked wherever it matters.

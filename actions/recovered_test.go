@@ -28,7 +28,7 @@ func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {
 		before, now := actiontest.CrashedReading(), actiontest.CrashedReading()
 		before.Recovered = &at
 		c.change(now)
-		got := now.Following(before)
+		got := now.CarryOver(before)
 		if got.Outdated != c.outdated || (got.Recovered != nil) != (c.outdated == "") || now.Recovered != nil {
 			t.Errorf("%s: %+v, outdated %q", name, got.Recovered, got.Outdated)
 		}
@@ -37,7 +37,7 @@ func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {
 	newer.Recovered = &host.Position{UUID: at.UUID, Seqno: 8}
 	older := actiontest.CrashedReading()
 	older.Recovered = &at
-	if newer.Following(older).Recovered.Seqno != 8 || newer.Following(nil) != newer {
+	if newer.CarryOver(older).Recovered.Seqno != 8 || newer.CarryOver(nil) != newer {
 		t.Error("an older position takes the place of a newer one")
 	}
 }

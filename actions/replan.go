@@ -16,9 +16,9 @@ func Replan(s *model.Snapshot, session Session, p *Plan) *Plan {
 
 // PlanAfresh rebuilds a plan as if it had just been chosen, accepting settings that have changed since. For plans that
 // depend on no settings it equals Replan.
-func Anew(s *model.Snapshot, session Session, p *Plan) *Plan {
-	if a := actionOf(p.Action); a != nil && a.Anew != nil {
-		return a.Anew(s, session, p)
+func PlanAfresh(s *model.Snapshot, session Session, p *Plan) *Plan {
+	if a := actionOf(p.Action); a != nil && a.PlanAfresh != nil {
+		return a.PlanAfresh(s, session, p)
 	}
 	return Replan(s, session, p)
 }

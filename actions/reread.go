@@ -9,7 +9,7 @@ import (
 )
 
 // RereadOrStale is like Reread, but on error also returns the node, marked stale.
-func (r *Run) RereadOrSilent(ctx context.Context, n *model.Node) (*model.Node, error) {
+func (r *Run) RereadOrStale(ctx context.Context, n *model.Node) (*model.Node, error) {
 	fresh, err := r.Reread(ctx, n)
 	if err == nil {
 		return fresh, nil
@@ -20,8 +20,8 @@ func (r *Run) RereadOrSilent(ctx context.Context, n *model.Node) (*model.Node, e
 }
 
 // Probe retries an unreachable node: the collector retries rarely, and a node declared dead may be back.
-func (r *Run) Knock(ctx context.Context, n *model.Node) *model.Node {
-	ctx, cancel := context.WithTimeout(ctx, dialLimit)
+func (r *Run) Probe(ctx context.Context, n *model.Node) *model.Node {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	var spare model.Num
 	if n.Sample != nil {
@@ -32,7 +32,7 @@ func (r *Run) Knock(ctx context.Context, n *model.Node) *model.Node {
 		return n
 	}
 	defer session.Close()
-	sample, err := session.Look(ctx)
+	sample, err := session.Sample(ctx)
 	if err != nil {
 		return n
 	}
@@ -47,7 +47,7 @@ func (r *Run) Reread(ctx context.Context, n *model.Node) (*model.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	sample, err := l.look(ctx)
+	sample, err := l.sample(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}

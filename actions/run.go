@@ -21,15 +21,15 @@ type Result struct {
 
 // Run is a plan being executed.
 type Run struct {
-	Runner *Runner
-	Plan   *Plan
-	action *Action
-	links  links
-	audit  *auditRun
-	began  time.Time
-	seen   uint64 // tick of the snapshot that rest was built from
-	rest   *Plan  // the remaining steps, replanned
-	Came   Arrival
+	Runner   *Runner
+	Plan     *Plan
+	action   *Action
+	links    links
+	audit    *auditRun
+	began    time.Time
+	restTick uint64 // tick of the snapshot that rest was built from
+	rest     *Plan  // the remaining steps, replanned
+	Arrival  Arrival
 
 	out      chan Progress
 	cancel   chan struct{}
@@ -37,21 +37,21 @@ type Run struct {
 	finished chan struct{}
 	stopCode string // becomes Result.Code
 
-	mutex   sync.Mutex
-	steps   []Progress
-	result  Result
-	pending []Progress // undelivered updates, at most one per step
-	place   map[int]int
-	fresh   chan struct{}
+	mutex        sync.Mutex
+	steps        []Progress
+	result       Result
+	pending      []Progress // undelivered updates, at most one per step
+	pendingIndex map[int]int
+	wake         chan struct{}
 }
 
 func newRun(ctx context.Context, r *Runner, p *Plan) *Run {
 	run := &Run{
 		Runner: r, Plan: p, action: actionOf(p.Action), began: r.Options.Clock(),
 		out: make(chan Progress, len(p.Steps)+1), cancel: make(chan struct{}), finished: make(chan struct{}),
-		steps: make([]Progress, len(p.Steps)), place: make(map[int]int), fresh: make(chan struct{}, 1),
+		steps: make([]Progress, len(p.Steps)), pendingIndex: make(map[int]int), wake: make(chan struct{}, 1),
 	}
-	run.links.driver, run.links.of = r.Options.Driver, make(map[string]*Link)
+	run.links.driver, run.links.byNode = r.Options.Driver, make(map[string]*Link)
 	for i := range run.steps {
 		run.steps[i].Step = i
 	}
@@ -90,7 +90,7 @@ func (r *Run) cancelled() bool {
 }
 
 // Publish sends an update for a step, or for the whole run if Step is -1.
-func (r *Run) Tell(p Progress) {
+func (r *Run) Publish(p Progress) {
 	r.mutex.Lock()
 	if p.Step >= 0 {
 		if r.steps[p.Step] == p {
@@ -99,15 +99,15 @@ func (r *Run) Tell(p Progress) {
 		}
 		r.steps[p.Step] = p
 	}
-	if i, ok := r.place[p.Step]; ok {
+	if i, ok := r.pendingIndex[p.Step]; ok {
 		r.pending[i] = p
 	} else {
-		r.place[p.Step] = len(r.pending)
+		r.pendingIndex[p.Step] = len(r.pending)
 		r.pending = append(r.pending, p)
 	}
 	r.mutex.Unlock()
 	select {
-	case r.fresh <- struct{}{}:
+	case r.wake <- struct{}{}:
 	default:
 	}
 }
@@ -118,7 +118,7 @@ func (r *Run) deliver() {
 	defer close(r.out)
 	for {
 		select {
-		case <-r.fresh:
+		case <-r.wake:
 		case <-r.finished:
 			r.deliverLast(nil)
 			return
@@ -140,7 +140,7 @@ func (r *Run) take() []Progress {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	batch := r.pending
-	r.pending, r.place = nil, make(map[int]int)
+	r.pending, r.pendingIndex = nil, make(map[int]int)
 	return batch
 }
 
@@ -182,7 +182,7 @@ func (r *Run) run(ctx context.Context) {
 		r.end(reason)
 		return
 	}
-	r.Tell(Progress{Step: -1, Stage: Running, Text: "running"})
+	r.Publish(Progress{Step: -1, Stage: Running, Text: "running"})
 	ctx = context.WithoutCancel(ctx) // never abandon a statement in flight
 	stopped := ""
 	for i := range r.Plan.Steps {
@@ -193,7 +193,7 @@ func (r *Run) run(ctx context.Context) {
 	}
 	if steps := r.verifying(); len(steps) > 0 {
 		r.action.Verify(ctx, r, steps)
-		r.giveUp()
+		r.settleUnverified()
 	}
 	r.end(stopped)
 }
@@ -208,16 +208,16 @@ func (r *Run) admit() string {
 		return "unknown action " + r.Plan.Action
 	case o.Audit == nil:
 		return "there is no audit log, and nothing is changed without one"
-	case r.Plan.Refuse() != "":
-		return r.Plan.Refuse()
+	case r.Plan.Refusal() != "":
+		return r.Plan.Refusal()
 	case len(r.Plan.Steps) == 0:
 		return "nothing to do"
 	}
-	if reason := r.again(0); reason != "" {
+	if reason := r.replan(0); reason != "" {
 		return reason
 	}
 	for i := range r.Plan.Steps {
-		if reason := r.lost(i); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
+		if reason := r.dropReason(i); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
 			return reason
 		}
 	}
@@ -226,7 +226,7 @@ func (r *Run) admit() string {
 		return fmt.Sprintf("cannot write the audit log, so nothing is done: %v", err)
 	}
 	r.audit = audit
-	if r.action.Alone {
+	if r.action.Exclusive {
 		return o.Audit.busy(r.Plan.Cluster, audit.id)
 	}
 	return ""
@@ -236,16 +236,16 @@ func (r *Run) admit() string {
 const ReadOnly = "this console is read-only: it changes nothing"
 
 // replan rebuilds the remaining steps, once per snapshot. It returns the reason for a refusal, or "".
-func (r *Run) again(from int) string {
+func (r *Run) replan(from int) string {
 	s := r.Runner.Latest()
 	if reason := r.Runner.Stale(s); reason != "" {
 		return reason
 	}
-	if r.rest == nil || r.seen != s.Tick {
-		r.seen, r.rest = s.Tick, r.action.Replan(s, r.Runner.Options.Session, r.Plan, from)
+	if r.rest == nil || r.restTick != s.Tick {
+		r.restTick, r.rest = s.Tick, r.action.Replan(s, r.Runner.Options.Session, r.Plan, from)
 		r.rest.Tick = s.Tick
 	}
-	if reason := r.rest.Refuse(); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
+	if reason := r.rest.Refusal(); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
 		r.stopCode = r.rest.RefusalCode()
 		return reason
 	}
@@ -253,7 +253,7 @@ func (r *Run) again(from int) string {
 }
 
 // dropReason returns why a step is no longer part of the plan, or "".
-func (r *Run) lost(step int) string {
+func (r *Run) dropReason(step int) string {
 	want := &r.Plan.Steps[step]
 	for i := range r.rest.Steps {
 		if s := &r.rest.Steps[i]; s.Target == want.Target && s.Node == want.Node {
@@ -268,7 +268,7 @@ func (r *Run) lost(step int) string {
 	if want.Target < 0 {
 		return "" // an unneeded preparatory step is harmless
 	}
-	return cmp.Or(r.rest.Refuse(), "the cluster has changed: this is no longer part of the plan")
+	return cmp.Or(r.rest.Refusal(), "the cluster has changed: this is no longer part of the plan")
 }
 
 // step runs one step and returns why the run must stop, or "".
@@ -276,17 +276,17 @@ func (r *Run) step(ctx context.Context, i int) string {
 	if r.cancelled() {
 		return "cancelled"
 	}
-	if reason := r.again(i); reason != "" {
+	if reason := r.replan(i); reason != "" {
 		return reason
 	}
-	if reason := r.lost(i); reason != "" {
+	if reason := r.dropReason(i); reason != "" {
 		if !r.action.Independent {
 			return reason
 		}
 		_ = r.Record(i, Outcome{Stage: Stopped, Text: reason}, 0)
 		return ""
 	}
-	r.Tell(Progress{Step: i, Stage: Running})
+	r.Publish(Progress{Step: i, Stage: Running})
 	begin := time.Now()
 	o := r.action.Execute(ctx, r, i)
 	r.stopCode = o.Code
@@ -295,16 +295,16 @@ func (r *Run) step(ctx context.Context, i int) string {
 	}
 	if o.Stage == Verifying && !r.action.Independent {
 		r.action.Verify(ctx, r, []int{i})
-		r.giveUp()
+		r.settleUnverified()
 	}
 	if r.action.Independent {
 		return ""
 	}
-	return r.halted(i)
+	return r.haltReason(i)
 }
 
 // haltReason returns why no further step may follow this one, or "".
-func (r *Run) halted(step int) string {
+func (r *Run) haltReason(step int) string {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	switch s := &r.steps[step]; s.Stage {
@@ -321,14 +321,14 @@ func (r *Run) halted(step int) string {
 // Record logs and publishes a step's outcome.
 func (r *Run) Record(step int, o Outcome, took time.Duration) error {
 	err := r.audit.step(step, o, took)
-	r.Tell(Progress{Step: step, Stage: o.Stage, Text: o.Text})
+	r.Publish(Progress{Step: step, Stage: o.Stage, Text: o.Text})
 	return err
 }
 
 // Settle ends a step that was being verified.
 func (r *Run) Settle(step int, stage Stage, text string) {
 	_ = r.audit.verified(step, stage, text, r.Runner.Options.Clock().Sub(r.began))
-	r.Tell(Progress{Step: step, Stage: stage, Text: text})
+	r.Publish(Progress{Step: step, Stage: stage, Text: text})
 }
 
 // verifying returns the steps whose effect has not been seen yet.
@@ -345,7 +345,7 @@ func (r *Run) verifying() []int {
 }
 
 // settleUnverified marks the steps that Verify left open as NotYet.
-func (r *Run) giveUp() {
+func (r *Run) settleUnverified() {
 	for _, i := range r.verifying() {
 		r.mutex.Lock()
 		text := r.steps[i].Text
@@ -362,7 +362,7 @@ func (r *Run) giveUp() {
 func (r *Run) halt(from int, reason string) {
 	for i := from; i < len(r.Plan.Steps); i++ {
 		if s := r.stage(i); s == Waiting {
-			r.Tell(Progress{Step: i, Stage: Stopped, Text: reason})
+			r.Publish(Progress{Step: i, Stage: Stopped, Text: reason})
 		}
 	}
 }
@@ -386,10 +386,10 @@ func (r *Run) end(stopped string) {
 	r.result = result
 	r.mutex.Unlock()
 	if r.audit != nil {
-		r.Runner.settleApart(r.Plan, result.Stage)
+		r.Runner.recordDivergence(r.Plan, result.Stage)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
 			result.Text += "; the audit log could not be completed: " + model.Printable(err.Error(), 200)
 		}
 	}
-	r.Tell(Progress{Step: -1, Stage: result.Stage, Text: result.Text})
+	r.Publish(Progress{Step: -1, Stage: result.Stage, Text: result.Text})
 }

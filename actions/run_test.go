@@ -11,12 +11,12 @@ import (
 )
 
 // snapshotAt returns a snapshot taken some time after noon.
-func moment(after time.Duration) *model.Snapshot {
+func snapshotAt(after time.Duration) *model.Snapshot {
 	return &model.Snapshot{Tick: 1 + uint64(after/time.Second), At: noon.Add(after), Interval: time.Second, Cluster: "shop"}
 }
 
 // fakeAction is an action controlled by the test.
-type rehearsal struct {
+type fakeAction struct {
 	t       *testing.T
 	runner  *Runner
 	now     time.Time
@@ -27,8 +27,8 @@ type rehearsal struct {
 	ends    Stage          // the outcome of every step
 }
 
-func rehearse(t *testing.T, independent bool) *rehearsal {
-	r := &rehearsal{t: t, now: noon, ends: Done, at: func(int) {}}
+func newFakeAction(t *testing.T, independent bool) *fakeAction {
+	r := &fakeAction{t: t, now: noon, ends: Done, at: func(int) {}}
 	r.action = &Action{
 		ID: "rehearsal", Independent: independent,
 		Replan: func(s *model.Snapshot, session Session, p *Plan, from int) *Plan {
@@ -48,11 +48,11 @@ func rehearse(t *testing.T, independent bool) *rehearsal {
 	actionTable = append(actionTable, r.action)
 	t.Cleanup(func() { actionTable = actionTable[:len(actionTable)-1] })
 	r.runner = NewRunner(Options{Audit: auditIn(t), Clock: func() time.Time { return r.now }})
-	r.runner.Observe(moment(0))
+	r.runner.Observe(snapshotAt(0))
 	return r
 }
 
-func (r *rehearsal) plan() *Plan {
+func (r *fakeAction) plan() *Plan {
 	p := &Plan{Action: "rehearsal", Cluster: "shop"}
 	for i := range 3 {
 		p.Steps = append(p.Steps, Step{Node: "db1", Name: "db1", Text: fmt.Sprint("statement ", i), Target: i})
@@ -60,37 +60,37 @@ func (r *rehearsal) plan() *Plan {
 	return p
 }
 
-func (r *rehearsal) result(p *Plan) Result { return r.runner.Start(context.Background(), p).Result() }
+func (r *fakeAction) result(p *Plan) Result { return r.runner.Start(context.Background(), p).Result() }
 
 func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(r *rehearsal, p *Plan)
+		change func(r *fakeAction, p *Plan)
 		done   int // steps
 		text   string
 	}{
-		"nothing changes":      {func(*rehearsal, *Plan) {}, 3, "3 done of 3"},
-		"read-only":            {func(r *rehearsal, _ *Plan) { r.runner.Options.Session.ReadOnly = true }, 0, "read-only"},
-		"an unknown action":    {func(_ *rehearsal, p *Plan) { p.Action = "dance" }, 0, "unknown action dance"},
-		"a refused plan":       {func(_ *rehearsal, p *Plan) { p.Refused = "not today" }, 0, "not today"},
-		"a check that failed":  {func(_ *rehearsal, p *Plan) { p.Checks = []Check{{Text: "a Primary exists", Evidence: "none answers"}} }, 0, "a Primary exists; found: none answers"},
-		"nothing to do":        {func(_ *rehearsal, p *Plan) { p.Steps = nil }, 0, "nothing to do"},
-		"a stale snapshot":     {func(r *rehearsal, _ *Plan) { r.now = noon.Add(3100 * time.Millisecond) }, 0, "stale"},
-		"no snapshot":          {func(r *rehearsal, _ *Plan) { r.runner.latest = nil }, 0, "no data from the cluster"},
-		"it would be refused":  {func(r *rehearsal, _ *Plan) { r.refused = "the node left" }, 0, "the node left"},
-		"a step that fails":    {func(r *rehearsal, _ *Plan) { r.ends = Wrong }, 1, "an earlier step did not succeed"},
-		"a step to be watched": {func(r *rehearsal, _ *Plan) { r.ends = Verifying }, 3, "3 done of 3"},
-		"the world changes after the first step": {func(r *rehearsal, _ *Plan) {
+		"nothing changes":      {func(*fakeAction, *Plan) {}, 3, "3 done of 3"},
+		"read-only":            {func(r *fakeAction, _ *Plan) { r.runner.Options.Session.ReadOnly = true }, 0, "read-only"},
+		"an unknown action":    {func(_ *fakeAction, p *Plan) { p.Action = "dance" }, 0, "unknown action dance"},
+		"a refused plan":       {func(_ *fakeAction, p *Plan) { p.Refused = "not today" }, 0, "not today"},
+		"a check that failed":  {func(_ *fakeAction, p *Plan) { p.Checks = []Check{{Text: "a Primary exists", Evidence: "none answers"}} }, 0, "a Primary exists; found: none answers"},
+		"nothing to do":        {func(_ *fakeAction, p *Plan) { p.Steps = nil }, 0, "nothing to do"},
+		"a stale snapshot":     {func(r *fakeAction, _ *Plan) { r.now = noon.Add(3100 * time.Millisecond) }, 0, "stale"},
+		"no snapshot":          {func(r *fakeAction, _ *Plan) { r.runner.latest = nil }, 0, "no data from the cluster"},
+		"it would be refused":  {func(r *fakeAction, _ *Plan) { r.refused = "the node left" }, 0, "the node left"},
+		"a step that fails":    {func(r *fakeAction, _ *Plan) { r.ends = Wrong }, 1, "an earlier step did not succeed"},
+		"a step to be watched": {func(r *fakeAction, _ *Plan) { r.ends = Verifying }, 3, "3 done of 3"},
+		"the world changes after the first step": {func(r *fakeAction, _ *Plan) {
 			r.at = func(int) {
 				r.refused = "the node left"
-				r.runner.Observe(moment(time.Second))
+				r.runner.Observe(snapshotAt(time.Second))
 			}
 		}, 1, "1 done, 2 not run of 3: the node left"},
-		"the snapshots stop coming": {func(r *rehearsal, _ *Plan) {
+		"the snapshots stop coming": {func(r *fakeAction, _ *Plan) {
 			r.at = func(int) { r.now = noon.Add(4 * time.Second) }
 		}, 1, "1 done, 2 not run of 3: the data on screen is 4s old"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := rehearse(t, false)
+			r := newFakeAction(t, false)
 			p := r.plan()
 			c.change(r, p)
 			got := r.result(p)
@@ -102,7 +102,7 @@ func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 }
 
 func TestARunIsCancelledBetweenSteps(t *testing.T) {
-	r := rehearse(t, true)
+	r := newFakeAction(t, true)
 	var run *Run
 	started := make(chan struct{})
 	r.at = func(int) {
@@ -117,8 +117,8 @@ func TestARunIsCancelledBetweenSteps(t *testing.T) {
 	}
 }
 
-func TestNewsThatNobodyReadsHoldNothingUp(t *testing.T) {
-	r := rehearse(t, true)
+func TestUnreadProgressDoesNotBlockARun(t *testing.T) {
+	r := newFakeAction(t, true)
 	ctx, cancel := context.WithCancel(context.Background())
 	run := r.runner.Start(ctx, r.plan())
 	if got := run.Result(); got.Stage != Done {
@@ -127,8 +127,8 @@ func TestNewsThatNobodyReadsHoldNothingUp(t *testing.T) {
 	cancel()
 }
 
-func TestTheNewsEndWithTheResult(t *testing.T) {
-	r := rehearse(t, true)
+func TestProgressEndsWithTheResult(t *testing.T) {
+	r := newFakeAction(t, true)
 	run := r.runner.Start(context.Background(), r.plan())
 	last := make(map[int]Progress)
 	for news := range run.Progress() {
@@ -140,12 +140,12 @@ func TestTheNewsEndWithTheResult(t *testing.T) {
 	}
 }
 
-func TestObserveKeepsTheNewestAndWakesWhoWaits(t *testing.T) {
+func TestObserveKeepsTheNewestAndWakesWaiters(t *testing.T) {
 	r := NewRunner(Options{})
 	_, news := r.Observed()
 	r.Observe(nil)
-	r.Observe(moment(0))
-	r.Observe(moment(time.Second))
+	r.Observe(snapshotAt(0))
+	r.Observe(snapshotAt(time.Second))
 	<-news
 	if got := r.Latest(); got.Tick != 2 {
 		t.Errorf("tick %d", got.Tick)

@@ -23,10 +23,10 @@ type Options struct {
 	// Audit is the log; without one every action is refused.
 	Audit *Audit
 	// Apart is the shared record of diverged data. If nil, the runner uses the snapshots and its own decisions.
-	Apart *apart.Book
+	Apart *apart.Store
 	Clock func() time.Time // nil: time.Now
 	// VerifyTimeout is how long to wait for an effect before a step ends as NotYet. The default is 10 s.
-	Patience time.Duration
+	VerifyTimeout time.Duration
 }
 
 // Logs returns the nodes' parsed error logs, by node ID.
@@ -36,16 +36,16 @@ func (r *Runner) Logs() map[string]*apart.Log { return r.apart.Logs() }
 type Runner struct {
 	Options Options
 
-	mutex  sync.Mutex
-	latest *model.Snapshot
-	apart  *apart.Book
-	news   chan struct{} // closed and replaced with every snapshot
+	mutex   sync.Mutex
+	latest  *model.Snapshot
+	apart   *apart.Store
+	updated chan struct{} // closed and replaced with every snapshot
 	// lastOperation holds each node's latest host operation, for its readings.
-	visited map[string]visit
+	lastOperation map[string]readingSource
 }
 
 // readingSource provides the readings taken by a host operation.
-type visit interface {
+type readingSource interface {
 	// Reading returns a node's latest reading, or nil.
 	Reading(node string) *Reading
 	// All returns the latest reading of every node.
@@ -57,11 +57,11 @@ func NewRunner(o Options) *Runner {
 	if o.Clock == nil {
 		o.Clock = time.Now
 	}
-	if o.Patience == 0 {
-		o.Patience = 10 * time.Second
+	if o.VerifyTimeout == 0 {
+		o.VerifyTimeout = 10 * time.Second
 	}
 	return &Runner{
-		Options: o, news: make(chan struct{}), apart: cmp.Or(o.Apart, apart.New("")), visited: map[string]visit{},
+		Options: o, updated: make(chan struct{}), apart: cmp.Or(o.Apart, apart.New("")), lastOperation: map[string]readingSource{},
 	}
 }
 
@@ -73,8 +73,8 @@ func (r *Runner) Observe(s *model.Snapshot) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.latest = s
-	close(r.news)
-	r.news = make(chan struct{})
+	close(r.updated)
+	r.updated = make(chan struct{})
 }
 
 // Latest returns the newest snapshot, or nil before the first.
@@ -89,14 +89,14 @@ func (r *Runner) Observed() (*model.Snapshot, <-chan struct{}) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.latest == nil {
-		return nil, r.news
+		return nil, r.updated
 	}
 	now := *r.latest
 	r.apart.Fill(&now)
 	if r.Options.Apart == nil {
 		now.Partings = slices.Concat(r.latest.Partings, now.Partings)
 	}
-	return &now, r.news
+	return &now, r.updated
 }
 
 // Stale returns why the snapshot is too old to act on, or "".
@@ -104,14 +104,14 @@ func (r *Runner) Stale(s *model.Snapshot) string {
 	if s == nil {
 		return "no data from the cluster yet"
 	}
-	if age := r.Options.Clock().Sub(s.At); age > Freshness(s) {
+	if age := r.Options.Clock().Sub(s.At); age > MaxAge(s) {
 		return fmt.Sprintf("the data on screen is %s old: no action is run on stale data", age.Round(100*time.Millisecond))
 	}
 	return ""
 }
 
 // MaxAge returns how old a snapshot or sample may be for an action: three intervals, but at least 3 s.
-func Freshness(s *model.Snapshot) time.Duration { return max(3*s.Interval, 3*time.Second) }
+func MaxAge(s *model.Snapshot) time.Duration { return max(3*s.Interval, 3*time.Second) }
 
 // Start runs a plan in the background. Cancelling ctx ends the run after the statement in flight.
 func (r *Runner) Start(ctx context.Context, p *Plan) *Run {

@@ -15,8 +15,8 @@ const (
 	errDenied    = 1227 // ER_SPECIFIC_ACCESS_DENIED_ERROR
 	errArguments = 1210 // ER_WRONG_ARGUMENTS: the provider rejects it for now
 	errValue     = 1231 // ER_WRONG_VALUE_FOR_VAR
-	errKind      = 1232 // ER_WRONG_TYPE_FOR_VAR
-	errFixed     = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read-only or session-only
+	errType      = 1232 // ER_WRONG_TYPE_FOR_VAR
+	errReadOnly  = 1238 // ER_INCORRECT_GLOBAL_LOCAL_VAR: read-only or session-only
 	errNotReady  = 1047 // ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for application use"
 )
 
@@ -25,7 +25,7 @@ const (
 const DirtyReads = "SET SESSION wsrep_dirty_reads = ON"
 
 // RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
-func Refuses(n *model.Node) bool {
+func RejectsQueries(n *model.Node) bool {
 	value, ok := n.Running("wsrep_reject_queries")
 	return n.Status().Ready == model.Off || ok && !strings.EqualFold(value, "NONE")
 }
@@ -34,7 +34,7 @@ func Refuses(n *model.Node) bool {
 func Quoted(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
 
 // Prepare runs a statement that sets up the session, and repeats it after a reconnect.
-func (l *Link) Ready(ctx context.Context, sql string) Outcome {
+func (l *Link) Prepare(ctx context.Context, sql string) Outcome {
 	if err := l.Exec(ctx, sql); err != nil {
 		return Outcome{Stage: Wrong, Text: model.Printable(err.Error(), 300), Ran: []string{sql}}
 	}
@@ -44,7 +44,7 @@ func (l *Link) Ready(ctx context.Context, sql string) Outcome {
 
 // Apply sends a statement that changes something. Neither OK nor a timeout proves the result, so both lead to
 // Verifying; a server error is final.
-func (l *Link) Order(ctx context.Context, limit time.Duration, sql string) Outcome {
+func (l *Link) Apply(ctx context.Context, limit time.Duration, sql string) Outcome {
 	return l.send(ctx, limit, sql, notRun)
 }
 
@@ -67,20 +67,20 @@ func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) 
 
 // ApplyTimeout limits a statement that changes something: PXC delays changes to pxc_maint_mode, and messages to the
 // group block until it responds.
-const OrderLimit = 20 * time.Second
+const ApplyTimeout = 20 * time.Second
 
 // refusal explains a server error.
 func refusal(s *model.Server, code uint16, text string) string {
 	switch code {
 	case errDenied:
-		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", setGrant(s, text), code, text)
+		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", requiredPrivilege(s, text), code, text)
 	case errArguments:
 		return fmt.Sprintf("the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
 	case errValue:
 		return fmt.Sprintf("the server rejects the value for now (error %d: %s)", code, text)
-	case errKind:
+	case errType:
 		return fmt.Sprintf("wrong type of value for this setting (error %d: %s)", code, text)
-	case errFixed:
+	case errReadOnly:
 		return fmt.Sprintf("it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
 	case errNotReady:
 		return fmt.Sprintf("the node is not ready (error %d)", code)
@@ -88,7 +88,7 @@ func refusal(s *model.Server, code uint16, text string) string {
 	return fmt.Sprintf("error %d: %s", code, text)
 }
 
-func setGrant(s *model.Server, text string) string {
+func requiredPrivilege(s *model.Server, text string) string {
 	switch {
 	case strings.Contains(text, "SHUTDOWN"):
 		return "SHUTDOWN"

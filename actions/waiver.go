@@ -14,7 +14,7 @@ type Waiver struct {
 	Risk  string // what happens if the phrase is untrue
 	Words string // exactly what has to be typed: "db3 is dead"
 	// Deliberate means the precondition is known to be false, so Risk applies regardless.
-	Meant bool
+	Deliberate bool
 }
 
 // Waivers returns the waivers still needed to run a refused plan, in check order. It returns nil if the plan may run,

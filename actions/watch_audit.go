@@ -14,12 +14,12 @@ type WatchLog struct {
 }
 
 // LogWatch returns the log for a rule that p is about to arm. It writes nothing yet.
-func (r *Runner) LogWatch(p *Plan, found *Preview) *WatchLog {
-	out := &WatchLog{audit: r.Options.Audit, clock: r.Options.Clock, refuse: p.Refuse()}
+func (r *Runner) LogWatch(p *Plan, found *WatchReport) *WatchLog {
+	out := &WatchLog{audit: r.Options.Audit, clock: r.Options.Clock, refuse: p.Refusal()}
 	if r.Options.Session.ReadOnly {
 		out.refuse = ReadOnly
 	}
-	out.line = AuditLine{Version: AuditVersion, Run: token(), Cluster: p.Cluster, Action: p.Action, Plan: planned(p, p.Tick), Watch: found}
+	out.line = AuditLine{Version: AuditVersion, Run: randomID(), Cluster: p.Cluster, Action: p.Action, Plan: auditPlanOf(p, p.Tick), Watch: found}
 	return out
 }
 
@@ -43,6 +43,6 @@ func (l *WatchLog) Armed() error {
 func (l *WatchLog) Disarmed(why string, ordered int) error {
 	line := l.line
 	line.At, line.Event, line.Plan = l.clock(), "disarmed", nil
-	line.Watch = &Preview{Rule: l.line.Watch.Rule, Watched: l.line.Watch.Watched, Looks: l.line.Watch.Looks, Total: ordered, Why: why}
+	line.Watch = &WatchReport{Rule: l.line.Watch.Rule, Watched: l.line.Watch.Watched, Looks: l.line.Watch.Looks, Total: ordered, Why: why}
 	return l.audit.write(&line)
 }

@@ -12,7 +12,7 @@ func (r *Run) Watch(steps []int, timeout time.Duration, check func(step int) (St
 		for _, i := range steps {
 			stage, text := check(i)
 			if stage == Verifying {
-				r.Tell(Progress{i, stage, text})
+				r.Publish(Progress{i, stage, text})
 				open = append(open, i)
 				continue
 			}

@@ -11,7 +11,7 @@ import (
 // it returns nil if the logs do not show that. An empty gcomm:// does this to a cluster that was down: every joiner
 // gets the founder's data.
 func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
-	history := groupsHistory(s)
+	history := primaryHistory(s)
 	founder := founderOf(s, logs, history)
 	if founder == nil || history == "" {
 		return nil
@@ -23,19 +23,19 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 		if l == nil || n == founder {
 			continue
 		}
-		had, since, over := l.Former, l.Known, true
+		had, since, over := l.Former, l.FormerSince, true
 		if l.history != history { // its data is still there
-			had, since, over = Position{l.history, l.at}, l.since, false
+			had, since, over = Position{l.history, l.seqno}, l.since, false
 		}
 		// Only data from before the bootstrap counts, not that of a node that diverged later and was rebuilt.
 		if had.History != "" && since.Before(f.At) && had.History != history && (had.History != base.History || had.Seqno > base.Seqno) {
-			f.Without = append(f.Without, model.Former{Node: n.ID, History: had.History, Seqno: had.Seqno, Replaced: over})
+			f.Without = append(f.Without, model.FormerPosition{Node: n.ID, History: had.History, Seqno: had.Seqno, Replaced: over})
 		}
 	}
 	if f.Without == nil {
 		return nil
 	}
-	slices.SortStableFunc(f.Without, func(a, b model.Former) int { return cmp.Compare(b.Seqno, a.Seqno) })
+	slices.SortStableFunc(f.Without, func(a, b model.FormerPosition) int { return cmp.Compare(b.Seqno, a.Seqno) })
 	if base.History == f.Without[0].History {
 		f.Base = model.N(base.Seqno)
 	}
@@ -45,7 +45,7 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 // founderOf returns the node that recently started a history alone, or nil.
 func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.Node {
 	for _, n := range s.Nodes {
-		if l := logs[n.ID]; l != nil && l.Founded != nil && l.history == history && s.At.Sub(l.Founded.At) < lately {
+		if l := logs[n.ID]; l != nil && l.Founded != nil && l.history == history && s.At.Sub(l.Founded.At) < recentWindow {
 			return n
 		}
 	}
@@ -53,8 +53,8 @@ func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.N
 }
 
 // primaryHistory returns the state UUID of the only Primary Component, or "".
-func groupsHistory(s *model.Snapshot) string {
-	if c := sole(s); c != nil {
+func primaryHistory(s *model.Snapshot) string {
+	if c := solePrimary(s); c != nil {
 		for _, id := range c.Nodes {
 			if n := s.Node(id); n.Up() && n.Status().InPrimary() {
 				return historyOf(n)
@@ -65,15 +65,15 @@ func groupsHistory(s *model.Snapshot) string {
 }
 
 // FillFounded records the result of Founded in an unpublished snapshot.
-func (b *Book) Begun(s *model.Snapshot) {
+func (b *Store) FillFounded(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	s.Founded = Founded(s, b.logs)
 }
 
 // saveFormer saves the current position before data of another history replaces it.
-func (l *Log) ends(by string) {
-	if l.history != "" && l.history != by && l.at >= 0 {
-		l.Former, l.Known = Position{l.history, l.at}, l.since
+func (l *Log) saveFormer(by string) {
+	if l.history != "" && l.history != by && l.seqno >= 0 {
+		l.Former, l.FormerSince = Position{l.history, l.seqno}, l.since
 	}
 }

@@ -18,175 +18,175 @@ type Log struct {
 	Donor  string
 	// ExitLine is the log line that explains why the node left the group on its own (a conflicting view, or a vote). It
 	// is cleared when the node rejoins.
-	Ended  string
-	Reason model.ExitReason
+	ExitLine string
+	Reason   model.ExitReason
 
 	// ZeroUUIDView is the last view since the last SST in which the node was Primary without a state UUID. No other
 	// group has what was written in it.
-	Nameless *View
+	ZeroUUIDView *View
 
 	// Started is the position at the last server start.
 	Started Position
 
 	// Former is the last position in the previous history, which the log covers from FormerSince on. Founded is the
 	// view in which the node started the current history alone.
-	Former  Position
-	Known   time.Time
-	Founded *View
+	Former      Position
+	FormerSince time.Time
+	Founded     *View
 
-	history string
-	since   time.Time // when the history first appears in the log
-	now     time.Time // of the entry being applied
-	held    []stretch
-	earlier [][]stretch // data replaced since; it may have been donated to others
-	at      int64       // lower bound of the current seqno
-	lives   bool        // still in its last view at the end of the log
-	begun   bool        // the log includes a server start
+	history    string
+	since      time.Time // when the history first appears in the log
+	now        time.Time // of the entry being applied
+	segments   []segment
+	earlier    [][]segment // data replaced since; it may have been donated to others
+	seqno      int64       // lower bound of the current seqno
+	inView     bool        // still in its last view at the end of the log
+	hasStartup bool        // the log includes a server start
 }
 
-var reasonOf = map[kind]model.ExitReason{reversed: model.ExitReversed, conflict: model.ExitConflict, outvoted: model.ExitOutvoted}
+var reasonOf = map[kind]model.ExitReason{kindReversed: model.ExitReversed, kindConflict: model.ExitConflict, kindOutvoted: model.ExitOutvoted}
 
 // segment is a range of seqnos ordered by one view. Its first event is the view itself; view is nil if the log does not
 // show it.
-type stretch struct {
+type segment struct {
 	from, to int64
 	view     *View
 	donor    string // the IST donor
 }
 
-const open = math.MaxInt64
+const openEnd = math.MaxInt64
 
 // ParseLog parses an error log; zone is the host's time zone.
-func Read(text string, zone *time.Location) *Log {
+func ParseLog(text string, zone *time.Location) *Log {
 	p := parse(text, zone)
-	l := &Log{Name: p.name, UID: p.uid, Started: p.initial, at: -1}
+	l := &Log{Name: p.name, UID: p.uid, Started: p.initial, seqno: -1}
 	for i := range p.entries {
 		e := &p.entries[i]
 		if l.From.IsZero() {
 			l.From = e.at
 		}
-		l.take(e, p.name)
+		l.apply(e, p.name)
 	}
 	return l
 }
 
-func (l *Log) take(e *entry, name string) {
+func (l *Log) apply(e *entry, name string) {
 	l.now = e.at
 	switch e.kind {
-	case started:
-		l.begun = true
-		l.stop(e.pos)
-	case left:
+	case kindStart:
+		l.hasStartup = true
+		l.truncate(e.pos)
+	case kindLeft:
 		if e.pos.History == l.history || !e.pos.known() {
-			l.stop(e.pos)
+			l.truncate(e.pos)
 		}
-	case caughtUp:
-		l.stop(Position{l.history, e.pos.Seqno})
-		l.held = append(l.held, stretch{from: e.pos.Seqno + 1, to: open, donor: e.donors[name]})
-	case copied:
-		l.begin(e.pos.History)
-		l.Copied, l.Donor, l.Nameless = e.at, e.donors[name], nil
-		l.at = e.pos.Seqno
+	case kindIST:
+		l.truncate(Position{l.history, e.pos.Seqno})
+		l.segments = append(l.segments, segment{from: e.pos.Seqno + 1, to: openEnd, donor: e.donors[name]})
+	case kindSST:
+		l.reset(e.pos.History)
+		l.Copied, l.Donor, l.ZeroUUIDView = e.at, e.donors[name], nil
+		l.seqno = e.pos.Seqno
 		if v := e.view; v != nil && v.History == l.history {
-			l.held = append(l.held, stretch{from: v.Seqno, to: open, view: v})
+			l.segments = append(l.segments, segment{from: v.Seqno, to: openEnd, view: v})
 		}
-	case viewed:
+	case kindView:
 		if e.view.Own {
-			l.Ended, l.Reason = "", ""
+			l.ExitLine, l.Reason = "", ""
 		}
-		l.enter(e.view)
-	case nameless:
-		l.Nameless = e.view
+		l.enterView(e.view)
+	case kindZeroUUID:
+		l.ZeroUUIDView = e.view
 	default:
-		l.Ended, l.Reason = e.text, reasonOf[e.kind]
+		l.ExitLine, l.Reason = e.text, reasonOf[e.kind]
 	}
 }
 
 // reset starts over with data that is unrelated to the previous data.
-func (l *Log) begin(history string) {
-	l.ends(history)
-	if n := len(l.held); n > 0 {
-		l.held[n-1].to = l.end(&l.held[n-1])
-		l.earlier = append(l.earlier, l.held)
+func (l *Log) reset(history string) {
+	l.saveFormer(history)
+	if n := len(l.segments); n > 0 {
+		l.segments[n-1].to = l.end(&l.segments[n-1])
+		l.earlier = append(l.earlier, l.segments)
 	}
 	l.Founded, l.since = nil, l.now
-	l.history, l.held, l.at, l.lives = history, nil, -1, false
+	l.history, l.segments, l.seqno, l.inView = history, nil, -1, false
 	l.Copied, l.Donor = time.Time{}, ""
 }
 
 // truncate ends the segments at a position. If that is unknown, as after a crash, the next position in the log ends
 // them.
-func (l *Log) stop(at Position) {
-	l.lives = false
-	if !at.known() || len(l.held) == 0 {
+func (l *Log) truncate(at Position) {
+	l.inView = false
+	if !at.known() || len(l.segments) == 0 {
 		return
 	}
 	if at.History != l.history {
-		l.begin(at.History) // the data directory was replaced
+		l.reset(at.History) // the data directory was replaced
 		return
 	}
 	// A crash can lose more than the last view: whatever was not on disk yet is received again.
-	for n := len(l.held); n > 0 && l.held[n-1].to > at.Seqno; n-- {
-		if l.held[n-1].to = at.Seqno; l.held[n-1].from <= at.Seqno {
+	for n := len(l.segments); n > 0 && l.segments[n-1].to > at.Seqno; n-- {
+		if l.segments[n-1].to = at.Seqno; l.segments[n-1].from <= at.Seqno {
 			break
 		}
-		l.held = l.held[:n-1]
+		l.segments = l.segments[:n-1]
 	}
-	l.at = at.Seqno
+	l.seqno = at.Seqno
 }
 
-func (l *Log) enter(v *View) {
+func (l *Log) enterView(v *View) {
 	if v.History != l.history {
-		if l.begin(v.History); v.Own && v.Seqno == 1 && len(v.Members) == 1 {
+		if l.reset(v.History); v.Own && v.Seqno == 1 && len(v.Members) == 1 {
 			l.Founded = v
 		}
 	}
-	if n := len(l.held); n > 0 {
-		last := &l.held[n-1]
+	if n := len(l.segments); n > 0 {
+		last := &l.segments[n-1]
 		if last.view != nil && last.view.same(v) {
-			l.lives = true
+			l.inView = true
 			return // the view that came with a transfer
 		}
-		if last.to == open {
+		if last.to == openEnd {
 			last.to = v.Seqno - 1
 		}
 		if last.to < last.from {
-			l.held = l.held[:n-1]
+			l.segments = l.segments[:n-1]
 		}
 	}
-	l.held = append(l.held, stretch{from: v.Seqno, to: open, view: v})
-	l.at, l.lives = max(l.at, v.Seqno), true
+	l.segments = append(l.segments, segment{from: v.Seqno, to: openEnd, view: v})
+	l.seqno, l.inView = max(l.seqno, v.Seqno), true
 }
 
 // end returns the last seqno that a segment is certain to include.
-func (l *Log) end(s *stretch) int64 {
-	if s.to == open {
-		return max(s.from, l.at)
+func (l *Log) end(s *segment) int64 {
+	if s.to == openEnd {
+		return max(s.from, l.seqno)
 	}
 	return s.to
 }
 
 // SetPosition supplies the node's position, since a log does not show what was written in its last view. It must have
 // been sampled before the log was read: a later one may belong to a view that this log lacks.
-func (l *Log) Stands(history string, seqno int64) {
+func (l *Log) SetPosition(history string, seqno int64) {
 	if history == l.history {
-		l.at = max(l.at, seqno)
+		l.seqno = max(l.seqno, seqno)
 	}
 }
 
 // lastView returns the node's last view, or nil if the log does not show it.
-func (l *Log) last() *View {
-	if len(l.held) == 0 {
+func (l *Log) lastView() *View {
+	if len(l.segments) == 0 {
 		return nil
 	}
-	return l.held[len(l.held)-1].view
+	return l.segments[len(l.segments)-1].view
 }
 
 // LatestView returns the newest of the logs' last views, or nil.
-func Latest(logs map[string]*Log) *View {
+func LatestView(logs map[string]*Log) *View {
 	var newest *View
 	for _, l := range logs {
-		if v := l.last(); v != nil && (newest == nil || v.At.After(newest.At)) {
+		if v := l.lastView(); v != nil && (newest == nil || v.At.After(newest.At)) {
 			newest = v
 		}
 	}
@@ -194,9 +194,9 @@ func Latest(logs map[string]*Log) *View {
 }
 
 // viewAt returns the view that ordered a seqno, or nil if the node lacks that seqno or the view is unknown.
-func (l *Log) order(seqno int64) *View {
-	for i := range l.held {
-		if x := &l.held[i]; x.from <= seqno && seqno <= l.end(x) {
+func (l *Log) viewAt(seqno int64) *View {
+	for i := range l.segments {
+		if x := &l.segments[i]; x.from <= seqno && seqno <= l.end(x) {
 			return x.view
 		}
 	}
@@ -217,9 +217,9 @@ func Compare(a, b *Log) *Fork {
 		return nil
 	}
 	var first *Fork
-	for i := range a.held {
-		for j := range b.held {
-			x, y := &a.held[i], &b.held[j]
+	for i := range a.segments {
+		for j := range b.segments {
+			x, y := &a.segments[i], &b.segments[j]
 			if x.view == nil || y.view == nil || x.view.same(y.view) {
 				continue
 			}
@@ -232,18 +232,18 @@ func Compare(a, b *Log) *Fork {
 			}
 		}
 	}
-	return cmp.Or(first, ahead(a, b), ahead(b, a))
+	return cmp.Or(first, forkAhead(a, b), forkAhead(b, a))
 }
 
 // forkAhead detects that a has moved past b's position in a different view: b will reuse those seqnos for other writes.
-func ahead(a, b *Log) *Fork {
-	if len(a.held) == 0 || len(b.held) == 0 {
+func forkAhead(a, b *Log) *Fork {
+	if len(a.segments) == 0 || len(b.segments) == 0 {
 		return nil
 	}
-	last := &b.held[len(b.held)-1]
+	last := &b.segments[len(b.segments)-1]
 	at := b.end(last)
-	for i := range a.held {
-		x := &a.held[i]
+	for i := range a.segments {
+		x := &a.segments[i]
 		if x.view == nil || last.view == nil || x.from > at || a.end(x) <= at || x.view.same(last.view) {
 			continue
 		}
@@ -260,4 +260,4 @@ func later(a, b time.Time) time.Time {
 }
 
 // Traced reports whether the log shows where any of the node's write-sets came from.
-func (l *Log) Traced() bool { return l != nil && len(l.held) > 0 }
+func (l *Log) Traced() bool { return l != nil && len(l.segments) > 0 }

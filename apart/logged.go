@@ -9,16 +9,16 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-type told struct {
+type nodeLog struct {
 	node *model.Node
 	log  *Log
 }
 
 // applyLogs records the SSTs and forks that the logs show, and reports whether anything changed.
-func (r *record) logged(s *model.Snapshot, logs []told) bool {
+func (r *record) applyLogs(s *model.Snapshot, logs []nodeLog) bool {
 	byAge := slices.SortedFunc(slices.Values(logs), byCopy)
-	next := forked(logs)
-	changed := r.widen(s, logs, next)
+	next := loggedPartings(logs)
+	changed := r.extendSides(s, logs, next)
 	for _, t := range byAge {
 		if t.log.Copied.IsZero() {
 			continue
@@ -27,9 +27,9 @@ func (r *record) logged(s *model.Snapshot, logs []told) bool {
 		if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Name == t.log.Donor }); i >= 0 {
 			donor = s.Nodes[i].ID
 		}
-		changed = r.copied(s, t.node.ID, donor, t.log.Copied) || changed
+		changed = r.applySST(s, t.node.ID, donor, t.log.Copied) || changed
 	}
-	changed = r.agreed(s, logs) || changed
+	changed = r.closeConverged(s, logs) || changed
 	for i := range next {
 		if !r.confirmed(s, &next[i]) {
 			r.add(s, next[i])
@@ -41,7 +41,7 @@ func (r *record) logged(s *model.Snapshot, logs []told) bool {
 
 // extendSides adds nodes that hold a side's data but whose logs were read after the parting was found: one may be a
 // donor. It skips partings that the logs still show, which are recorded again in full.
-func (r *record) widen(s *model.Snapshot, logs []told, next []parting) bool {
+func (r *record) extendSides(s *model.Snapshot, logs []nodeLog, next []parting) bool {
 	changed := false
 	for i := range r.Partings {
 		p := &r.Partings[i]
@@ -49,16 +49,16 @@ func (r *record) widen(s *model.Snapshot, logs []told, next []parting) bool {
 			continue
 		}
 		for _, t := range logs {
-			order := t.log.order(p.Fork.V)
+			order := t.log.viewAt(p.Fork.V)
 			if order == nil || slices.ContainsFunc(p.Members, func(m member) bool { return m.find(s.Nodes) == t.node }) {
 				continue
 			}
-			at := slices.IndexFunc(logs, func(o told) bool {
-				m, own := p.at(s, o.node.ID), o.log.order(p.Fork.V)
+			at := slices.IndexFunc(logs, func(o nodeLog) bool {
+				m, own := p.memberFor(s, o.node.ID), o.log.viewAt(p.Fork.V)
 				return m != nil && m.At.Equal(o.log.Copied) && own != nil && own.same(order)
 			})
 			if at >= 0 {
-				p.Members = append(p.Members, memberOf(t.node, p.at(s, logs[at].node.ID).Side))
+				p.Members = append(p.Members, memberOf(t.node, p.memberFor(s, logs[at].node.ID).Side))
 				changed = true
 			}
 		}
@@ -67,9 +67,9 @@ func (r *record) widen(s *model.Snapshot, logs []told, next []parting) bool {
 }
 
 // loggedPartings returns all partings that the logs show, oldest first.
-func forked(logs []told) []parting {
+func loggedPartings(logs []nodeLog) []parting {
 	type pair struct {
-		a, b told
+		a, b nodeLog
 		fork *Fork
 	}
 	var pairs []pair
@@ -83,7 +83,7 @@ func forked(logs []told) []parting {
 	var out []parting
 	for len(pairs) > 0 {
 		first := slices.MinFunc(pairs, func(a, b pair) int { return cmp.Compare(a.fork.Seqno, b.fork.Seqno) }).fork
-		p, side := at(logs, first)
+		p, side := partingAt(logs, first)
 		out = append(out, p)
 		pairs = slices.DeleteFunc(pairs, func(c pair) bool {
 			x, known := side[c.a.node.ID]
@@ -96,11 +96,11 @@ func forked(logs []told) []parting {
 
 // partingAt returns the parting at a fork, and the side of each node that took part or has since received a side's
 // data. Nodes that were absent have no side.
-func at(logs []told, f *Fork) (p parting, side map[string]int) {
+func partingAt(logs []nodeLog, f *Fork) (p parting, side map[string]int) {
 	p, side = parting{Since: f.At, Fork: model.N(f.Seqno), Known: model.PartingLogged}, map[string]int{}
 	var orders []*View
 	for _, t := range logs {
-		v := t.log.order(f.Seqno)
+		v := t.log.viewAt(f.Seqno)
 		if v == nil || v.History != f.A.History {
 			continue
 		}
@@ -109,37 +109,37 @@ func at(logs []told, f *Fork) (p parting, side map[string]int) {
 			i, orders = len(orders), append(orders, v)
 			p.Proof = append(p.Proof, model.Evidence{
 				Node: t.node.Name, Variable: "error log",
-				Value: fmt.Sprintf("from seqno %d on in the group of %s, since %s", f.Seqno, strings.Join(v.Names, ", "), stamp(v.At)),
+				Value: fmt.Sprintf("from seqno %d on in the group of %s, since %s", f.Seqno, strings.Join(v.Names, ", "), formatTime(v.At)),
 			})
 		}
-		p.take(t, i)
+		p.addMember(t, i)
 		side[t.node.ID] = i
 	}
 	for _, t := range slices.SortedFunc(slices.Values(logs), byCopy) { // a donor may have been a joiner earlier
 		if i, ok := sideOfCopy(t, logs, side, f.Seqno); ok {
-			p.take(t, i)
+			p.addMember(t, i)
 			side[t.node.ID] = i
 		}
 	}
 	return p, side
 }
 
-func (p *parting) take(t told, side int) {
+func (p *parting) addMember(t nodeLog, side int) {
 	m := memberOf(t.node, side)
 	m.History, m.At = t.log.history, t.log.Copied // the log already accounts for this SST
 	p.Members = append(p.Members, m)
 }
 
 // byCopy orders nodes by when their data was last replaced.
-func byCopy(a, b told) int { return a.log.Copied.Compare(b.log.Copied) }
+func byCopy(a, b nodeLog) int { return a.log.Copied.Compare(b.log.Copied) }
 
 // sideOfCopy returns the side whose data a node received by SST after the fork. Only the donor identifies it: the SST
 // hides the node's earlier data, and members of one view may still differ.
-func sideOfCopy(t told, logs []told, side map[string]int, fork int64) (at int, ok bool) {
-	if _, known := side[t.node.ID]; known || t.log.Copied.IsZero() || len(t.log.held) == 0 || t.log.held[0].from <= fork {
+func sideOfCopy(t nodeLog, logs []nodeLog, side map[string]int, fork int64) (at int, ok bool) {
+	if _, known := side[t.node.ID]; known || t.log.Copied.IsZero() || len(t.log.segments) == 0 || t.log.segments[0].from <= fork {
 		return 0, false
 	}
-	i := slices.IndexFunc(logs, func(o told) bool {
+	i := slices.IndexFunc(logs, func(o nodeLog) bool {
 		return o.log.Name == t.log.Donor && o.log.history == t.log.history && o.log.Copied.Before(t.log.Copied)
 	})
 	if i < 0 {
@@ -158,7 +158,7 @@ func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 				continue
 			}
 			if !slices.ContainsFunc(r.Partings, func(p parting) bool {
-				x, y := p.at(s, a.ID), p.at(s, b.ID)
+				x, y := p.memberFor(s, a.ID), p.memberFor(s, b.ID)
 				switch {
 				case x == nil || y == nil:
 					return false
@@ -176,10 +176,10 @@ func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 
 // closeConverged ends partings in which only one side wrote: the logs of all nodes involved show the same events up to
 // a common view.
-func (r *record) agreed(s *model.Snapshot, logs []told) bool {
+func (r *record) closeConverged(s *model.Snapshot, logs []nodeLog) bool {
 	changed := false
 	for i := range r.Partings {
-		view := r.Partings[i].of(s)
+		view := r.Partings[i].resolve(s)
 		if view == nil {
 			continue
 		}
@@ -194,18 +194,18 @@ func (r *record) agreed(s *model.Snapshot, logs []told) bool {
 				own = append(own, t.log)
 			}
 		}
-		if len(own) == len(ids) && together(own) {
-			changed = r.equal(s, ids, s.At) || changed
+		if len(own) == len(ids) && consistent(own) {
+			changed = r.markEqual(s, ids, s.At) || changed
 		}
 	}
 	return changed
 }
 
 // consistent reports whether the nodes are in the same view and have not diverged.
-func together(logs []*Log) bool {
+func consistent(logs []*Log) bool {
 	for i, l := range logs {
-		last := l.last()
-		if !l.lives || last == nil || !last.same(logs[0].last()) {
+		last := l.lastView()
+		if !l.inView || last == nil || !last.same(logs[0].lastView()) {
 			return false
 		}
 		for _, o := range logs[:i] {

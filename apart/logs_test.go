@@ -22,7 +22,7 @@ func recorded(t *testing.T, incident string) []*Log {
 		if err != nil {
 			t.Fatal(err)
 		}
-		l := Read(string(text), time.UTC)
+		l := ParseLog(string(text), time.UTC)
 		if want := fmt.Sprintf("node%d", i); l.Name != want || l.UID == "" {
 			t.Errorf("the log of %s is taken for that of %q, server %q", want, l.Name, l.UID)
 		}
@@ -44,7 +44,7 @@ func forks(logs []*Log) string {
 	return strings.Join(out, ", ")
 }
 
-func TestWhereTheLogsOfRealNodesPartTheirDataPart(t *testing.T) {
+func TestForksAreFoundInRealLogs(t *testing.T) {
 	for incident, want := range map[string]string{
 		"returned-by-ist":        "node3 node1 13, node3 node2 13",
 		"conflicting-primaries":  "node3 node1 13, node3 node2 13",
@@ -67,14 +67,14 @@ func TestALogTellsWhyItsNodeLeft(t *testing.T) {
 		"reversing-history":      {model.ExitReversed, model.ExitReversed},
 	} {
 		for i, l := range recorded(t, incident) {
-			if l.Reason != want[i] || (l.Ended == "") != (want[i] == "") {
-				t.Errorf("%s: %s left for %q: %s", incident, l.Name, l.Reason, l.Ended)
+			if l.Reason != want[i] || (l.ExitLine == "") != (want[i] == "") {
+				t.Errorf("%s: %s left for %q: %s", incident, l.Name, l.Reason, l.ExitLine)
 			}
 		}
 	}
 }
 
-func TestACopyOfADonorsDataIsNoneOfAnIST(t *testing.T) {
+func TestAnISTIsNotMistakenForAnSST(t *testing.T) {
 	at := func(text string) time.Time {
 		when, err := time.Parse(time.DateTime, text)
 		if err != nil {
@@ -109,11 +109,11 @@ func view(seqno int, primary bool, own int, members ...string) string {
 
 const restart = "2026-03-01 12:00:50 0 [Note] Starting MariaDB 10.11 as process 7\n"
 
-func stands(seqno int) string {
+func initialPosition(seqno int) string {
 	return fmt.Sprintf("2026-03-01 12:00:51 0 [Note] WSREP: Setting GCS initial position to 11111111-1111-1111-1111-111111111111:%d\n", seqno)
 }
 
-func TestWhatPartsDataAndWhatDoesNot(t *testing.T) {
+func TestWhatCountsAsDivergence(t *testing.T) {
 	all := view(3, true, 0, "1", "2", "3")
 	for name, c := range map[string]struct {
 		a, b string
@@ -125,16 +125,16 @@ func TestWhatPartsDataAndWhatDoesNot(t *testing.T) {
 		"both Primary, nothing written yet":           {all + view(9, true, 0, "1", "2"), all + view(8, false, 0, "3") + view(9, true, 0, "3"), 0},
 		"both Primary, one wrote":                     {all + view(9, true, 0, "1", "2") + view(15, false, -1), all + view(8, false, 0, "3") + view(9, true, 0, "3"), 9},
 		"both Primary, both wrote":                    {all + view(9, true, 0, "1") + view(12, false, -1), all + view(9, true, 0, "3") + view(14, false, -1), 9},
-		"a crashed node that was ahead of the first":  {all + restart + stands(20) + view(21, true, 0, "1"), all + restart + stands(25), 21},
-		"a crashed node that was behind the first":    {all + restart + stands(20) + view(21, true, 0, "1"), all + restart + stands(18), 0},
-		"a crashed node whose position nobody knows":  {all + restart + stands(20) + view(21, true, 0, "1"), all + restart + stands(-1), 0},
+		"a crashed node that was ahead of the first":  {all + restart + initialPosition(20) + view(21, true, 0, "1"), all + restart + initialPosition(25), 21},
+		"a crashed node that was behind the first":    {all + restart + initialPosition(20) + view(21, true, 0, "1"), all + restart + initialPosition(18), 0},
+		"a crashed node whose position nobody knows":  {all + restart + initialPosition(20) + view(21, true, 0, "1"), all + restart + initialPosition(-1), 0},
 		"a log that begins after the parting":         {all + view(9, true, 0, "1", "2"), view(40, true, 0, "1", "3"), 0},
 		"no log":                                      {all, "", 0},
 		"a torn view":                                 {all, strings.Repeat("View:\n  id: 11111111-1111-1111-1111-111111111111:3\n", 3), 0},
 		"the prefixes of syslog":                      {all + view(9, true, 0, "1") + view(12, false, -1), prefixed(all + view(9, true, 0, "3") + view(14, false, -1)), 9},
 		"lines of other sources between those of one": {all + view(9, true, 0, "1") + view(12, false, -1), strings.ReplaceAll(all+view(9, true, 0, "3")+view(14, false, -1), "View:", "WSREP_SST: [INFO] x\nView:"), 9},
 	} {
-		a, b := Read(c.a, time.UTC), Read(c.b, time.UTC)
+		a, b := ParseLog(c.a, time.UTC), ParseLog(c.b, time.UTC)
 		for _, f := range []*Fork{Compare(a, b), Compare(b, a)} {
 			if got := f; got == nil && c.want != 0 || got != nil && got.Seqno != c.want {
 				t.Errorf("%s: %+v, want %d", name, got, c.want)
@@ -152,10 +152,10 @@ func prefixed(text string) string {
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add(view(3, true, 0, "1", "2") + restart + stands(4) + view(5, false, -1))
+	f.Add(view(3, true, 0, "1", "2") + restart + initialPosition(4) + view(5, false, -1))
 	f.Add("2026-03-01 12:00:50 0 [Note] WSREP: Receiving IST: 8 writesets, seqnos 19-26\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		l := Read(text, time.UTC)
+		l := ParseLog(text, time.UTC)
 		if f := Compare(l, l); f != nil {
 			t.Errorf("it parts from itself at %d", f.Seqno)
 		}
@@ -167,7 +167,7 @@ func TestAHistoryThatBeganWithoutTheWritesOfOthersIsFound(t *testing.T) {
 	for _, l := range recorded(t, "founded-anew") {
 		n := modeltest.Synced(l.Name, "node1", "node2", "node3")
 		logs[n.ID] = l
-		s.Nodes = append(s.Nodes, modeltest.In(n, "c4df6fdf-fb22-11f1-b33d-4bd1f7c55587", 925))
+		s.Nodes = append(s.Nodes, modeltest.AtPosition(n, "c4df6fdf-fb22-11f1-b33d-4bd1f7c55587", 925))
 	}
 	s.Components = []model.Component{{Primary: true, Nodes: []string{s.Nodes[0].ID, s.Nodes[1].ID, s.Nodes[2].ID}}}
 	f := Founded(s, logs)
@@ -175,13 +175,13 @@ func TestAHistoryThatBeganWithoutTheWritesOfOthersIsFound(t *testing.T) {
 		t.Fatalf("got %+v", f)
 	}
 	for _, l := range logs {
-		l.Known = f.At.Add(time.Minute)
+		l.FormerSince = f.At.Add(time.Minute)
 	}
 	if Founded(s, logs) != nil {
 		t.Error("a node that strayed after the founding is taken for one that was there before")
 	}
 	for _, l := range logs {
-		l.Known = time.Time{}
+		l.FormerSince = time.Time{}
 	}
 	if s.At = s.At.Add(48 * time.Hour); Founded(s, logs) != nil {
 		t.Error("it is still told two days later")

@@ -26,20 +26,20 @@ type member struct {
 
 // Several sources report the same SST, with slightly different times.
 const (
-	sameCopy = time.Minute
-	sameTime = 10 * time.Second // certainly the same SST
+	sstWindow      = time.Minute
+	sstExactWindow = 10 * time.Second // certainly the same SST
 )
 
 // isNewSST reports whether a reported SST adds information: none was recorded at about that time, the server has
 // restarted since the last one, or the donor is now known.
-func (m *member) learns(at, began time.Time, donor bool) bool {
+func (m *member) isNewSST(at, began time.Time, donor bool) bool {
 	switch {
-	case m.At.IsZero(), at.Sub(m.At) >= sameCopy:
+	case m.At.IsZero(), at.Sub(m.At) >= sstWindow:
 		return true
 	case at.Before(began):
 		return false
 	}
-	return m.At.Before(began) || m.Guessed && donor && at.Sub(m.At).Abs() < sameTime
+	return m.At.Before(began) || m.Guessed && donor && at.Sub(m.At).Abs() < sstExactWindow
 }
 
 func memberOf(n *model.Node, side int) member {
@@ -67,11 +67,11 @@ func (m *member) find(nodes []*model.Node) *model.Node {
 	here := m.History != "" && slices.ContainsFunc(nodes, func(n *model.Node) bool { return historyOf(n) == m.History })
 	for _, is := range []func(*model.Node) bool{
 		func(n *model.Node) bool {
-			return m.UID != "" && n.Sample != nil && n.Sample.Server.UID == m.UID && (m.History != "" && historyOf(n) == m.History || n.Has(m.Address))
+			return m.UID != "" && n.Sample != nil && n.Sample.Server.UID == m.UID && (m.History != "" && historyOf(n) == m.History || n.HasAddress(m.Address))
 		},
-		func(n *model.Node) bool { return m.Name != "" && n.Name == m.Name && n.Has(m.Address) },
+		func(n *model.Node) bool { return m.Name != "" && n.Name == m.Name && n.HasAddress(m.Address) },
 		func(n *model.Node) bool { return here && m.Name != "" && n.Name == m.Name },
-		func(n *model.Node) bool { return m.Address != "" && n.Has(m.Address) },
+		func(n *model.Node) bool { return m.Address != "" && n.HasAddress(m.Address) },
 	} {
 		if i := slices.IndexFunc(nodes, is); i >= 0 && !slices.ContainsFunc(nodes[i+1:], is) {
 			return nodes[i]

@@ -15,9 +15,9 @@ import (
 // has brought their writes into the group. Detecting this needs neither logs nor a console that was watching.
 
 // primaryTimes holds when each node, by ID, was last seen Primary. A table read before then may be stale.
-type served map[string]time.Time
+type primaryTimes map[string]time.Time
 
-func (m served) watch(s *model.Snapshot) {
+func (m primaryTimes) update(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if n.Up() && n.Status().InPrimary() {
 			m[n.ID] = n.Sample.At
@@ -26,33 +26,33 @@ func (m served) watch(s *model.Snapshot) {
 }
 
 // addOutsiders records nodes whose last Primary Component ran alongside the group.
-func (r *record) wroteOutside(s *model.Snapshot, inside served) bool {
-	group, changed := sole(s), false
+func (r *record) addOutsiders(s *model.Snapshot, inside primaryTimes) bool {
+	group, changed := solePrimary(s), false
 	if group == nil {
 		return false
 	}
 	for _, n := range s.Nodes {
-		last, since, known := lastView(n, inside[n.ID])
+		last, since, known := lastPrimaryView(n, inside[n.ID])
 		if !known || historyOf(n) != historyOf(s.Node(group.Nodes[0])) {
 			continue
 		}
-		witness := bystander(s, group, last, since)
+		witness := findWitness(s, group, last, since)
 		if witness == nil {
 			continue
 		}
-		next := parting{Since: since, Known: model.PartingTold, Proof: []model.Evidence{
-			{Node: n.Name, Variable: "mysql.wsrep_cluster_members", Value: "its last Primary Component was " + namesOf(last) + ", since " + stamp(since)},
+		next := parting{Since: since, Known: model.PartingReported, Proof: []model.Evidence{
+			{Node: n.Name, Variable: "mysql.wsrep_cluster_members", Value: "its last Primary Component was " + namesOf(last) + ", since " + formatTime(since)},
 			{Node: witness.Name, Variable: "Uptime", Value: "it was running then, was not a member of that one, and is in the group now"},
 		}}
 		for _, m := range s.Nodes {
 			switch {
 			case slices.Contains(group.Nodes, m.ID), slices.Contains(group.Silent, m.ID):
 				next.Members = append(next.Members, memberOf(m, 0))
-			case among(last, m):
+			case listsNode(last, m):
 				next.Members = append(next.Members, memberOf(m, 1))
 			}
 		}
-		if !r.tells(s, &next) {
+		if !r.covers(s, &next) {
 			r.add(s, next)
 			changed = true
 		}
@@ -62,7 +62,7 @@ func (r *record) wroteOutside(s *model.Snapshot, inside served) bool {
 
 // lastPrimaryView returns the members and start time of a non-Primary node's last Primary Component; known is false
 // unless both were read after the node was last Primary.
-func lastView(n *model.Node, inside time.Time) (members []model.Member, since time.Time, known bool) {
+func lastPrimaryView(n *model.Node, inside time.Time) (members []model.Member, since time.Time, known bool) {
 	st := n.Status()
 	if !n.Up() || !st.Galera() || st.InPrimary() || st.State() == model.StateJoining {
 		return nil, since, false
@@ -71,19 +71,19 @@ func lastView(n *model.Node, inside time.Time) (members []model.Member, since ti
 	if m == nil || v == nil || m.Error != "" || !v.Known || !m.At.After(inside) || !v.At.After(inside) {
 		return nil, since, false
 	}
-	return m.Rows, v.At.Add(-v.Age), among(m.Rows, n)
+	return m.Rows, v.At.Add(-v.Age), listsNode(m.Rows, n)
 }
 
 // findWitness returns a server of the group that was already running when the outside view began. It returns nil if a
 // member of that view is in the group, since it may have brought the data along.
-func bystander(s *model.Snapshot, group *model.Component, last []model.Member, since time.Time) *model.Node {
+func findWitness(s *model.Snapshot, group *model.Component, last []model.Member, since time.Time) *model.Node {
 	const margin = 5 * time.Second // for clock skew and one-second resolution
 	var witness *model.Node
 	for _, n := range s.Nodes {
 		if !slices.Contains(group.Nodes, n.ID) && !slices.Contains(group.Silent, n.ID) {
 			continue
 		}
-		if among(last, n) {
+		if listsNode(last, n) {
 			return nil
 		}
 		up := n.Status().Uptime
@@ -94,9 +94,9 @@ func bystander(s *model.Snapshot, group *model.Component, last []model.Member, s
 	return witness
 }
 
-func among(rows []model.Member, n *model.Node) bool {
+func listsNode(rows []model.Member, n *model.Node) bool {
 	return slices.ContainsFunc(rows, func(m model.Member) bool {
-		return m.Address != "" && n.Has(m.Address) || m.Name != "" && m.Name == n.Name || m.UUID != "" && m.UUID == n.Status().GcommUUID
+		return m.Address != "" && n.HasAddress(m.Address) || m.Name != "" && m.Name == n.Name || m.UUID != "" && m.UUID == n.Status().GcommUUID
 	})
 }
 

@@ -10,8 +10,8 @@ import (
 
 // withOutsiders returns a group of db1 and db2, with db3 and db4 outside. Their last Primary Component had the given
 // members and began a minute ago.
-func turnedAway(last ...string) *model.Snapshot {
-	s := town(time.Hour, "db1+db2 db3 db4")
+func withOutsiders(last ...string) *model.Snapshot {
+	s := snapshotOf(time.Hour, "db1+db2 db3 db4")
 	for _, n := range s.Nodes[2:] {
 		st := &n.Sample.Status
 		st.ClusterStatus, st.ClusterStateUUID, st.LocalStateUUID = model.Disconnected, "00000000-0000-0000-0000-000000000000", history
@@ -27,32 +27,32 @@ func turnedAway(last ...string) *model.Snapshot {
 	return s
 }
 
-func TestTablesOfMembersTellAConsoleThatSawNothingWhoWroteOutsideOfTheGroup(t *testing.T) {
+func TestMembershipTablesRevealWritesOutsideTheGroup(t *testing.T) {
 	for name, c := range map[string]struct {
 		seen func() *model.Snapshot
 		want string
 	}{
-		"made Primary beside the group": {func() *model.Snapshot { return turnedAway("db3", "db4") }, "db1+db2|db3+db4"},
-		"cut off from the group":        {func() *model.Snapshot { return turnedAway("db1", "db2", "db3", "db4") }, ""},
+		"made Primary beside the group": {func() *model.Snapshot { return withOutsiders("db3", "db4") }, "db1+db2|db3+db4"},
+		"cut off from the group":        {func() *model.Snapshot { return withOutsiders("db1", "db2", "db3", "db4") }, ""},
 		"the group started later": {func() *model.Snapshot {
-			s := turnedAway("db3", "db4")
+			s := withOutsiders("db3", "db4")
 			s.Nodes[0].Sample.Status.Uptime, s.Nodes[1].Sample.Status.Uptime = model.N(30), model.N(20)
 			return s
 		}, ""},
 		"of another history": {func() *model.Snapshot {
-			s := turnedAway("db3", "db4")
+			s := withOutsiders("db3", "db4")
 			s.Nodes[2].Sample.Status.LocalStateUUID, s.Nodes[3].Sample.Status.LocalStateUUID = "2", "2"
 			return s
 		}, ""},
 		"a server that does not tell since when": {func() *model.Snapshot {
-			s := turnedAway("db3", "db4")
+			s := withOutsiders("db3", "db4")
 			s.Nodes[2].Sample.Slow.View.Known, s.Nodes[3].Sample.Slow.View.Known = false, false
 			return s
 		}, ""},
 	} {
 		b := New("")
-		look(b, diagnosis.NewDiagnosis(), c.seen())
-		if got := tells(b, c.seen()); got != c.want {
+		observe(b, diagnosis.NewDiagnosis(), c.seen())
+		if got := describePartings(b, c.seen()); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
@@ -61,11 +61,11 @@ func TestTablesOfMembersTellAConsoleThatSawNothingWhoWroteOutsideOfTheGroup(t *t
 // A node that has only just left the group may have a stale table.
 func TestATableThatWasReadInsideOfTheGroupProvesNothing(t *testing.T) {
 	b, d := New(""), diagnosis.NewDiagnosis()
-	inside := town(time.Hour+time.Second, "db1+db2+db3+db4")
-	look(b, d, inside)
-	stale := turnedAway("db3", "db4")
-	look(b, d, stale)
-	if got := tells(b, stale); got != "" {
+	inside := snapshotOf(time.Hour+time.Second, "db1+db2+db3+db4")
+	observe(b, d, inside)
+	stale := withOutsiders("db3", "db4")
+	observe(b, d, stale)
+	if got := describePartings(b, stale); got != "" {
 		t.Errorf("told %q", got)
 	}
 }

@@ -29,15 +29,15 @@ func (v *View) same(o *View) bool {
 type kind uint8
 
 const (
-	started  kind = iota // the server started
-	viewed               // it entered or replayed a Primary view
-	nameless             // it is Primary without a state UUID
-	left                 // it left the Primary Component at pos
-	caughtUp             // an IST delivers what follows pos
-	copied               // an SST replaced its data with the donor's at pos
-	reversed             // it aborted because the group is behind it: Reversing history
-	conflict             // it left because two Primary Components met
-	outvoted             // the group voted it out
+	kindStart    kind = iota // the server started
+	kindView                 // it entered or replayed a Primary view
+	kindZeroUUID             // it is Primary without a state UUID
+	kindLeft                 // it left the Primary Component at pos
+	kindIST                  // an IST delivers what follows pos
+	kindSST                  // an SST replaced its data with the donor's at pos
+	kindReversed             // it aborted because the group is behind it: Reversing history
+	kindConflict             // it left because two Primary Components met
+	kindOutvoted             // the group voted it out
 )
 
 // entry is a logged event that concerns the node's data.
@@ -83,7 +83,7 @@ type parser struct {
 	at      time.Time
 	entries []entry
 
-	block     *block            // the view being parsed
+	block     *viewBlock        // the view being parsed
 	recovered *View             // the view recovered from the last SST
 	local     Position          // before a state transfer
 	donors    map[string]string // donor name by joiner name
@@ -93,10 +93,10 @@ type parser struct {
 }
 
 // viewBlock is a view that is logged over several lines.
-type block struct {
+type viewBlock struct {
 	view    View
 	primary bool
-	final   bool // logged as "Recovered view from SST"
+	fromSST bool // logged as "Recovered view from SST"
 	own     int
 	left    int // lines still allowed
 }
@@ -111,7 +111,7 @@ func parse(text string, zone *time.Location) *parser {
 		}
 		p.line(line)
 	}
-	p.end()
+	p.endView()
 	return p
 }
 
@@ -119,26 +119,26 @@ func (p *parser) line(line string) {
 	stamped := p.stamp(line)
 	switch {
 	case line == "View:":
-		p.end()
-		p.block = &block{own: -1, left: blockLines}
+		p.endView()
+		p.block = &viewBlock{own: -1, left: maxViewLines}
 		return
 	case stamped && strings.Contains(line, "Recovered view from SST:"):
-		p.end()
-		p.block = &block{own: -1, left: blockLines, final: true}
+		p.endView()
+		p.block = &viewBlock{own: -1, left: maxViewLines, fromSST: true}
 		return
 	case p.block != nil && !stamped && p.block.left > 0:
 		p.block.line(line)
 		return
 	}
-	p.end()
-	p.words(line)
+	p.endView()
+	p.message(line)
 }
 
 // maxViewLines keeps a truncated view from swallowing the rest of the log.
-const blockLines = 300
+const maxViewLines = 300
 
 func (p *parser) stamp(line string) bool {
-	at, _, ok := Stamp(line, p.zone)
+	at, _, ok := CutTimestamp(line, p.zone)
 	if !at.IsZero() {
 		p.at = at
 	}
@@ -147,7 +147,7 @@ func (p *parser) stamp(line string) bool {
 
 // CutTimestamp splits an error log line into its timestamp and the rest; zone is the host's time zone. A line without a
 // timestamp continues the previous one.
-func Stamp(line string, zone *time.Location) (at time.Time, rest string, ok bool) {
+func CutTimestamp(line string, zone *time.Location) (at time.Time, rest string, ok bool) {
 	m := stampForm.FindStringSubmatch(line)
 	if m == nil {
 		return at, line, false
@@ -159,7 +159,7 @@ func Stamp(line string, zone *time.Location) (at time.Time, rest string, ok bool
 	return at, line[len(m[0]):], true
 }
 
-func (b *block) line(line string) {
+func (b *viewBlock) line(line string) {
 	b.left--
 	if m := memberForm.FindStringSubmatch(line); m != nil {
 		if strings.HasPrefix(strings.TrimSpace(line), strconv.Itoa(b.own)+": ") {
@@ -186,7 +186,7 @@ func (b *block) line(line string) {
 }
 
 // endView completes the view being parsed, if any.
-func (p *parser) end() {
+func (p *parser) endView() {
 	b := p.block
 	if p.block = nil; b == nil || b.view.History == "" {
 		return
@@ -199,14 +199,14 @@ func (p *parser) end() {
 	slices.Sort(v.Names)
 	at := Position{v.History, v.Seqno}
 	switch {
-	case b.final:
+	case b.fromSST:
 		p.recovered = v
 	case b.primary && at.known() && len(v.Members) > 0:
-		p.add(entry{kind: viewed, pos: at, view: v})
+		p.add(entry{kind: kindView, pos: at, view: v})
 	case b.primary && v.Own && strings.Trim(at.History, "0-") == "":
-		p.add(entry{kind: nameless, view: v})
+		p.add(entry{kind: kindZeroUUID, view: v})
 	case !b.primary:
-		p.add(entry{kind: left, pos: at})
+		p.add(entry{kind: kindLeft, pos: at})
 	}
 }
 
@@ -216,15 +216,15 @@ func (p *parser) add(e entry) {
 }
 
 // lineParsers handle single-line messages; the first match wins.
-var phrases = []struct {
+var lineParsers = []struct {
 	words string
 	read  func(*parser, string)
 }{
-	{" as process ", (*parser).starts},
+	{" as process ", (*parser).startup},
 	{"Loading provider ", func(p *parser, line string) { p.initial = positionIn(line) }},
 	{"Setting GCS initial position to ", func(p *parser, line string) {
 		p.local = positionIn(line)
-		p.add(entry{kind: started, pos: p.local})
+		p.add(entry{kind: kindStart, pos: p.local})
 	}},
 	{"Local state: ", func(p *parser, line string) { p.local = positionIn(line) }},
 	{"requested state transfer from", func(p *parser, line string) {
@@ -235,14 +235,14 @@ var phrases = []struct {
 	{"SST received: ", func(p *parser, line string) {
 		// The SST scripts also run for an IST, which leaves the position unchanged.
 		if at := positionIn(line); at.known() && at != p.local {
-			p.add(entry{kind: copied, pos: at, view: p.recovered, donors: maps.Clone(p.donors)})
+			p.add(entry{kind: kindSST, pos: at, view: p.recovered, donors: maps.Clone(p.donors)})
 		}
 	}},
-	{"Receiving IST: ", (*parser).catchesUp},
+	{"Receiving IST: ", (*parser).ist},
 }
 
-func (p *parser) words(line string) {
-	for _, phrase := range phrases {
+func (p *parser) message(line string) {
+	for _, phrase := range lineParsers {
 		if strings.Contains(line, phrase.words) {
 			phrase.read(p, line)
 			return
@@ -252,7 +252,7 @@ func (p *parser) words(line string) {
 }
 
 // startup parses the first line that a server logs.
-func (p *parser) starts(line string) {
+func (p *parser) startup(line string) {
 	if !strings.Contains(line, "] Starting M") && !strings.Contains(line, "starting as process") {
 		return
 	}
@@ -260,30 +260,30 @@ func (p *parser) starts(line string) {
 	if _, rest, ok := strings.Cut(line, " server_uid "); ok {
 		p.uid, _, _ = strings.Cut(rest, " ")
 	}
-	p.add(entry{kind: started, pos: Position{Seqno: -1}})
+	p.add(entry{kind: kindStart, pos: Position{Seqno: -1}})
 }
 
-func (p *parser) catchesUp(line string) {
+func (p *parser) ist(line string) {
 	_, span, _ := strings.Cut(line, "seqnos ")
 	first, _, _ := strings.Cut(span, "-")
 	if n, err := strconv.ParseInt(first, 10, 64); err == nil && n > 0 {
-		p.add(entry{kind: caughtUp, pos: Position{Seqno: n - 1}, donors: maps.Clone(p.donors)})
+		p.add(entry{kind: kindIST, pos: Position{Seqno: n - 1}, donors: maps.Clone(p.donors)})
 	}
 }
 
 // exitMessages are logged by nodes that leave the group on their own.
-var exits = []struct {
+var exitMessages = []struct {
 	words string
 	kind  kind
 }{
-	{"Reversing history: ", reversed},
-	{"aborting due to conflicting prims", conflict},
-	{"Inconsistent by consensus", outvoted},
-	{"inconsistent with group. Leaving cluster", outvoted},
+	{"Reversing history: ", kindReversed},
+	{"aborting due to conflicting prims", kindConflict},
+	{"Inconsistent by consensus", kindOutvoted},
+	{"inconsistent with group. Leaving cluster", kindOutvoted},
 }
 
 func (p *parser) exit(line string) {
-	for _, e := range exits {
+	for _, e := range exitMessages {
 		if strings.Contains(line, e.words) {
 			p.add(entry{kind: e.kind, text: model.Printable(line, 300)})
 			return

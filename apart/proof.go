@@ -13,30 +13,30 @@ type Proof uint8
 
 // Results of Log.Shares.
 const (
-	Untold Proof = iota // a log is missing or does not go back that far
-	Shared              // the same view ordered it on both nodes
-	Parted              // different views ordered it
+	Unproven Proof = iota // a log is missing or does not go back that far
+	Shared                // the same view ordered it on both nodes
+	Parted                // different views ordered it
 )
 
 // Shares compares two nodes' data up to a seqno. Both logs must belong to the same history.
 func (l *Log) Shares(o *Log, seqno int64) Proof {
 	if l == nil || o == nil || l.history == "" || l.history != o.history {
-		return Untold
+		return Unproven
 	}
 	for {
-		x := l.stretchAt(seqno)
+		x := l.segmentAt(seqno)
 		if x == nil {
-			return Untold
+			return Unproven
 		}
 		if x.view == nil {
 			// Received by IST, in the group's order: check what preceded it.
 			seqno = x.from - 1
 			continue
 		}
-		y := o.stretchAt(seqno)
+		y := o.segmentAt(seqno)
 		switch {
 		case y == nil || y.view == nil:
-			return Untold
+			return Unproven
 		case !x.view.same(y.view):
 			return Parted
 		}
@@ -48,9 +48,9 @@ func (l *Log) Shares(o *Log, seqno int64) Proof {
 }
 
 // segmentAt returns the segment that contains a seqno, or nil. The last one may be open-ended.
-func (l *Log) stretchAt(seqno int64) *stretch {
-	for i := range l.held {
-		if x := &l.held[i]; x.from <= seqno && seqno <= x.to {
+func (l *Log) segmentAt(seqno int64) *segment {
+	for i := range l.segments {
+		if x := &l.segments[i]; x.from <= seqno && seqno <= x.to {
 			return x
 		}
 	}
@@ -58,15 +58,15 @@ func (l *Log) stretchAt(seqno int64) *stretch {
 }
 
 // Logs returns the parsed error logs by node ID, with gaps filled from the donors' logs.
-func (b *Book) Logs() map[string]*Log {
+func (b *Store) Logs() map[string]*Log {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	ids, logs := slices.Sorted(maps.Keys(b.logs)), make([]told, 0, len(b.logs))
+	ids, logs := slices.Sorted(maps.Keys(b.logs)), make([]nodeLog, 0, len(b.logs))
 	for _, id := range ids {
-		logs = append(logs, told{log: b.logs[id]})
+		logs = append(logs, nodeLog{log: b.logs[id]})
 	}
 	out := make(map[string]*Log, len(ids))
-	for i, t := range replayed(logs) {
+	for i, t := range withDonorSegments(logs) {
 		out[ids[i]] = t.log
 	}
 	return out
@@ -75,10 +75,10 @@ func (b *Book) Logs() map[string]*Log {
 // EqualSince returns the time from which the logs prove that the members hold the same events. A member is doubtful if
 // its log is missing, was rotated recently, or starts at a seqno that other logs cover: where it was until then is
 // unknown.
-func Equal(logs map[string]*Log, members []*model.Node, now time.Time) (since time.Time, doubtful []*model.Node) {
+func EqualSince(logs map[string]*Log, members []*model.Node, now time.Time) (since time.Time, doubtful []*model.Node) {
 	for _, n := range members {
 		l := logs[n.ID]
-		if l == nil || l.last() == nil || l.Copied.IsZero() && (l.cut(now) || l.hidden(logs, members)) {
+		if l == nil || l.lastView() == nil || l.Copied.IsZero() && (l.recentlyRotated(now) || l.startsLate(logs, members)) {
 			doubtful = append(doubtful, n)
 			continue
 		}
@@ -90,20 +90,22 @@ func Equal(logs map[string]*Log, members []*model.Node, now time.Time) (since ti
 }
 
 // recentWindow is how long recovery from an incident may still be going on.
-const lately = 24 * time.Hour
+const recentWindow = 24 * time.Hour
 
 // recentlyRotated reports whether the log starts recently and includes no server start.
-func (l *Log) cut(now time.Time) bool { return !l.begun && now.Sub(l.From) < lately }
+func (l *Log) recentlyRotated(now time.Time) bool {
+	return !l.hasStartup && now.Sub(l.From) < recentWindow
+}
 
 // startsLate reports whether another member's log covers the seqno just before this one starts.
-func (l *Log) hidden(logs map[string]*Log, members []*model.Node) bool {
-	base := l.held[0].from - 1
+func (l *Log) startsLate(logs map[string]*Log, members []*model.Node) bool {
+	base := l.segments[0].from - 1
 	return slices.ContainsFunc(members, func(n *model.Node) bool {
 		o := logs[n.ID]
 		if o == nil || o == l || o.history != l.history {
 			return false
 		}
-		x := o.stretchAt(base)
+		x := o.segmentAt(base)
 		return x != nil && x.view != nil
 	})
 }

@@ -19,8 +19,8 @@ func TestLogsProveUpToWhereTwoNodesHoldTheSame(t *testing.T) {
 		{"members of one view", logs[0], logs[1], fork + 1, Shared},
 		{"before they parted", logs[2], logs[0], fork - 1, Shared},
 		{"after they parted", logs[2], logs[0], fork + 1, Parted},
-		{"before the logs begin", logs[2], logs[0], 1, Untold},
-		{"no log", nil, logs[0], fork, Untold},
+		{"before the logs begin", logs[2], logs[0], 1, Unproven},
+		{"no log", nil, logs[0], fork, Unproven},
 	} {
 		if got := c.a.Shares(c.b, c.seqno); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
@@ -28,22 +28,22 @@ func TestLogsProveUpToWhereTwoNodesHoldTheSame(t *testing.T) {
 	}
 }
 
-func TestWhoseLogBeginsAfterItsReturnIsDoubtful(t *testing.T) {
+func TestALogThatStartsAfterARejoinIsInconclusive(t *testing.T) {
 	logs := recorded(t, "rebuilt-by-sst")
 	nodes := []*model.Node{{ID: "a"}, {ID: "b"}, {ID: "c"}}
 	told := map[string]*Log{"a": logs[0], "b": logs[1], "c": logs[2]}
-	if since, doubtful := Equal(told, nodes, logs[0].From.Add(time.Hour)); since.IsZero() || doubtful != nil {
+	if since, doubtful := EqualSince(told, nodes, logs[0].From.Add(time.Hour)); since.IsZero() || doubtful != nil {
 		t.Errorf("since %v, doubtful %v", since, doubtful)
 	}
 	rotated := *logs[0]
-	last := rotated.held[len(rotated.held)-1]
-	rotated.held = []stretch{last}
+	last := rotated.segments[len(rotated.segments)-1]
+	rotated.segments = []segment{last}
 	told["a"] = &rotated
-	if _, doubtful := Equal(told, nodes, logs[0].From.Add(time.Hour)); len(doubtful) != 1 || doubtful[0].ID != "a" {
+	if _, doubtful := EqualSince(told, nodes, logs[0].From.Add(time.Hour)); len(doubtful) != 1 || doubtful[0].ID != "a" {
 		t.Errorf("doubtful %v", doubtful)
 	}
 	delete(told, "c")
-	if _, doubtful := Equal(told, nodes, logs[0].From.Add(time.Hour)); len(doubtful) != 2 {
+	if _, doubtful := EqualSince(told, nodes, logs[0].From.Add(time.Hour)); len(doubtful) != 2 {
 		t.Errorf("doubtful %v", doubtful)
 	}
 }
@@ -62,8 +62,8 @@ func TestALogThatWasRotatedAwaySinceAnIncidentProvesNothing(t *testing.T) {
 		"it begins in the server's life":    {view, time.Minute, 2},
 		"it was rotated away some days ago": {view, 50 * time.Hour, 0},
 	} {
-		l, o := Read(c.text, time.UTC), Read(c.text, time.UTC)
-		if _, doubtful := Equal(map[string]*Log{"a": l, "b": o}, nodes, l.From.Add(c.later)); len(doubtful) != c.doubtful {
+		l, o := ParseLog(c.text, time.UTC), ParseLog(c.text, time.UTC)
+		if _, doubtful := EqualSince(map[string]*Log{"a": l, "b": o}, nodes, l.From.Add(c.later)); len(doubtful) != c.doubtful {
 			t.Errorf("%s: doubtful %v", name, doubtful)
 		}
 	}

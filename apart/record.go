@@ -9,7 +9,7 @@ import (
 )
 
 // memberFor returns a node's unsettled entry, or nil.
-func (p *parting) at(s *model.Snapshot, id string) *member {
+func (p *parting) memberFor(s *model.Snapshot, id string) *member {
 	for i := range p.Members {
 		if m := &p.Members[i]; m.Settled == "" {
 			if n := m.find(s.Nodes); n != nil && n.ID == id {
@@ -20,28 +20,28 @@ func (p *parting) at(s *model.Snapshot, id string) *member {
 	return nil
 }
 
-// parts reports whether two nodes are on different sides.
-func (p *parting) parts(s *model.Snapshot, a, b string) bool {
-	x, y := p.at(s, a), p.at(s, b)
+// separates reports whether two nodes are on different sides.
+func (p *parting) separates(s *model.Snapshot, a, b string) bool {
+	x, y := p.memberFor(s, a), p.memberFor(s, b)
 	return x != nil && y != nil && x.Side != y.Side
 }
 
 // add records a parting and removes those that it supersedes.
 func (r *record) add(s *model.Snapshot, next parting) {
 	r.Partings = slices.DeleteFunc(r.Partings, func(old parting) bool {
-		view := old.of(s)
-		return view != nil && within(s, view, &next)
+		view := old.resolve(s)
+		return view != nil && coveredBy(s, view, &next)
 	})
 	r.Partings = append(r.Partings, next)
 }
 
 // coveredBy reports whether next separates every pair of nodes that old does, and no side of old was given up.
-func within(s *model.Snapshot, old *model.Parting, next *parting) bool {
+func coveredBy(s *model.Snapshot, old *model.Parting, next *parting) bool {
 	for i := range old.Sides {
 		for j := range i {
 			for _, a := range old.Sides[i].Nodes {
 				for _, b := range old.Sides[j].Nodes {
-					if old.Sides[i].GivenUp || old.Sides[j].GivenUp || !next.parts(s, a, b) {
+					if old.Sides[i].GivenUp || old.Sides[j].GivenUp || !next.separates(s, a, b) {
 						return false
 					}
 				}
@@ -52,14 +52,14 @@ func within(s *model.Snapshot, old *model.Parting, next *parting) bool {
 }
 
 // covers reports whether every pair that next separates is already recorded as diverged.
-func (r *record) tells(s *model.Snapshot, next *parting) bool {
+func (r *record) covers(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
 			a, b := next.Members[i].find(s.Nodes), next.Members[j].find(s.Nodes)
 			if a == nil || b == nil || next.Members[i].Side == next.Members[j].Side {
 				continue
 			}
-			if !slices.ContainsFunc(r.Partings, func(p parting) bool { return p.parts(s, a.ID, b.ID) }) {
+			if !slices.ContainsFunc(r.Partings, func(p parting) bool { return p.separates(s, a.ID, b.ID) }) {
 				return false
 			}
 		}
@@ -68,7 +68,7 @@ func (r *record) tells(s *model.Snapshot, next *parting) bool {
 }
 
 // addSplit records concurrent Primary Components.
-func (r *record) seen(s *model.Snapshot, since time.Time) bool {
+func (r *record) addSplit(s *model.Snapshot, since time.Time) bool {
 	next := parting{Since: since, Known: model.PartingSeen}
 	side := 0
 	for i := range s.Components {
@@ -78,17 +78,17 @@ func (r *record) seen(s *model.Snapshot, since time.Time) bool {
 		}
 		names := make([]string, 0, len(c.Nodes))
 		for _, n := range s.Nodes {
-			if slices.Contains(c.Nodes, n.ID) || slices.Contains(c.Silent, n.ID) && !elsewhere(s, c, n.ID) {
+			if slices.Contains(c.Nodes, n.ID) || slices.Contains(c.Silent, n.ID) && !inOtherPrimary(s, c, n.ID) {
 				next.Members = append(next.Members, memberOf(n, side))
 				names = append(names, n.Name)
 			}
 		}
 		next.Proof = append(next.Proof, model.Evidence{
-			Node: strings.Join(names, ", "), Variable: "wsrep_cluster_status", Value: "Primary apart from the others, seen " + stamp(since),
+			Node: strings.Join(names, ", "), Variable: "wsrep_cluster_status", Value: "Primary apart from the others, seen " + formatTime(since),
 		})
 		side++
 	}
-	if side < 2 || r.tells(s, &next) {
+	if side < 2 || r.covers(s, &next) {
 		return false
 	}
 	r.add(s, next)
@@ -96,9 +96,9 @@ func (r *record) seen(s *model.Snapshot, since time.Time) bool {
 }
 
 // formatTime includes the date, since the text may be read days later.
-func stamp(at time.Time) string { return at.Local().Format("2006-01-02 15:04:05") }
+func formatTime(at time.Time) string { return at.Local().Format("2006-01-02 15:04:05") }
 
-func elsewhere(s *model.Snapshot, but *model.Component, id string) bool {
+func inOtherPrimary(s *model.Snapshot, but *model.Component, id string) bool {
 	return slices.ContainsFunc(s.Components, func(c model.Component) bool {
 		return c.Primary && !slices.Equal(c.Nodes, but.Nodes) && (slices.Contains(c.Nodes, id) || slices.Contains(c.Silent, id))
 	})
@@ -106,18 +106,18 @@ func elsewhere(s *model.Snapshot, but *model.Component, id string) bool {
 
 // detectSSTs finds Synced nodes whose data came by SST: its history has changed, or its files are newer than the server
 // process.
-func (r *record) replaced(s *model.Snapshot, logs map[string]*Log) bool {
+func (r *record) detectSSTs(s *model.Snapshot, logs map[string]*Log) bool {
 	changed := false
 	for _, n := range s.Nodes {
 		if !n.Synced() {
 			continue
 		}
-		if at := written(n); !at.IsZero() && !logs[n.ID].tellsOf(at) {
-			changed = r.copied(s, n.ID, "", at) || changed
+		if at := sstTime(n); !at.IsZero() && !logs[n.ID].hasSSTNear(at) {
+			changed = r.applySST(s, n.ID, "", at) || changed
 		}
 		for i := range r.Partings {
 			history := n.Status().ClusterStateUUID
-			if m := r.Partings[i].at(s, n.ID); m != nil && m.History != "" && history != "" && history != m.History {
+			if m := r.Partings[i].memberFor(s, n.ID); m != nil && m.History != "" && history != "" && history != m.History {
 				m.Settled, m.At, changed = "it has the data of another history", s.At, true
 			}
 		}
@@ -127,20 +127,20 @@ func (r *record) replaced(s *model.Snapshot, logs map[string]*Log) bool {
 
 // sstTime returns when a node's data files were created if the server was already running then, which only happens in
 // an SST. Otherwise, or if unknown, it returns zero.
-func written(n *model.Node) time.Time {
+func sstTime(n *model.Node) time.Time {
 	files, up := n.Sample.Slow.Files, n.Status().Uptime
 	if files == nil || !files.Age.Known || !up.Known {
 		return time.Time{}
 	}
 	at := files.At.Add(-time.Duration(files.Age.V) * time.Second)
-	if at.Before(began(n).Add(time.Second)) {
+	if at.Before(startTime(n).Add(time.Second)) {
 		return time.Time{}
 	}
 	return at
 }
 
 // startTime returns when a node's server started, or zero if unknown.
-func began(n *model.Node) time.Time {
+func startTime(n *model.Node) time.Time {
 	if n == nil || !n.Up() || !n.Status().Uptime.Known {
 		return time.Time{}
 	}
@@ -149,27 +149,27 @@ func began(n *model.Node) time.Time {
 
 // hasSSTNear reports whether the log has an SST at about that time. It is then the better source: it shows the donor
 // and what happened since.
-func (l *Log) tellsOf(copied time.Time) bool {
-	return l != nil && !l.Copied.IsZero() && copied.Sub(l.Copied).Abs() < sameCopy
+func (l *Log) hasSSTNear(copied time.Time) bool {
+	return l != nil && !l.Copied.IsZero() && copied.Sub(l.Copied).Abs() < sstWindow
 }
 
 // applySST moves a node to its donor's side, or to the result of guessSide if the donor is unknown.
-func (r *record) copied(s *model.Snapshot, id, donor string, at time.Time) bool {
-	changed, began := false, began(s.Node(id))
+func (r *record) applySST(s *model.Snapshot, id, donor string, at time.Time) bool {
+	changed, began := false, startTime(s.Node(id))
 	for i := range r.Partings {
 		p := &r.Partings[i]
 		if !at.After(p.Since) {
 			continue
 		}
-		m, from := p.at(s, id), p.at(s, donor)
+		m, from := p.memberFor(s, id), p.memberFor(s, donor)
 		switch {
-		case m == nil && from == nil, m != nil && !m.learns(at, began, from != nil):
+		case m == nil && from == nil, m != nil && !m.isNewSST(at, began, from != nil):
 			continue
 		case m == nil:
 			p.Members = append(p.Members, memberOf(s.Node(id), from.Side))
 			m = &p.Members[len(p.Members)-1]
 		case from == nil:
-			m.Side, m.GivenUp = p.only(s, id), false
+			m.Side, m.GivenUp = p.guessSide(s, id), false
 		default:
 			m.Side, m.GivenUp, m.History = from.Side, from.GivenUp, from.History
 		}
@@ -180,7 +180,7 @@ func (r *record) copied(s *model.Snapshot, id, donor string, at time.Time) bool 
 
 // guessSide returns the side shared by all other members of the node's group, one of which was the donor. If they are
 // on several sides it returns a new one.
-func (p *parting) only(s *model.Snapshot, but string) int {
+func (p *parting) guessSide(s *model.Snapshot, but string) int {
 	group := slices.IndexFunc(s.Components, func(c model.Component) bool { return c.Primary && slices.Contains(c.Nodes, but) })
 	side, next := -1, 0
 	several := false
@@ -202,12 +202,12 @@ func (p *parting) only(s *model.Snapshot, but string) int {
 }
 
 // markEqual puts nodes whose rows were found equal on one side.
-func (r *record) equal(s *model.Snapshot, ids []string, at time.Time) bool {
+func (r *record) markEqual(s *model.Snapshot, ids []string, at time.Time) bool {
 	changed := false
 	for i := range r.Partings {
 		var first *member
 		for _, id := range ids {
-			m := r.Partings[i].at(s, id)
+			m := r.Partings[i].memberFor(s, id)
 			switch {
 			case m == nil:
 			case first == nil:
@@ -227,17 +227,17 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
 	told := map[string]bool{}
 	for i := range r.Partings {
 		p := &r.Partings[i]
-		if p.of(s) == nil {
+		if p.resolve(s) == nil {
 			continue
 		}
 		kept := map[int]bool{} // sides whose data survives on at least one node
 		for _, n := range s.Nodes {
-			if m := p.at(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
+			if m := p.memberFor(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
 				kept[m.Side] = true
 			}
 		}
 		for _, n := range s.Nodes {
-			m := p.at(s, n.ID)
+			m := p.memberFor(s, n.ID)
 			if m == nil {
 				continue
 			}
@@ -262,7 +262,7 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
 	if names == nil {
 		return changed
 	}
-	next.Proof = []model.Evidence{{Node: strings.Join(names, ", "), Variable: "given up", Value: stamp(at)}}
+	next.Proof = []model.Evidence{{Node: strings.Join(names, ", "), Variable: "given up", Value: formatTime(at)}}
 	r.Partings = append(r.Partings, next)
 	return true
 }

@@ -6,15 +6,15 @@ import "slices"
 // the views before an SST nor the view that an IST starts in. The donor's log does.
 
 // withDonorSegments returns the logs with those gaps filled from one another.
-func replayed(logs []told) []told {
+func withDonorSegments(logs []nodeLog) []nodeLog {
 	for more := true; more; { // a donor may have been a joiner earlier
 		more = false
-		next := make([]told, len(logs))
+		next := make([]nodeLog, len(logs))
 		for i, t := range logs {
 			next[i] = t
-			if held, lent := t.log.borrow(logs); lent {
+			if held, lent := t.log.fillGaps(logs); lent {
 				l := *t.log
-				l.held, next[i].log, more = held, &l, true
+				l.segments, next[i].log, more = held, &l, true
 			}
 		}
 		logs = next
@@ -23,14 +23,14 @@ func replayed(logs []told) []told {
 }
 
 // fillGaps returns the log's segments completed from other logs, and whether any were added.
-func (l *Log) borrow(logs []told) (held []stretch, lent bool) {
-	if len(l.held) > 0 && !l.Copied.IsZero() {
-		held = l.copied(logs)
+func (l *Log) fillGaps(logs []nodeLog) (held []segment, lent bool) {
+	if len(l.segments) > 0 && !l.Copied.IsZero() {
+		held = l.beforeSST(logs)
 		lent = held != nil
 	}
-	for i, x := range l.held {
-		if x.view == nil && i+1 < len(l.held) && l.held[i+1].view != nil {
-			if part := lend(logs, l, l.held[i+1].view, x); part != nil {
+	for i, x := range l.segments {
+		if x.view == nil && i+1 < len(l.segments) && l.segments[i+1].view != nil {
+			if part := istSegments(logs, l, l.segments[i+1].view, x); part != nil {
 				held, lent = append(held, part...), true
 				continue
 			}
@@ -41,8 +41,8 @@ func (l *Log) borrow(logs []told) (held []stretch, lent bool) {
 }
 
 // beforeSST returns the SST donor's segments that precede the joiner's first view.
-func (l *Log) copied(logs []told) []stretch {
-	first := l.held[0]
+func (l *Log) beforeSST(logs []nodeLog) []segment {
+	first := l.segments[0]
 	for _, t := range logs {
 		if t.log == l || t.log.Name != l.Donor || first.view == nil {
 			continue
@@ -58,8 +58,8 @@ func (l *Log) copied(logs []told) []stretch {
 
 // istSegments returns the donor's segments for an IST gap that ends at the view next, or another member's if the
 // donor's log does not go back that far. It returns nil if no log covers the gap.
-func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
-	var lent []stretch
+func istSegments(logs []nodeLog, to *Log, next *View, gap segment) []segment {
+	var lent []segment
 	for _, t := range logs {
 		if t.log == to {
 			continue
@@ -70,7 +70,7 @@ func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
 				continue
 			}
 			out := between(held[:at], gap.from, gap.to)
-			known := whole(out, gap.from)
+			known := fullyTraced(out, gap.from)
 			if t.log.Name == gap.donor {
 				if !known {
 					return nil // wait until the donor's own gap is filled
@@ -86,19 +86,19 @@ func lend(logs []told, to *Log, next *View, gap stretch) []stretch {
 }
 
 // versions returns the segments of every data set that the node has held, newest first.
-func (l *Log) versions() [][]stretch {
-	out := append(slices.Clone(l.earlier), l.held)
+func (l *Log) versions() [][]segment {
+	out := append(slices.Clone(l.earlier), l.segments)
 	slices.Reverse(out)
 	return out
 }
 
-func indexOf(held []stretch, v *View) int {
-	return slices.IndexFunc(held, func(x stretch) bool { return x.view != nil && x.view.same(v) })
+func indexOf(held []segment, v *View) int {
+	return slices.IndexFunc(held, func(x segment) bool { return x.view != nil && x.view.same(v) })
 }
 
 // between clips segments to a range of seqnos.
-func between(held []stretch, from, to int64) []stretch {
-	var out []stretch
+func between(held []segment, from, to int64) []segment {
+	var out []segment
 	for _, x := range held {
 		if x.from, x.to = max(x.from, from), min(x.to, to); x.from <= x.to {
 			out = append(out, x)
@@ -109,6 +109,6 @@ func between(held []stretch, from, to int64) []stretch {
 
 // fullyTraced reports whether the segments start at from and all have a known view. A node that itself received part of
 // them by IST may have had different data before.
-func whole(held []stretch, from int64) bool {
-	return len(held) > 0 && held[0].from == from && !slices.ContainsFunc(held, func(x stretch) bool { return x.view == nil })
+func fullyTraced(held []segment, from int64) bool {
+	return len(held) > 0 && held[0].from == from && !slices.ContainsFunc(held, func(x segment) bool { return x.view == nil })
 }

@@ -10,7 +10,7 @@ import (
 
 // PositionOf returns the position that a node reports. One that has left the group or was evicted reports a zero
 // cluster state UUID, so its local one is used.
-func Of(n *model.Node) Position {
+func PositionOf(n *model.Node) Position {
 	s := n.Status()
 	p := Position{s.ClusterStateUUID, s.LastCommitted.Or(-1)}
 	if strings.Trim(p.History, "0-") == "" {
@@ -26,25 +26,25 @@ func Why(s *model.Snapshot, id string, at Position) string {
 	if n == nil {
 		return ""
 	}
-	p := s.Apart(id)
+	p := s.Divergence(id)
 	switch {
 	case s.GivenUp(id):
 		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
 	case p != nil && p.Known == model.PartingLogged:
-		return "it wrote apart from the others since " + stamp(p.Since) + ", according to their error logs"
+		return "it wrote apart from the others since " + formatTime(p.Since) + ", according to their error logs"
 	case p != nil:
-		return "it was seen Primary apart from the others at " + stamp(p.Since)
+		return "it was seen Primary apart from the others at " + formatTime(p.Since)
 	case n.Status().State() == model.StateInconsistent:
 		return "it left the group as inconsistent: it was voted out, or has writes that the group lacks; its error log says which"
 	}
-	if with := strangers(s, n); with != nil {
+	if with := disjointMembers(s, n); with != nil {
 		return "it was last seen Primary without any of the present members, " + strings.Join(with, " and ")
 	}
-	return Strays(s, id, at)
+	return PositionMismatch(s, id, at)
 }
 
 // solePrimary returns the Primary Component if there is exactly one, else nil.
-func sole(s *model.Snapshot) *model.Component {
+func solePrimary(s *model.Snapshot) *model.Component {
 	var found *model.Component
 	for i := range s.Components {
 		if c := &s.Components[i]; c.Primary {
@@ -59,8 +59,8 @@ func sole(s *model.Snapshot) *model.Component {
 
 // disjointMembers returns the names of the Primary Component's members if the node was last seen Primary without any of
 // them.
-func strangers(s *model.Snapshot, n *model.Node) []string {
-	group := sole(s)
+func disjointMembers(s *model.Snapshot, n *model.Node) []string {
+	group := solePrimary(s)
 	members, _ := n.Status().Members()
 	if group == nil || slices.Contains(group.Nodes, n.ID) || !n.Status().InPrimary() || len(members) == 0 {
 		return nil
@@ -70,7 +70,7 @@ func strangers(s *model.Snapshot, n *model.Node) []string {
 		if o.ID == n.ID || !slices.Contains(group.Nodes, o.ID) && !slices.Contains(group.Silent, o.ID) {
 			continue
 		}
-		if slices.ContainsFunc(members, o.Has) {
+		if slices.ContainsFunc(members, o.HasAddress) {
 			return nil
 		}
 		names = append(names, o.Name)
@@ -79,8 +79,8 @@ func strangers(s *model.Snapshot, n *model.Node) []string {
 }
 
 // PositionMismatch explains why a position cannot be part of the group's history, or returns "" if it can.
-func Strays(s *model.Snapshot, id string, at Position) string {
-	group := sole(s)
+func PositionMismatch(s *model.Snapshot, id string, at Position) string {
+	group := solePrimary(s)
 	if group == nil || slices.Contains(group.Nodes, id) {
 		return ""
 	}

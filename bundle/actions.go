@@ -15,14 +15,14 @@ func (b *bundle) readAudit() error {
 	if b.Audit == nil {
 		return nil
 	}
-	history, err := b.Audit.Logged(cmp.Or(b.Cluster, b.last.Cluster))
+	history, err := b.Audit.ReadLog(cmp.Or(b.Cluster, b.last.Cluster))
 	if err != nil {
 		return err
 	}
 	var out strings.Builder
 	for i := range history.Runs {
 		if r := &history.Runs[i]; !r.Last.Before(b.From) && !r.Began.After(b.To) {
-			b.takeRun(&out, r)
+			b.addRun(&out, r)
 		}
 	}
 	if out.Len() > 0 {
@@ -32,21 +32,21 @@ func (b *bundle) readAudit() error {
 }
 
 // addRun adds one action to the timeline and writes its steps to out.
-func (b *bundle) takeRun(out *strings.Builder, r *actions.PastRun) {
+func (b *bundle) addRun(out *strings.Builder, r *actions.PastRun) {
 	redact, who := func(text string) string { return text }, r.User
 	if b.redactor != nil {
 		redact, who = b.redactor.Sentence, b.redactor.User(r.User)
 	}
 	source := "action by " + who
-	b.line = append(b.line, entry{at: r.Began, source: source, what: redact(r.Title)})
+	b.entries = append(b.entries, entry{at: r.Began, source: source, what: redact(r.Title)})
 	how := "outcome unknown"
 	if r.Ended {
 		how = r.Stage + ": " + redact(r.Text)
-		b.line = append(b.line, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})
+		b.entries = append(b.entries, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})
 	}
-	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), safe(redact(r.Title)), safe(who), safe(how))
+	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), escapeMarkdown(redact(r.Title)), escapeMarkdown(who), escapeMarkdown(how))
 	for _, s := range r.Steps {
-		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", safe(s.Node), s.Stage, strings.ReplaceAll(model.Printable(redact(s.Text), 2000), "`", "'"), safe(redact(s.Words)))
+		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", escapeMarkdown(s.Node), s.Stage, strings.ReplaceAll(model.Printable(redact(s.Text), 2000), "`", "'"), escapeMarkdown(redact(s.Words)))
 	}
 	out.WriteString("\n")
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // writeArchive writes the files, then the recording, as a tar.gz with a single directory.
-func pack(out io.Writer, dir string, at time.Time, files []file, recording string) error {
+func writeArchive(out io.Writer, dir string, at time.Time, files []file, recording string) error {
 	zip := gzip.NewWriter(out)
 	archive := tar.NewWriter(zip)
 	put := func(name string, size int64, from io.Reader) error {

@@ -42,7 +42,7 @@ type bundle struct {
 	Source
 	Summary
 	redactor *privacy.Redactor // nil if Plain
-	line     []entry
+	entries  []entry
 	last     *model.Snapshot
 	files    []file
 }
@@ -73,7 +73,7 @@ func Write(ctx context.Context, path string, s Source) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = pack(out, strings.TrimSuffix(filepath.Base(path), ".tar.gz"), b.To, b.files, recording)
+	err = writeArchive(out, strings.TrimSuffix(filepath.Base(path), ".tar.gz"), b.To, b.files, recording)
 	if err = errors.Join(err, out.Close()); err != nil {
 		return nil, errors.Join(err, os.Remove(path))
 	}
@@ -116,7 +116,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			if b.From = s.At; !b.Since.IsZero() && b.Since.Before(s.At) {
 				b.From = b.Since
 			}
-			b.line = append(b.line, entry{at: s.At, level: s.Headline.Level, source: watched, what: "the recording begins: " + s.Headline.Text})
+			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: "the recording begins: " + s.Headline.Text})
 		}
 		// Event numbers start over whenever the recorder restarts.
 		numbered := *s
@@ -125,7 +125,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			number++
 			numbered.Events[i].Number = number
 		}
-		b.line = append(b.line, events(&numbered)...)
+		b.entries = append(b.entries, events(&numbered)...)
 		if err := w.Add(&numbered); err != nil {
 			return errors.Join(err, w.Close())
 		}
@@ -142,7 +142,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 }
 
 // WithEventsAfter returns a copy of s with only the events numbered above last, and the highest number seen.
-func New(s *model.Snapshot, last uint64) (*model.Snapshot, uint64) {
+func WithEventsAfter(s *model.Snapshot, last uint64) (*model.Snapshot, uint64) {
 	out := *s
 	i := slices.IndexFunc(s.Events, func(e model.Event) bool { return e.Number > last })
 	if i < 0 {

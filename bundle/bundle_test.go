@@ -34,9 +34,9 @@ func incident(yield func(*model.Snapshot) bool) {
 	for second := range 60 {
 		s := &model.Snapshot{
 			Version: model.SnapshotVersion, Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second),
-			Cluster: "shop", Nodes: modeltest.Calm(second), Headline: model.Headline{Text: "3 of 3 nodes Synced"},
+			Cluster: "shop", Nodes: modeltest.Healthy(second), Headline: model.Headline{Text: "3 of 3 nodes Synced"},
 		}
-		modeltest.Runs(s.Nodes[0], model.Process{ID: 7, User: user, Host: client + ":5000", Command: "Query", Query: "UPDATE cards SET n = " + secret})
+		modeltest.AddThreads(s.Nodes[0], model.Process{ID: 7, User: user, Host: client + ":5000", Command: "Query", Query: "UPDATE cards SET n = " + secret})
 		if second == 30 {
 			s.Events = []model.Event{{Number: 1, At: s.At, Level: model.LevelWarning, Text: "db2 does not answer | thread 7 of " + user + ", Query 3s: UPDATE cards SET n = " + secret}}
 		}
@@ -81,7 +81,7 @@ func source(t *testing.T) Source {
 	}
 	return Source{
 		Past: incident, Audit: &actions.Audit{Path: audit},
-		Hosts: &actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
+		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
 	}
 }
 
@@ -127,7 +127,7 @@ func unpacked(t *testing.T, s Source) map[string]string {
 	}
 }
 
-func TestABundleHoldsNothingOfTheUsersUnlessAskedFor(t *testing.T) {
+func TestABundleIsRedactedUnlessPlain(t *testing.T) {
 	for name, text := range unpacked(t, source(t)) {
 		for _, mark := range []string{secret, user, client} {
 			if strings.Contains(text, mark) {
@@ -161,7 +161,7 @@ func TestTheTimeLineHasEventsLogsAndActionsInTheirOrder(t *testing.T) {
 	}
 }
 
-func TestNoFileIsOverwrittenAndNoneIsLeftOfAFailure(t *testing.T) {
+func TestWriteOverwritesNothingAndCleansUpAfterAFailure(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "x.tar.gz")
 	empty := Source{Past: func(func(*model.Snapshot) bool) {}}
 	if _, err := Write(t.Context(), name, empty); !errors.Is(err, errEmpty) {
@@ -178,7 +178,7 @@ func TestNoFileIsOverwrittenAndNoneIsLeftOfAFailure(t *testing.T) {
 	}
 }
 
-func TestAServersNameLeadsNowhereElse(t *testing.T) {
+func TestAServerNameCannotEscapeTheArchive(t *testing.T) {
 	for name, want := range map[string]string{"db1": "db1", "../../etc/passwd": "_.._etc_passwd", "db 1/ü": "db_1__", "-rf": "rf"} {
 		if got := fileName(name); got != want {
 			t.Errorf("%s becomes %s", name, got)

@@ -16,7 +16,7 @@ import (
 )
 
 // logSlack is how long after the last snapshot log lines are still included: clocks differ, and servers log late.
-const slack = time.Minute
+const logSlack = time.Minute
 
 // readLogs reads the error logs of all nodes concurrently.
 func (b *bundle) readLogs(ctx context.Context) {
@@ -28,7 +28,7 @@ func (b *bundle) readLogs(ctx context.Context) {
 	logs, errs := make([]*host.History, len(nodes)), make([]error, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {
-		all.Go(func() { logs[i], errs[i] = b.Hosts.LogEnd(ctx, n) })
+		all.Go(func() { logs[i], errs[i] = b.Hosts.LogTail(ctx, n) })
 	}
 	all.Wait()
 	for i, n := range nodes {
@@ -36,20 +36,20 @@ func (b *bundle) readLogs(ctx context.Context) {
 			b.Missing = append(b.Missing, "the error log of "+n.Name+": "+errs[i].Error())
 			continue
 		}
-		b.takeLog(n.Name, logs[i])
+		b.addLog(n.Name, logs[i])
 	}
 }
 
 // addLog adds the log lines that fall within the bundle's period.
-func (b *bundle) takeLog(node string, log *host.History) {
+func (b *bundle) addLog(node string, log *host.History) {
 	var out strings.Builder
 	seen := map[string]int{} // timeline index by message
 	first, within, hidden := time.Time{}, false, 0
 	for line := range strings.Lines(log.Text) {
 		line = strings.TrimRight(line, "\r\n")
-		at, text, stamped := apart.Stamp(line, log.Zone)
+		at, text, stamped := apart.CutTimestamp(line, log.Zone)
 		if stamped {
-			within = !at.Before(b.From) && !at.After(b.To.Add(slack))
+			within = !at.Before(b.From) && !at.After(b.To.Add(logSlack))
 			if first.IsZero() {
 				first = at
 			}
@@ -68,10 +68,10 @@ func (b *bundle) takeLog(node string, log *host.History) {
 		}
 		out.WriteString(model.Printable(line, 0) + "\n")
 		if stamped {
-			b.remark(seen, node, at, text)
+			b.addLogEntry(seen, node, at, text)
 		}
 	}
-	if log.Cut && first.After(b.From) {
+	if log.Truncated && first.After(b.From) {
 		b.Missing = append(b.Missing, fmt.Sprintf("the error log of %s before %s: only its end is read", node, first.Local().Format(time.DateTime)))
 	}
 	about := "the error log of " + node
@@ -82,32 +82,32 @@ func (b *bundle) takeLog(node string, log *host.History) {
 }
 
 var (
-	levelForm  = regexp.MustCompile(`^[^\[\]]{0,40}\[(ERROR|Warning|Note|System)\] (?:\[[A-Za-z0-9-]+\] )*`)
-	figures    = regexp.MustCompile(`[0-9]+`)
-	logLevels  = map[string]model.Level{"ERROR": model.LevelCritical, "Warning": model.LevelWarning}
-	lifecycles = []string{"ready for connections", "Normal shutdown", "Shutdown complete", " as process "}
+	logLevelPattern   = regexp.MustCompile(`^[^\[\]]{0,40}\[(ERROR|Warning|Note|System)\] (?:\[[A-Za-z0-9-]+\] )*`)
+	digits            = regexp.MustCompile(`[0-9]+`)
+	logLevels         = map[string]model.Level{"ERROR": model.LevelCritical, "Warning": model.LevelWarning}
+	lifecycleMessages = []string{"ready for connections", "Normal shutdown", "Shutdown complete", " as process "}
 )
 
 // addLogEntry adds errors, warnings, startups and shutdowns to the timeline. A repeated error or warning gets a single
 // entry.
-func (b *bundle) remark(seen map[string]int, node string, at time.Time, text string) {
-	m := levelForm.FindStringSubmatch(text)
+func (b *bundle) addLogEntry(seen map[string]int, node string, at time.Time, text string) {
+	m := logLevelPattern.FindStringSubmatch(text)
 	if m == nil {
 		return
 	}
 	level := logLevels[m[1]]
 	text = text[len(m[0]):]
-	if level == model.LevelOK && !slices.ContainsFunc(lifecycles, func(part string) bool { return strings.Contains(text, part) }) {
+	if level == model.LevelOK && !slices.ContainsFunc(lifecycleMessages, func(part string) bool { return strings.Contains(text, part) }) {
 		return
 	}
 	if level > model.LevelOK {
-		key := m[1] + figures.ReplaceAllString(text, "0")
+		key := m[1] + digits.ReplaceAllString(text, "0")
 		if i, again := seen[key]; again {
-			b.line[i].times++
-			b.line[i].until = at
+			b.entries[i].repeats++
+			b.entries[i].until = at
 			return
 		}
-		seen[key] = len(b.line)
+		seen[key] = len(b.entries)
 	}
-	b.line = append(b.line, entry{at: at, level: level, source: "log of " + node, what: text})
+	b.entries = append(b.entries, entry{at: at, level: level, source: "log of " + node, what: text})
 }

@@ -18,24 +18,24 @@ type entry struct {
 	source string
 	what   string
 	// For a repeated message: how many more times it occurred, and when last.
-	times int
-	until time.Time
+	repeats int
+	until   time.Time
 }
 
 // sourceSelf labels what galeratop observed itself.
-const watched = "galeratop"
+const sourceSelf = "galeratop"
 
 func events(s *model.Snapshot) []entry {
 	out := make([]entry, len(s.Events))
 	for i := range s.Events {
 		e := &s.Events[i]
-		out[i] = entry{at: e.At, level: e.Level, source: watched, what: e.Text}
+		out[i] = entry{at: e.At, level: e.Level, source: sourceSelf, what: e.Text}
 	}
 	return out
 }
 
 // escapeMarkdown makes untrusted text safe for a Markdown table cell: one line, no markup.
-func safe(text string) string {
+func escapeMarkdown(text string) string {
 	return markup.Replace(model.Printable(text, 1000))
 }
 
@@ -44,20 +44,20 @@ var markup = strings.NewReplacer(`\`, `\\`, "|", `\|`, "`", "\\`", "*", `\*`, "[
 // timeline renders timeline.md.
 func (b *bundle) timeline() string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "# %s, %s to %s\n\n", safe(cmp.Or(b.Cluster, b.last.Cluster)), b.From.Local().Format("2 January 2006, 15:04"), b.To.Local().Format("15:04"))
-	fmt.Fprintf(&out, "At the end: %s: %s\n", b.last.Headline.Level, safe(b.last.Headline.Text))
+	fmt.Fprintf(&out, "# %s, %s to %s\n\n", escapeMarkdown(cmp.Or(b.Cluster, b.last.Cluster)), b.From.Local().Format("2 January 2006, 15:04"), b.To.Local().Format("15:04"))
+	fmt.Fprintf(&out, "At the end: %s: %s\n", b.last.Headline.Level, escapeMarkdown(b.last.Headline.Text))
 	begun := "\n"
 	for i := range b.last.Findings {
 		if f := &b.last.Findings[i]; f.Level >= model.LevelWarning {
-			fmt.Fprintf(&out, "%s- **%s**, since %s: %s. %s\n", begun, f.Level, f.Since.Local().Format(time.TimeOnly), safe(f.Title), safe(f.Why))
+			fmt.Fprintf(&out, "%s- **%s**, since %s: %s. %s\n", begun, f.Level, f.Since.Local().Format(time.TimeOnly), escapeMarkdown(f.Title), escapeMarkdown(f.Why))
 			begun = ""
 		}
 	}
 	fmt.Fprintf(&out, "\n## Timeline\n\nTimes are %s. Error log lines use their host's clock.\n\n| time | source | what |\n|---|---|---|\n",
 		b.To.Local().Format("UTC-07:00"))
-	slices.SortStableFunc(b.line, func(a, b entry) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(b.entries, func(a, b entry) int { return a.at.Compare(b.at) })
 	day := b.From.Local().Format(time.DateOnly)
-	for _, e := range b.line {
+	for _, e := range b.entries {
 		form, level := time.TimeOnly, ""
 		if e.at.Local().Format(time.DateOnly) != day {
 			form = time.DateTime
@@ -66,17 +66,17 @@ func (b *bundle) timeline() string {
 			level = "**" + e.level.String() + "**: "
 		}
 		again := ""
-		if e.times > 0 {
-			again = fmt.Sprintf(" (and %s until %s)", phrase.Count(e.times, "more time"), e.until.Local().Format(time.TimeOnly))
+		if e.repeats > 0 {
+			again = fmt.Sprintf(" (and %s until %s)", phrase.Count(e.repeats, "more time"), e.until.Local().Format(time.TimeOnly))
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), safe(e.source), level, safe(e.what), again)
+		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), escapeMarkdown(e.source), level, escapeMarkdown(e.what), again)
 	}
-	b.sources(&out)
+	b.writeContents(&out)
 	return out.String()
 }
 
 // writeContents lists the other files in the archive, and what is missing.
-func (b *bundle) sources(out *strings.Builder) {
+func (b *bundle) writeContents(out *strings.Builder) {
 	fmt.Fprintf(out, "\n## In the archive\n\n- `recording.gtr`: %s; `galeratop replay recording.gtr` plays them\n", phrase.Count(b.Snapshots, "snapshot"))
 	out.WriteString("- `findings.json`: what is wrong at the end, with evidence\n- `variables.md`: the settings that differ, matter or were changed\n")
 	for _, f := range b.files {
@@ -89,6 +89,6 @@ func (b *bundle) sources(out *strings.Builder) {
 		out.WriteString("\nMissing:\n\n")
 	}
 	for _, what := range b.Missing {
-		out.WriteString("- " + safe(what) + "\n")
+		out.WriteString("- " + escapeMarkdown(what) + "\n")
 	}
 }

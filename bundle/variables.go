@@ -14,19 +14,19 @@ func variables(s *model.Snapshot) string {
 	var out strings.Builder
 	out.WriteString("| setting |")
 	for _, n := range m.Nodes {
-		out.WriteString(" " + safe(n.Name) + " |")
+		out.WriteString(" " + escapeMarkdown(n.Name) + " |")
 	}
 	out.WriteString(" |\n|---|" + strings.Repeat("---|", len(m.Nodes)) + "---|\n")
 	for i := range m.Rows {
 		r := &m.Rows[i]
-		if !r.Notable() && (r.Usual || r.Class == settings.ConfigLocal) {
+		if !r.Notable() && (r.AllDefault || r.Class == settings.ConfigLocal) {
 			continue
 		}
-		out.WriteString("| " + safe(r.Name) + " |")
+		out.WriteString("| " + escapeMarkdown(r.Name) + " |")
 		for j := range r.Cells {
 			value := "?"
 			if r.Cells[j].Known {
-				value = safe(r.Cells[j].Value)
+				value = escapeMarkdown(r.Cells[j].Value)
 			}
 			out.WriteString(" " + value + " |")
 		}
@@ -34,7 +34,7 @@ func variables(s *model.Snapshot) string {
 		if len(r.Findings) > 0 {
 			why = r.Findings[0].Title
 		}
-		out.WriteString(" " + safe(why) + " |\n")
+		out.WriteString(" " + escapeMarkdown(why) + " |\n")
 	}
 	return out.String()
 }

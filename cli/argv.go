@@ -17,7 +17,7 @@ func takeArgs(argv []string) []string {
 		if a == "--" {
 			break
 		}
-		if at := secretAt(a); at > 0 {
+		if at := passwordOffset(a); at > 0 {
 			overwrite(argv[i+1][at:])
 		}
 	}
@@ -26,7 +26,7 @@ func takeArgs(argv []string) []string {
 
 // passwordOffset returns where the password starts in arg, or 0 if there is none. As with the mysql client, a password
 // is always attached to its flag.
-func secretAt(arg string) int {
+func passwordOffset(arg string) int {
 	if rest, ok := strings.CutPrefix(arg, "--password="); ok {
 		return len(arg) - len(rest)
 	}
@@ -49,7 +49,7 @@ func overwrite(s string) {
 
 // expandPasswordFlag rewrites -pPASSWORD as --password=PASSWORD: pflag supports attached optional values only on long
 // names.
-func attached(args []string) []string {
+func expandPasswordFlag(args []string) []string {
 	out := slices.Clone(args)
 	for i, a := range out {
 		if a == "--" {

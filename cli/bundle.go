@@ -67,9 +67,9 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	}
 	hosts := hostsOf(t)
 	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
-	collect := a.watched
+	collect := a.bundleFromCluster
 	if o.recording != "" {
-		collect = a.recorded
+		collect = a.bundleFromRecording
 	}
 	end, err := collect(ctx, t, &o, &s)
 	if err != nil {
@@ -89,7 +89,7 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 }
 
 // bundleFromRecording fills s from the file given with --recording.
-func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	r, err := record.Open(o.recording)
 	if err != nil {
 		return nil, err
@@ -97,9 +97,9 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 	_, last := r.Span()
 	to, ok := last, true
 	if o.to != "" {
-		to, ok = ui.TimeOf(o.to, last)
+		to, ok = ui.ParseTime(o.to, last)
 	}
-	from, okFrom := ui.TimeOf(o.from, to)
+	from, okFrom := ui.ParseTime(o.from, to)
 	if !ok || !okFrom {
 		r.Close()
 		return nil, usage("--from %s --to %s: use times of day, as 03:10, or how long before the end, as 1h", o.from, o.to)
@@ -115,9 +115,9 @@ func (a *app) recorded(_ context.Context, _ *config.Target, o *bundleOptions, s 
 const watchFor = 10 * time.Second
 
 // bundleFromCluster fills s from the configured recording, if any, followed by a few seconds of live snapshots.
-func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	now := time.Now()
-	from, ok := ui.TimeOf(o.from, now)
+	from, ok := ui.ParseTime(o.from, now)
 	if !ok {
 		return nil, usage("--from %s: use a time of day, as 03:10, or how long ago, as 1h", o.from)
 	}
@@ -128,7 +128,7 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 		return nil, err
 	}
 	s.Cluster, s.Since = clusterName(t, first), from
-	past, notice := pastOf(t, from, now)
+	past, notice := recordedSnapshots(t, from, now)
 	if notice != "" {
 		a.warn(notice)
 	}
@@ -140,20 +140,20 @@ func (a *app) watched(ctx context.Context, t *config.Target, o *bundleOptions, s
 				}
 			}
 		}
-		a.next(ctx, col.Snapshots(), first)(yield)
+		a.sampleUntilSettled(ctx, col.Snapshots(), first)(yield)
 	}
 	return stop, nil
 }
 
 // sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.
-func (a *app) next(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
+func (a *app) sampleUntilSettled(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
 		line := a.progress()
 		defer line.clear()
 		look, event := new(collector.Settling), uint64(0)
 		for s := first; s != nil; {
-			settled := look.Over(s) || s.At.Sub(first.At) > collector.SettleLimit
-			now, last := bundle.New(s, event)
+			settled := look.Done(s) || s.At.Sub(first.At) > collector.SettleLimit
+			now, last := bundle.WithEventsAfter(s, event)
 			if event = last; !yield(now) || settled && s.At.Sub(first.At) >= watchFor {
 				return
 			}

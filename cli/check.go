@@ -30,22 +30,22 @@ type verdict struct {
 const exitUnknown = 3
 
 // exitCodeOf maps levels to check's exit codes.
-var codeOf = map[model.Level]int{
+var exitCodeOf = map[model.Level]int{
 	model.LevelOK: 0, model.LevelNotice: 0, model.LevelWarning: 1, model.LevelCritical: 2,
 }
 
 // statusNames is indexed by exit code.
-var words = []string{"ok", "warning", "critical", "unknown"}
+var statusNames = []string{"ok", "warning", "critical", "unknown"}
 
 func verdictOf(s *model.Snapshot, t *config.Target) verdict {
-	v := verdict{code: codeOf[s.Headline.Level], cluster: s.Cluster, text: s.Headline.Text}
+	v := verdict{code: exitCodeOf[s.Headline.Level], cluster: s.Cluster, text: s.Headline.Text}
 	if v.cluster == "" {
 		v.cluster = strings.Join(t.Seeds, ",")
 	}
 	if len(s.Findings) > 0 && s.Findings[0].Kind != model.KindStanding {
 		v.about = s.Findings[0].ID()
 	}
-	if i := slices.IndexFunc(s.Nodes, (*model.Node).Awaited); i >= 0 && v.code == exitOK {
+	if i := slices.IndexFunc(s.Nodes, (*model.Node).Connecting); i >= 0 && v.code == exitOK {
 		v.code, v.text = exitUnknown, s.Nodes[i].Name+" has not answered yet; "+v.text
 	}
 	if s.Looking && v.code == exitOK {
@@ -63,13 +63,13 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	return v
 }
 
-var formats = map[string]func(*app, verdict, *model.Snapshot) error{
+var checkFormats = map[string]func(*app, verdict, *model.Snapshot) error{
 	"text": func(a *app, v verdict, _ *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n", v.cluster, words[v.code], v.text)
+		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n", v.cluster, statusNames[v.code], v.text)
 		return err
 	},
 	"nagios": func(a *app, v verdict, s *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n", strings.ToUpper(words[v.code]), v.cluster, strings.ReplaceAll(v.text, "|", "/"), performance(s))
+		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n", strings.ToUpper(statusNames[v.code]), v.cluster, strings.ReplaceAll(v.text, "|", "/"), perfData(s))
 		return err
 	},
 	"json": func(a *app, _ verdict, s *model.Snapshot) error { return json.NewEncoder(a.out).Encode(s) },
@@ -125,7 +125,7 @@ func (a *app) check() *cobra.Command {
 }
 
 func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verdict, error) {
-	write, ok := formats[format]
+	write, ok := checkFormats[format]
 	if !ok {
 		return verdict{}, usage("--format %s: use text, json or nagios", format)
 	}
@@ -133,17 +133,17 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 	if err != nil {
 		return verdict{}, err
 	}
-	s, err := look(ctx, t)
+	s, err := settledSnapshot(ctx, t)
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
-	s = shownBy(t)(s)
+	s = redactorFor(t)(s)
 	v := verdictOf(s, t)
 	return v, write(a, v, s)
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.
-func look(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+func settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	t.Refresh = 500 * time.Millisecond
 	col := collectorOf(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)
@@ -152,7 +152,7 @@ func look(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	}
 	defer stop()
 	s = col.Settle(ctx, s)
-	return diagnosis.Acknowledged(s, actions.KeptAcks().Of(s)), nil
+	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), nil
 }
 
 // errSilent accompanies an exit code when there is nothing more to print.

@@ -52,7 +52,7 @@ func run(ctx context.Context, args []string, s streams) int { return (&app{strea
 
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
-	root.SetArgs(attached(args))
+	root.SetArgs(expandPasswordFlag(args))
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)
@@ -71,11 +71,11 @@ func (a *app) run(ctx context.Context, args []string) int {
 	if a.err == nil {
 		return exitOK
 	}
-	return a.report()
+	return a.printError()
 }
 
-// report prints the error as one line and returns its exit code.
-func (a *app) report() int {
+// printError prints the error as one line and returns its exit code.
+func (a *app) printError() int {
 	code := exitFailed
 	if e, ok := errors.AsType[interface {
 		error
@@ -101,7 +101,7 @@ func (a *app) command(do func(ctx context.Context, args []string) error) func(*c
 // clusterCommand is like command, for commands whose arguments are hosts or a cluster name. It completes f first.
 func (a *app) clusterCommand(f *config.Flags, do func(context.Context) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
-		settleFlags(c.Flags(), f, args)
+		finishFlags(c.Flags(), f, args)
 		a.err = do(c.Context())
 		return nil
 	}

@@ -50,11 +50,11 @@ type outcome struct {
 // command runs a command line without a terminal, in a temporary home directory.
 func command(t *testing.T, args ...string) outcome {
 	t.Helper()
-	return commandBy(t, nil, args...)
+	return commandWithDialer(t, nil, args...)
 }
 
 // commandWithDialer is command with dial in place of the network.
-func commandBy(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
+func commandWithDialer(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
 	t.Helper()
 	home := t.TempDir()
 	for _, name := range []string{"MYSQL_HOST", "MYSQL_PWD", "MYSQL_TCP_PORT", "MYSQL_UNIX_PORT", "MYSQL_TEST_LOGIN_FILE"} {
@@ -156,7 +156,7 @@ func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 }
 
 // A hung server accepts connections but never sends a greeting.
-func TestCheckCallsNothingWellBeforeAllHaveAnswered(t *testing.T) {
+func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		const hung = "127.0.0.1:3307"
@@ -169,13 +169,13 @@ func TestCheckCallsNothingWellBeforeAllHaveAnswered(t *testing.T) {
 		}
 		path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
 			sim.Addresses()[0], hung, sim.User(), sim.Password()))
-		if got := commandBy(t, dial, "check", "--config", path, "shop"); got.code != 1 || !strings.Contains(got.out, hung) {
+		if got := commandWithDialer(t, dial, "check", "--config", path, "shop"); got.code != 1 || !strings.Contains(got.out, hung) {
 			t.Errorf("%+v", got)
 		}
 	})
 }
 
-func TestHelpIsInTheWordsOfTheMysqlClient(t *testing.T) {
+func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
 	got := command(t, "--help")
 	for _, word := range []string{"-h", "--host", "-P", "-u", "-p", "--defaults-file", "--login-path", "--ssl-mode", "demo", "config"} {
 		if !strings.Contains(got.out, word) {
@@ -220,7 +220,7 @@ func TestPasswordsAreTakenOutOfTheArguments(t *testing.T) {
 		t.Errorf("left in place: %s", got)
 	}
 	want := "-u root --password=secret --password=other -P 3306 db1"
-	if got := strings.Join(attached(args), " "); got != want {
+	if got := strings.Join(expandPasswordFlag(args), " "); got != want {
 		t.Errorf("read as %s", got)
 	}
 }

@@ -28,25 +28,25 @@ import (
 )
 
 // consoleSetup configures the console for a live cluster, a demo or a recording.
-type screen struct {
+type consoleSetup struct {
 	cluster, theme, demo, notice                        string
 	interval                                            time.Duration
 	noColor, ascii, bell, readOnly, privacy, production bool
 	driver                                              func(address string) (*mysql.Config, error) // for actions; nil for recordings
 	inspector                                           console.Inspector                           // nil for recordings
 	hosts                                               actions.Hosts
-	apart                                               *apart.Book // known data divergence
+	apart                                               *apart.Store // known data divergence
 	past                                                func(context.Context) iter.Seq[*model.Snapshot]
 	history                                             *history.Server        // may be nil
-	commands                                            []console.OwnCommand   // user-defined
+	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 }
 
-func (a *app) console(ctx context.Context, feed console.Feed, s screen) error {
+func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
 	opt := console.Options{
 		Acks:    s.acks(),
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
-		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundle(nil), Commands: s.commands, HostOf: s.hosts.Name,
+		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
 		Input: a.in, Output: a.out,
 	}
 	if s.history != nil {
@@ -58,8 +58,8 @@ func (a *app) console(ctx context.Context, feed console.Feed, s screen) error {
 			return day, nil
 		}
 	}
-	opt.Notice = cmp.Or(s.changes(&opt), s.notice)
-	s.looks(&opt)
+	opt.Notice = cmp.Or(s.enableActions(&opt), s.notice)
+	s.persistLayouts(&opt)
 	if s.hosts.Known() {
 		opt.Files = &s.hosts
 		opt.Preflight = func(ctx context.Context, snap *model.Snapshot, n *model.Node) *preflight.Verdict {
@@ -70,7 +70,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s screen) error {
 }
 
 // bundleWriter returns a function that writes the console's snapshots to a bundle in the working directory.
-func (s *screen) bundle(audit *actions.Audit) func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
+func (s *consoleSetup) bundleWriter(audit *actions.Audit) func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
 	return func(ctx context.Context, past iter.Seq[*model.Snapshot]) (string, error) {
 		path, err := filepath.Abs(bundle.Name(cmp.Or(s.cluster, "cluster"), time.Now()))
 		if err != nil {
@@ -91,11 +91,11 @@ func (s *screen) bundle(audit *actions.Audit) func(context.Context, iter.Seq[*mo
 }
 
 // acks returns the store of acknowledged findings: nil for a recording, and an empty one for each demo.
-func (s *screen) acks() console.Acks {
+func (s *consoleSetup) acks() console.Acks {
 	if s.driver == nil {
 		return nil
 	}
-	kept := actions.KeptAcks()
+	kept := actions.DefaultAcks()
 	if s.demo != "" && kept.File.Path != "" {
 		kept.File.Path = filepath.Join(filepath.Dir(kept.File.Path), "demo-acknowledged.json")
 		_ = os.Remove(kept.File.Path) // left over from the previous demo, if any
@@ -105,7 +105,7 @@ func (s *screen) acks() console.Acks {
 
 // enableActions lets the console change the cluster. It does nothing for a recording. If the audit log is unavailable,
 // actions stay disabled and notice says why.
-func (s *screen) changes(o *console.Options) (notice string) {
+func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	if s.driver == nil {
 		return ""
 	}
@@ -121,7 +121,7 @@ func (s *screen) changes(o *console.Options) (notice string) {
 	o.Runner = actions.NewRunner(actions.Options{Driver: s.driver, Session: session, Hosts: s.hosts, Audit: audit, Apart: s.apart})
 	o.Recovery = &recovery.Assistant{Runner: o.Runner, Hosts: &s.hosts, Session: session}
 	o.Rolling = &rolling.Assistant{Runner: o.Runner, Hosts: &s.hosts, Audit: audit, Session: session}
-	o.Bundle = s.bundle(audit)
+	o.Bundle = s.bundleWriter(audit)
 	o.Audited = (&actions.Tail{Path: audit.Path, Cluster: s.cluster}).Runs
 	return ""
 }

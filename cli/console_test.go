@@ -13,20 +13,20 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-func TestTheConsoleRecoversAsTheCommandDoesAndRemembersNothingThatIsPractised(t *testing.T) {
+func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	path, err := actions.AuditPath()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := screen{
-		cluster: "shop", production: true, hosts: actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}},
+	s := consoleSetup{
+		cluster: "shop", production: true, hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
-	opened := func(s *screen) (*recovery.Assistant, *actions.Audit) {
+	opened := func(s *consoleSetup) (*recovery.Assistant, *actions.Audit) {
 		t.Helper()
 		var o console.Options
-		if notice := s.changes(&o); notice != "" || o.Runner == nil {
+		if notice := s.enableActions(&o); notice != "" || o.Runner == nil {
 			t.Fatalf("%+v %q", o, notice)
 		}
 		return o.Recovery.(*recovery.Assistant), o.Rolling.(*rolling.Assistant).Audit
@@ -42,7 +42,7 @@ func TestTheConsoleRecoversAsTheCommandDoesAndRemembersNothingThatIsPractised(t 
 	if _, audit = opened(&s); audit.Path == path {
 		t.Errorf("what is practised is remembered: %+v", audit)
 	}
-	if err := audit.Tell("shop", actions.NewProcedure("rolling-restart"), time.Now()); err != nil {
+	if err := audit.LogProcedure("shop", actions.NewProcedure("rolling-restart"), time.Now()); err != nil {
 		t.Fatal(err)
 	}
 	_, audit = opened(&s)
@@ -50,7 +50,7 @@ func TestTheConsoleRecoversAsTheCommandDoesAndRemembersNothingThatIsPractised(t 
 		t.Errorf("the next demo knows of the one before: %+v, %v", h, err)
 	}
 	var recorded console.Options
-	if notice := (&screen{}).changes(&recorded); recorded.Runner != nil || recorded.Recovery != nil || recorded.Rolling != nil || notice != "" {
+	if notice := (&consoleSetup{}).enableActions(&recorded); recorded.Runner != nil || recorded.Recovery != nil || recorded.Rolling != nil || notice != "" {
 		t.Errorf("a recording can be recovered: %+v %q", recorded, notice)
 	}
 }

@@ -52,7 +52,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if d.list {
 		return a.listScenarios()
 	}
-	if err := d.valid(); err != nil {
+	if err := d.validate(); err != nil {
 		return err
 	}
 	if !d.serve {
@@ -60,7 +60,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 			return err
 		}
 	}
-	look, err := config.Resolve(ctx, demoLook(f), config.OSEnv())
+	look, err := config.Resolve(ctx, displayFlagsOnly(f), config.OSEnv())
 	if err != nil {
 		return err
 	}
@@ -93,16 +93,16 @@ func (a *app) listScenarios() error {
 
 // demoHosts returns the simulated hosts. They start no real process.
 func demoHosts(sim *demo.Cluster) actions.Hosts {
-	return actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	return actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 }
 
 // displayFlagsOnly overrides the connection flags, so that no real cluster's settings are used.
-func demoLook(f config.Flags) config.Flags {
+func displayFlagsOnly(f config.Flags) config.Flags {
 	f.NoDefaults, f.Host, f.Port = true, "127.0.0.1", config.DefaultPort
 	return f
 }
 
-func (d *demoFlags) valid() error {
+func (d *demoFlags) validate() error {
 	names := make([]string, 0, 8)
 	for _, s := range demo.Scenarios() {
 		names = append(names, s.Name)
@@ -129,8 +129,8 @@ func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, loo
 	}
 	defer stop()
 	inspector := inspect.NewInspector(sim.Driver)
-	inspector.Texts = sim.Driver // nobody else writes here
-	return a.console(ctx, c, screen{
+	inspector.ExplainDriver = sim.Driver // nobody else writes here
+	return a.console(ctx, c, consoleSetup{
 		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
 		readOnly: look.ReadOnly, privacy: look.Privacy, demo: d.scenario, inspector: inspector, driver: sim.Driver,
 		hosts: hosts, apart: book, health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),

@@ -64,7 +64,7 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 		names[i] = s.Node(id).Name
 	}
 	w.Print("If the rows of " + strings.Join(names, ", ") + " are not the same, they stay different, and you will not be warned again.")
-	go w.Listen()
+	go w.ReadInput()
 	name := w.Runner.Options.Session.Cluster
 	for {
 		line, err := w.Prompt(ctx, "Type "+name+" if all rows were compared and are the same, q to leave:")
@@ -72,7 +72,7 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 			return err
 		}
 		if line == name {
-			return w.Runner.Equal(ids)
+			return w.Runner.DeclareEqual(ids)
 		}
 	}
 }

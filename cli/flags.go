@@ -59,7 +59,7 @@ func privacyFlag(fs *pflag.FlagSet, f *config.Flags) {
 }
 
 // finishFlags stores the positional arguments and distinguishes a bare -p from a given password.
-func settleFlags(fs *pflag.FlagSet, f *config.Flags, args []string) {
+func finishFlags(fs *pflag.FlagSet, f *config.Flags, args []string) {
 	f.Args = args
 	if fs.Changed("password") {
 		f.PasswordAsk = f.Password == askPassword
@@ -70,5 +70,5 @@ func settleFlags(fs *pflag.FlagSet, f *config.Flags, args []string) {
 	}
 }
 
-// startLimit bounds the wait for the first answer.
-const startLimit = 6 * time.Second
+// startTimeout bounds the wait for the first answer.
+const startTimeout = 6 * time.Second

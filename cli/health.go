@@ -36,7 +36,7 @@ func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
 				kept := kept(s)
 				r, err := verify.Run(ctx, verify.Options{
-					From: kept.Last(), Keep: kept.Keep,
+					From: kept.Last(), Save: kept.Save,
 					Driver: to, Latest: func() *model.Snapshot { return col.Await(ctx) }, Private: private,
 					Progress: func(now verify.Progress) { progress(summary.Progress(now)) },
 				})
@@ -44,7 +44,7 @@ func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.
 					return nil, err
 				}
 				found := summary.Findings(r)
-				if endsParting(s, r) {
+				if clearsSplitBrain(s, r) {
 					found = append(found, model.Finding{
 						Rule: "rows-equal", Level: model.LevelNotice, Title: "The split brain on record left no different rows",
 						Why: "All tables were compared on all of its sides.", Do: []string{"galeratop equal takes it off the record."},

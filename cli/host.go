@@ -12,10 +12,10 @@ import (
 )
 
 // wayOf returns how to run commands on the target's hosts.
-func wayOf(t *config.Target) host.Way { return host.Way{Prefix: t.HostCommand} }
+func wayOf(t *config.Target) host.Transport { return host.Transport{Prefix: t.HostCommand} }
 
 // serviceCommands returns the configured commands that start and stop servers.
-func ownCommands(t *config.Target) map[host.Operation][]string {
+func serviceCommands(t *config.Target) map[host.Operation][]string {
 	own := map[host.Operation][]string{}
 	for operation, words := range t.Service {
 		own[host.Operation(operation)] = words
@@ -24,17 +24,17 @@ func ownCommands(t *config.Target) map[host.Operation][]string {
 }
 
 // customCommands returns the user-defined console commands.
-func ownPrograms(t *config.Target) []console.OwnCommand {
-	out := make([]console.OwnCommand, len(t.Commands))
+func customCommands(t *config.Target) []console.UserCommand {
+	out := make([]console.UserCommand, len(t.Commands))
 	for i, c := range t.Commands {
-		out[i] = console.OwnCommand(c)
+		out[i] = console.UserCommand(c)
 	}
 	return out
 }
 
 func hostsOf(t *config.Target) actions.Hosts {
 	return actions.Hosts{
-		Way: wayOf(t), Name: t.HostOf, Own: ownCommands(t), User: t.ServerUser,
+		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
 		DefaultsFile: func(string) string { return t.ServerDefaults },
 	}
 }
@@ -46,7 +46,7 @@ func printHostCommands(w io.Writer, t *config.Target) {
 	if !way.Known() {
 		return
 	}
-	service := host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Own: ownCommands(t)}
+	service := host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: serviceCommands(t)}
 	addresses := t.Expected
 	if len(addresses) == 0 {
 		addresses = t.Seeds
@@ -54,7 +54,7 @@ func printHostCommands(w io.Writer, t *config.Target) {
 	_, _ = fmt.Fprintf(w, "%s: commands on hosts; those not set under service are shown for MariaDB with systemd, and differ for other servers:\n", t.Cluster)
 	for _, address := range addresses {
 		name := t.HostOf(address)
-		show := func(what string, way host.Way, c host.Command) {
+		show := func(what string, way host.Transport, c host.Command) {
 			argv, err := way.Argv(name, c)
 			text := host.Line(argv)
 			if err != nil {

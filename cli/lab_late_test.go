@@ -13,63 +13,65 @@ import (
 )
 
 // replicaPair is a source and its replica, for running check after replication has already failed.
-type broken struct {
+type replicaPair struct {
 	*testing.T
 	source, replica *cluster.Node
 	password        string // prefix of the statement that sets the replication password
 }
 
 func TestWhoComesLateIsToldWhyAReplicaStopped(t *testing.T) {
-	t.Run("10.11", func(t *testing.T) { mariadbPair(t).breaks() })
-	t.Run("11.8", func(t *testing.T) { mariadbPair(t, cluster.WithRelease(cluster.FindRelease(t, "trixie"))).breaks() })
+	t.Run("10.11", func(t *testing.T) { mariadbPair(t).runFailures() })
+	t.Run("11.8", func(t *testing.T) {
+		mariadbPair(t, cluster.WithRelease(cluster.FindRelease(t, "trixie"))).runFailures()
+	})
 }
 
 func TestWhoComesLateToMySQLServersIsToldWhyAReplicaStopped(t *testing.T) {
 	servers := cluster.StartMySQL(t, 2)
 	must(t, servers[1].FollowMySQL(t.Context(), servers[0]))
-	(&broken{t, servers[0], servers[1], "CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD="}).breaks()
+	(&replicaPair{t, servers[0], servers[1], "CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD="}).runFailures()
 }
 
 // runFailures breaks replication in several ways. The first check after each must name the cause.
-func (b *broken) breaks() {
+func (b *replicaPair) runFailures() {
 	b.Helper()
 	b.do(b.source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)")
-	b.waits("the table", func(map[string]string) bool {
+	b.waitFor("the table", func(map[string]string) bool {
 		return b.replica.Exec(b.Context(), "SET sql_log_bin = 0", "INSERT INTO shop.t VALUES (2, 1)", "SET sql_log_bin = 1") == nil
 	})
 
 	b.do(b.source, "INSERT INTO shop.t VALUES (2, 2)")
-	b.tells("Last_SQL_Errno", "stopped replicating from "+b.source.Address+": it already has a row with that key")
+	b.expectCause("Last_SQL_Errno", "stopped replicating from "+b.source.Address+": it already has a row with that key")
 	b.do(b.replica, "SET sql_log_bin = 0", "DELETE FROM shop.t WHERE id = 2", "SET sql_log_bin = 1", "START REPLICA")
 
 	b.do(b.replica, "STOP REPLICA", b.password+"'no'", "START REPLICA")
-	b.tells("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source rejects its account")
+	b.expectCause("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source rejects its account")
 	b.do(b.replica, "STOP REPLICA", b.password+"'lab'", "START REPLICA")
-	b.runs()
+	b.waitRunning()
 
 	b.source.Crash()
-	b.tells("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source cannot be reached", b.source.Address+" does not answer: 1 replica receives nothing new")
+	b.expectCause("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source cannot be reached", b.source.Address+" does not answer: 1 replica receives nothing new")
 	must(b.T, b.source.Launch(b.Context()))
-	b.waits("the source", func(map[string]string) bool { return b.source.Exec(b.Context(), "DO 1") == nil })
+	b.waitFor("the source", func(map[string]string) bool { return b.source.Exec(b.Context(), "DO 1") == nil })
 	b.do(b.replica, "START REPLICA") // MySQL has stopped retrying
-	b.runs()
+	b.waitRunning()
 
 	b.do(b.replica, "STOP REPLICA")
-	b.purges()
+	b.purgeLogs()
 	b.do(b.replica, "START REPLICA")
-	b.tells("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source has purged the binary logs it needs")
+	b.expectCause("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source has purged the binary logs it needs")
 }
 
-func (b *broken) do(n *cluster.Node, statements ...string) {
+func (b *replicaPair) do(n *cluster.Node, statements ...string) {
 	b.Helper()
 	must(b.T, n.Exec(b.Context(), statements...))
 }
 
 // expectCause waits for a replication error, then runs check with the replica's address and with both addresses. The
 // second run may expect a different cause.
-func (b *broken) tells(errno string, causes ...string) {
+func (b *replicaPair) expectCause(errno string, causes ...string) {
 	b.Helper()
-	b.waits(errno, func(link map[string]string) bool { return link[errno] != "0" })
+	b.waitFor(errno, func(link map[string]string) bool { return link[errno] != "0" })
 	for i, seeds := range [][]string{{b.replica.Address}, {b.source.Address, b.replica.Address}} {
 		cause := causes[min(i, len(causes)-1)]
 		if got := command(b.T, append([]string{"check", "-u", "mon", "-pmon"}, seeds...)...); got.code != 2 || !strings.Contains(got.out, cause) {
@@ -78,15 +80,15 @@ func (b *broken) tells(errno string, causes ...string) {
 	}
 }
 
-func (b *broken) runs() {
+func (b *replicaPair) waitRunning() {
 	b.Helper()
-	b.waits("both threads", func(link map[string]string) bool {
+	b.waitFor("both threads", func(link map[string]string) bool {
 		return link["Slave_IO_Running"]+link["Replica_IO_Running"] == "Yes" && link["Slave_SQL_Running"]+link["Replica_SQL_Running"] == "Yes"
 	})
 }
 
 // waitFor polls SHOW REPLICA STATUS until ok accepts it.
-func (b *broken) waits(what string, ok func(link map[string]string) bool) {
+func (b *replicaPair) waitFor(what string, ok func(link map[string]string) bool) {
 	b.Helper()
 	for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
 		link := b.row(b.replica, "SHOW REPLICA STATUS")
@@ -100,7 +102,7 @@ func (b *broken) waits(what string, ok func(link map[string]string) bool) {
 }
 
 // row returns the first row of a result by column name.
-func (b *broken) row(n *cluster.Node, query string) map[string]string {
+func (b *replicaPair) row(n *cluster.Node, query string) map[string]string {
 	b.Helper()
 	rows, err := n.DB().QueryContext(b.Context(), query)
 	must(b.T, err)
@@ -124,7 +126,7 @@ func (b *broken) row(n *cluster.Node, query string) map[string]string {
 
 // purgeLogs purges binary logs that the replica has not read. It retries, because a server keeps a log while crash
 // recovery needs it.
-func (b *broken) purges() {
+func (b *replicaPair) purgeLogs() {
 	b.Helper()
 	link := b.row(b.replica, "SHOW REPLICA STATUS")
 	b.do(b.source, "INSERT INTO shop.t VALUES (3, 1)", "FLUSH BINARY LOGS", "INSERT INTO shop.t VALUES (4, 1)", "FLUSH BINARY LOGS")
@@ -133,7 +135,7 @@ func (b *broken) purges() {
 	}
 }
 
-func mariadbPair(t *testing.T, o ...cluster.Option) *broken {
+func mariadbPair(t *testing.T, o ...cluster.Option) *replicaPair {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -151,5 +153,5 @@ func mariadbPair(t *testing.T, o ...cluster.Option) *broken {
 	}
 	host, port, _ := strings.Cut(servers[0].Address, ":")
 	must(t, servers[1].Exec(ctx, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE"))
-	return &broken{t, servers[0], servers[1], "CHANGE MASTER TO MASTER_PASSWORD="}
+	return &replicaPair{t, servers[0], servers[1], "CHANGE MASTER TO MASTER_PASSWORD="}
 }

@@ -55,7 +55,7 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 			ended := make(chan error, 1)
 			go func() { ended <- actiontest.Drain(t.Context(), client, "SELECT SLEEP(600), a FROM bare") }()
 			thread := x.Thread("the statement", func(o *threads.Thread) bool { return o.ID == id && o.Active() })
-			if r, _ := x.CarryOut(kill.Plan(x.Latest(), actions.Session{}, []threads.ThreadKey{thread.Key()}, kind)); r.Stage != actions.Done {
+			if r, _ := x.RunPlan(kill.Plan(x.Latest(), actions.Session{}, []threads.ThreadKey{thread.Key()}, kind)); r.Stage != actions.Done {
 				t.Errorf("%+v", r)
 			}
 			select {

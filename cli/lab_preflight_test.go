@@ -18,8 +18,8 @@ import (
 	"github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-// trial asks preflight about a node of the lab, and then starts that node for real.
-type trial struct {
+// preflightTest asks preflight about a node of the lab, and then starts that node for real.
+type preflightTest struct {
 	*testing.T
 	c *cluster.Cluster
 	n *cluster.Node
@@ -34,18 +34,18 @@ func must(t *testing.T, err error) {
 
 // verdict runs preflight for the node. It retries while a server that another test is starting or stopping cannot be
 // identified, since that might be this node's.
-func (t *trial) verdict(flags ...string) *preflight.Verdict {
+func (t *preflightTest) verdict(flags ...string) *preflight.Verdict {
 	t.Helper()
 	for {
 		v := t.verdictNow(flags...)
-		if !strings.Contains(v.Text+strings.Join(v.Unasked, " "), "is a server, ") {
+		if !strings.Contains(v.Text+strings.Join(v.Unchecked, " "), "is a server, ") {
 			return v
 		}
 		pause(t.T)
 	}
 }
 
-func (t *trial) verdictNow(flags ...string) *preflight.Verdict {
+func (t *preflightTest) verdictNow(flags ...string) *preflight.Verdict {
 	t.Helper()
 	must(t.T, t.n.WriteConfig())
 	args := append([]string{"preflight", "--defaults-file", t.n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon"}, flags...)
@@ -62,22 +62,24 @@ func (t *trial) verdictNow(flags ...string) *preflight.Verdict {
 	return &v
 }
 
-func (t *trial) says(kind preflight.Kind, code preflight.Code, text string, flags ...string) {
+func (t *preflightTest) expectVerdict(kind preflight.Kind, code preflight.Code, text string, flags ...string) {
 	t.Helper()
 	v := t.verdict(flags...)
 	if v.Kind != kind || v.Code != code || !strings.Contains(v.Text, text) {
 		for _, e := range v.Evidence {
 			t.Log(e)
 		}
-		t.Fatalf("%s (%d): %s\nwant %s (%d): ...%s...; not asked: %q", v.Kind, v.Code, v.Text, kind, code, text, v.Unasked)
+		t.Fatalf("%s (%d): %s\nwant %s (%d): ...%s...; not asked: %q", v.Kind, v.Code, v.Text, kind, code, text, v.Unchecked)
 	}
 }
 
 // shortenPrimaryWait reduces the wait for a Primary Component from the default 30 s.
-func (t *trial) impatient() { t.n.SetOption("wsrep_provider_options", "pc.wait_prim_timeout=PT3S") }
+func (t *preflightTest) shortenPrimaryWait() {
+	t.n.SetOption("wsrep_provider_options", "pc.wait_prim_timeout=PT3S")
+}
 
 // expectExit starts the node and waits for it to exit with text in its log.
-func (t *trial) ends(text string, args ...string) {
+func (t *preflightTest) expectExit(text string, args ...string) {
 	t.Helper()
 	must(t.T, t.n.Launch(t.Context(), args...))
 	for t.n.Running() {
@@ -101,7 +103,7 @@ func pause(t *testing.T) {
 }
 
 // expectJoin starts the node and checks the kind of state transfer.
-func (t *trial) joins(way string) {
+func (t *preflightTest) expectJoin(way string) {
 	t.Helper()
 	must(t.T, t.n.Start(t.Context()))
 	if got := t.n.Transfer(); got != way {
@@ -111,7 +113,7 @@ func (t *trial) joins(way string) {
 }
 
 // expectOwnCluster starts the node and checks that it forms a cluster of one.
-func (t *trial) alone() {
+func (t *preflightTest) expectOwnCluster() {
 	t.Helper()
 	must(t.T, t.n.Start(t.Context()))
 	must(t.T, t.n.WaitStatus(t.Context(), "wsrep_cluster_size", "1", "wsrep_cluster_status", "Primary"))
@@ -119,7 +121,7 @@ func (t *trial) alone() {
 }
 
 // reset restores the node's options and rejoins it by SST.
-func (t *trial) usual() {
+func (t *preflightTest) reset() {
 	t.Helper()
 	must(t.T, t.n.Stop(t.Context()))
 	must(t.T, t.n.Wipe(t.Context()))
@@ -131,7 +133,7 @@ func TestPreflightSaysWhatARealNodeDoes(t *testing.T) {
 	c := cluster.Start(t, 3)
 	for _, part := range []struct {
 		name string
-		run  func(*trial)
+		run  func(*preflightTest)
 	}{
 		{"a node that runs", flightRunning},
 		{"a short absence", flightIST},
@@ -148,57 +150,57 @@ func TestPreflightSaysWhatARealNodeDoes(t *testing.T) {
 		{"all are down", flightAllDown},
 		{"an unknown variable", flightUnknownVariable},
 	} {
-		if !t.Run(part.name, func(t *testing.T) { part.run(&trial{t, c, c.Node(3)}) }) {
+		if !t.Run(part.name, func(t *testing.T) { part.run(&preflightTest{t, c, c.Node(3)}) }) {
 			t.FailNow()
 		}
 	}
 }
 
-func (t *trial) writes(statements ...string) {
+func (t *preflightTest) writes(statements ...string) {
 	t.Helper()
 	must(t.T, t.c.Node(1).Exec(t.Context(), statements...))
 }
 
-func flightRunning(t *trial) {
-	t.says(preflight.JoinIST, preflight.CodeSafe, "IST from db")
+func flightRunning(t *preflightTest) {
+	t.expectVerdict(preflight.JoinIST, preflight.CodeSafe, "IST from db")
 	must(t.T, t.n.Stop(t.Context()))
-	t.joins("IST")
+	t.expectJoin("IST")
 }
 
-func flightIST(t *trial) {
+func flightIST(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.writes("CREATE DATABASE flight", "CREATE TABLE flight.t (i INT AUTO_INCREMENT PRIMARY KEY, b LONGBLOB)", "INSERT INTO flight.t (b) VALUES ('x')")
-	t.says(preflight.JoinIST, preflight.CodeSafe, "IST from db")
-	t.joins("IST")
+	t.expectVerdict(preflight.JoinIST, preflight.CodeSafe, "IST from db")
+	t.expectJoin("IST")
 
 	// After a crash grastate.dat has no seqno.
 	t.n.Crash()
-	t.says(preflight.Join, preflight.CodeUnknown, "--recover-position")
-	t.says(preflight.JoinIST, preflight.CodeSafe, "IST from db", "--recover-position")
-	t.joins("IST")
+	t.expectVerdict(preflight.Join, preflight.CodeUnknown, "--recover-position")
+	t.expectVerdict(preflight.JoinIST, preflight.CodeSafe, "IST from db", "--recover-position")
+	t.expectJoin("IST")
 }
 
-func flightSST(t *trial) {
+func flightSST(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	// Many small writes: the gcache only releases what all nodes have applied, which they report periodically.
 	t.writes(slices.Repeat([]string{"INSERT INTO flight.t (b) VALUES (REPEAT('x', 30000))"}, 1000)...)
-	t.says(preflight.JoinSST, preflight.CodeConsent, "the group's gcache has moved past it by")
-	t.says(preflight.JoinSST, preflight.CodeSafe, "to copy", "--accept-sst")
-	t.joins("SST")
+	t.expectVerdict(preflight.JoinSST, preflight.CodeConsent, "the group's gcache has moved past it by")
+	t.expectVerdict(preflight.JoinSST, preflight.CodeSafe, "to copy", "--accept-sst")
+	t.expectJoin("SST")
 }
 
-func flightForced(t *trial) {
+func flightForced(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	must(t.T, os.Remove(filepath.Join(t.n.DataDir, "grastate.dat")))
-	t.says(preflight.JoinSST, preflight.CodeConsent, "it has no grastate.dat")
-	t.joins("SST")
+	t.expectVerdict(preflight.JoinSST, preflight.CodeConsent, "it has no grastate.dat")
+	t.expectJoin("SST")
 }
 
 // flightNoRoom gives the node a file system that is smaller than the data.
-func flightNoRoom(t *trial) {
+func flightNoRoom(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	must(t.T, t.n.Wipe(t.Context()))
-	defer t.usual()
+	defer t.reset()
 	info, err := os.Stat(t.n.DataDir)
 	must(t.T, err)
 	owner := info.Sys().(*syscall.Stat_t) //nolint:forcetypeassert // on Linux it is one
@@ -211,98 +213,100 @@ func flightNoRoom(t *trial) {
 			t.Errorf("%v: %s", err, out)
 		}
 	}()
-	t.says(preflight.Fails, preflight.CodeDown, "its file system has room for")
-	t.ends("Will never receive state")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "its file system has room for")
+	t.expectExit("Will never receive state")
 }
 
 // flightUnknownVariable must run last: the server joins the group before it parses the remaining options, then exits
 // without leaving it.
-func flightUnknownVariable(t *trial) {
+func flightUnknownVariable(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.n.SetOption("no_such_thing", "3")
-	t.says(preflight.Fails, preflight.CodeDown, "unknown variable 'no_such_thing=3'")
-	t.ends("unknown variable 'no_such_thing=3'")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "unknown variable 'no_such_thing=3'")
+	t.expectExit("unknown variable 'no_such_thing=3'")
 }
 
-func flightOtherName(t *trial) {
+func flightOtherName(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.n.SetOption("wsrep_cluster_name", "other")
-	t.says(preflight.Refused, preflight.CodeDown, "its wsrep_cluster_name is other, but db")
-	t.impatient()
-	t.ends("Failed to open channel 'other'")
-	t.usual()
+	t.expectVerdict(preflight.Refused, preflight.CodeDown, "its wsrep_cluster_name is other, but db")
+	t.shortenPrimaryWait()
+	t.expectExit("Failed to open channel 'other'")
+	t.reset()
 }
 
-func flightOnlyItself(t *trial) {
+func flightOnlyItself(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://"+strings.TrimSuffix(t.n.Address, ":13306"))
-	t.says(preflight.Fails, preflight.CodeDown, "names only the node itself")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "names only the node itself")
 	// Which error it gives depends on which of its threads comes first.
-	t.ends("failed to open gcomm backend connection")
-	t.usual()
+	t.expectExit("failed to open gcomm backend connection")
+	t.reset()
 }
 
 // otherAddresses returns the members to pass to preflight when wsrep_cluster_address is empty.
-func (t *trial) known() []string { return []string{t.c.Node(1).Address, t.c.Node(2).Address} }
+func (t *preflightTest) otherAddresses() []string {
+	return []string{t.c.Node(1).Address, t.c.Node(2).Address}
+}
 
-func flightFounding(t *trial) {
+func flightFounding(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
-	t.says(preflight.Refused, preflight.CodeDown, "safe_to_bootstrap: 0", t.known()...)
-	t.ends("It may not be safe to bootstrap the cluster from this node")
+	t.expectVerdict(preflight.Refused, preflight.CodeDown, "safe_to_bootstrap: 0", t.otherAddresses()...)
+	t.expectExit("It may not be safe to bootstrap the cluster from this node")
 
 	must(t.T, t.n.SetSafeToBootstrap(true))
-	t.says(preflight.SecondCluster, preflight.CodeHarm, "while others are alive (db1, db2)", t.known()...)
-	t.says(preflight.Unknown, preflight.CodeUnknown, "no other member is known")
-	t.alone()
+	t.expectVerdict(preflight.SecondCluster, preflight.CodeHarm, "while others are alive (db1, db2)", t.otherAddresses()...)
+	t.expectVerdict(preflight.Unknown, preflight.CodeUnknown, "no other member is known")
+	t.expectOwnCluster()
 	must(t.T, t.n.Stop(t.Context()))
 
 	// This one does not even look at safe_to_bootstrap.
 	must(t.T, t.n.SetSafeToBootstrap(false))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://0.0.0.0")
-	t.says(preflight.SecondCluster, preflight.CodeHarm, "skips Galera's check", t.known()...)
-	t.alone()
-	t.usual()
+	t.expectVerdict(preflight.SecondCluster, preflight.CodeHarm, "skips Galera's check", t.otherAddresses()...)
+	t.expectOwnCluster()
+	t.reset()
 }
 
-func flightFoundingNew(t *trial) {
+func flightFoundingNew(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	must(t.T, t.n.Reinstall(t.Context()))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
-	t.says(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.known()...)
-	t.alone()
-	t.usual()
+	t.expectVerdict(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.otherAddresses()...)
+	t.expectOwnCluster()
+	t.reset()
 }
 
-func flightFoundingEmpty(t *trial) {
+func flightFoundingEmpty(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
 	must(t.T, t.n.Wipe(t.Context()))
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
-	t.says(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.known()...)
+	t.expectVerdict(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.otherAddresses()...)
 	// It bootstraps before it notices that the system tables are missing.
-	t.ends("bootstrapping new group")
-	t.usual()
+	t.expectExit("bootstrapping new group")
+	t.reset()
 }
 
-func flightFirewall(t *trial) {
+func flightFirewall(t *preflightTest) {
 	must(t.T, t.n.Stop(t.Context()))
-	t.n.SetOption("wsrep_cluster_address", "gcomm://"+dropping(t.T))
-	t.says(preflight.Unknown, preflight.CodeUnknown, "unreachable does not mean down")
+	t.n.SetOption("wsrep_cluster_address", "gcomm://"+blackhole(t.T))
+	t.expectVerdict(preflight.Unknown, preflight.CodeUnknown, "unreachable does not mean down")
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
 	must(t.T, t.n.SetSafeToBootstrap(true))
-	t.says(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.known()...)
+	t.expectVerdict(preflight.SecondCluster, preflight.CodeHarm, "others are alive (", t.otherAddresses()...)
 	t.n.Unset("wsrep_cluster_address")
-	t.n.SetOption("wsrep_cluster_address", "gcomm://"+dropping(t.T))
-	t.says(preflight.Unknown, preflight.CodeUnknown, "if it is, this bootstraps a second cluster", "--bootstrap")
+	t.n.SetOption("wsrep_cluster_address", "gcomm://"+blackhole(t.T))
+	t.expectVerdict(preflight.Unknown, preflight.CodeUnknown, "if it is, this bootstraps a second cluster", "--bootstrap")
 	must(t.T, t.n.SetSafeToBootstrap(false))
-	t.impatient()
-	t.ends("failed to open gcomm backend connection: 110")
-	t.usual()
+	t.shortenPrimaryWait()
+	t.expectExit("failed to open gcomm backend connection: 110")
+	t.reset()
 }
 
 // blackhole returns an address that neither accepts nor refuses connections, like a firewall that drops packets. It is
 // a listener with a full backlog.
-func dropping(t *testing.T) string {
+func blackhole(t *testing.T) string {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
 	must(t, err)
@@ -323,12 +327,12 @@ func dropping(t *testing.T) string {
 }
 
 // flightStale kills all three, each of which then remembers a view.
-func flightStale(t *trial) {
+func flightStale(t *preflightTest) {
 	for _, n := range t.c.Nodes() {
 		n.Crash()
 	}
-	t.says(preflight.Waits, preflight.CodeDown, "until all 3 members of its last view are back")
-	t.impatient()
+	t.expectVerdict(preflight.Waits, preflight.CodeDown, "until all 3 members of its last view are back")
+	t.shortenPrimaryWait()
 	must(t.T, t.n.Launch(t.Context()))
 	// Longer than a node without a view waits.
 	for end := time.Now().Add(6 * time.Second); time.Now().Before(end); pause(t.T) {
@@ -345,36 +349,36 @@ func flightStale(t *trial) {
 	}
 }
 
-func flightAllDown(t *trial) {
+func flightAllDown(t *preflightTest) {
 	for i := 3; i >= 1; i-- {
 		t.writes(fmt.Sprintf("INSERT INTO flight.t (b) VALUES ('%d')", i))
 		must(t.T, t.c.Node(i).Stop(t.Context()))
 	}
 	// The one that left first.
-	t.says(preflight.Fails, preflight.CodeDown, "no other member is alive")
-	t.impatient()
-	t.ends("failed to open gcomm backend connection: 110")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "no other member is alive")
+	t.shortenPrimaryWait()
+	t.expectExit("failed to open gcomm backend connection: 110")
 	t.n.Unset("wsrep_provider_options")
-	t.says(preflight.Refused, preflight.CodeDown, "did not leave last", "--bootstrap")
-	t.ends("It may not be safe to bootstrap", "--wsrep-new-cluster")
+	t.expectVerdict(preflight.Refused, preflight.CodeDown, "did not leave last", "--bootstrap")
+	t.expectExit("It may not be safe to bootstrap", "--wsrep-new-cluster")
 	t.n.SetOption("wsrep_cluster_address", "gcomm://0.0.0.0")
-	t.says(preflight.Unknown, preflight.CodeUnknown, "no other member is known")
+	t.expectVerdict(preflight.Unknown, preflight.CodeUnknown, "no other member is known")
 	// The refused start has reset the seqno in grastate.dat.
-	t.says(preflight.Unknown, preflight.CodeUnknown, "has to be recovered", t.known()...)
-	t.says(preflight.LosesWrites, preflight.CodeHarm, "did not leave last", append(t.known(), "--recover-position")...)
+	t.expectVerdict(preflight.Unknown, preflight.CodeUnknown, "has to be recovered", t.otherAddresses()...)
+	t.expectVerdict(preflight.LosesWrites, preflight.CodeHarm, "did not leave last", append(t.otherAddresses(), "--recover-position")...)
 	t.n.Unset("wsrep_cluster_address")
 
 	// The one that left last.
 	t.n = t.c.Node(1)
-	t.says(preflight.Fails, preflight.CodeDown, "no other member is alive")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "no other member is alive")
 	t.n.SetOption("wsrep_cluster_address", "gcomm://")
-	t.says(preflight.Bootstrap, preflight.CodeConsent, "no other member is alive", t.c.Node(2).Address, t.c.Node(3).Address)
+	t.expectVerdict(preflight.Bootstrap, preflight.CodeConsent, "no other member is alive", t.c.Node(2).Address, t.c.Node(3).Address)
 	t.n.Unset("wsrep_cluster_address")
-	t.says(preflight.Bootstrap, preflight.CodeSafe, "no other member is alive, and grastate.dat has safe_to_bootstrap: 1", "--bootstrap")
+	t.expectVerdict(preflight.Bootstrap, preflight.CodeSafe, "no other member is alive, and grastate.dat has safe_to_bootstrap: 1", "--bootstrap")
 	must(t.T, t.n.Bootstrap(t.Context()))
 	must(t.T, t.n.WaitStatus(t.Context(), "wsrep_cluster_size", "1", "wsrep_cluster_status", "Primary"))
-	t.says(preflight.Fails, preflight.CodeDown, "no other member is alive")
+	t.expectVerdict(preflight.Fails, preflight.CodeDown, "no other member is alive")
 	t.n = t.c.Node(2)
-	t.says(preflight.JoinIST, preflight.CodeSafe, "IST from db1")
+	t.expectVerdict(preflight.JoinIST, preflight.CodeSafe, "IST from db1")
 	must(t.T, t.n.Start(t.Context()))
 }

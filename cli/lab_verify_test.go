@@ -27,7 +27,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	must(t, three.WaitSynced(t.Context()))
 	mustExec(t, one, "INSERT INTO split.t VALUES (2, 'left')", "INSERT INTO split.t VALUES (3, 'left')", "INSERT INTO split.t VALUES (4, 'left')")
 	mustExec(t, three, "INSERT INTO split.t VALUES (2, 'right')")
-	if code := run("check").ends(); code != 2 {
+	if code := run("check").waitExit(); code != 2 {
 		t.Errorf("a split brain ends a check with %d", code)
 	}
 	must(t, three.Heal(t.Context()))
@@ -39,7 +39,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	allSynced(t, c)
 
 	x := run("verify", "--fast")
-	if code := x.ends(); code != 2 {
+	if code := x.waitExit(); code != 2 {
 		t.Errorf("rows that differ end a comparison with %d", code)
 	}
 	x.shows("split.t: 1 row")
@@ -50,11 +50,11 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	x.shows("You can now confirm")
 	x.shows("Type " + c.Name)
 	_, _ = x.screen.WriteString(c.Name + "\n")
-	if code := x.ends(); code != 0 {
+	if code := x.waitExit(); code != 0 {
 		t.Errorf("equal rows end a comparison with %d: %s", code, x.text())
 	}
 	x = run("check")
-	if code := x.ends(); code != 0 {
+	if code := x.waitExit(); code != 0 {
 		t.Errorf("the warning goes on: %s", x.text())
 	}
 }

@@ -9,19 +9,19 @@ import (
 )
 
 // persistLayouts loads and saves the user's table layouts per cluster. A demo always starts with the defaults.
-func (s *screen) looks(o *console.Options) {
+func (s *consoleSetup) persistLayouts(o *console.Options) {
 	dir := statefile.Dir()
 	if s.demo != "" || s.cluster == "" || dir == "" {
 		return
 	}
-	file := statefile.File[map[string]map[string]table.Look]{Path: filepath.Join(dir, "lists.json")}
+	file := statefile.File[map[string]map[string]table.Prefs]{Path: filepath.Join(dir, "lists.json")}
 	if all, err := file.Read(); err == nil {
-		o.Looks = all[s.cluster]
+		o.Prefs = all[s.cluster]
 	}
-	o.KeepLooks = func(now func() map[string]table.Look) error {
-		_, err := file.Update(func(all *map[string]map[string]table.Look) bool {
+	o.SavePrefs = func(now func() map[string]table.Prefs) error {
+		_, err := file.Update(func(all *map[string]map[string]table.Prefs) bool {
 			if *all == nil {
-				*all = make(map[string]map[string]table.Look)
+				*all = make(map[string]map[string]table.Prefs)
 			}
 			(*all)[s.cluster] = now()
 			return true

@@ -14,13 +14,13 @@ import (
 
 // How much of a recording the console loads, and how old its end may be: the recorder buffers the last minute.
 const (
-	recalled = 30 * time.Minute
-	fresh    = 5 * time.Minute
+	backfillSpan    = 30 * time.Minute
+	maxRecordingLag = 5 * time.Minute
 )
 
 // recordedSnapshots returns the snapshots of the configured recording between from and now, or a notice if it is
 // unreadable or stale.
-func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) iter.Seq[*model.Snapshot], notice string) {
+func recordedSnapshots(t *config.Target, from, now time.Time) (past func(context.Context) iter.Seq[*model.Snapshot], notice string) {
 	if t.Recording == "" {
 		return nil, ""
 	}
@@ -28,7 +28,7 @@ func pastOf(t *config.Target, from, now time.Time) (past func(context.Context) i
 	if err != nil {
 		return nil, model.Printable("the recording cannot be read: "+err.Error(), 300)
 	}
-	if _, last := r.Span(); now.Sub(last) > fresh {
+	if _, last := r.Span(); now.Sub(last) > maxRecordingLag {
 		r.Close()
 		return nil, model.Printable(t.Recording+" ends at "+last.Local().Format(time.DateTime)+": is galeratop record still running?", 300)
 	}
@@ -60,13 +60,13 @@ func addIncidents(ctx context.Context, t *config.Target, r *report.Report) {
 		return
 	}
 	defer file.Close()
-	if from, to := file.Span(); from.After(r.Since.At) || r.At.Sub(to) > fresh {
+	if from, to := file.Span(); from.After(r.Since.At) || r.At.Sub(to) > maxRecordingLag {
 		missing("the recording covers only " + from.Local().Format(time.DateTime) + " to " + to.Local().Format(time.DateTime))
 	}
-	shown, damage := shownBy(t), file.Cut
-	for s := range file.Eventful(ctx, r.Since.At, false, func(err error) { damage = err }) {
+	shown, damage := redactorFor(t), file.Damage
+	for s := range file.WithEvents(ctx, r.Since.At, false, func(err error) { damage = err }) {
 		for _, e := range shown(s).Events {
-			r.Since.Saw(e)
+			r.Since.AddIncident(e)
 		}
 	}
 	if err := cmp.Or(ctx.Err(), damage); err != nil {

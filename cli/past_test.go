@@ -14,7 +14,7 @@ import (
 
 func TestTheConsoleTakesTheLastHalfHourOfARecorder(t *testing.T) {
 	target := &config.Target{Recording: filepath.Join(t.TempDir(), "shop.gtr")}
-	if past, notice := pastOf(target, modeltest.Noon.Add(-recalled), modeltest.Noon); past != nil || !strings.Contains(notice, "shop.gtr") {
+	if past, notice := recordedSnapshots(target, modeltest.Noon.Add(-backfillSpan), modeltest.Noon); past != nil || !strings.Contains(notice, "shop.gtr") {
 		t.Errorf("without a file: %q", notice)
 	}
 	w, err := record.Append(target.Recording)
@@ -22,7 +22,7 @@ func TestTheConsoleTakesTheLastHalfHourOfARecorder(t *testing.T) {
 		t.Fatal(err)
 	}
 	for minute := range 60 {
-		s := &model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon.Add(time.Duration(minute-60) * time.Minute), Nodes: modeltest.Calm(minute)}
+		s := &model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon.Add(time.Duration(minute-60) * time.Minute), Nodes: modeltest.Healthy(minute)}
 		if err := w.Add(s); err != nil {
 			t.Fatal(err)
 		}
@@ -30,20 +30,20 @@ func TestTheConsoleTakesTheLastHalfHourOfARecorder(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	past, notice := pastOf(target, modeltest.Noon.Add(-recalled), modeltest.Noon)
+	past, notice := recordedSnapshots(target, modeltest.Noon.Add(-backfillSpan), modeltest.Noon)
 	if past == nil || notice != "" {
 		t.Fatal(notice)
 	}
 	n := 0
 	for s := range past(t.Context()) {
-		if n++; modeltest.Noon.Sub(s.At) > recalled {
+		if n++; modeltest.Noon.Sub(s.At) > backfillSpan {
 			t.Errorf("one of %v", s.At)
 		}
 	}
 	if n != 30 {
 		t.Errorf("%d snapshots", n)
 	}
-	if past, notice := pastOf(target, modeltest.Noon, modeltest.Noon.Add(time.Hour)); past != nil || !strings.Contains(notice, "still running?") {
+	if past, notice := recordedSnapshots(target, modeltest.Noon, modeltest.Noon.Add(time.Hour)); past != nil || !strings.Contains(notice, "still running?") {
 		t.Errorf("of a recorder that has ended: %q", notice)
 	}
 }

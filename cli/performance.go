@@ -8,7 +8,7 @@ import (
 )
 
 // perfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.
-func performance(s *model.Snapshot) string {
+func perfData(s *model.Snapshot) string {
 	var queue, lag model.Num
 	for _, n := range s.Nodes {
 		links := n.Links()
@@ -18,7 +18,7 @@ func performance(s *model.Snapshot) string {
 	}
 	var out strings.Builder
 	put := func(label, value, limits string) { out.WriteString(" " + label + "=" + value + limits) }
-	if members, synced := present(s); members > 0 {
+	if members, synced := countMembers(s); members > 0 {
 		put("synced", strconv.Itoa(synced), ";;;0;"+strconv.Itoa(members))
 	}
 	if s.Flow != nil {
@@ -30,10 +30,10 @@ func performance(s *model.Snapshot) string {
 		}
 	}
 	if queue.Known {
-		put("recv_queue", queue.Word(), ";;;0")
+		put("recv_queue", queue.Text(), ";;;0")
 	}
 	if lag.Known {
-		put("replica_lag", lag.Word(), "s;;;0")
+		put("replica_lag", lag.Text(), "s;;;0")
 	}
 	problems := 0
 	for i := range s.Findings {
@@ -45,9 +45,9 @@ func performance(s *model.Snapshot) string {
 	return out.String()
 }
 
-func present(s *model.Snapshot) (members, synced int) {
+func countMembers(s *model.Snapshot) (members, synced int) {
 	for _, n := range s.Members().Nodes {
-		if s.PlainOnly() || s.Replica(n) || s.Origin(n) || s.Unplaced(n) {
+		if s.PlainOnly() || s.IsReplica(n) || s.IsExternalSource(n) || s.RolePending(n) {
 			continue
 		}
 		if members++; n.Synced() {

@@ -26,7 +26,7 @@ import (
 
 type preflightFlags struct {
 	connect      config.Flags
-	named        bool // the command line says where or how to connect
+	explicit     bool // the command line says where or how to connect
 	defaultsFile string
 	unit         string
 	format       string
@@ -49,9 +49,9 @@ func (a *app) preflight() *cobra.Command {
 	}
 	c.RunE = a.clusterCommand(&f.connect, func(ctx context.Context) error {
 		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket"} {
-			f.named = f.named || c.Flags().Changed(name)
+			f.explicit = f.explicit || c.Flags().Changed(name)
 		}
-		f.named = f.named || len(f.connect.Args) > 0
+		f.explicit = f.explicit || len(f.connect.Args) > 0
 		return a.runPreflight(ctx, &f)
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
@@ -90,22 +90,22 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	}
 	t, err := a.target(ctx, f.connect)
 	switch {
-	case err != nil && f.named:
+	case err != nil && f.explicit:
 		return err
 	case err != nil:
 		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
-		o.Ask = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
+		o.Query = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
 	default:
-		if f.named && len(f.connect.Args) > 0 {
+		if f.explicit && len(f.connect.Args) > 0 {
 			o.Known = slices.DeleteFunc(slices.Concat(t.Seeds, t.Expected), filepath.IsAbs)
 		}
-		o.Ask = askingWith(t)
-		o.Read = readingWith(t)
+		o.Query = memberPoller(t)
+		o.Read = hostReader(t)
 	}
 	facts := gather.Collect(ctx, o)
 	v := preflight.Decide(facts)
 	if t != nil && v.Kind == preflight.JoinSST {
-		facts.Size = copySize(ctx, t, facts)
+		facts.Size = sstSize(ctx, t, facts)
 		v = preflight.Decide(facts)
 	}
 	if err := ctx.Err(); err != nil {
@@ -122,7 +122,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 
 // options converts the flags that describe the local node.
 func (f *preflightFlags) options() (gather.Options, error) {
-	o := gather.Options{Way: host.Way{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Founding: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
+	o := gather.Options{Transport: host.Transport{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Bootstrapping: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
 	if own := host.OwnUnit(); own != "" && (f.unit == "" || f.unit == own) {
 		o.Unit, o.Environ = own, os.Environ()
 	}
@@ -138,7 +138,7 @@ func (f *preflightFlags) options() (gather.Options, error) {
 }
 
 // memberPoller returns a function that polls the members with the target's account.
-func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
+func memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
 		col := collectorOf(t, hostsOf(t))
@@ -161,20 +161,20 @@ func askingWith(t *config.Target) func(context.Context, []string) (*model.Snapsh
 }
 
 // hostReader returns a function that inspects another member's host, or nil without remote host access.
-func readingWith(t *config.Target) func(context.Context, string, model.Flavour) *host.State {
+func hostReader(t *config.Target) func(context.Context, string, model.Flavour) *host.State {
 	way := wayOf(t)
-	if !way.Known() || !way.Names() {
+	if !way.Known() || !way.PerHost() {
 		return nil
 	}
 	return func(ctx context.Context, address string, flavour model.Flavour) *host.State {
 		name, _, _ := net.SplitHostPort(address)
-		s, _ := host.Look(ctx, way, t.HostOf(name), host.Facts{Flavour: flavour})
+		s, _ := host.Inspect(ctx, way, t.HostOf(name), host.Facts{Flavour: flavour})
 		return s
 	}
 }
 
 // sstSize queries a Synced member for the size of its data.
-func copySize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Num {
+func sstSize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Num {
 	if f.Snapshot == nil {
 		return model.Num{}
 	}
@@ -201,7 +201,7 @@ func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	for _, do := range v.Do {
 		_, _ = fmt.Fprintln(&b, "do:        "+do)
 	}
-	for _, what := range v.Unasked {
+	for _, what := range v.Unchecked {
 		_, _ = fmt.Fprintln(&b, "not asked: "+what)
 	}
 	b.WriteString("\n")

@@ -14,7 +14,7 @@ import (
 const literal = "740119283"
 
 // clusterWithClient starts a simulated cluster with a client that runs a marked statement until the test ends.
-func gossiping(t *testing.T) *demo.Cluster {
+func clusterWithClient(t *testing.T) *demo.Cluster {
 	t.Helper()
 	sim := simulate(t, demo.Options{Threads: 6, Seed: 1})
 	db := actiontest.Client(t, sim, 1)
@@ -23,11 +23,11 @@ func gossiping(t *testing.T) *demo.Cluster {
 	return sim
 }
 
-func TestNothingThatIsWrittenInPrivateNamesALiteralOrAClient(t *testing.T) {
+func TestPrivacyHidesLiteralsAndClientsInAllOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sim := gossiping(t)
+		sim := clusterWithClient(t)
 		at := []string{"-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}
-		open := commandBy(t, sim.Dial, append([]string{"record", "--for", "4s"}, at...)...)
+		open := commandWithDialer(t, sim.Dial, append([]string{"record", "--for", "4s"}, at...)...)
 		for _, text := range []string{literal, `"user":"shop_app"`, `"host":"10.4.`} {
 			if !strings.Contains(open.out, text) {
 				t.Fatalf("without privacy %s is not recorded either: nothing is tested", text)
@@ -40,7 +40,7 @@ func TestNothingThatIsWrittenInPrivateNamesALiteralOrAClient(t *testing.T) {
 			{"check", "--privacy", "--format", "json"},
 		} {
 			begin := time.Now()
-			got := commandBy(t, sim.Dial, append(args, at...)...)
+			got := commandWithDialer(t, sim.Dial, append(args, at...)...)
 			if got.out == "" || got.code == exitUnknown {
 				t.Errorf("%v printed %q, %q, exit %d after %v", args, got.out, got.err, got.code, time.Since(begin))
 			}

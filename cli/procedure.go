@@ -52,7 +52,7 @@ func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts acti
 		}
 	}
 	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
-	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Usual()})
+	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Default()})
 	runner.Observe(first)
 	w = walkthrough.New(a.in, a.out, runner)
 	go w.Follow(col.Snapshots())
@@ -60,7 +60,7 @@ func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts acti
 }
 
 // withRefusedCode maps walkthrough.ErrRefused to its exit code.
-func led(err error) error {
+func withRefusedCode(err error) error {
 	if errors.Is(err, walkthrough.ErrRefused) {
 		return &exitError{exitRefused, errSilent}
 	}

@@ -23,8 +23,8 @@ printed as they come.`
 type recordOptions struct {
 	period time.Duration
 	output string
-	most   int
-	oldest time.Duration
+	maxMB  int
+	maxAge time.Duration
 	full   bool
 }
 
@@ -45,15 +45,15 @@ func (a *app) record() *cobra.Command {
 	refreshFlag(c.Flags(), &f)
 	c.Flags().DurationVar(&o.period, "for", 0, "stop after this time")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write a recording to this file, or append to it")
-	c.Flags().IntVar(&o.most, "max-mb", 1000, "with -o: start a new file at this size, and keep the previous one as FILE.old")
-	c.Flags().DurationVar(&o.oldest, "max-age", 0, "with -o: also start a new file after this time, such as 24h")
+	c.Flags().IntVar(&o.maxMB, "max-mb", 1000, "with -o: start a new file at this size, and keep the previous one as FILE.old")
+	c.Flags().DurationVar(&o.maxAge, "max-age", 0, "with -o: also start a new file after this time, such as 24h")
 	c.Flags().BoolVar(&o.full, "full", false, "also record all settings and the digests of performance_schema, which take much more room")
 	privacyFlag(c.Flags(), &f)
 	return c
 }
 
 // redactorFor returns a function that redacts snapshots in privacy mode and otherwise passes them through.
-func shownBy(t *config.Target) func(*model.Snapshot) *model.Snapshot {
+func redactorFor(t *config.Target) func(*model.Snapshot) *model.Snapshot {
 	if t.Privacy {
 		return privacy.NewRedactor().Snapshot
 	}
@@ -68,7 +68,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 	write := json.NewEncoder(a.out).Encode
 	keep := func(s *model.Snapshot) error { return write(s) }
 	if o.output != "" {
-		file := &recording{path: o.output, most: int64(o.most) << 20, oldest: o.oldest}
+		file := &recording{path: o.output, maxBytes: int64(o.maxMB) << 20, maxAge: o.maxAge}
 		if err := file.open(); err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 	if o.period > 0 {
 		end = time.After(o.period)
 	}
-	shown := shownBy(t)
+	shown := redactorFor(t)
 	for {
 		select {
 		case <-ctx.Done():
@@ -108,9 +108,9 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 
 // recording is a file that is rotated by size or age.
 type recording struct {
-	path   string
-	most   int64
-	oldest time.Duration // 0 for no limit
+	path     string
+	maxBytes int64
+	maxAge   time.Duration // 0 for no limit
 	*record.Writer
 }
 
@@ -123,7 +123,7 @@ func (r *recording) add(s *model.Snapshot) error {
 	if err := r.Add(s); err != nil {
 		return err
 	}
-	if late := r.oldest > 0 && s.At.Sub(r.Begun()) >= r.oldest; !late && r.Size() < r.most {
+	if late := r.maxAge > 0 && s.At.Sub(r.Begun()) >= r.maxAge; !late && r.Size() < r.maxBytes {
 		return nil
 	}
 	return r.Rotate()

@@ -10,14 +10,14 @@ import (
 	"github.com/galeratop/galeratop/record"
 )
 
-func TestARecordingKeepsBetweenOneAndTwoOfItsAges(t *testing.T) {
-	file := &recording{path: filepath.Join(t.TempDir(), "shop.gtr"), most: 1 << 30, oldest: time.Hour}
+func TestRotationKeepsOneToTwoTimesTheMaxAge(t *testing.T) {
+	file := &recording{path: filepath.Join(t.TempDir(), "shop.gtr"), maxBytes: 1 << 30, maxAge: time.Hour}
 	if err := file.open(); err != nil {
 		t.Fatal(err)
 	}
 	const minutes = 5*60 + 30
 	for i := range minutes {
-		s := &model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon.Add(time.Duration(i) * time.Minute), Nodes: modeltest.Calm(i)}
+		s := &model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon.Add(time.Duration(i) * time.Minute), Nodes: modeltest.Healthy(i)}
 		s.Events = []model.Event{{Number: 1, At: modeltest.Noon}}
 		if err := file.add(s); err != nil {
 			t.Fatal(err)
@@ -31,7 +31,7 @@ func TestARecordingKeepsBetweenOneAndTwoOfItsAges(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	for s := range r.Eventful(t.Context(), time.Time{}, false, func(err error) { t.Error(err) }) {
+	for s := range r.WithEvents(t.Context(), time.Time{}, false, func(err error) { t.Error(err) }) {
 		t.Errorf("the event of noon is there again at %v", s.At)
 	}
 	from, to := r.Span()

@@ -87,13 +87,13 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions
 	if o.dry {
 		return a.preview(w.Preview(ctx), o.json)
 	}
-	go w.Listen()
+	go w.ReadInput()
 	if o.keep != nil {
-		if err := keep(ctx, w, o.keep); err != nil {
+		if err := confirmKeep(ctx, w, o.keep); err != nil {
 			return err
 		}
 	}
-	return led(w.Run(ctx))
+	return withRefusedCode(w.Run(ctx))
 }
 
 // preview prints a step and returns the exit code for its kind.

@@ -11,8 +11,8 @@ import (
 
 // confirmKeep has the operator confirm that the named nodes have the right rows. The steps that follow replace the data
 // of all others.
-func keep(ctx context.Context, w *walkthrough.Walkthrough, names []string) error {
-	losers, called, err := others(w.Runner.Latest(), names)
+func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string) error {
+	losers, called, err := nodesNotKept(w.Runner.Latest(), names)
 	if err != nil {
 		return err
 	}
@@ -28,10 +28,10 @@ func keep(ctx context.Context, w *walkthrough.Walkthrough, names []string) error
 }
 
 // nodesNotKept returns the IDs and names of all members except the named ones.
-func others(s *model.Snapshot, names []string) (ids, called []string, err error) {
+func nodesNotKept(s *model.Snapshot, names []string) (ids, called []string, err error) {
 	var kept []string
 	for _, n := range s.Members().Nodes {
-		if i := slices.IndexFunc(names, func(name string) bool { return name == n.Name || n.Has(name) }); i >= 0 {
+		if i := slices.IndexFunc(names, func(name string) bool { return name == n.Name || n.HasAddress(name) }); i >= 0 {
 			kept = append(kept, names[i])
 			continue
 		}

@@ -16,7 +16,7 @@ func TestWhoeverIsNotKeptIsGivenUp(t *testing.T) {
 		"db1,db9":       {"", "no node of the cluster is named db9"},
 		"db1,db2,db3":   {"", "name only those whose rows to keep"},
 	} {
-		ids, called, err := others(s, strings.Split(names, ","))
+		ids, called, err := nodesNotKept(s, strings.Split(names, ","))
 		if strings.Join(ids, " ") != c.ids || len(called) != len(ids) || (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v %v %v", names, ids, called, err)
 		}

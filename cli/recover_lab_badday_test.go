@@ -46,7 +46,7 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 }
 
 // freezeDonorScript waits for a donor's SST script and sends it SIGSTOP.
-func sender(t *testing.T, donors ...*cluster.Node) (donor *cluster.Node, pid int) {
+func freezeDonorScript(t *testing.T, donors ...*cluster.Node) (donor *cluster.Node, pid int) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
 		lines, err := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -81,7 +81,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 			t.Fatal(do)
 		}
 	}
-	donor, pid := sender(t, c.Node(1), c.Node(2))
+	donor, pid := freezeDonorScript(t, c.Node(1), c.Node(2))
 	three.Crash()
 	p := &person{copy: "no", again: 200}
 	ended := make(chan struct{})

@@ -170,8 +170,8 @@ func crashAll(t *testing.T, c *cluster.Cluster, r *rand.Rand, graceful bool) str
 	return strings.Join(story, ", ")
 }
 
-// flushes sets innodb_flush_log_at_trx_commit on all nodes, and in their option files.
-func flushes(t *testing.T, c *cluster.Cluster, value string) {
+// setFlushMode sets innodb_flush_log_at_trx_commit on all nodes, and in their option files.
+func setFlushMode(t *testing.T, c *cluster.Cluster, value string) {
 	t.Helper()
 	for _, n := range c.Nodes() {
 		mustExec(t, n, "SET GLOBAL innodb_flush_log_at_trx_commit = "+value)
@@ -203,7 +203,7 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		}
 		// With 2, commits are in the OS cache, which survives the process; only with 1 are they on disk.
 		flush := []string{"2", "1"}[round%2]
-		flushes(t, c, flush)
+		setFlushMode(t, c, flush)
 		writes := writeTo(t, c, round)
 		time.Sleep(time.Duration(500+r.IntN(1000)) * time.Millisecond)
 		story := ""
@@ -425,7 +425,7 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 	if err := g.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	p := &person{words: []string{everybody}, again: 30}
+	p := &person{words: []string{allStopped}, again: 30}
 	if err := p.recovers(t, c, recoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
@@ -434,4 +434,4 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 }
 
 // allStopped is the declaration for members that cannot be inspected.
-const everybody = "all members are stopped"
+const allStopped = "all members are stopped"

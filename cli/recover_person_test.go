@@ -130,5 +130,5 @@ func labTarget(t *testing.T, a *app, c *cluster.Cluster) *config.Target {
 
 func labHosts(c *cluster.Cluster) actions.Hosts {
 	h := service.Of(c)
-	return actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}
+	return actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/cli/walkthrough"
 )
 
-func TestRecoverAsksAPersonOrOnlyLooks(t *testing.T) {
+func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 	for name, c := range map[string]struct {
 		args []string
 		code int
@@ -32,7 +32,7 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
 		path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
-		got := commandBy(t, refuse, "recover", "--dry-run", "--config", path, "shop")
+		got := commandWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
 		if got.code != exitWatch || got.err != "" {
 			t.Fatalf("%+v", got)
 		}
@@ -46,7 +46,7 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 				t.Errorf("a line of %d columns: %s", len(line), line)
 			}
 		}
-		got = commandBy(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
+		got = commandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
 		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitWatch || m.Version != 1 || m.Situation != "full-crash" ||
 			m.Kind != steps.Watch || len(m.ByHand) < 6 || len(m.Found) != 2 {

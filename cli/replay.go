@@ -47,15 +47,15 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, path, from string, 
 	first, last := r.Span()
 	start := first
 	if from != "" {
-		at, ok := ui.TimeOf(from, last)
+		at, ok := ui.ParseTime(from, last)
 		if !ok {
 			return usage("--from %s: use a time of day, as 14:30, or how long before the end, as 10m", from)
 		}
 		start = at
 	}
 	notice := fmt.Sprintf("recorded from %s to %s", first.Local().Format(time.DateTime), last.Local().Format(time.DateTime))
-	if r.Cut != nil {
-		notice += "; " + r.Cut.Error()
+	if r.Damage != nil {
+		notice += "; " + r.Damage.Error()
 	}
 	f.Args, f.NoDefaults, f.Host = nil, true, "recording"
 	t, err := config.Resolve(ctx, f, config.OSEnv())
@@ -70,8 +70,8 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, path, from string, 
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go p.Run(ctx)
-	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(recalled) }
-	return a.console(ctx, p, screen{
+	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
+	return a.console(ctx, p, consoleSetup{
 		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
 	})
 }

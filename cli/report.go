@@ -41,11 +41,11 @@ type reportOptions struct {
 	resume                bool
 }
 
-var writers = map[string]func(*report.Report, io.Writer) error{
+var reportFormats = map[string]func(*report.Report, io.Writer) error{
 	"html": (*report.Report).HTML, "md": (*report.Report).Markdown, "json": (*report.Report).JSON,
 }
 
-func (a *app) health() *cobra.Command {
+func (a *app) reportCommand() *cobra.Command {
 	var f config.Flags
 	var o reportOptions
 	var schemas []string
@@ -61,8 +61,8 @@ func (a *app) health() *cobra.Command {
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
-		case codeOf[level] != exitOK:
-			return &exitError{codeOf[level], errSilent}
+		case exitCodeOf[level] != exitOK:
+			return &exitError{exitCodeOf[level], errSilent}
 		case ctx.Err() != nil: // the report is incomplete
 			return &exitError{exitUnknown, errSilent}
 		}
@@ -80,7 +80,7 @@ func (a *app) health() *cobra.Command {
 
 func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, schemas []string) (model.Level, error) {
 	format := cmp.Or(o.format, strings.TrimPrefix(filepath.Ext(o.output), "."), "md")
-	write := writers[format]
+	write := reportFormats[format]
 	if write == nil {
 		return 0, usage("--format %s: use html, md or json", format)
 	}
@@ -91,7 +91,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	if err != nil {
 		return 0, err
 	}
-	if err := writable(o.output); err != nil {
+	if err := checkWritable(o.output); err != nil {
 		return 0, usage("-o: %v", err)
 	}
 	t, err := a.target(ctx, f)
@@ -138,16 +138,16 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 	}
 	if ctx.Err() != nil && len(part.Done) > 0 {
 		text := "cancelled; the same command with --resume continues it"
-		if err := part.Keep(); err != nil {
+		if err := part.Save(); err != nil {
 			text = "the progress cannot be saved: " + err.Error()
 		}
 		a.warn(text)
 	}
 	s = col.Confirm(ctx, s)
 	inspector := inspect.NewInspector(t.Driver)
-	inspector.Texts = t.ExplainDriver()
+	inspector.ExplainDriver = t.ExplainDriver()
 	gather.Plans(ctx, inspector, s, found.Queries)
-	r := report.Of(shownBy(t)(diagnosis.Acknowledged(s, actions.KeptAcks().Of(s))))
+	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
 	return r, nil
 }
@@ -169,7 +169,7 @@ func readReport(name string) (*report.Report, error) {
 }
 
 // nodesToSurvey returns the Synced members, least busy first.
-func surveyed(s *model.Snapshot) []*model.Node {
+func nodesToSurvey(s *model.Snapshot) []*model.Node {
 	list := slices.DeleteFunc(slices.Clone(s.Members().Nodes), func(n *model.Node) bool { return !n.Synced() })
 	slices.SortStableFunc(list, func(a, b *model.Node) int { return cmp.Compare(a.Rates.Questions.V, b.Rates.Questions.V) })
 	if len(list) > 0 {
@@ -186,11 +186,11 @@ type driver = func(address string) (*mysql.Config, error)
 
 // survey reads the schemas that match the patterns, or all if there are none. With private, accounts get pseudonyms.
 func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
-	nodes := surveyed(s)
+	nodes := nodesToSurvey(s)
 	if len(nodes) == 0 {
 		return &report.Checked{Gaps: []report.Gap{{What: "all schemas", Why: "no server answers"}}}, nil
 	}
-	v := gather.Survey{Replicas: !s.PlainOnly(), Progress: progress, Done: done}
+	v := gather.Survey{Cluster: !s.PlainOnly(), Progress: progress, Done: done}
 	server := func(n *model.Node) *gather.Server {
 		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)
@@ -209,7 +209,7 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 		case n.Up():
 			v.Others = append(v.Others, server(n))
 		default:
-			v.Silent = append(v.Silent, n.Name)
+			v.Unreachable = append(v.Unreachable, n.Name)
 		}
 	}
 	defer v.Close()
@@ -244,7 +244,7 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 
 // checkWritable detects an unwritable output file before minutes of work are spent. It leaves an existing file
 // unchanged.
-func writable(name string) error {
+func checkWritable(name string) error {
 	before, err := os.Stat(name)
 	if name == "" || err == nil && !before.Mode().IsRegular() && !before.IsDir() { // closing a pipe would send its reader EOF
 		return nil

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-func TestLookingWhetherAReportCanBeWrittenLeavesNoTrace(t *testing.T) {
+func TestCheckWritableLeavesNoTrace(t *testing.T) {
 	old, fresh := file(t, "old.json", "{}"), filepath.Join(t.TempDir(), "new.json")
-	if err := errors.Join(writable(old), writable(fresh)); err != nil {
+	if err := errors.Join(checkWritable(old), checkWritable(fresh)); err != nil {
 		t.Fatal(err)
 	}
 	if text, err := os.ReadFile(old); string(text) != "{}" {

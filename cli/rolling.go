@@ -46,8 +46,8 @@ func (a *app) rolling() *cobra.Command {
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the order and the first step, and change nothing")
 	c.Flags().BoolVar(&o.abort, "abort", false, "end a rolling restart in progress, and leave the servers as they are")
 	c.Flags().BoolVar(&o.upgrade, "upgrade", false, "run the configured upgrade command while a server is stopped")
-	c.Flags().DurationVar(&o.drain, "drain", rolling.DrainFor, "how long clients get to leave a drained node; 0 skips draining")
-	c.Flags().DurationVar(&o.settle, "settle", rolling.SettleFor, "how long to wait after a node has rejoined before the next one")
+	c.Flags().DurationVar(&o.drain, "drain", rolling.DefaultDrain, "how long clients get to leave a drained node; 0 skips draining")
+	c.Flags().DurationVar(&o.settle, "settle", rolling.DefaultSettle, "how long to wait after a node has rejoined before the next one")
 	return c
 }
 
@@ -73,7 +73,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	}
 	defer stop()
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
-	guide.Want(rolling.Order{Upgrade: o.upgrade, Drain: o.drain, Settle: o.settle})
+	guide.Request(rolling.Order{Upgrade: o.upgrade, Drain: o.drain, Settle: o.settle})
 	w.Guide = guide
 	open, err := guide.Unfinished()
 	switch {
@@ -82,7 +82,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	case open == nil && o.abort:
 		return errNothingToAbort
 	}
-	m, err := w.Order(ctx)
+	m, err := w.AwaitOrder(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,6 +95,6 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 			return fmt.Errorf("not aborted: %w (%s)", err, m.Title)
 		}
 	}
-	go w.Listen()
-	return led(w.Run(ctx))
+	go w.ReadInput()
+	return withRefusedCode(w.Run(ctx))
 }

@@ -39,7 +39,7 @@ type typist struct {
 	mutex   sync.Mutex
 	text    bytes.Buffer
 	answers []string
-	hands   io.Writer
+	input   io.Writer
 }
 
 func (s *typist) Write(p []byte) (int, error) {
@@ -48,7 +48,7 @@ func (s *typist) Write(p []byte) (int, error) {
 	if strings.HasSuffix(string(p), ": ") && len(s.answers) > 0 {
 		next := s.answers[0]
 		s.answers = s.answers[1:]
-		go func() { _, _ = io.WriteString(s.hands, next+"\n") }()
+		go func() { _, _ = io.WriteString(s.input, next+"\n") }()
 	}
 	return s.text.Write(p)
 }
@@ -60,12 +60,12 @@ func (s *typist) String() string {
 }
 
 // runRollingRestart runs the rolling command on a simulated cluster and types the answers.
-func rolls(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
+func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
 	t.Helper()
 	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
-	out := &typist{answers: answers, hands: hands}
+	out := &typist{answers: answers, input: hands}
 	a := &app{streams: streams{in: in, out: out, err: io.Discard}, dial: sim.Dial}
 	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
@@ -85,14 +85,14 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		o := rollingOptions{drain: time.Second, settle: time.Second}
 		dry := o
 		dry.dry = true
-		text, err := rolls(t, sim, audit, dry)
+		text, err := runRollingRestart(t, sim, audit, dry)
 		if err != nil || !strings.Contains(text, "Drain db") || !strings.Contains(text, "turn 3") {
 			t.Fatalf("%s%v", text, err)
 		}
 		if h, err := audit.History("shop"); err != nil || h.Procedures != nil || h.Runs != nil {
 			t.Fatalf("a dry run is in the log: %+v, %v", h, err)
 		}
-		text, err = rolls(t, sim, audit, o, "shopp", "shop")
+		text, err = runRollingRestart(t, sim, audit, o, "shopp", "shop")
 		end := text[max(0, strings.LastIndex(text, "SITUATION")):]
 		if err != nil || !strings.Contains(end, "all nodes have been restarted") || strings.Count(end, "done, by IST") != 3 {
 			t.Fatalf("%s%v", text, err)
@@ -100,7 +100,7 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		t.Log(text)
 		abort := o
 		abort.abort = true
-		if _, err := rolls(t, sim, audit, abort); !errors.Is(err, errNothingToAbort) {
+		if _, err := runRollingRestart(t, sim, audit, abort); !errors.Is(err, errNothingToAbort) {
 			t.Error(err)
 		}
 	})

@@ -34,7 +34,7 @@ func (a *app) root() *cobra.Command {
 	connectFlags(root.Flags(), &f)
 	screenFlags(root.Flags(), &f)
 	root.Flags().BoolVar(&wait, "wait", false, "start the console even if no server answers yet")
-	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.health(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
+	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
 	return root
 }
 
@@ -54,14 +54,14 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	}
 	defer stop()
 	now := time.Now()
-	past, notice := pastOf(t, now.Add(-recalled), now)
+	past, notice := recordedSnapshots(t, now.Add(-backfillSpan), now)
 	inspector := inspect.NewInspector(t.Driver)
-	inspector.Texts = t.ExplainDriver()
-	return a.console(ctx, c, screen{
+	inspector.ExplainDriver = t.ExplainDriver()
+	return a.console(ctx, c, consoleSetup{
 		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hosts, apart: apart.Usual(),
-		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: ownPrograms(t),
+		hosts: hosts, apart: apart.Default(),
+		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: customCommands(t),
 		past: past, notice: notice, history: t.History,
 	})
 }

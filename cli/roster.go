@@ -55,7 +55,7 @@ func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *
 	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
 	c.RunE = a.command(func(_ context.Context, names []string) error {
-		file := roster.Usual()
+		file := roster.Default()
 		if len(names) == 0 {
 			return a.listRemembered(file, cluster)
 		}
@@ -92,12 +92,12 @@ func (a *app) editRoster(file roster.File, edit rosterEdit, name, cluster, outco
 		of = "" // not a real cluster name
 	}
 	for i := range marked {
-		_, _ = fmt.Fprintln(a.out, calledHere(&marked[i])+of+" "+outcome)
+		_, _ = fmt.Fprintln(a.out, nodeLabel(&marked[i])+of+" "+outcome)
 	}
 	return nil
 }
 
-func calledHere(n *roster.Node) string {
+func nodeLabel(n *roster.Node) string {
 	if n.Name == "" {
 		return model.Printable(n.Address, 200)
 	}

@@ -118,7 +118,7 @@ func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 	}
 }
 
-func TestTheSchemaIsThatOfTheSnapshotsThatAreWritten(t *testing.T) {
+func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
 		if err != nil {
@@ -143,7 +143,7 @@ func TestTheSchemaIsThatOfTheSnapshotsThatAreWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-		got := commandBy(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		got := commandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
 		var snapshot map[string]any
 		if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
 			t.Fatal(err)

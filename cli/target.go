@@ -42,7 +42,7 @@ func (a *app) askPassword() (string, error) {
 	if in == nil {
 		return "", usage("-p needs a terminal to ask for the password; use an option file, MYSQL_PWD or --password=...")
 	}
-	defer silence(in.Fd())()
+	defer disableEcho(in.Fd())()
 	_, _ = fmt.Fprint(a.streams.err, "Enter password: ")
 	password, err := term.ReadPassword(in.Fd())
 	_, _ = fmt.Fprintln(a.streams.err)
@@ -55,7 +55,7 @@ func (a *app) askPassword() (string, error) {
 func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Usual(), Apart: apart.Usual(),
+		Roster: roster.Default(), Apart: apart.Default(),
 	}
 	if hosts.Known() {
 		o.Log, o.Size = hosts.Log, hosts.Size
@@ -76,10 +76,10 @@ func start(ctx context.Context, c *collector.Collector, t *config.Target, wait b
 		cancel()
 		<-done
 	}
-	waiting, enough := context.WithTimeout(ctx, startLimit)
+	waiting, enough := context.WithTimeout(ctx, startTimeout)
 	defer enough()
 	first = c.Await(waiting)
-	if err := verdictOnStart(first, t, wait); err != nil {
+	if err := startupError(first, t, wait); err != nil {
 		stop()
 		return nil, nil, err
 	}
@@ -96,27 +96,27 @@ func startMembers(ctx context.Context, c *collector.Collector, t *config.Target)
 		stop()
 		n := first.Nodes[i]
 		return nil, nil, noAnswer("%s answers, but is not a Galera node: %s %s runs without a wsrep provider",
-			n.Address, n.Sample.Server.Flavour.Word(), n.Sample.Server.Version)
+			n.Address, n.Sample.Server.Flavour.Name(), n.Sample.Server.Version)
 	}
 	return first, stop, nil
 }
 
 // startupError returns an error if the console is not worth starting. A configured cluster, or several seeds, may be
 // completely down: that is when the console is needed. A single unreachable address is more likely a typo.
-func verdictOnStart(s *model.Snapshot, t *config.Target, wait bool) error {
+func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 	if s == nil {
-		return noAnswer("no answer from %s within %v", strings.Join(t.Seeds, ", "), startLimit)
+		return noAnswer("no answer from %s within %v", strings.Join(t.Seeds, ", "), startTimeout)
 	}
 	if slices.ContainsFunc(s.Nodes, (*model.Node).Up) {
 		return nil
 	}
-	if n := refusing(s.Nodes); n != nil {
-		return noAnswer("%s%s", n.Failure.Text, hint(t, n))
+	if n := permanentlyFailed(s.Nodes); n != nil {
+		return noAnswer("%s%s", n.Failure.Text, clusterHint(t, n))
 	}
 	if wait || t.Cluster != "" || len(t.Seeds) > 1 {
 		return nil
 	}
-	text := strings.Join(t.Seeds, ", ") + fmt.Sprintf(": no answer within %v", startLimit)
+	text := strings.Join(t.Seeds, ", ") + fmt.Sprintf(": no answer within %v", startTimeout)
 	if f := s.Nodes[0].Failure; f != nil {
 		text = f.Text
 	}
@@ -125,7 +125,7 @@ func verdictOnStart(s *model.Snapshot, t *config.Target, wait bool) error {
 
 // permanentlyFailed returns a node that waiting will not help: any that rejects the account or TLS, or the first if all
 // have unknown host names or block this client.
-func refusing(nodes []*model.Node) *model.Node {
+func permanentlyFailed(nodes []*model.Node) *model.Node {
 	hopeless := 0
 	for _, n := range nodes {
 		switch {
@@ -143,7 +143,7 @@ func refusing(nodes []*model.Node) *model.Node {
 }
 
 // clusterHint suggests a configured cluster whose name resembles an unknown host.
-func hint(t *config.Target, n *model.Node) string {
+func clusterHint(t *config.Target, n *model.Node) string {
 	if n.Failure.Kind != model.FailHost {
 		return ""
 	}

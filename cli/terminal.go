@@ -24,7 +24,7 @@ func (a *app) onTerminal() bool { return terminalOf(a.in) != nil && terminalOf(a
 
 // disableEcho turns echo off until restore is called. Call it before printing the prompt, or the start of a pasted
 // password would be visible.
-func silence(fd uintptr) (restore func()) {
+func disableEcho(fd uintptr) (restore func()) {
 	before, err := term.GetState(fd)
 	if err != nil {
 		return func() {}

@@ -90,8 +90,8 @@ func (x *terminal) wait(what string, ok func() bool) {
 	}
 }
 
-// ends waits for the program's end and returns its exit code, -1 for a signal.
-func (x *terminal) ends() int {
+// waitExit waits for the program's end and returns its exit code, -1 for a signal.
+func (x *terminal) waitExit() int {
 	x.t.Helper()
 	select {
 	case err := <-x.done:
@@ -113,7 +113,7 @@ func TestTheDemoShowsAClusterAndQuitsCleanly(t *testing.T) {
 	x := inTerminal(t, "demo")
 	x.shows("3 of 3 nodes Synced")
 	_, _ = x.screen.WriteString("q")
-	if code := x.ends(); code != 0 {
+	if code := x.waitExit(); code != 0 {
 		t.Errorf("exit %d", code)
 	}
 	x.shows(leaveAltScreen)
@@ -125,7 +125,7 @@ func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
 		x := inTerminal(t, "demo")
 		x.shows("3 of 3 nodes Synced")
 		_ = x.cmd.Process.Signal(s)
-		x.ends()
+		x.waitExit()
 		x.shows(leaveAltScreen)
 	}
 }
@@ -138,7 +138,7 @@ func TestARecoveryIsLeftAndTakenUpAgain(t *testing.T) {
 	if _, err := x.screen.WriteString("q\n"); err != nil {
 		t.Fatal(err)
 	}
-	if code := x.ends(); code != exitFailed || !strings.Contains(x.text(), "run the same command again to continue") {
+	if code := x.waitExit(); code != exitFailed || !strings.Contains(x.text(), "run the same command again to continue") {
 		t.Errorf("exit code %d: %s", code, x.text())
 	}
 }
@@ -175,13 +175,13 @@ func TestOnARealCluster(t *testing.T) {
 			x.shows(n.Name)
 		}
 		_, _ = x.screen.WriteString("q")
-		x.ends()
+		x.waitExit()
 	})
 	t.Run("a lost terminal ends it with no connection left", func(t *testing.T) {
 		x := inTerminal(t, "-u", "mon", "-pmon", seed)
 		x.shows("3 of 3 nodes Synced, Primary")
 		_ = x.screen.Close()
-		x.ends()
+		x.waitExit()
 		for _, n := range c.Nodes() {
 			x.wait("to leave "+n.Name, func() bool {
 				var left int
@@ -192,7 +192,7 @@ func TestOnARealCluster(t *testing.T) {
 	})
 	t.Run("a wrong password is one line, before any screen", func(t *testing.T) {
 		x := inTerminal(t, "-u", "mon", "-pwrong", seed)
-		if code := x.ends(); code != exitNoAnswer {
+		if code := x.waitExit(); code != exitNoAnswer {
 			t.Errorf("exit %d", code)
 		}
 		x.shows("Access denied for user 'mon'")
@@ -223,7 +223,7 @@ func TestOnARealCluster(t *testing.T) {
 		}
 		x.shows("3 of 3 nodes Synced")
 		_, _ = x.screen.WriteString("q")
-		x.ends()
+		x.waitExit()
 	})
 }
 
@@ -233,7 +233,7 @@ func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := inTerminal(t, "recover", "-u", "mon", "-pmon", n.Address)
-	if code := x.ends(); code != exitNoAnswer || !strings.Contains(x.text(), "is not a Galera node") {
+	if code := x.waitExit(); code != exitNoAnswer || !strings.Contains(x.text(), "is not a Galera node") {
 		t.Errorf("exit %d: %q", code, x.text())
 	}
 	if got := command(t, "check", "-u", "mon", "--password=mon", n.Address); got.code != exitOK || !strings.Contains(got.out, "runs alone: MariaDB 10.11") {
@@ -242,7 +242,7 @@ func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
 	x = inTerminal(t, "-u", "mon", "-pmon", n.Address)
 	x.shows("Running for 1s")
 	_, _ = x.screen.WriteString("q")
-	if code := x.ends(); code != exitOK {
+	if code := x.waitExit(); code != exitOK {
 		t.Errorf("exit %d", code)
 	}
 }

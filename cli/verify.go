@@ -78,9 +78,9 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 	if o.json {
 		err = json.NewEncoder(a.out).Encode(result)
 	} else {
-		_, err = io.WriteString(a.out, summary.Text(cmp.Or(s.Cluster, t.Seeds[0]), words[verifyCode(result)], result))
+		_, err = io.WriteString(a.out, summary.Text(cmp.Or(s.Cluster, t.Seeds[0]), statusNames[verifyCode(result)], result))
 	}
-	if err != nil || o.json || !a.onTerminal() || t.ReadOnly || !endsParting(s, result) {
+	if err != nil || o.json || !a.onTerminal() || t.ReadOnly || !clearsSplitBrain(s, result) {
 		return verifyCode(result), err
 	}
 	t.Refresh = procedureRefresh
@@ -94,14 +94,14 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 
 // verifyCode maps a result to the exit codes of check.
 func verifyCode(r *verify.Result) int {
-	all := r.Whole() || r.Some && !r.Interrupted && !r.Hidden && r.Incomplete() == 0
+	all := r.Whole() || r.Filtered && !r.Interrupted && !r.Hidden && r.Incomplete() == 0
 	switch {
 	case r.Differs():
-		return codeOf[model.LevelCritical]
+		return exitCodeOf[model.LevelCritical]
 	case r.Rows == 0 && !all, len(r.Tables) == 0:
 		return exitUnknown
-	case !all || slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Left != "" }):
-		return codeOf[model.LevelWarning]
+	case !all || slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Excluded != "" }):
+		return exitCodeOf[model.LevelWarning]
 	}
 	return exitOK
 }
@@ -117,12 +117,12 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	col.Settle(ctx, s)
 	progress := a.progress()
 	kept := verify.StoreOf(clusterName(t, s), o.tables)
-	var from *verify.Mark
+	var from *verify.Checkpoint
 	if !o.fresh {
 		from = kept.Last()
 	}
 	result, err := verify.Run(ctx, verify.Options{
-		From: from, Keep: kept.Keep,
+		From: from, Save: kept.Save,
 		Driver: t.Driver, Latest: func() *model.Snapshot { return col.Await(ctx) },
 		Tables: o.tables, Fast: o.fast, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(summary.Progress(now)) },
 	})
@@ -139,8 +139,8 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	return result, col.Await(ctx), nil
 }
 
-// endsParting reports whether the comparison proves that no split brain on record left different data.
-func endsParting(s *model.Snapshot, r *verify.Result) bool {
+// clearsSplitBrain reports whether the comparison proves that no split brain on record left different data.
+func clearsSplitBrain(s *model.Snapshot, r *verify.Result) bool {
 	ids := divergedNodes(s)
 	return len(ids) > 0 && r.Proves(ids)
 }

@@ -33,19 +33,19 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 		{func(*verify.Result) {}, exitOK, []string{"shop: ok: 2 tables are equal (5,000,000 rows in 2m10s)\n"}},
 		{
 			func(r *verify.Result) {
-				r.Tables = append(r.Tables, verify.Table{Name: "shop.log", Verdict: verify.Open, Missing: []string{"engine Aria"}})
+				r.Tables = append(r.Tables, verify.Table{Name: "shop.log", Verdict: verify.NotCompared, Missing: []string{"engine Aria"}})
 			}, 1,
 			[]string{"shop: warning: 2 tables are equal, 1 table could not be compared completely", "shop.log: engine Aria"},
 		},
-		{func(r *verify.Result) { r.Servers[2].Left = "it does not answer" }, 1, []string{"shop: warning", "db3: it does not answer"}},
+		{func(r *verify.Result) { r.Servers[2].Excluded = "it does not answer" }, 1, []string{"shop: warning", "db3: it does not answer"}},
 		{func(r *verify.Result) { r.Hidden = true }, 1, []string{"shop: warning", "hidden from this account"}},
 		{func(r *verify.Result) { r.Interrupted = true }, 1, []string{"interrupted: 2 tables are equal", "again to continue"}},
-		{func(r *verify.Result) { r.Taken = &verify.Taken{Tables: 1, Rows: 4_000_000} }, exitOK, []string{"Not read again: 4,000,000 rows in 1 table"}},
+		{func(r *verify.Result) { r.Resumed = &verify.Resumed{Tables: 1, Rows: 4_000_000} }, exitOK, []string{"Not read again: 4,000,000 rows in 1 table"}},
 		{func(r *verify.Result) { *r = verify.Result{Interrupted: true} }, exitUnknown, []string{"shop: unknown: interrupted"}},
-		{func(r *verify.Result) { r.Some = true }, exitOK, []string{"shop: ok"}},
+		{func(r *verify.Result) { r.Filtered = true }, exitOK, []string{"shop: ok"}},
 		{
 			func(r *verify.Result) {
-				r.Odd = odd
+				r.Outliers = odd
 				r.Schema = []verify.Difference{{Table: "shop.items", What: "index price", Sides: []verify.Side{{Servers: most, Has: "btree (price)"}, {Servers: odd}}}}
 				r.Tables[0].Verdict, r.Tables[0].Differing = verify.Different, 2
 				r.Tables[0].Examples = []verify.Row{
@@ -62,7 +62,7 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 	} {
 		r := compared()
 		c.change(r)
-		text := summary.Text("shop", words[verifyCode(r)], r)
+		text := summary.Text("shop", statusNames[verifyCode(r)], r)
 		if code := verifyCode(r); code != c.code {
 			t.Errorf("exit code %d, not %d: %s", code, c.code, text)
 		}
@@ -77,7 +77,7 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := commandBy(t, sim.Dial, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
+		got := commandWithDialer(t, sim.Dial, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.out), &r); err != nil {
 			t.Fatal(err, got.err)
@@ -87,27 +87,27 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 				t.Errorf("%+v", r.Tables[i])
 			}
 		}
-		if got.code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(stayed(r.Servers)) != 3 {
+		if got.code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(comparedServers(r.Servers)) != 3 {
 			t.Errorf("exit code %d, %d tables, %d rows, %+v", got.code, len(r.Tables), r.Rows, r.Servers)
 		}
 	})
 }
 
-func stayed(all []verify.Server) []verify.Server {
-	return slices.DeleteFunc(all, func(s verify.Server) bool { return s.Left != "" })
+func comparedServers(all []verify.Server) []verify.Server {
+	return slices.DeleteFunc(all, func(s verify.Server) bool { return s.Excluded != "" })
 }
 
 func TestOnlyAComparisonOfAllSidesEndsTheWarningOfASplitBrain(t *testing.T) {
 	s := &model.Snapshot{}
-	if endsParting(s, compared()) {
+	if clearsSplitBrain(s, compared()) {
 		t.Error("there was no split brain")
 	}
 	s.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"a", "b"}}, {Nodes: []string{"c"}}}}}
-	if !endsParting(s, compared()) {
+	if !clearsSplitBrain(s, compared()) {
 		t.Error("equal rows on all sides prove nothing")
 	}
 	s.Partings[0].Sides[1].Nodes = []string{"gone"}
-	if endsParting(s, compared()) {
+	if clearsSplitBrain(s, compared()) {
 		t.Error("a server that was not compared is called equal")
 	}
 }

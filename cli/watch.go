@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// change is a line of check --watch in its JSON form; docs/check.md describes it.
-type change struct {
+// verdictChange is a line of check --watch in its JSON form; docs/check.md describes it.
+type verdictChange struct {
 	At      time.Time `json:"time"`
 	Cluster string    `json:"cluster"`
 	Level   string    `json:"level"`
@@ -23,12 +23,12 @@ type change struct {
 	About   string    `json:"about,omitempty"`
 }
 
-var changeFormats = map[string]func(*app, *change) error{
-	"text": func(a *app, c *change) error {
+var changeFormats = map[string]func(*app, *verdictChange) error{
+	"text": func(a *app, c *verdictChange) error {
 		_, err := fmt.Fprintf(a.out, "%s %s: %s: %s\n", c.At.Local().Format(time.DateTime), c.Cluster, c.Level, c.Text)
 		return err
 	},
-	"json": func(a *app, c *change) error { return json.NewEncoder(a.out).Encode(c) },
+	"json": func(a *app, c *verdictChange) error { return json.NewEncoder(a.out).Encode(c) },
 }
 
 // runWatch prints the verdict whenever it changes, until it is interrupted.
@@ -47,10 +47,10 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 		return err
 	}
 	defer stop()
-	hook := a.announcer(ctx, t.OnFinding)
-	defer hook.end()
-	shown, acks := shownBy(t), actions.KeptAcks()
-	var w watching
+	hook := a.startFindingHook(ctx, t.OnFinding)
+	defer hook.stop()
+	shown, acks := redactorFor(t), actions.DefaultAcks()
+	var w debouncer
 	for {
 		select {
 		case <-ctx.Done():
@@ -62,11 +62,11 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 			s = shown(diagnosis.Acknowledged(s, acks.Of(s)))
 			v := verdictOf(s, t)
 			if w.changed(s, v) {
-				if err := write(a, &change{s.At, v.cluster, words[v.code], v.text, v.about.Rule, v.about.About}); err != nil {
+				if err := write(a, &verdictChange{s.At, v.cluster, statusNames[v.code], v.text, v.about.Rule, v.about.About}); err != nil {
 					return err
 				}
 			}
-			if w.said != nil { // until the first verdict, nodes are still being discovered
+			if w.printed != nil { // until the first verdict, nodes are still being discovered
 				hook.compare(s, v.cluster)
 			}
 		}
@@ -74,25 +74,25 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 }
 
 // debouncer suppresses verdicts that come and go within seconds.
-type watching struct {
-	said  *verdict
-	doubt *collector.Settling // confirms a different verdict; nil while the printed one holds
-	since time.Time
+type debouncer struct {
+	printed *verdict
+	pending *collector.Settling // confirms a different verdict; nil while the printed one holds
+	since   time.Time
 }
 
 // changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.
 // Changes to its text alone are ignored.
-func (w *watching) changed(s *model.Snapshot, v verdict) bool {
-	if w.said != nil && w.said.code == v.code && w.said.about == v.about {
-		w.doubt = nil
+func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
+	if w.printed != nil && w.printed.code == v.code && w.printed.about == v.about {
+		w.pending = nil
 		return false
 	}
-	if w.doubt == nil {
-		w.doubt, w.since = new(collector.Settling), s.At
+	if w.pending == nil {
+		w.pending, w.since = new(collector.Settling), s.At
 	}
-	if !w.doubt.Over(s) && s.At.Sub(w.since) < collector.SettleLimit {
+	if !w.pending.Done(s) && s.At.Sub(w.since) < collector.SettleLimit {
 		return false
 	}
-	w.said, w.doubt = &v, nil
+	w.printed, w.pending = &v, nil
 	return true
 }

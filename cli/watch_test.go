@@ -25,8 +25,8 @@ import (
 )
 
 // snapshotWith returns a snapshot with one critical finding, or none if rule is empty.
-func worst(second int, rule, title string) *model.Snapshot {
-	s := &model.Snapshot{At: modeltest.Noon.Add(time.Duration(second) * time.Second), Cluster: "shop", Nodes: modeltest.Calm(second)}
+func snapshotWith(second int, rule, title string) *model.Snapshot {
+	s := &model.Snapshot{At: modeltest.Noon.Add(time.Duration(second) * time.Second), Cluster: "shop", Nodes: modeltest.Healthy(second)}
 	if rule != "" {
 		s.Findings = []model.Finding{{Rule: rule, Level: model.LevelCritical, Kind: model.KindFault, Title: title}}
 		s.Headline = model.Headline{Level: model.LevelCritical, Text: title}
@@ -34,11 +34,11 @@ func worst(second int, rule, title string) *model.Snapshot {
 	return s
 }
 
-func TestOnlyAnotherVerdictThatLastsIsNews(t *testing.T) {
-	var w watching
+func TestOnlyALastingChangeOfVerdictIsPrinted(t *testing.T) {
+	var w debouncer
 	var said []string
 	for second, rule := range strings.Fields("- - - - - a - - - a a a a a a a b b b b -") {
-		s := worst(second, strings.Trim(rule, "-"), fmt.Sprintf("writes are held for %d s", second))
+		s := snapshotWith(second, strings.Trim(rule, "-"), fmt.Sprintf("writes are held for %d s", second))
 		if v := verdictOf(s, &config.Target{}); w.changed(s, v) {
 			said = append(said, fmt.Sprint(second, " ", v.about.Rule))
 		}
@@ -48,10 +48,10 @@ func TestOnlyAnotherVerdictThatLastsIsNews(t *testing.T) {
 	}
 }
 
-func TestAVerdictIsSaidEvenIfANodeNeverSettles(t *testing.T) {
-	var w watching
+func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
+	var w debouncer
 	for second := range 60 {
-		s := worst(second, "", "")
+		s := snapshotWith(second, "", "")
 		s.Looking = true
 		if w.changed(s, verdictOf(s, &config.Target{})) {
 			return
@@ -60,25 +60,25 @@ func TestAVerdictIsSaidEvenIfANodeNeverSettles(t *testing.T) {
 	t.Error("nothing was said in a minute")
 }
 
-func TestTheUsersProgramHearsWhatAppearsAndEnds(t *testing.T) {
+func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 	heard := filepath.Join(t.TempDir(), "heard")
 	a := &app{streams: streams{nil, nil, &bytes.Buffer{}}}
-	c := a.announcer(t.Context(), []string{"sh", "-c", `cat >>"$0"`, heard})
+	c := a.startFindingHook(t.Context(), []string{"sh", "-c", `cat >>"$0"`, heard})
 	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
-		s := worst(second, rule, "trouble")
+		s := snapshotWith(second, rule, "trouble")
 		if second == 1 {
 			s.Findings[0].Level = model.LevelWarning
 		}
 		c.compare(s, "shop")
 	}
-	c.end()
+	c.stop()
 	text, err := os.ReadFile(heard)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got []string
 	for line := range bytes.Lines(text) {
-		var r news
+		var r findingEvent
 		if err := json.Unmarshal(line, &r); err != nil || r.Cluster != "shop" || r.Finding.Title != "trouble" {
 			t.Errorf("%s: %v", line, err)
 		}
@@ -89,33 +89,33 @@ func TestTheUsersProgramHearsWhatAppearsAndEnds(t *testing.T) {
 	}
 }
 
-func TestTheFailureOfTheUsersProgramIsSaidOnce(t *testing.T) {
+func TestAFailingHookIsReportedOnce(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).announcer(t.Context(), []string{"false"})
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), []string{"false"})
 	for second, rule := range []string{"a", "b", "c"} {
-		c.compare(worst(second, rule, ""), "shop")
+		c.compare(snapshotWith(second, rule, ""), "shop")
 	}
-	c.end()
+	c.stop()
 	if strings.Count(said.String(), "\n") != 1 || !strings.Contains(said.String(), "exit status 1") {
 		t.Errorf("%q", said.String())
 	}
 }
 
-func TestAProgramThatHangsHoldsUpNothing(t *testing.T) {
+func TestAHungHookBlocksNothing(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).announcer(t.Context(), []string{"sleep", "1000"})
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), []string{"sleep", "1000"})
 	c.grace = 0
-	for second := range 10 * mostReports {
-		c.compare(worst(second, strconv.Itoa(second), ""), "shop")
+	for second := range 10 * maxQueuedEvents {
+		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")
 	}
-	c.end() // must not block
+	c.stop() // must not block
 	if !strings.Contains(said.String(), "too slow") {
 		t.Errorf("%q", said.String())
 	}
 }
 
-// watched runs check --watch until the test has read enough of its lines.
-func watched(t *testing.T, sim *demo.Cluster, args []string, read func(next func() string)) (code int) {
+// runWatching runs check --watch until the test has read enough of its lines.
+func runWatching(t *testing.T, sim *demo.Cluster, args []string, read func(next func() string)) (code int) {
 	t.Helper()
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -138,11 +138,11 @@ func watched(t *testing.T, sim *demo.Cluster, args []string, read func(next func
 	return <-done
 }
 
-func TestWatchingPrintsTheVerdictThatANodesDeathChanges(t *testing.T) {
+func TestWatchPrintsANewVerdictWhenANodeCrashes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		code := watched(t, sim, []string{"--format", "json", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}, func(next func() string) {
-			var before, after change
+		code := runWatching(t, sim, []string{"--format", "json", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}, func(next func() string) {
+			var before, after verdictChange
 			if err := json.Unmarshal([]byte(next()), &before); err != nil {
 				t.Fatal(err)
 			}
@@ -165,7 +165,7 @@ func TestWatchingPrintsTheVerdictThatANodesDeathChanges(t *testing.T) {
 func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := commandBy(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		got := commandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
 		text, data, found := strings.Cut(strings.TrimSuffix(got.out, "\n"), "|")
 		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
 			t.Fatalf("%+v", got)
@@ -198,7 +198,7 @@ func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.
-		if got := commandBy(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
+		if got := commandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
 			t.Errorf("%+v", got)
 		}
 	})

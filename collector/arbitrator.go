@@ -18,8 +18,8 @@ import (
 // address.
 
 const (
-	greetingTime  = 2 * time.Second
-	greetingPause = 30 * time.Second
+	greetingTimeout  = 2 * time.Second
+	greetingInterval = 30 * time.Second
 )
 
 // greeting is the result of probing a node's group port.
@@ -32,7 +32,7 @@ type greeting struct {
 
 // handshake connects to a group port and only reads, which leaves no trace on the member.
 func handshake(ctx context.Context, place string) (g greeting) {
-	ctx, cancel := context.WithTimeout(ctx, greetingTime)
+	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", place)
 	if err != nil {
@@ -60,34 +60,34 @@ func instanceOf(message []byte) string {
 }
 
 // probeArbitrators checks whether unreachable nodes known only from option files are the group's arbitrators.
-func (a *assembler) greetArbitrators(now time.Time) {
-	if a.arbitrators() == 0 {
+func (a *assembler) probeArbitrators(now time.Time) {
+	if a.unidentifiedArbitrators() == 0 {
 		return
 	}
 	for _, n := range a.nodes {
-		if !n.onPaper() || n.failure == nil || n.group == "" || now.Sub(n.greeted) < greetingPause {
+		if !n.configOnly() || n.failure == nil || n.group == "" || now.Sub(n.probed) < greetingInterval {
 			continue
 		}
-		first, place := n.greeted.IsZero(), n.group
+		first, place := n.probed.IsZero(), n.group
 		if first {
-			a.greeting++
+			a.pendingProbes++
 		}
-		n.greeted = now
-		a.aside(func(ctx context.Context) func() {
+		n.probed = now
+		a.background(func(ctx context.Context) func() {
 			g := handshake(ctx, place)
 			g.node, g.first = n, first
-			return func() { a.takeGreeting(g) }
+			return func() { a.handleGreeting(g) }
 		})
 	}
 }
 
 // configOnly reports whether the node is known only from the servers' options.
-func (n *node) onPaper() bool {
+func (n *node) configOnly() bool {
 	return n.lead && n.sample == nil && n.member.IsZero() && !n.seed && !n.expected
 }
 
 // unidentifiedArbitrators counts the members without a client address that no probe has identified yet.
-func (a *assembler) arbitrators() int {
+func (a *assembler) unidentifiedArbitrators() int {
 	most := 0
 	for _, n := range a.nodes {
 		if n.link == model.LinkUp && n.sample.Status.InPrimary() {
@@ -99,18 +99,18 @@ func (a *assembler) arbitrators() int {
 }
 
 // handleGreeting drops the node if it turned out to be an arbitrator.
-func (a *assembler) takeGreeting(g greeting) {
+func (a *assembler) handleGreeting(g greeting) {
 	if g.first {
-		a.greeting--
+		a.pendingProbes--
 	}
-	if g.refused || !g.node.onPaper() || !slices.Contains(a.nodes, g.node) {
+	if g.refused || !g.node.configOnly() || !slices.Contains(a.nodes, g.node) {
 		return
 	}
 	listed, arbitrator := a.nodes.memberOf(g.instance)
 	if !listed {
 		// Infer it: the process runs, its client port is closed, and the group has an unidentified arbitrator.
 		refused := g.node.failure != nil && g.node.failure.Kind == model.FailRefused
-		arbitrator = refused && a.arbitrators() > 0 && (g.instance == "" || !a.nodes.knowsMembers())
+		arbitrator = refused && a.unidentifiedArbitrators() > 0 && (g.instance == "" || !a.nodes.haveMemberTable())
 	}
 	if !arbitrator {
 		return
@@ -134,7 +134,7 @@ func (ns nodes) memberOf(instance string) (listed, arbitrator bool) {
 	return false, false
 }
 
-func (ns nodes) knowsMembers() bool {
+func (ns nodes) haveMemberTable() bool {
 	return slices.ContainsFunc(ns, func(n *node) bool {
 		return n.link == model.LinkUp && n.slow.Members != nil && len(n.slow.Members.Rows) > 0
 	})

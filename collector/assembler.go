@@ -28,51 +28,51 @@ type nodes []*node
 
 // assembler combines samples into snapshots. A single goroutine owns all of its state.
 type assembler struct {
-	c         *Collector
-	spawn     spawner
-	pollers   sync.WaitGroup
-	results   chan result
-	slow      chan slowResult
-	nodes     nodes
-	doctor    *diagnosis.Diagnosis
-	interval  time.Duration
-	tick      uint64
-	settling  *time.Timer
-	stale     *time.Timer
-	waiting   bool      // this tick's snapshot is not published yet
-	looking   bool      // member discovery is incomplete
-	followed  time.Time // when followLeads last ran
-	hosts     map[string]lookup
-	later     chan func() // results of background work, to run on this goroutine
-	garbds    []string    // group addresses of arbitrators
-	strangers []string    // addresses of servers that do not belong here
-	greeting  int         // first-time arbitrator probes in flight
+	c             *Collector
+	spawn         spawner
+	pollers       sync.WaitGroup
+	results       chan result
+	slow          chan slowResult
+	nodes         nodes
+	diagnosis     *diagnosis.Diagnosis
+	interval      time.Duration
+	tick          uint64
+	settling      *time.Timer
+	stale         *time.Timer
+	waiting       bool      // this tick's snapshot is not published yet
+	discovering   bool      // member discovery is incomplete
+	followed      time.Time // when followLeads last ran
+	hosts         map[string]lookup
+	callbacks     chan func() // results of background work, to run on this goroutine
+	garbds        []string    // group addresses of arbitrators
+	ignored       []string    // addresses of servers that do not belong here
+	pendingProbes int         // first-time arbitrator probes in flight
 
-	memory    *memory
-	clusters  roster.Clusters // as loaded from the roster
-	recalled  bool
-	forgetful bool           // a roster error has been reported
-	gone      []*roster.Node // nodes of this cluster that the user declared gone
-	changed   bool
-	noted     time.Time
+	rosterWorker *rosterWorker
+	clusters     roster.Clusters // as loaded from the roster
+	rosterLoaded bool
+	rosterFailed bool           // a roster error has been reported
+	gone         []*roster.Node // nodes of this cluster that the user declared gone
+	rosterDirty  bool
+	rosterSaved  time.Time
 
-	logs   logReader
-	copies copies
+	logs logReader
+	ssts sstTracker
 }
 
 func newAssembler(ctx context.Context, c *Collector) *assembler {
 	a := &assembler{
-		c:        c,
-		results:  make(chan result, 16),
-		slow:     make(chan slowResult, 16),
-		hosts:    make(map[string]lookup),
-		later:    make(chan func(), 16),
-		memory:   newMemory(c.options.Roster),
-		recalled: c.options.Roster.Path == "",
-		doctor:   diagnosis.NewDiagnosis(),
-		interval: c.options.Interval,
-		settling: stopped(),
-		stale:    stopped(),
+		c:            c,
+		results:      make(chan result, 16),
+		slow:         make(chan slowResult, 16),
+		hosts:        make(map[string]lookup),
+		callbacks:    make(chan func(), 16),
+		rosterWorker: newRosterWorker(c.options.Roster),
+		rosterLoaded: c.options.Roster.Path == "",
+		diagnosis:    diagnosis.NewDiagnosis(),
+		interval:     c.options.Interval,
+		settling:     stoppedTimer(),
+		stale:        stoppedTimer(),
 	}
 	a.spawn = func(run func(context.Context)) context.CancelFunc {
 		ctx, cancel := context.WithCancel(ctx)
@@ -83,7 +83,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		return cancel
 	}
 	a.logs = logReader{read: c.options.Log, spawn: a.spawn, results: make(chan logResult, 16), nodes: map[string]*logState{}}
-	a.copies = copies{size: c.options.Size, spawn: a.spawn, results: make(chan copyResult, 16), current: map[string]*copyState{}}
+	a.ssts = sstTracker{size: c.options.Size, spawn: a.spawn, results: make(chan sstResult, 16), current: map[string]*sstState{}}
 	if a.interval <= 0 {
 		a.interval = time.Second
 	}
@@ -96,7 +96,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 	return a
 }
 
-func stopped() *time.Timer {
+func stoppedTimer() *time.Timer {
 	t := time.NewTimer(time.Hour)
 	t.Stop()
 	return t
@@ -105,32 +105,32 @@ func stopped() *time.Timer {
 func (a *assembler) run(ctx context.Context) {
 	ticker := time.NewTicker(a.interval)
 	defer ticker.Stop()
-	a.begin()
+	a.beginTick()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			a.finish()
-			a.begin()
+			a.finishTick()
+			a.beginTick()
 		case d := <-a.c.interval:
 			a.interval = d
 			ticker.Reset(d)
 		case r := <-a.results:
-			a.take(r)
+			a.handleResult(r)
 			if a.waiting && !a.nodes.pending() {
-				a.finish()
+				a.finishTick()
 			}
 		case r := <-a.slow:
-			a.takeSlow(r)
-		case take := <-a.later:
+			a.handleSlowResult(r)
+		case take := <-a.callbacks:
 			take()
-		case r := <-a.memory.tell:
-			a.takeMemory(r)
+		case r := <-a.rosterWorker.results:
+			a.handleRoster(r)
 		case r := <-a.logs.results:
-			a.takeLog(r)
-		case r := <-a.copies.results:
-			a.copies.take(r)
+			a.handleLog(r)
+		case r := <-a.ssts.results:
+			a.ssts.handleResult(r)
 		case <-a.settling.C:
 			a.settle()
 		case <-a.stale.C:
@@ -141,43 +141,43 @@ func (a *assembler) run(ctx context.Context) {
 
 // settle ends the tick without waiting for the remaining nodes.
 func (a *assembler) settle() {
-	a.recalled = true // do not wait for a hung disk
-	a.finish()
+	a.rosterLoaded = true // do not wait for a hung disk
+	a.finishTick()
 	if a.nodes.anyUp() {
-		a.open()
+		a.releaseAwait()
 	}
 	a.markSettled()
 }
 
 // background runs slow work, then runs the function that it returns on the assembler's goroutine.
-func (a *assembler) aside(work func(context.Context) (take func())) {
+func (a *assembler) background(work func(context.Context) (take func())) {
 	a.spawn(func(ctx context.Context) {
 		select {
-		case a.later <- work(ctx):
+		case a.callbacks <- work(ctx):
 		case <-ctx.Done():
 		}
 	})
 }
 
 // beginTick polls every node that has no poll in flight.
-func (a *assembler) begin() {
+func (a *assembler) beginTick() {
 	a.tick++
-	a.takeAccepted()
+	a.drainAccepted()
 	a.waiting = true
-	now, rows := time.Now(), a.rows()
+	now, rows := time.Now(), a.rowLimit()
 	for _, n := range a.nodes {
-		n.ask(now, rows)
+		n.requestPoll(now, rows)
 	}
-	if a.looking {
+	if a.discovering {
 		a.followLeads(now)
 	}
-	a.partReplicas(now)
-	a.remember(now)
+	a.expireReplicas(now)
+	a.saveRoster(now)
 	a.settling.Reset(settleWait)
 }
 
 // finishTick publishes the tick's snapshot, at most once.
-func (a *assembler) finish() {
+func (a *assembler) finishTick() {
 	if !a.waiting {
 		return
 	}
@@ -189,7 +189,7 @@ func (a *assembler) finish() {
 // pending reports whether a poll that should return soon is still in flight.
 func (ns nodes) pending() bool {
 	for _, n := range ns {
-		if n.poller != nil && !n.lead && !n.asked.IsZero() && (n.link == model.LinkUp || n.link == model.LinkConnecting) {
+		if n.poller != nil && !n.lead && !n.pollStarted.IsZero() && (n.link == model.LinkUp || n.link == model.LinkConnecting) {
 			return true
 		}
 	}
@@ -198,7 +198,7 @@ func (ns nodes) pending() bool {
 
 // rowLimit caps each node's process list so that a large cluster costs no more than a small one. While the threads are
 // on screen, the cap is high enough for a busy cluster's full lists.
-func (a *assembler) rows() int {
+func (a *assembler) rowLimit() int {
 	all, least, most := 4000, 25, 200
 	if model.Subject(a.c.demand.Load())&model.SubjectProcesses != 0 {
 		all, least, most = 30_000, 200, 6000
@@ -206,19 +206,19 @@ func (a *assembler) rows() int {
 	return min(max(all/max(len(a.nodes), 1), least), most)
 }
 
-func (a *assembler) take(r result) {
+func (a *assembler) handleResult(r result) {
 	n := a.nodes.byPoller(r.poller)
 	if n == nil {
 		return // a duplicate that was dropped meanwhile
 	}
-	n.asked = time.Time{}
+	n.pollStarted = time.Time{}
 	if r.failure != nil {
-		a.changed = a.changed || n.link == model.LinkUp
-		n.failed(r.failure)
+		a.rosterDirty = a.rosterDirty || n.link == model.LinkUp
+		n.recordFailure(r.failure)
 		if !a.nodes.anyUp() {
-			a.recall(time.Now())
+			a.applyRoster(time.Now())
 		}
-		a.greetArbitrators(time.Now())
+		a.probeArbitrators(time.Now())
 		a.markSettled()
 		return
 	}
@@ -226,24 +226,24 @@ func (a *assembler) take(r result) {
 		a.markSettled()
 		return
 	}
-	if a.isStranger(n, r.sample) {
-		a.letStrangerGo(n, r.sample)
+	if a.isForeign(n, r.sample) {
+		a.ignoreForeign(n, r.sample)
 		a.markSettled()
 		return
 	}
-	n.follow(false)
+	n.setLead(false)
 	first := n.sample == nil
-	a.changed = n.answered(r.sample) || a.changed
+	a.rosterDirty = n.recordSample(r.sample) || a.rosterDirty
 	a.discover(n)
 	a.admit(time.Now())
 	if first {
-		a.looking = true // it may name others
-		a.recall(time.Now())
+		a.discovering = true // it may name others
+		a.applyRoster(time.Now())
 	}
 	a.markSettled()
 }
 
-func (a *assembler) takeSlow(r slowResult) {
+func (a *assembler) handleSlowResult(r slowResult) {
 	news := r.subject&model.SubjectRegistry != 0
 	for _, n := range a.nodes {
 		if n.id == r.id && r.elsewhere {
@@ -252,16 +252,16 @@ func (a *assembler) takeSlow(r slowResult) {
 		}
 		if n.id == r.id {
 			if r.subject == model.SubjectReplication && r.sample.Slow.Replication != nil {
-				a.nodes.dateLinks(n, r.sample.Slow.Replication)
+				a.nodes.estimateLag(n, r.sample.Slow.Replication)
 			}
-			n.slow.Take(r.subject, &r.sample.Slow)
-			news = news || r.subject&model.SubjectVariables != 0 && a.hasNews(n, time.Now())
+			n.slow.CopySubject(r.subject, &r.sample.Slow)
+			news = news || r.subject&model.SubjectVariables != 0 && a.leadsDue(n, time.Now())
 			switch r.subject {
 			case model.SubjectMembers:
 				a.discoverFormer(n)
 			case model.SubjectReplication:
-				a.followOrigins(n)
-				a.nodes.hurryLogs(n)
+				a.followSources(n)
+				a.nodes.refreshBinlogs(n)
 			}
 			break
 		}
@@ -270,7 +270,7 @@ func (a *assembler) takeSlow(r slowResult) {
 		a.followLeads(time.Now())
 	}
 	if r.subject&(model.SubjectVariables|model.SubjectReplication) != 0 {
-		a.partImpostors()
+		a.dropImpostors()
 	}
 }
 
@@ -285,7 +285,7 @@ func (ns nodes) byPoller(p *poller) *node {
 
 // markSettled releases Await once every node has answered or failed.
 func (a *assembler) markSettled() {
-	if !a.recalled {
+	if !a.rosterLoaded {
 		return
 	}
 	for _, n := range a.nodes {
@@ -293,13 +293,13 @@ func (a *assembler) markSettled() {
 			return
 		}
 	}
-	a.open()
+	a.releaseAwait()
 }
 
 // releaseAwait publishes the pending snapshot and lets Await return.
-func (a *assembler) open() {
+func (a *assembler) releaseAwait() {
 	a.c.once.Do(func() {
-		a.finish()
+		a.finishTick()
 		close(a.c.settled)
 	})
 }

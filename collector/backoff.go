@@ -8,11 +8,11 @@ import (
 )
 
 // delayRange bounds the delay between connection attempts.
-type pause struct{ first, last time.Duration }
+type delayRange struct{ first, last time.Duration }
 
 // retryDelays are short where an attempt costs the server nothing, so that a returning node shows up quickly, and long
 // where it adds load or counts towards max_connect_errors.
-var pauses = map[model.FailureKind]pause{
+var retryDelays = map[model.FailureKind]delayRange{
 	model.FailRefused: {200 * time.Millisecond, 800 * time.Millisecond},
 	model.FailLost:    {100 * time.Millisecond, 800 * time.Millisecond},
 	model.FailTimeout: {100 * time.Millisecond, 800 * time.Millisecond},
@@ -24,12 +24,12 @@ var pauses = map[model.FailureKind]pause{
 	model.FailBlocked: {10 * time.Second, 60 * time.Second},
 }
 
-var otherPause = pause{500 * time.Millisecond, 5 * time.Second}
+var defaultRetryDelay = delayRange{500 * time.Millisecond, 5 * time.Second}
 
 // The longer a lead has been unreachable, the less often it is retried: it may be gone for good.
 const (
-	seldom     = 30 * time.Second
-	seldomPart = 20 // divides the time since the first failure
+	maxLeadDelay     = 30 * time.Second
+	leadDelayDivisor = 20 // divides the time since the first failure
 )
 
 // backoff computes retry delays and connect timeouts.
@@ -41,9 +41,9 @@ type backoff struct {
 // next counts a failure and returns the retry delay. It doubles within the kind's range, less up to 25% jitter so that
 // consoles do not retry in lockstep.
 func (b *backoff) next(kind model.FailureKind) time.Duration {
-	p, ok := pauses[kind]
+	p, ok := retryDelays[kind]
 	if !ok {
-		p = otherPause
+		p = defaultRetryDelay
 	}
 	wait := min(p.first<<min(b.failures, 16), p.last)
 	if b.failures == 0 {
@@ -54,13 +54,13 @@ func (b *backoff) next(kind model.FailureKind) time.Duration {
 }
 
 // leadDelay extends the delay for a node that no group lists.
-func (b *backoff) stretch(wait time.Duration) time.Duration {
-	return max(wait, min(time.Since(b.since)/seldomPart, seldom))
+func (b *backoff) leadDelay(wait time.Duration) time.Duration {
+	return max(wait, min(time.Since(b.since)/leadDelayDivisor, maxLeadDelay))
 }
 
 // connectTimeout grows with each failure: a hung server answers a pending attempt as soon as it resumes, while every
 // new attempt leaves another dead connection in its backlog.
-func (b *backoff) patience() time.Duration {
+func (b *backoff) connectTimeout() time.Duration {
 	return min(3*time.Second<<min(b.failures, 2), 10*time.Second)
 }
 

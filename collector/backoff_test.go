@@ -8,7 +8,7 @@ import (
 )
 
 func TestEveryKindThatBurdensAServerWaitsLonger(t *testing.T) {
-	for kind, p := range pauses {
+	for kind, p := range retryDelays {
 		var b backoff
 		last := time.Duration(0)
 		for range 50 {
@@ -22,26 +22,26 @@ func TestEveryKindThatBurdensAServerWaitsLonger(t *testing.T) {
 			t.Errorf("%s ends at %v, not near %v", kind, last, p.last)
 		}
 	}
-	if pauses[model.FailRefused].last > time.Second {
+	if retryDelays[model.FailRefused].last > time.Second {
 		t.Error("a node that returns must be seen within two refreshes of a second")
 	}
-	if pauses[model.FailAccess].last < 10*time.Second {
+	if retryDelays[model.FailAccess].last < 10*time.Second {
 		t.Error("a wrong password must not be tried every second: the server counts")
 	}
 }
 
-func TestAnAttemptAtAHungServerGrowsMorePatient(t *testing.T) {
+func TestConnectTimeoutGrowsWithFailures(t *testing.T) {
 	var b backoff
 	var got []time.Duration
 	for range 4 {
-		got = append(got, b.patience())
+		got = append(got, b.connectTimeout())
 		b.next(model.FailTimeout)
 	}
 	if got[0] != 3*time.Second || got[1] != 6*time.Second || got[3] != 10*time.Second {
 		t.Errorf("patience is %v", got)
 	}
 	b.reset()
-	if b.patience() != 3*time.Second {
-		t.Errorf("after success it is %v", b.patience())
+	if b.connectTimeout() != 3*time.Second {
+		t.Errorf("after success it is %v", b.connectTimeout())
 	}
 }

@@ -25,7 +25,7 @@ type Options struct {
 	// to dial instead (tunnels, NAT).
 	Driver func(address string) (*mysql.Config, error)
 	// Apart records diverged data; nil uses an in-memory store.
-	Apart *apart.Book
+	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.
 	Log func(ctx context.Context, n *model.Node) (*apart.Log, error)
 	// Size returns the size of a node's data directory in bytes; nil without host access.
@@ -91,11 +91,11 @@ func (c *Collector) Await(ctx context.Context) *model.Snapshot {
 func (c *Collector) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	a := newAssembler(ctx, c)
-	go a.memory.run(ctx)
+	go a.rosterWorker.run(ctx)
 	a.run(ctx)
 	cancel()
 	a.pollers.Wait()
-	a.memory.end()
+	a.rosterWorker.wait()
 	close(c.out)
 }
 

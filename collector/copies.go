@@ -9,38 +9,38 @@ import (
 )
 
 // sstTracker estimates SST progress, which servers do not report, from the sizes of the data directories.
-type copies struct {
+type sstTracker struct {
 	size    func(context.Context, *model.Node, model.Flavour) (int64, error) // nil without host access
 	spawn   spawner
-	results chan copyResult
-	current map[string]*copyState // by joiner
+	results chan sstResult
+	current map[string]*sstState // by joiner
 }
 
-type copyState struct {
+type sstState struct {
 	donor    string
 	busy     bool
 	due      time.Time
-	readings []copyReading // at most maxSSTReadings, oldest first
+	readings []sstReading // at most maxSSTReadings, oldest first
 }
 
-type copyReading struct {
+type sstReading struct {
 	at           time.Time
 	bytes, whole int64
 }
 
-type copyResult struct {
+type sstResult struct {
 	joiner, donor string
-	reading       copyReading // zero if a host failed
+	reading       sstReading // zero if a host failed
 }
 
 const (
-	copyPause    = 5 * time.Second
-	copyLimit    = 20 * time.Second
-	copyReadings = 12 // the rate covers the last minute
+	sstInterval    = 5 * time.Second
+	sstTimeout     = 20 * time.Second
+	maxSSTReadings = 12 // the rate covers the last minute
 )
 
 // update adds progress to the snapshot's SSTs and starts the measurements that are due.
-func (all *copies) follow(s *model.Snapshot) {
+func (all *sstTracker) update(s *model.Snapshot) {
 	if all.size == nil {
 		return
 	}
@@ -54,29 +54,29 @@ func (all *copies) follow(s *model.Snapshot) {
 		seen[joiner.ID] = true
 		c := all.current[joiner.ID]
 		if c == nil || c.donor != donor.ID {
-			c = &copyState{donor: donor.ID}
+			c = &sstState{donor: donor.ID}
 			all.current[joiner.ID] = c
 		}
-		if told, ok := c.told(); ok {
-			t.Tell(told)
+		if told, ok := c.progress(); ok {
+			t.SetCopying(told)
 		}
 		if !c.busy && !s.At.Before(c.due) {
 			c.busy = true
 			all.spawn(func(ctx context.Context) { all.read(ctx, joiner, donor) })
 		}
 	}
-	maps.DeleteFunc(all.current, func(id string, _ *copyState) bool { return !seen[id] })
+	maps.DeleteFunc(all.current, func(id string, _ *sstState) bool { return !seen[id] })
 }
 
-func (all *copies) read(ctx context.Context, joiner, donor *model.Node) {
-	reading, cancel := context.WithTimeout(ctx, copyLimit)
+func (all *sstTracker) read(ctx context.Context, joiner, donor *model.Node) {
+	reading, cancel := context.WithTimeout(ctx, sstTimeout)
 	defer cancel()
-	r := copyResult{joiner: joiner.ID, donor: donor.ID}
+	r := sstResult{joiner: joiner.ID, donor: donor.ID}
 	bytes, err := all.size(reading, joiner, donor.Sample.Server.Flavour)
 	if err == nil {
 		at := time.Now()
 		if whole, err := all.size(reading, donor, donor.Sample.Server.Flavour); err == nil {
-			r.reading = copyReading{at, bytes, whole}
+			r.reading = sstReading{at, bytes, whole}
 		}
 	}
 	select {
@@ -85,22 +85,22 @@ func (all *copies) read(ctx context.Context, joiner, donor *model.Node) {
 	}
 }
 
-func (all *copies) take(r copyResult) {
+func (all *sstTracker) handleResult(r sstResult) {
 	c := all.current[r.joiner]
 	if c == nil || c.donor != r.donor {
 		return
 	}
-	c.busy, c.due = false, time.Now().Add(copyPause)
+	c.busy, c.due = false, time.Now().Add(sstInterval)
 	if r.reading.at.IsZero() {
 		return
 	}
-	if c.readings = append(c.readings, r.reading); len(c.readings) > copyReadings {
+	if c.readings = append(c.readings, r.reading); len(c.readings) > maxSSTReadings {
 		c.readings = c.readings[1:]
 	}
 }
 
 // progress returns false unless the directory is growing: existing data that is overwritten in place shows no progress.
-func (c *copyState) told() (model.Copying, bool) {
+func (c *sstState) progress() (model.Copying, bool) {
 	if len(c.readings) < 2 {
 		return model.Copying{}, false
 	}

@@ -19,11 +19,11 @@ func TestOnlyACopyThatGrowsHasAPace(t *testing.T) {
 		"data in its way": {[]int64{400, 400}, model.Real{}},
 		"cleared first":   {[]int64{400, 100}, model.Real{}},
 	} {
-		var state copyState
+		var state sstState
 		for i, bytes := range c.bytes {
-			state.readings = append(state.readings, copyReading{at.Add(time.Duration(i) * time.Second), bytes, 1000})
+			state.readings = append(state.readings, sstReading{at.Add(time.Duration(i) * time.Second), bytes, 1000})
 		}
-		if told, ok := state.told(); ok != c.pace.Known || told.Pace != c.pace {
+		if told, ok := state.progress(); ok != c.pace.Known || told.Pace != c.pace {
 			t.Errorf("%s: %+v", name, told)
 		}
 	}

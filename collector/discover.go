@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-func (ns nodes) at(address string) *node {
-	if i := slices.IndexFunc(ns, func(n *node) bool { return n.known(address) }); i >= 0 {
+func (ns nodes) byAddress(address string) *node {
+	if i := slices.IndexFunc(ns, func(n *node) bool { return n.hasAddress(address) }); i >= 0 {
 		return ns[i]
 	}
 	return nil
@@ -26,30 +26,30 @@ func (a *assembler) drop(n *node) {
 
 // add returns the node at an address, creating it and starting its pollers if it is new.
 func (a *assembler) add(address string) *node {
-	if n := a.nodes.at(address); n != nil {
+	if n := a.nodes.byAddress(address); n != nil {
 		return n
 	}
 	n := &node{id: address, address: address, link: model.LinkConnecting, since: time.Now()}
-	a.follow(n)
+	a.startPollers(n)
 	a.nodes = append(a.nodes, n)
 	return n
 }
 
-func (a *assembler) follow(n *node) {
+func (a *assembler) startPollers(n *node) {
 	n.poller = &poller{
 		address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
-		wake: make(chan request, 1), results: a.results, hurry: make(chan struct{}, 1),
+		wake: make(chan request, 1), results: a.results, retryNow: make(chan struct{}, 1),
 	}
-	n.slowly = &slowPoller{
+	n.slowPoller = &slowPoller{
 		id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
-		wake: make(chan *model.Sample, 1), again: make(chan model.Subject, 1), results: a.slow,
+		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}
-	stopFast, stopSlow := a.spawn(n.poller.run), a.spawn(n.slowly.run)
+	stopFast, stopSlow := a.spawn(n.poller.run), a.spawn(n.slowPoller.run)
 	n.stop = func() { stopFast(); stopSlow() }
 }
 
 // hasAddress reports whether the address is known to reach this node.
-func (n *node) known(address string) bool {
+func (n *node) hasAddress(address string) bool {
 	return address == n.address || slices.Contains(n.aliases, address) ||
 		(n.sample != nil && n.sample.Server.Incoming == address)
 }
@@ -69,7 +69,7 @@ func withPort(address string) string {
 func (a *assembler) discover(n *node) {
 	addresses, _ := n.sample.Status.Members()
 	for _, address := range addresses {
-		if m := a.listed(address); m != nil {
+		if m := a.addMember(address); m != nil {
 			m.member = n.sample.At
 		}
 	}
@@ -77,17 +77,17 @@ func (a *assembler) discover(n *node) {
 
 // addMember returns the node for an address that a server lists as a member, adding it as untrusted if it is new. It
 // returns nil if the address is unusable or there are too many nodes.
-func (a *assembler) listed(address string) *node {
+func (a *assembler) addMember(address string) *node {
 	if address == "" || strings.HasPrefix(address, "/") {
 		return nil // a server must not point us at local sockets
 	}
 	complete := withPort(address)
-	i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.known(address) || n.known(complete) })
+	i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.hasAddress(address) || n.hasAddress(complete) })
 	if i >= 0 {
-		a.nodes[i].follow(false)
+		a.nodes[i].setLead(false)
 		return a.nodes[i]
 	}
-	return a.arrive(complete, "")
+	return a.addUntrusted(complete, "")
 }
 
 // duplicate reports whether a sample came from another node's server and must be discarded. Two names of one server are
@@ -111,7 +111,7 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 	if !moved && n.sample == nil {
 		a.drop(n)
 		for _, name := range append([]string{n.address}, n.aliases...) {
-			other.alias(name)
+			other.addAlias(name)
 		}
 		other.seed, other.expected = other.seed || n.seed, other.expected || n.expected
 		return true
@@ -150,15 +150,15 @@ func (a *assembler) readdress(n *node, address string) bool {
 	n.address = address
 	n.failure = nil
 	n.setLink(model.LinkConnecting, time.Now())
-	a.follow(n)
-	n.ask(time.Now(), a.rows())
+	a.startPollers(n)
+	n.requestPoll(time.Now(), a.rowLimit())
 	return true
 }
 
 // snapshot assembles and diagnoses the latest state of all nodes.
 func (a *assembler) snapshot(now time.Time) *model.Snapshot {
-	a.nodes.nameSilent()
-	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster, Looking: a.looking || a.greeting > 0}
+	a.nodes.nameUnsampled()
+	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster, Looking: a.discovering || a.pendingProbes > 0}
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}
@@ -166,27 +166,27 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil && !n.WithoutGalera() }); i >= 0 {
 		s.Home = s.Nodes[i].Sample.Server.ClusterName
 	}
-	tellApart(s.Nodes)
+	disambiguateNames(s.Nodes)
 	slices.SortStableFunc(s.Nodes, func(x, y *model.Node) int {
 		return cmp.Or(phrase.CompareNatural(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
 	})
 	for _, n := range s.Nodes {
-		n.Listed = listed(n, s.Nodes)
+		n.Listed = isListed(n, s.Nodes)
 	}
 	s.Cluster = cmp.Or(s.Cluster, s.Home)
 	galera.Complete(s)
-	a.copies.follow(s)
+	a.ssts.update(s)
 	a.c.options.Apart.Fill(s)
-	a.c.options.Apart.Exits(s)
-	a.c.options.Apart.Begun(s)
-	a.doctor.Next(s)
-	a.c.options.Apart.See(s)
-	a.logs.follow(s)
+	a.c.options.Apart.FillExits(s)
+	a.c.options.Apart.FillFounded(s)
+	a.diagnosis.Next(s)
+	a.c.options.Apart.Observe(s)
+	a.logs.update(s)
 	return s
 }
 
 // disambiguateNames names servers by address if all they have is a shared host name.
-func tellApart(nodes []*model.Node) {
+func disambiguateNames(nodes []*model.Node) {
 	shared := map[string]int{}
 	for _, n := range nodes {
 		shared[n.Name]++
@@ -198,14 +198,14 @@ func tellApart(nodes []*model.Node) {
 	}
 }
 
-// listed reports whether a reachable Primary member's view names the node.
-func listed(n *model.Node, nodes []*model.Node) bool {
+// isListed reports whether a reachable Primary member's view names the node.
+func isListed(n *model.Node, nodes []*model.Node) bool {
 	for _, o := range nodes {
 		if !o.Up() || !o.Sample.Status.InPrimary() {
 			continue
 		}
 		members, _ := o.Sample.Status.Members()
-		if slices.ContainsFunc(members, n.Has) {
+		if slices.ContainsFunc(members, n.HasAddress) {
 			return true
 		}
 	}
@@ -214,7 +214,7 @@ func listed(n *model.Node, nodes []*model.Node) bool {
 
 // nameUnsampled names nodes that never answered from the others' membership tables: a joiner's client port is closed
 // during an SST.
-func (ns nodes) nameSilent() {
+func (ns nodes) nameUnsampled() {
 	for _, n := range ns {
 		if n.sample != nil {
 			continue
@@ -224,7 +224,7 @@ func (ns nodes) nameSilent() {
 				continue
 			}
 			for _, m := range o.slow.Members.Rows {
-				if m.Name != "" && m.Address != "" && (n.known(m.Address) || n.known(withPort(m.Address))) {
+				if m.Name != "" && m.Address != "" && (n.hasAddress(m.Address) || n.hasAddress(withPort(m.Address))) {
 					n.name = m.Name
 				}
 			}

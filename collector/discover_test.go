@@ -15,7 +15,7 @@ func TestSeveralServersOfOneHostHaveNamesOfTheirOwn(t *testing.T) {
 		return n
 	}
 	nodes := []*model.Node{server("10.0.0.1:3306", "db1", ""), server("10.0.0.1:3307", "db1", ""), server("10.0.0.2:3306", "db2", ""), server("10.0.0.3:3306", "twin", "twin"), server("10.0.0.4:3306", "twin", "twin")}
-	tellApart(nodes)
+	disambiguateNames(nodes)
 	for i, want := range []string{"10.0.0.1", "10.0.0.1:3307", "db2", "twin", "twin"} {
 		if nodes[i].Name != want {
 			t.Errorf("%s is called %s", nodes[i].Address, nodes[i].Name)

@@ -9,15 +9,15 @@ import (
 )
 
 // maxPinned caps pinnedThreads, since the server compares every thread with the list.
-const mostFirst = 50
+const maxPinned = 50
 
 // pinnedThreads returns up to most threads that the process list's row limit must not cut, because an idle one among
 // them may be the cause of an incident. In order: blockers, holders of global or row locks, open transactions (oldest
 // first), holders of metadata locks. Threads that have ended since the last reading cost nothing.
-func firstThreads(s *model.Slow, now time.Time, most int) []uint64 {
+func pinnedThreads(s *model.Slow, now time.Time, most int) []uint64 {
 	var out []uint64
 	add := func(id uint64) {
-		if id != 0 && len(out) < min(most, mostFirst) && !slices.Contains(out, id) {
+		if id != 0 && len(out) < min(most, maxPinned) && !slices.Contains(out, id) {
 			out = append(out, id)
 		}
 	}

@@ -53,7 +53,7 @@ func TestTheMembershipTableIsReadOnEveryFlavour(t *testing.T) {
 		results := make(chan slowResult)
 		p := &slowPoller{
 			id: "db1", address: address, config: driver, demand: new(atomic.Uint32),
-			wake: make(chan *model.Sample, 1), again: make(chan model.Subject), results: results,
+			wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject), results: results,
 		}
 		p.demand.Store(uint32(model.SubjectMembers))
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -113,7 +113,7 @@ func TestTheFlavourFollowsFromWhatTheServerSaysOfItself(t *testing.T) {
 		{model.Server{Flavour: model.FlavourMariaDB, Provider: lib, Comment: "mariadb.org binary distribution"}, model.FlavourMariaDB},
 	} {
 		s := c.server
-		if ask.SettleFlavour(&s, ask.Provided(&s)); s.Flavour != c.want {
+		if ask.DetectFlavour(&s, ask.HasProvider(&s)); s.Flavour != c.want {
 			t.Errorf("%+v is taken for %s", c.server, s.Flavour)
 		}
 	}

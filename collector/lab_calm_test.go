@@ -20,13 +20,13 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 	for name, pair := range map[string]func(*testing.T) (source, replica *cluster.Node){"MariaDB": mariadbPair, "MySQL": freshMySQLPair, "into a cluster": clusterPair} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx := limit(t, time.Duration(rounds(4, 60))*time.Minute)
+			ctx := timeoutContext(t, time.Duration(rounds(4, 60))*time.Minute)
 			source, replica := pair(t)
 			must(t, source.Exec(ctx, "CREATE DATABASE busy", "CREATE TABLE busy.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)"))
 			load, stop := context.WithCancel(ctx)
 			written := make(chan int, 1)
-			go func() { written <- writeOn(load, source, replica) }()
-			calm := &calm{watcher: watch(t, Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})}
+			go func() { written <- keepWriting(load, source, replica) }()
+			calm := &alarmWatcher{watcher: watch(t, Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})}
 			calm.settle("the start")
 			for round := range rounds(6, 200) {
 				if round%20 == 19 {
@@ -54,7 +54,7 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 				if round%3 == 0 {
 					late := watch(t, Options{Seeds: []string{replica.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})
 					for range 3 {
-						calm.judge(late.next(), fmt.Sprintf("a console begun in round %d", round))
+						calm.check(late.next(), fmt.Sprintf("a console begun in round %d", round))
 					}
 					late.stop()
 				}
@@ -66,16 +66,16 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 }
 
 // alarmWatcher is a watcher that fails on false alarms.
-type calm struct {
+type alarmWatcher struct {
 	*watcher
 	seen, up int // snapshots in total, and in a row with all servers up
 }
 
 // outageRules may fire while a server is down, and just after.
-const outage = " silent link-lost source-silent link-broken link-connecting replica-unreached source-unreached no-answer "
+const outageRules = " silent link-lost source-silent link-broken link-connecting replica-unreached source-unreached no-answer "
 
 // during checks the snapshots after a disruption until the servers have recovered.
-func (c *calm) during(what string, err error) {
+func (c *alarmWatcher) during(what string, err error) {
 	c.t.Helper()
 	if err != nil {
 		c.t.Fatalf("%s: %v", what, err)
@@ -83,17 +83,17 @@ func (c *calm) during(what string, err error) {
 	c.settle(what)
 }
 
-func (c *calm) settle(what string) {
+func (c *alarmWatcher) settle(what string) {
 	c.t.Helper()
 	from := c.seen
 	for c.up < 5 || c.seen < from+4 {
-		if c.judge(c.next(), what); c.seen > from+60 {
+		if c.check(c.next(), what); c.seen > from+60 {
 			c.t.Fatalf("%s: not as before after a minute\n%s%s", what, describeNodes(c.last), findings(c.last))
 		}
 	}
 }
 
-func (c *calm) judge(s *model.Snapshot, what string) {
+func (c *alarmWatcher) check(s *model.Snapshot, what string) {
 	c.t.Helper()
 	c.seen++
 	c.up++
@@ -107,7 +107,7 @@ func (c *calm) judge(s *model.Snapshot, what string) {
 		if f.Rule == "flapping" { // true of a member that is restarted all the time
 			continue
 		}
-		if f.Level > model.LevelNotice && (c.up > 3 || !strings.Contains(outage, " "+f.Rule+" ")) {
+		if f.Level > model.LevelNotice && (c.up > 3 || !strings.Contains(outageRules, " "+f.Rule+" ")) {
 			c.t.Errorf("%s, %d refreshes after all servers answer: %s: %s\n%+v", what, c.up, f.Rule, f.Title, f.Evidence)
 		}
 	}
@@ -119,7 +119,7 @@ func restart(ctx context.Context, n *cluster.Node) error {
 
 // keepWriting writes until the context ends and returns the count. On a busy machine it waits for the replica, whose
 // lag would be a real finding.
-func writeOn(ctx context.Context, n, replica *cluster.Node) (done int) {
+func keepWriting(ctx context.Context, n, replica *cluster.Node) (done int) {
 	newest := func(n *cluster.Node) (id int) {
 		_ = n.DB().QueryRowContext(ctx, "SELECT MAX(id) FROM busy.t").Scan(&id)
 		return id
@@ -138,7 +138,7 @@ func writeOn(ctx context.Context, n, replica *cluster.Node) (done int) {
 // mariadbPair starts a standalone source and a GTID replica.
 func mariadbPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
-	ctx := limit(t, 5*time.Minute)
+	ctx := timeoutContext(t, 5*time.Minute)
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour))
 	servers := make([]*cluster.Node, 2)
 	for i := range servers {
@@ -155,7 +155,7 @@ func mariadbPair(t *testing.T) (source, replica *cluster.Node) {
 
 func freshMySQLPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
-	ctx := limit(t, 5*time.Minute)
+	ctx := timeoutContext(t, 5*time.Minute)
 	servers := cluster.StartMySQL(t, 2, cluster.WithLifetime(2*time.Hour))
 	must(t, servers[1].FollowMySQL(ctx, servers[0]))
 	must(t, servers[1].Exec(ctx, "STOP REPLICA", "CHANGE REPLICATION SOURCE TO SOURCE_RETRY_COUNT=1000", "START REPLICA"))
@@ -165,7 +165,7 @@ func freshMySQLPair(t *testing.T) (source, replica *cluster.Node) {
 // clusterPair starts a standalone source whose replica is a member of a three-node cluster.
 func clusterPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
-	ctx := limit(t, 5*time.Minute)
+	ctx := timeoutContext(t, 5*time.Minute)
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour))
 	source, err := c.Plain(ctx)
 	must(t, err)

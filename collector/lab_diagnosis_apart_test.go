@@ -16,7 +16,7 @@ import (
 func TestASplitBrainOutlivesItsMergeOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"the minority comes back by IST, and all is green", mergedByIST},
 		{"the majority is turned away", turnedAway},
 		{"a group that was split and wrote nothing", splitWithoutWrites},
@@ -29,9 +29,9 @@ func splitApart(ctx context.Context, t *testing.T, c *cluster.Cluster, majority,
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS apart", "CREATE TABLE IF NOT EXISTS apart.t (id INT AUTO_INCREMENT PRIMARY KEY, side INT)"))
 	must(t, c.Node(3).Isolate(ctx))
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
-	shrunk(ctx, t, c.Node(1), c.Node(2))
+	waitPrimary(ctx, t, c.Node(1), c.Node(2))
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
-	shrunk(ctx, t, c.Node(3))
+	waitPrimary(ctx, t, c.Node(3))
 	for range majority {
 		must(t, c.Node(1).Exec(ctx, "INSERT INTO apart.t (side) VALUES (1)"))
 	}
@@ -45,11 +45,11 @@ func healed(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	must(t, c.Node(3).Heal(ctx))
 	time.Sleep(2 * time.Second)
-	shrunk(ctx, t, c.Node(3))
+	waitPrimary(ctx, t, c.Node(3))
 }
 
 func mergedByIST(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	splitApart(ctx, t, c, 12, 5)
 	healed(ctx, t, c)
 	must(t, c.Node(3).Stop(ctx))
@@ -63,25 +63,25 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 		rule: "apart", level: model.LevelCritical, within: 8, title: "DIFFERENT DATA: db1+db2 and db3 diverged, but are one cluster again",
 		proof: rows("db1", "error log", " in the group of db1, db2, since ", "db3", "error log", " in the group of db3, since ", "db3", "wsrep_cluster_status", "Primary, Synced"),
 	}
-	w.tells(merged)
+	w.expect(merged)
 	if !synced(3)(w.last) {
 		t.Errorf("the nodes say something else than that all is well:\n%s", describeNodes(w.last))
 	}
 	// A console without host access learns of it from the shared store.
 	book := filepath.Join(t.TempDir(), "apart.json")
 	first := watch(t, Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: apart.New(book)})
-	first.tells(merged)
+	first.expect(merged)
 	first.stop()
 	second := watch(t, Options{Seeds: c.Addresses()[:1], Driver: w.options.Driver, Apart: apart.New(book)})
 	second.within(5, "the same without logs", func(s *model.Snapshot) bool { return finding(s, "apart") != nil })
 
 	rebuild(ctx, t, c.Node(3))
-	w.quiet(20)
-	second.quiet(20)
+	w.waitQuiet(20)
+	second.waitQuiet(20)
 }
 
 func turnedAway(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	splitApart(ctx, t, c, 12, 3)
@@ -95,7 +95,7 @@ func turnedAway(t *testing.T, c *cluster.Cluster) {
 	w.shows("one side is down", func(s *model.Snapshot) bool {
 		return named(s, "db1").Link == model.LinkDown && named(s, "db2").Link == model.LinkDown && finding(s, "split-brain") == nil
 	})
-	w.tells(incident{
+	w.expect(incident{
 		rule: "apart", level: model.LevelCritical, within: 8, title: "db1+db2 diverged from db3: a normal start would mix their data",
 		proof: rows("db3", "wsrep_cluster_status", "Primary, Synced"),
 	})
@@ -103,11 +103,11 @@ func turnedAway(t *testing.T, c *cluster.Cluster) {
 		must(t, n.Wipe(ctx))
 		must(t, n.Start(ctx))
 	}
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 func splitWithoutWrites(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	splitApart(ctx, t, c, 4, 0)
@@ -115,5 +115,5 @@ func splitWithoutWrites(t *testing.T, c *cluster.Cluster) {
 	healed(ctx, t, c)
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Start(ctx))
-	w.quiet(20)
+	w.waitQuiet(20)
 }

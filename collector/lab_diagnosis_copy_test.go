@@ -20,7 +20,7 @@ import (
 )
 
 // throttleSST keeps pausing the joiner's rsync until end is called, so that a small SST takes as long as a large one.
-func slowly(ctx context.Context, joiner *cluster.Node) (end func()) {
+func throttleSST(ctx context.Context, joiner *cluster.Node) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
@@ -95,7 +95,7 @@ func sizes(c *cluster.Cluster) func(context.Context, *model.Node, model.Flavour)
 func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
-	ctx := limit(t, 4*time.Minute)
+	ctx := timeoutContext(t, 4*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE copied", "CREATE TABLE copied.t (i INT AUTO_INCREMENT PRIMARY KEY, b LONGBLOB)"))
 	for range 12 {
 		must(t, c.Node(1).Exec(ctx, "INSERT INTO copied.t (b) VALUES (REPEAT('x', 8000000))"))
@@ -107,18 +107,18 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Wipe(ctx))
-	end := slowly(ctx, c.Node(3))
+	end := throttleSST(ctx, c.Node(3))
 	defer end()
 	must(t, c.Node(3).Launch(ctx))
 	w.within(90, "a transfer to db3", func(s *model.Snapshot) bool {
 		if !c.Node(3).Running() {
 			// The SST request was rejected and the server exited; restart it as an operator would.
-			t.Logf("tried again: %s", grepped(c, "sst_", "SST", "ERROR"))
+			t.Logf("tried again: %s", grepDonorLogs(c, "sst_", "SST", "ERROR"))
 			must(t, c.Node(3).Launch(ctx))
 		}
 		return len(s.Transfers) > 0 && s.Transfers[0].Joiner == "db3"
 	})
-	f := w.tells(incident{
+	f := w.expect(incident{
 		rule: "transfer", level: model.LevelWarning, within: 10, title: "db", names: " takes no writes while it sends db3 a full copy (SST): 1 client waits",
 		proof: rows("", "kind", "SST"),
 	})
@@ -132,14 +132,14 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 		_, known := s.Transfers[0].Copying.Left()
 		return known && s.Transfers[0].Progress.Known
 	})
-	t.Logf("%s", galera.CopyingWords(&w.last.Transfers[0].Copying))
+	t.Logf("%s", galera.DescribeCopying(&w.last.Transfers[0].Copying))
 	end()
 	must(t, c.Node(3).WaitSynced(ctx))
 	w.within(20, "no transfer", func(s *model.Snapshot) bool { return len(s.Transfers) == 0 && synced(3)(s) })
 }
 
 // grepDonorLogs returns the last log lines that contain one of the words.
-func grepped(c *cluster.Cluster, words ...string) string {
+func grepDonorLogs(c *cluster.Cluster, words ...string) string {
 	var out []string
 	for _, n := range c.Nodes()[:2] {
 		for line := range strings.Lines(n.Log()) {

@@ -17,7 +17,7 @@ func TestDiagnosisOfGroupsOnARealCluster(t *testing.T) {
 	t.Parallel()
 	// With Galera's own timeouts a lost arbitrator holds up commits for much longer than one that leaves.
 	c := cluster.Start(t, 4, cluster.WithProvider("gcs.fc_limit=8;evs.suspect_timeout=PT5S;evs.inactive_timeout=PT10S"), cluster.WithPartitions())
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"an incremental transfer", diagnoseIncremental},
 		{"an arbitrator makes four odd", diagnoseArbitrator},
 		{"a slow applier", diagnoseSlowApplier},
@@ -29,7 +29,7 @@ func TestDiagnosisOfGroupsOnARealCluster(t *testing.T) {
 }
 
 // noAlarmDuring fails on any critical finding or verdict while work runs.
-func (w *watcher) calm(work func() error) {
+func (w *watcher) noAlarmDuring(work func() error) {
 	w.t.Helper()
 	done := make(chan error, 1)
 	go func() { done <- work() }()
@@ -52,18 +52,18 @@ func (w *watcher) calm(work func() error) {
 }
 
 func diagnoseIncremental(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
-	w.calm(func() error { return c.Node(4).Stop(ctx) })
+	w.noAlarmDuring(func() error { return c.Node(4).Stop(ctx) })
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE missed", "CREATE TABLE missed.t (a INT PRIMARY KEY)",
 		"INSERT INTO missed.t VALUES (1)", "INSERT INTO missed.t VALUES (2)", "INSERT INTO missed.t VALUES (3)"))
-	w.calm(func() error { return c.Node(4).Start(ctx) })
+	w.noAlarmDuring(func() error { return c.Node(4).Start(ctx) })
 	if got := c.Node(4).Transfer(); got != "IST" {
 		t.Errorf("db4 got its state by %q", got)
 	}
 	w.shows("db4 is back", synced(4))
-	w.quiet(10)
+	w.waitQuiet(10)
 	// Give slower rules time to fire.
 	for range 4 {
 		for _, f := range w.next().Findings {
@@ -74,8 +74,8 @@ func diagnoseIncremental(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// arbitrated starts an arbitrator and waits until it is seen as one.
-func (w *watcher) arbitrated(ctx context.Context, c *cluster.Cluster) *cluster.Garbd {
+// startArbitrator starts an arbitrator and waits until it is seen as one.
+func (w *watcher) startArbitrator(ctx context.Context, c *cluster.Cluster) *cluster.Garbd {
 	w.t.Helper()
 	g, err := c.Garbd(ctx)
 	must(w.t, err)
@@ -91,24 +91,24 @@ func (w *watcher) arbitrated(ctx context.Context, c *cluster.Cluster) *cluster.G
 	for range 5 {
 		w.next()
 	}
-	w.quiet(40) // a loaded machine may slow the group, which is a finding too
+	w.waitQuiet(40) // a loaded machine may slow the group, which is a finding too
 	return g
 }
 
 // diagnoseArbitrator stops an arbitrator and kills the next, while a client
 // writes: commits wait for a lost one until it is given up.
 func diagnoseArbitrator(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 1, Reads: -1, Nodes: c.Nodes()[:1], Pause: 20 * time.Millisecond})
 	must(t, err)
 	t.Cleanup(func() { load.Stop() })
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "even-split", level: model.LevelNotice, within: 6, title: "4 members and no arbitrator: an even network split would stop writes on both sides",
 		proof: rows("", "weight of the component", "4", "db4", "pc.weight", "1"),
 	})
-	g := w.arbitrated(ctx, c)
+	g := w.startArbitrator(ctx, c)
 	must(t, g.Stop(ctx))
 	must(t, c.Node(1).WaitStatus(ctx, "wsrep_cluster_size", "4"))
 	gone := incident{
@@ -116,30 +116,30 @@ func diagnoseArbitrator(t *testing.T, c *cluster.Cluster) {
 		watched: "an arbitrator that left is in no server's tables",
 		proof:   rows("", "arbitrators", "0, and 1 until ", "db1", "wsrep_cluster_size", "4", "", "weight of the component", "4"),
 	}
-	w.tells(gone)
+	w.expect(gone)
 
-	g = w.arbitrated(ctx, c)
+	g = w.startArbitrator(ctx, c)
 	g.Crash()
 	must(t, c.Node(1).WaitStatus(ctx, "wsrep_cluster_size", "4"))
 	gone.level, gone.title = model.LevelWarning, "The arbitrator is lost: an even network split would now stop writes on both sides"
 	gone.proof = append(gone.proof, rows("", "commits stalled", "for ")...)
-	w.tells(gone)
+	w.expect(gone)
 
-	g = w.arbitrated(ctx, c)
+	g = w.startArbitrator(ctx, c)
 	must(t, g.Stop(ctx))
-	w.quiet(10)
+	w.waitQuiet(10)
 }
 
 // diagnoseLoneArbitrator stops all servers: garbd stays Primary, but cannot be queried and no server could join it.
 func diagnoseLoneArbitrator(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
-	g := w.arbitrated(ctx, c)
+	g := w.startArbitrator(ctx, c)
 	for _, n := range c.Nodes() {
 		must(t, n.Stop(ctx))
 	}
-	f := w.tells(incident{
+	f := w.expect(incident{
 		rule: "nobody-answers", level: model.LevelCritical, within: 6,
 		title: "No answer from db1, db2, db3 and db4: the state of the cluster is unknown, and an arbitrator may be alone",
 		proof: rows("db1", "connection", "", "db4", "connection", "", "", "arbitrators when a node last answered", "1"),
@@ -150,21 +150,21 @@ func diagnoseLoneArbitrator(t *testing.T, c *cluster.Cluster) {
 	must(t, g.Stop(ctx))
 	must(t, c.Bootstrap(ctx))
 	w.shows("four nodes again", synced(4))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 // diagnoseSlowApplier keeps the applier of a node waiting for a table that a
 // client locked: unlike under a global read lock the node stays Synced.
 func diagnoseSlowApplier(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
 	schema, err := c.Load(ctx, cluster.LoadOptions{Threads: 1, Nodes: c.Nodes()[:1]})
 	must(t, err)
 	schema.Stop()
-	letGo := holding(ctx, t, c.Node(4), "SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM shop.orders", "LOCK TABLES shop.orders READ")
-	writing(ctx, t, c, c.Node(1))
-	f := w.tells(incident{
+	letGo := holdLock(ctx, t, c.Node(4), "SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM shop.orders", "LOCK TABLES shop.orders READ")
+	startWriters(ctx, t, c, c.Node(1))
+	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 15, title: "No writes for ", names: "s: a lock on db4 blocks the writes, its holder is unknown", verdict: "No writes for ",
 		proof: rows("", "clients waiting to write", " on db1", "db4", "locks", "metadata_lock_info"),
 	})
@@ -180,13 +180,13 @@ func diagnoseSlowApplier(t *testing.T, c *cluster.Cluster) {
 		}
 	}
 	letGo()
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 // diagnoseHalf kills two of four at once: the others have exactly half of the
 // votes, which is no majority.
 func diagnoseHalf(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
 	c.Node(3).Crash()
@@ -194,7 +194,7 @@ func diagnoseHalf(t *testing.T, c *cluster.Cluster) {
 	for _, n := range c.Nodes()[:2] {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
 	}
-	w.tells(incident{
+	w.expect(incident{
 		rule: "primary-unknown", level: model.LevelCritical, within: 6,
 		title: "db1 and db2 refuse all queries; db3 and db4 may still be Primary but do not answer",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary",
@@ -207,14 +207,14 @@ func diagnoseHalf(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Start(ctx))
 	must(t, c.Node(4).Start(ctx))
 	w.shows("four nodes again", synced(4))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 // diagnoseHalves cuts the network between two and two: neither half has more
 // than half of the votes. Then somebody bootstraps one half, and somebody else
 // the other. Nobody writes, so that every number is the same on both sides.
 func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
 	left, right := c.Nodes()[:2], c.Nodes()[2:]
@@ -222,20 +222,20 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 	for _, n := range c.Nodes() {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_size", "2"))
 	}
-	w.tells(incident{
+	w.expect(incident{
 		rule: "no-primary", level: model.LevelCritical, within: 5, title: "NO WRITES ANYWHERE: db1, db2, db3 and db4 are all non-Primary, equally advanced",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db1", "wsrep_incoming_addresses", left[0].Address, "db1", "wsrep_incoming_addresses", left[1].Address,
 			"db4", "wsrep_cluster_status", "non-Primary", "db4", "wsrep_incoming_addresses", right[0].Address, "db4", "wsrep_incoming_addresses", right[1].Address),
 	})
 	must(t, left[0].Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
-	shrunk(ctx, t, left...)
-	w.tells(incident{
+	waitPrimary(ctx, t, left...)
+	w.expect(incident{
 		rule: "partition", level: model.LevelCritical, within: 6, about: "db3 db4", names: " db1 and db2",
 		proof: rows("db3", "wsrep_cluster_status", "non-Primary", "db4", "wsrep_incoming_addresses", right[0].Address, "db4", "wsrep_incoming_addresses", right[1].Address),
 	})
 	must(t, right[0].Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
-	shrunk(ctx, t, right...)
-	w.tells(incident{
+	waitPrimary(ctx, t, right...)
+	w.expect(incident{
 		rule: "split-brain", level: model.LevelCritical, within: 5, about: "db1 db2 db3 db4", names: " db1+db2 and db3+db4 ",
 		proof: rows("db1", "wsrep_cluster_status", "Primary", "db1", "wsrep_incoming_addresses", left[0].Address, "db1", "wsrep_incoming_addresses", left[1].Address,
 			"db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", right[0].Address, "db3", "wsrep_incoming_addresses", right[1].Address),
@@ -259,20 +259,20 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 		must(t, n.Start(ctx))
 	}
 	w.shows("four nodes again", synced(4))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 // diagnoseSecondPrimary starts a member as the first node though the others are
 // up: both sides have the same history, and so the same UUID.
 func diagnoseSecondPrimary(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("four nodes", synced(4))
 	must(t, c.Node(4).Stop(ctx))
 	w.shows("db4 is down", func(s *model.Snapshot) bool { return named(s, "db4").Link == model.LinkDown })
 	must(t, c.Node(4).SetSafeToBootstrap(true))
 	must(t, c.Node(4).Bootstrap(ctx))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "founded-alone", level: model.LevelCritical, within: 8,
 		about: "db4", names: "db1+db2+db3 and db4",
 		proof: rows("db4", "wsrep_cluster_status", "Primary", "db4", "wsrep_incoming_addresses", c.Node(4).Address,
@@ -283,5 +283,5 @@ func diagnoseSecondPrimary(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("%d components, of %s and %s", len(w.last.Components), one.ClusterStateUUID, two.ClusterStateUUID)
 	}
 	rebuild(ctx, t, c.Node(4))
-	w.quiet(20)
+	w.waitQuiet(20)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // startWriters runs a write load on the nodes until the test ends.
-func writing(ctx context.Context, t *testing.T, c *cluster.Cluster, nodes ...*cluster.Node) {
+func startWriters(ctx context.Context, t *testing.T, c *cluster.Cluster, nodes ...*cluster.Node) {
 	t.Helper()
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 4, Reads: -1, Nodes: nodes, Pause: time.Millisecond})
 	must(t, err)
@@ -18,13 +18,13 @@ func writing(ctx context.Context, t *testing.T, c *cluster.Cluster, nodes ...*cl
 }
 
 func diagnoseReadLock(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	letGo := holding(ctx, t, c.Node(3), "FLUSH TABLES WITH READ LOCK")
-	writing(ctx, t, c, c.Node(1))
+	letGo := holdLock(ctx, t, c.Node(3), "FLUSH TABLES WITH READ LOCK")
+	startWriters(ctx, t, c, c.Node(1))
 	// MariaDB desyncs a node under FTWRL, so that it falls behind and stops nobody.
-	w.tells(incident{
+	w.expect(incident{
 		rule: "read-lock", level: model.LevelWarning, within: 20, title: "db3 applies nothing: blocked by a backup or ",
 		proof: rows("db3", "wsrep_local_state_comment", "Donor", "db3", "wsrep_desync_count", "1", "db3", "wsrep_desync", "OFF",
 			"db3", "wsrep_local_recv_queue", ""),
@@ -35,15 +35,15 @@ func diagnoseReadLock(t *testing.T, c *cluster.Cluster) {
 }
 
 func diagnoseSchemaChange(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS locks", "CREATE OR REPLACE TABLE locks.t (a INT PRIMARY KEY)"))
 	must(t, c.Node(1).Exec(ctx, "SET SESSION wsrep_sync_wait = 1", "INSERT INTO locks.t VALUES (1)"))
-	letGo := holding(ctx, t, c.Node(1), "LOCK TABLES locks.t READ")
+	letGo := holdLock(ctx, t, c.Node(1), "LOCK TABLES locks.t READ")
 	altered := make(chan error, 1)
 	go func() { altered <- c.Node(2).Exec(ctx, "ALTER TABLE locks.t ADD COLUMN b INT") }()
-	w.tells(incident{
+	w.expect(incident{
 		rule: "ddl-stall", level: model.LevelWarning, within: 15, title: "A schema change waits for a lock on db1",
 		proof: rows("db1", "the schema change", "ALTER TABLE locks.t ADD COLUMN b INT"),
 	})
@@ -53,14 +53,14 @@ func diagnoseSchemaChange(t *testing.T, c *cluster.Cluster) {
 }
 
 func diagnoseIdleTransaction(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS locks", "CREATE OR REPLACE TABLE locks.r (a INT PRIMARY KEY, b INT)", "INSERT INTO locks.r VALUES (1, 1)"))
-	letGo := holding(ctx, t, c.Node(1), "BEGIN", "UPDATE locks.r SET b = 2 WHERE a = 1")
+	letGo := holdLock(ctx, t, c.Node(1), "BEGIN", "UPDATE locks.r SET b = 2 WHERE a = 1")
 	waited := make(chan error, 1)
 	go func() { waited <- c.Node(1).Exec(ctx, "UPDATE locks.r SET b = 3 WHERE a = 1") }()
-	w.tells(incident{
+	w.expect(incident{
 		rule: "idle-transaction", level: model.LevelWarning, within: 15, title: "Thread ", names: " on db1 holds up 1 thread, ",
 		proof: rows("db1", "thread", "of root, Sleep", "db1", "transaction", "1 row changed", "db1", "Innodb_row_lock_current_waits", "1"),
 	})
@@ -71,8 +71,8 @@ func diagnoseIdleTransaction(t *testing.T, c *cluster.Cluster) {
 
 // diagnoseFlush flushes the counters of all nodes: FLUSH STATUS replicates.
 func diagnoseFlush(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
-	writing(ctx, t, c)
+	ctx := timeoutContext(t, time.Minute)
+	startWriters(ctx, t, c)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	for range 3 {
@@ -92,7 +92,7 @@ func diagnoseFlush(t *testing.T, c *cluster.Cluster) {
 }
 
 func diagnoseTransfer(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Stop(ctx))
@@ -111,31 +111,31 @@ func diagnoseTransfer(t *testing.T, c *cluster.Cluster) {
 }
 
 func diagnoseEviction(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	voteOut(ctx, t, c)
-	w.tells(incident{
+	w.expect(incident{
 		rule: "evicted", level: model.LevelCritical, within: 5, title: "db3 was voted out of the cluster: its data differs from the others'",
 		proof: rows("db3", "wsrep_local_state_comment", "Inconsistent", "db3", "wsrep_cluster_status", "Disconnected",
 			"db3", "wsrep_local_state_uuid", "00000000-0000-0000-0000-000000000000"),
 	})
 	rebuild(ctx, t, c.Node(3))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 // diagnoseSplitBrain isolates a node and makes it Primary. With no writes and one new view on each side, UUID, conf_id
 // and seqno are all equal.
 func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Isolate(ctx))
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
-	shrunk(ctx, t, c.Node(1), c.Node(2))
+	waitPrimary(ctx, t, c.Node(1), c.Node(2))
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
-	shrunk(ctx, t, c.Node(3))
-	w.tells(incident{
+	waitPrimary(ctx, t, c.Node(3))
+	w.expect(incident{
 		rule: "split-brain", level: model.LevelCritical, within: 5, about: "db1 db2 db3", names: " db1+db2 and db3 ",
 		proof: rows("db1", "wsrep_cluster_status", "Primary", "db1", "wsrep_incoming_addresses", c.Node(1).Address, "db1", "wsrep_incoming_addresses", c.Node(2).Address,
 			"db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
@@ -151,17 +151,17 @@ func diagnoseSplitBrain(t *testing.T, c *cluster.Cluster) {
 		}
 	}
 	rebuild(ctx, t, c.Node(3))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 func diagnoseSecondCluster(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Reinstall(ctx))
 	must(t, c.Node(3).Bootstrap(ctx))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "founded-alone", level: model.LevelCritical, within: 8,
 		about: "db3", names: "db1+db2 and db3",
 		proof: rows("db3", "wsrep_cluster_status", "Primary", "db3", "wsrep_incoming_addresses", c.Node(3).Address,
@@ -171,11 +171,11 @@ func diagnoseSecondCluster(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("both have the history %s", one.ClusterStateUUID)
 	}
 	rebuild(ctx, t, c.Node(3))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 func diagnoseQuorumLost(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	for _, n := range c.Nodes() {
@@ -184,7 +184,7 @@ func diagnoseQuorumLost(t *testing.T, c *cluster.Cluster) {
 	for _, n := range c.Nodes() {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
 	}
-	w.tells(incident{
+	w.expect(incident{
 		rule: "no-primary", level: model.LevelCritical, within: 5, title: "NO WRITES ANYWHERE: db1, db2 and db3 are all non-Primary, equally advanced",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_status", "non-Primary",
 			"db2", "wsrep_incoming_addresses", c.Node(2).Address, "db3", "wsrep_last_committed", ""),
@@ -195,5 +195,5 @@ func diagnoseQuorumLost(t *testing.T, c *cluster.Cluster) {
 	for _, n := range c.Nodes() {
 		must(t, n.WaitSynced(ctx))
 	}
-	w.quiet(20)
+	w.waitQuiet(20)
 }

@@ -25,8 +25,8 @@ func finding(s *model.Snapshot, rule string) *model.Finding {
 	return nil
 }
 
-// quiet waits until nothing worse than a notice is left.
-func (w *watcher) quiet(ticks uint64) {
+// waitQuiet waits until nothing worse than a notice is left.
+func (w *watcher) waitQuiet(ticks uint64) {
 	w.t.Helper()
 	w.within(ticks, "no warning left", func(s *model.Snapshot) bool {
 		for _, f := range s.Findings {
@@ -38,10 +38,10 @@ func (w *watcher) quiet(ticks uint64) {
 	})
 }
 
-// settles waits until the membership has been the same for longer than the group
+// waitStable waits until the membership has been the same for longer than the group
 // takes to notice a loss: a node that was hung for seconds looks Synced when it
 // resumes, and is thrown out a moment later.
-func (w *watcher) settles() {
+func (w *watcher) waitStable() {
 	w.t.Helper()
 	same, last := 0, model.Num{}
 	w.within(60, "a membership that stays", func(s *model.Snapshot) bool {
@@ -52,7 +52,7 @@ func (w *watcher) settles() {
 		same++
 		return same > 8
 	})
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 func findings(s *model.Snapshot) string {
@@ -64,7 +64,7 @@ func findings(s *model.Snapshot) string {
 }
 
 // holdLock runs statements in a session that stays open until letGo is called.
-func holding(ctx context.Context, t *testing.T, n *cluster.Node, statements ...string) (letGo func()) {
+func holdLock(ctx context.Context, t *testing.T, n *cluster.Node, statements ...string) (letGo func()) {
 	t.Helper()
 	conn, err := n.DB().Conn(ctx)
 	must(t, err)
@@ -84,7 +84,7 @@ func logsOf(c *cluster.Cluster) func(context.Context, *model.Node) (*apart.Log, 
 		for _, node := range c.Nodes() {
 			if node.Address == n.Address {
 				text, err := os.ReadFile(node.ErrorLog)
-				return apart.Read(string(text), time.Local), err
+				return apart.ParseLog(string(text), time.Local), err
 			}
 		}
 		return nil, fs.ErrNotExist
@@ -100,7 +100,7 @@ func watchAll(t *testing.T, c *cluster.Cluster) *watcher {
 func TestDiagnosisOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithProvider("gcs.fc_limit=8"))
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"a healthy cluster has nothing worse than a notice", diagnoseHealthy},
 		{"a killed server", diagnoseCrash},
 		{"a hung server", diagnoseHang},
@@ -133,8 +133,8 @@ func diagnoseHealthy(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// shrunk waits until the nodes are a Primary Component of their own.
-func shrunk(ctx context.Context, t *testing.T, nodes ...*cluster.Node) {
+// waitPrimary waits until the nodes are a Primary Component of their own.
+func waitPrimary(ctx context.Context, t *testing.T, nodes ...*cluster.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_size", strconv.Itoa(len(nodes)), "wsrep_cluster_status", "Primary"))
@@ -142,69 +142,69 @@ func shrunk(ctx context.Context, t *testing.T, nodes ...*cluster.Node) {
 }
 
 func diagnoseCrash(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	c.Node(3).Crash()
-	shrunk(ctx, t, c.Node(1), c.Node(2))
-	w.tells(incident{
+	waitPrimary(ctx, t, c.Node(1), c.Node(2))
+	w.expect(incident{
 		rule: "silent", level: model.LevelWarning, within: 6, title: "db3 is down or cut off: it does not answer and is no longer a member",
 		proof: rows("db3", "connection", "refused", "db1 and db2", "wsrep_incoming_addresses", "does not list db3",
 			"db1 and db2", "further crashes survived", "0"),
 	})
 	must(t, c.Node(3).Start(ctx))
 	w.shows("back", synced(3))
-	w.quiet(10)
+	w.waitQuiet(10)
 }
 
 func diagnoseHang(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(2).Hang())
-	shrunk(ctx, t, c.Node(1), c.Node(3))
-	w.tells(incident{
+	waitPrimary(ctx, t, c.Node(1), c.Node(3))
+	w.expect(incident{
 		rule: "silent", level: model.LevelWarning, within: 6, title: "db2 is hung, down or cut off: it does not answer and is no longer a member",
 		proof: rows("db2", "connection", "", "db1 and db3", "wsrep_incoming_addresses", "does not list db2"),
 	})
 	must(t, c.Node(2).Resume())
 	must(t, c.Node(2).WaitSynced(ctx))
-	w.settles()
+	w.waitStable()
 }
 
 func diagnosePartition(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Isolate(ctx))
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
-	shrunk(ctx, t, c.Node(1), c.Node(2))
-	w.tells(incident{
+	waitPrimary(ctx, t, c.Node(1), c.Node(2))
+	w.expect(incident{
 		rule: "partition", level: model.LevelCritical, within: 6, about: "db3", names: " db1 and db2",
 		proof: rows("db3", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_conf_id", "none",
 			"db3", "wsrep_incoming_addresses", c.Node(3).Address, "db3", "wsrep_last_committed", ""),
 	})
 	must(t, c.Node(3).Heal(ctx))
 	must(t, c.Node(3).WaitSynced(ctx))
-	w.quiet(15)
+	w.waitQuiet(15)
 }
 
 func diagnoseDesync(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = ON"))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "desync-left", level: model.LevelNotice, within: 16, about: "db2",
 		proof: rows("db2", "wsrep_desync", "ON", "db2", "wsrep_desync_count", "1", "db2", "wsrep_local_recv_queue", ""),
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_desync = OFF"))
 	must(t, c.Node(2).WaitSynced(ctx))
-	w.quiet(20)
+	w.waitQuiet(20)
 }
 
 func diagnoseEmptyAddress(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	// A node that leaves and is started with an empty list shows it; a live one
@@ -217,7 +217,7 @@ func diagnoseEmptyAddress(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(1).Start(ctx))
 	must(t, c.Node(2).Start(ctx))
 	must(t, c.Node(3).Start(ctx))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "empty-gcomm", level: model.LevelCritical, within: 15, about: "db1",
 		proof: rows("db1", "wsrep_cluster_address", "gcomm://"),
 	})

@@ -34,7 +34,7 @@ func rows(triples ...string) []model.Evidence {
 }
 
 // expect waits for the finding and checks its level, evidence and advice, and the verdict line.
-func (w *watcher) tells(i incident) *model.Finding {
+func (w *watcher) expect(i incident) *model.Finding {
 	w.t.Helper()
 	var f *model.Finding
 	from := w.newest().Tick
@@ -62,14 +62,14 @@ func (w *watcher) tells(i incident) *model.Finding {
 		}
 	}
 	if i.watched == "" {
-		w.agrees(i)
+		w.expectFromNewConsoles(i)
 	}
 	return f
 }
 
 // expectFromNewConsoles starts two consoles, seeded only with the first and the last reachable node, and requires the
 // same finding and verdict from both.
-func (w *watcher) agrees(i incident) {
+func (w *watcher) expectFromNewConsoles(i incident) {
 	w.t.Helper()
 	up := slices.DeleteFunc(slices.Clone(w.last.Nodes), func(n *model.Node) bool { return !n.Up() })
 	if len(up) == 0 {
@@ -86,7 +86,7 @@ func (w *watcher) agrees(i incident) {
 			if told[k] != nil {
 				continue
 			}
-			if told[k] = w.sameOf(l.last, i); told[k] == nil && l.last.Tick > i.within+4 {
+			if told[k] = w.findIncident(l.last, i); told[k] == nil && l.last.Tick > i.within+4 {
 				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s\n%s%s",
 					l.options.Seeds[0], l.last.Tick, i.String(), describeNodes(l.last), findings(l.last))
 			} else if told[k] == nil {
@@ -104,8 +104,8 @@ func (w *watcher) agrees(i incident) {
 }
 
 // findIncident returns another console's finding for the incident, or nil until both finding and verdict match.
-func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
-	named := w.naming(s)
+func (w *watcher) findIncident(s *model.Snapshot, i incident) *model.Finding {
+	named := w.nameReplacer(s)
 	at := slices.IndexFunc(s.Findings, func(f model.Finding) bool {
 		f.Title = named.Replace(f.Title)
 		return i.matches(s, &f)
@@ -117,7 +117,7 @@ func (w *watcher) sameOf(s *model.Snapshot, i incident) *model.Finding {
 }
 
 // nameReplacer maps addresses to names for the nodes that a new console could not reach, and so cannot name.
-func (w *watcher) naming(late *model.Snapshot) *strings.Replacer {
+func (w *watcher) nameReplacer(late *model.Snapshot) *strings.Replacer {
 	var pairs []string
 	for _, n := range late.Nodes {
 		at := slices.IndexFunc(w.last.Nodes, func(known *model.Node) bool { return known.Address == n.Address })

@@ -12,7 +12,7 @@ import (
 func TestAYoungGcacheIsToldFromAFullOneOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3) // gcache.size=16M
-	ctx := limit(t, 4*time.Minute)
+	ctx := timeoutContext(t, 4*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE young", "CREATE TABLE young.t (i INT AUTO_INCREMENT PRIMARY KEY, b LONGBLOB)"))
 	writes := func(count int, pause time.Duration) {
 		for range count {

@@ -12,7 +12,7 @@ import (
 
 // incidents lets each kind of incident happen to one of three nodes, in turn.
 func incidents(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 45*time.Minute)
+	ctx := timeoutContext(t, 45*time.Minute)
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 2, Pause: 20 * time.Millisecond})
 	must(t, err)
 	defer load.Stop()
@@ -126,7 +126,7 @@ func transfer(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster,
 }
 
 func desynced(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 30*time.Second)
+	ctx := timeoutContext(t, 30*time.Second)
 	w := watchFirst(t, c, "mon")
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_desync = ON"))
 	w.shows("db3 desynced, in the same component", func(s *model.Snapshot) bool {
@@ -138,7 +138,7 @@ func desynced(t *testing.T, c *cluster.Cluster) {
 }
 
 func arbitrator(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchFirst(t, c, "mon")
 	g, err := c.Garbd(ctx)
 	must(t, err)
@@ -155,7 +155,7 @@ func arbitrator(t *testing.T, c *cluster.Cluster) {
 }
 
 func inconsistent(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchFirst(t, c, "mon")
 	w.shows("three nodes", synced(3))
 	voteOut(ctx, t, c)
@@ -169,7 +169,7 @@ func inconsistent(t *testing.T, c *cluster.Cluster) {
 }
 
 func addedLater(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchFirst(t, c, "mon")
 	w.shows("three nodes", synced(3))
 	n, err := c.Add(ctx)
@@ -177,7 +177,7 @@ func addedLater(t *testing.T, c *cluster.Cluster) {
 	// No option file names it, so it looks like any intruder on the group port.
 	w.shows("a member that wants to be accepted", func(s *model.Snapshot) bool {
 		i := slices.IndexFunc(s.Nodes, func(o *model.Node) bool { return o.Address == n.Address })
-		return i >= 0 && s.Nodes[i].Failure != nil && s.Nodes[i].Failure.Kind == model.FailStranger && finding(s, "unreadable") != nil
+		return i >= 0 && s.Nodes[i].Failure != nil && s.Nodes[i].Failure.Kind == model.FailNotAccepted && finding(s, "unreadable") != nil
 	})
 	w.shows("and waits", func(*model.Snapshot) bool { return true })
 	var logins int

@@ -15,14 +15,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-type bench struct {
+type inspectFixture struct {
 	t    *testing.T
 	n    *cluster.Node
 	look *inspect.Inspector
 }
 
 // conn opens a client connection and returns it with its thread ID.
-func (b *bench) conn(ctx context.Context) (*sql.Conn, uint64) {
+func (b *inspectFixture) conn(ctx context.Context) (*sql.Conn, uint64) {
 	b.t.Helper()
 	c, err := b.n.DB().Conn(ctx)
 	must(b.t, err)
@@ -35,7 +35,7 @@ func (b *bench) conn(ctx context.Context) (*sql.Conn, uint64) {
 }
 
 // runs starts a statement and waits until the process list shows it.
-func (b *bench) runs(ctx context.Context, statement string) model.Process {
+func (b *inspectFixture) runs(ctx context.Context, statement string) model.Process {
 	b.t.Helper()
 	c, id := b.conn(ctx)
 	ctx, cancel := context.WithCancel(ctx)
@@ -66,7 +66,7 @@ func (b *bench) runs(ctx context.Context, statement string) model.Process {
 }
 
 // process returns a thread's process list row.
-func (b *bench) process(ctx context.Context, id uint64) model.Process {
+func (b *inspectFixture) process(ctx context.Context, id uint64) model.Process {
 	b.t.Helper()
 	cfg, _ := credentials("lab")(b.n.Address)
 	s, err := ask.Open(ctx, cfg)
@@ -82,21 +82,21 @@ func (b *bench) process(ctx context.Context, id uint64) model.Process {
 	return model.Process{}
 }
 
-func (b *bench) inspect(ctx context.Context, p model.Process) *model.Inspection {
+func (b *inspectFixture) inspect(ctx context.Context, p model.Process) *model.Inspection {
 	b.t.Helper()
 	got, err := b.look.Inspect(ctx, b.n.Address, nil, p)
 	must(b.t, err)
 	return got
 }
 
-func (b *bench) explain(ctx context.Context, p model.Process, json bool) *model.Explanation {
+func (b *inspectFixture) explain(ctx context.Context, p model.Process, json bool) *model.Explanation {
 	b.t.Helper()
 	got, err := b.look.Explain(ctx, b.n.Address, nil, p, json)
 	must(b.t, err)
 	return got
 }
 
-func (b *bench) written(ctx context.Context) (n int) {
+func (b *inspectFixture) written(ctx context.Context) (n int) {
 	b.t.Helper()
 	must(b.t, b.n.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM shop.w").Scan(&n))
 	return n
@@ -110,14 +110,14 @@ func TestThreadsOfARealServerAreInspected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n := cluster.Start(t, 1, append(options, cluster.WithOption("max_allowed_packet", "16M"))...).Node(1)
-			ctx := limit(t, time.Minute)
+			ctx := timeoutContext(t, time.Minute)
 			must(t, n.Exec(ctx, "CREATE DATABASE IF NOT EXISTS shop", "CREATE TABLE shop.t (a INT PRIMARY KEY, b INT, c VARCHAR(99), KEY (b))",
 				"CREATE TABLE shop.w (a INT AUTO_INCREMENT PRIMARY KEY, b INT)", "INSERT INTO shop.t WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) SELECT i, i, i FROM n",
 				"CREATE FUNCTION shop.f(x INT) RETURNS INT DETERMINISTIC MODIFIES SQL DATA BEGIN INSERT INTO shop.w (b) VALUES (x); RETURN x; END",
 				"CREATE PROCEDURE shop.p() SELECT SLEEP(100)"))
 			must(t, n.Exec(ctx, "CREATE USER plans@'%' IDENTIFIED BY 'plans'", "GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE ON shop.* TO plans@'%'"))
-			b := &bench{t, n, inspect.NewInspector(credentials("lab"))}
-			b.look.Texts = credentials("plans")
+			b := &inspectFixture{t, n, inspect.NewInspector(credentials("lab"))}
+			b.look.ExplainDriver = credentials("plans")
 			on := len(options) > 0
 			t.Run("a transaction that waits for another", func(t *testing.T) { b.t = t; b.transactions(ctx, on) })
 			t.Run("a long and dirty statement", func(t *testing.T) { b.t = t; b.longStatement(ctx) })
@@ -129,7 +129,7 @@ func TestThreadsOfARealServerAreInspected(t *testing.T) {
 	}
 }
 
-func (b *bench) transactions(ctx context.Context, perfS bool) {
+func (b *inspectFixture) transactions(ctx context.Context, perfS bool) {
 	t := b.t
 	holder, id := b.conn(ctx)
 	for _, q := range []string{"BEGIN", "UPDATE t SET c = 'x' WHERE a < 4"} {
@@ -154,7 +154,7 @@ func (b *bench) transactions(ctx context.Context, perfS bool) {
 			waiting++
 		}
 	}
-	if waiting != 1 || !got.Trx.Waiting.Known || got.Locks.Note != inspect.Contended {
+	if waiting != 1 || !got.Trx.Waiting.Known || got.Locks.Note != inspect.ContendedOnlyNote {
 		t.Errorf("the waiter: %+v, locks %+v", got.Trx, got.Locks)
 	}
 	plan := b.explain(ctx, b.process(ctx, waits), false)
@@ -177,7 +177,7 @@ func (b *bench) transactions(ctx context.Context, perfS bool) {
 }
 
 // instrumented checks the parts that need performance_schema.
-func (b *bench) instrumented(ctx context.Context, got *model.Inspection) {
+func (b *inspectFixture) instrumented(ctx context.Context, got *model.Inspection) {
 	client := false
 	for _, a := range got.Attributes.Rows {
 		client = client || a.Name == "_client_name" && a.Value == "Go-MySQL-Driver"
@@ -208,7 +208,7 @@ func (b *bench) instrumented(ctx context.Context, got *model.Inspection) {
 	}
 }
 
-func (b *bench) longStatement(ctx context.Context) {
+func (b *inspectFixture) longStatement(ctx context.Context) {
 	dirty := "SELECT SLEEP(100), 'a\x1b[31m\u202e\\0', '\n' /* \x01 */ FROM t WHERE c <> _binary'\xff\xfe' AND a = 1"
 	p := b.runs(ctx, dirty)
 	got := b.inspect(ctx, p)
@@ -231,7 +231,7 @@ func (b *bench) longStatement(ctx context.Context) {
 	}
 }
 
-func (b *bench) plans(ctx context.Context) {
+func (b *inspectFixture) plans(ctx context.Context) {
 	t := b.t
 	insert := b.runs(ctx, "INSERT INTO w (b) SELECT x.a FROM t x JOIN t y ON x.b = y.a WHERE SLEEP(0.1) = 0")
 	for _, json := range []bool{false, true} {
@@ -262,7 +262,7 @@ func (b *bench) plans(ctx context.Context) {
 }
 
 // writingFunction proves that a plain EXPLAIN would write, and that ours does not.
-func (b *bench) writingFunction(ctx context.Context) {
+func (b *inspectFixture) writingFunction(ctx context.Context) {
 	const text = "SELECT * FROM t WHERE a = f(7)"
 	must(b.t, b.n.Exec(ctx, "USE shop", "DELETE FROM shop.w"))
 	c, _ := b.conn(ctx)
@@ -284,7 +284,7 @@ func (b *bench) writingFunction(ctx context.Context) {
 }
 
 // strangersFunction plants a statement whose function would run with the privileges of the DBA who explains it.
-func (b *bench) strangersFunction(ctx context.Context) {
+func (b *inspectFixture) strangersFunction(ctx context.Context) {
 	must(b.t, b.n.Exec(ctx, "USE shop", `CREATE FUNCTION shop.trap() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER
 		BEGIN SET GLOBAL wait_timeout = 4711; RETURN 1; END`))
 	sprung := func() (is bool) {
@@ -294,7 +294,7 @@ func (b *bench) strangersFunction(ctx context.Context) {
 	bait := model.Process{ID: 1 << 40, DB: "shop", Query: "SELECT * FROM t WHERE a = trap()"}
 	for name, look := range map[string]*inspect.Inspector{
 		"no account for texts": inspect.NewInspector(credentials("lab")), "one with rights on data": b.look,
-		"one that may do everything": {Texts: credentials("lab"), Driver: credentials("lab"), Turns: map[string]chan struct{}{}, Long: map[string]inspect.LongText{}},
+		"one that may do everything": {ExplainDriver: credentials("lab"), Driver: credentials("lab"), Slots: map[string]chan struct{}{}, Long: map[string]inspect.LongText{}},
 	} {
 		plan, err := look.Explain(ctx, b.n.Address, nil, bait, false)
 		if err != nil || plan.Refused == "" || sprung() {
@@ -307,14 +307,14 @@ func (b *bench) strangersFunction(ctx context.Context) {
 	}
 }
 
-func (b *bench) privileges(ctx context.Context) {
+func (b *inspectFixture) privileges(ctx context.Context) {
 	p := b.runs(ctx, "SELECT SLEEP(100) FROM t WHERE a = 1")
 	for user, want := range map[string]struct{ gone, trx, refused, grant string }{
 		"mon":     {"", "", "", ""},
 		"monitor": {"the account lacks PROCESS, or the thread has ended", "", "SELECT command denied", "SELECT ON shop.t"},
 	} {
 		look := inspect.NewInspector(credentials(user))
-		look.Texts = credentials(user)
+		look.ExplainDriver = credentials(user)
 		got, err := look.Inspect(ctx, b.n.Address, nil, p)
 		must(b.t, err)
 		if got.Gone != want.gone {

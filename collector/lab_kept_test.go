@@ -12,7 +12,7 @@ import (
 // The status query is longer than its result, so it is prepared, unless the server refuses.
 func TestTheStatementOfEachTickIsSentOnce(t *testing.T) {
 	n := cluster.Start(t, 1).Node(1)
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	for _, kept := range []string{"100", "0"} {
 		must(t, n.Exec(ctx, "SET GLOBAL max_prepared_stmt_count = "+kept))
 		cfg, _ := credentials("lab")(n.Address)

@@ -13,22 +13,22 @@ import (
 func TestBadLinksOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"a quarter of the packets to one node is lost", diagnoseLoss},
 		{"a cable that flaps", diagnoseFlaps},
 	}...)
 }
 
 func diagnoseLoss(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 6, Reads: -1, Pause: 10 * time.Millisecond})
 	must(t, err)
 	defer load.Stop()
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	must(t, c.Node(3).Lose(ctx, 25))
+	must(t, c.Node(3).DropPackets(ctx, 25))
 	// Packet loss is random, so some seconds may see none.
-	f := w.tells(incident{
+	f := w.expect(incident{
 		rule: "latency", level: model.LevelWarning, within: 25, title: "Every commit", names: ": a link between the nodes loses packets or is overloaded",
 	})
 	proven := func(f *model.Finding, what string) bool {
@@ -44,28 +44,28 @@ func diagnoseLoss(t *testing.T, c *cluster.Cluster) {
 	if !synced(3)(w.last) {
 		t.Errorf("not all are Synced:\n%s", describeNodes(w.last))
 	}
-	must(t, c.Node(3).Mend(ctx))
-	w.quiet(30)
+	must(t, c.Node(3).RestorePackets(ctx))
+	w.waitQuiet(30)
 }
 
 func diagnoseFlaps(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	for range 3 {
-		must(t, c.Node(3).Lose(ctx, 100))
+		must(t, c.Node(3).DropPackets(ctx, 100))
 		w.within(20, "db3 outside of the group", func(s *model.Snapshot) bool {
 			n := named(s, "db3")
 			return !n.Listed && !n.Status().InPrimary()
 		})
-		must(t, c.Node(3).Mend(ctx))
+		must(t, c.Node(3).RestorePackets(ctx))
 		w.within(20, "db3 back in the group", synced(3))
 	}
 	w.newest()
 	w.within(20, "three nodes again", func(s *model.Snapshot) bool {
 		return synced(3)(s) && finding(s, "partition") == nil && finding(s, "flapping") != nil
 	})
-	w.tells(incident{
+	w.expect(incident{
 		rule: "flapping", level: model.LevelWarning, within: 6, title: "db3 keeps leaving the group: 3 times in ",
 		watched: "a group tells its view and not how often that changed of late",
 	})

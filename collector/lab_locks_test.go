@@ -49,14 +49,14 @@ func (c *lockClient) end() {
 }
 
 // formatBranch formats a branch as thread(kind object)[waiters].
-func told(b *threads.Branch) string {
+func formatBranch(b *threads.Branch) string {
 	text := strconv.FormatUint(b.ID, 10)
 	if b.Wait != nil {
 		text += fmt.Sprintf("(%s %s)", b.Wait.Kind, b.Wait.Object)
 	}
 	behind := make([]string, 0, len(b.Behind))
 	for i := range b.Behind {
-		behind = append(behind, told(&b.Behind[i]))
+		behind = append(behind, formatBranch(&b.Behind[i]))
 	}
 	if len(behind) > 0 {
 		text += "[" + strings.Join(behind, " ") + "]"
@@ -65,12 +65,12 @@ func told(b *threads.Branch) string {
 }
 
 // expectLockTree waits for a lock tree that formats as want.
-func (w *watcher) holdsUp(want string) {
+func (w *watcher) expectLockTree(want string) {
 	w.t.Helper()
 	w.within(12, want, func(s *model.Snapshot) bool {
 		var got []string
 		for _, tree := range threads.Forest(s) {
-			one := told(&tree.Root)
+			one := formatBranch(&tree.Root)
 			got = append(got, one)
 			if one == want {
 				return true
@@ -91,7 +91,7 @@ func (w *watcher) nobodyWaits() {
 func TestLocksOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("max_connections", "900"))
-	ctx := limit(t, 4*time.Minute)
+	ctx := timeoutContext(t, 4*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE shop1", "CREATE DATABASE stock1",
 		"CREATE TABLE shop1.orders (id INT PRIMARY KEY, n INT)", "CREATE TABLE stock1.items (id INT PRIMARY KEY, n INT)",
 		"INSERT INTO shop1.orders VALUES (1, 1), (2, 2)", "INSERT INTO stock1.items VALUES (1, 1), (2, 2)"))
@@ -108,7 +108,7 @@ func TestLocksOnARealCluster(t *testing.T) {
 			name := fmt.Sprintf("plugin %v, looked at %v, ", plugin, demand != 0)
 			t.Run(name+"a chain of row locks over two schemas", func(t *testing.T) { lockChain(ctx, t, w, c) })
 			t.Run(name+"a metadata lock pile-up", func(t *testing.T) { lockPileUp(ctx, t, w, c) })
-			t.Run(name+"a global read lock", func(t *testing.T) { lockWhole(ctx, t, w, c) })
+			t.Run(name+"a global read lock", func(t *testing.T) { lockGlobal(ctx, t, w, c) })
 		}
 		t.Run("what cannot be seen is said", func(*testing.T) {
 			w.within(6, "a reading", func(s *model.Snapshot) bool {
@@ -127,7 +127,7 @@ func lockChain(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster
 	middle := connectTo(ctx, t, n, "BEGIN", "UPDATE stock1.items SET n = n + 1 WHERE id = 1")
 	middle.runs(ctx, "UPDATE shop1.orders SET n = n + 1 WHERE id = 1")
 	last := connectTo(ctx, t, n).runs(ctx, "UPDATE stock1.items SET n = n + 1 WHERE id = 1")
-	w.holdsUp(fmt.Sprintf("%d[%d(row shop1.orders (PRIMARY))[%d(row stock1.items (PRIMARY))]]", root.id, middle.id, last.id))
+	w.expectLockTree(fmt.Sprintf("%d[%d(row shop1.orders (PRIMARY))[%d(row stock1.items (PRIMARY))]]", root.id, middle.id, last.id))
 	root.end()
 	middle.end()
 	last.end()
@@ -141,7 +141,7 @@ func lockPileUp(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluste
 	alter := connectTo(ctx, t, n, "SET SESSION wsrep_OSU_method = 'RSU'").runs(ctx, "ALTER TABLE shop1.orders ADD COLUMN IF NOT EXISTS extra INT")
 	time.Sleep(1500 * time.Millisecond) // the readers come later
 	reader := connectTo(ctx, t, n).runs(ctx, "SELECT COUNT(*) FROM shop1.orders")
-	w.holdsUp(fmt.Sprintf("%d[%d(metadata shop1.orders)[%d(metadata shop1.orders)]]", root.id, alter.id, reader.id))
+	w.expectLockTree(fmt.Sprintf("%d[%d(metadata shop1.orders)[%d(metadata shop1.orders)]]", root.id, alter.id, reader.id))
 	must(t, n.Exec(ctx, fmt.Sprintf("KILL %d", alter.id)))
 	root.end()
 	alter.end()
@@ -150,7 +150,7 @@ func lockPileUp(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluste
 	must(t, n.WaitSynced(ctx))
 }
 
-func lockWhole(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster) {
+func lockGlobal(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster) {
 	n := c.Node(3)
 	root := connectTo(ctx, t, n, "FLUSH TABLES WITH READ LOCK")
 	writer := connectTo(ctx, t, n).runs(ctx, "UPDATE stock1.items SET n = n + 1 WHERE id = 2")

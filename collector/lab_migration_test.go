@@ -26,7 +26,7 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "docs", "migration.md"))
 	must(t, err)
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithOption("skip_slave_start", "ON"))
-	ctx := limit(t, 4*time.Minute)
+	ctx := timeoutContext(t, 4*time.Minute)
 	old, err := c.Plain(ctx)
 	must(t, err)
 	old.SetOption("server_id", "99")
@@ -39,20 +39,20 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	must(t, slave.Follow(ctx, old))
 	must(t, old.Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY AUTO_INCREMENT, v INT)", "INSERT INTO shop.t (v) VALUES (1), (2)"))
 	servers := map[string]*cluster.Node{"old-master": old, "db1": c.Node(1), "db2": c.Node(2)}
-	m := &mover{t: t, ctx: ctx, servers: servers}
+	m := &pageRunner{t: t, ctx: ctx, servers: servers}
 
 	blocks := block.FindAllStringSubmatch(string(page), -1)
 	if len(blocks) != 10 {
 		t.Fatalf("%d blocks of commands on the page", len(blocks))
 	}
 	for _, b := range blocks[:2] {
-		m.does(b)
+		m.run(b)
 	}
 	writing, stop := context.WithCancel(ctx)
 	written := make(chan int, 1)
 	go m.writes(writing, old, written)
 	for _, b := range blocks[2:5] {
-		m.does(b)
+		m.run(b)
 	}
 	w := watch(t, Options{Seeds: []string{c.Node(1).Address}, Driver: credentials("mon")})
 	w.within(14, "what the page promises", func(s *model.Snapshot) bool {
@@ -62,27 +62,27 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 	if n := <-written; n < 10 {
 		t.Fatalf("only %d writes", n)
 	}
-	m.does(blocks[5])
+	m.run(blocks[5])
 	m.equal(old, slave, c.Node(1), c.Node(3))
 	for _, b := range blocks[6:9] {
-		m.does(b)
+		m.run(b)
 	}
 	must(t, c.Node(3).Exec(ctx, "INSERT INTO shop.t (v) VALUES (77)"))
 	m.equal(c.Node(3), old, slave)
-	m.does(blocks[9])
+	m.run(blocks[9])
 	must(t, old.Exec(ctx, "INSERT INTO shop.t (v) VALUES (78)"))
 	m.equal(old, slave)
 }
 
 // pageRunner runs the commands of a documentation page.
-type mover struct {
+type pageRunner struct {
 	t       *testing.T
 	ctx     context.Context
 	servers map[string]*cluster.Node
 }
 
 // run executes a block, substituting only addresses and accounts.
-func (m *mover) does(b []string) {
+func (m *pageRunner) run(b []string) {
 	m.t.Helper()
 	text := b[3]
 	for name, n := range m.servers {
@@ -114,7 +114,7 @@ func (m *mover) does(b []string) {
 }
 
 // writes is a client that connects anew for each write.
-func (m *mover) writes(ctx context.Context, n *cluster.Node, written chan<- int) {
+func (m *pageRunner) writes(ctx context.Context, n *cluster.Node, written chan<- int) {
 	count := 0
 	defer func() { written <- count }()
 	for ctx.Err() == nil {
@@ -126,7 +126,7 @@ func (m *mover) writes(ctx context.Context, n *cluster.Node, written chan<- int)
 }
 
 // equal waits until all have the same rows.
-func (m *mover) equal(nodes ...*cluster.Node) {
+func (m *pageRunner) equal(nodes ...*cluster.Node) {
 	m.t.Helper()
 	sums := make([]string, len(nodes))
 	for end := time.Now().Add(30 * time.Second); ; time.Sleep(200 * time.Millisecond) {

@@ -49,29 +49,29 @@ func TestMySQLServers(t *testing.T) {
 }
 
 func mysqlAnswers(t *testing.T, p *mysqlPair) {
-	answers(t, p.source.Address, model.FlavourPlain)
+	runAllStatements(t, p.source.Address, model.FlavourPlain)
 }
 
 // healthy reports whether the verdict is OK and there are no warnings.
-func mysqlCalm(s *model.Snapshot) bool {
+func healthy(s *model.Snapshot) bool {
 	return s.Headline.Level == model.LevelOK && !slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level > model.LevelNotice })
 }
 
 func mysqlAlone(t *testing.T, p *mysqlPair) {
 	w := watch(t, Options{Seeds: []string{p.source.Address}, Driver: credentials("mon")})
 	w.within(4, "a server of its own", func(s *model.Snapshot) bool {
-		return mysqlCalm(s) && strings.Contains(s.Headline.Text, "runs alone: MySQL ")
+		return healthy(s) && strings.Contains(s.Headline.Text, "runs alone: MySQL ")
 	})
 }
 
 func mysqlFollows(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	must(t, p.replica.FollowMySQL(ctx, p.source))
 	must(t, p.source.Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)", "INSERT INTO shop.t VALUES (1, 1), (2, 1), (3, 1)"))
 	p.arrives(ctx, t, 3)
 	w := watch(t, Options{Seeds: []string{p.replica.Address}, Driver: credentials("mon")})
 	w.within(8, "the source, found from its replica", func(s *model.Snapshot) bool {
-		return mysqlCalm(s) && len(s.Nodes) == 2 && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
+		return healthy(s) && len(s.Nodes) == 2 && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
 	})
 }
 
@@ -86,16 +86,16 @@ func (p *mysqlPair) arrives(ctx context.Context, t *testing.T, rows int) {
 }
 
 func mysqlLocks(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watch(t, p.options)
 	holder := connectTo(ctx, t, p.source, "USE shop", "BEGIN", "UPDATE t SET v = 2 WHERE id = 1")
 	row := connectTo(ctx, t, p.source, "USE shop").runs(ctx, "UPDATE t SET v = 3 WHERE id = 1")
-	w.holdsUp(fmt.Sprintf("%d[%d(row shop.t (PRIMARY))]", holder.id, row.id))
+	w.expectLockTree(fmt.Sprintf("%d[%d(row shop.t (PRIMARY))]", holder.id, row.id))
 	must(t, p.source.Exec(ctx, fmt.Sprint("KILL ", row.id)))
 	change := connectTo(ctx, t, p.source, "USE shop").runs(ctx, "ALTER TABLE t ADD w INT")
-	w.holdsUp(fmt.Sprintf("%d[%d(metadata shop.t)]", holder.id, change.id))
+	w.expectLockTree(fmt.Sprintf("%d[%d(metadata shop.t)]", holder.id, change.id))
 	reader := connectTo(ctx, t, p.source, "USE shop").runs(ctx, "SELECT * FROM t")
-	w.holdsUp(fmt.Sprintf("%d[%d(metadata shop.t)[%d(metadata shop.t)]]", holder.id, change.id, reader.id))
+	w.expectLockTree(fmt.Sprintf("%d[%d(metadata shop.t)[%d(metadata shop.t)]]", holder.id, change.id, reader.id))
 	for _, c := range []*lockClient{change, reader, holder} {
 		must(t, p.source.Exec(ctx, fmt.Sprint("KILL ", c.id)))
 	}
@@ -106,8 +106,8 @@ func mysqlLocks(t *testing.T, p *mysqlPair) {
 }
 
 func mysqlStatements(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, time.Minute)
-	b := &bench{t, p.source, inspect.NewInspector(credentials("lab"))}
+	ctx := timeoutContext(t, time.Minute)
+	b := &inspectFixture{t, p.source, inspect.NewInspector(credentials("lab"))}
 	thread := b.runs(ctx, "SELECT SLEEP(100), v FROM t WHERE id = 2")
 	if got := b.explain(ctx, thread, false); len(got.Rows) != 1 || !slices.Contains(got.Rows[0], "PRIMARY") {
 		t.Errorf("the plan is %+v", got)
@@ -131,10 +131,10 @@ func mysqlStatements(t *testing.T, p *mysqlPair) {
 }
 
 func mysqlBreaks(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	alone := "SET sql_log_bin = 0"
 	w := watch(t, p.options)
-	w.within(8, "a healthy pair", mysqlCalm)
+	w.within(8, "a healthy pair", healthy)
 	on := func(n *cluster.Node, statements ...string) func() {
 		return func() { t.Helper(); must(t, n.Exec(ctx, statements...)) }
 	}
@@ -183,12 +183,12 @@ func mysqlBreaks(t *testing.T, p *mysqlPair) {
 		w.within(5, b.name, says)
 		watch(t, p.options).within(4, b.name+", to who comes late", says)
 		b.mend()
-		w.within(30, "the link is well again after "+b.name, mysqlCalm)
+		w.within(30, "the link is well again after "+b.name, healthy)
 	}
 }
 
 func mysqlLags(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watch(t, p.options)
 	// A lock on the replica is the most common cause of lag.
 	lock := connectTo(ctx, t, p.replica, "LOCK TABLES shop.t READ")
@@ -203,12 +203,12 @@ func mysqlLags(t *testing.T, p *mysqlPair) {
 	})
 	lock.end()
 	w.within(8, "no lag any more", func(s *model.Snapshot) bool {
-		return mysqlCalm(s) && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
+		return healthy(s) && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
 	})
 }
 
 func mysqlPurges(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	must(t, p.replica.Exec(ctx, "INSERT INTO shop.t VALUES (100, 1)"))
 	errant := func(s *model.Snapshot) bool { return finding(s, "errant-writes") != nil }
 	watch(t, p.options).within(8, "a write of its own", errant)
@@ -227,7 +227,7 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 
 // mysqlGroup switches the pair to Group Replication.
 func mysqlGroup(t *testing.T, p *mysqlPair) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	var seats []string
 	for range 2 { // a member listens on an address that the machine really has
 		l, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -250,11 +250,11 @@ func mysqlGroup(t *testing.T, p *mysqlPair) {
 	must(t, p.replica.Exec(ctx, "START GROUP_REPLICATION"))
 	w := watch(t, p.options)
 	w.within(20, "two members", func(s *model.Snapshot) bool {
-		placed := func(n *model.Node) bool { return n.GroupPlace() != nil } // each server is asked for its own
-		return mysqlCalm(s) && says("MySQL Group Replication: 2 of 2 members ONLINE")(s) && placed(s.Nodes[0]) && placed(s.Nodes[1])
+		placed := func(n *model.Node) bool { return n.GroupMembership() != nil } // each server is asked for its own
+		return healthy(s) && says("MySQL Group Replication: 2 of 2 members ONLINE")(s) && placed(s.Nodes[0]) && placed(s.Nodes[1])
 	})
 	for i, role := range []string{"PRIMARY", "SECONDARY"} {
-		if place := w.last.Nodes[i].GroupPlace(); place == nil || place.Role != role {
+		if place := w.last.Nodes[i].GroupMembership(); place == nil || place.Role != role {
 			t.Errorf("%s is %+v, not %s", w.last.Nodes[i].Name, place, role)
 		}
 	}
@@ -263,9 +263,9 @@ func mysqlGroup(t *testing.T, p *mysqlPair) {
 }
 
 // runAllStatements runs every statement that the server supports.
-func answers(t *testing.T, address string, flavour model.Flavour) {
+func runAllStatements(t *testing.T, address string, flavour model.Flavour) {
 	t.Helper()
-	ctx := limit(t, 20*time.Second)
+	ctx := timeoutContext(t, 20*time.Second)
 	cfg, _ := credentials("lab")(address)
 	s, err := ask.Open(ctx, cfg)
 	must(t, err)

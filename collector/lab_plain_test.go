@@ -16,7 +16,7 @@ import (
 func TestServersWithoutGaleraBesideARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("server_id", "7"), cluster.WithOption("log_slave_updates", "ON"))
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"an asynchronous replica", besideReplica},
 		{"a link into the cluster", linkInto},
 		{"a member that is switched off while it runs", switchedOffLive},
@@ -29,16 +29,16 @@ func beside(c *cluster.Cluster, extra *cluster.Node, user string) Options {
 }
 
 func besideReplica(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	extra, err := c.Plain(ctx)
 	must(t, err)
 	w := watch(t, beside(c, extra, "mon"))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "no-member", level: model.LevelWarning, within: 8, title: "", names: " is not a cluster member: it runs without Galera and replicates from nowhere",
 		watched: "a console that is given a member's address does not know of it",
 	})
 	low := watch(t, beside(c, extra, "monitor"))
-	f := low.tells(incident{
+	f := low.expect(incident{
 		rule: "no-member", level: model.LevelWarning, within: 8, names: " runs without Galera: an asynchronous replica, or a server with writes of its own",
 		watched: "likewise",
 	})
@@ -64,28 +64,28 @@ func besideReplica(t *testing.T, c *cluster.Cluster) {
 }
 
 func switchedOffLive(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_on = OFF"))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "unreplicated", level: model.LevelCritical, within: 5, about: "db3",
 		proof: rows("db3", "wsrep_on", "OFF", "db3", "wsrep_cluster_status", "Primary"),
 	})
 	must(t, c.Node(3).Exec(ctx, "SET GLOBAL wsrep_on = ON"))
 	w.shows("three nodes again", synced(3))
-	w.quiet(8)
+	w.waitQuiet(8)
 }
 
 func startedWithout(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Stop(ctx))
 	c.Node(3).SetOption("wsrep_on", "OFF")
 	must(t, c.Node(3).Launch(ctx))
 	must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_status", "Disconnected"))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "unreplicated", level: model.LevelCritical, within: 14, about: "db3",
 		proof: rows("db3", "wsrep_on", "OFF", "db3", "asynchronous replication", "OFF", "db3", "wsrep_cluster_address", "gcomm://"),
 	})
@@ -93,12 +93,12 @@ func startedWithout(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Start(ctx))
 	w.shows("three nodes again", synced(3))
-	w.quiet(8)
+	w.waitQuiet(8)
 }
 
 // linkInto sets up the usual migration: a member replicates from the old server.
 func linkInto(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	source, err := c.Plain(ctx)
 	must(t, err)
 	must(t, source.Exec(ctx, "CREATE DATABASE IF NOT EXISTS moved", "CREATE TABLE moved.t (id INT PRIMARY KEY, v INT)"))
@@ -116,15 +116,15 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 	}{
 		{"a duplicate key", "it already has a row with that key", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "INSERT INTO moved.t VALUES (1, 1)"))
-			counts(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
+			waitCount(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
 			must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "DELETE FROM moved.t WHERE id = 1", "START SLAVE")) }},
 		{"a missing row", "it lacks a row that was changed", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "DELETE FROM moved.t WHERE id = 1"))
-			counts(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
+			waitCount(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
 			must(t, source.Exec(ctx, "UPDATE moved.t SET v = 3 WHERE id = 1"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)", "START SLAVE")) }},
-		{"a conflict with another member", "applies nothing", model.LevelWarning, func() { outrun(ctx, t, c, source) }, func() { must(t, c.Node(2).Exec(ctx, "START SLAVE")) }},
+		{"a conflict with another member", "applies nothing", model.LevelWarning, func() { abortApplier(ctx, t, c, source) }, func() { must(t, c.Node(2).Exec(ctx, "START SLAVE")) }},
 		{"a stopped applier", "applies nothing", model.LevelWarning, func() {
 			must(t, c.Node(2).Exec(ctx, "STOP SLAVE SQL_THREAD"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "START SLAVE")) }},
@@ -148,7 +148,7 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 }
 
 // waitCount polls a query until it returns want. InnoDB serves a cached INNODB_TRX if it is reread within 100 ms.
-func counts(ctx context.Context, t *testing.T, n *cluster.Node, want int, query string) {
+func waitCount(ctx context.Context, t *testing.T, n *cluster.Node, want int, query string) {
 	t.Helper()
 	for rows := -1; rows != want; time.Sleep(150 * time.Millisecond) {
 		must(t, n.DB().QueryRowContext(ctx, query).Scan(&rows))
@@ -157,16 +157,16 @@ func counts(ctx context.Context, t *testing.T, n *cluster.Node, want int, query 
 
 // abortApplier writes a row on one member that the link's applier on another has changed but not committed. The applier
 // loses and stops without an error.
-func outrun(ctx context.Context, t *testing.T, c *cluster.Cluster, source *cluster.Node) {
+func abortApplier(ctx context.Context, t *testing.T, c *cluster.Cluster, source *cluster.Node) {
 	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (7, 0), (8, 0)"))
-	counts(ctx, t, c.Node(3), 2, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)")
+	waitCount(ctx, t, c.Node(3), 2, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)")
 	holder, err := c.Node(2).DB().BeginTx(ctx, nil)
 	must(t, err)
 	defer func() { _ = holder.Rollback() }()
 	_, err = holder.ExecContext(ctx, "SELECT * FROM moved.t WHERE id = 8 FOR UPDATE")
 	must(t, err)
 	must(t, source.Exec(ctx, "UPDATE moved.t SET v = v + 1 WHERE id IN (7, 8) ORDER BY id"))
-	counts(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'")
+	waitCount(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'")
 	must(t, c.Node(3).Exec(ctx, "UPDATE moved.t SET v = 100 WHERE id = 7"))
-	counts(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'")
+	waitCount(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'")
 }

@@ -82,15 +82,15 @@ func loadBalancer(t *testing.T, c *cluster.Cluster) {
 	b.cut()
 	w.within(4, "still three nodes, each by its own name", func(s *model.Snapshot) bool {
 		n := named(s, "db1")
-		return synced(3)(s) && n.Has(vip) && n.Elsewhere > 0 && n.Address == c.Node(1).Address
+		return synced(3)(s) && n.HasAddress(vip) && n.Elsewhere > 0 && n.Address == c.Node(1).Address
 	})
 	// The same server under two names is one node.
 	again := watch(t, Options{Seeds: []string{vip, c.Node(2).Address, c.Node(3).Address}, Driver: credentials("mon")})
 	again.within(3, "two names of one server are one node", synced(3))
 }
 
-// turning forwards each connection to the next server.
-func turning(t *testing.T, to ...string) string {
+// roundRobin forwards each connection to the next server.
+func roundRobin(t *testing.T, to ...string) string {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	must(t, err)
@@ -110,9 +110,9 @@ func turning(t *testing.T, to ...string) string {
 	return l.Addr().String()
 }
 
-// turningBalancer has one address that leads each connection to another server.
-func turningBalancer(t *testing.T, c *cluster.Cluster) {
-	w := watch(t, Options{Seeds: []string{turning(t, c.Addresses()...)}, Driver: credentials("mon")})
+// roundRobinBalancer has one address that leads each connection to another server.
+func roundRobinBalancer(t *testing.T, c *cluster.Cluster) {
+	w := watch(t, Options{Seeds: []string{roundRobin(t, c.Addresses()...)}, Driver: credentials("mon")})
 	w.within(5, "three nodes, each with its own variables", func(s *model.Snapshot) bool {
 		return synced(3)(s) && !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool {
 			v := n.Sample.Slow.Variables

@@ -12,10 +12,10 @@ import (
 
 // diagnoseRefusal makes a Synced node reject clients, by wsrep_reject_queries and then by max_connections.
 func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 2*time.Minute)
+	ctx := timeoutContext(t, 2*time.Minute)
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL wsrep_reject_queries = ALL"))
 	w := watchAll(t, c)
-	w.tells(incident{
+	w.expect(incident{
 		rule: "rejects-queries", level: model.LevelWarning, within: 5, about: "db2",
 		proof: rows("db2", "wsrep_reject_queries", "ALL"),
 	})
@@ -33,7 +33,7 @@ func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
 		}
 		defer s.Close()
 	}
-	busy.tells(incident{
+	busy.expect(incident{
 		rule: "turns-away", level: model.LevelWarning, within: 5, title: "db2 rejects new clients: all connections are in use",
 	})
 	must(t, c.Node(2).Exec(ctx, "SET GLOBAL max_connections = 151"))

@@ -18,12 +18,12 @@ func TestNewerServersAreNoFault(t *testing.T) {
 	t.Run("all", func(t *testing.T) {
 		t.Parallel()
 		c := cluster.Start(t, 3, cluster.WithRelease(newer), durable)
-		walk(t, c, part{"no finding and no difference", nothingWrong}, part{"an unknown way to log in", loginByParsec})
+		runSteps(t, c, labStep{"no finding and no difference", nothingWrong}, labStep{"an unknown way to log in", loginByParsec})
 	})
 	t.Run("one", func(t *testing.T) {
 		t.Parallel()
 		c := cluster.Start(t, 3, cluster.WithRelease(newer, "db1"), durable)
-		walk(t, c, part{"no finding and no difference", nothingWrong})
+		runSteps(t, c, labStep{"no finding and no difference", nothingWrong})
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	var servers []*cluster.Node
 	for i := range 2 {
 		n, err := c.Plain(ctx)
@@ -31,8 +31,8 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	host, port, _ := strings.Cut(source.Address, ":")
 	must(t, replica.Exec(ctx, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE"))
 	must(t, source.Exec(ctx, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY, v INT)", "INSERT INTO moved.t VALUES (1, 1)"))
-	counts(ctx, t, replica, 1, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'")
-	counts(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t")
+	waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'")
+	waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t")
 
 	options := Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon")}
 	w := watch(t, options)
@@ -61,7 +61,7 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 			}))
 		})
 		must(t, replica.Exec(ctx, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM moved.t WHERE id = "+id, "START SLAVE"))
-		counts(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t WHERE id = "+id)
+		waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t WHERE id = "+id)
 	}
 
 	must(t, replica.Exec(ctx, "INSERT INTO moved.t VALUES (100, 1)"))

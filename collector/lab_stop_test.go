@@ -21,9 +21,9 @@ func TestWriteStopsOnARealCluster(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t)
 	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "log_bin", filepath.Join(disk, "binlog")), cluster.WithOption("log_slave_updates", "ON"))
-	ctx := limit(t, 5*time.Minute)
+	ctx := timeoutContext(t, 5*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS big", "CREATE USER migrator@'%' IDENTIFIED BY 'm'", "GRANT ALL ON *.* TO migrator@'%'"))
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"a schema change", stopBySchemaChange},
 		{"a write-set that takes long to apply", stopByWriteSet},
 		{"a lock, with an innocent sleeper beside its holder", stopByLock},
@@ -59,7 +59,7 @@ func asRoot(t *testing.T, argv ...string) {
 }
 
 // waitWrites waits until commits resume.
-func (w *watcher) goesOn() {
+func (w *watcher) waitWrites() {
 	w.t.Helper()
 	w.within(40, "the writes go on", func(s *model.Snapshot) bool {
 		return finding(s, "no-writes") == nil && finding(s, "flow-control-standstill") == nil && s.Nodes[0].Rates.Committed.V > 0
@@ -67,7 +67,7 @@ func (w *watcher) goesOn() {
 }
 
 // expectNoHang requires that no node is reported hung and no other cause is blamed.
-func (w *watcher) hangsNobody() {
+func (w *watcher) expectNoHang() {
 	w.t.Helper()
 	for _, rule := range []string{"certification-hung", "zombie", "slow-answer", "ddl-stall", "flow-control-standstill"} {
 		if f := finding(w.last, rule); f != nil {
@@ -78,36 +78,36 @@ func (w *watcher) hangsNobody() {
 
 // stopBySchemaChange adds a column whose default is slow to compute, so that a small table is enough.
 func stopBySchemaChange(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 90*time.Second)
+	ctx := timeoutContext(t, 90*time.Second)
 	must(t, c.Node(1).Exec(ctx, "CREATE TABLE big.orders (id INT PRIMARY KEY)", "USE big", "INSERT INTO big.orders SELECT seq FROM seq_1_to_350"))
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	writing(ctx, t, c)
+	startWriters(ctx, t, c)
 	time.Sleep(2 * time.Second)
 	altered := make(chan error, 1)
 	go func() {
 		altered <- c.Node(2).Exec(ctx, "/* V42 */ ALTER TABLE big.orders ADD COLUMN slow CHAR(32) DEFAULT (MD5(REPEAT(id, 3000000))), ALGORITHM=COPY")
 	}()
-	w.tells(incident{
+	w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 12, title: "No writes for ", names: "s: ALTER TABLE big.orders by ", verdict: "No writes for ",
 		proof: rows("db1", "the schema change", "ALTER TABLE big.orders", "db2", "the schema change", "ALTER TABLE big.orders", "", "clients waiting to write", " on db"),
 	})
-	w.hangsNobody()
+	w.expectNoHang()
 	must(t, <-altered)
-	w.goesOn()
+	w.waitWrites()
 }
 
 // stopByWriteSet changes rows without a primary key: the other nodes search for each, for twelve seconds or more, so that
 // consoles that start late see it too.
 func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE TABLE big.log (a INT, b INT, pad CHAR(100) DEFAULT 'x')", "USE big", "INSERT INTO big.log (a, b) SELECT seq, seq FROM seq_1_to_15000"))
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	writing(ctx, t, c)
+	startWriters(ctx, t, c)
 	time.Sleep(2 * time.Second)
 	must(t, c.Node(1).Exec(ctx, "UPDATE big.log SET b = b + 1"))
-	f := w.tells(incident{
+	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 12, title: "No writes for ", names: " rows of big.log", verdict: "No writes for ",
 		proof: rows("", "clients waiting to write", " on db"),
 	})
@@ -116,25 +116,25 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 	}) {
 		t.Errorf("nobody applies it: %+v", f.Evidence)
 	}
-	w.hangsNobody()
+	w.expectNoHang()
 	for _, n := range c.Nodes() { // how long that takes depends on the machine
 		for left := 1; left > 0; w.next() {
 			must(t, n.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM big.log WHERE a = b").Scan(&left))
 		}
 	}
-	w.goesOn()
+	w.waitWrites()
 }
 
 // stopByLock has one client lock a table and go idle, and another go idle later, which a guess would blame. A thread
 // may be named only if the server lists its locks.
 func stopByLock(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 90*time.Second)
+	ctx := timeoutContext(t, 90*time.Second)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	writing(ctx, t, c, c.Node(1))
+	startWriters(ctx, t, c, c.Node(1))
 	time.Sleep(2 * time.Second)
 	holder, innocent := lockBeside(ctx, t, c.Node(3))
-	f := w.tells(incident{
+	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 20, title: "No writes for ", names: "s: a lock on db3 blocks the writes, its holder is unknown", verdict: "No writes for ",
 		proof: rows("db3", "locks", "metadata_lock_info"),
 	})
@@ -143,20 +143,20 @@ func stopByLock(t *testing.T, c *cluster.Cluster) {
 	}
 	holder.end()
 	innocent.end()
-	w.goesOn()
+	w.waitWrites()
 	must(t, c.Node(3).Exec(ctx, "INSTALL SONAME 'metadata_lock_info'"))
 	holder, innocent = lockBeside(ctx, t, c.Node(3))
-	f = w.tells(incident{
+	f = w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 20, title: "No writes for ", names: fmt.Sprintf("s: thread %d on db3 holds a lock blocking the writes", holder.id), verdict: "No writes for ",
 		proof: rows("db3", "holds the lock", fmt.Sprintf("thread %d of ", holder.id)),
 	})
 	if f.Thread != holder.id || f.Action != "kill-connection" || f.Nodes[0] != named(w.last, "db3").ID {
 		t.Errorf("it ends thread %d on %q by %q, not %d", f.Thread, f.Nodes, f.Action, holder.id)
 	}
-	w.hangsNobody()
+	w.expectNoHang()
 	holder.end()
 	innocent.end()
-	w.goesOn()
+	w.waitWrites()
 }
 
 func lockBeside(ctx context.Context, t *testing.T, n *cluster.Node) (holder, innocent *lockClient) {
@@ -167,10 +167,10 @@ func lockBeside(ctx context.Context, t *testing.T, n *cluster.Node) (holder, inn
 
 // stopByNobody runs heavy work that blocks no one and must raise no alarm.
 func stopByNobody(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 90*time.Second)
+	ctx := timeoutContext(t, 90*time.Second)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	w.quiet(20)
+	w.waitQuiet(20)
 	reader := connectTo(ctx, t, c.Node(2)).runs(ctx, "SELECT SLEEP(12), COUNT(*) FROM shop.orders")
 	defer reader.end()
 	for from := w.newest().Tick; w.last.Tick < from+12; w.next() {
@@ -185,19 +185,19 @@ func stopByNobody(t *testing.T, c *cluster.Cluster) {
 
 // stopByDisk fills a node's binary log disk. It must run last: the server rechecks for space only once a minute.
 func stopByDisk(t *testing.T, c *cluster.Cluster, disk string) {
-	ctx := limit(t, 90*time.Second)
+	ctx := timeoutContext(t, 90*time.Second)
 	must(t, c.Node(3).Exec(ctx, "INSTALL SONAME 'disks'", "GRANT FILE ON *.* TO mon@'%'"))
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	writing(ctx, t, c, c.Node(1), c.Node(2))
+	startWriters(ctx, t, c, c.Node(1), c.Node(2))
 	fill(ctx, t, filepath.Join(disk, "other"))
-	w.tells(incident{
+	w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 30, title: "No writes for ", names: "s: the disk of db3 is full, ", verdict: "No writes for ",
 		proof: rows("db3", "waiting for space", "Waiting for someone to free space", "db3", "free space", "binary logs"),
 	})
-	w.hangsNobody()
+	w.expectNoHang()
 	c.Node(3).Crash()
-	w.goesOn()
+	w.waitWrites()
 }
 
 // fill writes a file until there is no space left but some kilobytes.

@@ -25,7 +25,7 @@ func TestRecordStreams(t *testing.T) {
 	if os.Getenv("GALERATOP_STREAMS") != "write" {
 		t.Skip("GALERATOP_STREAMS=write records the streams anew")
 	}
-	ctx := limit(t, 10*time.Minute)
+	ctx := timeoutContext(t, 10*time.Minute)
 	c := cluster.Start(t, 3)
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 3, Pause: 10 * time.Millisecond})
 	must(t, err)
@@ -88,25 +88,25 @@ func (w *watcher) record(ctx context.Context, live func()) stream {
 
 // momentOf extracts what is new in a snapshot.
 func momentOf(s *model.Snapshot, before map[string]*model.Sample) moment {
-	m := moment{At: s.At, Faces: map[string]face{}}
+	m := moment{At: s.At, Nodes: map[string]nodeState{}}
 	for _, n := range s.Nodes {
-		f := face{Link: n.Link, Failure: n.Failure}
+		f := nodeState{Link: n.Link, Failure: n.Failure}
 		old := before[n.Address]
 		if n.Sample != nil && (old == nil || n.Sample.At.After(old.At)) {
 			sample := *n.Sample
 			if old != nil {
-				sample.Slow = newOf(&n.Sample.Slow, &old.Slow)
+				sample.Slow = slowDelta(&n.Sample.Slow, &old.Slow)
 			}
 			f.Sample = &sample
 			before[n.Address] = n.Sample
 		}
-		m.Faces[n.Address] = f
+		m.Nodes[n.Address] = f
 	}
 	return m
 }
 
 // slowDelta returns the new readings; unchanged variables are stored without values.
-func newOf(now, old *model.Slow) model.Slow {
+func slowDelta(now, old *model.Slow) model.Slow {
 	s := *now
 	if s.Variables == old.Variables {
 		s.Variables = nil
@@ -155,7 +155,7 @@ func liveDesync(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 		must(t, n.WaitSynced(ctx))
 		ticks(4)
 	}
-	letGo := holding(ctx, t, c.Node(3), "FLUSH TABLES WITH READ LOCK")
+	letGo := holdLock(ctx, t, c.Node(3), "FLUSH TABLES WITH READ LOCK")
 	ticks(3)
 	letGo()
 	must(t, c.Node(3).WaitSynced(ctx))

@@ -137,7 +137,7 @@ func (x *scene) mixInOrder(t *testing.T, node string, kinds int) {
 	for _, m := range mixOrder[:kinds] {
 		share, own := 0.0, 0.0
 		if n := x.of(t, m.statement, node, true); n != nil {
-			share, own = n.Share.V, n.Doubt.V
+			share, own = n.Share.V, n.Margin.V
 		}
 		t.Logf("%s: %.3f of the time: %s", node, share, m.statement)
 		if share-own >= last+doubt {

@@ -15,13 +15,13 @@ import (
 )
 
 // labStep is a subtest that leaves the cluster healthy.
-type part struct {
+type labStep struct {
 	name string
 	run  func(*testing.T, *cluster.Cluster)
 }
 
 // runSteps runs the steps on one cluster and stops at the first failure.
-func walk(t *testing.T, c *cluster.Cluster, parts ...part) {
+func runSteps(t *testing.T, c *cluster.Cluster, parts ...labStep) {
 	t.Helper()
 	for _, p := range parts {
 		if !t.Run(p.name, func(t *testing.T) { p.run(t, c) }) {
@@ -33,10 +33,10 @@ func walk(t *testing.T, c *cluster.Cluster, parts ...part) {
 // TestOnARealCluster runs a three-node cluster through typical incidents.
 func TestOnARealCluster(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("extra_port", "13399"))
-	walk(t, c, part{"no connection is left behind", nothingLeft})
+	runSteps(t, c, labStep{"no connection is left behind", nothingLeft})
 	// The leak check above must not see goroutines of parallel tests.
 	t.Parallel()
-	walk(t, c, []part{
+	runSteps(t, c, []labStep{
 		{"one seed finds all members", oneSeedFindsAll},
 		{"numbers agree with the servers under load", numbersAgree},
 		{"every statement answers with its columns", statementsAnswer},
@@ -44,7 +44,7 @@ func TestOnARealCluster(t *testing.T) {
 		{"a causality wait set for all does not hang it", syncWait},
 		{"a full server keeps being watched", fullServer},
 		{"a load balancer is told from a node", loadBalancer},
-		{"a load balancer that leads elsewhere each time", turningBalancer},
+		{"a load balancer that leads elsewhere each time", roundRobinBalancer},
 		{"incidents are shown within two refreshes", incidents},
 		{"a desynced node", desynced},
 		{"an arbitrator", arbitrator},
@@ -53,7 +53,7 @@ func TestOnARealCluster(t *testing.T) {
 	}...)
 }
 
-func limit(t *testing.T, d time.Duration) context.Context {
+func timeoutContext(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	t.Cleanup(cancel)
@@ -75,13 +75,13 @@ func watchFirst(t *testing.T, c *cluster.Cluster, user string) *watcher {
 // TestOneSeedFindsAllOfAFreshInstallation uses servers without a configured port, which announce port 0.
 func TestOneSeedFindsAllOfAFreshInstallation(t *testing.T) {
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithUsualPort())
+	c := cluster.Start(t, 3, cluster.WithDefaultPort())
 	said, err := c.Node(1).Status(t.Context(), "wsrep_incoming_addresses")
 	must(t, err)
 	if !strings.Contains(said["wsrep_incoming_addresses"], ":0,") {
 		t.Fatalf("the server announces %q", said)
 	}
-	walk(t, c, part{"one seed finds all members", oneSeedFindsAll})
+	runSteps(t, c, labStep{"one seed finds all members", oneSeedFindsAll})
 	w := watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon")})
 	for range 5 {
 		if w.newest(); len(w.last.Nodes) != 3 {
@@ -112,7 +112,7 @@ func oneSeedFindsAll(t *testing.T, c *cluster.Cluster) {
 // sampled value must lie in between.
 func numbersAgree(t *testing.T, c *cluster.Cluster) {
 	needsSysbench(t)
-	ctx := limit(t, time.Minute)
+	ctx := timeoutContext(t, time.Minute)
 	writeMix(ctx, t, c.Node(2))
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 4})
 	must(t, err)
@@ -172,12 +172,12 @@ func agree(t *testing.T, name string, older *model.Sample, newer *model.Node) {
 }
 
 func statementsAnswer(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 20*time.Second)
+	ctx := timeoutContext(t, 20*time.Second)
 	must(t, c.Node(1).Exec(ctx, "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'"))
 	defer func() {
 		must(t, c.Node(1).Exec(ctx, "UNINSTALL SONAME 'metadata_lock_info'", "UNINSTALL SONAME 'disks'"))
 	}()
-	answers(t, c.Addresses()[0], model.FlavourMariaDB)
+	runAllStatements(t, c.Addresses()[0], model.FlavourMariaDB)
 }
 
 func fewPrivileges(t *testing.T, c *cluster.Cluster) {
@@ -197,7 +197,7 @@ func fewPrivileges(t *testing.T, c *cluster.Cluster) {
 }
 
 func syncWait(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 30*time.Second)
+	ctx := timeoutContext(t, 30*time.Second)
 	for _, n := range c.Nodes() {
 		must(t, n.Exec(ctx, "SET GLOBAL wsrep_sync_wait = 15"))
 		defer func() { must(t, n.Exec(ctx, "SET GLOBAL wsrep_sync_wait = 0")) }()
@@ -222,7 +222,7 @@ func syncWait(t *testing.T, c *cluster.Cluster) {
 }
 
 func nothingLeft(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 20*time.Second)
+	ctx := timeoutContext(t, 20*time.Second)
 	ignore := goleak.IgnoreCurrent()
 	w := watchFirst(t, c, "mon")
 	w.Demand(model.SubjectTransactions)
@@ -242,7 +242,7 @@ func nothingLeft(t *testing.T, c *cluster.Cluster) {
 }
 
 func fullServer(t *testing.T, c *cluster.Cluster) {
-	ctx := limit(t, 60*time.Second)
+	ctx := timeoutContext(t, 60*time.Second)
 	n := c.Node(1)
 	w := watchFirst(t, c, "mon")
 	w.shows("three nodes", synced(3))

@@ -83,7 +83,7 @@ type scene struct {
 // ranking watches a scene until the live window is full.
 func ranking(t *testing.T, c *cluster.Cluster) *scene {
 	t.Helper()
-	ctx := limit(t, 3*time.Minute)
+	ctx := timeoutContext(t, 3*time.Minute)
 	x := &scene{top: topsql.New(), mix: make(map[string]*sysbench)}
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS shop"))
 	prepareMix(ctx, t, c.Node(1))
@@ -179,7 +179,7 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 		if want := float64(m.each * transactions); n.Calls.V != want || n.AtLeast {
 			t.Errorf("%s: %v calls were counted on db1, sysbench made %v", m.statement, n.Calls.V, want)
 		}
-		if n := x.of(t, m.statement, "db3", true); n != nil && (!n.AtLeast || n.Doubt.V == 0) {
+		if n := x.of(t, m.statement, "db3", true); n != nil && (!n.AtLeast || n.Margin.V == 0) {
 			t.Errorf("%s on db3, prepared: %+v", m.statement, n)
 		}
 	}
@@ -194,12 +194,12 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 	sourcesAre(t, x.top, topsql.FromSamples)
 	r := worst(t, x.top, false)
 	here := onNode(r, x.w.last, "db2")
-	if here == nil || !r.All.AtLeast || here.Doubt.V <= 0 {
+	if here == nil || !r.All.AtLeast || here.Margin.V <= 0 {
 		t.Fatalf("the bad query: %+v", r)
 	}
 	// Two standard errors of the sampling, and what the clients' clock adds.
-	if math.Abs(here.Share.V-x.part) > here.Doubt.V+0.05 {
-		t.Errorf("its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Doubt.V, x.part)
+	if math.Abs(here.Share.V-x.part) > here.Margin.V+0.05 {
+		t.Errorf("its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
 	}
 	x.mixInOrder(t, "db1", 2)
 	x.mixInOrder(t, "db3", 2)
@@ -207,5 +207,5 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 	if since.All.Calls.V > float64(x.bad.calls.Load()+1) || since.All.Calls.V < 5 {
 		t.Errorf("at least %v calls were seen, the client made %d", since.All.Calls.V, x.bad.calls.Load())
 	}
-	t.Logf("share %.3f ± %.3f, by the clients %.3f; calls seen %v of %d", here.Share.V, here.Doubt.V, x.part, since.All.Calls.V, x.bad.calls.Load())
+	t.Logf("share %.3f ± %.3f, by the clients %.3f; calls seen %v of %d", here.Share.V, here.Margin.V, x.part, since.All.Calls.V, x.bad.calls.Load())
 }

@@ -11,18 +11,18 @@ import (
 // arrives. Better estimates are made here, where the source's reading is available too.
 
 // lagState is the position history of one link.
-type lateness struct {
-	source   trail[string]  // what the source had written, as GTIDs
-	received trail[reached] // what the replica had received
+type lagState struct {
+	source   trail[string]       // what the source had written, as GTIDs
+	received trail[linkPosition] // what the replica had received
 }
 
 // linkPosition is a position in the source's log. GTIDs take priority, since a log rotation adds none.
-type reached struct {
+type linkPosition struct {
 	gtids string // "" if the link does not use GTIDs
-	log   model.LogAt
+	log   model.LogPosition
 }
 
-func (p reached) lacks(written reached) bool {
+func (p linkPosition) lacks(written linkPosition) bool {
 	if written.gtids != "" {
 		return gtid.Lacks(p.gtids, written.gtids)
 	}
@@ -38,11 +38,11 @@ type mark[P comparable] struct {
 }
 
 // maxMarks caps a trail. Beyond it every other mark is dropped, but never the first.
-const mostMarks = 240
+const maxMarks = 240
 
 // update records the positions of the log and the replica. If the replica is behind, it returns when the oldest missing
 // position was first seen.
-func (t *trail[P]) follow(at time.Time, place, done P, lacks func(done, written P) bool) (since time.Time, missing bool) {
+func (t *trail[P]) update(at time.Time, place, done P, lacks func(done, written P) bool) (since time.Time, missing bool) {
 	marks := *t
 	if n := len(marks); n > 0 && lacks(place, marks[n-1].place) {
 		marks = nil // the log was reset
@@ -53,7 +53,7 @@ func (t *trail[P]) follow(at time.Time, place, done P, lacks func(done, written 
 	for len(marks) > 0 && !lacks(done, marks[0].place) {
 		marks = marks[1:]
 	}
-	if len(marks) > mostMarks {
+	if len(marks) > maxMarks {
 		for i := 1; 2*i < len(marks); i++ {
 			marks[i] = marks[2*i]
 		}
@@ -66,48 +66,48 @@ func (t *trail[P]) follow(at time.Time, place, done P, lacks func(done, written 
 }
 
 // heartbeatMaxAge is the age up to which a heartbeat row counts as live.
-const beatStops = time.Minute
+const heartbeatMaxAge = time.Minute
 
 // markLiveBeats marks rows that are recent or have changed since the last reading. The latter covers writers with a
 // different clock or time zone.
-func findLive(r, before *model.Replication) {
+func markLiveBeats(r, before *model.Replication) {
 	for i := range r.Beats {
 		b := &r.Beats[i]
-		b.Live = b.Age < beatStops
+		b.Live = b.Age < heartbeatMaxAge
 		if before != nil && !b.Live {
-			last, known := newest(before.Beats, model.N(b.Server))
+			last, known := newestBeat(before.Beats, model.N(b.Server))
 			b.Live = known && b.Written.After(last.Written)
 		}
 	}
 }
 
 // estimateLag sets the lag of each link in a new reading, where there is evidence for it.
-func (ns nodes) dateLinks(n *node, r *model.Replication) {
-	findLive(r, n.slow.Replication)
-	employ(r, n.slow.Replication)
+func (ns nodes) estimateLag(n *node, r *model.Replication) {
+	markLiveBeats(r, n.slow.Replication)
+	setWorkersBusy(r, n.slow.Replication)
 	if len(r.Sources) == 0 {
-		n.late = nil
+		n.lag = nil
 		return
 	}
 	s := &model.Snapshot{}
 	for _, o := range ns {
 		s.Nodes = append(s.Nodes, o.view(r.At))
 	}
-	late := make(map[string]*lateness, len(r.Sources))
+	late := make(map[string]*lagState, len(r.Sources))
 	for i := range r.Sources {
 		l := &r.Sources[i]
-		past := n.late[l.Connection+"\x00"+l.Address()]
+		past := n.lag[l.Connection+"\x00"+l.Address()]
 		if past == nil {
-			past = &lateness{}
+			past = &lagState{}
 		}
 		late[l.Connection+"\x00"+l.Address()] = past
-		e := evidence{link: l, here: r, skew: skewBetween(&n.slow, s.SourceOf(l))}
+		e := lagEvidence{link: l, replica: r, skew: skewBetween(&n.slow, s.SourceOf(l))}
 		if from := s.SourceOf(l); from != nil && from.Up() {
-			e.there = from.Sample.Slow.Replication
+			e.source = from.Sample.Slow.Replication
 		}
-		l.Late, l.LateBy = e.late(past)
+		l.Late, l.LateBy = e.lag(past)
 	}
-	n.late = late
+	n.lag = late
 }
 
 // skewBetween returns how far the replica's clock is ahead of the source's, or 0 if unknown.
@@ -123,18 +123,18 @@ func skewBetween(here *model.Slow, from *model.Node) time.Duration {
 	return 0
 }
 
-type evidence struct {
-	link  *model.Source
-	here  *model.Replication
-	there *model.Replication // nil if the source is unreachable
-	skew  time.Duration
+type lagEvidence struct {
+	link    *model.Source
+	replica *model.Replication
+	source  *model.Replication // nil if the source is unreachable
+	skew    time.Duration
 }
 
 // lagTolerance is the apparent lag, in seconds, caused by polling source and replica at different times.
-const hardly = 5
+const lagTolerance = 5
 
 // lag returns the best estimate and its basis. It is unknown if Seconds_Behind is the best there is.
-func (e *evidence) late(past *lateness) (late model.Num, by model.Proof) {
+func (e *lagEvidence) lag(past *lagState) (late model.Num, by model.LagMeasure) {
 	l := e.link
 	since, missing := e.missing(past)
 	late, by = e.byHeartbeat(), model.ByHeartbeat
@@ -148,7 +148,7 @@ func (e *evidence) late(past *lateness) (late model.Num, by model.Proof) {
 		by = model.ByServer
 	}
 	// A heartbeat that has just stopped is equal on both sides, and a hung link reports 0.
-	if least := seconds(e.here.At.Sub(since)); missing && least.V > max(late.V, l.Behind.V) && (!l.Running() || least.V > hardly) {
+	if least := seconds(e.replica.At.Sub(since)); missing && least.V > max(late.V, l.Behind.V) && (!l.Running() || least.V > lagTolerance) {
 		return least, model.ByPosition
 	}
 	return late, by
@@ -157,40 +157,40 @@ func (e *evidence) late(past *lateness) (late model.Num, by model.Proof) {
 // missing reports whether, and since when, the replica lacks something that the source has written or, failing that,
 // that it has received. The source's position is no use for a filtered link, which may skip events for good, or with
 // several links, which share one position.
-func (e *evidence) missing(past *lateness) (since time.Time, missing bool) {
+func (e *lagEvidence) missing(past *lagState) (since time.Time, missing bool) {
 	l := e.link
-	if e.there != nil && e.there.Position != "" && !l.Filtered && len(e.here.Sources) == 1 {
-		have := l.DoneGTID + "," + e.here.Position // in circular replication its own writes come back
-		return past.source.follow(e.there.At, e.there.Position, have, gtid.Lacks)
+	if e.source != nil && e.source.Position != "" && !l.Filtered && len(e.replica.Sources) == 1 {
+		have := l.DoneGTID + "," + e.replica.Position // in circular replication its own writes come back
+		return past.source.update(e.source.At, e.source.Position, have, gtid.Lacks)
 	}
-	got, done := reached{log: l.Received}, reached{log: l.Executed}
+	got, done := linkPosition{log: l.Received}, linkPosition{log: l.Executed}
 	if l.GTID {
 		got.gtids, done.gtids = l.GotGTID, l.DoneGTID
 	}
-	since, missing = past.received.follow(e.here.At, got, done, reached.lacks)
+	since, missing = past.received.update(e.replica.At, got, done, linkPosition.lacks)
 	return since, missing && l.Applies == model.Off // a running applier reports its lag more accurately
 }
 
 // byHeartbeat compares the same row on both servers, so clocks and time zones do not matter. Rows of servers that no
 // longer write are equal on both sides, or absent. If the source is unreachable, a stopped link lags by the age of its
 // newest row.
-func (e *evidence) byHeartbeat() model.Num {
+func (e *lagEvidence) byHeartbeat() model.Num {
 	l := e.link
-	if e.there == nil {
-		if own, ok := newest(e.here.Beats, l.ServerID); ok && !l.Running() {
+	if e.source == nil {
+		if own, ok := newestBeat(e.replica.Beats, l.ServerID); ok && !l.Running() {
 			return seconds(own.Age - e.skew)
 		}
 		return model.Num{}
 	}
-	beat, ok := newest(e.there.Beats, model.Num{})
+	beat, ok := newestBeat(e.source.Beats, model.Num{})
 	if !ok || !beat.Live {
 		return model.Num{}
 	}
-	own, ok := newest(e.here.Beats, model.N(beat.Server))
+	own, ok := newestBeat(e.replica.Beats, model.N(beat.Server))
 	if !ok {
 		return model.Num{}
 	}
-	read := max(0, e.here.At.Sub(e.there.At)) // the source has kept writing since it was polled
+	read := max(0, e.replica.At.Sub(e.source.At)) // the source has kept writing since it was polled
 	if behind := beat.Written.Sub(own.Written); behind > 0 {
 		return seconds(behind + read)
 	}
@@ -198,7 +198,7 @@ func (e *evidence) byHeartbeat() model.Num {
 }
 
 // newestBeat returns the latest row, restricted to one server if that is known.
-func newest(beats []model.Beat, server model.Num) (last model.Beat, ok bool) {
+func newestBeat(beats []model.Heartbeat, server model.Num) (last model.Heartbeat, ok bool) {
 	for _, b := range beats {
 		if server.Or(b.Server) == b.Server && (!ok || b.Written.After(last.Written)) {
 			last, ok = b, true

@@ -19,34 +19,34 @@ import (
 
 const (
 	// variablesWait is how long discovery waits for a reachable server's variables.
-	readingTime = 3 * time.Second
+	variablesWait = 3 * time.Second
 	// lookupTimeout bounds a DNS lookup; lookupRetry is how long a failure is cached.
-	lookupTime  = 3 * time.Second
-	lookupAgain = time.Minute
+	lookupTimeout = 3 * time.Second
+	lookupRetry   = time.Minute
 	// leadsInterval is how often leads are rechecked while the variables stay the same.
-	followAgain = 10 * time.Second
+	leadsInterval = 10 * time.Second
 	// maxLookups caps the number of host names resolved.
-	mostLookups = 500
+	maxLookups = 500
 	// maxLeads is the number of nodes at which discovery stops.
-	mostLeads = 100
+	maxLeads = 100
 )
 
 // followLeads adds the peers and replicas that servers name and that are not known yet.
 func (a *assembler) followLeads(now time.Time) {
-	a.looking = false
+	a.discovering = false
 	defer a.admit(now)
 	a.followed = now
 	views, places := make([]*model.Node, len(a.nodes)), make(map[model.Peer]*node, len(a.nodes))
 	for i, n := range a.nodes {
 		views[i], n.named = n.view(now), false
-		if at := views[i].Place(); at.Host != "" && places[at] == nil {
+		if at := views[i].GroupAddress(); at.Host != "" && places[at] == nil {
 			places[at] = n
 		}
-		if views[i].Up() && n.slow.Variables == nil && now.Sub(n.since) < readingTime {
-			a.looking = true // its own group address is not known yet
+		if views[i].Up() && n.slow.Variables == nil && now.Sub(n.since) < variablesWait {
+			a.discovering = true // its own group address is not known yet
 		}
 	}
-	if a.looking {
+	if a.discovering {
 		return
 	}
 	a.followReplicas()
@@ -56,7 +56,7 @@ func (a *assembler) followLeads(now time.Time) {
 			continue
 		}
 		for _, p := range by.Peers() {
-			if known[p] = known[p] || a.nodes.knows(views, places, p); !known[p] {
+			if known[p] = known[p] || a.nodes.markNamed(views, places, p); !known[p] {
 				a.followPeer(views, by, p)
 			}
 		}
@@ -64,18 +64,18 @@ func (a *assembler) followLeads(now time.Time) {
 }
 
 // leadsDue reports whether a node's group variables have changed, or leadsInterval has passed.
-func (a *assembler) hasNews(n *node, now time.Time) bool {
+func (a *assembler) leadsDue(n *node, now time.Time) bool {
 	var told [3]string
 	if v := n.slow.Variables; v != nil {
 		told = [3]string{v.Values["wsrep_cluster_address"], v.Values["wsrep_node_address"], v.Values["wsrep_provider_options"]}
 	}
-	same := told == n.told && now.Sub(a.followed) < followAgain
-	n.told = told
+	same := told == n.groupVars && now.Sub(a.followed) < leadsInterval
+	n.groupVars = told
 	return !same
 }
 
 // markNamed marks the node that matches a peer from a cluster address, and reports whether there is one.
-func (ns nodes) knows(views []*model.Node, places map[model.Peer]*node, p model.Peer) bool {
+func (ns nodes) markNamed(views []*model.Node, places map[model.Peer]*node, p model.Peer) bool {
 	if n := places[p]; n != nil { // the common case
 		n.named = true
 		return true
@@ -92,53 +92,53 @@ func (ns nodes) knows(views []*model.Node, places map[model.Peer]*node, p model.
 // followPeer resolves an unknown peer from a cluster address and adds it as an alias or a lead.
 func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer) {
 	group := p.String()
-	if slices.Contains(a.garbds, group) || slices.Contains(a.strangers, group) {
+	if slices.Contains(a.garbds, group) || slices.Contains(a.ignored, group) {
 		return
 	}
 	addresses, known := a.resolve(p.Host)
 	if !known {
-		a.looking = true
+		a.discovering = true
 		return
 	}
-	if isElsewhere(p.Host, by.Address) || slices.ContainsFunc(addresses, func(at string) bool { return isElsewhere(at, by.Address) }) {
+	if isServerLocal(p.Host, by.Address) || slices.ContainsFunc(addresses, func(at string) bool { return isServerLocal(at, by.Address) }) {
 		return
 	}
 	for i, n := range views {
-		same, known := a.shares(a.nodes[i], n, addresses, p)
+		same, known := a.matchesPeer(a.nodes[i], n, addresses, p)
 		if !known {
-			a.looking = true
+			a.discovering = true
 			return
 		}
 		if same {
 			a.nodes[i].named = true
-			a.nodes[i].alias(clientAddress(views, p))
+			a.nodes[i].addAlias(clientAddress(views, p))
 			return
 		}
 	}
 	address := clientAddress(views, p)
-	if a.isGone(address, group) || len(a.nodes) >= mostLeads || a.nodes.at(address) != nil {
+	if a.isGone(address, group) || len(a.nodes) >= maxLeads || a.nodes.byAddress(address) != nil {
 		return
 	}
 	n := a.add(address)
-	n.follow(true)
+	n.setLead(true)
 	n.named, n.group = true, group
-	n.ask(time.Now(), a.rows())
+	n.requestPoll(time.Now(), a.rowLimit())
 }
 
 // isForeign reports whether a lead's first sample shows that it belongs to another cluster, or to none: hosts get
 // reused. A node once seen as a member is never foreign.
-func (a *assembler) isStranger(n *node, s *model.Sample) bool {
+func (a *assembler) isForeign(n *node, s *model.Sample) bool {
 	if n.origin || n.fedBy != "" {
 		return a.nodes.inOtherCluster(n, s)
 	}
-	if !n.onPaper() {
+	if !n.configOnly() {
 		return false
 	}
 	home, _, _ := a.nodes.identity()
 	return home != "" && s.Server.ClusterName != home
 }
 
-func (a *assembler) letStrangerGo(n *node, s *model.Sample) {
+func (a *assembler) ignoreForeign(n *node, s *model.Sample) {
 	of := "no cluster"
 	if s.Status.Galera() {
 		of = "the cluster " + s.Server.ClusterName
@@ -155,14 +155,14 @@ func (a *assembler) letStrangerGo(n *node, s *model.Sample) {
 
 // ignore drops a node permanently and logs the reason as an event.
 func (a *assembler) ignore(n *node, why string) {
-	a.doctor.Note(time.Now(), n.address+why+": ignored")
-	a.strangers = append(a.strangers, cmp.Or(n.group, n.address))
+	a.diagnosis.Note(time.Now(), n.address+why+": ignored")
+	a.ignored = append(a.ignored, cmp.Or(n.group, n.address))
 	a.drop(n)
 }
 
 // matchesPeer reports whether a node has one of a peer's addresses; known is false while its own names are being
 // resolved.
-func (a *assembler) shares(n *node, view *model.Node, addresses []string, p model.Peer) (same, known bool) {
+func (a *assembler) matchesPeer(n *node, view *model.Node, addresses []string, p model.Peer) (same, known bool) {
 	if slices.ContainsFunc(addresses, func(at string) bool { return view.IsPeer(model.Peer{Host: at, Port: p.Port}) }) {
 		return true, true
 	}
@@ -208,7 +208,7 @@ func clientAddress(views []*model.Node, p model.Peer) string {
 }
 
 // isLocal reports whether an address is a socket or a loopback address.
-func isHere(address string) bool {
+func isLocal(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err != nil || isLoopback(host)
 }
@@ -220,11 +220,11 @@ func isLoopback(host string) bool {
 
 // isServerLocal reports whether a host named by the server at by is meaningful only there: a socket path, or a remote
 // machine's loopback address.
-func isElsewhere(host, by string) bool {
-	return strings.HasPrefix(host, "/") || isLoopback(host) && !isHere(by)
+func isServerLocal(host, by string) bool {
+	return strings.HasPrefix(host, "/") || isLoopback(host) && !isLocal(by)
 }
 
-func (n *node) alias(address string) {
+func (n *node) addAlias(address string) {
 	if address != n.address && !slices.Contains(n.aliases, address) {
 		n.aliases = append(n.aliases, address)
 	}
@@ -246,19 +246,19 @@ func (a *assembler) resolve(host string) (addresses []string, known bool) {
 	switch {
 	case asked && found.at.IsZero():
 		return nil, false
-	case len(found.addresses) > 0 || asked && time.Since(found.at) < lookupAgain || !asked && len(a.hosts) >= mostLookups:
+	case len(found.addresses) > 0 || asked && time.Since(found.at) < lookupRetry || !asked && len(a.hosts) >= maxLookups:
 		return found.addresses, true
 	case asked:
 		found.at = time.Now()
 	}
 	a.hosts[host] = found
-	a.lookUp(host)
+	a.startLookup(host)
 	return nil, asked
 }
 
-func (a *assembler) lookUp(host string) {
-	a.aside(func(ctx context.Context) func() {
-		ctx, cancel := context.WithTimeout(ctx, lookupTime)
+func (a *assembler) startLookup(host string) {
+	a.background(func(ctx context.Context) func() {
+		ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
 		ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		found := make([]string, len(ips))
@@ -282,7 +282,7 @@ func (a *assembler) discoverFormer(n *node) {
 		if a.isGone(row.Address, "") {
 			continue
 		}
-		known := a.listed(row.Address)
+		known := a.addMember(row.Address)
 		if known == nil {
 			continue
 		}

@@ -22,7 +22,7 @@ func answering(address string, port int64, variables map[string]string) *node {
 	return n
 }
 
-func TestTheClientsPortOfAnUnknownMemberIsReckonedFromTheOthers(t *testing.T) {
+func TestClientPortIsInferredFromOtherMembers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, c := range map[string]struct {
 			nodes []*node
@@ -59,10 +59,10 @@ func TestAMembersGreetingTellsItsInstance(t *testing.T) {
 	})
 }
 
-func TestWhatAServerNamesIsNoFileHere(t *testing.T) {
+func TestSocketPathsFromServersAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &assembler{}
-		if n := a.listed("/run/mysqld/mysqld.sock"); n != nil || len(a.nodes) > 0 {
+		if n := a.addMember("/run/mysqld/mysqld.sock"); n != nil || len(a.nodes) > 0 {
 			t.Errorf("%+v", n)
 		}
 	})
@@ -94,7 +94,7 @@ func TestWithTheOnlyAddressDownTheOthersAreRemembered(t *testing.T) {
 	})
 }
 
-func TestAListThatCannotBeKeptIsToldOnce(t *testing.T) {
+func TestAnUnwritableRosterIsReportedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		driver, address := simulated(t, model.FlavourMariaDB)
 		w := watch(t, Options{Seeds: []string{address}, Driver: driver, Interval: 200 * time.Millisecond, Roster: roster.File{Path: "/dev/null/members.json"}})

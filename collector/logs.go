@@ -20,11 +20,11 @@ type logReader struct {
 }
 
 type logState struct {
-	place  string    // the node's last membershipKey
-	due    time.Time // next read; zero if none is scheduled
-	busy   bool
-	traced bool // the last read showed the node's views
-	mute   bool // the last read failed, so nothing waits for the next
+	membership string    // the node's last membershipKey
+	due        time.Time // next read; zero if none is scheduled
+	busy       bool
+	traced     bool // the last read showed the node's views
+	unreadable bool // the last read failed, so nothing waits for the next
 }
 
 type logResult struct {
@@ -34,15 +34,15 @@ type logResult struct {
 
 // A log is read logSettle after a change, to let the server finish logging it.
 const (
-	logSettle = 3 * time.Second
-	logLimit  = 5 * time.Second
-	logAgain  = 15 * time.Second // after a failed read
+	logSettle  = 3 * time.Second
+	logTimeout = 5 * time.Second
+	logRetry   = 15 * time.Second // after a failed read
 	// maxLogWait bounds how long a verdict waits for logs, since nodes may keep flapping.
-	logPatience = 12 * time.Second
+	maxLogWait = 12 * time.Second
 )
 
 // membershipKey changes whenever a node's log is worth rereading.
-func place(n *model.Node) string {
+func membershipKey(n *model.Node) string {
 	s := n.Status()
 	if !n.Up() {
 		return "silent"
@@ -52,7 +52,7 @@ func place(n *model.Node) string {
 
 // update starts the reads that are due. Logs may change the verdict and the advice, so the snapshot is marked
 // incomplete for up to maxLogWait.
-func (r *logReader) follow(s *model.Snapshot) {
+func (r *logReader) update(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if l := r.nodes[n.ID]; l == nil || !l.traced {
 			s.Untraced = append(s.Untraced, n.ID)
@@ -63,7 +63,7 @@ func (r *logReader) follow(s *model.Snapshot) {
 	}
 	waiting := false
 	for _, n := range s.Nodes {
-		waiting = r.due(s.At, n) || waiting
+		waiting = r.readIfDue(s.At, n) || waiting
 	}
 	switch {
 	case !waiting:
@@ -71,11 +71,11 @@ func (r *logReader) follow(s *model.Snapshot) {
 	case r.since.IsZero():
 		r.since = s.At
 	}
-	s.Looking = s.Looking || waiting && s.At.Sub(r.since) < logPatience
+	s.Looking = s.Looking || waiting && s.At.Sub(r.since) < maxLogWait
 }
 
 // readIfDue reports whether a read is pending that is worth waiting for.
-func (r *logReader) due(now time.Time, n *model.Node) (waiting bool) {
+func (r *logReader) readIfDue(now time.Time, n *model.Node) (waiting bool) {
 	l := r.nodes[n.ID]
 	switch {
 	case l == nil && (n.Link == model.LinkConnecting || n.Up() && n.Sample.Slow.Variables == nil):
@@ -83,26 +83,26 @@ func (r *logReader) due(now time.Time, n *model.Node) (waiting bool) {
 	case l == nil:
 		l = &logState{due: now}
 		r.nodes[n.ID] = l
-	case l.place != place(n) && (l.due.IsZero() || l.mute):
-		l.due, l.mute = now.Add(logSettle), false
+	case l.membership != membershipKey(n) && (l.due.IsZero() || l.unreadable):
+		l.due, l.unreadable = now.Add(logSettle), false
 	}
-	l.place = place(n)
-	waiting = !l.mute && (l.busy || !l.due.IsZero())
+	l.membership = membershipKey(n)
+	waiting = !l.unreadable && (l.busy || !l.due.IsZero())
 	if !l.busy && !l.due.IsZero() && !now.Before(l.due) {
 		l.busy, l.due = true, time.Time{}
-		r.spawn(func(ctx context.Context) { r.ask(ctx, n) })
+		r.spawn(func(ctx context.Context) { r.fetch(ctx, n) })
 	}
 	return waiting
 }
 
-func (r *logReader) ask(ctx context.Context, n *model.Node) {
-	reading, cancel := context.WithTimeout(ctx, logLimit)
+func (r *logReader) fetch(ctx context.Context, n *model.Node) {
+	reading, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	got := logResult{id: n.ID}
 	if l, err := r.read(reading, n); err == nil {
 		got.log = l
 		if at := n.Status().LastCommitted; at.Known {
-			l.Stands(n.Status().ClusterStateUUID, at.V)
+			l.SetPosition(n.Status().ClusterStateUUID, at.V)
 		}
 	}
 	select {
@@ -111,11 +111,11 @@ func (r *logReader) ask(ctx context.Context, n *model.Node) {
 	}
 }
 
-func (a *assembler) takeLog(r logResult) {
+func (a *assembler) handleLog(r logResult) {
 	l := a.logs.nodes[r.id]
 	l.busy, l.traced = false, r.log.Traced()
-	if l.mute = r.log == nil; l.mute && l.due.IsZero() {
-		l.due = time.Now().Add(logAgain)
+	if l.unreadable = r.log == nil; l.unreadable && l.due.IsZero() {
+		l.due = time.Now().Add(logRetry)
 	}
 	if r.log == nil || a.logs.latest == nil {
 		return
@@ -125,5 +125,5 @@ func (a *assembler) takeLog(r logResult) {
 			n.name = r.log.Name // for a server that has been down since the console started
 		}
 	}
-	a.c.options.Apart.Learn(a.logs.latest, r.id, r.log)
+	a.c.options.Apart.AddLog(a.logs.latest, r.id, r.log)
 }

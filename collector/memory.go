@@ -12,51 +12,51 @@ import (
 
 const (
 	// rosterInterval is how often the roster is reloaded, and saved if outdated.
-	memoryPause = time.Minute
+	rosterInterval = time.Minute
 	// rosterFlushTimeout bounds the last write at exit, in case the disk hangs.
-	memoryEnd = 300 * time.Millisecond
+	rosterFlushTimeout = 300 * time.Millisecond
 	// rememberedFor is how long a departed member is still polled.
 	rememberedFor = 30 * 24 * time.Hour
 )
 
 // rosterWorker does all roster I/O on its own goroutine, so that nothing else waits for the disk.
-type memory struct {
-	file  roster.File
-	learn chan roster.Cluster
-	tell  chan remembered
-	done  chan struct{}
+type rosterWorker struct {
+	file    roster.File
+	updates chan roster.Cluster
+	results chan rosterResult
+	done    chan struct{}
 }
 
-type remembered struct {
+type rosterResult struct {
 	clusters roster.Clusters
 	err      error
 }
 
-func newMemory(file roster.File) *memory {
-	return &memory{file, make(chan roster.Cluster, 1), make(chan remembered, 1), make(chan struct{})}
+func newRosterWorker(file roster.File) *rosterWorker {
+	return &rosterWorker{file, make(chan roster.Cluster, 1), make(chan rosterResult, 1), make(chan struct{})}
 }
 
 // run loads the file and saves updates until the context ends.
-func (m *memory) run(ctx context.Context) {
+func (m *rosterWorker) run(ctx context.Context) {
 	defer close(m.done)
 	if m.file.Path == "" {
 		return
 	}
-	ticker := time.NewTicker(memoryPause)
+	ticker := time.NewTicker(rosterInterval)
 	defer ticker.Stop()
 	for {
 		clusters, err := m.file.Read()
 		select {
-		case m.tell <- remembered{clusters, err}:
+		case m.results <- rosterResult{clusters, err}:
 		case <-ctx.Done():
 		}
 		select {
 		case <-ticker.C:
-		case seen := <-m.learn:
+		case seen := <-m.updates:
 			m.write(&seen)
 		case <-ctx.Done():
 			select {
-			case seen := <-m.learn:
+			case seen := <-m.updates:
 				m.write(&seen)
 			default:
 			}
@@ -65,53 +65,53 @@ func (m *memory) run(ctx context.Context) {
 	}
 }
 
-func (m *memory) write(seen *roster.Cluster) {
+func (m *rosterWorker) write(seen *roster.Cluster) {
 	_, err := m.file.Update(func(c *roster.Clusters) bool {
-		if !c.News(seen) {
+		if !c.NeedsUpdate(seen) {
 			return false
 		}
-		c.Learn(*seen)
+		c.Merge(*seen)
 		return true
 	})
 	if err != nil {
 		select {
-		case m.tell <- remembered{err: err}:
+		case m.results <- rosterResult{err: err}:
 		default:
 		}
 	}
 }
 
-func (a *assembler) takeMemory(r remembered) {
-	a.recalled = true
+func (a *assembler) handleRoster(r rosterResult) {
+	a.rosterLoaded = true
 	if r.err != nil {
-		if !a.forgetful {
-			a.doctor.Note(time.Now(), "the member list cannot be saved on this machine: "+model.Printable(r.err.Error(), 300))
+		if !a.rosterFailed {
+			a.diagnosis.Note(time.Now(), "the member list cannot be saved on this machine: "+model.Printable(r.err.Error(), 300))
 		}
-		a.forgetful = true
+		a.rosterFailed = true
 	} else {
-		a.clusters = r.clusters.Sound()
-		a.recall(time.Now())
+		a.clusters = r.clusters.DropInvalid()
+		a.applyRoster(time.Now())
 		a.admit(time.Now()) // a node may have been accepted
 	}
 	a.markSettled()
 }
 
 // wait waits briefly for the last write.
-func (m *memory) end() {
+func (m *rosterWorker) wait() {
 	select {
 	case <-m.done:
-	case <-time.After(memoryEnd):
+	case <-time.After(rosterFlushTimeout):
 	}
 }
 
 // saveRoster queues the current members for saving.
-func (a *assembler) remember(now time.Time) {
-	if a.memory.file.Path == "" || a.looking || !a.changed && now.Sub(a.noted) < memoryPause {
+func (a *assembler) saveRoster(now time.Time) {
+	if a.rosterWorker.file.Path == "" || a.discovering || !a.rosterDirty && now.Sub(a.rosterSaved) < rosterInterval {
 		return
 	}
 	name, history, _ := a.nodes.identity()
 	if history == "" {
-		name, history, _ = a.nodes.plain()
+		name, history, _ = a.nodes.plainIdentity()
 	}
 	if name == "" || history == "" {
 		return
@@ -119,7 +119,7 @@ func (a *assembler) remember(now time.Time) {
 	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now}
 	for _, n := range a.nodes {
 		if n.belongs(name) {
-			seen.Nodes = append(seen.Nodes, n.entry(now))
+			seen.Nodes = append(seen.Nodes, n.rosterEntry(now))
 		}
 	}
 	if name == roster.Plain {
@@ -129,11 +129,11 @@ func (a *assembler) remember(now time.Time) {
 		return
 	}
 	select {
-	case <-a.memory.learn:
+	case <-a.rosterWorker.updates:
 	default:
 	}
-	a.memory.learn <- seen
-	a.changed, a.noted = false, now
+	a.rosterWorker.updates <- seen
+	a.rosterDirty, a.rosterSaved = false, now
 }
 
 // belongs reports whether to save the node with a cluster, as a member or a discovered replica. Members of other
@@ -149,7 +149,7 @@ func (n *node) belongs(cluster string) bool {
 func (a *assembler) addSources(seen *roster.Cluster) {
 	for _, n := range a.nodes {
 		if len(seen.Nodes) > 0 && n.fedBy == "" && n.sample != nil {
-			seen.Nodes = append(seen.Nodes, n.entry(seen.Seen))
+			seen.Nodes = append(seen.Nodes, n.rosterEntry(seen.Seen))
 		}
 	}
 	for i := range seen.Nodes {
@@ -159,7 +159,7 @@ func (a *assembler) addSources(seen *roster.Cluster) {
 
 // rosterEntry identifies the node by the address that the group lists, since the dialled one may lead elsewhere
 // tomorrow.
-func (n *node) entry(now time.Time) roster.Node {
+func (n *node) rosterEntry(now time.Time) roster.Node {
 	view := n.view(now)
 	e := roster.Node{Address: n.address, Member: n.member, Name: n.name, Group: n.group, Replica: n.fed}
 	if n.sample != nil {
@@ -168,12 +168,12 @@ func (n *node) entry(now time.Time) roster.Node {
 		if n.sample.Server.Incoming != "" {
 			e.Address = withPort(n.sample.Server.Incoming)
 		}
-		if place := view.Place(); place.Host != "" {
+		if place := view.GroupAddress(); place.Host != "" {
 			e.Group = place.String()
 		}
 	}
 	for _, address := range append([]string{n.address}, n.aliases...) {
-		if address != e.Address && (!isHere(address) || isHere(e.Address)) {
+		if address != e.Address && (!isLocal(address) || isLocal(e.Address)) {
 			e.Aliases = append(e.Aliases, address)
 		}
 	}
@@ -196,7 +196,7 @@ func (ns nodes) identity() (name, history string, addresses []string) {
 
 // plainIdentity is identity for servers without Galera. They need a roster entry too, to remember accepted replicas and
 // to find them when their source is down.
-func (ns nodes) plain() (name, history string, addresses []string) {
+func (ns nodes) plainIdentity() (name, history string, addresses []string) {
 	for _, n := range ns {
 		switch {
 		case n.sample == nil:
@@ -210,35 +210,35 @@ func (ns nodes) plain() (name, history string, addresses []string) {
 }
 
 // applyRoster adds members seen earlier and drops those that the user declared gone.
-func (a *assembler) recall(now time.Time) {
+func (a *assembler) applyRoster(now time.Time) {
 	name, history, addresses := a.nodes.identity()
 	if name != "" {
-		cluster := a.clusters.Of(name, history, addresses)
+		cluster := a.clusters.Find(name, history, addresses)
 		if cluster == nil {
-			cluster = a.clusters.Of(a.nodes.plain())
+			cluster = a.clusters.Find(a.nodes.plainIdentity())
 		}
 		if cluster != nil {
-			a.recallNodes(cluster, true, now)
+			a.restoreNodes(cluster, true, now)
 		}
 		return
 	}
 	// No seed answers. If the seeds match exactly one known cluster, try its other members.
-	if a.nodes.anyOpen() {
+	if a.nodes.anyConnecting() {
 		return
 	}
 	for _, n := range a.nodes {
 		addresses = append(addresses, n.address)
 	}
-	if found := a.clusters.Having(addresses); len(found) == 1 {
-		a.recallNodes(found[0], false, now)
+	if found := a.clusters.WithAddress(addresses); len(found) == 1 {
+		a.restoreNodes(found[0], false, now)
 	}
 }
 
-func (ns nodes) anyOpen() bool {
+func (ns nodes) anyConnecting() bool {
 	return slices.ContainsFunc(ns, func(n *node) bool { return n.link == model.LinkConnecting })
 }
 
-func (a *assembler) recallNodes(cluster *roster.Cluster, lead bool, now time.Time) {
+func (a *assembler) restoreNodes(cluster *roster.Cluster, lead bool, now time.Time) {
 	a.gone = nil
 	for i := range cluster.Nodes {
 		r := &cluster.Nodes[i]
@@ -246,58 +246,58 @@ func (a *assembler) recallNodes(cluster *roster.Cluster, lead bool, now time.Tim
 			a.gone = append(a.gone, r)
 			continue
 		}
-		at := slices.IndexFunc(a.nodes, func(n *node) bool { return r.Has(n.address) || n.known(r.Address) })
+		at := slices.IndexFunc(a.nodes, func(n *node) bool { return r.Has(n.address) || n.hasAddress(r.Address) })
 		if at >= 0 {
-			a.nodes[at].recall(r)
+			a.nodes[at].restore(r)
 			continue
 		}
 		if r.Member.IsZero() && !a.nodes.anyUp() {
-			a.recallReplica(r, now)
+			a.restoreReplica(r, now)
 		}
-		if r.Member.IsZero() || now.Sub(r.Member) > rememberedFor || len(a.nodes) >= mostLeads || a.nodes.moved(r.Name, r.Namesakes) {
+		if r.Member.IsZero() || now.Sub(r.Member) > rememberedFor || len(a.nodes) >= maxLeads || a.nodes.moved(r.Name, r.NameShared) {
 			continue
 		}
 		var n *node
 		if !cluster.Accepts(r) {
-			if n = a.arrive(withPort(r.Address), ""); n == nil {
+			if n = a.addUntrusted(withPort(r.Address), ""); n == nil {
 				continue
 			}
 		} else {
 			n = a.add(withPort(r.Address))
 		}
-		n.follow(lead)
-		n.recall(r)
-		n.ask(now, a.rows())
+		n.setLead(lead)
+		n.restore(r)
+		n.requestPoll(now, a.rowLimit())
 	}
-	a.letGo()
+	a.dropGone()
 }
 
 // restoreReplica adds a replica that its source listed when it last answered.
-func (a *assembler) recallReplica(r *roster.Node, now time.Time) {
+func (a *assembler) restoreReplica(r *roster.Node, now time.Time) {
 	if r.Replica.IsZero() || now.Sub(r.Replica) > rememberedFor {
 		return
 	}
-	if n := a.meetReplica(withPort(r.Address), a.nodes[0].id); n != nil {
+	if n := a.addReplica(withPort(r.Address), a.nodes[0].id); n != nil {
 		n.fed = r.Replica
-		n.follow(false) // nothing else can be shown
+		n.setLead(false) // nothing else can be shown
 	}
 }
 
 // restore fills in from the roster what the node has not reported itself.
-func (n *node) recall(r *roster.Node) {
+func (n *node) restore(r *roster.Node) {
 	if r.Member.After(n.member) {
 		n.member = r.Member
 	}
 	if n.sample == nil {
-		n.name, n.group, n.namesakes = cmp.Or(n.name, r.Name), cmp.Or(n.group, r.Group), r.Namesakes
+		n.name, n.group, n.nameShared = cmp.Or(n.name, r.Name), cmp.Or(n.group, r.Group), r.NameShared
 	}
 }
 
 // dropGone drops nodes that were declared gone or have moved, unless they are up, seeds or expected.
-func (a *assembler) letGo() {
+func (a *assembler) dropGone() {
 	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool {
 		drop := n.link != model.LinkUp && !n.seed && !n.expected &&
-			(a.isGone(n.address, n.group) || n.lead && n.sample == nil && a.nodes.moved(n.name, n.namesakes))
+			(a.isGone(n.address, n.group) || n.lead && n.sample == nil && a.nodes.moved(n.name, n.nameShared))
 		if drop {
 			n.stop()
 		}

@@ -11,63 +11,63 @@ import (
 
 // node is the assembler's state for one server.
 type node struct {
-	id        string
-	address   string // dialled
-	name      string // from other sources; used until it answers
-	namesakes bool   // other members had the same name
-	group     string // group host:port, as other nodes list it
-	seed      bool
-	expected  bool
-	stranger  bool      // not polled; see trust.go
-	lead      bool      // known only by reference: it may be long gone, or never have existed
-	origin    bool      // discovered as a replication source
-	fedBy     string    // ID of the source, if discovered as its replica
-	fed       time.Time // when a source last listed it
-	listedID  model.Num // the server_id it was listed with
-	guessed   bool      // its address was inferred from a connection
-	proven    bool      // confirmed to replicate from a known node
-	told      [3]string // last values seen by leadsDue
-	named     bool      // in a reachable node's wsrep_cluster_address
-	greeted   time.Time // last probe of its group port
-	member    time.Time // when it was last known to belong to the group
-	poller    *poller   // nil while untrusted
-	slowly    *slowPoller
-	stop      context.CancelFunc
+	id         string
+	address    string // dialled
+	name       string // from other sources; used until it answers
+	nameShared bool   // other members had the same name
+	group      string // group host:port, as other nodes list it
+	seed       bool
+	expected   bool
+	untrusted  bool      // not polled; see trust.go
+	lead       bool      // known only by reference: it may be long gone, or never have existed
+	origin     bool      // discovered as a replication source
+	fedBy      string    // ID of the source, if discovered as its replica
+	fed        time.Time // when a source last listed it
+	listedID   model.Num // the server_id it was listed with
+	guessed    bool      // its address was inferred from a connection
+	proven     bool      // confirmed to replicate from a known node
+	groupVars  [3]string // last values seen by leadsDue
+	named      bool      // in a reachable node's wsrep_cluster_address
+	probed     time.Time // last probe of its group port
+	member     time.Time // when it was last known to belong to the group
+	poller     *poller   // nil while untrusted
+	slowPoller *slowPoller
+	stop       context.CancelFunc
 
-	link      model.Link
-	since     time.Time // of link
-	failure   *model.Failure
-	asked     time.Time // zero if no poll is in flight
-	sample    *model.Sample
-	rates     model.Rates
-	slow      model.Slow
-	restart   time.Time
-	aliases   []string
-	elsewhere int
-	late      map[string]*lateness // by link
+	link        model.Link
+	since       time.Time // of link
+	failure     *model.Failure
+	pollStarted time.Time // zero if no poll is in flight
+	sample      *model.Sample
+	rates       model.Rates
+	slow        model.Slow
+	restart     time.Time
+	aliases     []string
+	elsewhere   int
+	lag         map[string]*lagState // by link
 }
 
-func (n *node) follow(lead bool) {
+func (n *node) setLead(lead bool) {
 	if n.lead = lead; n.poller != nil {
-		n.poller.follow(lead)
+		n.poller.setLead(lead)
 	}
 }
 
-// ask wakes the poller unless it is still busy.
-func (n *node) ask(now time.Time, rows int) {
-	if n.poller == nil || !n.asked.IsZero() {
+// requestPoll wakes the poller unless it is still busy.
+func (n *node) requestPoll(now time.Time, rows int) {
+	if n.poller == nil || !n.pollStarted.IsZero() {
 		return
 	}
 	select {
-	case n.poller.wake <- request{rows, firstThreads(&n.slow, now, rows/4)}:
-		n.asked = now
+	case n.poller.wake <- request{rows, pinnedThreads(&n.slow, now, rows/4)}:
+		n.pollStarted = now
 	default:
 	}
 }
 
 // recordFailure records a failed poll or connection attempt. A timeout makes a node that answered before stale, not
 // down: unreachable is not dead.
-func (n *node) failed(f *model.Failure) {
+func (n *node) recordFailure(f *model.Failure) {
 	if n.failure != nil && n.failure.Kind == f.Kind {
 		f.Since = n.failure.Since
 	}
@@ -80,7 +80,7 @@ func (n *node) failed(f *model.Failure) {
 }
 
 // recordSample stores a sample and reports whether the node's membership has changed.
-func (n *node) answered(s *model.Sample) (moved bool) {
+func (n *node) recordSample(s *model.Sample) (moved bool) {
 	if n.sample != nil && model.Restarted(n.sample, s) {
 		n.restart = s.At
 	}
@@ -93,12 +93,12 @@ func (n *node) answered(s *model.Sample) (moved bool) {
 	n.setLink(model.LinkUp, s.At)
 	if viewed {
 		select {
-		case n.slowly.again <- model.SubjectMembers | model.SubjectView | model.SubjectVariables | model.SubjectFiles:
+		case n.slowPoller.refresh <- model.SubjectMembers | model.SubjectView | model.SubjectVariables | model.SubjectFiles:
 		default:
 		}
 	}
 	select {
-	case n.slowly.wake <- s:
+	case n.slowPoller.wake <- s:
 	default:
 	}
 	return viewed
@@ -116,18 +116,18 @@ func (n *node) untilStale(now time.Time) time.Duration {
 		return 0
 	}
 	at := n.sample.At.Add(staleAge)
-	if n.asked.IsZero() {
+	if n.pollStarted.IsZero() {
 		return 0
 	}
-	if w := n.asked.Add(staleWait); w.After(at) {
+	if w := n.pollStarted.Add(staleWait); w.After(at) {
 		at = w
 	}
 	return max(at.Sub(now), time.Millisecond)
 }
 
 func (n *node) isStale(now time.Time) bool {
-	return n.link == model.LinkUp && n.sample != nil && !n.asked.IsZero() &&
-		now.Sub(n.sample.At) >= staleAge && now.Sub(n.asked) >= staleWait
+	return n.link == model.LinkUp && n.sample != nil && !n.pollStarted.IsZero() &&
+		now.Sub(n.sample.At) >= staleAge && now.Sub(n.pollStarted) >= staleWait
 }
 
 // view returns the node's snapshot form, first marking it stale if due.

@@ -9,42 +9,42 @@ import (
 )
 
 // maxSources caps the sources discovered per server.
-const mostSources = 20
+const maxSources = 20
 
 // followSources adds the servers that a node replicates from. Like its wsrep_cluster_address, they are trusted because
 // its administrator configured them.
-func (a *assembler) followOrigins(n *node) {
+func (a *assembler) followSources(n *node) {
 	sources := n.sources()
 	for i := range sources {
 		l := &sources[i]
 		address := l.Address()
-		if l.Host == "" || slices.Contains(a.strangers, address) || len(a.nodes) >= mostLeads || isElsewhere(l.Host, n.address) {
+		if l.Host == "" || slices.Contains(a.ignored, address) || len(a.nodes) >= maxLeads || isServerLocal(l.Host, n.address) {
 			continue
 		}
-		if a.leads(l, address) || slices.ContainsFunc(a.hosts[l.Host].addresses, func(at string) bool { return isElsewhere(at, n.address) }) {
+		if a.hasSource(l, address) || slices.ContainsFunc(a.hosts[l.Host].addresses, func(at string) bool { return isServerLocal(at, n.address) }) {
 			continue
 		}
 		o := a.add(address)
-		o.follow(true)
+		o.setLead(true)
 		o.origin = true
-		o.ask(time.Now(), a.rows())
+		o.requestPoll(time.Now(), a.rowLimit())
 	}
 }
 
 // sources returns the replication sources of a trusted, reachable node.
 func (n *node) sources() []model.Source {
-	if n.stranger || n.link != model.LinkUp || n.slow.Replication == nil {
+	if n.untrusted || n.link != model.LinkUp || n.slow.Replication == nil {
 		return nil
 	}
 	all := n.slow.Replication.Sources
-	return all[:min(len(all), mostSources)]
+	return all[:min(len(all), maxSources)]
 }
 
 // hasSource reports whether a link's source is a known node, or may be once DNS has answered.
-func (a *assembler) leads(l *model.Source, address string) bool {
+func (a *assembler) hasSource(l *model.Source, address string) bool {
 	addresses, known := a.resolve(l.Host)
 	return !known || slices.ContainsFunc(a.nodes, func(n *node) bool {
-		if n.known(address) {
+		if n.hasAddress(address) {
 			return true
 		}
 		host, port, _ := net.SplitHostPort(n.address)

@@ -10,8 +10,8 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// pollLimit bounds one poll of a connected server, both round trips together.
-const pollLimit = 5 * time.Second
+// pollTimeout bounds one poll of a connected server, both round trips together.
+const pollTimeout = 5 * time.Second
 
 // poller samples one server, one poll at a time. The assembler owns all other state of the node.
 type poller struct {
@@ -23,14 +23,14 @@ type poller struct {
 	wake    chan request
 	results chan<- result
 	// lead makes retries ever less frequent, as the node may be gone for good; retryNow cuts such a wait short.
-	lead  atomic.Bool
-	hurry chan struct{}
+	lead     atomic.Bool
+	retryNow chan struct{}
 }
 
-func (p *poller) follow(lead bool) {
+func (p *poller) setLead(lead bool) {
 	if was := p.lead.Swap(lead); was && !lead {
 		select {
-		case p.hurry <- struct{}{}:
+		case p.retryNow <- struct{}{}:
 		default:
 		}
 	}
@@ -38,8 +38,8 @@ func (p *poller) follow(lead bool) {
 
 // request asks for a sample with a limited number of process list rows, plus the pinned threads.
 type request struct {
-	rows  int
-	first []uint64
+	rows   int
+	pinned []uint64
 }
 
 // result is the outcome of one poll.
@@ -56,7 +56,7 @@ func (p *poller) run(ctx context.Context) {
 		wait  backoff
 		retry time.Time
 		want  request
-		spare ask.Port
+		spare ask.SparePort
 	)
 	defer func() { s.Close() }()
 	for {
@@ -68,7 +68,7 @@ func (p *poller) run(ctx context.Context) {
 		if time.Now().Before(retry) && !p.sleep(ctx, time.Until(retry)) {
 			return
 		}
-		sample, err := p.poll(ctx, &s, &spare, wait.patience(), want)
+		sample, err := p.poll(ctx, &s, &spare, wait.connectTimeout(), want)
 		if ctx.Err() != nil {
 			return
 		}
@@ -82,7 +82,7 @@ func (p *poller) run(ctx context.Context) {
 			spare.Use = r.failure.Kind == model.FailFull && !spare.Use
 			pause := wait.next(r.failure.Kind)
 			if p.lead.Load() {
-				pause = wait.stretch(pause)
+				pause = wait.leadDelay(pause)
 			}
 			retry = time.Now().Add(pause)
 		}
@@ -100,7 +100,7 @@ func (p *poller) sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-t.C:
 		return true
-	case <-p.hurry:
+	case <-p.retryNow:
 		return true
 	case <-ctx.Done():
 		return false
@@ -108,7 +108,7 @@ func (p *poller) sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // poll takes one sample, connecting first if need be.
-func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.Port, patience time.Duration, want request) (*model.Sample, error) {
+func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort, patience time.Duration, want request) (*model.Sample, error) {
 	if *s == nil {
 		connected, err := p.connect(ctx, spare, patience)
 		if err != nil {
@@ -116,7 +116,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.Port, pat
 		}
 		*s = connected
 	}
-	ctx, cancel := context.WithTimeout(ctx, pollLimit)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	sample := &model.Sample{Server: (*s).Server}
 	begin := time.Now()
@@ -124,10 +124,10 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.Port, pat
 		return nil, err
 	}
 	sample.At = time.Now()
-	ask.Settle(sample)
+	ask.CompleteIdentity(sample)
 	(*s).Server = sample.Server
-	list, bound := p.list(sample, want)
-	if err := (*s).Ask(ctx, list, sample, bound, want.first...); err != nil {
+	list, bound := p.processList(sample, want)
+	if err := (*s).Ask(ctx, list, sample, bound, want.pinned...); err != nil {
 		if ask.Broken(err) {
 			return nil, err
 		}
@@ -135,24 +135,24 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.Port, pat
 	}
 	sample.Processes.Arrange((*s).Thread)
 	sample.Processes.Own = ask.Own.List(sample.Server.UUID)
-	sample.Processes.Count(bound, want.first, &sample.Status)
+	sample.Processes.Count(bound, want.pinned, &sample.Status)
 	sample.Took = time.Since(begin).Round(100 * time.Microsecond)
 	return sample, nil
 }
 
 // processList returns the cheapest adequate process list statement and its row limit.
-func (p *poller) list(s *model.Sample, want request) (*ask.Statement, int) {
-	_, can := ask.Glance.Form(&s.Server)
+func (p *poller) processList(s *model.Sample, want request) (*ask.Statement, int) {
+	_, can := ask.ShowProcesses.Form(&s.Server)
 	connected := s.Status.ThreadsConnected
-	if can && connected.Known && connected.V <= int64(ask.GlanceLimit(want.rows)) &&
+	if can && connected.Known && connected.V <= int64(ask.ShowLimit(want.rows)) &&
 		model.Subject(p.demand.Load())&model.SubjectProcesses == 0 {
-		return ask.Glance, max(want.rows, ask.GlanceRows) + len(want.first)
+		return ask.ShowProcesses, max(want.rows, ask.ShowRows) + len(want.pinned)
 	}
-	return ask.Processes, want.rows + len(want.first)
+	return ask.Processes, want.rows + len(want.pinned)
 }
 
-func (p *poller) connect(ctx context.Context, spare *ask.Port, patience time.Duration) (*ask.Session, error) {
-	cfg, err := p.config(spare.Of(p.address))
+func (p *poller) connect(ctx context.Context, spare *ask.SparePort, patience time.Duration) (*ask.Session, error) {
+	cfg, err := p.config(spare.Address(p.address))
 	if err != nil {
 		return nil, err
 	}

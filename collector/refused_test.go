@@ -15,18 +15,18 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-type overheard struct {
+type recordingConn struct {
 	driver.Conn
 	asked []string
 }
 
-func (o *overheard) QueryContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Rows, error) {
+func (o *recordingConn) QueryContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Rows, error) {
 	o.asked = append(o.asked, sql)
 	return o.Conn.(driver.QueryerContext).QueryContext(ctx, sql, args)
 }
 
 // wrongReleaseSession connects to a simulated MariaDB 10.11 but treats it as 11.3, which has SENT_ROWS.
-func misled(t *testing.T) (*ask.Session, *overheard) {
+func wrongReleaseSession(t *testing.T) (*ask.Session, *recordingConn) {
 	t.Helper()
 	driver, address := simulated(t, model.FlavourMariaDB)
 	cfg, err := driver(address)
@@ -34,14 +34,14 @@ func misled(t *testing.T) (*ask.Session, *overheard) {
 	s, err := ask.Open(t.Context(), cfg)
 	must(t, err)
 	t.Cleanup(s.Close)
-	o := &overheard{Conn: s.Wire.Conn}
+	o := &recordingConn{Conn: s.Wire.Conn}
 	s.Wire.Conn, s.Server.Release = o, 110300
 	return s, o
 }
 
 func TestAServerThatLacksAColumnIsAskedInTheNextForm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, o := misled(t)
+		s, o := wrongReleaseSession(t)
 		for range 3 {
 			var sample model.Sample
 			must(t, s.Ask(t.Context(), ask.Processes, &sample, 100))
@@ -61,7 +61,7 @@ func TestAServerThatLacksAColumnIsAskedInTheNextForm(t *testing.T) {
 
 func TestAFormThatIsRefusedForAnotherReasonIsNotReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, o := misled(t)
+		s, o := wrongReleaseSession(t)
 		st := &ask.Statement{Name: "broken", Forms: []ask.Form{{SQL: "SELECT FROM WHERE"}, {SQL: "SELECT 1"}}, Start: func(*model.Sample) {}}
 		if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !ask.IsServerError(err, 1064) || len(o.asked) != 1 {
 			t.Errorf("%v after asking %q", err, o.asked)
@@ -72,13 +72,13 @@ func TestAFormThatIsRefusedForAnotherReasonIsNotReplaced(t *testing.T) {
 // A plugin may be installed later, so nothing is cached when all forms fail.
 func TestAStatementThatNoFormAnswersIsTriedAnew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, o := misled(t)
+		s, o := wrongReleaseSession(t)
 		st := &ask.Statement{
 			Name: "absent", Forms: []ask.Form{{SQL: "SELECT A FROM mysql.absent"}, {SQL: "SELECT B FROM mysql.absent"}},
 			Start: func(*model.Sample) { t.Error("an answer") },
 		}
 		for range 2 {
-			if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !ask.IsServerError(err, ask.NotThere...) || ask.Broken(err) {
+			if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !ask.IsServerError(err, ask.NoSuchObject...) || ask.Broken(err) {
 				t.Error(err)
 			}
 		}
@@ -89,9 +89,9 @@ func TestAStatementThatNoFormAnswersIsTriedAnew(t *testing.T) {
 }
 
 // fakeVersionConn makes the server report a newer release.
-type boasting struct{ net.Conn }
+type fakeVersionConn struct{ net.Conn }
 
-func (c boasting) Read(b []byte) (int, error) {
+func (c fakeVersionConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	copy(b, bytes.ReplaceAll(b[:n], []byte("10.11."), []byte("11.11.")))
 	return n, err
@@ -105,7 +105,7 @@ func TestAMissingColumnCostsNoConnection(t *testing.T) {
 			dial := cfg.DialFunc
 			cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 				c, err := dial(ctx, network, address)
-				return boasting{c}, err
+				return fakeVersionConn{c}, err
 			}
 			return cfg, err
 		}})

@@ -16,17 +16,17 @@ import (
 
 const (
 	// maxReplicas caps how many discovered replicas are polled.
-	mostReplicas = 50
+	maxReplicas = 50
 	// An unreachable replica stays visible after its source last listed it: long enough to reconnect after a source
 	// restart if it never answered, and long enough for someone to notice if it did.
-	unmetLife = 2 * time.Minute
-	metLife   = 15 * time.Minute
+	unsampledReplicaTTL = 2 * time.Minute
+	sampledReplicaTTL   = 15 * time.Minute
 )
 
 // followReplicas adds the replicas that servers list, accepted ones first.
 func (a *assembler) followReplicas() {
 	for _, by := range slices.Clone(a.nodes) {
-		if by.stranger || by.link != model.LinkUp || by.slow.Registry == nil || time.Since(by.slow.Registry.At) > unmetLife {
+		if by.untrusted || by.link != model.LinkUp || by.slow.Registry == nil || time.Since(by.slow.Registry.At) > unsampledReplicaTTL {
 			continue // the list is not refreshed once a server has no replicas
 		}
 		listed := a.nodes.registered(by)
@@ -49,27 +49,27 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 		}
 		return
 	}
-	if !hostName.MatchString(r.Host) || isElsewhere(r.Host, by.address) || slices.Contains(a.strangers, address) || a.isGone(address, "") || a.isGiven(r) {
+	if !hostName.MatchString(r.Host) || isServerLocal(r.Host, by.address) || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
 		return
 	}
-	if n := a.meetReplica(address, by.id); n != nil {
-		n.fed, n.listedID, a.changed = by.slow.Registry.At, r.ServerID, true
+	if n := a.addReplica(address, by.id); n != nil {
+		n.fed, n.listedID, a.rosterDirty = by.slow.Registry.At, r.ServerID, true
 		n.guessed = !slices.ContainsFunc(by.slow.Registry.Rows, func(row model.Registered) bool { return row.Host == r.Host })
 	}
 }
 
 // addReplica adds a replica and polls it if it was accepted before. It returns nil at the limit.
-func (a *assembler) meetReplica(address, fedBy string) *node {
+func (a *assembler) addReplica(address, fedBy string) *node {
 	if !a.clusters.Accepted(address) {
-		return a.arrive(address, fedBy)
+		return a.addUntrusted(address, fedBy)
 	}
-	if len(slices.DeleteFunc(slices.Clone(a.nodes), func(n *node) bool { return n.fedBy == "" || n.stranger })) >= mostReplicas {
+	if len(slices.DeleteFunc(slices.Clone(a.nodes), func(n *node) bool { return n.fedBy == "" || n.untrusted })) >= maxReplicas {
 		return nil
 	}
 	n := a.add(address)
 	n.fedBy = fedBy
-	n.follow(true)
-	n.ask(time.Now(), a.rows())
+	n.setLead(true)
+	n.requestPoll(time.Now(), a.rowLimit())
 	return n
 }
 
@@ -79,8 +79,8 @@ var hostName = regexp.MustCompile(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
 // replica returns the node that matches a registration, or nil.
 func (ns nodes) replica(r *model.Registered) *node {
 	i := slices.IndexFunc(ns, func(n *node) bool {
-		return r.Host != "" && n.known(r.Address()) ||
-			n.sample != nil && r.Is(&n.sample.Server, n.slow.Variables)
+		return r.Host != "" && n.hasAddress(r.Address()) ||
+			n.sample != nil && r.Matches(&n.sample.Server, n.slow.Variables)
 	})
 	if i < 0 {
 		return nil
@@ -100,7 +100,7 @@ func (ns nodes) registered(by *node) []model.Registered {
 			nameless = append(nameless, r)
 		}
 	}
-	if len(nameless) == 0 && by.slow.Registry.Error == "" || ns.accounted(by) {
+	if len(nameless) == 0 && by.slow.Registry.Error == "" || ns.allReplicasKnown(by) {
 		return named
 	}
 	var guess model.Registered
@@ -111,7 +111,7 @@ func (ns nodes) registered(by *node) []model.Registered {
 		guess.Port = nameless[0].Port
 	}
 	own, _, _ := net.SplitHostPort(by.address)
-	for _, host := range by.sample.DumpsTo() {
+	for _, host := range by.sample.DumpHosts() {
 		if guess.Host = host; isLoopback(host) {
 			guess.Host = own // it runs on the source's host
 		}
@@ -124,10 +124,10 @@ func (ns nodes) registered(by *node) []model.Registered {
 
 // allReplicasKnown reports whether known replicas account for all of a source's dump connections. An idle source keeps
 // a stopped replica's connection open.
-func (ns nodes) accounted(by *node) bool {
+func (ns nodes) allReplicasKnown(by *node) bool {
 	known := 0
 	for _, n := range ns {
-		if slices.ContainsFunc(n.sources(), func(l model.Source) bool { return by.known(l.Address()) }) {
+		if slices.ContainsFunc(n.sources(), func(l model.Source) bool { return by.hasAddress(l.Address()) }) {
 			known++
 		}
 	}
@@ -143,7 +143,7 @@ func (n *node) serverID() model.Num {
 
 // resolvesToNode reports whether a replica's IP address belongs to a node known by other means, which may not have
 // identified itself yet. Host names chosen by replicas are never resolved.
-func (a *assembler) isGiven(r *model.Registered) bool {
+func (a *assembler) resolvesToNode(r *model.Registered) bool {
 	if _, err := netip.ParseAddr(r.Host); err != nil {
 		return false
 	}
@@ -159,7 +159,7 @@ func (a *assembler) isGiven(r *model.Registered) bool {
 }
 
 // dropImpostors drops servers that were listed as replicas but are not: the address was guessed, forged or reused.
-func (a *assembler) partImpostors() {
+func (a *assembler) dropImpostors() {
 	for _, n := range slices.Clone(a.nodes) {
 		if by := a.nodes.byID(n.fedBy); by != nil && !n.proven && n.link == model.LinkUp && by.serverID().Known && a.nodes.isImpostor(n) {
 			a.ignore(n, " was listed as a replica of "+by.address+", but does not replicate from it")
@@ -178,7 +178,7 @@ func (ns nodes) isImpostor(n *node) bool {
 		connecting = connecting || l.ServerID.Or(0) == 0 // it does not know its source yet
 		n.proven = n.proven || slices.ContainsFunc(ns, func(from *node) bool {
 			same := l.ServerID.Known && l.ServerID == from.serverID() && (!n.listedID.Known || n.listedID == n.serverID())
-			return from != n && from.sample != nil && (same || from.known(l.Address()))
+			return from != n && from.sample != nil && (same || from.hasAddress(l.Address()))
 		})
 	}
 	return !n.proven && !connecting
@@ -186,15 +186,15 @@ func (ns nodes) isImpostor(n *node) bool {
 
 // expireReplicas drops unreachable or detached replicas that no source has listed for a while. Nothing expires while
 // the source itself is unreachable.
-func (a *assembler) partReplicas(now time.Time) {
+func (a *assembler) expireReplicas(now time.Time) {
 	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool {
-		by, life := a.nodes.byID(n.fedBy), unmetLife
-		if by != nil && by.link == model.LinkUp && (n.guessed || n.stranger) && n.sample == nil && a.nodes.accounted(by) {
+		by, life := a.nodes.byID(n.fedBy), unsampledReplicaTTL
+		if by != nil && by.link == model.LinkUp && (n.guessed || n.untrusted) && n.sample == nil && a.nodes.allReplicasKnown(by) {
 			n.stop()
 			return true // the connection turned out to be a known replica's
 		}
 		if n.sample != nil {
-			life = metLife
+			life = sampledReplicaTTL
 		}
 		if by == nil || by.link != model.LinkUp || n.seed || n.expected || !n.member.IsZero() || now.Sub(n.fed) < life || now.Sub(by.since) < life || n.isLinked() {
 			return false

@@ -16,10 +16,10 @@ import (
 )
 
 // sourceWithReplicas returns an assembler with one server that lists the replicas; dialled counts the pollers started.
-func feeding(t *testing.T, replicas ...model.Registered) (a *assembler, by *node, dialled *int) {
+func sourceWithReplicas(t *testing.T, replicas ...model.Registered) (a *assembler, by *node, dialled *int) {
 	t.Helper()
 	a, dialled = newAssembler(t.Context(), New(Options{Driver: nil})), new(int)
-	a.recalled = true
+	a.rosterLoaded = true
 	a.spawn = func(func(context.Context)) context.CancelFunc { *dialled++; return func() {} }
 	by = answering("10.0.0.1:3306", 3306, map[string]string{"server_id": "1"})
 	by.slow.Registry = &model.Registry{Reading: model.Reading{At: time.Now()}, Rows: replicas}
@@ -47,15 +47,15 @@ func TestReplicasThatOnlyTheirSourceNamesAreFewAndNotAsked(t *testing.T) {
 		for i := range 5000 {
 			all = append(all, registration(int64(i+2), fmt.Sprintf("10.6.%d.%d", i/250, i%250)))
 		}
-		a, _, dialled := feeding(t, all...)
+		a, _, dialled := sourceWithReplicas(t, all...)
 		a.followLeads(time.Now())
-		if len(a.nodes) != 1+mostStrangers || *dialled > 0 {
+		if len(a.nodes) != 1+maxUntrusted || *dialled > 0 {
 			t.Fatalf("%d nodes, %d connections", len(a.nodes), *dialled)
 		}
-		if f := a.nodes[1].failure; f == nil || f.Kind != model.FailStranger {
+		if f := a.nodes[1].failure; f == nil || f.Kind != model.FailNotAccepted {
 			t.Errorf("%+v", f)
 		}
-		if a.listed("10.0.0.2:3306") == nil {
+		if a.addMember("10.0.0.2:3306") == nil {
 			t.Error("they take the room of members")
 		}
 	})
@@ -63,29 +63,29 @@ func TestReplicasThatOnlyTheirSourceNamesAreFewAndNotAsked(t *testing.T) {
 
 func TestAcceptedReplicasAreAskedBeforeAllOthersAreShown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		all, accepted := []model.Registered{}, roster.Cluster{Name: roster.Plain, Histories: []string{"x"}, Asked: true}
+		all, accepted := []model.Registered{}, roster.Cluster{Name: roster.Plain, Histories: []string{"x"}, TracksAccepted: true}
 		for i := range 200 {
 			all = append(all, registration(int64(i+2), fmt.Sprintf("10.6.0.%d", i)))
 			if i >= 100 {
 				accepted.Nodes = append(accepted.Nodes, roster.Node{Address: all[i].Address(), Accepted: time.Now()})
 			}
 		}
-		a, _, dialled := feeding(t, all...)
+		a, _, dialled := sourceWithReplicas(t, all...)
 		a.clusters = roster.Clusters{accepted}
 		a.followLeads(time.Now())
-		if *dialled != 2*mostReplicas || len(a.nodes) != 1+mostReplicas+mostStrangers {
+		if *dialled != 2*maxReplicas || len(a.nodes) != 1+maxReplicas+maxUntrusted {
 			t.Errorf("%d pollers, %d nodes", *dialled, len(a.nodes))
 		}
 	})
 }
 
-func TestAReplicaChoosesItsNameButNotWhatHappensHere(t *testing.T) {
+func TestUnsafeReplicaHostNamesAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for host, met := range map[string]string{
 			"db2.example.org": "db2.example.org:3306", "fd00::2": "[fd00::2]:3306", "/tmp/sock": "", "-oProxyCommand=sh": "", "db 2": "", "db2;id": "",
 			"localhost": "", "127.0.0.1": "", "0.0.0.0": "", "@abstract": "", "10.0.0.1": "", "db2\u202e": "",
 		} {
-			a, _, dialled := feeding(t, registration(2, host))
+			a, _, dialled := sourceWithReplicas(t, registration(2, host))
 			a.followLeads(time.Now())
 			if got := a.others(); got != met || *dialled > 0 {
 				t.Errorf("%q: %q, %d connections", host, got, *dialled)
@@ -105,7 +105,7 @@ func TestAReplicaIsKnownByWhatItSaysOfItself(t *testing.T) {
 			"by its id alone, without report_host": {registration(2, ""), "", ""},
 			"another with the same id":             {registration(2, "db3.internal"), "db2.internal", "db3.internal:3306"},
 		} {
-			a, _, _ := feeding(t, c.row)
+			a, _, _ := sourceWithReplicas(t, c.row)
 			given := answering("192.168.0.2:3306", 3306, map[string]string{"server_id": "2"})
 			given.sample.Server.ReportHost = c.host
 			a.nodes = append(a.nodes, given)
@@ -131,7 +131,7 @@ func TestAReplicaWithoutAnAddressIsWhereItsConnectionComesFrom(t *testing.T) {
 			"a socket of the source":               {model.Registry{Reading: denied}, []string{"localhost"}, ""},
 			"none that registered":                 {model.Registry{}, []string{"10.0.0.2:41000"}, ""}, // a backup of the binary log, perhaps
 		} {
-			a, by, _ := feeding(t)
+			a, by, _ := sourceWithReplicas(t)
 			by.slow.Registry = &c.registry
 			by.slow.Registry.At = time.Now()
 			for _, host := range c.from {
@@ -165,12 +165,12 @@ func TestWhoeverAnswersAsAReplicaHasToBeOne(t *testing.T) {
 			"one that has moved below another": {"10.0.0.3", 3, true},
 			"a replica of somebody else":       {"10.9.9.9", 7, false},
 		} {
-			a, _, _ := feeding(t, registration(2, "10.0.0.2"))
+			a, _, _ := sourceWithReplicas(t, registration(2, "10.0.0.2"))
 			a.followLeads(time.Now())
 			a.accept(a.nodes[1], time.Now())
 			a.nodes[1].follows(c.host, c.id)
 			a.nodes = append(a.nodes, answering("10.0.0.3:3306", 3306, map[string]string{"server_id": "3"}))
-			a.partImpostors()
+			a.dropImpostors()
 			if kept := len(a.nodes) == 3; kept != c.kept {
 				t.Errorf("%s: kept %v", name, kept)
 			}
@@ -183,10 +183,10 @@ func TestWhoeverAnswersAsAReplicaHasToBeOne(t *testing.T) {
 
 func TestAServerThatATrustedOneReplicatesFromIsAskedThoughItIsAReplicaToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, by, dialled := feeding(t, registration(2, "10.0.0.2"))
+		a, by, dialled := sourceWithReplicas(t, registration(2, "10.0.0.2"))
 		by.slow.Replication = &model.Replication{Sources: []model.Source{{Host: "10.0.0.2", Port: model.N(3306)}}}
 		a.followLeads(time.Now())
-		if *dialled == 0 || a.nodes[1].stranger {
+		if *dialled == 0 || a.nodes[1].untrusted {
 			t.Errorf("%+v", a.nodes[1])
 		}
 	})
@@ -202,19 +202,19 @@ func TestAReplicaThatLeftForGoodDisappears(t *testing.T) {
 			shown    bool
 		}{
 			"just now":                       {false, model.LinkUp, time.Minute, true},
-			"minutes ago":                    {false, model.LinkUp, unmetLife + time.Second, false},
-			"one that was watched":           {true, model.LinkUp, unmetLife + time.Second, true},
-			"one that was watched, long ago": {true, model.LinkUp, metLife + time.Second, false},
+			"minutes ago":                    {false, model.LinkUp, unsampledReplicaTTL + time.Second, false},
+			"one that was watched":           {true, model.LinkUp, unsampledReplicaTTL + time.Second, true},
+			"one that was watched, long ago": {true, model.LinkUp, sampledReplicaTTL + time.Second, false},
 			"the source is silent":           {true, model.LinkDown, time.Hour, true},
 		} {
-			a, by, _ := feeding(t, registration(2, "10.0.0.2"))
+			a, by, _ := sourceWithReplicas(t, registration(2, "10.0.0.2"))
 			by.since = now.Add(-24 * time.Hour)
 			a.followLeads(now)
 			if c.answered {
 				a.nodes[1].follows("10.0.0.1", 1)
 			}
 			a.nodes[1].link, by.link = model.LinkDown, c.source
-			if a.partReplicas(now.Add(c.after)); (len(a.nodes) == 2) != c.shown {
+			if a.expireReplicas(now.Add(c.after)); (len(a.nodes) == 2) != c.shown {
 				t.Errorf("%s: %s", name, a.others())
 			}
 		}
@@ -223,8 +223,8 @@ func TestAReplicaThatLeftForGoodDisappears(t *testing.T) {
 
 func TestAListThatIsNoLongerReadBringsNobodyBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, by, _ := feeding(t, registration(2, "10.0.0.2"))
-		by.slow.Registry.At = time.Now().Add(-2 * unmetLife)
+		a, by, _ := sourceWithReplicas(t, registration(2, "10.0.0.2"))
+		by.slow.Registry.At = time.Now().Add(-2 * unsampledReplicaTTL)
 		if a.followLeads(time.Now()); len(a.nodes) != 1 {
 			t.Errorf("%s", a.others())
 		}
@@ -234,16 +234,16 @@ func TestAListThatIsNoLongerReadBringsNobodyBack(t *testing.T) {
 func TestTheReplicasOfADeadSourceAreRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
-		a, by, dialled := feeding(t)
+		a, by, dialled := sourceWithReplicas(t)
 		by.link, by.sample = model.LinkDown, nil
-		a.clusters = roster.Clusters{{Name: roster.Plain, Histories: []string{"x"}, Asked: true, Nodes: []roster.Node{
+		a.clusters = roster.Clusters{{Name: roster.Plain, Histories: []string{"x"}, TracksAccepted: true, Nodes: []roster.Node{
 			{Address: by.address, Accepted: now},
 			{Address: "10.0.0.2:3306", Replica: now, Accepted: now},
 			{Address: "10.0.0.3:3306", Replica: now},
 			{Address: "10.0.0.4:3306", Replica: now, Accepted: now, Forgotten: now},
 			{Address: "10.0.0.5:3306", Replica: now.Add(-2 * rememberedFor), Accepted: now},
 		}}}
-		a.recall(now)
+		a.applyRoster(now)
 		if a.others() != "10.0.0.2:3306 10.0.0.3:3306" || *dialled != 2 {
 			t.Errorf("%s, %d pollers", a.others(), *dialled)
 		}
@@ -259,7 +259,7 @@ func TestReplicasOfAClusterAreFoundAndRemembered(t *testing.T) {
 			file := roster.File{Path: filepath.Join(t.TempDir(), "members.json")}
 			w := watch(t, Options{Seeds: c.Addresses()[:1], Roster: file, Interval: 200 * time.Millisecond, Driver: c.Driver})
 			w.within(20, "a replica that is not accepted", func(s *model.Snapshot) bool {
-				return len(s.Nodes) == 2 && s.Replica(s.Nodes[1]) && s.Nodes[1].Address == "report-db:3306" && s.Nodes[1].Failure != nil && s.Nodes[1].Failure.Kind == model.FailStranger
+				return len(s.Nodes) == 2 && s.IsReplica(s.Nodes[1]) && s.Nodes[1].Address == "report-db:3306" && s.Nodes[1].Failure != nil && s.Nodes[1].Failure.Kind == model.FailNotAccepted
 			})
 			w.stop()
 			known, err := file.Read()
@@ -272,9 +272,9 @@ func TestReplicasOfAClusterAreFoundAndRemembered(t *testing.T) {
 }
 
 // A known replica's connection may be seen before the replica has reported its source.
-func TestTheConnectionOfAKnownReplicaIsNoFurtherOne(t *testing.T) {
+func TestAKnownReplicaIsNotAddedTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, by, _ := feeding(t)
+		a, by, _ := sourceWithReplicas(t)
 		by.slow.Registry = &model.Registry{Reading: model.Reading{At: time.Now(), Error: "denied"}}
 		by.sample.Processes.Rows = []model.Process{{User: "repl", Host: "10.0.0.2:41000", Command: "Binlog Dump"}}
 		a.followLeads(time.Now())
@@ -284,7 +284,7 @@ func TestTheConnectionOfAKnownReplicaIsNoFurtherOne(t *testing.T) {
 		replica := answering("10.0.0.9:3307", 3307, map[string]string{"server_id": "2"})
 		a.nodes = append(a.nodes, replica)
 		replica.follows("10.0.0.1", 1)
-		a.partReplicas(time.Now())
+		a.expireReplicas(time.Now())
 		if a.others() != "10.0.0.9:3307" {
 			t.Errorf("still there: %q", a.others())
 		}

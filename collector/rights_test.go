@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 )
 
-func TestAnAccountForTextsMayUseDataAndNothingElse(t *testing.T) {
+func TestTheExplainAccountMayHaveDataPrivilegesOnly(t *testing.T) {
 	for grant, want := range map[string]bool{
 		"GRANT USAGE ON *.* TO `plans`@`%` IDENTIFIED BY PASSWORD '*A'":        true,
 		"GRANT SELECT, INSERT, UPDATE, DELETE, EXECUTE ON `shop`.* TO `p`@`%`": true,
@@ -28,7 +28,7 @@ func TestAnAccountForTextsMayUseDataAndNothingElse(t *testing.T) {
 		"GRANT EXECUTE ON PROCEDURE `shop`.`pay` TO `p`@`%`":                   false,
 		"GRANT SELECT (`id`), UPDATE ON `shop`.`orders` TO `p`@`%`":            false,
 	} {
-		if got := inspect.AboutData(grant); got != want {
+		if got := inspect.IsDataOnlyGrant(grant); got != want {
 			t.Errorf("%s: %v", grant, got)
 		}
 	}

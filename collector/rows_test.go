@@ -16,7 +16,7 @@ func TestTheProcessListIsLongWhileSomebodyLooksAndShortOtherwise(t *testing.T) {
 		if c.looks {
 			a.c.Demand(model.SubjectProcesses | model.SubjectLocks)
 		}
-		if got := a.rows(); got != c.rows || got*c.nodes > c.most {
+		if got := a.rowLimit(); got != c.rows || got*c.nodes > c.most {
 			t.Errorf("%+v: %d rows a node", c, got)
 		}
 	}

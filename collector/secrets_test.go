@@ -13,7 +13,7 @@ import (
 )
 
 // rowWith returns a row with the statement in every column that holds SQL.
-func answered(columns []string, statement string) ask.Row {
+func rowWith(columns []string, statement string) ask.Row {
 	row := make(ask.Row, len(columns))
 	for i, name := range columns {
 		row[i] = driver.Value([]byte("1"))
@@ -30,36 +30,36 @@ func TestNoSecretOfAStatementReachesASampleOrAnInspection(t *testing.T) {
 		"CREATE USER app IDENTIFIED BY 'hunter2'", "SET PASSWORD FOR app = PASSWORD('hunter2')",
 		"ALTER USER app\nIDENTIFIED\n/* new */ BY 'hunter2'", "SELECT * FROM users WHERE password = 'hunter2' AND id = 3",
 	} {
-		for _, st := range []*ask.Statement{ask.Processes, ask.Glance, ask.Digests} {
+		for _, st := range []*ask.Statement{ask.Processes, ask.ShowProcesses, ask.Digests} {
 			for i := range st.Forms {
 				s := &model.Sample{}
 				st.Start(s)
-				st.Row(s, answered(st.Forms[i].Columns, statement))
-				spared(t, st.Name, s)
+				st.Row(s, rowWith(st.Forms[i].Columns, statement))
+				expectRedacted(t, st.Name, s)
 			}
 		}
-		for i := range inspect.InspectedForms {
-			row := answered(inspect.InspectedForms[i].Columns, statement)
-			spared(t, "inspected thread", inspect.Inspected(row))
-			spared(t, "whole statement", inspect.StatementText(row.Raw(8)))
+		for i := range inspect.ThreadForms {
+			row := rowWith(inspect.ThreadForms[i].Columns, statement)
+			expectRedacted(t, "inspected thread", inspect.ParseProcess(row))
+			expectRedacted(t, "whole statement", inspect.StatementText(row.Raw(8)))
 		}
-		for _, p := range inspect.InspectProbes {
+		for _, p := range inspect.Probes {
 			for i := range p.Forms {
 				found := &model.Inspection{}
-				p.Row(found, answered(p.Forms[i].Columns, statement))
+				p.Row(found, rowWith(p.Forms[i].Columns, statement))
 				if p == inspect.HistoryProbe {
-					spared(t, p.Name, found)
+					expectRedacted(t, p.Name, found)
 				}
 			}
 		}
 		x := &inspect.Explainer{Out: &model.Explanation{}, Text: statement}
 		x.Refuse("no plan")
-		spared(t, "explanation", x.Out)
+		expectRedacted(t, "explanation", x.Out)
 	}
 }
 
 // expectRedacted requires v to contain the statement without its secret.
-func spared(t *testing.T, what string, v any) {
+func expectRedacted(t *testing.T, what string, v any) {
 	t.Helper()
 	out, err := json.Marshal(v)
 	if err != nil {
@@ -75,12 +75,12 @@ func spared(t *testing.T, what string, v any) {
 func TestAPlanRepeatsNoSecret(t *testing.T) {
 	plan := "{\n  \"possible_keys\": [\"password\", \"id\"],\n  \"attached_condition\": \"u.password = 'hun\"ter2' and u.id = 3\",\n  \"rows\": 12\n}"
 	want := "{\n  \"possible_keys\": [\"password\", \"id\"],\n  \"attached_condition\": \"u.password = ********\"\n  \"rows\": 12\n}"
-	if got := inspect.HideInPlan(plan); got != want {
+	if got := inspect.RedactPlan(plan); got != want {
 		t.Errorf("shown as %s", got)
 	}
 }
 
-func TestALockThatAClientNamedIsNoSchema(t *testing.T) {
+func TestUserLocksAreNotShownAsSchemas(t *testing.T) {
 	for _, c := range [][3]string{
 		{"User lock", "import of Meier's", "GET_LOCK('import of Meier''s')"},
 		{"USER LEVEL LOCK", ".job", "GET_LOCK('job')"},

@@ -10,33 +10,33 @@ import (
 
 // Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and
 // findings need confirmation.
-type Settling struct{ calm, doubts int }
+type Settling struct{ complete, rechecks int }
 
 // maxRechecks is the number of extra snapshots that any rule needs to confirm a warning.
-const mostDoubts = 6
+const maxRechecks = 6
 
 // SettleLimit bounds Settle. It exceeds the timeout of a first connection attempt.
 const SettleLimit = 15 * time.Second
 
 // Done takes the next snapshot and reports whether to stop: three in a row had no first answer or discovery pending,
 // and no warning awaits confirmation.
-func (s *Settling) Over(now *model.Snapshot) bool {
-	if s.calm++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Awaited) {
-		s.calm = 0
+func (s *Settling) Done(now *model.Snapshot) bool {
+	if s.complete++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Connecting) {
+		s.complete = 0
 	}
-	if s.calm < 3 {
+	if s.complete < 3 {
 		return false
 	}
 	// The next snapshots confirm or clear what is suspected now.
-	s.doubts++
-	return now.Suspected < model.LevelWarning || s.doubts > mostDoubts
+	s.rechecks++
+	return now.Suspected < model.LevelWarning || s.rechecks > maxRechecks
 }
 
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.
 func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapshot {
 	ctx, enough := context.WithTimeout(ctx, SettleLimit)
 	defer enough()
-	for look := new(Settling); !look.Over(s); {
+	for look := new(Settling); !look.Done(s); {
 		select {
 		case next := <-c.Snapshots():
 			if next == nil {

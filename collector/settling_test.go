@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestALookEndsOnceAllHaveAnsweredAndNothingIsSuspected(t *testing.T) {
+func TestSettleEndsOnceAllAnswerAndNothingIsSuspected(t *testing.T) {
 	silent := &model.Snapshot{Nodes: []*model.Node{{Link: model.LinkConnecting}}}
 	doubtful := &model.Snapshot{Suspected: model.LevelCritical}
 	for name, c := range map[string]struct {
@@ -38,7 +38,7 @@ func TestALookEndsOnceAllHaveAnsweredAndNothingIsSuspected(t *testing.T) {
 	}
 }
 
-func TestALookAtServersThatIsBrokenOffKeepsWhatWasSeen(t *testing.T) {
+func TestAnInterruptedSettleKeepsTheLastSnapshot(t *testing.T) {
 	col, seen := &Collector{out: make(chan *model.Snapshot)}, &model.Snapshot{Looking: true}
 	close(col.out)
 	if col.Settle(t.Context(), seen) != seen {

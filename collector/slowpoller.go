@@ -15,14 +15,14 @@ import (
 
 // slowTimeout bounds one slow statement; the connection is closed after idleTimeout without use.
 const (
-	slowLimit = 10 * time.Second
-	lull      = 20 * time.Second
+	slowTimeout = 10 * time.Second
+	idleTimeout = 20 * time.Second
 )
 
 // cadence is how often a slow subject is read while hidden and while a pane shows it; 0 means never.
 type cadence struct {
 	statement       *ask.Statement
-	unseen, visible time.Duration
+	hidden, visible time.Duration
 	rows            int
 	// when, if set, must hold for the subject to be read while hidden.
 	when func(*model.Sample) bool
@@ -31,66 +31,66 @@ type cadence struct {
 	// urgent, if set, selects the visible interval when the diagnosis depends on the reading.
 	urgent func(*model.Sample) bool
 	// volatile reports whether a reading shows something that can break at any moment, and so is repeated every second.
-	lively func(*model.Slow) bool
+	volatile func(*model.Slow) bool
 	// expensive marks statements that scan lock queues: the longer they take, the less often they run.
-	hard bool
+	expensive bool
 }
 
 var cadences = []cadence{
-	{statement: ask.Replication, unseen: 10 * time.Second, visible: 10 * time.Second, lively: follower},
-	{statement: ask.Variables, unseen: 15 * time.Second, visible: 5 * time.Second},
-	{statement: ask.Registry, unseen: 10 * time.Second, visible: 10 * time.Second, when: feeds},
+	{statement: ask.Replication, hidden: 10 * time.Second, visible: 10 * time.Second, volatile: isReplica},
+	{statement: ask.Variables, hidden: 15 * time.Second, visible: 5 * time.Second},
+	{statement: ask.Registry, hidden: 10 * time.Second, visible: 10 * time.Second, when: hasReplicas},
 	{statement: ask.Settings, visible: 10 * time.Second},
-	{statement: ask.Members, unseen: time.Minute, visible: time.Minute},
-	{statement: ask.View, unseen: time.Minute, visible: time.Minute},
-	{statement: ask.Transactions, unseen: 5 * time.Second, visible: 2 * time.Second, rows: 200, urgent: load.ShowsStall, hard: true},
+	{statement: ask.Members, hidden: time.Minute, visible: time.Minute},
+	{statement: ask.View, hidden: time.Minute, visible: time.Minute},
+	{statement: ask.Transactions, hidden: 5 * time.Second, visible: 2 * time.Second, rows: 200, urgent: load.ShowsStall, expensive: true},
 	{statement: ask.Digests, visible: 5 * time.Second, rows: 200},
-	{statement: ask.Files, unseen: 10 * time.Minute, visible: 10 * time.Minute},
-	{statement: ask.Clock, unseen: 30 * time.Second, visible: 30 * time.Second},
-	{statement: ask.Locks, unseen: 5 * time.Second, visible: 2 * time.Second, rows: ask.LockRows, when: threads.ShowsWaits, urgent: load.ShowsStall, hard: true},
-	{statement: ask.Disks, unseen: 5 * time.Second, visible: 5 * time.Second, when: load.ShowsFullDisk},
-	{statement: ask.BinaryLogs, unseen: time.Minute, visible: time.Minute, unless: load.ShowsStall},
+	{statement: ask.Files, hidden: 10 * time.Minute, visible: 10 * time.Minute},
+	{statement: ask.Clock, hidden: 30 * time.Second, visible: 30 * time.Second},
+	{statement: ask.Locks, hidden: 5 * time.Second, visible: 2 * time.Second, rows: ask.LockRows, when: threads.ShowsWaits, urgent: load.ShowsStall, expensive: true},
+	{statement: ask.Disks, hidden: 5 * time.Second, visible: 5 * time.Second, when: load.ShowsFullDisk},
+	{statement: ask.BinaryLogs, hidden: time.Minute, visible: time.Minute, unless: load.ShowsStall},
 }
 
 // isReplica reports whether a server has a replication source or is in MySQL Group Replication.
-func follower(s *model.Slow) bool {
+func isReplica(s *model.Slow) bool {
 	return s.Replication != nil && (len(s.Replication.Sources) > 0 || len(s.Replication.Group) > 0)
 }
 
-func feeds(s *model.Sample) bool { return s.Dumps() > 0 }
+func hasReplicas(s *model.Sample) bool { return s.Dumps() > 0 }
 
 // An expensive reading waits expensiveFactor times its last duration: listing the waits for one row takes InnoDB
 // quadratic time.
 const (
-	costly  = 20
-	hardest = time.Minute
+	expensiveFactor      = 20
+	maxExpensiveInterval = time.Minute
 )
 
-// livelyPause is a little less than a second, so that no tick is missed.
-const livelyPause = 800 * time.Millisecond
+// volatileInterval is a little less than a second, so that no tick is missed.
+const volatileInterval = 800 * time.Millisecond
 
-type last struct {
-	at     time.Time
-	took   time.Duration
-	lively bool
+type lastRead struct {
+	at       time.Time
+	took     time.Duration
+	volatile bool
 }
 
-func (c *cadence) due(demand model.Subject, sample *model.Sample, before last, now time.Time) bool {
+func (c *cadence) due(demand model.Subject, sample *model.Sample, before lastRead, now time.Time) bool {
 	if c.unless != nil && (sample == nil || c.unless(sample)) {
 		return false
 	}
 	every := c.visible
 	if demand&c.statement.Subject == 0 && (c.urgent == nil || sample == nil || !c.urgent(sample)) {
-		every = c.unseen
+		every = c.hidden
 		if c.when != nil && (sample == nil || !c.when(sample)) {
 			return false
 		}
 	}
-	if before.lively {
-		every = min(every, livelyPause)
+	if before.volatile {
+		every = min(every, volatileInterval)
 	}
-	if c.hard {
-		every = max(every, min(costly*before.took, hardest))
+	if c.expensive {
+		every = max(every, min(expensiveFactor*before.took, maxExpensiveInterval))
 	}
 	return every > 0 && now.Sub(before.at) >= every
 }
@@ -103,9 +103,9 @@ type slowPoller struct {
 	demand  *atomic.Uint32
 	// wake receives every sample, so an unreachable server is left alone; refresh forces subjects to be reread.
 	wake    chan *model.Sample
-	again   chan model.Subject
+	refresh chan model.Subject
 	results chan<- slowResult
-	failed  map[string]failure // by link, position and error
+	failed  map[string]failedTransaction // by link, position and error
 }
 
 // slowResult is the outcome of reading one subject.
@@ -122,7 +122,7 @@ func (p *slowPoller) run(ctx context.Context) {
 	var (
 		s    *ask.Session
 		wait backoff
-		read = make(map[model.Subject]last, len(cadences))
+		read = make(map[model.Subject]lastRead, len(cadences))
 		used = time.Now()
 	)
 	defer func() { s.Close() }()
@@ -134,7 +134,7 @@ func (p *slowPoller) run(ctx context.Context) {
 		case sample = <-p.wake:
 		}
 		select { // a refresh is sent before the sample that caused it
-		case subjects := <-p.again:
+		case subjects := <-p.refresh:
 			for _, c := range cadences {
 				if subjects&c.statement.Subject != 0 {
 					delete(read, c.statement.Subject)
@@ -142,7 +142,7 @@ func (p *slowPoller) run(ctx context.Context) {
 			}
 		default:
 		}
-		if s != nil && time.Since(used) > lull {
+		if s != nil && time.Since(used) > idleTimeout {
 			s.Close()
 			s = nil
 		}
@@ -157,7 +157,7 @@ func (p *slowPoller) run(ctx context.Context) {
 			if !ok {
 				break
 			}
-			read[c.statement.Subject] = last{now, time.Since(now), c.lively != nil && c.lively(slow)}
+			read[c.statement.Subject] = lastRead{now, time.Since(now), c.volatile != nil && c.volatile(slow)}
 		}
 	}
 }
@@ -165,12 +165,12 @@ func (p *slowPoller) run(ctx context.Context) {
 // read reads one subject and sends the result. If ok is false, the connection was lost or reached another server, and
 // the remaining subjects wait for the next sample.
 func (p *slowPoller) read(ctx context.Context, s **ask.Session, c *cadence, wait *backoff, of *model.Sample) (slow *model.Slow, ok bool) {
-	ctx, cancel := context.WithTimeout(ctx, slowLimit)
+	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
 	r := slowResult{id: p.id, subject: c.statement.Subject}
 	begin := time.Now()
-	err := p.ask(ctx, s, c, &r.sample, of)
-	if errors.Is(err, errElsewhere) {
+	err := p.query(ctx, s, c, &r.sample, of)
+	if errors.Is(err, errOtherServer) {
 		r.elsewhere = true
 		select {
 		case p.results <- r:
@@ -187,7 +187,7 @@ func (p *slowPoller) read(ctx context.Context, s **ask.Session, c *cadence, wait
 		return nil, false
 	}
 	wait.reset()
-	ask.Describe(&r.sample, c.statement, begin, err)
+	ask.FinishReading(&r.sample, c.statement, begin, err)
 	if links := r.sample.Slow.Replication; links != nil {
 		p.readFailed(ctx, s, links.Sources)
 	}
@@ -204,7 +204,7 @@ func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []mo
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	before := p.failed
-	p.failed = map[string]failure{}
+	p.failed = map[string]failedTransaction{}
 	for i := range links {
 		l := &links[i]
 		if l.SQLError.Code == 0 || l.Applies != model.Off {
@@ -212,30 +212,30 @@ func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []mo
 		}
 		stop := l.Connection + l.Executed.String() + l.SQLError.Text
 		f := before[stop]
-		if f.does == nil && f.attempts < mostAttempts && *s != nil {
+		if f.statements == nil && f.attempts < maxRelayLogAttempts && *s != nil {
 			var err error
 			f.attempts++
-			if f.does, err = (*s).Failed(ctx, l); ask.Broken(err) {
+			if f.statements, err = (*s).FailedStatements(ctx, l); ask.Broken(err) {
 				(*s).Close()
 				*s = nil
 			}
 		}
-		l.Failed, p.failed[stop] = f.does, f
+		l.Failed, p.failed[stop] = f.statements, f
 	}
 }
 
 // failedTransaction caches what a link stopped at.
-type failure struct {
-	does     []string
-	attempts int
+type failedTransaction struct {
+	statements []string
+	attempts   int
 }
 
-const mostAttempts = 3
+const maxRelayLogAttempts = 3
 
 // errOtherServer indicates an address that alternates between servers.
-var errElsewhere = errors.New("a different server answers at this address")
+var errOtherServer = errors.New("a different server answers at this address")
 
-func (p *slowPoller) ask(ctx context.Context, s **ask.Session, c *cadence, sample, of *model.Sample) error {
+func (p *slowPoller) query(ctx context.Context, s **ask.Session, c *cadence, sample, of *model.Sample) error {
 	if *s == nil {
 		cfg, err := p.config(p.address)
 		if err != nil {
@@ -248,7 +248,7 @@ func (p *slowPoller) ask(ctx context.Context, s **ask.Session, c *cadence, sampl
 		*s = opened
 	}
 	if of != nil && (*s).Server.UUID != of.Server.UUID {
-		return errElsewhere
+		return errOtherServer
 	}
 	sample.Server = (*s).Server
 	return (*s).AskAll(ctx, c.statement, sample, c.rows)

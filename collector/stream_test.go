@@ -23,12 +23,12 @@ type stream []moment
 
 // moment is one tick.
 type moment struct {
-	At    time.Time       `json:"at"`
-	Faces map[string]face `json:"faces"` // by address
+	At    time.Time            `json:"at"`
+	Nodes map[string]nodeState `json:"faces"` // by address
 }
 
-// face is what one node showed at one tick.
-type face struct {
+// nodeState is what one node showed at one tick.
+type nodeState struct {
 	Link    model.Link     `json:"link"`
 	Failure *model.Failure `json:"failure,omitempty"`
 	Sample  *model.Sample  `json:"sample,omitempty"` // nil if unchanged; has only new slow readings
@@ -61,7 +61,7 @@ func readStream(t *testing.T, name string) stream {
 		if err := json.Unmarshal(lines.Bytes(), &m); err != nil {
 			t.Fatalf("%s, line %d: %v", name, len(out)+1, err)
 		}
-		for address, f := range m.Faces {
+		for address, f := range m.Nodes {
 			// Unchanged variables are stored without values.
 			if f.Sample != nil && f.Sample.Slow.Variables != nil {
 				if v := f.Sample.Slow.Variables; v.Values == nil {
@@ -98,7 +98,7 @@ func newSkewed(s stream, rng *rand.Rand) *skewed {
 // tick makes the snapshot of a moment.
 func (k *skewed) tick(i int) *model.Snapshot {
 	m := k.stream[i]
-	for _, address := range slices.Sorted(maps.Keys(m.Faces)) {
+	for _, address := range slices.Sorted(maps.Keys(m.Nodes)) {
 		if _, known := k.shown[address]; !known {
 			n := k.a.add(address)
 			n.expected, n.since = true, m.At
@@ -116,11 +116,11 @@ func (k *skewed) tick(i int) *model.Snapshot {
 // advance lets a node show a moment, unless it shows a later one already.
 func (k *skewed) advance(address string, to int) {
 	n := k.a.add(address)
-	var last face
+	var last nodeState
 	var sample *model.Sample
 	for k.shown[address] < to {
 		k.shown[address]++
-		last = k.stream[k.shown[address]].Faces[address]
+		last = k.stream[k.shown[address]].Nodes[address]
 		if s := last.Sample; s != nil {
 			sample = s
 			newer(&n.slow.Variables, s.Slow.Variables)
@@ -131,10 +131,10 @@ func (k *skewed) advance(address string, to int) {
 	}
 	switch {
 	case last.Link == model.LinkUp && sample != nil:
-		n.answered(sample)
+		n.recordSample(sample)
 	case last.Failure != nil:
 		f := *last.Failure
-		n.failed(&f)
+		n.recordFailure(&f)
 	case last.Link != "":
 		n.setLink(last.Link, k.stream[k.shown[address]].At)
 	}
@@ -176,7 +176,7 @@ func TestRecordedDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 // tick given the skew and the time that findings take to clear.
 func (s stream) stoodStill(at int) bool {
 	newest := func(i int) (most int64) {
-		for _, f := range s[i].Faces {
+		for _, f := range s[i].Nodes {
 			if f.Sample != nil {
 				most = max(most, f.Sample.Status.LastCommitted.V)
 			}
@@ -259,7 +259,7 @@ func splitIsFound(t *testing.T, s stream) {
 
 // parted reports whether a node says at this tick that it is not Primary.
 func (m moment) parted() bool {
-	for _, f := range m.Faces {
+	for _, f := range m.Nodes {
 		if f.Sample != nil && !f.Sample.Status.InPrimary() {
 			return true
 		}

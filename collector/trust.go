@@ -15,37 +15,37 @@ import (
 // and servers accepted earlier. Replicas can register any address, so they are untrusted too.
 
 // untrustedTTL is how long an untrusted member is shown after the group last listed it.
-const strangerLife = time.Minute
+const untrustedTTL = time.Minute
 
 // maxUntrusted caps untrusted members and untrusted replicas separately.
-const mostStrangers = 20
+const maxUntrusted = 20
 
 // addUntrusted adds a member, or a replica of fedBy, without polling it; admit decides on that. It returns nil at the
 // limit.
-func (a *assembler) arrive(address, fedBy string) *node {
-	alike := slices.DeleteFunc(a.nodes.strange(), func(n *node) bool { return (n.fedBy == "") != (fedBy == "") })
-	if len(alike) >= mostStrangers || len(a.nodes) >= mostLeads {
+func (a *assembler) addUntrusted(address, fedBy string) *node {
+	alike := slices.DeleteFunc(a.nodes.untrusted(), func(n *node) bool { return (n.fedBy == "") != (fedBy == "") })
+	if len(alike) >= maxUntrusted || len(a.nodes) >= maxLeads {
 		return nil
 	}
-	n := &node{id: address, address: address, link: model.LinkConnecting, since: time.Now(), stranger: true, fedBy: fedBy, stop: func() {}}
+	n := &node{id: address, address: address, link: model.LinkConnecting, since: time.Now(), untrusted: true, fedBy: fedBy, stop: func() {}}
 	a.nodes = append(a.nodes, n)
-	a.looking = true
+	a.discovering = true
 	return n
 }
 
 // admit starts polling nodes that turn out to be trusted, and drops untrusted ones that the group no longer lists.
 func (a *assembler) admit(now time.Time) {
-	for _, n := range a.nodes.strange() {
+	for _, n := range a.nodes.untrusted() {
 		switch is, known := a.trusts(n); {
 		case is:
 			a.accept(n, now)
 		case !known:
-			a.looking = true
-		case n.fedBy == "" && a.nodes.anyUp() && now.Sub(n.member) > strangerLife:
+			a.discovering = true
+		case n.fedBy == "" && a.nodes.anyUp() && now.Sub(n.member) > untrustedTTL:
 			a.drop(n)
 		case n.failure == nil:
 			reason := "known only from " + n.namedBy() + ", so it was not sent the password"
-			n.failed(&model.Failure{Kind: model.FailStranger, Since: now, Text: n.address + ": " + reason, Reason: reason})
+			n.recordFailure(&model.Failure{Kind: model.FailNotAccepted, Since: now, Text: n.address + ": " + reason, Reason: reason})
 		}
 	}
 }
@@ -57,9 +57,9 @@ func (n *node) namedBy() string {
 	return "the group"
 }
 
-func (ns nodes) strange() (out []*node) {
+func (ns nodes) untrusted() (out []*node) {
 	for _, n := range ns {
-		if n.stranger {
+		if n.untrusted {
 			out = append(out, n)
 		}
 	}
@@ -68,19 +68,19 @@ func (ns nodes) strange() (out []*node) {
 
 // accept trusts a node and starts polling it.
 func (a *assembler) accept(n *node, now time.Time) {
-	n.stranger, n.failure = false, nil
+	n.untrusted, n.failure = false, nil
 	n.setLink(model.LinkConnecting, now)
-	a.follow(n)
-	n.follow(n.fedBy != "")
-	n.ask(now, a.rows())
+	a.startPollers(n)
+	n.setLead(n.fedBy != "")
+	n.requestPoll(now, a.rowLimit())
 }
 
 // drainAccepted starts polling the nodes that the user has accepted since the last tick.
-func (a *assembler) takeAccepted() {
+func (a *assembler) drainAccepted() {
 	for {
 		select {
 		case id := <-a.c.accepted:
-			if i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.stranger && n.id == id }); i >= 0 {
+			if i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.untrusted && n.id == id }); i >= 0 {
 				a.accept(a.nodes[i], time.Now())
 			}
 		default:
@@ -92,27 +92,27 @@ func (a *assembler) takeAccepted() {
 // trusts reports whether a trusted server or person names the member; known is false while that
 // is being determined.
 func (a *assembler) trusts(n *node) (is, known bool) {
-	if a.vouched(n.address) {
+	if a.trustsAddress(n.address) {
 		return true, true
 	}
 	if n.fedBy != "" {
-		return false, a.recalled
+		return false, a.rosterLoaded
 	}
 	host, port, _ := net.SplitHostPort(n.address)
 	_, literal := netip.ParseAddr(host)
-	known = a.recalled
+	known = a.rosterLoaded
 	views := make([]*model.Node, len(a.nodes))
 	for i, o := range a.nodes {
 		views[i] = o.view(time.Now())
 	}
 	for i, by := range a.nodes {
-		if by.stranger || by.link != model.LinkUp {
+		if by.untrusted || by.link != model.LinkUp {
 			continue
 		}
 		// Check the cluster address both as of connecting and as it is now.
 		for _, p := range append(model.Peers(by.sample.Server.Peers, views[i].GroupPort()), views[i].Peers()...) {
 			// The port must match too, since any user of a host can listen on another one. Local users are trusted.
-			if _, serves, _ := net.SplitHostPort(clientAddress(views, p)); isElsewhere(p.Host, by.address) || port != serves && !isLoopback(p.Host) {
+			if _, serves, _ := net.SplitHostPort(clientAddress(views, p)); isServerLocal(p.Host, by.address) || port != serves && !isLoopback(p.Host) {
 				continue
 			}
 			if strings.EqualFold(p.Host, host) {
@@ -131,15 +131,15 @@ func (a *assembler) trusts(n *node) (is, known bool) {
 	return false, known
 }
 
-// vouched reports whether an address itself is trusted, whoever answers there.
-func (a *assembler) vouched(address string) bool {
+// trustsAddress reports whether an address itself is trusted, whoever answers there.
+func (a *assembler) trustsAddress(address string) bool {
 	return a.clusters.Accepted(address) || slices.Contains(a.c.options.Named, address) || a.nodes.isSource(address)
 }
 
 // isSource reports whether a trusted server replicates from an address.
 func (ns nodes) isSource(address string) bool {
 	return slices.ContainsFunc(ns, func(n *node) bool {
-		return slices.ContainsFunc(n.sources(), func(l model.Source) bool { return l.Address() == address && !isElsewhere(l.Host, n.address) })
+		return slices.ContainsFunc(n.sources(), func(l model.Source) bool { return l.Address() == address && !isServerLocal(l.Host, n.address) })
 	})
 }
 

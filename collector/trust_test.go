@@ -16,17 +16,17 @@ func TestMembersThatOnlyAServerNamesAreFewAndNotAsked(t *testing.T) {
 	a := newAssembler(t.Context(), New(Options{Driver: nil}))
 	a.spawn = func(func(context.Context)) context.CancelFunc { dialled++; return func() {} }
 	for i := range 5000 {
-		a.listed(fmt.Sprintf("10.6.%d.%d:3306", i/250, i%250))
+		a.addMember(fmt.Sprintf("10.6.%d.%d:3306", i/250, i%250))
 	}
-	if len(a.nodes) > mostStrangers || dialled > 0 {
+	if len(a.nodes) > maxUntrusted || dialled > 0 {
 		t.Errorf("%d nodes, %d pollers", len(a.nodes), dialled)
 	}
-	if a.listed("/var/run/mysqld/mysqld.sock") != nil {
+	if a.addMember("/var/run/mysqld/mysqld.sock") != nil {
 		t.Error("a server names a socket of this machine")
 	}
 	a.admit(time.Now())
 	for _, n := range a.nodes {
-		if n.failure == nil || n.failure.Kind != model.FailStranger {
+		if n.failure == nil || n.failure.Kind != model.FailNotAccepted {
 			t.Fatalf("%s: %+v", n.address, n.failure)
 		}
 	}
@@ -41,10 +41,10 @@ func TestOnlyTheServerOfATrustedHostIsTrusted(t *testing.T) {
 		"db3.example.org:3306": false, // whatever that name leads to now
 	} {
 		a := newAssembler(t.Context(), New(Options{Driver: nil}))
-		a.recalled = true
+		a.rosterLoaded = true
 		a.hosts["db2.example.org"], a.hosts["db3.example.org"] = lookup{[]string{"10.0.0.3"}, time.Now()}, lookup{[]string{"10.0.0.2"}, time.Now()}
 		a.nodes = []*node{answering("10.0.0.1:3306", 3306, map[string]string{"wsrep_cluster_address": "gcomm://10.0.0.1,10.0.0.2,db2.example.org"})}
-		if is, known := a.trusts(&node{id: address, address: address, stranger: true}); is != trusted || !known {
+		if is, known := a.trusts(&node{id: address, address: address, untrusted: true}); is != trusted || !known {
 			t.Errorf("%s: %v, %v", address, is, known)
 		}
 	}
@@ -62,8 +62,8 @@ func TestAServerNamesFewSourcesAndNoneOfThisMachine(t *testing.T) {
 	for i := range 5000 {
 		n.slow.Replication.Sources = append(n.slow.Replication.Sources, model.Source{Host: fmt.Sprintf("10.7.%d.%d", i/250, i%250), Port: model.N(3306)})
 	}
-	a.followOrigins(n)
-	if len(a.nodes) < 2 || len(a.nodes) > 1+mostSources {
+	a.followSources(n)
+	if len(a.nodes) < 2 || len(a.nodes) > 1+maxSources {
 		t.Errorf("%d nodes", len(a.nodes))
 	}
 	for _, o := range a.nodes[1:] {
@@ -76,11 +76,11 @@ func TestAServerNamesFewSourcesAndNoneOfThisMachine(t *testing.T) {
 // Right after connecting, only a server's wsrep_cluster_address is known.
 func TestMembersAreTrustedBeforeAServersVariablesAreRead(t *testing.T) {
 	a := newAssembler(t.Context(), New(Options{Driver: nil}))
-	a.recalled = true
+	a.rosterLoaded = true
 	by := answering("10.0.0.1:13306", 13306, nil)
 	by.sample.Server.Peers = "gcomm://10.0.0.1,10.0.0.2"
 	a.nodes = []*node{by}
-	if is, known := a.trusts(&node{id: "10.0.0.2:13306", address: "10.0.0.2:13306", stranger: true}); !is || !known {
+	if is, known := a.trusts(&node{id: "10.0.0.2:13306", address: "10.0.0.2:13306", untrusted: true}); !is || !known {
 		t.Errorf("%v, %v", is, known)
 	}
 }

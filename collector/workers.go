@@ -8,7 +8,7 @@ import (
 )
 
 // setWorkersBusy sets the share of time since the last reading that each parallel applier spent in transactions.
-func employ(r, before *model.Replication) {
+func setWorkersBusy(r, before *model.Replication) {
 	if before == nil {
 		return
 	}
@@ -16,13 +16,13 @@ func employ(r, before *model.Replication) {
 		l := &r.Sources[i]
 		if j := slices.IndexFunc(before.Sources, func(o model.Source) bool { return o.Connection == l.Connection }); j >= 0 {
 			for k := range l.Workers {
-				l.Workers[k].Busy = busy(&l.Workers[k], before.Sources[j].Workers, r.At.Sub(before.At))
+				l.Workers[k].Busy = busyShare(&l.Workers[k], before.Sources[j].Workers, r.At.Sub(before.At))
 			}
 		}
 	}
 }
 
-func busy(w *model.Worker, before []model.Worker, since time.Duration) model.Real {
+func busyShare(w *model.Worker, before []model.Worker, since time.Duration) model.Real {
 	i := slices.IndexFunc(before, func(o model.Worker) bool { return o.ID == w.ID })
 	if i < 0 || since <= 0 || !w.Spent.Known || !before[i].Spent.Known || w.Done.V < before[i].Done.V || w.Spent.V < before[i].Spent.V {
 		return model.Real{} // a new or restarted thread

@@ -27,7 +27,7 @@ func TestAnApplierIsAsBusyAsItsTimeInTransactionsSays(t *testing.T) {
 			return &model.Replication{Reading: model.Reading{At: time.Unix(int64(seconds), 0)}, Sources: []model.Source{{Workers: w}}}
 		}
 		now := at(12, c.now)
-		employ(now, at(10, c.before))
+		setWorkersBusy(now, at(10, c.before))
 		if got := now.Sources[0].Workers[0].Busy; got != c.want {
 			t.Errorf("%s: %+v, not %+v", name, got, c.want)
 		}

@@ -23,13 +23,13 @@ type Command struct {
 }
 
 // placeholders lists the valid placeholders by scope.
-var marks = map[string][]string{
+var placeholders = map[string][]string{
 	"cluster": {"{cluster}"},
 	"node":    {"{cluster}", "{node}", "{host}", "{address}"},
 	"thread":  {"{cluster}", "{node}", "{host}", "{address}", "{thread}", "{user}", "{db}", "{query}"},
 }
 
-var markForm = regexp.MustCompile(`\{[a-z_]*\}`)
+var placeholderPattern = regexp.MustCompile(`\{[a-z_]*\}`)
 
 // checkCommands validates and normalises [[commands]]; data is the file's content.
 func (d *document) checkCommands(data []byte) error {
@@ -44,7 +44,7 @@ func (d *document) checkCommands(data []byte) error {
 			c.Key = strings.ToLower(c.Key) // F5, Ctrl+L
 		}
 		what, hint := "", ""
-		switch valid := marks[c.On]; {
+		switch valid := placeholders[c.On]; {
 		case c.Key == "" || c.Name == "" || len(c.Argv) == 0 || c.Argv[0] == "":
 			what = "needs key, name and command"
 		case valid == nil:
@@ -54,7 +54,7 @@ func (d *document) checkCommands(data []byte) error {
 		case keys[c.Key]:
 			what = "another command has the key " + c.Key
 		default:
-			if mark := strangeMark(c.Argv, valid); mark != "" {
+			if mark := unknownPlaceholder(c.Argv, valid); mark != "" {
 				what, hint = mark+" is not a placeholder of a command on a "+c.On, phrase.Hint(mark, valid)
 			}
 		}
@@ -67,9 +67,9 @@ func (d *document) checkCommands(data []byte) error {
 }
 
 // unknownPlaceholder returns the first placeholder that is not valid, or "".
-func strangeMark(words, valid []string) string {
+func unknownPlaceholder(words, valid []string) string {
 	for _, word := range words {
-		for _, mark := range markForm.FindAllString(word, -1) {
+		for _, mark := range placeholderPattern.FindAllString(word, -1) {
 			if !slices.Contains(valid, mark) {
 				return mark
 			}
@@ -83,7 +83,7 @@ func (d *document) checkOnFinding() error {
 	if argv != nil && (len(argv) == 0 || argv[0] == "") {
 		return &Error{Where: d.where("on_finding"), What: "names no program"}
 	}
-	if mark := strangeMark(argv, nil); mark != "" {
+	if mark := unknownPlaceholder(argv, nil); mark != "" {
 		return &Error{Where: d.where("on_finding"), What: mark + " is not expanded here", Hint: "the program receives the finding as JSON on standard input"}
 	}
 	return nil

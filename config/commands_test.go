@@ -26,7 +26,7 @@ func TestCommandsOfTheUserAreCheckedWithTheirLine(t *testing.T) {
 	}
 }
 
-func TestTheProgramThatHearsOfFindingsTakesNoPlaceholders(t *testing.T) {
+func TestOnFindingTakesNoPlaceholders(t *testing.T) {
 	for text, want := range map[string]string{
 		"on_finding = ['page', '--team', 'dba']": "",
 		"theme = 'dark'\non_finding = []":        "config.toml:2: on_finding: names no program",

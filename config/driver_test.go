@@ -13,7 +13,7 @@ import (
 )
 
 func TestTheDriverIsConfiguredForOneAddress(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config("[clusters.c]\nseeds = ['db1']\nport = 3310\naddress_map = { 'db1' = 'localhost:13306', '10.0.0.2:3306' = '/tunnel.sock' }\n")
 	target := w.resolve(Flags{User: "u", Password: "p"})
 	for asked, want := range map[string]string{
@@ -41,7 +41,7 @@ func TestTheDriverIsConfiguredForOneAddress(t *testing.T) {
 }
 
 func TestEncryptionOfAConnection(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config("[clusters.c]\nseeds = ['db1']\naddress_map = { 'db1' = 'localhost:13306' }\n")
 	ca := w.file("ca.pem", newAuthority(t).pem)
 	config := func(mode, addr string) *mysql.Config {
@@ -77,7 +77,7 @@ func TestPreferredTriesTLSOnEveryConnection(t *testing.T) {
 	defer l.Close() //nolint:errcheck // the end of the test
 	asked := make(chan bool, 2)
 	go greet(l, asked)
-	c, err := newWorld(t).resolve(Flags{}).Driver(l.Addr().String())
+	c, err := newTestEnv(t).resolve(Flags{}).Driver(l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ func (d *document) checkExplain(name string, e *explainAccount) error {
 }
 
 // explainer resolves the EXPLAIN account.
-func (r *resolver) explainer(ask asker) error {
+func (r *resolver) explainer(ask passwordSource) error {
 	e := &r.cluster.Explain
 	if e.User == nil {
 		return nil

@@ -10,15 +10,15 @@ import (
 )
 
 // testEnv is an isolated Env with its own home directory and variables. It runs no commands.
-type world struct {
+type testEnv struct {
 	Env
 	t    *testing.T
 	vars map[string]string
 }
 
-func newWorld(t *testing.T) *world {
+func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
-	w := &world{t: t, vars: map[string]string{}}
+	w := &testEnv{t: t, vars: map[string]string{}}
 	w.Env = Env{
 		Get:  func(name string) string { return w.vars[name] },
 		Home: t.TempDir(),
@@ -31,7 +31,7 @@ func newWorld(t *testing.T) *world {
 }
 
 // file writes a file below the home directory, for its owner only.
-func (w *world) file(name, text string) string {
+func (w *testEnv) file(name, text string) string {
 	w.t.Helper()
 	path := filepath.Join(w.Home, name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
@@ -43,9 +43,9 @@ func (w *world) file(name, text string) string {
 	return path
 }
 
-func (w *world) config(text string) string { return w.file(".config/galeratop/config.toml", text) }
+func (w *testEnv) config(text string) string { return w.file(".config/galeratop/config.toml", text) }
 
-func (w *world) resolve(f Flags) *Target {
+func (w *testEnv) resolve(f Flags) *Target {
 	w.t.Helper()
 	target, err := Resolve(w.t.Context(), f, w.Env)
 	if err != nil {
@@ -55,7 +55,7 @@ func (w *world) resolve(f Flags) *Target {
 }
 
 // refuses checks that Resolve fails with a usage error of one line that contains all the parts.
-func (w *world) refuses(f Flags, parts ...string) {
+func (w *testEnv) refuses(f Flags, parts ...string) {
 	w.t.Helper()
 	_, err := Resolve(w.t.Context(), f, w.Env)
 	var usage *Error

@@ -59,10 +59,10 @@ var (
 // checkHost validates host_command, host_names and the service section.
 func (d *document) checkHost(name string, c *clusterConfig) error {
 	where := func(key ...string) string { return d.where(append([]string{"clusters", name}, key...)...) }
-	if err := checkMarks(where("host_command"), c.HostCommand); err != nil {
+	if err := checkPlaceholders(where("host_command"), c.HostCommand); err != nil {
 		return err
 	}
-	if why := (host.Way{Prefix: c.HostCommand}).Check(); why != "" {
+	if why := (host.Transport{Prefix: c.HostCommand}).Check(); why != "" {
 		return &Error{Where: where("host_command"), What: why}
 	}
 	for _, from := range slices.Sorted(maps.Keys(c.HostNames)) {
@@ -88,7 +88,7 @@ func (d *document) checkHost(name string, c *clusterConfig) error {
 		if err != nil {
 			return &Error{Where: where("service", operation), What: err.Error()}
 		}
-		if err := checkMarks(where("service", operation), words); err != nil {
+		if err := checkPlaceholders(where("service", operation), words); err != nil {
 			return err
 		}
 	}
@@ -96,8 +96,8 @@ func (d *document) checkHost(name string, c *clusterConfig) error {
 }
 
 // checkPlaceholders rejects unknown placeholders.
-func checkMarks(where string, words []string) error {
-	mark := host.UnknownMark(words)
+func checkPlaceholders(where string, words []string) error {
+	mark := host.UnknownPlaceholder(words)
 	if mark == "" {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestHostCommandsAreCheckedWithTheFile(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	for text, parts := range map[string][]string{
 		"host_command = ['ssh', '{hots}']":                {"config.toml:2: clusters.x.host_command: {hots} is not a placeholder; did you mean {host}?"},
 		"host_command = ['ssh', '{host}', '{timeout}']":   {"{timeout} is not a placeholder; valid here: {host}, {limit}"},
@@ -34,8 +34,8 @@ func TestHostCommandsAreCheckedWithTheFile(t *testing.T) {
 	}
 }
 
-func TestServiceCommandsAreSplitLikeAShellDoesWithoutItsMeanings(t *testing.T) {
-	w := newWorld(t)
+func TestServiceCommandsAreSplitWithoutExpansion(t *testing.T) {
+	w := newTestEnv(t)
 	for line, want := range map[string]string{
 		`"systemctl start 'mariadb'"`:          "systemctl|start|mariadb",
 		`"docker  start {host}"`:               "docker|start|{host}",
@@ -47,7 +47,7 @@ func TestServiceCommandsAreSplitLikeAShellDoesWithoutItsMeanings(t *testing.T) {
 }
 
 func TestTheHostOfANodeIsTheOneThatIsNamedOrThatOfItsAddress(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config("[clusters.x]\nseeds = ['a']\nhost_names = { '10.0.0.1:3306' = 'galera-0', '10.0.0.2' = 'galera-1' }\n")
 	target := w.resolve(Flags{})
 	for address, want := range map[string]string{
@@ -58,8 +58,8 @@ func TestTheHostOfANodeIsTheOneThatIsNamedOrThatOfItsAddress(t *testing.T) {
 	}
 }
 
-func TestAWayThatStaysHereIsWarnedAboutWhereThereAreOtherHosts(t *testing.T) {
-	w := newWorld(t)
+func TestALocalHostCommandWarnsWithSeveralHosts(t *testing.T) {
+	w := newTestEnv(t)
 	for seeds, want := range map[string]int{"['a']": 0, "['a', 'b']": 1} {
 		for _, way := range []string{"[]", "['sudo', '-n']"} {
 			w.config("[clusters.x]\nseeds = " + seeds + "\nhost_command = " + way + "\n")

@@ -36,7 +36,7 @@ func encryptLogin(text string) []byte {
 const loginText = "[client]\nuser = \"c\"\npassword = \"p#1\\\"x\"\n[Shop]\nuser = \"s\"\nhost = \"db1\"\nport = 3307\n"
 
 func TestLoginPathIsStrongerThanOptionFilesAndWeakerThanFlags(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\nuser=file\nhost=filehost\n")
 	w.file(".mylogin.cnf", string(encryptLogin(loginText)))
 
@@ -55,20 +55,20 @@ func TestLoginPathIsStrongerThanOptionFilesAndWeakerThanFlags(t *testing.T) {
 }
 
 func TestLoginPathFileIsFoundByTheEnvironment(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.vars["MYSQL_TEST_LOGIN_FILE"] = w.file("elsewhere", string(encryptLogin(loginText)))
 	equal(t, "user", w.resolve(Flags{}).User, "c")
 }
 
 func TestAnUnknownLoginPathIsAnError(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.refuses(Flags{LoginPath: "nope"}, "--login-path: login path nope is not in", ".mylogin.cnf", "mysql_config_editor print --all")
 	w.config("[clusters.x]\nlogin_path = 'gone'\n")
 	w.refuses(Flags{}, "config.toml:2: clusters.x.login_path: login path gone is not in")
 }
 
 func TestALoginPathFileThatOthersMayReadIsIgnored(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	path := w.file(".mylogin.cnf", string(encryptLogin(loginText)))
 	if err := os.Chmod(path, 0o644); err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestALoginPathFileThatOthersMayReadIsIgnored(t *testing.T) {
 }
 
 func TestADamagedLoginPathFileIsAnError(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	whole := encryptLogin(loginText)
 	flipped := bytes.Clone(whole)
 	flipped[40] ^= 1
@@ -104,7 +104,7 @@ func TestADamagedLoginPathFileIsAnError(t *testing.T) {
 }
 
 func TestAnEmptyLoginPathFileHoldsNothing(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".mylogin.cnf", "")
 	equal(t, "user", w.resolve(Flags{}).User, "me")
 	w.file(".mylogin.cnf", string(encryptLogin("")))

@@ -38,11 +38,11 @@ type fileReader struct {
 
 // readOptional reads a standard option file, skipping it if it is missing or unreadable.
 func (r *fileReader) readOptional(path string) error {
-	return r.pass(path, r.read(path, 0))
+	return r.skipUnreadable(path, r.read(path, 0))
 }
 
 // skipUnreadable ignores a missing file and turns a permission error into a warning. Syntax errors (*Error) are kept.
-func (r *fileReader) pass(what string, err error) error {
+func (r *fileReader) skipUnreadable(what string, err error) error {
 	if _, inside := errors.AsType[*Error](err); inside {
 		return err
 	}
@@ -217,7 +217,7 @@ func (r *fileReader) directive(path string, num int, text string, depth int) err
 		return nil
 	}
 	if word == "include" {
-		return r.pass(at(path, num)+": "+arg, r.read(arg, depth+1))
+		return r.skipUnreadable(at(path, num)+": "+arg, r.read(arg, depth+1))
 	}
 	return r.includeDir(path, num, arg, depth)
 }
@@ -233,7 +233,7 @@ func (r *fileReader) includeDir(path string, num int, dir string, depth int) err
 			continue
 		}
 		file := filepath.Join(dir, e.Name())
-		if err := r.pass(at(path, num)+": "+file, r.read(file, depth+1)); err != nil {
+		if err := r.skipUnreadable(at(path, num)+": "+file, r.read(file, depth+1)); err != nil {
 			return err
 		}
 	}

@@ -116,7 +116,7 @@ func TestOptionFileSyntax(t *testing.T) {
 }
 
 func TestMalformedOptionFileNamesFileAndLine(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	for text, parts := range map[string][]string{
 		"\nhost=x\n":                       {".my.cnf:2: option host comes before any group", "[client]"},
 		"password = hunter2\n":             {".my.cnf:1: option password comes"},
@@ -141,14 +141,14 @@ func TestMalformedOptionFileNamesFileAndLine(t *testing.T) {
 }
 
 func TestKeysOfOtherProgramsArePassedOver(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\ndefault-character-set=utf8\nrefresh=nonsense\n[mysql]\nprompt=x\nno-auto-rehash\n"+
 		"[mysqld]\nport=1\n[galeratop]\nloose-future=1\n[mysqldump]\nuser=dump\n")
 	equal(t, "user", w.resolve(Flags{}).User, "me")
 }
 
 func TestALaterLineWinsWhateverItsGroup(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[galeratop]\nuser=a\n[client]\nuser=b\n[client-server]\nhost=c\n")
 	target := w.resolve(Flags{})
 	equal(t, "user", target.User, "b")
@@ -156,7 +156,7 @@ func TestALaterLineWinsWhateverItsGroup(t *testing.T) {
 }
 
 func TestGroupSuffixAddsGroups(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\nuser=a\n[client_Two]\nuser=b\n")
 	equal(t, "without", w.resolve(Flags{}).User, "a")
 	equal(t, "by flag", w.resolve(Flags{GroupSuffix: "_Two"}).User, "b")
@@ -165,7 +165,7 @@ func TestGroupSuffixAddsGroups(t *testing.T) {
 }
 
 func TestIncludesAreReadInPlace(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file("d/b.cnf", "[client]\nuser=b\nsocket=/s\n")
 	w.file("d/a.cnf", "[client]\nuser=a\n")
 	w.file("d/c.cnf~", "[client]\nuser=c\n")
@@ -179,7 +179,7 @@ func TestIncludesAreReadInPlace(t *testing.T) {
 }
 
 func TestAFileThatIncludesItselfEnds(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	path := filepath.Join(w.Home, "loop.cnf")
 	w.file("loop.cnf", "[client]\nuser=x\n!include "+path+"\n")
 	target := w.resolve(Flags{DefaultsFile: path})
@@ -188,7 +188,7 @@ func TestAFileThatIncludesItselfEnds(t *testing.T) {
 }
 
 func TestAWorldWritableFileIsIgnoredWithAWarning(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	path := w.file(".my.cnf", "[client]\nuser=evil\n")
 	if err := os.Chmod(path, 0o666); err != nil {
 		t.Fatal(err)
@@ -199,7 +199,7 @@ func TestAWorldWritableFileIsIgnoredWithAWarning(t *testing.T) {
 }
 
 func TestOptionFilesInTheOrderOfTheClient(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.GlobalFiles = []string{w.file("etc/my.cnf", "[client]\nuser=global\n"), w.file("etc/mysql/my.cnf", "[client]\nport=1\n")}
 	equal(t, "global", w.resolve(Flags{}).User, "global")
 	w.vars["MYSQL_HOME"] = filepath.Dir(w.file("mh/my.cnf", "[client]\nuser=mysqlhome\n"))

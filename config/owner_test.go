@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAConfigurationThatOthersCanWriteIsNotObeyed(t *testing.T) {
+func TestAConfigurationThatOthersCanWriteIsRejected(t *testing.T) {
 	for name, spoil := range map[string]func(file string) error{
 		"by its group":  func(file string) error { return os.Chmod(file, 0o620) },
 		"by everybody":  func(file string) error { return os.Chmod(file, 0o602) },
@@ -26,7 +26,7 @@ func TestAConfigurationThatOthersCanWriteIsNotObeyed(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newTestEnv(t)
 			file := w.config("[clusters.c]\nseeds = ['db']\npassword_command = 'touch /tmp/owned'\n")
 			if err := spoil(file); err != nil {
 				t.Fatal(err)
@@ -34,7 +34,7 @@ func TestAConfigurationThatOthersCanWriteIsNotObeyed(t *testing.T) {
 			w.refuses(Flags{Args: []string{"c"}}, "others can write to it", "chmod go-w")
 		})
 	}
-	w := newWorld(t)
+	w := newTestEnv(t)
 	if file := w.config("[clusters.c]\nseeds = ['db']\n"); os.Getuid() == 0 {
 		if err := os.Chown(file, 4711, -1); err != nil {
 			t.Fatal(err)
@@ -43,8 +43,8 @@ func TestAConfigurationThatOthersCanWriteIsNotObeyed(t *testing.T) {
 	}
 }
 
-func TestAConfigurationInTmpMayBeObeyed(t *testing.T) {
-	w := newWorld(t)
+func TestAConfigurationInAStickyDirectoryIsAccepted(t *testing.T) {
+	w := newTestEnv(t)
 	file := w.config("[clusters.c]\nseeds = ['db']\n")
 	if err := os.Chmod(filepath.Dir(file), 0o777|os.ModeSticky); err != nil {
 		t.Fatal(err)

@@ -122,8 +122,8 @@ func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
 	})
 }
 
-// asker gets a password from a command; where is the option that names it.
-type asker func(where string, argv []string) (string, error)
+// passwordSource gets a password from a command; where is the option that names it.
+type passwordSource func(where string, argv []string) (string, error)
 
 // resolver carries what the steps of resolve share.
 type resolver struct {
@@ -138,7 +138,7 @@ type resolver struct {
 }
 
 // resolve runs password commands through ask, or skips them if it is nil.
-func resolve(f *Flags, env Env, d *document, ask asker) (*Target, error) {
+func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error) {
 	name, hosts, err := f.choose(d)
 	if err != nil {
 		return nil, err
@@ -254,7 +254,7 @@ func (r *resolver) fill() {
 		t.History, _ = history.New(*address) // already validated
 	}
 	t.ServerDefaults, t.ServerUser = deref(r.cluster.Service.DefaultsFile), deref(r.cluster.Service.User)
-	if way := (host.Way{Prefix: t.HostCommand}); way.Known() && !way.Names() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
+	if way := (host.Transport{Prefix: t.HostCommand}); way.Known() && !way.PerHost() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
 		t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, "host_command")+" has no {host}: commands work only for nodes on this host")
 	}
 	t.User = cmp.Or(m["user"].value, r.env.User)
@@ -324,7 +324,7 @@ func (r *resolver) seed(a address) string {
 	if a.host != "localhost" || a.port != 0 || protocol == "TCP" {
 		return a.join(r.target.port)
 	}
-	if r.portIsMeant() && protocol != "SOCKET" {
+	if r.portIsExplicit() && protocol != "SOCKET" {
 		return a.join(r.target.port)
 	}
 	if s := r.merged["socket"].value; s != "" {
@@ -339,7 +339,7 @@ func (r *resolver) seed(a address) string {
 
 // portIsExplicit reports whether the port comes from the command line or the cluster's section, the only sources
 // specific to this connection.
-func (r *resolver) portIsMeant() bool {
+func (r *resolver) portIsExplicit() bool {
 	_, flag := r.layers[0]["port"]
 	_, cluster := r.layers[1]["port"]
 	return flag || cluster
@@ -360,14 +360,14 @@ func (r *resolver) encryption() error {
 }
 
 // credentials resolves the password. One on the command line overrides the password_command.
-func (r *resolver) credentials(ask asker) error {
+func (r *resolver) credentials(ask passwordSource) error {
 	t := r.target
 	s, fromFlags := r.layers[0]["password"]
 	if fromFlags && !s.bare && s.value != "" {
 		t.Warnings = append(t.Warnings, "--password: a password on the command line stays in the shell history, and was visible in the process list; "+
 			"use -p without a value, or ~/.my.cnf or a login path")
 	}
-	for key, value := range map[string]bool{"password": r.cluster.Password != nil, "history_url": t.History != nil && t.History.Secret()} {
+	for key, value := range map[string]bool{"password": r.cluster.Password != nil, "history_url": t.History != nil && t.History.HasCredentials()} {
 		if r.doc.readable && value {
 			t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, key)+" can be read by others; chmod 600 "+r.doc.path)
 		}

@@ -14,7 +14,7 @@ import (
 
 // TestPrecedence removes the sources one by one, highest precedence first.
 func TestPrecedence(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	flags := Flags{Args: []string{"c"}, User: "flag", Port: 1, Password: "flag"}
 	w.config("[clusters.c]\nseeds = ['db']\nuser = 'cluster'\nport = 2\npassword = 'cluster'\n[clusters.bare]\nseeds = ['db']\n")
 	w.file(".mylogin.cnf", string(encryptLogin("[client]\nuser=login\nport=3\npassword=login\n")))
@@ -41,8 +41,8 @@ func TestPrecedence(t *testing.T) {
 	check("built-in", "me", "3306", "")
 }
 
-func TestAnEmptyPasswordIsOneToo(t *testing.T) {
-	w := newWorld(t)
+func TestAnEmptyPasswordOverrides(t *testing.T) {
+	w := newTestEnv(t)
 	w.vars["MYSQL_PWD"] = "env"
 	w.file(".my.cnf", "[client]\npassword=\n")
 	equal(t, "by file", password(t, w.resolve(Flags{})), "")
@@ -51,7 +51,7 @@ func TestAnEmptyPasswordIsOneToo(t *testing.T) {
 }
 
 func TestAPasswordWithoutValueIsAskedFor(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\npassword=x\n")
 	equal(t, "-pVALUE", w.resolve(Flags{Password: "y"}).NeedsPassword(), false)
 	target := w.resolve(Flags{PasswordAsk: true})
@@ -64,7 +64,7 @@ func TestAPasswordWithoutValueIsAskedFor(t *testing.T) {
 }
 
 func TestHostsOfTheCommandLine(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\nport=3310\nhost=filehost\n")
 	w.vars["MYSQL_HOST"] = "envhost"
 	for _, c := range []struct {
@@ -91,7 +91,7 @@ func TestHostsOfTheCommandLine(t *testing.T) {
 }
 
 func TestLocalhostMeansTheSocketAsInTheClient(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	sock := filepath.Join(w.Home, "s")
 	l, err := net.Listen("unix", sock)
 	if err != nil {
@@ -122,7 +122,7 @@ func TestLocalhostMeansTheSocketAsInTheClient(t *testing.T) {
 }
 
 func TestSettingsOfTheConsole(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	target := w.resolve(Flags{})
 	equal(t, "refresh", target.Refresh, time.Second)
 	equal(t, "colour", target.NoColor, false)
@@ -144,7 +144,7 @@ func TestSettingsOfTheConsole(t *testing.T) {
 }
 
 func TestThePasswordIsNotShownByAnyPrintVerbOrEncoder(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	target := w.resolve(Flags{Password: "hunter2"})
 	out := fmt.Sprintf("%v %+v %#v", target, target, target)
 	out += fmt.Sprintf("%v %+v %#v", *target, *target, *target)
@@ -158,7 +158,7 @@ func TestThePasswordIsNotShownByAnyPrintVerbOrEncoder(t *testing.T) {
 }
 
 func TestOriginNamesWhereAnOptionCameFrom(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.vars["MYSQL_PWD"] = "x"
 	w.file(".my.cnf", "\n[client]\nuser=u\n")
 	target := w.resolve(Flags{Theme: "t"})

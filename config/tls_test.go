@@ -93,7 +93,7 @@ func handshake(t *testing.T, client *tls.Config, cert, key string) error {
 
 func TestEachModeVerifiesWhatTheClientVerifies(t *testing.T) {
 	ours, other := newAuthority(t), newAuthority(t)
-	w := newWorld(t)
+	w := newTestEnv(t)
 	ca := w.file("ca.pem", ours.pem)
 	for _, c := range []struct {
 		mode                        string
@@ -127,8 +127,8 @@ func TestEachModeVerifiesWhatTheClientVerifies(t *testing.T) {
 	}
 }
 
-func TestModeThatIsMeant(t *testing.T) {
-	w := newWorld(t)
+func TestImpliedSSLMode(t *testing.T) {
+	w := newTestEnv(t)
 	ca := w.file("ca.pem", newAuthority(t).pem)
 	for _, c := range []struct {
 		file  string
@@ -158,8 +158,8 @@ func TestModeThatIsMeant(t *testing.T) {
 }
 
 // The system CAs vouch for anyone who owns a domain.
-func TestToVerifyTakesAnAuthority(t *testing.T) {
-	w := newWorld(t)
+func TestVerificationRequiresACA(t *testing.T) {
+	w := newTestEnv(t)
 	for _, mode := range []string{SSLVerifyCA, SSLVerifyIdentity} {
 		w.refuses(Flags{SSLMode: mode}, "requires ssl-ca", "REQUIRED")
 	}
@@ -168,7 +168,7 @@ func TestToVerifyTakesAnAuthority(t *testing.T) {
 }
 
 func TestACertificateAuthorityThatIsNotUsedIsWarnedAbout(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	ca := w.file("ca.pem", newAuthority(t).pem)
 	target := w.resolve(Flags{SSLMode: "REQUIRED", SSLCA: ca})
 	contains(t, strings.Join(target.Warnings, " "), "--ssl-ca: ssl-ca is not used", "VERIFY_CA")
@@ -177,7 +177,7 @@ func TestACertificateAuthorityThatIsNotUsedIsWarnedAbout(t *testing.T) {
 }
 
 func TestUnusableCertificatesAreErrors(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	cert, key := newAuthority(t).issue("me")
 	certFile, keyFile, junk := w.file("c.pem", cert), w.file("k.pem", key), w.file("junk", "junk")
 	_, otherKey := newAuthority(t).issue("me")

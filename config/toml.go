@@ -169,7 +169,7 @@ func decodeError(path string, data []byte, err error) error {
 	if len(key) == 0 {
 		key = keyAt(data, row)
 	}
-	if want := wanted(key); want != "" {
+	if want := expectedType(key); want != "" {
 		return &Error{Where: at(path, row), What: strings.Join(key, ".") + " must be " + want}
 	}
 	what := strings.TrimPrefix(e.Error(), "toml: ")
@@ -251,7 +251,7 @@ func schemaStep(t reflect.Type, key string) (next reflect.Type, valid []string) 
 }
 
 // expectedType describes a key's type, or returns "" for an unknown key.
-func wanted(key []string) string {
+func expectedType(key []string) string {
 	t := inSchema(key)
 	if len(key) == 0 || t == nil {
 		return ""

@@ -36,7 +36,7 @@ seeds = ["t1"]
 `
 
 func TestAClusterIsResolvedFromItsSection(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config(shop)
 	w.file(".my.cnf", "[client]\nuser=file\nhost=filehost\nport=9\n[galeratop]\nrefresh=9s\nascii\n")
 	target := w.resolve(Flags{Args: []string{"shop-prod"}})
@@ -60,7 +60,7 @@ func TestAClusterIsResolvedFromItsSection(t *testing.T) {
 }
 
 func TestTheCommandLineIsStrongerThanTheCluster(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config(shop)
 	target := w.resolve(Flags{
 		Args: []string{"shop-prod"}, User: "u", Password: "p", Port: 1, Refresh: 3 * time.Second,
@@ -79,7 +79,7 @@ func TestTheCommandLineIsStrongerThanTheCluster(t *testing.T) {
 }
 
 func TestWhichClusterIsMeant(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config(shop)
 	seeds(t, w.resolve(Flags{}), "127.0.0.1:3306") // two clusters: neither
 	seeds(t, w.resolve(Flags{Args: []string{"test"}}), "t1:3306")
@@ -98,7 +98,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 }
 
 func TestSeedsOfAClusterWithoutSeeds(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file(".my.cnf", "[client]\nhost=filehost\nsocket=/file.sock\n")
 	for text, want := range map[string]string{
 		"nodes = ['n1', 'n2']":        "n1:3306 n2:3306",
@@ -115,7 +115,7 @@ func TestSeedsOfAClusterWithoutSeeds(t *testing.T) {
 }
 
 func TestMistakesInTheConfigurationNameFileLineAndKey(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	for text, parts := range map[string][]string{
 		"refesh = '1s'":                                    {"config.toml:1: unknown key refesh; did you mean refresh?"},
 		"\n[cluster.x]\nseeds=['a']":                       {"config.toml:2: unknown key cluster; did you mean clusters?"},
@@ -162,7 +162,7 @@ func TestMistakesInTheConfigurationNameFileLineAndKey(t *testing.T) {
 }
 
 func TestWhereTheConfigurationIs(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	equal(t, "below home", Path(w.Env), w.Home+"/.config/galeratop/config.toml")
 	w.vars["XDG_CONFIG_HOME"] = "relative"
 	equal(t, "relative is ignored", Path(w.Env), w.Home+"/.config/galeratop/config.toml")
@@ -176,7 +176,7 @@ func TestWhereTheConfigurationIs(t *testing.T) {
 }
 
 func TestFilesOfAClusterAreFound(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.file("shop.cnf", "[client]\nuser=tilde\n[client_b]\nuser=suffix\n")
 	w.file(".config/galeratop/near.cnf", "[client]\nuser=near\n")
 	w.file(".my.cnf", "[client]\nuser=wrong\n")
@@ -191,7 +191,7 @@ func TestFilesOfAClusterAreFound(t *testing.T) {
 }
 
 func TestPasswordCommand(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	var ran []string
 	w.Run = func(ctx context.Context, argv []string) ([]byte, error) {
 		if deadline, ok := ctx.Deadline(); !ok || time.Until(deadline) > commandTimeout {
@@ -218,7 +218,7 @@ func TestPasswordCommand(t *testing.T) {
 }
 
 func TestAFailingPasswordCommandSaysSo(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config("[clusters.c]\nseeds = ['x']\npassword_command = 'pw x'\n")
 	for want, run := range map[string]func(context.Context, []string) ([]byte, error){
 		"pw failed: broken":                      func(context.Context, []string) ([]byte, error) { return nil, errors.New("broken") },
@@ -243,7 +243,7 @@ func TestRealCommands(t *testing.T) {
 }
 
 func TestAPasswordInAReadableConfigurationIsWarnedAbout(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	path := w.config("[clusters.c]\nseeds = ['x']\npassword = 'p'\n")
 	equal(t, "private", len(w.resolve(Flags{}).Warnings), 0)
 	if err := os.Chmod(path, 0o644); err != nil {
@@ -253,7 +253,7 @@ func TestAPasswordInAReadableConfigurationIsWarnedAbout(t *testing.T) {
 }
 
 func TestHostCommandTellsNoneFromLocal(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config("[clusters.c]\nseeds = ['x']\n")
 	equal(t, "unset is nil", w.resolve(Flags{}).HostCommand == nil, true)
 	w.config("[clusters.c]\nseeds = ['x']\nhost_command = []\n")
@@ -274,7 +274,7 @@ func TestTheSampleIsValidAsItIsAndWithEverythingSwitchedOn(t *testing.T) {
 }
 
 func TestTheSampleIsWrittenOnceForItsOwner(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	path := Path(w.Env)
 	if err := WriteSample(path); err != nil {
 		t.Fatal(err)
@@ -295,7 +295,7 @@ func TestTheSampleIsWrittenOnceForItsOwner(t *testing.T) {
 }
 
 func TestCheckReportsEachClusterWithoutRunningCommands(t *testing.T) {
-	w := newWorld(t)
+	w := newTestEnv(t)
 	w.config(shop + "[clusters.vault]\nseeds = ['v']\npassword_command = 'pw'\n[clusters.lost]\ndefaults_file = '/does/not/exist'\n")
 	r, err := Check(w.Env, "")
 	if err != nil {

@@ -58,7 +58,7 @@ type Cluster struct {
 func (o *Options) defaults() error {
 	o.Nodes = cmp.Or(o.Nodes, 3)
 	if s := findScenario(o.Scenario); s != nil {
-		o.Nodes = max(o.Nodes, s.needs())
+		o.Nodes = max(o.Nodes, s.minNodes())
 		o.Arbitrator = o.Arbitrator || s.Arbitrator
 	}
 	o.Threads = cmp.Or(o.Threads, 40)
@@ -70,7 +70,7 @@ func (o *Options) defaults() error {
 	switch {
 	case o.Nodes < 1 || o.Nodes > 1000 || o.Threads < 0 || o.Threads > 100_000:
 		return errors.New("demo: 1 to 1000 nodes with up to 100000 threads each")
-	case group.Faces[o.Flavour] == nil:
+	case group.Profiles[o.Flavour] == nil:
 		return fmt.Errorf("demo: unknown flavour %q", o.Flavour)
 	case o.Scenario != "" && findScenario(o.Scenario) == nil:
 		return fmt.Errorf("demo: unknown scenario %q", o.Scenario)
@@ -85,7 +85,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	c := &Cluster{
 		speed: o.Speed, portless: o.Portless, done: make(chan struct{}),
-		protocol: protocol.Server{Version: group.Faces[o.Flavour].Greeting, User: User, Password: o.Password},
+		protocol: protocol.Server{Version: group.Profiles[o.Flavour].Greeting, User: User, Password: o.Password},
 	}
 	var failed error
 	c.mu.Lock()
@@ -97,7 +97,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 		}
 		return fmt.Sprintf("127.0.0.1:%d", h.port)
 	})
-	c.follow()
+	c.syncNetwork()
 	c.mu.Unlock()
 	if failed != nil {
 		_ = c.Close()
@@ -152,15 +152,15 @@ func (c *Cluster) Advance(d time.Duration) {
 			return
 		}
 		c.engine.Step()
-		c.follow()
-		c.tellStep()
+		c.syncNetwork()
+		c.notifyStep()
 	}
 }
 
 // syncNetwork opens and closes sockets to match the engine's state.
-func (c *Cluster) follow() {
+func (c *Cluster) syncNetwork() {
 	for _, h := range c.hosts {
-		h.follow()
+		h.syncNetwork()
 	}
 }
 
@@ -172,7 +172,7 @@ func (c *Cluster) Do(a Action) error {
 		return errors.New("demo: the cluster is closed")
 	}
 	err := act(c.engine, a)
-	c.follow()
+	c.syncNetwork()
 	return err
 }
 
@@ -202,7 +202,7 @@ func (c *Cluster) DSN(i int) string {
 func (c *Cluster) Narration() []group.Line {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.Clone(c.engine.Said)
+	return slices.Clone(c.engine.Narration)
 }
 
 // Now returns the elapsed simulated time.

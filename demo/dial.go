@@ -9,15 +9,15 @@ import (
 )
 
 // nopListener stands in for the open port of a portless node.
-type closed struct{}
+type nopListener struct{}
 
-func (closed) Accept() (net.Conn, error) { return nil, net.ErrClosed }
-func (closed) Close() error              { return nil }
-func (closed) Addr() net.Addr            { return &net.TCPAddr{} }
+func (nopListener) Accept() (net.Conn, error) { return nil, net.ErrClosed }
+func (nopListener) Close() error              { return nil }
+func (nopListener) Addr() net.Addr            { return &net.TCPAddr{} }
 
 // Dial connects a client to the node at an address, inside this process.
 func (c *Cluster) Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	h, away := c.at(address)
+	h, away := c.hostAt(address)
 	if away { // packets are dropped until the client times out
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -29,17 +29,17 @@ func (c *Cluster) Dial(ctx context.Context, network, address string) (net.Conn, 
 	}
 	near, far := net.Pipe()
 	c.callers++
-	h.handshake(caller{far, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: firstPort + ports + c.callers%ports}})
+	h.handshake(pipeConn{far, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: firstPort + ports + c.callers%ports}})
 	return near, nil
 }
 
 // pipeConn gives an in-process connection a unique client address.
-type caller struct {
+type pipeConn struct {
 	net.Conn
 	from net.Addr
 }
 
-func (c caller) RemoteAddr() net.Addr { return c.from }
+func (c pipeConn) RemoteAddr() net.Addr { return c.from }
 
 // Driver returns the driver configuration for the node at an address.
 func (c *Cluster) Driver(address string) (*mysql.Config, error) {
@@ -53,12 +53,12 @@ func (c *Cluster) Driver(address string) (*mysql.Config, error) {
 	return cfg, nil
 }
 
-func (c *Cluster) at(address string) (h *host, away bool) {
+func (c *Cluster) hostAt(address string) (h *host, away bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, h := range c.hosts {
 		if h.node.Address == address {
-			return h, h.node.Away
+			return h, h.node.SQLUnreachable
 		}
 	}
 	return nil, false

@@ -46,7 +46,7 @@ func (l *lab) act(a Action) *lab {
 }
 
 // wantStatus checks status variables, given as name, value pairs.
-func (l *lab) says(node string, pairs ...string) *lab {
+func (l *lab) wantStatus(node string, pairs ...string) *lab {
 	l.t.Helper()
 	for i := 0; i < len(pairs); i += 2 {
 		if got := l.status(node, pairs[i]); got != pairs[i+1] {
@@ -78,11 +78,11 @@ func TestACrashIsNoticedAfterTheSuspectTimeoutWhileWritesHang(t *testing.T) {
 	l := newLab(t, Options{Seed: 1}).after(time.Second)
 	l.do(Crash, "db2").after(2 * time.Second)
 	before := l.status("db1", "wsrep_last_committed")
-	l.says("db1", clusterStatus, "Primary", clusterSize, "3", comment, "Synced", readiness, "ON", evs, "OPERATIONAL")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "3", comment, "Synced", readiness, "ON", evs, "OPERATIONAL")
 	l.after(3200 * time.Millisecond)
-	l.says("db1", clusterSize, "3", evs, "GATHER", "wsrep_last_committed", before)
+	l.wantStatus("db1", clusterSize, "3", evs, "GATHER", "wsrep_last_committed", before)
 	l.after(2 * time.Second)
-	l.says("db1", clusterStatus, "Primary", clusterSize, "2", comment, "Synced", evs, "OPERATIONAL")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "2", comment, "Synced", evs, "OPERATIONAL")
 	if l.status("db1", "wsrep_last_committed") == before {
 		t.Error("writes still hang after the new view")
 	}
@@ -93,49 +93,49 @@ func TestNobodyJoinsAGroupThatHasYetToNoticeACrash(t *testing.T) {
 	l := newLab(t, Options{Seed: 1, Respawn: true}).after(time.Second)
 	l.do(Stop, "db1").after(time.Second).do(Launch, "db1").after(1950 * time.Millisecond)
 	l.do(Crash, "db2").after(5 * time.Second)
-	l.says("db3", clusterSize, "2").after(20 * time.Second)
-	l.says("db3", clusterSize, "3").says("db2", readiness, "ON")
+	l.wantStatus("db3", clusterSize, "2").after(20 * time.Second)
+	l.wantStatus("db3", clusterSize, "3").wantStatus("db2", readiness, "ON")
 }
 
 func TestTheMinorityOfAPartitionLosesThePrimaryComponent(t *testing.T) {
 	l := newLab(t, Options{Seed: 2}).after(time.Second)
 	history := l.status("db1", "wsrep_cluster_state_uuid")
 	l.act(Action{Do: Partition, Nodes: []string{"db3"}}).after(8 * time.Second)
-	l.says("db3", clusterStatus, "non-Primary", clusterSize, "1", confID, "18446744073709551615", readiness, "OFF",
+	l.wantStatus("db3", clusterStatus, "non-Primary", clusterSize, "1", confID, "18446744073709551615", readiness, "OFF",
 		"wsrep_local_state", "0", comment, "Initialized", "wsrep_connected", "ON", "wsrep_cluster_weight", "0",
 		"wsrep_cluster_state_uuid", history)
-	l.says("db1", clusterStatus, "Primary", clusterSize, "2", readiness, "ON")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "2", readiness, "ON")
 	if rows := l.Node("db3").Members; len(rows) != 3 {
 		t.Errorf("the minority's member table has %d rows, want the 3 of the last Primary view", len(rows))
 	}
 	l.do(Heal, "").after(12 * time.Second)
-	l.says("db3", clusterStatus, "Primary", clusterSize, "3", comment, "Synced", confID, l.status("db1", confID))
+	l.wantStatus("db3", clusterStatus, "Primary", clusterSize, "3", comment, "Synced", confID, l.status("db1", confID))
 }
 
 func TestACleanShutdownReformsTheGroupAtOnceDownToOneNode(t *testing.T) {
 	l := newLab(t, Options{Seed: 3}).after(time.Second)
-	l.do(Stop, "db3").says("db1", clusterStatus, "Primary", clusterSize, "2")
-	l.do(Stop, "db2").says("db1", clusterStatus, "Primary", clusterSize, "1", comment, "Synced")
+	l.do(Stop, "db3").wantStatus("db1", clusterStatus, "Primary", clusterSize, "2")
+	l.do(Stop, "db2").wantStatus("db1", clusterStatus, "Primary", clusterSize, "1", comment, "Synced")
 }
 
 func TestTwoNodesLoseQuorumWhenOneCrashesAndBootstrapRestoresIt(t *testing.T) {
 	l := newLab(t, Options{Nodes: 2, Seed: 4}).after(time.Second)
 	l.do(Crash, "db2").after(7 * time.Second)
-	l.says("db1", clusterStatus, "non-Primary", readiness, "OFF", clusterSize, "1")
+	l.wantStatus("db1", clusterStatus, "non-Primary", readiness, "OFF", clusterSize, "1")
 	l.do(Bootstrap, "db1").after(time.Second)
 	// pc.bootstrap does not reset conf_id.
-	l.says("db1", clusterStatus, "Primary", readiness, "ON", confID, "26", comment, "Synced")
+	l.wantStatus("db1", clusterStatus, "Primary", readiness, "ON", confID, "26", comment, "Synced")
 }
 
 func TestAnArbitratorVotesAndHasAnEmptyAddress(t *testing.T) {
 	l := newLab(t, Options{Nodes: 2, Arbitrator: true, Seed: 5}).after(time.Second)
-	l.says("db1", clusterSize, "3", "wsrep_cluster_weight", "3")
+	l.wantStatus("db1", clusterSize, "3", "wsrep_cluster_weight", "3")
 	if s := (model.Status{IncomingAddrs: l.status("db1", "wsrep_incoming_addresses")}); true {
 		if members, empty := s.Members(); len(members) != 2 || empty != 1 {
 			t.Errorf("addresses %q", s.IncomingAddrs)
 		}
 	}
-	l.do(Crash, "db2").after(7*time.Second).says("db1", clusterStatus, "Primary", clusterSize, "2")
+	l.do(Crash, "db2").after(7*time.Second).wantStatus("db1", clusterStatus, "Primary", clusterSize, "2")
 }
 
 func TestSeqnosAreTheGroupsAndNeverFall(t *testing.T) {
@@ -187,7 +187,7 @@ func TestASlowNodePausesTheGroupAndLetsGo(t *testing.T) {
 	}
 	l.act(Action{Do: Slow, Node: "db3", Value: 1}).after(3 * time.Second)
 	paused = l.Node("db1").Count.Paused
-	l.after(2*time.Second).says("db3", "wsrep_flow_control_requested", "false")
+	l.after(2*time.Second).wantStatus("db3", "wsrep_flow_control_requested", "false")
 	if l.Node("db1").Count.Paused != paused {
 		t.Error("still paused after the disk recovered")
 	}
@@ -214,12 +214,12 @@ func TestADesyncedNodeLagsWithoutPausingAnyone(t *testing.T) {
 	l := newLab(t, Options{Seed: 10}).after(time.Second)
 	sent := l.Node("db3").Count.FCSent
 	l.do(Desync, "db3").act(Action{Do: Slow, Node: "db3", Value: 0.01}).after(10 * time.Second)
-	l.says("db3", comment, "Donor/Desynced", "wsrep_desync_count", "1", clusterStatus, "Primary", readiness, "ON")
+	l.wantStatus("db3", comment, "Donor/Desynced", "wsrep_desync_count", "1", clusterStatus, "Primary", readiness, "ON")
 	if n := l.Node("db3"); n.Flow.Queue < 500 || n.Count.FCSent != sent || n.Flow.Requested {
 		t.Errorf("queue %d, requested %v", n.Flow.Queue, n.Flow.Requested)
 	}
-	l.act(Action{Do: Slow, Node: "db3", Value: 1}).do(Resync, "db3").says("db3", comment, "Joined")
-	l.after(5*time.Second).says("db3", comment, "Synced", "wsrep_desync_count", "0")
+	l.act(Action{Do: Slow, Node: "db3", Value: 1}).do(Resync, "db3").wantStatus("db3", comment, "Joined")
+	l.after(5*time.Second).wantStatus("db3", comment, "Synced", "wsrep_desync_count", "0")
 }
 
 func TestACrashedNodeComesBackByIST(t *testing.T) {
@@ -229,14 +229,14 @@ func TestACrashedNodeComesBackByIST(t *testing.T) {
 	if j := l.Node("db2").Join; j == nil || j.SST {
 		t.Fatalf("no IST: %+v", j)
 	}
-	l.says("db2", clusterStatus, "non-Primary", comment, "Joining", readiness, "OFF", clusterSize, "3", confID, l.status("db1", confID))
+	l.wantStatus("db2", clusterStatus, "non-Primary", comment, "Joining", readiness, "OFF", clusterSize, "3", confID, l.status("db1", confID))
 	if !l.Node("db2").Listening() {
 		t.Error("the port is closed during IST")
 	}
 	if got := l.status("db2", "wsrep_ist_receive_status"); got == "" {
 		t.Error("no wsrep_ist_receive_status")
 	}
-	l.after(15*time.Second).says("db2", clusterStatus, "Primary", comment, "Synced", readiness, "ON")
+	l.after(15*time.Second).wantStatus("db2", clusterStatus, "Primary", comment, "Synced", readiness, "ON")
 }
 
 func TestANodeWithoutAPositionGetsAnSSTWithItsPortShut(t *testing.T) {
@@ -247,31 +247,31 @@ func TestANodeWithoutAPositionGetsAnSSTWithItsPortShut(t *testing.T) {
 		t.Fatalf("join %+v, listening %v", n.Join, n.Listening())
 	}
 	donor := n.Join.Donor.Name
-	l.says(donor, comment, "Donor/Desynced", "wsrep_desync_count", "1", clusterSize, "3", clusterStatus, "Primary")
-	l.after(30*time.Second).says("db2", comment, "Synced").says(donor, comment, "Synced", "wsrep_desync_count", "0")
+	l.wantStatus(donor, comment, "Donor/Desynced", "wsrep_desync_count", "1", clusterSize, "3", clusterStatus, "Primary")
+	l.after(30*time.Second).wantStatus("db2", comment, "Synced").wantStatus(donor, comment, "Synced", "wsrep_desync_count", "0")
 }
 
 func TestANewNodeJoins(t *testing.T) {
 	l := newLab(t, Options{Seed: 13}).after(time.Second)
-	l.do(AddNode, "").after(40*time.Second).says("db4", comment, "Synced", clusterSize, "4")
+	l.do(AddNode, "").after(40*time.Second).wantStatus("db4", comment, "Synced", clusterSize, "4")
 }
 
 func TestAHungNodeIsDroppedAndFindsItsWayBack(t *testing.T) {
 	l := newLab(t, Options{Seed: 14}).after(time.Second)
-	l.do(Hang, "db2").after(8*time.Second).says("db1", clusterSize, "2", clusterStatus, "Primary")
-	l.do(Resume, "db2").says("db2", clusterStatus, "non-Primary")
-	l.after(15*time.Second).says("db2", clusterStatus, "Primary", comment, "Synced", clusterSize, "3")
+	l.do(Hang, "db2").after(8*time.Second).wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
+	l.do(Resume, "db2").wantStatus("db2", clusterStatus, "non-Primary")
+	l.after(15*time.Second).wantStatus("db2", clusterStatus, "Primary", comment, "Synced", clusterSize, "3")
 }
 
 func TestAllMembersOfTheLastPrimaryReformItWithoutBootstrap(t *testing.T) {
 	l := newLab(t, Options{Nodes: 4, Seed: 15}).after(time.Second)
 	l.act(Action{Do: Partition, Nodes: []string{"db3", "db4"}}).after(8 * time.Second)
 	for _, n := range []string{"db1", "db3"} {
-		l.says(n, clusterStatus, "non-Primary", clusterSize, "2")
+		l.wantStatus(n, clusterStatus, "non-Primary", clusterSize, "2")
 	}
 	l.do(Heal, "").after(10 * time.Second)
 	for _, n := range []string{"db1", "db2", "db3", "db4"} {
-		l.says(n, clusterStatus, "Primary", clusterSize, "4", comment, "Synced")
+		l.wantStatus(n, clusterStatus, "Primary", clusterSize, "4", comment, "Synced")
 	}
 }
 
@@ -280,17 +280,17 @@ func TestBootstrapOnBothSidesIsASplitBrainThatHealingDoesNotEnd(t *testing.T) {
 	l.act(Action{Do: Partition, Nodes: []string{"db3", "db4"}}).after(8 * time.Second)
 	l.do(Bootstrap, "db1").do(Bootstrap, "db3").after(2 * time.Second)
 	l.do(Heal, "").after(10 * time.Second)
-	l.says("db1", clusterStatus, "Primary", clusterSize, "2").says("db3", clusterStatus, "Primary", clusterSize, "2")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "2").wantStatus("db3", clusterStatus, "Primary", clusterSize, "2")
 	if l.status("db1", "wsrep_cluster_state_uuid") != l.status("db3", "wsrep_cluster_state_uuid") {
 		t.Error("the halves must share the history")
 	}
 }
 
-func TestAnEmptyGcommFoundsAClusterOfItsOwn(t *testing.T) {
+func TestAnEmptyGcommBootstrapsANewCluster(t *testing.T) {
 	l := newLab(t, Options{Seed: 22}).after(time.Second)
 	l.do(Stop, "db3").do(NewCluster, "db3").after(2 * time.Second)
-	l.says("db3", clusterStatus, "Primary", clusterSize, "1", confID, "1", comment, "Synced")
-	l.says("db1", clusterStatus, "Primary", clusterSize, "2")
+	l.wantStatus("db3", clusterStatus, "Primary", clusterSize, "1", confID, "1", comment, "Synced")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "2")
 	const uuid = "wsrep_cluster_state_uuid"
 	if l.status("db3", uuid) != l.status("db1", uuid) {
 		t.Error("old data keeps its history")
@@ -304,9 +304,9 @@ func TestAnEmptyGcommFoundsAClusterOfItsOwn(t *testing.T) {
 func TestAVotedOutNodeSaysSo(t *testing.T) {
 	l := newLab(t, Options{Seed: 17}).after(time.Second)
 	l.do(Evict, "db3").after(time.Second)
-	l.says("db3", clusterStatus, "Disconnected", "wsrep_local_state", "5", comment, "Inconsistent",
+	l.wantStatus("db3", clusterStatus, "Disconnected", "wsrep_local_state", "5", comment, "Inconsistent",
 		"wsrep_local_state_uuid", group.NilUUID, "wsrep_last_committed", "-1", clusterSize, "0", "wsrep_connected", "OFF")
-	l.says("db1", clusterStatus, "Primary", clusterSize, "2")
+	l.wantStatus("db1", clusterStatus, "Primary", clusterSize, "2")
 }
 
 func TestARunawayAndALockHolderPileUpThreads(t *testing.T) {
@@ -341,7 +341,7 @@ func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			l := newLab(t, Options{Seed: 20, Scenario: s.Name})
 			l.after(5 * time.Second)
-			l.isWhole()
+			l.wantHealthy()
 			if s.Name != "calm" && s.Steps[0].At > 10*time.Second {
 				t.Error("the incident takes too long to start")
 			}
@@ -351,8 +351,8 @@ func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
 			}
 			l.after(wait)
 			told := 0
-			for _, line := range l.Said {
-				if line.Text == s.Steps[0].Say {
+			for _, line := range l.Narration {
+				if line.Text == s.Steps[0].Narration {
 					told++
 				}
 			}

@@ -30,7 +30,7 @@ func (s *site) watch() <-chan *model.Snapshot {
 }
 
 // Each exercise raises the finding that the same failure raises on a real cluster.
-func TestTheCollectorFindsWhatThereIsToPractise(t *testing.T) {
+func TestRecoveryScenariosRaiseTheirFindings(t *testing.T) {
 	for scenario, want := range map[string]string{
 		"full-crash": "nobody-answers", "no-primary": "primary-unknown", "split-brain": "split-brain",
 		"accidental-bootstrap": "founded-alone", "evicted": "evicted",

@@ -39,14 +39,14 @@ func (w simulatedWorld) crash(nodes ...int) {
 }
 
 func (w simulatedWorld) stop(node int) {
-	if err := w.does(w.name(node), onhost.Stop); err != nil {
+	if err := w.operate(w.name(node), onhost.Stop); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
 func (w simulatedWorld) start(node int) error {
 	defer w.after(20 * time.Second)
-	return w.does(w.name(node), onhost.Start)
+	return w.operate(w.name(node), onhost.Start)
 }
 
 func (w simulatedWorld) launch(node int) {
@@ -54,10 +54,10 @@ func (w simulatedWorld) launch(node int) {
 	w.after(5 * time.Second)
 }
 
-func (w simulatedWorld) bootstrap(node int) error { return w.does(w.name(node), onhost.Bootstrap) }
+func (w simulatedWorld) bootstrap(node int) error { return w.operate(w.name(node), onhost.Bootstrap) }
 
 func (w simulatedWorld) file(node int) string {
-	return w.engine.Node(w.name(node)).Disk.InData(group.GrastateFile)
+	return w.engine.Node(w.name(node)).Disk.DataPath(group.GrastateFile)
 }
 
 func (w simulatedWorld) markSafe(node int) { w.run(w.name(node), "sed", "-i", setSafe, w.file(node)) }
@@ -116,7 +116,7 @@ func (w realWorld) look(node int) *onhost.State {
 	n := w.Node(node + 1)
 	address, _, _ := strings.Cut(n.Address, ":")
 	for {
-		s, err := onhost.Look(w.t.Context(), onhost.Way{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
+		s, err := onhost.Inspect(w.t.Context(), onhost.Transport{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
 		w.must(err)
 		// A server that another test is starting cannot be identified for a moment.
 		if s.Server.Known() {
@@ -126,7 +126,7 @@ func (w realWorld) look(node int) *onhost.State {
 }
 
 // hostStates describes the state files of all hosts, with UUIDs as letters in order of appearance.
-func keeps(w world) string {
+func hostStates(w world) string {
 	letters := map[string]string{}
 	var lines []string
 	for node := range 3 {
@@ -151,9 +151,9 @@ func keeps(w world) string {
 }
 
 // recordHostStates runs a sequence of failures and returns hostStates after each.
-func chronicle(t *testing.T, w world) map[string]string {
+func recordHostStates(t *testing.T, w world) map[string]string {
 	out := map[string]string{}
-	tell := func(when string) { out[when] = keeps(w) }
+	tell := func(when string) { out[when] = hostStates(w) }
 	says := func(node int, texts ...string) {
 		t.Helper()
 		log := strings.Join(w.look(node).Log.Value.Lines, "\n")
@@ -208,8 +208,8 @@ func chronicle(t *testing.T, w world) map[string]string {
 
 func TestSimulatedHostsKeepWhatRealOnesDo(t *testing.T) {
 	t.Parallel()
-	want := chronicle(t, realWorld{servers.Start(t, 3), t})
-	for when, got := range chronicle(t, simulatedWorld{newSite(t, Options{Seed: 61}).after(time.Second)}) {
+	want := recordHostStates(t, realWorld{servers.Start(t, 3), t})
+	for when, got := range recordHostStates(t, simulatedWorld{newSite(t, Options{Seed: 61}).after(time.Second)}) {
 		if got != want[when] {
 			t.Errorf("%s:\n%s\na real one:\n%s", when, got, want[when])
 		}

@@ -19,11 +19,11 @@ type site struct{ *cluster }
 
 func newSite(t *testing.T, o Options) *site { return &site{start(t, o)} }
 
-func (s *site) way() onhost.Way {
-	return onhost.Way{Prefix: []string{"ssh", "{host}"}, Through: s.RunOnHost}
+func (s *site) way() onhost.Transport {
+	return onhost.Transport{Prefix: []string{"ssh", "{host}"}, Through: s.RunOnHost}
 }
 
-func (s *site) facts() onhost.Facts { return onhost.Facts{Flavour: s.engine.Face.Flavour} }
+func (s *site) facts() onhost.Facts { return onhost.Facts{Flavour: s.engine.Profile.Flavour} }
 
 func (s *site) after(d time.Duration) *site {
 	s.Advance(d)
@@ -31,7 +31,7 @@ func (s *site) after(d time.Duration) *site {
 }
 
 // withClock runs do, and steps the clock whenever do waits for it.
-func (s *site) moving(do func()) {
+func (s *site) withClock(do func()) {
 	done := make(chan struct{})
 	go func() { defer close(done); do() }()
 	for {
@@ -53,7 +53,7 @@ func (s *site) moving(do func()) {
 
 func (s *site) look(node string) *onhost.State {
 	s.t.Helper()
-	st, err := onhost.Look(s.t.Context(), s.way(), node, s.facts())
+	st, err := onhost.Inspect(s.t.Context(), s.way(), node, s.facts())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -63,17 +63,17 @@ func (s *site) look(node string) *onhost.State {
 // run runs a command that must succeed.
 func (s *site) run(node string, argv ...string) string {
 	s.t.Helper()
-	out, err := s.tries(node, argv...)
+	out, err := s.tryRun(node, argv...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	return out
 }
 
-func (s *site) tries(node string, argv ...string) (string, error) {
+func (s *site) tryRun(node string, argv ...string) (string, error) {
 	var out *onhost.Output
 	var err error
-	s.moving(func() { out, err = s.way().Run(s.t.Context(), node, onhost.Command{Argv: argv, Limit: time.Minute}) })
+	s.withClock(func() { out, err = s.way().Run(s.t.Context(), node, onhost.Command{Argv: argv, Timeout: time.Minute}) })
 	if out == nil {
 		return "", err
 	}
@@ -81,11 +81,11 @@ func (s *site) tries(node string, argv ...string) (string, error) {
 }
 
 // operate runs a service operation.
-func (s *site) does(node string, op onhost.Operation) error {
+func (s *site) operate(node string, op onhost.Operation) error {
 	var err error
-	s.moving(func() {
+	s.withClock(func() {
 		var service *onhost.Service
-		if service, err = onhost.Detect(s.t.Context(), s.way(), node, s.engine.Face.Flavour, nil); err == nil {
+		if service, err = onhost.Detect(s.t.Context(), s.way(), node, s.engine.Profile.Flavour, nil); err == nil {
 			_, err = service.Do(s.t.Context(), s.way(), node, op, s.facts(), nil)
 		}
 	})
@@ -96,7 +96,7 @@ func (s *site) recovered(node string) onhost.Position {
 	s.t.Helper()
 	var p onhost.Position
 	var err error
-	s.moving(func() { p, err = onhost.Recover(s.t.Context(), s.way(), node, s.facts(), nil) })
+	s.withClock(func() { p, err = onhost.Recover(s.t.Context(), s.way(), node, s.facts(), nil) })
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -106,19 +106,19 @@ func (s *site) recovered(node string) onhost.Position {
 // lab gives access to the status assertions.
 func (s *site) lab() *lab { return &lab{s.engine, s.t} }
 
-func (s *site) whole() {
+func (s *site) wantHealthy() {
 	s.t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lab().isWhole()
+	s.lab().wantHealthy()
 }
 
-func (s *site) agree(want bool) {
+func (s *site) wantSameRows(want bool) {
 	s.t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	first := s.engine.Nodes[0]
-	got := !slices.ContainsFunc(s.engine.Nodes, func(n *group.Node) bool { return !n.Same(first) })
+	got := !slices.ContainsFunc(s.engine.Nodes, func(n *group.Node) bool { return !n.SameRows(first) })
 	if got != want {
 		for _, n := range s.engine.Nodes {
 			s.t.Logf("%s: %v", n.Name, n.Rows)
@@ -144,7 +144,7 @@ func TestAFullCrashIsRecoveredByHand(t *testing.T) {
 			positions := map[int64]string{}
 			for _, n := range []string{"db1", "db2", "db3"} {
 				st := s.look(n)
-				if g := st.Grastate.Value; st.Server.Value.Running || g == nil || g.Seqno != -1 || g.SafeToBootstrap || !g.History() {
+				if g := st.Grastate.Value; st.Server.Value.Running || g == nil || g.Seqno != -1 || g.SafeToBootstrap || !g.HasHistory() {
 					t.Errorf("%s: %+v %+v", n, st.Server, g)
 				}
 				if v := st.Gvwstate.Value; v == nil || len(v.Members) != 3 {
@@ -163,7 +163,7 @@ func TestAFullCrashIsRecoveredByHand(t *testing.T) {
 			if len(positions) != 3 || positions[best] != "db2" {
 				t.Fatalf("%v", positions)
 			}
-			if err := s.does("db2", onhost.Bootstrap); err == nil {
+			if err := s.operate("db2", onhost.Bootstrap); err == nil {
 				t.Error("a node that is not safe to bootstrap was bootstrapped")
 			}
 			s.logHas("db2", "It may not be safe to bootstrap")
@@ -173,15 +173,15 @@ func TestAFullCrashIsRecoveredByHand(t *testing.T) {
 				if n == "db2" {
 					op = onhost.Bootstrap
 				}
-				if err := s.does(n, op); err != nil {
+				if err := s.operate(n, op); err != nil {
 					t.Fatal(err)
 				}
 				s.after(5 * time.Second)
 			}
 			s.after(30 * time.Second)
 			s.logHas("db1", "Receiving IST")
-			s.whole()
-			s.agree(true)
+			s.wantHealthy()
+			s.wantSameRows(true)
 			if at := s.engine.Node("db1").Committed; at < best {
 				t.Errorf("the cluster is at %d and lost writes up to %d", at, best)
 			}
@@ -189,7 +189,7 @@ func TestAFullCrashIsRecoveredByHand(t *testing.T) {
 	}
 }
 
-func TestAFullCrashLeavesNoServerOfMoreThanThree(t *testing.T) {
+func TestAFullCrashStopsAllOfFiveServers(t *testing.T) {
 	s := newSite(t, Options{Seed: 57, Nodes: 5, Scenario: "full-crash"}).after(20 * time.Second)
 	for _, n := range []string{"db1", "db2", "db3", "db4", "db5"} {
 		if s.look(n).Server.Value.Running {
@@ -204,24 +204,24 @@ func TestAFullCrashLeavesNoServerOfMoreThanThree(t *testing.T) {
 	}
 }
 
-func TestToBootstrapTheWrongNodeLosesWrites(t *testing.T) {
+func TestBootstrappingTheWrongNodeLosesWrites(t *testing.T) {
 	s := newSite(t, Options{Seed: 43, Scenario: "full-crash"}).after(20 * time.Second)
 	s.run("db3", "sed", "-i", setSafe, "/var/lib/mysql-db3/grastate.dat")
-	if err := s.does("db3", onhost.Bootstrap); err != nil {
+	if err := s.operate("db3", onhost.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	// The most advanced node cannot join until the group has passed its seqno.
-	if err := s.does("db2", onhost.Start); err == nil {
+	if err := s.operate("db2", onhost.Start); err == nil {
 		t.Error("a node that is ahead of the group joined")
 	}
 	s.logHas("db2", "Reversing history")
 	// Afterwards it can, with rows that nobody else has.
 	s.after(time.Minute)
-	if err := s.does("db2", onhost.Start); err != nil {
+	if err := s.operate("db2", onhost.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.after(10 * time.Second)
-	s.agree(false)
+	s.wantSameRows(false)
 }
 
 func TestAKilledServerIsStartedAgainUnlessItWasToldToStop(t *testing.T) {
@@ -230,8 +230,8 @@ func TestAKilledServerIsStartedAgainUnlessItWasToldToStop(t *testing.T) {
 	if s.look("db2").Server.Value.Running {
 		t.Error("it still runs")
 	}
-	s.after(time.Minute).whole()
-	if err := s.does("db2", onhost.Kill); err != nil {
+	s.after(time.Minute).wantHealthy()
+	if err := s.operate("db2", onhost.Kill); err != nil {
 		t.Fatal(err)
 	}
 	if s.after(time.Minute).look("db2").Server.Value.Running {
@@ -246,21 +246,21 @@ func TestALastViewThatComesBackWholeRecoversByItself(t *testing.T) {
 	}
 	s.after(time.Minute)
 	for _, n := range []string{"db1", "db2"} {
-		if out, err := s.tries(n, "systemctl", "is-active", "mariadb"); err == nil || out != "activating\n" {
+		if out, err := s.tryRun(n, "systemctl", "is-active", "mariadb"); err == nil || out != "activating\n" {
 			t.Errorf("%s: %q %v", n, out, err)
 		}
 	}
-	if err := s.does("db3", onhost.Start); err != nil {
+	if err := s.operate("db3", onhost.Start); err != nil {
 		t.Fatal(err)
 	}
-	s.after(30 * time.Second).whole()
-	s.agree(true)
+	s.after(30 * time.Second).wantHealthy()
+	s.wantSameRows(true)
 }
 
 func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 	s := newSite(t, Options{Seed: 45}).after(time.Second)
 	for _, n := range []string{"db1", "db2", "db3"} {
-		if err := s.does(n, onhost.Stop); err != nil {
+		if err := s.operate(n, onhost.Stop); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -270,7 +270,7 @@ func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 			t.Errorf("%s: %+v", n, g)
 		}
 	}
-	if err := s.does("db3", onhost.Start); err == nil {
+	if err := s.operate("db3", onhost.Start); err == nil {
 		t.Error("it started without a peer")
 	}
 	s.logHas("db3", "failed to reach primary view")
@@ -279,29 +279,29 @@ func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 		t.Errorf("%+v", g)
 	}
 	for n, op := range map[string]onhost.Operation{"db3": onhost.Bootstrap} {
-		if err := s.does(n, op); err != nil {
+		if err := s.operate(n, op); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, n := range []string{"db1", "db2"} {
-		if err := s.does(n, onhost.Start); err != nil {
+		if err := s.operate(n, onhost.Start); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s.after(10 * time.Second).whole()
-	s.agree(true)
+	s.after(10 * time.Second).wantHealthy()
+	s.wantSameRows(true)
 }
 
-func TestNewClusterOnALivingMemberTakesItDown(t *testing.T) {
+func TestNewClusterOnARunningMemberTakesItDown(t *testing.T) {
 	s := newSite(t, Options{Seed: 46}).after(time.Second)
-	if _, err := s.tries("db2", "galera_new_cluster"); err == nil {
+	if _, err := s.tryRun("db2", "galera_new_cluster"); err == nil {
 		t.Error("it worked")
 	}
 	if st := s.look("db2"); st.Server.Value.Running {
 		t.Error("the server still runs")
 	}
 	s.logHas("db2", "It may not be safe to bootstrap")
-	if out, _ := s.tries("db2", "systemctl", "is-active", "mariadb"); out != "failed\n" {
+	if out, _ := s.tryRun("db2", "systemctl", "is-active", "mariadb"); out != "failed\n" {
 		t.Errorf("the unit is %q", out)
 	}
 }
@@ -310,7 +310,7 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 	s := newSite(t, Options{Seed: 47, Scenario: "full-crash"}).after(20 * time.Second)
 	before := s.recovered("db2").UUID
 	s.run("db2", "rm", "-f", "/var/lib/mysql-db2/grastate.dat")
-	if err := s.does("db2", onhost.Bootstrap); err != nil {
+	if err := s.operate("db2", onhost.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	s.mu.Lock()
@@ -319,7 +319,7 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 	if now == before {
 		t.Error("the history goes on")
 	}
-	if err := s.does("db1", onhost.Start); err != nil {
+	if err := s.operate("db1", onhost.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.logHas("db1", "SST received")
@@ -327,22 +327,22 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 
 func TestASplitBrainHealsByAFullCopyOnly(t *testing.T) {
 	restart := func(s *site, wipe bool) {
-		if err := s.does("db3", onhost.Stop); err != nil {
+		if err := s.operate("db3", onhost.Stop); err != nil {
 			t.Fatal(err)
 		}
 		s.after(30 * time.Second) // the other side gets ahead
 		if wipe {
 			s.run("db3", "rm", "/var/lib/mysql-db3/grastate.dat")
 		}
-		if err := s.does("db3", onhost.Start); err != nil {
+		if err := s.operate("db3", onhost.Start); err != nil {
 			t.Fatal(err)
 		}
-		s.after(30 * time.Second).whole()
+		s.after(30 * time.Second).wantHealthy()
 	}
 	wrong := newSite(t, Options{Seed: 48, Scenario: "split-brain"}).after(60 * time.Second)
 	restart(wrong, false)
 	wrong.logHas("db3", "Receiving IST")
-	wrong.agree(false)
+	wrong.wantSameRows(false)
 	sums := map[uint64]bool{}
 	for i := range 3 {
 		sums[wrong.engine.Nodes[i].Rows.Sum("shop.orders", -1)] = true
@@ -350,23 +350,23 @@ func TestASplitBrainHealsByAFullCopyOnly(t *testing.T) {
 	if len(sums) != 2 {
 		t.Errorf("%v, want two different ones", sums)
 	}
-	wrong.after(group.PartedFor + 10*time.Second)
+	wrong.after(group.VoteOutAfter + 10*time.Second)
 	wrong.mu.Lock()
-	wrong.lab().says("db3", comment, "Inconsistent")
+	wrong.lab().wantStatus("db3", comment, "Inconsistent")
 	wrong.mu.Unlock()
 
 	right := newSite(t, Options{Seed: 48, Scenario: "split-brain"}).after(60 * time.Second)
 	restart(right, true)
 	right.logHas("db3", "SST received")
-	right.agree(true)
+	right.wantSameRows(true)
 }
 
 func TestACopyOfTheDataKeepsWhatTheFullCopyReplaces(t *testing.T) {
 	s := newSite(t, Options{Seed: 49, Scenario: "evicted"}).after(20 * time.Second)
-	if err := s.does("db3", onhost.Stop); err != nil {
+	if err := s.operate("db3", onhost.Stop); err != nil {
 		t.Fatal(err)
 	}
-	if g := s.look("db3").Grastate.Value; g.History() || g.Seqno != -1 {
+	if g := s.look("db3").Grastate.Value; g.HasHistory() || g.Seqno != -1 {
 		t.Errorf("%+v", g)
 	}
 	p := s.recovered("db3")
@@ -378,43 +378,43 @@ func TestACopyOfTheDataKeepsWhatTheFullCopyReplaces(t *testing.T) {
 	if now := s.look("db3").Disk.Value.Free; before-now < group.DataSize {
 		t.Errorf("the copy took %d bytes", before-now)
 	}
-	if err := s.does("db3", onhost.Start); err != nil {
+	if err := s.operate("db3", onhost.Start); err != nil {
 		t.Fatal(err)
 	}
-	s.after(10 * time.Second).whole()
-	s.agree(true)
+	s.after(10 * time.Second).wantHealthy()
+	s.wantSameRows(true)
 	if k := s.engine.Node("db3").Disk.Files["/var/lib/mysql-db3.before/ibdata1"].Kept; k == nil || k.Committed != p.Seqno {
 		t.Errorf("%+v", k)
 	}
 	s.run("db3", "cp", "-a", "/var/lib/mysql-db3", "/var/lib/second")
-	if _, err := s.tries("db3", "cp", "-a", "/var/lib/mysql-db3", "/var/lib/third"); err == nil || !strings.Contains(err.Error(), "No space left") {
+	if _, err := s.tryRun("db3", "cp", "-a", "/var/lib/mysql-db3", "/var/lib/third"); err == nil || !strings.Contains(err.Error(), "No space left") {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestTheOtherPracticesEndWell(t *testing.T) {
+func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 	for name, heal := range map[string]func(s *site){
 		"no-primary": func(s *site) {
 			s.conn(0).do("SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
-			s.starts("db2", "db3")
+			s.startNodes("db2", "db3")
 		},
-		"crashed-node": func(s *site) { s.starts("db2"); s.logHas("db2", "Receiving IST") },
-		"needs-sst":    func(s *site) { s.starts("db3"); s.logHas("db3", "SST received") },
+		"crashed-node": func(s *site) { s.startNodes("db2"); s.logHas("db2", "Receiving IST") },
+		"needs-sst":    func(s *site) { s.startNodes("db3"); s.logHas("db3", "SST received") },
 		"evicted": func(s *site) {
-			if err := s.does("db3", onhost.Restart); err != nil {
+			if err := s.operate("db3", onhost.Restart); err != nil {
 				t.Error(err)
 			}
 			s.logHas("db3", "SST received")
 		},
 		"stale-sst": func(s *site) {
-			if err := s.does("db3", onhost.Start); err == nil {
+			if err := s.operate("db3", onhost.Start); err == nil {
 				t.Error("it started over the leftovers")
 			}
 			if left := s.look("db3").Leftovers.Value; !slices.Contains(left, "sst_in_progress") {
 				t.Errorf("%q", left)
 			}
 			s.run("db3", "rm", "-f", "/var/lib/mysql-db3/sst_in_progress")
-			s.starts("db3")
+			s.startNodes("db3")
 		},
 		"stuck-donor": func(s *site) {
 			scripts := s.look("db2").Server.Value.Scripts
@@ -423,31 +423,31 @@ func TestTheOtherPracticesEndWell(t *testing.T) {
 			}
 			s.run("db2", "kill", scripts[0])
 			s.run("db3", "rm", "-f", "/var/lib/mysql-db3/sst_in_progress")
-			s.starts("db3")
+			s.startNodes("db3")
 		},
 		"stuck-joiner": func(s *site) {
-			if out, _ := s.tries("db3", "systemctl", "is-active", "mariadb"); out != "activating\n" {
+			if out, _ := s.tryRun("db3", "systemctl", "is-active", "mariadb"); out != "activating\n" {
 				t.Errorf("the joiner is %q", out)
 			}
-			if err := s.does("db3", onhost.Stop); err != nil {
+			if err := s.operate("db3", onhost.Stop); err != nil {
 				t.Error(err)
 			}
 			s.run("db3", "rm", "-f", "/var/lib/mysql-db3/sst_in_progress")
-			s.starts("db3")
+			s.startNodes("db3")
 		},
 		"accidental-bootstrap": func(s *site) {
-			if why := s.look("db3").Founds.Value; why == "" {
+			if why := s.look("db3").Bootstraps.Value; why == "" {
 				t.Error("its option file founds no cluster")
 			}
 			s.after(40 * time.Second)
-			if err := s.does("db3", onhost.Stop); err != nil {
+			if err := s.operate("db3", onhost.Stop); err != nil {
 				t.Error(err)
 			}
-			if why := s.look("db3").Founds; why.Value != "" || !why.Known() {
+			if why := s.look("db3").Bootstraps; why.Value != "" || !why.Known() {
 				t.Errorf("%+v", why)
 			}
 			s.run("db3", "rm", "-f", "/var/lib/mysql-db3/grastate.dat")
-			s.starts("db3")
+			s.startNodes("db3")
 			s.logHas("db3", "SST received")
 		},
 		"rolling-restart": func(s *site) {
@@ -455,19 +455,19 @@ func TestTheOtherPracticesEndWell(t *testing.T) {
 				s.t.Errorf("%+v", l)
 			}
 			for _, n := range []string{"db1", "db2", "db3"} {
-				if err := s.does(n, onhost.Restart); err != nil {
+				if err := s.operate(n, onhost.Restart); err != nil {
 					t.Error(err)
 				}
 				s.logHas(n, "Receiving IST")
-				s.after(10 * time.Second).whole()
+				s.after(10 * time.Second).wantHealthy()
 			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t, Options{Seed: 50, Scenario: name}).after(30 * time.Second)
 			heal(s)
-			s.after(20 * time.Second).whole()
-			s.agree(true)
+			s.after(20 * time.Second).wantHealthy()
+			s.wantSameRows(true)
 			if len(s.look("db3").Leftovers.Value) > 0 {
 				t.Errorf("%+v", s.look("db3").Leftovers)
 			}
@@ -475,10 +475,10 @@ func TestTheOtherPracticesEndWell(t *testing.T) {
 	}
 }
 
-func (s *site) starts(nodes ...string) {
+func (s *site) startNodes(nodes ...string) {
 	s.t.Helper()
 	for _, n := range nodes {
-		if err := s.does(n, onhost.Start); err != nil {
+		if err := s.operate(n, onhost.Start); err != nil {
 			s.t.Fatal(err)
 		}
 	}
@@ -486,27 +486,27 @@ func (s *site) starts(nodes ...string) {
 
 func TestAHostThatIsLostCannotBeReached(t *testing.T) {
 	s := newSite(t, Options{Seed: 51, Scenario: "full-crash-lost"}).after(20 * time.Second)
-	_, err := onhost.Look(t.Context(), s.way(), "db3", s.facts())
+	_, err := onhost.Inspect(t.Context(), s.way(), "db3", s.facts())
 	var e *onhost.Error
-	if !errors.As(err, &e) || e.Kind != onhost.Reach || e.Begun {
+	if !errors.As(err, &e) || e.Kind != onhost.Unreachable || e.Begun {
 		t.Errorf("%v", err)
 	}
-	if _, err := s.tries("db9", "true"); !errors.As(err, &e) || e.Kind != onhost.Reach {
+	if _, err := s.tryRun("db9", "true"); !errors.As(err, &e) || e.Kind != onhost.Unreachable {
 		t.Errorf("%v", err)
 	}
-	if _, err := s.tries("db1", "reboot"); !errors.As(err, &e) || e.Kind != onhost.Missing {
+	if _, err := s.tryRun("db1", "reboot"); !errors.As(err, &e) || e.Kind != onhost.Missing {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestAStartGoesOnWhenItsCommandIsGivenUp(t *testing.T) {
+func TestAStartContinuesWhenItsCommandIsCancelled(t *testing.T) {
 	s := newSite(t, Options{Seed: 52, Scenario: "crashed-node"}).after(20 * time.Second)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := s.way().Run(ctx, "db2", onhost.Command{Argv: []string{"systemctl", "start", "mariadb"}}); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
-	s.after(20 * time.Second).whole()
+	s.after(20 * time.Second).wantHealthy()
 }
 
 func TestAHostCommandEndsWithTheSimulation(t *testing.T) {
@@ -574,22 +574,22 @@ func TestFilesAreChangedAsRecoveriesDoIt(t *testing.T) {
 		{"sed", "-i", "s/[/x/", dir + "/other"},
 		{"kill", "1"},
 	} {
-		if _, err := s.tries("db3", argv...); err == nil {
+		if _, err := s.tryRun("db3", argv...); err == nil {
 			t.Errorf("%q works", argv)
 		}
 	}
 }
 
-func TestDataThatAreMovedBackAreTheOldOnes(t *testing.T) {
+func TestARestoredDataDirectoryHasItsOldPosition(t *testing.T) {
 	s := newSite(t, Options{Seed: 55}).after(time.Second)
-	if err := s.does("db3", onhost.Stop); err != nil {
+	if err := s.operate("db3", onhost.Stop); err != nil {
 		t.Fatal(err)
 	}
 	const dir = "/var/lib/mysql-db3"
 	before := s.recovered("db3")
 	s.run("db3", "cp", "-a", dir, dir+".copy")
 	s.run("db3", "rm", "-rf", dir+"/ibdata1")
-	if p := s.recovered("db3"); p.History() {
+	if p := s.recovered("db3"); p.HasHistory() {
 		t.Errorf("%v without tables", p)
 	}
 	s.run("db3", "rm", "-rf", dir)
@@ -597,9 +597,9 @@ func TestDataThatAreMovedBackAreTheOldOnes(t *testing.T) {
 	if p := s.recovered("db3"); p != before {
 		t.Errorf("%v, want %v", p, before)
 	}
-	s.starts("db3")
-	s.after(10 * time.Second).whole()
-	s.agree(true)
+	s.startNodes("db3")
+	s.after(10 * time.Second).wantHealthy()
+	s.wantSameRows(true)
 }
 
 func FuzzCommandsOnAHost(f *testing.F) {
@@ -618,7 +618,7 @@ func FuzzCommandsOnAHost(f *testing.F) {
 		e := o.simulate(time.Unix(1_790_000_000, 0), func(*group.Node) string { return "10.0.0.1:3306" })
 		for _, name := range []string{"db1", "garb"} {
 			sh := &shell.Shell{Node: e.Node(name)}
-			_, more := sh.Login(name, strings.Fields(line))
+			_, more := sh.Run(name, strings.Fields(line))
 			for range 40 {
 				e.Step()
 				if more != nil {

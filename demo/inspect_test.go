@@ -16,7 +16,7 @@ import (
 
 func (c *cluster) inspector() *inspect.Inspector {
 	i := inspect.NewInspector(c.Driver)
-	i.Texts = c.Driver
+	i.ExplainDriver = c.Driver
 	return i
 }
 
@@ -47,7 +47,7 @@ func (c *cluster) find(what string, is func(*group.Thread) bool) *group.Thread {
 	return nil
 }
 
-func TestAThreadIsInspectedOnBothFaces(t *testing.T) {
+func TestAThreadIsInspectedOnBothFlavours(t *testing.T) {
 	for _, flavour := range []model.Flavour{group.MariaDB, group.PXC} {
 		c := start(t, Options{Flavour: flavour, Seed: 3, Scenario: "calm"})
 		c.act(Action{Do: Runaway, Node: "db1"})
@@ -62,13 +62,13 @@ func TestAThreadIsInspectedOnBothFaces(t *testing.T) {
 		if !slices.ContainsFunc(got.Attributes.Rows, func(a model.Attribute) bool { return a.Value == "nightly-report" }) {
 			t.Errorf("%s: attributes %+v", flavour, got.Attributes)
 		}
-		if len(got.History.Rows) != answer.PastStatements || got.History.Rows[0].Took == 0 || len(got.Metadata.Rows) != 1 {
+		if len(got.History.Rows) != answer.HistorySize || got.History.Rows[0].Took == 0 || len(got.Metadata.Rows) != 1 {
 			t.Errorf("%s: history %+v, metadata locks %+v", flavour, got.History, got.Metadata)
 		}
 	}
 }
 
-func TestAPlanIsReadFromTheRunningStatementOnBothFaces(t *testing.T) {
+func TestARunningStatementIsExplainedOnBothFlavours(t *testing.T) {
 	for _, flavour := range []model.Flavour{group.MariaDB, group.PXC} {
 		c := start(t, Options{Flavour: flavour, Seed: 3})
 		c.act(Action{Do: Runaway, Node: "db1"})
@@ -88,7 +88,7 @@ func TestAPlanIsReadFromTheRunningStatementOnBothFaces(t *testing.T) {
 	}
 }
 
-func TestAThreadThatIsNotTheSameIsNotTakenForIt(t *testing.T) {
+func TestAReusedThreadIDIsDetected(t *testing.T) {
 	c := start(t, Options{Seed: 3})
 	c.act(Action{Do: Runaway, Node: "db1"})
 	th := c.find("the runaway report", func(t *group.Thread) bool { return t.Role == group.RoleRunaway })

@@ -72,7 +72,7 @@ type conn struct {
 }
 
 // value returns the last column of the first row.
-func (c *conn) says(query string) string {
+func (c *conn) value(query string) string {
 	c.t.Helper()
 	rows, err := c.QueryContext(c.t.Context(), query)
 	if err != nil {
@@ -105,7 +105,7 @@ func (c *conn) do(query string) {
 }
 
 // wantError checks that the statement fails with this error number.
-func (c *conn) refuses(number uint16, query string) {
+func (c *conn) wantError(number uint16, query string) {
 	c.t.Helper()
 	_, err := c.ExecContext(c.t.Context(), query)
 	var e *mysql.MySQLError
@@ -115,7 +115,7 @@ func (c *conn) refuses(number uint16, query string) {
 }
 
 func serverOf(f model.Flavour) *model.Server {
-	release := model.ParseRelease(group.Faces[f].Version)
+	release := model.ParseRelease(group.Profiles[f].Version)
 	return &model.Server{Flavour: f, Release: release, PerfSchema: model.On}
 }
 
@@ -136,7 +136,7 @@ var mayBeEmpty = map[string]bool{
 	"commit times": true, "oldest binary log": true, "heartbeat tables": true, "registered replicas": true,
 }
 
-func TestEveryStatementOfTheCollectorIsAnsweredOnBothFaces(t *testing.T) {
+func TestEveryCollectorStatementWorksOnBothFlavours(t *testing.T) {
 	for _, flavour := range []model.Flavour{group.MariaDB, group.PXC} {
 		c := start(t, Options{Flavour: flavour, Seed: 1})
 		c.Advance(3 * time.Second)
@@ -144,7 +144,7 @@ func TestEveryStatementOfTheCollectorIsAnsweredOnBothFaces(t *testing.T) {
 		for _, s := range ask.Statements() {
 			if form, ok := s.Form(serverOf(flavour)); ok {
 				answers, names := n.rows(form.Bounded(50))
-				if form.Some {
+				if form.ByName {
 					names = slices.DeleteFunc(slices.Clone(form.Columns), func(name string) bool { return !slices.Contains(names, name) })
 				}
 				if strings.Join(names, " ") != strings.Join(form.Columns, " ") {
@@ -202,7 +202,7 @@ func TestTheSimulatorAnswersLikeARealServer(t *testing.T) {
 				f := &s.Forms[i]
 				mine := len(f.Flavours) == 0 || slices.Contains(f.Flavours, model.FlavourMariaDB)
 				known := f.Since <= release && (f.Until == 0 || release < f.Until)
-				if mine && known && !f.Some && !strings.Contains(f.SQL, "performance_schema.processlist") {
+				if mine && known && !f.ByName && !strings.Contains(f.SQL, "performance_schema.processlist") {
 					queries = append(queries, f.Bounded(5))
 				}
 			}
@@ -252,7 +252,7 @@ func names(t *testing.T, dsn, query string) []string {
 }
 
 // An unsupported statement must not look like an empty result.
-func TestWhatTheSimulatorDoesNotKnowIsRefusedInTheServersNumbers(t *testing.T) {
+func TestUnsupportedStatementsFailWithServerErrorCodes(t *testing.T) {
 	n := start(t, Options{Seed: 3}).conn(0)
 	for query, number := range map[string]uint16{
 		"BLAH": protocol.ErrSyntax, "SELECT": protocol.ErrSyntax, "SELECT FROM WHERE": protocol.ErrSyntax, "SELECT SUM(ID) FROM information_schema.PROCESSLIST": protocol.ErrSyntax,
@@ -268,7 +268,7 @@ func TestWhatTheSimulatorDoesNotKnowIsRefusedInTheServersNumbers(t *testing.T) {
 		"SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=abc'": protocol.ErrBadArguments,
 		"USE nope": protocol.ErrBadSchema, "KILL 4294967000": protocol.ErrNoThread, "KILL 1": protocol.ErrKillDenied, "KILL QUERY ID 4242": protocol.ErrNoQuery,
 	} {
-		n.refuses(number, query)
+		n.wantError(number, query)
 	}
 }
 
@@ -289,7 +289,7 @@ func TestRowsAreChosenByTheTermsThatGaleratopUses(t *testing.T) {
 			t.Errorf("%s: %d rows, want %d", query, got, want)
 		}
 	}
-	if got := n.says("SELECT ID FROM information_schema.PROCESSLIST ORDER BY CASE WHEN ID IN (" + id + ") THEN -1 ELSE 0 END LIMIT 1"); got != id {
+	if got := n.value("SELECT ID FROM information_schema.PROCESSLIST ORDER BY CASE WHEN ID IN (" + id + ") THEN -1 ELSE 0 END LIMIT 1"); got != id {
 		t.Errorf("thread %s comes first, not %s", got, id)
 	}
 }
@@ -329,12 +329,12 @@ func TestKillEndsSimulatedThreads(t *testing.T) {
 		t.Error("KILL QUERY ended an idle transaction")
 	}
 	n.do("KILL CONNECTION " + holder)
-	if got := n.says("SELECT COMMAND FROM information_schema.PROCESSLIST WHERE ID = " + holder); got != "Killed" {
+	if got := n.value("SELECT COMMAND FROM information_schema.PROCESSLIST WHERE ID = " + holder); got != "Killed" {
 		t.Errorf("a large rollback shows %q", got)
 	}
 	c.Advance(8 * time.Second)
-	n.refuses(protocol.ErrNoThread, "KILL "+holder)
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'"); got != "0" {
+	n.wantError(protocol.ErrNoThread, "KILL "+holder)
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'"); got != "0" {
 		t.Errorf("%s threads still wait", got)
 	}
 }
@@ -342,13 +342,13 @@ func TestKillEndsSimulatedThreads(t *testing.T) {
 func TestKillEndsRealSessions(t *testing.T) {
 	c := start(t, Options{Seed: 6})
 	victim, killer := c.conn(0), c.conn(0)
-	id := victim.says("SELECT CONNECTION_ID()")
+	id := victim.value("SELECT CONNECTION_ID()")
 	result := make(chan error, 1)
 	go func() {
 		_, err := victim.ExecContext(t.Context(), "SELECT SLEEP(60)")
 		result <- err
 	}()
-	for killer.says("SELECT STATE FROM information_schema.PROCESSLIST WHERE ID = "+id) != "User sleep" {
+	for killer.value("SELECT STATE FROM information_schema.PROCESSLIST WHERE ID = "+id) != "User sleep" {
 		time.Sleep(time.Millisecond)
 	}
 	killer.do("KILL QUERY " + id)
@@ -366,23 +366,23 @@ func TestSetGlobalWorksOnTheGroup(t *testing.T) {
 	c := start(t, Options{Seed: 7})
 	n := c.conn(0)
 	n.do("SET GLOBAL wsrep_desync = ON")
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Donor/Desynced" {
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Donor/Desynced" {
 		t.Errorf("state %q", got)
 	}
-	if got := n.says("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'"); got != "ON" {
+	if got := n.value("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'"); got != "ON" {
 		t.Errorf("wsrep_desync %q", got)
 	}
 	n.do("SET GLOBAL wsrep_desync = 0")
 	c.Advance(time.Second)
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Synced" {
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Synced" {
 		t.Errorf("state %q", got)
 	}
 	n.do("SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=200; pc.weight=3'")
-	options := model.ProviderOptions(n.says("SHOW GLOBAL VARIABLES LIKE 'wsrep_provider_options'"))
+	options := model.ProviderOptions(n.value("SHOW GLOBAL VARIABLES LIKE 'wsrep_provider_options'"))
 	if options["gcs.fc_limit"] != "200" || options["pc.weight"] != "3" || options["gcs.fc_factor"] != "1.0" {
 		t.Errorf("options %v", options)
 	}
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"); got != "5" {
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"); got != "5" {
 		t.Errorf("weight %q", got)
 	}
 	n.do("SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'") // silently ignored
@@ -391,7 +391,7 @@ func TestSetGlobalWorksOnTheGroup(t *testing.T) {
 		t.Errorf("%d system threads", got)
 	}
 	n.do("SET GLOBAL wsrep_reject_queries = ALL")
-	n.refuses(protocol.ErrNotReady, "SELECT node_name FROM mysql.wsrep_cluster_members")
+	n.wantError(protocol.ErrNotReady, "SELECT node_name FROM mysql.wsrep_cluster_members")
 	n.do("SET GLOBAL wsrep_reject_queries = NONE")
 }
 
@@ -400,21 +400,21 @@ func TestANodeOutsideOfThePrimaryComponentRefusesDataAndKills(t *testing.T) {
 	n := c.conn(2)
 	n.do("SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
 	c.Advance(8 * time.Second)
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_status'"); got != "non-Primary" {
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_status'"); got != "non-Primary" {
 		t.Fatalf("status %q", got)
 	}
 	for _, q := range []string{"SELECT node_name FROM mysql.wsrep_cluster_members", "SELECT id FROM shop.orders", "KILL 77", "SHUTDOWN"} {
-		n.refuses(protocol.ErrNotReady, q)
+		n.wantError(protocol.ErrNotReady, q)
 	}
 	for _, q := range []string{"SELECT 1", "SHOW PROCESSLIST"} {
-		n.says(q)
+		n.value(q)
 	}
 	n.do("SET SESSION wsrep_dirty_reads = ON")
-	n.says("SELECT node_name FROM mysql.wsrep_cluster_members")
-	n.refuses(protocol.ErrNoThread, "KILL 77")
+	n.value("SELECT node_name FROM mysql.wsrep_cluster_members")
+	n.wantError(protocol.ErrNoThread, "KILL 77")
 	n.do("SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
 	c.Advance(time.Second)
-	if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_status'"); got != "Primary" {
+	if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_status'"); got != "Primary" {
 		t.Errorf("status %q after pc.bootstrap", got)
 	}
 }
@@ -424,7 +424,7 @@ func TestShutdownLeavesTheGroupAndClosesThePort(t *testing.T) {
 	gone, stays := c.conn(1), c.conn(0)
 	gone.do("SHUTDOWN")
 	c.Advance(100 * time.Millisecond)
-	if got := stays.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "2" {
+	if got := stays.value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "2" {
 		t.Errorf("size %q", got)
 	}
 	if !refused(t, c.Addresses()[1]) {
@@ -432,7 +432,7 @@ func TestShutdownLeavesTheGroupAndClosesThePort(t *testing.T) {
 	}
 	c.act(Action{Do: Launch, Node: "db2"})
 	c.Advance(20 * time.Second)
-	if got := c.conn(1).says("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Synced" {
+	if got := c.conn(1).value("SHOW GLOBAL STATUS LIKE 'wsrep_local_state_comment'"); got != "Synced" {
 		t.Errorf("state %q after the start", got)
 	}
 }
@@ -471,7 +471,7 @@ func TestACrashResetsConnections(t *testing.T) {
 func TestAHungNodeAcceptsButNeverAnswersUntilItResumes(t *testing.T) {
 	c := start(t, Options{Seed: 11})
 	n := c.conn(1)
-	n.says("SELECT 1")
+	n.value("SELECT 1")
 	c.act(Action{Do: Hang, Node: "db2"})
 	answer := make(chan error, 1)
 	go func() {
@@ -499,12 +499,12 @@ func TestAHungNodeAcceptsButNeverAnswersUntilItResumes(t *testing.T) {
 	}
 }
 
-func TestACrowdOfNodesServes(t *testing.T) {
+func TestThirtyNodesServeClients(t *testing.T) {
 	c := start(t, Options{Nodes: 30, Threads: 500, Seed: 12})
 	c.Advance(2 * time.Second)
 	for i := range 30 {
 		n := c.conn(i)
-		if got := n.says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "30" {
+		if got := n.value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "30" {
 			t.Fatalf("size %q", got)
 		}
 		if got, _ := n.rows("SHOW PROCESSLIST"); got < 500 {

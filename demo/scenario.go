@@ -18,21 +18,21 @@ type Scenario struct {
 	Every    time.Duration // repeat interval; 0: runs once
 	// RestartAfter is the delay before a service manager restarts a stopped server; 0: never. An earlier Launch takes
 	// precedence.
-	Supervised time.Duration
-	Nodes      int               // minimum; raised to include the nodes that the steps name
-	Arbitrator bool              // requires a garbd
-	Config     map[string]string // in every my.cnf
-	SST        time.Duration     // duration of an SST; 0: default
+	RestartAfter time.Duration
+	Nodes        int               // minimum; raised to include the nodes that the steps name
+	Arbitrator   bool              // requires a garbd
+	Config       map[string]string // in every my.cnf
+	SST          time.Duration     // duration of an SST; 0: default
 	// ResetConfID counts wsrep_cluster_conf_id from 0, as in a group recently restored from gvwstate.dat.
-	Young bool
-	Steps []Step
+	ResetConfID bool
+	Steps       []Step
 }
 
 // Step is a timed action, and the line that narrates it if it succeeds.
 type Step struct {
 	At time.Duration
 	Action
-	Say string
+	Narration string
 }
 
 const second = time.Second
@@ -49,7 +49,7 @@ type player struct {
 }
 
 // minNodes returns how many nodes the scenario requires.
-func (s *Scenario) needs() int {
+func (s *Scenario) minNodes() int {
 	least := s.Nodes
 	for _, step := range s.Steps {
 		for _, name := range append([]string{step.Node}, step.Nodes...) {
@@ -70,7 +70,7 @@ func (o *Options) simulate(birth time.Time, address func(*group.Node) string) *g
 	}
 	if s := findScenario(o.Scenario); s != nil {
 		made.SST = cmp.Or(o.SST, s.SST)
-		made.Supervised, made.Young, made.Config = s.Supervised, s.Young, s.Config
+		made.RestartAfter, made.ResetConfID, made.Config = s.RestartAfter, s.ResetConfID, s.Config
 		made.Script = (&player{scenario: s}).play
 	}
 	return group.New(made, birth, address)
@@ -93,7 +93,7 @@ func (p *player) play(e *group.Engine) {
 		step := p.scenario.Steps[p.next]
 		p.next++
 		if act(e, step.Action) == nil {
-			e.Say(step.Say)
+			e.Narrate(step.Narration)
 		}
 	}
 	if p.scenario.Every > 0 && at >= p.scenario.Every {

@@ -30,8 +30,8 @@ var recoveryScenarios = []Scenario{
 		// Nobody writes at night, so at first both sides have the same UUID, seqno and (with ResetConfID) conf_id: no
 		// counter in SHOW STATUS reveals the split.
 		Name: "split-brain", About: "an isolated node is bootstrapped: two Primary Components that both look healthy",
-		Practise: "choose the side to keep, stop the other, remove its grastate.dat and start it: full copy, never IST",
-		Young:    true, Steps: []Step{
+		Practise:    "choose the side to keep, stop the other, remove its grastate.dat and start it: full copy, never IST",
+		ResetConfID: true, Steps: []Step{
 			{6 * second, Action{Do: Load, Value: 0}, "it is night, nobody writes"},
 			{8 * second, Action{Do: Partition, Nodes: []string{"db3"}}, "the network between db3 and the others fails"},
 			{18 * second, Action{Do: Bootstrap, Node: "db3"}, "db3: an admin who sees only this node runs pc.bootstrap: split brain"},

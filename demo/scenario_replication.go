@@ -12,7 +12,7 @@ var replicationScenarios = []Scenario{
 	},
 	{
 		Name: "broken-link", About: "the link from the old master into the cluster breaks: a duplicate key", Every: 90 * second,
-		Supervised: 20 * second,
+		RestartAfter: 20 * second,
 		Steps: []Step{
 			{0, Action{Do: Follow, Node: "db2", Text: "old-master"}, "db2: replicates from the old master, as during a migration"},
 			{10 * second, Action{Do: BreakLink, Node: "db2", Value: 1062}, "db2: somebody wrote the same order into the cluster: the link breaks"},

@@ -4,7 +4,7 @@ package demo
 var settingScenarios = []Scenario{
 	{
 		Name: "gcomm", About: "a healthy cluster in which one node runs with gcomm://: its restart would bootstrap a second one",
-		Every: 110 * second, Nodes: 3, Supervised: 60 * second,
+		Every: 110 * second, Nodes: 3, RestartAfter: 60 * second,
 		Steps: []Step{
 			{6 * second, Action{Do: Stop, Node: "!db1"}, "all nodes but db1 are stopped for maintenance"},
 			// With an arbitrator in its view db1 would not be safe to bootstrap.
@@ -18,7 +18,7 @@ var settingScenarios = []Scenario{
 	},
 	{
 		Name: "rejecting", About: "wsrep_reject_queries was left on: a Synced node rejects all queries", Every: 80 * second,
-		Supervised: 20 * second,
+		RestartAfter: 20 * second,
 		Steps: []Step{
 			{8 * second, Action{Do: Set, Node: "db2", Text: "wsrep_reject_queries=ALL"}, "db2: is drained for maintenance"},
 			{65 * second, Action{Do: Set, Node: "db2", Text: "wsrep_reject_queries=NONE"}, "db2: somebody remembers to open it again"},
@@ -26,7 +26,7 @@ var settingScenarios = []Scenario{
 	},
 	{
 		Name: "drift", About: "settings were changed by hand on one node: they differ, some are dangerous, a restart would lose them",
-		Every: 120 * second, Supervised: 20 * second,
+		Every: 120 * second, RestartAfter: 20 * second,
 		Steps: []Step{
 			{2 * second, Action{Do: Set, Node: "db3", Text: "wsrep_provider_options=gcs.fc_limit=200"}, "db3: its flow-control limit is raised by hand"},
 			{3 * second, Action{Do: Set, Node: "db3", Text: "wsrep_max_ws_size=1073741824"}, "db3: its largest write-set is halved"},
@@ -38,7 +38,7 @@ var settingScenarios = []Scenario{
 	},
 	{
 		Name: "flush-status", About: "somebody's FLUSH STATUS zeroes averages and counters on all nodes at once", Every: 60 * second,
-		Supervised: 20 * second,
+		RestartAfter: 20 * second,
 		Steps: []Step{
 			{6 * second, Action{Do: Slow, Node: "db3", Value: 0.03}, "db3: its disk becomes slow"},
 			{10 * second, Action{Do: Flush, Node: "db2"}, "db2: a monitoring script runs FLUSH STATUS, which is replicated"},

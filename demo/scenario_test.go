@@ -13,24 +13,24 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// isWhole checks that everyone is Synced in one Primary Component.
-func (l *lab) isWhole() {
+// wantHealthy checks that everyone is Synced in one Primary Component.
+func (l *lab) wantHealthy() {
 	l.t.Helper()
 	if len(l.Views) != 1 || !l.Views[0].Primary || len(l.Views[0].Members) != len(l.Nodes) {
 		l.t.Errorf("at %s: %d components", l.Now, len(l.Views))
 	}
 	for _, n := range l.Nodes {
-		l.says(n.Name, clusterStatus, "Primary", comment, "Synced", "wsrep_desync_count", "0", readiness, "ON")
+		l.wantStatus(n.Name, clusterStatus, "Primary", comment, "Synced", "wsrep_desync_count", "0", readiness, "ON")
 	}
 }
 
-// asks runs one of the collector's statements and returns its rows as texts.
-func (l *lab) asks(node, statement string) [][]string {
+// query runs one of the collector's statements and returns its rows as texts.
+func (l *lab) query(node, statement string) [][]string {
 	l.t.Helper()
 	s := &answer.Session{Node: l.Node(node)}
 	s.Thread = &group.Thread{Node: s.Node, Real: s, Opened: group.NoTransaction}
 	i := slices.IndexFunc(ask.Statements(), func(st *ask.Statement) bool { return st.Name == statement })
-	form, ok := ask.Statements()[i].Form(serverOf(l.Face.Flavour))
+	form, ok := ask.Statements()[i].Form(serverOf(l.Profile.Flavour))
 	if !ok {
 		l.t.Fatalf("no form of %s", statement)
 	}
@@ -40,14 +40,14 @@ func (l *lab) asks(node, statement string) [][]string {
 	}
 	var out [][]string
 	for _, raw := range result.Rows {
-		row := asRead(raw)
+		row := decodeRow(raw)
 		out = append(out, row)
 	}
 	return out
 }
 
 // decodeRow decodes a text-protocol row; NULL becomes "".
-func asRead(raw []byte) (out []string) {
+func decodeRow(raw []byte) (out []string) {
 	for len(raw) > 0 {
 		length, head := int(raw[0]), 1
 		switch raw[0] {
@@ -77,10 +77,10 @@ func (l *lab) atLeast(node, name string, least float64) {
 }
 
 // wantThreads checks that at least least rows of the process list contain all texts.
-func (l *lab) waits(node string, least int, texts ...string) {
+func (l *lab) wantThreads(node string, least int, texts ...string) {
 	l.t.Helper()
 	count := 0
-	for _, row := range l.asks(node, "processes") {
+	for _, row := range l.query(node, "processes") {
 		line := strings.Join(row, "|")
 		if !slices.ContainsFunc(texts, func(t string) bool { return !strings.Contains(line, t) }) {
 			count++
@@ -94,7 +94,7 @@ func (l *lab) waits(node string, least int, texts ...string) {
 // variable returns a value from SHOW GLOBAL VARIABLES.
 func (l *lab) variable(node, name string) string {
 	l.t.Helper()
-	for _, row := range l.asks(node, "variables") {
+	for _, row := range l.query(node, "variables") {
 		if row[0] == name {
 			return row[1]
 		}
@@ -111,18 +111,18 @@ const (
 	recvQueue   = "wsrep_local_recv_queue"
 )
 
-func (l *lab) lost(size string, nodes ...string) {
+func (l *lab) wantNonPrimary(size string, nodes ...string) {
 	l.t.Helper()
 	for _, n := range nodes {
-		l.says(n, clusterStatus, "non-Primary", clusterSize, size, confID, noConf, readiness, "OFF",
+		l.wantStatus(n, clusterStatus, "non-Primary", clusterSize, size, confID, noConf, readiness, "OFF",
 			"wsrep_local_state", "0", "wsrep_connected", "ON", "wsrep_cluster_weight", "0")
 	}
 }
 
 // wantDonor checks that a node is Donor/Desynced for a reason other than wsrep_desync.
-func (l *lab) donor(node string) {
+func (l *lab) wantDonor(node string) {
 	l.t.Helper()
-	l.says(node, comment, "Donor/Desynced", desyncCount, "1", clusterStatus, "Primary", readiness, "ON")
+	l.wantStatus(node, comment, "Donor/Desynced", desyncCount, "1", clusterStatus, "Primary", readiness, "ON")
 	if got := l.variable(node, "wsrep_desync"); got != "OFF" {
 		l.t.Errorf("%s: wsrep_desync is %s", node, got)
 	}
@@ -135,29 +135,29 @@ var signatures = []struct {
 	from, to int // seconds
 	check    func(*lab)
 }{
-	{"hang", 16, 54, func(l *lab) { l.says("db1", clusterSize, "2", clusterStatus, "Primary") }},
+	{"hang", 16, 54, func(l *lab) { l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary") }},
 	{"split-brain", 20, 32, func(l *lab) {
 		// No counter tells the two sides apart.
 		for _, name := range []string{stateUUID, confID, committed, clusterStatus, comment, readiness} {
-			l.says("db3", name, l.status("db1", name))
+			l.wantStatus("db3", name, l.status("db1", name))
 		}
-		l.says("db1", clusterSize, "2", clusterStatus, "Primary", confID, "1").says("db3", clusterSize, "1", comment, "Synced")
+		l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary", confID, "1").wantStatus("db3", clusterSize, "1", comment, "Synced")
 	}},
 	{"split-brain", 40, 84, func(l *lab) {
-		l.says("db1", clusterSize, "2", clusterStatus, "Primary")
-		l.says("db3", clusterSize, "1", clusterStatus, "Primary", stateUUID, l.status("db1", stateUUID), readiness, "ON")
+		l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
+		l.wantStatus("db3", clusterSize, "1", clusterStatus, "Primary", stateUUID, l.status("db1", stateUUID), readiness, "ON")
 		l.atLeast("db1", "wsrep_replicated", 1)
 		l.atLeast("db3", "wsrep_replicated", 1)
 		if l.status("db1", committed) == l.status("db3", committed) {
 			l.t.Error("the sides do not part")
 		}
 	}},
-	{"quorum-lost", 16, 64, func(l *lab) { l.lost("1", "db1", "db2", "db3") }},
-	{"last-survivor", 16, 59, func(l *lab) { l.lost("1", "db1") }},
-	{"even-split", 16, 64, func(l *lab) { l.lost("2", "db1", "db2", "db3", "db4") }},
+	{"quorum-lost", 16, 64, func(l *lab) { l.wantNonPrimary("1", "db1", "db2", "db3") }},
+	{"last-survivor", 16, 59, func(l *lab) { l.wantNonPrimary("1", "db1") }},
+	{"even-split", 16, 64, func(l *lab) { l.wantNonPrimary("2", "db1", "db2", "db3", "db4") }},
 	{"second-cluster", 13, 69, func(l *lab) {
-		l.says("db3", clusterSize, "1", clusterStatus, "Primary", comment, "Synced", confID, "1")
-		l.says("db1", clusterSize, "2", clusterStatus, "Primary")
+		l.wantStatus("db3", clusterSize, "1", clusterStatus, "Primary", comment, "Synced", confID, "1")
+		l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
 		if l.status("db3", stateUUID) == l.status("db1", stateUUID) {
 			l.t.Error("an empty directory must begin a history")
 		}
@@ -166,15 +166,15 @@ var signatures = []struct {
 		}
 	}},
 	{"second-cluster-old-data", 13, 69, func(l *lab) {
-		l.says("db3", clusterSize, "1", clusterStatus, "Primary", confID, "1", stateUUID, l.status("db1", stateUUID))
-		l.says("db1", clusterSize, "2", clusterStatus, "Primary")
+		l.wantStatus("db3", clusterSize, "1", clusterStatus, "Primary", confID, "1", stateUUID, l.status("db1", stateUUID))
+		l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
 	}},
 	{"inconsistent", 10, 59, func(l *lab) {
-		l.says("db3", clusterStatus, "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", group.NilUUID, committed, "-1", clusterSize, "0")
-		l.says("db1", clusterSize, "2", clusterStatus, "Primary")
+		l.wantStatus("db3", clusterStatus, "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", group.NilUUID, committed, "-1", clusterSize, "0")
+		l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
 	}},
 	{"garbd", 16, 64, func(l *lab) {
-		l.says("db1", clusterSize, "4", "wsrep_cluster_weight", "4", clusterStatus, "Primary")
+		l.wantStatus("db1", clusterSize, "4", "wsrep_cluster_weight", "4", clusterStatus, "Primary")
 		if strings.Contains(l.status("db1", "wsrep_incoming_addresses"), ",,") {
 			l.t.Error("the arbitrator is still listed")
 		}
@@ -198,8 +198,8 @@ var signatures = []struct {
 		}
 	}},
 	{"sst", 12, 58, func(l *lab) {
-		l.donor("db2")
-		l.says("db1", clusterSize, "3", comment, "Synced")
+		l.wantDonor("db2")
+		l.wantStatus("db1", clusterSize, "3", comment, "Synced")
 		if l.Node("db3").Listening() {
 			l.t.Error("the joiner's port is open")
 		}
@@ -208,11 +208,11 @@ var signatures = []struct {
 		}
 	}},
 	{"stuck-donor", 24, 74, func(l *lab) {
-		l.donor("db2")
-		l.says("db2", clusterSize, "2").says("db1", clusterSize, "2")
+		l.wantDonor("db2")
+		l.wantStatus("db2", clusterSize, "2").wantStatus("db1", clusterSize, "2")
 	}},
 	{"desync-left", 20, 74, func(l *lab) {
-		l.says("db3", comment, "Donor/Desynced", desyncCount, "1", "wsrep_flow_control_requested", "false")
+		l.wantStatus("db3", comment, "Donor/Desynced", desyncCount, "1", "wsrep_flow_control_requested", "false")
 		if got := l.variable("db3", "wsrep_desync"); got != "ON" {
 			l.t.Errorf("wsrep_desync is %s", got)
 		}
@@ -220,45 +220,45 @@ var signatures = []struct {
 	}},
 	{"slow-network", 20, 64, func(l *lab) {
 		l.atLeast("db3", "wsrep_local_send_queue", 10)
-		l.says("db1", "wsrep_local_send_queue", "0")
+		l.wantStatus("db1", "wsrep_local_send_queue", "0")
 		l.atLeast("db1", "wsrep_evs_repl_latency", 0.5)
 		if got := l.status("db1", "wsrep_evs_delayed"); !strings.HasPrefix(got, l.Node("db3").UUID) {
 			l.t.Errorf("db1 lists %q as delayed", got)
 		}
-		l.says("db1", clusterSize, "3", clusterStatus, "Primary")
+		l.wantStatus("db1", clusterSize, "3", clusterStatus, "Primary")
 	}},
 	{"backup-lock", 14, 64, func(l *lab) {
-		l.donor("db2")
+		l.wantDonor("db2")
 		l.atLeast("db2", recvQueue, 100)
-		l.waits("db2", 1, "backup", "SQL_NO_CACHE")
-		l.waits("db2", 1, "system user", strings.Split(l.Face.ApplierIdle, "%")[0])
-		l.waits("db2", 3, "shop_app", l.Face.States[group.WaitLock])
-		l.says("db2", "wsrep_flow_control_requested", "false")
+		l.wantThreads("db2", 1, "backup", "SQL_NO_CACHE")
+		l.wantThreads("db2", 1, "system user", strings.Split(l.Profile.ApplierIdle, "%")[0])
+		l.wantThreads("db2", 3, "shop_app", l.Profile.States[group.WaitLock])
+		l.wantStatus("db2", "wsrep_flow_control_requested", "false")
 	}},
 	{"ddl-stall", 15, 23, func(l *lab) { // all nodes run it
 		for _, n := range []string{"db1", "db3"} {
-			l.waits(n, 1, "shop_app", l.Face.States[group.WaitTOI])
+			l.wantThreads(n, 1, "shop_app", l.Profile.States[group.WaitTOI])
 		}
-		l.waits("db1", 1, "shop_admin", group.StateAltering, "ALTER TABLE")
-		l.waits("db3", 1, "system user", group.StateAltering, "ALTER TABLE")
+		l.wantThreads("db1", 1, "shop_admin", group.StateAltering, "ALTER TABLE")
+		l.wantThreads("db3", 1, "system user", group.StateAltering, "ALTER TABLE")
 	}},
 	{"ddl-stall", 28, 64, func(l *lab) { // db2 alone has not begun and pauses all
-		l.waits("db2", 1, "system user", group.StateMetadata, "ALTER TABLE")
-		l.waits("db2", 1, "report", "Sleep")
-		l.waits("db2", 1, "shop_app", group.StateMetadata)
-		l.waits("db1", 2, "shop_app", l.Face.States[group.WaitFlow])
-		l.says("db2", "wsrep_flow_control_requested", "true", comment, "Synced").says("db1", "wsrep_flow_control_active", "true")
+		l.wantThreads("db2", 1, "system user", group.StateMetadata, "ALTER TABLE")
+		l.wantThreads("db2", 1, "report", "Sleep")
+		l.wantThreads("db2", 1, "shop_app", group.StateMetadata)
+		l.wantThreads("db1", 2, "shop_app", l.Profile.States[group.WaitFlow])
+		l.wantStatus("db2", "wsrep_flow_control_requested", "true", comment, "Synced").wantStatus("db1", "wsrep_flow_control_active", "true")
 		l.atLeast("db2", recvQueue, 28)
 	}},
 	{"idle-transaction", 20, 84, func(l *lab) {
-		old := slices.ContainsFunc(l.asks("db2", "transactions"), func(row []string) bool {
+		old := slices.ContainsFunc(l.query("db2", "transactions"), func(row []string) bool {
 			return group.LeadingNumber(row[2]) > 10 && group.LeadingNumber(row[3]) > 1000
 		})
 		if !old {
 			l.t.Error("no old transaction with many rows")
 		}
 		l.atLeast("db2", "Innodb_row_lock_current_waits", 1)
-		if l.Face.Flavour == group.MariaDB {
+		if l.Profile.Flavour == group.MariaDB {
 			l.atLeast("db2", "Innodb_history_list_length", 2000)
 		}
 	}},
@@ -266,7 +266,7 @@ var signatures = []struct {
 		l.atLeast("db1", "Threads_connected", 0.9*group.LeadingNumber(l.variable("db1", "max_connections")))
 	}},
 	{"gcomm", 32, 79, func(l *lab) {
-		l.isWhole()
+		l.wantHealthy()
 		if got := l.variable("db1", "wsrep_cluster_address"); got != "gcomm://" {
 			l.t.Errorf("db1 has the address %q", got)
 		}
@@ -275,7 +275,7 @@ var signatures = []struct {
 		}
 	}},
 	{"rejecting", 10, 64, func(l *lab) {
-		l.says("db2", comment, "Synced")
+		l.wantStatus("db2", comment, "Synced")
 		if got := l.variable("db2", "wsrep_reject_queries"); got != "ALL" {
 			l.t.Errorf("wsrep_reject_queries is %s", got)
 		}
@@ -306,7 +306,7 @@ func TestAConflictStormCountsFailuresAndAborts(t *testing.T) {
 	seen := 0
 	for range 20 {
 		l.after(500 * time.Millisecond)
-		for _, row := range l.asks("db1", "processes") {
+		for _, row := range l.query("db1", "processes") {
 			if slices.Contains(row, group.HotText) {
 				seen++
 			}
@@ -335,7 +335,7 @@ func TestFlushStatusIsReplicatedAndSparesWhatTheProviderKeeps(t *testing.T) {
 	}
 	for _, n := range []string{"db1", "db2", "db3"} {
 		for _, name := range zeroed {
-			l.says(n, name, "0")
+			l.wantStatus(n, name, "0")
 		}
 	}
 }
@@ -345,7 +345,7 @@ func TestAveragesBeginWithTheServer(t *testing.T) {
 	if share := l.number("db1", "wsrep_flow_control_paused"); share > 0.01 {
 		t.Errorf("a healthy cluster was paused for %g of the time", share)
 	}
-	l.says("db1", "Uptime_since_flush_status", l.status("db1", "Uptime"))
+	l.wantStatus("db1", "Uptime_since_flush_status", l.status("db1", "Uptime"))
 }
 
 func TestAScenarioGetsTheNodesItNeeds(t *testing.T) {
@@ -361,12 +361,12 @@ func TestAScenarioGetsTheNodesItNeeds(t *testing.T) {
 	if got := len(c.Addresses()); got != 6 {
 		t.Errorf("%d nodes, want 6", got)
 	}
-	if got := c.conn(0).says("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "7" {
+	if got := c.conn(0).value("SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'"); got != "7" {
 		t.Errorf("size %s, want 7 with the arbitrator", got)
 	}
 }
 
-func TestScenariosLeaveTheClusterWholeForTheNextRound(t *testing.T) {
+func TestScenariosLeaveTheClusterHealthyForTheNextRound(t *testing.T) {
 	for _, o := range []Options{
 		{Seed: 35},
 		{Seed: 35, Flavour: group.PXC},
@@ -382,7 +382,7 @@ func TestScenariosLeaveTheClusterWholeForTheNextRound(t *testing.T) {
 				l := newLab(t, o)
 				for range 2 {
 					l.after(s.Every)
-					l.isWhole()
+					l.wantHealthy()
 					for _, n := range l.Nodes {
 						if n.Flow.Queue > 500 || n.Lag != 0 || n.Flow.Speed != 1 || n.Frozen {
 							t.Errorf("%s: queue %d, lag %g, speed %g, frozen %v", n.Name, n.Flow.Queue, n.Lag, n.Flow.Speed, n.Frozen)
@@ -394,14 +394,14 @@ func TestScenariosLeaveTheClusterWholeForTheNextRound(t *testing.T) {
 	}
 }
 
-func TestAnEmptyAddressAtRuntimeFoundsAClusterOnTheLastMemberOnly(t *testing.T) {
+func TestAnEmptyAddressAtRuntimeBootstrapsOnlyTheLastMember(t *testing.T) {
 	l := newLab(t, Options{Seed: 36}).after(time.Second)
 	set := Action{Do: Set, Node: "db3", Text: "wsrep_cluster_address=gcomm://"}
-	l.act(set).after(10*time.Second).says("db3", clusterStatus, "Disconnected", clusterSize, "0", readiness, "OFF")
-	l.says("db1", clusterSize, "2")
+	l.act(set).after(10*time.Second).wantStatus("db3", clusterStatus, "Disconnected", clusterSize, "0", readiness, "OFF")
+	l.wantStatus("db1", clusterSize, "2")
 	l.do(Stop, "db2").do(Stop, "db3").after(time.Second)
 	set.Node = "db1"
-	l.act(set).after(5*time.Second).says("db1", clusterStatus, "Primary", clusterSize, "1", confID, "1")
+	l.act(set).after(5*time.Second).wantStatus("db1", clusterStatus, "Primary", clusterSize, "1", confID, "1")
 }
 
 func TestANodeAheadOfItsGroupAborts(t *testing.T) {
@@ -413,10 +413,10 @@ func TestANodeAheadOfItsGroupAborts(t *testing.T) {
 	if !stopped(n) {
 		t.Error("it joined")
 	}
-	l.says("db1", clusterSize, "2", clusterStatus, "Primary")
+	l.wantStatus("db1", clusterSize, "2", clusterStatus, "Primary")
 }
 
-func TestKillEndsWhoHoldsUpTheGroup(t *testing.T) {
+func TestKillEndsTheThreadsThatBlockTheGroup(t *testing.T) {
 	l := newLab(t, Options{Seed: 38}).after(time.Second)
 	l.do(Freeze, "db2").do(LockTables, "db3").do(Alter, "db1").after(5 * time.Second)
 	altering := l.Node("db1").Threads.Clients[slices.IndexFunc(l.Node("db1").Threads.Clients, func(t *group.Thread) bool { return t.Role == group.RoleDDL })]
@@ -436,13 +436,13 @@ func TestKillEndsWhoHoldsUpTheGroup(t *testing.T) {
 	for node, role := range map[string]string{"db2": group.RoleFreezer, "db3": group.RoleTables} {
 		h := holder(node, role)
 		h.Kill(true)
-		if !l.Node(node).Threads.Holds(role) {
+		if !l.Node(node).Threads.HasRole(role) {
 			t.Errorf("%s: KILL QUERY took the lock away", node)
 		}
 		h.Kill(false)
 	}
 	l.after(group.AlterTime + 5*time.Second)
-	l.isWhole()
+	l.wantHealthy()
 	if l.DDL != nil {
 		t.Error("the ALTER still waits")
 	}

@@ -35,7 +35,7 @@ func listenOn(port int) (*net.TCPListener, error) {
 // listen opens the node's port, on its old address if it has one.
 func (h *host) listen() error {
 	if h.c.portless {
-		h.listener = closed{}
+		h.listener = nopListener{}
 		if h.port == 0 {
 			h.port = firstPort + h.node.Index
 		}
@@ -79,10 +79,10 @@ func (h *host) handshake(conn net.Conn) {
 // serve speaks the protocol on one connection until it ends.
 func (h *host) serve(w *wire) {
 	s := answer.New(h.node, &h.c.mu, h.c.done, func() { _ = w.cut(false) })
-	defer h.forget(w, s)
+	defer h.removeSession(w, s)
 	defer func() { _ = recover() }() // a client's broken packet must not end the demo
-	conn, err := h.c.protocol.Greet(w, s)
-	if err != nil || !h.admit(w, s, conn) {
+	conn, err := h.c.protocol.Handshake(w, s)
+	if err != nil || !h.addSession(w, s, conn) {
 		return
 	}
 	for !s.Quit {
@@ -93,7 +93,7 @@ func (h *host) serve(w *wire) {
 }
 
 // addSession adds the session to the node's process list.
-func (h *host) admit(w *wire, s *answer.Session, conn *protocol.Conn) bool {
+func (h *host) addSession(w *wire, s *answer.Session, conn *protocol.Conn) bool {
 	h.c.mu.Lock()
 	defer h.c.mu.Unlock()
 	if !h.wires[w] {
@@ -102,17 +102,17 @@ func (h *host) admit(w *wire, s *answer.Session, conn *protocol.Conn) bool {
 	s.ID = uint64(conn.ID)
 	s.Thread.ID, s.Thread.User, s.Thread.Host = s.ID, conn.User, w.RemoteAddr().String()
 	s.Thread.Since = h.node.Engine.Now
-	h.node.Threads.Reals = append(h.node.Threads.Reals, s.Thread)
+	h.node.Threads.Sessions = append(h.node.Threads.Sessions, s.Thread)
 	h.node.Count.Connections++
 	return true
 }
 
-func (h *host) forget(w *wire, s *answer.Session) {
+func (h *host) removeSession(w *wire, s *answer.Session) {
 	_ = w.Close()
 	h.c.mu.Lock()
 	defer h.c.mu.Unlock()
 	delete(h.wires, w)
-	h.node.Threads.Reals = slices.DeleteFunc(h.node.Threads.Reals, func(t *group.Thread) bool { return t.Real == s })
+	h.node.Threads.Sessions = slices.DeleteFunc(h.node.Threads.Sessions, func(t *group.Thread) bool { return t.Real == s })
 }
 
 // close closes the listener and all connections.
@@ -129,7 +129,7 @@ func (h *host) close(reset bool) {
 }
 
 // syncNetwork opens, closes or stalls the sockets to match the node's state.
-func (h *host) follow() {
+func (h *host) syncNetwork() {
 	crashed := h.crashes != h.node.Crashes
 	h.crashes = h.node.Crashes
 	switch open := h.node.Listening(); {
@@ -141,5 +141,5 @@ func (h *host) follow() {
 		// The port may be taken for a moment; the next step tries again.
 		_ = h.listen()
 	}
-	h.gate.hold((h.node.Hung || h.node.Away) && h.node.Listening())
+	h.gate.hold((h.node.Hung || h.node.SQLUnreachable) && h.node.Listening())
 }

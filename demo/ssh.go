@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/demo/shell"
 )
 
-var errOver = errors.New("the simulation is over")
+var errClosed = errors.New("the simulation is over")
 
 // HostOf returns the host name of the node at an address, or "".
 func (c *Cluster) HostOf(address string) string {
@@ -30,8 +30,8 @@ func (c *Cluster) RunOnHost(ctx context.Context, name string, argv []string, std
 }
 
 // RunLocally runs a command on a node's host without using the network.
-func (c *Cluster) SitAt(ctx context.Context, name string, argv ...string) (exit int, err error) {
-	return c.runOn(ctx, &shell.Shell{Sits: true}, name, argv, io.Discard, io.Discard)
+func (c *Cluster) RunLocally(ctx context.Context, name string, argv ...string) (exit int, err error) {
+	return c.runOn(ctx, &shell.Shell{Local: true}, name, argv, io.Discard, io.Discard)
 }
 
 func (c *Cluster) runOn(ctx context.Context, sh *shell.Shell, name string, argv []string, stdout, stderr io.Writer) (exit int, err error) {
@@ -42,31 +42,31 @@ func (c *Cluster) runOn(ctx context.Context, sh *shell.Shell, name string, argv 
 	c.mu.Lock()
 	if c.closed {
 		c.mu.Unlock()
-		return 0, errOver
+		return 0, errClosed
 	}
 	sh.Node = c.engine.Node(strings.TrimSuffix(name, ".shop.example"))
-	exit, more := sh.Login(name, argv)
-	c.follow()
+	exit, more := sh.Run(name, argv)
+	c.syncNetwork()
 	c.mu.Unlock()
 	for more != nil {
 		next, over := c.nextStep()
 		if over {
-			return 0, errOver
+			return 0, errClosed
 		}
 		select {
 		case <-next:
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		case <-c.done:
-			return 0, errOver
+			return 0, errClosed
 		}
 		c.mu.Lock()
 		if c.closed {
 			c.mu.Unlock()
-			return 0, errOver
+			return 0, errClosed
 		}
 		exit, more = more()
-		c.follow()
+		c.syncNetwork()
 		c.mu.Unlock()
 	}
 	return exit, nil
@@ -83,7 +83,7 @@ func (c *Cluster) nextStep() (next <-chan struct{}, over bool) {
 }
 
 // notifyStep wakes the commands that wait for the engine.
-func (c *Cluster) tellStep() {
+func (c *Cluster) notifyStep() {
 	if c.stepped != nil {
 		close(c.stepped)
 		c.stepped = nil

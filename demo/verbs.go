@@ -63,7 +63,7 @@ const (
 	Lose       Verb = "lose"        // cut the node's host off completely
 	ChainRows  Verb = "chain rows"  // a lock chain across two schemas
 	ReadIdle   Verb = "read idle"   // a transaction that has read shop.orders sleeps
-	AlterHere  Verb = "alter here"  // ALTER TABLE on this node only (wsrep_OSU_method=RSU)
+	AlterRSU   Verb = "alter here"  // ALTER TABLE on this node only (wsrep_OSU_method=RSU)
 	Regain     Verb = "regain"      // undo Lose
 )
 
@@ -83,44 +83,44 @@ type verb struct {
 	do       func(*group.Engine, *group.Node, Action)
 }
 
-func running(n *group.Node) bool   { return n.Life == group.LifeRunning && !n.Hung }
-func receiving(n *group.Node) bool { return n.Join != nil && n.Join.Donor != nil }
-func linked(n *group.Node) bool    { return running(n) && n.Link != nil }
-func stopped(n *group.Node) bool   { return n.Life == group.LifeStopped }
-func old(n *group.Node) bool       { return stopped(n) && n.History != "" }
+func running(n *group.Node) bool         { return n.Life == group.LifeRunning && !n.Hung }
+func receiving(n *group.Node) bool       { return n.Join != nil && n.Join.Donor != nil }
+func linked(n *group.Node) bool          { return running(n) && n.Link != nil }
+func stopped(n *group.Node) bool         { return n.Life == group.LifeStopped }
+func stoppedWithData(n *group.Node) bool { return stopped(n) && n.History != "" }
 
 var verbs = map[Verb]verb{
 	Crash: {when: func(n *group.Node) bool { return !stopped(n) }, do: func(e *group.Engine, n *group.Node, _ Action) {
 		if n.Crash(); e.Respawn {
-			n.Revives = e.Now + group.RestartPause
+			n.RestartAt = e.Now + group.RestartPause
 		}
 	}},
 	Stop:   {when: running, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Quit(false) }},
 	Launch: {when: stopped, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Start() }},
 	Wipe:   {when: stopped, do: func(_ *group.Engine, n *group.Node, _ Action) { n.EmptyData() }},
 	Hang:   {when: running, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Hung = true }},
-	Resume: {when: func(n *group.Node) bool { return n.Hung }, do: func(e *group.Engine, n *group.Node, _ Action) { e.Awaken(n) }},
+	Resume: {when: func(n *group.Node) bool { return n.Hung }, do: func(e *group.Engine, n *group.Node, _ Action) { e.Resume(n) }},
 	Partition: {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) {
 		cut := 0
 		for _, n := range e.Nodes {
-			cut = max(cut, n.Cut)
+			cut = max(cut, n.Partition)
 		}
 		for _, n := range e.Nodes {
 			if slices.Contains(a.Nodes, n.Name) {
-				n.Cut = cut + 1
+				n.Partition = cut + 1
 			}
 		}
 	}},
 	Heal: {anywhere: true, do: func(e *group.Engine, _ *group.Node, _ Action) {
 		for _, n := range e.Nodes {
-			n.Cut, n.Isolated = 0, false
+			n.Partition, n.Isolated = 0, false
 		}
 	}},
 	Slow:       {do: func(_ *group.Engine, n *group.Node, a Action) { n.Flow.Speed = a.Value }},
-	Follow:     {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Follows(a.Text) }},
+	Follow:     {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.ReplicateFrom(a.Text) }},
 	HaltLink:   {when: running, do: func(e *group.Engine, n *group.Node, _ Action) { n.Link.Halt(true, e.Now) }},
-	Feed:       {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Feed(a.Text) }},
-	Abandon:    {do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Abandon(a.Text) }},
+	Feed:       {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.AddReplica(a.Text) }},
+	Abandon:    {do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.RemoveReplica(a.Text) }},
 	PaceLink:   {when: linked, do: func(e *group.Engine, n *group.Node, a Action) { n.Link.Pace(a.Value, e.Now) }},
 	Demote:     {when: stopped, do: func(e *group.Engine, n *group.Node, _ Action) { n.Demote(e.Nodes[0]) }},
 	Errant:     {when: linked, do: func(_ *group.Engine, n *group.Node, _ Action) { n.WriteErrant() }},
@@ -129,40 +129,44 @@ var verbs = map[Verb]verb{
 	Resync:     {when: (*group.Node).Ready, do: func(_ *group.Engine, n *group.Node, _ Action) { n.SetDesync(false) }},
 	Evict:      {when: (*group.Node).Ready, do: func(e *group.Engine, n *group.Node, _ Action) { e.VoteOut(n) }},
 	Bootstrap:  {when: func(n *group.Node) bool { return n.Listening() && n.View != nil && !n.View.Primary }, do: func(e *group.Engine, n *group.Node, _ Action) { e.Bootstrap(n.View) }},
-	NewCluster: {when: stopped, do: func(e *group.Engine, n *group.Node, _ Action) { e.Found(n) }},
+	NewCluster: {when: stopped, do: func(e *group.Engine, n *group.Node, _ Action) { e.BootstrapNew(n) }},
 	AddNode:    {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) { e.Add(a.Node) }},
 	Runaway:    {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.Runaway() }},
 	LockRows:   {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.LockRows() }},
-	Calm:       {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.Calm() }},
-	Load:       {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) { e.Factor = a.Value }},
+	Calm:       {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.EndIncidents() }},
+	Load:       {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) { e.LoadFactor = a.Value }},
 	Scatter:    {anywhere: true, do: func(e *group.Engine, _ *group.Node, _ Action) { e.Scatter() }},
 	Halve:      {anywhere: true, do: func(e *group.Engine, _ *group.Node, _ Action) { e.Halve() }},
 	StartAlone: {when: stopped, do: func(e *group.Engine, n *group.Node, _ Action) { e.StartAlone(n) }},
 	Strand:     {when: receiving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Join.Donor = nil; n.Crash() }},
-	Release:    {when: func(n *group.Node) bool { return n.Donating > 0 }, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Release() }},
+	Release:    {when: func(n *group.Node) bool { return n.Donating > 0 }, do: func(_ *group.Engine, n *group.Node, _ Action) { n.ReleaseDonor() }},
 	Freeze:     {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Freeze() }},
 	ChainRows:  {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.ChainRows() }},
 	ReadIdle:   {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.ReadIdle() }},
-	AlterHere:  {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.AlterHere() }},
+	AlterRSU:   {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.AlterRSU() }},
 	LockTables: {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Threads.LockTables() }},
 	Alter:      {when: (*group.Node).Serving, do: func(e *group.Engine, n *group.Node, _ Action) { e.Alter(n) }},
-	Contend:    {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) { e.Rivalry = a.Value }},
+	Contend:    {anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) { e.Contention = a.Value }},
 	Lag:        {do: func(_ *group.Engine, n *group.Node, a Action) { n.Lag = a.Value }},
 	Flush:      {when: (*group.Node).Ready, do: func(_ *group.Engine, n *group.Node, _ Action) { n.FlushStatus() }},
 	Leak:       {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Leak(a.Value) }},
 	Configure:  {do: func(_ *group.Engine, n *group.Node, a Action) { n.Disk.Configure(a.Text) }},
-	MarkSafe: {when: old, do: func(_ *group.Engine, n *group.Node, _ Action) {
+	MarkSafe: {when: stoppedWithData, do: func(_ *group.Engine, n *group.Node, _ Action) {
 		g := n.Disk.ReadGrastate()
 		g.Safe = true
 		n.Disk.WriteGrastate(g)
 	}},
-	Age:    {when: old, do: func(_ *group.Engine, n *group.Node, a Action) { n.Age(int64(a.Value)) }},
+	Age:    {when: stoppedWithData, do: func(_ *group.Engine, n *group.Node, a Action) { n.Age(int64(a.Value)) }},
 	Stall:  {when: receiving, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Join.Stall() }},
-	Unplug: {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Dark = true }},
-	Plug:   {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Dark = false }},
-	Lose:   {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Cut, n.Dark, n.Away = -1-n.Index, true, true }},
-	Regain: {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Cut, n.Dark, n.Away = 0, false, false }},
-	Set:    {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
+	Unplug: {do: func(_ *group.Engine, n *group.Node, _ Action) { n.HostUnreachable = true }},
+	Plug:   {do: func(_ *group.Engine, n *group.Node, _ Action) { n.HostUnreachable = false }},
+	Lose: {do: func(_ *group.Engine, n *group.Node, _ Action) {
+		n.Partition, n.HostUnreachable, n.SQLUnreachable = -1-n.Index, true, true
+	}},
+	Regain: {do: func(_ *group.Engine, n *group.Node, _ Action) {
+		n.Partition, n.HostUnreachable, n.SQLUnreachable = 0, false, false
+	}},
+	Set: {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
 }
 
 // act applies an action, or returns why it does not apply.

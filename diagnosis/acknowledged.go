@@ -19,13 +19,13 @@ type Ack struct {
 
 // How long an acknowledgement lasts. A critical finding must be acknowledged again every hour.
 const (
-	AckUsual    = 8 * time.Hour
+	AckDefault  = 8 * time.Hour
 	AckCritical = time.Hour
 )
 
 // NewAck acknowledges a finding of the snapshot as it is now.
 func NewAck(s *model.Snapshot, f *model.Finding, now time.Time) Ack {
-	lasts := AckUsual
+	lasts := AckDefault
 	if f.Level == model.LevelCritical {
 		lasts = AckCritical
 	}
@@ -80,13 +80,13 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	if known == 0 {
 		return s
 	}
-	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return rank(&a) - rank(&b) })
-	out.Headline = verdictBeside(&out)
+	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return ackRank(&a) - ackRank(&b) })
+	out.Headline = verdictWithAcks(&out)
 	return &out
 }
 
 // ackRank sorts acknowledged findings after open ones and before standing ones.
-func rank(f *model.Finding) int {
+func ackRank(f *model.Finding) int {
 	switch {
 	case !f.Acknowledged.IsZero():
 		return 1
@@ -96,8 +96,8 @@ func rank(f *model.Finding) int {
 	return 0
 }
 
-// verdictBeside returns the verdict when some findings are acknowledged.
-func verdictBeside(s *model.Snapshot) model.Headline {
+// verdictWithAcks returns the verdict when some findings are acknowledged.
+func verdictWithAcks(s *model.Snapshot) model.Headline {
 	h := model.Headline{Text: LeadOf(s.Findings).Text()}
 	for i := range s.Findings {
 		level := s.Findings[i].Level

@@ -23,7 +23,7 @@ func troubled(change func(desync, gone, advice *model.Finding)) *model.Snapshot 
 	return s
 }
 
-func TestWhatIsAcknowledgedDoesNotLeadAndStaysInSight(t *testing.T) {
+func TestAcknowledgedFindingsMoveDownButStayListed(t *testing.T) {
 	s := troubled(nil)
 	desync, gone, advice := NewAck(s, &s.Findings[0], modeltest.Noon), NewAck(s, &s.Findings[1], modeltest.Noon), NewAck(s, &s.Findings[2], modeltest.Noon)
 	for _, c := range []struct {
@@ -69,7 +69,7 @@ func TestAnAcknowledgedFindingComesBackWhenItIsAboutMore(t *testing.T) {
 		}
 	}
 	late := troubled(nil)
-	if late.At = modeltest.Noon.Add(AckUsual); ack.Covers(late, &late.Findings[0]) {
+	if late.At = modeltest.Noon.Add(AckDefault); ack.Covers(late, &late.Findings[0]) {
 		t.Error("it never ends")
 	}
 }

@@ -23,20 +23,20 @@ func sites() []*model.Node {
 }
 
 func TestTwoClustersThatReplicateAreNoSplitBrain(t *testing.T) {
-	s := watchFor(6, sites()...)
+	s := diagnoseGroup(6, sites()...)
 	if len(s.Findings) > 0 || s.Headline.Level != model.LevelOK || !strings.HasPrefix(s.Headline.Text, "3 of 3 nodes Synced, Primary, with cluster west linked") {
 		t.Errorf("%s: %s", s.Headline.Text, ids(s))
 	}
 }
 
-func TestTroubleOfALinkedClusterIsToldWithItsName(t *testing.T) {
+func TestTroubleOfALinkedClusterIsReportedWithItsName(t *testing.T) {
 	nodes := sites()
 	for i, n := range nodes[3:] {
-		cut := modeltest.Cut(n.Name, n.Name)
+		cut := modeltest.NonPrimary(n.Name, n.Name)
 		cut.Sample.Server.ClusterName, cut.Sample.Slow.Replication = "west", n.Sample.Slow.Replication
 		nodes[3+i] = cut
 	}
-	s := watchFor(12, nodes...)
+	s := diagnoseGroup(12, nodes...)
 	if len(s.Findings) == 0 {
 		t.Fatal("nothing is found")
 	}
@@ -47,7 +47,7 @@ func TestTroubleOfALinkedClusterIsToldWithItsName(t *testing.T) {
 	}
 }
 
-func TestOfTheSameTroubleInTwoClustersThatOfTheWatchedOneLeads(t *testing.T) {
+func TestFindingsOfTheHomeClusterComeFirst(t *testing.T) {
 	nodes := sites()
 	for i, n := range nodes { // two members each: neither survives a crash
 		if i%3 < 2 {
@@ -55,7 +55,7 @@ func TestOfTheSameTroubleInTwoClustersThatOfTheWatchedOneLeads(t *testing.T) {
 		}
 	}
 	for range 20 {
-		s := watchFor(6, nodes[0], nodes[1], nodes[3], nodes[4])
+		s := diagnoseGroup(6, nodes[0], nodes[1], nodes[3], nodes[4])
 		if len(s.Findings) < 2 || s.Findings[0].Cluster != "" {
 			t.Fatalf("%s: %s", ids(s), s.Headline.Text)
 		}

@@ -19,33 +19,33 @@ import (
 // Diagnosis runs the rules on successive snapshots. It is deterministic: the same snapshots give the same findings. It
 // is not safe for concurrent use.
 type Diagnosis struct {
-	rules  []rule.Rule
-	past   *rule.Past
-	beside map[string]*rule.Past // by cluster name
-	seen   map[model.FindingID]*sighting
-	before *model.Snapshot
-	events []model.Event
-	number uint64
+	rules      []rule.Rule
+	past       *rule.Past
+	linkedPast map[string]*rule.Past // by cluster name
+	seen       map[model.FindingID]*trackedFinding
+	before     *model.Snapshot
+	events     []model.Event
+	number     uint64
 
 	episodes episodes
 }
 
 // trackedFinding follows a finding from suspected through confirmed to cleared.
-type sighting struct {
+type trackedFinding struct {
 	model.Finding
-	shown   int // snapshots in a row that showed it
-	missing int // snapshots in a row that did not, since it was confirmed
-	said    bool
-	told    bool // its event has been emitted
-	peak    model.Level
-	atPeak  string // its last title at that level
+	shown     int // snapshots in a row that showed it
+	missing   int // snapshots in a row that did not, since it was confirmed
+	confirmed bool
+	announced bool // its event has been emitted
+	peak      model.Level
+	peakTitle string // its last title at that level
 }
 
 // NewDiagnosis returns a Diagnosis that runs all rules.
 func NewDiagnosis() *Diagnosis { return newDiagnosis(Rules()) }
 
 func newDiagnosis(rules []rule.Rule) *Diagnosis {
-	return &Diagnosis{rules: rules, past: rule.NewPast(), beside: make(map[string]*rule.Past), seen: make(map[model.FindingID]*sighting)}
+	return &Diagnosis{rules: rules, past: rule.NewPast(), linkedPast: make(map[string]*rule.Past), seen: make(map[model.FindingID]*trackedFinding)}
 }
 
 // Rules returns all rules in order of priority.
@@ -55,25 +55,25 @@ func Rules() []rule.Rule {
 
 // Next adds findings, headline and events to s, which must be complete but not yet published.
 func (d *Diagnosis) Next(s *model.Snapshot) {
-	d.past.Learn(s)
+	d.past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
 	found := make(map[model.FindingID]bool)
-	d.look(&rule.View{Snapshot: s.Members(), Past: d.past, Whole: s}, found)
-	for _, other := range galera.Others(s) {
-		d.look(d.across(other), found)
+	d.runRules(&rule.View{Snapshot: s.Members(), Past: d.past, Whole: s}, found)
+	for _, other := range galera.LinkedSnapshots(s) {
+		d.runRules(d.linkedView(other), found)
 	}
-	d.forget(found, s)
+	d.clearMissing(found, s)
 	s.Findings, s.Suspected = d.confirmed(), d.suspected()
 	s.Headline = Verdict(s)
-	d.watch(d.before, s)
+	d.emitChanges(d.before, s)
 	s.Events = slices.Clip(d.events)
 	d.before = s
 }
 
-func (d *Diagnosis) look(v *rule.View, found map[model.FindingID]bool) {
-	v.Said = func(rule string) bool {
+func (d *Diagnosis) runRules(v *rule.View, found map[model.FindingID]bool) {
+	v.Active = func(rule string) bool {
 		for id, x := range d.seen {
-			if id.Rule == rule && x.said && x.Cluster == v.Beside {
+			if id.Rule == rule && x.confirmed && x.Cluster == v.LinkedCluster {
 				return true
 			}
 		}
@@ -87,33 +87,33 @@ func (d *Diagnosis) look(v *rule.View, found map[model.FindingID]bool) {
 				f.Level = r.Level
 			}
 			f.Kind = cmp.Or(f.Kind, r.Kind)
-			if v.Beside != "" {
-				f.Cluster, f.Title, f.Recover = v.Beside, v.Beside+": "+f.Title, false
+			if v.LinkedCluster != "" {
+				f.Cluster, f.Title, f.Recover = v.LinkedCluster, v.LinkedCluster+": "+f.Title, false
 			}
 			found[f.ID()] = true
-			d.sight(r, f, v.At)
+			d.track(r, f, v.At)
 		}
 	}
 }
 
 // linkedView returns the view of a linked cluster. Its Whole is empty, because replication links are checked once, with
 // the home cluster.
-func (d *Diagnosis) across(s *model.Snapshot) *rule.View {
-	past := d.beside[s.Cluster]
+func (d *Diagnosis) linkedView(s *model.Snapshot) *rule.View {
+	past := d.linkedPast[s.Cluster]
 	if past == nil {
 		past = rule.NewPast()
-		d.beside[s.Cluster] = past
+		d.linkedPast[s.Cluster] = past
 	}
-	past.Learn(s)
+	past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return past.Node(node).Queue })
-	return &rule.View{Snapshot: s, Past: past, Whole: &model.Snapshot{At: s.At}, Beside: s.Cluster}
+	return &rule.View{Snapshot: s, Past: past, Whole: &model.Snapshot{At: s.At}, LinkedCluster: s.Cluster}
 }
 
 // track records that the current snapshot shows f.
-func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
+func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	x := d.seen[f.ID()]
 	if x == nil {
-		x = &sighting{}
+		x = &trackedFinding{}
 		if x.Since = f.Since; x.Since.IsZero() {
 			x.Since = now
 		}
@@ -121,23 +121,23 @@ func (d *Diagnosis) sight(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 	f.Since = x.Since
 	if x.Finding = f; f.Level >= x.peak {
-		x.peak, x.atPeak = f.Level, f.Title
+		x.peak, x.peakTitle = f.Level, f.Title
 	}
 	x.shown++
 	x.missing = 0
-	if !x.said && x.shown >= max(r.Confirm, 1) {
-		x.said = true
+	if !x.confirmed && x.shown >= max(r.Confirm, 1) {
+		x.confirmed = true
 	}
-	if x.said && !x.told && !d.covered(x) {
-		x.told = true
-		d.tell(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes, Rule: f.Rule})
+	if x.confirmed && !x.announced && !d.covered(x) {
+		x.announced = true
+		d.emit(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes, Rule: f.Rule})
 	}
 }
 
 // covered reports whether a confirmed finding of another rule suppresses x.
-func (d *Diagnosis) covered(x *sighting) bool {
+func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
-		if other.said && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
+		if other.confirmed && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
 			return true
 		}
 	}
@@ -145,32 +145,32 @@ func (d *Diagnosis) covered(x *sighting) bool {
 }
 
 // clearMissing drops findings that are no longer found; confirmed ones only after Rule.Clear snapshots.
-func (d *Diagnosis) forget(found map[model.FindingID]bool, s *model.Snapshot) {
+func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapshot) {
 	now := s.At
 	for key, x := range d.seen {
 		if found[key] {
 			continue
 		}
 		x.missing++
-		if x.said && x.missing < max(d.rule(key.Rule).Clear, 1) {
+		if x.confirmed && x.missing < max(d.rule(key.Rule).Clear, 1) {
 			continue
 		}
 		delete(d.seen, key)
-		if x.told {
+		if x.announced {
 			level, word := model.LevelOK, "over after "
 			if d.superseded(x, found, s) {
 				level, word = model.LevelNotice, "superseded after "
 			}
-			d.tell(model.Event{
+			d.emit(model.Event{
 				At: now, Kind: model.EventCleared, Level: level, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
-				Text: word + phrase.Span(now.Sub(x.Since)) + ": " + x.atPeak, Lasted: now.Sub(x.Since),
+				Text: word + phrase.Span(now.Sub(x.Since)) + ": " + x.peakTitle, Lasted: now.Sub(x.Since),
 			})
 		}
 	}
 }
 
 // superseded reports whether a finding may have ended only because things got worse.
-func (d *Diagnosis) superseded(x *sighting, found map[model.FindingID]bool, s *model.Snapshot) bool {
+func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool, s *model.Snapshot) bool {
 	for id, o := range d.seen {
 		if found[id] && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
 			return true
@@ -185,7 +185,7 @@ func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
-		if x.said && !d.covered(x) {
+		if x.confirmed && !d.covered(x) {
 			out = append(out, x.Finding)
 		}
 	}
@@ -201,7 +201,7 @@ func (d *Diagnosis) confirmed() []model.Finding {
 func (d *Diagnosis) suspected() model.Level {
 	worst := model.LevelOK
 	for _, x := range d.seen {
-		if !x.said {
+		if !x.confirmed {
 			worst = max(worst, x.Level)
 		}
 	}
@@ -230,7 +230,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 
 // countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are
 // counted only if there is nothing worse.
-func besides(all []model.Finding) string {
+func countOthers(all []model.Finding) string {
 	problems := 0
 	for i := range all[1:] {
 		if all[i+1].Level >= model.LevelWarning {

@@ -46,7 +46,7 @@ func (e *episodes) follow(d *Diagnosis, s *model.Snapshot) {
 }
 
 func (e *episodes) followFlow(d *Diagnosis, s *model.Snapshot) {
-	if s.Flow != nil && s.Flow.Paused.Known && s.Flow.Paused.V >= galera.PausedMatters {
+	if s.Flow != nil && s.Flow.Paused.Known && s.Flow.Paused.V >= galera.PausedThreshold {
 		if e.flow == nil {
 			e.flow = &flowEpisode{from: s.At, brakes: make(map[string]bool), ids: make(map[string]bool)}
 		}
@@ -73,7 +73,7 @@ func (e *episodes) followFlow(d *Diagnosis, s *model.Snapshot) {
 	if x.worst >= load.HeavyPauses {
 		level = model.LevelWarning
 	}
-	d.tell(model.Event{
+	d.emit(model.Event{
 		At: s.At, Kind: model.EventFlow, Level: level, Lasted: lasted, Nodes: slices.Sorted(maps.Keys(x.ids)),
 		Text: fmt.Sprintf("flow control ended after %s: writers paused for %s, at worst %s of the time, by %s",
 			phrase.Span(lasted), phrase.Span(x.held), phrase.Percent(x.worst), by),
@@ -95,7 +95,7 @@ func (e *episodes) followTransfers(d *Diagnosis, s *model.Snapshot) {
 				t.Kind, t.Why = old.Kind, old.Why
 			}
 		}
-		galera.SettleKind(t, s, s.At.Sub(t.Since))
+		galera.InferSST(t, s, s.At.Sub(t.Since))
 		e.transfers[key] = transferEpisode{Transfer: *t, last: s.At}
 	}
 	for _, key := range slices.Sorted(maps.Keys(e.transfers)) {
@@ -111,13 +111,13 @@ func (e *episodes) followTransfers(d *Diagnosis, s *model.Snapshot) {
 		// A lone donor is mostly the arbitrator's join, or one side of a pair that
 		// was reported already.
 		if t.Donor != "" && t.Joiner != "" {
-			d.tell(ended(s, t))
+			d.emit(transferEnded(s, t))
 		}
 	}
 }
 
 // transferEnded returns the event for a finished transfer, judging the outcome by the joiner's state.
-func ended(s *model.Snapshot, t transferEpisode) model.Event {
+func transferEnded(s *model.Snapshot, t transferEpisode) model.Event {
 	e := model.Event{At: s.At, Kind: model.EventTransfer, Level: model.LevelNotice, Lasted: t.last.Sub(t.Since), Nodes: rule.KnownIDs(t.DonorID, t.JoinerID)}
 	kind := "state transfer"
 	if t.Kind != "" {

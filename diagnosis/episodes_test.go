@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func told(s *model.Snapshot, kind model.EventKind) []string {
+func eventTexts(s *model.Snapshot, kind model.EventKind) []string {
 	var out []string
 	for _, e := range s.Events {
 		if e.Kind == kind {
@@ -21,26 +21,26 @@ func told(s *model.Snapshot, kind model.EventKind) []string {
 	return out
 }
 
-func TestAnEpisodeOfFlowControlIsToldWhenItEnds(t *testing.T) {
+func TestAnEpisodeOfFlowControlIsReportedWhenItEnds(t *testing.T) {
 	s := diagnosed(nil, 30, func(i int, a, b, c *model.Node) {
 		if i >= 5 && i <= 15 && i != 9 { // a second without a pause does not end it
-			modeltest.Brakes(0.8, 40, a, b, c)
+			modeltest.Throttle(0.8, 40, a, b, c)
 		}
 	})
 	want := []string{"flow control ended after 10s: writers paused for 8s, at worst 80% of the time, by db3"}
-	if got := told(s, model.EventFlow); !slices.Equal(got, want) {
+	if got := eventTexts(s, model.EventFlow); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 	i := slices.IndexFunc(s.Events, func(e model.Event) bool { return e.Kind == model.EventFlow })
 	if e := s.Events[i]; e.Lasted != 10*time.Second || e.Level != model.LevelWarning || !slices.Equal(e.Nodes, []string{"db3:3306"}) {
 		t.Errorf("%+v", e)
 	}
-	if galera.TrendWords(s.Flow.Nodes[0].Trend) != "empty" {
+	if galera.DescribeTrend(s.Flow.Nodes[0].Trend) != "empty" {
 		t.Errorf("the published flow control lacks its trend: %+v", s.Flow)
 	}
 }
 
-func TestATransferIsToldWhenItEnds(t *testing.T) {
+func TestATransferIsReportedWhenItEnds(t *testing.T) {
 	s := diagnosed(nil, 30, func(i int, a, _, c *model.Node) {
 		if i >= 5 && i < 15 {
 			modeltest.Donate(a)
@@ -48,7 +48,7 @@ func TestATransferIsToldWhenItEnds(t *testing.T) {
 		}
 	})
 	want := []string{"IST from db1 to db3 ended after 9s: db3 is Synced"}
-	if got := told(s, model.EventTransfer); !slices.Equal(got, want) {
+	if got := eventTexts(s, model.EventTransfer); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 	running := diagnosed(nil, 12, func(i int, a, _, c *model.Node) {
@@ -57,12 +57,12 @@ func TestATransferIsToldWhenItEnds(t *testing.T) {
 			c.Sample.Status.LocalState = model.N(int64(model.StateJoining))
 		}
 	})
-	if len(running.Transfers) != 1 || !running.Transfers[0].Since.Equal(modeltest.Midday.Add(5*time.Second)) {
+	if len(running.Transfers) != 1 || !running.Transfers[0].Since.Equal(modeltest.HealthyStart.Add(5*time.Second)) {
 		t.Errorf("%+v", running.Transfers)
 	}
 }
 
-func TestChangedSettingsAreTold(t *testing.T) {
+func TestChangedSettingsAreReported(t *testing.T) {
 	s := diagnosed(nil, 10, func(i int, a, b, _ *model.Node) {
 		modeltest.Set(a, "auto_increment_offset", string(rune('1'+i%3))) // follows the group
 		if i >= 5 {
@@ -72,12 +72,12 @@ func TestChangedSettingsAreTold(t *testing.T) {
 		}
 	})
 	want := []string{"db2 changed gcs.fc_limit from 16 to 64, wsrep_sst_donor from '' to db1,"}
-	if got := told(s, model.EventConfig); !slices.Equal(got, want) {
+	if got := eventTexts(s, model.EventConfig); !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 }
 
-func TestAViewIsToldOnceForAllWhoSeeIt(t *testing.T) {
+func TestAViewIsReportedOnceForAllWhoSeeIt(t *testing.T) {
 	s := diagnosed(nil, 3, func(i int, a, b, c *model.Node) {
 		if i < 2 {
 			return
@@ -88,7 +88,7 @@ func TestAViewIsToldOnceForAllWhoSeeIt(t *testing.T) {
 		st := &c.Sample.Status
 		st.ClusterStatus, st.ClusterSize, st.ConfID, st.LocalState = model.NonPrimary, model.N(3), model.N(28), model.N(int64(model.StateJoining))
 	})
-	if want := []string{"db1 and db2 see a Primary component of 2, conf_id 27", "db3 joins a component of 3, conf_id 28"}; !slices.Equal(told(s, model.EventView), want) {
-		t.Errorf("%q, not %q", told(s, model.EventView), want)
+	if want := []string{"db1 and db2 see a Primary component of 2, conf_id 27", "db3 joins a component of 3, conf_id 28"}; !slices.Equal(eventTexts(s, model.EventView), want) {
+		t.Errorf("%q, not %q", eventTexts(s, model.EventView), want)
 	}
 }

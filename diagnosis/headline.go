@@ -17,33 +17,33 @@ type tally struct {
 	total, up, synced, galera, primaries, replicas, origins int
 	silent                                                  []string
 	strangers                                               []string // not accepted, so never queried
-	beside                                                  []string // other clusters
+	linked                                                  []string // other clusters
 }
 
 func tallyOf(s *model.Snapshot) tally {
 	var t tally
-	abroad := s.Abroad()
+	abroad := s.LinkedClusters()
 	for _, n := range s.Nodes {
 		switch {
 		case abroad[n.ID] != "":
-			if !slices.Contains(t.beside, abroad[n.ID]) {
-				t.beside = append(t.beside, abroad[n.ID])
+			if !slices.Contains(t.linked, abroad[n.ID]) {
+				t.linked = append(t.linked, abroad[n.ID])
 			}
 			continue
-		case s.Replica(n):
+		case s.IsReplica(n):
 			t.replicas++
-		case s.Origin(n):
+		case s.IsExternalSource(n):
 			t.origins++
-		case s.Unplaced(n):
+		case s.RolePending(n):
 			continue
 		default:
 			t.total++
 		}
 		if !n.Up() {
-			t.misses(n)
+			t.addUnreachable(n)
 			continue
 		}
-		if s.Replica(n) || s.Origin(n) {
+		if s.IsReplica(n) || s.IsExternalSource(n) {
 			continue
 		}
 		t.up++
@@ -63,11 +63,11 @@ func tallyOf(s *model.Snapshot) tally {
 	return t
 }
 
-func (t *tally) misses(n *model.Node) {
-	if n.Found() { // a finding reports these
+func (t *tally) addUnreachable(n *model.Node) {
+	if n.RegisteredOnly() { // a finding reports these
 		return
 	}
-	if n.Failure != nil && n.Failure.Kind == model.FailStranger {
+	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		t.strangers = append(t.strangers, n.Name)
 		return
 	}
@@ -81,7 +81,7 @@ func headline(s *model.Snapshot) model.Headline {
 	}
 	t := tallyOf(s)
 	switch {
-	case t.up == 0 && (unanswered(s.Nodes) || t.total+t.replicas == 0):
+	case t.up == 0 && (allConnecting(s.Nodes) || t.total+t.replicas == 0):
 		return model.Headline{Level: model.LevelNotice, Text: "connecting"}
 	case t.up == 0 && t.total > 0:
 		return model.Headline{Level: model.LevelCritical, Text: "no answer from " + anyOf(t.total)}
@@ -92,7 +92,7 @@ func headline(s *model.Snapshot) model.Headline {
 	case t.primaries > 1:
 		return model.Headline{Level: model.LevelCritical, Text: fmt.Sprintf("%d Primary Components at once", t.primaries)}
 	}
-	text := t.words(s.Arbitrators)
+	text := t.describe(s.Arbitrators)
 	if t.synced < t.total {
 		return model.Headline{Level: model.LevelWarning, Text: text}
 	}
@@ -105,7 +105,7 @@ func headline(s *model.Snapshot) model.Headline {
 	return model.Headline{Level: model.LevelOK, Text: text}
 }
 
-func (t *tally) words(arbitrators int) string {
+func (t *tally) describe(arbitrators int) string {
 	text := fmt.Sprintf("%d of %s Synced, Primary", t.synced, phrase.Count(t.total, "node"))
 	var beside []string
 	if arbitrators > 0 {
@@ -117,8 +117,8 @@ func (t *tally) words(arbitrators int) string {
 	if t.origins > 0 {
 		beside = append(beside, phrase.Count(t.origins, "source")+" outside")
 	}
-	if len(t.beside) > 0 {
-		beside = append(beside, phrase.Agree(len(t.beside), "cluster", "clusters")+" "+phrase.And(t.beside)+" linked")
+	if len(t.linked) > 0 {
+		beside = append(beside, phrase.Agree(len(t.linked), "cluster", "clusters")+" "+phrase.And(t.linked)+" linked")
 	}
 	if len(beside) > 0 {
 		text += ", with " + phrase.And(beside)
@@ -133,7 +133,7 @@ func (t *tally) words(arbitrators int) string {
 }
 
 // topology summarises replication among servers without Galera.
-type chain struct {
+type topology struct {
 	sources, replicas, silent []string
 	follows                   []string // sources of the first replica
 	ring                      []string // servers in a replication ring
@@ -143,10 +143,10 @@ type chain struct {
 	denied, grant             string // a server whose links cannot be read, and the missing privilege
 }
 
-func chainOf(s *model.Snapshot) chain {
-	var c chain
+func topologyOf(s *model.Snapshot) topology {
+	var c topology
 	for _, n := range s.Nodes {
-		if c.unwatched += s.Unwatched(n); n.Found() {
+		if c.unwatched += s.Unwatched(n); n.RegisteredOnly() {
 			continue
 		}
 		if !n.Up() && (n.Sample != nil || !n.Origin) { // a source may be unreachable only from here
@@ -159,7 +159,7 @@ func chainOf(s *model.Snapshot) chain {
 			}
 		}
 		if len(n.Links()) > 0 {
-			c.follow(s, n)
+			c.addReplica(s, n)
 		} else if s.Feeds(n) {
 			c.sources = append(c.sources, n.Name)
 		}
@@ -167,9 +167,9 @@ func chainOf(s *model.Snapshot) chain {
 	return c
 }
 
-func (c *chain) follow(s *model.Snapshot, n *model.Node) {
+func (c *topology) addReplica(s *model.Snapshot, n *model.Node) {
 	if c.replicas = append(c.replicas, n.Name); c.follows == nil {
-		c.follows = s.Follows(n)
+		c.follows = s.SourceNames(n)
 	}
 	ring, delayed := false, false
 	links := n.Links()
@@ -191,7 +191,7 @@ func (c *chain) follow(s *model.Snapshot, n *model.Node) {
 }
 
 // describeRootless describes a topology in which every known source is also a replica.
-func (c *chain) head() string {
+func (c *topology) describeRootless() string {
 	if len(c.ring) < 2 {
 		return phrase.Some(c.replicas) + " " + phrase.Agree(len(c.replicas), "replicates", "replicate") + " from " + phrase.Some(c.follows)
 	}
@@ -204,7 +204,7 @@ func (c *chain) head() string {
 
 // withoutCluster returns the headline when no server uses Galera.
 func withoutCluster(s *model.Snapshot) model.Headline {
-	c := chainOf(s)
+	c := topologyOf(s)
 	if h, ok := groupReplication(s); ok && len(c.replicas) == 0 && c.unwatched == 0 && len(c.silent) == 0 {
 		return h
 	}
@@ -215,7 +215,7 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 	case len(c.replicas) == 0:
 		text = unlinked(s, c.unwatched)
 	case len(c.sources) == 0:
-		text = c.head()
+		text = c.describeRootless()
 	}
 	switch {
 	case c.late.Known && c.late.V == 0:
@@ -238,7 +238,7 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 
 // groupReplication describes members of MySQL Group Replication, as the first of them sees the group.
 func groupReplication(s *model.Snapshot) (h model.Headline, ok bool) {
-	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.GroupPlace() != nil })
+	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.GroupMembership() != nil })
 	if i < 0 {
 		return h, false
 	}
@@ -260,7 +260,7 @@ func groupReplication(s *model.Snapshot) (h model.Headline, ok bool) {
 
 // unlinked describes servers without replication links.
 func unlinked(s *model.Snapshot, unwatched int) string {
-	nodes := slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)
+	nodes := slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).RegisteredOnly)
 	n := nodes[0]
 	if i := slices.IndexFunc(nodes, func(n *model.Node) bool { return s.Unwatched(n) > 0 }); i >= 0 {
 		return nodes[i].Name + " feeds " + phrase.Count(unwatched, "replica") + " that " + phrase.Agree(unwatched, "is", "are") + " not watched here"
@@ -272,11 +272,11 @@ func unlinked(s *model.Snapshot, unwatched int) string {
 	if n.LeftGroup() {
 		what = "Group Replication is OFFLINE"
 	}
-	return n.Name + " runs alone: " + n.Sample.Server.Flavour.Word() + " " + n.Sample.Server.Release.String() + ", " + what
+	return n.Name + " runs alone: " + n.Sample.Server.Flavour.Name() + " " + n.Sample.Server.Release.String() + ", " + what
 }
 
-func unanswered(nodes []*model.Node) bool {
-	return !slices.ContainsFunc(nodes, func(n *model.Node) bool { return !n.Awaited() })
+func allConnecting(nodes []*model.Node) bool {
+	return !slices.ContainsFunc(nodes, func(n *model.Node) bool { return !n.Connecting() })
 }
 
 func anyOf(n int) string {

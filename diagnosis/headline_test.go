@@ -24,7 +24,7 @@ func TestTheHeadlineSaysInWordsWhatTheNodesSay(t *testing.T) {
 		"one desynced": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.Answering("b", model.Primary, model.StateDonor, "a", "b")}, model.LevelWarning, "1 of 2 nodes Synced, Primary"},
 		"quorum lost":  {[]*model.Node{modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a"), modeltest.Silent("b"), modeltest.Silent("c")}, model.LevelCritical, "no Primary Component: 1 node answering, all non-Primary"},
 		"two halves":   {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a"), modeltest.Answering("b", model.Primary, model.StateSynced, "b")}, model.LevelCritical, "2 Primary Components at once"},
-		"one stranger": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.Stranger("b")}, model.LevelWarning, "1 of 2 nodes Synced, Primary; not accepted yet: b"},
+		"one stranger": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.NotAccepted("b")}, model.LevelWarning, "1 of 2 nodes Synced, Primary; not accepted yet: b"},
 		"all silent":   {[]*model.Node{modeltest.Silent("a"), modeltest.Silent("b"), modeltest.Silent("c")}, model.LevelCritical, "no answer from any of 3 nodes"},
 		"not Galera":   {[]*model.Node{meant}, model.LevelWarning, "no Galera here: the server answers, but wsrep is not running"},
 	} {
@@ -37,7 +37,7 @@ func TestTheHeadlineSaysInWordsWhatTheNodesSay(t *testing.T) {
 }
 
 func TestServersInARingReplicateFromOneAnother(t *testing.T) {
-	s := linksOf(1, circular("db1", "db2"), circular("db2", "db1"))
+	s := diagnoseLinks(1, circular("db1", "db2"), circular("db2", "db1"))
 	if !strings.HasPrefix(s.Headline.Text, "db1 and db2 replicate from one another") {
 		t.Error(s.Headline.Text)
 	}

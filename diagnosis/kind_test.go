@@ -39,7 +39,7 @@ func TestWhatHurtsNowComesBeforeForecastsOfTheSameLevel(t *testing.T) {
 	}
 }
 
-func TestHowAClusterIsSetUpLeavesTheFirstLineToWhatHappens(t *testing.T) {
+func TestStandingFindingsDoNotTakeTheHeadline(t *testing.T) {
 	known := rule.Rule{ID: "known", Level: model.LevelNotice, Kind: model.KindStanding, Find: func(*rule.View) []model.Finding { return []model.Finding{{Title: "chosen"}} }}
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: []*model.Node{modeltest.Synced("db1", "db1")}}
 	galera.Complete(s)

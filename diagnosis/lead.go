@@ -28,7 +28,7 @@ func LeadOf(all []model.Finding) Lead {
 	if len(all) == 0 || acked == 0 && all[0].Kind == model.KindStanding {
 		return Lead{}
 	}
-	l, rest := Lead{Finding: &all[0]}, besides(all)
+	l, rest := Lead{Finding: &all[0]}, countOthers(all)
 	switch until := l.Finding.Acknowledged; {
 	case !until.IsZero() && rest == "":
 		l.Suffix = " (acknowledged until " + until.Local().Format("15:04") + ")"

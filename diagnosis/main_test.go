@@ -31,7 +31,7 @@ var examples = filepath.Join("..", "testdata", "findings.json")
 
 // TestMain records what the rules find. After a full run, every rule must have fired and the golden files must match.
 func TestMain(m *testing.M) {
-	recorder := listen()
+	recorder := recordFindings()
 	code := m.Run()
 	if code == 0 && allRan() {
 		if err := errors.Join(recorder.check(), checkTitles()); err != nil {
@@ -53,20 +53,20 @@ func allRan() bool {
 
 // findingRecorder keeps, for each rule, the finding whose JSON sorts first, so that the order of tests and nodes does
 // not matter.
-type listener struct {
+type findingRecorder struct {
 	mutex sync.Mutex
 	found map[string]string
 }
 
-func listen() *listener {
-	l := &listener{found: make(map[string]string)}
+func recordFindings() *findingRecorder {
+	l := &findingRecorder{found: make(map[string]string)}
 	for _, table := range [][]rule.Rule{load.StopRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules, configuration.VersionRules, replication.Rules, load.Rules} {
 		for i := range table {
 			find, r := table[i].Find, &table[i]
 			table[i].Find = func(v *rule.View) []model.Finding {
 				out := find(v)
 				for _, f := range out {
-					l.hear(r, f)
+					l.add(r, f)
 				}
 				return out
 			}
@@ -75,7 +75,7 @@ func listen() *listener {
 	return l
 }
 
-func (l *listener) hear(r *rule.Rule, f model.Finding) {
+func (l *findingRecorder) add(r *rule.Rule, f model.Finding) {
 	f.Rule, f.Since = r.ID, time.Time{}
 	if f.Level == model.LevelOK {
 		f.Level = r.Level
@@ -92,7 +92,7 @@ func (l *listener) hear(r *rule.Rule, f model.Finding) {
 	}
 }
 
-func (l *listener) check() error {
+func (l *findingRecorder) check() error {
 	var all []json.RawMessage
 	for _, r := range Rules() {
 		text, ok := l.found[r.ID]

@@ -18,7 +18,7 @@ func TestOneOfFiftyReplicasIsNamedWhenItStops(t *testing.T) {
 		}
 		nodes = append(nodes, plain(fmt.Sprintf("db%d", i+2), l))
 	}
-	s := linksOf(8, nodes...)
+	s := diagnoseLinks(8, nodes...)
 	stopped := findingOf(s, "link-broken")
 	if stopped == nil || !strings.HasPrefix(s.Headline.Text, stopped.Title) {
 		t.Fatalf("%s: %s", ids(s), s.Headline.Text)

@@ -12,7 +12,7 @@ import (
 
 // twoOfThree returns two members whose cluster address lists a third node that never answered; since is the age of
 // their view.
-func halfGone(since time.Duration, third func(*model.Node)) []*model.Node {
+func twoOfThree(since time.Duration, third func(*model.Node)) []*model.Node {
 	one, two := modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")
 	for _, n := range []*model.Node{one, two} {
 		n.Sample.Slow.View = &model.GroupView{Reading: model.Reading{At: modeltest.Noon}, Age: since, Known: since > 0}
@@ -23,7 +23,7 @@ func halfGone(since time.Duration, third func(*model.Node)) []*model.Node {
 	return []*model.Node{one, two, gone}
 }
 
-func TestWhoNeverAnsweredIsMissedByWhatIsKnownOfIt(t *testing.T) {
+func TestANodeThatNeverAnsweredIsRatedByItsMembershipEvidence(t *testing.T) {
 	for name, c := range map[string]struct {
 		since time.Duration
 		third func(*model.Node)
@@ -40,7 +40,7 @@ func TestWhoNeverAnsweredIsMissedByWhatIsKnownOfIt(t *testing.T) {
 		"its name is unknown, and it was seen":   {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Member = model.FailHost, modeltest.Noon }, model.LevelNotice, "unreadable"},
 		"its name is unknown and was configured": {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Expected = model.FailHost, true }, model.LevelNotice, "unreadable"},
 	} {
-		s := watchFor(3, halfGone(c.since, c.third)...)
+		s := diagnoseGroup(3, twoOfThree(c.since, c.third)...)
 		found := false
 		for _, f := range s.Findings {
 			if f.Rule != c.rule || f.About != "db3:3306" {
@@ -60,13 +60,13 @@ func TestWhoNeverAnsweredIsMissedByWhatIsKnownOfIt(t *testing.T) {
 	}
 }
 
-func TestAnAddressOfNobodyChangesNoVerdict(t *testing.T) {
-	nodes := halfGone(time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailHost })
-	if s := watchFor(3, nodes...); s.Headline.Level > model.LevelNotice {
+func TestAnUnresolvableAddressChangesNoVerdict(t *testing.T) {
+	nodes := twoOfThree(time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailHost })
+	if s := diagnoseGroup(3, nodes...); s.Headline.Level > model.LevelNotice {
 		t.Errorf("%+v", s.Headline)
 	}
 	stray := nodes[2]
-	if s := watchFor(3, modeltest.Cut("db1", "db1"), modeltest.Cut("db2", "db2"), stray); !strings.HasPrefix(ids(s), "critical no-primary") {
+	if s := diagnoseGroup(3, modeltest.NonPrimary("db1", "db1"), modeltest.NonPrimary("db2", "db2"), stray); !strings.HasPrefix(ids(s), "critical no-primary") {
 		t.Errorf("%+v", s.Headline)
 	}
 }
@@ -74,7 +74,7 @@ func TestAnAddressOfNobodyChangesNoVerdict(t *testing.T) {
 func TestWhileMembersAreBeingLookedForNobodyIsToldToBootstrap(t *testing.T) {
 	d := NewDiagnosis()
 	for range 4 {
-		s := &model.Snapshot{At: modeltest.Noon, Nodes: []*model.Node{modeltest.Cut("db1", "db1")}, Looking: true}
+		s := &model.Snapshot{At: modeltest.Noon, Nodes: []*model.Node{modeltest.NonPrimary("db1", "db1")}, Looking: true}
 		galera.Complete(s)
 		if d.Next(s); len(s.Findings) > 0 {
 			t.Fatalf("%v", ids(s))
@@ -93,7 +93,7 @@ func TestAnOldAddressThatLeadsToAnotherClusterIsNoSplitBrain(t *testing.T) {
 		n.Sample.Status.ClusterStateUUID = "u2"
 		nodes = append(nodes, n)
 	}
-	if s := watchFor(3, nodes...); s.Headline.Level != model.LevelWarning || !strings.HasPrefix(ids(s), "warning two-clusters") {
+	if s := diagnoseGroup(3, nodes...); s.Headline.Level != model.LevelWarning || !strings.HasPrefix(ids(s), "warning two-clusters") {
 		t.Errorf("%+v", s.Headline)
 	}
 }

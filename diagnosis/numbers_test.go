@@ -11,7 +11,7 @@ import (
 )
 
 func TestATransferThatWasSeenOnceHasNoLength(t *testing.T) {
-	e := ended(&model.Snapshot{}, transferEpisode{Transfer: model.Transfer{Donor: "db1", Joiner: "db3", Since: modeltest.Noon}, last: modeltest.Noon})
+	e := transferEnded(&model.Snapshot{}, transferEpisode{Transfer: model.Transfer{Donor: "db1", Joiner: "db3", Since: modeltest.Noon}, last: modeltest.Noon})
 	if strings.Contains(e.Text, "0s") || !strings.HasPrefix(e.Text, "state transfer from db1 to db3 ended") {
 		t.Error(e.Text)
 	}
@@ -37,9 +37,9 @@ func TestWritesAreBackAsSoonAsANodeIsPrimary(t *testing.T) {
 		return s
 	}
 	for range 2 {
-		look(modeltest.Cut("db1", "db1", "db2"), modeltest.Cut("db2", "db1", "db2"))
+		look(modeltest.NonPrimary("db1", "db1", "db2"), modeltest.NonPrimary("db2", "db1", "db2"))
 	}
-	if s := look(modeltest.Cut("db1", "db1", "db2"), modeltest.Cut("db2", "db1", "db2")); ids(s) != "critical no-primary" {
+	if s := look(modeltest.NonPrimary("db1", "db1", "db2"), modeltest.NonPrimary("db2", "db1", "db2")); ids(s) != "critical no-primary" {
 		t.Fatal(ids(s))
 	}
 	if s := look(modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")); ids(s) != "" {

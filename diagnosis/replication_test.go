@@ -20,7 +20,7 @@ func follows(host string, runs model.Flag) *model.Replication {
 	return &model.Replication{Sources: []model.Source{{Host: host, Port: model.N(3306), Receives: runs, Applies: runs}}}
 }
 
-func refusedToTell() *model.Replication {
+func replicationDenied() *model.Replication {
 	return &model.Replication{Reading: model.Reading{Error: "the account lacks SLAVE MONITOR", Grant: "SLAVE MONITOR"}}
 }
 
@@ -31,9 +31,9 @@ func besideACluster() []situation {
 		return []*model.Node{modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), modeltest.Synced("db3", three...), n}
 	}
 	members := "gcomm://db1,db2,db3"
-	running := refusedToTell()
+	running := replicationDenied()
 	running.Applies = model.On
-	threads := unclustered("db4", refusedToTell())
+	threads := unclustered("db4", replicationDenied())
 	threads.Sample.Server = model.Server{Flavour: model.FlavourPlain}
 	threads.Sample.Status = model.Status{}
 	threads.Sample.Processes.Rows = []model.Process{{User: model.SystemUser, Command: "Connect", State: "Waiting for source to send event"}}
@@ -53,7 +53,7 @@ func besideACluster() []situation {
 			"a replica of others with the option file of a member", beside(unclustered("db4", follows("elsewhere", model.On), "wsrep_cluster_address", members)),
 			"warning no-member", "db4",
 		},
-		{"who will not tell", beside(unclustered("db4", refusedToTell())), "warning no-member", "db4"},
+		{"who will not tell", beside(unclustered("db4", replicationDenied())), "warning no-member", "db4"},
 		{"a server of its own", beside(unclustered("db4", &model.Replication{})), "warning no-member", "db4"},
 		{"a member that was started without Galera", beside(unclustered("db4", &model.Replication{}, "wsrep_cluster_address", members)), "critical unreplicated", "db4"},
 		{"a member that lost its option file", []*model.Node{missed[0], missed[1], missed[3]}, "critical unreplicated", "db3"},
@@ -61,9 +61,9 @@ func besideACluster() []situation {
 	}
 }
 
-func TestAReplicaIsToldFromAMemberWithoutGalera(t *testing.T) {
+func TestAReplicaIsDistinguishedFromAMemberWithoutGalera(t *testing.T) {
 	for _, c := range besideACluster() {
-		s := watchFor(4, c.nodes...)
+		s := diagnoseGroup(4, c.nodes...)
 		c.check(t, s)
 		if c.want == "" && (s.Headline.Level != model.LevelOK || !strings.Contains(s.Headline.Text, "3 of 3 nodes Synced, Primary, with 1 asynchronous replica")) {
 			t.Errorf("%s: %+v", c.name, s.Headline)
@@ -73,7 +73,7 @@ func TestAReplicaIsToldFromAMemberWithoutGalera(t *testing.T) {
 
 func TestNothingThatWouldHurtAReplicaIsAdvisedWhereItMayBeOne(t *testing.T) {
 	for _, c := range besideACluster() {
-		for _, f := range watchFor(4, c.nodes...).Findings {
+		for _, f := range diagnoseGroup(4, c.nodes...).Findings {
 			if f.Rule != "no-member" {
 				continue
 			}
@@ -90,7 +90,7 @@ func TestNothingThatWouldHurtAReplicaIsAdvisedWhereItMayBeOne(t *testing.T) {
 }
 
 func TestAReplicaIsNoMemberWhenTheClusterIsDown(t *testing.T) {
-	s := watchFor(4, failing("db1", model.LinkDown, model.FailRefused, 0), failing("db2", model.LinkDown, model.FailRefused, 0), unclustered("db4", follows("db1", model.Off)))
+	s := diagnoseGroup(4, failing("db1", model.LinkDown, model.FailRefused, 0), failing("db2", model.LinkDown, model.FailRefused, 0), unclustered("db4", follows("db1", model.Off)))
 	if ids(s) != "critical nobody-answers" {
 		t.Errorf("%s: %s", ids(s), s.Headline.Text)
 	}
@@ -100,7 +100,7 @@ func TestASilentReplicaIsNotMissedInTheGroup(t *testing.T) {
 	gone := unclustered("db4", follows("db1", model.On))
 	gone.Link, gone.Failure = model.LinkDown, &model.Failure{Kind: model.FailRefused}
 	three := []string{"db1", "db2", "db3"}
-	s := watchFor(4, modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), modeltest.Synced("db3", three...), gone)
+	s := diagnoseGroup(4, modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), modeltest.Synced("db3", three...), gone)
 	if ids(s) != "" {
 		t.Errorf("%s: %s", ids(s), s.Headline.Text)
 	}

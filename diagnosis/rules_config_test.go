@@ -10,7 +10,7 @@ import (
 )
 
 // onAllNodes applies a change meant for db2 to all three nodes.
-func everyOne(do change) change {
+func onAllNodes(do change) change {
 	return func(i int, a, b, c *model.Node) {
 		do(i, b, a, c)
 		do(i, a, b, c)
@@ -25,7 +25,7 @@ func sets(name, value string) change {
 
 func TestDangerousSettingsAreFound(t *testing.T) {
 	options := func(text string) change { return sets("wsrep_provider_options", text) }
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "empty-gcomm", name: "no hosts", facts: "db2 wsrep_cluster_address gcomm://", level: model.LevelCritical,
 			bad: sets("wsrep_cluster_address", "gcomm://"), near: sets("wsrep_cluster_address", "gcomm://db2"),
@@ -53,11 +53,11 @@ func TestDangerousSettingsAreFound(t *testing.T) {
 		{rule: "binlog-format", facts: "db2 MIXED ROW", level: model.LevelCritical, bad: sets("binlog_format", "MIXED"), near: sets("binlog_format", "row")},
 		{
 			rule: "no-node-open", facts: "wsrep_reject_queries 3", level: model.LevelCritical,
-			bad: everyOne(sets("wsrep_reject_queries", "ALL")), near: everyOne(sets("wsrep_reject_queries", "")),
+			bad: onAllNodes(sets("wsrep_reject_queries", "ALL")), near: onAllNodes(sets("wsrep_reject_queries", "")),
 		},
 		{
 			rule: "no-node-writable", facts: "read_only ON 3", level: model.LevelWarning,
-			bad: everyOne(sets("read_only", "ON")), near: sets("read_only", "ON"),
+			bad: onAllNodes(sets("read_only", "ON")), near: sets("read_only", "ON"),
 		},
 		{rule: "rejects-queries", facts: "db2 wsrep_reject_queries ALL", level: model.LevelWarning, bad: sets("wsrep_reject_queries", "ALL"), near: sets("wsrep_reject_queries", "")},
 		{rule: "maintenance", facts: "db2", level: model.LevelNotice, bad: sets("pxc_maint_mode", "MAINTENANCE"), near: sets("pxc_maint_mode", "DISABLED")},
@@ -73,13 +73,13 @@ func TestDangerousSettingsAreFound(t *testing.T) {
 	})
 }
 
-func TestADesyncByHandIsToldAtOnceAndBecomesAWarning(t *testing.T) {
+func TestADesyncByHandIsReportedAtOnceAndBecomesAWarning(t *testing.T) {
 	desync := func(_ int, _, b, _ *model.Node) {
 		modeltest.Donate(b)
 		modeltest.Set(b, "wsrep_desync", "ON")
 	}
 	over := func(_ int, _, b, _ *model.Node) { modeltest.Set(b, "wsrep_desync", "ON") } // read before it was resynced
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{rule: "desync-left", name: "recent", facts: "db2", level: model.LevelNotice, bad: desync, near: over},
 		{rule: "desync-left", name: "forgotten", facts: "db2", level: model.LevelWarning, seconds: 302, bad: desync},
 	})
@@ -91,7 +91,7 @@ func TestSettingsThatDifferAreFound(t *testing.T) {
 			b.Sample.Server.Version, b.Sample.Status.ProviderVersion = version, provider
 		}
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{rule: "settings-differ", name: "number", facts: "wsrep_max_ws_size db1 db3 2147483647 db2 1048576", level: model.LevelWarning, bad: sets("wsrep_max_ws_size", "1048576"), near: sets("wsrep_max_ws_size", "")},
 		{
 			rule: "settings-differ", name: "word", facts: "wsrep_sst_method db1 db3 rsync db2 mariabackup", level: model.LevelWarning, bad: sets("wsrep_sst_method", "mariabackup"),

@@ -17,7 +17,7 @@ import (
 )
 
 // holdLock gives thread 42 a metadata lock on object, or a backup lock if object is empty.
-func Holds(n *model.Node, mode, object string) {
+func holdLock(n *model.Node, mode, object string) {
 	l := model.Lock{Thread: 42, Kind: model.LockMetadata, Mode: mode, Object: object}
 	if object == "" {
 		l.Kind = model.LockBackup
@@ -36,9 +36,9 @@ func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
 	d := newDiagnosis(rules)
 	var s *model.Snapshot
 	for i := range seconds {
-		nodes := modeltest.Calm(i)
+		nodes := modeltest.Healthy(i)
 		do(i, nodes[0], nodes[1], nodes[2])
-		s = &model.Snapshot{At: modeltest.Midday.Add(time.Duration(i) * time.Second), Nodes: nodes}
+		s = &model.Snapshot{At: modeltest.HealthyStart.Add(time.Duration(i) * time.Second), Nodes: nodes}
 		galera.Complete(s)
 		d.Next(s)
 	}
@@ -46,7 +46,7 @@ func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
 }
 
 // ruleCase is a situation that a rule must report (bad) and a similar one that it must not (near).
-type trouble struct {
+type ruleCase struct {
 	rule      string
 	name      string       // if the rule has several cases
 	reason    model.Reason // of the node that causes flow control
@@ -74,7 +74,7 @@ func findingOf(s *model.Snapshot, rule string) *model.Finding {
 	return nil
 }
 
-func checkTroubles(t *testing.T, troubles []trouble) {
+func checkRules(t *testing.T, troubles []ruleCase) {
 	t.Helper()
 	for _, c := range troubles {
 		seconds := cmp.Or(c.seconds, 12)
@@ -153,67 +153,67 @@ func TestEveryRuleSaysWhereItComesFrom(t *testing.T) {
 }
 
 func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "flow-control-standstill", name: "slow node", reason: model.BecauseSlow, facts: "97% db3 56 4", level: model.LevelCritical,
-			bad:  func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.97, 56, a, b, c) },
-			near: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.79, 56, a, b, c) },
+			bad:  func(_ int, a, b, c *model.Node) { modeltest.Throttle(0.97, 56, a, b, c) },
+			near: func(_ int, a, b, c *model.Node) { modeltest.Throttle(0.79, 56, a, b, c) },
 		},
 		{
 			rule: "flow-control", name: "heavy", facts: "45% db3", level: model.LevelWarning,
-			bad: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.45, 56, a, b, c) }, near: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.04, 56, a, b, c) },
+			bad: func(_ int, a, b, c *model.Node) { modeltest.Throttle(0.45, 56, a, b, c) }, near: func(_ int, a, b, c *model.Node) { modeltest.Throttle(0.04, 56, a, b, c) },
 		},
 		{
 			rule: "flow-control", name: "light", facts: "6%", level: model.LevelNotice,
-			bad: func(_ int, a, b, c *model.Node) { modeltest.Brakes(0.06, 56, a, b, c) }, near: func(i int, a, b, c *model.Node) { modeltest.Brakes(0.5*float64(i%2), 56, a, b, c) },
+			bad: func(_ int, a, b, c *model.Node) { modeltest.Throttle(0.06, 56, a, b, c) }, near: func(i int, a, b, c *model.Node) { modeltest.Throttle(0.5*float64(i%2), 56, a, b, c) },
 		},
 		{ // never 3 s on the same side of a standstill
 			rule: "flow-control", name: "around the threshold", level: model.LevelWarning,
-			bad: func(i int, a, b, c *model.Node) { modeltest.Brakes(0.75+0.1*float64(i%2), 56, a, b, c) },
+			bad: func(i int, a, b, c *model.Node) { modeltest.Throttle(0.75+0.1*float64(i%2), 56, a, b, c) },
 		},
 		{
 			rule: "flow-control-standstill", name: "one applier", reason: model.BecauseAppliers, facts: "90% db3 40 1", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
+				modeltest.Throttle(0.9, 40, a, b, c)
 				c.Sample.Status.ApplierThreads = model.N(1)
 			},
 		},
 		{
 			rule: "flow-control-standstill", name: "metadata lock", reason: model.BecauseLock, facts: "90% db3 42 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
-				modeltest.Runs(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: 9 * time.Second},
+				modeltest.Throttle(0.9, 40, a, b, c)
+				modeltest.AddThreads(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: 9 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 30 * time.Second})
-				Holds(c, "SHARED_READ_ONLY", "shop.orders")
+				holdLock(c, "SHARED_READ_ONLY", "shop.orders")
 			},
 		},
 		{
 			rule: "flow-control-standstill", name: "lock shown as isolation", reason: model.BecauseLock, facts: "90% db3 42 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
-				modeltest.Runs(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", Query: "INSERT INTO orders VALUES (1)", Time: 9 * time.Second},
+				modeltest.Throttle(0.9, 40, a, b, c)
+				modeltest.AddThreads(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", Query: "INSERT INTO orders VALUES (1)", Time: 9 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 30 * time.Second})
-				Holds(c, "SHARED_READ_ONLY", "shop.orders")
+				holdLock(c, "SHARED_READ_ONLY", "shop.orders")
 			},
 		},
 		{
 			rule: "flow-control-standstill", name: "schema change", reason: model.BecauseDDL, facts: "90% db3 7 40", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
-				modeltest.Runs(c, model.Process{ID: 7, User: model.SystemUser, Command: "Query", Query: "ALTER TABLE t ADD x INT", Time: 9 * time.Second})
+				modeltest.Throttle(0.9, 40, a, b, c)
+				modeltest.AddThreads(c, model.Process{ID: 7, User: model.SystemUser, Command: "Query", Query: "ALTER TABLE t ADD x INT", Time: 9 * time.Second})
 			},
 		},
 		{
 			rule: "flow-control-standstill", name: "huge write-set", reason: model.BecauseHuge, facts: "90% db3 11s", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
+				modeltest.Throttle(0.9, 40, a, b, c)
 				c.Sample.Status.LastCommitted = model.N(100_000)
 			},
 		},
 		{
 			rule: "flow-control-standstill", name: "catching up", reason: model.BecauseJoined, facts: "90% db3", level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
-				modeltest.Brakes(0.9, 40, a, b, c)
+				modeltest.Throttle(0.9, 40, a, b, c)
 				c.Sample.Status.LocalState = model.N(int64(model.StateJoined))
 			},
 		},
@@ -247,15 +247,15 @@ func readLock(second int, n *model.Node) {
 	st.LocalState, st.DesyncCount, st.LastCommitted, st.RecvQueue = model.N(int64(model.StateDonor)), model.N(1), model.N(100_000), model.N(1+100*int64(second))
 }
 
-func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
+func TestAReadLockIsDistinguishedFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 	tableLock := func(i int, c *model.Node) {
 		readLock(i, c)
 		modeltest.Set(c, "wsrep_desync", "ON")
-		modeltest.Runs(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: time.Second},
+		modeltest.AddThreads(c, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: time.Second},
 			model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 30 * time.Second})
-		Holds(c, "SHARED_READ_ONLY", "shop.orders")
+		holdLock(c, "SHARED_READ_ONLY", "shop.orders")
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{ // a manual desync does not hide a lock, and a short wait does not count
 			rule: "read-lock", name: "table lock", facts: "db3 42", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) { tableLock(i, c) },
@@ -268,8 +268,8 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 			rule: "read-lock", name: "known holder", facts: "db3 42", level: model.LevelWarning,
 			bad: func(i int, _, _, c *model.Node) {
 				readLock(i, c)
-				modeltest.Runs(c, model.Process{ID: 42, User: "backup", Host: "db3", Command: "Sleep", Time: time.Duration(i) * time.Second})
-				Holds(c, "BACKUP_FTWRL2", "")
+				modeltest.AddThreads(c, model.Process{ID: 42, User: "backup", Host: "db3", Command: "Sleep", Time: time.Duration(i) * time.Second})
+				holdLock(c, "BACKUP_FTWRL2", "")
 			},
 			near: func(i int, _, _, c *model.Node) {
 				readLock(i, c)
@@ -281,7 +281,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 			bad: func(i int, _, _, c *model.Node) {
 				readLock(i, c)
 				c.Sample.Slow = model.Slow{}
-				modeltest.Runs(c, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: time.Second})
+				modeltest.AddThreads(c, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: time.Second})
 			},
 			near: func(i int, a, _, c *model.Node) {
 				readLock(i, c)
@@ -295,7 +295,7 @@ func TestAReadLockIsToldFromAStateTransferAndFromADesyncByHand(t *testing.T) {
 func TestAReadingOfVariablesBetweenStatusAndSnapshotIsYoungerThanTheDesync(t *testing.T) {
 	s := diagnosed(load.FlowRules, 12, func(i int, _, _, c *model.Node) {
 		c.Sample.At = c.Sample.At.Add(-300 * time.Millisecond)
-		c.Sample.Slow.Variables.At = modeltest.Midday.Add(3*time.Second - 200*time.Millisecond)
+		c.Sample.Slow.Variables.At = modeltest.HealthyStart.Add(3*time.Second - 200*time.Millisecond)
 		if i >= 3 {
 			readLock(i, c)
 		}
@@ -306,9 +306,9 @@ func TestAReadingOfVariablesBetweenStatusAndSnapshotIsYoungerThanTheDesync(t *te
 }
 
 // A console that starts now has the variables before its first snapshot.
-func TestAReadLockIsToldByAConsoleThatStartsInTheMiddleOfIt(t *testing.T) {
+func TestAReadLockIsReportedByAConsoleThatStartsInTheMiddleOfIt(t *testing.T) {
 	s := diagnosed(load.FlowRules, 12, func(i int, _, _, c *model.Node) {
-		c.Sample.Slow.Variables.At = modeltest.Midday.Add(-200 * time.Millisecond)
+		c.Sample.Slow.Variables.At = modeltest.HealthyStart.Add(-200 * time.Millisecond)
 		readLock(i, c)
 	})
 	if findingOf(s, "read-lock") == nil {
@@ -318,7 +318,7 @@ func TestAReadLockIsToldByAConsoleThatStartsInTheMiddleOfIt(t *testing.T) {
 
 func TestFlowControlThatComesAndGoesDoesNotFlap(t *testing.T) {
 	share := func(i int) float64 { return []float64{0.97, 0.96, 0.2, 0.99, 0.98, 0.97, 0.4, 0.95, 0, 0.96}[i%10] }
-	s := diagnosed(load.FlowRules, 60, func(i int, a, b, c *model.Node) { modeltest.Brakes(share(i), 56, a, b, c) })
+	s := diagnosed(load.FlowRules, 60, func(i int, a, b, c *model.Node) { modeltest.Throttle(share(i), 56, a, b, c) })
 	said := 0
 	for _, e := range s.Events {
 		if e.Kind == model.EventFinding || e.Kind == model.EventCleared {
@@ -338,7 +338,7 @@ func TestBandsOfFlowControlHandOverAtOnce(t *testing.T) {
 			if i >= 10 {
 				share = 0.5
 			}
-			modeltest.Brakes(share, 56, a, b, c)
+			modeltest.Throttle(share, 56, a, b, c)
 		})
 		if len(s.Findings) != 1 {
 			t.Errorf("after %d s: %s", seconds, fmt.Sprint(s.Findings))
@@ -353,7 +353,7 @@ func TestAStallWhoseShareHoversAroundTheLimitIsOne(t *testing.T) {
 		}
 		return 0.7 + 0.1*float64(i/4%2)
 	}
-	s := diagnosed(load.FlowRules, 60, func(i int, a, b, c *model.Node) { modeltest.Brakes(share(i), 56, a, b, c) })
+	s := diagnosed(load.FlowRules, 60, func(i int, a, b, c *model.Node) { modeltest.Throttle(share(i), 56, a, b, c) })
 	if findingOf(s, "flow-control-standstill") == nil || slices.ContainsFunc(s.Events, func(e model.Event) bool { return e.Kind == model.EventCleared }) {
 		t.Errorf("findings %+v, events %+v", s.Findings, s.Events)
 	}
@@ -363,8 +363,8 @@ func TestOnlyWhatMayLoadANodeIsSuspectedOfIt(t *testing.T) {
 	suspect := func(p model.Process) string {
 		p.ID, p.User, p.Host, p.Command, p.Query = 7, "app", "web1", "Query", "SELECT 1 FROM orders"
 		s := diagnosed(load.FlowRules, 12, func(_ int, a, b, c *model.Node) {
-			modeltest.Brakes(0.5, 56, a, b, c)
-			modeltest.Runs(c, p)
+			modeltest.Throttle(0.5, 56, a, b, c)
+			modeltest.AddThreads(c, p)
 		})
 		f := findingOf(s, "flow-control")
 		return strings.Join(f.Do, " ") + fmt.Sprint(f.Evidence)

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestAClusterOfOneThatJoinedNobodyIsNotCalledWell(t *testing.T) {
+func TestAClusterOfOneThatJoinedNobodyIsReported(t *testing.T) {
 	lone := func(peers string) *model.Node {
 		n := modeltest.Synced("db3", "db3")
 		n.Sample.Server.Peers = peers
@@ -27,7 +27,7 @@ func TestAClusterOfOneThatJoinedNobodyIsNotCalledWell(t *testing.T) {
 		"the last that is left":  {[]*model.Node{lone("gcomm://db1,db2,db3")}, ""},
 		"others have joined it":  {pair(), ""},
 	} {
-		s := watchFor(4, c.nodes...)
+		s := diagnoseGroup(4, c.nodes...)
 		if f := findingOf(s, "lone-founder"); (f != nil) != (c.want != "") || f != nil && ids(s) != c.want {
 			t.Errorf("%s: %s", name, ids(s))
 		}

@@ -12,20 +12,20 @@ import (
 )
 
 // diagnoseDiverged runs the group rules on nodes whose sides are known to have diverged.
-func parted(known model.PartingProof, sides [][]string, nodes ...*model.Node) *model.Snapshot {
+func diagnoseDiverged(known model.PartingProof, sides [][]string, nodes ...*model.Node) *model.Snapshot {
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: nodes}
-	p := model.Parting{Since: modeltest.Noon.Add(-rule.Silence), Known: known, Proof: []model.Evidence{rule.Fact("db3", "error log, from seqno 13 on", "ordered by db3")}}
+	p := model.Parting{Since: modeltest.Noon.Add(-rule.RestartGrace), Known: known, Proof: []model.Evidence{rule.Fact("db3", "error log, from seqno 13 on", "ordered by db3")}}
 	for _, side := range sides {
 		p.Sides = append(p.Sides, model.PartedSide{Nodes: side})
 	}
 	s.Partings = []model.Parting{p}
-	modeltest.List(s)
+	modeltest.MarkListed(s)
 	galera.Complete(s)
 	newDiagnosis(group.Rules).Next(s)
 	return s
 }
 
-func TestDataThatPartedStaysCriticalWhateverTheNodesSay(t *testing.T) {
+func TestDivergedDataStaysCriticalWhateverTheNodesSay(t *testing.T) {
 	id := func(names ...string) []string {
 		out := slices.Clone(names)
 		for i := range out {
@@ -36,7 +36,9 @@ func TestDataThatPartedStaysCriticalWhateverTheNodesSay(t *testing.T) {
 	sides := [][]string{id("db1", "db2"), id("db3")}
 	all := []string{"db1", "db2", "db3"}
 	whole := []*model.Node{modeltest.Synced("db1", all...), modeltest.Synced("db2", all...), modeltest.Synced("db3", all...)}
-	down := func(name string) *model.Node { return failing(name, model.LinkDown, model.FailRefused, rule.Silence) }
+	down := func(name string) *model.Node {
+		return failing(name, model.LinkDown, model.FailRefused, rule.RestartGrace)
+	}
 	for name, c := range map[string]struct {
 		nodes []*model.Node
 		facts string
@@ -46,43 +48,43 @@ func TestDataThatPartedStaysCriticalWhateverTheNodesSay(t *testing.T) {
 		"the majority is down":     {[]*model.Node{down("db1"), down("db2"), modeltest.Synced("db3", "db3")}, "db1+db2 db3"},
 		"all are down":             {[]*model.Node{down("db1"), down("db2"), down("db3")}, "db1+db2 db3"},
 	} {
-		s := parted(model.PartingLogged, sides, c.nodes...)
+		s := diagnoseDiverged(model.PartingLogged, sides, c.nodes...)
 		i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "apart" })
 		if i < 0 {
 			t.Errorf("%s: nothing is said of it: %s", name, ids(s))
 			continue
 		}
 		checkTitle(t, name, &s.Findings[i], c.facts)
-		if f := s.Findings[i]; f.Level != model.LevelCritical || !f.Since.Equal(modeltest.Noon.Add(-rule.Silence)) || len(f.Title) > 95 {
+		if f := s.Findings[i]; f.Level != model.LevelCritical || !f.Since.Equal(modeltest.Noon.Add(-rule.RestartGrace)) || len(f.Title) > 95 {
 			t.Errorf("%s: %s, %v, since %v", name, f.Title, f.Level, f.Since)
 		}
 	}
-	split := parted(model.PartingSeen, sides, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Synced("db3", "db3"))
+	split := diagnoseDiverged(model.PartingSeen, sides, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Synced("db3", "db3"))
 	if slices.ContainsFunc(split.Findings, func(f model.Finding) bool { return f.Rule == "apart" }) {
 		t.Errorf("beside a split brain that goes on: %s", ids(split))
 	}
 }
 
-func TestWhoIsApartIsMeasuredByTheGroupThatIsPrimary(t *testing.T) {
-	minority := parted(model.PartingSeen, [][]string{{"db1:3306", "db2:3306"}, {"db3:3306"}}, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Silent("db3"))
-	majority := parted(model.PartingSeen, [][]string{{"db1:3306", "db2:3306"}, {"db3:3306"}}, modeltest.Silent("db1"), modeltest.Silent("db2"), modeltest.Synced("db3", "db3"))
+func TestDivergenceIsRelativeToThePrimaryComponent(t *testing.T) {
+	minority := diagnoseDiverged(model.PartingSeen, [][]string{{"db1:3306", "db2:3306"}, {"db3:3306"}}, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Silent("db3"))
+	majority := diagnoseDiverged(model.PartingSeen, [][]string{{"db1:3306", "db2:3306"}, {"db3:3306"}}, modeltest.Silent("db1"), modeltest.Silent("db2"), modeltest.Synced("db3", "db3"))
 	for i := range 3 {
 		id := minority.Nodes[i].ID
-		if got := minority.Apart(id) != nil; got != (i == 2) {
+		if got := minority.Divergence(id) != nil; got != (i == 2) {
 			t.Errorf("with db1 and db2 Primary, %s is apart: %t", id, got)
 		}
-		if got := majority.Apart(id) != nil; got != (i < 2) {
+		if got := majority.Divergence(id) != nil; got != (i < 2) {
 			t.Errorf("with db3 Primary, %s is apart: %t", id, got)
 		}
 	}
 }
 
-func TestAClusterThatBeganWithoutTheWritesOfOthersIsNotCalledWell(t *testing.T) {
+func TestAClusterThatBeganWithoutTheWritesOfOthersIsReported(t *testing.T) {
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")}}
 	s.Founded = &model.Founding{
-		At: modeltest.Noon.Add(-rule.Silence), Node: s.Nodes[0].ID, Base: model.N(191), Without: []model.Former{{Node: s.Nodes[1].ID, History: "before", Seqno: 998, Replaced: true}},
+		At: modeltest.Noon.Add(-rule.RestartGrace), Node: s.Nodes[0].ID, Base: model.N(191), Without: []model.FormerPosition{{Node: s.Nodes[1].ID, History: "before", Seqno: 998, Replaced: true}},
 	}
-	modeltest.List(s)
+	modeltest.MarkListed(s)
 	galera.Complete(s)
 	newDiagnosis(group.Rules).Next(s)
 	if i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "founded-anew" }); i < 0 || s.Findings[i].Level != model.LevelWarning {

@@ -13,7 +13,7 @@ import (
 )
 
 // arbitratedGroup simulates a group whose arbitrators come and go.
-type quorate struct {
+type arbitratedGroup struct {
 	d       *Diagnosis
 	now     time.Time
 	servers []string
@@ -22,18 +22,18 @@ type quorate struct {
 	conf    int64
 }
 
-func newQuorate(garbs int, servers ...string) *quorate {
-	return &quorate{d: newDiagnosis(group.Rules), now: modeltest.Noon, servers: servers, garbs: garbs, seqno: 100, conf: 7}
+func newArbitratedGroup(garbs int, servers ...string) *arbitratedGroup {
+	return &arbitratedGroup{d: newDiagnosis(group.Rules), now: modeltest.Noon, servers: servers, garbs: garbs, seqno: 100, conf: 7}
 }
 
 // advance simulates some seconds with the given write-sets per second.
-func (q *quorate) pass(seconds int, writes int64) *model.Snapshot {
+func (q *arbitratedGroup) advance(seconds int, writes int64) *model.Snapshot {
 	var s *model.Snapshot
 	for range seconds {
 		q.now = q.now.Add(time.Second)
 		q.seqno += writes
-		s = q.look(func(name string) *model.Node {
-			n := modeltest.In(modeltest.Answering(name, model.Primary, model.StateSynced, slices.Concat(q.servers, make([]string, q.garbs))...), "u1", q.seqno)
+		s = q.diagnose(func(name string) *model.Node {
+			n := modeltest.AtPosition(modeltest.Answering(name, model.Primary, model.StateSynced, slices.Concat(q.servers, make([]string, q.garbs))...), "u1", q.seqno)
 			n.Sample.Status.ConfID, n.Sample.At = model.N(q.conf), q.now
 			return n
 		})
@@ -41,19 +41,19 @@ func (q *quorate) pass(seconds int, writes int64) *model.Snapshot {
 	return s
 }
 
-func (q *quorate) look(sample func(string) *model.Node) *model.Snapshot {
+func (q *arbitratedGroup) diagnose(sample func(string) *model.Node) *model.Snapshot {
 	s := &model.Snapshot{At: q.now}
 	for _, name := range q.servers {
 		s.Nodes = append(s.Nodes, sample(name))
 	}
-	modeltest.List(s)
+	modeltest.MarkListed(s)
 	galera.Complete(s)
 	q.d.Next(s)
 	return s
 }
 
 // view changes the number of arbitrators; a view takes a seqno of its own.
-func (q *quorate) view(garbs int) {
+func (q *arbitratedGroup) view(garbs int) {
 	q.garbs = garbs
 	q.conf++
 	q.seqno++
@@ -79,16 +79,16 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 		"two of two":                                           {even, 2, 0, 50, 6, 0, model.LevelWarning, "2", "commits stalled", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			q := newQuorate(tt.before, tt.servers...)
-			if s := q.pass(10, tt.writes); findingOf(s, "arbitrator-gone") != nil {
+			q := newArbitratedGroup(tt.before, tt.servers...)
+			if s := q.advance(10, tt.writes); findingOf(s, "arbitrator-gone") != nil {
 				t.Fatalf("said while it is there: %s", ids(s))
 			}
-			q.pass(tt.still, 0)
+			q.advance(tt.still, 0)
 			if tt.late > 0 {
-				q.pass(1, tt.late)
+				q.advance(1, tt.late)
 			}
 			q.view(tt.after)
-			f := findingOf(q.pass(5, tt.writes), "arbitrator-gone")
+			f := findingOf(q.advance(5, tt.writes), "arbitrator-gone")
 			if f == nil || f.Level != tt.level {
 				t.Fatalf("said %+v", f)
 			}
@@ -100,7 +100,7 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 				t.Errorf("proved by %v", f.Evidence)
 			}
 			q.view(tt.before)
-			if s := q.pass(3, tt.writes); findingOf(s, "arbitrator-gone") != nil {
+			if s := q.advance(3, tt.writes); findingOf(s, "arbitrator-gone") != nil {
 				t.Errorf("said though it is back: %s", ids(s))
 			}
 		})
@@ -108,24 +108,24 @@ func TestAnArbitratorThatGoesIsMissedUntilItReturns(t *testing.T) {
 }
 
 // A joiner without an address briefly looks like an arbitrator.
-func TestWhatWasAMomentaryMemberIsNotMissed(t *testing.T) {
-	q := newQuorate(0, "db1", "db2", "db3")
-	q.pass(10, 50)
+func TestABriefMemberIsNotTakenForALostArbitrator(t *testing.T) {
+	q := newArbitratedGroup(0, "db1", "db2", "db3")
+	q.advance(10, 50)
 	q.view(1)
-	q.pass(2, 50)
+	q.advance(2, 50)
 	q.view(0)
-	if s := q.pass(10, 50); findingOf(s, "arbitrator-gone") != nil {
+	if s := q.advance(10, 50); findingOf(s, "arbitrator-gone") != nil {
 		t.Errorf("said %s", ids(s))
 	}
 }
 
 // Counting members cannot distinguish a joiner from an arbitrator.
 func TestAnArbitratorIsNotMissedBesideAJoiner(t *testing.T) {
-	q := newQuorate(1, "db1", "db2", "db3")
-	q.pass(10, 50)
+	q := newArbitratedGroup(1, "db1", "db2", "db3")
+	q.advance(10, 50)
 	for range 10 {
 		q.now = q.now.Add(time.Second)
-		s := q.look(func(name string) *model.Node {
+		s := q.diagnose(func(name string) *model.Node {
 			n := modeltest.Synced(name, "db1", "db2", "db3", "")
 			if name == "db3" {
 				n = joinerOf(name, "db1", "db2", "db3", "")
@@ -142,12 +142,12 @@ func TestAnArbitratorIsNotMissedBesideAJoiner(t *testing.T) {
 func TestNobodyAnswersWarnsOfAnArbitratorThatWasLastSeen(t *testing.T) {
 	down := func(name string) *model.Node { return failing(name, model.LinkDown, model.FailRefused, 0) }
 	for garbs, name := range []string{"no arbitrator", "one arbitrator"} {
-		q := newQuorate(garbs, "db1", "db2")
-		q.pass(10, 0)
+		q := newArbitratedGroup(garbs, "db1", "db2")
+		q.advance(10, 0)
 		var s *model.Snapshot
 		for range 3 {
 			q.now = q.now.Add(time.Second)
-			s = q.look(down)
+			s = q.diagnose(down)
 		}
 		f := findingOf(s, "nobody-answers")
 		if f == nil || s.Headline.Text != f.Title {

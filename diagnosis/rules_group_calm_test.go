@@ -30,28 +30,28 @@ const (
 
 // healthy simulates a cluster in routine operation, with restarts and survivable crashes.
 type healthy struct {
-	rng     *rand.Rand
-	garbd   bool
-	phases  map[string]phase
-	since   map[string]time.Time
-	started map[string]time.Time
-	thinAt  map[string]time.Time
-	members []string // of the view, servers only
-	conf    int64
-	forget  int // rounds until the group notices a crash
-	now     time.Time
-	shown   map[string]*model.Node // what each node shows now
-	before  map[string]*model.Node // and showed in the round before
+	rng       *rand.Rand
+	garbd     bool
+	phases    map[string]phase
+	since     map[string]time.Time
+	started   map[string]time.Time
+	exposedAt map[string]time.Time
+	members   []string // of the view, servers only
+	conf      int64
+	forget    int // rounds until the group notices a crash
+	now       time.Time
+	shown     map[string]*model.Node // what each node shows now
+	before    map[string]*model.Node // and showed in the round before
 }
 
 func newHealthy(rng *rand.Rand) *healthy {
-	h := &healthy{rng: rng, garbd: rng.IntN(3) == 0, phases: map[string]phase{}, since: map[string]time.Time{}, started: map[string]time.Time{}, thinAt: map[string]time.Time{}, conf: 5, now: modeltest.Noon}
+	h := &healthy{rng: rng, garbd: rng.IntN(3) == 0, phases: map[string]phase{}, since: map[string]time.Time{}, started: map[string]time.Time{}, exposedAt: map[string]time.Time{}, conf: 5, now: modeltest.Noon}
 	for i := range 3 + rng.IntN(3) {
 		name := fmt.Sprint("db", i+1)
 		h.members = append(h.members, name)
 		h.enter(name, phaseSynced)
 	}
-	h.shown = h.faces()
+	h.shown = h.sampleNodes()
 	return h
 }
 
@@ -96,14 +96,14 @@ func (h *healthy) step() {
 	}
 	for _, name := range h.names() {
 		if h.rng.IntN(6) == 0 {
-			h.happen(name)
+			h.nextPhase(name)
 		}
 	}
-	h.thin()
-	h.before, h.shown = h.shown, h.faces()
+	h.markExposed()
+	h.before, h.shown = h.shown, h.sampleNodes()
 }
 
-func (h *healthy) happen(name string) {
+func (h *healthy) nextPhase(name string) {
 	switch h.phases[name] {
 	case phaseSynced:
 		h.disturb(name)
@@ -142,7 +142,7 @@ func (h *healthy) disturb(name string) {
 }
 
 // sampleNodes returns the current sample of every node.
-func (h *healthy) faces() map[string]*model.Node {
+func (h *healthy) sampleNodes() map[string]*model.Node {
 	out := make(map[string]*model.Node)
 	for _, name := range h.names() {
 		view := slices.Clone(h.members)
@@ -184,7 +184,7 @@ func (h *healthy) faces() map[string]*model.Node {
 }
 
 // diagnose runs d on a snapshot in which some samples are one round old.
-func (h *healthy) look(d *Diagnosis) *model.Snapshot {
+func (h *healthy) diagnose(d *Diagnosis) *model.Snapshot {
 	s := &model.Snapshot{At: h.now}
 	for _, name := range h.names() {
 		n := h.shown[name]
@@ -194,7 +194,7 @@ func (h *healthy) look(d *Diagnosis) *model.Snapshot {
 		copied := *n
 		s.Nodes = append(s.Nodes, &copied)
 	}
-	modeltest.List(s)
+	modeltest.MarkListed(s)
 	galera.Complete(s)
 	d.Next(s)
 	return s
@@ -202,31 +202,31 @@ func (h *healthy) look(d *Diagnosis) *model.Snapshot {
 
 // markExposed records the nodes that are long gone while the rest cannot survive a crash, the only critical state in
 // this simulation.
-func (h *healthy) thin() {
+func (h *healthy) markExposed() {
 	weight := len(h.members)
 	if h.garbd {
 		weight++
 	}
 	for name, p := range h.phases {
-		if p == phaseDown && h.now.Sub(h.since[name]) >= rule.Silence && weight <= 2 {
-			h.thinAt[name] = h.now
+		if p == phaseDown && h.now.Sub(h.since[name]) >= rule.RestartGrace && weight <= 2 {
+			h.exposedAt[name] = h.now
 		}
 	}
 }
 
 // isTrue checks a critical finding against the simulation, allowing one round of skew and two for clearing.
 func (h *healthy) isTrue(f *model.Finding) bool {
-	return f.Rule == "silent" && h.now.Sub(h.thinAt[strings.TrimSuffix(f.About, ":3306")]) <= 3*time.Second
+	return f.Rule == "silent" && h.now.Sub(h.exposedAt[strings.TrimSuffix(f.About, ":3306")]) <= 3*time.Second
 }
 
-func TestDailyLifeRaisesNoFalseAlarm(t *testing.T) {
+func TestRoutineOperationRaisesNoFalseAlarm(t *testing.T) {
 	raised := map[string]int{}
 	for round := range 200 {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 77)))
 		d := newDiagnosis(group.Rules)
 		for range 150 {
 			h.step()
-			s := h.look(d)
+			s := h.diagnose(d)
 			for i := range s.Findings {
 				f := &s.Findings[i]
 				raised[f.Level.String()+" "+f.Rule]++
@@ -241,21 +241,21 @@ func TestDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 
 // The same cluster, until a member is cut off and bootstrapped: the alarm must
 // come through the same skew, and within seconds.
-func TestASplitIsFoundInTheMidstOfDailyLife(t *testing.T) {
+func TestASplitIsFoundDuringRoutineOperation(t *testing.T) {
 	for round := range 200 {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 78)))
 		h.garbd = false
 		d := newDiagnosis(group.Rules)
 		for range 10 + h.rng.IntN(60) {
 			h.step()
-			h.look(d)
+			h.diagnose(d)
 		}
 		found := 0
 		for i := 1; i <= 12 && found == 0; i++ {
 			h.step()
 			h.shown["x"] = modeltest.Answering("x", model.Primary, model.StateSynced, "x")
 			h.phases["x"] = phaseSynced
-			s := h.look(d)
+			s := h.diagnose(d)
 			delete(h.phases, "x")
 			if len(s.Findings) > 0 && s.Findings[0].Rule == "split-brain" {
 				found = i

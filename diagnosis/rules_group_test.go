@@ -17,12 +17,12 @@ import (
 )
 
 // diagnoseGroup runs the group rules on the same nodes for some rounds and returns the last snapshot.
-func watchFor(rounds int, nodes ...*model.Node) *model.Snapshot {
+func diagnoseGroup(rounds int, nodes ...*model.Node) *model.Snapshot {
 	d := newDiagnosis(group.Rules)
 	var s *model.Snapshot
 	for i := range rounds {
 		s = &model.Snapshot{At: modeltest.Noon.Add(time.Duration(i) * time.Second), Nodes: nodes}
-		modeltest.List(s)
+		modeltest.MarkListed(s)
 		galera.Complete(s)
 		d.Next(s)
 	}
@@ -84,13 +84,13 @@ func splits() []situation {
 	founder := first(modeltest.With(modeltest.Synced("db3", "db3"), "wsrep_cluster_address", "gcomm://"))
 	restarted := modeltest.Synced("db3", "db3")
 	restarted.Restart = modeltest.Noon.Add(-time.Minute)
-	fresh := first(modeltest.With(modeltest.In(modeltest.Synced("db3", "db3"), "u2", 1), "wsrep_cluster_address", "gcomm://db1,db2,db3"))
+	fresh := first(modeltest.With(modeltest.AtPosition(modeltest.Synced("db3", "db3"), "u2", 1), "wsrep_cluster_address", "gcomm://db1,db2,db3"))
 	named := func(n *model.Node, cluster string) *model.Node {
 		n.Sample.Server.ClusterName = cluster
 		return n
 	}
 	seeded := func(n *model.Node, uuid, hosts string) *model.Node {
-		return modeltest.With(modeltest.In(n, uuid, 10), "wsrep_cluster_address", "gcomm://"+hosts)
+		return modeltest.With(modeltest.AtPosition(n, uuid, 10), "wsrep_cluster_address", "gcomm://"+hosts)
 	}
 	pair := func() []*model.Node {
 		return []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")}
@@ -121,7 +121,7 @@ func splits() []situation {
 			"critical split-brain", "db1 db2 db3",
 		},
 		{
-			"different histories, one cluster", append(pair(), modeltest.In(modeltest.Synced("db3", "db3", "db4"), "u2", 3), modeltest.In(modeltest.Synced("db4", "db3", "db4"), "u2", 3)),
+			"different histories, one cluster", append(pair(), modeltest.AtPosition(modeltest.Synced("db3", "db3", "db4"), "u2", 3), modeltest.AtPosition(modeltest.Synced("db4", "db3", "db4"), "u2", 3)),
 			"critical split-brain", "db1+db2 db3+db4",
 		},
 		{
@@ -174,22 +174,22 @@ func losses() []situation {
 	return []situation{
 		{
 			"a partition",
-			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Cut("db3", "db3")},
+			[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.NonPrimary("db3", "db3")},
 			"critical partition, warning no-crash-survived", "db3 db1 db2",
 		},
 		{
 			"all non-Primary",
-			[]*model.Node{modeltest.Cut("db1", "db1"), modeltest.In(modeltest.Cut("db2", "db2"), "u1", 12), modeltest.Cut("db3", "db3")},
+			[]*model.Node{modeltest.NonPrimary("db1", "db1"), modeltest.AtPosition(modeltest.NonPrimary("db2", "db2"), "u1", 12), modeltest.NonPrimary("db3", "db3")},
 			"critical no-primary", "db1 db2 db3 db2",
 		},
 		{
 			"all non-Primary, of two histories",
-			[]*model.Node{modeltest.Cut("db1", "db1"), modeltest.In(modeltest.Cut("db2", "db2"), "u2", 12)},
+			[]*model.Node{modeltest.NonPrimary("db1", "db1"), modeltest.AtPosition(modeltest.NonPrimary("db2", "db2"), "u2", 12)},
 			"critical no-primary", "db1 db2",
 		},
 		{
 			"a minority, the rest unknown",
-			[]*model.Node{modeltest.Cut("db1", "db1"), failing("db2", model.LinkDown, model.FailTimeout, 0), failing("db3", model.LinkDown, model.FailTimeout, 0)},
+			[]*model.Node{modeltest.NonPrimary("db1", "db1"), failing("db2", model.LinkDown, model.FailTimeout, 0), failing("db3", model.LinkDown, model.FailTimeout, 0)},
 			"critical primary-unknown", "db1 db2 db3",
 		},
 		{
@@ -268,7 +268,7 @@ func members() []situation {
 func margins() []situation {
 	two, four := []string{"db1", "db2"}, []string{"db1", "db2", "db3", "db4"}
 	heavy := func(name, weight, total string) *model.Node {
-		n := modeltest.Weighing(modeltest.Synced(name, "db1", "db2", "db3"), weight)
+		n := modeltest.WithWeight(modeltest.Synced(name, "db1", "db2", "db3"), weight)
 		n.Sample.Status.ClusterWeight = model.ParseNum(total)
 		return n
 	}
@@ -309,7 +309,7 @@ func situations() []situation { return slices.Concat(splits(), losses(), members
 
 func TestTheGroupsTroublesAreFoundAndNamed(t *testing.T) {
 	for _, c := range situations() {
-		s := watchFor(4, c.nodes...)
+		s := diagnoseGroup(4, c.nodes...)
 		c.check(t, s)
 		for _, f := range s.Findings {
 			if f.Why == "" || len(f.Do) == 0 || len(f.Evidence) == 0 || len(f.Nodes) == 0 {
@@ -321,7 +321,7 @@ func TestTheGroupsTroublesAreFoundAndNamed(t *testing.T) {
 
 func TestOneRoundAlarmsNobodyAboutASplit(t *testing.T) {
 	for _, c := range splits() {
-		if s := watchFor(1, c.nodes...); len(s.Findings) > 0 {
+		if s := diagnoseGroup(1, c.nodes...); len(s.Findings) > 0 {
 			t.Errorf("%s: %s", c.name, ids(s))
 		}
 	}
@@ -329,7 +329,7 @@ func TestOneRoundAlarmsNobodyAboutASplit(t *testing.T) {
 
 func TestNoAdviceLeadsTheLoserOfASplitBackByIST(t *testing.T) {
 	for _, c := range splits()[:7] {
-		f := watchFor(4, c.nodes...).Findings[0]
+		f := diagnoseGroup(4, c.nodes...).Findings[0]
 		text := strings.Join(f.Do, "\n")
 		if !strings.Contains(text, "BY SST ONLY") || !strings.Contains(text, "grastate.dat") || !strings.Contains(f.Do[0]+f.Do[1], "Stop application writes") {
 			t.Errorf("%s: %s", c.name, text)
@@ -354,7 +354,7 @@ func TestRealServersThatLostTheirGroupAreJudged(t *testing.T) {
 		"off":              {[]*model.Node{healthy, offNode, third}, "critical unreplicated"},
 		"a desync":         {[]*model.Node{healthy, fromCapture(t, "desynced", "db2", second), third}, ""},
 	} {
-		if s := watchFor(4, c.nodes...); ids(s) != c.want {
+		if s := diagnoseGroup(4, c.nodes...); ids(s) != c.want {
 			t.Errorf("%s: %s, not %s", name, ids(s), c.want)
 		}
 	}
@@ -362,7 +362,7 @@ func TestRealServersThatLostTheirGroupAreJudged(t *testing.T) {
 
 func TestAGroupThatVotedANodeOutMissesIt(t *testing.T) {
 	out := fromCapture(t, "evicted", "db3", "127.0.0.13:13306")
-	s := watchFor(4, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), out)
+	s := diagnoseGroup(4, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), out)
 	if want := "critical evicted, warning no-crash-survived"; ids(s) != want {
 		t.Errorf("%s, not %s", ids(s), want)
 	}
@@ -371,11 +371,11 @@ func TestAGroupThatVotedANodeOutMissesIt(t *testing.T) {
 func TestTheVerdictDoesNotDependOnTheOrderOfNodes(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
 	for _, c := range situations() {
-		want := watchFor(4, c.nodes...)
+		want := diagnoseGroup(4, c.nodes...)
 		for range 20 {
 			nodes := slices.Clone(c.nodes)
 			rng.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-			got := watchFor(4, nodes...)
+			got := diagnoseGroup(4, nodes...)
 			if got.Headline.Text != want.Headline.Text && len(want.Findings) > 0 {
 				t.Fatalf("%s: %q, not %q", c.name, got.Headline.Text, want.Headline.Text)
 			}
@@ -432,7 +432,7 @@ func TestAServerThatStartsIsNotCutOff(t *testing.T) {
 		d.Next(s)
 		return s
 	}
-	young := modeltest.Cut("db3", "db3")
+	young := modeltest.NonPrimary("db3", "db3")
 	young.Sample.Status.Uptime, young.Restart = model.N(5), modeltest.Noon
 	d := newDiagnosis(group.Rules[:slices.IndexFunc(group.Rules, func(r rule.Rule) bool { return r.ID == "no-crash-survived" })])
 	var s *model.Snapshot
@@ -458,7 +458,7 @@ func BenchmarkComplete(b *testing.B) {
 	}
 	var nodes []*model.Node
 	for _, name := range names {
-		nodes = append(nodes, modeltest.Weighing(modeltest.Synced(name, names...), "1"))
+		nodes = append(nodes, modeltest.WithWeight(modeltest.Synced(name, names...), "1"))
 	}
 	for b.Loop() {
 		s := &model.Snapshot{Nodes: nodes}
@@ -466,7 +466,7 @@ func BenchmarkComplete(b *testing.B) {
 	}
 }
 
-func TestClusterAddressesThatFound(t *testing.T) {
+func TestClusterAddressesThatBootstrap(t *testing.T) {
 	for address, want := range map[string]bool{
 		"gcomm://": true, "gcomm://?pc.wait_prim=no": true, "gcomm://0.0.0.0": true, " ": false, "": false,
 		"gcomm://a,b": false, "gcomm://10.0.0.1:4567": false, "gcomm://,": true,
@@ -474,7 +474,7 @@ func TestClusterAddressesThatFound(t *testing.T) {
 		// Real servers found with each of these, beside members that are listed and alive.
 		"gcomm://0.0.0.0,10.0.0.1": true, "gcomm://,10.0.0.1": true, "gcomm:///10.0.0.1,10.0.0.2": true, "gcomm://:4567": true,
 	} {
-		if settings.FoundsAlone(address) != want {
+		if settings.IsBootstrapAddress(address) != want {
 			t.Errorf("%q: %v", address, !want)
 		}
 	}
@@ -490,8 +490,8 @@ func TestFindingsSayWhetherTheRecoveryLeadsOutOfThem(t *testing.T) {
 		seen  *model.Snapshot
 		leads bool
 	}{
-		{"no-primary", watchFor(3, modeltest.Cut("db1", "db1"), modeltest.Cut("db2", "db2")), true},
-		{"no-crash-survived", watchFor(3, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")), false},
+		{"no-primary", diagnoseGroup(3, modeltest.NonPrimary("db1", "db1"), modeltest.NonPrimary("db2", "db2")), true},
+		{"no-crash-survived", diagnoseGroup(3, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")), false},
 	} {
 		i := slices.IndexFunc(c.seen.Findings, func(f model.Finding) bool { return f.Rule == c.rule })
 		if i < 0 {

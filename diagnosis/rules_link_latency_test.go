@@ -102,7 +102,7 @@ func TestANodeThatKeepsFallingOutOfTheGroupIsNamed(t *testing.T) {
 	for i := range 30 {
 		nodes := []*model.Node{modeltest.Synced("db1", "db1", "db2", "db3"), modeltest.Synced("db2", "db1", "db2", "db3"), modeltest.Synced("db3", "db1", "db2", "db3")}
 		if i/4%2 == 1 {
-			nodes = []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Cut("db3", "db3")}
+			nodes = []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.NonPrimary("db3", "db3")}
 		}
 		for _, n := range nodes {
 			n.Listed = i/4%2 == 0 || n.Name != "db3"

@@ -19,7 +19,7 @@ func allOf(do func(n *model.Node), nodes ...*model.Node) {
 func TestLoadThatHarmsIsFound(t *testing.T) {
 	waits := func(n *model.Node, many int, state string, slept time.Duration) {
 		for i := range many {
-			modeltest.Runs(n, model.Process{ID: uint64(100 + i), User: "app", Host: "web1", Command: "Query", State: state, Query: "UPDATE shop.stock SET n=n-1", Time: slept})
+			modeltest.AddThreads(n, model.Process{ID: uint64(100 + i), User: "app", Host: "web1", Command: "Query", State: state, Query: "UPDATE shop.stock SET n=n-1", Time: slept})
 		}
 	}
 	lost := func(failures, commits float64) change {
@@ -29,7 +29,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			waits(a, 3, "", time.Second)
 		}
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "certification-hung", name: "five writers", facts: "db2 5", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) {
@@ -60,29 +60,29 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 		{
 			rule: "ddl-stall", name: "metadata lock", facts: "db1 42", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
+				modeltest.AddThreads(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 8 * time.Second})
-				Holds(a, "SHARED_READ_ONLY", "shop.t")
+				holdLock(a, "SHARED_READ_ONLY", "shop.t")
 			},
 			near: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
 			},
 		},
 		{
 			rule: "ddl-stall", name: "lock shown as isolation", facts: "db1 42", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
+				modeltest.AddThreads(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", DB: "shop", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
 					model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 8 * time.Second})
-				Holds(a, "SHARED_READ_ONLY", "shop.t")
+				holdLock(a, "SHARED_READ_ONLY", "shop.t")
 			},
 			near: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", Query: "INSERT INTO t VALUES (1)", Time: 50 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting to execute in isolation", Query: "INSERT INTO t VALUES (1)", Time: 50 * time.Second})
 			},
 		},
 		{
 			rule: "ddl-stall", name: "running", facts: "2 db1 4 2", level: model.LevelWarning,
 			bad: func(_ int, a, b, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
 				waits(a, 2, "Waiting for TOI DDL", 4*time.Second)
 				waits(b, 2, "Waiting to execute in isolation", 4*time.Second)
 			},
@@ -162,14 +162,14 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 func opens(n *model.Node, p model.Process, trx model.Transaction, ago time.Duration) {
 	p.ID, p.User, p.Host = 42, "app", "web1"
 	trx.Thread = 42
-	modeltest.Runs(n, p)
+	modeltest.AddThreads(n, p)
 	n.Sample.Slow.Transactions = &model.Transactions{Reading: model.Reading{At: n.Sample.At.Add(-ago)}, Rows: []model.Transaction{trx}}
 }
 
 func TestTransactionsThatHarmAreFound(t *testing.T) {
 	asleep := func(slept time.Duration) model.Process { return model.Process{Command: "Sleep", Time: slept} }
 	working := model.Process{Command: "Query", Query: "DELETE FROM log", Time: 20 * time.Second}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "idle-transaction", name: "long idle", facts: "42 db1 1m30s", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
@@ -228,9 +228,9 @@ func TestASchemaChangeOfOneNodeMayBeCancelled(t *testing.T) {
 		s := diagnosed(ownRules(), 12, func(i int, _, b, _ *model.Node) {
 			readLock(i, b)
 			modeltest.Set(b, "wsrep_desync", desync)
-			modeltest.Runs(b, model.Process{ID: 7, User: "admin", Host: "adm", Command: "Query", State: "Waiting for table metadata lock", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
+			modeltest.AddThreads(b, model.Process{ID: 7, User: "admin", Host: "adm", Command: "Query", State: "Waiting for table metadata lock", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second},
 				model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep", Time: 8 * time.Second})
-			Holds(b, "SHARED_READ", "shop.t")
+			holdLock(b, "SHARED_READ", "shop.t")
 		})
 		if len(s.Transfers) > 0 {
 			t.Errorf("taken for a donor: %+v", s.Transfers)

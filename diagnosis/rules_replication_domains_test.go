@@ -34,7 +34,7 @@ func TestGTIDDomainsMatterWhereALinkEntersOrLeavesTheCluster(t *testing.T) {
 		"a source with a domain of its own":  {[]*model.Node{receives(numbering("db1", "ON", "1", "11")), numbering("db2", "ON", "1", "12"), writing("7-1-9")}, ""},
 		"a source in the cluster's domain":   {[]*model.Node{receives(numbering("db1", "ON", "7", "11")), numbering("db2", "ON", "7", "12"), writing("7-1-9")}, "7"},
 	} {
-		f := findingOf(linksOf(4, c.nodes...), "gtid-domains")
+		f := findingOf(diagnoseLinks(4, c.nodes...), "gtid-domains")
 		if (f != nil) != (c.facts != "") {
 			t.Errorf("%s: %+v", name, f)
 		} else if f != nil {

@@ -32,7 +32,7 @@ func lag(s *model.Snapshot) *model.Finding {
 	return &model.Finding{}
 }
 
-func TestALagThatIsWorkedOffIsMilderThanOneThatGrows(t *testing.T) {
+func TestALagThatShrinksIsMilderThanOneThatGrows(t *testing.T) {
 	for name, c := range map[string]struct {
 		seconds, by int64
 		beside      []*model.Node
@@ -63,7 +63,7 @@ func lateWith(keyless []string, rows ...model.Process) *model.Node {
 	for i := range rows {
 		rows[i].ID, rows[i].User = uint64(i+1), "system user"
 	}
-	modeltest.Runs(n, rows...)
+	modeltest.AddThreads(n, rows...)
 	return n
 }
 
@@ -90,7 +90,7 @@ func TestALagNamesWhatHoldsTheApplierUp(t *testing.T) {
 		"commit order":     {lateWith(nil, worker(turn, ""), worker(turn, ""), worker(finds, change)), "2 3"},
 		"no visible cause": {lateWith(nil, worker("Slave has read all relay log; waiting for more updates", "")), "db2 2m0s db1"},
 	} {
-		f := lag(linksOf(8, plain("db1"), c.node))
+		f := lag(diagnoseLinks(8, plain("db1"), c.node))
 		checkTitle(t, name, f, c.facts)
 		if (f.Thread != 0) != (c.node == locked) {
 			t.Errorf("%s: thread %d is to be killed", f.Title, f.Thread)

@@ -19,10 +19,10 @@ func keeping(oldest, purged string, variables ...string) *model.Node {
 }
 
 // cutOff returns a stopped link with the given lag that must resume in bin.000007 after 0-1-70.
-func cutOff(late model.Num, by model.Proof, gtid bool) model.Source {
+func cutOff(late model.Num, by model.LagMeasure, gtid bool) model.Source {
 	l := from("db1")
 	l.Receives, l.Applies, l.Behind, l.Late, l.LateBy = model.Off, model.Off, model.Num{}, late, by
-	l.Received, l.Executed = model.LogAt{File: "bin.000007", Pos: 4}, model.LogAt{File: "bin.000007", Pos: 4}
+	l.Received, l.Executed = model.LogPosition{File: "bin.000007", Pos: 4}, model.LogPosition{File: "bin.000007", Pos: 4}
 	l.GTID, l.GotGTID, l.DoneGTID = gtid, "0-1-70", "0-1-70"
 	return l
 }
@@ -56,7 +56,7 @@ func TestALinkThatWillNotFindItsBinaryLogsIsNamedInTime(t *testing.T) {
 			dumping(keeping("000003", "0-1-30", "slave_connections_needed_for_purge", "1")), cutOff(hours, model.ByHeartbeat, true), "logs-expire 4",
 		},
 	} {
-		s := linksOf(3, c.source, plain("db2", c.link))
+		s := diagnoseLinks(3, c.source, plain("db2", c.link))
 		rule, facts, _ := strings.Cut(c.want, " ")
 		found := false
 		for i := range s.Findings {
@@ -75,10 +75,10 @@ func TestALinkThatWillNotFindItsBinaryLogsIsNamedInTime(t *testing.T) {
 	}
 }
 
-func TestALagThatTheServerDoesNotSeeIsToldWithItsProof(t *testing.T) {
+func TestALagThatTheServerDoesNotSeeIsReportedWithItsProof(t *testing.T) {
 	l := from("db1")
 	l.Late, l.LateBy = model.N(700), model.ByPosition
-	s := linksOf(8, plain("db1"), plain("db2", l))
+	s := diagnoseLinks(8, plain("db1"), plain("db2", l))
 	if ids(s) != "warning replica-lags" {
 		t.Fatalf("%s: %s", ids(s), s.Headline.Text)
 	}

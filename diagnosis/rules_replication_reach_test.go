@@ -18,7 +18,7 @@ func seenOnlyByReplicas(mute bool, received func(second int) int64) *model.Snaps
 		now := modeltest.Noon.Add(time.Duration(i) * time.Second)
 		source, l := unreached("db1"), from("db1")
 		source.Link, source.Failure = model.LinkDown, &model.Failure{Kind: model.FailTimeout, Mute: mute, Since: modeltest.Noon, Text: "db1:3306: no answer in time"}
-		l.Received = model.LogAt{File: "bin.000001", Pos: received(i)}
+		l.Received = model.LogPosition{File: "bin.000001", Pos: received(i)}
 		replica := plain("db2", l)
 		replica.Sample.Slow.Replication.At = now
 		s = &model.Snapshot{At: now, Nodes: []*model.Node{source, replica}}
@@ -27,7 +27,7 @@ func seenOnlyByReplicas(mute bool, received func(second int) int64) *model.Snaps
 	return s
 }
 
-func TestWhoLooksAtReplicasOnlyIsToldOfTheirSource(t *testing.T) {
+func TestASourceKnownOnlyFromItsReplicasIsReported(t *testing.T) {
 	still, moves := func(int) int64 { return 500 }, func(second int) int64 { return int64(500 + 100*second) }
 	for name, c := range map[string]struct {
 		s     *model.Snapshot
@@ -47,13 +47,13 @@ func TestWhoLooksAtReplicasOnlyIsToldOfTheirSource(t *testing.T) {
 func TestASourceThatRefusesTheAccountLives(t *testing.T) {
 	source := unreached("db1")
 	source.Failure = &model.Failure{Kind: model.FailAccess}
-	if s := linksOf(4, source, plain("db2", from("db1"))); s.Headline.Text != "db1 feeds 1 replica, no lag" {
+	if s := diagnoseLinks(4, source, plain("db2", from("db1"))); s.Headline.Text != "db1 feeds 1 replica, no lag" {
 		t.Errorf("%+v", s.Headline)
 	}
 }
 
 func TestASourceWhoseAddressMeansSomethingElseHereIsNamedAsNotReached(t *testing.T) {
-	if s := linksOf(4, plain("db2", from("127.0.0.1"))); !strings.Contains(s.Headline.Text, "127.0.0.1 was not reached") {
+	if s := diagnoseLinks(4, plain("db2", from("127.0.0.1"))); !strings.Contains(s.Headline.Text, "127.0.0.1 was not reached") {
 		t.Errorf("%+v", s.Headline)
 	}
 }

@@ -43,7 +43,7 @@ func TestWhatIsWrongAroundALinkThatShowsNoErrorIsFound(t *testing.T) {
 		"links cannot be read":                   {servers{denied()}, "notice links-unread"},
 		"the applier is missing besides":         {servers{denied("Slave_IO")}, "warning links-unread"},
 		"both threads are there":                 {servers{denied("Slave_IO", "Slave_SQL")}, "notice links-unread"},
-		"a filter on the way into a cluster":     {servers{linked("db2", "", part())}, "notice link-filtered"},
+		"a filter on the way into a cluster":     {servers{linked("db2", "", filteredSource())}, "notice link-filtered"},
 		"a relay logs its own only":              {servers{writer("db1"), unlogged(), plain("db3", from("db2"))}, "warning partial-log"},
 		"one of two that follow each other does": {servers{plain("db1", from("db2")), unlogged()}, ""},
 		"a relay is writable":                    {servers{writer("db1"), writer("db2", from("db1")), plain("db3", from("db2"))}, "notice replica-writable"},
@@ -52,7 +52,7 @@ func TestWhatIsWrongAroundALinkThatShowsNoErrorIsFound(t *testing.T) {
 		"threads that are not used":              {servers{set(parallel(110803), "slave_parallel_mode", "none")}, ""},
 		"a ring has one writer":                  {servers{ring("db1", "db3"), circular("db2", "db1"), circular("db3", "db2")}, ""},
 	} {
-		if got := ids(linksOf(8, c.nodes...)); got != c.want {
+		if got := ids(diagnoseLinks(8, c.nodes...)); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

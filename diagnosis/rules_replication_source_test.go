@@ -10,16 +10,16 @@ import (
 func TestASilentSourceIsTheCauseAndItsBestReplicaIsNamed(t *testing.T) {
 	behind, best := from("db1"), from("db1")
 	best.GotGTID = "0-1-9"
-	s := linksOf(6, gone(plain("db1")), plain("db2", behind), plain("db3", best))
+	s := diagnoseLinks(6, gone(plain("db1")), plain("db2", behind), plain("db3", best))
 	if ids(s) == "" || s.Findings[0].Rule != "source-silent" || s.Findings[0].Level != model.LevelCritical || !strings.Contains(strings.Join(s.Findings[0].Do, " "), "make db3 the new source") {
 		t.Errorf("%s: %+v", ids(s), s.Findings)
 	}
 }
 
-func TestAServerThatHasTakenOverIsNotMendedLikeAReplica(t *testing.T) {
+func TestAServerThatHasTakenOverIsNotRepairedLikeAReplica(t *testing.T) {
 	heir := plain("db2", broken(1062, "Duplicate entry"))
 	heir.Sample.Slow.Replication.Position = "0-2-9"
-	s := linksOf(6, plain("db1"), heir, plain("db3", from("db2")))
+	s := diagnoseLinks(6, plain("db1"), heir, plain("db3", from("db2")))
 	f := findingOf(s, "link-broken")
 	if f == nil || f.Action != "end-replication" {
 		t.Fatalf("%s: %+v", ids(s), f)
@@ -30,7 +30,7 @@ func TestAServerThatHasTakenOverIsNotMendedLikeAReplica(t *testing.T) {
 func TestEarlierWritesOfAReplicaAreANotice(t *testing.T) {
 	source, replica := plain("db1"), plain("db2", from("db1"))
 	source.Sample.Slow.Replication.Logged, replica.Sample.Slow.Replication.Logged = "0-1-7", "0-2-5,0-1-7"
-	s := linksOf(6, source, replica)
+	s := diagnoseLinks(6, source, replica)
 	if f := findingOf(s, "errant-writes"); f == nil || f.Level != model.LevelNotice || s.Headline.Level != model.LevelOK {
 		t.Errorf("%s: %s", ids(s), s.Headline.Text)
 	}

@@ -71,7 +71,7 @@ func stopped(at string) model.Source {
 	return l
 }
 
-func part() model.Source {
+func filteredSource() model.Source {
 	l := from("old")
 	l.Filtered = true
 	return l
@@ -92,7 +92,7 @@ func ring(name, source string) *model.Node {
 // semiSynced makes a source with a commit that has been waiting for a replica.
 func semiSynced(wait time.Duration) *model.Node {
 	n := plain("db1")
-	modeltest.Runs(n, model.Process{ID: 5, User: "app", Command: "Query", State: "Waiting for semi-sync ACK from slave", Time: wait})
+	modeltest.AddThreads(n, model.Process{ID: 5, User: "app", Command: "Query", State: "Waiting for semi-sync ACK from slave", Time: wait})
 	return n
 }
 
@@ -107,7 +107,7 @@ func gone(n *model.Node) *model.Node {
 }
 
 func dumping(n *model.Node) *model.Node {
-	modeltest.Runs(n, model.Process{ID: 4, User: "repl", Command: "Binlog Dump"})
+	modeltest.AddThreads(n, model.Process{ID: 4, User: "repl", Command: "Binlog Dump"})
 	return n
 }
 
@@ -118,7 +118,7 @@ func unreached(name string) *model.Node {
 	return n
 }
 
-func linksOf(seconds int, nodes ...*model.Node) *model.Snapshot {
+func diagnoseLinks(seconds int, nodes ...*model.Node) *model.Snapshot {
 	d := newDiagnosis(replication.Rules)
 	var s *model.Snapshot
 	for i := range seconds {
@@ -197,13 +197,13 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 		"members with an id each, of which one is stopped": {
 			[]*model.Node{linked("db2", "0-11-500,7-1-5", stopped("7-1-5")), writing("7-1-9")}, "link-stopped", "db2", model.LevelWarning,
 		},
-		"two members with a part each": {[]*model.Node{linked("db2", "7-1-5", part()), linked("db3", "7-1-5", part())}, "", "", 0},
+		"two members with a part each": {[]*model.Node{linked("db2", "7-1-5", filteredSource()), linked("db3", "7-1-5", filteredSource())}, "", "", 0},
 		"two that follow each other":   {[]*model.Node{circular("db1", "db2"), circular("db2", "db1")}, "", "", 0},
 		"a member that logs its own writes only": {
 			[]*model.Node{modeltest.With(modeltest.Synced("db1", "db1", "db3"), "log_slave_updates", "OFF"), plain("db2", from("db1"))}, "partial-log", "db2", model.LevelWarning,
 		},
 	} {
-		s := linksOf(8, c.nodes...)
+		s := diagnoseLinks(8, c.nodes...)
 		i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == c.rule })
 		switch {
 		case c.rule == "" && len(s.Findings) > 0:
@@ -223,7 +223,7 @@ func logs(n *model.Node, ids string) *model.Node {
 	return n
 }
 
-func TestAReplicaIsOfferedAnotherSourceOnlyWhereItCanGoOn(t *testing.T) {
+func TestAReplicaIsOfferedAnotherSourceOnlyWhereItCanResume(t *testing.T) {
 	dead, lost := modeltest.Silent("db1"), cannotConnect(2003, "Can't connect")
 	refused := cannotConnect(1045, "Access denied")
 	purged := cannotConnect(1236, "Could not find first log file name in binary log index file")
@@ -243,7 +243,7 @@ func TestAReplicaIsOfferedAnotherSourceOnlyWhereItCanGoOn(t *testing.T) {
 		"the account is refused":              {[]*model.Node{plain("db1"), plain("db2", refused), logs(plain("db3"), "0-1-7")}, ""},
 		"an event cannot be applied":          {[]*model.Node{dead, plain("db2", broken(1062, "Duplicate entry")), logs(plain("db3"), "0-1-7")}, ""},
 	} {
-		s := linksOf(3, c.nodes...)
+		s := diagnoseLinks(3, c.nodes...)
 		i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "link-broken" && f.About == c.nodes[1].ID })
 		if i < 0 || s.Findings[i].Action != c.want {
 			t.Errorf("%s: %s, %+v", name, ids(s), s.Findings)
@@ -251,8 +251,8 @@ func TestAReplicaIsOfferedAnotherSourceOnlyWhereItCanGoOn(t *testing.T) {
 	}
 }
 
-func TestABrokenLinkIsNamedByTheFirstLook(t *testing.T) {
-	if s := linksOf(1, plain("db1"), plain("db2", broken(1062, "Duplicate entry"))); ids(s) != "critical link-broken" {
+func TestABrokenLinkIsNamedInTheFirstSnapshot(t *testing.T) {
+	if s := diagnoseLinks(1, plain("db1"), plain("db2", broken(1062, "Duplicate entry"))); ids(s) != "critical link-broken" {
 		t.Errorf("%s", ids(s))
 	}
 }
@@ -260,15 +260,15 @@ func TestABrokenLinkIsNamedByTheFirstLook(t *testing.T) {
 func TestALinkThatIsBeingStartedIsNotStopped(t *testing.T) {
 	starting := from("db1")
 	starting.Receives, starting.Applies = model.Unknown, model.Off
-	if s := linksOf(3, plain("db1"), plain("db2", starting)); len(s.Findings) > 0 {
+	if s := diagnoseLinks(3, plain("db1"), plain("db2", starting)); len(s.Findings) > 0 {
 		t.Errorf("%s", ids(s))
 	}
 }
 
-func TestWhoMayNotSeeReplicationIsToldSo(t *testing.T) {
+func TestAMissingReplicationPrivilegeIsReported(t *testing.T) {
 	n := plain("db1")
 	n.Sample.Slow.Replication = &model.Replication{Reading: model.Reading{Error: "denied", Grant: "SLAVE MONITOR"}}
-	if s := linksOf(3, n); s.Headline.Level != model.LevelWarning || !strings.Contains(s.Headline.Text, "SLAVE MONITOR") {
+	if s := diagnoseLinks(3, n); s.Headline.Level != model.LevelWarning || !strings.Contains(s.Headline.Text, "SLAVE MONITOR") {
 		t.Errorf("%+v", s.Headline)
 	}
 }
@@ -276,7 +276,7 @@ func TestWhoMayNotSeeReplicationIsToldSo(t *testing.T) {
 func TestAMemberIsNotTreatedLikeAReplica(t *testing.T) {
 	for name, l := range map[string]model.Source{"rows": broken(1062, "Duplicate entry"), "logs": cannotConnect(1236, "Could not find first log file name")} {
 		l.Host = "old"
-		s := linksOf(3, linked("db2", "0-11-5", l), writing("7-1-9"))
+		s := diagnoseLinks(3, linked("db2", "0-11-5", l), writing("7-1-9"))
 		if len(s.Findings) == 0 {
 			t.Fatalf("%s: nothing is found", name)
 		}
@@ -296,7 +296,7 @@ func TestServersWithoutGaleraAreDescribedByTheirReplication(t *testing.T) {
 		"db1 feeds 1 replica that is not watched here (+1 notice)":     {dumping(plain("db1"))},
 		"db1 feeds 1 replica, no lag; db1 was not reached (+1 notice)": {unreached("db1"), plain("db2", from("db1"))},
 	} {
-		if s := linksOf(3, nodes...); s.Headline.Text != want || s.Headline.Level != model.LevelOK {
+		if s := diagnoseLinks(3, nodes...); s.Headline.Text != want || s.Headline.Level != model.LevelOK {
 			t.Errorf("%+v, not %s; %s", s.Headline, want, ids(s))
 		}
 	}

@@ -23,7 +23,7 @@ func TestAReplicaThatGetsTheSameOverTwoLinksIsNamed(t *testing.T) {
 	} {
 		between := modeltest.With(plain("db2", from("db1")), "server_id", "2", "read_only", "ON", "log_slave_updates", c.logs)
 		last := modeltest.With(plain("db3", c.links...), "server_id", "3", "read_only", "ON", "gtid_ignore_duplicates", c.ignores)
-		if s := linksOf(4, plain("db1"), between, last); ids(s) != c.want {
+		if s := diagnoseLinks(4, plain("db1"), between, last); ids(s) != c.want {
 			t.Errorf("%s: %s", name, ids(s))
 		}
 	}
@@ -57,7 +57,7 @@ func TestAnOldSourceThatIsBackIsNamed(t *testing.T) {
 		"MySQL servers":                        {[]*model.Node{mysql("db1", "db1:1-8"), mysql("db2", "db1:1-7,db2:1")}, "warning source-returned"},
 		"it follows again":                     {[]*model.Node{maria("db1", "0-1-7", "ON", from("db2")), maria("db2", "0-1-7,0-2-9", "OFF")}, ""},
 	} {
-		if s := linksOf(4, c.nodes...); ids(s) != c.want {
+		if s := diagnoseLinks(4, c.nodes...); ids(s) != c.want {
 			t.Errorf("%s: %s", name, ids(s))
 		}
 	}
@@ -67,10 +67,10 @@ func TestARingWithTwoWritersIsNamedOnce(t *testing.T) {
 	writer := func(name, of string) *model.Node {
 		return modeltest.With(circular(name, of), "read_only", "OFF", "auto_increment_increment", "1")
 	}
-	if s := linksOf(4, writer("db1", "db2"), writer("db2", "db1")); ids(s) != "notice ring-writable" || !strings.Contains(s.Findings[0].Why, "the same auto-increment values") {
+	if s := diagnoseLinks(4, writer("db1", "db2"), writer("db2", "db1")); ids(s) != "notice ring-writable" || !strings.Contains(s.Findings[0].Why, "the same auto-increment values") {
 		t.Errorf("%s: %+v", ids(s), s.Findings)
 	}
-	if s := linksOf(4, writer("db1", "db2"), modeltest.With(circular("db2", "db1"), "read_only", "ON")); ids(s) != "" {
+	if s := diagnoseLinks(4, writer("db1", "db2"), modeltest.With(circular("db2", "db1"), "read_only", "ON")); ids(s) != "" {
 		t.Errorf("with one writer: %s", ids(s))
 	}
 }
@@ -80,7 +80,7 @@ func TestAReplicaWithAFilterTakesOverFromNobody(t *testing.T) {
 	dead, lost := modeltest.Silent("db1"), cannotConnect(2003, "Can't connect")
 	part := lost
 	part.Filtered, part.Filters, part.GotGTID, part.DoneGTID = true, "Replicate_Do_DB=shop", "0-1-9", "0-1-9"
-	s := linksOf(4, dead, logs(plain("db2", part), "0-1-9"), logs(plain("db3", lost), "0-1-7"))
+	s := diagnoseLinks(4, dead, logs(plain("db2", part), "0-1-9"), logs(plain("db3", lost), "0-1-7"))
 	if findingOf(s, "link-filtered") == nil {
 		t.Error("the filter is not named")
 	}
@@ -103,7 +103,7 @@ func TestWhatWasAppliedCountsAsReceived(t *testing.T) {
 		{gone(onMySQL("db1")), onMySQL("db2", got("101-200", "1-200")), onMySQL("db3", got("1-150", "1-150"))},
 		{gone(onMySQL("db1")), onMySQL("db3", got("1-150", "1-150")), onMySQL("db2", got("101-200", "1-200"))},
 	} {
-		s := linksOf(6, nodes...)
+		s := diagnoseLinks(6, nodes...)
 		if f := findingOf(s, "source-silent"); f == nil || !strings.Contains(strings.Join(f.Do, " "), "make db2 the new source") {
 			t.Errorf("%s: %+v", ids(s), f)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestStateTransfersAreToldAndWatched(t *testing.T) {
+func TestStateTransfersAreReportedAndWatched(t *testing.T) {
 	joins := func(n *model.Node) {
 		n.Sample.Status.LocalState, n.Sample.Status.LastCommitted = model.N(int64(model.StateJoining)), model.N(-1)
 	}
@@ -21,7 +21,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			modeltest.Set(n, "wsrep_provider_options", "gcache.size = 16M")
 		}
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "transfer", name: "IST", facts: "db3 db1 IST", level: model.LevelNotice,
 			bad: func(_ int, a, _, c *model.Node) {
@@ -63,10 +63,10 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 			bad: func(_ int, a, _, c *model.Node) {
 				modeltest.Donate(a)
 				modeltest.Down(c)
-				modeltest.Runs(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: 3 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: 3 * time.Second})
 			},
 			near: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: 3 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: 3 * time.Second})
 			},
 		},
 		{
@@ -75,10 +75,10 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 				modeltest.Donate(a)
 				modeltest.Down(c)
 				b.Sample.Status.LastCommitted = model.N(200_000 + int64(i))
-				modeltest.Runs(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
 			},
 			near: func(_ int, a, _, _ *model.Node) {
-				modeltest.Runs(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
 			},
 		},
 		{
@@ -87,7 +87,7 @@ func TestStateTransfersAreToldAndWatched(t *testing.T) {
 				modeltest.Donate(a)
 				modeltest.Down(c)
 				b.Sample.Status.LastCommitted = a.Sample.Status.LastCommitted
-				modeltest.Runs(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
+				modeltest.AddThreads(a, model.Process{ID: 7, User: "app", Command: "Query", State: "Waiting for certification", Query: "COMMIT", Time: 11 * time.Second})
 			},
 			near: func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) },
 		},
@@ -163,7 +163,7 @@ func TestTransfersPairDonorsWithJoiners(t *testing.T) {
 		"a lone donor": {func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) }, []model.Transfer{{Donor: "db1", DonorID: "db1:3306"}}},
 		"a backup": {func(_ int, a, _, _ *model.Node) {
 			modeltest.Donate(a)
-			modeltest.Runs(a, model.Process{ID: 3, User: "x", Command: "Query", State: "Waiting for global read lock"})
+			modeltest.AddThreads(a, model.Process{ID: 3, User: "x", Command: "Query", State: "Waiting for global read lock"})
 		}, nil},
 		"a member that is down is no joiner": {func(_ int, _, _, c *model.Node) { modeltest.Down(c) }, nil},
 	} {

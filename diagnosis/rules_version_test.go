@@ -9,7 +9,7 @@ import (
 )
 
 // runsVersions returns a change that sets the servers' versions.
-func serves(flavour model.Flavour, versions ...string) change {
+func runsVersions(flavour model.Flavour, versions ...string) change {
 	return func(_ int, a, b, c *model.Node) {
 		for i, n := range []*model.Node{a, b, c} {
 			version := versions[i%len(versions)]
@@ -26,27 +26,27 @@ func TestSeriousBugsOfTheRunningVersionAreNamed(t *testing.T) {
 			}
 		}
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{
 			rule: "known-bug", name: "MariaDB", facts: "MariaDB 10.11.14 10.11.19 MDEV-38843 2", level: model.LevelNotice,
-			bad: serves(model.FlavourMariaDB, "10.11.14-MariaDB"), near: serves(model.FlavourMariaDB, "10.11.19-MariaDB"),
+			bad: runsVersions(model.FlavourMariaDB, "10.11.14-MariaDB"), near: runsVersions(model.FlavourMariaDB, "10.11.19-MariaDB"),
 		},
 		{
 			rule: "known-bug", name: "depends on settings", facts: "MariaDB 11.8.6 11.8.9 MDEV-38843 4", level: model.LevelNotice,
-			bad: both(serves(model.FlavourMariaDB, "11.8.6-MariaDB"), func(_ int, a, _, _ *model.Node) {
+			bad: both(runsVersions(model.FlavourMariaDB, "11.8.6-MariaDB"), func(_ int, a, _, _ *model.Node) {
 				modeltest.Set(a, "wsrep_notify_cmd", "/bin/n")
 				modeltest.Set(a, "wsrep_provider_options", "socket.ssl = YES")
 			}),
-			near: serves(model.FlavourMariaDB, "11.8.6-5-MariaDB-enterprise"), // patched and numbered separately
+			near: runsVersions(model.FlavourMariaDB, "11.8.6-5-MariaDB-enterprise"), // patched and numbered separately
 		},
 		{
 			rule: "known-bug", name: "PXC", facts: "PXC 8.4.7 8.4.10 PXC-4844 1", level: model.LevelNotice,
-			bad: serves(model.FlavourPXC, "8.4.7-7.1"), near: serves(model.FlavourPXC, "9.7.2-2.1"),
+			bad: runsVersions(model.FlavourPXC, "8.4.7-7.1"), near: runsVersions(model.FlavourPXC, "9.7.2-2.1"),
 		},
 	})
 }
 
-func TestASeriesWithoutFixesIsToldFromItsLastDayOn(t *testing.T) {
+func TestASeriesIsReportedOnceItReachesEndOfLife(t *testing.T) {
 	day := func(year, month, day int) time.Time {
 		return time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 	}
@@ -84,7 +84,7 @@ func TestCommitsThatAreNotOnDiskAreANoticeForAll(t *testing.T) {
 			}
 		}
 	}
-	checkTroubles(t, []trouble{
+	checkRules(t, []ruleCase{
 		{rule: "durability", name: "all nodes", facts: "db1 db2 db3", level: model.LevelNotice, bad: all("2"), near: all("1")},
 		{rule: "durability", name: "one node", facts: "db2", level: model.LevelNotice, bad: sets(flushing, "0")},
 	})

@@ -24,13 +24,13 @@ func halted(second int, nodes ...*model.Node) time.Duration {
 func stuck(n *model.Node, clients int, waited time.Duration) {
 	for i := range clients {
 		state := []string{"Commit", "Waiting for certification"}[i%2]
-		modeltest.Runs(n, model.Process{ID: uint64(100 + i), User: "app", Host: "web1", DB: "shop", Command: "Query", State: state, Query: "INSERT INTO cart VALUES (1)", Time: waited})
+		modeltest.AddThreads(n, model.Process{ID: uint64(100 + i), User: "app", Host: "web1", DB: "shop", Command: "Query", State: state, Query: "INSERT INTO cart VALUES (1)", Time: waited})
 	}
 }
 
 // applier adds a system thread. MariaDB shows their command as Sleep.
 func applier(n *model.Node, state, query string, since time.Duration) {
-	modeltest.Runs(n, model.Process{ID: uint64(len(n.Sample.Processes.Rows) + 1), User: model.SystemUser, DB: "shop", Command: "Sleep", State: state, Query: query, Time: since})
+	modeltest.AddThreads(n, model.Process{ID: uint64(len(n.Sample.Processes.Rows) + 1), User: model.SystemUser, DB: "shop", Command: "Sleep", State: state, Query: query, Time: since})
 }
 
 const alter = "ALTER TABLE orders ADD COLUMN c2 INT, ALGORITHM=COPY"
@@ -48,11 +48,11 @@ func alters(i int, a, b, c *model.Node) {
 	applier(a, "copy to tmp table", alter, t)
 	applier(c, "copy to tmp table", alter, t)
 	a.Sample.Processes.Rows[4].Progress = model.R(47.1)
-	modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "copy to tmp table", Query: "/* V42 */ " + alter, Time: t, Progress: model.R(43.2)})
+	modeltest.AddThreads(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "copy to tmp table", Query: "/* V42 */ " + alter, Time: t, Progress: model.R(43.2)})
 }
 
 // diskFills simulates a full disk on db3, as seen on MariaDB.
-func spaceless(i int, a, b, c *model.Node) {
+func diskFills(i int, a, b, c *model.Node) {
 	t := halted(i, a, b, c)
 	for _, n := range []*model.Node{a, b, c} {
 		stuck(n, 3, t)
@@ -73,7 +73,7 @@ func applies(i int, a, b, c *model.Node) {
 	t := halted(i, a, b, c)
 	query := "INSERT INTO archive SELECT * FROM orders"
 	if i < 5 {
-		modeltest.Runs(a, model.Process{ID: 29, User: "report", Host: "web1", Command: "Query", State: "Sending data", Query: query, Time: time.Duration(i+9) * time.Second})
+		modeltest.AddThreads(a, model.Process{ID: 29, User: "report", Host: "web1", Command: "Query", State: "Sending data", Query: query, Time: time.Duration(i+9) * time.Second})
 		a.Sample.Slow.Transactions = &model.Transactions{Reading: model.Reading{At: a.Sample.At}, Rows: []model.Transaction{{Thread: 29, Modified: 800_000, Age: 10 * time.Second}}}
 		return
 	}
@@ -96,7 +96,7 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 		nodes       []string
 	}{
 		{name: "a schema change", facts: "9s ALTER TABLE shop.orders migrator db2 43%", do: alters, nodes: []string{"db1:3306", "db2:3306", "db3:3306"}},
-		{name: "a full disk", facts: "9s db3 188", do: spaceless, nodes: []string{"db3:3306"}},
+		{name: "a full disk", facts: "9s db3 188", do: diskFills, nodes: []string{"db3:3306"}},
 		{name: "a large write-set", facts: "9s 800,000 archive report db1", do: applies, nodes: []string{"db2:3306", "db3:3306"}},
 		{
 			name: "threads that the account may not see", facts: "9s",
@@ -113,15 +113,15 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 			name: "a lock that the server lists", facts: "9s 42 db1 ALTER TABLE shop.orders",
 			do: func(i int, a, b, c *model.Node) {
 				lockedChange(i, a, b, c)
-				Holds(a, "SHARED_READ_ONLY", "shop.orders")
+				holdLock(a, "SHARED_READ_ONLY", "shop.orders")
 			}, action: "kill-connection", thread: 42, nodes: []string{"db1:3306"},
 		},
 		{name: "a lock of nobody knows whom", facts: "9s db1 ALTER TABLE shop.orders", do: lockedChange, nodes: []string{"db1:3306"}},
 		{
 			name: "a full disk beside a schema change that waits for its turn", facts: "9s db3",
 			do: func(i int, a, b, c *model.Node) {
-				spaceless(i, a, b, c)
-				modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: threads.Isolated, Query: alter, Time: 2 * time.Second})
+				diskFills(i, a, b, c)
+				modeltest.AddThreads(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: threads.Isolated, Query: alter, Time: 2 * time.Second})
 			}, nodes: []string{"db3:3306"},
 		},
 		{
@@ -161,17 +161,17 @@ func lockedChange(i int, a, b, c *model.Node) {
 	for _, n := range []*model.Node{a, b, c} {
 		stuck(n, 3, t)
 	}
-	modeltest.Runs(a, model.Process{ID: 42, User: "report", Host: "web1", Command: "Sleep", Time: t + 9*time.Second}, model.Process{ID: 43, User: "app", Host: "web1", Command: "Sleep", Time: t + time.Second})
+	modeltest.AddThreads(a, model.Process{ID: 42, User: "report", Host: "web1", Command: "Sleep", Time: t + 9*time.Second}, model.Process{ID: 43, User: "app", Host: "web1", Command: "Sleep", Time: t + time.Second})
 	if t == 0 {
 		return
 	}
 	applier(a, threads.Isolated, alter, t)
-	modeltest.Runs(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "altering table", Query: alter, Time: t})
+	modeltest.AddThreads(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: "altering table", Query: alter, Time: t})
 }
 
 // A console started mid-stall has no history and must take the duration from thread times.
 func TestAConsoleThatStartsInAWriteStopSaysTheSame(t *testing.T) {
-	for name, do := range map[string]change{"a schema change": alters, "a full disk": spaceless, "a large write-set": applies} {
+	for name, do := range map[string]change{"a schema change": alters, "a full disk": diskFills, "a large write-set": applies} {
 		watched := diagnosed(ownRules(), 20, do)
 		late := diagnosed(ownRules(), 3, func(i int, a, b, c *model.Node) {
 			do(i+17, a, b, c)
@@ -199,11 +199,11 @@ func TestNoWriteStopWhereNobodyIsHeldUp(t *testing.T) {
 		"an idle cluster": func(i int, a, b, c *model.Node) { halted(i, a, b, c) },
 		"a report that only reads": func(i int, a, b, c *model.Node) {
 			t := halted(i, a, b, c)
-			modeltest.Runs(a, model.Process{ID: 9, User: "report", Host: "web1", Command: "Query", State: "Sending data", Query: "SELECT * FROM orders", Time: t})
+			modeltest.AddThreads(a, model.Process{ID: 9, User: "report", Host: "web1", Command: "Query", State: "Sending data", Query: "SELECT * FROM orders", Time: t})
 		},
 		"a large transaction that commits while nobody else writes": func(i int, a, b, c *model.Node) {
 			t := halted(i, a, b, c)
-			modeltest.Runs(a, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Commit", Query: "COMMIT", Time: t})
+			modeltest.AddThreads(a, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Commit", Query: "COMMIT", Time: t})
 			a.Sample.Slow.Transactions = &model.Transactions{Reading: model.Reading{At: a.Sample.At}, Rows: []model.Transaction{{Thread: 9, Modified: 300_000}}}
 		},
 		"long commits that get on": func(i int, a, b, c *model.Node) {
@@ -225,7 +225,7 @@ func TestNoWriteStopWhereNobodyIsHeldUp(t *testing.T) {
 
 func TestADiskThatIsFullIsFoundBeforeItStopsAll(t *testing.T) {
 	s := diagnosed(ownRules(), 12, func(_ int, _, _, c *model.Node) {
-		modeltest.Runs(c, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Waiting for someone to free space", Query: "INSERT INTO t VALUES (1)", Time: 9 * time.Second})
+		modeltest.AddThreads(c, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Waiting for someone to free space", Query: "INSERT INTO t VALUES (1)", Time: 9 * time.Second})
 		c.Sample.Slow.Disks = &model.Disks{Reading: model.Reading{Error: "the plugin disks is not installed"}}
 	})
 	f := findingOf(s, "disk-full")
@@ -251,7 +251,7 @@ func TestASchemaChangeIsNamedWithoutTheRestOfItsStatement(t *testing.T) {
 		"CREATE TABLE IF NOT EXISTS orders2 LIKE orders": "CREATE TABLE shop.orders2",
 		"ANALYZE TABLE orders":                           "ANALYZE TABLE shop.orders",
 	} {
-		if got := threads.ChangeWords(&model.Process{DB: "shop", Query: query}); got != want {
+		if got := threads.DescribeDDL(&model.Process{DB: "shop", Query: query}); got != want {
 			t.Errorf("%q is %q, not %q", query, got, want)
 		}
 	}

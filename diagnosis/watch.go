@@ -17,7 +17,7 @@ import (
 const eventsKept = 300
 
 // emit appends an event. Published snapshots share the slice, so it is append-only and is copied to drop old events.
-func (d *Diagnosis) tell(e model.Event) {
+func (d *Diagnosis) emit(e model.Event) {
 	d.number++
 	e.Number = d.number
 	if len(d.events) >= 2*eventsKept {
@@ -28,26 +28,26 @@ func (d *Diagnosis) tell(e model.Event) {
 
 // Note adds an event about the console itself, for the next snapshot.
 func (d *Diagnosis) Note(at time.Time, text string) {
-	d.tell(model.Event{At: at, Kind: model.EventConsole, Level: model.LevelNotice, Text: text})
+	d.emit(model.Event{At: at, Kind: model.EventConsole, Level: model.LevelNotice, Text: text})
 }
 
 // emitChanges emits an event for each change between two snapshots.
-func (d *Diagnosis) watch(before, now *model.Snapshot) {
+func (d *Diagnosis) emitChanges(before, now *model.Snapshot) {
 	d.episodes.follow(d, now)
 	if before == nil {
 		return
 	}
 	views := make(map[groupView][]*model.Node)
-	defer func() { d.tellViews(now.At, views) }()
+	defer func() { d.emitViews(now.At, views) }()
 	for _, n := range now.Nodes {
 		old := before.Node(n.ID)
 		if old == nil {
-			d.tell(model.Event{At: now.At, Kind: model.EventView, Text: n.Name + " is new: " + n.Address, Nodes: []string{n.ID}})
+			d.emit(model.Event{At: now.At, Kind: model.EventView, Text: n.Name + " is new: " + n.Address, Nodes: []string{n.ID}})
 			continue
 		}
-		for _, w := range watches {
-			if level, text := w.look(old, n); text != "" {
-				d.tell(model.Event{At: now.At, Kind: w.kind, Level: level, Text: n.Name + " " + text, Nodes: []string{n.ID}})
+		for _, w := range changeDetectors {
+			if level, text := w.detect(old, n); text != "" {
+				d.emit(model.Event{At: now.At, Kind: w.kind, Level: level, Text: n.Name + " " + text, Nodes: []string{n.ID}})
 			}
 		}
 		if view, changed := newView(old, n); changed {
@@ -77,7 +77,7 @@ func newView(old, now *model.Node) (view groupView, changed bool) {
 }
 
 // emitViews emits one event per new view, however many nodes are in it.
-func (d *Diagnosis) tellViews(at time.Time, views map[groupView][]*model.Node) {
+func (d *Diagnosis) emitViews(at time.Time, views map[groupView][]*model.Node) {
 	for _, view := range slices.SortedFunc(maps.Keys(views), groupView.compare) {
 		nodes := views[view]
 		e := model.Event{At: at, Kind: model.EventView, Level: model.LevelNotice, Nodes: rule.IDs(nodes)}
@@ -91,17 +91,17 @@ func (d *Diagnosis) tellViews(at time.Time, views map[groupView][]*model.Node) {
 			e.Level = model.LevelWarning
 		}
 		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", phrase.Some(rule.NodeNames(nodes)), verb, component, view.size, view.confID)
-		d.tell(e)
+		d.emit(e)
 	}
 }
 
 // changeDetector turns one kind of change in a node into an event.
-type watch struct {
-	kind model.EventKind
-	look func(old, now *model.Node) (model.Level, string)
+type changeDetector struct {
+	kind   model.EventKind
+	detect func(old, now *model.Node) (model.Level, string)
 }
 
-var watches = []watch{
+var changeDetectors = []changeDetector{
 	{model.EventLink, func(old, now *model.Node) (model.Level, string) {
 		switch {
 		case old.Link == now.Link || now.Link == model.LinkConnecting:

@@ -78,27 +78,27 @@ func (b Build) String() string {
 	return "Galera " + b.Library.String()
 }
 
-func (b Build) told() bool {
+func (b Build) identified() bool {
 	return b.Flavour == model.FlavourPXC && b.Release != 0 || b.Flavour != "" && b.Library != (Library{})
 }
 
 // protocolLevel ranks builds by the protocols they support.
-type speech struct {
+type protocolLevel struct {
 	level int
 	open  bool // level is only a lower bound
 }
 
 // protocols returns known false for builds that versions.go does not cover.
-func (b Build) speech() (s speech, known bool) {
+func (b Build) protocols() (s protocolLevel, known bool) {
 	if b.Flavour == model.FlavourPXC {
-		five, known := pxcFive[b.Release/100]
+		five, known := pxcProtocol5[b.Release/100]
 		if b.Release < five {
-			return speech{}, known
+			return protocolLevel{}, known
 		}
-		return speech{1, true}, known
+		return protocolLevel{1, true}, known
 	}
-	for i := range risen {
-		if b.Library.Compare(risen[i]) >= 0 {
+	for i := range protocolBumps {
+		if b.Library.Compare(protocolBumps[i]) >= 0 {
 			s.level++
 		}
 	}
@@ -107,28 +107,28 @@ func (b Build) speech() (s speech, known bool) {
 }
 
 // comparableTo reports whether both builds use the same fork of the library.
-func (b Build) sameMaking(o Build) bool {
+func (b Build) comparableTo(o Build) bool {
 	return (b.Flavour == model.FlavourPXC) == (o.Flavour == model.FlavourPXC) && b.Flavour != "" && o.Flavour != ""
 }
 
 // covers reports whether b is known to support every protocol that o does.
 func (b Build) covers(o Build) bool {
 	switch {
-	case !b.sameMaking(o):
+	case !b.comparableTo(o):
 		return false
 	case b.Flavour == model.FlavourPXC && b.Release/100 == o.Release/100 && b.Release >= o.Release && o.Release != 0:
 		return true
 	case b.Flavour != model.FlavourPXC && b.Library.Compare(o.Library) >= 0 && o.Library != (Library{}):
 		return true
 	}
-	own, known := b.speech()
-	other, known2 := o.speech()
+	own, known := b.protocols()
+	other, known2 := o.protocols()
 	return known && known2 && !other.open && own.level >= other.level
 }
 
 // lacks reports whether b is known to lack a protocol that o supports.
 func (b Build) lacks(o Build) bool {
-	own, known := b.speech()
-	other, known2 := o.speech()
-	return known && known2 && b.sameMaking(o) && !own.open && own.level < other.level
+	own, known := b.protocols()
+	other, known2 := o.protocols()
+	return known && known2 && b.comparableTo(o) && !own.open && own.level < other.level
 }

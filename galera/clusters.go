@@ -8,27 +8,27 @@ import (
 )
 
 // LinkedSnapshots returns one snapshot for each linked cluster, sorted by name.
-func Others(s *model.Snapshot) []*model.Snapshot {
-	abroad := s.Abroad()
+func LinkedSnapshots(s *model.Snapshot) []*model.Snapshot {
+	abroad := s.LinkedClusters()
 	names := slices.Compact(slices.Sorted(maps.Values(abroad)))
 	out := make([]*model.Snapshot, len(names))
 	for i, name := range names {
-		out[i] = only(s, abroad, name)
+		out[i] = clusterSnapshot(s, abroad, name)
 	}
 	return out
 }
 
 // ClusterOf restricts the snapshot to the cluster of the node with the given ID, or to the home cluster for "". Members
 // of other clusters cannot vote, donate or take over there.
-func Around(s *model.Snapshot, node string) *model.Snapshot {
-	abroad := s.Abroad()
+func ClusterOf(s *model.Snapshot, node string) *model.Snapshot {
+	abroad := s.LinkedClusters()
 	if abroad == nil {
 		return s
 	}
-	return only(s, abroad, abroad[node])
+	return clusterSnapshot(s, abroad, abroad[node])
 }
 
-func only(s *model.Snapshot, abroad map[string]string, name string) *model.Snapshot {
+func clusterSnapshot(s *model.Snapshot, abroad map[string]string, name string) *model.Snapshot {
 	out := s.Only(func(n *model.Node) bool { return abroad[n.ID] == name })
 	if name != "" {
 		out.Home, out.Cluster, out.Partings = name, name, nil

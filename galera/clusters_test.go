@@ -29,20 +29,20 @@ func TestAClusterThatReplicatesFromThisOneStandsBesideIt(t *testing.T) {
 	if members := s.Members(); len(members.Nodes) != 2 || len(members.Components) != 1 || members.Nodes[0].Name != "east1" {
 		t.Errorf("%d nodes, %d components are of east", len(members.Nodes), len(members.Components))
 	}
-	others := Others(s)
+	others := LinkedSnapshots(s)
 	if len(others) != 1 || others[0].Cluster != "west" || len(others[0].Nodes) != 2 || len(others[0].Components) != 1 {
 		t.Fatalf("%+v", others)
 	}
-	if west := Around(s, s.Nodes[3].ID); west.Sole() == nil || len(west.Nodes) != 2 {
+	if west := ClusterOf(s, s.Nodes[3].ID); west.SolePrimary() == nil || len(west.Nodes) != 2 {
 		t.Errorf("around west2 there are %d nodes", len(west.Nodes))
 	}
-	if s.Sole() != nil {
+	if s.SolePrimary() != nil {
 		t.Error("the whole has one Primary Component only")
 	}
 }
 
 func TestClustersWithoutALinkWereMeantToBeOne(t *testing.T) {
-	if s := pair(false); s.Abroad() != nil || len(s.Members().Nodes) != 4 {
-		t.Errorf("%v", s.Abroad())
+	if s := pair(false); s.LinkedClusters() != nil || len(s.Members().Nodes) != 4 {
+		t.Errorf("%v", s.LinkedClusters())
 	}
 }

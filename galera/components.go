@@ -16,9 +16,9 @@ import (
 func Components(nodes []*model.Node) []model.Component {
 	views, homeless := viewsOf(nodes)
 	views = merge(views)
-	var strays []*reported
+	var strays []*reportedView
 	for _, n := range homeless {
-		if home := homeOf(views, n); home != nil {
+		if home := viewContaining(views, n); home != nil {
 			home.nodes = append(home.nodes, n)
 			continue
 		}
@@ -50,7 +50,7 @@ func compareComponents(a, b model.Component) int {
 }
 
 // reportedView is a view as nodes report it, or several overlapping views merged.
-type reported struct {
+type reportedView struct {
 	primary bool
 	tokens  []string // member identifiers, usually client addresses
 	nodes   []*model.Node
@@ -58,25 +58,25 @@ type reported struct {
 
 // viewsOf returns the distinct reported views, and the nodes that cannot be placed by their own status: joiners, and
 // nodes whose view has no addresses.
-func viewsOf(nodes []*model.Node) (views []*reported, homeless []*model.Node) {
+func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node) {
 	type viewKey struct {
 		primary bool
 		members string
 	}
-	known := make(map[viewKey]*reported)
+	known := make(map[viewKey]*reportedView)
 	for _, n := range nodes {
 		if !n.InGroup() {
 			continue
 		}
 		s := n.Status()
 		members, _ := s.Members()
-		if len(members) == 0 || n.Unaccepted() {
+		if len(members) == 0 || n.AwaitsState() {
 			homeless = append(homeless, n)
 			continue
 		}
 		key := viewKey{s.InPrimary(), s.IncomingAddrs}
 		if known[key] == nil {
-			known[key] = &reported{primary: key.primary, tokens: members}
+			known[key] = &reportedView{primary: key.primary, tokens: members}
 			views = append(views, known[key])
 		}
 		known[key].nodes = append(known[key].nodes, n)
@@ -85,13 +85,13 @@ func viewsOf(nodes []*model.Node) (views []*reported, homeless []*model.Node) {
 }
 
 // merge combines views that share a member, directly or transitively.
-func merge(views []*reported) []*reported {
+func merge(views []*reportedView) []*reportedView {
 	type seat struct {
 		primary bool
 		token   string
 	}
-	holder := make(map[seat]*reported)
-	var out []*reported
+	holder := make(map[seat]*reportedView)
+	var out []*reportedView
 	for _, v := range views {
 		for _, t := range v.tokens {
 			if other := holder[seat{v.primary, t}]; other != nil && other != v {
@@ -100,7 +100,7 @@ func merge(views []*reported) []*reported {
 				for _, o := range other.tokens {
 					holder[seat{v.primary, o}] = v
 				}
-				out = slices.DeleteFunc(out, func(r *reported) bool { return r == other })
+				out = slices.DeleteFunc(out, func(r *reportedView) bool { return r == other })
 			}
 			holder[seat{v.primary, t}] = v
 		}
@@ -110,9 +110,9 @@ func merge(views []*reported) []*reported {
 }
 
 // viewContaining returns the view that lists the node or overlaps its own; for a joiner, a Primary one.
-func homeOf(views []*reported, n *model.Node) *reported {
+func viewContaining(views []*reportedView, n *model.Node) *reportedView {
 	members, _ := n.Status().Members()
-	primary := n.Status().InPrimary() || n.Unaccepted()
+	primary := n.Status().InPrimary() || n.AwaitsState()
 	for _, v := range views {
 		if v.primary == primary && slices.ContainsFunc(v.tokens, func(t string) bool { return n.IsMember(t) || slices.Contains(members, t) }) {
 			return v
@@ -123,8 +123,8 @@ func homeOf(views []*reported, n *model.Node) *reported {
 
 // strayView returns the view of a node that no other lists. Without addresses it falls back to the membership table;
 // failing that, all such nodes count as one component, since nothing distinguishes them.
-func strayView(n *model.Node) *reported {
-	v := &reported{primary: n.Status().InPrimary(), nodes: []*model.Node{n}}
+func strayView(n *model.Node) *reportedView {
+	v := &reportedView{primary: n.Status().InPrimary(), nodes: []*model.Node{n}}
 	v.tokens, _ = n.Status().Members()
 	if len(v.tokens) == 0 {
 		v.tokens = Instances(n)
@@ -155,7 +155,7 @@ func Instances(n *model.Node) []string {
 }
 
 // newest returns the node with the most recent view.
-func (v *reported) newest() *model.Node {
+func (v *reportedView) newest() *model.Node {
 	return slices.MaxFunc(v.nodes, func(a, b *model.Node) int {
 		x, y := a.Status(), b.Status()
 		return cmp.Or(cmp.Compare(x.ConfID.Or(-1), y.ConfID.Or(-1)), a.Sample.At.Compare(b.Sample.At),
@@ -163,7 +163,7 @@ func (v *reported) newest() *model.Node {
 	})
 }
 
-func (v *reported) component(nodes []*model.Node) model.Component {
+func (v *reportedView) component(nodes []*model.Node) model.Component {
 	s := v.newest().Status()
 	members, _ := s.Members()
 	slices.Sort(members)
@@ -188,7 +188,7 @@ func (v *reported) component(nodes []*model.Node) model.Component {
 
 // arbitrators counts the garbd members, which have an empty address in the membership table. Without the table it uses
 // the size minus the number of addresses, unless a node is joining.
-func (v *reported) arbitrators(c *model.Component) int {
+func (v *reportedView) arbitrators(c *model.Component) int {
 	if !c.Primary {
 		return 0
 	}
@@ -223,7 +223,7 @@ func countEmpty(rows []model.Member) int {
 }
 
 // MostAdvanced returns the Synced node with the highest seqno, or nil.
-func Foremost(s *model.Snapshot) *model.Node {
+func MostAdvanced(s *model.Snapshot) *model.Node {
 	var head *model.Node
 	for _, n := range s.Nodes {
 		if n.Synced() && (head == nil || n.Status().LastCommitted.V > head.Status().LastCommitted.V) {
@@ -239,7 +239,7 @@ func Complete(s *model.Snapshot) {
 	s.Version = model.SnapshotVersion
 	s.Components = Components(s.Nodes)
 	home := s
-	if abroad := s.Abroad(); abroad != nil {
+	if abroad := s.LinkedClusters(); abroad != nil {
 		home = s.Only(func(n *model.Node) bool { return abroad[n.ID] == "" })
 	}
 	s.Arbitrators = 0
@@ -249,7 +249,7 @@ func Complete(s *model.Snapshot) {
 	for i := range home.Components {
 		s.Arbitrators += home.Components[i].Arbitrators
 	}
-	s.Flow = FlowOf(home)
+	s.Flow = flowOf(home)
 	s.Transfers = transfers(home)
 }
 

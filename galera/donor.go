@@ -25,7 +25,7 @@ func GroupFor(s *model.Snapshot, without string) Group {
 		}
 		g.members = append(g.members, n)
 		g.head = max(g.head, st.LastCommitted.Or(-1))
-		if c, ok := caches(n); ok && (g.lowest < 0 || c < g.lowest) {
+		if c, ok := lowestCached(n); ok && (g.lowest < 0 || c < g.lowest) {
 			g.lowest = c
 		}
 	}
@@ -33,7 +33,7 @@ func GroupFor(s *model.Snapshot, without string) Group {
 }
 
 // lowestCached returns the lowest seqno in the node's gcache, or false if it is empty (-1, or 0 on PXC).
-func caches(n *model.Node) (int64, bool) {
+func lowestCached(n *model.Node) (int64, bool) {
 	c := n.Status().CachedDownto
 	return c.V, c.Known && c.V > 0
 }
@@ -41,7 +41,7 @@ func caches(n *model.Node) (int64, bool) {
 // LowestISTSeqno returns the lowest position from which a joiner gets IST: the lowest cached seqno plus a margin of
 // 1/128 of the cached range, at most 2^20, since the gcache advances while the joiner starts (galera gcs_group.cpp,
 // group_find_ist_donor). Each donor's own gcache limits it too; see Holders.
-func (g *Group) Safe() (int64, bool) {
+func (g *Group) LowestISTSeqno() (int64, bool) {
 	if g.lowest < 0 || g.head < g.lowest {
 		return 0, false
 	}
@@ -50,12 +50,12 @@ func (g *Group) Safe() (int64, bool) {
 
 // Holders returns the members that cache everything a joiner at position lacks.
 func (g *Group) Holders(position int64) []*model.Node {
-	if first, ok := g.Safe(); !ok || position < first {
+	if first, ok := g.LowestISTSeqno(); !ok || position < first {
 		return nil
 	}
 	var able []*model.Node
 	for _, n := range g.members {
-		if c, ok := caches(n); ok && c <= position+1 {
+		if c, ok := lowestCached(n); ok && c <= position+1 {
 			able = append(able, n)
 		}
 	}
@@ -69,7 +69,7 @@ func (g *Group) istDonors(position int64) []*model.Node {
 
 // AllReported reports whether the gcache range of every other member is known. An unreachable one may still hold what
 // the rest have dropped.
-func (g *Group) Whole(s *model.Snapshot, without string) bool {
+func (g *Group) AllReported(s *model.Snapshot, without string) bool {
 	for i := range s.Components {
 		c := &s.Components[i]
 		told := len(c.Nodes) + c.Arbitrators
@@ -96,7 +96,7 @@ func (j *Joiner) preferred(able []*model.Node) *model.Node {
 }
 
 // deepestCache returns the node whose gcache reaches back furthest.
-func lasting(able []*model.Node) *model.Node {
+func deepestCache(able []*model.Node) *model.Node {
 	return slices.MinFunc(able, func(a, b *model.Node) int {
 		return cmp.Compare(a.Status().CachedDownto.V, b.Status().CachedDownto.V)
 	})

@@ -14,10 +14,10 @@ import (
 var brakeRank = map[model.Brake]int{model.BrakeAsks: 0, model.BrakeAsked: 1, model.BrakeQueue: 2, "": 3}
 
 // PausedThreshold is the paused share below which flow control is ignored.
-const PausedMatters = 0.05
+const PausedThreshold = 0.05
 
 // flowOf derives flow control from one snapshot; it returns nil without a Primary node.
-func FlowOf(s *model.Snapshot) *model.Flow {
+func flowOf(s *model.Snapshot) *model.Flow {
 	f := &model.Flow{}
 	for _, n := range s.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
@@ -35,7 +35,7 @@ func FlowOf(s *model.Snapshot) *model.Flow {
 		return nil
 	}
 	for i := range f.Nodes {
-		judge(&f.Nodes[i], s.Node(f.Nodes[i].ID), f.Paused)
+		classifyFlow(&f.Nodes[i], s.Node(f.Nodes[i].ID), f.Paused)
 	}
 	slices.SortStableFunc(f.Nodes, func(a, b model.FlowNode) int {
 		return cmp.Or(cmp.Compare(brakeRank[a.Brake], brakeRank[b.Brake]), cmp.Compare(b.Queue.V, a.Queue.V))
@@ -51,7 +51,7 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 	for i := range s.Flow.Nodes {
 		n := &s.Flow.Nodes[i]
 		n.Trend = TrendOf(queue(n.ID))
-		judge(n, s.Node(n.ID), s.Flow.Paused)
+		classifyFlow(n, s.Node(n.ID), s.Flow.Paused)
 		// Flow control pins such a queue near its limit; the more writers, the wider it swings.
 		if n.Brake != "" && n.Trend.Empty.V > 0 && math.Abs(float64(n.Queue.V)-n.Limit.V) <= n.Limit.V/5 {
 			n.Trend.Empty, n.Trend.Hovers = model.Real{}, true
@@ -60,7 +60,7 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 }
 
 // classifyFlow records whether the node causes flow control and why it lags.
-func judge(f *model.FlowNode, n *model.Node, paused model.Real) {
+func classifyFlow(f *model.FlowNode, n *model.Node, paused model.Real) {
 	st := n.Status()
 	over := f.Limit.Known && f.Queue.Known && float64(f.Queue.V) >= f.Limit.V
 	throttles := st.State() == model.StateSynced || st.State() == model.StateJoined
@@ -69,7 +69,7 @@ func judge(f *model.FlowNode, n *model.Node, paused model.Real) {
 		f.Brake = model.BrakeAsks
 	case n.Rates.FCSent.V > 0:
 		f.Brake = model.BrakeAsked
-	case over && throttles && paused.V >= PausedMatters:
+	case over && throttles && paused.V >= PausedThreshold:
 		f.Brake = model.BrakeQueue
 	}
 	if f.Brake == "" && f.Queue.V == 0 {

@@ -14,7 +14,7 @@ import (
 func queue(pairs ...int64) []QueuePoint {
 	var out []QueuePoint
 	for i := 0; i+1 < len(pairs); i += 2 {
-		out = append(out, QueuePoint{At: modeltest.Midday.Add(time.Duration(i/2) * time.Second), Queue: pairs[i], Applied: pairs[i+1]})
+		out = append(out, QueuePoint{At: modeltest.HealthyStart.Add(time.Duration(i/2) * time.Second), Queue: pairs[i], Applied: pairs[i+1]})
 	}
 	return out
 }
@@ -41,8 +41,8 @@ func TestATrendSaysWhenTheQueueWillBeEmpty(t *testing.T) {
 		"another history":   {queue(900, 5000, 15, 5, 8, 9), model.R(-7), model.R(4), 0, "empty in 2s"},
 	} {
 		got := TrendOf(c.points)
-		if got.Growth != c.growth || got.Applied != c.applied || got.Frozen != c.frozen || TrendWords(got) != c.words {
-			t.Errorf("%s: %+v %q", name, got, TrendWords(got))
+		if got.Growth != c.growth || got.Applied != c.applied || got.Frozen != c.frozen || DescribeTrend(got) != c.words {
+			t.Errorf("%s: %+v %q", name, got, DescribeTrend(got))
 		}
 	}
 }
@@ -74,8 +74,8 @@ func TestTheLimitOfAQueueGrowsWithTheRootOfTheMembers(t *testing.T) {
 }
 
 func TestFlowControlOfASnapshotNamesTheBrakeFirst(t *testing.T) {
-	nodes := modeltest.Calm(0)
-	modeltest.Brakes(0.5, 3, nodes...)
+	nodes := modeltest.Healthy(0)
+	modeltest.Throttle(0.5, 3, nodes...)
 	nodes[1].Sample.Status.RecvQueue = model.N(40)
 	s := &model.Snapshot{Nodes: nodes}
 	Complete(s)

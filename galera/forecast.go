@@ -83,32 +83,32 @@ func ForecastJoin(s *model.Snapshot, j Joiner, rate model.Real) JoinForecast {
 	f := JoinForecast{Rate: rate, Size: j.Size}
 	if why := noGroup(s, &g, &j); why != "" {
 		f.Kind, f.Why = ProspectUnknown, why
-		if !silentAbout(s, &j) && len(g.members) == 0 {
+		if !membersUnknown(s, &j) && len(g.members) == 0 {
 			f.Kind = ProspectImpossible
 		}
-		f.Missing = append(f.Missing, unasked(s, j.Node)...)
+		f.Missing = append(f.Missing, unqueriedMembers(s, j.Node)...)
 		return f
 	}
 	history := g.members[0].Status().ClusterStateUUID
 	f.Evidence = g.evidence(history)
-	f.Apart = apart(s, &j)
-	switch why := j.blank(history); {
+	f.Apart = divergenceWarning(s, &j)
+	switch why := j.historyMismatch(history); {
 	case why != "":
-		f.copyFrom(s, &g, &j, why)
+		f.bySST(s, &g, &j, why)
 	case j.UUID == "" || !j.known():
 		f.Kind, f.Why = ProspectUnknown, "its position is unknown and must be recovered first"
 		f.Missing = append(f.Missing, "the joiner's position")
 	default:
-		f.place(s, &g, &j)
+		f.fromPosition(s, &g, &j)
 	}
 	return f
 }
 
 // fromPosition decides between IST and SST for a joiner whose position is known.
-func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
+func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	at := j.Seqno.V
-	f.Evidence = append(f.Evidence, model.Evidence{Node: j.name(s), Variable: "position", Value: j.Seqno.Word()})
-	first, ok := g.Safe()
+	f.Evidence = append(f.Evidence, model.Evidence{Node: j.name(s), Variable: "position", Value: j.Seqno.Text()})
+	first, ok := g.LowestISTSeqno()
 	if member := s.Node(j.Node); g.head >= 0 && at > g.head && (member == nil || !member.Synced()) {
 		f.Kind = ProspectImpossible
 		f.Ahead = at - g.head
@@ -123,11 +123,11 @@ func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
 	f.Lacks = model.N(max(g.head-at, 0))
 	able := g.istDonors(at)
 	if len(able) == 0 {
-		f.missed(s, g, j, first)
+		f.withoutISTDonor(s, g, j, first)
 		return
 	}
-	donor, last := j.preferred(able), lasting(able)
-	held, _ := caches(last)
+	donor, last := j.preferred(able), deepestCache(able)
+	held, _ := lowestCached(last)
 	f.Kind, f.Donor, f.Last, f.Full = ProspectIST, donor.ID, last.ID, gcacheFull(last)
 	f.Left = model.N(min(at-first, at+1-held))
 	f.Why = donor.Name + " still holds what it lacks"
@@ -138,15 +138,15 @@ func (f *JoinForecast) place(s *model.Snapshot, g *Group, j *Joiner) {
 		f.Span = time.Duration(min(float64(f.Left.V)/f.Rate.V, model.Century.Seconds()) * float64(time.Second))
 	}
 	f.Evidence = append(f.Evidence,
-		model.Evidence{Node: donor.Name, Variable: "wsrep_local_cached_downto", Value: donor.Status().CachedDownto.Word()},
-		model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
+		model.Evidence{Node: donor.Name, Variable: "wsrep_local_cached_downto", Value: donor.Status().CachedDownto.Text()},
+		model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Text()})
 }
 
 // withoutISTDonor handles a joiner that no reachable node can serve by IST.
-func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int64) {
+func (f *JoinForecast) withoutISTDonor(s *model.Snapshot, g *Group, j *Joiner, first int64) {
 	at := j.Seqno.V
-	f.Evidence = append(f.Evidence, model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Word()})
-	if rest := unasked(s, j.Node); rest != nil {
+	f.Evidence = append(f.Evidence, model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Text()})
+	if rest := unqueriedMembers(s, j.Node); rest != nil {
 		f.Kind, f.Missing = ProspectUnknown, rest
 		f.Why = "no reachable member can serve it by IST, but not all are reachable"
 		return
@@ -155,7 +155,7 @@ func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int6
 	if passed <= 0 {
 		// The write-sets are still cached, but only on nodes that are not Synced.
 		for _, n := range g.members {
-			if c, ok := caches(n); ok && n.Synced() && (passed <= 0 || c-at-1 < passed) {
+			if c, ok := lowestCached(n); ok && n.Synced() && (passed <= 0 || c-at-1 < passed) {
 				passed = c - at - 1
 			}
 		}
@@ -164,11 +164,11 @@ func (f *JoinForecast) missed(s *model.Snapshot, g *Group, j *Joiner, first int6
 	if passed > 0 {
 		why = "the group's gcache has moved past it by " + phrase.Count(int(passed), "write-set")
 	}
-	f.copyFrom(s, g, j, why)
+	f.bySST(s, g, j, why)
 }
 
 // bySST forecasts a full copy, if there is a donor.
-func (f *JoinForecast) copyFrom(s *model.Snapshot, g *Group, j *Joiner, why string) {
+func (f *JoinForecast) bySST(s *model.Snapshot, g *Group, j *Joiner, why string) {
 	donor, wait := g.sstDonor(j)
 	switch {
 	case strings.EqualFold(j.Method, "skip"):
@@ -180,8 +180,8 @@ func (f *JoinForecast) copyFrom(s *model.Snapshot, g *Group, j *Joiner, why stri
 		if j.Size.Known && j.Pace.Known && j.Pace.V > 0 {
 			f.Takes = time.Duration(min(float64(j.Size.V)/j.Pace.V, model.Century.Seconds()) * float64(time.Second))
 		}
-	case unasked(s, j.Node) != nil:
-		f.Kind, f.Why, f.Missing = ProspectUnknown, why+", and "+wait, unasked(s, j.Node)
+	case unqueriedMembers(s, j.Node) != nil:
+		f.Kind, f.Why, f.Missing = ProspectUnknown, why+", and "+wait, unqueriedMembers(s, j.Node)
 	default:
 		f.Kind, f.Why = ProspectImpossible, why+", and "+wait
 	}
@@ -190,7 +190,7 @@ func (f *JoinForecast) copyFrom(s *model.Snapshot, g *Group, j *Joiner, why stri
 // noGroup explains why there is no single group to join, or returns "".
 func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 	if len(g.members) == 0 {
-		if silentAbout(s, j) {
+		if membersUnknown(s, j) {
 			return "no member of a Primary Component answers"
 		}
 		return "no member is in a Primary Component: the node would wait for one"
@@ -214,13 +214,13 @@ func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 }
 
 // membersUnknown reports whether a possible member is unreachable, or no other node is known.
-func silentAbout(s *model.Snapshot, j *Joiner) bool {
+func membersUnknown(s *model.Snapshot, j *Joiner) bool {
 	others := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.ID != j.Node })
-	return !others || unasked(s, j.Node) != nil
+	return !others || unqueriedMembers(s, j.Node) != nil
 }
 
 // unqueriedMembers describes the unreachable nodes and the members missing from the snapshot.
-func unasked(s *model.Snapshot, without string) []string {
+func unqueriedMembers(s *model.Snapshot, without string) []string {
 	var out []string
 	for _, n := range s.Nodes {
 		if n.ID != without && !n.Up() {
@@ -237,8 +237,8 @@ func unasked(s *model.Snapshot, without string) []string {
 }
 
 // divergenceWarning explains why IST could keep differing rows, or returns "".
-func apart(s *model.Snapshot, j *Joiner) string {
-	if n := s.Node(j.Node); n != nil && (s.Apart(n.ID) != nil || alone(n, s)) {
+func divergenceWarning(s *model.Snapshot, j *Joiner) string {
+	if n := s.Node(j.Node); n != nil && (s.Divergence(n.ID) != nil || isLonePrimary(n, s)) {
 		return n.Name + " diverged from the others: its own writes would silently remain next to the group's"
 	}
 	return ""
@@ -246,7 +246,7 @@ func apart(s *model.Snapshot, j *Joiner) string {
 
 // isLonePrimary reports whether the node forms its own Primary Component next to another. The divergence may not be
 // confirmed yet.
-func alone(n *model.Node, s *model.Snapshot) bool {
+func isLonePrimary(n *model.Node, s *model.Snapshot) bool {
 	own, others := false, false
 	for i := range s.Components {
 		c := &s.Components[i]
@@ -258,7 +258,7 @@ func alone(n *model.Node, s *model.Snapshot) bool {
 }
 
 // historyMismatch explains why the joiner cannot continue in history, or returns "".
-func (j *Joiner) blank(history string) string {
+func (j *Joiner) historyMismatch(history string) string {
 	switch {
 	case j.Blank != "":
 		return j.Blank
@@ -282,12 +282,12 @@ func (j *Joiner) name(s *model.Snapshot) string {
 func (g *Group) evidence(history string) []model.Evidence {
 	return []model.Evidence{
 		{Variable: "history of the group", Value: cmp.Or(history, "unknown")},
-		{Variable: "last committed in the group", Value: model.N(g.head).Word()},
+		{Variable: "last committed in the group", Value: model.N(g.head).Text()},
 	}
 }
 
 // Describe returns the forecast as one line of text.
-func (f *JoinForecast) Words(s *model.Snapshot) string {
+func (f *JoinForecast) Describe(s *model.Snapshot) string {
 	from := ""
 	if n := s.Node(f.Donor); n != nil {
 		from = " from " + n.Name

@@ -20,7 +20,7 @@ func serving(name string, from, head int64) *model.Node {
 	return n
 }
 
-func placed(seqno int64) Joiner {
+func joinerAt(seqno int64) Joiner {
 	return Joiner{Node: "j:3306", UUID: ownHistory, Seqno: model.N(seqno), Segment: model.N(0)}
 }
 
@@ -34,7 +34,7 @@ func indexed(n *model.Node, index int64) *model.Node {
 	return n
 }
 
-func donating1(n *model.Node) *model.Node {
+func asDonor(n *model.Node) *model.Node {
 	modeltest.Donate(n)
 	return n
 }
@@ -77,18 +77,18 @@ func TestISTNeedsADonorThatHoldsWhatIsMissing(t *testing.T) {
 		"of equals, the last in the view":     {[]*model.Node{indexed(serving("a", 1, 1000), 1), indexed(serving("b", 1, 1000), 0)}, 900, ProspectIST, "a"},
 		"the same segment serves first":       {[]*model.Node{inSegment(serving("a", 500, 1000), 1), inSegment(serving("b", 1, 1000), 0)}, 900, ProspectIST, "b"},
 		"another segment is better than none": {[]*model.Node{inSegment(serving("a", 1, 1000), 1)}, 900, ProspectIST, "a"},
-		"a busy donor widens the margin only": {[]*model.Node{donating1(serving("a", 1, 1000)), serving("b", 500, 1000)}, 400, ProspectSST, "b"},
-		"the donor is busy":                   {[]*model.Node{donating1(serving("a", 1, 1000))}, 900, ProspectImpossible, ""},
+		"a busy donor widens the margin only": {[]*model.Node{asDonor(serving("a", 1, 1000)), serving("b", 500, 1000)}, 400, ProspectSST, "b"},
+		"the donor is busy":                   {[]*model.Node{asDonor(serving("a", 1, 1000))}, 900, ProspectImpossible, ""},
 		"an empty gcache":                     {[]*model.Node{serving("a", -1, 1000), serving("b", 0, 1000)}, 900, ProspectUnknown, ""},
 		"ahead of the group":                  {[]*model.Node{serving("a", 1, 1000)}, 1001, ProspectImpossible, ""},
 	} {
-		f, s := forecast(placed(c.seqno), c.nodes...)
+		f, s := forecast(joinerAt(c.seqno), c.nodes...)
 		donor := ""
 		if d := s.Node(f.Donor); d != nil {
 			donor = d.Name
 		}
 		if f.Kind != c.kind || donor != c.donor {
-			t.Errorf("%s: %s from %q: %s", name, f.Kind, donor, f.Words(s))
+			t.Errorf("%s: %s from %q: %s", name, f.Kind, donor, f.Describe(s))
 		}
 	}
 }
@@ -100,8 +100,8 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		nodes  []*model.Node
 		want   string
 	}{
-		"IST":                   {placed(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and that stays possible for at least 2 hours at the current write rate"},
-		"the window has passed": {placed(100), []*model.Node{a, b}, "SST from a: the group's gcache has moved past it by 682 write-sets"},
+		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and that stays possible for at least 2 hours at the current write rate"},
+		"the window has passed": {joinerAt(100), []*model.Node{a, b}, "SST from a: the group's gcache has moved past it by 682 write-sets"},
 		"another history":       {Joiner{UUID: foreignHistory, Seqno: model.N(5)}, []*model.Node{a, b}, "SST from a: its data belongs to another history"},
 		"no history":            {Joiner{UUID: strings.Repeat("0", 8) + "-0000-0000-0000-000000000000", Seqno: model.N(-1)}, []*model.Node{a, b}, "SST from a: its data belongs to no history"},
 		"size and pace": {
@@ -111,15 +111,15 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		},
 		"not recovered":  {Joiner{UUID: ownHistory, Seqno: model.N(-1)}, []*model.Node{a, b}, "not known: its position is unknown and must be recovered first (the joiner's position)"},
 		"nothing at all": {Joiner{}, []*model.Node{a, b}, "not known: its position is unknown and must be recovered first (the joiner's position)"},
-		"nobody":         {placed(5), nil, "not known: no member of a Primary Component answers"},
-		"all silent":     {placed(5), []*model.Node{modeltest.Silent("a")}, "not known: no member of a Primary Component answers (a does not answer)"},
-		"no Primary":     {placed(5), []*model.Node{modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a")}, "cannot join now: no member is in a Primary Component: the node would wait for one"},
+		"nobody":         {joinerAt(5), nil, "not known: no member of a Primary Component answers"},
+		"all silent":     {joinerAt(5), []*model.Node{modeltest.Silent("a")}, "not known: no member of a Primary Component answers (a does not answer)"},
+		"no Primary":     {joinerAt(5), []*model.Node{modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a")}, "cannot join now: no member is in a Primary Component: the node would wait for one"},
 		"one is silent": {
-			placed(100),
+			joinerAt(100),
 			[]*model.Node{a, modeltest.Silent("b")},
 			"not known: no reachable member can serve it by IST, but not all are reachable (b does not answer)",
 		},
-		"ahead": {placed(100_005), []*model.Node{a, b}, "cannot join now: it is 5 write-sets ahead of the group, and Galera aborts a node that would reverse history"},
+		"ahead": {joinerAt(100_005), []*model.Node{a, b}, "cannot join now: it is 5 write-sets ahead of the group, and Galera aborts a node that would reverse history"},
 		"skip": {
 			Joiner{Blank: "the data directory is empty", Method: "skip"},
 			[]*model.Node{a, b},
@@ -127,20 +127,20 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		},
 	} {
 		f, s := forecast(c.Joiner, c.nodes...)
-		if got := f.Words(s); got != c.want {
+		if got := f.Describe(s); got != c.want {
 			t.Errorf("%s: %q, not %q", name, got, c.want)
 		}
 	}
-	if f, s := forecast(placed(90_000), a, b); !slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool {
+	if f, s := forecast(joinerAt(90_000), a, b); !slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool {
 		return e.Node == "b" && e.Variable == "wsrep_local_cached_downto" && e.Value == "50001"
 	}) {
-		t.Errorf("no evidence of %s: %+v", f.Words(s), f.Evidence)
+		t.Errorf("no evidence of %s: %+v", f.Describe(s), f.Evidence)
 	}
 }
 
 func TestWhoServesAFullCopy(t *testing.T) {
 	near, far := indexed(inSegment(serving("near", 1, 9), 0), 1), indexed(inSegment(serving("far", 1, 9), 1), 0)
-	busy := donating1(indexed(inSegment(serving("busy", 1, 9), 0), 2))
+	busy := asDonor(indexed(inSegment(serving("busy", 1, 9), 0), 2))
 	for name, c := range map[string]struct {
 		donors string
 		nodes  []*model.Node
@@ -154,7 +154,7 @@ func TestWhoServesAFullCopy(t *testing.T) {
 		"a named one and no other":      {"gone", []*model.Node{near, far}, "cannot join now: b, and wsrep_sst_donor allows only gone, which is not available and Synced"},
 	} {
 		f, s := forecast(Joiner{Blank: "b", Segment: model.N(0), Donors: c.donors}, c.nodes...)
-		got := f.Words(s)
+		got := f.Describe(s)
 		if d := s.Node(f.Donor); d != nil {
 			got = d.Name
 		}
@@ -175,19 +175,19 @@ func TestTwoPrimaryComponentsCannotBeForecast(t *testing.T) {
 		Complete(s)
 		return ForecastJoin(s, j, model.R(10)), s
 	}
-	f, s := split(placed(50), side("a"), side("b"))
+	f, s := split(joinerAt(50), side("a"), side("b"))
 	if f.Kind != ProspectUnknown || !strings.Contains(f.Why, "2 Primary Components") {
-		t.Errorf("%s", f.Words(s))
+		t.Errorf("%s", f.Describe(s))
 	}
 	// One side as the joiner: the positions fit, the rows may not.
 	b := side("b")
 	f, s = split(JoinerOf(b), side("a"), b)
-	if f.Kind != ProspectIST || !strings.Contains(f.Words(s), "b diverged from the others") {
-		t.Errorf("%s", f.Words(s))
+	if f.Kind != ProspectIST || !strings.Contains(f.Describe(s), "b diverged from the others") {
+		t.Errorf("%s", f.Describe(s))
 	}
 }
 
-func TestBytesAreSaidInWords(t *testing.T) {
+func TestBytesAreFormatted(t *testing.T) {
 	for n, want := range map[int64]string{1: "1 byte", 1000: "1,000 bytes", 1 << 20: "1.0 MiB", 34 << 30: "34 GiB", 1 << 62: "4096 PiB"} {
 		if got := phrase.Bytes(n); got != want {
 			t.Errorf("%d is %q", n, got)

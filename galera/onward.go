@@ -11,7 +11,7 @@ import (
 )
 
 // SourceComparison is the result of comparing a replica's GTIDs with those of a candidate source.
-type Onward struct {
+type SourceComparison struct {
 	Why   string // why they cannot be compared; "" if they can
 	Lacks string // GTIDs applied or received by the replica that the candidate lacks
 	Own   bool   // some were written on the replica, so the candidate will never get them
@@ -19,49 +19,49 @@ type Onward struct {
 
 // CompareSource compares replica n with the binary log of the candidate source to. Received but unapplied transactions
 // count too, because changing the source discards them.
-func GoesOn(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node) Onward {
+func CompareSource(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node) SourceComparison {
 	mine, theirs := n.Sample.Slow.Replication, to.Sample.Slow.Replication
 	maria := n.Sample.Server.Flavour == model.FlavourMariaDB
 	switch {
 	case maria != (to.Sample.Server.Flavour == model.FlavourMariaDB):
-		return Onward{Why: "MariaDB and MySQL have different GTIDs"}
+		return SourceComparison{Why: "MariaDB and MySQL have different GTIDs"}
 	case !l.GTID:
-		return Onward{Why: n.Name + " replicates by file and position, which mean nothing on another server: switch it to GTIDs first (SOURCE_AUTO_POSITION=1; MariaDB: MASTER_USE_GTID=slave_pos)"}
-	case partOf(s.SourceOf(l)) != partOf(to):
-		return Onward{Why: "filters drop some of the writes, on " + to.Name + " or the current source: " + partOf(s.SourceOf(l)) + partOf(to)}
+		return SourceComparison{Why: n.Name + " replicates by file and position, which mean nothing on another server: switch it to GTIDs first (SOURCE_AUTO_POSITION=1; MariaDB: MASTER_USE_GTID=slave_pos)"}
+	case filtersOf(s.SourceOf(l)) != filtersOf(to):
+		return SourceComparison{Why: "filters drop some of the writes, on " + to.Name + " or the current source: " + filtersOf(s.SourceOf(l)) + filtersOf(to)}
 	case theirs == nil:
-		return Onward{Why: "the GTIDs of " + to.Name + " have not been read yet"}
+		return SourceComparison{Why: "the GTIDs of " + to.Name + " have not been read yet"}
 	case !maria:
-		return goesOnBySet(mine.Position+","+l.GotGTID, theirs.Position, n.Sample.Server.UID, fromElsewhere(s, n, l))
+		return compareSets(mine.Position+","+l.GotGTID, theirs.Position, n.Sample.Server.UID, fromOtherLinks(s, n, l))
 	}
-	if why := ownCount(s, to); why != "" {
-		return Onward{Why: why}
+	if why := gtidMismatch(s, to); why != "" {
+		return SourceComparison{Why: why}
 	}
 	if strings.Contains(mine.Logged+theirs.Logged+l.GotGTID+l.DoneGTID, "…") {
-		return Onward{Why: "there are too many GTIDs to compare"}
+		return SourceComparison{Why: "there are too many GTIDs to compare"}
 	}
 	done, known := applied(n, l)
 	if !known {
-		return Onward{Why: "gtid_slave_pos of " + n.Name + " has not been read yet"}
+		return SourceComparison{Why: "gtid_slave_pos of " + n.Name + " has not been read yet"}
 	}
 	var lacks gtid.Position
 	for _, id := range append(gtid.Parse(done), gtid.Parse(l.GotGTID)...) {
-		if !has(to, id) && !slices.Contains(lacks, id) && !comesElsewhere(s, n, l, to, id.Domain) {
+		if !canLocate(to, id) && !slices.Contains(lacks, id) && !domainOfOtherLink(s, n, l, to, id.Domain) {
 			lacks = append(lacks, id)
 		}
 	}
-	own := ownLack(n, to)
+	own := errantGTIDs(n, to)
 	for _, id := range own {
 		if !slices.Contains(lacks, id) {
 			lacks = append(lacks, id)
 		}
 	}
-	return Onward{Lacks: lacks.String(), Own: len(own) > 0}
+	return SourceComparison{Lacks: lacks.String(), Own: len(own) > 0}
 }
 
 // filtersOf returns a server's replication filters, or "". MySQL counts filtered transactions as applied, so GTIDs do
 // not reveal them.
-func partOf(n *model.Node) string {
+func filtersOf(n *model.Node) string {
 	if n == nil {
 		return ""
 	}
@@ -84,22 +84,22 @@ func applied(n *model.Node, l *model.Source) (position string, known bool) {
 }
 
 // errantGTIDs returns the transactions written on replica n that to lacks.
-func ownLack(n, to *model.Node) gtid.Position {
+func errantGTIDs(n, to *model.Node) gtid.Position {
 	if !n.WithoutGalera() {
 		return nil
 	}
 	return slices.DeleteFunc(gtid.Parse(n.Sample.Slow.Replication.Logged), func(id gtid.ID) bool {
-		return strconv.FormatUint(uint64(id.Server), 10) != n.Setting("server_id") || has(to, id)
+		return strconv.FormatUint(uint64(id.Server), 10) != n.Setting("server_id") || canLocate(to, id)
 	})
 }
 
 // compareSets compares MySQL GTID sets. It ignores a writer whose transactions arrive over other links if the new
 // source has none of them.
-func goesOnBySet(mine, theirs, uuid string, elsewhere gtid.Set) Onward {
+func compareSets(mine, theirs, uuid string, elsewhere gtid.Set) SourceComparison {
 	have, whole := gtid.ParseSet(mine)
 	there, whole2 := gtid.ParseSet(theirs)
 	if !whole || !whole2 {
-		return Onward{Why: "there are too many GTIDs to compare"}
+		return SourceComparison{Why: "there are too many GTIDs to compare"}
 	}
 	lacks := have.Without(there)
 	for writer := range lacks {
@@ -107,12 +107,12 @@ func goesOnBySet(mine, theirs, uuid string, elsewhere gtid.Set) Onward {
 			delete(lacks, writer)
 		}
 	}
-	return Onward{Lacks: lacks.String(), Own: len(lacks.Of(uuid)) > 0}
+	return SourceComparison{Lacks: lacks.String(), Own: len(lacks.Of(uuid)) > 0}
 }
 
 // fromOtherLinks returns the transactions that a MySQL replica gets over its other links: those received, plus those on
 // reachable sources.
-func fromElsewhere(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Set {
+func fromOtherLinks(s *model.Snapshot, n *model.Node, l *model.Source) gtid.Set {
 	var all []string
 	links := n.Links()
 	for i := range links {
@@ -139,21 +139,21 @@ func Purged(n, to *model.Node) (lost string, known bool) {
 }
 
 // canLocate reports whether a MariaDB server can find a GTID: it is in its binary log or immediately precedes it.
-func has(to *model.Node, id gtid.ID) bool {
+func canLocate(to *model.Node, id gtid.ID) bool {
 	return gtid.Parse(to.Sample.Slow.Replication.Logged).Holds(id) ||
 		slices.ContainsFunc(to.Links(), func(l model.Source) bool { return slices.Contains(gtid.Parse(l.DoneGTID), id) })
 }
 
 // domainOfOtherLink reports whether a domain belongs to another link of the replica. All links of a MariaDB server
 // share one position.
-func comesElsewhere(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node, domain uint32) bool {
+func domainOfOtherLink(s *model.Snapshot, n *model.Node, l *model.Source, to *model.Node, domain uint32) bool {
 	if _, known := gtid.Parse(to.Sample.Slow.Replication.Position).In(domain); known {
 		return false
 	}
 	links := n.Links()
 	for i := range links {
 		from := s.SourceOf(&links[i])
-		if links[i].Connection == l.Connection || tells(from) == nil {
+		if links[i].Connection == l.Connection || sourceStatus(from) == nil {
 			continue
 		}
 		if _, writes := gtid.Parse(from.Sample.Slow.Replication.Position).In(domain); writes {
@@ -165,7 +165,7 @@ func comesElsewhere(s *model.Snapshot, n *model.Node, l *model.Source, to *model
 
 // gtidMismatch explains why the same GTID may mean different transactions on different members of a MariaDB cluster, or
 // returns "".
-func ownCount(s *model.Snapshot, to *model.Node) string {
+func gtidMismatch(s *model.Snapshot, to *model.Node) string {
 	if to.WithoutGalera() {
 		return ""
 	}
@@ -195,7 +195,7 @@ func Upstream(s *model.Snapshot, n *model.Node) []*model.Node {
 }
 
 // BinlogProblem explains why a server's binary log is not sufficient for a replica, or returns "".
-func Unlogged(n *model.Node) string {
+func BinlogProblem(n *model.Node) string {
 	switch {
 	case model.ParseFlag(n.Setting("log_bin")) != model.On:
 		return "log_bin is not ON on " + n.Name

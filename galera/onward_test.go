@@ -21,7 +21,7 @@ func TestWhatComesOverOtherLinksIsNotMissingAtTheNewSource(t *testing.T) {
 		"its own, which another source has": {"a:1-9,me:1", "a:1-10", "me:1", "me:1", true},
 	} {
 		elsewhere, _ := gtid.ParseSet(c.elsewhere)
-		if got := goesOnBySet(c.mine, c.theirs, "me", elsewhere); got != (Onward{Lacks: c.lacks, Own: c.own}) {
+		if got := compareSets(c.mine, c.theirs, "me", elsewhere); got != (SourceComparison{Lacks: c.lacks, Own: c.own}) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

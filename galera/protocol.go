@@ -9,19 +9,19 @@ import (
 )
 
 // Compatibility is whether a node supports a group's protocols.
-type Understanding int
+type Compatibility int
 
 // The results of CompareBuild.
 const (
-	NotCompared Understanding = iota // too little is known
-	Understands                      // it supports the group's protocols
-	MayBeLeft                        // it is older than all reachable members, but there are others
-	LeftBehind                       // it would abort on joining
+	NotCompared       Compatibility = iota // too little is known
+	Compatible                             // it supports the group's protocols
+	MaybeIncompatible                      // it is older than all reachable members, but there are others
+	Incompatible                           // it would abort on joining
 )
 
 // Comparison is a Compatibility with its explanation.
 type Comparison struct {
-	Kind Understanding
+	Kind Compatibility
 	Text string // without a full stop
 }
 
@@ -29,11 +29,11 @@ type Comparison struct {
 // protocol versions that all members support and never downgrades; a joiner that lacks them aborts (galera
 // gcs_state_msg.cpp, gcs_state_msg_get_quorum; gcs_group.cpp, group_check_proto_ver).
 func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
-	rest, hidden := without(s, node)
+	rest, hidden := otherMembers(s, node)
 	if len(rest) == 0 {
 		return Comparison{NotCompared, "no other node is Primary"}
 	}
-	if !b.told() {
+	if !b.identified() {
 		return Comparison{NotCompared, "its version is unknown; the others have " + buildsOf(rest)}
 	}
 	covers := func(n *model.Node) bool { return b.covers(BuildOf(n)) }
@@ -41,19 +41,19 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	older := fmt.Sprintf("%s is older than %s", b, buildsOf(rest))
 	switch i := slices.IndexFunc(rest, covers); {
 	case i >= 0:
-		return Comparison{Understands, fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i]))}
+		return Comparison{Compatible, fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i]))}
 	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) }):
 		return Comparison{NotCompared, fmt.Sprintf("the protocols of %s cannot be compared with %s", b, buildsOf(rest))}
 	case hidden:
-		return Comparison{MayBeLeft, older + "; whether the group uses newer protocols also depends on members that do not answer"}
+		return Comparison{MaybeIncompatible, older + "; whether the group uses newer protocols also depends on members that do not answer"}
 	}
-	return Comparison{LeftBehind, older + ": the group uses newer protocols without it, and a server that lacks them aborts when it joins"}
+	return Comparison{Incompatible, older + ": the group uses newer protocols without it, and a server that lacks them aborts when it joins"}
 }
 
 // otherMembers returns the reachable members of the only Primary Component except node; hidden is true if there are
 // more, such as arbitrators, whose builds are unknown.
-func without(s *model.Snapshot, node string) (rest []*model.Node, hidden bool) {
-	home := s.Sole()
+func otherMembers(s *model.Snapshot, node string) (rest []*model.Node, hidden bool) {
+	home := s.SolePrimary()
 	if home == nil {
 		return nil, false
 	}
@@ -93,15 +93,15 @@ func buildsOf(nodes []*model.Node) string {
 
 // RejoinWarning returns a warning if a running node could not rejoin without an upgrade, because the group switches to
 // newer protocols once it leaves; otherwise "".
-func WayBack(s *model.Snapshot, node string) string {
+func RejoinWarning(s *model.Snapshot, node string) string {
 	n := s.Node(node)
 	if n == nil || !n.Up() || !n.Status().InPrimary() {
 		return ""
 	}
 	switch c := CompareBuild(s, node, BuildOf(n)); c.Kind {
-	case LeftBehind:
+	case Incompatible:
 		return "THERE IS NO WAY BACK: " + c.Text + "; it can rejoin only after an upgrade"
-	case MayBeLeft:
+	case MaybeIncompatible:
 		return "THERE MAY BE NO WAY BACK: " + c.Text
 	}
 	return ""

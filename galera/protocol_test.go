@@ -10,7 +10,7 @@ import (
 
 // groupRunning returns a Primary Component with the given library versions. A "-" prefix marks a stopped node, "?" an
 // unmonitored member.
-func builtOf(versions ...string) *model.Snapshot {
+func groupRunning(versions ...string) *model.Snapshot {
 	var members []string
 	names := []string{"db1", "db2", "db3", "db4"}
 	for i, v := range versions {
@@ -39,18 +39,18 @@ func TestANodeIsComparedWithTheGroupThatIsPrimaryWithoutIt(t *testing.T) {
 	for _, c := range []struct {
 		Group   *model.Snapshot
 		version string // of db1 at its next start
-		kind    Understanding
+		kind    Compatibility
 		says    string
 	}{
-		{builtOf("-26.4.20", "26.4.23", "26.4.23"), "26.4.20", LeftBehind, "Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3: the group uses newer protocols"},
-		{builtOf("26.4.20", "26.4.23", "26.4.23"), "26.4.20", LeftBehind, "aborts when it joins"},
-		{builtOf("-26.4.20", "26.4.23", "26.4.23"), "26.4.23", Understands, "Galera 26.4.23 supports every protocol of db2"},
-		{builtOf("-26.4.20", "26.4.23", "26.4.20"), "26.4.20", Understands, "every protocol of db3"},
-		{builtOf("-26.4.20", "26.4.23", "?"), "26.4.20", MayBeLeft, "depends on members that do not answer"},
-		{builtOf("-26.4.20", "26.4.99", "26.4.99"), "26.4.22", NotCompared, "cannot be compared with Galera 26.4.99 on db2 and db3"},
-		{builtOf("-26.4.20", "26.4.23"), "", NotCompared, "its version is unknown; the others have Galera 26.4.23 on db2"},
-		{builtOf("-26.4.20", "-26.4.23"), "26.4.20", NotCompared, "no other node is Primary"},
-		{builtOf("-8.0.36", "8.0.42", "8.0.42"), "8.0.36", LeftBehind, "PXC 8.0.36 is older than PXC 8.0.42"},
+		{groupRunning("-26.4.20", "26.4.23", "26.4.23"), "26.4.20", Incompatible, "Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3: the group uses newer protocols"},
+		{groupRunning("26.4.20", "26.4.23", "26.4.23"), "26.4.20", Incompatible, "aborts when it joins"},
+		{groupRunning("-26.4.20", "26.4.23", "26.4.23"), "26.4.23", Compatible, "Galera 26.4.23 supports every protocol of db2"},
+		{groupRunning("-26.4.20", "26.4.23", "26.4.20"), "26.4.20", Compatible, "every protocol of db3"},
+		{groupRunning("-26.4.20", "26.4.23", "?"), "26.4.20", MaybeIncompatible, "depends on members that do not answer"},
+		{groupRunning("-26.4.20", "26.4.99", "26.4.99"), "26.4.22", NotCompared, "cannot be compared with Galera 26.4.99 on db2 and db3"},
+		{groupRunning("-26.4.20", "26.4.23"), "", NotCompared, "its version is unknown; the others have Galera 26.4.23 on db2"},
+		{groupRunning("-26.4.20", "-26.4.23"), "26.4.20", NotCompared, "no other node is Primary"},
+		{groupRunning("-8.0.36", "8.0.42", "8.0.42"), "8.0.36", Incompatible, "PXC 8.0.36 is older than PXC 8.0.42"},
 	} {
 		got := CompareBuild(c.Group, "db1:3306", aBuild(c.version))
 		if got.Kind != c.kind || !strings.Contains(got.Text, c.says) {
@@ -71,7 +71,7 @@ func TestTheLastOldMemberHasNoWayBack(t *testing.T) {
 		{[]string{"26.4.20", "26.4.20", "26.4.20"}, ""},
 		{[]string{"-26.4.20", "26.4.23", "26.4.23"}, ""},
 	} {
-		if got := WayBack(builtOf(c.versions...), "db1:3306"); c.says == "" && got != "" || !strings.HasPrefix(got, c.says) {
+		if got := RejoinWarning(groupRunning(c.versions...), "db1:3306"); c.says == "" && got != "" || !strings.HasPrefix(got, c.says) {
 			t.Errorf("%v: %q", c.versions, got)
 		}
 	}

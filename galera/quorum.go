@@ -16,7 +16,7 @@ func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
 		return nil
 	}
 	votes, unread := votesOf(c, nodes)
-	assumed, ok := weigh(votes, unread, c.Weight)
+	assumed, ok := inferWeights(votes, unread, c.Weight)
 	if !ok {
 		return nil
 	}
@@ -77,7 +77,7 @@ func votesOf(c *model.Component, nodes []*model.Node) (votes []model.Vote, unrea
 
 // inferWeights assigns the remaining weight to the unread votes. If there are several, each gets 1, provided that adds
 // up.
-func weigh(votes []model.Vote, unread []int, weight model.Num) (assumed, ok bool) {
+func inferWeights(votes []model.Vote, unread []int, weight model.Num) (assumed, ok bool) {
 	rest := weight.V
 	for i := range votes {
 		rest -= votes[i].Weight
@@ -145,7 +145,7 @@ func sitesOf(q *model.Quorum, segments map[string]int64) []model.Site {
 	slices.SortFunc(sites, func(a, b model.Site) int { return cmp.Compare(a.Segment, b.Segment) })
 	for i := range sites {
 		s := &sites[i]
-		s.LossKeeps, s.Alone = model.Keeps(q.Total, q.Total-s.Weight, 0), model.Keeps(q.Total, s.Weight, 0)
+		s.LossKeeps, s.Alone = model.KeepsQuorum(q.Total, q.Total-s.Weight, 0), model.KeepsQuorum(q.Total, s.Weight, 0)
 	}
 	return sites
 }

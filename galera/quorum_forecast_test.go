@@ -36,12 +36,12 @@ func TestAGracefulLeaveIsForecastWithSilentMembersTakenForCrashed(t *testing.T) 
 	}
 }
 
-func TestAQuorumIsReckonedAnewForOtherMembersOrWeights(t *testing.T) {
+func TestAQuorumIsRecomputedForOtherMembersOrWeights(t *testing.T) {
 	q := votes(1, 1, 1)
 	if rest := q.Without("a"); rest.Total != 2 || rest.Crashes != 0 || rest.Vote("a") != nil {
 		t.Errorf("%+v", rest)
 	}
-	heavy := q.Reweighed("b", 3)
+	heavy := q.WithWeight("b", 3)
 	if v := heavy.Vote("b"); heavy.Total != 5 || v.CrashKeeps || !v.StopKeeps {
 		t.Errorf("%+v", heavy)
 	}

@@ -162,13 +162,13 @@ func TestWeightsComeFromTheNodesAndTheRestIsTheArbitrators(t *testing.T) {
 		q    *model.Quorum
 		want string
 	}{
-		"all read":           {quorumFor(modeltest.Weighing(ofWeight(5, "a", "b"), "3"), modeltest.Weighing(ofWeight(5, "b", "a"), "2")), "5: a 3, b 2"},
+		"all read":           {quorumFor(modeltest.WithWeight(ofWeight(5, "a", "b"), "3"), modeltest.WithWeight(ofWeight(5, "b", "a"), "2")), "5: a 3, b 2"},
 		"nothing read":       {quorumFor(ofWeight(2, "a", "b"), ofWeight(2, "b", "a")), "2?: a 1, b 1"},
 		"no weight told":     {quorumFor(modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b")), "2?: b:3306 1, a 1"},
-		"a garbd":            {quorumFor(modeltest.Weighing(ofWeight(4, "a", "b", ""), "1"), modeltest.Weighing(ofWeight(4, "b", "a", ""), "1")), "4: a 1, b 1, garb 2"},
-		"one unread":         {quorumFor(modeltest.Weighing(ofWeight(4, "a", "b"), "1"), modeltest.Silent("b")), "4: a 1, b 3"},
-		"contradiction":      {quorumFor(modeltest.Weighing(ofWeight(4, "a", "b"), "1"), modeltest.Weighing(ofWeight(4, "b", "a"), "2")), ""},
-		"two may weigh what": {quorumFor(modeltest.Weighing(ofWeight(9, "a", "b", "c"), "1"), modeltest.Silent("b"), modeltest.Silent("c")), ""},
+		"a garbd":            {quorumFor(modeltest.WithWeight(ofWeight(4, "a", "b", ""), "1"), modeltest.WithWeight(ofWeight(4, "b", "a", ""), "1")), "4: a 1, b 1, garb 2"},
+		"one unread":         {quorumFor(modeltest.WithWeight(ofWeight(4, "a", "b"), "1"), modeltest.Silent("b")), "4: a 1, b 3"},
+		"contradiction":      {quorumFor(modeltest.WithWeight(ofWeight(4, "a", "b"), "1"), modeltest.WithWeight(ofWeight(4, "b", "a"), "2")), ""},
+		"two may weigh what": {quorumFor(modeltest.WithWeight(ofWeight(9, "a", "b", "c"), "1"), modeltest.Silent("b"), modeltest.Silent("c")), ""},
 		"outside of Primary": {quorumFor(modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a")), ""},
 	} {
 		got := writeQuorum(c.q)

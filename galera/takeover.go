@@ -30,12 +30,12 @@ func LinkTo(n *model.Node, l *model.Source) *model.Source {
 
 // TakeoverPosition returns the position from which n must resume to take over another member's link, or why it cannot
 // be proven. MariaDB keeps the source's GTIDs in the binary logs of all members, whichever applied them.
-func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gtid.Position, why string) {
+func TakeoverPosition(s *model.Snapshot, n *model.Node, l *model.Source) (position gtid.Position, why string) {
 	r, name := n.Sample.Slow.Replication, s.SourceName(l)
 	if n.Sample.Server.Flavour != model.FlavourMariaDB || !l.GTID || r == nil {
 		return nil, "this needs MariaDB and a link that uses GTIDs"
 	}
-	there := tells(s.SourceOf(l))
+	there := sourceStatus(s.SourceOf(l))
 	if there == nil {
 		return nil, name + " does not answer here: its GTID domain is unknown"
 	}
@@ -64,7 +64,7 @@ func AppliedHere(s *model.Snapshot, n *model.Node, l *model.Source) (position gt
 }
 
 // sourceStatus returns the replication status of a reachable source that reports its GTID domain, or nil.
-func tells(from *model.Node) *model.Replication {
+func sourceStatus(from *model.Node) *model.Replication {
 	if from == nil || !from.Up() || from.Sample.Slow.Replication == nil || !from.Sample.Slow.Replication.Domain.Known {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // The positions are those of a real cluster whose second node replicated from outside and died.
-func TestWhoTakesALinkOverGoesOnWhereTheClusterIs(t *testing.T) {
+func TestATakeoverResumesAtTheClustersPosition(t *testing.T) {
 	member := func(name, logged, done string) *model.Node {
 		n := modeltest.Synced(name, "db1", "db2", "db3")
 		n.Sample.Server.Flavour = model.FlavourMariaDB
@@ -39,7 +39,7 @@ func TestWhoTakesALinkOverGoesOnWhereTheClusterIs(t *testing.T) {
 		"the source does not answer":              {[]*model.Node{prepared("0-10-7,7-1-732", ""), died}, "", "does not answer here"},
 		"no binary log":                           {[]*model.Node{prepared("", ""), source("7-1-9", 7)}, "", "log_bin"},
 	} {
-		got, why := AppliedHere(&model.Snapshot{Nodes: c.nodes}, c.nodes[0], &c.nodes[0].Links()[0])
+		got, why := TakeoverPosition(&model.Snapshot{Nodes: c.nodes}, c.nodes[0], &c.nodes[0].Links()[0])
 		if got.String() != c.want || !strings.Contains(why, c.why) || (why == "") != (c.why == "") {
 			t.Errorf("%s: %q, %q", name, got, why)
 		}

@@ -21,16 +21,16 @@ func TestAWindowIsWriteSetsAndTime(t *testing.T) {
 	if len(w) != 3 || w[2].Node != "c:3306" || w[2].Donor != "a:3306" || w[2].Writesets != 100_000-1-781 {
 		t.Fatalf("%+v", w)
 	}
-	if got := w[2].Words(); got != "IST still works after a stop of up to 2 hours" {
+	if got := w[2].Describe(); got != "IST still works after a stop of up to 2 hours" {
 		t.Errorf("%q after %v", got, w[2].Span)
 	}
-	if got := Windows(s, model.R(50))[0].Words(); got != "IST still works after a stop of up to 16 minutes" {
+	if got := Windows(s, model.R(50))[0].Describe(); got != "IST still works after a stop of up to 16 minutes" {
 		t.Errorf("%q", got)
 	}
-	if got := Windows(s, model.R(0))[0].Words(); !strings.HasPrefix(got, "no writes now: IST works until it has missed ") {
+	if got := Windows(s, model.R(0))[0].Describe(); !strings.HasPrefix(got, "no writes now: IST works until it has missed ") {
 		t.Errorf("%q", got)
 	}
-	if got := Windows(s, model.Real{})[0].Words(); got != "IST still works after a stop of up to 49,609 write-sets" {
+	if got := Windows(s, model.Real{})[0].Describe(); got != "IST still works after a stop of up to 49,609 write-sets" {
 		t.Errorf("%q", got)
 	}
 	if alone := Windows(&model.Snapshot{Nodes: []*model.Node{serving("a", 1, 10)}}, model.R(1)); alone != nil {

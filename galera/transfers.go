@@ -11,7 +11,7 @@ import (
 )
 
 // JoiningMember is a member that is joining the group.
-type Newcomer struct {
+type JoiningMember struct {
 	node *model.Node // nil when galeratop knows no such node
 	name string
 }
@@ -53,7 +53,7 @@ func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 			continue
 		}
 		manual, known := DesyncedByHand(n)
-		if manual && st.DesyncCount.V < 2 || !joiners && (!known || threads.HeldWhole(n) || threads.ChangesAlone(n)) {
+		if manual && st.DesyncCount.V < 2 || !joiners && (!known || threads.HeldGlobally(n) || threads.RunsRSU(n)) {
 			continue
 		}
 		out = append(out, n)
@@ -72,8 +72,8 @@ func DesyncedByHand(n *model.Node) (manual, known bool) {
 }
 
 // Joining returns the members in state Joining and, while a donor is active, listed members that are unreachable.
-func Joining(s *model.Snapshot) []Newcomer {
-	var out []Newcomer
+func Joining(s *model.Snapshot) []JoiningMember {
+	var out []JoiningMember
 	busy := false
 	for _, n := range s.Nodes {
 		if !n.Up() {
@@ -81,7 +81,7 @@ func Joining(s *model.Snapshot) []Newcomer {
 		}
 		busy = busy || n.Status().InPrimary() && n.Status().State() == model.StateDonor
 		if n.Status().State() == model.StateJoining {
-			out = append(out, Newcomer{n, n.Name})
+			out = append(out, JoiningMember{n, n.Name})
 		}
 	}
 	if !busy {
@@ -93,20 +93,20 @@ func Joining(s *model.Snapshot) []Newcomer {
 			continue
 		}
 		for _, address := range c.Members {
-			n := at(s, address)
+			n := nodeAt(s, address)
 			switch {
 			case n == nil:
-				out = append(out, Newcomer{nil, memberName(s, address)})
+				out = append(out, JoiningMember{nil, memberName(s, address)})
 			case !n.Up() && n.Link != model.LinkConnecting:
-				out = append(out, Newcomer{n, n.Name})
+				out = append(out, JoiningMember{n, n.Name})
 			}
 		}
 	}
 	return out
 }
 
-func at(s *model.Snapshot, address string) *model.Node {
-	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Has(address) })
+func nodeAt(s *model.Snapshot, address string) *model.Node {
+	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.HasAddress(address) })
 	if i < 0 {
 		return nil
 	}
@@ -129,7 +129,7 @@ func memberName(s *model.Snapshot, address string) string {
 }
 
 // kindOf infers IST or SST from the joiner's status or its last known position.
-func kindOf(s *model.Snapshot, j Newcomer, donor *model.Node) (kind model.TransferKind, why string) {
+func kindOf(s *model.Snapshot, j JoiningMember, donor *model.Node) (kind model.TransferKind, why string) {
 	if j.node == nil {
 		return model.SST, "a new member with its port closed is receiving a full copy"
 	}
@@ -146,11 +146,11 @@ func kindOf(s *model.Snapshot, j Newcomer, donor *model.Node) (kind model.Transf
 		return "", ""
 	}
 	last := JoinerOf(j.node)
-	if last.blank(donor.Status().ClusterStateUUID) != "" {
+	if last.historyMismatch(donor.Status().ClusterStateUUID) != "" {
 		return model.SST, "its data was last known to have a different history"
 	}
 	g := GroupFor(s, j.node.ID)
-	first, ok := g.Safe()
+	first, ok := g.LowestISTSeqno()
 	if !last.known() || !ok {
 		return "", ""
 	}
@@ -185,7 +185,7 @@ type Window struct {
 }
 
 // Describe returns the window as one line of text.
-func (w Window) Words() string {
+func (w Window) Describe() string {
 	switch {
 	case w.Endless:
 		return "no writes now: IST works until it has missed " + phrase.Count(int(w.Writesets), "write-set")
@@ -258,24 +258,24 @@ func ParseSize(text string) model.Num {
 
 // ISTLimit is the longest that an IST keeps the donor desynced and the joiner's port closed. The write-sets are sent
 // and applied afterwards.
-const IstLimit = 5 * time.Second
+const ISTLimit = 5 * time.Second
 
 // InferSST marks a transfer of unknown kind as an SST if it blocks the donor's writers or outlasts ISTLimit.
-func SettleKind(t *model.Transfer, s *model.Snapshot, lasted time.Duration) {
+func InferSST(t *model.Transfer, s *model.Snapshot, lasted time.Duration) {
 	donor, joiner := s.Node(t.DonorID), s.Node(t.JoinerID)
 	if t.Kind != "" || t.Guessed || donor == nil || joiner == nil || joiner.Up() || joiner.Failure == nil || joiner.Failure.Kind != model.FailRefused {
 		return
 	}
-	switch clients, _ := Barred(donor); {
+	switch clients, _ := BlockedWriters(donor); {
 	case clients > 0:
 		t.Kind, t.Why = model.SST, "the donor's writers are blocked, which only a full copy causes"
-	case lasted >= IstLimit:
+	case lasted >= ISTLimit:
 		t.Kind, t.Why = model.SST, "the joiner's port has been closed, and the donor busy, for longer than an IST takes"
 	}
 }
 
 // BlockedWriters returns the number of clients waiting for a backup or global read lock, and the longest wait.
-func Barred(n *model.Node) (clients int, longest time.Duration) {
+func BlockedWriters(n *model.Node) (clients int, longest time.Duration) {
 	return Waiting(n, func(p *model.Process) bool {
 		return slices.Contains([]model.LockKind{model.LockBackup, model.LockGlobal}, threads.WaitKind(p))
 	})

@@ -8,21 +8,21 @@ import "github.com/galeratop/galeratop/model"
 // protocolBumps lists the libraries that raised the maximum GCS or replication protocol version. Sources: GCS_PROTO_MAX
 // (gcs_act_proto.hpp) and MAX_PROTO_VER (replicator_smm_params.cpp) in 25.3.27 to 26.4.20; release notes of 26.4.18,
 // 26.4.19 and 26.4.21. Those of 26.4.22 to 26.4.27 mention none.
-var risen = []Library{{3, 27}, {4, 1}, {4, 3}, {4, 17}, {4, 18}, {4, 19}, {4, 21}}
+var protocolBumps = []Library{{3, 27}, {4, 1}, {4, 3}, {4, 17}, {4, 18}, {4, 19}, {4, 21}}
 
 // newestLibrary is the last release reviewed; later ones may support newer protocols.
 var newestLibrary = Library{4, 27}
 
 // pxcProtocol5 maps each PXC series to its first release with GCS protocol 5 (release notes of PXC 8.0.41-32, known
 // issues; 9.7.1, the first of its series, inherits it from 8.4).
-var pxcFive = map[model.Release]model.Release{800: 80041, 804: 80404, 907: 90701}
+var pxcProtocol5 = map[model.Release]model.Release{800: 80041, 804: 80404, 907: 90701}
 
 // separateGalera is the first MariaDB release that packages Galera support separately. Without mariadb-server-galera
 // the service can neither bootstrap nor send or receive an SST (release notes of MariaDB 12.3.2).
 const separateGalera model.Release = 120300
 
 // RequiredPackage returns the extra package that a server needs to join a cluster, or "".
-func Package(f model.Flavour, r model.Release) string {
+func RequiredPackage(f model.Flavour, r model.Release) string {
 	if f == model.FlavourMariaDB && r >= separateGalera {
 		return "mariadb-server-galera"
 	}

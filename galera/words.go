@@ -10,7 +10,7 @@ import (
 )
 
 // DescribeTrend summarises a trend, such as "empty in 8s"; it returns "" if the trend is unknown.
-func TrendWords(t model.Trend) string {
+func DescribeTrend(t model.Trend) string {
 	switch {
 	case t.Empty.Known && t.Empty.V == 0:
 		return "empty"
@@ -25,7 +25,7 @@ func TrendWords(t model.Trend) string {
 }
 
 // DescribeCopying summarises the progress of an SST.
-func CopyingWords(c *model.Copying) string {
+func DescribeCopying(c *model.Copying) string {
 	left, known := c.Left()
 	if !known {
 		return "unknown: servers do not report it, and their hosts did not (host_command)"

@@ -96,7 +96,7 @@ func TestOnlyASingleTransactionGetsIntoAStatement(t *testing.T) {
 		uuid + ":5": uuid + ":5", strings.ToUpper(uuid) + ":backup:7": uuid + ":backup:7",
 		uuid + ":5-6": "", uuid + ":5:7": "", uuid: "", "ANONYMOUS": "", "": "", uuid + ":5'; DROP": "", uuid + ":0": "",
 	} {
-		if got := One(text); got != want {
+		if got := Single(text); got != want {
 			t.Errorf("%q: %q", text, got)
 		}
 	}

@@ -2,7 +2,7 @@ package gtid
 
 import "testing"
 
-func TestWhatAServerLacksIsToldOnlyWhereItKnowsTheDomain(t *testing.T) {
+func TestWhatAServerLacksIsReportedOnlyWhereItKnowsTheDomain(t *testing.T) {
 	for _, c := range []struct {
 		done, written string
 		want          bool

@@ -45,13 +45,13 @@ func ParseSet(text string) (set Set, whole bool) {
 		}
 	}
 	for key, spans := range set {
-		set[key] = joined(spans)
+		set[key] = mergeSpans(spans)
 	}
 	return set, whole
 }
 
 // mergeSpans sorts spans and merges those that overlap or touch.
-func joined(spans []span) []span {
+func mergeSpans(spans []span) []span {
 	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	out := spans[:1]
 	for _, s := range spans[1:] {
@@ -129,11 +129,11 @@ func Missing(set, other, uuid string) string {
 }
 
 // singleGTID matches one MySQL GTID, with an optional tag.
-var one = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9][0-9]{0,18}$`)
+var singleGTID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9][0-9]{0,18}$`)
 
 // Single returns text as one MySQL GTID that is safe to put in SQL, or "" if it is anything else.
-func One(text string) string {
-	if text = strings.ToLower(strings.TrimSpace(text)); one.MatchString(text) {
+func Single(text string) string {
+	if text = strings.ToLower(strings.TrimSpace(text)); singleGTID.MatchString(text) {
 		return text
 	}
 	return ""
@@ -141,7 +141,7 @@ func One(text string) string {
 
 // Earlier reports whether two MySQL GTIDs come from the same server and id precedes other.
 func Earlier(id, other string) bool {
-	id, other = One(id), One(other)
+	id, other = Single(id), Single(other)
 	at, before := strings.LastIndexByte(id, ':'), strings.LastIndexByte(other, ':')
 	if at < 0 || before < 0 || id[:at] != other[:before] {
 		return false

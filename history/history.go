@@ -33,13 +33,13 @@ var series = []metricQuery{
 }
 
 const (
-	mostPoints = 200_000
-	patience   = 15 * time.Second
+	maxPoints   = 200_000
+	readTimeout = 15 * time.Second
 )
 
 // Read returns the 24 hours before until. Errors are a single line and contain no password.
 func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
-	ctx, stop := context.WithTimeout(ctx, patience)
+	ctx, stop := context.WithTimeout(ctx, readTimeout)
 	defer stop()
 	known := hostsOf(nodes)
 	if len(known) == 0 {
@@ -49,8 +49,8 @@ func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time)
 	for _, q := range series {
 		parts = append(parts, fmt.Sprintf(`label_replace(%s, "galeratop", "%s", "", "")`, fmt.Sprintf(q.query, selector(known)), q.name))
 	}
-	minutes := 1 + int(metrics.DaySpan/time.Minute)*len(series)*len(nodes)/mostPoints
-	list, err := s.ask(ctx, strings.Join(parts, " or "), until, minutes)
+	minutes := 1 + int(metrics.DaySpan/time.Minute)*len(series)*len(nodes)/maxPoints
+	list, err := s.queryRange(ctx, strings.Join(parts, " or "), until, minutes)
 	if err != nil {
 		return nil, err
 	}
@@ -71,14 +71,14 @@ func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time)
 		}
 	}
 	if found == 0 {
-		return nil, s.nothing(ctx, until)
+		return nil, s.noMatchError(ctx, until)
 	}
 	return day, nil
 }
 
 // noMatchError lists the instances that the server has, when none matches a node.
-func (s *Server) nothing(ctx context.Context, until time.Time) error {
-	list, err := s.ask(ctx, "group by (instance) (mysql_up)", until, int(metrics.DaySpan/time.Minute))
+func (s *Server) noMatchError(ctx context.Context, until time.Time) error {
+	list, err := s.queryRange(ctx, "group by (instance) (mysql_up)", until, int(metrics.DaySpan/time.Minute))
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 
 // nodes are db1 to db3, as one console sees them.
 func nodes() []*model.Node {
-	out := modeltest.Calm(0)
+	out := modeltest.Healthy(0)
 	for i, n := range out {
 		n.Address, n.Sample.Server.Hostname = "10.0.0."+string(rune('1'+i))+":3306", n.Name+".shop.example"
 	}
@@ -39,7 +39,7 @@ func serve(t *testing.T, status int, text string) (*Server, *[]*http.Request) {
 	return s, asked
 }
 
-func TestExportersAreToldByTheirHosts(t *testing.T) {
+func TestExportersAreMatchedByHost(t *testing.T) {
 	known := hostsOf(nodes())
 	for instance, want := range map[string]string{
 		"db1:9104": "db1:3306", "DB2.shop.example:9104": "db2:3306", "10.0.0.3:9104": "db3:3306", "db1.shop.example": "db1:3306",
@@ -59,7 +59,7 @@ func TestExportersAreToldByTheirHosts(t *testing.T) {
 	}
 }
 
-func TestWhatARealServerSaidBecomesADay(t *testing.T) {
+func TestARealResponseIsParsed(t *testing.T) {
 	text, err := os.ReadFile("testdata/prometheus.json")
 	if err != nil {
 		t.Fatal(err)
@@ -85,7 +85,7 @@ func TestWhatARealServerSaidBecomesADay(t *testing.T) {
 	}
 }
 
-func TestWhyThereIsNoHistoryIsSaidWithoutThePassword(t *testing.T) {
+func TestErrorsDoNotRevealThePassword(t *testing.T) {
 	down, err := New("http://reader:hunter2@127.0.0.1:1/")
 	if err != nil {
 		t.Fatal(err)

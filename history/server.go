@@ -42,14 +42,14 @@ func New(address string) (*Server, error) {
 }
 
 // HasCredentials reports whether the URL included credentials.
-func (s *Server) Secret() bool { return s.login != nil }
+func (s *Server) HasCredentials() bool { return s.login != nil }
 
 // String returns the server's host and port.
 func (s *Server) String() string { return s.name }
 
-const mostBytes = 32 << 20
+const maxResponseBytes = 32 << 20
 
-type answer struct {
+type response struct {
 	Status string `json:"status"`
 	Error  string `json:"error"`
 	Data   struct {
@@ -83,7 +83,7 @@ func (p *point) UnmarshalJSON(data []byte) error {
 }
 
 // queryRange evaluates a query over the 24 hours before until, with a step of the given minutes.
-func (s *Server) ask(ctx context.Context, query string, until time.Time, minutes int) ([]row, error) {
+func (s *Server) queryRange(ctx context.Context, query string, until time.Time, minutes int) ([]row, error) {
 	form := url.Values{
 		"query": {query}, "step": {strconv.Itoa(60 * minutes)},
 		"start": {strconv.FormatInt(until.Add(-metrics.DaySpan).Unix(), 10)}, "end": {strconv.FormatInt(until.Unix(), 10)},
@@ -102,13 +102,13 @@ func (s *Server) ask(ctx context.Context, query string, until time.Time, minutes
 			err = failed.Err // drop the URL
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
-			return nil, fmt.Errorf("no answer in %v", patience)
+			return nil, fmt.Errorf("no answer in %v", readTimeout)
 		}
 		return nil, err
 	}
 	defer func() { _ = res.Body.Close() }()
-	var a answer
-	err = json.NewDecoder(io.LimitReader(res.Body, mostBytes)).Decode(&a)
+	var a response
+	err = json.NewDecoder(io.LimitReader(res.Body, maxResponseBytes)).Decode(&a)
 	switch {
 	case a.Error != "":
 		return nil, errors.New(model.Printable(a.Error, 200))

@@ -9,19 +9,19 @@ import (
 // Day holds per-minute means for the last 24 hours. Minutes can be filled in any order. It is not safe for concurrent
 // use.
 type Day struct {
-	hours  map[int64]map[string]*dayHour // by hours since 1970, then by node
-	minute int64                         // the current minute
-	counts map[string]*[metrics]float32  // samples in the current minute
+	hours  map[int64]map[string]*dayHour   // by hours since 1970, then by node
+	minute int64                           // the current minute
+	counts map[string]*[numMetrics]float32 // samples in the current minute
 }
 
 // DaySpan is the period that a Day covers.
 const DaySpan = 24 * time.Hour
 
-type dayHour [metrics][60]float32
+type dayHour [numMetrics][60]float32
 
 // NewDay returns an empty Day.
 func NewDay() *Day {
-	return &Day{hours: make(map[int64]map[string]*dayHour), counts: make(map[string]*[metrics]float32)}
+	return &Day{hours: make(map[int64]map[string]*dayHour), counts: make(map[string]*[numMetrics]float32)}
 }
 
 // at returns the slot for a minute, allocating it if needed.
@@ -36,7 +36,7 @@ func (d *Day) at(node string, m Metric, minute int64) *float32 {
 		h = new(dayHour)
 		for m := range h {
 			for i := range h[m] {
-				h[m][i] = unseen
+				h[m][i] = noValue
 			}
 		}
 		nodes[node] = h
@@ -65,10 +65,10 @@ func (d *Day) Add(s *model.Snapshot) {
 		}
 		counts := d.counts[n.ID]
 		if counts == nil {
-			counts = new([metrics]float32)
+			counts = new([numMetrics]float32)
 			d.counts[n.ID] = counts
 		}
-		for m := range metrics {
+		for m := range numMetrics {
 			v := metricOf[m](n)
 			if !v.Known || v.V < 0 {
 				continue
@@ -84,7 +84,7 @@ func (d *Day) Add(s *model.Snapshot) {
 
 // Fill sets the value of a minute unless it already has one.
 func (d *Day) Fill(node string, m Metric, at time.Time, v float64) {
-	if p := d.at(node, m, at.Unix()/60); *p == unseen && v >= 0 {
+	if p := d.at(node, m, at.Unix()/60); *p == noValue && v >= 0 {
 		*p = float32(v)
 	}
 }
@@ -95,7 +95,7 @@ func (d *Day) Merge(o *Day) {
 		for node, h := range nodes {
 			for m := range h {
 				for i, v := range h[m] {
-					if p := d.at(node, Metric(m), hour*60+int64(i)); *p == unseen { //nolint:gosec // there are some ten metrics
+					if p := d.at(node, Metric(m), hour*60+int64(i)); *p == noValue { //nolint:gosec // there are some ten metrics
 						*p = v
 					}
 				}
@@ -112,7 +112,7 @@ func (d *Day) Columns(node string, m Metric, until time.Time, minutes int, dst [
 		first := (last - int64(len(dst)-1-i)) * int64(minutes)
 		sum, n := 0.0, 0
 		for minute := first; minute < first+int64(minutes) && minute <= until.Unix()/60; minute++ {
-			if h := d.hours[minute/60][node]; h != nil && h[m][minute%60] != unseen {
+			if h := d.hours[minute/60][node]; h != nil && h[m][minute%60] != noValue {
 				sum, n = sum+float64(h[m][minute%60]), n+1
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestADayHasTheMeansOfMinutesFromWhereverTheyCome(t *testing.T) {
+func TestADayMergesLiveAndImportedMinutes(t *testing.T) {
 	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	live, older := NewDay(), NewDay()
 	for second := range 180 {

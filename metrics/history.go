@@ -12,12 +12,12 @@ type History struct {
 	first uint64 // the first tick
 	ticks uint64
 	times []time.Time
-	nodes map[string]*[metrics][]float32
+	nodes map[string]*[numMetrics][]float32
 }
 
 // NewHistory returns a history that keeps depth ticks.
 func NewHistory(depth int) *History {
-	return &History{depth: depth, times: make([]time.Time, depth), nodes: make(map[string]*[metrics][]float32)}
+	return &History{depth: depth, times: make([]time.Time, depth), nodes: make(map[string]*[numMetrics][]float32)}
 }
 
 // NewHistoryFrom is like NewHistory, but starts at the given tick.
@@ -27,8 +27,8 @@ func NewHistoryFrom(tick uint64, depth int) *History {
 	return h
 }
 
-// unseen marks a tick at which a value was not known.
-const unseen = float32(-1)
+// noValue marks a tick at which a value was not known.
+const noValue = float32(-1)
 
 // Add appends one point per metric. An unreachable node leaves a gap.
 func (h *History) Add(s *model.Snapshot) {
@@ -36,7 +36,7 @@ func (h *History) Add(s *model.Snapshot) {
 	h.times[at] = s.At
 	for _, series := range h.nodes {
 		for m := range series {
-			series[m][at] = unseen
+			series[m][at] = noValue
 		}
 	}
 	for _, n := range s.Nodes {
@@ -80,11 +80,11 @@ func (h *History) Append(newer *History) {
 	}
 }
 
-func (h *History) blank() *[metrics][]float32 {
-	var series [metrics][]float32
-	points := make([]float32, h.depth*int(metrics))
+func (h *History) blank() *[numMetrics][]float32 {
+	var series [numMetrics][]float32
+	points := make([]float32, h.depth*int(numMetrics))
 	for i := range points {
-		points[i] = unseen
+		points[i] = noValue
 	}
 	for m := range series {
 		series[m] = points[m*h.depth : (m+1)*h.depth]
@@ -108,7 +108,7 @@ func (h *History) Last(node string, m Metric, dst []model.Real) []model.Real {
 	for i := range n {
 		tick := h.ticks - uint64(n) + uint64(i)
 		v := series[m][tick%uint64(h.depth)]
-		dst[i] = model.Real{V: float64(v), Known: v != unseen}
+		dst[i] = model.Real{V: float64(v), Known: v != noValue}
 		if !dst[i].Known {
 			dst[i].V = 0
 		}

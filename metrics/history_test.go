@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestAHistoryGoesOnWithANewerOne(t *testing.T) {
+func TestAppendContinuesAHistory(t *testing.T) {
 	whole, older, newer := metrics.NewHistory(8), metrics.NewHistory(8), metrics.NewHistory(8)
 	for second := range 12 {
-		s := &model.Snapshot{Nodes: modeltest.Calm(second)}
+		s := &model.Snapshot{Nodes: modeltest.Healthy(second)}
 		for _, n := range s.Nodes {
 			n.Rates.Questions = model.R(float64(second))
 		}
@@ -23,7 +23,7 @@ func TestAHistoryGoesOnWithANewerOne(t *testing.T) {
 		}
 	}
 	older.Append(newer)
-	node := modeltest.Calm(0)[1].ID
+	node := modeltest.Healthy(0)[1].ID
 	got, want := older.Last(node, metrics.Questions, make([]model.Real, 8)), whole.Last(node, metrics.Questions, make([]model.Real, 8))
 	if older.Ticks() != 12 || len(got) != 8 || want[0] != model.R(4) {
 		t.Fatalf("%d ticks, %v, %v", older.Ticks(), got, want)

@@ -7,20 +7,20 @@ type Metric uint8
 
 // The metrics that are kept.
 const (
-	Paused     Metric = iota // share of the interval, 0..1
-	RecvQueue                // write-sets
-	SendQueue                // write-sets
-	Replicated               // write-sets per second
-	Received                 // write-sets per second
-	Questions                // statements per second
-	Running                  // threads
-	Conflicts                // certification failures and brute-force aborts per second
-	Brake                    // like Paused if this node triggered flow control, otherwise 0
-	Late                     // seconds behind the source, on the slowest replication channel
-	metrics
+	Paused      Metric = iota // share of the interval, 0..1
+	RecvQueue                 // write-sets
+	SendQueue                 // write-sets
+	Replicated                // write-sets per second
+	Received                  // write-sets per second
+	Questions                 // statements per second
+	Running                   // threads
+	Conflicts                 // certification failures and brute-force aborts per second
+	PauseCaused               // like Paused if this node triggered flow control, otherwise 0
+	ReplicaLag                // seconds behind the source, on the slowest replication channel
+	numMetrics
 )
 
-var metricOf = [metrics]func(*model.Node) model.Real{
+var metricOf = [numMetrics]func(*model.Node) model.Real{
 	Paused:     func(n *model.Node) model.Real { return n.Rates.Paused },
 	RecvQueue:  func(n *model.Node) model.Real { return float(n.Status().RecvQueue) },
 	SendQueue:  func(n *model.Node) model.Real { return float(n.Status().SendQueue) },
@@ -34,7 +34,7 @@ var metricOf = [metrics]func(*model.Node) model.Real{
 		}
 		return model.R(n.Rates.CertFailures.V + n.Rates.BFAborts.V)
 	},
-	Brake: func(n *model.Node) model.Real {
+	PauseCaused: func(n *model.Node) model.Real {
 		if !n.Rates.FCSent.Known || !n.Rates.Paused.Known {
 			return model.Real{}
 		}
@@ -43,7 +43,7 @@ var metricOf = [metrics]func(*model.Node) model.Real{
 		}
 		return model.R(0)
 	},
-	Late: func(n *model.Node) model.Real {
+	ReplicaLag: func(n *model.Node) model.Real {
 		links, most := n.Links(), model.Num{}
 		for i := range links {
 			if late := links[i].Lag(); late.Known && late.V >= most.V {

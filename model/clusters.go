@@ -8,7 +8,7 @@ import (
 // describes the first, the home cluster; like asynchronous replicas, the others are shown but are not members.
 
 // clusterName returns "" if the node runs without Galera or has never answered.
-func (n *Node) group() string {
+func (n *Node) clusterName() string {
 	if n.Sample == nil || n.WithoutGalera() {
 		return ""
 	}
@@ -17,23 +17,23 @@ func (n *Node) group() string {
 
 // LinkedClusters maps the IDs of nodes in other clusters to their cluster's name, or returns nil. It covers only
 // clusters that replicate from or to this one: unlinked clusters were meant to be one, or were mixed up.
-func (s *Snapshot) Abroad() map[string]string {
+func (s *Snapshot) LinkedClusters() map[string]string {
 	names := map[string]bool{}
 	for _, n := range s.Nodes {
-		if name := n.group(); name != "" {
+		if name := n.clusterName(); name != "" {
 			names[name] = true
 		}
 	}
 	if len(names) < 2 {
 		return nil
 	}
-	near := s.near(s.home())
+	near := s.connectedClusters(s.home())
 	if len(near) < 2 {
 		return nil
 	}
 	out := map[string]string{}
 	for _, n := range s.Nodes {
-		if name := s.groupOf(n); name != near[0] && slices.Contains(near, name) {
+		if name := s.clusterOf(n); name != near[0] && slices.Contains(near, name) {
 			out[n.ID] = name
 		}
 	}
@@ -46,7 +46,7 @@ func (s *Snapshot) home() string {
 		return s.Home
 	}
 	for _, n := range s.Nodes {
-		if name := n.group(); name != "" {
+		if name := n.clusterName(); name != "" {
 			return name
 		}
 	}
@@ -54,7 +54,7 @@ func (s *Snapshot) home() string {
 }
 
 // connectedClusters returns home, followed by the clusters that replication connects it to.
-func (s *Snapshot) near(home string) []string {
+func (s *Snapshot) connectedClusters(home string) []string {
 	out := []string{home}
 	for i := 0; i < len(out); i++ {
 		for _, n := range s.Nodes {
@@ -64,7 +64,7 @@ func (s *Snapshot) near(home string) []string {
 				if from == nil {
 					continue
 				}
-				a, b := n.group(), from.group()
+				a, b := n.clusterName(), from.clusterName()
 				if a != out[i] {
 					a, b = b, a
 				}
@@ -79,12 +79,12 @@ func (s *Snapshot) near(home string) []string {
 
 // clusterOf returns the node's cluster name. A node that has never answered belongs to the cluster whose
 // wsrep_cluster_address lists it.
-func (s *Snapshot) groupOf(n *Node) string {
+func (s *Snapshot) clusterOf(n *Node) string {
 	if n.Sample != nil {
-		return n.group()
+		return n.clusterName()
 	}
 	for _, o := range s.Nodes {
-		if name := o.group(); name != "" && slices.ContainsFunc(o.Peers(), n.IsPeer) {
+		if name := o.clusterName(); name != "" && slices.ContainsFunc(o.Peers(), n.IsPeer) {
 			return name
 		}
 	}

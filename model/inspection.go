@@ -106,10 +106,10 @@ type Attribute struct {
 }
 
 // SetTransaction records the performance_schema ID of the statement's transaction.
-func (s *InspectedStatement) Within(trx Num) { s.trx = trx }
+func (s *InspectedStatement) SetTransaction(trx Num) { s.trx = trx }
 
 // MarkOpenStatements sets InTrx on the statements of the open transaction. Call it once all parts are read.
-func (i *Inspection) Settle() {
+func (i *Inspection) MarkOpenStatements() {
 	for k := range i.History.Rows {
 		s := &i.History.Rows[k]
 		s.InTrx = i.Trx.Instrumented.Known && s.trx.Known && s.trx == i.Trx.Instrumented

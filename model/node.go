@@ -32,19 +32,19 @@ type FailureKind string
 
 // The kinds of failure.
 const (
-	FailRefused  FailureKind = "refused"        // nothing listens: stopped, starting, or receiving an SST
-	FailTimeout  FailureKind = "timeout"        // hung, overloaded or cut off
-	FailLost     FailureKind = "lost"           // the connection broke
-	FailHost     FailureKind = "unknown host"   // the name does not resolve
-	FailAccess   FailureKind = "access denied"  // user or password
-	FailTLS      FailureKind = "tls"            // certificate or mode
-	FailFull     FailureKind = "too many"       // no connection slot
-	FailQuota    FailureKind = "account limit"  // the account has reached its connection limit
-	FailBlocked  FailureKind = "blocked"        // the server blocks this host after errors
-	FailNotReady FailureKind = "not ready"      // the node refuses statements
-	FailOther    FailureKind = "error"          // anything else, in the server's words
-	FailStranger FailureKind = "not accepted"   // known only from the group or a source, so not queried
-	FailElse     FailureKind = "another server" // the address answers for a node already known
+	FailRefused     FailureKind = "refused"        // nothing listens: stopped, starting, or receiving an SST
+	FailTimeout     FailureKind = "timeout"        // hung, overloaded or cut off
+	FailLost        FailureKind = "lost"           // the connection broke
+	FailHost        FailureKind = "unknown host"   // the name does not resolve
+	FailAccess      FailureKind = "access denied"  // user or password
+	FailTLS         FailureKind = "tls"            // certificate or mode
+	FailFull        FailureKind = "too many"       // no connection slot
+	FailQuota       FailureKind = "account limit"  // the account has reached its connection limit
+	FailBlocked     FailureKind = "blocked"        // the server blocks this host after errors
+	FailNotReady    FailureKind = "not ready"      // the node refuses statements
+	FailOther       FailureKind = "error"          // anything else, in the server's words
+	FailNotAccepted FailureKind = "not accepted"   // known only from the group or a source, so not queried
+	FailOtherServer FailureKind = "another server" // the address answers for a node already known
 )
 
 // Node is one server of the cluster in a snapshot.
@@ -84,7 +84,7 @@ type Node struct {
 func (n *Node) Up() bool { return n.Link == LinkUp && n.Sample != nil }
 
 // Connecting reports whether the node's first answer is still pending.
-func (n *Node) Awaited() bool { return n.Link == LinkConnecting }
+func (n *Node) Connecting() bool { return n.Link == LinkConnecting }
 
 // Synced reports whether the node now serves as a full member.
 func (n *Node) Synced() bool {
@@ -104,7 +104,7 @@ func (n *Node) Status() *Status {
 }
 
 // HasAddress reports whether address is one of the node's.
-func (n *Node) Has(address string) bool { return slices.Contains(n.Addresses(), address) }
+func (n *Node) HasAddress(address string) bool { return slices.Contains(n.Addresses(), address) }
 
 // Exit describes an unplanned departure from the group.
 type Exit struct {

@@ -10,14 +10,14 @@ func (n *Node) InGroup() bool {
 
 // AwaitsState reports whether the node is a joiner that is non-Primary only until its state arrives. Unlike a node that
 // lost quorum, it has a conf_id.
-func (n *Node) Unaccepted() bool {
+func (n *Node) AwaitsState() bool {
 	s := n.Status()
 	return !s.InPrimary() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == StateJoining
 }
 
 // IsMember reports whether an address from a view is the node's; a view may omit the default port.
 func (n *Node) IsMember(address string) bool {
-	return n.Has(address) || (!strings.Contains(address, ":") && n.Has(address+":3306"))
+	return n.HasAddress(address) || (!strings.Contains(address, ":") && n.HasAddress(address+":3306"))
 }
 
 // Addresses returns all addresses by which the group may know the node.
@@ -35,11 +35,11 @@ func (n *Node) Belongs() bool {
 }
 
 // NamedOnly reports whether the node is known only from wsrep_cluster_address; it may be long decommissioned.
-func (n *Node) OnPaper() bool {
+func (n *Node) NamedOnly() bool {
 	return n.Sample == nil && n.Named && n.Member.IsZero() && !n.Expected && !n.Seed
 }
 
 // Defunct reports whether the node is NamedOnly and its host name does not resolve, so that it cannot be a member.
-func (n *Node) Nowhere() bool {
-	return n.OnPaper() && n.Failure != nil && n.Failure.Kind == FailHost
+func (n *Node) Defunct() bool {
+	return n.NamedOnly() && n.Failure != nil && n.Failure.Kind == FailHost
 }

@@ -30,7 +30,7 @@ func (n Num) Or(other int64) int64 {
 }
 
 // Text returns the number in decimal, or "unknown".
-func (n Num) Word() string {
+func (n Num) Text() string {
 	if !n.Known {
 		return "unknown"
 	}

@@ -32,7 +32,7 @@ type PartingProof string
 const (
 	PartingLogged   PartingProof = "logged"   // the nodes' error logs have different events at the same seqnos
 	PartingSeen     PartingProof = "seen"     // several Primary Components were seen at once
-	PartingTold     PartingProof = "told"     // a node's membership table shows a Primary Component separate from the group
+	PartingReported PartingProof = "told"     // a node's membership table shows a Primary Component separate from the group
 	PartingDeclared PartingProof = "declared" // the operator abandoned whatever these nodes may have written
 )
 
@@ -42,7 +42,7 @@ func (p *Parting) Side(id string) int {
 }
 
 // Separates reports whether the nodes are on different sides.
-func (p *Parting) Parts(a, b string) bool {
+func (p *Parting) Separates(a, b string) bool {
 	x, y := p.Side(a), p.Side(b)
 	return x >= 0 && y >= 0 && x != y
 }
@@ -55,11 +55,11 @@ func (p *Parting) GaveUp(id string) bool {
 
 // Divergence returns the parting that separates a node's data from the group's, or nil. The group is the rest of the
 // only Primary Component; if there are several or none, it is all other nodes.
-func (s *Snapshot) Apart(id string) *Parting {
-	group := s.group(id)
+func (s *Snapshot) Divergence(id string) *Parting {
+	group := s.referenceGroup(id)
 	for i := range s.Partings {
 		p := &s.Partings[i]
-		if slices.ContainsFunc(group, func(other string) bool { return p.Parts(id, other) }) {
+		if slices.ContainsFunc(group, func(other string) bool { return p.Separates(id, other) }) {
 			return p
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Snapshot) GivenUp(id string) bool {
 }
 
 // referenceGroup returns the IDs of the nodes that Divergence compares a node with.
-func (s *Snapshot) group(without string) []string {
+func (s *Snapshot) referenceGroup(without string) []string {
 	var primary [][]string
 	for i := range s.Components {
 		if c := &s.Components[i]; c.Primary {
@@ -97,14 +97,14 @@ func (s *Snapshot) group(without string) []string {
 // Founding records that one node bootstrapped a new history while others had writes from the old one, usually because
 // it was started with an empty gcomm://. Package apart detects it.
 type Founding struct {
-	At      time.Time `json:"at"`
-	Node    string    `json:"node"`    // ID of the bootstrapped node
-	Base    Num       `json:"base"`    // its seqno in the old history, if its log shows one
-	Without []Former  `json:"without"` // the nodes whose writes it lacks, most advanced first
+	At      time.Time        `json:"at"`
+	Node    string           `json:"node"`    // ID of the bootstrapped node
+	Base    Num              `json:"base"`    // its seqno in the old history, if its log shows one
+	Without []FormerPosition `json:"without"` // the nodes whose writes it lacks, most advanced first
 }
 
 // FormerPosition is a node's position in a history that has ended.
-type Former struct {
+type FormerPosition struct {
 	Node     string `json:"node"` // ID
 	History  string `json:"history"`
 	Seqno    int64  `json:"seqno"`

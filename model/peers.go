@@ -50,7 +50,7 @@ func Peers(address string, port int) []Peer {
 func (n *Node) Peers() []Peer { return Peers(n.Setting("wsrep_cluster_address"), n.GroupPort()) }
 
 // GroupAddress returns the node's group communication address. The host is empty until the node has reported it.
-func (n *Node) Place() Peer {
+func (n *Node) GroupAddress() Peer {
 	host, _ := n.ProviderOption("base_host")
 	if host == "" {
 		host = n.Setting("wsrep_node_address")
@@ -75,7 +75,7 @@ func (n *Node) GroupPort() int {
 
 // IsPeer reports whether p refers to the node. Only the port distinguishes servers on the same host.
 func (n *Node) IsPeer(p Peer) bool {
-	if n.Has(p.String()) {
+	if n.HasAddress(p.String()) {
 		return true // the list mistakenly holds client addresses
 	}
 	return n.onHost(p.Host) && (n.Setting("wsrep_provider_options") == "" || n.GroupPort() == p.Port)
@@ -89,17 +89,17 @@ func (n *Node) onHost(host string) bool {
 		switch {
 		case strings.EqualFold(own, host):
 			return true
-		case shortens(own, host), shortens(host, own):
+		case isShortName(own, host), isShortName(host, own):
 			shorter = true
 		}
 	}
 	return shorter && !slices.ContainsFunc(n.Hosts(), func(own string) bool {
-		return strings.Contains(own, ".") && strings.Contains(host, ".") && shortens(firstLabel(host), own)
+		return strings.Contains(own, ".") && strings.Contains(host, ".") && isShortName(firstLabel(host), own)
 	})
 }
 
 // isShortName reports whether short is full without its domain.
-func shortens(short, full string) bool {
+func isShortName(short, full string) bool {
 	_, err := netip.ParseAddr(full)
 	return err != nil && short != "" && !strings.Contains(short, ".") && len(short) < len(full) && strings.EqualFold(firstLabel(full), short)
 }
@@ -125,7 +125,7 @@ func (n *Node) Hosts() []string {
 		add(n.Sample.Server.NodeName)
 	}
 	add(hostOf(n.Setting("wsrep_node_address")))
-	add(n.Place().Host)
+	add(n.GroupAddress().Host)
 	return out
 }
 

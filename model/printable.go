@@ -21,7 +21,7 @@ func Printable(s string, limit int) string {
 			s = s[:len(s)-1]
 		}
 	}
-	if Plain(s) {
+	if IsPrintableASCII(s) {
 		if cut {
 			return s + "…"
 		}
@@ -47,7 +47,7 @@ func Printable(s string, limit int) string {
 }
 
 // IsPrintableASCII reports whether s contains only printable ASCII.
-func Plain(s string) bool {
+func IsPrintableASCII(s string) bool {
 	for i := range len(s) {
 		if s[i] < 0x20 || s[i] >= 0x7f {
 			return false

@@ -74,7 +74,7 @@ func (p *Processes) Count(bound int, first []uint64, s *Status) {
 		}
 	}
 	if p.Glance {
-		p.cut(bound, first)
+		p.truncate(bound, first)
 	}
 	if p.Glance || len(p.Rows) < bound || p.OwnOnly || !s.ThreadsConnected.Known {
 		return
@@ -85,7 +85,7 @@ func (p *Processes) Count(bound int, first []uint64, s *Status) {
 }
 
 // truncate limits a sorted list to bound rows, reserving room for the threads in first.
-func (p *Processes) cut(bound int, first []uint64) {
+func (p *Processes) truncate(bound int, first []uint64) {
 	kept := min(max(bound-len(first), 0), len(p.Rows))
 	more := slices.DeleteFunc(p.Rows[kept:], func(r Process) bool { return !slices.Contains(first, r.ID) })
 	p.Rows = p.Rows[:kept+len(more)]

@@ -44,7 +44,7 @@ type Site struct {
 
 // KeepsQuorum is Galera's quorum rule (gcomm/src/pc_proto.cpp, have_quorum). Of the last Primary Component's total
 // weight, present remains and left departed gracefully. A tie loses quorum.
-func Keeps(total, present, left int64) bool { return 2*present+left > total }
+func KeepsQuorum(total, present, left int64) bool { return 2*present+left > total }
 
 // AfterCrash reports whether the rest stays Primary when all the given nodes
 // crash at once.
@@ -64,7 +64,7 @@ func crashes(weights []int64, skip int) int {
 		if i == skip {
 			continue
 		}
-		if present -= w; !Keeps(total, present, 0) {
+		if present -= w; !KeepsQuorum(total, present, 0) {
 			break
 		}
 		n++
@@ -84,7 +84,7 @@ func crashesInTurn(weights []int64) int {
 	}
 	n := 0
 	for _, w := range weights[1:] {
-		if !Keeps(total, total-weights[0], 0) {
+		if !KeepsQuorum(total, total-weights[0], 0) {
 			break
 		}
 		total -= w
@@ -94,7 +94,7 @@ func crashesInTurn(weights []int64) int {
 }
 
 // splitsEvenly reports whether a subset of the weights adds up to half of the total.
-func halves(weights []int64) bool {
+func splitsEvenly(weights []int64) bool {
 	var total int64
 	for _, w := range weights {
 		total += w
@@ -125,11 +125,11 @@ func NewQuorum(votes []Vote) *Quorum {
 	for rank, i := range heaviest {
 		weights[rank] = votes[i].Weight
 	}
-	q.Crashes, q.InTurn, q.EvenSplit = crashes(weights, -1), crashesInTurn(weights), halves(weights)
+	q.Crashes, q.InTurn, q.EvenSplit = crashes(weights, -1), crashesInTurn(weights), splitsEvenly(weights)
 	for rank, i := range heaviest {
 		v := &votes[i]
-		v.CrashKeeps = Keeps(q.Total, q.Total-v.Weight, 0)
-		v.StopKeeps = Keeps(q.Total, q.Total-v.Weight, v.Weight)
+		v.CrashKeeps = KeepsQuorum(q.Total, q.Total-v.Weight, 0)
+		v.StopKeeps = KeepsQuorum(q.Total, q.Total-v.Weight, v.Weight)
 		then := crashes(weights, rank)
 		if v.CrashKeeps {
 			v.CrashThen = then
@@ -154,7 +154,7 @@ func (q *Quorum) AfterLeave(node string, silent ...string) bool {
 			present -= v.Weight
 		}
 	}
-	return Keeps(q.Total, present, left)
+	return KeepsQuorum(q.Total, present, left)
 }
 
 // Without returns the quorum that remains once the nodes have gone.
@@ -166,7 +166,7 @@ func (q *Quorum) Without(nodes ...string) *Quorum {
 }
 
 // WithWeight returns the quorum with one node's weight changed.
-func (q *Quorum) Reweighed(node string, weight int64) *Quorum {
+func (q *Quorum) WithWeight(node string, weight int64) *Quorum {
 	votes := slices.Clone(q.Votes)
 	for i := range votes {
 		if votes[i].Node == node && node != "" {

@@ -27,7 +27,7 @@ func TestARateIsTheDifferenceOverTheSamplesOwnInterval(t *testing.T) {
 	}
 }
 
-func TestNoRateIsReckonedFromLessThanTwoSamples(t *testing.T) {
+func TestNoRateIsComputedFromLessThanTwoSamples(t *testing.T) {
 	s := sampleAt(0, 1, func(s *Status) { s.Replicated = N(1) })
 	for name, pair := range map[string][2]*Sample{"none": {}, "only one": {nil, s}, "the same twice": {s, s}} {
 		if r := RatesBetween(pair[0], pair[1]); r.Replicated.Known || r.Paused.Known {

@@ -20,10 +20,10 @@ type Registered struct {
 func (r *Registered) Address() string { return hostPort(r.Host, r.Port) }
 
 // RegisteredOnly reports whether the node has never answered and is known only from a source's list of replicas.
-func (n *Node) Found() bool { return n.Sample == nil && n.FedBy != "" && n.Member.IsZero() }
+func (n *Node) RegisteredOnly() bool { return n.Sample == nil && n.FedBy != "" && n.Member.IsZero() }
 
 // Matches reports whether the server has this entry's server_id and report_host.
-func (r *Registered) Is(server *Server, variables *Variables) bool {
+func (r *Registered) Matches(server *Server, variables *Variables) bool {
 	return variables != nil && r.ServerID.Known && ParseNum(variables.Values["server_id"]) == r.ServerID && (server.ReportHost == r.Host || server.ReportHost == "")
 }
 
@@ -45,7 +45,7 @@ func (s *Snapshot) Unwatched(n *Node) int {
 	for i := range r.Rows {
 		row := &r.Rows[i]
 		if slices.ContainsFunc(s.Nodes, func(o *Node) bool {
-			return o.Sample != nil && (row.Host != "" && o.Has(row.Address()) || row.Is(&o.Sample.Server, o.Sample.Slow.Variables))
+			return o.Sample != nil && (row.Host != "" && o.HasAddress(row.Address()) || row.Matches(&o.Sample.Server, o.Sample.Slow.Variables))
 		}) {
 			known++
 		}
@@ -54,10 +54,10 @@ func (s *Snapshot) Unwatched(n *Node) int {
 }
 
 // UnseenReplicas returns the RegisteredOnly replicas of the node.
-func (s *Snapshot) Unmet(n *Node) []*Node {
+func (s *Snapshot) UnseenReplicas(n *Node) []*Node {
 	var out []*Node
 	for _, o := range s.Nodes {
-		if o.Found() && o.FedBy == n.ID {
+		if o.RegisteredOnly() && o.FedBy == n.ID {
 			out = append(out, o)
 		}
 	}

@@ -21,7 +21,7 @@ type Replication struct {
 	Logged string `json:"logged,omitempty"`
 	Domain Num    `json:"domain"` // the domain of a MariaDB server's own GTIDs
 	// Beats are the rows of pt-heartbeat tables.
-	Beats []Beat `json:"heartbeats,omitempty"`
+	Beats []Heartbeat `json:"heartbeats,omitempty"`
 	// Keyless lists tables without a primary or unique key that a lagging replica is changing.
 	Keyless []string `json:"keyless,omitempty"`
 	// Group lists the MySQL Group Replication members that the server sees, if any.
@@ -29,7 +29,7 @@ type Replication struct {
 }
 
 // Heartbeat is one source's row in the heartbeat table of the queried server.
-type Beat struct {
+type Heartbeat struct {
 	Server int64 `json:"server_id"`
 	// Written uses the writer's clock and time zone, so it is comparable only with the same row on another server.
 	Written time.Time `json:"written"`
@@ -55,7 +55,7 @@ func (m *GroupMember) Online() bool { return m.State == "ONLINE" }
 func (m *GroupMember) Name() string { return strings.TrimSuffix(hostPort(m.Host, m.Port), ":3306") }
 
 // GroupMembership returns the server's own MySQL Group Replication entry, or nil if it is not in a group.
-func (n *Node) GroupPlace() *GroupMember {
+func (n *Node) GroupMembership() *GroupMember {
 	if n.Sample == nil || n.Sample.Slow.Replication == nil {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (n *Node) GroupPlace() *GroupMember {
 
 // LeftGroup reports whether the server has Group Replication, and is in no group.
 func (n *Node) LeftGroup() bool {
-	return n.Sample != nil && n.Sample.Slow.Replication != nil && n.GroupPlace() == nil && len(n.Sample.Slow.Replication.Group) > 0
+	return n.Sample != nil && n.Sample.Slow.Replication != nil && n.GroupMembership() == nil && len(n.Sample.Slow.Replication.Group) > 0
 }
 
 // Source is one replication link, as reported by the replica.
@@ -86,13 +86,13 @@ type Source struct {
 	State    string           `json:"state,omitempty"` // of the applier thread
 	// Behind is Seconds_Behind: the age of the event being applied. It ignores events not yet received, and is unknown
 	// while either thread is stopped.
-	Behind   Num    `json:"seconds_behind"`
-	Delay    Num    `json:"delay_s"` // configured delay
-	Received LogAt  `json:"received"`
-	Executed LogAt  `json:"executed"`
-	GTID     bool   `json:"gtid"`                // it replicates by GTID, not by file and position
-	GotGTID  string `json:"got_gtid,omitempty"`  // received
-	DoneGTID string `json:"done_gtid,omitempty"` // applied
+	Behind   Num         `json:"seconds_behind"`
+	Delay    Num         `json:"delay_s"` // configured delay
+	Received LogPosition `json:"received"`
+	Executed LogPosition `json:"executed"`
+	GTID     bool        `json:"gtid"`                // it replicates by GTID, not by file and position
+	GotGTID  string      `json:"got_gtid,omitempty"`  // received
+	DoneGTID string      `json:"done_gtid,omitempty"` // applied
 	// FailedGTID is the transaction that failed, if the server reports it (MySQL).
 	FailedGTID string `json:"failed_gtid,omitempty"`
 	// Failed are the first statements and row events of that transaction, where the relay log can be read.
@@ -111,8 +111,8 @@ type Source struct {
 	Applying Num `json:"applying_age_s,omitzero"`
 	// Late is the lag in seconds by the best available measure, named in LateBy. Unknown if there is nothing better
 	// than Behind.
-	Late   Num   `json:"late_s,omitzero"`
-	LateBy Proof `json:"late_by,omitempty"`
+	Late   Num        `json:"late_s,omitzero"`
+	LateBy LagMeasure `json:"late_by,omitempty"`
 	// Retried counts the transactions retried after a deadlock or lock wait timeout since it started.
 	Retried Num      `json:"retried,omitzero"`
 	Workers []Worker `json:"workers,omitempty"` // parallel appliers (MySQL)
@@ -132,18 +132,18 @@ type Worker struct {
 }
 
 // LagMeasure is how a replica's lag was measured.
-type Proof string
+type LagMeasure string
 
 // The lag measures, best first.
 const (
-	ByHeartbeat Proof = "heartbeat" // the row of a heartbeat table on both sides
-	ByCommit    Proof = "commit"    // when a transaction was committed on the source
-	ByPosition  Proof = "position"  // when the source had written what the replica lacks: a lower bound
-	ByServer    Proof = ""          // Seconds_Behind
+	ByHeartbeat LagMeasure = "heartbeat" // the row of a heartbeat table on both sides
+	ByCommit    LagMeasure = "commit"    // when a transaction was committed on the source
+	ByPosition  LagMeasure = "position"  // when the source had written what the replica lacks: a lower bound
+	ByServer    LagMeasure = ""          // Seconds_Behind
 )
 
 // String describes the measure.
-func (p Proof) String() string {
+func (p LagMeasure) String() string {
 	switch p {
 	case ByHeartbeat:
 		return "the heartbeat table"
@@ -163,12 +163,12 @@ type ReplicationError struct {
 }
 
 // LogPosition is a position in a source's binary log.
-type LogAt struct {
+type LogPosition struct {
 	File string `json:"file"`
 	Pos  int64  `json:"pos"`
 }
 
-func (l LogAt) String() string {
+func (l LogPosition) String() string {
 	if l.File == "" {
 		return "nothing yet"
 	}
@@ -176,7 +176,7 @@ func (l LogAt) String() string {
 }
 
 // Before reports whether l precedes o in the same server's log.
-func (l LogAt) Before(o LogAt) bool {
+func (l LogPosition) Before(o LogPosition) bool {
 	if l.File == o.File {
 		return l.Pos < o.Pos
 	}
@@ -227,10 +227,10 @@ func (s *Source) Lag() Num {
 }
 
 // Dumps returns the number of Binlog Dump threads.
-func (s *Sample) Dumps() int { return len(s.DumpsTo()) }
+func (s *Sample) Dumps() int { return len(s.DumpHosts()) }
 
 // DumpHosts returns the client hosts of the Binlog Dump threads.
-func (s *Sample) DumpsTo() []string {
+func (s *Sample) DumpHosts() []string {
 	var out []string
 	for i := range s.Processes.Rows {
 		if p := &s.Processes.Rows[i]; strings.HasPrefix(p.Command, "Binlog Dump") {
@@ -291,8 +291,8 @@ func (p Process) replicates() bool {
 // IsReplica reports whether the server is an asynchronous replica rather than a member: it replicates, runs without
 // Galera, and either has no cluster address or receives from a member. If it has never answered, its source is
 // believed.
-func (s *Snapshot) Replica(n *Node) bool {
-	if n.Found() {
+func (s *Snapshot) IsReplica(n *Node) bool {
+	if n.RegisteredOnly() {
 		return true
 	}
 	if !n.WithoutGalera() || n.Replicates() != On || n.Sample.Slow.Variables == nil {
@@ -317,7 +317,7 @@ func (s *Snapshot) Replicas(n *Node) []*Node {
 
 // IsExternalSource reports whether the server is a replication source outside any cluster. If it has never answered,
 // its replica is believed.
-func (s *Snapshot) Origin(n *Node) bool {
+func (s *Snapshot) IsExternalSource(n *Node) bool {
 	if n.Sample == nil {
 		return n.Origin
 	}
@@ -335,7 +335,7 @@ func (s *Snapshot) PlainOnly() bool {
 	plain, origins, strange := false, false, false
 	for _, n := range s.Nodes {
 		switch {
-		case n.Found():
+		case n.RegisteredOnly():
 		case n.Sample == nil && s.Feeds(n):
 			origins = true
 		case n.Sample == nil:
@@ -364,15 +364,15 @@ func (s *Snapshot) fedByMember(n *Node) bool {
 }
 
 // roleTimeout limits how long RolePending holds.
-const placeWait = 10 * time.Second
+const roleTimeout = 10 * time.Second
 
 // RolePending reports whether the queries that determine the role of a non-Galera server are still outstanding.
-func (s *Snapshot) Unplaced(n *Node) bool {
-	return n.Up() && n.WithoutGalera() && (n.Sample.Slow.Replication == nil || n.Sample.Slow.Variables == nil) && !n.Since.IsZero() && s.At.Sub(n.Since) < placeWait
+func (s *Snapshot) RolePending(n *Node) bool {
+	return n.Up() && n.WithoutGalera() && (n.Sample.Slow.Replication == nil || n.Sample.Slow.Variables == nil) && !n.Since.IsZero() && s.At.Sub(n.Since) < roleTimeout
 }
 
 // SourceNames returns the display names of the node's sources.
-func (s *Snapshot) Follows(n *Node) []string {
+func (s *Snapshot) SourceNames(n *Node) []string {
 	links := n.Links()
 	names := make([]string, 0, len(links))
 	for i := range links {
@@ -403,10 +403,10 @@ func (s *Snapshot) LinkFrom(source, replica *Node) *Source {
 // SourceOf returns the node that matches a link's host and port, or nil.
 func (s *Snapshot) SourceOf(l *Source) *Node {
 	address := l.Address()
-	i := slices.IndexFunc(s.Nodes, func(n *Node) bool { return n.Has(address) })
+	i := slices.IndexFunc(s.Nodes, func(n *Node) bool { return n.HasAddress(address) })
 	if i < 0 {
 		i = slices.IndexFunc(s.Nodes, func(n *Node) bool {
-			return n.Sample != nil && n.Sample.Server.Port == N(l.Port.Or(usualPort)) && slices.Contains(n.Hosts(), l.Host)
+			return n.Sample != nil && n.Sample.Server.Port == N(l.Port.Or(defaultPort)) && slices.Contains(n.Hosts(), l.Host)
 		})
 	}
 	if i < 0 {
@@ -422,17 +422,17 @@ func hostPort(host string, port Num) string {
 	if strings.Contains(host, ":") {
 		host = "[" + host + "]"
 	}
-	return host + ":" + strconv.FormatInt(port.Or(usualPort), 10)
+	return host + ":" + strconv.FormatInt(port.Or(defaultPort), 10)
 }
 
 // Members returns the snapshot without servers that would be mistaken for broken members: asynchronous replicas,
 // external sources and members of linked clusters. If no server uses Galera, it keeps them all.
 func (s *Snapshot) Members() *Snapshot {
-	abroad := s.Abroad()
-	if s.PlainOnly() || abroad == nil && !slices.ContainsFunc(s.Nodes, s.beside) {
+	abroad := s.LinkedClusters()
+	if s.PlainOnly() || abroad == nil && !slices.ContainsFunc(s.Nodes, s.isExternal) {
 		return s
 	}
-	return s.Only(func(n *Node) bool { return abroad[n.ID] == "" && !s.beside(n) })
+	return s.Only(func(n *Node) bool { return abroad[n.ID] == "" && !s.isExternal(n) })
 }
 
-func (s *Snapshot) beside(n *Node) bool { return s.Replica(n) || s.Origin(n) }
+func (s *Snapshot) isExternal(n *Node) bool { return s.IsReplica(n) || s.IsExternalSource(n) }

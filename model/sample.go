@@ -43,20 +43,20 @@ type Server struct {
 
 // FillPorts replaces port 0 in a list of incoming addresses with this server's port. MariaDB announces port 0 if
 // wsrep_node_incoming_address is AUTO and no option file sets the port.
-func (s *Server) Announced(list string) string {
+func (s *Server) FillPorts(list string) string {
 	if !strings.Contains(list, ":0") {
 		return list
 	}
 	all := strings.Split(list, ",")
 	for i, address := range all {
 		if host, ok := strings.CutSuffix(strings.TrimSpace(address), ":0"); ok {
-			all[i] = host + ":" + strconv.FormatInt(s.Port.Or(usualPort), 10)
+			all[i] = host + ":" + strconv.FormatInt(s.Port.Or(defaultPort), 10)
 		}
 	}
 	return strings.Join(all, ",")
 }
 
-const usualPort = 3306
+const defaultPort = 3306
 
 // Slow holds data that is read rarely or on demand. Each part has its own timestamp and is nil until first read.
 type Slow struct {
@@ -223,7 +223,7 @@ func readingOf[T any](part *T, of func(*T) *Reading) *Reading {
 }
 
 // CopySubject copies one subject from another Slow.
-func (s *Slow) Take(subject Subject, from *Slow) {
+func (s *Slow) CopySubject(subject Subject, from *Slow) {
 	switch subject {
 	case SubjectVariables:
 		s.Variables = from.Variables

@@ -78,7 +78,7 @@ func TestEverySlowSubjectHasItsReading(t *testing.T) {
 		if to.Reading(s) != nil {
 			t.Errorf("%d: read before it was", s)
 		}
-		to.Take(s, &from)
+		to.CopySubject(s, &from)
 		if to.Reading(s) == nil || to.Reading(s) != from.Reading(s) {
 			t.Errorf("%d: not taken", s)
 		}
@@ -110,7 +110,7 @@ func TestThreadsBeyondTheBoundAreCountedByTheServer(t *testing.T) {
 	}
 }
 
-func TestAStatementIsFollowedThroughGlancesAndCloserLooks(t *testing.T) {
+func TestAStatementIsFollowedThroughBriefAndFullProcessLists(t *testing.T) {
 	glance := Process{ID: 7, User: "app", Query: "SELECT a FROM…", Time: 2 * time.Second}
 	full := Process{ID: 7, User: "app", Query: "SELECT a FROM t", Time: 2500 * time.Millisecond, QueryID: N(9)}
 	for name, c := range map[string]struct {
@@ -152,7 +152,7 @@ func TestProcessesAreArrangedAsTheServerWould(t *testing.T) {
 	}
 }
 
-func TestAGlanceIsCutButForThoseWhoComeFirst(t *testing.T) {
+func TestTruncatingAProcessListKeepsPriorityThreads(t *testing.T) {
 	p := Processes{Glance: true}
 	for id := range uint64(10) {
 		p.Rows = append(p.Rows, Process{ID: id, User: "app", Host: "web1", Command: "Sleep"})

@@ -69,7 +69,7 @@ func (s *Snapshot) Node(id string) *Node {
 }
 
 // SolePrimary returns the only reachable Primary Component, or nil if there are none or several.
-func (s *Snapshot) Sole() *Component {
+func (s *Snapshot) SolePrimary() *Component {
 	var found *Component
 	for i := range s.Components {
 		if c := &s.Components[i]; c.Primary {
@@ -83,4 +83,4 @@ func (s *Snapshot) Sole() *Component {
 }
 
 // AllUnreachable reports whether no server answers, in which case missing data proves nothing.
-func (s *Snapshot) Blind() bool { return !slices.ContainsFunc(s.Nodes, (*Node).Up) }
+func (s *Snapshot) AllUnreachable() bool { return !slices.ContainsFunc(s.Nodes, (*Node).Up) }

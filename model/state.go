@@ -51,7 +51,7 @@ const (
 )
 
 // Name returns the flavour's display name.
-func (f Flavour) Word() string {
+func (f Flavour) Name() string {
 	switch f {
 	case FlavourMariaDB:
 		return "MariaDB"

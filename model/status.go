@@ -158,7 +158,7 @@ func (s *Status) InPrimary() bool { return strings.EqualFold(s.ClusterStatus, Pr
 
 // NoHistory reports whether the node is Primary with an all-zero state UUID: every member had lost its history when the
 // group formed.
-func (s *Status) Nameless() bool {
+func (s *Status) NoHistory() bool {
 	return s.InPrimary() && s.ClusterStateUUID != "" && strings.Trim(s.ClusterStateUUID, "0-") == ""
 }
 

@@ -88,7 +88,7 @@ func TestAnAddressThatIsAnnouncedWithoutAPortGetsTheServersOwn(t *testing.T) {
 		{"a:01,AUTO,", model.N(1), "a:01,AUTO,"},
 		{"", model.N(1), ""},
 	} {
-		if got := (&model.Server{Port: c.Port}).Announced(c.List); got != c.Want {
+		if got := (&model.Server{Port: c.Port}).FillPorts(c.List); got != c.Want {
 			t.Errorf("%q is %q, not %q", c.List, got, c.Want)
 		}
 	}

@@ -48,7 +48,7 @@ func (c *Copying) Left() (left time.Duration, known bool) {
 }
 
 // SetCopying records the progress measured on the hosts.
-func (t *Transfer) Tell(c Copying) {
+func (t *Transfer) SetCopying(c Copying) {
 	t.Copying = c
 	if _, known := c.Left(); known && c.Whole.V > 0 {
 		t.Progress = R(min(99, 100*float64(c.Bytes.V)/float64(c.Whole.V)))

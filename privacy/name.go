@@ -11,27 +11,27 @@ import (
 )
 
 // builtinUsers come with the server, so their names reveal nothing.
-var knownUsers = map[string]bool{
+var builtinUsers = map[string]bool{
 	"": true, model.SystemUser: true, "event_scheduler": true, "unauthenticated user": true, "root": true,
 	"mysql": true, "mariadb.sys": true, "mysql.sys": true, "mysql.session": true, "mysql.infoschema": true,
 	"mysql.pxc.internal.session": true, "mysql.pxc.sst.user": true, "mysql.pxc.sst.role": true,
 }
 
 // localHosts reveal nothing about a client.
-var knownHosts = map[string]bool{"": true, "localhost": true, "127.0.0.1": true, "::1": true, "%": true}
+var localHosts = map[string]bool{"": true, "localhost": true, "127.0.0.1": true, "::1": true, "%": true}
 
 // User returns the pseudonym of an account, such as user-4k7p2x. Built-in accounts and pseudonyms are returned
 // unchanged.
 func (r *Redactor) User(name string) string {
-	if knownUsers[name] || r.issued[name] {
+	if builtinUsers[name] || r.issued[name] {
 		return name
 	}
 	p, ok := r.users[name]
 	if !ok {
 		p = r.pseudonym("user", name)
 		r.users[name], r.issued[p] = p, true
-		if strings.ContainsAny(name, between) {
-			r.odd = append(r.odd, name)
+		if strings.ContainsAny(name, separators) {
+			r.multiWordUsers = append(r.multiWordUsers, name)
 		}
 	}
 	return p
@@ -41,7 +41,7 @@ func (r *Redactor) User(name string) string {
 // client on another node's host gets a pseudonym like any other.
 func (r *Redactor) Host(address string) string {
 	host := withoutPort(address)
-	if knownHosts[host] || r.issued[host] {
+	if localHosts[host] || r.issued[host] {
 		return host
 	}
 	p, ok := r.hosts[host]
@@ -73,7 +73,7 @@ func withoutPort(address string) string {
 }
 
 // alphabet has 28 characters: no look-alikes, and no vowels, so that pseudonyms never spell words.
-const letters = "23456789bcdfghjkmnpqrstvwxyz"
+const alphabet = "23456789bcdfghjkmnpqrstvwxyz"
 
 // Six characters give 481 million pseudonyms; the chance of a collision among 1,000 hosts is one in a thousand.
 const pseudonymLength = 6
@@ -92,8 +92,8 @@ func (r *Redactor) pseudonym(kind, name string) string {
 	out := make([]byte, 0, len(kind)+1+pseudonymLength)
 	out = append(append(out, kind...), '-')
 	for range pseudonymLength {
-		out = append(out, letters[n%uint64(len(letters))])
-		n /= uint64(len(letters))
+		out = append(out, alphabet[n%uint64(len(alphabet))])
+		n /= uint64(len(alphabet))
 	}
 	return string(out)
 }

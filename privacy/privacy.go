@@ -15,26 +15,26 @@ import (
 // It remembers the names it has seen, to replace them in prose too, and caches the samples of the latest snapshot. It
 // is not safe for concurrent use.
 type Redactor struct {
-	key     string            // the cluster's name
-	users   map[string]string // pseudonyms by name
-	odd     []string          // user names that contain separators
-	hosts   map[string]string
-	issued  map[string]bool   // pseudonyms, which must not be replaced again
-	topo    map[string]bool   // node names and addresses, which are kept
-	texts   map[string]string // cache of redacted sentences
-	samples map[*model.Sample]*model.Sample
+	key            string            // the cluster's name
+	users          map[string]string // pseudonyms by name
+	multiWordUsers []string          // user names that contain separators
+	hosts          map[string]string
+	issued         map[string]bool   // pseudonyms, which must not be replaced again
+	nodeNames      map[string]bool   // node names and addresses, which are kept
+	texts          map[string]string // cache of redacted sentences
+	samples        map[*model.Sample]*model.Sample
 	// Two-generation cache of masked statements: entries unused for a whole generation are evicted.
 	young, old map[string]string
 }
 
 // maxNames bounds each of the user, host and sentence caches.
-const mostNames = 20000
+const maxNames = 20000
 
 // NewRedactor returns a Redactor for one cluster.
 func NewRedactor() *Redactor {
 	return &Redactor{
 		users: make(map[string]string), hosts: make(map[string]string), issued: make(map[string]bool),
-		topo: make(map[string]bool), texts: make(map[string]string), young: make(map[string]string),
+		nodeNames: make(map[string]bool), texts: make(map[string]string), young: make(map[string]string),
 	}
 }
 
@@ -74,24 +74,24 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 		r.key = key
 		clear(r.users)
 		clear(r.hosts)
-		r.samples, r.odd = nil, nil
+		r.samples, r.multiWordUsers = nil, nil
 		clear(r.texts)
 	}
-	if len(r.texts) > mostNames || len(r.users) > mostNames || len(r.hosts) > mostNames {
+	if len(r.texts) > maxNames || len(r.users) > maxNames || len(r.hosts) > maxNames {
 		clear(r.texts)
 		clear(r.users)
 		clear(r.hosts)
 		clear(r.issued)
-		r.odd = nil
+		r.multiWordUsers = nil
 	}
 	for _, n := range s.Nodes {
 		for _, name := range append(n.Addresses(), n.ID, n.Name, n.Address) {
-			r.topo[name], r.topo[withoutPort(name)] = true, true
+			r.nodeNames[name], r.nodeNames[withoutPort(name)] = true, true
 		}
 		if n.Sample == nil {
 			continue
 		}
-		r.topo[n.Sample.Server.Hostname], r.topo[n.Sample.Server.NodeName] = true, true
+		r.nodeNames[n.Sample.Server.Hostname], r.nodeNames[n.Sample.Server.NodeName] = true, true
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
 			r.User(p.User)
@@ -268,7 +268,7 @@ func redacted[T any](r *Redactor, part *T, change func(*T) *model.Reading) *T {
 // Finding returns a redacted copy of f.
 func (r *Redactor) Finding(f *model.Finding) model.Finding {
 	out := *f
-	out.Title, out.Why = r.Sentence(f.Title), r.statementIn(f.Why)
+	out.Title, out.Why = r.Sentence(f.Title), r.maskStatements(f.Why)
 	out.Evidence, out.Do = r.evidence(f.Evidence), slices.Clone(f.Do)
 	for i := range out.Do {
 		out.Do[i] = r.Sentence(out.Do[i])

@@ -26,7 +26,7 @@ var public = []string{
 }
 
 // fillWithMarkers sets every string in v to a statement with a unique marker and records each marker's field.
-func marked(v reflect.Value, place string, markers map[string]string) {
+func fillWithMarkers(v reflect.Value, place string, markers map[string]string) {
 	switch v.Kind() {
 	case reflect.String:
 		marker := strconv.Itoa(700000000 + len(markers))
@@ -34,17 +34,17 @@ func marked(v reflect.Value, place string, markers map[string]string) {
 		v.SetString("SELECT '" + marker + "'")
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
-		marked(v.Elem(), place, markers)
+		fillWithMarkers(v.Elem(), place, markers)
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
 		for i := range v.Len() {
-			marked(v.Index(i), place, markers)
+			fillWithMarkers(v.Index(i), place, markers)
 		}
 	case reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
-		marked(key, place, markers)
-		marked(value, place, markers)
+		fillWithMarkers(key, place, markers)
+		fillWithMarkers(value, place, markers)
 		v.SetMapIndex(key, value)
 	case reflect.Struct:
 		if v.Type() == reflect.TypeFor[time.Time]() {
@@ -56,7 +56,7 @@ func marked(v reflect.Value, place string, markers map[string]string) {
 				if f.Anonymous {
 					name = f.Name
 				}
-				marked(v.Field(i), name, markers)
+				fillWithMarkers(v.Field(i), name, markers)
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func marked(v reflect.Value, place string, markers map[string]string) {
 func TestNoTextOfASnapshotSurvivesRedactionUnlessItIsPublic(t *testing.T) {
 	var s model.Snapshot
 	markers := make(map[string]string)
-	marked(reflect.ValueOf(&s).Elem(), "Snapshot", markers)
+	fillWithMarkers(reflect.ValueOf(&s).Elem(), "Snapshot", markers)
 	s.Private = false
 	before, err := json.Marshal(&s)
 	if err != nil {

@@ -19,7 +19,7 @@ var threadStart = regexp.MustCompile(`\bthread \d+ of (.*?), \w+ `)
 
 // ddlSummary matches a sentence that gives a schema change's verb, table and author. It has a user name but no
 // literals, and real SQL never has this form.
-var changeNamed = regexp.MustCompile("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
+var ddlSummary = regexp.MustCompile("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
 
 // Sentence redacts prose: it masks literals in embedded statements and replaces known client accounts and hosts.
 func (r *Redactor) Sentence(text string) string {
@@ -29,8 +29,8 @@ func (r *Redactor) Sentence(text string) string {
 	if out, ok := r.texts[text]; ok {
 		return out
 	}
-	if parts := changeNamed.FindStringSubmatch(text); parts != nil {
-		out := r.names(parts[1]) + parts[2] + r.names(parts[3])
+	if parts := ddlSummary.FindStringSubmatch(text); parts != nil {
+		out := r.replaceNames(parts[1]) + parts[2] + r.replaceNames(parts[3])
 		r.texts[text] = out
 		return out
 	}
@@ -44,7 +44,7 @@ func (r *Redactor) Sentence(text string) string {
 	if found := statementStart.FindStringIndex(text[:at]); found != nil {
 		at = found[0]
 	}
-	out := r.names(quotedAccount.ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
+	out := r.replaceNames(quotedAccount.ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
 	r.texts[text] = out
 	return out
 }
@@ -59,7 +59,7 @@ func (r *Redactor) masked(text string) string {
 	var out strings.Builder
 	begin := 0
 	for i, word := range words {
-		if name := strings.TrimRight(word, " .,;:"); name != "" && (r.topo[name] || r.topo[withoutPort(name)]) {
+		if name := strings.TrimRight(word, " .,;:"); name != "" && (r.nodeNames[name] || r.nodeNames[withoutPort(name)]) {
 			out.WriteString(sqltext.MaskLiterals(strings.Join(words[begin:i], "")) + word)
 			begin = i + 1
 		}
@@ -67,24 +67,24 @@ func (r *Redactor) masked(text string) string {
 	return out.String() + sqltext.MaskLiterals(strings.Join(words[begin:], ""))
 }
 
-// statementIn masks statements in prose that names no client.
-func (r *Redactor) statementIn(text string) string {
+// maskStatements masks statements in prose that names no client.
+func (r *Redactor) maskStatements(text string) string {
 	if found := statementStart.FindStringIndex(text); found != nil && strings.ContainsAny(text[found[0]:], "'\"0123456789") {
 		return text[:found[0]] + sqltext.MaskLiterals(text[found[0]:])
 	}
 	return text
 }
 
-const between = " @,;()'\"`="
+const separators = " @,;()'\"`="
 
 // replaceNames replaces known accounts and hosts. Node names are kept, since most sentences are about nodes.
-func (r *Redactor) names(text string) string {
-	for _, name := range r.odd {
+func (r *Redactor) replaceNames(text string) string {
+	for _, name := range r.multiWordUsers {
 		text = strings.ReplaceAll(text, name, r.users[name])
 	}
 	var out strings.Builder
 	for len(text) > 0 {
-		end := strings.IndexAny(text, between)
+		end := strings.IndexAny(text, separators)
 		switch end {
 		case 0:
 			out.WriteByte(text[0])
@@ -94,7 +94,7 @@ func (r *Redactor) names(text string) string {
 			end = len(text)
 		}
 		word := strings.TrimRight(text[:end], ".:")
-		out.WriteString(r.word(word))
+		out.WriteString(r.replaceWord(word))
 		text = text[len(word):]
 		out.WriteString(text[:end-len(word)])
 		text = text[end-len(word):]
@@ -102,8 +102,8 @@ func (r *Redactor) names(text string) string {
 	return out.String()
 }
 
-func (r *Redactor) word(word string) string {
-	if r.topo[word] || r.topo[withoutPort(word)] || word == "" {
+func (r *Redactor) replaceWord(word string) string {
+	if r.nodeNames[word] || r.nodeNames[withoutPort(word)] || word == "" {
 		return word
 	}
 	if p, ok := r.users[word]; ok {
@@ -143,7 +143,7 @@ func (r *Redactor) LogLine(text string) string {
 // Error redacts a server message by masking whatever it quotes, usually accounts.
 func (r *Redactor) Error(text string) string {
 	if !strings.ContainsAny(text, "'\"`") {
-		return r.names(text)
+		return r.replaceNames(text)
 	}
 	var out strings.Builder
 	for i := 0; i < len(text); {
@@ -161,5 +161,5 @@ func (r *Redactor) Error(text string) string {
 		}
 		i += end + 2
 	}
-	return r.names(out.String())
+	return r.replaceNames(out.String())
 }

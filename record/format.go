@@ -24,8 +24,8 @@ import (
 const (
 	formatVersion = 3
 	skippable     = 0x184D2A50 // magic number of a skippable zstd frame
-	mostHead      = 1 << 10
-	mostPart      = 256 << 20 // uncompressed; no valid part is larger
+	maxHeadBytes  = 1 << 10
+	maxPartBytes  = 256 << 20 // uncompressed; no valid part is larger
 )
 
 // head describes the part that follows it.
@@ -40,8 +40,8 @@ type head struct {
 // line is a snapshot with only its new events and changed threads.
 type line struct {
 	*model.Snapshot
-	New  []model.Event    `json:"events,omitempty"`
-	Same map[string]*same `json:"same,omitempty"` // by node
+	New  []model.Event           `json:"events,omitempty"`
+	Same map[string]*threadDelta `json:"same,omitempty"` // by node
 }
 
 // frameOf encodes a head as a skippable frame.
@@ -62,7 +62,7 @@ func readHead(in io.ReaderAt, at int64) (h head, part int64, err error) {
 		return h, 0, err
 	}
 	size := int64(binary.LittleEndian.Uint32(mark[4:]))
-	if binary.LittleEndian.Uint32(mark[:]) != skippable || size > mostHead {
+	if binary.LittleEndian.Uint32(mark[:]) != skippable || size > maxHeadBytes {
 		return h, 0, fmt.Errorf("there is no recording at byte %d", at)
 	}
 	text := make([]byte, size)
@@ -112,5 +112,5 @@ func nextHead(in io.ReaderAt, from int64) (int64, error) {
 }
 
 func newDecoder() (*zstd.Decoder, error) {
-	return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(mostPart), zstd.WithDecoderConcurrency(1))
+	return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(maxPartBytes), zstd.WithDecoderConcurrency(1))
 }

@@ -31,7 +31,7 @@ type Memory struct {
 type Threads [][]byte
 
 // threadsPerTick is the average compression budget. Clusters with more threads keep fewer snapshots.
-const manyThreads = 1000
+const threadsPerTick = 1000
 
 // Pack compresses the threads of a snapshot, which takes a millisecond or more. It returns nil if the snapshot is to be
 // skipped.
@@ -42,7 +42,7 @@ func Pack(s *model.Snapshot) Threads {
 			all += len(n.Sample.Processes.Rows)
 		}
 	}
-	if s.Tick%uint64(1+all/manyThreads) != 0 {
+	if s.Tick%uint64(1+all/threadsPerTick) != 0 {
 		return nil
 	}
 	out := make(Threads, len(s.Nodes))
@@ -221,7 +221,7 @@ func (m *Memory) History(i, depth int) *metrics.History {
 			continue
 		}
 		for h.Ticks() < f.tick-1 {
-			if before != nil && f.tick-before.tick <= mostThinned {
+			if before != nil && f.tick-before.tick <= maxThinnedTicks {
 				h.Add(&before.snap)
 			} else {
 				h.Add(none)
@@ -234,7 +234,7 @@ func (m *Memory) History(i, depth int) *metrics.History {
 }
 
 // maxThinnedTicks is the longest distance between two snapshots that is not drawn as a gap.
-const mostThinned = 64
+const maxThinnedTicks = 64
 
 // Find returns the index of the last snapshot taken at or before t, or 0 if all are newer.
 func (m *Memory) Find(t time.Time) int {
@@ -248,7 +248,7 @@ func (m *Memory) Find(t time.Time) int {
 }
 
 // Prepend inserts the snapshots of an older memory at the front.
-func (m *Memory) Recall(older *Memory) {
+func (m *Memory) Prepend(older *Memory) {
 	for i := range m.frames {
 		m.frames[i].tick += older.ticks
 	}
@@ -257,7 +257,7 @@ func (m *Memory) Recall(older *Memory) {
 }
 
 // Clone returns a copy that can be read while the console keeps adding to m.
-func (m *Memory) Copy() *Memory {
+func (m *Memory) Clone() *Memory {
 	out := *m
 	out.frames, out.last = slices.Clone(m.frames), nil
 	return &out

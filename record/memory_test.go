@@ -12,7 +12,7 @@ import (
 
 // busy returns a snapshot of three nodes with the given number of threads each.
 func busy(second, threads int) *model.Snapshot {
-	s := &model.Snapshot{Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second), Interval: time.Second, Cluster: "shop", Nodes: modeltest.Calm(second)}
+	s := &model.Snapshot{Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second), Interval: time.Second, Cluster: "shop", Nodes: modeltest.Healthy(second)}
 	for _, n := range s.Nodes {
 		for i := range threads {
 			n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, model.Process{
@@ -56,7 +56,7 @@ func TestTheOldestAreThinnedFirst(t *testing.T) {
 	}
 }
 
-func TestOfLargeClustersFewerSnapshotsAreRemembered(t *testing.T) {
+func TestLargeClustersKeepFewerSnapshots(t *testing.T) {
 	var m Memory
 	for i := range 40 {
 		s := busy(i, 1000)
@@ -99,7 +99,7 @@ func TestAnOlderMemoryComesBeforeThisOne(t *testing.T) {
 		of.Add(s, Pack(s), s.At)
 	}
 	older.Add(busy(19, 0), nil, time.Time{}) // a tick without a snapshot
-	m.Recall(&older)
+	m.Prepend(&older)
 	if m.Len() != 30 {
 		t.Fatalf("%d snapshots", m.Len())
 	}

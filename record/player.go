@@ -13,18 +13,18 @@ import (
 type Player struct {
 	Loop bool // start over at the end
 
-	reader  *Reader
-	out     chan *model.Snapshot
-	pace    atomic.Int64 // time between snapshots; 0 for real time
-	from    atomic.Pointer[time.Time]
-	sought  chan struct{}
-	over    atomic.Bool
-	trouble atomic.Pointer[error]
+	reader   *Reader
+	out      chan *model.Snapshot
+	interval atomic.Int64 // time between snapshots; 0 for real time
+	from     atomic.Pointer[time.Time]
+	seeks    chan struct{}
+	over     atomic.Bool
+	lastErr  atomic.Pointer[error]
 }
 
 // Play returns a player that starts at from, or at the beginning if from is zero.
 func Play(r *Reader, from time.Time) *Player {
-	p := &Player{reader: r, out: make(chan *model.Snapshot, 1), sought: make(chan struct{}, 1)}
+	p := &Player{reader: r, out: make(chan *model.Snapshot, 1), seeks: make(chan struct{}, 1)}
 	p.from.Store(&from)
 	return p
 }
@@ -36,13 +36,13 @@ func (p *Player) Snapshots() <-chan *model.Snapshot { return p.out }
 func (*Player) Demand(model.Subject) {}
 
 // SetInterval sets how much time passes between two snapshots.
-func (p *Player) SetInterval(d time.Duration) { p.pace.Store(int64(d)) }
+func (p *Player) SetInterval(d time.Duration) { p.interval.Store(int64(d)) }
 
 // Seek continues playback at another time.
 func (p *Player) Seek(to time.Time) {
 	p.from.Store(&to)
 	select {
-	case p.sought <- struct{}{}:
+	case p.seeks <- struct{}{}:
 	default:
 	}
 }
@@ -50,7 +50,7 @@ func (p *Player) Seek(to time.Time) {
 // Event returns the time of the next event after from, or with back the last one before it; zero if there is none. It
 // reads the file.
 func (p *Player) Event(ctx context.Context, from time.Time, back bool) time.Time {
-	for s := range p.reader.Eventful(ctx, from, back, p.failed) {
+	for s := range p.reader.WithEvents(ctx, from, back, p.failed) {
 		return s.At
 	}
 	return time.Time{}
@@ -68,11 +68,11 @@ func (p *Player) Before(span time.Duration) iter.Seq[*model.Snapshot] {
 	return p.reader.Between(from.Add(-span), from.Add(-1), p.failed)
 }
 
-func (p *Player) failed(err error) { p.trouble.Store(&err) }
+func (p *Player) failed(err error) { p.lastErr.Store(&err) }
 
 // TakeError returns and clears the reason why a part was last skipped, if any.
-func (p *Player) Trouble() error {
-	if err := p.trouble.Swap(nil); err != nil {
+func (p *Player) TakeError() error {
+	if err := p.lastErr.Swap(nil); err != nil {
 		return *err
 	}
 	return nil
@@ -87,13 +87,13 @@ func (p *Player) Run(ctx context.Context) {
 		}
 		var again <-chan time.Time
 		if p.Loop {
-			again = time.After(longest)
+			again = time.After(maxPause)
 		}
 		p.over.Store(true)
 		select {
 		case <-again:
 			p.from.Store(&time.Time{})
-		case <-p.sought:
+		case <-p.seeks:
 		case <-ctx.Done():
 		}
 		p.over.Store(false)
@@ -105,7 +105,7 @@ func (p *Player) play(ctx context.Context) (end bool) {
 	var before time.Time
 	_, last := p.reader.Span()
 	for s := range p.reader.Between(*p.from.Load(), last, p.failed) {
-		if !p.rest(ctx, before, s.At) {
+		if !p.wait(ctx, before, s.At) {
 			return false
 		}
 		before = s.At
@@ -119,26 +119,26 @@ func (p *Player) play(ctx context.Context) (end bool) {
 }
 
 // maxPause limits how long playback waits at a gap in the recording.
-const longest = 2 * time.Second
+const maxPause = 2 * time.Second
 
 // wait sleeps until the next snapshot is due. It returns false on a seek or cancellation.
-func (p *Player) rest(ctx context.Context, before, next time.Time) bool {
-	d := time.Duration(p.pace.Load())
+func (p *Player) wait(ctx context.Context, before, next time.Time) bool {
+	d := time.Duration(p.interval.Load())
 	if d == 0 {
-		d = min(next.Sub(before), longest)
+		d = min(next.Sub(before), maxPause)
 	}
 	if before.IsZero() {
 		d = 0
 	}
 	select {
-	case <-p.sought:
+	case <-p.seeks:
 		return false
 	default:
 	}
 	select {
 	case <-time.After(d):
 		return true
-	case <-p.sought:
+	case <-p.seeks:
 	case <-ctx.Done():
 	}
 	return false

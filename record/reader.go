@@ -20,20 +20,20 @@ import (
 )
 
 // OldPath returns the name that rotation gives a recording.
-func Old(path string) string { return path + ".old" }
+func OldPath(path string) string { return path + ".old" }
 
 // Reader reads a recording together with its rotated predecessor. Opening one reads only the heads of its parts.
 type Reader struct {
 	files []*os.File
-	parts []place
+	parts []partRef
 	unzip *zstd.Decoder
 	// Damage is why some of the file was skipped, or nil.
-	Cut error
+	Damage error
 }
 
-var errCut = errors.New("its last part is incomplete")
+var errTruncated = errors.New("its last part is incomplete")
 
-type place struct {
+type partRef struct {
 	head
 	at   int64
 	file *os.File
@@ -52,10 +52,10 @@ func Open(path string) (*Reader, error) {
 	}
 	if len(r.parts) == 0 {
 		r.Close()
-		if r.Cut == nil {
-			r.Cut = errors.New("it is empty")
+		if r.Damage == nil {
+			r.Damage = errors.New("it is empty")
 		}
-		return nil, fmt.Errorf("%s: %w", path, r.Cut)
+		return nil, fmt.Errorf("%s: %w", path, r.Damage)
 	}
 	return r, nil
 }
@@ -68,13 +68,13 @@ func (r *Reader) open(path string) error {
 	}
 	r.files = append(r.files, file)
 	parts, _, cut := scan(file)
-	r.Cut = cut
+	r.Damage = cut
 	// Right after a rotation, only the old file has parts.
-	if before, err := os.Open(Old(path)); err == nil {
+	if before, err := os.Open(OldPath(path)); err == nil {
 		r.files = append(r.files, before)
 		old, _, cut := scan(before)
 		if n := len(old); n > 0 && (len(parts) == 0 || !old[n-1].To.After(parts[0].From)) {
-			parts, r.Cut = append(old, parts...), cmp.Or(r.Cut, cut)
+			parts, r.Damage = append(old, parts...), cmp.Or(r.Damage, cut)
 		}
 	}
 	r.parts = parts
@@ -83,7 +83,7 @@ func (r *Reader) open(path string) error {
 
 // scan finds all complete parts, including those after damage. end is the offset after the last part, and cut the last
 // error found.
-func scan(file *os.File) (parts []place, end int64, cut error) {
+func scan(file *os.File) (parts []partRef, end int64, cut error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, 0, err
@@ -92,10 +92,10 @@ func scan(file *os.File) (parts []place, end int64, cut error) {
 	for next := int64(0); next < info.Size(); {
 		h, at, err := readHead(file, next)
 		if errors.Is(err, io.EOF) || err == nil && h.Size > info.Size()-at {
-			err = errCut
+			err = errTruncated
 		}
 		if err == nil {
-			parts, end, next, searched = append(parts, place{h, at, file}), at+h.Size, at+h.Size, at
+			parts, end, next, searched = append(parts, partRef{h, at, file}), at+h.Size, at+h.Size, at
 			continue
 		}
 		// Search from inside the previous part: its size field may be what is corrupt.
@@ -151,7 +151,7 @@ func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 			yield(nil, err)
 			return
 		}
-		slow, threads := map[string]*model.Slow{}, map[string]rows{}
+		slow, threads := map[string]*model.Slow{}, map[string]threadIndex{}
 		for row := range bytes.Lines(text) {
 			l := line{Snapshot: &model.Snapshot{}}
 			if err := json.Unmarshal(row, &l); err != nil {
@@ -165,10 +165,10 @@ func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 			l.Events = l.New
 			for _, n := range l.Nodes {
 				if n != nil && n.Sample != nil {
-					complete(&n.Sample.Slow, slow[n.ID])
+					restoreUnchanged(&n.Sample.Slow, slow[n.ID])
 					slow[n.ID] = &n.Sample.Slow
-					list := threads[n.ID].with(n.Sample.Processes.Rows, l.Same[n.ID])
-					n.Sample.Processes.Rows, threads[n.ID] = list, rowsOf(list)
+					list := threads[n.ID].decode(n.Sample.Processes.Rows, l.Same[n.ID])
+					n.Sample.Processes.Rows, threads[n.ID] = list, indexThreads(list)
 				}
 			}
 			if !yield(l.Snapshot, nil) {
@@ -179,7 +179,7 @@ func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 }
 
 // text returns the decompressed contents of a part.
-func (r *Reader) text(p *place) ([]byte, error) {
+func (r *Reader) text(p *partRef) ([]byte, error) {
 	packed := make([]byte, p.Size)
 	if _, err := p.file.ReadAt(packed, p.at); err != nil {
 		return nil, err
@@ -211,7 +211,7 @@ func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model
 
 // WithEvents yields the snapshots with new events after at, or with back before it, nearest first. It parses only the
 // parts that have events.
-func (r *Reader) Eventful(ctx context.Context, at time.Time, back bool, failed func(error)) iter.Seq[*model.Snapshot] {
+func (r *Reader) WithEvents(ctx context.Context, at time.Time, back bool, failed func(error)) iter.Seq[*model.Snapshot] {
 	step := 1
 	if back {
 		step = -1

@@ -68,7 +68,7 @@ func all(t *testing.T, path string) (out []*model.Snapshot, troubles int) {
 		return nil, 1
 	}
 	defer r.Close()
-	if r.Cut != nil {
+	if r.Damage != nil {
 		troubles++
 	}
 	for i := range r.Parts() {
@@ -128,7 +128,7 @@ func TestACrashCostsOnlyTheLastPartAndTheRecordingGoesOn(t *testing.T) {
 	}
 }
 
-func TestDamageIsSaidAndTheRestIsRead(t *testing.T) {
+func TestDamageIsReportedAndTheRestIsRead(t *testing.T) {
 	whole, err := os.ReadFile(inParts(t, 12, 4))
 	if err != nil {
 		t.Fatal(err)
@@ -209,7 +209,7 @@ func until(p *Player, second int) (first time.Time) {
 	return first
 }
 
-func TestAPlayerBeginsWhereItIsToldAndGoesWhereItIsSent(t *testing.T) {
+func TestAPlayerStartsAtATimeAndSeeks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := played(t, 90, false)
 		if first := until(p, 99); first.Before(recorded(90).At) {
@@ -231,7 +231,7 @@ func TestAPlayerBeginsWhereItIsToldAndGoesWhereItIsSent(t *testing.T) {
 	})
 }
 
-func TestALoopBeginsAnew(t *testing.T) {
+func TestALoopStartsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := played(t, 95, true)
 		until(p, 99)
@@ -241,9 +241,9 @@ func TestALoopBeginsAnew(t *testing.T) {
 	})
 }
 
-func TestTheFileBeforeIsPartOfTheRecording(t *testing.T) {
+func TestTheRotatedFileIsPartOfTheRecording(t *testing.T) {
 	path := written(t, 100)
-	if err := os.Rename(path, Old(path)); err != nil {
+	if err := os.Rename(path, OldPath(path)); err != nil {
 		t.Fatal(err)
 	}
 	w, err := Append(path)
@@ -301,10 +301,10 @@ func TestAPlayerLeavesOutWhatIsDamagedAndSaysSo(t *testing.T) {
 		defer stop()
 		go p.Run(ctx)
 		until(p, 199)
-		if err := p.Trouble(); err == nil || !strings.Contains(err.Error(), "damaged") {
+		if err := p.TakeError(); err == nil || !strings.Contains(err.Error(), "damaged") {
 			t.Errorf("it said %v", err)
 		}
-		if err := p.Trouble(); err != nil {
+		if err := p.TakeError(); err != nil {
 			t.Errorf("it said it twice: %v", err)
 		}
 	})
@@ -325,7 +325,7 @@ func TestRecordingsOfEachVersionAreRead(t *testing.T) {
 	}
 }
 
-func TestThreadsThatGoOnAsBeforeAreWrittenOnce(t *testing.T) {
+func TestUnchangedThreadsAreWrittenOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "shop.gtr")
 	w, err := Append(path)
 	if err != nil {

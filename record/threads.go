@@ -9,7 +9,7 @@ import (
 
 // threadDelta encodes a node's threads relative to the previous line. Unchanged threads, mostly sleeping ones, have no
 // row. The rows of the others omit user, host and database if those are the same.
-type same struct {
+type threadDelta struct {
 	Later  time.Duration `json:"later_ns"`         // added to the time of unchanged threads
 	Order  []int         `json:"order,omitempty"`  // triples: a count of rows, then the start and length of a run in the previous line
 	Nobody []uint64      `json:"nobody,omitempty"` // threads whose user and host became empty
@@ -18,20 +18,20 @@ type same struct {
 }
 
 // threadIndex holds a node's threads in one line.
-type rows struct {
+type threadIndex struct {
 	list []model.Process
 	at   map[uint64]int // index by thread ID
 }
 
-func rowsOf(list []model.Process) rows {
-	out := rows{list: list, at: make(map[uint64]int, len(list))}
+func indexThreads(list []model.Process) threadIndex {
+	out := threadIndex{list: list, at: make(map[uint64]int, len(list))}
 	for i := range list {
 		out.at[list[i].ID] = i
 	}
 	return out
 }
 
-func (r rows) thread(id uint64) *model.Process {
+func (r threadIndex) thread(id uint64) *model.Process {
 	if i, ok := r.at[id]; ok {
 		return &r.list[i]
 	}
@@ -39,7 +39,7 @@ func (r rows) thread(id uint64) *model.Process {
 }
 
 // elapsed returns how much a thread's time has grown, and whether nothing else has changed.
-func (r rows) later(p *model.Process) (time.Duration, bool) {
+func (r threadIndex) elapsed(p *model.Process) (time.Duration, bool) {
 	old := r.thread(p.ID)
 	if old == nil {
 		return 0, false
@@ -49,43 +49,43 @@ func (r rows) later(p *model.Process) (time.Duration, bool) {
 	return p.Time - old.Time, then == *p
 }
 
-func of(p, owner *model.Process) { p.User, p.Host, p.DB = owner.User, owner.Host, owner.DB }
+func copyOwner(p, owner *model.Process) { p.User, p.Host, p.DB = owner.User, owner.Host, owner.DB }
 
 // encode returns the changed rows of list and the delta against r. The delta is nil if r is empty.
-func (r rows) without(list []model.Process) ([]model.Process, *same) {
+func (r threadIndex) encode(list []model.Process) ([]model.Process, *threadDelta) {
 	if len(r.list) == 0 {
 		return list, nil
 	}
 	spans, most := map[time.Duration]int{}, time.Duration(0)
 	for i := range list {
-		if d, ok := r.later(&list[i]); ok {
+		if d, ok := r.elapsed(&list[i]); ok {
 			if spans[d]++; spans[d] > spans[most] {
 				most = d
 			}
 		}
 	}
-	left, s := []model.Process{}, &same{Later: most}
+	left, s := []model.Process{}, &threadDelta{Later: most}
 	for i := range list {
 		p := list[i]
-		if d, ok := r.later(&p); ok && d == most {
-			s.goesOn(r.at[p.ID])
+		if d, ok := r.elapsed(&p); ok && d == most {
+			s.addUnchanged(r.at[p.ID])
 			continue
 		}
 		if old := r.thread(p.ID); old != nil {
 			if p.User == old.User && p.Host == old.Host && p.DB == old.DB {
-				of(&p, &model.Process{})
+				copyOwner(&p, &model.Process{})
 			} else if p.User == "" && p.Host == "" {
 				s.Nobody = append(s.Nobody, p.ID)
 			}
 		}
-		s.hasRow()
+		s.addRow()
 		left = append(left, p)
 	}
 	return left, s
 }
 
 // addUnchanged appends the thread at an index of the previous line to Order.
-func (s *same) goesOn(at int) {
+func (s *threadDelta) addUnchanged(at int) {
 	if n := len(s.Order); n%3 == 0 && n > 0 && s.Order[n-2]+s.Order[n-1] == at {
 		s.Order[n-1]++
 		return
@@ -97,7 +97,7 @@ func (s *same) goesOn(at int) {
 }
 
 // addRow appends the next row to Order.
-func (s *same) hasRow() {
+func (s *threadDelta) addRow() {
 	if len(s.Order)%3 == 0 {
 		s.Order = append(s.Order, 0)
 	}
@@ -105,7 +105,7 @@ func (s *same) hasRow() {
 }
 
 // decode reverses encode.
-func (r rows) with(left []model.Process, s *same) []model.Process {
+func (r threadIndex) decode(left []model.Process, s *threadDelta) []model.Process {
 	if s == nil {
 		return left
 	}
@@ -116,7 +116,7 @@ func (r rows) with(left []model.Process, s *same) []model.Process {
 		}
 		p := left[0]
 		if old := r.thread(p.ID); old != nil && p.User == "" && p.Host == "" && !slices.Contains(s.Nobody, p.ID) {
-			of(&p, old)
+			copyOwner(&p, old)
 		}
 		out, left = append(out, p), left[1:]
 	}
@@ -143,7 +143,7 @@ func (r rows) with(left []model.Process, s *same) []model.Process {
 }
 
 // part returns the run {start, length}, or nil if it is out of range.
-func (r rows) part(at []int) []model.Process {
+func (r threadIndex) part(at []int) []model.Process {
 	if len(at) < 2 || at[0] < 0 || at[1] < 0 || at[1] > len(r.list)-at[0] {
 		return nil
 	}

@@ -16,8 +16,8 @@ import (
 
 // Limits of a part. A crash loses what has not been flushed to one.
 const (
-	mostLines = 64
-	partSpan  = time.Minute
+	maxPartLines = 64
+	partSpan     = time.Minute
 )
 
 var errLocked = errors.New("another galeratop is writing it")
@@ -28,10 +28,10 @@ type Writer struct {
 	zip   *zstd.Encoder
 	text  bytes.Buffer
 	head  head
-	slow  map[string]model.Slow // as last written in this part
-	rows  map[string]rows       // likewise
-	event uint64                // number of the last event written
-	begun time.Time             // when the first snapshot in the file was taken
+	slow  map[string]model.Slow  // as last written in this part
+	rows  map[string]threadIndex // likewise
+	event uint64                 // number of the last event written
+	begun time.Time              // when the first snapshot in the file was taken
 }
 
 // Append opens or creates a recording and locks it against other writers. It removes a final part that a crash
@@ -49,7 +49,7 @@ func Append(path string) (*Writer, error) {
 	if _, unread := errors.AsType[*os.PathError](cut); unread || errors.Is(cut, errNewer) {
 		return fail(fmt.Errorf("%s was left unchanged: %w", path, cut))
 	}
-	if info, err := file.Stat(); err != nil || info.Size() > 0 && (!beginsAsRecording(file) || len(parts) == 0 && !errors.Is(cut, errCut)) {
+	if info, err := file.Stat(); err != nil || info.Size() > 0 && (!beginsAsRecording(file) || len(parts) == 0 && !errors.Is(cut, errTruncated)) {
 		return fail(fmt.Errorf("%s is not a recording, and was left unchanged", path))
 	}
 	if err := file.Truncate(end); err != nil {
@@ -76,9 +76,9 @@ func (w *Writer) Add(s *model.Snapshot) error {
 		w.begun = s.At
 	}
 	if w.head.Lines == 0 {
-		w.head, w.slow, w.rows = head{Version: formatVersion, From: s.At}, map[string]model.Slow{}, map[string]rows{}
+		w.head, w.slow, w.rows = head{Version: formatVersion, From: s.At}, map[string]model.Slow{}, map[string]threadIndex{}
 	}
-	l := w.lean(s)
+	l := w.deltaLine(s)
 	for _, e := range s.Events {
 		if e.Number > w.event {
 			l.New, w.event = append(l.New, e), e.Number
@@ -88,15 +88,15 @@ func (w *Writer) Add(s *model.Snapshot) error {
 		return err
 	}
 	w.head.To = s.At
-	if w.head.Lines++; w.head.Lines >= mostLines || s.At.Sub(w.head.From) >= partSpan {
+	if w.head.Lines++; w.head.Lines >= maxPartLines || s.At.Sub(w.head.From) >= partSpan {
 		return w.Flush()
 	}
 	return nil
 }
 
 // deltaLine returns s without what earlier lines of the part already contain.
-func (w *Writer) lean(s *model.Snapshot) line {
-	out, threads := *s, map[string]*same{}
+func (w *Writer) deltaLine(s *model.Snapshot) line {
+	out, threads := *s, map[string]*threadDelta{}
 	out.Nodes = make([]*model.Node, len(s.Nodes))
 	for i, n := range s.Nodes {
 		out.Nodes[i] = n
@@ -104,13 +104,13 @@ func (w *Writer) lean(s *model.Snapshot) line {
 			continue
 		}
 		node, sample := *n, *n.Sample
-		sample.Slow = lean(n.Sample.Slow, w.slow[n.ID])
+		sample.Slow = dropUnchanged(n.Sample.Slow, w.slow[n.ID])
 		w.slow[n.ID] = n.Sample.Slow
-		left, as := w.rows[n.ID].without(n.Sample.Processes.Rows)
+		left, as := w.rows[n.ID].encode(n.Sample.Processes.Rows)
 		if sample.Processes.Rows = left; as != nil {
 			threads[n.ID] = as
 		}
-		w.rows[n.ID] = rowsOf(n.Sample.Processes.Rows)
+		w.rows[n.ID] = indexThreads(n.Sample.Processes.Rows)
 		node.Sample, out.Nodes[i] = &sample, &node
 	}
 	return line{Snapshot: &out, Same: threads}
@@ -150,7 +150,7 @@ func (w *Writer) Rotate() error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	if err := os.Rename(path, Old(path)); err != nil {
+	if err := os.Rename(path, OldPath(path)); err != nil {
 		return err
 	}
 	next, err := Append(path)

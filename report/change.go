@@ -56,11 +56,11 @@ func (r *Report) Compare(with *Report) {
 		}
 	}
 	for i := range old {
-		if !now[Key(&old[i])] && r.looked(&old[i]) {
+		if !now[Key(&old[i])] && r.rechecked(&old[i]) {
 			c.Gone = append(c.Gone, old[i])
 		}
 	}
-	was, is := common(with.Checked.Sizes, r.Checked.Sizes)
+	was, is := commonSchemas(with.Checked.Sizes, r.Checked.Sizes)
 	c.Growth = growth(was, is)
 	c.Trends = trends(with.Checked.Queries, r.Checked.Queries)
 	r.Since = c
@@ -69,7 +69,7 @@ func (r *Report) Compare(with *Report) {
 			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{changeKinds[0].ID},
 		})
 	}
-	r.Checked.Findings = append(r.Checked.Findings, r.fills(with.At, total(is)-total(was))...)
+	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)
 }
 
 // schemaOf returns the schema part of a qualified name.
@@ -79,7 +79,7 @@ func schemaOf(name string) string {
 }
 
 // rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
-func (r *Report) looked(f *model.Finding) bool {
+func (r *Report) rechecked(f *model.Finding) bool {
 	if !slices.Contains(check.IDs(schema.Checks), f.Rule) {
 		return NameOf(f.Rule) == "" || r.ran(f.Rule)
 	}
@@ -88,7 +88,7 @@ func (r *Report) looked(f *model.Finding) bool {
 
 // commonSchemas keeps the tables of schemas that both reports read, so that a skipped schema is not mistaken for
 // growth.
-func common(before, now []Size) (was, is []Size) {
+func commonSchemas(before, now []Size) (was, is []Size) {
 	in := func(sizes []Size) map[string]bool {
 		out := map[string]bool{}
 		for _, s := range sizes {
@@ -107,10 +107,10 @@ var changeKinds = []check.Kind{{
 	Why: "A server without free space hangs or stops, and a hung one stops the whole cluster.",
 }}
 
-const near = 90 * 24 * time.Hour
+const diskForecastHorizon = 90 * 24 * time.Hour
 
 // forecastDisks finds disks that will fill up if the tables keep growing as they have since the earlier report.
-func (r *Report) fills(since time.Time, grown int64) []model.Finding {
+func (r *Report) forecastDisks(since time.Time, grown int64) []model.Finding {
 	span := r.At.Sub(since)
 	if span < 24*time.Hour || grown <= 0 {
 		return nil
@@ -119,7 +119,7 @@ func (r *Report) fills(since time.Time, grown int64) []model.Finding {
 	k := &changeKinds[0]
 	for _, f := range r.Checked.Free {
 		left := float64(f.Bytes) / float64(grown) * float64(span) // may overflow a Duration
-		if left > float64(near) {
+		if left > float64(diskForecastHorizon) {
 			continue
 		}
 		out = append(out, model.Finding{
@@ -142,7 +142,7 @@ func total(sizes []Size) (sum int64) {
 	return sum
 }
 
-const mostGrowth = 20
+const maxGrowthTables = 20
 
 func growth(before, now []Size) []Growth {
 	was := make(map[string]int64, len(before))
@@ -156,5 +156,5 @@ func growth(before, now []Size) []Growth {
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Growth) int { return cmp.Compare(b.Bytes, a.Bytes) })
-	return out[:min(len(out), mostGrowth)]
+	return out[:min(len(out), maxGrowthTables)]
 }

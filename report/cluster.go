@@ -37,7 +37,7 @@ func topology(s *model.Snapshot) (out []string) {
 			case !n.Up():
 				state = "no answer"
 			case l.Running():
-				state = l.Lag().Word() + " s behind"
+				state = l.Lag().Text() + " s behind"
 			}
 			out = append(out, n.Name+" replicates from "+s.SourceName(&l)+": "+state)
 		}

@@ -43,7 +43,7 @@ func (r *Report) ran(id string) bool {
 }
 
 // NotFoundLabel returns the label for the list of checks that found nothing.
-func (r *Report) Absence() string {
+func (r *Report) NotFoundLabel() string {
 	if slices.ContainsFunc(r.Checked.Gaps, func(g Gap) bool { return len(g.Checks) == 0 }) {
 		return "Not found in the part that was read"
 	}
@@ -60,7 +60,7 @@ func (r *Report) Groups() (groups []Group, fine []string) {
 	for _, c := range kinds {
 		items := by[c.ID]
 		if len(items) == 0 {
-			if (r.Checked.Cluster || !c.Group) && r.ran(c.ID) {
+			if (r.Checked.Cluster || !c.ClusterOnly) && r.ran(c.ID) {
 				fine = append(fine, strings.ToLower(c.Name[:1])+c.Name[1:])
 			}
 			continue
@@ -76,7 +76,7 @@ func (r *Report) Groups() (groups []Group, fine []string) {
 }
 
 // ClusterItems returns the findings of the diagnosis rules.
-func (r *Report) Now() []Item {
+func (r *Report) ClusterItems() []Item {
 	mark := r.marks()
 	out := make([]Item, len(r.Findings))
 	for i, f := range r.Findings {

@@ -34,7 +34,7 @@ func (r *Report) HTML(out io.Writer) error {
 			h.Header(h.H1(g.Text(title)), h.P(h.Time(h.DateTime(r.At.Format(time.RFC3339)), dim(at)))),
 			h.Main(
 				r.htmlVerdict(),
-				g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.Now(), htmlFinding))),
+				g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.ClusterItems(), htmlFinding))),
 				r.htmlChecks(),
 				g.Iff(len(r.Checked.Figures) > 0, r.htmlCapacity),
 				g.Iff(len(r.Checked.Sizes) > 0, r.htmlSizes),
@@ -81,7 +81,7 @@ func (r *Report) htmlChecks() g.Node {
 	default:
 		found = h.P(g.Text("Nothing could be checked."))
 	}
-	return section("Schemas and servers", found, g.If(len(fine) > 0, h.P(dim(r.Absence()+": "+strings.Join(fine, "; ")+"."))))
+	return section("Schemas and servers", found, g.If(len(fine) > 0, h.P(dim(r.NotFoundLabel()+": "+strings.Join(fine, "; ")+"."))))
 }
 
 func htmlGroup(kind Group) g.Node {
@@ -129,7 +129,7 @@ func (r *Report) htmlSince() g.Node {
 			g.Map(c.Growth, func(t Growth) g.Node {
 				return h.Li(g.Textf("%s grew by %s to %s", t.Table, phrase.Bytes(t.Bytes), phrase.Bytes(t.Now)))
 			}),
-			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Words()+": "), literal(t.Text)) })),
+			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Summary()+": "), literal(t.Text)) })),
 		g.If(len(c.Incidents) > 0, g.Group{
 			h.P(g.Text("Recorded incidents"), g.If(c.Earlier > 0, g.Textf(", after %d earlier ones", c.Earlier)), g.Text(":")),
 			h.Ul(g.Map(c.Incidents, func(e model.Event) g.Node {

@@ -22,7 +22,7 @@ func (r *Report) Markdown(out io.Writer) error {
 		row(&b, n.Name, n.Version, n.State, phrase.Roughly(n.Uptime))
 	}
 	bullets(&b, r.Topology)
-	if now := r.Now(); len(now) > 0 {
+	if now := r.ClusterItems(); len(now) > 0 {
 		b.WriteString("\n## The cluster\n")
 		for i := range now {
 			now[i].markdown(&b, "###")
@@ -34,11 +34,11 @@ func (r *Report) Markdown(out io.Writer) error {
 		g := &groups[i]
 		fmt.Fprintf(&b, "\n### %s (%d)\n\n%s\n\n| level | what | proof | to do | statement | cost |\n|---|---|---|---|---|---|\n", g.Name, len(g.Items), g.Why)
 		for _, item := range g.Items {
-			row(&b, strings.TrimSpace(item.Level.String()+" "+item.Mark), item.Title, proof(&item.Finding), strings.Join(item.Do, " "), code(item.SQL), item.Cost)
+			row(&b, strings.TrimSpace(item.Level.String()+" "+item.Mark), item.Title, evidenceText(&item.Finding), strings.Join(item.Do, " "), code(item.SQL), item.Cost)
 		}
 	}
 	if len(fine) > 0 {
-		fmt.Fprintf(&b, "\n%s: %s.\n", r.Absence(), strings.Join(fine, "; "))
+		fmt.Fprintf(&b, "\n%s: %s.\n", r.NotFoundLabel(), strings.Join(fine, "; "))
 	}
 	r.capacity(&b)
 	if sizes := r.Largest(largest); len(sizes) > 0 {
@@ -89,7 +89,7 @@ func (r *Report) since(b *strings.Builder) {
 		fmt.Fprintf(b, "- %s grew by %s to %s\n", cell(g.Table), phrase.Bytes(g.Bytes), phrase.Bytes(g.Now))
 	}
 	for _, t := range r.Since.Trends {
-		fmt.Fprintf(b, "- %s: %s\n", t.Words(), code(t.Text))
+		fmt.Fprintf(b, "- %s: %s\n", t.Summary(), code(t.Text))
 	}
 	if r.Since.Earlier > 0 {
 		fmt.Fprintf(b, "- %d incidents before these\n", r.Since.Earlier)
@@ -122,7 +122,7 @@ func bullets(b *strings.Builder, lines []string) {
 	}
 }
 
-func proof(f *model.Finding) string {
+func evidenceText(f *model.Finding) string {
 	out := make([]string, len(f.Evidence))
 	for i, e := range f.Evidence {
 		out[i] = strings.TrimSpace(e.Node+" "+e.Variable) + ": " + e.Value

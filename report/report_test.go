@@ -116,7 +116,7 @@ func TestNamesFromServersStayTextInEachForm(t *testing.T) {
 	}
 }
 
-func TestTheDayOnWhichADiskIsFullIsReckonedFromTwoReports(t *testing.T) {
+func TestTwoReportsForecastWhenADiskIsFull(t *testing.T) {
 	before, now := reported(), reported()
 	before.At = now.At.AddDate(0, 0, -10)
 	before.Checked.Sizes, now.Checked.Sizes = []Size{{Table: "shop.a", Bytes: 10 << 30}}, []Size{{Table: "shop.a", Bytes: 20 << 30}, {Table: "other.a", Bytes: 1 << 40}}
@@ -130,7 +130,7 @@ func TestTheDayOnWhichADiskIsFullIsReckonedFromTwoReports(t *testing.T) {
 func TestADiskThatLastsForCenturiesDoesNotFill(t *testing.T) {
 	r := reported()
 	r.Checked.Free = []Free{{Node: "db1", Bytes: 500 << 30}}
-	if found := r.fills(r.At.AddDate(0, -1, 0), 100<<20); len(found) > 0 {
+	if found := r.forecastDisks(r.At.AddDate(0, -1, 0), 100<<20); len(found) > 0 {
 		t.Error(found[0].Title)
 	}
 }

@@ -17,7 +17,7 @@ type Trend struct {
 }
 
 // Summary describes the change.
-func (t Trend) Words() string {
+func (t Trend) Summary() string {
 	if t.Before == 0 {
 		return "new among the costliest, " + phrase.Millis(t.Now.Seconds()) + " a call"
 	}
@@ -44,14 +44,14 @@ func trends(before, now []servers.Query) (out []Trend) {
 	return out
 }
 
-const mostIncidents = 100
+const maxIncidents = 100
 
 // AddIncident adds a recorded event if it is a warning or critical finding.
-func (c *Change) Saw(e model.Event) {
+func (c *Change) AddIncident(e model.Event) {
 	if e.Kind != model.EventFinding || e.Level < model.LevelWarning {
 		return
 	}
-	if c.Incidents = append(c.Incidents, e); len(c.Incidents) > mostIncidents {
+	if c.Incidents = append(c.Incidents, e); len(c.Incidents) > maxIncidents {
 		c.Incidents, c.Earlier = c.Incidents[1:], c.Earlier+1
 	}
 }

@@ -11,10 +11,10 @@ type ConfigClass int
 
 // The classes.
 const (
-	ConfigFree  ConfigClass = iota // may differ, but worth showing
-	ConfigEqual                    // must be equal
-	ConfigOwn                      // must differ
-	ConfigLocal                    // naturally differs: paths, addresses, positions
+	ConfigFree   ConfigClass = iota // may differ, but worth showing
+	ConfigEqual                     // must be equal
+	ConfigUnique                    // must differ
+	ConfigLocal                     // naturally differs: paths, addresses, positions
 )
 
 // String describes the class.
@@ -23,7 +23,7 @@ func (c ConfigClass) String() string {
 }
 
 // mustMatch maps settings that must be equal, beyond those in Equal, to the consequence of a mismatch.
-var alike = map[string]string{
+var mustMatch = map[string]string{
 	"wsrep_cluster_name":              "The group refuses a node with a different name.",
 	"binlog_format":                   "A node that does not write row events makes the data diverge.",
 	"innodb_autoinc_lock_mode":        "Appliers deadlock on a node with a different mode.",
@@ -48,7 +48,7 @@ var alike = map[string]string{
 }
 
 // mustDiffer maps settings that must be unique to the consequence of a duplicate.
-var own = map[string]string{
+var mustDiffer = map[string]string{
 	"wsrep_node_name":             "Donors are chosen by name, and logs become ambiguous.",
 	"wsrep_node_address":          "State transfers go to another node.",
 	"wsrep_node_incoming_address": "Clients and monitoring get the wrong address.",
@@ -56,7 +56,7 @@ var own = map[string]string{
 }
 
 // perNode lists settings that naturally differ. A trailing * matches a prefix.
-var local = []string{
+var perNode = []string{
 	"hostname", "pid_file", "datadir", "socket", "server_uid", "server_uuid", "bind_address", "port", "report_host", "report_port",
 	"general_log_file", "slow_query_log_file", "log_error", "log_bin_basename", "log_bin_index", "relay_log*", "tmpdir", "slave_load_tmpdir",
 	"replica_load_tmpdir", "gtid_*", "wsrep_start_position", "wsrep_sst_receive_address", "wsrep_data_home_dir", "wsrep_status_file",
@@ -70,10 +70,10 @@ var local = []string{
 
 // ClassOf returns the class of a variable or provider option, and why it matters.
 func ClassOf(name string) (class ConfigClass, why string) {
-	if why, ok := own[name]; ok {
-		return ConfigOwn, why
+	if why, ok := mustDiffer[name]; ok {
+		return ConfigUnique, why
 	}
-	if why, ok := alike[name]; ok {
+	if why, ok := mustMatch[name]; ok {
 		return ConfigEqual, why
 	}
 	for i := range Equal {
@@ -81,7 +81,7 @@ func ClassOf(name string) (class ConfigClass, why string) {
 			return ConfigEqual, Equal[i].Why
 		}
 	}
-	for _, pattern := range local {
+	for _, pattern := range perNode {
 		if begin, some := strings.CutSuffix(pattern, "*"); pattern == name || some && strings.HasPrefix(name, begin) {
 			return ConfigLocal, ""
 		}

@@ -31,11 +31,11 @@ type FileSetting struct {
 // DriftOf compares a running value with the option files, or with the default if they do not set it.
 func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 	if !file.Read {
-		return untold(name, a)
+		return driftWithoutFiles(name, a)
 	}
 	if file.Set {
 		switch {
-		case SameMeaning(name, a.Value, file.Value):
+		case Equivalent(name, a.Value, file.Value):
 			return DriftNone
 		case a.Origin == model.OriginRuntime:
 			return DriftLost
@@ -57,23 +57,23 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 		}
 		return DriftNext
 	case model.OriginUnknown:
-		return unset(name, a)
+		return driftWithoutOrigin(name, a)
 	}
 	return DriftNone
 }
 
 // driftWithoutOrigin handles settings that are not in the files and have no reported origin, such as provider options.
-func unset(name string, a *model.Assignment) Drift {
+func driftWithoutOrigin(name string, a *model.Assignment) Drift {
 	switch {
 	case a.Default == "":
 		return DriftUnknown
-	case SameMeaning(name, a.Value, a.Default):
+	case Equivalent(name, a.Value, a.Default):
 		return DriftNone
 	}
 	return DriftLost
 }
 
-func untold(name string, a *model.Assignment) Drift {
+func driftWithoutFiles(name string, a *model.Assignment) Drift {
 	if a.Origin == model.OriginRuntime && !isDefault(name, a) {
 		return DriftMaybe
 	}
@@ -81,7 +81,7 @@ func untold(name string, a *model.Assignment) Drift {
 }
 
 func isDefault(name string, a *model.Assignment) bool {
-	return a.Default != "" && SameMeaning(name, a.Value, a.Default)
+	return a.Default != "" && Equivalent(name, a.Value, a.Default)
 }
 
 var driftWords = [...]string{

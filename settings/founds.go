@@ -5,7 +5,7 @@ import "strings"
 // IsBootstrapAddress reports whether a wsrep_cluster_address bootstraps a cluster instead of joining one. Galera checks
 // only whether the first member is empty or 0.0.0.0. Templates that join names with commas produce gcomm://,db1,db2
 // when the first is missing.
-func FoundsAlone(address string) bool {
+func IsBootstrapAddress(address string) bool {
 	hosts, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(address)), "gcomm://")
 	if end := strings.IndexAny(hosts, "/?#"); end >= 0 {
 		hosts = hosts[:end]

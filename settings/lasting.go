@@ -8,7 +8,7 @@ import (
 
 // Snippets holds the config lines that persist a setting across restarts. They are only displayed, since configuration
 // management owns the files.
-type Lasting struct {
+type Snippets struct {
 	OptionFile []string // including the section header
 	Hiera      []string // YAML for the module puppetlabs-mysql
 	Ansible    []string // YAML for a role that writes the section [mysqld] from variables
@@ -21,8 +21,8 @@ const providerOptionsName = "wsrep_provider_options"
 
 // SnippetsFor returns the lines that set a variable or provider option (a name with a dot). written holds the current
 // option file values, or nil if unread; other provider options and the file's name for the setting are preserved.
-func LastingOf(name, value string, written map[string]string) Lasting {
-	var out Lasting
+func SnippetsFor(name, value string, written map[string]string) Snippets {
+	var out Snippets
 	key := name
 	if strings.Contains(name, ".") {
 		key, out.Partial = providerOptionsName, written == nil

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestASettingLastsByALineInTheOptionFileHieraOrAnsible(t *testing.T) {
+func TestSnippetsForOptionFileHieraAndAnsible(t *testing.T) {
 	for _, c := range []struct {
 		name, value string
 		written     map[string]string
@@ -36,8 +36,8 @@ func TestASettingLastsByALineInTheOptionFileHieraOrAnsible(t *testing.T) {
 		{"gcs.fc_limit", "100", map[string]string{}, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'", false},
 		{"gcs.fc_limit", "100", nil, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'", true},
 	} {
-		got := LastingOf(c.name, c.value, c.written)
-		want := Lasting{
+		got := SnippetsFor(c.name, c.value, c.written)
+		want := Snippets{
 			OptionFile: []string{"[mysqld]", c.file}, Hiera: []string{"mysql::server::override_options:", "  mysqld:", "    " + c.yaml},
 			Ansible: []string{"mysqld:", "  " + c.yaml}, Partial: c.partial,
 		}

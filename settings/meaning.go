@@ -11,15 +11,15 @@ import (
 
 // Equivalent reports whether two values mean the same to a server: PT5S is 5 s, 64M is 67108864, ON is 1, and lists of
 // modes or members are unordered.
-func SameMeaning(name, a, b string) bool {
+func Equivalent(name, a, b string) bool {
 	if a == b {
 		return true
 	}
-	return Meaning(name, a) == Meaning(name, b)
+	return Normalize(name, a) == Normalize(name, b)
 }
 
 // Normalize returns the canonical form of a value.
-func Meaning(name, value string) string {
+func Normalize(name, value string) string {
 	value = strings.TrimSpace(value)
 	switch {
 	case orderless[name]:

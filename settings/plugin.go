@@ -17,7 +17,7 @@ func OptionOfPlugin(variable string) (option string, ok bool) {
 }
 
 // IsDurationOption reports whether a provider option is a duration.
-func OptionLasts(option string) bool {
+func IsDurationOption(option string) bool {
 	_, ok := ParsePeriod(ProviderDefaults[option])
 	return ok
 }
@@ -25,7 +25,7 @@ func OptionLasts(option string) bool {
 // ExpandProviderOptions gives each provider option its own row, named the same on all servers. With the provider plugin
 // (MariaDB 11.4 and later) each is also a variable with a different spelling, and wsrep_provider_options keeps its
 // startup value.
-func FoldProvider(rows map[string]model.Assignment) {
+func ExpandProviderOptions(rows map[string]model.Assignment) {
 	whole := rows[providerOptionsName].Value
 	delete(rows, providerOptionsName)
 	for name, value := range model.ProviderOptions(whole) {

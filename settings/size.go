@@ -15,7 +15,7 @@ var sizes = regexp.MustCompile(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_pack
 
 // FormatSize abbreviates a byte-valued setting: 128M for 134217728, or 2G-1 for limits one byte short. Other values are
 // returned unchanged.
-func Written(name, value string) string {
+func FormatSize(name, value string) string {
 	n, err := strconv.ParseInt(value, 10, 64)
 	unit, less := "", ""
 	if err == nil && (n+1)%(1<<20) == 0 {
@@ -34,7 +34,7 @@ func Written(name, value string) string {
 }
 
 // MissingItems returns the items of whole that part lacks, or "" if part is not a subset.
-func Lacks(name, whole, part string) string {
+func MissingItems(name, whole, part string) string {
 	if !orderless[name] {
 		return ""
 	}
@@ -46,7 +46,7 @@ func Lacks(name, whole, part string) string {
 }
 
 // TrimCommon drops the items that all lists share, so their differences stand out.
-func Apart(name string, values []string) []string {
+func TrimCommon(name string, values []string) []string {
 	if !orderless[name] || strings.Contains(name, "address") || len(values) < 2 {
 		return values
 	}

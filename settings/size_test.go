@@ -19,7 +19,7 @@ func TestSizesAreWrittenAsPeopleWriteThem(t *testing.T) {
 		{"table_open_cache", "2048", "2048"},
 		{"sort_buffer_size", "0", "0"},
 	} {
-		if got := Written(c[0], c[1]); got != c[2] {
+		if got := FormatSize(c[0], c[1]); got != c[2] {
 			t.Errorf("%s = %s is written %s, not %s", c[0], c[1], got, c[2])
 		}
 	}
@@ -27,21 +27,21 @@ func TestSizesAreWrittenAsPeopleWriteThem(t *testing.T) {
 
 func TestAListThatIsPartOfAnotherLacksTheRest(t *testing.T) {
 	for _, c := range [][3]string{{"STRICT,ANSI,PIPES", "ANSI", "STRICT,PIPES"}, {"STRICT", "", "STRICT"}, {"STRICT,ANSI", "ANSI,PIPES", ""}} {
-		if got := Lacks("sql_mode", c[0], c[1]); got != c[2] {
+		if got := MissingItems("sql_mode", c[0], c[1]); got != c[2] {
 			t.Errorf("%q lacks %q of %q", c[1], got, c[0])
 		}
 	}
-	if got := Lacks("wsrep_node_name", "a,b", "a"); got != "" {
+	if got := MissingItems("wsrep_node_name", "a,b", "a"); got != "" {
 		t.Errorf("a name is no list: %q", got)
 	}
 }
 
 func TestListsThatDifferAreShownWithoutWhatTheyHaveInCommon(t *testing.T) {
-	got := Apart("sql_mode", []string{"NO_ENGINE,STRICT,ANSI", "ANSI,NO_ENGINE", "NO_ENGINE,ANSI,PIPES"})
+	got := TrimCommon("sql_mode", []string{"NO_ENGINE,STRICT,ANSI", "ANSI,NO_ENGINE", "NO_ENGINE,ANSI,PIPES"})
 	if want := []string{"…STRICT", "ANSI,NO_ENGINE", "…PIPES"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
-	if got := Apart("max_connections", []string{"1", "2"}); got[0] != "1" || got[1] != "2" {
+	if got := TrimCommon("max_connections", []string{"1", "2"}); got[0] != "1" || got[1] != "2" {
 		t.Errorf("%q", got)
 	}
 }

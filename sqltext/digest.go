@@ -32,7 +32,7 @@ var tableCollector = sqllexer.NewNormalizer(sqllexer.WithCollectTables(true))
 
 // StatementTables returns the tables that a statement names, sorted. Some may be missing if it is truncated.
 func StatementTables(sql string) []string {
-	text, _ := beginning(sql)
+	text, _ := truncate(sql)
 	_, about, err := tableCollector.Normalize(spaced(text), mysqlDialect)
 	if err != nil || about == nil {
 		return nil
@@ -49,7 +49,7 @@ func StatementTables(sql string) []string {
 }
 
 // truncate returns the part of a statement that is normalised, and whether there was more.
-func beginning(sql string) (text string, cut bool) {
+func truncate(sql string) (text string, cut bool) {
 	text = strings.TrimRight(sql, " \t\r\n")
 	for _, mark := range []string{"…", "..."} {
 		if rest, ok := strings.CutSuffix(text, mark); ok {
@@ -59,7 +59,7 @@ func beginning(sql string) (text string, cut bool) {
 	if len(text) >= DigestLimit {
 		text, cut = text[:DigestLimit], true
 	}
-	if !model.Plain(text) {
+	if !model.IsPrintableASCII(text) {
 		text = strings.ToValidUTF8(text, "")
 		text = strings.ReplaceAll(text, "\x00", " ") // the lexer treats NUL as the end
 	}

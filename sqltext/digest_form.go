@@ -10,7 +10,7 @@ import (
 var mysqlDialect = sqllexer.WithDBMS(sqllexer.DBMSMySQL)
 
 // token is one token of a normal form.
-type mark struct {
+type token struct {
 	text  string
 	value bool // an operand: a sign after it is an operator
 }
@@ -19,8 +19,8 @@ type mark struct {
 const placeholder = "?"
 
 // normaliser builds a normal form token by token.
-type former struct {
-	out    []mark
+type normaliser struct {
+	out    []token
 	open   []int    // positions of the open parentheses
 	rows   [][2]int // per depth, the start and end of the last closed parenthesis
 	glued  bool     // no white space since the last token
@@ -34,12 +34,12 @@ func normalForm(sql string) (form string) {
 			form = "unreadable statement"
 		}
 	}()
-	text, cut := beginning(sql)
-	if whole(sql) && !closes(text, 0, true) && closes(text, 0, false) {
+	text, cut := truncate(sql)
+	if complete(sql) && !balanced(text, 0, true) && balanced(text, 0, false) {
 		// It parses only under NO_BACKSLASH_ESCAPES, which the lexer does not support.
 		text = strings.ReplaceAll(text, `\`, " ")
 	}
-	f := former{out: make([]mark, 0, 64)}
+	f := normaliser{out: make([]token, 0, 64)}
 	f.read(text)
 	if len(f.out) == 0 {
 		if at := afterComment(text); at > 0 {
@@ -69,7 +69,7 @@ func afterComment(text string) int {
 }
 
 // read tokenises text. The loop is bounded in case the lexer makes no progress.
-func (f *former) read(text string) {
+func (f *normaliser) read(text string) {
 	text = spaced(text)
 	lexer := sqllexer.New(text, mysqlDialect)
 	for range len(text) + 1 {
@@ -101,7 +101,7 @@ func spaced(text string) string {
 			b.WriteByte(c)
 			continue
 		}
-		end := plainQuote(text, i, c != '`')
+		end := quoteEnd(text, i, c != '`')
 		if end < 0 {
 			end = len(text)
 		}
@@ -111,7 +111,7 @@ func spaced(text string) string {
 	return b.String()
 }
 
-func (f *former) take(t *sqllexer.Token) {
+func (f *normaliser) take(t *sqllexer.Token) {
 	glued, number := f.glued, f.number
 	f.glued, f.number = true, false
 	switch t.Type {
@@ -143,24 +143,24 @@ func (f *former) take(t *sqllexer.Token) {
 		}
 		f.name(t.Value)
 	case sqllexer.COMMAND, sqllexer.KEYWORD, sqllexer.ALIAS_INDICATOR, sqllexer.CTE_INDICATOR, sqllexer.PROC_INDICATOR:
-		f.put(spelt(spellings, t.Value), false)
+		f.put(canonical(spellings, t.Value), false)
 	default:
-		f.put(spelt(spellings, t.Value), t.Type != sqllexer.UNKNOWN)
+		f.put(canonical(spellings, t.Value), t.Type != sqllexer.UNKNOWN)
 	}
 }
 
-func (f *former) put(text string, value bool) { f.out = append(f.out, mark{text, value}) }
+func (f *normaliser) put(text string, value bool) { f.out = append(f.out, token{text, value}) }
 
 // last returns the i-th token from the end, or an empty one.
-func (f *former) last(i int) mark {
+func (f *normaliser) last(i int) token {
 	if len(f.out) <= i {
-		return mark{}
+		return token{}
 	}
 	return f.out[len(f.out)-1-i]
 }
 
 // name adds an identifier without unnecessary quotes.
-func (f *former) name(text string) {
+func (f *normaliser) name(text string) {
 	text = strings.ToLower(text)
 	if strings.IndexByte(text, '`') >= 0 && !strings.ContainsAny(text, " ()") {
 		text = strings.ReplaceAll(text, "`", "")
@@ -169,11 +169,11 @@ func (f *former) name(text string) {
 		f.literal()
 		return
 	}
-	f.put(spelt(spellings, text), true)
+	f.put(canonical(spellings, text), true)
 }
 
 // signed adds a number. The lexer includes a preceding + or - in it, even if that is an operator.
-func (f *former) signed(text string) {
+func (f *normaliser) signed(text string) {
 	if text[0] == '-' || text[0] == '+' {
 		if f.last(0).value {
 			f.put(text[:1], false)
@@ -183,7 +183,7 @@ func (f *former) signed(text string) {
 }
 
 // literal adds a placeholder, absorbing its sign and collapsing lists.
-func (f *former) literal() {
+func (f *normaliser) literal() {
 	n := len(f.out)
 	if sign := f.last(0).text; (sign == "-" || sign == "+") && n > 1 && !f.out[n-2].value {
 		f.out = f.out[:n-1]
@@ -199,17 +199,17 @@ func (f *former) literal() {
 }
 
 // dropPrefix removes a string's introducer: x'4D', _utf8'a'.
-func (f *former) dropPrefix() {
+func (f *normaliser) dropPrefix() {
 	if p := f.last(0).text; p == "x" || p == "b" || p == "n" || (len(p) > 1 && p[0] == '_') {
 		f.out = f.out[:len(f.out)-1]
 	}
 }
 
 // operator adds an operator, which the lexer may have merged with a placeholder.
-func (f *former) operator(text string) {
+func (f *normaliser) operator(text string) {
 	before, after, found := strings.Cut(text, placeholder)
 	if before != "" {
-		f.put(spelt(spellings, before), false)
+		f.put(canonical(spellings, before), false)
 	}
 	if found {
 		f.literal()
@@ -220,11 +220,11 @@ func (f *former) operator(text string) {
 }
 
 // punctuation adds a parenthesis, comma or dot. Identical rows collapse to one; "..." is how digest texts write a list.
-func (f *former) punctuation(text string) {
+func (f *normaliser) punctuation(text string) {
 	switch text {
 	case "(":
 		if n := len(f.out); n > 0 {
-			f.out[n-1].text = spelt(functions, f.out[n-1].text)
+			f.out[n-1].text = canonical(functions, f.out[n-1].text)
 		}
 		f.open = append(f.open, len(f.out))
 		f.put(text, false)
@@ -249,7 +249,7 @@ func (f *former) punctuation(text string) {
 }
 
 // closed drops the row that begins at from when it repeats the one before it.
-func (f *former) closed(from int) {
+func (f *normaliser) closed(from int) {
 	depth := len(f.open)
 	for len(f.rows) <= depth {
 		f.rows = append(f.rows, [2]int{})
@@ -270,7 +270,7 @@ var clauses = map[string]bool{
 }
 
 // cutBack drops the incomplete tail. It returns false if the rest counts as a complete statement.
-func (f *former) cutBack() bool {
+func (f *normaliser) cutBack() bool {
 	if f.cutRows() {
 		return false
 	}
@@ -287,7 +287,7 @@ func (f *former) cutBack() bool {
 }
 
 // cutRows completes a truncated list of rows, assuming that no clause follows it.
-func (f *former) cutRows() bool {
+func (f *normaliser) cutRows() bool {
 	at := f.firstRow()
 	if at < 0 {
 		return false
@@ -313,12 +313,12 @@ func (f *former) cutRows() bool {
 	if !f.plainRow(at) {
 		return false
 	}
-	f.out = append(f.out[:at], mark{"(", false}, mark{placeholder, true}, mark{")", true})
+	f.out = append(f.out[:at], token{"(", false}, token{placeholder, true}, token{")", true})
 	return true
 }
 
 // firstRow returns the position of an INSERT's first row, or -1.
-func (f *former) firstRow() int {
+func (f *normaliser) firstRow() int {
 	if len(f.out) == 0 || (f.out[0].text != "insert" && f.out[0].text != "replace") {
 		return -1
 	}
@@ -331,7 +331,7 @@ func (f *former) firstRow() int {
 }
 
 // plainRow reports whether the known part of a row holds only literals.
-func (f *former) plainRow(from int) bool {
+func (f *normaliser) plainRow(from int) bool {
 	for _, m := range f.out[from:] {
 		if m.text != "(" && m.text != "," && m.text != placeholder {
 			return false
@@ -341,10 +341,10 @@ func (f *former) plainRow(from int) bool {
 }
 
 // String joins the tokens with conventional spacing.
-func (f *former) String() string {
+func (f *normaliser) String() string {
 	var b strings.Builder
 	for i, m := range f.out {
-		if i > 0 && blankBetween(f.out[i-1], m) {
+		if i > 0 && spaceBetween(f.out[i-1], m) {
 			b.WriteByte(' ')
 		}
 		b.WriteString(m.text)
@@ -352,7 +352,7 @@ func (f *former) String() string {
 	return b.String()
 }
 
-func blankBetween(before, m mark) bool {
+func spaceBetween(before, m token) bool {
 	switch {
 	case m.text == "," || m.text == ")" || m.text == ";" || m.text == "." || before.text == "(" || strings.HasSuffix(before.text, "."):
 		return false

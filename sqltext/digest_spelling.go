@@ -16,7 +16,7 @@ var functions = map[string]string{
 	"system_user": "user", "session_user": "user", "some": "any",
 }
 
-func spelt(by map[string]string, word string) string {
+func canonical(by map[string]string, word string) string {
 	word = strings.ToLower(word)
 	if common, ok := by[word]; ok {
 		return common

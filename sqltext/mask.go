@@ -47,7 +47,7 @@ func (m *masker) next() {
 		m.put("-- ?", len(sql))
 	case numeral(sql, i):
 		m.literal(numberEnd(sql, i))
-	case (c == '-' || c == '+') && numeral(sql, i+1) && m.signs():
+	case (c == '-' || c == '+') && numeral(sql, i+1) && m.unarySign():
 		m.literal(numberEnd(sql, i+1))
 	case c == '@':
 		m.atSign()
@@ -138,7 +138,7 @@ func (m *masker) atSign() {
 }
 
 // unarySign reports whether a sign here belongs to the following number.
-func (m *masker) signs() bool {
+func (m *masker) unarySign() bool {
 	before := bytes.TrimRight(m.out, " ")
 	if len(before) == 0 {
 		return true
@@ -154,7 +154,7 @@ func (m *masker) quoted(i int) int {
 		switch {
 		case m.sql[j] == '\\' && quote != '`':
 			if j+1 < len(m.sql) && m.sql[j+1] == quote && !m.settled {
-				if m.settled = whole(m.sql) && closes(m.sql, i, true) && !closes(m.sql, i, false); !m.settled {
+				if m.settled = complete(m.sql) && balanced(m.sql, i, true) && !balanced(m.sql, i, false); !m.settled {
 					return len(m.sql)
 				}
 			}
@@ -173,17 +173,17 @@ func (m *masker) quoted(i int) int {
 // cutFrom is the length from which the server may have truncated a statement without an ellipsis.
 const cutFrom = 1000
 
-func whole(sql string) bool {
+func complete(sql string) bool {
 	cut := func(mark string) bool { return strings.HasSuffix(sql, mark) }
-	return len(sql) < cutFrom && !cut("…") && !cut("...") && !cut(blotted)
+	return len(sql) < cutFrom && !cut("…") && !cut("...") && !cut(hidden)
 }
 
 // balanced reports whether all quotes and comments from i on are terminated.
-func closes(sql string, i int, escapes bool) bool {
+func balanced(sql string, i int, escapes bool) bool {
 	for i < len(sql) {
 		switch c := sql[i]; {
 		case c == '\'' || c == '"' || c == '`':
-			end := plainQuote(sql, i, escapes && c != '`')
+			end := quoteEnd(sql, i, escapes && c != '`')
 			if end < 0 {
 				return false
 			}
@@ -204,7 +204,7 @@ func closes(sql string, i int, escapes bool) bool {
 }
 
 // quoteEnd returns the end of the quoted text at i, or -1.
-func plainQuote(sql string, i int, escapes bool) int {
+func quoteEnd(sql string, i int, escapes bool) int {
 	for j := i + 1; j < len(sql); j++ {
 		switch {
 		case sql[j] == '\\' && escapes:
@@ -234,7 +234,7 @@ func commentEnd(sql string, i int) int {
 	for j := i + 2; j < len(sql); {
 		switch c := sql[j]; {
 		case c == '\'' || c == '"' || c == '`':
-			next := plainQuote(sql, j, true)
+			next := quoteEnd(sql, j, true)
 			if next < 0 || strings.Contains(sql[j:next], `\`) {
 				return len(sql)
 			}

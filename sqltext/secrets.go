@@ -6,7 +6,7 @@ import (
 )
 
 // hidden replaces a secret.
-const blotted = "********"
+const hidden = "********"
 
 // secretText matches the text just before a secret. It covers the statements that servers hide from their own logs
 // (MySQL manual, "Passwords and Logging"), plus similarly named columns and keys, and credentials in URLs.
@@ -60,13 +60,13 @@ func HideSecrets(sql string) string {
 		end := from + at[1]
 		rest := strings.TrimLeft(sql[end:], " \t\n)")
 		switch {
-		case rest == "" || rest == "…" || strings.HasPrefix(rest, blotted):
+		case rest == "" || rest == "…" || strings.HasPrefix(rest, hidden):
 			return sql
 		case rest[0] == '?': // a placeholder is no secret
 			from = end
 			continue
 		}
-		return strings.TrimRight(sql[:end], " '\"") + " " + blotted
+		return strings.TrimRight(sql[:end], " '\"") + " " + hidden
 	}
 	return sql
 }

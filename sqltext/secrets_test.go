@@ -48,10 +48,10 @@ func FuzzSecretsStayHidden(f *testing.F) {
 	f.Add("SET PASSWORD = 'a' password: x://a:b IDENTIFIED /* */ BY")
 	f.Fuzz(func(t *testing.T, sql string) {
 		once := HideSecrets(sql)
-		if len(once) > len(sql)+len(blotted)+1 {
+		if len(once) > len(sql)+len(hidden)+1 {
 			t.Errorf("%q grew to %q", sql, once)
 		}
-		rest, cut := strings.CutSuffix(once, blotted)
+		rest, cut := strings.CutSuffix(once, hidden)
 		if rest = strings.TrimRight(rest, " "); cut && !strings.HasPrefix(sql, rest) {
 			t.Errorf("%q became %q", sql, once)
 		}

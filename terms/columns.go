@@ -15,17 +15,17 @@ import (
 type Column struct {
 	Name, About string
 	// Exactly one of text and value is set. For numeric columns, expects describes a valid operand and parse parses it.
-	text  func(*threads.Thread, *Lens) string
-	value func(*threads.Thread) model.Real
-	wants string
-	read  func(string) (float64, bool)
+	text    func(*threads.Thread, *Lens) string
+	value   func(*threads.Thread) model.Real
+	expects string
+	parse   func(string) (float64, bool)
 }
 
 // Numeric reports whether the column is compared rather than searched.
 func (t *Column) Numeric() bool { return t.value != nil }
 
 // Columns returns the columns available to filters.
-func Columns() []Column { return termed }
+func Columns() []Column { return allColumns }
 
 const (
 	wantsTime  = "a duration such as 5, 90s or 2m"
@@ -38,18 +38,18 @@ func textTerm(name, about string, text func(*threads.Thread, *Lens) string) Colu
 }
 
 func timeTerm(name, about string, value func(*threads.Thread) model.Real) Column {
-	return Column{Name: name, About: about, value: value, wants: wantsTime, read: readSeconds}
+	return Column{Name: name, About: about, value: value, expects: wantsTime, parse: parseSeconds}
 }
 
 func countTerm(name, about string, value func(*threads.Thread) model.Real) Column {
-	return Column{Name: name, About: about, value: value, wants: wantsCount, read: func(s string) (float64, bool) {
-		return readScaled(s, 1000)
+	return Column{Name: name, About: about, value: value, expects: wantsCount, parse: func(s string) (float64, bool) {
+		return parseScaled(s, 1000)
 	}}
 }
 
 func realOf(n model.Num) model.Real { return model.Real{V: float64(n.V), Known: n.Known} }
 
-var termed = []Column{
+var allColumns = []Column{
 	textTerm("node", "node name", func(t *threads.Thread, _ *Lens) string { return t.Node.Name }),
 	countTerm("id", "thread ID on its node", func(t *threads.Thread) model.Real { return model.R(float64(t.ID)) }),
 	textTerm("user", "account name", func(t *threads.Thread, l *Lens) string { return l.user(t.User) }),
@@ -64,7 +64,7 @@ var termed = []Column{
 	countTerm("sent", "rows sent to the client", func(t *threads.Thread) model.Real { return realOf(t.Sent) }),
 	{
 		Name: "memory", About: "bytes used by the thread", value: func(t *threads.Thread) model.Real { return realOf(t.Memory) },
-		wants: wantsBytes, read: func(s string) (float64, bool) { return readScaled(strings.TrimSuffix(s, "B"), 1024) },
+		expects: wantsBytes, parse: func(s string) (float64, bool) { return parseScaled(strings.TrimSuffix(s, "B"), 1024) },
 	},
 	countTerm("progress", "percent of the current stage", func(t *threads.Thread) model.Real { return t.Progress }),
 	countTerm("blocks", "threads waiting for it", blocks),
@@ -97,7 +97,7 @@ func locksRead(t *threads.Thread) bool {
 }
 
 // parseSeconds parses durations such as 5, 0.2, 90s, 1m30s, 2h and 3d04h.
-func readSeconds(text string) (float64, bool) {
+func parseSeconds(text string) (float64, bool) {
 	if v, err := strconv.ParseFloat(text, 64); err == nil {
 		return v, finite(v)
 	}
@@ -123,7 +123,7 @@ func readSeconds(text string) (float64, bool) {
 }
 
 // parseScaled parses numbers such as 5, 1e6, 2k and 1.5M, where suffixes are powers of base.
-func readScaled(text string, base float64) (float64, bool) {
+func parseScaled(text string, base float64) (float64, bool) {
 	const units = "kmgt"
 	scale := 1.0
 	if n := len(text); n > 1 {
@@ -138,9 +138,9 @@ func readScaled(text string, base float64) (float64, bool) {
 func finite(v float64) bool { return v >= 0 && !math.IsInf(v, 0) }
 
 // invalidValue returns the error message for a bad operand.
-func (t *Column) wrong(got string) string {
+func (t *Column) invalidValue(got string) string {
 	if got == "" {
-		return fmt.Sprintf("%s needs %s", t.Name, t.wants)
+		return fmt.Sprintf("%s needs %s", t.Name, t.expects)
 	}
-	return fmt.Sprintf("%s needs %s; got %q", t.Name, t.wants, got)
+	return fmt.Sprintf("%s needs %s; got %q", t.Name, t.expects, got)
 }

@@ -50,13 +50,13 @@ func through(see func(string) string, text string) string {
 	return see(text)
 }
 
-var naked Lens
+var identityLens Lens
 
 // Match reports whether a thread meets all conditions. A condition on an unknown value fails even if negated.
-func (t *Filter) Match(of *threads.Thread) bool { return t.MatchSeen(of, &naked) }
+func (t *Filter) Match(of *threads.Thread) bool { return t.MatchThrough(of, &identityLens) }
 
 // MatchThrough is like Match but sees the thread through l.
-func (t *Filter) MatchSeen(of *threads.Thread, l *Lens) bool {
+func (t *Filter) MatchThrough(of *threads.Thread, l *Lens) bool {
 	if t == nil {
 		return true
 	}
@@ -74,12 +74,12 @@ func (t *Filter) Empty() bool { return t == nil || len(t.terms) == 0 }
 func (c *term) match(t *threads.Thread, l *Lens) bool {
 	switch {
 	case c.column == nil:
-		return c.anywhere(t, l) != c.invert
+		return c.matchAnyColumn(t, l) != c.invert
 	case c.column.value != nil:
 		v := c.column.value(t)
-		return v.Known && compares[c.op](v.V, c.value) != c.invert
+		return v.Known && comparisons[c.op](v.V, c.value) != c.invert
 	case c.re != nil:
-		return c.finds(c.column.text(t, l)) != c.invert
+		return c.matchText(c.column.text(t, l)) != c.invert
 	}
 	return (c.column.text(t, l) == c.text) != c.invert
 }
@@ -87,28 +87,28 @@ func (c *term) match(t *threads.Thread, l *Lens) bool {
 var scratch = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b }}
 
 // matchAnyColumn searches all text columns as one line, so an expression can span columns.
-func (c *term) anywhere(t *threads.Thread, l *Lens) bool {
+func (c *term) matchAnyColumn(t *threads.Thread, l *Lens) bool {
 	buf, _ := scratch.Get().(*[]byte)
 	defer scratch.Put(buf)
 	b := (*buf)[:0]
-	for i := range termed {
-		if text := termed[i].text; text != nil {
+	for i := range allColumns {
+		if text := allColumns[i].text; text != nil {
 			b = append(append(b, text(t, l)...), ' ')
 		}
 	}
 	*buf = b
-	return c.finds(unsafe.String(unsafe.SliceData(b), len(b)-1))
+	return c.matchText(unsafe.String(unsafe.SliceData(b), len(b)-1))
 }
 
 // matchText searches text. Most filters are plain words, for which a regular expression is twenty times slower.
-func (c *term) finds(text string) bool {
+func (c *term) matchText(text string) bool {
 	if c.plain != "" {
 		return phrase.ContainsFold(text, c.plain)
 	}
 	return c.re.MatchString(text)
 }
 
-var compares = map[string]func(a, b float64) bool{
+var comparisons = map[string]func(a, b float64) bool{
 	"<":  func(a, b float64) bool { return a < b },
 	"<=": func(a, b float64) bool { return a <= b },
 	">":  func(a, b float64) bool { return a > b },
@@ -132,11 +132,11 @@ func (t *Filter) String() string {
 func (c *term) String() string {
 	text := c.text
 	if c.column == nil {
-		if quotable(text) || strings.HasPrefix(text, "!") || looksTermed(text) {
+		if needsQuotes(text) || strings.HasPrefix(text, "!") || hasColumnPrefix(text) {
 			text = quote(text)
 		}
 	} else {
-		if quotable(text) {
+		if needsQuotes(text) {
 			text = quote(text)
 		}
 		text = c.column.Name + c.op + text
@@ -147,13 +147,13 @@ func (c *term) String() string {
 	return text
 }
 
-func quotable(text string) bool {
-	return text == "" || text[0] == '"' || strings.ContainsFunc(text, blank)
+func needsQuotes(text string) bool {
+	return text == "" || text[0] == '"' || strings.ContainsFunc(text, isSpace)
 }
 
 func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
 
-func blank(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
+func isSpace(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
 // Error is a syntax error in a filter.
 type Error struct {

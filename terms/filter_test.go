@@ -82,13 +82,13 @@ func TestALensHidesWhatAFilterCouldGuess(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f.MatchSeen(session(), lens) != want {
+		if f.MatchThrough(session(), lens) != want {
 			t.Errorf("%s: not %v", text, want)
 		}
 	}
 }
 
-func TestAFilterThatIsWrongSaysWhatAndWhere(t *testing.T) {
+func TestParseErrorsGiveCauseAndPosition(t *testing.T) {
 	for text, want := range map[string]string{
 		"user:shop time>abc": `column 16: time needs a duration such as 5, 90s or 2m; got "abc"`,
 		"time>":              "column 6: time needs a duration such as 5, 90s or 2m",
@@ -122,12 +122,12 @@ func TestPlainWordsFindWhatExpressionsFind(t *testing.T) {
 	texts := []string{"", "Orders", "xORDERSx", "order", "ORDER s", "a_b-c=d@e 12", "aab", "größe", "\xff\x00ORDERS"}
 	for _, word := range []string{"orders", "order s", "b-c=d@e 12", "ab", "e", "12"} {
 		c := term{text: word}
-		if err := (&termReader{text: word}).expression(&c, 0); err != nil || c.plain == "" {
+		if err := (&parser{text: word}).expression(&c, 0); err != nil || c.plain == "" {
 			t.Fatalf("%s: %+v, %v", word, c, err)
 		}
 		for _, text := range texts {
-			if c.finds(text) != c.re.MatchString(text) {
-				t.Errorf("%q in %q: %v", word, text, c.finds(text))
+			if c.matchText(text) != c.re.MatchString(text) {
+				t.Errorf("%q in %q: %v", word, text, c.matchText(text))
 			}
 		}
 	}
@@ -164,7 +164,7 @@ func FuzzAFilterIsReadBackAsItWasWritten(f *testing.F) {
 	})
 }
 
-func TestStatesOfServersAreToldInWords(t *testing.T) {
+func TestThreadStatesMapToPhases(t *testing.T) {
 	for _, c := range []struct {
 		state  string
 		user   string

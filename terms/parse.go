@@ -14,7 +14,7 @@ import (
 
 // Parse parses a filter; empty text matches every thread. Errors are of type *Error.
 func Parse(text string) (*Filter, error) {
-	r := termReader{text: text}
+	r := parser{text: text}
 	out := &Filter{}
 	for r.skipBlanks(); r.at < len(r.text); r.skipBlanks() {
 		t, err := r.term()
@@ -26,25 +26,25 @@ func Parse(text string) (*Filter, error) {
 	return out, nil
 }
 
-type termReader struct {
+type parser struct {
 	text string
 	at   int // byte offset
 }
 
-func (r *termReader) skipBlanks() {
-	r.at = len(r.text) - len(strings.TrimLeftFunc(r.text[r.at:], blank))
+func (r *parser) skipBlanks() {
+	r.at = len(r.text) - len(strings.TrimLeftFunc(r.text[r.at:], isSpace))
 }
 
-func (r *termReader) wrong(at int, format string, args ...any) error {
+func (r *parser) errorAt(at int, format string, args ...any) error {
 	return &Error{Column: utf8.RuneCountInString(r.text[:at]) + 1, What: fmt.Sprintf(format, args...)}
 }
 
 // termHead matches a column name and an operator.
 var termHead = regexp.MustCompile(`^([A-Za-z_]+)(:|!=|<=|>=|<|>|=)`)
 
-func looksTermed(text string) bool { return termHead.MatchString(text) }
+func hasColumnPrefix(text string) bool { return termHead.MatchString(text) }
 
-func (r *termReader) term() (term, error) {
+func (r *parser) term() (term, error) {
 	var t term
 	begin := r.at
 	if strings.HasPrefix(r.text[r.at:], "!") {
@@ -53,8 +53,8 @@ func (r *termReader) term() (term, error) {
 	}
 	head := termHead.FindStringSubmatch(r.text[r.at:])
 	if head != nil {
-		if t.column = findTerm(head[1]); t.column == nil {
-			return t, r.wrong(r.at, "no column %q; %s; to search for the word, put it in double quotes", head[1], nearestTerm(head[1]))
+		if t.column = findColumn(head[1]); t.column == nil {
+			return t, r.errorAt(r.at, "no column %q; %s; to search for the word, put it in double quotes", head[1], suggestColumn(head[1]))
 		}
 		t.op = head[2]
 		r.at += len(head[0])
@@ -66,16 +66,16 @@ func (r *termReader) term() (term, error) {
 	}
 	t.text = text
 	if text == "" && !quoted && t.column == nil {
-		return t, r.wrong(begin, "! negates the condition after it; there is none")
+		return t, r.errorAt(begin, "! negates the condition after it; there is none")
 	}
 	return t, r.compile(&t, at, quoted)
 }
 
 // value reads a quoted string, or up to the next space.
-func (r *termReader) value() (text string, quoted bool, err error) {
+func (r *parser) value() (text string, quoted bool, err error) {
 	rest := r.text[r.at:]
 	if !strings.HasPrefix(rest, `"`) {
-		end := strings.IndexFunc(rest, blank)
+		end := strings.IndexFunc(rest, isSpace)
 		if end < 0 {
 			end = len(rest)
 		}
@@ -90,30 +90,30 @@ func (r *termReader) value() (text string, quoted bool, err error) {
 		case strings.HasPrefix(rest[i:], `""`):
 			b.WriteByte('"')
 			i++
-		case i+1 < len(rest) && !blank(rune(rest[i+1])):
-			return "", true, r.wrong(r.at+i+1, `put a space after the closing quote; write a quote in the text as ""`)
+		case i+1 < len(rest) && !isSpace(rune(rest[i+1])):
+			return "", true, r.errorAt(r.at+i+1, `put a space after the closing quote; write a quote in the text as ""`)
 		default:
 			r.at += i + 1
 			return b.String(), true, nil
 		}
 	}
-	return "", true, r.wrong(r.at, "unclosed quote")
+	return "", true, r.errorAt(r.at, "unclosed quote")
 }
 
 // compile validates a term's operator and parses its operand.
-func (r *termReader) compile(t *term, at int, quoted bool) error {
+func (r *parser) compile(t *term, at int, quoted bool) error {
 	switch {
 	case t.column == nil, t.op == ":" && !t.column.Numeric():
 		if t.text == "" && !quoted {
-			return r.wrong(at, "%s needs a regular expression, such as %s:app", t.column.Name, t.column.Name)
+			return r.errorAt(at, "%s needs a regular expression, such as %s:app", t.column.Name, t.column.Name)
 		}
 		return r.expression(t, at)
 	case !t.column.Numeric():
 		if t.op != "=" && t.op != "!=" {
-			return r.wrong(at-len(t.op), "%s is text and cannot be compared with %s; use : for a partial match, = for an exact one", t.column.Name, t.op)
+			return r.errorAt(at-len(t.op), "%s is text and cannot be compared with %s; use : for a partial match, = for an exact one", t.column.Name, t.op)
 		}
 		if t.text == "" && !quoted {
-			return r.wrong(at, `%s needs a text, such as %s=app, or "" for none`, t.column.Name, t.column.Name)
+			return r.errorAt(at, `%s needs a text, such as %s=app, or "" for none`, t.column.Name, t.column.Name)
 		}
 		if t.op == "!=" {
 			t.op, t.invert = "=", !t.invert
@@ -123,15 +123,15 @@ func (r *termReader) compile(t *term, at int, quoted bool) error {
 	if t.op == ":" {
 		t.op = "="
 	}
-	v, ok := t.column.read(t.text)
+	v, ok := t.column.parse(t.text)
 	if !ok {
-		return r.wrong(at, "%s", t.column.wrong(t.text))
+		return r.errorAt(at, "%s", t.column.invalidValue(t.text))
 	}
 	t.value = v
 	return nil
 }
 
-func (r *termReader) expression(t *term, at int) error {
+func (r *parser) expression(t *term, at int) error {
 	re, err := Expression(t.text)
 	if err == nil {
 		t.re = re
@@ -141,9 +141,9 @@ func (r *termReader) expression(t *term, at int) error {
 		return nil
 	}
 	if bad := (*syntax.Error)(nil); errors.As(err, &bad) {
-		return r.wrong(at, "not a regular expression: %s", bad.Code)
+		return r.errorAt(at, "not a regular expression: %s", bad.Code)
 	}
-	return r.wrong(at, "not a regular expression: %v", err)
+	return r.errorAt(at, "not a regular expression: %v", err)
 }
 
 // plainWord reports whether text is a lower-case ASCII literal without metacharacters.
@@ -155,14 +155,14 @@ func plainWord(text string) bool {
 
 // Expression compiles a regular expression that ignores case unless it contains an upper-case letter.
 func Expression(pattern string) (*regexp.Regexp, error) {
-	if !capital(pattern) {
+	if !hasUpper(pattern) {
 		pattern = "(?i)" + pattern
 	}
 	return regexp.Compile(pattern)
 }
 
 // hasUpper reports whether pattern has an unescaped upper-case letter; \S does not count.
-func capital(pattern string) bool {
+func hasUpper(pattern string) bool {
 	escaped := false
 	for _, c := range pattern {
 		if !escaped && unicode.IsUpper(c) {
@@ -173,19 +173,19 @@ func capital(pattern string) bool {
 	return false
 }
 
-func findTerm(name string) *Column {
-	for i := range termed {
-		if strings.EqualFold(termed[i].Name, name) {
-			return &termed[i]
+func findColumn(name string) *Column {
+	for i := range allColumns {
+		if strings.EqualFold(allColumns[i].Name, name) {
+			return &allColumns[i]
 		}
 	}
 	return nil
 }
 
-func nearestTerm(name string) string {
-	all := make([]string, len(termed))
-	for i := range termed {
-		all[i] = termed[i].Name
+func suggestColumn(name string) string {
+	all := make([]string, len(allColumns))
+	for i := range allColumns {
+		all[i] = allColumns[i].Name
 	}
 	return phrase.Hint(strings.ToLower(name), all)
 }

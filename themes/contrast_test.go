@@ -64,7 +64,7 @@ var blindness = map[string][3][3]float64{
 }
 
 // backgrounds are typical terminal backgrounds, keyed by Theme.Light.
-var grounds = map[bool]color.Color{false: color.Gray{0x1c}, true: color.White}
+var backgrounds = map[bool]color.Color{false: color.Gray{0x1c}, true: color.White}
 
 func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 	for _, name := range Names() {
@@ -77,7 +77,7 @@ func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 		}
 		sees := func(r Role) (front, back linear) {
 			s := theme.Style(r)
-			front, back = lightOf(grounds[!theme.Light]), lightOf(grounds[theme.Light])
+			front, back = lightOf(backgrounds[!theme.Light]), lightOf(backgrounds[theme.Light])
 			if s.Foreground != nil {
 				front = lightOf(s.Foreground)
 			}

@@ -49,7 +49,7 @@ func Load(nameOrPath string) (*Theme, error) {
 
 // Parse parses a theme file. Omitted roles render as plain text. Errors are one line and name the file, line and key.
 func Parse(file string, data []byte) (*Theme, error) {
-	if err := syntax(file, data); err != nil {
+	if err := checkSyntax(file, data); err != nil {
 		return nil, err
 	}
 	t := &Theme{Name: strings.TrimSuffix(filepath.Base(file), ".toml")}
@@ -75,7 +75,7 @@ func Parse(file string, data []byte) (*Theme, error) {
 }
 
 // checkSyntax returns an error with a line number if data is not valid TOML.
-func syntax(file string, data []byte) error {
+func checkSyntax(file string, data []byte) error {
 	var whole map[string]any
 	err := toml.Unmarshal(data, &whole)
 	if bad := (*toml.DecodeError)(nil); errors.As(err, &bad) {

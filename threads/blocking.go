@@ -53,7 +53,7 @@ func Forest(s *model.Snapshot) []Tree {
 	}
 	f.nodes = s.Nodes
 	f.link()
-	trees := f.grow()
+	trees := f.build()
 	slices.SortFunc(trees, func(a, b Tree) int {
 		return cmp.Or(cmp.Compare(b.Holds, a.Holds), cmp.Compare(b.Oldest, a.Oldest), f.order(a.Root.Key(), b.Root.Key()))
 	})
@@ -123,7 +123,7 @@ func SameStatement(a, b string) bool {
 }
 
 // build makes the trees: first from blockers that do not wait, then from the remaining cycles.
-func (f *forest) grow() []Tree {
+func (f *forest) build() []Tree {
 	f.placed = make(map[ThreadKey]bool)
 	roots := make(map[ThreadKey]bool)
 	waiters := sortedKeys(f, f.waits)

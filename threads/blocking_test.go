@@ -77,7 +77,7 @@ const (
 	backupState = "Waiting for backup lock"
 )
 
-func TestWhoHoldsUpWhom(t *testing.T) {
+func TestWhoBlocksWhom(t *testing.T) {
 	for name, c := range map[string]struct {
 		nodes []*model.Node
 		want  string
@@ -180,7 +180,7 @@ func TestAnOldReadingOfLocksDoesNotCount(t *testing.T) {
 	}
 }
 
-func TestARootTellsWhatItHoldsUp(t *testing.T) {
+func TestARootCountsWhatItBlocks(t *testing.T) {
 	n := busyNode("db1", &model.Locks{Waits: []model.LockWait{
 		{Waiter: 2, Blocker: 1, Kind: model.LockRow, Age: 3 * time.Second},
 		{Waiter: 3, Blocker: 2, Kind: model.LockRow, Age: 38 * time.Second},
@@ -307,7 +307,7 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 			n.Sample.Slow.Transactions = &model.Transactions{Rows: []model.Transaction{{Thread: c.trx}}}
 		}
 		var got uint64
-		if p := lockHolder(n); p != nil {
+		if p := likelyHolder(n); p != nil {
 			got = p.ID
 		}
 		if got != c.want {

@@ -17,18 +17,18 @@ type request struct {
 	mode    string
 }
 
-func (r *request) whole() bool { return r.kind == model.LockBackup || r.kind == model.LockGlobal }
+func (r *request) global() bool { return r.kind == model.LockBackup || r.kind == model.LockGlobal }
 
 // strong reports whether the request blocks later ones even while it is pending.
 func (r *request) strong() bool {
-	if r.whole() {
-		return Begins(r.p.Query, wholeVerbs)
+	if r.global() {
+		return Begins(r.p.Query, globalVerbs)
 	}
 	return r.mode == "EXCLUSIVE" || r.mode == "SHARED_NO_READ_WRITE" || r.mode == "SHARED_NO_WRITE"
 }
 
 // globalVerbs start statements that take a global lock.
-var wholeVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
+var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
 
 // metadata finds the blockers of threads whose state says that they wait for a metadata
 // lock. No server names the holder: it is the thread with a lock that
@@ -53,20 +53,20 @@ func (f *waitFinder) metadata() {
 				r.objects = []string{l.Object}
 			}
 		}
-		if !r.whole() && len(r.objects) == 0 {
+		if !r.global() && len(r.objects) == 0 {
 			r.objects, r.mode = Tables(p), cmp.Or(r.mode, modeOf(p.Query))
 		}
-		f.asks = append(f.asks, r)
+		f.requests = append(f.requests, r)
 	}
-	slices.SortStableFunc(f.asks, func(a, b request) int { return cmp.Compare(b.p.Time, a.p.Time) })
-	for i := range f.asks {
-		f.add(f.answer(i))
+	slices.SortStableFunc(f.requests, func(a, b request) int { return cmp.Compare(b.p.Time, a.p.Time) })
+	for i := range f.requests {
+		f.add(f.resolve(i))
 	}
 }
 
 // resolve finds the blocker of one request.
-func (f *waitFinder) answer(i int) model.LockWait {
-	r := &f.asks[i]
+func (f *waitFinder) resolve(i int) model.LockWait {
+	r := &f.requests[i]
 	w := model.LockWait{Waiter: r.p.ID, Kind: r.kind, Object: first(r.objects), Mode: r.mode, Age: r.p.Time, Inferred: true}
 	if h := f.holder(r); h != nil {
 		w.Blocker, w.Object, w.Inferred = h.Thread, cmp.Or(h.Object, w.Object), false
@@ -75,14 +75,14 @@ func (f *waitFinder) answer(i int) model.LockWait {
 	}
 	// No granted lock conflicts, so a pending strong request must be the blocker, even if it seems no older: MySQL
 	// counts in whole seconds.
-	ahead := f.asks
+	ahead := f.requests
 	if r.strong() {
-		ahead = f.asks[:i]
+		ahead = f.requests[:i]
 	}
 	for k := range ahead {
-		if before := &ahead[k]; before.strong() && before.whole() == r.whole() && (r.whole() || slices.Contains(r.objects, first(before.objects))) {
+		if before := &ahead[k]; before.strong() && before.global() == r.global() && (r.global() || slices.Contains(r.objects, first(before.objects))) {
 			w.Blocker = before.p.ID
-			if !r.whole() {
+			if !r.global() {
 				w.Object = first(before.objects)
 			}
 			return w
@@ -94,7 +94,7 @@ func (f *waitFinder) answer(i int) model.LockWait {
 	sorted := *f.n
 	sample := *f.n.Sample
 	sample.Processes.Rows, sorted.Sample = f.rows, &sample
-	if p := lockHolder(&sorted); p != nil && p.ID != r.p.ID {
+	if p := likelyHolder(&sorted); p != nil && p.ID != r.p.ID {
 		w.Blocker = p.ID
 		for verb, kind := range map[string]model.LockKind{"FLUSH ": model.LockGlobal, "BACKUP ": model.LockBackup, "LOCK TABLE": model.LockTable} {
 			if Begins(p.Query, []string{verb}) {
@@ -111,35 +111,35 @@ func (f *waitFinder) holder(r *request) *model.Lock {
 	waits := func(l *model.Lock) bool { p := f.threads[l.Thread]; return p != nil && WaitKind(p) == r.kind }
 	for i := range f.known {
 		l := &f.known[i]
-		if l.Pending || l.Thread == r.p.ID || !r.against(l) {
+		if l.Pending || l.Thread == r.p.ID || !r.conflictsWith(l) {
 			continue
 		}
-		if best == nil || cmp.Or(falseFirst(waits(l), waits(best)), falseFirst(firmer(best, l), firmer(l, best))) < 0 {
+		if best == nil || cmp.Or(falseFirst(waits(l), waits(best)), falseFirst(stronger(best, l), stronger(l, best))) < 0 {
 			best = l
 		}
 	}
 	return best
 }
 
-func (r *request) against(l *model.Lock) bool {
+func (r *request) conflictsWith(l *model.Lock) bool {
 	switch {
 	case l.Kind == model.LockRow:
 		return false
-	case r.whole():
+	case r.global():
 		if l.Kind != model.LockBackup && l.Kind != model.LockGlobal {
 			return false
 		}
-		return strings.Contains(wholeLocks, " "+l.Mode+" ") != r.strong()
+		return strings.Contains(globalModes, " "+l.Mode+" ") != r.strong()
 	}
 	return l.Kind == model.LockMetadata && slices.Contains(r.objects, l.Object) && metadataConflict(r.mode, l.Mode)
 }
 
 // globalModes are the global lock modes that block statements: MariaDB's backup lock (sql/mdl.h) and other servers'
 // global read lock. Requests for them wait for running statements.
-const wholeLocks = " BACKUP_FTWRL1 BACKUP_FTWRL2 BACKUP_FLUSH BACKUP_WAIT_FLUSH BACKUP_WAIT_DDL BACKUP_WAIT_COMMIT" +
+const globalModes = " BACKUP_FTWRL1 BACKUP_FTWRL2 BACKUP_FLUSH BACKUP_WAIT_FLUSH BACKUP_WAIT_DDL BACKUP_WAIT_COMMIT" +
 	" BACKUP_BLOCK_DDL SHARED EXCLUSIVE "
 
-func wholeKind(mode string) model.LockKind {
+func globalKind(mode string) model.LockKind {
 	if strings.HasPrefix(mode, "BACKUP_") && !strings.HasPrefix(mode, "BACKUP_FTWRL") {
 		return model.LockBackup
 	}
@@ -148,9 +148,9 @@ func wholeKind(mode string) model.LockKind {
 
 // kindOf refines the kind of a wait from the holder's lock.
 func (f *waitFinder) kindOf(r *request, h *model.Lock) model.LockKind {
-	if r.whole() {
-		if strings.Contains(wholeLocks, " "+h.Mode+" ") {
-			return wholeKind(h.Mode)
+	if r.global() {
+		if strings.Contains(globalModes, " "+h.Mode+" ") {
+			return globalKind(h.Mode)
 		}
 		return r.kind
 	}

@@ -37,7 +37,7 @@ func LockOwner(n *model.Node) *Owner {
 			}
 		}
 	}
-	if h := wholeOwner(n); h != nil {
+	if h := globalOwner(n); h != nil {
 		return h
 	}
 	return tableOwner(n)
@@ -63,18 +63,18 @@ func rootOf(n *model.Node, waits []model.LockWait, w *model.LockWait) *Owner {
 }
 
 // globalOwner returns the holder of a global lock that blocks statements or commits.
-func wholeOwner(n *model.Node) *Owner {
-	if !HeldWhole(n) && n.Status().State() != model.StateDonor {
+func globalOwner(n *model.Node) *Owner {
+	if !HeldGlobally(n) && n.Status().State() != model.StateDonor {
 		return nil
 	}
 	var best *model.Lock
 	known := n.Sample.Slow.Locks.Known
 	for i := range known {
 		l := &known[i]
-		if l.Pending || l.Kind != model.LockBackup && l.Kind != model.LockGlobal || !strings.Contains(wholeLocks, " "+l.Mode+" ") {
+		if l.Pending || l.Kind != model.LockBackup && l.Kind != model.LockGlobal || !strings.Contains(globalModes, " "+l.Mode+" ") {
 			continue
 		}
-		if best == nil || firmer(l, best) {
+		if best == nil || stronger(l, best) {
 			best = l
 		}
 	}

@@ -71,8 +71,8 @@ var definitions = []string{
 
 // RunsDDL reports whether the thread changes the schema or accounts. Temporary tables are not replicated and do not
 // count.
-func Definition(p *model.Process) bool {
-	query := executed(p.Query)
+func RunsDDL(p *model.Process) bool {
+	query := unwrapVersioned(p.Query)
 	return p.Active() && Begins(query, definitions) && !Begins(query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
@@ -82,7 +82,7 @@ func Dumps(p *model.Process) bool {
 }
 
 // unwrapVersioned strips the opening of a versioned comment, as in mysqldump's /*!40000 ALTER TABLE ... */.
-func executed(query string) string {
+func unwrapVersioned(query string) string {
 	query = strings.TrimLeft(query, " ")
 	for _, mark := range []string{"/*!", "/*M!"} {
 		if rest, ok := strings.CutPrefix(query, mark); ok {
@@ -96,5 +96,5 @@ func executed(query string) string {
 // order isolation. wsrep_OSU_method and wsrep_on can be set per session, which
 // cannot be seen from outside; a change of the schema counts as replicated.
 func inTOI(p *model.Process, on *model.Sample) bool {
-	return inState(p, []string{"Waiting to execute in isolation"}) || (on.Server.WsrepOn == model.On && Definition(p))
+	return inState(p, []string{"Waiting to execute in isolation"}) || (on.Server.WsrepOn == model.On && RunsDDL(p))
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestThreadsThatNobodyMayEndAreProtectedWithTheReason(t *testing.T) {
+func TestUnkillableThreadsAreProtectedWithAReason(t *testing.T) {
 	galera := &model.Sample{Server: model.Server{WsrepOn: model.On}, Processes: model.Processes{Own: []uint64{9}}}
 	alone := &model.Sample{}
 	client := func(query, state string) model.Process {

@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestWhoeverWaitsIsInTheQueueOfTheOneWhoWaitsForNobody(t *testing.T) {
+func TestEveryWaiterIsQueuedBehindItsRootBlocker(t *testing.T) {
 	n := &model.Node{ID: "db1"}
 	thread := func(id, by uint64, blocks int) Thread {
 		out := Thread{Node: n, Process: &model.Process{ID: id, User: "app", Host: "h", Command: "Query"}, Blocks: blocks}

@@ -18,11 +18,11 @@ type Applying struct {
 }
 
 // commitOrderStates mean that an applier waits for another one's commit.
-var turnStates = []string{"Waiting for prior transaction", "Waiting for preceding transaction"}
+var commitOrderStates = []string{"Waiting for prior transaction", "Waiting for preceding transaction"}
 
 // ReplicaAppliers inspects a replica's appliers. One blocked by a client's lock takes precedence, since all others end
 // up waiting for it.
-func AppliesLinks(n *model.Node) Applying {
+func ReplicaAppliers(n *model.Node) Applying {
 	var out Applying
 	if n.Sample == nil {
 		return out
@@ -33,7 +33,7 @@ func AppliesLinks(n *model.Node) Applying {
 		switch {
 		case !appliesLink(p):
 			continue
-		case inState(p, turnStates):
+		case inState(p, commitOrderStates):
 			out.Queued++
 			continue
 		}
@@ -53,7 +53,7 @@ func appliesLink(p *model.Process) bool {
 	if p.User != model.SystemUser || p.Command == "Slave_IO" || strings.HasSuffix(p.State, "to send event") || PhaseOf(p.State, true) == PhaseStandby {
 		return false
 	}
-	return p.Query != "" || inState(p, turnStates) || WaitsForLock(p) || PhaseOf(p.State, true) == PhaseApplying || strings.HasPrefix(p.State, "Applying batch of row changes")
+	return p.Query != "" || inState(p, commitOrderStates) || WaitsForLock(p) || PhaseOf(p.State, true) == PhaseApplying || strings.HasPrefix(p.State, "Applying batch of row changes")
 }
 
 // ownerFor returns the client that blocks a thread, directly or indirectly.

@@ -38,7 +38,7 @@ func (c *SchemaChange) Progress() model.Real {
 }
 
 // Summary names the change, its user and its node.
-func (c *SchemaChange) Words() string {
+func (c *SchemaChange) Summary() string {
 	if c.author.Thread == nil {
 		return c.What
 	}
@@ -46,7 +46,7 @@ func (c *SchemaChange) Words() string {
 }
 
 // RunsRSU reports whether a client runs DDL on a desynced node, as with wsrep_OSU_method=RSU.
-func ChangesAlone(n *model.Node) bool {
+func RunsRSU(n *model.Node) bool {
 	p := RunningDDL(n)
 	return p != nil && !p.System() && n.Status().State() == model.StateDonor
 }
@@ -66,7 +66,7 @@ func SchemaChanges(s *model.Snapshot) []SchemaChange {
 			at := slices.IndexFunc(out, func(c SchemaChange) bool { return c.has(p) })
 			if at < 0 {
 				at = len(out)
-				out = append(out, SchemaChange{What: ChangeWords(p)})
+				out = append(out, SchemaChange{What: DescribeDDL(p)})
 			}
 			out[at].add(Place{n, p})
 		}
@@ -82,7 +82,7 @@ func ChangesSchema(p *model.Process) bool {
 
 // DefinesTables reports whether a statement changes a schema.
 func DefinesTables(query string) bool {
-	query = executed(query)
+	query = unwrapVersioned(query)
 	return Begins(query, ddlVerbs) && !Begins(query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
@@ -98,7 +98,7 @@ func (c *SchemaChange) has(p *model.Process) bool {
 func (c *SchemaChange) add(at Place) {
 	c.Age = max(c.Age, at.Thread.Time)
 	if !at.Thread.System() {
-		c.author, c.What = at, ChangeWords(at.Thread)
+		c.author, c.What = at, DescribeDDL(at.Thread)
 	}
 	switch {
 	case WaitsForLock(at.Thread):
@@ -119,8 +119,8 @@ var changedObject = regexp.MustCompile("(?is)^(ALTER|CREATE|DROP|TRUNCATE|RENAME
 var indexedTable = regexp.MustCompile("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
 // DescribeDDL shortens a schema change to its verb and object.
-func ChangeWords(p *model.Process) string {
-	query := uncommented(executed(uncommented(p.Query)))
+func DescribeDDL(p *model.Process) string {
+	query := uncommented(unwrapVersioned(uncommented(p.Query)))
 	m := changedObject.FindStringSubmatch(query)
 	if m == nil {
 		return "a schema change"

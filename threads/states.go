@@ -55,7 +55,7 @@ func Held(n *model.Node) bool {
 }
 
 // HeldGlobally reports whether any thread waits for a backup lock or global read lock.
-func HeldWhole(n *model.Node) bool {
+func HeldGlobally(n *model.Node) bool {
 	return n.Sample != nil && slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return inState(&p, globalStates) })
 }
 
@@ -65,7 +65,7 @@ var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 // likelyHolder guesses which client blocks the others: one that runs a locking statement, else one idle in a
 // transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
 // A process list does not show locks, so the result is never proof.
-func lockHolder(n *model.Node) *model.Process {
+func likelyHolder(n *model.Node) *model.Process {
 	rows := n.Sample.Processes.Rows
 	waited := longestWait(rows)
 	var locking, inside, asleep *model.Process
@@ -166,7 +166,7 @@ func Begins(query string, words []string) bool {
 }
 
 // busyAfter is how long a statement must run before it is blamed for load.
-const loads = 3 * time.Second
+const busyAfter = 3 * time.Second
 
 // Busiest returns the client or applier with the longest-running statement. Waiting threads are victims, and are
 // skipped.
@@ -177,7 +177,7 @@ func Busiest(n *model.Node) *model.Process {
 	var found *model.Process
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if p.Time >= loads && p.Query != "" && (p.Active() || p.User == model.SystemUser) && !WaitsForTOI(p) && !strings.HasPrefix(p.State, "Waiting for ") {
+		if p.Time >= busyAfter && p.Query != "" && (p.Active() || p.User == model.SystemUser) && !WaitsForTOI(p) && !strings.HasPrefix(p.State, "Waiting for ") {
 			found = Longer(found, p)
 		}
 	}

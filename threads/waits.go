@@ -87,7 +87,7 @@ func Waits(n *model.Node) []model.LockWait {
 		return nil
 	}
 	f.prepare()
-	f.named()
+	f.reported()
 	f.records()
 	f.metadata()
 	f.isolation()
@@ -101,15 +101,15 @@ func Waits(n *model.Node) []model.LockWait {
 
 // waitFinder finds out which thread waits for which on one node.
 type waitFinder struct {
-	n       *model.Node
-	locks   *model.Locks // nil if stale
-	since   time.Duration
-	known   []model.Lock    // sorted by thread
-	rows    []model.Process // by id
-	threads map[uint64]*model.Process
-	asks    []request // pending metadata locks, oldest first
-	done    map[uint64]bool
-	out     []model.LockWait
+	n        *model.Node
+	locks    *model.Locks // nil if stale
+	since    time.Duration
+	known    []model.Lock    // sorted by thread
+	rows     []model.Process // by id
+	threads  map[uint64]*model.Process
+	requests []request // pending metadata locks, oldest first
+	done     map[uint64]bool
+	out      []model.LockWait
 }
 
 func (f *waitFinder) prepare() {
@@ -143,7 +143,7 @@ func (f *waitFinder) add(w model.LockWait) {
 
 // mayStillWait reports whether a thread still runs the statement it ran when locks were read. One missing from a
 // truncated process list may.
-func (f *waitFinder) still(thread uint64) bool {
+func (f *waitFinder) mayStillWait(thread uint64) bool {
 	p := f.threads[thread]
 	switch {
 	case p == nil:
@@ -161,7 +161,7 @@ func (f *waitFinder) rowWaits() bool {
 }
 
 // reported adds the waits that the server lists, preferring a blocker that is not waiting itself.
-func (f *waitFinder) named() {
+func (f *waitFinder) reported() {
 	waits := slices.Clone(f.locks.Waits)
 	waiting := make(map[uint64]bool, len(waits))
 	for i := range waits {
@@ -171,7 +171,7 @@ func (f *waitFinder) named() {
 		return cmp.Or(cmp.Compare(a.Waiter, b.Waiter), falseFirst(waiting[a.Blocker], waiting[b.Blocker]), cmp.Compare(a.Blocker, b.Blocker), cmp.Compare(b.Age, a.Age))
 	})
 	for _, w := range waits {
-		if f.still(w.Waiter) && (w.Kind != model.LockRow || f.rowWaits()) {
+		if f.mayStillWait(w.Waiter) && (w.Kind != model.LockRow || f.rowWaits()) {
 			w.Age += f.since
 			f.add(w)
 		}
@@ -213,7 +213,7 @@ func (f *waitFinder) records() {
 		if l := &f.known[i]; l.Kind == model.LockRow {
 			key := [2]string{l.Object, l.Record}
 			byRecord[key] = append(byRecord[key], l)
-			if l.Pending && f.still(l.Thread) {
+			if l.Pending && f.mayStillWait(l.Thread) {
 				pending = append(pending, l)
 			}
 		}
@@ -223,7 +223,7 @@ func (f *waitFinder) records() {
 		var best *model.Lock
 		for _, h := range byRecord[[2]string{l.Object, l.Record}] {
 			ahead := !h.Pending || cmp.Or(cmp.Compare(l.Age, h.Age), cmp.Compare(h.Thread, l.Thread)) < 0
-			if h.Thread != l.Thread && ahead && rowConflict(l.Mode, h.Mode) && (best == nil || firmer(h, best)) {
+			if h.Thread != l.Thread && ahead && rowConflict(l.Mode, h.Mode) && (best == nil || stronger(h, best)) {
 				best = h
 			}
 		}
@@ -235,7 +235,7 @@ func (f *waitFinder) records() {
 }
 
 // stronger ranks blocking locks: granted before pending, exclusive before shared, then by age.
-func firmer(a, b *model.Lock) bool {
+func stronger(a, b *model.Lock) bool {
 	exclusive := func(l *model.Lock) bool { return strings.HasPrefix(l.Mode, "X") }
 	return cmp.Or(falseFirst(a.Pending, b.Pending), falseFirst(exclusive(b), exclusive(a)),
 		cmp.Compare(b.Age, a.Age), cmp.Compare(a.Thread, b.Thread)) < 0
@@ -268,7 +268,7 @@ func (f *waitFinder) isolation() {
 func (f *waitFinder) commits() {
 	var holder *model.Lock
 	for i := range f.known {
-		if l := &f.known[i]; !l.Pending && strings.Contains(commitStoppers, " "+l.Mode+" ") && (holder == nil || firmer(l, holder)) {
+		if l := &f.known[i]; !l.Pending && strings.Contains(commitStoppers, " "+l.Mode+" ") && (holder == nil || stronger(l, holder)) {
 			holder = l
 		}
 	}
@@ -277,7 +277,7 @@ func (f *waitFinder) commits() {
 	}
 	for i := range f.rows {
 		if p := &f.rows[i]; p.Active() && strings.HasPrefix(p.State, "Waiting for certification") {
-			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: wholeKind(holder.Mode), Age: p.Time, Inferred: true})
+			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
 		}
 	}
 }
@@ -294,7 +294,7 @@ func (f *waitFinder) transactions() {
 	}
 	since := f.n.Sample.At.Sub(t.At)
 	for i := range t.Rows {
-		if r := &t.Rows[i]; r.State == "LOCK WAIT" && f.threads[r.Thread] != nil && f.still(r.Thread) {
+		if r := &t.Rows[i]; r.State == "LOCK WAIT" && f.threads[r.Thread] != nil && f.mayStillWait(r.Thread) {
 			p := f.threads[r.Thread]
 			if p.Time+time.Second < since {
 				continue // it runs another statement by now

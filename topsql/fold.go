@@ -11,27 +11,27 @@ import (
 )
 
 // runningStatement is a statement as last sampled.
-type topSighting struct {
+type runningStatement struct {
 	*model.Process
 	use *topUse
 }
 
 // scan is one pass over a node's process list.
-type sighted struct {
+type scan struct {
 	slot    int64
 	step    time.Duration // since the previous scan; 0 after a gap
 	waiting map[uint64]bool
-	seen    map[uint64]topSighting
+	seen    map[uint64]runningStatement
 	sampled int64
 }
 
-func (t *Top) watch(n *topNode, s *model.Sample) {
-	g := sighted{slot: slotOf(t.now), step: s.At.Sub(n.last), waiting: waiters(s), seen: n.spare}
-	if n.last.IsZero() || g.step > topGap {
+func (t *Top) scanThreads(n *topNode, s *model.Sample) {
+	g := scan{slot: slotOf(t.now), step: s.At.Sub(n.last), waiting: waiters(s), seen: n.spare}
+	if n.last.IsZero() || g.step > maxGap {
 		g.step = 0
 	}
 	if n.source == FromSamples && (g.step == 0 || !n.chained) {
-		n.link(t.now)
+		n.markGap(t.now)
 	}
 	if s.Processes.Glance {
 		n.glanced = t.now
@@ -39,17 +39,17 @@ func (t *Top) watch(n *topNode, s *model.Sample) {
 	clear(g.seen)
 	for i := range s.Processes.Rows {
 		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" {
-			t.see(n, p, &g)
+			t.addThread(n, p, &g)
 		}
 	}
 	if g.step > 0 {
-		n.looked(&g)
+		n.finishScan(&g)
 	}
 	n.running, n.spare = g.seen, n.running
 }
 
 // finishScan accounts for the time since the previous scan.
-func (n *topNode) looked(g *sighted) {
+func (n *topNode) finishScan(g *scan) {
 	c := n.cover.at(g.slot)
 	c.Samples += g.sampled
 	if n.source == FromSamples {
@@ -58,7 +58,7 @@ func (n *topNode) looked(g *sighted) {
 	}
 	for _, was := range n.running { // those not seen again have ended
 		if n.samples(was.Process) {
-			was.use.over(g.slot, was.Time+g.step)
+			was.use.finishSampled(g.slot, was.Time+g.step)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func (n *topNode) samples(p *model.Process) bool {
 	return n.source == FromSamples || n.source == FromDigests && !n.whole && p.Command == "Execute"
 }
 
-func (t *Top) see(n *topNode, p *model.Process, g *sighted) {
+func (t *Top) addThread(n *topNode, p *model.Process, g *scan) {
 	before, again := n.running[p.ID]
 	if again = again && p.Continues(before.Process); again {
 		delete(n.running, p.ID)
@@ -79,8 +79,8 @@ func (t *Top) see(n *topNode, p *model.Process, g *sighted) {
 		u = t.use(t.digest(sqltext.Normalise(p.Query)), n)
 	}
 	u.digest.seen = t.now
-	u.digest.learn(n, p.Query, p.DB)
-	g.seen[p.ID] = topSighting{p, u}
+	u.digest.keepExample(n, p.Query, p.DB)
+	g.seen[p.ID] = runningStatement{p, u}
 	waits := g.waiting[p.ID] || strings.HasPrefix(p.State, "Waiting for")
 	switch {
 	case n.samples(p) && g.step > 0:
@@ -88,11 +88,11 @@ func (t *Top) see(n *topNode, p *model.Process, g *sighted) {
 			g.sampled++
 		}
 		u.sample(g.slot, g.step, p, again, waits)
-	case n.source != FromDigests || n.samples(p) || p.Time < topLong:
+	case n.source != FromDigests || n.samples(p) || p.Time < longRunning:
 	case g.step == 0:
 		u.owed, u.ran = u.owed+p.Time, g.slot
 	default:
-		u.runOn(g.slot, g.step, p, again && before.Time >= topLong, waits)
+		u.addRunning(g.slot, g.step, p, again && before.Time >= longRunning, waits)
 	}
 }
 
@@ -128,7 +128,7 @@ func (u *topUse) sample(slot int64, step time.Duration, p *model.Process, again,
 }
 
 // finishSampled records the end of a sampled statement; took is an upper bound.
-func (u *topUse) over(slot int64, took time.Duration) {
+func (u *topUse) finishSampled(slot int64, took time.Duration) {
 	m := Measure{Finished: 1, Ended: took}
 	u.ring.at(slot).add(&m, 1)
 	u.since.add(&m, 1)
@@ -143,12 +143,12 @@ func spent(step time.Duration, p *model.Process, waits bool) Measure {
 }
 
 // addRunning counts a long statement while it runs, since its digest only shows it once it ends.
-func (u *topUse) runOn(slot int64, step time.Duration, p *model.Process, again, waits bool) {
+func (u *topUse) addRunning(slot int64, step time.Duration, p *model.Process, again, waits bool) {
 	if again {
 		u.owed += step
 	} else {
 		u.owed += p.Time
-		step = min(p.Time, topLong+step)
+		step = min(p.Time, longRunning+step)
 	}
 	u.ran = slot
 	m := spent(step, p, waits)
@@ -157,37 +157,37 @@ func (u *topUse) runOn(slot int64, step time.Duration, p *model.Process, again, 
 }
 
 // keepExample stores an example statement, preferring a complete one.
-func (d *topDigest) learn(n *topNode, query, schema string) {
+func (d *topDigest) keepExample(n *topNode, query, schema string) {
 	whole := len(query) < sqltext.DigestLimit && !strings.HasSuffix(query, "…")
 	if d.kind == Statement && (d.example == "" || (whole && !d.whole)) {
 		d.example, d.whole, d.sampled = query, whole, n.id
 	}
-	d.in(schema)
+	d.addSchema(schema)
 }
 
 // maxSchemas limits the schemas listed per digest.
-const topSchemas = 4
+const maxSchemas = 4
 
-func (d *topDigest) in(schema string) {
-	if schema != "" && len(d.schemas) < topSchemas && !slices.Contains(d.schemas, schema) {
+func (d *topDigest) addSchema(schema string) {
+	if schema != "" && len(d.schemas) < maxSchemas && !slices.Contains(d.schemas, schema) {
 		d.schemas = append(d.schemas, schema)
 	}
 }
 
 // maxCounters limits the digest rows kept per node.
-const topCounters = 5000
+const maxCounters = 5000
 
 // addDigests records the change in a node's digest counters since the last reading.
-func (t *Top) count(n *topNode, read *model.Digests) {
+func (t *Top) addDigests(n *topNode, read *model.Digests) {
 	interval := read.At.Sub(n.read)
-	fresh := n.based && interval > 0 && interval <= topGap
+	fresh := n.based && interval > 0 && interval <= maxGap
 	slot := slotOf(t.now)
-	if len(n.count) > topCounters {
+	if len(n.count) > maxCounters {
 		fresh = false
 		n.restart()
 	}
 	if !fresh {
-		n.begin(t.now)
+		n.resetWindow(t.now)
 	}
 	n.oldest, n.based = 0, true
 	for i := range read.Rows {
@@ -215,8 +215,8 @@ func (t *Top) count(n *topNode, read *model.Digests) {
 }
 
 // resetWindow drops the live figures, which have no matching readings after a gap.
-func (n *topNode) begin(now time.Time) {
-	n.link(now)
+func (n *topNode) resetWindow(now time.Time) {
+	n.markGap(now)
 	n.cover = topRing{}
 	for _, u := range n.uses {
 		u.ring = topRing{}
@@ -229,7 +229,7 @@ func (t *Top) rowDigest(row *model.Digest) *topDigest {
 		return t.left
 	}
 	d := t.digest(sqltext.Normalise(row.Text))
-	d.in(row.Schema)
+	d.addSchema(row.Schema)
 	return d
 }
 
@@ -286,15 +286,15 @@ func (u *topUse) ended(slot int64, m Measure) {
 }
 
 // minPrefix is the shortest prefix that can identify a statement.
-const likeEnough = 24
+const minPrefix = 24
 
 // byPrefix returns the digest of a truncated statement, if exactly one matches.
-func (t *Top) like(form string) *topDigest {
+func (t *Top) byPrefix(form string) *topDigest {
 	if d := t.cut[form]; d != nil {
 		return d
 	}
 	start, ok := strings.CutSuffix(form, sqltext.CutMark)
-	if !ok || len(start) < likeEnough {
+	if !ok || len(start) < minPrefix {
 		return nil
 	}
 	var found *topDigest
@@ -309,7 +309,7 @@ func (t *Top) like(form string) *topDigest {
 	if found == nil {
 		return nil
 	}
-	if len(t.cut) >= topKept {
+	if len(t.cut) >= maxDigests {
 		clear(t.cut)
 	}
 	t.cut[form] = found

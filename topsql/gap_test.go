@@ -77,7 +77,7 @@ func TestManyNodesAndDigestsTakeBoundedRoom(t *testing.T) {
 		}
 		w.second()
 	}
-	if n := w.top.pairs(); n > topUses+len(nodes) {
+	if n := w.top.pairs(); n > maxUses+len(nodes) {
 		t.Errorf("%d digests of nodes are kept", n)
 	}
 	sum := 0.0

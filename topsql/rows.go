@@ -47,32 +47,32 @@ type Node struct {
 
 // Numbers are a digest's figures on one node or on all.
 type Numbers struct {
-	Node     string // ID; empty: all nodes
-	Load     float64
-	Total    time.Duration
-	Waited   time.Duration // for locks and the group, on top of Total, where that was seen
-	Share    model.Real    // 0..1 of the load of the node or of the cluster
-	Doubt    model.Real    // of Share: two standard errors of the sampling, 0 when counted
-	Calls    model.Real
-	Rate     model.Real // calls per second
-	AtLeast  bool       // Calls and Rate are lower bounds
-	Mean     model.Real // seconds
-	AtMost   bool       // Mean is an upper bound
-	Max      time.Duration
-	P95      time.Duration // 0: not known
-	Examined model.Real    // rows per second
-	Sent     model.Real
-	Affected model.Real
-	PerSent  model.Real // rows examined for each row sent
-	Outlier  bool       // the last mean is far above the digest's own means before
-	NormalIs model.Real // seconds: the average of those means
-	Source   Source
-	sampled  int64
-	variance float64 // of Load
-	examined int64
-	sent     int64
-	ended    time.Duration
-	finished int64
+	Node      string // ID; empty: all nodes
+	Load      float64
+	Total     time.Duration
+	Waited    time.Duration // for locks and the group, on top of Total, where that was seen
+	Share     model.Real    // 0..1 of the load of the node or of the cluster
+	Margin    model.Real    // of Share: two standard errors of the sampling, 0 when counted
+	Calls     model.Real
+	Rate      model.Real // calls per second
+	AtLeast   bool       // Calls and Rate are lower bounds
+	Mean      model.Real // seconds
+	AtMost    bool       // Mean is an upper bound
+	Max       time.Duration
+	P95       time.Duration // 0: not known
+	Examined  model.Real    // rows per second
+	Sent      model.Real
+	Affected  model.Real
+	PerSent   model.Real // rows examined for each row sent
+	Outlier   bool       // the last mean is far above the digest's own means before
+	UsualMean model.Real // seconds: the average of those means
+	Source    Source
+	sampled   int64
+	variance  float64 // of Load
+	examined  int64
+	sent      int64
+	ended     time.Duration
+	finished  int64
 }
 
 // Row is one digest.
@@ -222,7 +222,7 @@ func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measur
 		return r, false
 	}
 	slices.SortStableFunc(r.Nodes, func(a, b Numbers) int { return cmp.Compare(b.Load, a.Load) })
-	r.All = together(r.Nodes, all)
+	r.All = combine(r.Nodes, all)
 	if d.kind == Statement {
 		t.trend(&r, d, slot)
 		r.New = t.newcomer(d)
@@ -243,20 +243,20 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	}
 	if sum.Total > 0 {
 		out.Share = model.R(m.Total.Seconds() / sum.Total.Seconds())
-		out.Doubt = model.R(0)
+		out.Margin = model.R(0)
 	}
 	if m.Finished > 0 {
 		out.Mean = model.R(m.Ended.Seconds() / float64(m.Finished))
 		out.ended, out.finished = m.Ended, m.Finished
 	}
 	if u.means > 1 {
-		out.NormalIs = model.R(u.mean)
+		out.UsualMean = model.R(u.mean)
 	}
 	if n.source == FromSamples {
 		out.AtLeast, out.AtMost = true, true
-		out.Doubt = model.R(doubt(m.Samples, sum.Samples))
+		out.Margin = model.R(margin(m.Samples, sum.Samples))
 		whole := load(sum, covered, covered, false)
-		sigma := out.Doubt.V / 2 * whole
+		sigma := out.Margin.V / 2 * whole
 		out.variance = sigma * sigma
 		return out
 	}
@@ -285,20 +285,20 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 func (t *Numbers) sampledToo(m, sum *Measure, whole float64) {
 	t.AtLeast, t.AtMost = true, true
 	part := m.Sampled.Seconds() / max(sum.Total.Seconds(), m.Sampled.Seconds())
-	t.Doubt = model.R(min(2*part*math.Sqrt(float64(m.Samples+2))/float64(m.Samples), 1))
-	sigma := t.Doubt.V / 2 * whole
+	t.Margin = model.R(min(2*part*math.Sqrt(float64(m.Samples+2))/float64(m.Samples), 1))
+	sigma := t.Margin.V / 2 * whole
 	t.variance = sigma * sigma
 }
 
 // margin returns two standard errors of the share k/n. Two hits and two misses are added (Agresti and Coull), so that
 // small samples do not look certain.
-func doubt(k, n int64) float64 {
+func margin(k, n int64) float64 {
 	p := float64(k+2) / float64(n+4)
 	return 2 * math.Sqrt(p*(1-p)/float64(n+4))
 }
 
 // combine sums the figures of all nodes; all is the cluster's load.
-func together(nodes []Numbers, all float64) Numbers {
+func combine(nodes []Numbers, all float64) Numbers {
 	var out Numbers
 	variance, ended := 0.0, time.Duration(0)
 	plus := func(to *model.Real, v model.Real) {
@@ -330,7 +330,7 @@ func together(nodes []Numbers, all float64) Numbers {
 	}
 	if all > 0 {
 		out.Share = model.R(min(out.Load/all, 1))
-		out.Doubt = model.R(2 * math.Sqrt(variance) / all)
+		out.Margin = model.R(2 * math.Sqrt(variance) / all)
 	}
 	if out.finished > 0 {
 		out.Mean = model.R(ended.Seconds() / float64(out.finished))
@@ -396,19 +396,19 @@ func (t *Top) trend(r *Row, d *topDigest, slot int64) {
 func (t *Top) newcomer(d *topDigest) time.Duration {
 	age := t.now.Sub(d.first)
 	if d.first.Sub(t.started) < time.Minute {
-		age = topNew
+		age = newFor
 	}
 	for _, u := range d.uses {
 		if u.node.source != FromDigests || u.age == 0 {
 			continue
 		}
 		// Everything is new on a server that has just started.
-		if u.age >= topNew || 2*u.age > u.node.oldest {
+		if u.age >= newFor || 2*u.age > u.node.oldest {
 			return 0
 		}
 		age = u.age
 	}
-	if age >= topNew {
+	if age >= newFor {
 		return 0
 	}
 	return max(age, time.Second)

@@ -26,16 +26,16 @@ const (
 	// Window is the time that live figures cover.
 	Window = topWindow * topSlot
 	// maxGap is the longest interval between samples that still counts as continuous.
-	topGap = Window
+	maxGap = Window
 	// longRunning is the age from which a statement is counted while it runs; digests only cover finished ones.
-	topLong = 5 * time.Second
+	longRunning = 5 * time.Second
 	// maxDigests limits the digests kept; one unseen for staleAfter may be evicted.
-	topKept  = 2000
-	topStale = 5 * time.Minute
+	maxDigests = 2000
+	staleAfter = 5 * time.Minute
 	// maxUses limits the digest-node pairs kept, each under a kilobyte.
-	topUses = 20_000
+	maxUses = 20_000
 	// newFor is how long a digest is marked as new.
-	topNew = 10 * time.Minute
+	newFor = 10 * time.Minute
 )
 
 // Top adds up what statements cost, per digest, from snapshot to snapshot. Where
@@ -85,8 +85,8 @@ type topNode struct {
 	glanced time.Time
 	oldest  time.Duration // age of the oldest digest
 	uses    []*topUse
-	running map[uint64]topSighting
-	spare   map[uint64]topSighting
+	running map[uint64]runningStatement
+	spare   map[uint64]runningStatement
 	count   map[topKey]model.Digest
 }
 
@@ -198,20 +198,20 @@ func (t *Top) Add(s *model.Snapshot) {
 	t.tick, t.now = s.Tick, s.At
 	nodes := t.nodes[:0:0]
 	for _, n := range s.Nodes {
-		if n.Found() { // never polled, which a finding reports
+		if n.RegisteredOnly() { // never polled, which a finding reports
 			continue
 		}
 		tn := t.node(n)
 		nodes = append(nodes, tn)
 		if n.Up() {
-			t.look(tn, n)
+			t.addNode(tn, n)
 		} else {
-			tn.become(Nothing, "it does not answer", "")
+			tn.setSource(Nothing, "it does not answer", "")
 		}
 	}
-	t.leave(nodes)
+	t.dropMissing(nodes)
 	t.nodes = nodes
-	if t.now.Sub(t.swept) > topGap {
+	if t.now.Sub(t.swept) > maxGap {
 		t.expire()
 	}
 }
@@ -224,13 +224,13 @@ func (t *Top) node(n *model.Node) *topNode {
 		}
 	}
 	return &topNode{
-		id: n.ID, name: n.Name, running: make(map[uint64]topSighting), spare: make(map[uint64]topSighting),
+		id: n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
 		count: make(map[topKey]model.Digest),
 	}
 }
 
 // dropMissing forgets nodes that are gone.
-func (t *Top) leave(now []*topNode) {
+func (t *Top) dropMissing(now []*topNode) {
 	for _, tn := range t.nodes {
 		if slices.Contains(now, tn) {
 			continue
@@ -241,20 +241,20 @@ func (t *Top) leave(now []*topNode) {
 	}
 }
 
-func (t *Top) look(tn *topNode, n *model.Node) {
+func (t *Top) addNode(tn *topNode, n *model.Node) {
 	s := n.Sample
 	if tn.uuid != s.Server.UUID || s.Status.Uptime.Or(0) < tn.uptime.Or(0) {
 		tn.restart()
 	}
 	tn.whole = s.Server.Flavour != "" && s.Server.Flavour != model.FlavourMariaDB
 	tn.uuid, tn.uptime = s.Server.UUID, s.Status.Uptime
-	tn.become(t.sourceOf(s))
+	tn.setSource(t.sourceOf(s))
 	if s.At.After(tn.last) {
-		t.watch(tn, s)
+		t.scanThreads(tn, s)
 		tn.last = s.At
 	}
 	if d := s.Slow.Digests; tn.source == FromDigests && d.At.After(tn.read) {
-		t.count(tn, d)
+		t.addDigests(tn, d)
 		tn.read = d.At
 	}
 }
@@ -283,8 +283,8 @@ func (t *Top) sourceOf(s *model.Sample) (source Source, why, grant string) {
 	return FromSamples, "it is unknown whether performance_schema is on", ""
 }
 
-// become changes the source. Numbers from two sources do not mix.
-func (n *topNode) become(source Source, why, grant string) {
+// setSource changes the source. Numbers from two sources do not mix.
+func (n *topNode) setSource(source Source, why, grant string) {
 	n.why, n.grant = why, grant
 	if source == n.source {
 		return
@@ -311,15 +311,15 @@ func (t *Top) digest(form string) *topDigest {
 		d.seen = t.now
 		return d
 	}
-	if d := t.like(form); d != nil {
+	if d := t.byPrefix(form); d != nil {
 		d.seen = t.now
 		return d
 	}
-	if len(t.digests) >= topKept {
+	if len(t.digests) >= maxDigests {
 		if t.now.Sub(t.swept) > topSlot {
 			t.expire()
 		}
-		if len(t.digests) >= topKept {
+		if len(t.digests) >= maxDigests {
 			t.others.seen = t.now
 			return t.others
 		}
@@ -330,7 +330,7 @@ func (t *Top) digest(form string) *topDigest {
 }
 
 // markGap starts a new stretch of continuous data.
-func (n *topNode) link(at time.Time) { n.chain, n.chained = at, true }
+func (n *topNode) markGap(at time.Time) { n.chain, n.chained = at, true }
 
 func (t *Top) pairs() int {
 	pairs := 0
@@ -345,7 +345,7 @@ func (t *Top) use(d *topDigest, n *topNode) *topUse {
 	if u := d.on(n); u != nil {
 		return u
 	}
-	if d.kind == Statement && t.pairs() >= topUses {
+	if d.kind == Statement && t.pairs() >= maxUses {
 		t.others.seen = t.now
 		return t.use(t.others, n)
 	}
@@ -384,12 +384,12 @@ func (d *topDigest) forget(slot int64) {
 // expire folds stale digests into the overflow entry when space is short.
 func (t *Top) expire() {
 	t.swept = t.now
-	if len(t.digests) < topKept*9/10 && t.pairs() < topUses*9/10 {
+	if len(t.digests) < maxDigests*9/10 && t.pairs() < maxUses*9/10 {
 		return
 	}
 	gone := make(map[*topDigest]bool)
 	for form, d := range t.digests {
-		if t.now.Sub(d.seen) < topStale {
+		if t.now.Sub(d.seen) < staleAfter {
 			continue
 		}
 		for _, u := range d.uses {

@@ -138,7 +138,7 @@ func near(t *testing.T, what string, got, want, tolerance float64) {
 	}
 }
 
-func TestDigestsAreReckonedFromTheDifferenceOfTheirCounters(t *testing.T) {
+func TestDigestFiguresComeFromCounterDeltas(t *testing.T) {
 	w := newTopWorld([]string{"db1", "db2"}, nil)
 	w.call("db1", "SELECT `a` FROM `t` WHERE `id` = ?", 1_000_000, time.Millisecond)
 	w.seconds(46, func(int) {
@@ -155,7 +155,7 @@ func TestDigestsAreReckonedFromTheDifferenceOfTheirCounters(t *testing.T) {
 	near(t, "examined for each sent", r.All.PerSent.V, 10, 1e-9)
 	near(t, "db1's part", r.Nodes[0].Load, 0.2, 1e-6)
 	near(t, "the share on db2", r.Nodes[1].Share.V, 0.125, 1e-6)
-	if r.All.AtLeast || r.All.Doubt.V != 0 || r.Nodes[0].Node != "db1" {
+	if r.All.AtLeast || r.All.Margin.V != 0 || r.Nodes[0].Node != "db1" {
 		t.Errorf("what was counted is not in doubt: %+v", r.All)
 	}
 	if first := w.top.Rows(false)[0]; first.Text != "update t set a = ?" {
@@ -241,7 +241,7 @@ func TestALongStatementCountsWhileItRunsAndNotAgainWhenItEnds(t *testing.T) {
 	}
 }
 
-func TestSamplingKnowsTheShareWithinItsDoubt(t *testing.T) {
+func TestSampledSharesAreWithinTheirMargin(t *testing.T) {
 	w := newTopWorld(nil, []string{"db1"})
 	rng := uint64(7)
 	next := func() float64 {
@@ -263,11 +263,11 @@ func TestSamplingKnowsTheShareWithinItsDoubt(t *testing.T) {
 			return
 		}
 		r := w.row(t, false, "select a")
-		if math.Abs(r.All.Share.V-0.3) > r.All.Doubt.V {
+		if math.Abs(r.All.Share.V-0.3) > r.All.Margin.V {
 			misses++
 		}
-		if !r.All.AtLeast || r.All.Doubt.V < 0.03 || r.All.Doubt.V > 0.08 {
-			t.Fatalf("the share is %v ± %v", r.All.Share.V, r.All.Doubt.V)
+		if !r.All.AtLeast || r.All.Margin.V < 0.03 || r.All.Margin.V > 0.08 {
+			t.Fatalf("the share is %v ± %v", r.All.Share.V, r.All.Margin.V)
 		}
 	})
 	if misses > 24 { // two standard errors miss one time in twenty
@@ -418,7 +418,7 @@ func TestManyDigestsTakeBoundedRoom(t *testing.T) {
 		}
 		w.second()
 	}
-	if n := len(w.top.digests); n > topKept {
+	if n := len(w.top.digests); n > maxDigests {
 		t.Errorf("%d digests are kept", n)
 	}
 	sum := 0.0
@@ -433,7 +433,7 @@ func TestManyDigestsTakeBoundedRoom(t *testing.T) {
 	w.seconds(400, nil)
 	w.run("db1", 1, "SELECT late FROM t")
 	w.second()
-	if n := len(w.top.digests); n > topKept/2 {
+	if n := len(w.top.digests); n > maxDigests/2 {
 		t.Errorf("%d digests are left minutes later", n)
 	}
 	sum = 0
@@ -529,7 +529,7 @@ func TestPreparedStatementsThatDigestsLeaveOutAreSampled(t *testing.T) {
 	for i := range rows {
 		r := &rows[i]
 		prepared := strings.Contains(r.Text, "orders")
-		if math.Abs(r.All.Load-1) > 0.2 || r.All.AtLeast != prepared || (r.All.Doubt.V > 0) != prepared || r.All.Examined.Known == prepared {
+		if math.Abs(r.All.Load-1) > 0.2 || r.All.AtLeast != prepared || (r.All.Margin.V > 0) != prepared || r.All.Examined.Known == prepared {
 			t.Errorf("%s: %+v", r.Text, r.All)
 		}
 	}

@@ -12,14 +12,14 @@ import (
 
 // acksMsg is the set of acknowledgements in force after one was added or removed.
 type acksMsg struct {
-	acks []diagnosis.Ack
-	said string
-	err  error
+	acks    []diagnosis.Ack
+	message string
+	err     error
 }
 
-func (s *shell) acked(m acksMsg) {
+func (s *shell) applyAcks(m acksMsg) {
 	if m.err != nil {
-		s.Say("not acknowledged: " + m.err.Error())
+		s.Notify("not acknowledged: " + m.err.Error())
 		return
 	}
 	s.acks = m.acks
@@ -29,7 +29,7 @@ func (s *shell) acked(m acksMsg) {
 	if !s.Paused {
 		s.resume()
 	}
-	s.Say(m.said)
+	s.Notify(m.message)
 }
 
 // acksOf reads the acknowledgements for a snapshot. It may block, so do not call it from Update.
@@ -41,22 +41,22 @@ func acksOf(kept console.Acks, snap *model.Snapshot) []diagnosis.Ack {
 }
 
 // whyNoAck returns why nothing can be acknowledged, or "".
-func (s *shell) unacknowledged() string {
+func (s *shell) whyNoAck() string {
 	switch {
 	case s.Opt.Acks == nil:
 		return "this is a recording"
 	case s.Paused:
 		return "the display is paused, z resumes"
 	}
-	return s.unexplained()
+	return s.whyNoExplanation()
 }
 
 // toggleAck acknowledges a finding, or removes the acknowledgement.
 func (s *shell) toggleAck(f *model.Finding) tea.Cmd {
 	acks, snap, about := s.Opt.Acks, s.raw, *f
-	said := "acknowledged for " + ackSpan(f) + ": " + s.Told(f.Title)
+	said := "acknowledged for " + ackSpan(f) + ": " + s.Redact(f.Title)
 	if !f.Acknowledged.IsZero() {
-		said = "acknowledgement removed: " + s.Told(f.Title)
+		said = "acknowledgement removed: " + s.Redact(f.Title)
 	}
 	return func() tea.Msg {
 		held, err := acks.Toggle(snap, &about)
@@ -66,7 +66,7 @@ func (s *shell) toggleAck(f *model.Finding) tea.Cmd {
 
 // ackSpan formats how long a finding would stay acknowledged.
 func ackSpan(f *model.Finding) string {
-	lasts := diagnosis.AckUsual
+	lasts := diagnosis.AckDefault
 	if f.Level == model.LevelCritical {
 		lasts = diagnosis.AckCritical
 	}

@@ -33,7 +33,7 @@ func stoppedDB2() *world {
 }
 
 // hostReading returns a node's host reading at the second tick.
-func told(w *world, id string, runs bool) *actions.Reading {
+func hostReading(w *world, id string, runs bool) *actions.Reading {
 	w.tick = 1
 	s := w.Next()
 	n := s.Node(id)
@@ -45,7 +45,7 @@ func told(w *world, id string, runs bool) *actions.Reading {
 			Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}},
 			Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://10.0.0.11,10.0.0.12,10.0.0.13"}}},
 			Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
-			Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, Beside: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
+			Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
 		},
 	}
 	if !runs {
@@ -56,20 +56,20 @@ func told(w *world, id string, runs bool) *actions.Reading {
 }
 
 // withHosts runs a test on a console with host access and db2 selected.
-func hosted(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
+func withHosts(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
-	r := &fakeRunner{hosts: actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}}}
+	r := &fakeRunner{hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	r.order = func(node string, all bool) (actions.HostOrder, error) {
-		o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{told(stoppedDB2(), node, node != "db2")}}
+		o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{hostReading(stoppedDB2(), node, node != "db2")}}
 		for _, other := range []string{"db1", "db2", "db3"} {
 			if all && other != node {
-				o.Readings = append(o.Readings, told(stoppedDB2(), other, other != "db2"))
+				o.Readings = append(o.Readings, hostReading(stoppedDB2(), other, other != "db2"))
 			}
 		}
 		return o, nil
 	}
 	opt.FakeRunner = r
-	acting(t, w, opt, width, height, func(s *screen, _ *fakeRunner) { test(s, r) })
+	withActions(t, w, opt, width, height, func(s *screen, _ *fakeRunner) { test(s, r) })
 }
 
 func TestScreensOfOperationsOnHostsLookAsTheyDid(t *testing.T) {
@@ -86,7 +86,7 @@ func TestScreensOfOperationsOnHostsLookAsTheyDid(t *testing.T) {
 	} {
 		for _, size := range actionSizes {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				hosted(t, stoppedDB2(), c.opt, size[0], size[1], func(s *screen, _ *fakeRunner) {
+				withHosts(t, stoppedDB2(), c.opt, size[0], size[1], func(s *screen, _ *fakeRunner) {
 					s.Press(c.keys...).Golden(fmt.Sprintf("host-%s-%dx%d", name, size[0], size[1]), size[0] == 80)
 				})
 			})
@@ -95,7 +95,7 @@ func TestScreensOfOperationsOnHostsLookAsTheyDid(t *testing.T) {
 }
 
 func TestAStoppedNodeIsStartedFromItsMenuAfterItsHostWasRead(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a").Has("Actions on db2").Press("starts the service").Has("Shows the plan; confirm by typing db2").Press("Enter")
 		s.Has("Start the server of db2", "1 command", "systemctl start mariadb", "Type db2 and Enter").Press("db2", "Enter").Has("Running")
 		if got := r.ran(); len(got) != 1 || got[0] != "db2: ssh 10.0.0.12 systemctl start mariadb" && got[0] != "db2: systemctl start mariadb" {
@@ -110,7 +110,7 @@ func TestAStoppedNodeIsStartedFromItsMenuAfterItsHostWasRead(t *testing.T) {
 }
 
 func TestAPlanOnAHostIsShownOnceTheHostWasRead(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		answer, tell := r.order, make(chan struct{})
 		r.order = func(node string, all bool) (actions.HostOrder, error) {
 			<-tell
@@ -129,15 +129,15 @@ func TestAPlanOnAHostIsShownOnceTheHostWasRead(t *testing.T) {
 }
 
 func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.order = func(node string, _ bool) (actions.HostOrder, error) {
-			o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{told(stoppedDB2(), node, false)}}
+			o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{hostReading(stoppedDB2(), node, false)}}
 			o.Readings[0].Err = errors.New("ssh to db2: permission denied (publickey)")
 			return o, nil
 		}
 		s.Press("a", "starts the service").Has("Refused now", "ssh to db2: permission")
 	})
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.hosts = actions.Hosts{}
 		s.Press("a", "starts the service").Has("no command can be run on hosts", "host_command for the cluster in config.toml").Press("Enter")
 		s.Has("── Refused", "FAILED", "host_command")
@@ -148,9 +148,9 @@ func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
 }
 
 func TestHostsAreReadAgainWhileAMenuIsOpenAndNotTwiceAtOnce(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a").Tick(1)
-		time.Sleep(dialogs.MenuReadings)
+		time.Sleep(dialogs.MenuPollInterval)
 		s.Tick(1).Tick(1)
 		if r.asked != 2 {
 			t.Errorf("asked %d times", r.asked)
@@ -159,7 +159,7 @@ func TestHostsAreReadAgainWhileAMenuIsOpenAndNotTwiceAtOnce(t *testing.T) {
 }
 
 func TestOperationsOnHostsAreInThePalette(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press(":", "start db2").Has("start db2: starts the service on its host", "restart db2:").Press("Esc")
 		s.Press(":", "sst db2").Has("force-sst db2:", "force-sst-copy db2:").Press("Esc")
 	})
@@ -175,24 +175,24 @@ func TestOperationsOnHostsAreInThePalette(t *testing.T) {
 }
 
 func TestTheActionsOnAStoppedServerOpenOnItsStart(t *testing.T) {
-	hosted(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("a").Tick(2).Has("Actions on db2").Has("── Start").Lacks("Refused now").Press("Home").Tick(2).Has("Refused now")
 	})
 }
 
-func founding(_ context.Context, _ *model.Snapshot, n *model.Node) *preflight.Verdict {
+func secondClusterVerdict(_ context.Context, _ *model.Snapshot, n *model.Node) *preflight.Verdict {
 	return &preflight.Verdict{
 		Kind: preflight.SecondCluster, Code: preflight.CodeHarm, Harm: true,
-		Text:     "wsrep_cluster_address is an empty gcomm://, while others are alive (db1, db3)",
-		Do:       []string{"Do not start or restart this node.", "Write the full list of members into wsrep_cluster_address of " + n.Name + "."},
-		Unasked:  []string{"10.0.0.9:4567: no answer"},
-		Evidence: []model.Evidence{{Node: n.Name, Variable: "wsrep_cluster_address", Value: "gcomm://"}, {Node: n.Name, Variable: "server", Value: "runs"}},
+		Text:      "wsrep_cluster_address is an empty gcomm://, while others are alive (db1, db3)",
+		Do:        []string{"Do not start or restart this node.", "Write the full list of members into wsrep_cluster_address of " + n.Name + "."},
+		Unchecked: []string{"10.0.0.9:4567: no answer"},
+		Evidence:  []model.Evidence{{Node: n.Name, Variable: "wsrep_cluster_address", Value: "gcomm://"}, {Node: n.Name, Variable: "server", Value: "runs"}},
 	}
 }
 
 func TestTheConsoleTellsWhatAStartOfTheChosenNodeWouldDo(t *testing.T) {
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
-		watch(t, cluster(3), console.Options{Preflight: founding, NoColor: true}, size[0], size[1], func(s *screen) {
+		watch(t, cluster(3), console.Options{Preflight: secondClusterVerdict, NoColor: true}, size[0], size[1], func(s *screen) {
 			s.Tick(2).Press("2", "Down", "p").Has("BOOTSTRAP A SECOND CLUSTER", "do not start it", "10.0.0.9:4567: no answer")
 			s.Golden(map[int]string{160: "preflight-160x50", 80: "preflight-80x24"}[size[0]], false)
 			s.Press("Esc").Lacks("BOOTSTRAP A SECOND CLUSTER")
@@ -204,7 +204,7 @@ func TestPreflightSaysWhatItNeeds(t *testing.T) {
 	watch(t, cluster(3), console.Options{Demo: "calm"}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("2", "p").Row(-1).Has("set host_command for the cluster in config.toml")
 	})
-	watch(t, cluster(3), console.Options{Preflight: founding}, 120, 30, func(s *screen) {
+	watch(t, cluster(3), console.Options{Preflight: secondClusterVerdict}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("p").Row(-1).Has("no node selected")
 	})
 }

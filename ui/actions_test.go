@@ -41,7 +41,7 @@ func quorumLost() *world {
 }
 
 // withActions runs a test on a console with a fake runner and db2 selected.
-func acting(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
+func withActions(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	r := &fakeRunner{}
 	if opt.FakeRunner == nil {
@@ -81,7 +81,7 @@ func TestScreensOfActionsLookAsTheyDid(t *testing.T) {
 	} {
 		for _, size := range actionSizes {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				acting(t, c.world(), c.opt, size[0], size[1], func(s *screen, _ *fakeRunner) {
+				withActions(t, c.world(), c.opt, size[0], size[1], func(s *screen, _ *fakeRunner) {
 					s.Press(c.keys...).Golden(fmt.Sprintf("action-%s-%dx%d", name, size[0], size[1]), size[0] == 80)
 				})
 			})
@@ -105,7 +105,7 @@ func incidentWithActions() *world {
 
 func TestARunOfAnActionLooksAsItDid(t *testing.T) {
 	for _, size := range actionSizes {
-		acting(t, settledCluster(), console.Options{}, size[0], size[1], func(s *screen, r *fakeRunner) {
+		withActions(t, settledCluster(), console.Options{}, size[0], size[1], func(s *screen, r *fakeRunner) {
 			look := func(name string) { s.Golden(fmt.Sprintf("action-%s-%dx%d", name, size[0], size[1]), size[0] == 80) }
 			s.Press("a", "desync", "Enter", "db2", "Enter")
 			news := r.jobs[0].news
@@ -132,7 +132,7 @@ func TestARunOfAnActionLooksAsItDid(t *testing.T) {
 }
 
 func TestAnActionIsRunAfterTheNodesNameWasTyped(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		s.Press("a").Has("Actions on db2").Press("Enter").Has("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
 		s.Press("db1", "Enter").Has(`"db1" is not "db2": nothing was run`, "Type db2 and Enter").Press("y", "Enter").Has(`"y" is not "db2"`)
 		if len(r.plans) > 0 {
@@ -146,7 +146,7 @@ func TestAnActionIsRunAfterTheNodesNameWasTyped(t *testing.T) {
 }
 
 func TestEscGoesFromThePlanToTheMenuToThePane(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
 		s.Press("a", "limit", "Enter").Has("gcs.fc_limit on db2: a whole number from 1 to 1000000, now 64").Press("128", "Enter").Has("gcs.fc_limit=128", "Type db2")
 		s.Press("Esc").Has("New value:").Press("Esc").Has("Actions on db2", "limit").Press("Esc").Has("Desync").Press("Esc").Has("Running for 1s")
 		if len(r.plans) > 0 {
@@ -155,8 +155,8 @@ func TestEscGoesFromThePlanToTheMenuToThePane(t *testing.T) {
 	})
 }
 
-func TestAValueOutOfBoundsIsSaidAndNothingIsPlanned(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
+func TestAValueOutOfBoundsIsRejected(t *testing.T) {
+	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
 		s.Press("a", "limit", "Enter", "0", "Enter").Has(`"0" is not valid for gcs.fc_limit: enter a whole number from 1 to 1000000`, "New value:  0")
 		s.Press("Backspace", "64", "Enter").Has("REFUSED: gcs.fc_limit on db2 is already 64")
 	})
@@ -174,7 +174,7 @@ func TestANewSourceIsChosenFromAList(t *testing.T) {
 			set(n, name, value)
 		}
 	})
-	acting(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press(":", "move-replica db3", "Enter").Has("new source of db3", "now db1").Press("db7", "Enter").Has(`"db7" is no new source: choose db2`)
 		s.Press("Down").Has("New source:  db2").Press("Enter").Has("Make db3 replicate from db2", "Type db3 and Enter").Press("db3", "Enter")
 		if got := r.ran(); len(got) != 2 || got[0] != "db3: STOP SLAVE" {
@@ -183,7 +183,7 @@ func TestANewSourceIsChosenFromAList(t *testing.T) {
 	})
 }
 
-func TestTheWorldThatChangesUnderAnOpenPlanIsSaidAndStopsIt(t *testing.T) {
+func TestAChangeUnderAnOpenPlanIsReportedAndBlocksIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(n *model.Node)
 		said   []string
@@ -194,7 +194,7 @@ func TestTheWorldThatChangesUnderAnOpenPlanIsSaidAndStopsIt(t *testing.T) {
 		"it is a donor": {func(n *model.Node) { n.Sample.Status.LocalState = model.N(2) }, []string{"no longer true: db2 is a Synced member", "it is Primary, Donor/Desynced"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			acting(t, settledCluster().on("db2", 5, c.change), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+			withActions(t, settledCluster().on("db2", 5, c.change), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 				s.Press("a", "Enter").Has("Type db2").Press("db").Tick(3).Has(c.said...).Lacks("Type db2").Press("2").Lacks("Running")
 				if len(r.plans) > 0 {
 					t.Errorf("ran %v", r.ran())
@@ -210,7 +210,7 @@ func TestAPlanThatWasRefusedCanBeRunOnceItMay(t *testing.T) {
 			n.Sample.Slow.Variables = nil
 		}
 	})
-	acting(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "Enter").Has("REFUSED: requires that the current wsrep_desync is known; found: the settings of db2 have").Tick(3)
 		s.Has("now true: the current wsrep_desync is known: it is OFF", "Type db2 and Enter").Press("db2", "Enter").Has("Running")
 		if got := r.ran(); !slices.Equal(got, []string{"db2: SET GLOBAL wsrep_desync = ON"}) {
@@ -220,7 +220,7 @@ func TestAPlanThatWasRefusedCanBeRunOnceItMay(t *testing.T) {
 }
 
 func TestSilenceUnderAnOpenPlanRefusesIt(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		s.Press("a", "Enter", "db2")
 		time.Sleep(6 * time.Second)
 		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("Enter").Row(-1).Has("not run: no data")
@@ -242,7 +242,7 @@ func TestAReadOnlyConsoleShowsTheActionsAndDoesNone(t *testing.T) {
 }
 
 func TestTheMenuFollowsTheClusterAndKeepsItsCursor(t *testing.T) {
-	acting(t, desynced(5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withActions(t, desynced(5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("a", "Down").Line("Resync").Has("wsrep_desync is OFF").Tick(3).Line("   Resync").Has("ON", "ends a manual desync")
 		s.Line("   Desync").Has("✗")
 		s.Press("Enter").Has("Resync db2: back into flow control", "Run this?")
@@ -250,7 +250,7 @@ func TestTheMenuFollowsTheClusterAndKeepsItsCursor(t *testing.T) {
 }
 
 func TestTheCommandPaletteDoesAnActionOnANodeByItsName(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
 		s.Press("4", ":", "desync db3").Has("desync db3: lets it fall behind").Press("Enter").Has("Desync db3", "Type db3").Press("db3", "Enter").Has("Running")
 		if got := r.ran(); !slices.Equal(got, []string{"db3: SET GLOBAL wsrep_desync = ON"}) {
 			t.Errorf("ran %q", got)
@@ -260,21 +260,21 @@ func TestTheCommandPaletteDoesAnActionOnANodeByItsName(t *testing.T) {
 }
 
 func TestTheActionsAreOnThePanesOfNodes(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
 		s.Press("2", "j", "a").Has("Actions on db2").Press("Esc", "3", "j", "a").Has("Actions on db1").Press("Esc", "?").Line("  a ").Has("actions on the selected node")
 		s.Press("Esc", "4", "a").Lacks("Actions on").Press("1", "End", "a").Has("Actions on db")
 	})
 }
 
 func TestWithoutAChosenNodeTheActionsAskForOne(t *testing.T) {
-	acting(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
+	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
 		s.Press("Esc", "a").Has("on which node?", "Primary · 3 members").Press("Down", "Enter").Has("Actions on db2").Press("Esc").Has("on which node?")
 		s.Press("3").Lacks("   db1").Press("Enter").Has("Actions on db3").Press("Esc", "Esc").Has("Running for 1s")
 	})
 }
 
 func TestTheUndoOfAnActionWaitsUntilItsSettingsWereReadAgain(t *testing.T) {
-	acting(t, desynced(5), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withActions(t, desynced(5), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "Enter", "db2", "Enter")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "desynced"}
 		close(r.jobs[0].news)
@@ -295,8 +295,8 @@ func quorumLostAndOneDown() *world {
 	})
 }
 
-func TestWhatNobodyCanProveIsDeclaredInWordsAndThenConfirmedAsEver(t *testing.T) {
-	acting(t, quorumLostAndOneDown(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+func TestAWaivedCheckStillNeedsConfirmation(t *testing.T) {
+	withActions(t, quorumLostAndOneDown(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "primary", "Enter").Has("REFUSED: requires that every known member answers or is proven stopped; found: db3 does not", "Only you can know this. If it is not true: db3", "Type db3 is dead and Enter to declare it")
 		s.Press("y", "Enter").Has(`"y" is not "db3 is dead": nothing was declared`).Tick(1).Press("shop-prod", "Enter").Has("nothing was declared").Tick(1)
 		if s.Press("db3 is dead", "Enter").Has("waived", "Type shop-prod and Enter to run this").Lacks("REFUSED"); len(r.plans) > 0 {
@@ -315,7 +315,7 @@ func TestADeclarationThatTurnsOutWrongRefusesThePlan(t *testing.T) {
 			n.Link = model.LinkDown
 		}
 	})
-	acting(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "primary", "Enter", "db3 is dead", "Enter").Has("Type shop-prod").Tick(3).Has("REFUSED: requires that no node declared dead answers; found: db3 answers").Lacks("Type ")
 		s.Press("Enter").Row(-1).Lacks("Running")
 		if len(r.plans) > 0 {
@@ -326,17 +326,17 @@ func TestADeclarationThatTurnsOutWrongRefusesThePlan(t *testing.T) {
 
 func TestAnUnsureMemberThatFallsSilentUnderAnOpenPlanMayStillBeDeclared(t *testing.T) {
 	w := quorumLost().on("db3", 5, func(n *model.Node) { n.Link = model.LinkDown })
-	acting(t, w, console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withActions(t, w, console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("a", "primary", "Enter").Has("Type shop-prod and Enter to run this").Press("shop").Tick(3).Has("REFUSED", "Type db3 is dead and Enter to declare it")
 		s.Press("Enter").Has(`"shop" is not "db3 is dead"`).Tick(1).Press("db3 is dead", "Enter").Has("Type shop-prod and Enter to run this")
 	})
 }
 
 // withFinding adds a finding that lasts until the given tick.
-func found(w *world, f model.Finding, until uint64) *world {
+func withFinding(w *world, f model.Finding, until uint64) *world {
 	f.Rule, f.Level, f.Title, f.Since = "some-rule", model.LevelWarning, "db2 is desynced by hand", noon
 	f.Do = []string{"Ask whether somebody works on it."}
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		if s.Tick < until {
 			s.Findings = []model.Finding{f}
 			s.Headline = model.Headline{Level: f.Level, Text: f.Title}
@@ -347,8 +347,8 @@ func found(w *world, f model.Finding, until uint64) *world {
 
 func TestTheExplanationOpensThePlanThatSetsItRight(t *testing.T) {
 	for _, size := range actionSizes {
-		w := found(desynced(0), model.Finding{Action: "resync", About: "db2", Nodes: []string{"db2"}}, 99)
-		acting(t, w, console.Options{}, size[0], size[1], func(s *screen, r *fakeRunner) {
+		w := withFinding(desynced(0), model.Finding{Action: "resync", About: "db2", Nodes: []string{"db2"}}, 99)
+		withActions(t, w, console.Options{}, size[0], size[1], func(s *screen, r *fakeRunner) {
 			s.Press("v").Has("a  resync db2: shows the plan and asks first").Row(-1).Has("a resync db2")
 			s.Press("a").Has("Resync db2: back into flow control", "Run this?").Press("n").Has("What to do").Press("a", "y").Has("Running")
 			if got := r.ran(); !slices.Equal(got, []string{"db2: SET GLOBAL wsrep_desync = OFF"}) {
@@ -359,24 +359,24 @@ func TestTheExplanationOpensThePlanThatSetsItRight(t *testing.T) {
 }
 
 func TestTheActionOfAFindingIsAboutTheFirstOfItsNodesUnlessItIsAboutOne(t *testing.T) {
-	acting(t, found(settledCluster(), model.Finding{Action: "desync", Nodes: []string{"db3", "db1"}}, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withActions(t, withFinding(settledCluster(), model.Finding{Action: "desync", Nodes: []string{"db3", "db1"}}, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("v").Has("desync db3: shows").Press("a").Has("Desync db3", "Type db3 and Enter")
 	})
-	acting(t, found(settledCluster(), model.Finding{Action: "appliers", Nodes: []string{"db3"}}, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withActions(t, withFinding(settledCluster(), model.Finding{Action: "appliers", Nodes: []string{"db3"}}, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("v", "a").Has("wsrep_slave_threads on db3: a whole number from 1 to 512, now 8", "New value:").Press("Esc").Has("What to do")
 	})
 }
 
 func TestAFindingMayEndTheThreadThatItNames(t *testing.T) {
-	w := found(steady(), model.Finding{Action: "kill-connection", Thread: 1300, About: "db2", Nodes: []string{"db2"}}, 99)
-	acting(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	w := withFinding(steady(), model.Finding{Action: "kill-connection", Thread: 1300, About: "db2", Nodes: []string{"db2"}}, 99)
+	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("v").Has("a  kill the connection of thread 1300 on db2: shows").Press("a").Has("Kill the connection of thread 1300 on db2", "Run this?").Press("y")
 		if got := r.ran(); !slices.Equal(got, []string{"db2: KILL CONNECTION 1300"}) {
 			t.Errorf("ran %q", got)
 		}
 	})
-	gone := found(steady(), model.Finding{Action: "kill-connection", Thread: 77777, About: "db2"}, 99)
-	acting(t, gone, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+	gone := withFinding(steady(), model.Finding{Action: "kill-connection", Thread: 77777, About: "db2"}, 99)
+	withActions(t, gone, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("v", "a").Row(-1).Has("thread 77777 on db2 has already ended")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
@@ -393,7 +393,7 @@ func TestAFindingOffersNothingThatThisConsoleCannotDo(t *testing.T) {
 		"no thread":      {Action: "kill-connection", About: "db2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			acting(t, found(settledCluster(), f, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+			withActions(t, withFinding(settledCluster(), f, 99), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 				s.Press("v").Has("What to do").Lacks("shows the plan").Press("a").Has("What to do").Lacks("Confirm")
 			})
 		})
@@ -402,13 +402,13 @@ func TestAFindingOffersNothingThatThisConsoleCannotDo(t *testing.T) {
 
 func TestTheActionOfAFindingIsGreyInReadOnlyModeAndGoneWhenItIsOver(t *testing.T) {
 	f := model.Finding{Action: "resync", About: "db2"}
-	acting(t, found(desynced(0), f, 99), console.Options{ReadOnly: true}, 120, 40, func(s *screen, r *fakeRunner) {
+	withActions(t, withFinding(desynced(0), f, 99), console.Options{ReadOnly: true}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("v").Has("resync db2 (read-only mode)").Press("a").Row(-1).Has("resync db2: read-only mode")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}
 	})
-	acting(t, found(desynced(0), f, 5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
+	withActions(t, withFinding(desynced(0), f, 5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("v").Has("shows the plan").Tick(4).Has("OVER").Lacks("shows the plan").Press("a").Lacks("Confirm")
 	})
 }

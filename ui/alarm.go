@@ -21,7 +21,7 @@ func windowTitle(s *console.Console) string {
 		return "galeratop"
 	}
 	word := levelWords[min(int(s.Latest.Headline.Level), len(levelWords)-1)]
-	if s.Silence() != "" {
+	if s.StaleFor() != "" {
 		word = "NO DATA"
 	}
 	// ASCII only: some terminals mistake a byte of a multi-byte character for the end of the sequence.

@@ -17,7 +17,7 @@ import (
 func benchmark(b *testing.B, nodes, threads, width, height int) {
 	w := cluster(nodes)
 	w.threads = threads
-	s := still(b, w, console.Options{}, 60)
+	s := staticShell(b, w, console.Options{}, 60)
 	s.Width, s.Height = width, height
 	b.ReportAllocs()
 	for b.Loop() {
@@ -31,7 +31,7 @@ func BenchmarkOverview3(b *testing.B) { benchmark(b, 3, 20, 160, 50) }
 func BenchmarkOverview100(b *testing.B) { benchmark(b, 100, 200, 160, 50) }
 
 func BenchmarkNodes3(b *testing.B) {
-	s := still(b, cluster(3), console.Options{}, 60)
+	s := staticShell(b, cluster(3), console.Options{}, 60)
 	s.Width, s.Height = 160, 50
 	s.Show(1)
 	b.ReportAllocs()
@@ -41,7 +41,7 @@ func BenchmarkNodes3(b *testing.B) {
 }
 
 func BenchmarkFlowControl3(b *testing.B) {
-	s := still(b, stall(), console.Options{}, 200)
+	s := staticShell(b, stall(), console.Options{}, 200)
 	s.Width, s.Height = 160, 50
 	s.Show(2)
 	b.ReportAllocs()
@@ -51,7 +51,7 @@ func BenchmarkFlowControl3(b *testing.B) {
 }
 
 func BenchmarkEvents(b *testing.B) {
-	s := still(b, busyLog(console.EventsKept), console.Options{}, 1)
+	s := staticShell(b, busyLog(console.EventsKept), console.Options{}, 1)
 	s.Width, s.Height = 160, 50
 	s.Show(7)
 	b.ReportAllocs()
@@ -66,11 +66,11 @@ func BenchmarkEvents(b *testing.B) {
 func BenchmarkSnapshot100(b *testing.B) {
 	w := cluster(100)
 	w.threads = 200
-	s := still(b, w, console.Options{}, 10)
+	s := staticShell(b, w, console.Options{}, 10)
 	snap := w.Next()
 	b.ReportAllocs()
 	for b.Loop() {
-		s.take(snap)
+		s.addSnapshot(snap)
 	}
 }
 
@@ -79,13 +79,13 @@ func BenchmarkPrivateFrameOf5000Threads(b *testing.B) {
 		b.Run(fmt.Sprintf("privacy=%t", private), func(b *testing.B) {
 			w := cluster(5)
 			w.threads = 1000
-			s := still(b, w, console.Options{Privacy: private}, 2)
+			s := staticShell(b, w, console.Options{Privacy: private}, 2)
 			s.Update(tea.WindowSizeMsg{Width: 160, Height: 50})
 			for b.Loop() {
 				b.StopTimer()
 				snap := w.Next()
 				b.StartTimer()
-				s.take(snap)
+				s.addSnapshot(snap)
 				s.draw()
 			}
 		})
@@ -103,7 +103,7 @@ func BenchmarkConfiguration(b *testing.B) {
 					rows[name] = model.Assignment{Value: "ON", Default: "OFF", Origin: model.OriginFile, Path: "/etc/mysql/conf.d/galera.cnf"}
 				}
 			})
-			s := still(b, w, console.Options{}, 3)
+			s := staticShell(b, w, console.Options{}, 3)
 			p := panes.NewConfiguration(&s.Env)
 			b.ReportAllocs()
 			for b.Loop() {
@@ -151,7 +151,7 @@ func BenchmarkQueries(b *testing.B) {
 			{name: "expression", filter: "stock.*quantity"},
 			{name: "grouped", grouped: true},
 		} {
-			s := still(b, cluster(3), console.Options{}, 1)
+			s := staticShell(b, cluster(3), console.Options{}, 1)
 			s.Snap = snap
 			q := statements.NewQueries(&s.Env)
 			q.ShowIdle, q.ShowSystem = way.all, way.all

@@ -15,7 +15,7 @@ import (
 )
 
 // diffMode shows what changed between two points in time.
-type betweenMode struct {
+type diffMode struct {
 	console.Scroller
 	of       *shell
 	from, to time.Time // to is zero for the present
@@ -23,22 +23,22 @@ type betweenMode struct {
 }
 
 // defaultDiffSpan is how far back the diff starts if the user has never rewound.
-const lately = 5 * time.Minute
+const defaultDiffSpan = 5 * time.Minute
 
 // openDiff compares the paused or last visited snapshot with the present.
-func (s *shell) between() {
-	m := &betweenMode{of: s, from: s.Snap.At}
+func (s *shell) openDiff() {
+	m := &diffMode{of: s, from: s.Snap.At}
 	switch {
 	case s.Paused:
 	case !s.visited.IsZero():
 		m.from = s.visited
 	default:
-		m.from = s.Snap.At.Add(-lately)
+		m.from = s.Snap.At.Add(-defaultDiffSpan)
 	}
 	s.Mode = m
 }
 
-func (m *betweenMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+func (m *diffMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch key := k.String(); key {
 	case "tab":
 		m.second = !m.second
@@ -53,7 +53,7 @@ func (m *betweenMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 // shift moves one end by a snapshot or to the next event.
-func (m *betweenMode) shift(key string) {
+func (m *diffMode) shift(key string) {
 	s := m.of
 	at := m.from
 	if m.second {
@@ -81,7 +81,7 @@ func (m *betweenMode) shift(key string) {
 	}
 }
 
-func (m *betweenMode) until() time.Time {
+func (m *diffMode) until() time.Time {
 	if m.to.IsZero() {
 		return m.of.Present().At
 	}
@@ -89,19 +89,19 @@ func (m *betweenMode) until() time.Time {
 }
 
 // envAt returns a copy of the Env as of time t.
-func (s *shell) at(t time.Time) *console.Env {
+func (s *shell) envAt(t time.Time) *console.Env {
 	e := s.Env
-	e.Snap, e.Behind, e.Then = s.Present(), 0, nil
+	e.Snap, e.Behind, e.PastHist = s.Present(), 0, nil
 	if t.Before(e.Snap.At) {
 		i := s.past.Find(t)
-		e.Snap, e.Then = s.past.At(i).Snapshot, s.past.History(i, loadTicks)
+		e.Snap, e.PastHist = s.past.At(i).Snapshot, s.past.History(i, loadTicks)
 	}
 	return &e
 }
 
-func (m *betweenMode) Body(_ *console.Console, width, height int) []string {
+func (m *diffMode) Body(_ *console.Console, width, height int) []string {
 	s := m.of
-	a, b := s.at(m.from), s.at(m.until())
+	a, b := s.envAt(m.from), s.envAt(m.until())
 	var lines []string
 	for _, part := range [][]string{m.verdicts(a, b, width), m.findings(a, b, width), m.nodes(a, b, width), m.loads(a, b, width), m.events(a, b, width)} {
 		lines = append(lines, part...)
@@ -112,13 +112,13 @@ func (m *betweenMode) Body(_ *console.Console, width, height int) []string {
 	}
 	span := b.Snap.At.Sub(a.Snap.At).Round(time.Second)
 	head := s.Rule(width, "What changed from "+clock(a)+" to "+later, draw.Duration(span), "", "")
-	return slices.Insert(m.Below(&s.Env, lines, width, height-1), 0, head)
+	return slices.Insert(m.WindowWithMore(&s.Env, lines, width, height-1), 0, head)
 }
 
 func clock(e *console.Env) string { return e.Snap.At.Local().Format(time.TimeOnly) }
 
 // row renders a label followed by wrapped text.
-func (m *betweenMode) row(width int, name string, st draw.Style, text string) []string {
+func (m *diffMode) row(width int, name string, st draw.Style, text string) []string {
 	s := m.of
 	lines := console.Prose(text, width-16)
 	for i, part := range lines {
@@ -131,11 +131,11 @@ func (m *betweenMode) row(width int, name string, st draw.Style, text string) []
 	return lines
 }
 
-func (m *betweenMode) verdicts(a, b *console.Env, width int) []string {
+func (m *diffMode) verdicts(a, b *console.Env, width int) []string {
 	s := m.of
 	said := func(e *console.Env) string {
 		level := min(int(e.Snap.Headline.Level), len(levelWords)-1)
-		return s.G.Level[level] + " " + levelWords[level] + "  " + s.Told(e.Snap.Headline.Text)
+		return s.G.Level[level] + " " + levelWords[level] + "  " + s.Redact(e.Snap.Headline.Text)
 	}
 	then, now := said(a), said(b)
 	if then == now {
@@ -145,7 +145,7 @@ func (m *betweenMode) verdicts(a, b *console.Env, width int) []string {
 }
 
 // findings renders the findings that appeared or cleared.
-func (m *betweenMode) findings(a, b *console.Env, width int) (lines []string) {
+func (m *diffMode) findings(a, b *console.Env, width int) (lines []string) {
 	only := func(of, other *console.Env, word string) {
 		for i := range of.Snap.Findings {
 			f := &of.Snap.Findings[i]
@@ -156,7 +156,7 @@ func (m *betweenMode) findings(a, b *console.Env, width int) (lines []string) {
 			if of == a {
 				st = m.of.St.Dim
 			}
-			lines = append(lines, m.row(width, word, st, m.of.G.Level[min(int(f.Level), 3)]+" "+m.of.Told(f.Title))...)
+			lines = append(lines, m.row(width, word, st, m.of.G.Level[min(int(f.Level), 3)]+" "+m.of.Redact(f.Title))...)
 		}
 	}
 	only(b, a, "new")
@@ -165,7 +165,7 @@ func (m *betweenMode) findings(a, b *console.Env, width int) (lines []string) {
 }
 
 // part puts a title above lines, if there are any.
-func (m *betweenMode) part(width int, title string, lines []string) []string {
+func (m *diffMode) part(width int, title string, lines []string) []string {
 	if len(lines) == 0 {
 		return nil
 	}
@@ -173,7 +173,7 @@ func (m *betweenMode) part(width int, title string, lines []string) []string {
 }
 
 // nodes renders changed states and settings, and nodes that came or went.
-func (m *betweenMode) nodes(a, b *console.Env, width int) (lines []string) {
+func (m *diffMode) nodes(a, b *console.Env, width int) (lines []string) {
 	s := m.of
 	for _, now := range b.Snap.Nodes {
 		then := a.Snap.Node(now.ID)
@@ -189,7 +189,7 @@ func (m *betweenMode) nodes(a, b *console.Env, width int) (lines []string) {
 			lines = append(lines, m.row(width, now.Name, s.St.Warn, "restarted at "+now.Restart.Local().Format(time.TimeOnly))...)
 		}
 		if _, text := configuration.Changed(then, now); text != "" {
-			lines = append(lines, m.row(width, now.Name, s.St.Text, s.Told(text))...)
+			lines = append(lines, m.row(width, now.Name, s.St.Text, s.Redact(text))...)
 		}
 	}
 	for _, then := range a.Snap.Nodes {
@@ -219,7 +219,7 @@ var loads = []struct {
 const loadTicks = 10
 
 // loads renders the metrics that changed by a factor of 1.5 or more.
-func (m *betweenMode) loads(a, b *console.Env, width int) (lines []string) {
+func (m *diffMode) loads(a, b *console.Env, width int) (lines []string) {
 	for _, n := range b.Snap.Nodes {
 		for _, l := range loads {
 			was, is := mean(a, n.ID, l.metric), mean(b, n.ID, l.metric)
@@ -245,16 +245,16 @@ func mean(e *console.Env, node string, metric metrics.Metric) model.Real {
 	return model.R(sum / float64(n))
 }
 
-func (m *betweenMode) events(a, b *console.Env, width int) (lines []string) {
+func (m *diffMode) events(a, b *console.Env, width int) (lines []string) {
 	for _, v := range m.of.Log.All {
 		if v.At.After(a.Snap.At) && !v.At.After(b.Snap.At) {
-			lines = append(lines, m.row(width, v.At.Local().Format(time.TimeOnly), m.of.St.Text, m.of.G.Level[min(int(v.Level), 3)]+" "+m.of.Told(v.Text))...)
+			lines = append(lines, m.row(width, v.At.Local().Format(time.TimeOnly), m.of.St.Text, m.of.G.Level[min(int(v.Level), 3)]+" "+m.of.Redact(v.Text))...)
 		}
 	}
 	return m.part(width, "Events", lines)
 }
 
-func (m *betweenMode) Footer(s *console.Console, l *draw.Line) {
+func (m *diffMode) Footer(s *console.Console, l *draw.Line) {
 	which := "from"
 	if m.second {
 		which = "to"

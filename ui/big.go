@@ -31,7 +31,7 @@ var letters = map[rune][]string{
 }
 
 // banner renders a word in large letters; each pixel is wide cells across.
-func inLetters(word, point string, wide int) []string {
+func banner(word, point string, wide int) []string {
 	lines := make([]string, 5)
 	for _, c := range word {
 		for i, row := range letters[c] {
@@ -58,22 +58,22 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 	word, st := levelWords[min(int(h.Level), len(levelWords)-1)], s.St.Level(h.Level)
 	v := headline(s)
 	text := v.text + v.more + v.since
-	if old := s.Silence(); old != "" {
-		word, st, text = "NO DATA", s.St.Crit, "for "+old+"; before that: "+s.Told(h.Text)
+	if old := s.StaleFor(); old != "" {
+		word, st, text = "NO DATA", s.St.Crit, "for "+old+"; before that: "+s.Redact(h.Text)
 	}
 	wide := 1
-	if big := inLetters(word, "#", 2); draw.Cells(big[0]) < width-4 {
+	if big := banner(word, "#", 2); draw.Cells(big[0]) < width-4 {
 		wide = 2
 	}
 	var lines []string
 	center := func(st draw.Style, text string) {
 		lines = append(lines, s.Line(width).To(max(0, (width-draw.Cells(text))/2)).Put(st, text).String())
 	}
-	for _, line := range inLetters(word, s.G.Spark[len(s.G.Spark)-1], wide) {
+	for _, line := range banner(word, s.G.Spark[len(s.G.Spark)-1], wide) {
 		center(st, line)
 	}
 	lines = append(lines, s.Line(width).String())
-	for _, part := range console.Prose(s.Planned(text), width-4) {
+	for _, part := range console.Prose(s.RedactPlan(text), width-4) {
 		center(s.St.Text, part)
 	}
 	lines = append(lines, s.Line(width).String())

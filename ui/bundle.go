@@ -15,18 +15,18 @@ type bundledMsg struct {
 }
 
 // Apply shows the result.
-func (m bundledMsg) Reach(s *console.Console) bool {
+func (m bundledMsg) Apply(s *console.Console) bool {
 	if m.err != nil {
 		m.text = "no bundle was written: " + m.err.Error()
 	}
-	s.Say(model.Printable(m.text, 1000))
+	s.Notify(model.Printable(m.text, 1000))
 	return true
 }
 
 // bundle writes the console's history to an archive in the background.
 func (s *shell) bundle() tea.Cmd {
-	past, log, write, ctx := s.past.Copy(), *s.Log, s.Opt.Bundle, s.Ctx
-	s.Say("writing the bundle")
+	past, log, write, ctx := s.past.Clone(), *s.Log, s.Opt.Bundle, s.Ctx
+	s.Notify("writing the bundle")
 	return func() tea.Msg {
 		text, err := write(ctx, func(yield func(*model.Snapshot) bool) {
 			last := uint64(0)
@@ -34,7 +34,7 @@ func (s *shell) bundle() tea.Cmd {
 				p := past.At(i)
 				p.Events = log.Until(p.Snapshot)
 				var now *model.Snapshot
-				if now, last = bundle.New(p.Snapshot, last); !yield(now) {
+				if now, last = bundle.WithEventsAfter(p.Snapshot, last); !yield(now) {
 					return
 				}
 			}

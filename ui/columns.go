@@ -23,14 +23,14 @@ func (s *shell) listKeys() []console.Action {
 		}
 	}
 	if sorts > 2 { // short lists hardly need it
-		choose = choose.Footed("sort")
+		choose = choose.InFooter("sort")
 	}
 	return []console.Action{
 		choose,
 		console.Act("reverse the order", func(c *console.Console) tea.Cmd {
 			of, list := c.Pane().Columns()
-			c.Say(of + " " + list.Reverse())
-			return s.keepLooks()
+			c.Notify(of + " " + list.Reverse())
+			return s.savePrefs()
 		}, "S"),
 		console.Act("copy the row; Y: the list, as Markdown", copyRow, "y"),
 		console.Act("copy the list, as Markdown", copyList, "Y"),
@@ -42,7 +42,7 @@ type columnsMode struct {
 	console.Chooser
 	shell *shell
 	of    string
-	list  console.Columned
+	list  console.ColumnList
 }
 
 func newColumnsMode(s *shell) *columnsMode {
@@ -57,11 +57,11 @@ func newColumnsMode(s *shell) *columnsMode {
 }
 
 // resetEntry is the menu entry that restores the defaults.
-const asUsual = "reset"
+const resetEntry = "reset"
 
 // matches returns the columns that match the typed text, title matches first.
-func (m *columnsMode) found() []table.Head {
-	all := append(m.list.Heads(), table.Head{Title: asUsual, About: "back to the defaults"})
+func (m *columnsMode) matches() []table.Head {
+	all := append(m.list.Heads(), table.Head{Title: resetEntry, About: "back to the defaults"})
 	words := strings.Fields(strings.ToLower(string(m.Text)))
 	all = slices.DeleteFunc(all, func(h table.Head) bool { return !console.HasAll(h.Title+" "+h.About, words) })
 	elsewhere := func(h table.Head) int { return map[bool]int{false: 1}[console.HasAll(h.Title, words)] }
@@ -69,18 +69,18 @@ func (m *columnsMode) found() []table.Head {
 	return all
 }
 
-func (m *columnsMode) place(found []table.Head) int {
+func (m *columnsMode) index(found []table.Head) int {
 	return max(0, slices.IndexFunc(found, func(h table.Head) bool { return h.Title == m.At }))
 }
 
 func (m *columnsMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	found := m.found()
-	at := m.place(found)
+	found := m.matches()
+	at := m.index(found)
 	to, moves := console.MoveIndex(k.String(), at, len(found))
 	switch {
 	case k.String() == "esc":
 		s.Mode = nil
-		return m.shell.keepLooks()
+		return m.shell.savePrefs()
 	case len(found) == 0:
 		m.Input.Press(k)
 	case moves:
@@ -98,32 +98,32 @@ func (m *columnsMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // choose sorts by a column.
 func (m *columnsMode) choose(s *console.Console, h *table.Head) tea.Cmd {
 	switch {
-	case h.Title == asUsual:
+	case h.Title == resetEntry:
 		m.list.Reset()
-		s.Say(m.of + " reset to defaults")
+		s.Notify(m.of + " reset to defaults")
 	case !h.Sorts:
-		s.Say(m.of + " cannot be sorted by " + h.Title)
+		s.Notify(m.of + " cannot be sorted by " + h.Title)
 		return nil
 	default:
-		s.Say(m.of + " " + m.list.SortOn(h.Title))
+		s.Notify(m.of + " " + m.list.SortOn(h.Title))
 	}
 	s.Mode = nil
-	return m.shell.keepLooks()
+	return m.shell.savePrefs()
 }
 
 func (m *columnsMode) toggle(s *console.Console, h *table.Head) {
 	switch {
-	case h.Title == asUsual:
+	case h.Title == resetEntry:
 	case h.Fixed:
-		s.Say(h.Title + " cannot be hidden: it identifies the row")
+		s.Notify(h.Title + " cannot be hidden: it identifies the row")
 	default:
 		m.list.Toggle(h.Title)
 	}
 }
 
 func (m *columnsMode) Body(s *console.Console, width, height int) []string {
-	found := m.found()
-	at := m.place(found)
+	found := m.matches()
+	at := m.index(found)
 	lines := make([]string, 0, len(found))
 	for i := range found {
 		h, l := &found[i], s.Line(width)
@@ -132,7 +132,7 @@ func (m *columnsMode) Body(s *console.Console, width, height int) []string {
 		}
 		word, st := "", s.St.Dim
 		switch {
-		case h.Title == asUsual:
+		case h.Title == resetEntry:
 		case h.Hidden:
 			word = "hidden"
 		case h.Shown:
@@ -142,7 +142,7 @@ func (m *columnsMode) Body(s *console.Console, width, height int) []string {
 		}
 		title := h.Title
 		if h.Sorted {
-			title += " " + map[bool]string{true: s.G.Descending, false: s.G.Ascending}[h.Falling]
+			title += " " + map[bool]string{true: s.G.Descending, false: s.G.Ascending}[h.Descending]
 		}
 		l.Fill("", " ", 1).Field(st, word, 9, false).Field(s.St.Accent, title, 18, false)
 		lines = append(lines, l.Put(s.St.Text, h.About).Done(""))
@@ -155,7 +155,7 @@ func (m *columnsMode) Body(s *console.Console, width, height int) []string {
 }
 
 func (m *columnsMode) Footer(s *console.Console, l *draw.Line) {
-	if !m.Typed(s, l) {
+	if !m.StartFooter(s, l) {
 		return
 	}
 	l.Put(s.St.Key, "Enter").Put(s.St.Dim, " sorts, again reverses").Put(s.St.Key, "  Space").Put(s.St.Dim, " shows or hides")
@@ -163,26 +163,26 @@ func (m *columnsMode) Footer(s *console.Console, l *draw.Line) {
 }
 
 // savePrefs saves the preferences of all lists. If saves overlap, whichever runs last writes the newest state.
-func (s *shell) keepLooks() tea.Cmd {
-	if s.Opt.KeepLooks == nil {
+func (s *shell) savePrefs() tea.Cmd {
+	if s.Opt.SavePrefs == nil {
 		return nil
 	}
-	all := make(map[string]table.Look, len(s.Looks))
-	for name, l := range s.Looks {
-		all[name] = table.Look{Sort: l.Sort, Reverse: l.Reverse, Columns: maps.Clone(l.Columns)}
+	all := make(map[string]table.Prefs, len(s.Prefs))
+	for name, l := range s.Prefs {
+		all[name] = table.Prefs{Sort: l.Sort, Reverse: l.Reverse, Columns: maps.Clone(l.Columns)}
 	}
-	s.chosen.Store(&all)
+	s.prefsToSave.Store(&all)
 	return func() tea.Msg {
-		return keptMsg{s.Opt.KeepLooks(func() map[string]table.Look { return *s.chosen.Load() })}
+		return prefsSavedMsg{s.Opt.SavePrefs(func() map[string]table.Prefs { return *s.prefsToSave.Load() })}
 	}
 }
 
-type keptMsg struct{ err error }
+type prefsSavedMsg struct{ err error }
 
 // Apply shows the error, if any.
-func (m keptMsg) Reach(s *console.Console) bool {
+func (m prefsSavedMsg) Apply(s *console.Console) bool {
 	if m.err != nil {
-		s.Say("cannot save list settings: " + m.err.Error())
+		s.Notify("cannot save list settings: " + m.err.Error())
 	}
 	return m.err != nil
 }

@@ -32,12 +32,12 @@ func TestEveryListHasAMenuOfItsColumns(t *testing.T) {
 }
 
 func TestTheNextConsoleOfAClusterHasTheSameListsAgain(t *testing.T) {
-	var kept map[string]table.Look
-	opt := console.Options{KeepLooks: func(now func() map[string]table.Look) error { kept = now(); return nil }}
+	var kept map[string]table.Prefs
+	opt := console.Options{SavePrefs: func(now func() map[string]table.Prefs) error { kept = now(); return nil }}
 	watch(t, queue(3), opt, 160, 40, func(s *screen) {
 		s.Tick(2).Press("4", "s", "user", "Enter").Line("node ").Has("user▲").Press("S").Line("node ").Has("user▼").Press("s", "state", " ", "Esc")
 	})
-	watch(t, queue(3), console.Options{Looks: kept}, 160, 40, func(s *screen) {
+	watch(t, queue(3), console.Options{Prefs: kept}, 160, 40, func(s *screen) {
 		s.Tick(2).Press("4").Line("node ").Has("user▼").Lacks("state").Press("6").Press("4").Line("node ").Has("user▼")
 	})
 }
@@ -45,10 +45,10 @@ func TestTheNextConsoleOfAClusterHasTheSameListsAgain(t *testing.T) {
 // restless is a queue whose threads overtake one another, while others come and go.
 func restless() *world {
 	w := queue(5)
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		all := splitFindings()
 		s.Findings = slices.Concat(all[s.Tick%3:], all[:s.Tick%3])
-		s.Events = happened(int(s.Tick) * 2) //nolint:gosec // a few
+		s.Events = sampleEvents(int(s.Tick) * 2) //nolint:gosec // a few
 	}
 	return w.with(func(tick uint64, n *model.Node) {
 		rows := n.Sample.Processes.Rows

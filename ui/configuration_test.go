@@ -12,7 +12,7 @@ import (
 )
 
 // commonSettings returns a node's settings in a cluster without drift.
-func agreed(n *model.Node) map[string]model.Assignment {
+func commonSettings(n *model.Node) map[string]model.Assignment {
 	file := func(value string) model.Assignment {
 		return model.Assignment{Value: value, Origin: model.OriginFile, Path: "/etc/mysql/conf.d/galera.cnf"}
 	}
@@ -28,7 +28,7 @@ func agreed(n *model.Node) map[string]model.Assignment {
 // configured is a cluster of n nodes whose settings are changed.
 func configured(n int, change func(name string, rows map[string]model.Assignment)) *world {
 	return cluster(n).with(func(_ uint64, n *model.Node) {
-		rows := agreed(n)
+		rows := commonSettings(n)
 		change(n.Name, rows)
 		n.Sample.Slow.Settings = &model.Settings{Reading: model.Reading{At: n.Sample.At}, Traced: true, Rows: rows}
 	})
@@ -93,7 +93,7 @@ func TestASettingsDetailTellsWhereEachValueComesFrom(t *testing.T) {
 	})
 }
 
-func TestANodeThatToldNothingHasUnknownSettings(t *testing.T) {
+func TestUnreadSettingsAreShownAsUnknown(t *testing.T) {
 	w := drifted(3)
 	w.with(func(tick uint64, n *model.Node) {
 		if n.Name == "db3" && tick > 4 {
@@ -110,15 +110,15 @@ func TestANodeThatToldNothingHasUnknownSettings(t *testing.T) {
 // cannot be read.
 type fakeFiles struct{}
 
-func (fakeFiles) Files(_ context.Context, nodes []*model.Node) []actions.Written {
-	out := make([]actions.Written, len(nodes))
+func (fakeFiles) Files(_ context.Context, nodes []*model.Node) []actions.NodeOptions {
+	out := make([]actions.NodeOptions, len(nodes))
 	for i, n := range nodes {
-		out[i] = actions.Written{Node: n.ID, Written: host.Part[host.Written]{Value: host.Written{Values: map[string]string{
+		out[i] = actions.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{
 			"max_connections": "4000", "binlog_format": "ROW", "wsrep_node_name": n.Name, "datadir": "/var/lib/mysql",
 			"wsrep_provider_options": "gcs.fc_limit=16",
 		}}}}
 		if n.Name == "db3" {
-			out[i].Written = host.Part[host.Written]{Unknown: "db3 cannot be reached to run my_print_defaults"}
+			out[i].Options = host.Part[host.FileOptions]{Unknown: "db3 cannot be reached to run my_print_defaults"}
 		}
 	}
 	return out
@@ -136,34 +136,34 @@ func TestOptionFilesAreComparedWithWhatRuns(t *testing.T) {
 }
 
 // dangerousFiles are option files with a dangerous setting that is not in effect yet.
-type pushed struct{}
+type dangerousFiles struct{}
 
-func (pushed) Files(_ context.Context, nodes []*model.Node) []actions.Written {
-	out := make([]actions.Written, len(nodes))
+func (dangerousFiles) Files(_ context.Context, nodes []*model.Node) []actions.NodeOptions {
+	out := make([]actions.NodeOptions, len(nodes))
 	for i, n := range nodes {
 		values := map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "init_connect": "SET @shop = 'secret'"}
 		if n.Name == "db2" {
 			values["wsrep_cluster_address"] = "gcomm://"
 		}
-		out[i] = actions.Written{Node: n.ID, Written: host.Part[host.Written]{Value: host.Written{Values: values}}}
+		out[i] = actions.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: values}}}
 	}
 	return out
 }
 
-func pushedTo(t *testing.T, watched func(*screen)) {
+func withDangerousFiles(t *testing.T, watched func(*screen)) {
 	t.Helper()
 	w := configured(3, func(_ string, rows map[string]model.Assignment) {
 		rows["wsrep_cluster_address"] = model.Assignment{Value: "gcomm://db1,db2,db3", Origin: model.OriginFile}
 		rows["init_connect"] = model.Assignment{Value: "SET @shop = 'secret'", Origin: model.OriginFile}
 	})
-	watch(t, w, console.Options{Files: pushed{}}, 120, 40, func(s *screen) {
+	watch(t, w, console.Options{Files: dangerousFiles{}}, 120, 40, func(s *screen) {
 		s.Tick(3).Press("7").Tick(1).Lacks("danger in file").Press("f")
 		watched(s)
 	})
 }
 
 func TestADangerThatOnlyTheOptionFileHoldsIsAsBadAsOneThatRuns(t *testing.T) {
-	pushedTo(t, func(s *screen) {
+	withDangerousFiles(t, func(s *screen) {
 		s.Line("wsrep_cluster_address").Has("!", "danger in file", "gcomm://db1,db2,db3 *")
 		s.Press("Down").Has("The option files of db2 say gcomm://, effective at its next start. Then: The next restart of db2 may")
 		s.Press("Enter").Has("Then: The next restart of db2 may bootstrap a")
@@ -171,7 +171,7 @@ func TestADangerThatOnlyTheOptionFileHoldsIsAsBadAsOneThatRuns(t *testing.T) {
 }
 
 func TestOptionFilesAreMaskedAsWhatRuns(t *testing.T) {
-	pushedTo(t, func(s *screen) {
+	withDangerousFiles(t, func(s *screen) {
 		s.Press("/", "i", "n", "i", "t", "_", "Enter", "Down", "Enter").Has("option files say", "secret").Lacks("drift")
 		s.Press("Esc", "P", "Enter").Has("option files say", "SET @shop = ?").Lacks("secret", "drift")
 	})
@@ -230,7 +230,7 @@ func TestAKeyThatCannotChangeASettingSaysWhy(t *testing.T) {
 	})
 }
 
-func TestAValueThatIsNoneIsRefusedWhereItIsTyped(t *testing.T) {
+func TestAnInvalidValueIsRejectedAtThePrompt(t *testing.T) {
 	r := &fakeRunner{}
 	watch(t, drifted(3), console.Options{FakeRunner: r}, 120, 30, func(s *screen) {
 		s.onSetting("max_c").Press("C", "m", "a", "n", "y", "Enter").Has(`max_connections is a number, now 2000; "many" is not`)

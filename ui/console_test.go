@@ -144,7 +144,7 @@ func TestPauseFreezesTheFrameAndSaysHowOldItIs(t *testing.T) {
 	})
 }
 
-func TestSilenceOfTheFeedIsSaid(t *testing.T) {
+func TestAStalledFeedIsReported(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2).Row(1).Lacks("no data")
 		time.Sleep(5 * time.Second)
@@ -168,7 +168,7 @@ func TestTheIntervalGoesUpAndDownInSteps(t *testing.T) {
 	})
 }
 
-func TestHelpListsEveryKeyAndWhyADeadOneIsDead(t *testing.T) {
+func TestHelpListsEveryKeyAndWhyOneIsDisabled(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 100, func(s *screen) {
 		s.Tick(1).Press("?").Line("Enter ").Has("no row selected")
 		s.Line(" /  ").Has("filter").Line("recvq").Has("write-sets").Has("Donor/Desynced:")
@@ -194,7 +194,7 @@ func TestThemesChangeWithoutARestart(t *testing.T) {
 			t.Error("nothing changed its colour")
 		}
 	})
-	s := still(t, cluster(3), console.Options{Theme: "auto"}, 1)
+	s := staticShell(t, cluster(3), console.Options{Theme: "auto"}, 1)
 	s.handle(tea.BackgroundColorMsg{Color: color.White})
 	if s.theme.Name != "light" {
 		t.Errorf("on a light background the theme is %s", s.theme.Name)
@@ -345,10 +345,10 @@ func TestWithoutATerminalTheConsoleSaysWhatElseThereIs(t *testing.T) {
 
 func (f *fakeFeed) Accept(id string) { f.accepted = append(f.accepted, id) }
 
-func TestAMemberThatOnlyTheGroupNamesIsAskedForAYesOnly(t *testing.T) {
+func TestAnUnknownMemberIsContactedOnlyAfterAYes(t *testing.T) {
 	w := cluster(3)
 	w.on("db3", 0, func(n *model.Node) {
-		n.Link, n.Sample, n.Failure = model.LinkDown, nil, &model.Failure{Kind: model.FailStranger, Text: "10.0.0.13:3306: only the group names it", Since: noon}
+		n.Link, n.Sample, n.Failure = model.LinkDown, nil, &model.Failure{Kind: model.FailNotAccepted, Text: "10.0.0.13:3306: only the group names it", Since: noon}
 	})
 	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("j", "j", "j", "Enter").Has("Connect to 10.0.0.13:3306?", "gets your account's password", "y connects")
@@ -370,10 +370,10 @@ func TestAMemberThatOnlyTheGroupNamesIsAskedForAYesOnly(t *testing.T) {
 	})
 }
 
-func TestAReplicaThatOnlyItsSourceNamesIsAskedForToo(t *testing.T) {
+func TestAnUnknownReplicaNeedsAcceptingToo(t *testing.T) {
 	w := cluster(3)
 	w.on("db3", 0, func(n *model.Node) {
-		n.Link, n.Sample, n.Failure, n.FedBy = model.LinkDown, nil, &model.Failure{Kind: model.FailStranger, Text: "known only from its source", Since: noon}, "db1"
+		n.Link, n.Sample, n.Failure, n.FedBy = model.LinkDown, nil, &model.Failure{Kind: model.FailNotAccepted, Text: "known only from its source", Since: noon}, "db1"
 	})
 	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Has("db1 ──▶ db3  not accepted")

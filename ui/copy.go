@@ -12,14 +12,14 @@ import (
 )
 
 // maxClipboard is the clipboard size, in bytes, that most terminals accept.
-const mostCopied = 64 << 10
+const maxClipboard = 64 << 10
 
 // copyRow copies the selected row as text, a line for each column.
 func copyRow(s *console.Console) tea.Cmd {
 	_, list := s.Pane().Columns()
 	rows := list.Cells(false)
 	if len(rows) < 2 {
-		s.Say("y: no row selected; Y copies the whole list")
+		s.Notify("y: no row selected; Y copies the whole list")
 		return nil
 	}
 	var lines []string
@@ -28,7 +28,7 @@ func copyRow(s *console.Console) tea.Cmd {
 			lines = append(lines, model.Printable(rows[0][i]+": "+cell, 0))
 		}
 	}
-	s.Say("copied the row")
+	s.Notify("copied the row")
 	return tea.SetClipboard(strings.Join(lines, "\n"))
 }
 
@@ -40,12 +40,12 @@ func copyList(s *console.Console) tea.Cmd {
 	of, list := s.Pane().Columns()
 	rows, copied := list.Cells(true), 0
 	if len(rows) < 2 {
-		s.Say("Y: there are no " + of)
+		s.Notify("Y: there are no " + of)
 		return nil
 	}
 	var b strings.Builder
 	for i, row := range rows {
-		if b.Len() > mostCopied {
+		if b.Len() > maxClipboard {
 			break
 		}
 		for _, cell := range row {
@@ -56,6 +56,6 @@ func copyList(s *console.Console) tea.Cmd {
 		}
 		copied = i
 	}
-	s.Say(fmt.Sprintf("copied the %s as Markdown: %d of %s", of, copied, phrase.Count(len(rows)-1, "row")))
+	s.Notify(fmt.Sprintf("copied the %s as Markdown: %d of %s", of, copied, phrase.Count(len(rows)-1, "row")))
 	return tea.SetClipboard(b.String())
 }

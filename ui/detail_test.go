@@ -41,7 +41,7 @@ func (f *fakeInspector) End() {
 	f.running--
 }
 
-const longQuestion = "SELECT o.customer_id, SUM(o.total) /* cart 4711 */ FROM orders o LEFT JOIN customers c ON c.id = o.customer_id\n" +
+const longStatement = "SELECT o.customer_id, SUM(o.total) /* cart 4711 */ FROM orders o LEFT JOIN customers c ON c.id = o.customer_id\n" +
 	"WHERE o.created_at > '2026-01-01' AND o.total BETWEEN 100 AND 500 AND c.id IN (SELECT customer_id FROM blocked WHERE reason = 'fraud')\n" +
 	"GROUP BY o.customer_id ORDER BY 2 DESC LIMIT 20"
 
@@ -58,7 +58,7 @@ func (f *fakeInspector) Inspect(_ context.Context, _ string, _ *model.Server, p 
 		return i, nil
 	}
 	if p.Query != "" {
-		i.Text = model.StatementText{Text: longQuestion, Bytes: int64(len(longQuestion))}
+		i.Text = model.StatementText{Text: longStatement, Bytes: int64(len(longStatement))}
 	}
 	i.Trx = model.InspectedTrx{
 		Open: true, ID: model.N(4211), State: "RUNNING", Age: 312 * time.Second, Isolation: "REPEATABLE READ", RowsLocked: model.N(12),
@@ -71,9 +71,9 @@ func (f *fakeInspector) Inspect(_ context.Context, _ string, _ *model.Server, p 
 	i.Metadata.Rows = []model.InspectedLock{{Object: "shop.orders", Type: "TABLE", Mode: "SHARED_WRITE"}}
 	i.Attributes.Rows = []model.Attribute{{Name: "program_name", Value: "nightly-report"}, {Name: "_client_name", Value: "libmariadb"}}
 	update := model.InspectedStatement{Event: model.N(12), Text: "UPDATE orders SET state = 'paid' WHERE id = 4711", Took: 3 * time.Millisecond, Affected: model.N(1)}
-	update.Within(model.N(7))
+	update.SetTransaction(model.N(7))
 	i.History.Rows = []model.InspectedStatement{update, {Event: model.N(9), Text: "SELECT 1", Took: 90 * time.Microsecond}}
-	i.Settle()
+	i.MarkOpenStatements()
 	return i, nil
 }
 
@@ -169,7 +169,7 @@ func clipboard(t *testing.T, sent []byte) string {
 	return string(text)
 }
 
-func TestAThreadIsLookedAtAgainAndAgainOneAtATime(t *testing.T) {
+func TestInspectionsRepeatAndNeverOverlap(t *testing.T) {
 	f := &fakeInspector{slow: 5 * time.Second}
 	watch(t, cluster(3), console.Options{Inspector: f}, 120, 30, func(s *screen) {
 		s.Tick(1).openFirst().Has("asking db1")

@@ -71,7 +71,7 @@ func TestTheExplanationStaysWhenItsFindingIsOver(t *testing.T) {
 
 func TestTheExplanationSaysThatSomethingWorseCameWhileItWasRead(t *testing.T) {
 	w := splitBrain()
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		all := splitFindings()
 		if s.Findings = all; s.Tick < 18 {
 			s.Findings = all[1:]
@@ -109,8 +109,8 @@ func TestFlowControlNamesTheCulprit(t *testing.T) {
 
 func TestFlowControlExplainsANodeThatFallsBehindAlone(t *testing.T) {
 	w := stall()
-	tell := w.tell
-	w.tell = func(s *model.Snapshot) {
+	tell := w.diagnose
+	w.diagnose = func(s *model.Snapshot) {
 		tell(s)
 		for i := range s.Flow.Nodes {
 			s.Flow.Nodes[i].Brake = ""
@@ -124,12 +124,12 @@ func TestFlowControlExplainsANodeThatFallsBehindAlone(t *testing.T) {
 
 func TestFlowControlWorksFromRatesAlone(t *testing.T) {
 	w := stall()
-	w.tell = func(s *model.Snapshot) { s.Flow = nil }
+	w.diagnose = func(s *model.Snapshot) { s.Flow = nil }
 	watch(t, w, console.Options{}, 100, 30, func(s *screen) {
 		s.Past(57).Tick(3).Press("3").Has("◀ db2", "asks for a pause now: 140 write-sets queued", "SELECT customer_id").Row(3).Has("writers paused now")
 	})
 	w = cluster(3)
-	w.tell = func(s *model.Snapshot) { s.Flow = nil }
+	w.diagnose = func(s *model.Snapshot) { s.Flow = nil }
 	w.with(func(_ uint64, n *model.Node) {
 		n.Rates.Paused = model.R(1)
 		if n.Name == "db3" {
@@ -153,7 +153,7 @@ func TestTheTopologyShowsSilentMembersAndTransfers(t *testing.T) {
 
 func TestAVictimOfFlowControlIsNotShownAsItsCause(t *testing.T) {
 	w := stall()
-	w.tell = func(s *model.Snapshot) { s.Flow = flowFixture(s, true) }
+	w.diagnose = func(s *model.Snapshot) { s.Flow = flowFixture(s, true) }
 	w.on("db2", 40, func(n *model.Node) { n.Sample.Processes.Rows[0].State = "Waiting for flow control" })
 	watch(t, w, console.Options{}, 120, 40, func(s *screen) {
 		s.Past(57).Tick(3).Press("3").Has("likely holder: thread 1301").Lacks("thread 1300", "SUM(total)")
@@ -161,7 +161,7 @@ func TestAVictimOfFlowControlIsNotShownAsItsCause(t *testing.T) {
 }
 
 func TestTwoPrimaryComponentsLookWrong(t *testing.T) {
-	s := still(t, splitBrain(), console.Options{}, 30)
+	s := staticShell(t, splitBrain(), console.Options{}, 30)
 	s.Width, s.Height = 120, 30
 	if line := s.lines()[3]; strings.Count(line, string(s.St.Crit)+s.G.Box[0]) != 2 {
 		t.Errorf("both boxes should be in the colour of danger: %q", line)
@@ -185,7 +185,7 @@ func TestEveryFindingIsExplainedOnOneScreen(t *testing.T) {
 		t.Run(f.Rule, func(t *testing.T) {
 			f.Since = noon.Add(3 * time.Second)
 			w := cluster(3).skip(9)
-			w.tell = func(s *model.Snapshot) {
+			w.diagnose = func(s *model.Snapshot) {
 				s.Findings = []model.Finding{f}
 				s.Headline = model.Headline{Level: f.Level, Text: f.Title}
 			}
@@ -207,7 +207,7 @@ func TestACopiedFindingSaysWhenItWasOver(t *testing.T) {
 	}
 }
 
-func TestHealthShowsWhatAChecksFoundWithItsStatement(t *testing.T) {
+func TestHealthShowsFindingsWithTheirSQL(t *testing.T) {
 	schemas := &console.HealthCheck{Key: "c", Word: "schemas", Desc: "check schemas", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) {
 		return &console.Health{Summary: "12 tables", Findings: []model.Finding{{
 			Rule: "no-primary-key", About: "shop.log", Level: model.LevelWarning, Title: "shop.log has no primary key", SQL: "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);",
@@ -240,7 +240,7 @@ func TestHealthHidesRowsAndAccountsWithPrivacy(t *testing.T) {
 
 func TestAFindingThatIsCutSaysSo(t *testing.T) {
 	long := cluster(3)
-	long.tell = func(s *model.Snapshot) {
+	long.diagnose = func(s *model.Snapshot) {
 		s.Findings = []model.Finding{{Rule: "x", Title: "Trouble", Why: strings.Repeat("It is long. ", 100), Do: []string{"Do not restart it."}}}
 	}
 	watch(t, long, console.Options{}, 80, 24, func(s *screen) {

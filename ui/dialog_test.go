@@ -116,7 +116,7 @@ func (p *proposed) Plan(s *model.Snapshot) (*actions.Plan, []string) { return p.
 func (p *proposed) Run(s *console.Console, plan *actions.Plan) tea.Cmd { return dialogs.Start(s, plan) }
 
 // withPlan runs a test on a console whose ! key proposes the plan.
-func proposing(t *testing.T, opt console.Options, width, height int, plan func(*model.Snapshot) *actions.Plan, test func(*screen, *fakeRunner)) {
+func withPlan(t *testing.T, opt console.Options, width, height int, plan func(*model.Snapshot) *actions.Plan, test func(*screen, *fakeRunner)) {
 	t.Helper()
 	twoPanes(t)
 	registry[0].make = func(e *console.Env) console.Pane { return &proposed{panes.NewOverview(e), plan} }
@@ -197,7 +197,7 @@ func TestDialogsLookAsTheyDid(t *testing.T) {
 	} {
 		for _, size := range sizes {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				proposing(t, c.opt, size[0], size[1], c.plan, func(s *screen, _ *fakeRunner) {
+				withPlan(t, c.opt, size[0], size[1], c.plan, func(s *screen, _ *fakeRunner) {
 					s.Press("!").Golden(fmt.Sprintf("dialog-%s-%dx%d", name, size[0], size[1]), name != "ascii" && size[0] == 80)
 				})
 			})
@@ -210,14 +210,14 @@ func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
 		if key == "space" {
 			key = " "
 		}
-		proposing(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
+		withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
 			s.Press("!").Has("Run this?", "KILL QUERY ID 7").Press(key).Lacks("Run this?").Row(-1).Has("nothing was done")
 			if len(r.plans) > 0 {
 				t.Errorf("%q ran the plan", key)
 			}
 		})
 	}
-	proposing(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("!", "Down", "PgDn", "End", "Home", "Tab").Has("Run this?").Press("y").Has("Running", "KILL QUERY ID 7")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
@@ -226,7 +226,7 @@ func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
 }
 
 func TestAWordHasToBeTypedExactly(t *testing.T) {
-	proposing(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
 		s.Press("!").Has("Type 31 threads and Enter").Press("y", "Enter").Has(`"y" is not "31 threads": nothing was run`)
 		s.Press("3", "0", " ", "threads").Lacks("is not").Has("30 threads").Press("Enter").Has(`"30 threads" is not "31 threads"`)
 		s.Tick(1).Press("31 Threads", "Enter").Has(`"31 Threads" is not "31 threads"`)
@@ -238,7 +238,7 @@ func TestAWordHasToBeTypedExactly(t *testing.T) {
 			t.Errorf("ran %d statements", len(r.ran()))
 		}
 	})
-	proposing(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
 		s.Press("!", "31 threads", "Esc").Row(-1).Has("nothing was done")
 		if len(r.plans) > 0 {
 			t.Error("Esc ran the plan")
@@ -248,7 +248,7 @@ func TestAWordHasToBeTypedExactly(t *testing.T) {
 
 func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 	for _, key := range []string{"y", "Enter"} {
-		proposing(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
+		withPlan(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
 			s.Press("!").Has("REFUSED: requires that the thread still runs the chosen query; found:", "? UNKNOWN", "✗ FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
 			s.Press(key).Row(-1).Has("not run: requires that the thread still runs")
 			if len(r.plans) > 0 {
@@ -259,7 +259,7 @@ func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 }
 
 func TestLongListsAreCountedAndShownInFullOnDemand(t *testing.T) {
-	proposing(t, console.Options{}, 160, 50, manyPlan, func(s *screen, _ *fakeRunner) {
+	withPlan(t, console.Options{}, 160, 50, manyPlan, func(s *screen, _ *fakeRunner) {
 		s.Press("!").Has("31 statements", "and 23 more: Tab lists them", "Left out: 12", "and 4 more: Tab lists them").Lacks("KILL CONNECTION 1030")
 		s.Press("Tab").Lacks("more: Tab lists").Press("End").Has("KILL CONNECTION 1030", "thread 12 on db1")
 	})
@@ -276,7 +276,7 @@ func TestThePlanFollowsTheClusterWhileTheDialogIsOpen(t *testing.T) {
 		}
 		return p
 	}
-	proposing(t, console.Options{}, 120, 40, shrinking, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 120, 40, shrinking, func(s *screen, r *fakeRunner) {
 		s.Press("!", "31 th").Tick(2).Has("1 statement, 31 when this opened", "Type 31 threads and Enter")
 		s.Press("y").Has("Type 31 threads").Tick(2).Has("REFUSED: the node left the cluster")
 		if len(r.plans) > 0 {
@@ -291,7 +291,7 @@ func TestAFrozenFrameActsOnTheNewestSnapshotAndSaysSo(t *testing.T) {
 		p.Title = fmt.Sprintf("Kill at tick %d", s.Tick)
 		return p
 	}
-	proposing(t, console.Options{}, 80, 24, ticks, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, ticks, func(s *screen, r *fakeRunner) {
 		s.Press("z").Tick(3).Press("!").Has("Kill at tick 5", "the display is paused; this uses the newest snapshot").Tick(1).Has("Kill at tick 6").Press("y")
 		if len(r.plans) != 1 || r.plans[0].Title != "Kill at tick 6" {
 			t.Errorf("ran %v", r.plans)
@@ -300,7 +300,7 @@ func TestAFrozenFrameActsOnTheNewestSnapshotAndSaysSo(t *testing.T) {
 }
 
 func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
-	proposing(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("!")
 		close(s.feed.ch)
 		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("y").Row(-1).Has("not run: no data")
@@ -311,7 +311,7 @@ func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
 }
 
 func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
-	proposing(t, console.Options{}, 120, 30, manyPlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 120, 30, manyPlan, func(s *screen, r *fakeRunner) {
 		s.Press("!", "31 threads", "Enter").Has("Running", "31 waiting")
 		news := r.jobs[0].news
 		news <- actions.Progress{Step: 0, Stage: actions.Running}
@@ -333,7 +333,7 @@ func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
 }
 
 func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
-	proposing(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("J").Row(-1).Has("nothing has been run yet")
 		s.Press("!", "y", "Esc").Has("Running for 1s").Row(-1).Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Verifying}
@@ -347,7 +347,7 @@ func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
 }
 
 func TestARunCanBeCancelledOnce(t *testing.T) {
-	proposing(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
 		s.Press("!", "31 threads", "Enter", "c").Has("Cancelled: steps not yet started are skipped").Row(-1).Lacks("cancel")
 		if !r.jobs[0].cancelled {
 			t.Error("nobody told the run")

@@ -6,8 +6,8 @@ import (
 
 // The smallest usable screen.
 const (
-	leastWidth  = 40
-	leastHeight = 10
+	minWidth  = 40
+	minHeight = 10
 )
 
 func (s *shell) draw() {
@@ -19,7 +19,7 @@ func (s *shell) draw() {
 }
 
 func (s *shell) lines() []string {
-	if s.Width < leastWidth || s.Height < leastHeight {
+	if s.Width < minWidth || s.Height < minHeight {
 		l := s.Line(s.Width).Put(s.St.Warn, "too small: ").Put("", "needs 40x10")
 		return s.Fit([]string{l.String()}, s.Width, s.Height)
 	}
@@ -31,11 +31,11 @@ func (s *shell) lines() []string {
 // body renders the pane, or the mode that covers it.
 func (s *shell) body(width, height int) []string {
 	if s.Mode != nil {
-		s.Doing = "a dialog"
+		s.Activity = "a dialog"
 		if lines := s.Mode.Body(&s.Console, width, height); lines != nil {
 			return s.Fit(lines, width, height)
 		}
 	}
-	s.Doing = "pane " + strings.ToLower(s.Names[s.Current])
+	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
 	return s.Fit(s.Pane().View(width, height), width, height)
 }

@@ -17,12 +17,12 @@ import (
 )
 
 // staticShell returns a shell without a Bubble Tea program, for rendering tests.
-func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
+func staticShell(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	t.Helper()
 	if opt.Theme == "" {
 		opt.Theme = "dark"
 	}
-	opt.Readable = cmp.Or(opt.Readable, -1) // no confirm delay
+	opt.ConfirmDelay = cmp.Or(opt.ConfirmDelay, -1) // no confirm delay
 	s, err := newShell(t.Context(), newFakeFeed(), opt)
 	if err != nil {
 		t.Fatal(err)
@@ -30,13 +30,13 @@ func still(t testing.TB, w *world, opt console.Options, ticks int) *shell {
 	s.profile = colorprofile.ANSI256
 	s.restyle()
 	for range ticks {
-		s.take(w.Next())
+		s.addSnapshot(w.Next())
 	}
 	return s
 }
 
 // checkSize expects lines to fill the screen exactly, by both grapheme width and wcwidth.
-func exact(t testing.TB, lines []string, width, height int) {
+func checkSize(t testing.TB, lines []string, width, height int) {
 	t.Helper()
 	if len(lines) != height {
 		t.Errorf("%d lines on a screen of %d", len(lines), height)
@@ -64,7 +64,7 @@ func widths(line string) (graphemes, wc int) {
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 	t.Cleanup(lineWidths.Clear)
 	for _, build := range scenes {
-		s := still(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
+		s := staticShell(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
 		overlays := []console.Mode{&helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}
 		for pane := range registry {
 			s.Show(pane)
@@ -75,7 +75,7 @@ func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 					s.Width, s.Height = width, height
 					turn++
 					for _, s.Mode = range []console.Mode{nil, overlays[turn%len(overlays)]} {
-						exact(t, s.lines(), width, height)
+						checkSize(t, s.lines(), width, height)
 					}
 				}
 			}
@@ -85,12 +85,12 @@ func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 
 func TestPanesSurviveSizesThatTheShellWouldNotGive(t *testing.T) {
 	for _, scene := range scenes {
-		s := still(t, scene(), console.Options{}, 22)
+		s := staticShell(t, scene(), console.Options{}, 22)
 		for _, p := range s.Panes {
 			p.Refresh()
 			for width := 1; width < 40; width += 3 {
 				for height := 1; height < 12; height++ {
-					exact(t, p.View(width, height), width, height)
+					checkSize(t, p.View(width, height), width, height)
 				}
 			}
 		}
@@ -126,13 +126,13 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 			}
 			n.Sample.Server.Version, n.Sample.Server.Comment, n.Sample.Status.EVSDelayed = text(), text(), text()
 		})
-		w.tell = func(s *model.Snapshot) {
+		w.diagnose = func(s *model.Snapshot) {
 			f := model.Finding{Level: model.LevelWarning, Title: text(), Why: text(), Do: []string{text(), text()}}
 			f.Evidence = []model.Evidence{{Node: text(), Variable: text(), Value: text()}}
 			s.Findings, s.Headline = []model.Finding{f, f}, model.Headline{Level: f.Level, Text: f.Title + " (+1 more)"}
 			s.Events = []model.Event{{Number: s.Tick, At: s.At, Kind: model.EventFlow, Text: text(), Nodes: []string{text()}}}
 		}
-		s := still(t, w, console.Options{Cluster: text(), Demo: text()}, 2)
+		s := staticShell(t, w, console.Options{Cluster: text(), Demo: text()}, 2)
 		for _, size := range sizes {
 			s.Width, s.Height = size[0], size[1]
 			for i := range len(s.Panes) + 1 {
@@ -140,7 +140,7 @@ func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
 					s.Explain()
 				}
 				lines := s.lines()
-				exact(t, lines, size[0], size[1])
+				checkSize(t, lines, size[0], size[1])
 				if all := ansi.Strip(strings.Join(lines, "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
 					t.Error("something got through that moves or hides text")
 				}
@@ -177,7 +177,7 @@ func TestColumnsStayAlignedBesideWideCharacters(t *testing.T) {
 		n.Sample.Processes.Rows[0].User = "注文システム"
 		n.Sample.Processes.Rows[1].User = "e\u0301tienne"
 	})
-	s := still(t, w, console.Options{}, 1)
+	s := staticShell(t, w, console.Options{}, 1)
 	s.Width, s.Height = 120, 30
 	at := -1
 	for _, l := range s.lines() {

@@ -42,7 +42,7 @@ func TestEventsAreFilteredAndOpenTheirNode(t *testing.T) {
 }
 
 // briefIncident is a cluster with an event in each of its first seconds, and findings that remain.
-func shortCut(left ...model.Finding) *world {
+func briefIncident(left ...model.Finding) *world {
 	all := []model.Event{
 		{Kind: model.EventLink, Text: "the cause"},
 		{Kind: model.EventFinding, Level: model.LevelWarning, Text: "the lesser"},
@@ -52,7 +52,7 @@ func shortCut(left ...model.Finding) *world {
 		{Kind: model.EventCleared, Peak: model.LevelWarning, Lasted: 4 * time.Second},
 	}
 	w, n := cluster(3), 0
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		if n < len(all) {
 			all[n].Number, all[n].At = uint64(n+1), s.At
 			n++
@@ -67,7 +67,7 @@ func shortCut(left ...model.Finding) *world {
 }
 
 func TestAnIncidentThatIsOverIsOneLineThatUnfolds(t *testing.T) {
-	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, briefIncident(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(8).Press("8").Has("the cause")
 		s.Tick(12).Has("5 events in 5s; the worst is over", "a setting").Lacks("the cause", "the lesser")
 		s.Press("Home", "Enter").Has("the cause", "the lesser").Tick(1).Has("the cause")
@@ -77,16 +77,16 @@ func TestAnIncidentThatIsOverIsOneLineThatUnfolds(t *testing.T) {
 }
 
 func TestAnIncidentStaysOpenForWhoeverReadsItAndWhileAnythingIsLeftOfIt(t *testing.T) {
-	watch(t, shortCut(), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, briefIncident(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(8).Press("8", "Up").Tick(12).Has("the lesser")
 	})
-	watch(t, shortCut(model.Finding{Level: model.LevelNotice, Kind: model.KindExposed, Title: "an SST runs"}), console.Options{}, 80, 24, func(s *screen) {
+	watch(t, briefIncident(model.Finding{Level: model.LevelNotice, Kind: model.KindExposed, Title: "an SST runs"}), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(20).Press("8").Has("the cause").Lacks("5 events")
 	})
 }
 
 func TestWhoeverComesLateSeesWhatWasDoneAndByWhom(t *testing.T) {
-	began := happened(1)[0].At.Add(-time.Hour)
+	began := sampleEvents(1)[0].At.Add(-time.Hour)
 	audited := func() []actions.PastRun {
 		return []actions.PastRun{
 			{Title: "Restart db2", Died: true, Began: began.Add(-time.Minute)},

@@ -24,7 +24,7 @@ type explainMode struct {
 	console.Scroller
 	of     *shell
 	chosen model.Finding // as last seen
-	place  int           // position in the list
+	index  int           // position in the list
 	over   time.Time     // when it cleared; zero while active
 	opened time.Time     // when it was chosen
 }
@@ -49,11 +49,11 @@ func (s *shell) next(by int) {
 	case len(all) > 0:
 		s.Mode = newExplain(s, &all[(len(all)+by)%len(all)], s.Snap.At)
 	default:
-		s.Say("no filter, and no finding")
+		s.Notify("no filter, and no finding")
 	}
 }
 
-func (s *shell) unexplained() string {
+func (s *shell) whyNoExplanation() string {
 	if len(s.Snap.Findings) == 0 {
 		return "no finding to explain"
 	}
@@ -65,14 +65,14 @@ func (s *shell) unexplained() string {
 func (m *explainMode) follow(e *console.Env) []model.Finding {
 	list := e.Snap.Findings
 	if i := slices.IndexFunc(list, func(f model.Finding) bool { return f.ID() == m.chosen.ID() }); i >= 0 {
-		m.chosen, m.place, m.over = list[i], i, time.Time{}
+		m.chosen, m.index, m.over = list[i], i, time.Time{}
 		return list
 	}
 	if m.over.IsZero() {
 		m.over = e.Snap.At
 	}
-	m.place = min(m.place, len(list))
-	return slices.Insert(slices.Clone(list), m.place, m.chosen)
+	m.index = min(m.index, len(list))
+	return slices.Insert(slices.Clone(list), m.index, m.chosen)
 }
 
 // worse returns a more severe finding that appeared after the current one was opened, or nil.
@@ -95,37 +95,37 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			by = -1
 		}
 	}
-	switch next := m.place + by; {
+	switch next := m.index + by; {
 	case k.String() == "v" && m.worse(&s.Env) != nil:
 		s.explainWorst()
 	case k.String() == "v":
 		s.Mode = nil
 	case k.String() == "y":
-		s.Say("copied the finding with its evidence")
+		s.Notify("copied the finding with its evidence")
 		return tea.SetClipboard(s.ticket(&m.chosen, m.over))
 	case k.String() == "A" && m.over.IsZero():
-		if why := s.unacknowledged(); why != "" {
-			s.Say("A: " + why)
+		if why := s.whyNoAck(); why != "" {
+			s.Notify("A: " + why)
 			return nil
 		}
 		return s.toggleAck(&m.chosen)
-	case m.acts(s, k):
+	case m.runAction(s, k):
 	case by == 0:
 		m.Scroller.Press(&s.Console, k)
 	case next >= 0 && next < len(list):
-		m.chosen, m.place, m.Top, m.over, m.opened = list[next], next, 0, time.Time{}, s.Snap.At
+		m.chosen, m.index, m.Top, m.over, m.opened = list[next], next, 0, time.Time{}, s.Snap.At
 	}
 	return nil
 }
 
 // runAction opens the finding's remedy or the recovery, and reports whether it handled the key.
-func (m *explainMode) acts(s *shell, k tea.KeyPressMsg) bool {
+func (m *explainMode) runAction(s *shell, k tea.KeyPressMsg) bool {
 	switch {
 	case !m.over.IsZero():
 		return false
-	case k.String() == "a" && dialogs.Remedied(&s.Console, &m.chosen) != nil:
+	case k.String() == "a" && dialogs.RemedyNode(&s.Console, &m.chosen) != nil:
 		dialogs.Remedy(&s.Console, &m.chosen)
-	case k.String() == "R" && procedures.Recoverable(m.chosen) && s.recovery.Unguided(&s.Console) == "":
+	case k.String() == "R" && procedures.Recoverable(m.chosen) && s.recovery.WhyUnavailable(&s.Console) == "":
 		s.recovery.Show(&s.Console)
 	default:
 		return false
@@ -140,18 +140,18 @@ func (m *explainMode) Body(s *console.Console, width, height int) []string {
 	if len(list) > 1 {
 		lines = m.list(e, list, width, max(3, height/3))
 	}
-	text := m.text(width, height >= console.Roomy)
-	return append(lines, m.Below(e, text, width, height-len(lines))...)
+	text := m.text(width, height >= console.RoomyHeight)
+	return append(lines, m.WindowWithMore(e, text, width, height-len(lines))...)
 }
 
 func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 	s := m.of
-	if s.Said != "" {
-		l.To(1).Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.To(1).Put(s.St.Notice, s.Message)
 		return
 	}
 	if f := m.worse(&s.Env); f != nil {
-		l.To(1).Put(s.St.Key, "v").Put(s.St.Crit, " new and worse: "+s.Told(f.Title))
+		l.To(1).Put(s.St.Key, "v").Put(s.St.Crit, " new and worse: "+s.Redact(f.Title))
 		return
 	}
 	l.To(1).Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
@@ -161,7 +161,7 @@ func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 	if name := dialogs.RemedyName(&s.Console, &m.chosen); name != "" && m.over.IsZero() {
 		l.Put(s.St.Key, "  a").Put(s.St.Dim, " "+name)
 	}
-	if m.over.IsZero() && s.unacknowledged() == "" {
+	if m.over.IsZero() && s.whyNoAck() == "" {
 		word := " acknowledge for " + ackSpan(&m.chosen)
 		if !m.chosen.Acknowledged.IsZero() {
 			word = " unacknowledge"
@@ -182,13 +182,13 @@ func (s *shell) ticket(f *model.Finding, over time.Time) string {
 		state, at = "over since", over
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "**%s: %s** (%s, since %s, %s %s)\n\n", f.Level, s.Told(f.Title), cmp.Or(s.Snap.Cluster, s.Opt.Cluster), f.Since.Local().Format(form), state, at.Local().Format(form))
+	fmt.Fprintf(&b, "**%s: %s** (%s, since %s, %s %s)\n\n", f.Level, s.Redact(f.Title), cmp.Or(s.Snap.Cluster, s.Opt.Cluster), f.Since.Local().Format(form), state, at.Local().Format(form))
 	for _, e := range f.Evidence {
-		fmt.Fprintf(&b, "- %s: %s\n", strings.TrimSpace(e.Node+" "+e.Variable), s.Told(e.Value))
+		fmt.Fprintf(&b, "- %s: %s\n", strings.TrimSpace(e.Node+" "+e.Variable), s.Redact(e.Value))
 	}
-	fmt.Fprintf(&b, "\n%s\n\n", s.Told(f.Why))
+	fmt.Fprintf(&b, "\n%s\n\n", s.Redact(f.Why))
 	for i, do := range f.Do {
-		fmt.Fprintf(&b, "%d. %s\n", i+1, s.Told(do))
+		fmt.Fprintf(&b, "%d. %s\n", i+1, s.Redact(do))
 	}
 	return b.String()
 }
@@ -206,14 +206,14 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 		}
 	}
 	rows := min(len(list), height-1)
-	first := max(0, min(m.place-rows/2, len(list)-rows))
+	first := max(0, min(m.index-rows/2, len(list)-rows))
 	note := ""
 	if rows < len(list) {
 		note = fmt.Sprintf("%d to %d of %d", first+1, first+rows, len(list))
 	}
 	lines := []string{e.Rule(width, "Findings", strings.Join(detail, ", "), note, e.St.Dim)}
 	for i := first; i < first+rows; i++ {
-		lines = append(lines, m.row(e, &list[i], i == m.place, width))
+		lines = append(lines, m.row(e, &list[i], i == m.index, width))
 	}
 	return lines
 }
@@ -229,7 +229,7 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 	}
 	room := width - draw.Cells(age) - 2
 	l.Fill("", " ", 1).Put(st, e.G.Level[min(int(f.Level), 3)]).Fill("", " ", 1)
-	l.Clip(e.St.Text, e.Told(f.Title), room-l.At-1)
+	l.Clip(e.St.Text, e.Redact(f.Title), room-l.At-1)
 	return l.Fill("", " ", room+1-l.At).Put(e.St.Dim, age).Done("")
 }
 
@@ -251,15 +251,15 @@ func (m *explainMode) text(width int, spaced bool) []string {
 		symbol, word, st = e.G.Level[model.LevelOK], "OVER", e.St.Ok
 	}
 	lines := []string{e.Rule(width, word, "", note, noteStyle)}
-	for i, part := range console.Prose(e.Told(f.Title), width-3) {
+	for i, part := range console.Prose(e.Redact(f.Title), width-3) {
 		l := e.Line(width).To(1)
 		if i == 0 {
 			l.Put(st, symbol)
 		}
 		lines = append(lines, l.To(3).Put(st, part).String())
 	}
-	if width < 2*console.Aside {
-		parts := [][]string{e.Meaning(f, width, spaced), e.Proof(f, width, spaced), m.remedy(width, spaced)}
+	if width < 2*console.MinColumnWidth {
+		parts := [][]string{e.Meaning(f, width, spaced), e.Evidence(f, width, spaced), m.remedy(width, spaced)}
 		if !spaced {
 			// On a small screen the evidence must not push what to do off the screen.
 			parts[1], parts[2] = parts[2], parts[1]
@@ -268,7 +268,7 @@ func (m *explainMode) text(width int, spaced bool) []string {
 	}
 	left := width/2 - draw.ColumnGap
 	words := append(e.Meaning(f, left, spaced), m.remedy(left, spaced)...)
-	return append(lines, console.Beside(e, words, e.Proof(f, width-left-draw.ColumnGap, spaced), left, width)...)
+	return append(lines, console.Beside(e, words, e.Evidence(f, width-left-draw.ColumnGap, spaced), left, width)...)
 }
 
 // remedy renders the "What to do" steps and the keys that perform them.
@@ -278,11 +278,11 @@ func (m *explainMode) remedy(width int, spaced bool) []string {
 	if len(f.Do) == 0 {
 		return nil
 	}
-	lines := e.Part("What to do", width, spaced)
+	lines := e.Heading("What to do", width, spaced)
 	for i, step := range f.Do {
 		number := strconv.Itoa(i+1) + "."
 		indent := 3 + draw.Cells(number) + 1
-		for n, part := range console.Prose(e.Told(step), width-indent) {
+		for n, part := range console.Prose(e.Redact(step), width-indent) {
 			l := e.Line(width).To(3)
 			if n == 0 {
 				l.Put(e.St.Key, number)
@@ -290,12 +290,12 @@ func (m *explainMode) remedy(width int, spaced bool) []string {
 			lines = append(lines, l.To(indent).Put(e.St.Text, part).String())
 		}
 	}
-	if procedures.Recoverable(*f) && s.recovery.Unguided(&s.Console) == "" && m.over.IsZero() {
+	if procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "" && m.over.IsZero() {
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Key, "R").To(6).Put(e.St.Notice, "recovery: guided, one confirmed step at a time").String())
 	}
 	if name := dialogs.RemedyName(&s.Console, f); name != "" && m.over.IsZero() {
 		l := e.Line(width).To(3).Put(e.St.Key, "a").To(6)
-		if why := s.Powerless(); why != "" {
+		if why := s.WhyReadOnly(); why != "" {
 			return append(lines, l.Put(e.St.Dim, name+" ("+why+")").String())
 		}
 		lines = append(lines, l.Put(e.St.Notice, name+": shows the plan and asks first").String())

@@ -55,7 +55,7 @@ func splitFindings() []model.Finding {
 }
 
 // sampleEvents returns the first n events of a cluster with a split brain.
-func happened(n int) []model.Event {
+func sampleEvents(n int) []model.Event {
 	f := splitFindings()
 	all := []model.Event{
 		{Kind: model.EventFlow, Level: model.LevelWarning, Text: "writers were paused by db2, 34% on average", Nodes: []string{"db2"}, Lasted: 12 * time.Second},
@@ -92,8 +92,8 @@ func splitBrain() *world {
 		}
 		n.Sample.Slow.Members = nil
 	})
-	w.tell = func(s *model.Snapshot) {
-		s.Events = happened(int(s.Tick))
+	w.diagnose = func(s *model.Snapshot) {
+		s.Events = sampleEvents(int(s.Tick))
 		s.Findings = nil
 		switch {
 		case split(s.Tick):
@@ -110,10 +110,10 @@ func splitBrain() *world {
 // busyLog is a cluster with many events.
 func busyLog(n int) *world {
 	w := cluster(3)
-	all := happened(n + 1000)
-	w.tell = func(s *model.Snapshot) { s.Events = all[max(0, n+int(s.Tick)-300-1) : n+int(s.Tick)-1] }
+	all := sampleEvents(n + 1000)
+	w.diagnose = func(s *model.Snapshot) { s.Events = all[max(0, n+int(s.Tick)-300-1) : n+int(s.Tick)-1] }
 	if n <= 300 {
-		w.tell = func(s *model.Snapshot) { s.Events = all[:n+int(s.Tick)-1] }
+		w.diagnose = func(s *model.Snapshot) { s.Events = all[:n+int(s.Tick)-1] }
 	}
 	return w
 }
@@ -142,8 +142,8 @@ func stall() *world {
 		rows[1].Query, rows[1].User, rows[1].Host = "FLUSH TABLES WITH READ LOCK", "backup", "10.1.2.9:40112"
 		rows[1].Time, rows[1].State = time.Duration(w.tick-from)*time.Second, "init"
 	})
-	w.tell = func(s *model.Snapshot) {
-		s.Events = happened(int(s.Tick))
+	w.diagnose = func(s *model.Snapshot) {
+		s.Events = sampleEvents(int(s.Tick))
 		s.Flow = flowFixture(s, s.Tick >= from)
 	}
 	return w
@@ -190,7 +190,7 @@ func joining() *world {
 			n.Failure = &model.Failure{Kind: model.FailRefused, Text: "dial tcp " + n.Address + ": connect: connection refused", Since: noon}
 		}
 	})
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		s.Transfers = []model.Transfer{
 			{Donor: "db3", DonorID: "db3", Joiner: "db4", JoinerID: "db4", Kind: model.SST, Since: noon.Add(2 * time.Second), Why: "the gap is larger than any gcache"},
 			{Donor: "db6", DonorID: "db6", Joiner: "db9", JoinerID: "db9", Kind: model.IST, Since: noon.Add(20 * time.Second), Progress: model.R(41)},

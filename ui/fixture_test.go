@@ -17,14 +17,14 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // world generates deterministic snapshots of a cluster.
 type world struct {
-	nodes   []*model.Node
-	at      time.Time
-	tick    uint64
-	load    float64 // 1 is a busy shop
-	threads int     // running statements per node
-	change  []func(tick uint64, n *model.Node)
-	garbd   int
-	tell    func(s *model.Snapshot) // what a diagnosis adds
+	nodes    []*model.Node
+	at       time.Time
+	tick     uint64
+	load     float64 // 1 is a busy shop
+	threads  int     // running statements per node
+	change   []func(tick uint64, n *model.Node)
+	garbd    int
+	diagnose func(s *model.Snapshot) // what a diagnosis adds
 }
 
 // cluster returns n healthy nodes.
@@ -93,8 +93,8 @@ func (w *world) Next() *model.Snapshot {
 	}
 	galera.Complete(s)
 	s.Headline = diagnosis.Verdict(s)
-	if w.tell != nil {
-		w.tell(s)
+	if w.diagnose != nil {
+		w.diagnose(s)
 	}
 	return s
 }

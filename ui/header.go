@@ -78,9 +78,9 @@ func versions(snap *model.Snapshot) string {
 		return cmp.Or(cmp.Compare(a.Flavour, b.Flavour), cmp.Compare(a.Release, b.Release))
 	})
 	first, last := servers[0], servers[len(servers)-1]
-	text := first.Flavour.Word() + " " + first.Release.String()
+	text := first.Flavour.Name() + " " + first.Release.String()
 	if first.Release != last.Release || first.Flavour != last.Flavour {
-		text += " to " + strings.TrimPrefix(last.Flavour.Word()+" ", first.Flavour.Word()+" ") + last.Release.String() + " (mixed)"
+		text += " to " + strings.TrimPrefix(last.Flavour.Name()+" ", first.Flavour.Name()+" ") + last.Release.String() + " (mixed)"
 	}
 	if provider, _, _ = strings.Cut(provider, "("); provider != "" {
 		text += ", Galera " + provider
@@ -134,9 +134,9 @@ func (s *shell) verdictKeys() string {
 		return ""
 	}
 	switch f := &s.Snap.Findings[0]; {
-	case procedures.Recoverable(*f) && s.recovery.Unguided(&s.Console) == "":
+	case procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "":
 		return "v why  R recover "
-	case s.Powerless() == "" && dialogs.Remedied(&s.Console, f) != nil:
+	case s.WhyReadOnly() == "" && dialogs.RemedyNode(&s.Console, f) != nil:
 		return "v why, then a acts "
 	}
 	return "v why "
@@ -156,9 +156,9 @@ func headline(s *console.Console) verdictParts {
 	}
 	lead := diagnosis.LeadOf(s.Snap.Findings)
 	if lead.Finding == nil {
-		return verdictParts{text: s.Told(s.Snap.Headline.Text)}
+		return verdictParts{text: s.Redact(s.Snap.Headline.Text)}
 	}
-	v := verdictParts{text: s.Told(lead.Finding.Title), more: lead.Suffix, minor: lead.Minor}
+	v := verdictParts{text: s.Redact(lead.Finding.Title), more: lead.Suffix, minor: lead.Minor}
 	if ago := s.Ago(lead.Finding.Since); ago != "" && !lead.Finding.Timed {
 		v.since = "  for " + ago
 	}
@@ -174,8 +174,8 @@ func ageText(s *console.Console) string {
 		return " PAUSED, " + draw.Duration(s.Now().Sub(s.Arrived)) + " old" + worseNow(s)
 	case s.Ended:
 		return " END, nothing newer "
-	case s.Late() != "":
-		return " no data for " + s.Late() + " "
+	case s.LiveDataAge() != "":
+		return " no data for " + s.LiveDataAge() + " "
 	}
 	return ""
 }
@@ -189,19 +189,19 @@ func worseNow(s *console.Console) string {
 }
 
 // tabsStart is the column of the first tab.
-const tabsFrom = 2
+const tabsStart = 2
 
 func filterText(s *console.Console) string {
 	f := s.Pane().Filtered()
 	if f == nil {
 		return ""
 	}
-	return " filter /" + s.Typed(f) + "/ "
+	return " filter /" + s.FilterText(f) + "/ "
 }
 
 // tabNames returns the longest form of tab label that fits, and the gap between tabs.
 func tabNames(s *console.Console) (name func(int) string, between int) {
-	room := s.Width - tabsFrom - draw.Cells(filterText(s))
+	room := s.Width - tabsStart - draw.Cells(filterText(s))
 	for _, form := range []struct {
 		name    func(int) string
 		between int
@@ -232,7 +232,7 @@ func tabs(s *console.Console) string {
 	if s.Opt.Production {
 		border = s.St.Crit
 	}
-	l.Fill(border, s.G.Rule, tabsFrom)
+	l.Fill(border, s.G.Rule, tabsStart)
 	for i := range s.Panes {
 		st := s.St.Dim
 		if i == s.Current {
@@ -249,27 +249,27 @@ func tabs(s *console.Console) string {
 // footer renders the mode's prompt, else the last message, else the key hints.
 func (s *shell) footer() string {
 	l := s.Line(s.Width)
-	if s.unpasted != "" {
-		return l.To(1).Put(s.St.Warn, s.unpasted).String()
+	if s.pasteWarning != "" {
+		return l.To(1).Put(s.St.Warn, s.pasteWarning).String()
 	}
-	if _, ok := s.Mode.(dialogs.Chooser); s.Mode != nil && (!ok || s.Said == "") {
+	if _, ok := s.Mode.(dialogs.ThreadSelector); s.Mode != nil && (!ok || s.Message == "") {
 		s.Mode.Footer(&s.Console, l)
 		return l.String()
 	}
-	if s.Said != "" {
-		return l.To(1).Put(s.St.Notice, s.Said).String()
+	if s.Message != "" {
+		return l.To(1).Put(s.St.Notice, s.Message).String()
 	}
 	if text, st := s.background(); text != "" {
 		return l.To(1).Put(st, text).String()
 	}
-	console.Hints(l, s.Kit, s.footKeys())
+	console.Hints(l, s.Kit, s.footerKeys())
 	return l.String()
 }
 
 // background returns the status line for background runs, or "".
 func (s *shell) background() (text string, st draw.Style) {
-	for _, w := range s.walks {
-		if text := w.Behind(&s.Env); text != "" {
+	for _, w := range s.walkthroughs {
+		if text := w.BackgroundStatus(&s.Env); text != "" {
 			return text, s.St.Notice
 		}
 	}
@@ -281,18 +281,18 @@ func (s *shell) background() (text string, st draw.Style) {
 		if r.Over {
 			word = "finished: "
 		}
-		return word + s.Planned(r.Summary()) + "  (J shows it)", s.StageStyle(r.Stage())
+		return word + s.RedactPlan(r.Summary()) + "  (J shows it)", s.StageStyle(r.Stage())
 	}
 	return "", ""
 }
 
 // footerKeys returns the key hints. Kill keys come first and are greyed out with a reason when disabled; other disabled
 // keys are omitted.
-func (s *shell) footKeys() []console.Hint {
+func (s *shell) footerKeys() []console.Hint {
 	out := dialogs.KillHints(&s.Console)
 	for _, a := range slices.Concat(s.recovery.Keys(&s.Console), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.shellKeys()) {
-		if a.Foot != "" && a.Reason() == "" {
-			out = append(out, console.Hint{Keys: a.Binding.Help().Key, Word: a.Foot, Rank: a.Rank})
+		if a.FooterLabel != "" && a.Reason() == "" {
+			out = append(out, console.Hint{Keys: a.Binding.Help().Key, Word: a.FooterLabel, Rank: a.Rank})
 		}
 	}
 	return out

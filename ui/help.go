@@ -30,8 +30,8 @@ func (m *helpMode) Body(_ *console.Console, width, height int) []string {
 		}
 	}
 	lines = append(lines, s.Line(width).String(), s.Rule(width, "Symbols", "", "", ""))
-	lines = append(lines, signs(&s.Console, width)...)
-	return m.Below(&s.Env, lines, width, height)
+	lines = append(lines, legend(&s.Console, width)...)
+	return m.WindowWithMore(&s.Env, lines, width, height)
 }
 
 func helpLine(s *shell, a *console.Action, width int) string {

@@ -18,30 +18,30 @@ type keyGroup struct {
 }
 
 // unlistedKeys get no help line of their own: they are obvious or mentioned on another line.
-var familiar = []string{"down", "up", "pgdown", "pgup", "home", "end", "tab", "shift+tab", "esc", "ctrl+z", "?", "[", "]", "{", "}", "+", "-", "ctrl+d", "ctrl+u", "N", "S", "Y"}
+var unlistedKeys = []string{"down", "up", "pgdown", "pgup", "home", "end", "tab", "shift+tab", "esc", "ctrl+z", "?", "[", "]", "{", "}", "+", "-", "ctrl+d", "ctrl+u", "N", "S", "Y"}
 
 // timeKeys go in the Time section.
-var timely = []string{"z", "@", "Z", "H", "w"}
+var timeKeys = []string{"z", "@", "Z", "H", "w"}
 
 func (s *shell) groups() []keyGroup {
 	c := &s.Console
 	group := func(title string, more [][2]string, lists ...[]console.Action) keyGroup {
 		keys := slices.DeleteFunc(slices.Concat(lists...), func(a console.Action) bool {
 			keys := a.Binding.Keys()
-			return len(keys) > 0 && (slices.Contains(familiar, keys[0]) || len(keys[0]) == 1 && keys[0][0] >= '1' && keys[0][0] <= '9')
+			return len(keys) > 0 && (slices.Contains(unlistedKeys, keys[0]) || len(keys[0]) == 1 && keys[0][0] >= '1' && keys[0][0] <= '9')
 		})
 		return keyGroup{title, keys, more}
 	}
 	var past, everywhere []console.Action
 	for _, a := range s.shellKeys() {
-		if slices.Contains(timely, a.Binding.Keys()[0]) {
+		if slices.Contains(timeKeys, a.Binding.Keys()[0]) {
 			past = append(past, a)
 		} else {
 			everywhere = append(everywhere, a)
 		}
 	}
 	return slices.DeleteFunc([]keyGroup{
-		group("Custom", nil, s.ownKeys()),
+		group("Custom", nil, s.userKeys()),
 		group(s.Names[s.Current], [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
 		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}}, everywhere),
 		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
@@ -83,14 +83,14 @@ func drawKeys(s *console.Console, groups []keyGroup, width int) (lines []string)
 			lines = append(lines, shortHelp(s, &g.keys[i], width))
 		}
 		for _, m := range g.more {
-			lines = append(lines, s.Line(width).To(1).Field(s.St.Key, m[0], helpKeys, false).Put("", m[1]).String())
+			lines = append(lines, s.Line(width).To(1).Field(s.St.Key, m[0], keyWidth, false).Put("", m[1]).String())
 		}
 	}
 	return lines
 }
 
 // keyWidth is the width of the key column.
-const helpKeys = 8
+const keyWidth = 8
 
 // shortHelp renders a key, its description and, if it is disabled, the reason.
 func shortHelp(s *console.Console, a *console.Action, width int) string {
@@ -100,9 +100,9 @@ func shortHelp(s *console.Console, a *console.Action, width int) string {
 	}
 	l := s.Line(width).To(1)
 	if why == "" {
-		return l.Field(s.St.Key, name, helpKeys, false).Put("", desc).String()
+		return l.Field(s.St.Key, name, keyWidth, false).Put("", desc).String()
 	}
-	l.Field(s.St.Dim, name, helpKeys, false)
+	l.Field(s.St.Dim, name, keyWidth, false)
 	why = " (" + why + ")"
 	if room := l.Left() - draw.Cells(why); room >= 12 {
 		return l.Clip(s.St.Dim, desc, room).Put(s.St.Dim, why).String()

@@ -29,7 +29,7 @@ func TestALineIsEditedAsInAShell(t *testing.T) {
 }
 
 func TestAWatchRuleCanBePasted(t *testing.T) {
-	proposing(t, console.Options{}, 100, 30, onePlan, func(s *screen, _ *fakeRunner) {
+	withPlan(t, console.Options{}, 100, 30, onePlan, func(s *screen, _ *fakeRunner) {
 		s.Press("W", "\x1b[200~user:pasted\n\x1b[201~").Has("user:pasted", "nothing is armed")
 	})
 }
@@ -136,7 +136,7 @@ func TestAPasteGoesIntoAFilterAndConfirmsNothing(t *testing.T) {
 }
 
 func TestAPasteIntoAConfirmationSaysWhyItDidNothing(t *testing.T) {
-	proposing(t, console.Options{}, 100, 30, onePlan, func(s *screen, r *fakeRunner) {
+	withPlan(t, console.Options{}, 100, 30, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("!").Has("Run this?")
 		s.keys.ch <- []byte("\x1b[200~y\x1b[201~")
 		s.settle().Has("Run this?").Row(-1).Has("pasted text ignored", "type it")
@@ -161,13 +161,13 @@ func TestTheWheelLeavesMessagesToBeRead(t *testing.T) {
 	})
 }
 
-func TestHtopsFunctionKeysDoWhatHandsExpect(t *testing.T) {
+func TestHtopFunctionKeysWork(t *testing.T) {
 	for name, want := range map[string]rune{"f1": '?', "f10": 'q', "x": 'x'} {
 		k := tea.KeyPressMsg{Code: 'x', Text: "x"}
 		if name != "x" {
 			k = tea.KeyPressMsg{Code: map[string]rune{"f1": tea.KeyF1, "f10": tea.KeyF10}[name]}
 		}
-		if got := known(k); got.Code != want {
+		if got := mapFunctionKey(k); got.Code != want {
 			t.Errorf("%s is %q", name, got.Code)
 		}
 	}
@@ -182,7 +182,7 @@ func cellOf(line, text string) int {
 func itoa(n int) string { return strconv.Itoa(n) }
 
 func TestADangerousCommandOfTheUserAsksAndIsRefusedReadOnly(t *testing.T) {
-	own := []console.OwnCommand{{Key: "ctrl+l", Name: "flush logs", On: "node", Argv: []string{"ssh", "{host}", "flush {node}"}, Dangerous: true}}
+	own := []console.UserCommand{{Key: "ctrl+l", Name: "flush logs", On: "node", Argv: []string{"ssh", "{host}", "flush {node}"}, Dangerous: true}}
 	watch(t, cluster(3), console.Options{Commands: own}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("\x0c").Row(-1).Has("select a node first")
 		s.Press("Down", "Down", "\x0c").Has("Run flush logs?", "flush db2").Press("Esc").Lacks("Run flush logs?")
@@ -194,17 +194,17 @@ func TestADangerousCommandOfTheUserAsksAndIsRefusedReadOnly(t *testing.T) {
 
 func TestWhatAServerSaysIsNeverAnOptionOfAProgram(t *testing.T) {
 	values := map[string]string{"{cluster}": "-oProxyCommand=sh"}
-	if argv, err := fill([]string{"ssh", "{cluster}"}, values); err == nil {
+	if argv, err := expandArgs([]string{"ssh", "{cluster}"}, values); err == nil {
 		t.Errorf("%q would be run", argv)
 	}
-	argv, err := fill([]string{"echo", "of {cluster}; id"}, values)
+	argv, err := expandArgs([]string{"echo", "of {cluster}; id"}, values)
 	if want := []string{"echo", "of -oProxyCommand=sh; id"}; err != nil || !slices.Equal(argv, want) {
 		t.Errorf("%q, %v", argv, err)
 	}
 }
 
 func TestADangerousCommandOfTheUserIsNeverAboutThePast(t *testing.T) {
-	own := []console.OwnCommand{{Key: "f3", Name: "stop it", On: "thread", Argv: []string{"stop", "{user}", "{thread}", "{query}"}, Dangerous: true}}
+	own := []console.UserCommand{{Key: "f3", Name: "stop it", On: "thread", Argv: []string{"stop", "{user}", "{thread}", "{query}"}, Dangerous: true}}
 	gone := cluster(3).on("db1", 10, func(n *model.Node) { n.Sample.Processes.Rows = nil })
 	watch(t, gone, console.Options{Commands: own, Privacy: true}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("[", "\x1bOR").Row(-1).Has("the screen shows the past")

@@ -16,38 +16,38 @@ import (
 
 // press dismisses messages and dispatches a key.
 func (s *shell) press(k tea.KeyPressMsg) tea.Cmd {
-	s.Said, s.unpasted = "", ""
+	s.Message, s.pasteWarning = "", ""
 	if k.String() == "ctrl+c" {
 		return tea.Quit
 	}
 	if s.Mode == nil {
-		s.Settled()
+		s.DismissRuns()
 	}
-	return s.obey(k)
+	return s.dispatch(k)
 }
 
 // dispatch routes a key to the mode or to an action, leaving messages on screen.
-func (s *shell) obey(k tea.KeyPressMsg) tea.Cmd {
+func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 	if s.Mode != nil {
 		return s.pressMode(k)
 	}
-	s.Doing = "pane " + strings.ToLower(s.Names[s.Current])
-	if cmd, found := s.PressAction(k, s.ownKeys()); found {
+	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
+	if cmd, found := s.PressAction(k, s.userKeys()); found {
 		return cmd
 	}
-	k = known(k)
+	k = mapFunctionKey(k)
 	if cmd, found := s.PressAction(k, s.actions()); found {
 		return cmd
 	}
 	if c := k.String(); len(c) == 1 && c[0] >= '0' && c[0] <= '9' {
-		s.Say("there is no pane " + c + ": " + paneNames(&s.Console))
+		s.Notify("there is no pane " + c + ": " + paneNames(&s.Console))
 	}
 	return nil
 }
 
 // pressMode passes a key to the mode. Kill keys work in any mode that selects threads.
 func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
-	if _, ok := s.Mode.(dialogs.Chooser); ok {
+	if _, ok := s.Mode.(dialogs.ThreadSelector); ok {
 		if cmd, found := s.PressAction(k, dialogs.KillKeys(&s.Console)); found {
 			return cmd
 		}
@@ -66,7 +66,7 @@ func paneNames(s *console.Console) string {
 
 // actions returns all key bindings in order of precedence.
 func (s *shell) actions() []console.Action {
-	return slices.Concat(s.ownKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
+	return slices.Concat(s.userKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
 // plain adapts a function without arguments for console.Do.
@@ -80,45 +80,45 @@ func (s *shell) shellKeys() []console.Action {
 	}
 	keys = append(
 		keys,
-		console.Do("explain the verdict: meaning, evidence, what to do", plain(s.explainWorst), "v").Always("why").Unless(s.unexplained),
-		console.Act("acknowledge the verdict: not the headline for 8h, 1h if critical; press again in its explanation (v) to undo", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").Unless(s.unacknowledged),
-		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").Footed("filter"),
+		console.Do("explain the verdict: meaning, evidence, what to do", plain(s.explainWorst), "v").AlwaysInFooter("why").Unless(s.whyNoExplanation),
+		console.Act("acknowledge the verdict: not the headline for 8h, 1h if critical; press again in its explanation (v) to undo", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").Unless(s.whyNoAck),
+		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").InFooter("filter"),
 		console.Do("next finding or match; N: previous", plain(func() { s.next(1) }), "n"),
 		console.Do("previous finding or match", plain(func() { s.next(-1) }), "N"),
-		console.Do("pause: freeze the screen", plain(s.pause), "z").Spare(pause),
-		console.Do("help: all keys of this pane", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").Always("help"),
-		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").Spare("commands"),
-		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").Spare("quit"),
+		console.Do("pause: freeze the screen", plain(s.togglePause), "z").InFooterIfRoom(pause),
+		console.Do("help: all keys of this pane", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").AlwaysInFooter("help"),
+		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
+		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").InFooterIfRoom("quit"),
 		console.Do("back", plain(s.back), "esc"),
-		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.NothingRan(&s.Console) }),
-		console.Do("watch rule: automatically kill what runs too long; previews first", s.watch.Open, "W").Unless(s.Powerless),
-		console.Do("refresh more often", func(c *console.Console) { pace(c, -1) }, "-"),
-		console.Do("refresh less often", func(c *console.Console) { pace(c, 1) }, "+", "="),
+		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
+		console.Do("watch rule: automatically kill what runs too long; previews first", s.watch.Open, "W").Unless(s.WhyReadOnly),
+		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
+		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
 		console.Do("graphs: last minutes, 1h, 6h or 24h", plain(s.nextSpan), "H"),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
-		console.Do("privacy: hide literals, users and hosts", (*console.Console).Hide, "P"),
-		console.Do("mouse: on, or off to select text", s.release, "M"),
+		console.Do("privacy: hide literals, users and hosts", (*console.Console).TogglePrivacy, "P"),
+		console.Do("mouse: on, or off to select text", s.toggleMouse, "M"),
 		console.Do("next theme", plain(s.nextTheme), "T"),
-		console.Do("next pane", func(c *console.Console) { turnTo(c, (c.Current+1)%len(c.Panes)) }, "tab"),
-		console.Do("previous pane", func(c *console.Console) { turnTo(c, (c.Current+len(c.Panes)-1)%len(c.Panes)) }, "shift+tab"),
+		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),
+		console.Do("previous pane", func(c *console.Console) { switchPane(c, (c.Current+len(c.Panes)-1)%len(c.Panes)) }, "shift+tab"),
 		console.Act("suspend; fg resumes", func(*console.Console) tea.Cmd { return tea.Suspend }, "ctrl+z"),
 	)
 	keys = append(keys, s.rewindKeys()...)
 	for i := range s.Panes {
 		r := registry[i]
-		keys = append(keys, console.Do("pane "+r.name+": "+r.about, func(c *console.Console) { turnTo(c, i) }, r.key))
+		keys = append(keys, console.Do("pane "+r.name+": "+r.about, func(c *console.Console) { switchPane(c, i) }, r.key))
 	}
 	return keys
 }
 
 // switchPane shows a pane and clears the Esc history.
-func turnTo(s *console.Console, i int) {
+func switchPane(s *console.Console, i int) {
 	s.Previous = nil
 	s.Show(i)
 }
 
 // togglePause freezes the screen or returns to live data.
-func (s *shell) pause() {
+func (s *shell) togglePause() {
 	if s.Paused = !s.Paused; !s.Paused {
 		s.resume()
 	}
@@ -130,16 +130,16 @@ func (s *shell) back() {
 	switch {
 	case s.Pane().Back():
 	case shower != nil && shower.Leave():
-		comeBack(&s.Console)
+		previousPane(&s.Console)
 	case s.Pane().Filtered() != nil:
 		s.Pane().SetFilter(nil)
 	default:
-		comeBack(&s.Console)
+		previousPane(&s.Console)
 	}
 }
 
 // previousPane returns to the pane that led to this one, if any.
-func comeBack(s *console.Console) {
+func previousPane(s *console.Console) {
 	if len(s.Previous) == 0 {
 		return
 	}
@@ -149,15 +149,15 @@ func comeBack(s *console.Console) {
 	s.Show(i)
 }
 
-func pace(s *console.Console, by int) {
-	next := console.Step(s.Interval, by)
+func changeInterval(s *console.Console, by int) {
+	next := console.NextInterval(s.Interval, by)
 	if next == s.Interval {
-		s.Say(draw.Interval(next) + " is the limit")
+		s.Notify(draw.Interval(next) + " is the limit")
 		return
 	}
 	s.Interval = next
 	s.Feed.SetInterval(next)
-	s.Say("refresh every " + draw.Interval(next))
+	s.Notify("refresh every " + draw.Interval(next))
 }
 
 // nextTheme cycles through the built-in themes.
@@ -166,5 +166,5 @@ func (s *shell) nextTheme() {
 	next := names[(slices.Index(names, s.theme.Name)+1)%len(names)]
 	s.auto = false
 	s.useTheme(next)
-	s.Say("theme " + next)
+	s.Notify("theme " + next)
 }

@@ -34,25 +34,25 @@ func toQueries(s *screen) *screen { return s.Press("End", "Home", "j", "j", "j")
 
 // Two keys in one burst are a slip, or were pasted: nobody has read the plan.
 func TestAKeyThatWasTypedAheadConfirmsNothing(t *testing.T) {
-	onKill(t, steady(), console.Options{Readable: console.Readable}, 120, 30, func(s *screen, r *fakeRunner) {
+	onKill(t, steady(), console.Options{ConfirmDelay: console.ConfirmDelay}, 120, 30, func(s *screen, r *fakeRunner) {
 		toQueries(s)
 		s.keys.ch <- []byte("xy")
 		s.settle().Has("Run this?", console.TooEarly)
 		if got := r.ran(); len(got) > 0 {
 			t.Errorf("ran %q", got)
 		}
-		time.Sleep(console.Readable)
+		time.Sleep(console.ConfirmDelay)
 		s.Press("y").Has("Running")
 	})
 }
 
-func TestWhoeverStartsTheConsoleHasTimeToRead(t *testing.T) {
+func TestTheConfirmDelayIsOnByDefault(t *testing.T) {
 	s, err := newShell(t.Context(), newFakeFeed(), console.Options{Theme: "dark"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var q console.Question
-	if q.Ask(s.Now()); !q.Unread(&s.Console) {
+	if q.Ask(s.Now()); !q.TooSoon(&s.Console) {
 		t.Error("a key that comes with the question answers it")
 	}
 }
@@ -100,7 +100,7 @@ func TestProductionWantsTheNameTyped(t *testing.T) {
 	})
 }
 
-func TestKillKeysAreDeadWithTheReason(t *testing.T) {
+func TestDisabledKillKeysSayWhy(t *testing.T) {
 	for name, c := range map[string]struct {
 		opt console.Options
 		why string
@@ -133,7 +133,7 @@ func TestAProtectedThreadCannotBeChosen(t *testing.T) {
 	})
 }
 
-func TestAThreadThatEndsWhileTheDialogIsOpenIsSaidAndNotKilled(t *testing.T) {
+func TestAThreadThatEndsUnderTheDialogIsNotKilled(t *testing.T) {
 	w := steady().on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows = nil })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("x").Has("Run this?").Tick(2).Has("thread 1000 on db1", "it is gone: its", "REFUSED", "Kill the query of thread 1000").Lacks("Run this?")

@@ -9,7 +9,7 @@ import (
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 )
 
-func asked(t *testing.T, n *lab.Node, name string) string {
+func labSetting(t *testing.T, n *lab.Node, name string) string {
 	t.Helper()
 	return setting(t, n.DB(), name)
 }
@@ -38,34 +38,34 @@ func TestActionsOnRealNodesAreDoneFromTheKeyboard(t *testing.T) {
 func desyncsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("2", "Home", "Down", "a").shows("Actions on db2").Press("Enter").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
 	s.Press("db3", "Enter").shows(`"db3" is not "db2": nothing was run`)
-	s.wants(asked(t, c.Node(2), "wsrep_desync"), "OFF")
+	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
 	s.Press("db2", "Enter").shows("Finished", "1 done", "desynced: it no longer takes part in flow control")
-	s.wants(asked(t, c.Node(2), "wsrep_desync"), "ON")
+	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "ON")
 	s.Press("u").shows("Resync db2", "Run this?").Press("y").shows("Finished", "1 done", "Synced again")
-	s.wants(asked(t, c.Node(2), "wsrep_desync"), "OFF")
+	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
 	s.Press("Esc")
 }
 
 func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	const reads = "SELECT COUNT(*) FROM mysql.help_topic"
 	client := newLabClient(t, c.Node(2))
-	client.does(reads)
+	client.exec(reads)
 	s.Press(":", "drain db2", "Enter").shows("Drain db2", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "it turns clients away")
 	if _, err := client.ExecContext(t.Context(), reads); err == nil {
 		t.Error("a drained node serves a client")
 	}
-	s.wants(asked(t, c.Node(2), "wsrep_reject_queries"), "ALL")
+	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "ALL")
 	s.Press("Esc").shows("db2 refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
 	s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")
-	s.wants(asked(t, c.Node(2), "wsrep_reject_queries"), "NONE")
-	client.does(reads)
+	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "NONE")
+	client.exec(reads)
 	s.Press("Esc", "Esc").shows("3 of 3 nodes Synced")
 }
 
 func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("2", "Home", "Down", "a", "weight", "Enter").shows("pc.weight on db2: a whole number from 0 to 255, now 1").Press("3", "Enter")
 	s.shows("then: total weight 5", "pc.weight=3", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight 5")
-	if options := asked(t, c.Node(2), "wsrep_provider_options"); !strings.Contains(options, "pc.weight = 3") {
+	if options := labSetting(t, c.Node(2), "wsrep_provider_options"); !strings.Contains(options, "pc.weight = 3") {
 		t.Errorf("the server has %s", options)
 	}
 	s.Press("u").shows("Set pc.weight of db2 to 1", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight 3")
@@ -95,7 +95,7 @@ func stopsOne(t *testing.T, c *lab.Cluster, s *labScreen) {
 func TestOperationsOnRealHostsAreDoneFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
-	stocked(t, c, "back")
+	createTable(t, c, "back")
 	s := rescueConsole(t, c)
 	for _, part := range []struct {
 		name string
@@ -114,42 +114,42 @@ func TestOperationsOnRealHostsAreDoneFromTheKeyboard(t *testing.T) {
 func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 	c.Node(2).Crash()
 	s.Press("2", "Home", "Down").shows("db2 is down or cut off")
-	does(t, c.Node(1), "INSERT INTO back.t VALUES (2)")
+	execOn(t, c.Node(1), "INSERT INTO back.t VALUES (2)")
 	// A crashed node's seqno is unknown until its position is recovered.
 	s.Press("a").shows("Actions on db2", "On its host: data").Press("recover position").shows("Shows the plan").Press("Enter")
 	s.shows("Recover the position of db2", "Run this?").Press("y").showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press("a").shows("Actions on db2").Press("starts the service").shows("confirm by typing db2").Press("Enter")
-	s.shows("Start the server of db2", "IST from").spells().showsWithin(time.Minute, "Finished", "1 done", "Synced; it came back by IST").Press("Esc")
+	s.shows("Start the server of db2", "IST from").confirm().showsWithin(time.Minute, "Finished", "1 done", "Synced; it came back by IST").Press("Esc")
 	s.wants(c.Node(2).Transfer(), "IST")
-	whole(t, c, "back.t")
+	checkWhole(t, c, "back.t")
 }
 
 func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.shows("3 of 3 nodes Synced").Press(":", "force-sst-copy db3", "Enter").shows("Refused", "the server of db3 is stopped").Press("Esc")
-	s.Press(":", "service-stop db3", "Enter").shows("Stop the server of db3").spells().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
+	s.Press(":", "service-stop db3", "Enter").shows("Stop the server of db3").confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press(":", "force-sst-copy db3", "Enter").shows("Copy the data of db3 and let it come back by SST", "ALL data of db3 is replaced", "Type galera_lab")
 	s.Press("db3", "Enter").shows(`"db3" is not "galera_lab`, "nothing was run")
-	s.spells().showsWithin(time.Minute, "Finished", "4 done", "Synced; it came back by SST").Press("Esc")
+	s.confirm().showsWithin(time.Minute, "Finished", "4 done", "Synced; it came back by SST").Press("Esc")
 	s.wants(c.Node(3).Transfer(), "SST")
 	if kept, err := filepath.Glob(c.Node(3).DataDir + ".galeratop-*/back/t.ibd"); err != nil || len(kept) != 1 {
 		t.Errorf("the copy of its data: %v, %v", kept, err)
 	}
-	whole(t, c, "back.t")
+	checkWhole(t, c, "back.t")
 }
 
 func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
 	for _, n := range c.Nodes() { // which would expel it by themselves within seconds
-		does(t, n, "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT90S;evs.suspect_timeout=PT80S'")
+		execOn(t, n, "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT90S;evs.suspect_timeout=PT80S'")
 	}
 	if err := c.Node(2).Hang(); err != nil {
 		t.Fatal(err)
 	}
 	s.Press("2", "Home", "Down").shows("still listed").Press("a", "evict", "Enter").shows("Evict db2")
-	s.spells().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
+	s.confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	if err := c.Node(2).Resume(); err != nil {
 		t.Fatal(err)
 	}
-	s.showsWithin(time.Minute, "db2 is not connected to any group").Press(":", "restart db2", "Enter").shows("Restart the server of db2").spells()
+	s.showsWithin(time.Minute, "db2 is not connected to any group").Press(":", "restart db2", "Enter").shows("Restart the server of db2").confirm()
 	s.showsWithin(time.Minute, "Finished", "1 done", "Synced").Press("Esc")
-	whole(t, c, "back.t")
+	checkWhole(t, c, "back.t")
 }

@@ -35,7 +35,7 @@ func newLabClient(t *testing.T, n *lab.Node) *labClient {
 	return x
 }
 
-func (x *labClient) does(statements ...string) {
+func (x *labClient) exec(statements ...string) {
 	x.t.Helper()
 	for _, sql := range statements {
 		if _, err := x.ExecContext(x.t.Context(), sql); err != nil {
@@ -45,7 +45,7 @@ func (x *labClient) does(statements ...string) {
 }
 
 // execAsync starts a statement that will block, and delivers its result.
-func (x *labClient) begins(sql string) <-chan error {
+func (x *labClient) execAsync(sql string) <-chan error {
 	ended := make(chan error, 1)
 	go func() {
 		_, err := x.ExecContext(x.t.Context(), sql)
@@ -103,7 +103,7 @@ func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
 }
 
 // awaitSuccess expects the pending statements to succeed.
-func endsWell(t *testing.T, waiting map[string]<-chan error) {
+func awaitSuccess(t *testing.T, waiting map[string]<-chan error) {
 	t.Helper()
 	for what, ended := range waiting {
 		select {
@@ -119,15 +119,15 @@ func endsWell(t *testing.T, waiting map[string]<-chan error) {
 
 func clearsRowLocks(t *testing.T, c *lab.Cluster, s *labScreen) {
 	root, middle, last := newLabClient(t, c.Node(1)), newLabClient(t, c.Node(1)), newLabClient(t, c.Node(1))
-	root.does("BEGIN", "UPDATE one.t SET v = 1 WHERE id = 1")
-	middle.does("BEGIN", "UPDATE two.t SET v = 2 WHERE id = 1")
-	onRoot := middle.begins("UPDATE one.t SET v = 2 WHERE id = 1")
+	root.exec("BEGIN", "UPDATE one.t SET v = 1 WHERE id = 1")
+	middle.exec("BEGIN", "UPDATE two.t SET v = 2 WHERE id = 1")
+	onRoot := middle.execAsync("UPDATE one.t SET v = 2 WHERE id = 1")
 	time.Sleep(time.Second)
-	onMiddle := last.begins("UPDATE two.t SET v = 3 WHERE id = 1")
+	onMiddle := last.execAsync("UPDATE two.t SET v = 3 WHERE id = 1")
 	s.killRoot(root, "db1", 2)
-	endsWell(t, map[string]<-chan error{"the one behind the root": onRoot})
-	middle.does("COMMIT")
-	endsWell(t, map[string]<-chan error{"the last of the chain": onMiddle})
+	awaitSuccess(t, map[string]<-chan error{"the one behind the root": onRoot})
+	middle.exec("COMMIT")
+	awaitSuccess(t, map[string]<-chan error{"the last of the chain": onMiddle})
 	root.gone()
 }
 
@@ -135,13 +135,13 @@ func clearsRowLocks(t *testing.T, c *lab.Cluster, s *labScreen) {
 // one that runs on its node alone has to wait for them.
 func clearsMetadataLock(t *testing.T, c *lab.Cluster, s *labScreen) {
 	root, alters, reads := newLabClient(t, c.Node(3)), newLabClient(t, c.Node(3)), newLabClient(t, c.Node(3))
-	root.does("CREATE TABLE two.idle (id INT PRIMARY KEY)", "BEGIN", "SELECT * FROM two.idle")
-	alters.does("SET SESSION wsrep_OSU_method = 'RSU'")
-	altered := alters.begins("ALTER TABLE two.idle ADD COLUMN w INT")
+	root.exec("CREATE TABLE two.idle (id INT PRIMARY KEY)", "BEGIN", "SELECT * FROM two.idle")
+	alters.exec("SET SESSION wsrep_OSU_method = 'RSU'")
+	altered := alters.execAsync("ALTER TABLE two.idle ADD COLUMN w INT")
 	time.Sleep(time.Second)
-	read := reads.begins("SELECT * FROM two.idle")
+	read := reads.execAsync("SELECT * FROM two.idle")
 	s.killRoot(root, "db3", 2)
-	endsWell(t, map[string]<-chan error{"the ALTER": altered, "the reader behind the ALTER": read})
+	awaitSuccess(t, map[string]<-chan error{"the ALTER": altered, "the reader behind the ALTER": read})
 	root.gone()
 	if err := c.Node(3).WaitSynced(t.Context()); err != nil {
 		t.Error(err)
@@ -150,20 +150,20 @@ func clearsMetadataLock(t *testing.T, c *lab.Cluster, s *labScreen) {
 
 func clearsTableLock(t *testing.T, c *lab.Cluster, s *labScreen) {
 	root, alters, reads := newLabClient(t, c.Node(1)), newLabClient(t, c.Node(1)), newLabClient(t, c.Node(1))
-	root.does("LOCK TABLES one.t READ")
-	altered := alters.begins("ALTER TABLE one.t ADD COLUMN w INT")
+	root.exec("LOCK TABLES one.t READ")
+	altered := alters.execAsync("ALTER TABLE one.t ADD COLUMN w INT")
 	time.Sleep(time.Second)
-	read := reads.begins("UPDATE one.t SET v = 4")
+	read := reads.execAsync("UPDATE one.t SET v = 4")
 	s.killRoot(root, "db1", 2)
-	endsWell(t, map[string]<-chan error{"the ALTER": altered, "the one behind the ALTER": read})
+	awaitSuccess(t, map[string]<-chan error{"the ALTER": altered, "the one behind the ALTER": read})
 	root.gone()
 }
 
 func clearsReadLock(t *testing.T, c *lab.Cluster, s *labScreen) {
 	root, writes := newLabClient(t, c.Node(2)), newLabClient(t, c.Node(2))
-	root.does("FLUSH TABLES WITH READ LOCK")
-	written := writes.begins("UPDATE two.t SET v = 5 WHERE id = 1")
+	root.exec("FLUSH TABLES WITH READ LOCK")
+	written := writes.execAsync("UPDATE two.t SET v = 5 WHERE id = 1")
 	s.killRoot(root, "db2", 1)
-	endsWell(t, map[string]<-chan error{"the writer": written})
+	awaitSuccess(t, map[string]<-chan error{"the writer": written})
 	root.gone()
 }

@@ -22,7 +22,7 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 	t.Parallel()
 	servers := lab.StartMySQL(t, 3)
 	source, heir, replica := servers[0], servers[1], servers[2]
-	does(t, source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)")
+	execOn(t, source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)")
 	for _, n := range servers[1:] {
 		if err := n.FollowMySQL(t.Context(), source); err != nil {
 			t.Fatal(err)
@@ -31,8 +31,8 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 			time.Sleep(100 * time.Millisecond)
 		}
 	}
-	does(t, replica, "SET sql_log_bin = 0", "INSERT INTO shop.t VALUES (1, 1)", "SET sql_log_bin = 1")
-	does(t, source, "INSERT INTO shop.t VALUES (1, 1)", "INSERT INTO shop.t VALUES (2, 1)")
+	execOn(t, replica, "SET sql_log_bin = 0", "INSERT INTO shop.t VALUES (1, 1)", "SET sql_log_bin = 1")
+	execOn(t, source, "INSERT INTO shop.t VALUES (1, 1)", "INSERT INTO shop.t VALUES (2, 1)")
 
 	s := onScreen(t, 80, 24, filepath.Join(t.TempDir(), "audit.jsonl"), []string{source.Address, heir.Address, replica.Address},
 		actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
@@ -46,7 +46,7 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 	s.Press("Esc").shows(source.Address+" feeds 2 replicas").Press(":", "move-replica "+replica.Address, "Enter")
 	s.shows("New source:").Press("Down", "Enter").shows("Make "+replica.Address+" replicate from "+heir.Address).Press(replica.Address, "Enter").shows("Finished  2 done")
 	s.Press("Esc").shows(heir.Address + " ──▶ " + replica.Address)
-	does(t, source, "UPDATE shop.t SET v = v + 1")
+	execOn(t, source, "UPDATE shop.t SET v = v + 1")
 	for _, n := range servers[1:] {
 		for actiontest.Scalar(t, n, "SELECT COUNT(*) FROM shop.t WHERE v = 2") != "2" {
 			time.Sleep(100 * time.Millisecond)
@@ -66,16 +66,16 @@ func TestTheLinkOfADeadMemberIsTakenOverKeyByKey(t *testing.T) {
 	source.SetOption("gtid_domain_id", "7")
 	actiontest.Must(t, errors.Join(source.Stop(ctx), source.Launch(ctx), source.WaitStatus(ctx, "Slave_running", "OFF")))
 	for _, n := range []*lab.Node{source, c.Node(3)} {
-		does(t, n, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY AUTO_INCREMENT)")
+		execOn(t, n, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY AUTO_INCREMENT)")
 	}
 	host, port, _ := strings.Cut(source.Address, ":")
 	for _, n := range c.Nodes()[1:] {
-		does(t, n, "SET GLOBAL gtid_slave_pos = '"+actiontest.Scalar(t, source, "SELECT @@gtid_binlog_pos")+"'",
+		execOn(t, n, "SET GLOBAL gtid_slave_pos = '"+actiontest.Scalar(t, source, "SELECT @@gtid_binlog_pos")+"'",
 			"CHANGE MASTER TO MASTER_HOST='"+host+"', MASTER_PORT="+port+", MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos")
 	}
 	actiontest.Must(t, c.Node(2).WaitStatus(ctx, "wsrep_last_committed",
 		actiontest.Scalar(t, c.Node(3), "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'wsrep_last_committed'")))
-	does(t, c.Node(2), "START SLAVE")
+	execOn(t, c.Node(2), "START SLAVE")
 	writing, stop := context.WithCancel(ctx)
 	defer stop()
 	var writer sync.WaitGroup

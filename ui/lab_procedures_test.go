@@ -18,11 +18,11 @@ import (
 func rescueConsole(t *testing.T, c *lab.Cluster) *labScreen {
 	t.Helper()
 	h := service.Of(c)
-	hosts := actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}
+	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 	return onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab"}).shows("3 of 3 nodes Synced")
 }
 
-func does(t *testing.T, n *lab.Node, statements ...string) {
+func execOn(t *testing.T, n *lab.Node, statements ...string) {
 	t.Helper()
 	if err := n.Exec(t.Context(), statements...); err != nil {
 		t.Fatal(err)
@@ -31,16 +31,16 @@ func does(t *testing.T, n *lab.Node, statements ...string) {
 
 // createTable creates schema.t with one row and waits until all nodes have it: a node that crashes during DDL loses its
 // position.
-func stocked(t *testing.T, c *lab.Cluster, schema string) {
+func createTable(t *testing.T, c *lab.Cluster, schema string) {
 	t.Helper()
-	does(t, c.Node(1), "CREATE DATABASE "+schema, "CREATE TABLE "+schema+".t (i INT PRIMARY KEY)", "INSERT INTO "+schema+".t VALUES (1)")
+	execOn(t, c.Node(1), "CREATE DATABASE "+schema, "CREATE TABLE "+schema+".t (i INT PRIMARY KEY)", "INSERT INTO "+schema+".t VALUES (1)")
 	for _, n := range c.Nodes() {
-		does(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM "+schema+".t")
+		execOn(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM "+schema+".t")
 	}
 }
 
 // checkWhole expects all nodes in one Primary Component, with the same rows in a table.
-func whole(t *testing.T, c *lab.Cluster, table string) {
+func checkWhole(t *testing.T, c *lab.Cluster, table string) {
 	t.Helper()
 	for _, n := range c.Nodes() {
 		if err := n.WaitStatus(t.Context(), "wsrep_local_state_comment", "Synced", "wsrep_cluster_status", "Primary", "wsrep_cluster_size", strconv.Itoa(len(c.Nodes()))); err != nil {
@@ -57,13 +57,13 @@ func whole(t *testing.T, c *lab.Cluster, table string) {
 func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3, lab.WithOption("innodb_flush_log_at_trx_commit", "2"))
-	stocked(t, c, "crash")
+	createTable(t, c, "crash")
 	s := rescueConsole(t, c)
 	c.Node(1).Crash()
 	if err := c.Node(2).WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"); err != nil {
 		t.Fatal(err)
 	}
-	does(t, c.Node(2), "INSERT INTO crash.t VALUES (2)") // which db1 lacks
+	execOn(t, c.Node(2), "INSERT INTO crash.t VALUES (2)") // which db1 lacks
 	c.Node(3).Crash()
 	c.Node(2).Crash()
 	var most int64
@@ -78,7 +78,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	s.shows("No answer from", "R recovery").Press("R").shows("Full crash: no node is in a group", "Enter: read the hosts of")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
-	whole(t, c, "crash.t")
+	checkWhole(t, c, "crash.t")
 	// One confirmation marks the first node, bootstraps it and starts the others.
 	first := strings.Fields(strings.TrimPrefix(r.steps[0], "Mark "))[0]
 	if at["db1"] >= most || at[first] != most || len(r.steps) != 1 || len(r.declared) > 0 {
@@ -91,14 +91,14 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
-	stocked(t, c, "quorum")
+	createTable(t, c, "quorum")
 	s := rescueConsole(t, c)
 	c.Node(1).Crash()
 	c.Node(3).Crash()
 	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes run and refuse queries")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
-	whole(t, c, "quorum.t")
+	checkWhole(t, c, "quorum.t")
 	if len(r.steps) != 1 || !strings.HasPrefix(r.steps[0], "Make the component of db2") || len(r.declared) > 0 {
 		t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
 	}
@@ -113,7 +113,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3, lab.WithPartitions())
 	one, three := c.Node(1), c.Node(3)
-	does(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
+	execOn(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
 	s := rescueConsole(t, c)
 	if err := c.Partition(t.Context(), []*lab.Node{one, c.Node(2)}, []*lab.Node{three}); err != nil {
 		t.Fatal(err)
@@ -124,19 +124,19 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 	if err := three.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"); err != nil {
 		t.Fatal(err)
 	}
-	does(t, three, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
+	execOn(t, three, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
 	if err := three.WaitSynced(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	does(t, one, "UPDATE split.t SET v = 'kept' WHERE i = 1", "INSERT INTO split.t VALUES (2, 'kept')")
-	does(t, three, "UPDATE split.t SET v = 'given up' WHERE i = 1", "INSERT INTO split.t VALUES (3, 'given up')")
+	execOn(t, one, "UPDATE split.t SET v = 'kept' WHERE i = 1", "INSERT INTO split.t VALUES (2, 'kept')")
+	execOn(t, three, "UPDATE split.t SET v = 'given up' WHERE i = 1", "INSERT INTO split.t VALUES (3, 'given up')")
 	if err := c.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.shows("SPLIT BRAIN", "R recovery").Press("R").shows("The sides", "Which side is kept?")
 	r := rescuer{side: "db2", copy: "yes"}
 	r.recovers(s, 3*time.Minute)
-	whole(t, c, "split.t")
+	checkWhole(t, c, "split.t")
 	var rows string
 	if err := three.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i, v ORDER BY i) FROM split.t").Scan(&rows); err != nil || rows != "1kept,2kept" {
 		t.Errorf("%q, %v", rows, err)
@@ -164,12 +164,12 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 		pids[n.Name] = n.PID()
 	}
 	h := service.Of(c)
-	hosts := actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}
-	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", Hasty: true}).shows("3 of 3 nodes Synced")
+	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", ShortWaits: true}).shows("3 of 3 nodes Synced")
 	s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Type galera_lab")
 	s.Press("lab", "Enter").shows(`"lab" is not "galera_lab`, "nothing was started")
 	// On a busy machine the snapshot may be stale at confirmation. Nothing starts then, so confirm again.
-	for s.spells().leaves(wanted); strings.Contains(s.text(), "the last sample is"); s.spells().leaves(wanted) {
+	for s.confirm().awaitGone(wanted); strings.Contains(s.text(), "the last sample is"); s.confirm().awaitGone(wanted) {
 		s.t.Log("the view was too old")
 	}
 	s.showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted")
@@ -180,7 +180,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 		}
 	}
 	did := load.Stop()
-	whole(t, c, "shop.orders")
+	checkWhole(t, c, "shop.orders")
 	var orders int64
 	if err := c.Node(1).DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM shop.orders").Scan(&orders); err != nil || did.Orders == 0 || orders < did.Orders {
 		t.Errorf("%d orders are there, clients were told of %d: %v", orders, did.Orders, err)

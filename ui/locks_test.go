@@ -172,24 +172,24 @@ func TestTheThreadOfTheSelectedRowIsChosen(t *testing.T) {
 	e := &console.Env{Snap: lockChain().Next(), Kit: draw.Kit{St: &draw.Styles{}, G: draw.Unicode}}
 	p := statements.NewLocks(e)
 	p.Refresh()
-	if p.Chosen() != nil {
+	if p.SelectedThreads() != nil {
 		t.Error("one is chosen before any is selected")
 	}
 	p.End(false)
-	if c := p.Chosen(); len(c) != 1 || c[0].ID != 501 || c[0].Blocks != 3 {
+	if c := p.SelectedThreads(); len(c) != 1 || c[0].ID != 501 || c[0].Blocks != 3 {
 		t.Errorf("chosen: %+v", c)
 	}
 	e.Snap = metadataPileUp().Next()
 	p.Refresh()
-	if p.End(true); p.Chosen() != nil {
-		t.Errorf("one of those on one line is chosen: %+v", p.Chosen())
+	if p.End(true); p.SelectedThreads() != nil {
+		t.Errorf("one of those on one line is chosen: %+v", p.SelectedThreads())
 	}
 	e.Snap = lockChain().Next()
 	e.Snap.Nodes[0].Sample.Processes.Rows = e.Snap.Nodes[0].Sample.Processes.Rows[:3]
 	e.Snap.Nodes[0].Sample.Processes.Left = 9
 	p.Refresh()
 	p.End(false)
-	if c := p.Chosen(); c != nil || len(p.List.Rows) == 0 {
+	if c := p.SelectedThreads(); c != nil || len(p.List.Rows) == 0 {
 		t.Errorf("a thread of which only the number is known is chosen: %+v", c)
 	}
 }

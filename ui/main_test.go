@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // the tests produce a lot of short-lived frames
 	// If the terminal replies to a query after the program has ended, the library's reader blocks until the process
 	// exits. The real console exits at once.
-	goleak.VerifyTestMain(drawn{m}, goleak.IgnoreTopFunction("github.com/charmbracelet/ultraviolet.(*TerminalReader).sendEvents"))
+	goleak.VerifyTestMain(goldenRunner{m}, goleak.IgnoreTopFunction("github.com/charmbracelet/ultraviolet.(*TerminalReader).sendEvents"))
 }
 
 // archives holds the golden files, one per subject: the part of a screen's name before the first hyphen.
@@ -38,12 +38,12 @@ type archive struct {
 	used map[string]bool
 }
 
-var pictures = &archives{files: map[string]*archive{}}
+var goldens = &archives{files: map[string]*archive{}}
 
 // golden compares got with the named golden screen, or stores it with -update.
 func golden(t *testing.T, name, got string) {
 	t.Helper()
-	want, known := pictures.meet(t, name, got)
+	want, known := goldens.lookup(t, name, got)
 	switch {
 	case *update:
 	case !known:
@@ -54,7 +54,7 @@ func golden(t *testing.T, name, got string) {
 }
 
 // lookup returns the named golden screen and marks it as used.
-func (a *archives) meet(t *testing.T, name, got string) (want string, known bool) {
+func (a *archives) lookup(t *testing.T, name, got string) (want string, known bool) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	subject, _, _ := strings.Cut(name, "-")
@@ -107,12 +107,12 @@ func (a *archives) close() error {
 }
 
 // goldenRunner runs the tests and then closes the golden files.
-type drawn struct{ *testing.M }
+type goldenRunner struct{ *testing.M }
 
-func (d drawn) Run() int {
+func (d goldenRunner) Run() int {
 	code := d.M.Run()
 	if code == 0 {
-		if err := pictures.close(); err != nil {
+		if err := goldens.close(); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1
 		}

@@ -40,7 +40,7 @@ func (m *filterMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	}
 	var f *table.Filter
 	// While the pattern is invalid, the list keeps the last valid one.
-	if f, m.err = readFilter(s, string(m.Text)); m.err == nil {
+	if f, m.err = parseFilter(s, string(m.Text)); m.err == nil {
 		m.shown, m.all = s.Pane().SetFilter(f)
 	}
 	return nil
@@ -66,7 +66,7 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 }
 
 // parseFilter parses a filter in the current pane's syntax.
-func readFilter(s *console.Console, typed string) (*table.Filter, error) {
+func parseFilter(s *console.Console, typed string) (*table.Filter, error) {
 	if _, ok := s.Pane().(console.ThreadFilterer); ok {
 		return table.NewThreadFilter(typed)
 	}

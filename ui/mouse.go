@@ -11,7 +11,7 @@ import (
 const wheelRows = 3
 
 // handleWheel acts like the arrow keys, but does not dismiss messages.
-func (s *shell) turned(m tea.MouseWheelMsg) (cmd tea.Cmd) {
+func (s *shell) handleWheel(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 	key := tea.KeyPressMsg{Code: tea.KeyDown}
 	switch m.Button {
 	case tea.MouseWheelUp:
@@ -24,21 +24,21 @@ func (s *shell) turned(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 		return nil // any key would end it
 	}
 	for range wheelRows {
-		cmd = tea.Batch(cmd, s.obey(key))
+		cmd = tea.Batch(cmd, s.dispatch(key))
 	}
 	return cmd
 }
 
 // handleClick opens a tab, selects a row or sorts by a column. A click never confirms anything.
-func (s *shell) clicked(m tea.MouseClickMsg) tea.Cmd {
+func (s *shell) handleClick(m tea.MouseClickMsg) tea.Cmd {
 	switch y := m.Y - len(s.header()); {
 	case m.Button != tea.MouseLeft || s.Mode != nil || m.Y >= s.Height-1:
 	case y == -1:
 		clickTab(&s.Console, m.X)
 	case y >= 0:
 		if order := s.Pane().Click(m.X, y); order != "" {
-			s.Say(order)
-			return s.keepLooks()
+			s.Notify(order)
+			return s.savePrefs()
 		}
 	}
 	return nil
@@ -46,10 +46,10 @@ func (s *shell) clicked(m tea.MouseClickMsg) tea.Cmd {
 
 func clickTab(s *console.Console, x int) {
 	name, between := tabNames(s)
-	for i, at := 0, tabsFrom; i < len(s.Panes); i++ {
+	for i, at := 0, tabsStart; i < len(s.Panes); i++ {
 		end := at + draw.Cells(name(i)) + 2
 		if x >= at && x < end {
-			turnTo(s, i)
+			switchPane(s, i)
 			return
 		}
 		at = end + between
@@ -57,23 +57,23 @@ func clickTab(s *console.Console, x int) {
 }
 
 // toggleMouse turns mouse capture off, so that text can be selected, or back on.
-func (s *shell) release(c *console.Console) {
-	if s.mouseless = !s.mouseless; s.mouseless {
-		c.Say("the mouse selects text now; M gives it back to galeratop")
+func (s *shell) toggleMouse(c *console.Console) {
+	if s.mouseReleased = !s.mouseReleased; s.mouseReleased {
+		c.Notify("the mouse selects text now; M gives it back to galeratop")
 		return
 	}
-	c.Say("the wheel scrolls; tabs, rows and headers can be clicked")
+	c.Notify("the wheel scrolls; tabs, rows and headers can be clicked")
 }
 
 // handlePaste types pasted text into the open input, unless it is a confirmation.
-func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
+func (s *shell) handlePaste(m tea.PasteMsg) (cmd tea.Cmd) {
 	switch s.Mode.(type) {
 	case console.Paster:
 	case nil:
-		s.Say("pasted text ignored: press / first to filter by it")
+		s.Notify("pasted text ignored: press / first to filter by it")
 		return nil
 	default:
-		s.unpasted = "pasted text ignored: type it, so that nothing is confirmed by accident"
+		s.pasteWarning = "pasted text ignored: type it, so that nothing is confirmed by accident"
 		return nil
 	}
 	const most = 500
@@ -91,7 +91,7 @@ func (s *shell) pasted(m tea.PasteMsg) (cmd tea.Cmd) {
 // functionKeys maps htop's function keys to their equivalents here.
 var functionKeys = map[string]rune{"f1": '?', "f3": '/', "f4": '/', "f2": 's', "f6": 's', "f9": 'x', "f10": 'q'}
 
-func known(k tea.KeyPressMsg) tea.KeyPressMsg {
+func mapFunctionKey(k tea.KeyPressMsg) tea.KeyPressMsg {
 	if r, ok := functionKeys[k.String()]; ok {
 		return tea.KeyPressMsg{Code: r, Text: string(r)}
 	}

@@ -28,19 +28,19 @@ func TestAThreadThatHoldsOthersUpIsListedOnceAndOnItsOwnNode(t *testing.T) {
 	w := cluster(2).with(func(_ uint64, n *model.Node) {
 		n.Sample.Processes.Rows = []model.Process{{ID: 4711, User: "sleeper", Command: "Sleep", Time: time.Minute}}
 	})
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		s.Findings = []model.Finding{
 			{Rule: "writes-stopped", Nodes: []string{"db2", "db1"}, Thread: 4711},
 			{Rule: "idle-transaction", About: "db2", Nodes: []string{"db2"}, Thread: 4711},
 		}
 	}
-	s := still(t, w, console.Options{}, 2)
+	s := staticShell(t, w, console.Options{}, 2)
 	if rows := s.drawnLines("4711"); len(rows) != 1 || !strings.Contains(rows[0], "db2") {
 		t.Errorf("%q of\n%s", rows, strings.Join(s.drawnLines(""), "\n"))
 	}
 }
 
-func TestWhoHoldsOthersUpIsListedAndTheyAreCounted(t *testing.T) {
+func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
 		s.Line("Running for").Has("15 behind them")
@@ -73,7 +73,7 @@ func TestClientsHeldByFlowControlAreCountedNotListed(t *testing.T) {
 	})
 }
 
-func TestWhatCostMostLongAgoIsNotLately(t *testing.T) {
+func TestOldStatementsDropOutOfRecentCosts(t *testing.T) {
 	w := cluster(1).with(func(tick uint64, n *model.Node) {
 		query := "SELECT 1 FROM before"
 		if tick > 100 {
@@ -81,15 +81,15 @@ func TestWhatCostMostLongAgoIsNotLately(t *testing.T) {
 		}
 		n.Sample.Processes.Rows = []model.Process{{ID: 7, User: "app", Command: "Query", Time: time.Minute, Query: query}}
 	})
-	s := still(t, w, console.Options{}, 100)
+	s := staticShell(t, w, console.Options{}, 100)
 	if costs := s.drawnLines("100%  select"); len(costs) != 1 || !strings.Contains(costs[0], "before") {
 		t.Errorf("%q of\n%s", costs, strings.Join(s.drawnLines(""), "\n"))
 	}
 	s.Show(1) // nothing is learned there
 	w.tick += 600
-	s.take(w.Next())
+	s.addSnapshot(w.Next())
 	s.Show(0)
-	s.take(w.Next())
+	s.addSnapshot(w.Next())
 	if costs := s.drawnLines("100%  select"); len(costs) != 1 || !strings.Contains(costs[0], "now") {
 		t.Errorf("%q of\n%s", costs, strings.Join(s.drawnLines(""), "\n"))
 	}
@@ -128,8 +128,8 @@ func TestParallelAppliersAreCountedByWhatTheyWaitFor(t *testing.T) {
 
 func TestAVerdictOfOKHasNoAgeAndNobodyIsMissedWhoWasNeverAsked(t *testing.T) {
 	w := cluster(2)
-	stranger := &model.Node{ID: "copy", Name: "copy", Address: "copy:3306", Link: model.LinkDown, FedBy: "db1", Failure: &model.Failure{Kind: model.FailStranger, Since: noon}}
-	w.tell = func(s *model.Snapshot) {
+	stranger := &model.Node{ID: "copy", Name: "copy", Address: "copy:3306", Link: model.LinkDown, FedBy: "db1", Failure: &model.Failure{Kind: model.FailNotAccepted, Since: noon}}
+	w.diagnose = func(s *model.Snapshot) {
 		s.Nodes = append(s.Nodes, stranger)
 		s.Findings = []model.Finding{{Rule: "unwatched", Kind: model.KindStanding, Level: model.LevelNotice, Title: "a replica is not watched", Since: noon}}
 	}
@@ -234,7 +234,7 @@ func differing(a, b []rune) (n int) {
 	return n
 }
 
-func TestLagIsReckonedWithinANodesOwnGroup(t *testing.T) {
+func TestLagIsMeasuredWithinANodesComponent(t *testing.T) {
 	w := splitBrain()
 	w.on("db3", 0, func(n *model.Node) { n.Sample.Status.LastCommitted = model.N(9_000_000) })
 	watch(t, w, console.Options{}, 120, 50, func(s *screen) {
@@ -245,7 +245,7 @@ func TestLagIsReckonedWithinANodesOwnGroup(t *testing.T) {
 func TestARowSaysThatItsNodeTurnsClientsAway(t *testing.T) {
 	for rule, word := range map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing"} {
 		w := cluster(3)
-		w.tell = func(s *model.Snapshot) {
+		w.diagnose = func(s *model.Snapshot) {
 			s.Findings = []model.Finding{{Rule: rule, About: s.Nodes[1].ID, Nodes: []string{s.Nodes[1].ID}, Level: model.LevelWarning, Title: "db2 does"}}
 		}
 		for _, size := range [][2]int{{80, 24}, {160, 50}} {

@@ -22,18 +22,18 @@ import (
 )
 
 // userKeys returns the user-defined commands, which override all other keys.
-func (s *shell) ownKeys() []console.Action {
+func (s *shell) userKeys() []console.Action {
 	keys := make([]console.Action, 0, len(s.Opt.Commands))
 	for i := range s.Opt.Commands {
 		c := &s.Opt.Commands[i]
 		run := func(*console.Console) tea.Cmd {
-			r, err := newOwnRun(&s.Console, c)
+			r, err := newUserRun(&s.Console, c)
 			if err != nil {
-				s.Say(c.Name + ": " + err.Error())
+				s.Notify(c.Name + ": " + err.Error())
 				return nil
 			}
 			if c.Dangerous {
-				m := &ownMode{name: c.Name, run: r}
+				m := &confirmUserMode{name: c.Name, run: r}
 				m.Ask(s.Now())
 				s.Mode = m
 				return nil
@@ -54,29 +54,29 @@ func (s *shell) ownKeys() []console.Action {
 }
 
 // newUserRun expands a command's placeholders from the selection.
-func newOwnRun(s *console.Console, c *console.OwnCommand) (*ownRun, error) {
+func newUserRun(s *console.Console, c *console.UserCommand) (*userRun, error) {
 	values := map[string]string{"{cluster}": s.Session().Cluster}
-	r := &ownRun{}
+	r := &userRun{}
 	if c.On != "cluster" {
 		var err error
-		if r.of, err = aboutSelected(s, c.On, values); err != nil {
+		if r.of, err = selectionValues(s, c.On, values); err != nil {
 			return nil, err
 		}
 	}
 	var err error
-	if r.argv, err = fill(c.Argv, values); err != nil {
+	if r.argv, err = expandArgs(c.Argv, values); err != nil {
 		return nil, err
 	}
 	if c.On == "thread" {
 		values["{user}"], values["{query}"] = s.User(values["{user}"]), s.Query(values["{query}"])
 	}
-	r.shown, err = fill(c.Argv, values)
+	r.shown, err = expandArgs(c.Argv, values)
 	return r, err
 }
 
 // expandArgs substitutes placeholders. Values come from servers, so they stay within one argument and must never become
 // an option.
-func fill(words []string, values map[string]string) ([]string, error) {
+func expandArgs(words []string, values map[string]string) ([]string, error) {
 	pairs := make([]string, 0, 2*len(values))
 	for mark, value := range values {
 		pairs = append(pairs, mark, strings.ReplaceAll(value, "\x00", ""))
@@ -92,24 +92,24 @@ func fill(words []string, values map[string]string) ([]string, error) {
 }
 
 // selectionValues adds the selected row's placeholders to values. For a thread command it returns the thread.
-func aboutSelected(s *console.Console, what string, values map[string]string) (of *threads.Thread, err error) {
+func selectionValues(s *console.Console, what string, values map[string]string) (of *threads.Thread, err error) {
 	var n *model.Node
 	if p, ok := s.Pane().(dialogs.NodePicker); ok {
 		n = s.Snap.Node(p.PickedNode())
 	}
 	if what == "thread" {
-		c, ok := s.Pane().(dialogs.Chooser)
-		if !ok || len(c.Chosen()) != 1 {
+		c, ok := s.Pane().(dialogs.ThreadSelector)
+		if !ok || len(c.SelectedThreads()) != 1 {
 			return nil, errors.New("select one thread first")
 		}
-		t := c.Chosen()[0]
+		t := c.SelectedThreads()[0]
 		n, of = t.Node, &t
 		values["{thread}"], values["{user}"], values["{db}"], values["{query}"] = strconv.FormatUint(t.ID, 10), t.User, t.DB, t.Query
 	}
 	switch {
 	case n == nil:
 		return nil, errors.New("select a node first")
-	case n.Failure != nil && n.Failure.Kind == model.FailStranger:
+	case n.Failure != nil && n.Failure.Kind == model.FailNotAccepted:
 		return nil, errors.New(n.Name + " is not accepted yet")
 	}
 	values["{node}"], values["{address}"], values["{host}"] = n.Name, n.Address, n.Address
@@ -120,22 +120,22 @@ func aboutSelected(s *console.Console, what string, values map[string]string) (o
 }
 
 // confirmUserMode confirms a dangerous user command.
-type ownMode struct {
+type confirmUserMode struct {
 	console.Question
 	name string
-	run  *ownRun
+	run  *userRun
 }
 
 // Press handles the answer.
-func (m *ownMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.String() == "esc" || k.String() == "n":
 		s.Mode = nil
-	case m.Unread(s):
+	case m.TooSoon(s):
 	case k.String() == "y":
 		s.Mode = nil
-		if t := m.run.of; t != nil && !runs(s.Present(), t) {
-			s.Say(fmt.Sprintf("not run: thread %d on %s has ended or is idle now", t.ID, t.Node.Name))
+		if t := m.run.of; t != nil && !stillRunning(s.Present(), t) {
+			s.Notify(fmt.Sprintf("not run: thread %d on %s has ended or is idle now", t.ID, t.Node.Name))
 			return nil
 		}
 		return m.run.launch()
@@ -144,7 +144,7 @@ func (m *ownMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 // Body shows exactly what is run.
-func (m *ownMode) Body(s *console.Console, width, height int) []string {
+func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
 	lines := make([]string, 0, 1+len(m.run.shown))
 	lines = append(lines, s.Rule(width, "Run "+m.name+"?", "on this machine, without a shell", "", ""))
 	for _, word := range m.run.shown {
@@ -156,7 +156,7 @@ func (m *ownMode) Body(s *console.Console, width, height int) []string {
 }
 
 // Footer renders the key hints.
-func (m *ownMode) Footer(s *console.Console, l *draw.Line) {
+func (m *confirmUserMode) Footer(s *console.Console, l *draw.Line) {
 	if m.Early {
 		l.To(1).Put(s.St.Warn, console.TooEarly)
 		return
@@ -165,18 +165,18 @@ func (m *ownMode) Footer(s *console.Console, l *draw.Line) {
 }
 
 // stillRunning reports whether the thread is still listed for the same client.
-func runs(s *model.Snapshot, t *threads.Thread) bool {
+func stillRunning(s *model.Snapshot, t *threads.Thread) bool {
 	p := s.Node(t.Node.ID).Process(t.ID)
 	return p != nil && p.User == t.User && p.Host == t.Host
 }
 
 // launch suspends the screen until the program has exited and the user presses Enter.
-func (r *ownRun) launch() tea.Cmd {
+func (r *userRun) launch() tea.Cmd {
 	return tea.Exec(r, func(error) tea.Msg { return nil })
 }
 
 // userRun is a user command that is ready to run.
-type ownRun struct {
+type userRun struct {
 	argv     []string
 	shown    []string        // argv, redacted for display
 	of       *threads.Thread // nil unless it is a thread command
@@ -185,16 +185,16 @@ type ownRun struct {
 }
 
 // SetStdin implements tea.ExecCommand.
-func (r *ownRun) SetStdin(in io.Reader) { r.in = in }
+func (r *userRun) SetStdin(in io.Reader) { r.in = in }
 
 // SetStdout implements tea.ExecCommand.
-func (r *ownRun) SetStdout(out io.Writer) { r.out = out }
+func (r *userRun) SetStdout(out io.Writer) { r.out = out }
 
 // SetStderr implements tea.ExecCommand.
-func (r *ownRun) SetStderr(err io.Writer) { r.err = err }
+func (r *userRun) SetStderr(err io.Writer) { r.err = err }
 
 // Run runs the program.
-func (r *ownRun) Run() error {
+func (r *userRun) Run() error {
 	_, _ = fmt.Fprintln(r.out, "$ "+model.Printable(strings.Join(r.shown, " "), 2000))
 	c := exec.Command(r.argv[0], r.argv[1:]...) //nolint:gosec,noctx // the user's own configuration names it, and it ends when its user ends it
 	c.Stdin, c.Stdout, c.Stderr = r.in, r.out, r.err

@@ -26,7 +26,7 @@ func (m *paletteMode) matches() []console.Action {
 	all := s.actions()
 	if len(words) == 0 {
 		slices.SortStableFunc(all, func(a, b console.Action) int {
-			return slices.Index(s.used, b.Binding.Help().Desc) - slices.Index(s.used, a.Binding.Help().Desc)
+			return slices.Index(s.recentCommands, b.Binding.Help().Desc) - slices.Index(s.recentCommands, a.Binding.Help().Desc)
 		})
 		return all
 	}
@@ -62,16 +62,16 @@ func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case "enter":
 		s.Mode = nil
 		if m.at < 0 || m.at >= len(found) {
-			s.Say("no such command")
+			s.Notify("no such command")
 			return nil
 		}
 		a := found[m.at]
 		if why := a.Reason(); why != "" {
-			s.Say(a.Binding.Help().Desc + ": " + why)
+			s.Notify(a.Binding.Help().Desc + ": " + why)
 			return nil
 		}
 		desc := a.Binding.Help().Desc
-		m.of.used = append(slices.DeleteFunc(m.of.used, func(d string) bool { return d == desc }), desc)
+		m.of.recentCommands = append(slices.DeleteFunc(m.of.recentCommands, func(d string) bool { return d == desc }), desc)
 		return a.Run(s)
 	default:
 		if m.Input.Press(k) {

@@ -47,7 +47,7 @@ func (s *shell) rewindKeys() []console.Action {
 		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time: 14:32, or 3m for three minutes ago", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").Unless(nowhere),
-		console.Do("what changed from the moment shown until now", plain(s.between), "Z").Unless(empty),
+		console.Do("what changed from the moment shown until now", plain(s.openDiff), "Z").Unless(empty),
 		console.Act("bundle for the post-mortem: history, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
 			if s.Opt.Bundle == nil {
 				return "not available"
@@ -63,28 +63,28 @@ func (s *shell) step(by int) {
 	if by < 0 && s.past.Time(from).Before(s.Snap.At) {
 		from++ // on a large cluster not every snapshot is kept
 	}
-	s.show(from + by)
+	s.showSnapshot(from + by)
 }
 
 // showSnapshot shows the i-th kept snapshot. Going past the newest returns to live data.
-func (s *shell) show(i int) {
+func (s *shell) showSnapshot(i int) {
 	last := s.past.Len() - 1
 	switch {
 	case s.Paused && (i > last || i == last && !s.past.Time(i).Before(s.Present().At)):
 		s.Paused = true
-		s.pause()
+		s.togglePause()
 		return
 	case i < 0:
-		s.Say("this is the oldest snapshot: " + s.remembered())
+		s.Notify("this is the oldest snapshot: " + s.describeHistory())
 		i = 0
 	case !s.Rewound:
-		s.Say(s.remembered() + "; z returns to the present")
+		s.Notify(s.describeHistory() + "; z returns to the present")
 	}
 	p := s.past.At(i)
 	s.Paused, s.Rewound = true, true
 	s.Snap, s.Arrived, s.Behind, s.visited = p.Snapshot, p.Arrived, p.Ago, p.At
-	s.Then, s.TopThen = nil, sync.OnceValue(func() *topsql.Top { return topAt(&s.past, p.At) })
-	s.hindsight()
+	s.PastHist, s.PastTop = nil, sync.OnceValue(func() *topsql.Top { return topAt(&s.past, p.At) })
+	s.loadPastHistory()
 	s.Refresh()
 }
 
@@ -99,9 +99,9 @@ func topAt(past *record.Memory, at time.Time) *topsql.Top {
 }
 
 // loadPastHistory rebuilds the graph history for an old snapshot once the live history no longer covers it.
-func (s *shell) hindsight() {
-	if s.Then == nil && s.Hist.Ticks() > depth && s.Hist.Len()-s.Behind < depth/2 && s.past.Len() > 0 {
-		s.Then = s.past.History(s.past.Find(s.Snap.At), depth)
+func (s *shell) loadPastHistory() {
+	if s.PastHist == nil && s.Hist.Ticks() > historyTicks && s.Hist.Len()-s.Behind < historyTicks/2 && s.past.Len() > 0 {
+		s.PastHist = s.past.History(s.past.Find(s.Snap.At), historyTicks)
 	}
 }
 
@@ -111,17 +111,17 @@ func (s *shell) goTo(at time.Time) {
 	case s.seek(at):
 	case !at.Before(s.Present().At):
 		s.Paused = true
-		s.pause()
+		s.togglePause()
 	case at.Before(oldest):
-		s.show(0)
-		s.Say("no history for " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, at " + oldest.Local().Format("15:04:05"))
+		s.showSnapshot(0)
+		s.Notify("no history for " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, at " + oldest.Local().Format("15:04:05"))
 	default:
-		s.show(s.past.Find(at))
+		s.showSnapshot(s.past.Find(at))
 	}
 }
 
 // describeHistory returns the length and memory size of the history.
-func (s *shell) remembered() string {
+func (s *shell) describeHistory() string {
 	span := time.Duration(0)
 	if s.Latest != nil {
 		span = s.Latest.At.Sub(s.past.Time(0))
@@ -137,10 +137,10 @@ func (s *shell) toEvent(back bool) tea.Cmd {
 	case e != nil:
 		s.goTo(e.At)
 	case replay:
-		s.Say("searching the recording")
+		s.Notify("searching the recording")
 		return func() tea.Msg { return eventMsg{p.Event(ctx, from, back), back} }
 	default:
-		s.reached(eventMsg{back: back})
+		s.applyEvent(eventMsg{back: back})
 	}
 	return nil
 }
@@ -151,14 +151,14 @@ type eventMsg struct {
 	back bool
 }
 
-func (s *shell) reached(m eventMsg) {
+func (s *shell) applyEvent(m eventMsg) {
 	switch {
 	case !m.at.IsZero():
 		s.goTo(m.at)
 	case m.back:
-		s.Say("no earlier event")
+		s.Notify("no earlier event")
 	default:
-		s.Say("no later event")
+		s.Notify("no later event")
 	}
 }
 
@@ -195,13 +195,13 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		s.Mode = nil
 	case len(m.Text) == 0 && (name == "home" || name == "end"):
 		s.Mode = nil
-		at, newest := m.of.ends()
+		at, newest := m.of.timeRange()
 		if name == "end" {
 			at = newest
 		}
 		m.of.goTo(at)
 	case name == "enter":
-		at, ok := TimeOf(string(m.Text), s.Present().At)
+		at, ok := ParseTime(string(m.Text), s.Present().At)
 		if m.wrong = !ok; ok {
 			s.Mode = nil
 			m.of.goTo(onDay(&m.of.Console, at))
@@ -227,7 +227,7 @@ func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 }
 
 // ParseTime parses a time of day, meaning its last occurrence, or a duration before now.
-func TimeOf(text string, now time.Time) (time.Time, bool) {
+func ParseTime(text string, now time.Time) (time.Time, bool) {
 	text = strings.TrimSuffix(strings.TrimSpace(text), " ago")
 	if ago, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil && ago >= 0 {
 		return now.Add(-ago), true

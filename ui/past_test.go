@@ -42,7 +42,7 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 	for text, want := range map[string]time.Time{
 		"3m": now.Add(-3 * time.Minute), "3m ago": now.Add(-3 * time.Minute), "00:05": now.Add(-5 * time.Minute), "23:50": now.Add(-20 * time.Minute),
 	} {
-		if got, ok := TimeOf(text, now); !ok || !got.Equal(want) {
+		if got, ok := ParseTime(text, now); !ok || !got.Equal(want) {
 			t.Errorf("%s is %v", text, got)
 		}
 	}
@@ -63,7 +63,7 @@ func TestAFrozenScreenTellsThatItGotWorse(t *testing.T) {
 	})
 }
 
-func TestNoProcedureIsLedFromThePast(t *testing.T) {
+func TestNoProcedureStartsWhileRewound(t *testing.T) {
 	opt := console.Options{Recovery: &fakeGuide{move: doneMove()}, FakeRunner: &fakeRunner{}}
 	watch(t, cluster(3), opt, 120, 30, func(s *screen) {
 		s.Tick(5).Press("[", "Esc").Row(-1).Has("kill: not in the past").Has("z present")
@@ -120,7 +120,7 @@ func eventful() *world {
 			n.Sample.Status.LocalState = model.N(int64(model.StateDonor))
 		}
 	}).on("db3", 60, func(n *model.Node) { n.Rates.Questions = model.R(90_000) })
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		if s.Tick >= 30 {
 			s.Events = []model.Event{{Number: 1, At: noon.Add(30 * time.Second), Text: "db2 began to donate"}}
 		}
@@ -168,7 +168,7 @@ func TestGraphsShowTheDayBeforeTheConsoleWasStarted(t *testing.T) {
 	}
 }
 
-func TestTheDayBeforeIsAskedForAgainByWhoeverWantsToSeeIt(t *testing.T) {
+func TestHistoryIsRetriedOnDemand(t *testing.T) {
 	asked := 0
 	opt := console.Options{History: func(_ context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
 		if asked++; asked == 1 {
@@ -189,7 +189,7 @@ func TestTheDayBeforeIsAskedForAgainByWhoeverWantsToSeeIt(t *testing.T) {
 	}
 }
 
-func TestThatNobodyKnowsTheDayBeforeIsSaidOnce(t *testing.T) {
+func TestAHistoryErrorIsReportedOnce(t *testing.T) {
 	opt := console.Options{History: func(ctx context.Context, _ []*model.Node, _ time.Time) (*metrics.Day, error) {
 		select {
 		case <-ctx.Done():
@@ -206,7 +206,7 @@ func TestThatNobodyKnowsTheDayBeforeIsSaidOnce(t *testing.T) {
 
 func TestTheRememberedPastIsBundledWithEachEventOnce(t *testing.T) {
 	taken, events := 0, map[uint64]int{}
-	opt := console.Options{Past: before(cluster(3), 1, -10*time.Second), Bundle: func(_ context.Context, past iter.Seq[*model.Snapshot]) (string, error) {
+	opt := console.Options{Past: recordedPast(cluster(3), 1, -10*time.Second), Bundle: func(_ context.Context, past iter.Seq[*model.Snapshot]) (string, error) {
 		for s := range past {
 			taken++
 			for _, e := range s.Events {
@@ -228,7 +228,7 @@ func TestTheRememberedPastIsBundledWithEachEventOnce(t *testing.T) {
 	}
 }
 
-func TestABundleThatCannotBeWrittenIsSaid(t *testing.T) {
+func TestAFailedBundleIsReported(t *testing.T) {
 	opt := console.Options{Bundle: func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
 		return "", errors.New("permission denied")
 	}}

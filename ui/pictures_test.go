@@ -36,7 +36,7 @@ func shoot(t *testing.T, name, scenario string, width, height int, play func(*fi
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = sim.Close() })
-		hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
 		s := &filmed{labScreen: onScreen(t, width, height, filepath.Join(t.TempDir(), "audit.jsonl"), sim.Addresses()[:1], sim.Driver, hosts, opt)}
 		play(s)

@@ -17,18 +17,18 @@ type player interface {
 	Span() (from, to time.Time)
 	Event(ctx context.Context, from time.Time, back bool) time.Time
 	Over() bool
-	Trouble() error
+	TakeError() error
 }
 
 // pollPlayer checks for the end of the recording and for read errors, once a second.
-func played(s *console.Console) {
+func pollPlayer(s *console.Console) {
 	p, ok := s.Feed.(player)
 	if !ok {
 		return
 	}
 	s.Ended = p.Over()
-	if err := p.Trouble(); err != nil {
-		s.Say(model.Printable(err.Error(), 300))
+	if err := p.TakeError(); err != nil {
+		s.Notify(model.Printable(err.Error(), 300))
 	}
 }
 
@@ -43,11 +43,11 @@ func (s *shell) seek(at time.Time) bool {
 		return false
 	}
 	p.Seek(at)
-	s.sought = at
+	s.seekTarget = at
 	if s.Paused {
-		s.pause()
+		s.togglePause()
 	}
-	s.Say("playing from " + at.Local().Format(time.DateTime))
+	s.Notify("playing from " + at.Local().Format(time.DateTime))
 	return true
 }
 
@@ -64,23 +64,23 @@ func onDay(s *console.Console, at time.Time) time.Time {
 
 // resetAfterSeek clears the history once playback has jumped, and reloads what precedes the new position. A snapshot
 // from before the jump may still be in flight.
-func (s *shell) rewind(next *model.Snapshot) tea.Cmd {
+func (s *shell) resetAfterSeek(next *model.Snapshot) tea.Cmd {
 	if _, ok := s.Feed.(player); !ok || s.Latest == nil {
 		return nil
 	}
-	ahead := s.sought.After(s.Latest.At) && !next.At.Before(s.sought)
+	ahead := s.seekTarget.After(s.Latest.At) && !next.At.Before(s.seekTarget)
 	if !ahead && !next.At.Before(s.Latest.At) {
 		return nil
 	}
-	s.sought = time.Time{}
-	fresh := console.NewMemory(depth, true)
+	s.seekTarget = time.Time{}
+	fresh := console.NewMemory(historyTicks, true)
 	fresh.Day = s.Day // keyed by time, so still valid
 	s.past, s.Memory = record.Memory{}, fresh
-	return s.recall
+	return s.loadRecorded
 }
 
 // timeRange returns the earliest and latest time that can be shown.
-func (s *shell) ends() (oldest, newest time.Time) {
+func (s *shell) timeRange() (oldest, newest time.Time) {
 	if p, ok := s.Feed.(player); ok {
 		return p.Span()
 	}

@@ -17,22 +17,22 @@ import (
 )
 
 // markerSource generates statements in which every literal is a unique marker.
-type speaker struct {
+type markerSource struct {
 	*rand.Rand
 	markers map[string]bool
 }
 
-func newSpeaker(seed uint64) *speaker {
-	return &speaker{Rand: rand.New(rand.NewPCG(seed, 1)), markers: make(map[string]bool)}
+func newMarkerSource(seed uint64) *markerSource {
+	return &markerSource{Rand: rand.New(rand.NewPCG(seed, 1)), markers: make(map[string]bool)}
 }
 
-func (r *speaker) marker() string {
+func (r *markerSource) marker() string {
 	m := fmt.Sprintf("7%08d", r.IntN(1e8))
 	r.markers[m] = true
 	return m
 }
 
-func (r *speaker) of(forms ...string) string {
+func (r *markerSource) of(forms ...string) string {
 	out := forms[r.IntN(len(forms))]
 	for strings.Contains(out, "#") {
 		out = strings.Replace(out, "#", r.marker(), 1)
@@ -40,19 +40,19 @@ func (r *speaker) of(forms ...string) string {
 	return out
 }
 
-func (r *speaker) literal() string {
+func (r *markerSource) literal() string {
 	return r.of("#", "-#", "+ #.#", "#e5", "'#'", `"#"`, "'it''s #'", `'it\'s #'`, "0x#", "x'#'", "b'#'", "_utf8mb4'#'", "N'#'",
 		"DATE '2024-01-01 #'", "'/* #'", "'-- #'", "'`#'", `"'#"`, `'\\#'`, "CONCAT('#', #)", "(SELECT #)", "/* # */ #", "/*! '#' */ #", "/*+ HINT(#) */ '#'",
 		"'{\"card\": \"#\"}'", "'mysql://u:#@h/d'", "INTERVAL # DAY")
 }
 
-func (r *speaker) condition() string {
+func (r *markerSource) condition() string {
 	column := r.of("id", "`name`", "o.customer_id", "größe", "@v")
 	return column + r.of("=", " = ", ">", " <> ", " LIKE ", " IN (", "<=") + r.literal()
 }
 
 // statement returns a random statement, sometimes truncated.
-func (r *speaker) statement() string {
+func (r *markerSource) statement() string {
 	sql := r.of("", "", "/* request # */ ", "/*# ") +
 		[]func() string{
 			func() string { return "SELECT a, " + r.literal() + " FROM shop.orders WHERE " + r.condition() },
@@ -80,11 +80,11 @@ func (r *speaker) statement() string {
 }
 
 // markedCluster is a cluster in which all client-supplied text contains markers.
-func gossip(r *speaker) *world { return gossipIn(r, splitBrain()) }
+func markedCluster(r *markerSource) *world { return withMarkers(r, splitBrain()) }
 
 // withMarkers adds markers to any cluster. They are stable per client and per query ID.
-func gossipIn(r *speaker, w *world) *world {
-	tell := w.tell
+func withMarkers(r *markerSource, w *world) *world {
+	tell := w.diagnose
 	if tell == nil {
 		tell = func(*model.Snapshot) {}
 	}
@@ -127,7 +127,7 @@ func gossipIn(r *speaker, w *world) *world {
 			n.Sample.Slow.Locks = &own
 		}
 	})
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		tell(s)
 		for i := range s.Findings {
 			f := &s.Findings[i]
@@ -181,11 +181,11 @@ var tours = [][]string{
 
 func TestWithPrivacyNoLiteralAndNoClientIsOnAnyScreen(t *testing.T) {
 	for seed := range uint64(2) {
-		r := newSpeaker(seed)
+		r := newMarkerSource(seed)
 		shown := false
 		for i := range registry {
 			for n, tour := range tours {
-				s := still(t, gossip(r).skip(17), console.Options{Privacy: true}, 3)
+				s := staticShell(t, markedCluster(r).skip(17), console.Options{Privacy: true}, 3)
 				s.Update(tea.WindowSizeMsg{Width: 160, Height: 50})
 				s.Show(i)
 				s.draw()
@@ -230,9 +230,9 @@ func TestThePrivacyKeyWorksAtOnceOnAFrozenFrameAndInsideOfAnExplanation(t *testi
 
 func TestARecordingMadeInPrivateIsShownAsSuch(t *testing.T) {
 	w := splitBrain()
-	tell := w.tell
+	tell := w.diagnose
 	r := privacy.NewRedactor()
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		tell(s)
 		*s = *r.Snapshot(s)
 	}

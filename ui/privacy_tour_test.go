@@ -19,9 +19,9 @@ import (
 )
 
 // markedInspector puts markers into every text it returns.
-type gossiper struct{ *speaker }
+type markedInspector struct{ *markerSource }
 
-func (r gossiper) Inspect(_ context.Context, _ string, _ *model.Server, p model.Process) (*model.Inspection, error) {
+func (r markedInspector) Inspect(_ context.Context, _ string, _ *model.Server, p model.Process) (*model.Inspection, error) {
 	if r.IntN(8) == 0 {
 		return nil, fmt.Errorf("Access denied for user 'mon%s'@'10.%s'", r.marker(), r.marker())
 	}
@@ -53,11 +53,11 @@ func (r gossiper) Inspect(_ context.Context, _ string, _ *model.Server, p model.
 	for range 5 {
 		i.History.Rows = append(i.History.Rows, model.InspectedStatement{Text: r.statement(), Errno: model.N(1062)})
 	}
-	i.Settle()
+	i.MarkOpenStatements()
 	return i, nil
 }
 
-func (r gossiper) Explain(_ context.Context, _ string, _ *model.Server, p model.Process, json bool) (*model.Explanation, error) {
+func (r markedInspector) Explain(_ context.Context, _ string, _ *model.Server, p model.Process, json bool) (*model.Explanation, error) {
 	switch r.IntN(8) {
 	case 0:
 		return nil, fmt.Errorf("Access denied for user 'mon%s'@'10.%s'", r.marker(), r.marker())
@@ -84,21 +84,21 @@ func (r gossiper) Explain(_ context.Context, _ string, _ *model.Server, p model.
 }
 
 // markedRunner quotes accounts and statements in its progress messages.
-type talker struct{ *speaker }
+type markedRunner struct{ *markerSource }
 
-func (talker) Observe(*model.Snapshot) {}
+func (markedRunner) Observe(*model.Snapshot) {}
 
-func (talker) Hosts() *actions.Hosts { return &actions.Hosts{} }
+func (markedRunner) Hosts() *actions.Hosts { return &actions.Hosts{} }
 
-func (talker) Order(context.Context, string, bool) (actions.HostOrder, error) {
+func (markedRunner) Order(context.Context, string, bool) (actions.HostOrder, error) {
 	return actions.HostOrder{}, nil
 }
 
-func (talker) Watch(*actions.Plan, *kill.Watch) console.WatchLog {
+func (markedRunner) Watch(*actions.Plan, *kill.Watch) console.WatchLog {
 	return fakeWatchLog{&fakeRunner{}}
 }
 
-func (r talker) Start(_ context.Context, p *actions.Plan) console.Job {
+func (r markedRunner) Start(_ context.Context, p *actions.Plan) console.Job {
 	j := &fakeJob{news: make(chan actions.Progress, len(p.Steps)+1)}
 	for i := range p.Steps {
 		j.news <- actions.Progress{Step: i, Stage: actions.Wrong, Text: r.of("Access denied for user 'mon#'@'10.#'") + ": " + p.Steps[i].About}
@@ -109,9 +109,9 @@ func (r talker) Start(_ context.Context, p *actions.Plan) console.Job {
 }
 
 // privacyTour navigates the console and checks every frame for markers.
-type tourist struct {
+type privacyTour struct {
 	t      *testing.T
-	r      *speaker
+	r      *markerSource
 	w      *world
 	s      *shell
 	been   []string
@@ -119,10 +119,10 @@ type tourist struct {
 	copied string
 }
 
-func visit(t *testing.T, r *speaker, w *world, opt console.Options, pane string, width, height int) *tourist {
+func startTour(t *testing.T, r *markerSource, w *world, opt console.Options, pane string, width, height int) *privacyTour {
 	t.Helper()
-	opt.Inspector, opt.FakeRunner = gossiper{r}, talker{r}
-	v := &tourist{t: t, r: r, w: w, s: still(t, w.skip(17), opt, 3), been: []string{pane}}
+	opt.Inspector, opt.FakeRunner = markedInspector{r}, markedRunner{r}
+	v := &privacyTour{t: t, r: r, w: w, s: staticShell(t, w.skip(17), opt, 3), been: []string{pane}}
 	v.s.Update(tea.WindowSizeMsg{Width: width, Height: height})
 	for i, name := range v.s.Names {
 		if name == pane {
@@ -130,11 +130,11 @@ func visit(t *testing.T, r *speaker, w *world, opt console.Options, pane string,
 		}
 	}
 	v.s.draw()
-	v.look()
+	v.checkFrame()
 	return v
 }
 
-func (v *tourist) look() {
+func (v *privacyTour) checkFrame() {
 	v.t.Helper()
 	if v.s.err != nil {
 		v.t.Fatalf("%v: %v\n%s", v.been, v.s.err, v.s.stack)
@@ -146,30 +146,30 @@ func (v *tourist) look() {
 }
 
 // Press presses keys by name; other words are typed.
-func (v *tourist) Press(keys ...string) *tourist {
+func (v *privacyTour) Press(keys ...string) *privacyTour {
 	v.t.Helper()
 	for _, k := range keys {
 		v.been = append(v.been, k)
 		if _, named := tourKeys[k]; named {
-			v.tell(tourKey(k))
+			v.send(tourKey(k))
 			continue
 		}
 		for _, c := range k {
-			v.tell(tourKey(string(c)))
+			v.send(tourKey(string(c)))
 		}
 	}
 	return v
 }
 
-func (v *tourist) tell(msg tea.Msg) {
+func (v *privacyTour) send(msg tea.Msg) {
 	v.t.Helper()
 	_, cmd := v.s.Update(msg)
-	v.look()
+	v.checkFrame()
 	v.do(cmd)
 }
 
 // do lets commands run to their end.
-func (v *tourist) do(cmd tea.Cmd) {
+func (v *privacyTour) do(cmd tea.Cmd) {
 	v.t.Helper()
 	if cmd == nil {
 		return
@@ -181,33 +181,33 @@ func (v *tourist) do(cmd tea.Cmd) {
 		}
 	case nil:
 	case statements.InspectedMsg, statements.ExplainedMsg, console.ProgressMsg, dialogs.WatchMsg:
-		v.tell(msg)
+		v.send(msg)
 	default:
 		v.copied += fmt.Sprint(msg)
 	}
 }
 
 // tick lets a second go by.
-func (v *tourist) tick(n int) *tourist {
+func (v *privacyTour) tick(n int) *privacyTour {
 	v.t.Helper()
 	for range n {
 		v.been = append(v.been, "tick")
-		v.do(v.s.take(v.w.Next()))
+		v.do(v.s.addSnapshot(v.w.Next()))
 		v.s.draw()
-		v.look()
+		v.checkFrame()
 	}
 	return v
 }
 
 // privately runs a tour with several seeds on a large and a small screen. Each of shows must appear in some frame,
 // which proves that the tour got there and that harmless text stays readable.
-func privately(t *testing.T, build func() *world, pane string, tour func(*tourist), shows ...string) {
+func privately(t *testing.T, build func() *world, pane string, tour func(*privacyTour), shows ...string) {
 	t.Helper()
 	var frames strings.Builder
 	for seed := range uint64(4) {
 		for _, size := range [][2]int{{160, 50}, {80, 24}} {
-			r := newSpeaker(100 + seed)
-			v := visit(t, r, gossipIn(r, build()), console.Options{Privacy: true}, pane, size[0], size[1])
+			r := newMarkerSource(100 + seed)
+			v := startTour(t, r, withMarkers(r, build()), console.Options{Privacy: true}, pane, size[0], size[1])
 			tour(v)
 			frames.WriteString(v.frames.String())
 		}
@@ -219,10 +219,10 @@ func privately(t *testing.T, build func() *world, pane string, tour func(*touris
 	}
 }
 
-func five() *world { return cluster(3) }
+func threeNodes() *world { return cluster(3) }
 
 func TestPrivacyHoldsInTheQueriesPaneGroupedFilteredAndScrolled(t *testing.T) {
-	privately(t, five, "Queries", func(v *tourist) {
+	privately(t, threeNodes, "Queries", func(v *privacyTour) {
 		for range statements.Groupings {
 			v.Press("b", "Down", "Enter", "Down")
 		}
@@ -233,8 +233,8 @@ func TestPrivacyHoldsInTheQueriesPaneGroupedFilteredAndScrolled(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
-	for _, build := range []func() *world{five, func() *world { return shopping("db1") }} {
-		privately(t, build, "Top queries", func(v *tourist) {
+	for _, build := range []func() *world{threeNodes, func() *world { return shopping("db1") }} {
+		privately(t, build, "Top queries", func(v *privacyTour) {
 			v.tick(8)
 			for range 6 {
 				v.Press("Down", "Enter", "PgDn", "PgDn", "t", "Home", "Esc")
@@ -246,14 +246,14 @@ func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
 
 func TestPrivacyHoldsInTheLocksPane(t *testing.T) {
 	for _, build := range lockScenes {
-		privately(t, build, "Locks", func(v *tourist) {
+		privately(t, build, "Locks", func(v *privacyTour) {
 			v.Press("Down", "Down", "Down", "Enter", "PgDn", "PgDn", "Esc", "r", "s", "/", "node:db1", "Enter", "Esc", "Esc")
 		}, "GET_LOCK(?)", "locks not visible: Access denied for user ?@?")
 	}
 }
 
 func TestPrivacyHoldsInTheDetailOfAThreadAndItsPlans(t *testing.T) {
-	privately(t, five, "Queries", func(v *tourist) {
+	privately(t, threeNodes, "Queries", func(v *privacyTour) {
 		v.Press("Down", "Enter", "PgDn", "PgDn", "PgDn", "Home")
 		for range 3 {
 			v.Press("e", "PgDn", "PgDn", "PgDn", "Home")
@@ -269,8 +269,8 @@ func TestPrivacyHoldsInTheDetailOfAThreadAndItsPlans(t *testing.T) {
 func TestACopiedStatementIsAsPrivateAsTheScreen(t *testing.T) {
 	open := 0
 	for seed := range uint64(20) {
-		r := newSpeaker(seed)
-		v := visit(t, r, gossipIn(r, five()), console.Options{Privacy: true}, "Queries", 160, 50).Press("Down", "Enter", "y")
+		r := newMarkerSource(seed)
+		v := startTour(t, r, withMarkers(r, threeNodes()), console.Options{Privacy: true}, "Queries", 160, 50).Press("Down", "Enter", "y")
 		if m := reveals(v.copied, r.markers); m != "" || v.copied == "" {
 			t.Errorf("seed %d: copied %q with %s", seed, v.copied, m)
 		}
@@ -285,7 +285,7 @@ func TestACopiedStatementIsAsPrivateAsTheScreen(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheDialogsAndRunsOfKills(t *testing.T) {
-	privately(t, five, "Queries", func(v *tourist) {
+	privately(t, threeNodes, "Queries", func(v *privacyTour) {
 		v.Press("Down", "x", "Tab", "PgDn", "y", "PgDn", "Down", "Esc", "J", "Esc")
 		v.Press("Down", "X", "PgDn", "PgDn", "Esc", "Down", "X", "PgDn", "Esc")
 		v.Press("Space", "Space", "Space", "x", "Tab", "PgDn", "PgDn", "Esc", "X", "y", "PgDn", "Esc", "U")
@@ -293,8 +293,8 @@ func TestPrivacyHoldsInTheDialogsAndRunsOfKills(t *testing.T) {
 	}, "Run this?", "KILL QUERY ID 7", "KILL CONNECTION 1", " connections on db1", "INSERT for ", "Finished", "Access denied for user ?@?")
 }
 
-func TestPrivacyHoldsForStrangersWhoTakeOverTheIdsOfTheChosen(t *testing.T) {
-	privately(t, five, "Queries", func(v *tourist) {
+func TestPrivacyHoldsForReusedThreadIDs(t *testing.T) {
+	privately(t, threeNodes, "Queries", func(v *privacyTour) {
 		v.w.with(func(tick uint64, n *model.Node) {
 			if p := &n.Sample.Processes.Rows[1]; tick > 20 {
 				p.User, p.Host, p.QueryID, p.Time = "usr"+v.r.marker(), v.r.of("app#.shop:4000"), model.N(99), time.Millisecond
@@ -307,13 +307,13 @@ func TestPrivacyHoldsForStrangersWhoTakeOverTheIdsOfTheChosen(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheScreensOfAWatchRule(t *testing.T) {
-	privately(t, five, "Overview", func(v *tourist) {
+	privately(t, threeNodes, "Overview", func(v *privacyTour) {
 		v.Press("W", "Esc")
 		r, err := kill.ParseRule("kill query after 1 s where !user:" + v.r.marker())
 		if err != nil {
 			t.Fatal(err)
 		}
-		v.s.watch.Rule = &dialogs.Watching{Watch: kill.NewWatch(r)}
+		v.s.watch.Rule = &dialogs.WatchState{Watch: kill.NewWatch(r)}
 		v.tick(12).Press("W", "PgDn", "a", "PgDn", "arm", "Enter").tick(3).Press("PgDn", "Esc").tick(1).Press("W", "d").tick(1)
 	},
 		kill.ExampleRule, "WATCH preview", "would have killed", "Arm the watch rule: kill query after 1 s where ...", "WATCH armed", "What it did",
@@ -322,8 +322,8 @@ func TestPrivacyHoldsInTheScreensOfAWatchRule(t *testing.T) {
 
 func TestAFilterTypedBeforePrivacyIsNotShownWithIt(t *testing.T) {
 	for _, pane := range []string{"Overview", "Queries", "Top queries", "Locks", "Events"} {
-		r := newSpeaker(7)
-		v := visit(t, r, gossipIn(r, lockChain()), console.Options{}, pane, 160, 50)
+		r := newMarkerSource(7)
+		v := startTour(t, r, withMarkers(r, lockChain()), console.Options{}, pane, 160, 50)
 		m := r.marker()
 		if v.Press("/", m, "Enter"); reveals(v.s.content, r.markers) == "" {
 			t.Errorf("%s shows no filter", pane)
@@ -334,9 +334,9 @@ func TestAFilterTypedBeforePrivacyIsNotShownWithIt(t *testing.T) {
 	}
 }
 
-func TestClientsWhoLeftBeforePrivacyWasOnAreKnownAllTheSame(t *testing.T) {
-	r := newSpeaker(8)
-	v := visit(t, r, gossipIn(r, five()), console.Options{}, "Queries", 160, 50)
+func TestClientsWhoLeftBeforePrivacyWasOnAreStillRedacted(t *testing.T) {
+	r := newMarkerSource(8)
+	v := startTour(t, r, withMarkers(r, threeNodes()), console.Options{}, "Queries", 160, 50)
 	v.Press("Down", "X", "y", "Esc")
 	v.w.with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows = nil })
 	v.tick(3).Press("J")

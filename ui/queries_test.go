@@ -121,20 +121,20 @@ func TestTagsFollowTheirThreadsAndEndWithThem(t *testing.T) {
 }
 
 func TestAnActionIsAboutTheTaggedThreadsElseTheSelectedOne(t *testing.T) {
-	s := still(t, queue(3), console.Options{}, 2)
+	s := staticShell(t, queue(3), console.Options{}, 2)
 	q := statements.NewQueries(&s.Env)
 	q.Refresh()
-	if q.Chosen() != nil {
+	if q.SelectedThreads() != nil {
 		t.Error("nothing was chosen")
 	}
 	q.Move(1)
-	if c := q.Chosen(); len(c) != 1 || c[0].Key() != q.List.Current().Key() {
+	if c := q.SelectedThreads(); len(c) != 1 || c[0].Key() != q.List.Current().Key() {
 		t.Errorf("chosen %v", c)
 	}
 	q.Tag(nil)
 	q.Tag(nil)
 	want := q.List.Tags
-	if c := q.Chosen(); len(c) != 2 {
+	if c := q.SelectedThreads(); len(c) != 2 {
 		t.Errorf("chosen %v of %v", c, want)
 	}
 	f, err := table.NewThreadFilter("user:report")
@@ -145,11 +145,11 @@ func TestAnActionIsAboutTheTaggedThreadsElseTheSelectedOne(t *testing.T) {
 	if m := q.Matching(); len(m) != 3 || m[0].User != "report" {
 		t.Errorf("matching %v", m)
 	}
-	if len(q.Chosen()) != 2 {
+	if len(q.SelectedThreads()) != 2 {
 		t.Error("a filter changed what is tagged")
 	}
 	q.Group(&s.Console)
-	if q.Chosen() != nil || q.Matching() != nil {
+	if q.SelectedThreads() != nil || q.Matching() != nil {
 		t.Error("groups are not threads")
 	}
 	q.Move(1)
@@ -195,7 +195,7 @@ func TestColumnsScrollBehindNodeAndNumber(t *testing.T) {
 }
 
 func TestSortingGoesThroughEveryColumnOfThreads(t *testing.T) {
-	s := still(t, queue(3), console.Options{}, 2)
+	s := staticShell(t, queue(3), console.Options{}, 2)
 	q := statements.NewQueries(&s.Env)
 	q.Refresh()
 	seen := map[string]bool{}
@@ -212,7 +212,7 @@ func TestSortingGoesThroughEveryColumnOfThreads(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeSeenOfThreadsIsSaid(t *testing.T) {
+func TestIncompleteProcessListsAreReported(t *testing.T) {
 	w := queue(3)
 	w.on("db1", 0, func(n *model.Node) {
 		n.Sample.Processes.OwnOnly, n.Sample.Processes.Grant, n.Sample.Processes.Left = true, "PROCESS", 7
@@ -241,7 +241,7 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 			p.Query, p.State, p.User, p.DB, p.Host = hostile[i%len(hostile)], hostile[(i+1)%len(hostile)], hostile[(i+2)%len(hostile)], hostile[(i+3)%len(hostile)], hostile[(i+4)%len(hostile)]
 		}
 	})
-	s := still(t, w, console.Options{}, 2)
+	s := staticShell(t, w, console.Options{}, 2)
 	s.Show(3)
 	for _, press := range []string{"", "i", "t", "b", "b", "b", "b", "b"} {
 		for _, a := range s.Pane().Keys() {
@@ -251,7 +251,7 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 		}
 		for _, size := range sizes {
 			s.Width, s.Height = size[0], size[1]
-			exact(t, s.lines(), size[0], size[1])
+			checkSize(t, s.lines(), size[0], size[1])
 			for _, l := range s.lines() {
 				if strings.ContainsAny(l, "\x00\a\r\n\t") || strings.Contains(l, "\x1b]") || strings.Contains(l, "\x1b[2J") {
 					t.Errorf("%q", l)

@@ -12,7 +12,7 @@ import (
 )
 
 // recordedMsg carries the history recorded before the console started.
-type recalledMsg struct {
+type recordedMsg struct {
 	past   record.Memory
 	hist   *metrics.History
 	day    *metrics.Day
@@ -21,11 +21,11 @@ type recalledMsg struct {
 }
 
 // loadRecorded runs in the background so that it does not delay the first screen.
-func (s *shell) recall() tea.Msg {
+func (s *shell) loadRecorded() tea.Msg {
 	if s.Opt.Past == nil {
 		return nil
 	}
-	m := recalledMsg{hist: metrics.NewHistory(depth), day: metrics.NewDay()}
+	m := recordedMsg{hist: metrics.NewHistory(historyTicks), day: metrics.NewDay()}
 	for snap := range s.Opt.Past(s.Ctx) {
 		if m.last != nil {
 			m.gap(snap.At)
@@ -44,16 +44,16 @@ func (s *shell) recall() tea.Msg {
 }
 
 // gap adds empty ticks for unrecorded time, to keep graphs to scale.
-func (m *recalledMsg) gap(until time.Time) {
+func (m *recordedMsg) gap(until time.Time) {
 	interval := max(m.last.Interval, 100*time.Millisecond)
-	for range min(int(until.Sub(m.last.At)/interval)-1, depth) {
+	for range min(int(until.Sub(m.last.At)/interval)-1, historyTicks) {
 		m.hist.Add(&model.Snapshot{})
 		m.past.Add(&model.Snapshot{}, nil, time.Time{})
 	}
 }
 
 // applyRecorded prepends the recorded history to the console's own.
-func (s *shell) recalled(m *recalledMsg) {
+func (s *shell) applyRecorded(m *recordedMsg) {
 	until := m.last.At
 	if s.past.Len() > 0 {
 		until = s.past.Time(0)
@@ -65,8 +65,8 @@ func (s *shell) recalled(m *recalledMsg) {
 	m.hist.Append(s.Hist)
 	s.Hist = m.hist
 	s.Day.Merge(m.day)
-	s.past.Recall(&m.past)
-	s.Log.Recall(m.events)
-	s.Say("loaded " + draw.Duration(until.Sub(s.past.Time(0))) + " of recorded history: [ and @ rewind")
+	s.past.Prepend(&m.past)
+	s.Log.Prepend(m.events)
+	s.Notify("loaded " + draw.Duration(until.Sub(s.past.Time(0))) + " of recorded history: [ and @ rewind")
 	s.Refresh()
 }

@@ -25,14 +25,14 @@ type fakeGuide struct {
 	then   *steps.Move   // follows from a reading, an answer, or a run
 	prints []string      // what a reading prints
 	slow   time.Duration // duration of Read and Start
-	told   []string
+	calls  []string
 	run    *fakeGuided
 }
 
-func (g *fakeGuide) tell(format string, a ...any) {
+func (g *fakeGuide) record(format string, a ...any) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.told = append(g.told, fmt.Sprintf(format, a...))
+	g.calls = append(g.calls, fmt.Sprintf(format, a...))
 }
 
 func (g *fakeGuide) set(m *steps.Move) {
@@ -47,10 +47,10 @@ func (g *fakeGuide) Next() *steps.Move {
 	return g.move
 }
 
-func (*fakeGuide) Freshen(context.Context) {}
+func (*fakeGuide) Refresh(context.Context) {}
 
 func (g *fakeGuide) Read(_ context.Context, q *steps.Question, line func(node, text string)) {
-	g.tell("read %s %v", q.Need, q.Nodes)
+	g.record("read %s %v", q.Need, q.Nodes)
 	for _, text := range g.prints {
 		line("db1", text)
 	}
@@ -59,7 +59,7 @@ func (g *fakeGuide) Read(_ context.Context, q *steps.Question, line func(node, t
 }
 
 func (g *fakeGuide) Answer(m *steps.Move, text string) error {
-	g.tell("answer %s", text)
+	g.record("answer %s", text)
 	if text != m.Question.Words && !slices.Contains(m.Question.Answers, text) {
 		return errors.New("that is not a valid answer here")
 	}
@@ -67,29 +67,29 @@ func (g *fakeGuide) Answer(m *steps.Move, text string) error {
 	return nil
 }
 
-func (g *fakeGuide) Again(*steps.Move) { g.tell("again") }
+func (g *fakeGuide) Invalidate(*steps.Move) { g.record("again") }
 
 func (g *fakeGuide) Start(_ context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	time.Sleep(g.slow)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if procedures.StepOf(g.move) != procedures.StepOf(m) {
+	if procedures.StepID(g.move) != procedures.StepID(m) {
 		return nil, g.move
 	}
-	g.told = append(g.told, "start "+m.Title)
+	g.calls = append(g.calls, "start "+m.Title)
 	g.run = &fakeGuided{fakeJob{news: make(chan actions.Progress, 100)}}
 	return g.run, nil
 }
 
 func (g *fakeGuide) Ended(m *steps.Move, r actions.Result, _ []*actions.Reading) {
-	g.tell("ended %s: %s", m.Title, r.Stage)
+	g.record("ended %s: %s", m.Title, r.Stage)
 	g.set(g.then)
 }
 
 func (g *fakeGuide) log() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.Clone(g.told)
+	return slices.Clone(g.calls)
 }
 
 type fakeGuided struct{ fakeJob }
@@ -156,8 +156,8 @@ func sideMove() *steps.Move {
 			{Node: "db3", Variable: "says", Value: "Primary, Synced, seqno 48199"},
 		},
 		Sides: []steps.Side{
-			{Nodes: []string{"db1", "db2"}, Names: "db1 and db2", History: history, Seqno: model.N(48210), Writes: model.R(41.5), Clients: model.N(64), Own: "the write-sets 48102 to 48210, 109 transactions and schema changes, since 2026-11-23 11:58:07"},
-			{Nodes: []string{"db3"}, Names: "db3", History: history, Seqno: model.N(48199), Clients: model.N(31), Own: "the write-sets 48102 to 48199, 98 transactions and schema changes, since 2026-11-23 11:58:07"},
+			{Nodes: []string{"db1", "db2"}, Names: "db1 and db2", History: history, Seqno: model.N(48210), Writes: model.R(41.5), Clients: model.N(64), OwnWrites: "the write-sets 48102 to 48210, 109 transactions and schema changes, since 2026-11-23 11:58:07"},
+			{Nodes: []string{"db3"}, Names: "db3", History: history, Seqno: model.N(48199), Clients: model.N(31), OwnWrites: "the write-sets 48102 to 48199, 98 transactions and schema changes, since 2026-11-23 11:58:07"},
 		},
 		Means: "Every side takes writes that the others never see. Galera does not merge them again, not even when the network is whole. " +
 			"The sides share a history, so a node of the wrong side that merely restarts may get IST and report Synced with rows that differ: it has to come back by SST.",
@@ -217,14 +217,14 @@ func handMove() *steps.Move {
 		Lost: []string{"every write beyond the seqno of the node that you bootstrap: look at all nodes before"},
 	}
 	for i := range 3 {
-		m.ByHand = append(m.ByHand, steps.HandCommand{Node: fmt.Sprintf("db%d", i+1), Line: "cat /var/lib/mysql/grastate.dat", Why: "note uuid, seqno and safe_to_bootstrap"})
+		m.ByHand = append(m.ByHand, steps.ManualCommand{Node: fmt.Sprintf("db%d", i+1), Line: "cat /var/lib/mysql/grastate.dat", Why: "note uuid, seqno and safe_to_bootstrap"})
 	}
-	m.ByHand = append(m.ByHand, steps.HandCommand{Node: "the node with the highest seqno", Line: "galera_new_cluster", Why: "on this node only, and only once"})
+	m.ByHand = append(m.ByHand, steps.ManualCommand{Node: "the node with the highest seqno", Line: "galera_new_cluster", Why: "on this node only, and only once"})
 	return m
 }
 
 // withRecovery runs a test with the recovery open at the given move.
-func led(t *testing.T, m *steps.Move, opt console.Options, width, height int, test func(*screen, *fakeGuide)) {
+func withRecovery(t *testing.T, m *steps.Move, opt console.Options, width, height int, test func(*screen, *fakeGuide)) {
 	t.Helper()
 	twoPanes(t)
 	for _, s := range recovery.Situations {
@@ -265,7 +265,7 @@ func TestStepsOfARecoveryLookAsTheyDid(t *testing.T) {
 	} {
 		for _, size := range [][2]int{{160, 50}, {80, 24}} {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				led(t, c.move, c.opt, size[0], size[1], func(s *screen, _ *fakeGuide) {
+				withRecovery(t, c.move, c.opt, size[0], size[1], func(s *screen, _ *fakeGuide) {
 					s.Press(c.keys...).Golden(fmt.Sprintf("recover-%s-%dx%d", name, size[0], size[1]), size[0] == 80 && !c.opt.ASCII)
 				})
 			})
@@ -275,7 +275,7 @@ func TestStepsOfARecoveryLookAsTheyDid(t *testing.T) {
 
 func TestAStepThatRunsLooksAsItDid(t *testing.T) {
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
-		led(t, actMove(), console.Options{}, size[0], size[1], func(s *screen, g *fakeGuide) {
+		withRecovery(t, actMove(), console.Options{}, size[0], size[1], func(s *screen, g *fakeGuide) {
 			s.Press("Enter", "shop-prod", "Enter")
 			for _, text := range []string{"galera_new_cluster", "the service is starting", "InnoDB: starting crash recovery", "db2 answers: Primary, Joined"} {
 				g.run.news <- actions.Progress{Step: 0, Stage: actions.Running, Text: text}
@@ -297,7 +297,7 @@ func TestThePromptIsAlwaysInSight(t *testing.T) {
 	} {
 		for _, size := range [][2]int{{160, 50}, {120, 30}, {80, 24}, {60, 16}} {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				led(t, c.move, console.Options{}, size[0], size[1], func(s *screen, _ *fakeGuide) {
+				withRecovery(t, c.move, console.Options{}, size[0], size[1], func(s *screen, _ *fakeGuide) {
 					s.Has(c.says).Press("PgDn").Has(c.says).Press("End").Has(c.says).Press("Home").Has(c.says, "── Recovery")
 				})
 			})
@@ -313,7 +313,7 @@ func (g *fakeGuide) wants(t *testing.T, want ...string) {
 }
 
 func TestHostsAreReadByEnterAndPositionsRecoveredByYOnly(t *testing.T) {
-	led(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then, g.slow = positionMove(), 3*time.Second
 		s.Press("y", "i", "x")
 		g.wants(t)
@@ -330,7 +330,7 @@ func TestHostsAreReadByEnterAndPositionsRecoveredByYOnly(t *testing.T) {
 func TestPositionsInProductionAreRecoveredByTheClustersNameOnly(t *testing.T) {
 	m := positionMove()
 	m.Question.Answers = []string{"shop-prod"}
-	led(t, m, console.Options{Production: true}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, m, console.Options{Production: true}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Has("To recover the positions of db1, db2 and db3, type shop-prod and Enter:").Press("y", "Enter").Has(`"y" is not "shop-prod": nothing was run`)
 		s.Press("Enter").Press("shop", "Enter").Has(`"shop" is not "shop-prod"`)
 		g.wants(t, "again")
@@ -340,24 +340,24 @@ func TestPositionsInProductionAreRecoveredByTheClustersNameOnly(t *testing.T) {
 }
 
 func TestAnswersAreTypedAndWrongOnesAskedForAgain(t *testing.T) {
-	led(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = actMove()
 		s.Press("db3 is Dead", "Enter").Has("that is not a valid answer here", "Type db3 is dead").Lacks("db3 is Dead")
 		s.Press("db3 is dead").Tick(2).Has("> db3 is dead").Press("Enter").Has("Next step: Bootstrap the cluster from db2")
 		g.wants(t, "answer db3 is Dead", "answer db3 is dead")
 	})
-	led(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db9", "Enter").Has("that is not a valid").Press("db1", "Enter").Has("Done: The cluster is whole")
 		g.wants(t, "answer db9", "answer db1")
 	})
-	led(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter").Has("Which side is kept?")
 		g.wants(t, "again")
 	})
 }
 
 func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter").Has("Lost: nothing that any", "no Primary Component exists anywhere", "Type shop-prod and Enter").Press("y", "Enter").Has(`"y" is not "shop-prod"`)
 		s.Press("Esc").Has("Enter: show the plan").Press("Enter", "db2", "Enter").Has(`"db2" is not`)
 		g.wants(t)
@@ -374,11 +374,11 @@ func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
-	led(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Has("Next step: Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it").Tick(3).Has("Running", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
-	led(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Esc").Has("Enter: show the plan").Tick(5).Has("Enter: show the plan")
 		g.wants(t)
 		s.Press("Enter", "shop-prod", "Enter").Has("Running")
@@ -389,7 +389,7 @@ func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 func TestNothingFollowsByItselfAfterEscInAStep(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = agreed
 		s.Press("Enter", "shop-prod", "Enter").Has("Running").Press("Esc").Has("A step is running")
 		close(g.run.news)
@@ -399,7 +399,7 @@ func TestNothingFollowsByItselfAfterEscInAStep(t *testing.T) {
 }
 
 func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) {
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-pro")
 		g.set(positionMove())
 		s.Tick(1).Lacks("Type shop-prod").Has("The next step has changed. Before: Bootstrap the cluster from db2", "Enter: go on with this step")
@@ -407,14 +407,14 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		g.wants(t)
 	})
 	// The same key copies a command here, and runs servers there.
-	led(t, handMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, handMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("y")
 		g.set(positionMove())
 		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter: go on with this step")
 		g.wants(t)
 	})
 	// The step changes between confirmation and start.
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod")
 		g.set(wordsMove())
 		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter: go on with this step").Press("Enter").Has("Type db3 is dead")
@@ -423,7 +423,7 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 }
 
 func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
-	led(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is de")
 		g.set(sideMove())
 		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?").Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("> db3").Press("Enter")
@@ -432,7 +432,7 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 }
 
 func TestHostsAreReadAgainBehindAnOpenPlanWhenTheirReadingsAreTooOld(t *testing.T) {
-	led(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = actMove()
 		s.Press("Enter").Has("Enter: show the plan").Press("Enter", "shop-")
 		g.set(readMove())
@@ -442,7 +442,7 @@ func TestHostsAreReadAgainBehindAnOpenPlanWhenTheirReadingsAreTooOld(t *testing.
 }
 
 func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
-	led(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is d", "Esc").Row(-1).Has("leaving changed nothing; R returns to the recovery")
 		s.Tick(1).Press("R").Has("Type db3 is dead").Lacks("> db3").Press("Esc")
 		g.set(actMove())
@@ -450,12 +450,12 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 		g.wants(t)
 	})
 	// Work in progress continues.
-	led(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.slow, g.then = 5*time.Second, actMove()
 		s.Press("Enter", "Esc").Row(-1).Has("reading hosts continues; R returns to the recovery")
 		s.Press("R").Has("reading hosts, for").Tick(6).Has("Next step: Bootstrap")
 	})
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod", "Enter", "Esc", "Esc").Row(-1).Has("the running step continues")
 		s.Press("1").Row(-1).Has("running: Bootstrap the cluster from db2", "J shows it")
 		close(g.run.news)
@@ -465,7 +465,7 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 }
 
 func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
-	led(t, watchMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, watchMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		next := watchMove()
 		next.Title = "Waiting for db1, which receives its data from db2 by SST, 97 % done, for 9 min"
 		g.set(next)
@@ -478,7 +478,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 }
 
 func TestCommandsForAPersonAreCopied(t *testing.T) {
-	led(t, handMove(), withTerminal(console.Options{}), 80, 24, func(s *screen, _ *fakeGuide) {
+	withRecovery(t, handMove(), withTerminal(console.Options{}), 80, 24, func(s *screen, _ *fakeGuide) {
 		before := s.out.count()
 		s.Press("y").Row(-1).Has("copied the command for db1")
 		if got := clipboard(t, s.out.bytes[before:]); got != "cat /var/lib/mysql/grastate.dat" {
@@ -494,12 +494,12 @@ func TestCommandsForAPersonAreCopied(t *testing.T) {
 
 func TestAReadOnlyConsoleShowsTheStepAndDecidesNothing(t *testing.T) {
 	for _, m := range []*steps.Move{wordsMove(), sideMove(), positionMove()} {
-		led(t, m, console.Options{ReadOnly: true}, 80, 24, func(s *screen, g *fakeGuide) {
+		withRecovery(t, m, console.Options{ReadOnly: true}, 80, 24, func(s *screen, g *fakeGuide) {
 			s.Has("Refused: read-only mode", m.Title).Press("y", "db1", "db3 is dead")
 			g.wants(t)
 		})
 	}
-	led(t, readMove(), console.Options{ReadOnly: true}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, readMove(), console.Options{ReadOnly: true}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter")
 		g.wants(t, "read read [db1 db2 db3]")
 	})
@@ -518,7 +518,7 @@ func TestFindingsThatTheRecoveryLeadsOutOfNameItsKey(t *testing.T) {
 	opt := console.Options{Recovery: &fakeGuide{move: doneMove()}, FakeRunner: &fakeRunner{}}
 	watch(t, w, opt, 80, 24, func(s *screen) {
 		s.Tick(2).Row(-1).Lacks("recovery")
-		w.tell = func(s *model.Snapshot) {
+		w.diagnose = func(s *model.Snapshot) {
 			s.Findings = []model.Finding{{Rule: "no-primary", Recover: true, Level: model.LevelCritical, Title: "No Primary Component", Why: "Nobody takes writes.", Do: []string{"look at all nodes"}}}
 		}
 		s.Tick(1).Row(-1).Has("R recovery").Press("v").Has("R  recovery: guided").Press("R").Has("── Recovery")
@@ -526,7 +526,7 @@ func TestFindingsThatTheRecoveryLeadsOutOfNameItsKey(t *testing.T) {
 }
 
 func TestASilentFeedIsAskedAboutOnce(t *testing.T) {
-	led(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.set(&steps.Move{Situation: "blind", Kind: steps.Refused, Title: "What is known is too old", Means: "the view of the cluster is 10 s old"})
 		time.Sleep(10 * time.Second)
 		s.settle().Has("The next step has changed", "Refused: What is known is too old")

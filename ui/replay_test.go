@@ -74,7 +74,7 @@ func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
 }
 
 // recordedPast yields some minutes of snapshots ending at noon+until, with an event in the last.
-func before(w *world, minutes int, until time.Duration) func(context.Context) iter.Seq[*model.Snapshot] {
+func recordedPast(w *world, minutes int, until time.Duration) func(context.Context) iter.Seq[*model.Snapshot] {
 	return func(context.Context) iter.Seq[*model.Snapshot] {
 		return func(yield func(*model.Snapshot) bool) {
 			w.at = noon.Add(until - time.Duration(minutes)*time.Minute)
@@ -92,7 +92,7 @@ func before(w *world, minutes int, until time.Duration) func(context.Context) it
 }
 
 func TestTheConsoleGoesBackToWhatWasRecordedBeforeItsStart(t *testing.T) {
-	watch(t, splitBrain(), console.Options{Past: before(bare(), 10, -30*time.Second)}, 120, 30, func(s *screen) {
+	watch(t, splitBrain(), console.Options{Past: recordedPast(bare(), 10, -30*time.Second)}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("@", "11:55", "Enter").Has("PAST").Row(0).Has("11:55:00")
 		s.Press("z", "8").Has("a recorded event").Lacks("PAST")
 		s.Press("@", "11:59:40", "Enter").Has("a recorded event").Row(0).Has("11:59:30")
@@ -117,7 +117,7 @@ func collected(t *testing.T, seeds []string, driver func(string) (*mysql.Config,
 }
 
 // renderFrames renders all panes at every fifth snapshot.
-func shows(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
+func renderFrames(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 	t.Helper()
 	s, err := newShell(t.Context(), newFakeFeed(), console.Options{Theme: "dark", ReadOnly: true})
 	if err != nil {
@@ -126,7 +126,7 @@ func shows(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 	s.Width, s.Height = 160, 50
 	for i, snap := range snaps {
 		s.Now = func() time.Time { return snap.At }
-		s.take(snap)
+		s.addSnapshot(snap)
 		for pane := range s.Panes {
 			if i%5 == 0 {
 				s.Show(pane)
@@ -138,7 +138,7 @@ func shows(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 }
 
 // checkReplay expects a recording of the snapshots to render exactly like the originals.
-func replaysAlike(t *testing.T, live []*model.Snapshot) {
+func checkReplay(t *testing.T, live []*model.Snapshot) {
 	t.Helper()
 	if !slices.ContainsFunc(live, func(s *model.Snapshot) bool {
 		return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level == model.LevelCritical })
@@ -168,7 +168,7 @@ func replaysAlike(t *testing.T, live []*model.Snapshot) {
 	for s := range r.Between(from, to, func(err error) { t.Error(err) }) {
 		again = append(again, s)
 	}
-	want, got := shows(t, live), shows(t, again)
+	want, got := renderFrames(t, live), renderFrames(t, again)
 	if len(got) != len(want) || len(got) < 50 {
 		t.Fatalf("%d frames and %d", len(want), len(got))
 	}
@@ -190,7 +190,7 @@ func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer func() { _ = sim.Close() }()
-		replaysAlike(t, collected(t, sim.Addresses()[:1], sim.Driver, 90*time.Second))
+		checkReplay(t, collected(t, sim.Addresses()[:1], sim.Driver, 90*time.Second))
 	})
 }
 
@@ -205,5 +205,5 @@ func TestASplitOfARealClusterAndItsHealingAreReplayedAsTheyWere(t *testing.T) {
 		_ = c.Heal(t.Context())
 	}()
 	live := collected(t, c.Addresses(), actiontest.LabUser("ops"), time.Minute)
-	replaysAlike(t, live)
+	checkReplay(t, live)
 }

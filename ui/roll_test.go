@@ -22,10 +22,10 @@ type fakeRoller struct {
 
 func (r *fakeRoller) Unfinished() (*actions.Procedure, error) { return r.open, nil }
 
-func (r *fakeRoller) Want(o rolling.Order) { r.tell("want upgrade %t", o.Upgrade) }
+func (r *fakeRoller) Request(o rolling.Order) { r.record("want upgrade %t", o.Upgrade) }
 
 func (r *fakeRoller) Pause() error {
-	r.tell("pause")
+	r.record("pause")
 	if r.err == nil {
 		r.set(offered("paused; no node has been stopped yet"))
 	}
@@ -46,7 +46,7 @@ func rollMove(m steps.Move, done ...steps.Turn) *steps.Move {
 	for i := range m.Turns {
 		m.Turns[i].Address = map[string]string{"db1": "10.0.0.11:3306", "db2": "10.0.0.12:3306", "db3": "10.0.0.13:3306"}[m.Turns[i].Name]
 		if m.Turns[i].Name == m.Node && m.Unattended {
-			m.Turns[i].State, m.Turns[i].Text = steps.Now, "its turn"
+			m.Turns[i].State, m.Turns[i].Text = steps.Current, "its turn"
 		}
 	}
 	return &m
@@ -77,16 +77,16 @@ func offered(why string, done ...steps.Turn) *steps.Move {
 }
 
 func restarted() *steps.Move {
-	return rollMove(steps.Move{Kind: steps.Done, Title: "all nodes have been restarted"}, byIST, steps.Turn{Name: "db2", State: steps.Dearly, Text: "done, by SST"}, steps.Turn{Name: "db1", State: steps.Over, Text: "done, by IST"})
+	return rollMove(steps.Move{Kind: steps.Done, Title: "all nodes have been restarted"}, byIST, steps.Turn{Name: "db2", State: steps.FinishedAtCost, Text: "done, by SST"}, steps.Turn{Name: "db1", State: steps.Finished, Text: "done, by IST"})
 }
 
-var byIST = steps.Turn{Name: "db3", State: steps.Over, Text: "done, by IST"}
+var byIST = steps.Turn{Name: "db3", State: steps.Finished, Text: "done, by IST"}
 
 // withRolling runs a test with the rolling restart open at the given move.
-func rolled(t *testing.T, opt console.Options, m *steps.Move, width, height int, test func(*screen, *fakeRoller)) {
+func withRolling(t *testing.T, opt console.Options, m *steps.Move, width, height int, test func(*screen, *fakeRoller)) {
 	t.Helper()
 	r := &fakeRoller{fakeGuide: fakeGuide{move: m, then: drains("db3")}}
-	opt.FakeRunner, opt.Rolling = &fakeRunner{hosts: actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}}}, r
+	opt.FakeRunner, opt.Rolling = &fakeRunner{hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}, r
 	watch(t, writers(), opt, width, height, func(s *screen) {
 		openRolling(s.Tick(3))
 		test(s, r)
@@ -111,7 +111,7 @@ func TestScreensOfARollingRestartLookAsTheyDid(t *testing.T) {
 	} {
 		for _, size := range actionSizes {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
-				rolled(t, c.opt, c.move, size[0], size[1], func(s *screen, _ *fakeRoller) {
+				withRolling(t, c.opt, c.move, size[0], size[1], func(s *screen, _ *fakeRoller) {
 					s.Golden(fmt.Sprintf("roll-%s-%dx%d", name, size[0], size[1]), size[0] == 80)
 				})
 			})
@@ -120,7 +120,7 @@ func TestScreensOfARollingRestartLookAsTheyDid(t *testing.T) {
 }
 
 func TestARollingRestartBeginsWhenTheClustersNameIsTyped(t *testing.T) {
-	rolled(t, console.Options{}, planned(), 120, 40, func(s *screen, r *fakeRoller) {
+	withRolling(t, console.Options{}, planned(), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Press("db3", "Enter").Has("that is not a valid answer here").Tick(3)
 		r.wants(t, "want upgrade false", "answer db3")
 		s.Press("shop-prod", "Enter").Tick(3).Has("A step is running", "running")
@@ -135,8 +135,8 @@ func (r *fakeRoller) ends(s *screen, then *steps.Move) *screen {
 	return s.settle().Tick(3)
 }
 
-func TestItsStepsFollowOneAnotherUntilAllIsDone(t *testing.T) {
-	rolled(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
+func TestARollingRestartRunsAllItsSteps(t *testing.T) {
+	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		r.ends(s, drains("db2", byIST)).Has("Drain db2", "1 of 3 done")
 		r.ends(s, restarted()).Has("all nodes have been restarted", "done, by SST", "Nothing left to do")
 		r.wants(t, "want upgrade false", "start Drain db3", "ended Drain db3: done", "start Drain db2", "ended Drain db2: done")
@@ -144,21 +144,21 @@ func TestItsStepsFollowOneAnotherUntilAllIsDone(t *testing.T) {
 }
 
 func TestAPauseLetsTheStepEndAndStartsNoOther(t *testing.T) {
-	rolled(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
+	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Press("p").Tick(1).Has("A step is running")
 		r.ends(s, offered("paused; no node has been stopped yet")).Tick(5).Has("paused; no node has been stopped yet", "Type shop-prod or abort and Enter")
 		r.wants(t, "want upgrade false", "start Drain db3", "pause", "ended Drain db3: done")
 		r.then = drains("db3")
 		s.Press("shop-prod", "Enter").Tick(3).Has("A step is running")
 	})
-	rolled(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
+	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		r.err = errors.New("open audit.jsonl: permission denied")
 		s.Press("p").Tick(1).Has("permission denied", "A step is running")
 	})
 }
 
-func TestWhatIsLeftGoesOnAndIsToldInTheFooter(t *testing.T) {
-	rolled(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
+func TestARollingRestartContinuesInTheBackground(t *testing.T) {
+	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Press("Esc").Has("continues in the background").Press("2").Tick(1)
 		s.Row(-1).Has("Rolling restart: 0 of 3 done; Drain db3", ":rolling restart")
 		r.ends(s, drains("db2", byIST)).Row(-1).Has("1 of 3 done; Drain db2")
@@ -171,7 +171,7 @@ func TestWhatIsLeftGoesOnAndIsToldInTheFooter(t *testing.T) {
 
 func TestAnUnfinishedRollingRestartIsOfferedAndNeverStartsByItself(t *testing.T) {
 	r := &fakeRoller{fakeGuide: fakeGuide{move: offered("Go on? Drain db2")}, open: &actions.Procedure{}}
-	opt := console.Options{Rolling: r, FakeRunner: &fakeRunner{hosts: actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}}}}
+	opt := console.Options{Rolling: r, FakeRunner: &fakeRunner{hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}}
 	watch(t, writers(), opt, 120, 40, func(s *screen) {
 		s.Tick(3).Row(-1).Has("a rolling restart is unfinished", ":rolling restart")
 		openRolling(s).Has("not being run from here", "Type shop-prod or abort and Enter").Tick(5)
@@ -180,7 +180,7 @@ func TestAnUnfinishedRollingRestartIsOfferedAndNeverStartsByItself(t *testing.T)
 }
 
 func TestNothingIsBegunFromAReadOnlyConsole(t *testing.T) {
-	rolled(t, console.Options{ReadOnly: true}, planned(), 120, 40, func(s *screen, r *fakeRoller) {
+	withRolling(t, console.Options{ReadOnly: true}, planned(), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Has("Refused: read-only mode").Press("shop-prod").Tick(2)
 		r.wants(t, "want upgrade false")
 	})

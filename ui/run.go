@@ -23,7 +23,7 @@ var ErrTerminalLost = errors.New("the terminal went away")
 var errStopped = errors.New("stopped by a signal")
 
 // exitTimeout is how long a blocked terminal may delay the exit.
-const patience = 900 * time.Millisecond
+const exitTimeout = 900 * time.Millisecond
 
 // Run shows the console until the user quits, which returns nil, ctx is
 // cancelled, the terminal is lost or something breaks. The terminal is restored
@@ -64,15 +64,15 @@ func run(ctx context.Context, feed console.Feed, opt console.Options, options ..
 	}()
 	select {
 	case err = <-done:
-		return errors.Join(outcome(ctx, s, err), s.watch.End())
+		return errors.Join(outcome(ctx, s, err), s.watch.Close())
 	case <-ctx.Done():
 	}
 	select {
 	case err = <-done:
-		return errors.Join(outcome(ctx, s, err), s.watch.End())
-	case <-time.After(patience):
+		return errors.Join(outcome(ctx, s, err), s.watch.Close())
+	case <-time.After(exitTimeout):
 		// The program is blocked writing to the terminal; abandon it.
-		return ended(ctx)
+		return contextError(ctx)
 	}
 }
 
@@ -82,7 +82,7 @@ func outcome(ctx context.Context, s *shell, err error) error {
 	case s.err != nil:
 		return s.withStack()
 	case ctx.Err() != nil:
-		return ended(ctx)
+		return contextError(ctx)
 	case errors.Is(err, tea.ErrInterrupted):
 		return nil
 	}
@@ -90,7 +90,7 @@ func outcome(ctx context.Context, s *shell, err error) error {
 }
 
 // contextError returns the result of Run after cancellation.
-func ended(ctx context.Context) error {
+func contextError(ctx context.Context) error {
 	if cause := context.Cause(ctx); !errors.Is(cause, errStopped) {
 		return cause
 	}

@@ -77,7 +77,7 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
-	opt.Readable = -1 // no confirm delay
+	opt.ConfirmDelay = -1 // no confirm delay
 	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book}
 	if hosts.Known() {
 		look.Log, look.Size = hosts.Log, hosts.Size

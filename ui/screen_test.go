@@ -148,8 +148,8 @@ func startOn(t *testing.T, feed console.Feed, opt console.Options, width, height
 		t: t, width: width, height: height, keys: newKeyboard(),
 		cancel: cancel, ended: make(chan error, 1),
 	}
-	if opt.Readable == 0 {
-		opt.Readable = -1 // no confirm delay
+	if opt.ConfirmDelay == 0 {
+		opt.ConfirmDelay = -1 // no confirm delay
 	}
 	if opt.Theme == "" {
 		opt.Theme = "dark"

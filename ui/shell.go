@@ -26,7 +26,7 @@ import (
 )
 
 // historyTicks is how many ticks are kept for graphs.
-const depth = 1200
+const historyTicks = 1200
 
 // shell is the only Bubble Tea model. It takes in snapshots, keys and the results of background
 // work, and assembles header, pane and footer.
@@ -34,28 +34,28 @@ type shell struct {
 	console.Console
 	demanded model.Subject // last sent to the feed
 
-	theme     *themes.Theme
-	auto      bool // pick the theme by the terminal's background
-	profile   colorprofile.Profile
-	raw       *model.Snapshot // Latest before acknowledgements
-	acks      []diagnosis.Ack // those that apply to raw
-	watch     dialogs.Guard
-	recovery  *procedures.Recovery      // nil without a live cluster
-	rolling   *procedures.Rolling       // likewise
-	walks     []*procedures.Walkthrough // of recovery and rolling
-	snapshots <-chan *model.Snapshot
-	clock     *time.Ticker
+	theme        *themes.Theme
+	auto         bool // pick the theme by the terminal's background
+	profile      colorprofile.Profile
+	raw          *model.Snapshot // Latest before acknowledgements
+	acks         []diagnosis.Ack // those that apply to raw
+	watch        dialogs.Watcher
+	recovery     *procedures.Recovery      // nil without a live cluster
+	rolling      *procedures.Rolling       // likewise
+	walkthroughs []*procedures.Walkthrough // of recovery and rolling
+	snapshots    <-chan *model.Snapshot
+	clock        *time.Ticker
 
-	mouseless bool   // mouse capture is off
-	unpasted  string // shown until the next key
-	past      record.Memory
-	asked     int                                   // node count at the last loadDay; -1: it failed
-	visited   time.Time                             // the last time rewound to
-	sought    time.Time                             // zero once playback has arrived
-	chosen    atomic.Pointer[map[string]table.Look] // read by savePrefs in the background
+	mouseReleased bool   // mouse capture is off
+	pasteWarning  string // shown until the next key
+	past          record.Memory
+	dayNodes      int                                    // node count at the last loadDay; -1: it failed
+	visited       time.Time                              // the last time rewound to
+	seekTarget    time.Time                              // zero once playback has arrived
+	prefsToSave   atomic.Pointer[map[string]table.Prefs] // read by savePrefs in the background
 
-	used  []string // commands that were run from the palette, the oldest first
-	alarm alarm
+	recentCommands []string // commands that were run from the palette, the oldest first
+	alarm          alarm
 
 	content string
 	err     error
@@ -65,27 +65,27 @@ type shell struct {
 // newShell makes the shell; it does not start anything.
 func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*shell, error) {
 	s := &shell{profile: colorprofile.ANSI256, snapshots: feed.Snapshots()}
-	s.Ctx, s.Feed, s.Opt, s.Now, s.Said, s.Interval, s.Doing = ctx, feed, opt, time.Now, opt.Notice, opt.Interval, "the console"
+	s.Ctx, s.Feed, s.Opt, s.Now, s.Message, s.Interval, s.Activity = ctx, feed, opt, time.Now, opt.Notice, opt.Interval, "the console"
 	s.Explain = s.explainWorst
 	if s.Interval <= 0 {
 		s.Interval = time.Second
 	}
-	s.Runner = opt.Runs()
+	s.Runner = opt.PlanRunner()
 	s.recovery = procedures.NewRecovery(opt.Recovery)
-	usual := rolling.Order{Drain: rolling.DrainFor, Settle: rolling.SettleFor}
-	if opt.Hasty {
+	usual := rolling.Order{Drain: rolling.DefaultDrain, Settle: rolling.DefaultSettle}
+	if opt.ShortWaits {
 		usual = rolling.Order{Drain: time.Second, Settle: time.Second}
 	}
 	s.rolling = procedures.NewRolling(opt.Rolling, usual)
 	if s.recovery != nil {
-		s.walks = append(s.walks, &s.recovery.Walkthrough)
+		s.walkthroughs = append(s.walkthroughs, &s.recovery.Walkthrough)
 	}
 	if s.rolling != nil {
-		s.walks = append(s.walks, &s.rolling.Walkthrough)
+		s.walkthroughs = append(s.walkthroughs, &s.rolling.Walkthrough)
 	}
-	s.Unread = panes.NoFiles(&opt)
+	s.WhyNoFiles = panes.WhyNoFiles(&opt)
 	s.Health = opt.Health
-	s.Opt.Readable = cmp.Or(opt.Readable, console.Readable)
+	s.Opt.ConfirmDelay = cmp.Or(opt.ConfirmDelay, console.ConfirmDelay)
 	name := opt.Theme
 	if s.auto = name == "" || name == "auto"; s.auto {
 		name = "dark"
@@ -103,11 +103,11 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	s.Privacy = opt.Privacy
 	s.Snap = &model.Snapshot{Cluster: opt.Cluster, Headline: model.Headline{Level: model.LevelNotice, Text: "connecting"}}
 	_, replay := feed.(player)
-	s.Memory = console.NewMemory(depth, replay)
+	s.Memory = console.NewMemory(historyTicks, replay)
 	s.St = &draw.Styles{}
 	s.restyle()
-	for name, look := range opt.Looks {
-		*s.Look(name) = look
+	for name, look := range opt.Prefs {
+		*s.PrefsFor(name) = look
 	}
 	for _, r := range registry {
 		s.Panes = append(s.Panes, r.make(&s.Env))
@@ -122,8 +122,8 @@ func (s *shell) restyle() { *s.St = *draw.NewStyles(s.theme, s.profile) }
 // Init starts waiting for the feed.
 func (s *shell) Init() tea.Cmd {
 	s.clock = time.NewTicker(time.Second)
-	s.ask()
-	cmds := []tea.Cmd{s.wait, s.rolling.Offer(), s.recall}
+	s.updateDemand()
+	cmds := []tea.Cmd{s.wait, s.rolling.CheckUnfinished(), s.loadRecorded}
 	if s.auto && s.profile > colorprofile.ASCII {
 		cmds = append(cmds, tea.RequestBackgroundColor)
 	}
@@ -166,7 +166,7 @@ func (s *shell) wait() tea.Msg {
 func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 	defer func() {
 		if r := recover(); r != nil {
-			s.err = fmt.Errorf("internal error in %s: %v", s.Doing, r)
+			s.err = fmt.Errorf("internal error in %s: %v", s.Activity, r)
 			s.stack = debug.Stack()
 			m, cmd = s, tea.Quit
 		}
@@ -178,14 +178,14 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 	if m, ok := s.Mode.(console.Fetcher); ok {
 		cmd = tea.Batch(cmd, m.Next(&s.Console))
 	}
-	for _, w := range s.walks {
-		cmd = tea.Batch(cmd, w.Consider(&s.Console))
+	for _, w := range s.walkthroughs {
+		cmd = tea.Batch(cmd, w.Poll(&s.Console))
 	}
-	s.ask()
+	s.updateDemand()
 	if changed {
 		s.draw()
 	}
-	s.Doing = "the console"
+	s.Activity = "the console"
 	return s, cmd
 }
 
@@ -195,9 +195,9 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	case snapshotMsg:
 		return s.receive(msg), true
 	case secondMsg:
-		before := s.Said
-		played(&s.Console)
-		return s.wait, s.Paused || s.Late() != "" || s.Said != before
+		before := s.Message
+		pollPlayer(&s.Console)
+		return s.wait, s.Paused || s.LiveDataAge() != "" || s.Message != before
 	case endedMsg:
 		s.Ended, s.snapshots = true, nil
 		return s.wait, true
@@ -218,11 +218,11 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	case tea.KeyPressMsg:
 		return s.press(msg), true
 	case tea.MouseWheelMsg:
-		return s.turned(msg), true
+		return s.handleWheel(msg), true
 	case tea.MouseClickMsg:
-		return s.clicked(msg), true
+		return s.handleClick(msg), true
 	case tea.PasteMsg:
-		return s.pasted(msg), true
+		return s.handlePaste(msg), true
 	}
 	return s.handleResult(msg)
 }
@@ -233,45 +233,45 @@ func (s *shell) receive(msg snapshotMsg) tea.Cmd {
 	if msg.audited != nil {
 		s.Audited = msg.audited
 	}
-	rewound := s.rewind(s.raw)
-	cmd := s.take(diagnosis.Acknowledged(s.raw, s.acks))
+	rewound := s.resetAfterSeek(s.raw)
+	cmd := s.addSnapshot(diagnosis.Acknowledged(s.raw, s.acks))
 	s.past.Add(s.Latest, msg.threads, s.Newest)
-	return tea.Batch(s.wait, cmd, rewound, s.lookBack(), s.alarm.ring(&s.Console))
+	return tea.Batch(s.wait, cmd, rewound, s.loadDay(), s.alarm.ring(&s.Console))
 }
 
 // handleResult handles the results of background work.
 func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	switch msg := msg.(type) {
 	case console.ProgressMsg:
-		return s.Progressed(msg), true
+		return s.HandleProgress(msg), true
 	case dialogs.WatchMsg:
-		return s.watch.Logged(&s.Console, msg), true
+		return s.watch.HandleAudit(&s.Console, msg), true
 	case acksMsg:
-		s.acked(msg)
+		s.applyAcks(msg)
 		return nil, true
-	case procedures.Then:
+	case procedures.Continuation:
 		return msg(&s.Console), true
 	case eventMsg:
-		s.reached(msg)
+		s.applyEvent(msg)
 		return nil, true
-	case recalledMsg:
-		s.recalled(&msg)
+	case recordedMsg:
+		s.applyRecorded(&msg)
 		return nil, true
 	case console.Reply:
-		return nil, msg.Reach(&s.Console)
+		return nil, msg.Apply(&s.Console)
 	}
 	return nil, false
 }
 
 // addSnapshot records a snapshot and, unless paused, displays it.
-func (s *shell) take(snap *model.Snapshot) tea.Cmd {
+func (s *shell) addSnapshot(snap *model.Snapshot) tea.Cmd {
 	s.Remember(snap)
 	s.Latest, s.Newest = snap, s.Now()
-	s.Meet(snap)
-	cmd := s.act(snap)
+	s.LearnClients(snap)
+	cmd := s.notifyActions(snap)
 	if s.Paused {
 		s.Behind++
-		s.hindsight()
+		s.loadPastHistory()
 		return cmd
 	}
 	s.resume()
@@ -279,19 +279,19 @@ func (s *shell) take(snap *model.Snapshot) tea.Cmd {
 }
 
 // notifyActions passes a snapshot to everything that can change the cluster, even while paused.
-func (s *shell) act(snap *model.Snapshot) tea.Cmd {
+func (s *shell) notifyActions(snap *model.Snapshot) tea.Cmd {
 	if s.Runner != nil {
 		s.Runner.Observe(snap)
 	}
-	if m, ok := s.Mode.(console.Taker); ok {
-		m.Take(&s.Console)
+	if m, ok := s.Mode.(console.SnapshotListener); ok {
+		m.OnSnapshot(&s.Console)
 	}
-	return s.watch.Patrol(&s.Console, snap)
+	return s.watch.Enforce(&s.Console, snap)
 }
 
 // resume shows the newest snapshot.
 func (s *shell) resume() {
-	s.Behind, s.Rewound, s.Then, s.TopThen = 0, false, nil, nil
+	s.Behind, s.Rewound, s.PastHist, s.PastTop = 0, false, nil, nil
 	if s.Latest != nil {
 		s.Snap, s.Arrived = s.Latest, s.Newest
 	}
@@ -299,7 +299,7 @@ func (s *shell) resume() {
 }
 
 // updateDemand tells the feed which data the screen needs, if that has changed.
-func (s *shell) ask() {
+func (s *shell) updateDemand() {
 	demand := s.Pane().Demand()
 	if m, ok := s.Mode.(console.Demander); ok {
 		demand |= m.Demand()
@@ -316,7 +316,7 @@ func (s *shell) ask() {
 func (s *shell) useTheme(name string) {
 	t, err := themes.Load(name)
 	if err != nil {
-		s.Say(err.Error())
+		s.Notify(err.Error())
 		return
 	}
 	s.theme = t
@@ -327,7 +327,7 @@ func (s *shell) useTheme(name string) {
 func (s *shell) View() tea.View {
 	v := tea.NewView(s.content)
 	v.AltScreen, v.WindowTitle = true, windowTitle(&s.Console)
-	if !s.mouseless {
+	if !s.mouseReleased {
 		v.MouseMode = tea.MouseModeCellMotion
 	}
 	return v

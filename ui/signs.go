@@ -7,7 +7,7 @@ import (
 )
 
 // legend explains the symbols.
-func signs(s *console.Console, width int) []string {
+func legend(s *console.Console, width int) []string {
 	sign := func(st draw.Style, symbol, text string) string {
 		return s.Line(width).To(2).Field(st, symbol, 16, false).Put("", text).String()
 	}

@@ -168,12 +168,12 @@ func onSimulatedHosts(t *testing.T, opt console.Options) (*labScreen, *demo.Clus
 	}
 	t.Cleanup(func() { _ = sim.Close() })
 	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
-	hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	return onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced"), sim
 }
 
 // inject applies actions to the simulated cluster.
-func (s *labScreen) happens(sim *demo.Cluster, all ...demo.Action) *labScreen {
+func (s *labScreen) inject(sim *demo.Cluster, all ...demo.Action) *labScreen {
 	s.t.Helper()
 	for _, a := range all {
 		if err := sim.Do(a); err != nil {
@@ -187,9 +187,9 @@ func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
-		s.Press("Down", "Down").happens(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
+		s.Press("Down", "Down").inject(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
 		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
-		s.shows("Start the server of db2", "systemctl start mariadb", "met").spells().shows("Finished", "1 done", "Synced; it came back by IST").Press("Esc")
+		s.shows("Start the server of db2", "systemctl start mariadb", "met").confirm().shows("Finished", "1 done", "Synced; it came back by IST").Press("Esc")
 		s.shows("3 of 3 nodes Synced")
 	})
 }
@@ -198,9 +198,9 @@ func TestAnSSTIsForcedFromTheKeyboardAndACopyIsKept(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
-		s.happens(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
+		s.inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
 		s.shows("Copy the data of db3 and let it come back by SST", "Type shop-prod and Enter").Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
-		s.spells().showsWithin(2*time.Minute, "Finished", " done", "it came back by SST").Press("Esc").shows("3 of 3 nodes Synced")
+		s.confirm().showsWithin(2*time.Minute, "Finished", " done", "it came back by SST").Press("Esc").shows("3 of 3 nodes Synced")
 	})
 }
 
@@ -208,9 +208,9 @@ func TestWhatADeadTransferLeftIsClearedFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
-		s.Press("Down", "Down", "Down").happens(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer")
-		s.happens(sim, demo.Action{Do: demo.Wipe, Node: "db3"}, demo.Action{Do: demo.Launch, Node: "db3"}).shows("receives its data")
-		s.happens(sim, demo.Action{Do: demo.Strand, Node: "db3"}).Press("a", "leftovers").shows("confirm by typing db3").Press("Enter")
-		s.shows("Remove failed state transfer leftovers on db3", "sst_in_progress").spells().shows("Finished", "done")
+		s.Press("Down", "Down", "Down").inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer")
+		s.inject(sim, demo.Action{Do: demo.Wipe, Node: "db3"}, demo.Action{Do: demo.Launch, Node: "db3"}).shows("receives its data")
+		s.inject(sim, demo.Action{Do: demo.Strand, Node: "db3"}).Press("a", "leftovers").shows("confirm by typing db3").Press("Enter")
+		s.shows("Remove failed state transfer leftovers on db3", "sst_in_progress").confirm().shows("Finished", "done")
 	})
 }

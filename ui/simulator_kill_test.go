@@ -72,7 +72,7 @@ func (s *labScreen) lists(filter string, threads int) *labScreen {
 var wanted = regexp.MustCompile(`Type (\S+) and Enter`)
 
 // confirm types the word that the dialog asks for.
-func (s *labScreen) spells() *labScreen {
+func (s *labScreen) confirm() *labScreen {
 	s.t.Helper()
 	found := wanted.FindStringSubmatch(s.shows("Type ", " and Enter").text())
 	if found == nil {
@@ -113,7 +113,7 @@ func TestTaggedConnectionsAreKilledByKeyboardOnTheSimulator(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		first, second, third := sleeper(t, sim, 1, 611), sleeper(t, sim, 1, 612), sleeper(t, sim, 1, 622)
 		s.lists("query:sleep.61", 2).Press("Home", " ", " ").shows("* 2 tagged", "X kill 2 connections")
-		s.Press("X").shows("Kill 2 connections").spells().shows("Finished", "2 done")
+		s.Press("X").shows("Kill 2 connections").confirm().shows("Finished", "2 done")
 		killed(t, "the first", first)
 		killed(t, "the second", second)
 		s.Press("Esc").shows("0 of ")
@@ -127,7 +127,7 @@ func TestAllThatMatchAFilterAreKilledByKeyboardOnTheSimulator(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		clients := map[string]<-chan error{"on the first node": sleeper(t, sim, 0, 611), "on the second": sleeper(t, sim, 1, 612), "on the third": sleeper(t, sim, 2, 613)}
 		other := sleeper(t, sim, 2, 622)
-		s.lists("query:sleep.61", 3).shows("Ctrl-K Ctrl-X kill all 3").Press("\x0b").shows("Kill 3 queries on 3 nodes").spells().shows("Finished", "3 done")
+		s.lists("query:sleep.61", 3).shows("Ctrl-K Ctrl-X kill all 3").Press("\x0b").shows("Kill 3 queries on 3 nodes").confirm().shows("Finished", "3 done")
 		for what, ended := range clients {
 			killed(t, what, ended)
 		}
@@ -144,7 +144,7 @@ func TestAnArmedRuleKillsInProductionOnTheSimulator(t *testing.T) {
 		s.lists("query:sleep.611", 1).Press("W", "\x15", "kill query after 2 s where query:sleep.611", "Enter")
 		s.shows("preview, kills nothing", "a arms it", "it would have killed 1")
 		spared(t, "what the preview found", due)
-		s.Press("a").shows("PRODUCTION", "Arm the watch rule").Press("y", "Enter").shows(`"y" is not`).spells().shows("WATCH armed", ", 1 killed", "done, ")
+		s.Press("a").shows("PRODUCTION", "Arm the watch rule").Press("y", "Enter").shows(`"y" is not`).confirm().shows("WATCH armed", ", 1 killed", "done, ")
 		killed(t, "what the rule applies to", due)
 		s.Press("d").shows("Watch rule: disarmed").Press("Esc").shows("0 of ")
 		spared(t, "what it does not apply to", other)

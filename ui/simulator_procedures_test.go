@@ -22,7 +22,7 @@ import (
 )
 
 // onIncident starts the console on a simulated cluster with host access, then injects faults.
-func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*labScreen, *demo.Cluster) {
+func onIncident(t *testing.T, opt console.Options, happens ...demo.Action) (*labScreen, *demo.Cluster) {
 	t.Helper()
 	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t), Ledger: true, Speed: 5})
 	if err != nil {
@@ -30,7 +30,7 @@ func practising(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 	}
 	t.Cleanup(func() { _ = sim.Close() })
 	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
-	hosts := actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	s := onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced")
 	for _, a := range happens {
 		if err := sim.Do(a); err != nil {
@@ -97,7 +97,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 			}
 			if len(keys) > 0 {
 				s.Press(keys...)
-				s.leaves(l.prompt)
+				s.awaitGone(l.prompt)
 			}
 			break
 		}
@@ -105,7 +105,7 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 }
 
 // awaitGone waits briefly for a prompt to disappear; some reappear.
-func (s *labScreen) leaves(prompt *regexp.Regexp) {
+func (s *labScreen) awaitGone(prompt *regexp.Regexp) {
 	for end := time.Now().Add(3 * time.Second); time.Now().Before(end) && prompt.MatchString(s.text()); {
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -114,7 +114,7 @@ func (s *labScreen) leaves(prompt *regexp.Regexp) {
 func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, sim := practising(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
+		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
 		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R").shows("Full crash: no node is in a group", "unreachable means", "Enter: read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
@@ -123,22 +123,22 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
 		}
-		isWhole(t, sim)
+		checkSimWhole(t, sim)
 	})
 }
 
 // checkSimWhole expects all three nodes in one group, with the same rows once writes stop.
-func isWhole(t *testing.T, sim *demo.Cluster) {
+func checkSimWhole(t *testing.T, sim *demo.Cluster) {
 	t.Helper()
 	all := []string{"db1", "db2", "db3"}
-	if broken := sim.Whole(all); broken != "" {
+	if broken := sim.Unhealthy(all); broken != "" {
 		t.Error(broken)
 	}
 	_ = sim.Do(demo.Action{Do: demo.Load})
 	differ, end := "unknown", time.Now().Add(20*time.Second)
 	for differ != "" && time.Now().Before(end) {
 		time.Sleep(100 * time.Millisecond)
-		differ, _ = sim.Survey(all)
+		differ, _ = sim.CompareRows(all)
 	}
 	if differ != "" {
 		t.Errorf("the rows of %s differ", differ)
@@ -148,7 +148,7 @@ func isWhole(t *testing.T, sim *demo.Cluster) {
 func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, sim := practising(t, console.Options{}, demo.Action{Do: demo.Partition, Nodes: []string{"db3"}})
+		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Partition, Nodes: []string{"db3"}})
 		s.shows("db3", "non-Primary")
 		for _, a := range []demo.Action{{Do: demo.Bootstrap, Node: "db3"}, {Do: demo.Heal}} {
 			if err := sim.Do(a); err != nil {
@@ -161,14 +161,14 @@ func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "SST") {
 			t.Errorf("confirmed %q", r.steps)
 		}
-		isWhole(t, sim)
+		checkSimWhole(t, sim)
 	})
 }
 
 func TestASimulatedClusterWithoutQuorumIsBootstrappedFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := practising(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
+		s, _ := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
 		s.shows("R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes run and refuse queries")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
@@ -181,7 +181,7 @@ func TestASimulatedClusterWithoutQuorumIsBootstrappedFromTheKeyboard(t *testing.
 func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := practising(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
+		s, _ := onIncident(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
 		s.shows("R recovery").Press("R").shows("Enter: read the hosts").Press("Enter").shows("Recover the positions of", "this console is read-only")
 		s.Press("y").shows("this console is read-only").Press("Esc").shows("R returns to the recovery")
 		if _, err := os.Stat(s.audit); err == nil {
@@ -190,8 +190,8 @@ func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 	})
 }
 
-func hasty() console.Options {
-	return console.Options{Hasty: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod", Output: io.Discard}
+func shortWaits() console.Options {
+	return console.Options{ShortWaits: true, Interval: 200 * time.Millisecond, Cluster: "shop-prod", Output: io.Discard}
 }
 
 // hostsOf returns simulated hosts that call first before each command; an error fails the command.
@@ -203,7 +203,7 @@ func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) ac
 		}
 		return sim.RunOnHost(ctx, name, argv, stdout, stderr)
 	}
-	return actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
+	return actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
 }
 
 // TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard lets the first
@@ -211,11 +211,11 @@ func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) ac
 func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, sim := practising(t, console.Options{Hasty: true})
+		s, sim := onIncident(t, console.Options{ShortWaits: true})
 		s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Drain db", "Type shop-prod and Enter")
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done", "done, by IST").close()
 		well := func(string, []string) error { return nil }
-		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), hasty())
+		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), shortWaits())
 		s.shows("a rolling restart is unfinished").Press(":", "rolling restart", "Enter").shows("not being run from here")
 		s.Press("shop-prod", "Enter").showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted").Press("Esc").shows("3 of 3 nodes Synced")
 	})
@@ -236,7 +236,7 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 			}
 			return nil
 		}
-		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), hasty()).shows("3 of 3 nodes Synced")
+		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), shortWaits()).shows("3 of 3 nodes Synced")
 		s.Press(":", "rolling restart", "Enter").shows("Drain db", "Type shop-prod").Press("shop-prod", "Enter")
 		s.showsWithin(time.Minute, "did not succeed", "Job for mariadb.service failed", "0 of 3 done", "Type shop-prod or abort and Enter to continue")
 		mended.Store(true)
@@ -248,7 +248,7 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 func TestAReadOnlyConsoleRestartsNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := practising(t, console.Options{ReadOnly: true})
+		s, _ := onIncident(t, console.Options{ReadOnly: true})
 		s.Press(":", "rolling restart", "Enter").shows("Refused: this console is read-only").Press("shop-prod", "Enter", "Esc")
 		if _, err := os.Stat(s.audit); err == nil {
 			t.Error("something was written down")

@@ -137,7 +137,7 @@ func TestTheTopPaneNamesTheMissingPrivilege(t *testing.T) {
 }
 
 // sameDigest is shopping with two more threads running the bad query: one with other values, one truncated.
-func alike() *world {
+func sameDigest() *world {
 	return shopping().with(func(tick uint64, n *model.Node) {
 		if n.Name != "db2" || tick < 70 {
 			return
@@ -153,7 +153,7 @@ func alike() *world {
 }
 
 func TestADigestShowsItsThreadsInTheQueriesPane(t *testing.T) {
-	watch(t, alike(), console.Options{}, 160, 50, func(s *screen) {
+	watch(t, sameDigest(), console.Options{}, 160, 50, func(s *screen) {
 		s.Past(72).Tick(3).Press("4", "b", "/", "user:web", "Enter").Line("── Queries").Has("by user")
 		s.Press("5", "Down", "Enter").Has("Threads running it now").Row(-1).Has("4 its threads").Press("4")
 		s.Line("── Queries").Has("3 running on 3 nodes", "select a.*").Lacks("by user", "user:web")
@@ -165,7 +165,7 @@ func TestADigestShowsItsThreadsInTheQueriesPane(t *testing.T) {
 }
 
 func TestTheThreadsOfADigestEndWithIt(t *testing.T) {
-	w := alike().on("db2", 80, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[:2] })
+	w := sameDigest().on("db2", 80, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[:2] })
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
 		s.Past(72).Tick(3).Press("5", "Down", "Enter", "4").Line("── Queries").Has("3 running").Press("P").Lacks("Meier", "Schulz")
 		s.Tick(6).Line("── Queries").Has("0 running", "select a.*")
@@ -182,7 +182,7 @@ func TestStatementsCountBeforeThePaneIsOpen(t *testing.T) {
 	})
 }
 
-func TestCountedNumbersSaySinceWhenTheyAre(t *testing.T) {
+func TestDigestCountsShowThePeriodTheyCover(t *testing.T) {
 	stale := map[string]*model.Digests{}
 	w := shopping("db1", "db2", "db3").with(func(tick uint64, n *model.Node) {
 		switch {
@@ -211,7 +211,7 @@ func TestAFrozenFrameSaysThatItsNumbersGoOn(t *testing.T) {
 }
 
 func TestAThreadOfADigestIsTheOneThatIsKilled(t *testing.T) {
-	s := still(t, alike(), console.Options{}, 75)
+	s := staticShell(t, sameDigest(), console.Options{}, 75)
 	q := statements.NewQueries(&s.Env)
 	q.ShowDigest(s.Top.Form("SELECT a.* FROM orders a, orders b WHERE a.secret = 'x' AND a.id > b.id"))
 	q.Refresh()
@@ -219,7 +219,7 @@ func TestAThreadOfADigestIsTheOneThatIsKilled(t *testing.T) {
 		t.Errorf("%d threads of the digest", len(m))
 	}
 	q.Move(1)
-	if c := q.Chosen(); len(c) != 1 || c[0].User != "report" || c[0].Time < time.Second {
+	if c := q.SelectedThreads(); len(c) != 1 || c[0].User != "report" || c[0].Time < time.Second {
 		t.Errorf("chosen %+v", c)
 	}
 }

@@ -34,7 +34,7 @@ func TestTheVerdictShowsItsCauseWhateverTheServersAreCalled(t *testing.T) {
 	} {
 		w := cluster(3)
 		w.nodes[0].Name, w.nodes[1].Name = c.a, c.b
-		w.tell = func(s *model.Snapshot) {
+		w.diagnose = func(s *model.Snapshot) {
 			s.Findings = []model.Finding{{Level: model.LevelCritical, Title: fmt.Sprintf(c.title, c.a, c.b), Since: w.at.Add(-11 * time.Second)}, {Level: model.LevelNotice}}
 			s.Headline = diagnosis.Verdict(s)
 		}
@@ -68,8 +68,8 @@ func TestEveryLevelCanBeWrittenInLetters(t *testing.T) {
 	}
 }
 
-func TestTheBigVerdictNeverShowsOldNewsAsNews(t *testing.T) {
-	big := strings.TrimSpace(inLetters("OK", "█", 2)[1])
+func TestTheBigVerdictNeverShowsAStaleLevel(t *testing.T) {
+	big := strings.TrimSpace(banner("OK", "█", 2)[1])
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("B").Has(big, "3 of 3 nodes Synced")
 		time.Sleep(20 * time.Second)
@@ -80,7 +80,7 @@ func TestTheBigVerdictNeverShowsOldNewsAsNews(t *testing.T) {
 
 func TestAStaleBigVerdictIsRedacted(t *testing.T) {
 	w := cluster(3)
-	w.tell = func(s *model.Snapshot) {
+	w.diagnose = func(s *model.Snapshot) {
 		s.Findings = []model.Finding{{Level: model.LevelWarning, Title: "db1 runs SELECT * FROM cards WHERE number = 41114111"}}
 		s.Headline = diagnosis.Verdict(s)
 	}
@@ -91,7 +91,7 @@ func TestAStaleBigVerdictIsRedacted(t *testing.T) {
 	})
 }
 
-func TestAnAcknowledgedFindingLeadsNoMoreAndCanBeTakenBack(t *testing.T) {
+func TestAcknowledgingDemotesAFindingAndCanBeUndone(t *testing.T) {
 	acks := &actions.Acks{}
 	acks.File.Path = filepath.Join(t.TempDir(), "acknowledged.json")
 	watch(t, splitBrain(), console.Options{ReadOnly: true, Acks: acks}, 120, 50, func(s *screen) {

@@ -131,7 +131,7 @@ func TestARuleThatKillsTooMuchDisarmsItselfAndSaysSo(t *testing.T) {
 	onWatch(t, w, console.Options{}, func(s *screen, r *fakeRunner) {
 		typed(s.Tick(1), reportRule).Tick(12).Press("a", "arm", "Enter").Tick(2)
 		s.Has("disarmed itself: more than 10 kills within a minute").Line("WATCH").Has("DISARMED ITSELF", "10 killed")
-		if s.Tick(5); len(r.plans) != kill.MostPerMinute {
+		if s.Tick(5); len(r.plans) != kill.MaxPerMinute {
 			t.Errorf("%d kills", len(r.plans))
 		}
 		if n := len(r.logged); n != 2 || !strings.Contains(r.logged[1], "disarmed itself") {
@@ -156,21 +156,21 @@ func TestNoWatchRuleWithoutAClusterToChange(t *testing.T) {
 }
 
 func TestTheScreensOfAWatchRuleFitEverySize(t *testing.T) {
-	s := still(t, cluster(3), console.Options{FakeRunner: &fakeRunner{}}, 1)
+	s := staticShell(t, cluster(3), console.Options{FakeRunner: &fakeRunner{}}, 1)
 	r, err := kill.ParseRule(reportRule)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := cluster(3)
-	s.watch.Rule = &dialogs.Watching{Watch: kill.NewWatch(r)}
+	s.watch.Rule = &dialogs.WatchState{Watch: kill.NewWatch(r)}
 	for range 15 {
-		s.take(w.Next())
+		s.addSnapshot(w.Next())
 	}
 	var kills []dialogs.RuleKill
 	for i := range s.watch.Rule.Hits {
 		kills = append(kills, dialogs.RuleKill{Hit: s.watch.Rule.Hits[i].Thread, Why: fmt.Sprint("protected ", i)})
 	}
-	modes := []console.Mode{&dialogs.WatchMode{Of: &s.watch}, dialogs.NewWatchPrompt(&s.watch, reportRule+" time>60 node:db2"), nil}
+	modes := []console.Mode{&dialogs.WatchMode{Watcher: &s.watch}, dialogs.NewWatchPrompt(&s.watch, reportRule+" time>60 node:db2"), nil}
 	for _, armed := range []bool{false, true} {
 		if s.watch.Rule.Armed = armed; armed {
 			s.watch.Rule.Kills = slices.Clone(kills)
@@ -180,7 +180,7 @@ func TestTheScreensOfAWatchRuleFitEverySize(t *testing.T) {
 			for width := 1; width <= 200; width += 1 + width/5 {
 				for height := 1; height <= 60; height += 1 + height/4 {
 					s.Width, s.Height = width, height
-					exact(t, s.lines(), width, height)
+					checkSize(t, s.lines(), width, height)
 				}
 			}
 		}

@@ -17,7 +17,7 @@ func (n name) String() string { return n.schema + "." + n.table }
 func (n name) quoted() string { return quoteName(n.schema) + "." + quoteName(n.table) }
 
 // whereTables returns an information_schema WHERE clause for tables of one schema.
-func among(names []name) string {
+func whereTables(names []name) string {
 	tables := make([]string, len(names))
 	for i, n := range names {
 		tables[i] = quoteText(n.table)
@@ -25,7 +25,7 @@ func among(names []name) string {
 	return " WHERE TABLE_SCHEMA = " + quoteText(names[0].schema) + " AND TABLE_NAME IN (" + strings.Join(tables, ", ") + ")"
 }
 
-var own = []string{"information_schema", "performance_schema", "mysql", "sys"}
+var systemSchemas = []string{"information_schema", "performance_schema", "mysql", "sys"}
 
 // Wanted reports whether the table matches a pattern: shop, shop.orders, shop.ord*. No patterns match all tables; a
 // leading ! excludes.
@@ -55,7 +55,7 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 		var schemas []string
 		has[i] = nil
 		err := r.query(ctx, s, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", 1, func(row ask.Row) {
-			if schema := strings.Clone(row.Raw(0)); !slices.Contains(own, strings.ToLower(schema)) {
+			if schema := strings.Clone(row.Raw(0)); !slices.Contains(systemSchemas, strings.ToLower(schema)) {
 				schemas = append(schemas, schema)
 			}
 		})
@@ -74,7 +74,7 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 	})
 	var all []name
 	for i, s := range r.servers {
-		if s.left == "" {
+		if s.excluded == "" {
 			all = append(all, has[i]...)
 		}
 	}
@@ -94,7 +94,7 @@ func (r *run) hidden(ctx context.Context) (bool, error) {
  AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`, 1, func(ask.Row) { sees[i] = true })
 	})
 	for i, s := range r.servers {
-		if s.left == "" && !sees[i] {
+		if s.excluded == "" && !sees[i] {
 			return true, err
 		}
 	}

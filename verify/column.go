@@ -47,7 +47,7 @@ func (c *column) computed() bool {
 
 // hashInput returns an expression that serialises the value. It contains commas only behind a length prefix, and is
 // NULL only if the value cannot be read.
-func (c *column) written() string {
+func (c *column) hashInput() string {
 	n := quoteName(c.name)
 	switch c.class() {
 	case text:
@@ -113,23 +113,23 @@ func quoteText(s string) string {
 }
 
 // comparableType returns the type and collation, which must match for values to be compared.
-func (c *column) sort() string {
-	return width.ReplaceAllString(c.full, "$1") + " " + alias(c.collation)
+func (c *column) comparableType() string {
+	return displayWidth.ReplaceAllString(c.full, "$1") + " " + canonicalCollation(c.collation)
 }
 
-// versioned reports whether the text of equal values depends on the server's version.
-func (c *column) versioned() bool {
+// versionDependent reports whether the text of equal values depends on the server's version.
+func (c *column) versionDependent() bool {
 	return c.class() == long && c.charset == "" && !strings.HasSuffix(c.kind, "blob")
 }
 
 // display returns an expression for a shortened, readable value.
-func (c *column) shown() string {
+func (c *column) display() string {
 	n := quoteName(c.name)
 	switch {
 	case c.charset != "":
-		return fmt.Sprintf("QUOTE(LEFT(CONVERT(%s USING utf8mb4),%d))", n, valueMost)
+		return fmt.Sprintf("QUOTE(LEFT(CONVERT(%s USING utf8mb4),%d))", n, maxValueChars)
 	case c.class() == text, c.class() == long:
-		return fmt.Sprintf("CONCAT('0x',HEX(LEFT(%s,%d)))", n, valueMost/2)
+		return fmt.Sprintf("CONCAT('0x',HEX(LEFT(%s,%d)))", n, maxValueChars/2)
 	}
 	if c.class() == inexact || c.kind == "bit" {
 		n = c.exact()

@@ -16,8 +16,8 @@ type definition struct {
 	kind    string // BASE TABLE, VIEW, SEQUENCE, SYSTEM VERSIONED
 	engine  string
 	rows    int64     // an estimate
-	made    string    // CREATE_TIME: the only trace of a TRUNCATE or a reverted ALTER
-	written time.Time // UPDATE_TIME, by the server's clock; zero if unknown or not since startup
+	created string    // CREATE_TIME: the only trace of a TRUNCATE or a reverted ALTER
+	updated time.Time // UPDATE_TIME, by the server's clock; zero if unknown or not since startup
 	columns []column
 	indexes []index
 }
@@ -37,7 +37,7 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 		all[n.table] = &definition{}
 	}
 	list := func(columns, from, order string, count int, row func(*definition, ask.Row)) error {
-		sql := "SELECT TABLE_NAME, " + columns + " FROM information_schema." + from + among(names) + order
+		sql := "SELECT TABLE_NAME, " + columns + " FROM information_schema." + from + whereTables(names) + order
 		return r.query(ctx, s, sql, count+1, func(r ask.Row) {
 			if d := all[r.Raw(0)]; d != nil { // the server may match names case-insensitively
 				row(d, r[1:])
@@ -45,9 +45,9 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 		})
 	}
 	err := list("TABLE_TYPE, ENGINE, TABLE_ROWS, CREATE_TIME, UNIX_TIMESTAMP(UPDATE_TIME) AS WRITTEN", "TABLES", "", 5, func(d *definition, row ask.Row) {
-		d.kind, d.engine, d.rows, d.made = row.Text(0, 64), row.Text(1, 64), row.Num(2).Or(0), row.Text(3, 64)
+		d.kind, d.engine, d.rows, d.created = row.Text(0, 64), row.Text(1, 64), row.Num(2).Or(0), row.Text(3, 64)
 		if at := row.Num(4); at.Known {
-			d.written = time.Unix(at.V, 0)
+			d.updated = time.Unix(at.V, 0)
 		}
 	})
 	names = slices.DeleteFunc(slices.Clone(names), func(n name) bool { return all[n.table].kind == "" || all[n.table].kind == view })
@@ -89,7 +89,7 @@ func (d *definition) column(name string) *column {
 type part struct{ what, has string }
 
 // displayWidth matches the irrelevant width that older servers append to integer types.
-var width = regexp.MustCompile(`^(tinyint|smallint|mediumint|int|bigint|year)\(\d+\)`)
+var displayWidth = regexp.MustCompile(`^(tinyint|smallint|mediumint|int|bigint|year)\(\d+\)`)
 
 // parts returns what is comparable across versions. Defaults and comments are not: their formatting differs.
 func (d *definition) parts() []part {
@@ -103,7 +103,7 @@ func (d *definition) parts() []part {
 	out = append(out, part{"engine", d.engine})
 	for i := range d.columns {
 		c := &d.columns[i]
-		words := []string{width.ReplaceAllString(c.full, "$1"), alias(c.collation)}
+		words := []string{displayWidth.ReplaceAllString(c.full, "$1"), canonicalCollation(c.collation)}
 		if c.nullable == "NO" {
 			words = append(words, "not null")
 		}
@@ -124,7 +124,7 @@ func (d *definition) parts() []part {
 }
 
 // canonicalCollation renames utf8_* to utf8mb3_*.
-func alias(collation string) string {
+func canonicalCollation(collation string) string {
 	if rest, is := strings.CutPrefix(collation, "utf8_"); is {
 		return "utf8mb3_" + rest
 	}
@@ -136,7 +136,7 @@ func differences(n name, servers []*server, defs []*definition) (out []Differenc
 	var whats []string
 	has := map[string][]string{}
 	for i, s := range servers {
-		if s.left != "" {
+		if s.excluded != "" {
 			continue
 		}
 		for _, p := range defs[i].parts() {
@@ -147,7 +147,7 @@ func differences(n name, servers []*server, defs []*definition) (out []Differenc
 		}
 	}
 	for _, what := range whats {
-		if !alike(servers, has[what]) {
+		if !allEqual(servers, has[what]) {
 			out = append(out, Difference{Table: n.String(), What: what, Sides: sides(servers, has[what])})
 			if what == "table" {
 				break

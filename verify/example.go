@@ -12,16 +12,16 @@ import (
 )
 
 // maxExamples is how many differing rows per table are shown in detail.
-const examplesMost = 10
+const maxExamples = 10
 
-func (w *work) differ(ctx context.Context, suspects []*suspect) {
+func (w *tableRun) recordDifferences(ctx context.Context, suspects []*suspect) {
 	slices.SortFunc(suspects, func(a, b *suspect) int { return slices.CompareFunc(a.key, b.key, phrase.CompareNatural) })
 	for _, s := range suspects {
 		if s.key != nil {
 			w.result.Differing++
 		}
 		w.progress.Found++
-		if len(w.result.Examples) < examplesMost {
+		if len(w.result.Examples) < maxExamples {
 			w.result.Examples = append(w.result.Examples, w.example(ctx, s))
 		}
 	}
@@ -29,7 +29,7 @@ func (w *work) differ(ctx context.Context, suspects []*suspect) {
 
 // example groups the servers by their version of a row and lists the differing columns. Query errors only cost detail:
 // the difference is already proven.
-func (w *work) example(ctx context.Context, s *suspect) Row {
+func (w *tableRun) example(ctx context.Context, s *suspect) Row {
 	if s.key == nil {
 		return Row{Sides: w.counted(s.last)}
 	}
@@ -50,15 +50,15 @@ func (w *work) example(ctx context.Context, s *suspect) Row {
 	}
 	out.Key = strings.TrimPrefix(out.Key, ", ")
 	for i, h := range s.last {
-		if h == "" && w.t.servers[i].left == "" {
+		if h == "" && w.t.servers[i].excluded == "" {
 			return out // the row as a whole is missing somewhere
 		}
 	}
 	for _, name := range w.t.columns {
-		if c := cells[name]; !alike(w.t.servers, c.hashes) {
+		if c := cells[name]; !allEqual(w.t.servers, c.hashes) {
 			column := Column{Name: name}
 			if !w.Private {
-				if column.Sides = sides(w.t.servers, c.values); alike(w.t.servers, c.values) {
+				if column.Sides = sides(w.t.servers, c.values); allEqual(w.t.servers, c.values) {
 					column.Sides = w.numbered(c.hashes) // they differ beyond the displayed prefix
 				}
 			}
@@ -70,7 +70,7 @@ func (w *work) example(ctx context.Context, s *suspect) Row {
 
 // numbered groups the servers and replaces hashes with version numbers: hashes mean nothing to a reader, and could be
 // brute-forced.
-func (w *work) numbered(has []string) []Side {
+func (w *tableRun) numbered(has []string) []Side {
 	out := sides(w.t.servers, has)
 	n := 0
 	for i := range out {
@@ -88,7 +88,7 @@ func (w *work) numbered(has []string) []Side {
 }
 
 // counted is like numbered, for checksums of several rows.
-func (w *work) counted(has []string) []Side {
+func (w *tableRun) counted(has []string) []Side {
 	out := sides(w.t.servers, has)
 	for i := range out {
 		rows, _, _ := strings.Cut(out[i].Has, " ")
@@ -101,16 +101,16 @@ func (w *work) counted(has []string) []Side {
 // cell is what each server has in one column of a row.
 type cell struct{ hashes, values []string }
 
-const valueMost = 60
+const maxValueChars = 60
 
 // cells reads one row from all servers, column by column.
-func (w *work) cells(ctx context.Context, k key) (map[string]*cell, error) {
+func (w *tableRun) cells(ctx context.Context, k key) (map[string]*cell, error) {
 	out := map[string]*cell{}
 	columns := make([]string, 0, 2*len(w.t.columns))
 	for _, name := range w.t.columns {
 		out[name] = &cell{make([]string, len(w.t.servers)), make([]string, len(w.t.servers))}
 		c := w.t.defs[0].column(name)
-		columns = append(columns, "SHA2("+c.written()+",256)", c.shown())
+		columns = append(columns, "SHA2("+c.hashInput()+",256)", c.display())
 	}
 	sql := "SELECT " + strings.Join(columns, ",") + w.t.from()
 	err := w.each(ctx, w.t.servers, func(ctx context.Context, i int, server *server) error {
@@ -118,7 +118,7 @@ func (w *work) cells(ctx context.Context, k key) (map[string]*cell, error) {
 			for j, name := range w.t.columns {
 				out[name].hashes[i] = row.Text(2*j, 64)
 				if out[name].values[i] = "NULL"; row[2*j+1] != nil {
-					out[name].values[i] = row.Text(2*j+1, 4*valueMost)
+					out[name].values[i] = row.Text(2*j+1, 4*maxValueChars)
 				}
 			}
 		})

@@ -28,7 +28,7 @@ var errUnreadable = errors.New("a row is longer than max_allowed_packet")
 func (t *table) hash() string {
 	cells := make([]string, len(t.columns))
 	for i, name := range t.columns {
-		cells[i] = t.defs[0].column(name).written()
+		cells[i] = t.defs[0].column(name).hashInput()
 	}
 	return "SHA2(CONCAT(" + strings.Join(cells, ",',',") + "),256)"
 }
@@ -46,20 +46,20 @@ func (r *run) sums(ctx context.Context, t *table, s span) ([]sum, error) {
 		}
 		return err
 	})
-	r.pace.read(time.Since(begin))
+	r.throttle.read(time.Since(begin))
 	return out, err
 }
 
 // compareSums reports whether all sums are equal, and returns the highest row count with the index of its server.
-func same(servers []*server, sums []sum) (equal bool, most int64, where int) {
+func compareSums(servers []*server, sums []sum) (equal bool, most int64, where int) {
 	texts := make([]string, len(sums))
 	for i, s := range sums {
 		texts[i] = s.String()
-		if servers[i].left == "" && s.rows >= most {
+		if servers[i].excluded == "" && s.rows >= most {
 			most, where = s.rows, i
 		}
 	}
-	return alike(servers, texts), most, where
+	return allEqual(servers, texts), most, where
 }
 
 // listed is the hash of each row on each server; "" where it has no such row.
@@ -82,7 +82,7 @@ func (r *run) list(ctx context.Context, t *table, condition func(i int) string, 
 			keys[i][id], all[i][id] = k, row.Text(len(k), 64)
 		})
 	})
-	r.pace.worked(time.Since(begin))
+	r.throttle.worked(time.Since(begin))
 	out := listed{map[string]key{}, map[string][]string{}}
 	full := false
 	for i := range t.servers {

@@ -90,8 +90,8 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 	if len(want) > 0 || len(r.Schema) > 0 || len(r.Tables) < 8 {
 		t.Errorf("not found: %v; schema: %v; %d tables", want, r.Schema, len(r.Tables))
 	}
-	if !slices.Equal(r.Odd, []string{"db3", nameOf(r, replica.Address)}) {
-		t.Errorf("the odd ones out are %v", r.Odd)
+	if !slices.Equal(r.Outliers, []string{"db3", nameOf(r, replica.Address)}) {
+		t.Errorf("the odd ones out are %v", r.Outliers)
 	}
 }
 
@@ -147,8 +147,8 @@ func TestAComparisonThatWasLeftGoesOnAndStillFindsWhatDiffers(t *testing.T) {
 	if err := c.Node(2).Exec(ctx, "SET SESSION wsrep_on = OFF", "UPDATE data.mixed SET w = 1 WHERE id = 15000"); err != nil {
 		t.Fatal(err)
 	}
-	var mark *Mark
-	keep := func(o *Options) { o.From, o.Keep = mark, func(m *Mark) { mark = m } }
+	var mark *Checkpoint
+	keep := func(o *Options) { o.From, o.Save = mark, func(m *Checkpoint) { mark = m } }
 	leaving, leave := context.WithCancel(ctx)
 	r := compared(leaving, t, c.Addresses(), true, keep, func(o *Options) {
 		o.Progress = func(p Progress) {
@@ -165,8 +165,8 @@ func TestAComparisonThatWasLeftGoesOnAndStillFindsWhatDiffers(t *testing.T) {
 	}
 	r = compared(ctx, t, c.Addresses(), true, keep)
 	at := slices.IndexFunc(r.Tables, func(t Table) bool { return t.Name == "data.mixed" })
-	if r.Taken == nil || r.Taken.Rows < 5000 || at < 0 || r.Tables[at].Differing != 1 || r.Tables[at].Rows != 20_000 {
-		t.Errorf("taken over: %+v; %+v", r.Taken, r.Tables)
+	if r.Resumed == nil || r.Resumed.Rows < 5000 || at < 0 || r.Tables[at].Differing != 1 || r.Tables[at].Rows != 20_000 {
+		t.Errorf("taken over: %+v; %+v", r.Resumed, r.Tables)
 	}
 	if mark != nil {
 		t.Error("a comparison that has ended is resumed")

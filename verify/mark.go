@@ -11,15 +11,15 @@ import (
 
 // Checkpoint is the progress of an interrupted comparison. It covers only what was equal on all servers, so differing
 // rows are read again.
-type Mark struct {
-	Began   time.Time        `json:"began"` // when the first rows were read
-	At      time.Time        `json:"at"`    // when the last were
-	Servers []string         `json:"servers"`
-	Tables  map[string]Place `json:"tables"`
+type Checkpoint struct {
+	Began   time.Time                  `json:"began"` // when the first rows were read
+	At      time.Time                  `json:"at"`    // when the last were
+	Servers []string                   `json:"servers"`
+	Tables  map[string]TableCheckpoint `json:"tables"`
 }
 
-// Place is how far one table was read.
-type Place struct {
+// TableCheckpoint is how far one table was read.
+type TableCheckpoint struct {
 	Definition string `json:"definition"` // fingerprint of the definitions on all servers
 	Rows       int64  `json:"rows"`
 	Whole      bool   `json:"whole,omitempty"`
@@ -27,7 +27,7 @@ type Place struct {
 }
 
 // Resumed summarises what was carried over from a checkpoint.
-type Taken struct {
+type Resumed struct {
 	Began  time.Time `json:"began"`
 	Left   time.Time `json:"left"`
 	Tables int       `json:"tables"` // whole or in part
@@ -35,37 +35,37 @@ type Taken struct {
 }
 
 // checkpointTTL is long enough to resume the next night.
-const lastingMark = 24 * time.Hour
+const checkpointTTL = 24 * time.Hour
 
 // Expired reports whether the checkpoint is too old to resume from.
-func (m *Mark) Old() bool { return time.Since(m.At) > lastingMark }
+func (m *Checkpoint) Expired() bool { return time.Since(m.At) > checkpointTTL }
 
 // saveInterval limits the work lost if galeratop is killed.
-const keepEvery = 5 * time.Second
+const saveInterval = 5 * time.Second
 
 // resume adopts the earlier checkpoint, unless rows may have diverged since: a server was restarted, or a node left or
 // joined, however briefly.
 func (r *run) resume() {
-	now := &Mark{Began: r.began, At: r.began, Tables: map[string]Place{}}
+	now := &Checkpoint{Began: r.began, At: r.began, Tables: map[string]TableCheckpoint{}}
 	awake := r.From != nil
-	for _, s := range present(r.servers) {
+	for _, s := range remaining(r.servers) {
 		st := s.node.Status()
 		now.Servers = append(now.Servers, fmt.Sprintf("%s %s:%d", s.node.Sample.Server.UUID, st.ClusterStateUUID, st.ConfID.Or(0)))
 		awake = awake && time.Duration(st.Uptime.Or(0))*time.Second > time.Since(r.From.Began)
 	}
 	slices.Sort(now.Servers)
-	if r.mark = now; awake && !r.From.Old() && slices.Equal(r.From.Servers, now.Servers) {
+	if r.mark = now; awake && !r.From.Expired() && slices.Equal(r.From.Servers, now.Servers) {
 		now.Began, now.At = r.From.Began, r.From.At
 		maps.Copy(now.Tables, r.From.Tables)
-		r.earlier = Taken{Began: r.From.Began, Left: r.From.At}
+		r.earlier = Resumed{Began: r.From.Began, Left: r.From.At}
 	}
 }
 
 // resumePoint returns the table's checkpoint, or the zero value if its definition has changed.
-func (w *work) place() Place {
+func (w *tableRun) resumePoint() TableCheckpoint {
 	p := w.mark.Tables[w.t.name.String()]
-	if p.Definition != w.print || !p.Whole && (w.t.key == nil || len(p.After) != len(w.t.key.columns)) {
-		return Place{}
+	if p.Definition != w.tableHash || !p.Whole && (w.t.key == nil || len(p.After) != len(w.t.key.columns)) {
+		return TableCheckpoint{}
 	}
 	return p
 }
@@ -75,7 +75,7 @@ func (t *table) fingerprint() string {
 	h := sha256.New()
 	for i, s := range t.servers {
 		d := *t.defs[i]
-		d.rows, d.written = 0, time.Time{}
+		d.rows, d.updated = 0, time.Time{}
 		_, _ = fmt.Fprintf(h, "%s %+v\n", s.node.Sample.Server.UUID, d)
 	}
 	if t.key != nil {
@@ -85,31 +85,31 @@ func (t *table) fingerprint() string {
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-func (r *run) take(p Place) {
+func (r *run) countResumed(p TableCheckpoint) {
 	if p.Definition == "" {
 		return
 	}
 	r.earlier.Tables++
 	r.earlier.Rows += p.Rows
-	r.result.Taken = &r.earlier
+	r.result.Resumed = &r.earlier
 }
 
 // checkpoint records that the table is equal up to a key, or as a whole, unless anything is in doubt.
-func (w *work) equal(upTo key, whole bool) {
+func (w *tableRun) checkpoint(upTo key, whole bool) {
 	doubt := len(w.suspects) > 0 || w.moving > 0 || len(w.result.Examples) > 0 || len(w.result.Missing) > len(w.t.missing)
-	if doubt || len(present(w.servers)) < len(w.mark.Servers) || !whole && w.Private { // keys are private data too
+	if doubt || len(remaining(w.servers)) < len(w.mark.Servers) || !whole && w.Private { // keys are private data too
 		return
 	}
-	w.mark.Tables[w.t.name.String()] = Place{Definition: w.print, Rows: w.result.Rows, Whole: whole, After: upTo}
+	w.mark.Tables[w.t.name.String()] = TableCheckpoint{Definition: w.tableHash, Rows: w.result.Rows, Whole: whole, After: upTo}
 	w.mark.At = time.Now()
-	w.keep(false)
+	w.saveCheckpoint(false)
 }
 
 // saveCheckpoint calls Save, at most once per saveInterval unless now is set.
-func (r *run) keep(now bool) {
-	if r.Keep == nil || r.mark == nil || len(r.mark.Tables) == 0 || !now && time.Since(r.kept) < keepEvery {
+func (r *run) saveCheckpoint(now bool) {
+	if r.Save == nil || r.mark == nil || len(r.mark.Tables) == 0 || !now && time.Since(r.savedAt) < saveInterval {
 		return
 	}
-	r.kept = time.Now()
-	r.Keep(r.mark)
+	r.savedAt = time.Now()
+	r.Save(r.mark)
 }

@@ -8,7 +8,7 @@ import (
 
 // outliers returns the servers that are in the minority for any difference. Members outvote replicas; a tie among
 // members has no outliers.
-func (r *run) odd() []string {
+func (r *run) outliers() []string {
 	out := []string{}
 	note := func(sides []Side) {
 		right := r.majority(sides)

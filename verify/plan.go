@@ -49,7 +49,7 @@ func (r *run) plan(ctx context.Context) ([]*table, error) {
 		return out, err
 	}
 	if len(doubtful) > 0 {
-		if err := r.doubts(ctx, doubtful, first, add); err != nil {
+		if err := r.recheckDefinitions(ctx, doubtful, first, add); err != nil {
 			return out, err
 		}
 	}
@@ -67,7 +67,7 @@ func (r *run) order(tables []*table) {
 		}
 	}
 	rank := func(t *table) int {
-		if t.rows <= small || slices.ContainsFunc(t.defs, func(d *definition) bool { return d.written.After(since) }) {
+		if t.rows <= small || slices.ContainsFunc(t.defs, func(d *definition) bool { return d.updated.After(since) }) {
 			return 0
 		}
 		return 1
@@ -76,7 +76,7 @@ func (r *run) order(tables []*table) {
 }
 
 // recheckDefinitions rereads definitions that differed: DDL may have been in flight.
-func (r *run) doubts(ctx context.Context, names []name, first map[name][]Difference, add func(name, []*server, []*definition)) error {
+func (r *run) recheckDefinitions(ctx context.Context, names []name, first map[name][]Difference, add func(name, []*server, []*definition)) error {
 	r.report("waiting for schema changes to arrive", "", r.progress.Of)
 	caught, err := r.settle(ctx)
 	if err != nil {
@@ -88,7 +88,7 @@ func (r *run) doubts(ctx context.Context, names []name, first map[name][]Differe
 			r.result.Schema = append(r.result.Schema, now...)
 			r.progress.Found += len(now)
 		} else if len(now) > 0 {
-			r.open(n, "its definition is being changed")
+			r.skipTable(n, "its definition is being changed")
 			return
 		}
 		add(n, servers, defs)
@@ -97,17 +97,17 @@ func (r *run) doubts(ctx context.Context, names []name, first map[name][]Differe
 
 // describeBatch is how many tables are described per query. One by one, thousands would take minutes; a larger batch
 // times out if the server must open them from disk.
-const together = 50
+const describeBatch = 50
 
 // definitions calls do for each table, with its definition on every server that should have it.
 func (r *run) definitions(ctx context.Context, step string, names []name, do func(name, []*server, []*definition)) error {
 	for done := 0; done < len(names); {
-		some := names[done:min(done+together, len(names))]
+		some := names[done:min(done+describeBatch, len(names))]
 		if other := slices.IndexFunc(some, func(n name) bool { return n.schema != some[0].schema }); other > 0 {
 			some = some[:other]
 		}
 		r.report(step, some[0].String(), done)
-		if err := r.defined(ctx, some, do); err != nil {
+		if err := r.readDefinitionBatch(ctx, some, do); err != nil {
 			return err
 		}
 		done += len(some)
@@ -116,17 +116,17 @@ func (r *run) definitions(ctx context.Context, step string, names []name, do fun
 }
 
 // readDefinitionBatch reads tables of one schema together, and halves the batch on a timeout.
-func (r *run) defined(ctx context.Context, names []name, do func(name, []*server, []*definition)) error {
+func (r *run) readDefinitionBatch(ctx context.Context, names []name, do func(name, []*server, []*definition)) error {
 	all := make([]map[string]*definition, len(r.servers))
 	err := r.each(ctx, r.servers, func(ctx context.Context, i int, s *server) (err error) {
 		all[i], err = r.describe(ctx, s, names)
 		return err
 	})
-	if half := len(names) / 2; half > 0 && ask.IsServerError(err, tooSlow...) {
-		if err := r.defined(ctx, names[:half], do); err != nil {
+	if half := len(names) / 2; half > 0 && ask.IsServerError(err, timeoutCodes...) {
+		if err := r.readDefinitionBatch(ctx, names[:half], do); err != nil {
 			return err
 		}
-		return r.defined(ctx, names[half:], do)
+		return r.readDefinitionBatch(ctx, names[half:], do)
 	}
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (r *run) defined(ctx context.Context, names []name, do func(name, []*server
 		var servers []*server
 		var defs []*definition
 		for i, s := range r.servers {
-			if s.left == "" && (all[i][n.table].kind != "" || !s.filters) {
+			if s.excluded == "" && (all[i][n.table].kind != "" || !s.filters) {
 				servers, defs = append(servers, s), append(defs, all[i][n.table])
 			}
 		}
@@ -190,9 +190,9 @@ func (t *table) chooseColumns() {
 			switch o := d.column(c.name); {
 			case o == nil:
 				why = "it is missing on " + t.servers[j].node.Name
-			case c.sort() != o.sort():
+			case c.comparableType() != o.comparableType():
 				why = "its type differs"
-			case c.versioned() && !related(t.servers[0].node, t.servers[j].node):
+			case c.versionDependent() && !sameSeries(t.servers[0].node, t.servers[j].node):
 				why = "servers of different versions write type " + c.kind + " differently"
 			}
 		}
@@ -205,8 +205,8 @@ func (t *table) chooseColumns() {
 	}
 }
 
-// related reports whether two servers are of the same flavour and release series.
-func related(a, b *model.Node) bool {
+// sameSeries reports whether two servers are of the same flavour and release series.
+func sameSeries(a, b *model.Node) bool {
 	x, y := &a.Sample.Server, &b.Sample.Server
 	return (x.Flavour == model.FlavourMariaDB) == (y.Flavour == model.FlavourMariaDB) && x.Release/100 == y.Release/100
 }
@@ -250,7 +250,7 @@ func (t *table) usable(x *index) bool {
 		for _, name := range x.columns {
 			c, first := d.column(name), t.defs[0].column(name)
 			if c == nil || c.class() == long || c.nullable != "NO" && len(x.columns) > 1 || !slices.Contains(t.columns, name) ||
-				c.class() == text && alias(c.collation) != alias(first.collation) {
+				c.class() == text && canonicalCollation(c.collation) != canonicalCollation(first.collation) {
 				return false
 			}
 		}

@@ -14,7 +14,7 @@ import (
 // transactions independently.
 type position struct {
 	seqno int64
-	log   model.LogAt // for its replicas; "" without a log
+	log   model.LogPosition // for its replicas; "" without a log
 }
 
 // feed is a replication channel whose source is also being compared.
@@ -73,9 +73,9 @@ func (r *run) positions(ctx context.Context) ([]position, error) {
 }
 
 // logEnd returns the query for the current binary log position.
-func logEnd(to *model.LogAt) *ask.Statement {
+func logEnd(to *model.LogPosition) *ask.Statement {
 	form := func(sql string, since, until model.Release) ask.Form {
-		return ask.Form{Flavours: ask.MySQLFamily, Since: since, Until: until, SQL: sql, Some: true, Columns: []string{"File", "Position"}}
+		return ask.Form{Flavours: ask.MySQLFamily, Since: since, Until: until, SQL: sql, ByName: true, Columns: []string{"File", "Position"}}
 	}
 	return &ask.Statement{
 		Name: "end of the binary log", Grant: "REPLICATION CLIENT",
@@ -88,16 +88,16 @@ func logEnd(to *model.LogAt) *ask.Statement {
 			form("SHOW BINARY LOG STATUS", 80200, 0),
 			form("SHOW MASTER STATUS", 0, 80200),
 		},
-		Start: func(*model.Sample) { *to = model.LogAt{} },
-		Row:   func(_ *model.Sample, r ask.Row) { *to = model.LogAt{File: r.Text(0, 256), Pos: r.Num(1).Or(0)} },
+		Start: func(*model.Sample) { *to = model.LogPosition{} },
+		Row:   func(_ *model.Sample, r ask.Row) { *to = model.LogPosition{File: r.Text(0, 256), Pos: r.Num(1).Or(0)} },
 	}
 }
 
 // applied returns the query for a replica's executed source position per channel.
-func applied(to map[string]model.LogAt) *ask.Statement {
+func applied(to map[string]model.LogPosition) *ask.Statement {
 	form := func(flavours []model.Flavour, since, until model.Release, sql, name, source string) ask.Form {
 		return ask.Form{
-			Flavours: flavours, Since: since, Until: until, SQL: sql, Some: true,
+			Flavours: flavours, Since: since, Until: until, SQL: sql, ByName: true,
 			Columns: []string{name, "Relay_" + source + "_Log_File", "Exec_" + source + "_Log_Pos"},
 		}
 	}
@@ -110,7 +110,7 @@ func applied(to map[string]model.LogAt) *ask.Statement {
 		},
 		Start: func(*model.Sample) {},
 		Row: func(_ *model.Sample, r ask.Row) {
-			to[r.Text(0, 64)] = model.LogAt{File: r.Text(1, 256), Pos: r.Num(2).Or(0)}
+			to[r.Text(0, 64)] = model.LogPosition{File: r.Text(1, 256), Pos: r.Num(2).Or(0)}
 		},
 	}
 }
@@ -119,7 +119,7 @@ func applied(to map[string]model.LogAt) *ask.Statement {
 func (r *run) reached(ctx context.Context, was []position) (bool, error) {
 	group := map[string]int64{}
 	for i, s := range r.servers {
-		if id := r.group(s); s.left == "" && !s.node.WithoutGalera() {
+		if id := r.group(s); s.excluded == "" && !s.node.WithoutGalera() {
 			group[id] = max(group[id], was[i].seqno)
 		}
 	}
@@ -131,15 +131,15 @@ func (r *run) reached(ctx context.Context, was []position) (bool, error) {
 		if err != nil || len(feeds) == 0 {
 			return err
 		}
-		done := map[string]model.LogAt{}
+		done := map[string]model.LogPosition{}
 		err = r.ask(ctx, s, applied(done))
 		for _, f := range feeds {
-			has[i] = has[i] && (r.servers[f.from].left != "" || !done[f.connection].Before(was[f.from].log))
+			has[i] = has[i] && (r.servers[f.from].excluded != "" || !done[f.connection].Before(was[f.from].log))
 		}
 		return err
 	})
 	for i, s := range r.servers {
-		if s.left == "" && !has[i] {
+		if s.excluded == "" && !has[i] {
 			return false, err
 		}
 	}
@@ -148,15 +148,15 @@ func (r *run) reached(ctx context.Context, was []position) (bool, error) {
 
 // How long a difference must persist, depending on whether positions can prove that no write is in flight.
 const (
-	settled   = 2 * time.Second
-	unrelated = 15 * time.Second // longer than maxLagSeconds
+	confirmWithPositions    = 2 * time.Second
+	confirmWithoutPositions = 15 * time.Second // longer than maxLagSeconds
 )
 
 // confirmTime returns how long a difference between these servers must persist.
-func (r *run) lasting(was []position) time.Duration {
+func (r *run) confirmTime(was []position) time.Duration {
 	roots := map[string]bool{}
 	for i, s := range r.servers {
-		if s.left != "" {
+		if s.excluded != "" {
 			continue
 		}
 		if !s.node.WithoutGalera() {
@@ -166,17 +166,17 @@ func (r *run) lasting(was []position) time.Duration {
 		}
 		for _, f := range r.feeds(s) {
 			if was[f.from].log.File == "" {
-				return unrelated
+				return confirmWithoutPositions
 			}
 		}
 	}
 	if len(roots) > 1 { // a ring has none
-		return unrelated
+		return confirmWithoutPositions
 	}
-	return settled
+	return confirmWithPositions
 }
 
-const catchLimit = 10 * time.Second
+const catchUpTimeout = 10 * time.Second
 
 // settle waits for writes in flight, and reports whether all servers have applied them.
 func (r *run) settle(ctx context.Context) (bool, error) {
@@ -184,10 +184,10 @@ func (r *run) settle(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	sleep(ctx, r.lasting(was))
+	sleep(ctx, r.confirmTime(was))
 	for begin := time.Now(); ; {
 		has, err := r.reached(ctx, was)
-		if has || err != nil || time.Since(begin) > catchLimit || !sleep(ctx, 100*time.Millisecond) {
+		if has || err != nil || time.Since(begin) > catchUpTimeout || !sleep(ctx, 100*time.Millisecond) {
 			return has, err
 		}
 	}

@@ -19,24 +19,24 @@ type Result struct {
 	Tables []Table      `json:"tables"`
 	Rows   int64        `json:"rows"` // compared, on each server
 	// Outliers are the servers that differ from the majority, if there is one.
-	Odd []string `json:"odd_ones_out"`
+	Outliers []string `json:"odd_ones_out"`
 	// Split is set if a split brain is on record and no side was chosen: the majority may not be the side to keep.
 	Split bool `json:"after_split_brain,omitempty"`
 	// Hidden is set if the account lacks global SELECT and may not see every table.
 	Hidden bool `json:"tables_may_be_hidden"`
 	// Filtered is set if only some tables were requested.
-	Some        bool `json:"only_some_tables"`
+	Filtered    bool `json:"only_some_tables"`
 	Interrupted bool `json:"interrupted"`
 	// Resumed is what an earlier run found equal and this one skipped, or nil.
-	Taken *Taken `json:"taken_over,omitempty"`
+	Resumed *Resumed `json:"taken_over,omitempty"`
 }
 
 // Server is a server that was selected for comparison.
 type Server struct {
-	ID      string `json:"id"`
-	Name    string `json:"name"`
-	Version string `json:"version"`
-	Left    string `json:"left_out,omitempty"` // why it was skipped or dropped out
+	ID       string `json:"id"`
+	Name     string `json:"name"`
+	Version  string `json:"version"`
+	Excluded string `json:"left_out,omitempty"` // why it was skipped or dropped out
 }
 
 // Verdict is the outcome for a table.
@@ -44,9 +44,9 @@ type Verdict string
 
 // The verdicts.
 const (
-	Equal     Verdict = "equal"        // every row was compared on every server
-	Different Verdict = "different"    // proven
-	Open      Verdict = "not compared" // wholly or in part; see Table.Missing
+	Equal       Verdict = "equal"        // every row was compared on every server
+	Different   Verdict = "different"    // proven
+	NotCompared Verdict = "not compared" // wholly or in part; see Table.Missing
 )
 
 // Table is the result for one table.
@@ -99,13 +99,13 @@ func (r *Result) Differs() bool {
 
 // Whole reports whether every row of every table was compared on all remaining servers.
 func (r *Result) Whole() bool {
-	return r.Incomplete() == 0 && !r.Interrupted && !r.Hidden && !r.Some && len(r.Tables) > 0
+	return r.Incomplete() == 0 && !r.Interrupted && !r.Hidden && !r.Filtered && len(r.Tables) > 0
 }
 
 // Incomplete counts the tables that were not fully compared.
 func (r *Result) Incomplete() (n int) {
 	for i := range r.Tables {
-		if r.Tables[i].Verdict == Open || len(r.Tables[i].Missing) > 0 || r.Tables[i].More {
+		if r.Tables[i].Verdict == NotCompared || len(r.Tables[i].Missing) > 0 || r.Tables[i].More {
 			n++
 		}
 	}
@@ -118,7 +118,7 @@ func (r *Result) Proves(ids []string) bool {
 		return false
 	}
 	for _, id := range ids {
-		if !slices.ContainsFunc(r.Servers, func(s Server) bool { return s.ID == id && s.Left == "" }) {
+		if !slices.ContainsFunc(r.Servers, func(s Server) bool { return s.ID == id && s.Excluded == "" }) {
 			return false
 		}
 	}
@@ -127,13 +127,13 @@ func (r *Result) Proves(ids []string) bool {
 
 // Progress is the state of a running comparison.
 type Progress struct {
-	Step   string // what is being done, or waited for
-	Table  string
-	Tables int // done
-	Of     int // tables in all
-	Rows   int64
-	Taken  int64 // how many of Rows come from a checkpoint
-	OfRows int64 // an estimate
-	Rate   float64
-	Found  int // differing rows and definitions
+	Step    string // what is being done, or waited for
+	Table   string
+	Tables  int // done
+	Of      int // tables in all
+	Rows    int64
+	Resumed int64 // how many of Rows come from a checkpoint
+	OfRows  int64 // an estimate
+	Rate    float64
+	Found   int // differing rows and definitions
 }

@@ -24,8 +24,8 @@ type Options struct {
 	Progress func(Progress)
 	// From is the checkpoint to resume from, or nil. Save, if set, receives a checkpoint every few seconds and on
 	// interruption, and nil on completion.
-	From *Mark
-	Keep func(*Mark)
+	From *Checkpoint
+	Save func(*Checkpoint)
 }
 
 // run is one comparison.
@@ -33,15 +33,15 @@ type run struct {
 	Options
 	first    *model.Snapshot
 	servers  []*server
-	pace     *pace
+	throttle *throttle
 	result   *Result
 	progress Progress
 	began    time.Time
 	reading  time.Time     // when the first table began
 	watched  time.Duration // spent rechecking suspects; excluded from the rate
-	mark     *Mark         // nil until the servers are known
-	earlier  Taken         // what was resumed
-	kept     time.Time
+	mark     *Checkpoint   // nil until the servers are known
+	earlier  Resumed       // what was resumed
+	savedAt  time.Time
 }
 
 // ErrNoTables is returned when there is nothing to compare.
@@ -56,23 +56,23 @@ var ErrNoTables = errors.New("no table matches, or the account may read none")
 // counts as equal.
 func Run(ctx context.Context, o Options) (*Result, error) {
 	r := &run{Options: o, first: o.Latest(), began: time.Now()}
-	r.result = &Result{Version: Version, Began: r.began, Some: len(o.Tables) > 0, Schema: []Difference{}, Tables: []Table{}}
-	r.pace = paceOf(r)
+	r.result = &Result{Version: Version, Began: r.began, Filtered: len(o.Tables) > 0, Schema: []Difference{}, Tables: []Table{}}
+	r.throttle = newThrottle(r)
 	defer r.close()
-	r.choose()
-	err := r.all(ctx)
-	if err == nil && r.Keep != nil {
-		r.Keep(nil)
+	r.selectServers()
+	err := r.compareAll(ctx)
+	if err == nil && r.Save != nil {
+		r.Save(nil)
 	} else {
-		r.keep(true)
+		r.saveCheckpoint(true)
 	}
 	if ctx.Err() != nil {
 		r.result.Interrupted, err = true, nil
 	}
 	for _, s := range r.servers {
-		r.result.Servers = append(r.result.Servers, Server{ID: s.node.ID, Name: s.node.Name, Version: version(s.node), Left: s.left})
+		r.result.Servers = append(r.result.Servers, Server{ID: s.node.ID, Name: s.node.Name, Version: version(s.node), Excluded: s.excluded})
 	}
-	r.result.Odd, r.result.Split = r.odd(), r.undecided()
+	r.result.Outliers, r.result.Split = r.outliers(), r.undecided()
 	r.result.Ended = time.Now()
 	return r.result, err
 }
@@ -85,11 +85,11 @@ func version(n *model.Node) string {
 }
 
 // selectServers lists all servers and excludes the unreachable ones.
-func (r *run) choose() {
+func (r *run) selectServers() {
 	for _, n := range r.first.Nodes {
 		s := &server{node: n}
 		if !n.Up() {
-			s.left = failure(n.Failure)
+			s.excluded = failure(n.Failure)
 		}
 		r.servers = append(r.servers, s)
 	}
@@ -101,8 +101,8 @@ func (r *run) close() {
 	}
 }
 
-func (r *run) all(ctx context.Context) error {
-	if err := r.pace.wait(ctx); err != nil {
+func (r *run) compareAll(ctx context.Context) error {
+	if err := r.throttle.wait(ctx); err != nil {
 		return err
 	}
 	// The replication topology is known by now.
@@ -131,7 +131,7 @@ func (r *run) all(ctx context.Context) error {
 	}
 	for i, t := range tables {
 		if err != nil {
-			r.open(t.name, "not reached")
+			r.skipTable(t.name, "not reached")
 			continue
 		}
 		r.report("", t.name.String(), i)
@@ -141,45 +141,45 @@ func (r *run) all(ctx context.Context) error {
 	return err
 }
 
-func (r *run) open(n name, why string) {
-	r.result.Tables = append(r.result.Tables, Table{Name: n.String(), Verdict: Open, Missing: []string{why}})
+func (r *run) skipTable(n name, why string) {
+	r.result.Tables = append(r.result.Tables, Table{Name: n.String(), Verdict: NotCompared, Missing: []string{why}})
 }
 
 // maxTableAttempts limits the attempts on a table that is altered during the comparison.
-const changes = 3
+const maxTableAttempts = 3
 
 // table compares one table. An error means that no other can be compared either.
 func (r *run) table(ctx context.Context, t *table) error {
 	for try := 1; ; try++ {
-		w := &work{run: r, t: t, print: t.fingerprint(), result: &Table{Name: t.name.String(), Missing: t.missing}}
-		rows, taken := r.progress.Rows, r.progress.Taken
-		from := w.place()
+		w := &tableRun{run: r, t: t, tableHash: t.fingerprint(), result: &Table{Name: t.name.String(), Missing: t.missing}}
+		rows, taken := r.progress.Rows, r.progress.Resumed
+		from := w.resumePoint()
 		w.count(from.Rows)
-		r.progress.Taken += from.Rows
+		r.progress.Resumed += from.Rows
 		var err error
 		rest := len(t.servers) > 1 && len(t.columns) > 0 && !from.Whole
 		if rest {
 			err = w.compare(ctx, from.After)
 		}
-		if ask.IsServerError(err, altered...) && try < changes {
+		if ask.IsServerError(err, alteredCodes...) && try < maxTableAttempts {
 			sleep(ctx, time.Second) // the DDL may not have reached every server yet
 			n := t.name
-			again := r.defined(ctx, []name{n}, func(n name, servers []*server, defs []*definition) { t = tableOf(n, servers, defs) })
+			again := r.readDefinitionBatch(ctx, []name{n}, func(n name, servers []*server, defs []*definition) { t = tableOf(n, servers, defs) })
 			if again != nil {
-				r.open(n, "altered meanwhile")
+				r.skipTable(n, "altered meanwhile")
 				return again
 			}
 			if t == nil {
-				r.open(n, "dropped meanwhile")
+				r.skipTable(n, "dropped meanwhile")
 				return nil
 			}
-			r.progress.Rows, r.progress.Taken = rows, taken
+			r.progress.Rows, r.progress.Resumed = rows, taken
 			continue
 		}
-		if w.end(err); rest && err == nil {
-			w.equal(nil, true)
+		if w.finish(err); rest && err == nil {
+			w.checkpoint(nil, true)
 		}
-		r.take(from)
+		r.countResumed(from)
 		r.result.Rows += w.result.Rows
 		r.result.Tables = append(r.result.Tables, *w.result)
 		if ctx.Err() != nil || errors.Is(err, errAlone) {
@@ -194,7 +194,7 @@ func (r *run) report(step, table string, tables int) {
 	p := &r.progress
 	p.Step, p.Table, p.Tables = step, table, tables
 	if !r.reading.IsZero() {
-		p.Rate = float64(p.Rows-p.Taken) / max((time.Since(r.reading)-r.watched).Seconds(), 0.001)
+		p.Rate = float64(p.Rows-p.Resumed) / max((time.Since(r.reading)-r.watched).Seconds(), 0.001)
 	}
 	if r.Progress != nil {
 		r.Progress(*p)

@@ -13,16 +13,16 @@ import (
 )
 
 type server struct {
-	node    *model.Node // as it was at the beginning
-	session *ask.Session
-	filters bool   // a replica with replication filters
-	left    string // why it is no longer compared
+	node     *model.Node // as it was at the beginning
+	session  *ask.Session
+	filters  bool   // a replica with replication filters
+	excluded string // why it is no longer compared
 }
 
 // The server itself aborts a statement after 10 s; see package ask.
 const (
-	connectLimit   = 5 * time.Second
-	statementLimit = 12 * time.Second
+	connectTimeout   = 5 * time.Second
+	statementTimeout = 12 * time.Second
 )
 
 // sessionSettings make the session read-only, and make all servers format values identically whatever their
@@ -34,17 +34,17 @@ var sessionSettings = []string{
 }
 
 // optionalSettings are missing or read-only on some servers.
-var onlySome = []string{
+var optionalSettings = []string{
 	"SET SESSION query_cache_type = OFF",
 	"SET SESSION information_schema_stats_expiry = 0", // MySQL's estimates of rows may be a day old
 	"SET SESSION show_gipk_in_create_table_and_information_schema = ON",
 }
 
-var errOther = errors.New("another server answers at its address")
+var errWrongServer = errors.New("another server answers at its address")
 
 // connect opens and prepares a session, and checks that it reached the expected server.
 func (r *run) connect(ctx context.Context, s *server) error {
-	ctx, cancel := context.WithTimeout(ctx, connectLimit)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	session, err := ask.Dial(ctx, r.Driver, s.node.Address, s.node.Sample.Server.SparePort)
 	if err != nil {
@@ -56,7 +56,7 @@ func (r *run) connect(ctx context.Context, s *server) error {
 	}
 	if session.Server.UUID != s.node.Sample.Server.UUID {
 		session.Close()
-		return errOther
+		return errWrongServer
 	}
 	s.session = session
 	return nil
@@ -68,7 +68,7 @@ func prepare(ctx context.Context, session *ask.Session) error {
 			return fmt.Errorf("%s: %w", sql, err)
 		}
 	}
-	for _, sql := range onlySome {
+	for _, sql := range optionalSettings {
 		if err := session.Exec(ctx, sql); ask.Broken(err) {
 			return err
 		}
@@ -77,24 +77,24 @@ func prepare(ctx context.Context, session *ask.Session) error {
 }
 
 func (r *run) query(ctx context.Context, s *server, sql string, columns int, row func(ask.Row)) error {
-	return r.with(ctx, s, func(ctx context.Context) error { return s.session.Each(ctx, sql, columns, row) })
+	return r.withSession(ctx, s, func(ctx context.Context) error { return s.session.Each(ctx, sql, columns, row) })
 }
 
 // ask runs a statement whose SQL depends on the server version.
 func (r *run) ask(ctx context.Context, s *server, st *ask.Statement) error {
-	return r.with(ctx, s, func(ctx context.Context) error {
+	return r.withSession(ctx, s, func(ctx context.Context) error {
 		return s.session.Ask(ctx, st, &model.Sample{Server: s.session.Server}, 0)
 	})
 }
 
 // withSession connects if needed and calls do with a timeout. A broken connection is reopened on the next call.
-func (r *run) with(ctx context.Context, s *server, do func(context.Context) error) error {
+func (r *run) withSession(ctx context.Context, s *server, do func(context.Context) error) error {
 	if s.session == nil {
 		if err := r.connect(ctx, s); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, statementLimit)
+	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 	err := do(ctx)
 	if ask.Broken(err) {
@@ -110,12 +110,12 @@ const notReady = 1047
 var (
 	// transientCodes are worth a retry: a lock held by DDL, a certification conflict, a node that is not ready, a
 	// killed query.
-	passing = []uint16{1205, 1213, notReady, 1317}
-	tooSlow = []uint16{1969, 3024}
-	altered = []uint16{1054, 1109, 1146, 1176, 1412, 1049, 1051}
+	transientCodes = []uint16{1205, 1213, notReady, 1317}
+	timeoutCodes   = []uint16{1969, 3024}
+	alteredCodes   = []uint16{1054, 1109, 1146, 1176, 1412, 1049, 1051}
 )
 
-const tries = 5
+const maxAttempts = 5
 
 // each calls do for all remaining servers concurrently. It excludes those that become unreachable, and returns the
 // first other error. do may be retried, so it must reset its results.
@@ -123,8 +123,8 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	errs := make([]error, len(servers))
 	var group sync.WaitGroup
 	for i, s := range servers {
-		if s.left == "" {
-			group.Go(func() { errs[i] = insist(ctx, func() error { return do(ctx, i, s) }) })
+		if s.excluded == "" {
+			group.Go(func() { errs[i] = retry(ctx, func() error { return do(ctx, i, s) }) })
 		}
 	}
 	group.Wait()
@@ -135,9 +135,9 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	for i, s := range servers {
 		switch {
 		case ask.Broken(errs[i]), ask.IsServerError(errs[i], notReady):
-			s.left = failure(ask.Failure(s.node.Address, errs[i], time.Now()))
+			s.excluded = failure(ask.Failure(s.node.Address, errs[i], time.Now()))
 		case first == nil:
-			first = named(s, errs[i])
+			first = withServerName(s, errs[i])
 		}
 	}
 	return first
@@ -152,26 +152,26 @@ func failure(f *model.Failure) string {
 }
 
 // serverError is an error with the name of the server it came from.
-type refusal struct {
+type serverError struct {
 	on string
 	error
 }
 
-func (r *refusal) Unwrap() error { return r.error }
+func (r *serverError) Unwrap() error { return r.error }
 
-func named(s *server, err error) error {
+func withServerName(s *server, err error) error {
 	if err == nil {
 		return nil
 	}
-	return &refusal{s.node.Name, err}
+	return &serverError{s.node.Name, err}
 }
 
 // retry repeats do after a transient error or a broken connection.
-func insist(ctx context.Context, do func() error) error {
+func retry(ctx context.Context, do func() error) error {
 	pause := 100 * time.Millisecond
 	for try := 1; ; try++ {
 		err := do()
-		again := ask.IsServerError(err, passing...) && try < tries || ask.Broken(err) && try == 1 // only once: a hung server costs a full timeout
+		again := ask.IsServerError(err, transientCodes...) && try < maxAttempts || ask.Broken(err) && try == 1 // only once: a hung server costs a full timeout
 		if !again || !sleep(ctx, pause) {
 			return err
 		}
@@ -192,9 +192,9 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // remaining returns the servers that are not excluded.
-func present(servers []*server) (out []*server) {
+func remaining(servers []*server) (out []*server) {
 	for _, s := range servers {
-		if s.left == "" {
+		if s.excluded == "" {
 			out = append(out, s)
 		}
 	}
@@ -202,11 +202,11 @@ func present(servers []*server) (out []*server) {
 }
 
 // allEqual reports whether all remaining servers have the same value.
-func alike(servers []*server, has []string) bool {
+func allEqual(servers []*server, has []string) bool {
 	first := -1
 	for i, s := range servers {
 		switch {
-		case s.left != "":
+		case s.excluded != "":
 		case first < 0:
 			first = i
 		case has[i] != has[first]:
@@ -219,7 +219,7 @@ func alike(servers []*server, has []string) bool {
 // sides groups the remaining servers by value.
 func sides(servers []*server, has []string) (out []Side) {
 	for i, s := range servers {
-		if s.left != "" {
+		if s.excluded != "" {
 			continue
 		}
 		j := slices.IndexFunc(out, func(side Side) bool { return side.Has == has[i] })

@@ -92,7 +92,7 @@ func (t *table) order() string {
 
 // rangeEnd returns the key that ends the first rows rows of a span on server i, or nil if the span has no more than
 // that.
-func (r *run) reach(ctx context.Context, t *table, i int, s span, rows int64) (k key, err error) {
+func (r *run) rangeEnd(ctx context.Context, t *table, i int, s span, rows int64) (k key, err error) {
 	valued := ""
 	if first := t.key.columns[0]; t.nullable(first) {
 		valued = " AND " + quoteName(first) + " IS NOT NULL"
@@ -110,7 +110,7 @@ func (r *run) reach(ctx context.Context, t *table, i int, s span, rows int64) (k
 			}
 		})
 	})
-	r.pace.worked(time.Since(begin))
+	r.throttle.worked(time.Since(begin))
 	if found < 2 || err != nil {
 		return nil, err
 	}

@@ -10,8 +10,8 @@ import (
 
 // Store persists the checkpoint for a cluster and a set of tables. The zero Store saves nothing.
 type Store struct {
-	Err  error                            // from the last Save
-	file statefile.File[map[string]*Mark] // by cluster and tables
+	Err  error                                  // from the last Save
+	file statefile.File[map[string]*Checkpoint] // by cluster and tables
 	name string
 }
 
@@ -25,7 +25,7 @@ func StoreOf(cluster string, tables []string) *Store {
 }
 
 // Last returns the saved checkpoint, or nil if there is none or it is unreadable.
-func (s *Store) Last() *Mark {
+func (s *Store) Last() *Checkpoint {
 	all, err := s.file.Read()
 	if err != nil {
 		return nil
@@ -34,15 +34,15 @@ func (s *Store) Last() *Mark {
 }
 
 // Save replaces the checkpoint, or deletes it if m is nil. It also prunes expired ones.
-func (s *Store) Keep(m *Mark) {
-	_, s.Err = s.file.Update(func(all *map[string]*Mark) bool {
+func (s *Store) Save(m *Checkpoint) {
+	_, s.Err = s.file.Update(func(all *map[string]*Checkpoint) bool {
 		before := len(*all)
-		maps.DeleteFunc(*all, func(name string, m *Mark) bool { return name == s.name || m == nil || m.Old() })
+		maps.DeleteFunc(*all, func(name string, m *Checkpoint) bool { return name == s.name || m == nil || m.Expired() })
 		if m == nil {
 			return len(*all) < before
 		}
 		if *all == nil {
-			*all = map[string]*Mark{}
+			*all = map[string]*Checkpoint{}
 		}
 		(*all)[s.name] = m
 		return true

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-func TestHowFarAComparisonIsOutlivesTheProgramAndIsForgottenOnceItIsDone(t *testing.T) {
+func TestACheckpointIsStoredUntilTheComparisonEnds(t *testing.T) {
 	state := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", state)
 	of := func(tables ...string) *Store { return StoreOf("shop-prod", tables) }
 	all, some := of(), of("shop.orders")
-	all.Keep(&Mark{At: time.Now(), Tables: map[string]Place{"shop.orders": {Rows: 5}}})
-	some.Keep(&Mark{At: time.Now().Add(-72 * time.Hour)})
+	all.Save(&Checkpoint{At: time.Now(), Tables: map[string]TableCheckpoint{"shop.orders": {Rows: 5}}})
+	some.Save(&Checkpoint{At: time.Now().Add(-72 * time.Hour)})
 	if m := of().Last(); m == nil || m.Tables["shop.orders"].Rows != 5 {
 		t.Errorf("kept: %+v, %v", m, all.Err)
 	}
@@ -27,7 +27,7 @@ func TestHowFarAComparisonIsOutlivesTheProgramAndIsForgottenOnceItIsDone(t *test
 	if file.Mode() != 0o600 {
 		t.Errorf("the file has mode %v", file.Mode())
 	}
-	if all.Keep(nil); of().Last() != nil || of("shop.orders").Last() != nil {
+	if all.Save(nil); of().Last() != nil || of("shop.orders").Last() != nil {
 		t.Error("what is done, or days old, is kept")
 	}
 }

@@ -10,49 +10,49 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// work is the comparison of one table.
-type work struct {
+// tableRun is the comparison of one table.
+type tableRun struct {
 	*run
-	t        *table
-	print    string // the table's fingerprint
-	result   *Table
-	suspects []*suspect
-	moving   int // rows that kept changing
+	t         *table
+	tableHash string // the table's fingerprint
+	result    *Table
+	suspects  []*suspect
+	moving    int // rows that kept changing
 }
 
 const (
 	// maxListedRows is the range size at which bisecting stops and rows are listed.
-	listMost = 1000
+	maxListedRows = 1000
 	// maxSuspects triggers a recheck before the end of the table.
-	suspectsMost = 200
+	maxSuspects = 200
 	// maxDiffering ends the search: such a table has to be copied as a whole.
-	differingMost = 1000
+	maxDiffering = 1000
 	// maxKeylessRows limits tables without an index to split them by.
-	wholeMost = 1_000_000
+	maxKeylessRows = 1_000_000
 )
 
-var errEnough = errors.New("enough")
+var errTooManyDifferences = errors.New("enough")
 
 // compare compares the table range by range, starting after a key, or at the beginning if it is nil.
-func (w *work) compare(ctx context.Context, after key) error {
+func (w *tableRun) compare(ctx context.Context, after key) error {
 	if w.t.key == nil {
 		return w.compareWhole(ctx)
 	}
 	turn := 0
 	for at := (span{after: after}); ; {
-		if err := w.pace.wait(ctx); err != nil {
+		if err := w.throttle.wait(ctx); err != nil {
 			return err
 		}
 		// The servers take turns finding the end of the next range. A small table is a single range.
 		turn = (turn + 1) % len(w.t.servers)
 		var end key
-		if at.after != nil || 2*w.t.rows > w.pace.size {
+		if at.after != nil || 2*w.t.rows > w.throttle.size {
 			var err error
-			if end, err = w.reach(ctx, w.t, turn, span{after: at.after}, w.pace.size); err != nil {
+			if end, err = w.rangeEnd(ctx, w.t, turn, span{after: at.after}, w.throttle.size); err != nil {
 				return err
 			}
 		}
-		if w.t.servers[turn].left != "" {
+		if w.t.servers[turn].excluded != "" {
 			continue
 		}
 		if end != nil && slices.Equal(end, at.after) {
@@ -61,17 +61,17 @@ func (w *work) compare(ctx context.Context, after key) error {
 		}
 		at.upTo = end
 		before := w.result.Rows
-		if err := w.narrow(ctx, at, again); err != nil {
+		if err := w.bisect(ctx, at, rangeAttempts); err != nil {
 			return err
 		}
-		w.pace.took(w.result.Rows - before)
+		w.throttle.finishRange(w.result.Rows - before)
 		w.report("", w.t.name.String(), w.progress.Tables)
 		if end == nil {
 			return w.settleSuspects(ctx)
 		}
 		at.after = end
-		w.equal(end, false)
-		if len(w.suspects) >= suspectsMost {
+		w.checkpoint(end, false)
+		if len(w.suspects) >= maxSuspects {
 			if err := w.settleSuspects(ctx); err != nil {
 				return err
 			}
@@ -80,26 +80,26 @@ func (w *work) compare(ctx context.Context, after key) error {
 }
 
 // compareWhole compares a table without a usable index in one read.
-func (w *work) compareWhole(ctx context.Context) error {
-	if w.t.rows > wholeMost {
+func (w *tableRun) compareWhole(ctx context.Context) error {
+	if w.t.rows > maxKeylessRows {
 		w.missed("no index to split it by, and too many rows to read at once")
 		return nil
 	}
-	if err := w.pace.wait(ctx); err != nil {
+	if err := w.throttle.wait(ctx); err != nil {
 		return err
 	}
-	if err := w.narrow(ctx, span{}, again); err != nil {
+	if err := w.bisect(ctx, span{}, rangeAttempts); err != nil {
 		return err
 	}
-	w.pace.took(0)
+	w.throttle.finishRange(0)
 	return w.settleSuspects(ctx)
 }
 
 // rangeAttempts is how often a differing range is read: most mismatches are writes in flight.
-const again = 3
+const rangeAttempts = 3
 
 // bisect compares a span up to tries times and, if it still differs, its halves, down to single rows.
-func (w *work) narrow(ctx context.Context, s span, tries int) error {
+func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 	var most int64
 	var where int
 	var sums []sum
@@ -110,19 +110,19 @@ func (w *work) narrow(ctx context.Context, s span, tries int) error {
 		var err error
 		var equal bool
 		switch sums, err = w.sums(ctx, w.t, s); {
-		case ask.IsServerError(err, tooSlow...):
+		case ask.IsServerError(err, timeoutCodes...):
 			return w.shorten(ctx, s, tries)
 		case err != nil:
 			return err
 		}
-		if equal, most, where = same(w.t.servers, sums); equal {
+		if equal, most, where = compareSums(w.t.servers, sums); equal {
 			w.count(most)
 			return nil
 		}
 	}
 	switch {
-	case w.t.key != nil && most > listMost:
-		end, err := w.reach(ctx, w.t, where, s, most/2)
+	case w.t.key != nil && most > maxListedRows:
+		end, err := w.rangeEnd(ctx, w.t, where, s, most/2)
 		if err != nil {
 			return err
 		}
@@ -141,19 +141,19 @@ func (w *work) narrow(ctx context.Context, s span, tries int) error {
 	return nil
 }
 
-func (w *work) halves(ctx context.Context, s span, middle key, tries int) error {
-	if err := w.narrow(ctx, span{s.after, middle}, tries); err != nil {
+func (w *tableRun) halves(ctx context.Context, s span, middle key, tries int) error {
+	if err := w.bisect(ctx, span{s.after, middle}, tries); err != nil {
 		return err
 	}
-	return w.narrow(ctx, span{middle, s.upTo}, tries)
+	return w.bisect(ctx, span{middle, s.upTo}, tries)
 }
 
 // shorten splits a span that timed out, using any server with enough rows in it.
-func (w *work) shorten(ctx context.Context, s span, tries int) error {
+func (w *tableRun) shorten(ctx context.Context, s span, tries int) error {
 	if w.t.key != nil {
-		w.pace.size = max(w.pace.size/4, 1)
+		w.throttle.size = max(w.throttle.size/4, 1)
 		for i := range w.t.servers {
-			end, err := w.reach(ctx, w.t, i, s, w.pace.size)
+			end, err := w.rangeEnd(ctx, w.t, i, s, w.throttle.size)
 			if err != nil {
 				return err
 			}
@@ -167,8 +167,8 @@ func (w *work) shorten(ctx context.Context, s span, tries int) error {
 }
 
 // rows lists a span and notes the rows that differ.
-func (w *work) rows(ctx context.Context, s span) error {
-	found, full, err := w.list(ctx, w.t, func(i int) string { return w.t.within(i, s) }, 20*listMost)
+func (w *tableRun) rows(ctx context.Context, s span) error {
+	found, full, err := w.list(ctx, w.t, func(i int) string { return w.t.within(i, s) }, 20*maxListedRows)
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (w *work) rows(ctx context.Context, s span) error {
 	}
 	w.count(int64(len(found.keys)))
 	for id, has := range found.hashes {
-		if !alike(w.t.servers, has) {
+		if !allEqual(w.t.servers, has) {
 			w.suspects = append(w.suspects, newSuspect(found.keys[id], span{}, has))
 		}
 	}
@@ -186,7 +186,7 @@ func (w *work) rows(ctx context.Context, s span) error {
 }
 
 // settleSuspects clears or confirms the differences found so far.
-func (w *work) settleSuspects(ctx context.Context) error {
+func (w *tableRun) settleSuspects(ctx context.Context) error {
 	if len(w.suspects) > 0 {
 		w.report("rechecking rows that differ", w.t.name.String(), w.progress.Tables)
 	}
@@ -200,16 +200,16 @@ func (w *work) settleSuspects(ctx context.Context) error {
 		w.missed(phrase.Count(len(moving), "row") + " that differed at first, and could not be rechecked")
 	}
 	if len(different) > 0 {
-		w.differ(ctx, different)
+		w.recordDifferences(ctx, different)
 	}
-	if err == nil && w.result.Differing >= differingMost {
-		return errEnough
+	if err == nil && w.result.Differing >= maxDiffering {
+		return errTooManyDifferences
 	}
 	return err
 }
 
 // moved records the suspects that kept changing.
-func (w *work) moved(moving []*suspect) {
+func (w *tableRun) moved(moving []*suspect) {
 	for _, s := range moving {
 		if s.key != nil {
 			w.moving++
@@ -219,34 +219,34 @@ func (w *work) moved(moving []*suspect) {
 	}
 }
 
-func (w *work) count(rows int64) {
+func (w *tableRun) count(rows int64) {
 	w.result.Rows += rows
 	w.progress.Rows += rows
 }
 
-func (w *work) missed(what string) {
+func (w *tableRun) missed(what string) {
 	if !slices.Contains(w.result.Missing, what) {
 		w.result.Missing = append(w.result.Missing, what)
 	}
 }
 
 // finish sets the table's verdict.
-func (w *work) end(err error) {
+func (w *tableRun) finish(err error) {
 	if w.moving > 0 {
 		w.missed(phrase.Count(w.moving, "row") + " that kept changing")
 	}
 	switch {
-	case errors.Is(err, errEnough):
+	case errors.Is(err, errTooManyDifferences):
 		w.result.More = true
 	case errors.Is(err, context.Canceled), errors.Is(err, errAlone):
 		w.missed("the rest was not reached")
 	case ask.IsServerError(err, ask.Denied...):
 		w.missed("the account lacks SELECT on it")
 	case err != nil:
-		w.missed(w.unread(err))
+		w.missed(w.readFailure(err))
 	}
 	for _, s := range w.t.servers {
-		if s.left != "" {
+		if s.excluded != "" {
 			w.missed(s.node.Name + " was left out")
 		}
 	}
@@ -254,16 +254,16 @@ func (w *work) end(err error) {
 	case len(w.result.Examples) > 0 || w.result.Differing > 0:
 		w.result.Verdict = Different
 	case len(w.result.Missing) > 0:
-		w.result.Verdict = Open
+		w.result.Verdict = NotCompared
 	default:
 		w.result.Verdict = Equal
 	}
 }
 
 // readFailure describes a read error. Private omits the server's message, which may quote values.
-func (w *work) unread(err error) string {
+func (w *tableRun) readFailure(err error) string {
 	where, why := "", ": "+err.Error()
-	if r, ok := errors.AsType[*refusal](err); ok {
+	if r, ok := errors.AsType[*serverError](err); ok {
 		where = " on " + r.on
 	}
 	if _, words, ok := ask.ServerError(err); ok {

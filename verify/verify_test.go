@@ -44,7 +44,7 @@ func three() []*server {
 	return out
 }
 
-func TestWhatAServerCallsAKeyCannotBecomeAStatement(t *testing.T) {
+func TestKeyValuesCannotInjectSQL(t *testing.T) {
 	for _, kind := range []string{"int", "varchar", "datetime", "double", "enum"} {
 		c := column{name: "a", kind: kind}
 		for _, bad := range []string{"1 OR 1=1", "1); SLEEP(9", "' OR '", "1'", "0x61", "(SELECT 1)", "`a`"} {
@@ -67,30 +67,30 @@ func TestARangeOfKeysIsComparedColumnByColumn(t *testing.T) {
 	}
 }
 
-func TestARowThatMovesIsNotConvicted(t *testing.T) {
+func TestARowInFlightIsNotADifference(t *testing.T) {
 	servers := three()
 	s := newSuspect(key{"1"}, span{}, []string{"b", "b", "a"})
-	if s.met(servers) {
+	if s.converged(servers) {
 		t.Error("different rows are equal")
 	}
-	for range proof {
-		s.take(servers, []string{"b", "b", "a"}, true)
+	for range stableReads {
+		s.observe(servers, []string{"b", "b", "a"}, true)
 	}
-	if s.calm != proof {
-		t.Errorf("it was the same %d times", s.calm)
+	if s.stable != stableReads {
+		t.Errorf("it was the same %d times", s.stable)
 	}
-	if s.take(servers, []string{"b", "b", "a"}, false); s.calm != proof {
+	if s.observe(servers, []string{"b", "b", "a"}, false); s.stable != stableReads {
 		t.Error("a server that is behind proves something")
 	}
-	if s.take(servers, []string{"c", "c", "b"}, true); s.calm != 0 || !s.met(servers) {
+	if s.observe(servers, []string{"c", "c", "b"}, true); s.stable != 0 || !s.converged(servers) {
 		t.Error("a late row is not recognised by what the others had before")
 	}
 }
 
 func TestAServerThatWasLeftOutHasNoSay(t *testing.T) {
 	servers := three()
-	servers[2].left = "it does not answer"
-	if has := []string{"a", "a", ""}; !alike(servers, has) || len(sides(servers, has)) != 1 {
+	servers[2].excluded = "it does not answer"
+	if has := []string{"a", "a", ""}; !allEqual(servers, has) || len(sides(servers, has)) != 1 {
 		t.Error("its rows are compared")
 	}
 }
@@ -98,12 +98,12 @@ func TestAServerThatWasLeftOutHasNoSay(t *testing.T) {
 func TestTheOddOneOutIsWhoeverDiffersFromMostMembers(t *testing.T) {
 	r := &run{first: &model.Snapshot{}, servers: three(), result: &Result{}}
 	r.result.Schema = []Difference{{Sides: []Side{{Servers: []string{"db1", "db3"}}, {Servers: []string{"db2"}}}}}
-	if got := r.odd(); !slices.Equal(got, []string{"db2"}) {
+	if got := r.outliers(); !slices.Equal(got, []string{"db2"}) {
 		t.Errorf("%v", got)
 	}
 	r.servers = r.servers[:2]
 	r.result.Schema[0].Sides[0].Servers = []string{"db1"}
-	if got := r.odd(); len(got) > 0 {
+	if got := r.outliers(); len(got) > 0 {
 		t.Errorf("of two, %v is the odd one", got)
 	}
 }
@@ -111,11 +111,11 @@ func TestTheOddOneOutIsWhoeverDiffersFromMostMembers(t *testing.T) {
 func TestPositionsOfASplitBrainsSidesProveNothing(t *testing.T) {
 	r := &run{servers: members(), first: &model.Snapshot{Components: []model.Component{{Nodes: []string{"db1", "db2", "db3"}}}}}
 	was := make([]position, 3)
-	if got := r.lasting(was); got != settled {
+	if got := r.confirmTime(was); got != confirmWithPositions {
 		t.Errorf("in one cluster a difference has to last %v", got)
 	}
 	r.first.Components = []model.Component{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}
-	if got := r.lasting(was); got != unrelated {
+	if got := r.confirmTime(was); got != confirmWithoutPositions {
 		t.Errorf("in two halves it has to last %v", got)
 	}
 }
@@ -129,12 +129,12 @@ func TestOnlyAWholeComparisonProvesAnything(t *testing.T) {
 	}
 	for what, spoil := range map[string]func(*Result){
 		"another server":        func(r *Result) { r.Servers = r.Servers[:1] },
-		"a server left out":     func(r *Result) { r.Servers[1].Left = "it does not answer" },
-		"a table not compared":  func(r *Result) { r.Tables[0].Verdict = Open },
+		"a server left out":     func(r *Result) { r.Servers[1].Excluded = "it does not answer" },
+		"a table not compared":  func(r *Result) { r.Tables[0].Verdict = NotCompared },
 		"a column not compared": func(r *Result) { r.Tables[1].Missing = []string{"column a"} },
 		"a different table":     func(r *Result) { r.Tables[1].Verdict = Different },
 		"a different schema":    func(r *Result) { r.Schema = []Difference{{}} },
-		"some of the tables":    func(r *Result) { r.Some = true },
+		"some of the tables":    func(r *Result) { r.Filtered = true },
 		"hidden tables":         func(r *Result) { r.Hidden = true },
 		"an early end":          func(r *Result) { r.Interrupted = true },
 		"no tables":             func(r *Result) { r.Tables = nil },
@@ -154,13 +154,13 @@ func TestNothingIsReadWhileAServerIsBehind(t *testing.T) {
 		change(s)
 		return &model.Node{Link: model.LinkUp, Sample: s}
 	}
-	if why := unfit(member(func(*model.Sample) {})); why != "" {
+	if why := whyNotComparable(member(func(*model.Sample) {})); why != "" {
 		t.Error(why)
 	}
 	replica := func(l model.Source) *model.Node {
 		return &model.Node{Link: model.LinkUp, Sample: &model.Sample{Slow: model.Slow{Replication: &model.Replication{Sources: []model.Source{l}}}}}
 	}
-	if why := unfit(replica(model.Source{Receives: model.On, Applies: model.On, Behind: model.N(0)})); why != "" {
+	if why := whyNotComparable(replica(model.Source{Receives: model.On, Applies: model.On, Behind: model.N(0)})); why != "" {
 		t.Error(why)
 	}
 	for what, n := range map[string]*model.Node{
@@ -174,7 +174,7 @@ func TestNothingIsReadWhileAServerIsBehind(t *testing.T) {
 		"a late replica":          replica(model.Source{Receives: model.On, Applies: model.On, Behind: model.N(60)}),
 		"a lag that nobody knows": replica(model.Source{Receives: model.On, Applies: model.On}),
 	} {
-		if unfit(n) == "" {
+		if whyNotComparable(n) == "" {
 			t.Errorf("%s is compared", what)
 		}
 	}
@@ -182,38 +182,38 @@ func TestNothingIsReadWhileAServerIsBehind(t *testing.T) {
 
 func TestBusyServersAreReadLess(t *testing.T) {
 	r := &run{servers: three()}
-	p := paceOf(r)
+	p := newThrottle(r)
 	s := &model.Snapshot{Nodes: []*model.Node{{ID: "db2", Sample: &model.Sample{}}}}
 	s.Nodes[0].Rates.Paused = model.R(0.2)
 	for range 10 {
 		p.adapt(s)
 	}
-	if p.share > p.most/5 {
+	if p.share > p.maxShare/5 {
 		t.Errorf("flow control leaves a share of %v", p.share)
 	}
 	p.read(100 * time.Millisecond)
-	if p.took(1000); p.owed < time.Second || p.size >= 1000 {
+	if p.finishRange(1000); p.owed < time.Second || p.size >= 1000 {
 		t.Errorf("after a slow range it rests %v, and reads %d rows", p.owed, p.size)
 	}
 	s.Nodes[0].Rates.Paused = model.R(0)
 	for range 30 {
 		p.adapt(s)
 	}
-	if p.share != p.most {
+	if p.share != p.maxShare {
 		t.Errorf("a calm cluster is read for a share of %v", p.share)
 	}
 }
 
-func TestDistanceAndRowsOnTheirWayDoNotMakeRangesSmall(t *testing.T) {
-	p := paceOf(&run{servers: three()})
+func TestLatencyAndRereadsDoNotShrinkRanges(t *testing.T) {
+	p := newThrottle(&run{servers: three()})
 	for range 60 {
-		p.distant(120 * time.Millisecond)
+		p.observeLatency(120 * time.Millisecond)
 	}
 	for range 20 {
 		for range 3 { // it differed twice
 			p.read(120*time.Millisecond + time.Duration(p.size)*5*time.Microsecond)
 		}
-		p.took(p.size)
+		p.finishRange(p.size)
 		p.first = 0 // as when the next one begins
 	}
 	if p.size < 5000 || p.size > 20_000 || p.owed.Seconds()*p.share > 0.16 { // it rests for 150 ms of work, not for the distance
@@ -222,9 +222,9 @@ func TestDistanceAndRowsOnTheirWayDoNotMakeRangesSmall(t *testing.T) {
 }
 
 func TestATableWithoutAKeyIsNotCalledOneRow(t *testing.T) {
-	w := &work{run: &run{}, t: &table{}, result: &Table{}}
+	w := &tableRun{run: &run{}, t: &table{}, result: &Table{}}
 	w.moved([]*suspect{{}, {key: key{"1"}}, {}})
-	w.end(nil)
+	w.finish(nil)
 	if got := strings.Join(w.result.Missing, "; "); got != "rows without a unique key that kept changing; 1 row that kept changing" {
 		t.Error(got)
 	}
@@ -253,7 +253,7 @@ func TestRowsWithoutAValueBelongToTheFirstRange(t *testing.T) {
 func TestLargeTablesThatWereWrittenSinceASplitBrainComeBeforeOthers(t *testing.T) {
 	now := time.Now()
 	of := func(rows int64, ago time.Duration) *table {
-		return &table{rows: rows, defs: []*definition{{written: now.Add(-ago)}}}
+		return &table{rows: rows, defs: []*definition{{updated: now.Add(-ago)}}}
 	}
 	small, before, since := of(10, 99*time.Hour), of(1e6, 2*time.Hour), of(9e6, time.Minute)
 	all := []*table{before, since, small}
@@ -273,7 +273,7 @@ func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
 		t.Error("the majority is taken for the side to keep")
 	}
 	r.first.Partings[0].Sides[0].GivenUp = true
-	if odd := r.odd(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
+	if odd := r.outliers(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
 		t.Errorf("the odd ones out are %v", odd)
 	}
 }
@@ -281,8 +281,8 @@ func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
 func TestAnUnreachableServerIsExcludedWithTheReason(t *testing.T) {
 	failed := &model.Node{Failure: ask.Failure("db1:3306", errors.New("no route"), time.Now())}
 	r := &run{first: &model.Snapshot{Nodes: []*model.Node{failed, {Failure: &model.Failure{}}, {}}}}
-	r.choose()
-	if r.servers[0].left != "no route" || len(present(r.servers)) > 0 {
-		t.Errorf("reason %q, %d servers remain", r.servers[0].left, len(present(r.servers)))
+	r.selectServers()
+	if r.servers[0].excluded != "no route" || len(remaining(r.servers)) > 0 {
+		t.Errorf("reason %q, %d servers remain", r.servers[0].excluded, len(remaining(r.servers)))
 	}
 }

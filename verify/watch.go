@@ -10,11 +10,11 @@ import (
 
 // suspect is an unconfirmed difference: a row, or a span of rows without a unique key.
 type suspect struct {
-	key  key
-	span span
-	seen [][]string // every hash seen, by server
-	last []string
-	calm int // unchanged reads after all servers had caught up
+	key    key
+	span   span
+	seen   [][]string // every hash seen, by server
+	last   []string
+	stable int // unchanged reads after all servers had caught up
 	// since is when it last changed.
 	since time.Time
 }
@@ -28,19 +28,19 @@ func newSuspect(k key, s span, has []string) *suspect {
 }
 
 // stableReads is how many unchanged reads confirm a difference. A write needs one round per replication hop.
-const proof = 4
+const stableReads = 4
 
 // watchTimeout is when to give up on suspects that keep changing.
-const watchLimit = 30 * time.Second
+const watchTimeout = 30 * time.Second
 
 // converged reports whether some hash has been seen on every server, not necessarily at the same time. This clears rows
 // that are written faster than they can be read.
-func (s *suspect) met(servers []*server) bool {
+func (s *suspect) converged(servers []*server) bool {
 	var common []string
 	first := true
 	for i, server := range servers {
 		switch {
-		case server.left != "":
+		case server.excluded != "":
 		case first:
 			common, first = s.seen[i], false
 		default:
@@ -52,10 +52,10 @@ func (s *suspect) met(servers []*server) bool {
 
 // observe records the current hashes. caught means that every server has applied what any of them had in the previous
 // round.
-func (s *suspect) take(servers []*server, now []string, caught bool) {
+func (s *suspect) observe(servers []*server, now []string, caught bool) {
 	moved := false
 	for i, h := range now {
-		if servers[i].left != "" {
+		if servers[i].excluded != "" {
 			continue
 		}
 		moved = moved || h != s.last[i]
@@ -66,9 +66,9 @@ func (s *suspect) take(servers []*server, now []string, caught bool) {
 	s.last = now
 	switch {
 	case moved:
-		s.calm, s.since = 0, time.Now()
+		s.stable, s.since = 0, time.Now()
 	case caught:
-		s.calm++
+		s.stable++
 	}
 }
 
@@ -80,23 +80,23 @@ func (r *run) watch(ctx context.Context, t *table, suspects []*suspect) (differe
 	}
 	was, err := r.positions(ctx)
 	begin, pause := time.Now(), 10*time.Millisecond
-	for err == nil && len(suspects) > 0 && time.Since(begin) < watchLimit && sleep(ctx, pause) {
+	for err == nil && len(suspects) > 0 && time.Since(begin) < watchTimeout && sleep(ctx, pause) {
 		pause = min(2*pause, 500*time.Millisecond)
 		var caught bool
 		if caught, err = r.reached(ctx, was); err != nil {
 			break
 		}
 		var now [][]string
-		if now, err = r.look(ctx, t, suspects); err != nil {
+		if now, err = r.reread(ctx, t, suspects); err != nil {
 			break
 		}
 		for i, s := range suspects {
-			s.take(t.servers, now[i], caught)
+			s.observe(t.servers, now[i], caught)
 		}
-		suspects = slices.DeleteFunc(suspects, func(s *suspect) bool { return s.met(t.servers) })
-		lasting := r.lasting(was)
+		suspects = slices.DeleteFunc(suspects, func(s *suspect) bool { return s.converged(t.servers) })
+		lasting := r.confirmTime(was)
 		suspects = slices.DeleteFunc(suspects, func(s *suspect) bool {
-			is := s.calm >= proof && time.Since(s.since) >= lasting
+			is := s.stable >= stableReads && time.Since(s.since) >= lasting
 			if is {
 				different = append(different, s)
 			}
@@ -113,7 +113,7 @@ func (r *run) watch(ctx context.Context, t *table, suspects []*suspect) (differe
 const batch = 100
 
 // reread returns the current hash of each suspect on each server.
-func (r *run) look(ctx context.Context, t *table, suspects []*suspect) ([][]string, error) {
+func (r *run) reread(ctx context.Context, t *table, suspects []*suspect) ([][]string, error) {
 	out := make([][]string, len(suspects))
 	var rows []int
 	for i, s := range suspects {

@@ -14,9 +14,9 @@ import (
 
 // Bundled returns a transport on which concurrent commands share an ssh login. Use it for one host and one context
 // only. A login costs more than most commands, and an inspection runs about twenty.
-func (w Way) Bundled() Way {
+func (w Transport) Bundled() Transport {
 	if w.Through == nil && w.shells() == 1 && w.bundle == nil {
-		w.bundle = &bundle{limit: bundleLimit}
+		w.bundle = &bundle{limit: bundleTimeout}
 	}
 	return w
 }
@@ -41,24 +41,24 @@ type bundled struct {
 
 const (
 	// bundleDelay is how long a command waits for others; much less than a login takes.
-	gathering = 3 * time.Millisecond
+	bundleDelay = 3 * time.Millisecond
 	// bundleLogins limits concurrent logins. A slow command delays only its own batch.
 	bundleLogins = 2
 	bundleSize   = 12
 	// bundleTimeout is long enough for small reads, and for ssh to give up.
-	bundleLimit = 8 * time.Second
+	bundleTimeout = 8 * time.Second
 )
 
 // run runs a command in a batch. ok is false if it must be run on its own.
-func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *Output, ok bool, err error) {
-	if c.Line != nil || c.Limit != 0 {
+func (b *bundle) run(ctx context.Context, w Transport, name string, c Command) (out *Output, ok bool, err error) {
+	if c.OnLine != nil || c.Timeout != 0 {
 		return nil, false, nil
 	}
 	argv, err := w.Argv(name, c)
 	if err != nil {
 		return nil, true, err
 	}
-	at := w.hostAt() + 1
+	at := w.hostIndex() + 1
 	if strings.HasPrefix(argv[at], "-") {
 		return nil, false, nil // ssh also accepts options after the host
 	}
@@ -73,7 +73,7 @@ func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *O
 		return nil, false, nil
 	}
 	go func() {
-		time.Sleep(gathering)
+		time.Sleep(bundleDelay)
 		b.login(ctx, w, name, argv[:at])
 	}()
 	select {
@@ -85,7 +85,7 @@ func (b *bundle) run(ctx context.Context, w Way, name string, c Command) (out *O
 }
 
 // login runs batches until no command is waiting.
-func (b *bundle) login(ctx context.Context, w Way, name string, prefix []string) {
+func (b *bundle) login(ctx context.Context, w Transport, name string, prefix []string) {
 	for {
 		b.mutex.Lock()
 		if len(b.waiting) == 0 || b.logins == bundleLogins {
@@ -98,7 +98,7 @@ func (b *bundle) login(ctx context.Context, w Way, name string, prefix []string)
 		b.logins++
 		b.mutex.Unlock()
 
-		b.ask(ctx, w, name, prefix, list)
+		b.runScript(ctx, w, name, prefix, list)
 
 		b.mutex.Lock()
 		b.logins--
@@ -107,7 +107,7 @@ func (b *bundle) login(ctx context.Context, w Way, name string, prefix []string)
 }
 
 // runScript runs the commands in sequence in one remote shell, separating their output with an unpredictable marker.
-func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, list []*bundled) {
+func (b *bundle) runScript(ctx context.Context, w Transport, name string, prefix []string, list []*bundled) {
 	if len(list) == 1 {
 		list[0].done <- false
 		return
@@ -122,14 +122,14 @@ func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, l
 	defer cancel()
 	streams, mark := newCaptures(nil), []byte("\n"+word+" ")
 	begin := time.Now()
-	_, err := gently.await(ctx, ready(append(slices.Clip(prefix), "sh", "-c", quote(script.String())), streams))
+	_, err := graceful.await(ctx, newCmd(append(slices.Clip(prefix), "sh", "-c", quote(script.String())), streams))
 	took := time.Since(begin)
 	stdout, stderr, _ := streams.finish()
 	outs, errs := bytes.Split(stdout, mark), bytes.Split(stderr, mark)
 	if code, exit := exitCode(err); len(outs) < 2 && exit && code == exitSSH { // the login failed
 		for _, one := range list {
 			one.out = &Output{Stdout: stdout, Stderr: stderr, Took: took}
-			one.err = (&failure{way: w, host: name, command: one.Command, out: one.out, err: err}).explain()
+			one.err = (&failure{transport: w, host: name, command: one.Command, out: one.out, err: err}).explain()
 			one.done <- true
 		}
 		return
@@ -139,12 +139,12 @@ func (b *bundle) ask(ctx context.Context, w Way, name string, prefix []string, l
 	b.mutex.Unlock()
 	for i, one := range list {
 		// A command without a result, perhaps because another used up the time, gets its own login.
-		one.done <- one.answer(w, name, took, outs, errs, i+1)
+		one.done <- one.takeOutput(w, name, took, outs, errs, i+1)
 	}
 }
 
 // takeOutput extracts the command's share of the output and reports whether it is complete.
-func (c *bundled) answer(w Way, name string, took time.Duration, outs, errs [][]byte, i int) bool {
+func (c *bundled) takeOutput(w Transport, name string, took time.Duration, outs, errs [][]byte, i int) bool {
 	if i+1 >= len(outs) || i+1 >= len(errs) {
 		return false
 	}
@@ -157,16 +157,16 @@ func (c *bundled) answer(w Way, name string, took time.Duration, outs, errs [][]
 	}
 	c.out = &Output{Stdout: out, Stderr: err, Took: took}
 	if code != 0 {
-		c.err = (&failure{way: w, host: name, command: c.Command, out: c.out, err: exited(code)}).explain()
+		c.err = (&failure{transport: w, host: name, command: c.Command, out: c.out, err: exited(code)}).explain()
 	}
 	return true
 }
 
 // hostIndex returns the index of the destination of the prefix's only ssh.
-func (w Way) hostAt() int {
+func (w Transport) hostIndex() int {
 	for i, word := range w.Prefix {
 		if programs[path.Base(word)] == shellProgram {
-			return hostOf(w.Prefix, i)
+			return sshHostIndex(w.Prefix, i)
 		}
 	}
 	return 0

@@ -12,7 +12,7 @@ import (
 
 // loopbackSSH joins its arguments for a local shell, as ssh would, and counts logins. The script more runs at each
 // login.
-func shellWay(t *testing.T, more string, behind ...string) (w Way, logins func() int) {
+func loopbackSSH(t *testing.T, more string, behind ...string) (w Transport, logins func() int) {
 	t.Helper()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "bin", "ssh")
@@ -23,14 +23,14 @@ func shellWay(t *testing.T, more string, behind ...string) (w Way, logins func()
 	if err := os.WriteFile(program, []byte(script), 0o700); err != nil { //nolint:gosec // it is a program
 		t.Fatal(err)
 	}
-	return Way{Prefix: append([]string{program, "{host}"}, behind...)}, func() int {
+	return Transport{Prefix: append([]string{program, "{host}"}, behind...)}, func() int {
 		text, _ := os.ReadFile(filepath.Join(dir, "logins"))
 		return strings.Count(string(text), "login")
 	}
 }
 
 // together runs the commands concurrently.
-func together(t *testing.T, w Way, commands ...[]string) (texts []string) {
+func together(t *testing.T, w Transport, commands ...[]string) (texts []string) {
 	t.Helper()
 	texts = make([]string, len(commands))
 	var all sync.WaitGroup
@@ -50,7 +50,7 @@ func together(t *testing.T, w Way, commands ...[]string) (texts []string) {
 }
 
 // atOnce is like together, but holds the first login until all commands are queued.
-func atOnce(t *testing.T, w Way, commands ...[]string) []string {
+func atOnce(t *testing.T, w Transport, commands ...[]string) []string {
 	t.Helper()
 	b := w.bundle
 	b.logins = bundleLogins // as if others were under way
@@ -68,7 +68,7 @@ func atOnce(t *testing.T, w Way, commands ...[]string) []string {
 	return together(t, w, commands...)
 }
 
-func TestCommandsOfOneLookShareALogin(t *testing.T) {
+func TestBundledCommandsShareALogin(t *testing.T) {
 	questions := [][]string{
 		{"echo", "it's $HOME; `id`"},
 		{"printf", `no end of line`},
@@ -82,7 +82,7 @@ func TestCommandsOfOneLookShareALogin(t *testing.T) {
 		"one that greets":                    "echo welcome; echo motd >&2",
 		"one that runs single commands only": `case "$*" in sh\ -c\ *"m()"*) echo no >&2; exit 1;; esac`,
 	} {
-		w, logins := shellWay(t, before)
+		w, logins := loopbackSSH(t, before)
 		if before != "" && strings.HasPrefix(before, "echo") {
 			questions = questions[:3] // the greeting would change the error texts
 		}
@@ -102,7 +102,7 @@ func TestCommandsOfOneLookShareALogin(t *testing.T) {
 }
 
 func TestACommandIsNotBlamedForTheTimeOfAnother(t *testing.T) {
-	w, _ := shellWay(t, "")
+	w, _ := loopbackSSH(t, "")
 	w = w.Bundled()
 	w.bundle.limit = 50 * time.Millisecond
 	if got := together(t, w, []string{"echo", "1"}, []string{"sleep", "0.15"}, []string{"echo", "2"}); !slices.Equal(got, []string{"1\n|", "|", "2\n|"}) {

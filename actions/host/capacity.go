@@ -18,19 +18,19 @@ type Capacity struct {
 type SSTEncryption struct {
 	Mode    string // ssl-mode in upper case; "": not set
 	Encrypt bool   // the backup tool's option of that name
-	Keyed   bool   // a certificate is configured
+	HasCert bool   // a certificate is configured
 }
 
 // ReadCapacity reads a host. It changes nothing there.
-func ReadCapacity(ctx context.Context, w Way, name string, facts Facts) Capacity {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func ReadCapacity(ctx context.Context, w Transport, name string, facts Facts) Capacity {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return Capacity{Memory: r.memory(), Disk: r.disk(r.dataDir(r.options())), SST: r.sstEncryption()}
 }
 
 func (r *reader) memory() Part[int64] {
 	text, err := r.run("cat", "/proc/meminfo")
 	if err != nil {
-		return because[int64](err)
+		return unknownErr[int64](err)
 	}
 	if words := strings.Fields(text); len(words) > 1 && words[0] == "MemTotal:" {
 		if kb := model.ParseNum(words[1]).V; kb > 0 && kb < 1<<50 {
@@ -47,7 +47,7 @@ func (r *reader) sstEncryption() Part[SSTEncryption] {
 	}
 	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
 	if err != nil {
-		return because[SSTEncryption](err)
+		return unknownErr[SSTEncryption](err)
 	}
 	var e SSTEncryption
 	eachOption(text, func(name, value string) {
@@ -57,7 +57,7 @@ func (r *reader) sstEncryption() Part[SSTEncryption] {
 		case "encrypt":
 			e.Encrypt = value != "0"
 		case "tcert", "ssl_cert", "ssl_server_cert":
-			e.Keyed = e.Keyed || value != ""
+			e.HasCert = e.HasCert || value != ""
 		}
 	})
 	return known(e)

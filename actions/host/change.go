@@ -20,17 +20,17 @@ type Change struct {
 	// files lists the files in dir that it modifies or removes.
 	files []string
 	// creates is the path it creates, if any, which must not exist yet.
-	makes string
-	limit time.Duration
+	creates string
+	limit   time.Duration
 	// copies means the new path must match the data directory.
 	copies bool
 	// followsLinks means it follows symlinks, so it runs as the server's user.
-	follows bool
+	followsLinks bool
 }
 
 const (
-	changeLimit = 30 * time.Second
-	copyLimit   = 12 * time.Hour
+	changeTimeout = 30 * time.Second
+	copyTimeout   = 12 * time.Hour
 )
 
 const grastateFile = "grastate.dat"
@@ -40,49 +40,49 @@ const grastateFile = "grastate.dat"
 func (d *Data) MarkSafe() Change {
 	return Change{
 		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", path.Join(d.Dir, grastateFile)},
-		dir:  d.Dir, files: []string{grastateFile}, limit: changeLimit, follows: true,
+		dir:  d.Dir, files: []string{grastateFile}, limit: changeTimeout, followsLinks: true,
 	}
 }
 
 // MoveStateAside appends stamp to the name of grastate.dat, so that the next start gets an SST.
-func (d *Data) ForgetState(stamp string) Change {
+func (d *Data) MoveStateAside(stamp string) Change {
 	aside := path.Join(d.Dir, grastateFile+".galeratop-"+stamp)
 	return Change{
 		Argv: []string{"mv", "-n", "-T", path.Join(d.Dir, grastateFile), aside},
-		dir:  d.Dir, files: []string{grastateFile}, makes: aside, limit: changeLimit,
+		dir:  d.Dir, files: []string{grastateFile}, creates: aside, limit: changeTimeout,
 	}
 }
 
 // RemoveState stands in for MoveStateAside when grastate.dat is already gone.
-func (d *Data) StayForgotten() Change {
-	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, grastateFile)}, dir: d.Dir, limit: changeLimit}
+func (d *Data) RemoveState() Change {
+	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, grastateFile)}, dir: d.Dir, limit: changeTimeout}
 }
 
 // RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
 // own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
 // either fail to join or pass them on by IST. The change is empty if the gcache path is unsafe.
-func (d *Data) ForgetPast(providerOptions string) Change {
+func (d *Data) RemoveViewAndCache(providerOptions string) Change {
 	name, _ := model.ProviderOption(providerOptions, "gcache.name")
 	dir, _ := model.ProviderOption(providerOptions, "gcache.dir")
 	file := cmp.Or(name, cacheFile)
 	if !path.IsAbs(file) {
 		file = strings.TrimRight(cmp.Or(dir, d.Dir), "/") + "/" + file
 	}
-	if !dirForm.MatchString(file) || oddDir(path.Dir(file)) != "" {
+	if !dirForm.MatchString(file) || unsafeDir(path.Dir(file)) != "" {
 		return Change{}
 	}
-	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), file}, dir: d.Dir, limit: changeLimit}
+	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), file}, dir: d.Dir, limit: changeTimeout}
 }
 
 // RemoveEngineFiles removes the system files of InnoDB and Aria. If a partial copy or a crash damaged them, the server
 // cannot even start to receive an SST.
-func (d *Data) Abandon() Change {
+func (d *Data) RemoveEngineFiles() Change {
 	argv := make([]string, 0, 3+len(engineFiles))
 	argv = append(argv, "rm", "-f", "--")
 	for _, name := range engineFiles {
 		argv = append(argv, path.Join(d.Dir, name))
 	}
-	return Change{Argv: argv, dir: d.Dir, limit: changeLimit}
+	return Change{Argv: argv, dir: d.Dir, limit: changeTimeout}
 }
 
 var engineFiles = []string{"ibdata1", "ib_logfile0", "ib_logfile1", "undo001", "undo002", "undo003", "aria_log_control"}
@@ -93,19 +93,19 @@ const (
 )
 
 // CopyPath returns where Copy puts the data.
-func (d *Data) CopyTo(stamp string) string { return d.Dir + ".galeratop-" + stamp }
+func (d *Data) CopyPath(stamp string) string { return d.Dir + ".galeratop-" + stamp }
 
 // Copy copies the data to a sibling directory, preserving owners and modes.
 func (d *Data) Copy(stamp string) Change {
-	to := d.CopyTo(stamp)
-	return Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, makes: to, limit: copyLimit, copies: true}
+	to := d.CopyPath(stamp)
+	return Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, creates: to, limit: copyTimeout, copies: true}
 }
 
 // Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
 // that the next transfer removes itself, and a saved view that would make the node Primary on its own.
 func (s *State) Clearable() []string {
 	out := clearable(s.Leftovers.Value)
-	if s.Restores() {
+	if s.RestoresPrimary() {
 		out = append(out, viewFile)
 	}
 	return out
@@ -118,7 +118,7 @@ func clearable(names []string) []string {
 
 // Clear removes files that block the next start.
 func (d *Data) Clear(names []string) Change {
-	c := Change{dir: d.Dir, limit: changeLimit, files: clearable(names)}
+	c := Change{dir: d.Dir, limit: changeTimeout, files: clearable(names)}
 	for _, name := range c.files {
 		c.Argv = append(c.Argv, path.Join(d.Dir, name))
 	}
@@ -134,29 +134,29 @@ func (c *Change) Line() string { return Line(c.Argv) }
 // Apply makes the change after rechecking that the server is stopped, no transfer is running, the directory is the
 // planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
 // without Begun, nothing has changed.
-func (c *Change) Apply(ctx context.Context, w Way, name string, facts Facts, line func(string)) error {
-	r := &reader{ctx: ctx, way: w, host: name, facts: facts}
-	if why, err := c.unsafe(r); err != nil {
+func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Facts, line func(string)) error {
+	r := &reader{ctx: ctx, transport: w, host: name, facts: facts}
+	if why, err := c.checkSafe(r); err != nil {
 		return err
 	} else if why != "" {
 		return &Error{Host: name, Kind: BadName, Text: why}
 	}
-	command := Command{Argv: c.Argv, Limit: c.limit, Line: line}
-	if c.follows {
+	command := Command{Argv: c.Argv, Timeout: c.limit, OnLine: line}
+	if c.followsLinks {
 		command.As = facts.account()
 	}
 	if _, err := w.Run(ctx, name, command); err != nil {
 		return err
 	}
 	if c.copies {
-		return c.alike(r)
+		return c.verifyCopy(r)
 	}
 	return nil
 }
 
 // checkSafe returns why the change must not be made, or an error if that cannot be checked.
-func (c *Change) unsafe(r *reader) (why string, err error) {
-	if why := oddDir(c.dir); why != "" {
+func (c *Change) checkSafe(r *reader) (why string, err error) {
+	if why := unsafeDir(c.dir); why != "" {
 		return why, nil
 	}
 	dir := r.dataDir(r.options())
@@ -179,15 +179,15 @@ func (c *Change) unsafe(r *reader) (why string, err error) {
 	case len(server.Value.Scripts) > 0:
 		return "a state transfer script is running, as process " + server.Value.Scripts[0], nil
 	}
-	if why, err := c.wrongFiles(r); why != "" || err != nil {
+	if why, err := c.checkFiles(r); why != "" || err != nil {
 		return why, err
 	}
-	return c.exists(r)
+	return c.checkTarget(r)
 }
 
 // checkFiles returns a reason if a file is missing or must not be changed.
-func (c *Change) wrongFiles(r *reader) (why string, err error) {
-	names, err := r.names(c.dir)
+func (c *Change) checkFiles(r *reader) (why string, err error) {
+	names, err := r.listDir(c.dir)
 	if err != nil {
 		return "", err
 	}
@@ -217,24 +217,24 @@ var (
 )
 
 // checkTarget returns a reason if the path to create already exists.
-func (c *Change) exists(r *reader) (why string, err error) {
-	if c.makes == "" {
+func (c *Change) checkTarget(r *reader) (why string, err error) {
+	if c.creates == "" {
 		return "", nil
 	}
-	names, err := r.names(path.Dir(c.makes))
-	if err == nil && slices.Contains(names, path.Base(c.makes)) {
-		return c.makes + " exists already", nil
+	names, err := r.listDir(path.Dir(c.creates))
+	if err == nil && slices.Contains(names, path.Base(c.creates)) {
+		return c.creates + " exists already", nil
 	}
 	return "", err
 }
 
-func (r *reader) names(dir string) ([]string, error) {
+func (r *reader) listDir(dir string) ([]string, error) {
 	text, err := r.run("ls", "-1A", dir)
 	return strings.Split(text, "\n"), err
 }
 
 // verifyCopy checks the copy's owner, mode and size against the original.
-func (c *Change) alike(r *reader) error {
+func (c *Change) verifyCopy(r *reader) error {
 	bad := func(text string) error {
 		return &Error{Host: r.host, Kind: Failed, Command: c.Line(), Begun: true, Text: text + "; do not rely on the copy"}
 	}
@@ -242,7 +242,7 @@ func (c *Change) alike(r *reader) error {
 	if err != nil {
 		return err
 	}
-	now, err := r.owner(c.makes)
+	now, err := r.owner(c.creates)
 	if err != nil {
 		return err
 	}
@@ -253,7 +253,7 @@ func (c *Change) alike(r *reader) error {
 	if err != nil {
 		return bad("its size cannot be compared: " + err.Error())
 	}
-	got, err := r.size(c.makes)
+	got, err := r.size(c.creates)
 	if err != nil {
 		return bad("its size cannot be compared: " + err.Error())
 	}

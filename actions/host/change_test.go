@@ -57,8 +57,8 @@ func (d *disk) read(name string) string {
 	return string(text)
 }
 
-func (d *disk) way() Way {
-	return Way{Prefix: []string{}, Through: func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
+func (d *disk) way() Transport {
+	return Transport{Prefix: []string{}, Through: func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
 		d.mutex.Lock() // Inspect runs commands concurrently
 		d.ran = append(d.ran, Line(argv))
 		d.mutex.Unlock()
@@ -94,7 +94,7 @@ func (d *disk) facts() Facts {
 
 func (d *disk) look() *State {
 	d.t.Helper()
-	s, err := Look(d.t.Context(), d.way(), "localhost", d.facts())
+	s, err := Inspect(d.t.Context(), d.way(), "localhost", d.facts())
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -105,10 +105,10 @@ func (d *disk) apply(c Change) error {
 	return c.Apply(d.t.Context(), d.way(), "localhost", d.facts(), nil)
 }
 
-func TestTheDataIsLookedAtAsSomethingToCopy(t *testing.T) {
+func TestTheDataDirectoryIsInspectedForCopying(t *testing.T) {
 	d := newDisk(t)
 	s := d.look()
-	if got := s.Data.Value; !s.Data.Known() || got.Dir != d.dir || got.Size < 300_000 || got.Beside.Free <= 0 || len(got.Outside) > 0 || !strings.HasSuffix(got.Owner, " 750") {
+	if got := s.Data.Value; !s.Data.Known() || got.Dir != d.dir || got.Size < 300_000 || got.ParentDisk.Free <= 0 || len(got.Outside) > 0 || !strings.HasSuffix(got.Owner, " 750") {
 		t.Errorf("%+v", s.Data)
 	}
 	if err := os.Symlink("/etc", filepath.Join(d.dir, "elsewhere")); err != nil {
@@ -144,22 +144,22 @@ func TestANodeIsMarkedSafeWithoutChangingAnythingElse(t *testing.T) {
 func TestTheStateIsSetAsideOnce(t *testing.T) {
 	d := newDisk(t)
 	data := d.look().Data.Value
-	if err := d.apply(data.ForgetState("now")); err != nil {
+	if err := d.apply(data.MoveStateAside("now")); err != nil {
 		t.Fatal(err)
 	}
 	if d.read("grastate.dat.galeratop-now") != savedState || d.read("grastate.dat") != "" {
 		t.Error("it was not renamed")
 	}
-	if err := d.apply(data.ForgetState("then")); err == nil || !strings.Contains(err.Error(), "grastate.dat is gone") {
+	if err := d.apply(data.MoveStateAside("then")); err == nil || !strings.Contains(err.Error(), "grastate.dat is gone") {
 		t.Error(err)
 	}
 	d.write("grastate.dat", "another")
-	if err := d.apply(data.ForgetState("now")); err == nil || !strings.Contains(err.Error(), "exists already") || d.read("grastate.dat") != "another" {
+	if err := d.apply(data.MoveStateAside("now")); err == nil || !strings.Contains(err.Error(), "exists already") || d.read("grastate.dat") != "another" {
 		t.Error(err)
 	}
 }
 
-func TestTheCachedWritesGoFromWhereTheProviderKeepsThem(t *testing.T) {
+func TestTheGcacheIsRemovedFromItsConfiguredPath(t *testing.T) {
 	d := Data{Dir: "/var/lib/mysql"}
 	for options, want := range map[string]string{
 		"": "rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache",
@@ -170,7 +170,7 @@ func TestTheCachedWritesGoFromWhereTheProviderKeepsThem(t *testing.T) {
 		"gcache.dir=/etc":                           "",
 		"gcache.name=/ssd/x y/z":                    "",
 	} {
-		c := d.ForgetPast(options)
+		c := d.RemoveViewAndCache(options)
 		if got := c.Line(); got != want {
 			t.Errorf("%s: %s", options, got)
 		}
@@ -184,7 +184,7 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 	if err := d.apply(copied); err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(data.CopyTo("now"), "ibdata1"))
+	text, err := os.ReadFile(filepath.Join(data.CopyPath("now"), "ibdata1"))
 	if err != nil || len(text) != 300_000 {
 		t.Errorf("%d bytes, %v", len(text), err)
 	}
@@ -192,17 +192,17 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 		t.Error(err)
 	}
 	// An incomplete copy is rejected.
-	if err := os.Remove(filepath.Join(data.CopyTo("now"), "ibdata1")); err != nil {
+	if err := os.Remove(filepath.Join(data.CopyPath("now"), "ibdata1")); err != nil {
 		t.Fatal(err)
 	}
-	r := &reader{ctx: t.Context(), way: d.way(), host: "localhost"}
-	if err := copied.alike(r); err == nil || !strings.Contains(err.Error(), "do not rely on") {
+	r := &reader{ctx: t.Context(), transport: d.way(), host: "localhost"}
+	if err := copied.verifyCopy(r); err == nil || !strings.Contains(err.Error(), "do not rely on") {
 		t.Error(err)
 	}
-	if err := os.Chmod(data.CopyTo("now"), 0o700); err != nil { //nolint:gosec // a directory
+	if err := os.Chmod(data.CopyPath("now"), 0o700); err != nil { //nolint:gosec // a directory
 		t.Fatal(err)
 	}
-	if err := copied.alike(r); err == nil || !strings.Contains(err.Error(), "belongs to") {
+	if err := copied.verifyCopy(r); err == nil || !strings.Contains(err.Error(), "belongs to") {
 		t.Error(err)
 	}
 }
@@ -289,18 +289,18 @@ func FuzzChangesStayInTheirDirectory(f *testing.F) {
 		f.Add(dir)
 	}
 	f.Fuzz(func(t *testing.T, dir string) {
-		if oddDir(dir) != "" {
+		if unsafeDir(dir) != "" {
 			return
 		}
 		d := Data{Dir: dir}
-		for _, c := range []Change{d.MarkSafe(), d.ForgetState("s"), d.ForgetPast(""), d.Clear(leftovers)} {
+		for _, c := range []Change{d.MarkSafe(), d.MoveStateAside("s"), d.RemoveViewAndCache(""), d.Clear(leftovers)} {
 			for _, word := range c.Argv[1:] {
 				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") || quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
 					t.Errorf("%q in %q", word, c.Argv)
 				}
 			}
 		}
-		if to := d.CopyTo("s"); filepath.Dir(to) != filepath.Dir(dir) || to == dir {
+		if to := d.CopyPath("s"); filepath.Dir(to) != filepath.Dir(dir) || to == dir {
 			t.Errorf("%q is copied to %q", dir, to)
 		}
 	})

@@ -16,7 +16,7 @@ var execValues = []string{"-u", "--user", "-e", "--env", "--env-file", "-w", "--
 
 // container splits the prefix into a transport to the runtime and the arguments that name the container. target is
 // empty if there is no container.
-func (w Way) container() (runtime Way, target []string) {
+func (w Transport) container() (runtime Transport, target []string) {
 	at := slices.Index(w.Prefix, "exec")
 	runs := func(programs ...string) bool {
 		return slices.ContainsFunc(w.Prefix[:max(at, 0)], func(word string) bool { return slices.Contains(programs, path.Base(word)) })
@@ -39,38 +39,38 @@ func (w Way) container() (runtime Way, target []string) {
 	if target != nil && runs("compose") {
 		target = append([]string{"--no-log-prefix"}, target...)
 	}
-	return Way{Prefix: w.Prefix[:max(at, 0)], Through: w.Through}, target
+	return Transport{Prefix: w.Prefix[:max(at, 0)], Through: w.Through}, target
 }
 
 // InContainer reports whether commands run inside a container.
-func (w Way) Contained() bool {
+func (w Transport) InContainer() bool {
 	_, target := w.container()
 	return len(target) > 0
 }
 
 // containerLog returns the tail of the container's output, or nil if unavailable.
 func (r *reader) containerLog() *History {
-	runtime, target := r.way.container()
+	runtime, target := r.transport.container()
 	if len(target) == 0 || CheckName(r.host) != "" {
 		return nil
 	}
 	for i := range target {
-		target[i] = fill(target[i], r.host, DefaultLimit)
+		target[i] = fill(target[i], r.host, DefaultTimeout)
 	}
 	at := r.host
-	if !runtime.Names() {
+	if !runtime.PerHost() {
 		at = "" // the runtime is on this host
 	}
-	for lines := endLines; lines > 100; lines /= 4 {
+	for lines := tailLines; lines > 100; lines /= 4 {
 		out, err := runtime.Run(r.ctx, at, Command{Argv: append([]string{"logs", "--tail=" + strconv.Itoa(lines)}, target...)})
 		if err != nil {
 			return nil
 		}
-		if out.Cut {
+		if out.Truncated {
 			continue // the newest lines are missing
 		}
 		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the default in common images
-		h.Cut = strings.Count(h.Text, "\n") >= lines
+		h.Truncated = strings.Count(h.Text, "\n") >= lines
 		if zone, err := r.run("date", "+%z"); err == nil {
 			if told, err := historyOf("", zone); err == nil {
 				h.Zone = told.Zone

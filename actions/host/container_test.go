@@ -25,7 +25,7 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 		"docker -H ssh://{host} exec mariadb":          "-H ssh://db1 logs --tail=6000 mariadb",
 		"kubectl -n shop exec -i {host} -c mariadb --": "-n shop logs --tail=6000 db1 -c mariadb",
 	} {
-		way, facts := Way{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
+		way, facts := Transport{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
 		if h, err := ReadHistory(t.Context(), way, "db1", facts); err != nil || h.Text != "WSREP: "+want+"\n" {
 			t.Errorf("%s: %+v, %v", prefix, h, err)
 		}

@@ -16,7 +16,7 @@ type Data struct {
 	// Size is the disk usage in bytes; -1 if du failed or timed out.
 	Size int64 `json:"size"`
 	// ParentDisk is the file system of the parent directory, where a copy goes.
-	Beside Disk `json:"beside"`
+	ParentDisk Disk `json:"beside"`
 	// Outside lists links to data elsewhere, which a copy would miss.
 	Outside []string `json:"outside,omitempty"`
 }
@@ -30,28 +30,28 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	}
 	resolved, err := r.run("readlink", "-f", dir.Value.Path)
 	if err != nil {
-		return because[Data](err)
+		return unknownErr[Data](err)
 	}
 	d := Data{Dir: strings.TrimSpace(resolved), Size: -1}
-	if why := oddDir(d.Dir); why != "" {
+	if why := unsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
 	if d.Owner, err = r.owner(d.Dir); err != nil {
-		return because[Data](err)
+		return unknownErr[Data](err)
 	}
 	text, err := r.run("df", "-Pk", d.Parent())
 	if err != nil {
-		return because[Data](err)
+		return unknownErr[Data](err)
 	}
-	if d.Beside, err = ParseDF(text); err != nil {
-		return because[Data](err)
+	if d.ParentDisk, err = ParseDF(text); err != nil {
+		return unknownErr[Data](err)
 	}
-	if before := r.facts.Counted; before != nil && before.Dir == d.Dir {
+	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
 		d.Size, d.Outside = before.Size, before.Outside
 		return known(d)
 	}
 	if d.Outside, err = r.outside(d.Dir); err != nil {
-		return because[Data](err)
+		return unknownErr[Data](err)
 	}
 	if size, err := r.size(d.Dir); err == nil {
 		d.Size = size
@@ -67,13 +67,13 @@ func (r *reader) owner(at string) (string, error) {
 
 // outside lists symbolic links, and the link files of tablespaces elsewhere.
 func (r *reader) outside(dir string) ([]string, error) {
-	text, err := r.walk("find", dir, "(", "-type", "l", "-o", "-name", "*.isl", ")")
+	text, err := r.runSlow("find", dir, "(", "-type", "l", "-o", "-name", "*.isl", ")")
 	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }), err
 }
 
 // size returns a directory's disk usage in bytes.
 func (r *reader) size(dir string) (int64, error) {
-	text, err := r.walk("du", "-sk", dir)
+	text, err := r.runSlow("du", "-sk", dir)
 	if err != nil {
 		return 0, err
 	}
@@ -83,8 +83,8 @@ func (r *reader) size(dir string) (int64, error) {
 }
 
 // DataSize returns the disk usage of a node's data directory in bytes.
-func DataSize(ctx context.Context, w Way, name string, facts Facts) Part[int64] {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func DataSize(ctx context.Context, w Transport, name string, facts Facts) Part[int64] {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	var options Part[Options]
 	if facts.DataDir == "" {
 		options = r.options()
@@ -106,7 +106,7 @@ var systemDirs = []string{
 }
 
 // unsafeDir returns why nothing may be changed in dir, or "".
-func oddDir(dir string) string {
+func unsafeDir(dir string) string {
 	switch {
 	case !dirForm.MatchString(dir) || path.Clean(dir) != dir:
 		return quote(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"

@@ -10,9 +10,9 @@ import (
 )
 
 // Detect finds the init system and unit of the server. Configured commands remain usable even if it returns an error.
-func Detect(ctx context.Context, w Way, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
-	s := &Service{Flavour: flavour, Own: own}
-	argv := append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,ActiveState", firstUnit}, units[flavour]...)
+func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
+	s := &Service{Flavour: flavour, Custom: own}
+	argv := append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,ActiveState", bootstrapUnit}, units[flavour]...)
 	out, err := w.Run(ctx, name, Command{Argv: argv})
 	if err == nil {
 		s.Init = Systemd
@@ -50,8 +50,8 @@ func (s *Service) readUnits(text string) {
 			is[key] = value
 		}
 		switch unit := strings.TrimSuffix(is["Id"], ".service"); {
-		case is["Id"] == firstUnit:
-			s.First = s.Flavour == model.FlavourPXC && is["ActiveState"] != "inactive" && is["ActiveState"] != "failed"
+		case is["Id"] == bootstrapUnit:
+			s.Bootstrapped = s.Flavour == model.FlavourPXC && is["ActiveState"] != "inactive" && is["ActiveState"] != "failed"
 		case is["LoadState"] == "loaded" && s.Unit == "" && slices.Contains(units[s.Flavour], unit):
 			s.Unit = unit
 		}

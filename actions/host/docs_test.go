@@ -66,7 +66,7 @@ func covers(rule, command string) bool {
 func commandsOfARun(t *testing.T) []string {
 	t.Helper()
 	log := t.TempDir() + "/commands"
-	way := host(t, `shift 2
+	way := fakeHost(t, `shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
 if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1' as $as on db1." >&2; exit 1; fi
@@ -104,7 +104,7 @@ esac`)
 	}
 	ReadCapacity(t.Context(), way, "db1", facts)
 	data := Data{Dir: "/var/lib/mysql"}
-	for _, c := range []Change{data.MarkSafe(), data.ForgetState("20261123T120000Z"), data.StayForgotten(), data.ForgetPast(""), data.Abandon(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
+	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(""), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {
 			t.Errorf("%s: %v", c.Line(), err)
 		}
@@ -114,7 +114,7 @@ esac`)
 	}
 	for _, file := range []string{"/var/log/mysql/error.log", ""} {
 		facts.LogError = file
-		if _, err := Look(t.Context(), way, "db1", facts); err != nil {
+		if _, err := Inspect(t.Context(), way, "db1", facts); err != nil {
 			t.Error(err)
 		}
 		if _, err := ReadHistory(t.Context(), way, "db1", facts); err != nil {

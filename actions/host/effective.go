@@ -45,9 +45,9 @@ var mysqlPrinters = [][]string{{"mysqld", "{defaults}", "{arguments}", noDataDir
 var mysqlCheck = []string{"mysqld", "{defaults}", "{arguments}", "--validate-config"}
 
 // ReadEffective asks the server binary for its options, without starting it or touching the data directory.
-func ReadEffective(ctx context.Context, w Way, name string, facts Facts) Part[Effective] {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
-	var last error = &Error{Host: name, Kind: NoWay, Text: "the server type is not known"}
+func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) Part[Effective] {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	var last error = &Error{Host: name, Kind: NoTransport, Text: "the server type is not known"}
 	for _, words := range printers[facts.Flavour] {
 		argv := withDefaults(words, &facts)
 		if facts.ReadAs != "" {
@@ -59,27 +59,27 @@ func ReadEffective(ctx context.Context, w Way, name string, facts Facts) Part[Ef
 			continue
 		}
 		if err != nil && (out == nil || kindOf(err) != Failed) {
-			return because[Effective](err)
+			return unknownErr[Effective](err)
 		}
 		e := Effective{Source: Line(argv)}
-		e.Values, e.Unclear = settle(parseEffective(string(out.Stdout)), facts.Flavour)
+		e.Values, e.Unclear = resolveOptions(parseEffective(string(out.Stdout)), facts.Flavour)
 		if err != nil {
 			e.Faults = faults(string(out.Stderr))
 		}
 		if e.Faults == nil && facts.Flavour != model.FlavourMariaDB {
 			e.Faults = r.validate()
 		}
-		if out.Cut || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
-			return because[Effective](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "the server printed neither its options nor any error"})
+		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
+			return unknownErr[Effective](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "the server printed neither its options nor any error"})
 		}
 		return known(e)
 	}
-	return because[Effective](last)
+	return unknownErr[Effective](last)
 }
 
 // validate returns the errors from MySQL 8's --validate-config.
 func (r *reader) validate() []string {
-	out, err := r.way.Run(r.ctx, r.host, Command{Argv: withDefaults(mysqlCheck, &r.facts)})
+	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: withDefaults(mysqlCheck, &r.facts)})
 	if kindOf(err) != Failed || out == nil {
 		return nil
 	}
@@ -136,7 +136,7 @@ func faults(text string) []string {
 }
 
 // criticalOptions decide whether a node bootstraps, joins or runs standalone. Each maps to a validator for its value.
-var deciding = map[string]func(string) bool{
+var criticalOptions = map[string]func(string) bool{
 	"wsrep_cluster_address": func(string) bool { return true },
 	"wsrep_provider":        isLibrary,
 	"wsrep_on":              isSwitch,
@@ -151,14 +151,14 @@ func optional(name string, flavour model.Flavour) bool {
 
 // resolveOptions picks one value per option. A critical option is unclear if it is missing, invalid or printed with
 // conflicting values.
-func settle(printed map[string][]string, flavour model.Flavour) (values map[string]string, unclear map[string][]string) {
+func resolveOptions(printed map[string][]string, flavour model.Flavour) (values map[string]string, unclear map[string][]string) {
 	values, unclear = map[string]string{}, map[string][]string{}
 	for name, all := range printed {
-		if _, decides := deciding[name]; !decides {
+		if _, decides := criticalOptions[name]; !decides {
 			values[name] = all[len(all)-1]
 		}
 	}
-	for name, fits := range deciding {
+	for name, fits := range criticalOptions {
 		all := printed[name]
 		if all == nil && optional(name, flavour) {
 			continue

@@ -35,7 +35,7 @@ wsrep-cluster-name                                           not a row of the ta
 `
 
 func TestTheServersTableOfOptionsIsRead(t *testing.T) {
-	got, unclear := settle(parseEffective(printedByHelp), model.FlavourMariaDB)
+	got, unclear := resolveOptions(parseEffective(printedByHelp), model.FlavourMariaDB)
 	want := map[string]string{
 		"port": "13306", "wsrep_cluster_address": "gcomm://a, b", "wsrep_new_cluster": "FALSE", "wsrep_on": "TRUE", "wsrep_provider": "/usr/lib/galera/libgalera_smm.so",
 		"wsrep_provider_options": "gcache.size=16M;pc.recovery=true", "wsrep_sst_donor": "",
@@ -65,7 +65,7 @@ func TestAnOptionThatCannotBeReadWithCertaintyIsUnclear(t *testing.T) {
 		if text == printedByHelp {
 			t.Fatalf("%s: nothing was replaced", name)
 		}
-		values, unclear := settle(parseEffective(text), model.FlavourMariaDB)
+		values, unclear := resolveOptions(parseEffective(text), model.FlavourMariaDB)
 		if _, is := unclear[c.unclear]; is != (c.unclear != "") || c.unclear == "" && len(unclear) > 0 {
 			t.Errorf("%s: unclear are %v", name, unclear)
 		}

@@ -11,16 +11,16 @@ type Kind string
 
 // The kinds of errors.
 const (
-	NoWay   Kind = "no way"   // host_command is not set
-	BadName Kind = "bad name" // a host or an argument that cannot be passed on safely
-	Missing Kind = "missing"  // the program does not exist, locally or remotely
-	Reach   Kind = "reach"    // the host cannot be reached, or refuses the login
-	Denied  Kind = "denied"   // the login worked, but the command was refused
-	Failed  Kind = "failed"   // the command ran and reported failure
-	TimeOut Kind = "timeout"  // it did not end in time
-	Asleep  Kind = "asleep"   // the container exists but is not running
-	Broken  Kind = "broken"   // the server cannot read its data
-	Hinders Kind = "hinders"  // something keeps the server from starting: see Cause
+	NoTransport      Kind = "no way"   // host_command is not set
+	BadName          Kind = "bad name" // a host or an argument that cannot be passed on safely
+	Missing          Kind = "missing"  // the program does not exist, locally or remotely
+	Unreachable      Kind = "reach"    // the host cannot be reached, or refuses the login
+	Denied           Kind = "denied"   // the login worked, but the command was refused
+	Failed           Kind = "failed"   // the command ran and reported failure
+	TimeOut          Kind = "timeout"  // it did not end in time
+	ContainerStopped Kind = "asleep"   // the container exists but is not running
+	Broken           Kind = "broken"   // the server cannot read its data
+	StartBlocked     Kind = "hinders"  // something keeps the server from starting: see Cause
 )
 
 // Error describes a failure on one host in a single line.
@@ -33,13 +33,13 @@ type Error struct {
 	Text    string // the last line that the command printed, or what is wrong
 	Cause   Cause  // for StartBlocked
 	// MayStillRun means the command could not be terminated.
-	Remains bool
+	MayStillRun bool
 	// Begun means the command may have run, partly or fully.
 	Begun bool
 }
 
 // IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
-func OutOfReach(err error) bool { return kindOf(err) == Reach || kindOf(err) == TimeOut }
+func IsUnreachable(err error) bool { return kindOf(err) == Unreachable || kindOf(err) == TimeOut }
 
 func (e *Error) Error() string {
 	where := e.Host
@@ -51,7 +51,7 @@ func (e *Error) Error() string {
 		tail = ": " + e.Text
 	}
 	switch e.Kind {
-	case NoWay:
+	case NoTransport:
 		if e.Text != "" {
 			return e.Text
 		}
@@ -63,18 +63,18 @@ func (e *Error) Error() string {
 			return "nothing was run on " + where + tail
 		}
 		return e.Command + " does not exist on " + where + tail
-	case Reach:
+	case Unreachable:
 		if e.Begun {
 			return "the connection to " + where + " was lost while running " + e.Command + ", which may continue there" + tail
 		}
 		return where + " cannot be reached to run " + e.Command + tail
-	case Asleep:
+	case ContainerStopped:
 		return "the container " + where + " is not running, so it cannot run " + e.Command + tail
 	case Denied:
 		return where + " refuses to run " + e.Command + tail
 	case TimeOut:
 		end := "was killed"
-		if e.Remains {
+		if e.MayStillRun {
 			end = "may still be running there"
 		}
 		return fmt.Sprintf("%s on %s did not finish within %s and %s%s", e.Command, where, e.Limit, end, tail)
@@ -110,8 +110,8 @@ var reachSigns = []sign{
 var containerSigns = []sign{
 	{text: "no such container"},
 	{text: "cannot connect to the docker daemon"},
-	{text: "is not running", kind: Asleep},
-	{text: "cannot exec in a stopped", kind: Asleep},
+	{text: "is not running", kind: ContainerStopped},
+	{text: "cannot exec in a stopped", kind: ContainerStopped},
 	{text: "error from server"},
 	{text: "unable to upgrade connection"},
 	{text: "the connection to the server"},
@@ -135,7 +135,7 @@ var deniedSigns = []sign{
 // missingSigns are what shells and runtimes print about a program that is not there.
 var missingSigns = []sign{{text: "not found"}, {text: "no such file or directory"}}
 
-func find(text string, signs []sign) (sign, bool) {
+func findSign(text string, signs []sign) (sign, bool) {
 	text = strings.ToLower(text)
 	for _, s := range signs {
 		if strings.Contains(text, s.text) {

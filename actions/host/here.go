@@ -10,7 +10,7 @@ import (
 )
 
 // isLocalHost reports whether name is this machine's name or resolves to one of its addresses.
-func here(ctx context.Context, name string) bool {
+func isLocalHost(ctx context.Context, name string) bool {
 	if name == "" || name == "localhost" {
 		return true
 	}
@@ -24,7 +24,7 @@ func here(ctx context.Context, name string) bool {
 			return false
 		}
 	}
-	return slices.ContainsFunc(addresses, Ours)
+	return slices.ContainsFunc(addresses, IsLocalAddress)
 }
 
 func isAddress(name string) bool {
@@ -38,7 +38,7 @@ func firstLabel(name string) string {
 }
 
 // IsLocalAddress reports whether an interface of this host has the address.
-func Ours(address string) bool {
+func IsLocalAddress(address string) bool {
 	ip, err := netip.ParseAddr(address)
 	if err != nil {
 		return false

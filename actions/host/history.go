@@ -13,9 +13,9 @@ import (
 // History holds lines from a node's error logs. ReadHistory keeps those about views, transfers and shutdowns, from the
 // current and a few rotated logs.
 type History struct {
-	Text string
-	Zone *time.Location // for timestamps without a zone
-	Cut  bool           // earlier lines were dropped
+	Text      string
+	Zone      *time.Location // for timestamps without a zone
+	Truncated bool           // earlier lines were dropped
 }
 
 // historyScript filters a log file or a unit's journal on the host, to transfer only relevant lines. Its input is
@@ -33,8 +33,8 @@ const historyLines = `WSREP[]:]+ ={9}|View:|Recovered view from SST|^ +(id|statu
 	`Reversing history|conflicting prims|Inconsistent by consensus|inconsistent with group`
 
 // ReadHistory reads the logs of the node's server.
-func ReadHistory(ctx context.Context, w Way, name string, facts Facts) (*History, error) {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func ReadHistory(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.readLog(r.history)
 }
 
@@ -66,11 +66,11 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 	}
 	if refused := kindOf(err); noShell || refused == BadName || refused == Denied {
 		// Unknown prefixes only get plain arguments, and sudoers may forbid a shell. Fall back to the unfiltered tail.
-		r.dead = nil
+		r.fatal = nil
 		if refused == Denied {
 			shellless.Store(r.host, true) // each refusal is a line in someone's security log
 		}
-		return r.logEnd(kind, source)
+		return r.logTail(kind, source)
 	}
 	if err != nil {
 		return nil, err
@@ -79,12 +79,12 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 }
 
 // ReadLog returns up to the last 900,000 bytes of the server's log, unfiltered.
-func ReadLog(ctx context.Context, w Way, name string, facts Facts) (*History, error) {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
-	return r.readLog(r.logEnd)
+func ReadLog(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	return r.readLog(r.logTail)
 }
 
-func (r *reader) logEnd(kind, source string) (*History, error) {
+func (r *reader) logTail(kind, source string) (*History, error) {
 	zone, err := r.run("date", "+%z")
 	if err != nil {
 		return nil, err
@@ -105,14 +105,14 @@ func historyOf(text, zone string) (*History, error) {
 	if err != nil {
 		return nil, errors.New("the host does not report its time zone")
 	}
-	cut := len(text) >= endBytes || strings.Count(text, "\n") >= endLines
+	cut := len(text) >= tailBytes || strings.Count(text, "\n") >= tailLines
 	return &History{text, at.Location(), cut}, nil
 }
 
 // The size of a log tail: bytes for a file, lines for the journal.
 const (
-	endBytes = 900000
-	endLines = 6000
+	tailBytes = 900000
+	tailLines = 6000
 )
 
 // shellless remembers the hosts that refused to run a shell.
@@ -120,9 +120,9 @@ var shellless sync.Map
 
 func plainTail(kind, source string) []string {
 	if kind == "journal" {
-		return []string{"journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(endLines), "-u", source}
+		return []string{"journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(tailLines), "-u", source}
 	}
-	return []string{"tail", "-c", strconv.Itoa(endBytes), source}
+	return []string{"tail", "-c", strconv.Itoa(tailBytes), source}
 }
 
 // logSource returns the file or the unit's journal that the server logs to.
@@ -137,7 +137,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 		r.facts.DataDir = dir.Value.Path
 	}
 	if file == "" || file == "stderr" {
-		if unit := usualUnit(r.facts.Flavour); unit != "" {
+		if unit := defaultUnit(r.facts.Flavour); unit != "" {
 			return "journal", unit, nil
 		}
 		return "", "", errors.New("the server type is not known")

@@ -83,9 +83,9 @@ func serveLab(t *testing.T, c *cluster.Cluster) *Service {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Service{Flavour: model.FlavourMariaDB, Own: map[Operation][]string{}}
+	s := &Service{Flavour: model.FlavourMariaDB, Custom: map[Operation][]string{}}
 	for op := range operations {
-		s.Own[Operation(op)] = []string{self, labService, socket, op, "{host}"}
+		s.Custom[Operation(op)] = []string{self, labService, socket, op, "{host}"}
 	}
 	return s
 }
@@ -100,10 +100,10 @@ func factsOf(n *cluster.Node) Facts {
 }
 
 // inspectNode retries until the process state is known, since other tests start and stop servers on this host.
-func see(t *testing.T, way Way, n *cluster.Node) *State {
+func inspectNode(t *testing.T, way Transport, n *cluster.Node) *State {
 	t.Helper()
 	for range 30 {
-		s, err := Look(t.Context(), way, ip(n), factsOf(n))
+		s, err := Inspect(t.Context(), way, ip(n), factsOf(n))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +138,7 @@ func TestHostsOfARealCluster(t *testing.T) {
 
 func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
 	n := c.Node(1)
-	s := see(t, local, n)
+	s := inspectNode(t, local, n)
 	if !s.Server.Value.Running || s.Server.Value.PID != strconv.Itoa(n.PID()) {
 		t.Errorf("%+v, want process %d", s.Server, n.PID())
 	}
@@ -147,11 +147,11 @@ func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
 			t.Errorf("%+v takes %s for %s", s.Server, other.Name, n.Name)
 		}
 	}
-	if g := s.Grastate.Value; !s.Grastate.Known() || g == nil || g.Seqno != -1 || !g.History() {
+	if g := s.Grastate.Value; !s.Grastate.Known() || g == nil || g.Seqno != -1 || !g.HasHistory() {
 		t.Errorf("%+v", s.Grastate)
 	}
-	if s.DataDir.Value.Path != n.DataDir || s.Options.Value.Values["wsrep_cluster_address"] != c.GroupAddress() || s.Founds.Value != "" || !s.Founds.Known() {
-		t.Errorf("%+v %+v %+v", s.DataDir, s.Options, s.Founds)
+	if s.DataDir.Value.Path != n.DataDir || s.Options.Value.Values["wsrep_cluster_address"] != c.GroupAddress() || s.Bootstraps.Value != "" || !s.Bootstraps.Known() {
+		t.Errorf("%+v %+v %+v", s.DataDir, s.Options, s.Bootstraps)
 	}
 	said, err := n.Status(t.Context(), "wsrep_provider_version")
 	if want := galera.ParseLibrary(said["wsrep_provider_version"]); err != nil || want == (galera.Library{}) || s.Library.Value != want {
@@ -176,7 +176,7 @@ func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
 	if err != nil || len(done) != 1 || !slices.Equal(said, []string{"stop db3"}) {
 		t.Fatalf("%+v %q %v", done, said, err)
 	}
-	s := see(t, local, n)
+	s := inspectNode(t, local, n)
 	g, err := n.Grastate()
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", loopback)
 	}
 	way.Prefix = append(way.Prefix, "env", "GALERATOP_NODE={host}")
-	s := see(t, way, n)
+	s := inspectNode(t, way, n)
 	g, err := n.Grastate()
 	if err != nil {
 		t.Fatal(err)
@@ -227,7 +227,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 	if _, err := service.Do(t.Context(), local, ip(n), Start, factsOf(n), nil); err != nil {
 		t.Fatal(err)
 	}
-	if s := see(t, local, n); !s.Server.Value.Running {
+	if s := inspectNode(t, local, n); !s.Server.Value.Running {
 		t.Errorf("%+v", s.Server)
 	}
 }
@@ -237,12 +237,12 @@ func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
 	if err := n.Reinstall(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	s := see(t, local, n)
+	s := inspectNode(t, local, n)
 	if s.Server.Value.Running || !s.Grastate.Known() || s.Grastate.Value != nil || !s.Gvwstate.Known() || s.Gvwstate.Value != nil {
 		t.Errorf("%+v %+v", s.Grastate, s.Gvwstate)
 	}
 	p, err := Recover(t.Context(), local, ip(n), factsOf(n), nil)
-	if err != nil || p.History() || p.Exact() {
+	if err != nil || p.HasHistory() || p.Exact() {
 		t.Errorf("%v %v", p, err)
 	}
 	want, err := n.Position(t.Context())
@@ -257,7 +257,7 @@ func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
 		t.Fatal(err)
 	}
 	found := func() bool {
-		s := see(t, local, c.Node(1))
+		s := inspectNode(t, local, c.Node(1))
 		return s.Arbitrators.Known() && slices.ContainsFunc(s.Arbitrators.Value, func(a Arbitrator) bool { return a.Group == c.Name && a.Name == g.Name })
 	}
 	if !found() {
@@ -278,7 +278,7 @@ func hostBootstrap(t *testing.T, c *cluster.Cluster, service *Service) {
 		}
 	}
 	first, second := c.Node(1), c.Node(2)
-	if s := see(t, local, first); !s.Grastate.Value.SafeToBootstrap || !s.Grastate.Value.Exact() {
+	if s := inspectNode(t, local, first); !s.Grastate.Value.SafeToBootstrap || !s.Grastate.Value.Exact() {
 		t.Errorf("%+v", s.Grastate)
 	}
 	// The server's refusal is reported.

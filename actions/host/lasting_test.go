@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/settings"
 )
 
-func TestTheServersOwnReaderReadsBackTheLinesThatMakeSettingsLast(t *testing.T) {
+func TestMyPrintDefaultsReadsBackOptionFileSnippets(t *testing.T) {
 	reader, err := exec.LookPath("my_print_defaults")
 	if err != nil {
 		if os.Getenv("GALERATOP_LAB") != "" {
@@ -34,7 +34,7 @@ func TestTheServersOwnReaderReadsBackTheLinesThatMakeSettingsLast(t *testing.T) 
 	}
 	var file strings.Builder
 	for i, value := range values {
-		fmt.Fprintln(&file, strings.Join(settings.LastingOf(fmt.Sprintf("name_%d", i), value, nil).OptionFile, "\n"))
+		fmt.Fprintln(&file, strings.Join(settings.SnippetsFor(fmt.Sprintf("name_%d", i), value, nil).OptionFile, "\n"))
 	}
 	path := filepath.Join(t.TempDir(), "my.cnf")
 	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {

@@ -21,12 +21,12 @@ func (r *reader) library(options Part[Options]) Part[galera.Library] {
 		return unknown[galera.Library]("the library that the server loads is unknown")
 	}
 	search := []string{"grep", "-aoE", "-e", libraryMark, file}
-	if _, why := r.way.carried(search); why != "" {
+	if _, why := r.transport.escape(search); why != "" {
 		return unknown[galera.Library](why)
 	}
 	text, err := r.run(search...)
 	if err != nil {
-		return because[galera.Library](err)
+		return unknownErr[galera.Library](err)
 	}
 	marks := strings.Fields(text)
 	slices.Sort(marks)

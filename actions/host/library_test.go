@@ -14,14 +14,14 @@ func TestALibraryThatDoesNotTellItsVersionIsUnknown(t *testing.T) {
 		`printf '4.23(r1)\n4.22(r2)\n'`:         "does not contain its version",
 		`echo 'grep: No such file' >&2; exit 2`: "No such file",
 	} {
-		s, err := Look(t.Context(), host(t, strings.Replace(crashedHost, answer, answer+" "+instead+";;\n"+answer, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
+		s, err := Inspect(t.Context(), fakeHost(t, strings.Replace(crashedHost, answer, answer+" "+instead+";;\n"+answer, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if err != nil || !strings.Contains(s.Library.Unknown, says) {
 			t.Errorf("%s: %q %v", instead, s.Library.Unknown, err)
 		}
 	}
 	// A transport that cannot pass the grep pattern remains usable for other commands.
-	r := reader{ctx: t.Context(), way: Way{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
-	if l := r.library(known(Options{})); !strings.Contains(l.Unknown, "is not safe") || r.gone() != nil {
-		t.Errorf("%q %v", l.Unknown, r.gone())
+	r := reader{ctx: t.Context(), transport: Transport{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
+	if l := r.library(known(Options{})); !strings.Contains(l.Unknown, "is not safe") || r.fatalErr() != nil {
+		t.Errorf("%q %v", l.Unknown, r.fatalErr())
 	}
 }

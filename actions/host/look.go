@@ -28,7 +28,7 @@ type Facts struct {
 	ReadAs string
 	// CachedData is an earlier scan to reuse while polling. Rescanning every file would compete with the server for
 	// I/O.
-	Counted *Data
+	CachedData *Data
 	// Environ is this process's environment if it runs inside the unit, as in ExecStartPre; otherwise nil.
 	Environ []string
 }
@@ -58,7 +58,7 @@ type State struct {
 	Library Part[galera.Library] `json:"library"` // the Galera library that the next start loads
 	Unit    Part[Unit]           `json:"unit"`    // what the service manager passes to the server
 	// Bootstraps is why a normal start would bootstrap a new cluster; "" if it would not.
-	Founds Part[string] `json:"founds"`
+	Bootstraps Part[string] `json:"founds"`
 }
 
 // DataDir is the server's data directory.
@@ -77,19 +77,19 @@ type Log struct {
 
 // Inspect reads a node's state from its host, without changing anything or touching the server's locks. Unreadable
 // parts are marked unknown, with the reason. It returns an error only if the host cannot be queried at all.
-func Look(ctx context.Context, w Way, name string, facts Facts) (*State, error) {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
-	return r.look()
+func Inspect(ctx context.Context, w Transport, name string, facts Facts) (*State, error) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	return r.inspect()
 }
 
 // UnknownState returns a state whose parts are all unknown for the given reason.
-func Unread(name string, why error) *State {
-	r := reader{ctx: context.Background(), host: name, dead: why}
-	s, _ := r.look()
+func UnknownState(name string, why error) *State {
+	r := reader{ctx: context.Background(), host: name, fatal: why}
+	s, _ := r.inspect()
 	return s
 }
 
-func (r *reader) look() (*State, error) {
+func (r *reader) inspect() (*State, error) {
 	begin := time.Now()
 	s := &State{Host: r.host, Options: r.options()}
 	s.DataDir = r.dataDir(s.Options)
@@ -100,7 +100,7 @@ func (r *reader) look() (*State, error) {
 		func() { r.files(s) },
 		func() { s.Disk, s.Data = r.disk(s.DataDir), r.data(s.DataDir) },
 		func() { s.Log = r.log(s.Options, s.DataDir) },
-		func() { s.Unit = r.unit(); s.Founds = r.founds(s.Options, s.Unit, s.DataDir) },
+		func() { s.Unit = r.unit(); s.Bootstraps = r.bootstraps(s.Options, s.Unit, s.DataDir) },
 		func() { s.Library = r.library(s.Options) },
 	} {
 		all.Go(part)
@@ -108,31 +108,31 @@ func (r *reader) look() (*State, error) {
 	all.Wait()
 	s.Failed = r.failure(s)
 	s.Took = time.Since(begin)
-	return s, r.gone()
+	return s, r.fatalErr()
 }
 
 // reader runs read-only commands on one host.
 type reader struct {
-	ctx   context.Context //nolint:containedctx // it lives as long as one inspection
-	way   Way
-	host  string
-	facts Facts
+	ctx       context.Context //nolint:containedctx // it lives as long as one inspection
+	transport Transport
+	host      string
+	facts     Facts
 
 	mutex    sync.Mutex
-	dead     error // once set, no more commands are tried
+	fatal    error // once set, no more commands are tried
 	answered bool  // a command has completed
 }
 
-func (r *reader) gone() error {
+func (r *reader) fatalErr() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.dead
+	return r.fatal
 }
 
-func (r *reader) give(up error) {
+func (r *reader) giveUp(up error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.dead = cmp.Or(r.dead, up)
+	r.fatal = cmp.Or(r.fatal, up)
 }
 
 // hangs reports whether every command so far has timed out. A persistent ssh connection hangs with its host, and so
@@ -145,49 +145,49 @@ func (r *reader) hangs(kind Kind) bool {
 }
 
 // run returns a command's stdout. It fails fast once the host is unreachable.
-func (r *reader) run(argv ...string) (string, error) { return r.ask(Command{Argv: argv}) }
+func (r *reader) run(argv ...string) (string, error) { return r.exec(Command{Argv: argv}) }
 
 // runSlow runs a scan of the data directory outside any bundle, so it delays nothing else.
-func (r *reader) walk(argv ...string) (string, error) {
-	return r.ask(Command{Argv: argv, Limit: DefaultLimit})
+func (r *reader) runSlow(argv ...string) (string, error) {
+	return r.exec(Command{Argv: argv, Timeout: DefaultTimeout})
 }
 
 // asServer runs a command as the server's user, who could have planted symlinks in its directories.
 func (r *reader) asServer(argv ...string) (string, error) {
-	return r.ask(Command{Argv: argv, As: r.facts.account()})
+	return r.exec(Command{Argv: argv, As: r.facts.account()})
 }
 
 func (f *Facts) account() string { return cmp.Or(f.User, "mysql") }
 
-func (r *reader) ask(c Command) (string, error) {
-	if err := r.gone(); err != nil {
+func (r *reader) exec(c Command) (string, error) {
+	if err := r.fatalErr(); err != nil {
 		return "", err
 	}
-	out, err := r.way.Run(r.ctx, r.host, c)
+	out, err := r.transport.Run(r.ctx, r.host, c)
 	kind := kindOf(err)
 	hangs := r.hangs(kind)
 	switch {
-	case err == nil && out.Cut:
+	case err == nil && out.Truncated:
 		return "", &Error{Host: r.host, Kind: Failed, Command: Line(c.Argv), Text: "output too long"}
 	case err == nil:
 		return string(out.Stdout), nil
-	case kind == NoWay, kind == Reach, kind == Asleep, kind == "", kind == BadName && !r.way.Names(), kind == BadName && CheckName(r.host) != "",
-		kind == Missing && r.noPrefix(err), hangs:
-		r.give(err)
+	case kind == NoTransport, kind == Unreachable, kind == ContainerStopped, kind == "", kind == BadName && !r.transport.PerHost(), kind == BadName && CheckName(r.host) != "",
+		kind == Missing && r.prefixMissing(err), hangs:
+		r.giveUp(err)
 	}
 	return "", err
 }
 
 // prefixMissing reports whether the missing program is the transport's own.
-func (r *reader) noPrefix(err error) bool {
+func (r *reader) prefixMissing(err error) bool {
 	e, ok := errors.AsType[*Error](err)
-	return ok && len(r.way.Prefix) > 0 && e.Command == r.way.Prefix[0]
+	return ok && len(r.transport.Prefix) > 0 && e.Command == r.transport.Prefix[0]
 }
 
 func (r *reader) options() Part[Options] {
 	text, source, err := r.printOptions()
 	if err != nil {
-		return because[Options](err)
+		return unknownErr[Options](err)
 	}
 	return known(Options{Values: ParseOptions(text), Source: source})
 }
@@ -205,7 +205,7 @@ func (r *reader) printOptions() (text, source string, err error) {
 }
 
 // defaultDataDir is the default in all packages.
-const usualDir = "/var/lib/mysql"
+const defaultDataDir = "/var/lib/mysql"
 
 // dataDir combines the server's and the option files' datadir. If they disagree, it is unknown.
 func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
@@ -218,7 +218,7 @@ func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
 	case written != "":
 		return known(DataDir{written, "option files"})
 	case options.Known():
-		return known(DataDir{usualDir, "no option says otherwise"})
+		return known(DataDir{defaultDataDir, "no option says otherwise"})
 	}
 	return unknown[DataDir]("the server never reported it, and its option files cannot be read: " + options.Unknown)
 }
@@ -229,11 +229,11 @@ func (r *reader) disk(dir Part[DataDir]) Part[Disk] {
 	}
 	text, err := r.run("df", "-Pk", dir.Value.Path)
 	if err != nil {
-		return because[Disk](err)
+		return unknownErr[Disk](err)
 	}
 	d, err := ParseDF(text)
 	if err != nil {
-		return because[Disk](err)
+		return unknownErr[Disk](err)
 	}
 	return known(d)
 }

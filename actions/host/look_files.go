@@ -23,7 +23,7 @@ const transferDir = ".sst"
 func (r *reader) files(s *State) {
 	names, err := []string(nil), error(nil)
 	if s.DataDir.Known() {
-		names, err = r.names(s.DataDir.Value.Path)
+		names, err = r.listDir(s.DataDir.Value.Path)
 	}
 	if why := s.DataDir.Unknown; why != "" || err != nil {
 		if err != nil {
@@ -45,11 +45,11 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 	}
 	text, err := r.asServer("cat", path.Join(dir, name))
 	if err != nil {
-		return because[*T](err)
+		return unknownErr[*T](err)
 	}
 	value, err := parse(text)
 	if err != nil {
-		return because[*T](err)
+		return unknownErr[*T](err)
 	}
 	return known(&value)
 }
@@ -65,7 +65,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
-	source := "journal of " + usualUnit(r.facts.Flavour)
+	source := "journal of " + defaultUnit(r.facts.Flavour)
 	switch {
 	case file != "" && file != "stderr":
 		if !path.IsAbs(file) {
@@ -78,10 +78,10 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 			return unknown[Log]("the name of the error log is not a path")
 		}
 		argv = []string{"tail", "-n", count, source}
-	case usualUnit(r.facts.Flavour) == "":
+	case defaultUnit(r.facts.Flavour) == "":
 		return unknown[Log]("the server type is not known")
 	default:
-		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", usualUnit(r.facts.Flavour)}
+		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", defaultUnit(r.facts.Flavour)}
 	}
 	l := Log{Source: source, journal: argv[0] == "journalctl"}
 	read := r.asServer
@@ -93,7 +93,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	case err != nil && !l.journal && r.absent(source):
 		return known(l) // rotated away, and no server has written since
 	case err != nil:
-		return because[Log](err)
+		return unknownErr[Log](err)
 	}
 	for line := range strings.Lines(text) {
 		l.Lines = append(l.Lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
@@ -103,25 +103,25 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 
 // absent reports whether a file is known not to be there.
 func (r *reader) absent(file string) bool {
-	names, err := r.names(path.Dir(file))
+	names, err := r.listDir(path.Dir(file))
 	return err == nil && !slices.Contains(names, path.Base(file))
 }
 
 // bootstraps looks for anything that makes a normal start bootstrap: option files, unit arguments, and leftovers of an
 // interrupted galera_new_cluster or mysqld_bootstrap. A hit is reported even if other sources are unknown.
-func (r *reader) founds(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
+func (r *reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
 	if options.Known() {
-		if why := options.Value.Founds(); why != "" {
+		if why := options.Value.Bootstraps(); why != "" {
 			return known(why)
 		}
 	}
-	if a := unit.Value.Founds(); a != nil {
+	if a := unit.Value.BootstrapArgument(); a != nil {
 		return known("the server gets " + a.Text + " from " + a.From)
 	}
 	if r.facts.Flavour == model.FlavourPXC {
-		word, err := r.run("systemctl", "is-enabled", firstUnit)
+		word, err := r.run("systemctl", "is-enabled", bootstrapUnit)
 		if err == nil && strings.TrimSpace(word) == "enabled" {
-			return known(firstUnit + " is enabled, and bootstraps a cluster whenever the host starts")
+			return known(bootstrapUnit + " is enabled, and bootstraps a cluster whenever the host starts")
 		}
 	}
 	kept := r.persisted(dir)
@@ -148,20 +148,20 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 	if r.facts.Flavour == model.FlavourMariaDB || !dir.Known() {
 		return known("")
 	}
-	names, err := r.names(dir.Value.Path)
+	names, err := r.listDir(dir.Value.Path)
 	if err != nil {
-		return because[string](err)
+		return unknownErr[string](err)
 	}
 	if !slices.Contains(names, file) {
 		return known("")
 	}
 	text, err := r.asServer("cat", path.Join(dir.Value.Path, file))
 	if err != nil {
-		return because[string](err)
+		return unknownErr[string](err)
 	}
 	for _, found := range persistedForm.FindAllStringSubmatch(text, -1) {
 		a := Argument{Text: "--" + found[1] + "=" + found[2]}
-		if a.founds() {
+		if a.bootstraps() {
 			return known("SET PERSIST has set " + found[1] + " to " + model.Printable(found[2], lineLimit) + " (" + file + ")")
 		}
 	}
@@ -169,10 +169,10 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 }
 
 // SizeOf returns a directory's size in bytes, according to du.
-func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
+func SizeOf(ctx context.Context, w Transport, name, dir string) Part[int64] {
 	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
 	if err != nil {
-		return because[int64](err)
+		return unknownErr[int64](err)
 	}
 	fields := strings.Fields(string(out.Stdout))
 	size := model.Num{}
@@ -186,22 +186,22 @@ func SizeOf(ctx context.Context, w Way, name, dir string) Part[int64] {
 }
 
 // Entries lists a directory on a host.
-func Entries(ctx context.Context, w Way, name, dir string) Part[[]string] {
+func Entries(ctx context.Context, w Transport, name, dir string) Part[[]string] {
 	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
 	if err != nil {
-		return because[[]string](err)
+		return unknownErr[[]string](err)
 	}
 	return known(strings.FieldsFunc(string(out.Stdout), func(r rune) bool { return r == '\n' }))
 }
 
 // Exists reports whether a file exists on a host.
-func Exists(ctx context.Context, w Way, name, path string) Part[bool] {
+func Exists(ctx context.Context, w Transport, name, path string) Part[bool] {
 	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
 		return known(false)
 	}
 	if err != nil {
-		return because[bool](err)
+		return unknownErr[bool](err)
 	}
 	return known(true)
 }

@@ -101,7 +101,7 @@ const scriptPrefix = "wsrep_sst_"
 var shells = []string{"sh", "bash", "dash"}
 
 // A server that is starting or exiting cannot be identified for a moment, so retry.
-const looks = 5
+const processAttempts = 5
 
 // retryPause separates those attempts. Tests shorten it.
 var retryPause = 300 * time.Millisecond
@@ -110,25 +110,25 @@ var retryPause = 300 * time.Millisecond
 // servers that start meanwhile are ignored.
 func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
 	list, err := r.processList()
-	for i := 1; i < looks && kindOf(err) == Failed && r.pause(); i++ {
+	for i := 1; i < processAttempts && kindOf(err) == Failed && r.pause(); i++ {
 		list, err = r.processList()
 	}
 	switch {
-	case kindOf(err) == Asleep:
+	case kindOf(err) == ContainerStopped:
 		return known(Server{}), known([]Arbitrator(nil))
 	case err != nil:
-		return because[Server](err), because[[]Arbitrator](err)
+		return unknownErr[Server](err), unknownErr[[]Arbitrator](err)
 	}
-	s, servers, garbds := r.sort(list, dir)
-	out := r.whose(s, servers, dir)
-	for i := 1; i < looks && !out.Known() && dir.Known() && r.pause(); i++ {
+	s, servers, garbds := r.classify(list, dir)
+	out := r.identifyServer(s, servers, dir)
+	for i := 1; i < processAttempts && !out.Known() && dir.Known() && r.pause(); i++ {
 		if list, err = r.processList(); err != nil {
 			continue
 		}
 		servers = slices.DeleteFunc(servers, func(p process) bool {
 			return !slices.ContainsFunc(list, func(now process) bool { return now.pid == p.pid })
 		})
-		out = r.whose(s, servers, dir)
+		out = r.identifyServer(s, servers, dir)
 	}
 	return out, known(garbds)
 }
@@ -139,11 +139,11 @@ func (r *reader) pause() bool {
 	case <-time.After(retryPause):
 	case <-r.ctx.Done():
 	}
-	return r.ctx.Err() == nil && r.gone() == nil
+	return r.ctx.Err() == nil && r.fatalErr() == nil
 }
 
 // classify picks out servers, transfer scripts and arbitrators.
-func (r *reader) sort(list []process, dir Part[DataDir]) (s Server, servers []process, garbds []Arbitrator) {
+func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers []process, garbds []Arbitrator) {
 	for _, p := range list {
 		switch {
 		case slices.Contains(serverNames, p.name):
@@ -195,7 +195,7 @@ func (r *reader) processList() ([]process, error) {
 
 // identifyServer finds the node's server by its working directory, which becomes the data directory shortly after
 // startup.
-func (r *reader) whose(s Server, servers []process, dir Part[DataDir]) Part[Server] {
+func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) Part[Server] {
 	if len(servers) == 0 {
 		return known(s)
 	}

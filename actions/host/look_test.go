@@ -47,27 +47,27 @@ func TestFilesThatWereCountedAreNotCountedAgain(t *testing.T) {
 "find /srv/data "*|"du -sk /srv/data") echo x >>` + walks + `; case $1 in du) printf '512\t/data\n';; *) echo /data/link;; esac; exit;;
 esac
 ` + strings.ReplaceAll(crashedHost, "/data", "/srv/data")
-	first, err := Look(t.Context(), host(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
+	first, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
 	if err != nil || !first.Data.Known() || first.Data.Value.Size != 512<<10 || !exists(walks) {
 		t.Fatalf("%+v %v", first.Data, err)
 	}
 	if err := os.Remove(walks); err != nil {
 		t.Fatal(err)
 	}
-	again, err := Look(t.Context(), host(t, script), "db1", Facts{Flavour: model.FlavourMariaDB, Counted: &first.Data.Value})
+	again, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB, CachedData: &first.Data.Value})
 	if err != nil || !reflect.DeepEqual(again.Data, first.Data) || exists(walks) {
 		t.Errorf("%+v %v, counted again: %v", again.Data, err, exists(walks))
 	}
 }
 
 func TestAHostTellsTheStateOfItsNode(t *testing.T) {
-	s, err := Look(t.Context(), host(t, crashedHost), "db1", Facts{Flavour: model.FlavourMariaDB})
+	s, err := Inspect(t.Context(), fakeHost(t, crashedHost), "db1", Facts{Flavour: model.FlavourMariaDB})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for what, why := range map[string]string{
 		"options": s.Options.Unknown, "data": s.DataDir.Unknown, "server": s.Server.Unknown, "garbd": s.Arbitrators.Unknown, "grastate": s.Grastate.Unknown,
-		"gvwstate": s.Gvwstate.Unknown, "leftovers": s.Leftovers.Unknown, "disk": s.Disk.Unknown, "log": s.Log.Unknown, "founds": s.Founds.Unknown,
+		"gvwstate": s.Gvwstate.Unknown, "leftovers": s.Leftovers.Unknown, "disk": s.Disk.Unknown, "log": s.Log.Unknown, "founds": s.Bootstraps.Unknown,
 		"library": s.Library.Unknown,
 	} {
 		if why != "" {
@@ -91,11 +91,11 @@ func TestAHostTellsTheStateOfItsNode(t *testing.T) {
 	if !slices.Equal(s.Arbitrators.Value, []Arbitrator{{"40", "shop", "arb"}}) {
 		t.Errorf("%+v", s.Arbitrators)
 	}
-	if g := s.Grastate.Value; g == nil || g.Exact() || !g.History() || g.SafeToBootstrap || s.Gvwstate.Value != nil {
+	if g := s.Grastate.Value; g == nil || g.Exact() || !g.HasHistory() || g.SafeToBootstrap || s.Gvwstate.Value != nil {
 		t.Errorf("%+v %+v", g, s.Gvwstate)
 	}
-	if !slices.Equal(s.Leftovers.Value, []string{"sst_in_progress"}) || s.Disk.Value.Free != 600<<10 || s.Founds.Value != "" {
-		t.Errorf("%+v %+v %+v", s.Leftovers, s.Disk, s.Founds)
+	if !slices.Equal(s.Leftovers.Value, []string{"sst_in_progress"}) || s.Disk.Value.Free != 600<<10 || s.Bootstraps.Value != "" {
+		t.Errorf("%+v %+v %+v", s.Leftovers, s.Disk, s.Bootstraps)
 	}
 	if l := s.Library.Value; l != (galera.Library{Major: 4, Minor: 23}) {
 		t.Errorf("library %s", l)
@@ -120,7 +120,7 @@ func TestWhatCannotBeReadIsUnknownAndTheRestIsNot(t *testing.T) {
 		"the log":        {`"tail -n 80 /var/log/db.err")`, "exit 1", func(s *State) string { return s.Log.Unknown }, "tail -n 80"},
 		"option files":   {`"my_print_defaults --mysqld")`, "echo 'a password is required' >&2; exit 1", func(s *State) string { return s.DataDir.Unknown }, "option files cannot be read"},
 	} {
-		s, err := Look(t.Context(), host(t, strings.Replace(crashedHost, c.answer, c.answer+" "+c.instead+";;\n"+c.answer, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
+		s, err := Inspect(t.Context(), fakeHost(t, strings.Replace(crashedHost, c.answer, c.answer+" "+c.instead+";;\n"+c.answer, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if err != nil || !strings.Contains(c.unknown(s), c.says) {
 			t.Errorf("%s: %q %v", name, c.unknown(s), err)
 		}
@@ -133,15 +133,15 @@ func TestWhatCannotBeReadIsUnknownAndTheRestIsNot(t *testing.T) {
 func TestALogThatWasRotatedAwayHasNoLines(t *testing.T) {
 	for listed, missing := range map[string]bool{"printf 'db.err.1\\n'": true, "printf 'db.err\\n'": false, "exit 2": false} {
 		gone := `"tail -n 80 /var/log/db.err") exit 1;;` + "\n" + `"ls -1A /var/log") ` + listed + ";;\n"
-		s, err := Look(t.Context(), host(t, strings.Replace(crashedHost, `"ls -1A /data")`, gone+`"ls -1A /data")`, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
+		s, err := Inspect(t.Context(), fakeHost(t, strings.Replace(crashedHost, `"ls -1A /data")`, gone+`"ls -1A /data")`, 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if err != nil || s.Log.Known() != missing || len(s.Log.Value.Lines) != 0 {
 			t.Errorf("%s: %+v %v", listed, s.Log, err)
 		}
 	}
 }
 
-func TestTwoDataDirectoriesAreNone(t *testing.T) {
-	s, err := Look(t.Context(), host(t, crashedHost), "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/other"})
+func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
+	s, err := Inspect(t.Context(), fakeHost(t, crashedHost), "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/other"})
 	if err != nil || !strings.Contains(s.DataDir.Unknown, "the server last said /other, its option files say /data") || s.Grastate.Known() {
 		t.Errorf("%+v %v", s.DataDir, err)
 	}
@@ -149,19 +149,19 @@ func TestTwoDataDirectoriesAreNone(t *testing.T) {
 
 func TestAHostOutOfReachIsAskedOnce(t *testing.T) {
 	count := t.TempDir() + "/asked"
-	s, err := Look(t.Context(), imitation(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255"), "db1", Facts{Flavour: model.FlavourMariaDB})
-	if kindOf(err) != Reach || s.Server.Known() || s.Grastate.Known() || s.Founds.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
+	s, err := Inspect(t.Context(), fakeSSH(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255"), "db1", Facts{Flavour: model.FlavourMariaDB})
+	if kindOf(err) != Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
 		t.Errorf("%+v %v", s, err)
 	}
 	if asked, err := os.ReadFile(count); err != nil || string(asked) != "x\n" {
 		t.Errorf("%q %v", asked, err)
 	}
-	if _, err := Look(t.Context(), Way{}, "db1", Facts{Flavour: model.FlavourMariaDB}); kindOf(err) != NoWay {
+	if _, err := Inspect(t.Context(), Transport{}, "db1", Facts{Flavour: model.FlavourMariaDB}); kindOf(err) != NoTransport {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestWhatWouldFoundAClusterAtTheNextStartIsTold(t *testing.T) {
+func TestWhatWouldBootstrapAtTheNextStartIsReported(t *testing.T) {
 	for says, c := range map[string][2]string{
 		"empty gcomm":       {"gcomm://a,b", "gcomm://"},
 		"galera_new":        {`'lock\n'`, `'mariadb-wsrep-new-cluster\n'`},
@@ -170,24 +170,24 @@ func TestWhatWouldFoundAClusterAtTheNextStartIsTold(t *testing.T) {
 		"not start with":    {"gcomm://a,b", "gcomm://,a,b"},
 		"wsrep_new_cluster": {"--loose-wsrep_on=ON", "--wsrep-new-cluster"},
 	} {
-		s, err := Look(t.Context(), host(t, strings.Replace(crashedHost, c[0], c[1], 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
-		if err != nil || !s.Founds.Known() || !strings.Contains(s.Founds.Value, says) {
-			t.Errorf("%s: %+v %v", says, s.Founds, err)
+		s, err := Inspect(t.Context(), fakeHost(t, strings.Replace(crashedHost, c[0], c[1], 1)), "db1", Facts{Flavour: model.FlavourMariaDB})
+		if err != nil || !s.Bootstraps.Known() || !strings.Contains(s.Bootstraps.Value, says) {
+			t.Errorf("%s: %+v %v", says, s.Bootstraps, err)
 		}
 	}
 }
 
-func TestAnEnabledBootstrapUnitIsTold(t *testing.T) {
+func TestAnEnabledBootstrapUnitIsReported(t *testing.T) {
 	for answer, want := range map[string]bool{"echo enabled": true, "echo disabled; exit 1": false, "exit 1": false} {
 		script := strings.Replace(crashedHost, `"my_print_defaults --mysqld")`, `"systemctl is-enabled mysql@bootstrap.service") `+answer+";;\n"+`"my_print_defaults mysqld server")`, 1)
-		s, err := Look(t.Context(), host(t, script), "db1", Facts{Flavour: model.FlavourPXC})
-		if err != nil || !s.Founds.Known() || strings.Contains(s.Founds.Value, "is enabled") != want {
-			t.Errorf("%s: %+v %v", answer, s.Founds, err)
+		s, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourPXC})
+		if err != nil || !s.Bootstraps.Known() || strings.Contains(s.Bootstraps.Value, "is enabled") != want {
+			t.Errorf("%s: %+v %v", answer, s.Bootstraps, err)
 		}
 	}
 }
 
-func TestProcessesAreReadFromWhateverLists(t *testing.T) {
+func TestEveryProcessListFormatIsParsed(t *testing.T) {
 	want := []process{
 		{pid: "1", name: "mariadbd"},
 		{pid: "21", name: "ps"},
@@ -224,7 +224,7 @@ func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 	for state, want := range map[string]bool{"Tl": true, "Sl": false} {
 		script := `case "$*" in "ps "*) echo "1 S init init"; echo "7 ` + state + ` mariadbd mariadbd"; exit 0;; "readlink /proc/7/cwd") echo /; exit 0;; "ls -d "*) exit 1;; esac
 ` + crashedHost
-		s, err := Look(t.Context(), host(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
+		s, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if err != nil || s.Server.Known() != want || s.Server.Value.Frozen != want {
 			t.Errorf("%s: %+v %v", state, s.Server, err)
 		}
@@ -232,7 +232,7 @@ func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 }
 
 // The host of a stopped node has a server process that is just starting or exiting.
-func TestAServerThatCannotBeToldIsLookedAtAgain(t *testing.T) {
+func TestAnUnidentifiedServerIsCheckedAgain(t *testing.T) {
 	shorten(t, &retryPause, 0)
 	for name, c := range map[string]struct {
 		later         string // the host's responses from the second ps on
@@ -249,7 +249,7 @@ func TestAServerThatCannotBeToldIsLookedAtAgain(t *testing.T) {
 if [ "$(grep -c x ` + asked + ` 2>/dev/null || true)" -gt 1 ] 2>/dev/null; then case "$*" in ` + c.later + `*) false;; esac && exit 0; fi
 case "$*" in "ps "*) echo "1 S init init"; echo "7 S mariadbd mariadbd"; exit 0;; "readlink /proc/"*|"ls -d "*) exit 1;; esac
 ` + crashedHost
-		s, err := Look(t.Context(), host(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
+		s, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if err != nil || s.Server.Known() != c.know || s.Server.Value.Running != c.running {
 			t.Errorf("%s: %+v %v", name, s.Server, err)
 		}
@@ -292,7 +292,7 @@ func TestAPositionIsRecoveredByTheFirstProgramThatExists(t *testing.T) {
 		"which server":      {Facts{}, none, -1, "not known"},
 		"it runs":           {Facts{Flavour: model.FlavourMariaDB, DataDir: "/d"}, `"ps "*) echo 1 S init; echo 7 S mysqld;; "readlink /proc/7/cwd") echo /d;; "my_print"*) ;;`, -1, "is running, as process 7"},
 	} {
-		p, err := Recover(t.Context(), host(t, `case "$*" in `+c.script+` *) echo "unexpected $*" >&2; exit 5;; esac`), "db1", c.facts, nil)
+		p, err := Recover(t.Context(), fakeHost(t, `case "$*" in `+c.script+` *) echo "unexpected $*" >&2; exit 5;; esac`), "db1", c.facts, nil)
 		if p.Seqno != c.seqno || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v %v", name, p, err)
 		}
@@ -303,15 +303,15 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, answers := range []int{0, 1} {
 			var asked atomic.Int32
-			way := Way{Prefix: []string{"ssh", "{host}"}, Through: func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
+			way := Transport{Prefix: []string{"ssh", "{host}"}, Through: func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
 				if int(asked.Add(1)) <= answers {
 					return 0, nil
 				}
 				<-ctx.Done()
 				return 0, ctx.Err()
 			}}
-			s, err := Look(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"})
-			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() || !alive && s.Took > DefaultLimit+time.Second {
+			s, err := Inspect(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"})
+			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() || !alive && s.Took > DefaultTimeout+time.Second {
 				t.Errorf("%d answers: asked %d times in %v: %v, %q", answers, asked.Load(), s.Took, err, s.Server.Unknown)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 )
 
 // StepResult is an executed command with its output.
-type Done struct {
+type StepResult struct {
 	Line   string // the command line, including the prefix
 	Output *Output
 }
@@ -15,7 +15,7 @@ type Done struct {
 // Do runs an operation to completion, streaming output to line. Bootstrap fails unless the server is proven stopped,
 // because galera_new_cluster would restart a running one out of its cluster. After an *Error with Begun the service
 // manager may still be working, so the caller must check the result.
-func (s *Service) Do(ctx context.Context, w Way, name string, op Operation, facts Facts, line func(string)) ([]Done, error) {
+func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation, facts Facts, line func(string)) ([]StepResult, error) {
 	steps, err := s.Steps(op)
 	if err != nil {
 		return nil, err
@@ -25,20 +25,20 @@ func (s *Service) Do(ctx context.Context, w Way, name string, op Operation, fact
 			return nil, err
 		}
 	}
-	var done []Done
+	var done []StepResult
 	for _, step := range steps {
 		way, c, err := step.Route(w, name)
 		if err != nil {
 			return done, err
 		}
-		c.Line = line
-		d := Done{Line: Line(c.Argv)}
+		c.OnLine = line
+		d := StepResult{Line: Line(c.Argv)}
 		if argv, err := way.Argv(name, c); err == nil {
 			d.Line = Line(argv)
 		}
 		// A step that names the host runs locally.
 		at := name
-		if step.Here {
+		if step.Local {
 			at = ""
 		}
 		d.Output, err = way.Run(ctx, at, c)
@@ -52,7 +52,7 @@ func (s *Service) Do(ctx context.Context, w Way, name string, op Operation, fact
 
 // Running asks the service manager for the service's state, in its own word, such
 // as active, inactive, failed or activating.
-func (s *Service) Running(ctx context.Context, w Way, name string) (string, error) {
+func (s *Service) Running(ctx context.Context, w Transport, name string) (string, error) {
 	done, err := s.Do(ctx, w, name, Status, Facts{}, nil)
 	var e *Error
 	// is-active answers with its exit code too: 3 for anything but active.
@@ -65,8 +65,8 @@ func (s *Service) Running(ctx context.Context, w Way, name string) (string, erro
 }
 
 // provenStopped returns nil only if no server is running on the node's data.
-func provenStopped(ctx context.Context, w Way, name string, facts Facts) error {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func provenStopped(ctx context.Context, w Transport, name string, facts Facts) error {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	dir := r.dataDir(r.options())
 	server, _ := r.processes(dir)
 	switch {

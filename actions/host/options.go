@@ -106,13 +106,13 @@ func readOption(part string) (name, value string) {
 }
 
 // Bootstraps returns why a normal start with these options would bootstrap a new cluster, or "".
-func (o *Options) Founds() string {
+func (o *Options) Bootstraps() string {
 	address := strings.Trim(o.Values["wsrep_cluster_address"], `"' `)
 	on, known := model.ParseBool(o.Values["wsrep_new_cluster"])
 	switch _, set := o.Values["wsrep_new_cluster"]; {
 	case address == "gcomm://":
 		return "wsrep_cluster_address in the option files is an empty gcomm://"
-	case settings.FoundsAlone(address):
+	case settings.IsBootstrapAddress(address):
 		return "wsrep_cluster_address in the option files is " + address + ", which does not start with a member"
 	case set && (on || !known):
 		return "wsrep_new_cluster is in the option files"
@@ -130,7 +130,7 @@ func cleanPath(p string) string {
 
 // FileOptions holds everything the option files set, except secrets. It applies to the next start and may differ from
 // the running values.
-type Written struct {
+type FileOptions struct {
 	// Values is keyed by name with underscores. As in the server, the last duplicate wins.
 	Values map[string]string `json:"values"`
 	Source string            `json:"source"` // the command that read them
@@ -138,17 +138,17 @@ type Written struct {
 
 // ReadFileOptions reads the option files with the server's own tools, which handle groups, includes and their order.
 // The service unit's arguments are not included.
-func ReadWritten(ctx context.Context, w Way, name string, facts Facts) Part[Written] {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func ReadFileOptions(ctx context.Context, w Transport, name string, facts Facts) Part[FileOptions] {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	text, source, err := r.printOptions()
 	if err != nil {
-		return because[Written](err)
+		return unknownErr[FileOptions](err)
 	}
-	return known(Written{Values: ParseWritten(text), Source: source})
+	return known(FileOptions{Values: ParseFileOptions(text), Source: source})
 }
 
 // ParseFileOptions parses the output of my_print_defaults or mariadbd --print-defaults.
-func ParseWritten(text string) map[string]string {
+func ParseFileOptions(text string) map[string]string {
 	values := map[string]string{}
 	eachOption(text, func(name, value string) {
 		if !secretOption(name) {

@@ -15,7 +15,7 @@ func known[T any](value T) Part[T] { return Part[T]{Value: value} }
 
 func unknown[T any](why string) Part[T] { return Part[T]{Unknown: why} }
 
-func because[T any](err error) Part[T] { return Part[T]{Unknown: err.Error()} }
+func unknownErr[T any](err error) Part[T] { return Part[T]{Unknown: err.Error()} }
 
 // kindOf returns the Kind of an *Error, and "" for other errors.
 func kindOf(err error) Kind {

@@ -10,7 +10,7 @@ import (
 )
 
 // recoverTimeout allows for InnoDB replaying its whole log.
-const recoverLimit = time.Hour
+const recoverTimeout = time.Hour
 
 // recovery is a command that prints the position that InnoDB knows.
 type recovery struct {
@@ -71,24 +71,24 @@ func recoverArgs(facts Facts) [][]string {
 
 // Recover reads a node's position from InnoDB by running the server with --wsrep-recover, streaming output to line. It
 // fails unless the server is proven stopped.
-func Recover(ctx context.Context, w Way, name string, facts Facts, line func(string)) (Position, error) {
+func Recover(ctx context.Context, w Transport, name string, facts Facts, line func(string)) (Position, error) {
 	none := Position{Seqno: -1}
 	if err := provenStopped(ctx, w, name, facts); err != nil {
 		return none, err
 	}
-	var last error = &Error{Host: name, Kind: NoWay, Text: "the server type is not known"}
+	var last error = &Error{Host: name, Kind: NoTransport, Text: "the server type is not known"}
 	for _, argv := range recoverArgs(facts) {
-		out, err := w.Run(ctx, name, Command{Argv: argv, Limit: recoverLimit, Line: line})
+		out, err := w.Run(ctx, name, Command{Argv: argv, Timeout: recoverTimeout, OnLine: line})
 		if kindOf(err) == Missing {
 			last = err
 			continue
 		}
 		if failed, ok := errors.AsType[*Error](err); ok && (failed.Kind == Failed || failed.Kind == Denied) {
 			text := string(out.Stderr) + string(out.Stdout)
-			if why := unreadable(text); why != "" {
+			if why := corruptionError(text); why != "" {
 				failed.Kind, failed.Text = Broken, why
 			} else if f, _ := failureIn(strings.Split(text, "\n")); f.Text != "" {
-				failed.Kind, failed.Text, failed.Cause = Hinders, f.Text, f.Cause
+				failed.Kind, failed.Text, failed.Cause = StartBlocked, f.Text, f.Cause
 			}
 		}
 		if err != nil {
@@ -104,7 +104,7 @@ func Recover(ctx context.Context, w Way, name string, facts Facts, line func(str
 }
 
 // corruptionError returns the line in which the server reports corrupt data, or "".
-func unreadable(text string) string {
+func corruptionError(text string) string {
 	if c, _ := causeOf(text); c != CauseCorrupt {
 		return ""
 	}

@@ -20,7 +20,7 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 		"[ERROR] InnoDB: preallocating 12582912 bytes for file ./ibtmp1 failed with error 28\n":                 false,
 		"[ERROR] mariadbd: Can't create/write to file '/run/mysqld/mysqld.pid' (Errcode: 2 \"No such file\")\n": false,
 	} {
-		way := host(t, `case "$*" in galera_recovery) cat >&2 <<'X'`+"\n"+text+"[ERROR] Aborting\nX\n"+`exit 1;; "ps "*) echo 1 S init;; "my_print"*) exit 1;; esac`)
+		way := fakeHost(t, `case "$*" in galera_recovery) cat >&2 <<'X'`+"\n"+text+"[ERROR] Aborting\nX\n"+`exit 1;; "ps "*) echo 1 S init;; "my_print"*) exit 1;; esac`)
 		_, err := Recover(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB}, nil)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || (e.Kind == Broken) != broken || e.Text == "" {

@@ -17,46 +17,46 @@ import (
 
 // Command is what to run on a host.
 type Command struct {
-	Argv  []string
-	Limit time.Duration // DefaultTimeout if 0
+	Argv    []string
+	Timeout time.Duration // DefaultTimeout if 0
 	// As is the user to run as instead of root if the transport uses sudo. Set it for files in directories where that
 	// user could plant symlinks.
 	As string
 	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
-	Line func(string)
+	OnLine func(string)
 }
 
 // DefaultTimeout applies to read-only commands.
-const DefaultLimit = 15 * time.Second
+const DefaultTimeout = 15 * time.Second
 
 // grace is how long a command has to exit after SIGTERM. Bootstrap scripts need it to remove their marker, which would
 // otherwise make every later start bootstrap a new cluster.
 const grace = 5 * time.Second
 
-func (c *Command) limit() time.Duration {
-	if c.Limit > 0 {
-		return c.Limit
+func (c *Command) timeout() time.Duration {
+	if c.Timeout > 0 {
+		return c.Timeout
 	}
-	return DefaultLimit
+	return DefaultTimeout
 }
 
 // Output is what a command printed.
 type Output struct {
-	Stdout []byte // raw; at most 1 MiB
-	Stderr []byte
-	Cut    bool
-	Took   time.Duration
+	Stdout    []byte // raw; at most 1 MiB
+	Stderr    []byte
+	Truncated bool
+	Took      time.Duration
 }
 
 // Run runs a command on a host and waits for it. The command has no terminal or stdin, so nothing can prompt for a
 // password. On timeout or cancellation the local process gets SIGTERM, then SIGKILL five seconds later; a remote
 // process keeps running unless the prefix uses {limit}. The error is an *Error or the context's.
-func (w Way) Run(ctx context.Context, name string, c Command) (*Output, error) {
+func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, error) {
 	argv, err := w.Argv(name, c)
 	if err != nil {
 		return nil, err
 	}
-	if !w.Names() && !here(ctx, name) {
+	if !w.PerHost() && !isLocalHost(ctx, name) {
 		return nil, &Error{Host: name, Kind: BadName, Text: "host_command has no {host}, so it runs commands on this host, which is a different one"}
 	}
 	if w.bundle != nil {
@@ -64,33 +64,33 @@ func (w Way) Run(ctx context.Context, name string, c Command) (*Output, error) {
 			return out, err
 		}
 	}
-	limit := c.limit()
+	limit := c.timeout()
 	if w.has(limitMark) {
 		limit += 2 * grace // let the remote timeout fire first
 	}
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	streams := newCaptures(c.Line)
+	streams := newCaptures(c.OnLine)
 	begin := time.Now()
 	killed := false
 	if w.Through != nil {
 		err = w.through(bounded, name, c.Argv, streams)
 	} else {
-		killed, err = gently.await(bounded, ready(argv, streams))
+		killed, err = graceful.await(bounded, newCmd(argv, streams))
 	}
 	out := &Output{Took: time.Since(begin)}
-	out.Stdout, out.Stderr, out.Cut = streams.finish()
+	out.Stdout, out.Stderr, out.Truncated = streams.finish()
 	if err == nil {
 		return out, nil
 	}
 	if ctx.Err() != nil {
 		return out, ctx.Err()
 	}
-	f := failure{way: w, host: name, command: c, out: out, err: err, late: bounded.Err() != nil, killed: killed}
+	f := failure{transport: w, host: name, command: c, out: out, err: err, timedOut: bounded.Err() != nil, killed: killed}
 	return out, f.explain()
 }
 
-func ready(argv []string, streams *captures) *exec.Cmd {
+func newCmd(argv []string, streams *captures) *exec.Cmd {
 	cmd := exec.Command(argv[0], argv[1:]...) //nolint:noctx // await ends it, gently first
 	cmd.Env = append(os.Environ(), "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -104,7 +104,7 @@ type exited int
 
 func (e exited) Error() string { return "exit code " + strconv.Itoa(int(e)) }
 
-func (w Way) through(ctx context.Context, name string, argv []string, streams *captures) error {
+func (w Transport) through(ctx context.Context, name string, argv []string, streams *captures) error {
 	code, err := w.Through(ctx, name, slices.Clone(argv), &streams.out, &streams.err)
 	if err == nil && code != 0 {
 		return exited(code)
@@ -122,16 +122,16 @@ func exitCode(err error) (code int, is bool) {
 }
 
 // terminator stops commands that time out.
-type ender struct {
+type terminator struct {
 	kill  func(pid int, signal syscall.Signal) error
 	grace time.Duration // between SIGTERM and SIGKILL
 	reap  time.Duration // between SIGKILL and giving up
 }
 
-var gently = ender{syscall.Kill, grace, grace}
+var graceful = terminator{syscall.Kill, grace, grace}
 
 // await runs a command. It returns even if the command cannot be killed, as under sudo; killed is then false.
-func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
+func (e terminator) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
 	if err := cmd.Start(); err != nil {
 		return true, err
 	}
@@ -139,7 +139,7 @@ func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error
 	go func() { done <- cmd.Wait() }()
 	select {
 	case err := <-done:
-		return true, ended(cmd, err)
+		return true, ignoreWaitDelay(cmd, err)
 	case <-ctx.Done():
 	}
 	group := -cmd.Process.Pid
@@ -163,7 +163,7 @@ func (e ender) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err error
 }
 
 // ignoreWaitDelay accepts a successful command whose child still holds its output, as ssh's ControlPersist master does.
-func ended(cmd *exec.Cmd, err error) error {
+func ignoreWaitDelay(cmd *exec.Cmd, err error) error {
 	if errors.Is(err, exec.ErrWaitDelay) && cmd.ProcessState != nil && cmd.ProcessState.Success() {
 		return nil
 	}
@@ -172,12 +172,12 @@ func ended(cmd *exec.Cmd, err error) error {
 
 // failure holds the details of a failed command.
 type failure struct {
-	way          Way
-	host         string
-	command      Command
-	out          *Output
-	err          error
-	late, killed bool
+	transport        Transport
+	host             string
+	command          Command
+	out              *Output
+	err              error
+	timedOut, killed bool
 }
 
 // Reserved exit codes: ssh uses 255, shells and container runtimes 126 and 127, timeout(1) 124.
@@ -185,24 +185,24 @@ const (
 	exitSSH      = 255
 	exitNotRun   = 126
 	exitNotFound = 127
-	exitLate     = 124
+	exitTimeout  = 124
 	exitKilled   = 137
 )
 
 // explain converts the failure to an *Error.
 func (f *failure) explain() error {
-	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.limit(), Text: lastLine(f.out), Begun: true}
-	if !f.way.Names() {
+	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out), Begun: true}
+	if !f.transport.PerHost() {
 		e.Host = ""
 	}
 	code, exit := exitCode(f.err)
 	switch {
-	case f.late:
-		e.Kind, e.Remains = TimeOut, f.way.Names() || !f.killed
+	case f.timedOut:
+		e.Kind, e.MayStillRun = TimeOut, f.transport.PerHost() || !f.killed
 	case errors.Is(f.err, exec.ErrNotFound) || errors.Is(f.err, os.ErrNotExist):
 		e.Kind, e.Host, e.Text, e.Begun = Missing, "", "", false
-		if !f.way.Local() {
-			e.Command = f.way.Prefix[0]
+		if !f.transport.Local() {
+			e.Command = f.transport.Prefix[0]
 		}
 	case errors.Is(f.err, os.ErrPermission):
 		e.Kind, e.Text, e.Begun = Denied, "permission denied", false
@@ -223,19 +223,19 @@ func (f *failure) classify(e *Error, code int) {
 			e.Text += "; " + s.hint
 		}
 	}
-	reach, lost := find(stderr, reachSigns)
-	container, gone := find(stderr, containerSigns)
-	denied, refused := find(stderr, deniedSigns)
-	_, missing := find(stderr, missingSigns)
+	reach, lost := findSign(stderr, reachSigns)
+	container, gone := findSign(stderr, containerSigns)
+	denied, refused := findSign(stderr, deniedSigns)
+	_, missing := findSign(stderr, missingSigns)
 	switch {
-	case code == exitSSH && f.way.program() == shellProgram:
+	case code == exitSSH && f.transport.program() == shellProgram:
 		// Without a known connection error, the command may have started.
-		e.Kind, e.Begun = Reach, !lost
+		e.Kind, e.Begun = Unreachable, !lost
 		hint(reach)
-	case (code == exitLate || code == exitKilled) && f.way.has(limitMark) && f.out.Took >= f.command.limit():
+	case (code == exitTimeout || code == exitKilled) && f.transport.has(limitMark) && f.out.Took >= f.command.timeout():
 		e.Kind = TimeOut
-	case gone && f.way.program() == directProgram:
-		e.Kind, e.Begun = cmp.Or(container.kind, Reach), false
+	case gone && f.transport.program() == directProgram:
+		e.Kind, e.Begun = cmp.Or(container.kind, Unreachable), false
 	case code == exitNotFound, code == exitNotRun && missing:
 		e.Kind, e.Begun = Missing, false
 	case code == exitNotRun, refused:

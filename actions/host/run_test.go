@@ -22,23 +22,23 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-var local = Way{Prefix: []string{}}
+var local = Transport{Prefix: []string{}}
 
 // fakeSSH returns a transport whose ssh is the given script.
-func imitation(t *testing.T, script string) Way {
+func fakeSSH(t *testing.T, script string) Transport {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ssh")
 	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o700); err != nil { //nolint:gosec // a program has to be executable
 		t.Fatal(err)
 	}
-	return Way{Prefix: []string{path, "{host}"}}
+	return Transport{Prefix: []string{path, "{host}"}}
 }
 
 func TestACommandGivesWhatItPrintedAndItsLinesAsTheyCome(t *testing.T) {
 	var lines []string
 	out, err := local.Run(t.Context(), "localhost", Command{
-		Argv: []string{"printf", `one\ntwo\033[31m\nthree`},
-		Line: func(s string) { lines = append(lines, s) },
+		Argv:   []string{"printf", `one\ntwo\033[31m\nthree`},
+		OnLine: func(s string) { lines = append(lines, s) },
 	})
 	if err != nil || !strings.HasSuffix(string(out.Stdout), "three") {
 		t.Fatalf("%v %v", out, err)
@@ -50,21 +50,21 @@ func TestACommandGivesWhatItPrintedAndItsLinesAsTheyCome(t *testing.T) {
 
 func TestEachFailureIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 	for name, c := range map[string]struct {
-		way  Way
+		way  Transport
 		argv []string
 		kind Kind
 		says []string
 	}{
 		"a failure":           {local, []string{"sh", "-c", "echo it is broken >&2; exit 3"}, Failed, []string{"this host", "exit code 3", "it is broken"}},
 		"a missing program":   {local, []string{"galeratop-no-such-program"}, Missing, []string{"galeratop-no-such-program does not exist on this host"}},
-		"a missing ssh":       {Way{Prefix: []string{"/no/such/ssh", "{host}"}}, []string{"true"}, Missing, []string{"/no/such/ssh does not exist on this host"}},
-		"a host out of reach": {imitation(t, "echo 'ssh: connect to host db9 port 22: Connection refused' >&2; exit 255"), []string{"true"}, Reach, []string{"db9 cannot be reached", "Connection refused"}},
-		"a refused login":     {imitation(t, "echo 'ops@db9: Permission denied (publickey,password).' >&2; exit 255"), []string{"true"}, Reach, []string{"db9", "Permission denied (publickey"}},
-		"a refused sudo":      {imitation(t, "echo 'sudo: a password is required' >&2; exit 1"), []string{"systemctl", "stop", "mariadb"}, Denied, []string{"db9 refuses to run systemctl stop mariadb", "a password is required"}},
-		"nothing there":       {imitation(t, "echo 'sh: 1: galera_recovery: not found' >&2; exit 127"), []string{"galera_recovery"}, Missing, []string{"galera_recovery does not exist on db9"}},
+		"a missing ssh":       {Transport{Prefix: []string{"/no/such/ssh", "{host}"}}, []string{"true"}, Missing, []string{"/no/such/ssh does not exist on this host"}},
+		"a host out of reach": {fakeSSH(t, "echo 'ssh: connect to host db9 port 22: Connection refused' >&2; exit 255"), []string{"true"}, Unreachable, []string{"db9 cannot be reached", "Connection refused"}},
+		"a refused login":     {fakeSSH(t, "echo 'ops@db9: Permission denied (publickey,password).' >&2; exit 255"), []string{"true"}, Unreachable, []string{"db9", "Permission denied (publickey"}},
+		"a refused sudo":      {fakeSSH(t, "echo 'sudo: a password is required' >&2; exit 1"), []string{"systemctl", "stop", "mariadb"}, Denied, []string{"db9 refuses to run systemctl stop mariadb", "a password is required"}},
+		"nothing there":       {fakeSSH(t, "echo 'sh: 1: galera_recovery: not found' >&2; exit 127"), []string{"galera_recovery"}, Missing, []string{"galera_recovery does not exist on db9"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := c.way.Run(t.Context(), map[bool]string{true: "db9"}[c.way.Names()], Command{Argv: c.argv})
+			_, err := c.way.Run(t.Context(), map[bool]string{true: "db9"}[c.way.PerHost()], Command{Argv: c.argv})
 			var e *Error
 			if !errors.As(err, &e) || e.Kind != c.kind {
 				t.Fatalf("%v", err)
@@ -93,9 +93,9 @@ func shorten(t *testing.T, delay *time.Duration, to time.Duration) {
 func timeOut(t *testing.T, script string) (*Output, *Error) {
 	t.Helper()
 	for limit := 50 * time.Millisecond; limit < time.Minute; limit *= 2 {
-		out, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", script}, Limit: limit})
+		out, err := local.Run(t.Context(), "", Command{Argv: []string{"sh", "-c", script}, Timeout: limit})
 		e, ok := errors.AsType[*Error](err)
-		if !ok || e.Kind != TimeOut || e.Limit != limit || e.Remains || !e.Begun {
+		if !ok || e.Kind != TimeOut || e.Limit != limit || e.MayStillRun || !e.Begun {
 			t.Fatalf("%#v", err)
 		}
 		if string(out.Stdout) == "ready\n" {
@@ -156,9 +156,9 @@ func TestAScriptThatIsInterruptedCleansUp(t *testing.T) {
 }
 
 func TestACommandThatIgnoresSIGTERMIsKilled(t *testing.T) {
-	shorten(t, &gently.grace, 100*time.Millisecond)
+	shorten(t, &graceful.grace, 100*time.Millisecond)
 	out, _ := timeOut(t, "trap '' TERM; sleep 86413 & echo ready; wait; sleep 86413")
-	if out.Took < gently.grace {
+	if out.Took < graceful.grace {
 		t.Errorf("killed after %v, within the grace period", out.Took)
 	}
 	if !gone(t, "86413") {
@@ -170,13 +170,13 @@ func TestACommandThatIgnoresSIGTERMIsKilled(t *testing.T) {
 func TestACommandThatCannotBeKilledIsGivenUp(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	unprivileged := ender{func(int, syscall.Signal) error { return syscall.EPERM }, time.Millisecond, time.Millisecond}
+	unprivileged := terminator{func(int, syscall.Signal) error { return syscall.EPERM }, time.Millisecond, time.Millisecond}
 	cmd := exec.Command("sleep", "86415")
 	killed, err := unprivileged.await(ctx, cmd)
 	if killed || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v %v", killed, err)
 	}
-	f := failure{way: local, command: Command{Argv: []string{"sudo", "x"}, Limit: time.Second}, out: &Output{}, err: err, late: true, killed: killed}
+	f := failure{transport: local, command: Command{Argv: []string{"sudo", "x"}, Timeout: time.Second}, out: &Output{}, err: err, timedOut: true, killed: killed}
 	if got := f.explain().Error(); got != "sudo x on this host did not finish within 1s and may still be running there" {
 		t.Error(got)
 	}
@@ -190,7 +190,7 @@ func TestACommandThatCannotBeKilledIsGivenUp(t *testing.T) {
 
 // ssh with ControlPersist leaves a process behind that holds the standard error.
 func TestWhatACommandLeavesBehindDoesNotHoldItUp(t *testing.T) {
-	ssh := imitation(t, "sleep 86414 & echo $! >&2; echo done")
+	ssh := fakeSSH(t, "sleep 86414 & echo $! >&2; echo done")
 	t.Parallel() // only now: writing a script while other tests fork can cause ETXTBSY
 	out, err := ssh.Run(t.Context(), "db1", Command{Argv: []string{"true"}})
 	if err != nil || string(out.Stdout) != "done\n" {
@@ -205,7 +205,7 @@ func TestBothStreamsHaveOneWatcherAtATime(t *testing.T) {
 	inside, lines := 0, 0
 	_, err := local.Run(t.Context(), "", Command{
 		Argv: []string{"sh", "-c", "for i in 1 2 3 4 5 6 7 8 9; do echo a; echo b >&2; done"},
-		Line: func(string) {
+		OnLine: func(string) {
 			inside++
 			if lines++; inside != 1 {
 				t.Error("two at once")
@@ -219,7 +219,7 @@ func TestBothStreamsHaveOneWatcherAtATime(t *testing.T) {
 }
 
 // Without {host} a command that is meant for another node would hit this one.
-func TestAWayThatStaysHereRefusesOtherHosts(t *testing.T) {
+func TestALocalTransportRefusesOtherHosts(t *testing.T) {
 	for _, name := range []string{"192.0.2.1", "db9.invalid", "2001:db8::1"} {
 		_, err := local.Run(t.Context(), name, Command{Argv: []string{"true"}})
 		var e *Error
@@ -238,30 +238,30 @@ func TestAWayThatStaysHereRefusesOtherHosts(t *testing.T) {
 	}
 }
 
-func TestWhetherACommandMayHaveBegunIsTold(t *testing.T) {
-	docker := func(script string) Way {
-		way := imitation(t, script)
+func TestErrorsReportWhetherACommandMayHaveStarted(t *testing.T) {
+	docker := func(script string) Transport {
+		way := fakeSSH(t, script)
 		path := filepath.Join(filepath.Dir(way.Prefix[0]), "docker")
 		if err := os.Rename(way.Prefix[0], path); err != nil {
 			t.Fatal(err)
 		}
-		return Way{Prefix: []string{path, "exec", "{host}"}}
+		return Transport{Prefix: []string{path, "exec", "{host}"}}
 	}
 	for name, c := range map[string]struct {
-		way   Way
+		way   Transport
 		kind  Kind
 		begun bool
 	}{
-		"no such host":           {imitation(t, "echo 'ssh: Could not resolve hostname db9: Name or service not known' >&2; exit 255"), Reach, false},
-		"cut in the middle":      {imitation(t, "echo 'client_loop: send disconnect: Broken pipe' >&2; exit 255"), Reach, true},
-		"closed by the host":     {imitation(t, "echo 'Connection to db9 closed by remote host.' >&2; exit 255"), Reach, true},
-		"refused by sudo":        {imitation(t, "echo 'Sorry, user ops is not allowed to execute /bin/x as root on db9.' >&2; exit 1"), Denied, false},
-		"refused by polkit":      {imitation(t, "echo 'Failed to start mariadb.service: Interactive authentication required.' >&2; exit 4"), Denied, false},
-		"a file it may not read": {imitation(t, "echo 'cat: /x: Permission denied' >&2; exit 1"), Denied, true},
-		"a failed unit":          {imitation(t, "echo 'Job for mariadb.service failed because the control process exited with error code.' >&2; exit 1"), Failed, true},
-		"no container":           {docker("echo 'Error response from daemon: No such container: db9' >&2; exit 1"), Reach, false},
-		"a stopped container":    {docker("echo 'Error response from daemon: container 1f is not running' >&2; exit 1"), Asleep, false},
-		"no daemon":              {docker("echo 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock.' >&2; exit 1"), Reach, false},
+		"no such host":           {fakeSSH(t, "echo 'ssh: Could not resolve hostname db9: Name or service not known' >&2; exit 255"), Unreachable, false},
+		"cut in the middle":      {fakeSSH(t, "echo 'client_loop: send disconnect: Broken pipe' >&2; exit 255"), Unreachable, true},
+		"closed by the host":     {fakeSSH(t, "echo 'Connection to db9 closed by remote host.' >&2; exit 255"), Unreachable, true},
+		"refused by sudo":        {fakeSSH(t, "echo 'Sorry, user ops is not allowed to execute /bin/x as root on db9.' >&2; exit 1"), Denied, false},
+		"refused by polkit":      {fakeSSH(t, "echo 'Failed to start mariadb.service: Interactive authentication required.' >&2; exit 4"), Denied, false},
+		"a file it may not read": {fakeSSH(t, "echo 'cat: /x: Permission denied' >&2; exit 1"), Denied, true},
+		"a failed unit":          {fakeSSH(t, "echo 'Job for mariadb.service failed because the control process exited with error code.' >&2; exit 1"), Failed, true},
+		"no container":           {docker("echo 'Error response from daemon: No such container: db9' >&2; exit 1"), Unreachable, false},
+		"a stopped container":    {docker("echo 'Error response from daemon: container 1f is not running' >&2; exit 1"), ContainerStopped, false},
+		"no daemon":              {docker("echo 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock.' >&2; exit 1"), Unreachable, false},
 		"no program in there":    {docker("echo 'OCI runtime exec failed: exec failed: exec: \"ps\": executable file not found in $PATH: unknown' >&2; exit 127"), Missing, false},
 	} {
 		_, err := c.way.Run(t.Context(), "db9", Command{Argv: []string{"systemctl", "start", "mariadb"}})

@@ -30,8 +30,8 @@ var Operations = []Operation{Status, Start, Stop, Restart, Bootstrap}
 
 // timeouts limits each operation. A start can take as long as a full SST; the service manager has its own timeout,
 // which the server extends while it makes progress. A stop flushes dirty pages.
-var limits = map[Operation]time.Duration{
-	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour, Kill: time.Minute, Status: DefaultLimit,
+var timeouts = map[Operation]time.Duration{
+	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour, Kill: time.Minute, Status: DefaultTimeout,
 }
 
 // Init is a host's init system.
@@ -53,15 +53,15 @@ var units = map[model.Flavour][]string{
 
 // bootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
 // stopping the normal unit does nothing.
-const firstUnit = "mysql@bootstrap.service"
+const bootstrapUnit = "mysql@bootstrap.service"
 
-var founding = map[model.Flavour]map[Init][]string{
+var bootstrapCommands = map[model.Flavour]map[Init][]string{
 	model.FlavourMariaDB: {Systemd: {"galera_new_cluster"}, SysV: {"service", "{unit}", "bootstrap"}},
-	model.FlavourPXC:     {Systemd: {"systemctl", "start", firstUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"}},
+	model.FlavourPXC:     {Systemd: {"systemctl", "start", bootstrapUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"}},
 	model.FlavourMySQL:   {Systemd: {"mysqld_bootstrap"}, SysV: {"service", "{unit}", "start", "--wsrep-new-cluster"}},
 }
 
-var ordinary = map[Init]map[Operation][]string{
+var serviceCommands = map[Init]map[Operation][]string{
 	Systemd: {
 		Start: {"systemctl", "start", "{unit}"}, Stop: {"systemctl", "stop", "{unit}"},
 		Restart: {"systemctl", "restart", "{unit}"}, Status: {"systemctl", "is-active", "{unit}"},
@@ -80,44 +80,44 @@ type Service struct {
 	Init    Init
 	Unit    string // "" for the flavour's default
 	// Bootstrapped means the server runs under PXC's bootstrap unit.
-	First bool
+	Bootstrapped bool
 	// Stopping means a shutdown is in progress.
 	Stopping bool
 	// Custom holds configured commands that replace the defaults. One that contains {host} runs locally, bypassing the
 	// transport.
-	Own map[Operation][]string
+	Custom map[Operation][]string
 }
 
 // Steps returns the commands of an operation, in order.
 func (s *Service) Steps(op Operation) ([]Step, error) {
-	if own := s.Own[op]; len(own) > 0 {
-		return []Step{{Command: Command{Argv: own, Limit: limits[op]}, Here: slices.ContainsFunc(own, hasHost)}}, nil
+	if own := s.Custom[op]; len(own) > 0 {
+		return []Step{{Command: Command{Argv: own, Timeout: timeouts[op]}, Local: slices.ContainsFunc(own, hasHost)}}, nil
 	}
-	if op == Restart && (len(s.Own[Stop]) > 0 || len(s.Own[Start]) > 0) {
+	if op == Restart && (len(s.Custom[Stop]) > 0 || len(s.Custom[Start]) > 0) {
 		return s.stopAndStart()
 	}
-	words, unit := s.usual(op), s.unit()
+	words, unit := s.defaultArgv(op), s.unit()
 	if words == nil || unit == "" {
-		return nil, &Error{Kind: NoWay, Text: fmt.Sprintf("no command to %s the server%s; set %s under the cluster's service in config.toml", op, s.why(), op)}
+		return nil, &Error{Kind: NoTransport, Text: fmt.Sprintf("no command to %s the server%s; set %s under the cluster's service in config.toml", op, s.noDefaultReason(), op)}
 	}
 	return s.fill(op, words, unit), nil
 }
 
 // fill expands an operation's default command into steps.
 func (s *Service) fill(op Operation, words []string, unit string) []Step {
-	if s.First && s.Init == Systemd {
+	if s.Bootstrapped && s.Init == Systemd {
 		switch op {
 		case Restart:
-			return []Step{step(Stop, "systemctl", "stop", firstUnit), step(Start, "systemctl", "start", unit)}
+			return []Step{step(Stop, "systemctl", "stop", bootstrapUnit), step(Start, "systemctl", "start", unit)}
 		case Stop, Kill, Status:
-			unit = firstUnit
+			unit = bootstrapUnit
 		}
 	}
 	argv := make([]string, len(words))
 	for i, word := range words {
 		argv[i] = strings.ReplaceAll(word, "{unit}", unit)
 	}
-	if op == Bootstrap && s.Flavour == model.FlavourMariaDB && s.Init == Systemd && unit != usualUnit(s.Flavour) {
+	if op == Bootstrap && s.Flavour == model.FlavourMariaDB && s.Init == Systemd && unit != defaultUnit(s.Flavour) {
 		argv = append(argv, unit)
 	}
 	steps := []Step{step(op, argv...)}
@@ -130,14 +130,14 @@ func (s *Service) fill(op Operation, words []string, unit string) []Step {
 }
 
 // defaultArgv returns an operation's default command, or nil.
-func (s *Service) usual(op Operation) []string {
+func (s *Service) defaultArgv(op Operation) []string {
 	switch {
 	case op == Bootstrap:
-		return founding[s.Flavour][s.Init]
-	case op == Kill && len(s.Own[Stop]) > 0:
+		return bootstrapCommands[s.Flavour][s.Init]
+	case op == Kill && len(s.Custom[Stop]) > 0:
 		return nil // the default would target a different service
 	}
-	return ordinary[s.Init][op]
+	return serviceCommands[s.Init][op]
 }
 
 // stopAndStart builds a restart from a custom stop or start, since the default restart would target a different
@@ -154,26 +154,26 @@ func (s *Service) stopAndStart() ([]Step, error) {
 // Step is one command of an operation.
 type Step struct {
 	Command
-	Here bool // it contains {host} and runs locally
+	Local bool // it contains {host} and runs locally
 }
 
 func step(op Operation, argv ...string) Step {
-	return Step{Command: Command{Argv: argv, Limit: limits[op]}}
+	return Step{Command: Command{Argv: argv, Timeout: timeouts[op]}}
 }
 
 func hasHost(word string) bool { return strings.Contains(word, hostMark) }
 
-func (s *Service) unit() string { return cmp.Or(s.Unit, usualUnit(s.Flavour)) }
+func (s *Service) unit() string { return cmp.Or(s.Unit, defaultUnit(s.Flavour)) }
 
 // defaultUnit returns the most common unit name, or "" for an unknown flavour.
-func usualUnit(f model.Flavour) string {
+func defaultUnit(f model.Flavour) string {
 	if known := units[f]; known != nil {
 		return known[0]
 	}
 	return ""
 }
 
-func (s *Service) why() string {
+func (s *Service) noDefaultReason() string {
 	switch {
 	case s.Init == NoInit:
 		return " in a container"
@@ -186,17 +186,17 @@ func (s *Service) why() string {
 }
 
 // Route returns the transport and command that run the step for a host.
-func (s *Step) Route(w Way, name string) (Way, Command, error) {
-	if !s.Here {
+func (s *Step) Route(w Transport, name string) (Transport, Command, error) {
+	if !s.Local {
 		return w, s.Command, nil
 	}
 	if why := CheckName(name); why != "" {
-		return Way{}, s.Command, &Error{Host: name, Kind: BadName, Text: why}
+		return Transport{}, s.Command, &Error{Host: name, Kind: BadName, Text: why}
 	}
 	c := s.Command
 	c.Argv = slices.Clone(c.Argv)
 	for i, word := range c.Argv {
-		c.Argv[i] = fill(word, name, c.limit())
+		c.Argv[i] = fill(word, name, c.timeout())
 	}
-	return Way{Prefix: []string{}, Through: w.Through}, c, nil
+	return Transport{Prefix: []string{}, Through: w.Through}, c, nil
 }

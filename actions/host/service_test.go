@@ -15,7 +15,7 @@ func lines(t *testing.T, s *Service, op Operation) string {
 	}
 	var out []string
 	for _, step := range steps {
-		if step.Limit <= 0 {
+		if step.Timeout <= 0 {
 			t.Errorf("%s has no limit", op)
 		}
 		out = append(out, Line(step.Argv))
@@ -34,25 +34,25 @@ func TestCommandsFitTheFlavourAndTheInitSystem(t *testing.T) {
 		{Service{Flavour: maria, Init: Systemd, Unit: "mysql"}, Stop, "systemctl stop mysql"},
 		{Service{Flavour: maria, Init: Systemd}, Bootstrap, "galera_new_cluster"},
 		{Service{Flavour: maria, Init: Systemd, Unit: "mysqld"}, Bootstrap, "galera_new_cluster mysqld"},
-		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}}}, Restart, "halt-it; systemctl start mariadb"},
-		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}, Restart: {"again"}}}, Restart, "again"},
+		{Service{Flavour: maria, Init: Systemd, Custom: map[Operation][]string{Stop: {"halt-it"}}}, Restart, "halt-it; systemctl start mariadb"},
+		{Service{Flavour: maria, Init: Systemd, Custom: map[Operation][]string{Stop: {"halt-it"}, Restart: {"again"}}}, Restart, "again"},
 		{Service{Flavour: maria, Init: Systemd}, Upgrade, "no command to upgrade the server; set upgrade under the cluster's service in config.toml"},
 		{Service{Flavour: maria, Init: SysV}, Restart, "service mariadb restart"},
 		{Service{Flavour: maria, Init: SysV}, Bootstrap, "service mariadb bootstrap"},
 		{Service{Flavour: pxc, Init: Systemd}, Start, "systemctl start mysql"},
 		{Service{Flavour: pxc, Init: Systemd}, Bootstrap, "systemctl start mysql@bootstrap.service"},
-		{Service{Flavour: pxc, Init: Systemd, First: true}, Stop, "systemctl stop mysql@bootstrap.service"},
-		{Service{Flavour: pxc, Init: Systemd, First: true}, Status, "systemctl is-active mysql@bootstrap.service"},
-		{Service{Flavour: pxc, Init: Systemd, First: true}, Restart, "systemctl stop mysql@bootstrap.service; systemctl start mysql"},
+		{Service{Flavour: pxc, Init: Systemd, Bootstrapped: true}, Stop, "systemctl stop mysql@bootstrap.service"},
+		{Service{Flavour: pxc, Init: Systemd, Bootstrapped: true}, Status, "systemctl is-active mysql@bootstrap.service"},
+		{Service{Flavour: pxc, Init: Systemd, Bootstrapped: true}, Restart, "systemctl stop mysql@bootstrap.service; systemctl start mysql"},
 		{Service{Flavour: maria, Init: Systemd}, Kill, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb"},
-		{Service{Flavour: pxc, Init: Systemd, First: true}, Kill, "systemctl stop --no-block mysql@bootstrap.service; systemctl kill --signal=KILL mysql@bootstrap.service"},
-		{Service{Flavour: maria, Init: Systemd, Own: map[Operation][]string{Stop: {"halt-it"}}}, Kill, "no command to kill the server; set kill under the cluster's service in config.toml"},
+		{Service{Flavour: pxc, Init: Systemd, Bootstrapped: true}, Kill, "systemctl stop --no-block mysql@bootstrap.service; systemctl kill --signal=KILL mysql@bootstrap.service"},
+		{Service{Flavour: maria, Init: Systemd, Custom: map[Operation][]string{Stop: {"halt-it"}}}, Kill, "no command to kill the server; set kill under the cluster's service in config.toml"},
 		{Service{Flavour: pxc, Init: SysV}, Bootstrap, "service mysql bootstrap-pxc"},
 		{Service{Flavour: mysql, Init: Systemd, Unit: "mysql"}, Bootstrap, "mysqld_bootstrap"},
 		{Service{Flavour: mysql, Init: Systemd}, Status, "systemctl is-active mysqld"},
 		{Service{Flavour: maria, Init: NoInit}, Start, "no command to start the server in a container; set start under the cluster's service in config.toml"},
 		{Service{Init: Systemd}, Stop, "no command to stop the server (unknown flavour); set stop under the cluster's service in config.toml"},
-		{Service{Flavour: maria, Init: NoInit, Own: map[Operation][]string{Start: {"docker", "start", "{host}"}}}, Start, "docker start '{host}'"},
+		{Service{Flavour: maria, Init: NoInit, Custom: map[Operation][]string{Start: {"docker", "start", "{host}"}}}, Start, "docker start '{host}'"},
 	} {
 		if got := lines(t, &c.service, c.op); got != c.want {
 			t.Errorf("%+v %s: %s, want %s", c.service, c.op, got, c.want)
@@ -61,13 +61,13 @@ func TestCommandsFitTheFlavourAndTheInitSystem(t *testing.T) {
 }
 
 func TestACommandThatNamesTheHostRunsHere(t *testing.T) {
-	s := Service{Own: map[Operation][]string{Start: {"docker", "start", "{host}"}, Stop: {"systemctl", "stop", "mariadb"}}}
+	s := Service{Custom: map[Operation][]string{Start: {"docker", "start", "{host}"}, Stop: {"systemctl", "stop", "mariadb"}}}
 	for op, want := range map[Operation]string{Start: "docker start db1", Stop: "ssh db1 systemctl stop mariadb"} {
 		steps, err := s.Steps(op)
 		if err != nil {
 			t.Fatal(err)
 		}
-		way, c, err := steps[0].Route(Way{Prefix: []string{"ssh", "{host}"}}, "db1")
+		way, c, err := steps[0].Route(Transport{Prefix: []string{"ssh", "{host}"}}, "db1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +75,7 @@ func TestACommandThatNamesTheHostRunsHere(t *testing.T) {
 		if err != nil || Line(argv) != want {
 			t.Errorf("%q %v, want %s", argv, err, want)
 		}
-		if _, _, err := steps[0].Route(Way{Prefix: []string{"ssh", "{host}"}}, "-x"); op == Start && err == nil {
+		if _, _, err := steps[0].Route(Transport{Prefix: []string{"ssh", "{host}"}}, "-x"); op == Start && err == nil {
 			t.Error("an option as a host is let through")
 		}
 	}
@@ -85,52 +85,52 @@ const systemctlShow = `[ "$1 $2" = "systemctl show" ] || exit 1
 printf 'Id=mysql@bootstrap.service\nLoadState=loaded\nActiveState=%s\n\nId=mysqld.service\nLoadState=not-found\nActiveState=inactive\n\nId=mysql.service\nLoadState=loaded\nActiveState=inactive\n'
 `
 
-func host(t *testing.T, script string) Way {
+func fakeHost(t *testing.T, script string) Transport {
 	t.Helper()
 	// Past the host's name, $* is the command as the login shell reads it.
-	return imitation(t, "shift\neval \"set -- $*\"\n"+script)
+	return fakeSSH(t, "shift\neval \"set -- $*\"\n"+script)
 }
 
 func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 	const sysv = `case $1 in systemctl) echo "System has not been booted with systemd as init system (PID 1). Can't operate." >&2; exit 1;; ls) %s;; esac`
 	for name, c := range map[string]struct {
-		way     Way
+		way     Transport
 		flavour model.Flavour
 		init    Init
 		unit    string
 		first   bool
 	}{
-		"systemd":             {host(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourPXC, Systemd, "mysql", false},
-		"the first node":      {host(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourPXC, Systemd, "mysql", true},
-		"a unit of its own":   {host(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourMySQL, Systemd, "mysql", false},
-		"scripts":             {host(t, strings.Replace(sysv, "%s", "echo cron; echo mysql", 1)), model.FlavourMariaDB, SysV, "mysql", false},
-		"a container":         {host(t, strings.Replace(sysv, "%s", "echo cron", 1)), model.FlavourMariaDB, NoInit, "", false},
-		"without init.d":      {host(t, strings.Replace(sysv, "%s", "exit 2", 1)), model.FlavourMariaDB, NoInit, "", false},
-		"without systemctl":   {host(t, `case $1 in systemctl) exit 127;; ls) exit 2;; esac`), model.FlavourMariaDB, NoInit, "", false},
-		"first is only PXC's": {host(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourMySQL, Systemd, "mysql", false},
+		"systemd":             {fakeHost(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourPXC, Systemd, "mysql", false},
+		"the first node":      {fakeHost(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourPXC, Systemd, "mysql", true},
+		"a unit of its own":   {fakeHost(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourMySQL, Systemd, "mysql", false},
+		"scripts":             {fakeHost(t, strings.Replace(sysv, "%s", "echo cron; echo mysql", 1)), model.FlavourMariaDB, SysV, "mysql", false},
+		"a container":         {fakeHost(t, strings.Replace(sysv, "%s", "echo cron", 1)), model.FlavourMariaDB, NoInit, "", false},
+		"without init.d":      {fakeHost(t, strings.Replace(sysv, "%s", "exit 2", 1)), model.FlavourMariaDB, NoInit, "", false},
+		"without systemctl":   {fakeHost(t, `case $1 in systemctl) exit 127;; ls) exit 2;; esac`), model.FlavourMariaDB, NoInit, "", false},
+		"first is only PXC's": {fakeHost(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourMySQL, Systemd, "mysql", false},
 	} {
 		s, err := Detect(t.Context(), c.way, "db1", c.flavour, nil)
-		if err != nil || s.Init != c.init || s.Unit != c.unit || s.First != c.first {
+		if err != nil || s.Init != c.init || s.Unit != c.unit || s.Bootstrapped != c.first {
 			t.Errorf("%s: %+v %v", name, s, err)
 		}
 	}
 	for state, stopping := range map[string]bool{"active": false, "deactivating": true} {
-		s, err := Detect(t.Context(), host(t, "printf 'Id=mariadb.service\nLoadState=loaded\nActiveState="+state+"\n'"), "db1", model.FlavourMariaDB, nil)
+		s, err := Detect(t.Context(), fakeHost(t, "printf 'Id=mariadb.service\nLoadState=loaded\nActiveState="+state+"\n'"), "db1", model.FlavourMariaDB, nil)
 		if err != nil || s.Stopping != stopping {
 			t.Errorf("%s: %+v %v", state, s, err)
 		}
 	}
-	if _, err := Detect(t.Context(), host(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB, nil); kindOf(err) != Reach {
+	if _, err := Detect(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB, nil); kindOf(err) != Unreachable {
 		t.Errorf("%v", err)
 	}
 }
 
 func TestTheStateOfAServiceIsAWord(t *testing.T) {
 	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
-	if word, err := s.Running(t.Context(), host(t, "echo activating; exit 3"), "db1"); word != "activating" || err != nil {
+	if word, err := s.Running(t.Context(), fakeHost(t, "echo activating; exit 3"), "db1"); word != "activating" || err != nil {
 		t.Errorf("%q %v", word, err)
 	}
-	if word, err := s.Running(t.Context(), host(t, "echo 'Connection refused' >&2; exit 255"), "db1"); word != "" || kindOf(err) != Reach {
+	if word, err := s.Running(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1"); word != "" || kindOf(err) != Unreachable {
 		t.Errorf("%q %v", word, err)
 	}
 }
@@ -146,7 +146,7 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "which data it uses cannot be read"},
 		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "which data it uses cannot be read"},
 	} {
-		_, err := s.Do(t.Context(), host(t, c.script), "db1", Bootstrap, facts, nil)
+		_, err := s.Do(t.Context(), fakeHost(t, c.script), "db1", Bootstrap, facts, nil)
 		if err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -154,7 +154,7 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	if exists(mark) {
 		t.Fatal("bootstrapped anyway")
 	}
-	stopped := host(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
+	stopped := fakeHost(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
 	var said []string
 	done, err := s.Do(t.Context(), stopped, "db1", Bootstrap, facts, func(l string) { said = append(said, l) })
 	if err != nil || !exists(mark) || len(done) != 1 || !strings.HasSuffix(done[0].Line, "ssh db1 galera_new_cluster") || strings.Join(said, "") != "founding" {

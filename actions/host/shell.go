@@ -25,7 +25,7 @@ var programs = map[string]program{
 }
 
 // program classifies the prefix by its first program that leaves this host, skipping wrappers such as sudo and env.
-func (w Way) program() program {
+func (w Transport) program() program {
 	if w.shells() > 0 {
 		return shellProgram
 	}
@@ -41,7 +41,7 @@ func (w Way) program() program {
 			return p
 		}
 	}
-	if w.Names() {
+	if w.PerHost() {
 		return unknownProgram // an unknown program receives the host name
 	}
 	return thisHost
@@ -49,25 +49,25 @@ func (w Way) program() program {
 
 // shells counts the shells a command passes through, each of which strips one layer of quotes. An ssh via a jump host
 // has two.
-func (w Way) shells() int {
+func (w Transport) shells() int {
 	n := 0
 	for i := 0; i < len(w.Prefix); i++ {
 		if programs[path.Base(w.Prefix[i])] == shellProgram {
 			n++
-			i = hostOf(w.Prefix, i) // skip options, whose values may look like programs
+			i = sshHostIndex(w.Prefix, i) // skip options, whose values may look like programs
 		}
 	}
 	return n
 }
 
 // sshValueOptions lists the ssh options that take a value.
-const valued = "BbcDEeFIiJLlMmOopQRSWw"
+const sshValueOptions = "BbcDEeFIiJLlMmOopQRSWw"
 
 // sshHostIndex returns the index of the destination of the ssh at prefix[program].
-func hostOf(prefix []string, program int) int {
+func sshHostIndex(prefix []string, program int) int {
 	at := program + 1
 	for ; at < len(prefix) && strings.HasPrefix(prefix[at], "-"); at++ {
-		if i := strings.IndexAny(prefix[at][1:], valued); i >= 0 && i == len(prefix[at])-2 {
+		if i := strings.IndexAny(prefix[at][1:], sshValueOptions); i >= 0 && i == len(prefix[at])-2 {
 			at++
 		}
 	}
@@ -84,7 +84,7 @@ func runnable(word string) bool {
 // an assignment.
 func plainWord(word string) bool {
 	return word != "" && strings.IndexFunc(word, func(r rune) bool {
-		return !letter(r) && !strings.ContainsRune("-_./:@%+,", r) && (r != '=' || word[0] != '-')
+		return !isAlphanumeric(r) && !strings.ContainsRune("-_./:@%+,", r) && (r != '=' || word[0] != '-')
 	}) < 0
 }
 

@@ -114,19 +114,19 @@ func (s *sshd) read(name string) string {
 func (s *sshd) copy(from, to string) { s.write(to, s.read(from)) }
 
 // way returns a transport to the server; more follows the host.
-func (s *sshd) way(key, known string, more ...string) Way {
+func (s *sshd) way(key, known string, more ...string) Transport {
 	me, err := user.Current()
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return Way{Prefix: append([]string{
+	return Transport{Prefix: append([]string{
 		"ssh", "-F", "none", "-o", "BatchMode=yes", "-o", "ConnectTimeout=20", "-o", "IdentitiesOnly=yes", "-p", s.port,
 		"-i", filepath.Join(s.dir, key), "-o", "UserKnownHostsFile=" + filepath.Join(s.dir, known), "-o", "StrictHostKeyChecking=yes",
 		"-o", "GlobalKnownHostsFile=none", "-l", me.Username, "{host}",
 	}, more...)}
 }
 
-func (s *sshd) good(more ...string) Way { return s.way("id", "known_hosts", more...) }
+func (s *sshd) good(more ...string) Transport { return s.way("id", "known_hosts", more...) }
 
 func TestARealSSHServer(t *testing.T) {
 	s := startSSHD(t)
@@ -152,7 +152,7 @@ const loopback = "127.0.0.1"
 
 func sshRuns(t *testing.T, s *sshd) {
 	var lines []string
-	out, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"printf", `one\ntwo\n`}, Line: func(l string) { lines = append(lines, l) }})
+	out, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"printf", `one\ntwo\n`}, OnLine: func(l string) { lines = append(lines, l) }})
 	if err != nil || string(out.Stdout) != "one\ntwo\n" || strings.Join(lines, "|") != "one|two" {
 		t.Errorf("%v %q %v", out, lines, err)
 	}
@@ -172,19 +172,19 @@ func sshRefusals(t *testing.T, s *sshd) {
 	s.write("changed", fmt.Sprintf("[127.0.0.1]:%s %s %s", s.port, changed[0], changed[1]))
 	silent := &sshd{t: t, dir: s.dir, port: freePort(t)}
 	for name, c := range map[string]struct {
-		way  Way
+		way  Transport
 		says []string
 	}{
 		"a key that is refused":    {s.way("stranger", "known_hosts"), []string{"127.0.0.1 cannot be reached to run true", "Permission denied (publickey)", "ssh-add"}},
 		"an unknown host key":      {s.way("id", "nobody_known"), []string{"Host key verification failed", "log in once by hand"}},
 		"a host key that changed":  {s.way("id", "changed"), []string{"Host key verification failed", "find out why"}},
 		"nobody listens":           {silent.good(), []string{"Connection refused"}},
-		"an option that is no one": {Way{Prefix: []string{"ssh", "-o", "NoSuchOption=1", "{host}"}}, []string{"Bad configuration option"}},
+		"an option that is no one": {Transport{Prefix: []string{"ssh", "-o", "NoSuchOption=1", "{host}"}}, []string{"Bad configuration option"}},
 	} {
 		begin := time.Now()
 		_, err := c.way.Run(t.Context(), loopback, Command{Argv: []string{"true"}})
 		var e *Error
-		if !errors.As(err, &e) || e.Kind != Reach || e.Begun || strings.Contains(err.Error(), "\n") {
+		if !errors.As(err, &e) || e.Kind != Unreachable || e.Begun || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: %+v", name, err)
 			continue
 		}
@@ -236,7 +236,7 @@ func sshAwkwardPath(t *testing.T, s *sshd) {
 		if err := os.WriteFile(filepath.Join(dir, "grastate.dat"), []byte(stopped), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		state, err := Look(t.Context(), s.good(), loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
+		state, err := Inspect(t.Context(), s.good(), loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
 		if err != nil || state.Grastate.Value == nil || state.Grastate.Value.Seqno != 1204 || state.Disk.Value.Size <= 0 || !slices.Equal(state.Log.Value.Lines, strings.Split(strings.TrimSpace(stopped), "\n")) {
 			t.Errorf("%q: %+v %v", name, state, err)
 		}
@@ -272,7 +272,7 @@ func gone(t *testing.T, mark string) bool {
 
 func sshLimit(t *testing.T, s *sshd) {
 	const mark = "86411.25"
-	_, err := s.good("timeout", "-k", "2", "{limit}").Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Limit: time.Second})
+	_, err := s.good("timeout", "-k", "2", "{limit}").Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
 	if err == nil || err.Error() != "sleep 86411.25 on 127.0.0.1 did not finish within 1s and was killed" {
 		t.Errorf("%v", err)
 	}
@@ -283,7 +283,7 @@ func sshLimit(t *testing.T, s *sshd) {
 
 func sshNoLimit(t *testing.T, s *sshd) {
 	const mark = "86412.5"
-	_, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Limit: time.Second})
+	_, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
 	if err == nil || err.Error() != "sleep 86412.5 on 127.0.0.1 did not finish within 1s and may still be running there" {
 		t.Errorf("%v", err)
 	}
@@ -298,11 +298,11 @@ func sshNoLimit(t *testing.T, s *sshd) {
 
 func sshBig(t *testing.T, s *sshd) {
 	out, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"head", "-c", "1000000", "/dev/zero"}})
-	if err != nil || len(out.Stdout) != 1000000 || out.Cut {
+	if err != nil || len(out.Stdout) != 1000000 || out.Truncated {
 		t.Errorf("%d %v", len(out.Stdout), err)
 	}
 	out, err = s.good().Run(t.Context(), loopback, Command{Argv: []string{"head", "-c", "9000000", "/dev/zero"}})
-	if err != nil || len(out.Stdout) != outputLimit || !out.Cut {
+	if err != nil || len(out.Stdout) != outputLimit || !out.Truncated {
 		t.Errorf("%d %v", len(out.Stdout), err)
 	}
 }
@@ -312,7 +312,7 @@ func sshLost(t *testing.T, s *sshd) {
 	const suicide = `p=$PPID; while :; do case $(cat /proc/$p/comm) in sshd*) kill -9 $p; exit;; esac; p=$(ps -o ppid= -p $p | tr -d " "); done`
 	_, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"sh", "-c", suicide}})
 	var e *Error
-	if !errors.As(err, &e) || e.Kind != Reach || !e.Begun || !strings.Contains(err.Error(), "was lost while running") {
+	if !errors.As(err, &e) || e.Kind != Unreachable || !e.Begun || !strings.Contains(err.Error(), "was lost while running") {
 		t.Errorf("%v", err)
 	}
 }

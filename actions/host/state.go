@@ -21,13 +21,13 @@ func (p Position) String() string { return p.UUID + ":" + strconv.FormatInt(p.Se
 
 // HasHistory reports whether the UUID is set. A zero UUID in a crashed node's grastate.dat proves nothing, since the
 // provider also clears it during DDL (SavedState::mark_unsafe); use the recovered position.
-func (p Position) History() bool { return p.UUID != "" && p.UUID != noHistory }
+func (p Position) HasHistory() bool { return p.UUID != "" && p.UUID != noHistory }
 
 // Exact reports whether UUID and seqno are both known. The zero UUID counts, since a group can run without a history.
 func (p Position) Exact() bool { return p.UUID != "" && p.Seqno >= 0 }
 
 // Blank reports whether the data was never in a group.
-func (p Position) Blank() bool { return !p.History() && !p.Exact() }
+func (p Position) Blank() bool { return !p.HasHistory() && !p.Exact() }
 
 // Grastate is what grastate.dat says. The seqno is -1 while the server runs and
 // after a crash; a missing file counts as safe to bootstrap for the server.
@@ -107,7 +107,7 @@ func ParseGvwstate(text string) (Gvwstate, error) {
 func (g *Gvwstate) Alone() bool { return len(g.Members) == 1 && g.Members[0] == g.Me }
 
 // RestoresPrimary reports whether a normal start makes the node Primary on its own.
-func (s *State) Restores() bool { return s.Gvwstate.Value != nil && s.Gvwstate.Value.Alone() }
+func (s *State) RestoresPrimary() bool { return s.Gvwstate.Value != nil && s.Gvwstate.Value.Alone() }
 
 var recoveredForm = regexp.MustCompile(`(?:Recovered position:?|--wsrep_start_position=)\s*([0-9a-f-]{36}):(-?\d+)`)
 

@@ -36,7 +36,7 @@ func TestGrastateTellsAStoppedNodeFromACrashedOneAndOneWithoutHistory(t *testing
 		"empty, as during the first SST": {"", false, false, true},
 	} {
 		g, err := ParseGrastate(c.text)
-		if err != nil || g.History() != c.history || g.Exact() != c.exact || g.SafeToBootstrap != c.safe {
+		if err != nil || g.HasHistory() != c.history || g.Exact() != c.exact || g.SafeToBootstrap != c.safe {
 			t.Errorf("%s: %+v %v", name, g, err)
 		}
 	}

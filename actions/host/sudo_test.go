@@ -57,7 +57,7 @@ func allowed(t *testing.T, commands []string) map[string]bool {
 	return answers
 }
 
-func inFull(command string) string {
+func withFullPath(command string) string {
 	as, rest, _ := strings.Cut(command, " ")
 	dir := "/usr/bin/"
 	if strings.HasPrefix(rest, "mariadbd ") {
@@ -91,16 +91,16 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 	}
 	var all []string
 	for _, c := range slices.Concat(needed, attacks) {
-		all = append(all, inFull(c))
+		all = append(all, withFullPath(c))
 	}
 	answers := allowed(t, all)
 	for _, c := range needed {
-		if !answers[inFull(c)] {
+		if !answers[withFullPath(c)] {
 			t.Errorf("refused, and needed: %s", c)
 		}
 	}
 	for _, c := range attacks {
-		if is, asked := answers[inFull(c)]; is || !asked {
+		if is, asked := answers[withFullPath(c)]; is || !asked {
 			t.Errorf("allowed: %s (asked %v)", c, asked)
 		}
 	}

@@ -29,15 +29,15 @@ type Argument struct {
 	Text string `json:"text"` // --wsrep-new-cluster
 	From string `json:"from"` // where it is set
 	// Transient means it is set for a single start, and remains only after an interruption.
-	Passing bool `json:"passing,omitempty"`
+	Transient bool `json:"passing,omitempty"`
 }
 
 // bootstraps reports whether the option bootstraps a cluster. The server also accepts unambiguous abbreviations.
-func (a *Argument) founds() bool {
+func (a *Argument) bootstraps() bool {
 	name, value := readOption(strings.TrimPrefix(a.Text, "--"))
 	on, known := model.ParseBool(value)
 	return abbreviates(name, "wsrep_new_cluster", "wsrep_ne") && (on || !known) ||
-		abbreviates(name, "wsrep_cluster_address", "wsrep_cluster_a") && settings.FoundsAlone(unquoted(value))
+		abbreviates(name, "wsrep_cluster_address", "wsrep_cluster_a") && settings.IsBootstrapAddress(unquoted(value))
 }
 
 func abbreviates(name, whole, least string) bool {
@@ -45,9 +45,9 @@ func abbreviates(name, whole, least string) bool {
 }
 
 // BootstrapArgument returns the first option that bootstraps a cluster, or nil.
-func (u *Unit) Founds() *Argument {
+func (u *Unit) BootstrapArgument() *Argument {
 	for i := range u.Arguments {
-		if u.Arguments[i].founds() {
+		if u.Arguments[i].bootstraps() {
 			return &u.Arguments[i]
 		}
 	}
@@ -85,11 +85,11 @@ func StartedUnit(own map[Operation][]string) string {
 }
 
 // WithUnit adds the unit's server arguments to the facts, except those that BootstrapArgument reports.
-func (f Facts) Under(u *Unit) Facts {
+func (f Facts) WithUnit(u *Unit) Facts {
 	for i := range u.Arguments {
 		a := &u.Arguments[i]
 		switch name, value := readOption(strings.TrimPrefix(a.Text, "--")); {
-		case a.founds(), strings.HasPrefix(name, "wsrep_start_position"), strings.HasPrefix(name, "wsrep_recover"):
+		case a.bootstraps(), strings.HasPrefix(name, "wsrep_start_position"), strings.HasPrefix(name, "wsrep_recover"):
 		case name == "defaults_file":
 			f.DefaultsFile = cmp.Or(f.DefaultsFile, cleanPath(value))
 		case name == "defaults_group_suffix":
@@ -105,14 +105,14 @@ func (f Facts) Under(u *Unit) Facts {
 	return f
 }
 
-var unitQuestion = []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,User,Environment,EnvironmentFiles,ExecStart"}
+var showUnit = []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,User,Environment,EnvironmentFiles,ExecStart"}
 
 // unitForm matches unit names that are safe as arguments.
 var unitForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
 
 // ReadUnit asks a host's service manager what it would start the server with.
-func ReadUnit(ctx context.Context, w Way, name string, facts Facts) Part[Unit] {
-	r := reader{ctx: ctx, way: w, host: name, facts: facts}
+func ReadUnit(ctx context.Context, w Transport, name string, facts Facts) Part[Unit] {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.unit()
 }
 
@@ -128,21 +128,21 @@ func (r *reader) unit() Part[Unit] {
 	case !unitForm.MatchString(names[0]):
 		return unknown[Unit](quote(names[0]) + " is not the name of a unit")
 	}
-	text, err := r.run(append(slices.Clone(unitQuestion), names...)...)
+	text, err := r.run(append(slices.Clone(showUnit), names...)...)
 	if err != nil {
 		if booted, known := r.systemd(); known && !booted {
 			return r.withoutUnit()
 		}
-		return because[Unit](err)
+		return unknownErr[Unit](err)
 	}
 	var u Unit
 	for block := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		is := properties(block)
-		if first(is["LoadState"]) != "loaded" || first(is["Id"]) == firstUnit {
+		if first(is["LoadState"]) != "loaded" || first(is["Id"]) == bootstrapUnit {
 			continue
 		}
 		if err := r.addUnit(&u, is); err != nil {
-			return because[Unit](err)
+			return unknownErr[Unit](err)
 		}
 	}
 	if u.Name == "" {
@@ -222,14 +222,14 @@ var serverWord = regexp.MustCompile(`(^|[\s/])(mariadbd|mysqld)(-safe|_safe)?(\s
 type variable struct {
 	name, value string
 	from        string
-	passing     bool
+	transient   bool
 }
 
 func (v *variable) arguments() []Argument {
 	var out []Argument
 	for word := range strings.FieldsSeq(v.value) {
 		if word = strings.TrimPrefix(unquoted(word), "$"); strings.HasPrefix(word, "--") {
-			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Passing: v.passing})
+			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient})
 		}
 	}
 	return out

@@ -7,14 +7,14 @@ import (
 
 // bootstrapMarkers are the files, varying by package, in which galera_new_cluster passes its argument to the unit. They
 // remain if it is killed. A unit names the one it reads; without a unit, all count.
-var marks = []string{"/run/mariadb-wsrep-new-cluster", "/run/mysqld/wsrep-new-cluster", "/run/mariadb/wsrep-new-cluster"}
+var bootstrapMarkers = []string{"/run/mariadb-wsrep-new-cluster", "/run/mysqld/wsrep-new-cluster", "/run/mariadb/wsrep-new-cluster"}
 
 // withoutUnit handles a host where no unit starts the server. Whatever does start it may read a leftover marker.
 func (r *reader) withoutUnit() Part[Unit] {
 	var env environment
-	for _, file := range marks {
+	for _, file := range bootstrapMarkers {
 		if err := r.environmentFile(&env, file); err != nil {
-			return because[Unit](err)
+			return unknownErr[Unit](err)
 		}
 	}
 	var u Unit
@@ -74,7 +74,7 @@ func readEnvironment(env *environment, text, file string) {
 }
 
 func variableName(name string) bool {
-	return name != "" && !strings.ContainsFunc(name, func(r rune) bool { return !letter(r) && r != '_' })
+	return name != "" && !strings.ContainsFunc(name, func(r rune) bool { return !isAlphanumeric(r) && r != '_' })
 }
 
 // unquoted strips quotes and backslashes.

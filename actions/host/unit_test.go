@@ -16,7 +16,7 @@ const shownByMariaDB = `Id=mariadb.service\nLoadState=loaded\nUser=mysql\nEnviro
 	`\nId=mysql.service\nLoadState=not-found\nEnvironment=\n`
 
 // unitHost is a host with one file in a directory, and its unit changed.
-func unitHost(t *testing.T, file, text, old, with string) Way {
+func unitHost(t *testing.T, file, text, old, with string) Transport {
 	t.Helper()
 	shown := strings.Replace(shownByMariaDB, old, with, 1)
 	if shown == shownByMariaDB && old != with {
@@ -27,7 +27,7 @@ func unitHost(t *testing.T, file, text, old, with string) Way {
 		t.Fatal(err)
 	}
 	at := file[:strings.LastIndexByte(file, '/')]
-	return host(t, `case "$*" in
+	return fakeHost(t, `case "$*" in
 "systemctl show-environment") echo LANG=C;;
 "systemctl show "*) printf '`+shown+`';;
 "ls -1 `+at+`") ls -1 `+dir+`;;
@@ -38,7 +38,7 @@ esac`)
 }
 
 // The unit names the bootstrap marker file, whose contents decide.
-func TestWhatTheUnitHandsToTheServerDecidesWhetherItFounds(t *testing.T) {
+func TestTheUnitsArgumentsDecideWhetherItBootstraps(t *testing.T) {
 	const usual, mark = "/run/mariadb-wsrep-new-cluster", "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n"
 	for name, c := range map[string]struct{ file, text, old, with, founds string }{
 		"an interrupted bootstrap":      {usual, mark, "", "", usual},
@@ -65,11 +65,11 @@ func TestWhatTheUnitHandsToTheServerDecidesWhetherItFounds(t *testing.T) {
 			t.Errorf("%s: %s", name, u.Unknown)
 			continue
 		}
-		switch a := u.Value.Founds(); {
+		switch a := u.Value.BootstrapArgument(); {
 		case a == nil && c.founds != "", a != nil && (c.founds == "" || !strings.Contains(a.From, c.founds)):
 			t.Errorf("%s: %+v, want %q", name, a, c.founds)
-		case a != nil && a.Passing != strings.HasPrefix(c.founds, "/run/"):
-			t.Errorf("%s: passing %v", name, a.Passing)
+		case a != nil && a.Transient != strings.HasPrefix(c.founds, "/run/"):
+			t.Errorf("%s: passing %v", name, a.Transient)
 		}
 	}
 }
@@ -81,7 +81,7 @@ func TestAnInstanceHasItsOwnUnitAndOptions(t *testing.T) {
 		if !strings.Contains(u.Unknown, why) || u.Known() != (why == "") {
 			t.Errorf("%q: %+v", unit, u)
 		}
-		if f := (Facts{}).Under(&u.Value); u.Known() && (f.GroupSuffix != ".shop" || f.DataDir != "/data/shop" || len(f.Arguments) != 1 || f.Arguments[0] != "--wsrep-on=OFF") {
+		if f := (Facts{}).WithUnit(&u.Value); u.Known() && (f.GroupSuffix != ".shop" || f.DataDir != "/data/shop" || len(f.Arguments) != 1 || f.Arguments[0] != "--wsrep-on=OFF") {
 			t.Errorf("%+v", f)
 		}
 	}
@@ -94,8 +94,8 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 		"option files elsewhere":    {"Environment=\\n", `Environment=MYSQL_HOME=/opt/shop\n`},
 		"a pattern for directories": {"/run/mariadb-wsrep-new-cluster", "/etc/*/env"},
 	} {
-		r := reader{ctx: t.Context(), way: unitHost(t, "/run/x", "", c.old, c.with), host: "db1", facts: Facts{Flavour: model.FlavourMariaDB}}
-		if f := r.founds(known(Options{}), r.unit(), known(DataDir{})); f.Known() {
+		r := reader{ctx: t.Context(), transport: unitHost(t, "/run/x", "", c.old, c.with), host: "db1", facts: Facts{Flavour: model.FlavourMariaDB}}
+		if f := r.bootstraps(known(Options{}), r.unit(), known(DataDir{})); f.Known() {
 			t.Errorf("%s: %+v", name, f)
 		}
 	}
@@ -104,7 +104,7 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 // Containers and SysV hosts have no unit to query.
 func TestWithoutSystemdEveryMarkCounts(t *testing.T) {
 	for answer, want := range map[string]string{"echo mark": "known", "echo sudo: a password is required": "unknown"} {
-		way := host(t, `case "$*" in
+		way := fakeHost(t, `case "$*" in
 "systemctl "*) echo "System has not been booted with systemd as init system (PID 1). Can't operate." >&2; exit 1;;
 "ls -1 /run/systemd") `+strings.Replace(answer, "echo mark", "echo units", 1)+` >&2; case "`+want+`" in known) exit 0;; esac; exit 1;;
 "ls -1 /run/mysqld") echo wsrep-new-cluster;;
@@ -112,7 +112,7 @@ func TestWithoutSystemdEveryMarkCounts(t *testing.T) {
 "cat /run/mysqld/wsrep-new-cluster") echo _WSREP_NEW_CLUSTER=--wsrep-new-cluster;;
 esac`)
 		u := ReadUnit(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB})
-		if u.Known() != (want == "known") || u.Known() && u.Value.Founds() == nil {
+		if u.Known() != (want == "known") || u.Known() && u.Value.BootstrapArgument() == nil {
 			t.Errorf("%s: %+v", want, u)
 		}
 	}
@@ -147,7 +147,7 @@ func TestAProcessInTheUnitBelievesItsOwnEnvironment(t *testing.T) {
 	way := unitHost(t, "/run/mariadb-wsrep-new-cluster", "_WSREP_NEW_CLUSTER=--wsrep-new-cluster", "", "")
 	for variable, founds := range map[string]bool{"A=b": false, "_WSREP_NEW_CLUSTER=--wsrep-new-cluster": true} {
 		u := ReadUnit(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, Environ: []string{variable}})
-		if !u.Known() || (u.Value.Founds() != nil) != founds {
+		if !u.Known() || (u.Value.BootstrapArgument() != nil) != founds {
 			t.Errorf("%s: %+v", variable, u)
 		}
 	}
@@ -160,13 +160,13 @@ func TestWhatWasPersistedCounts(t *testing.T) {
 		`"wsrep_cluster_address" : {"Value" : "gcomm://a,b" , "Metadata" : {"User" : "root"}}`: "",
 		`"max_connections" : {"Value" : "152"}`:                                                "",
 	} {
-		way := host(t, `case "$*" in
+		way := fakeHost(t, `case "$*" in
 "ls -1A /data") echo mysqld-auto.cnf;;
 "cat /data/mysqld-auto.cnf") echo '{"Version" : 2 , "mysql_dynamic_variables" : {`+value+`}}';;
 *) exit 1;;
 esac`)
-		r := reader{ctx: t.Context(), way: way, host: "db1", facts: Facts{Flavour: model.FlavourPXC}}
-		if f := r.founds(known(Options{}), known(Unit{}), known(DataDir{Path: "/data"})); !f.Known() || !strings.HasPrefix(f.Value, want) || want == "" && f.Value != "" {
+		r := reader{ctx: t.Context(), transport: way, host: "db1", facts: Facts{Flavour: model.FlavourPXC}}
+		if f := r.bootstraps(known(Options{}), known(Unit{}), known(DataDir{Path: "/data"})); !f.Known() || !strings.HasPrefix(f.Value, want) || want == "" && f.Value != "" {
 			t.Errorf("%s: %+v", value, f)
 		}
 	}

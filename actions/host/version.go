@@ -15,20 +15,20 @@ type Version struct {
 	Release model.Release `json:"release"`
 	Text    string        `json:"text"` // as the program prints it
 	// MissingPackage names a package that Galera needs and that is not installed.
-	Lacks string `json:"lacks,omitempty"`
+	MissingPackage string `json:"lacks,omitempty"`
 }
 
 // versionPrinters are tried in order until one exists.
 var versionPrinters = [][]string{{"mariadbd", "--version"}, {"mysqld", "--version"}}
 
 // Installed asks a host for the version of the server that is installed there.
-func Installed(ctx context.Context, w Way, name string) (Version, error) {
+func Installed(ctx context.Context, w Transport, name string) (Version, error) {
 	var first error
 	for _, argv := range versionPrinters {
 		out, err := w.Run(ctx, name, Command{Argv: argv})
 		if err == nil {
 			v, err := ParseVersion(string(out.Stdout))
-			v.Lacks = lacking(ctx, w, name, v)
+			v.MissingPackage = missingPackage(ctx, w, name, v)
 			return v, err
 		}
 		if first == nil {
@@ -42,8 +42,8 @@ func Installed(ctx context.Context, w Way, name string) (Version, error) {
 }
 
 // missingPackage probes for a program from the Galera package. Only a definite "not found" counts.
-func lacking(ctx context.Context, w Way, name string, v Version) string {
-	needs := galera.Package(v.Flavour, v.Release)
+func missingPackage(ctx context.Context, w Transport, name string, v Version) string {
+	needs := galera.RequiredPackage(v.Flavour, v.Release)
 	if needs == "" {
 		return ""
 	}

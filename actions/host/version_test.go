@@ -28,7 +28,7 @@ func TestTheInstalledVersionIsReadFromWhatTheServerPrints(t *testing.T) {
 	}
 }
 
-func TestAServerWithoutItsPartForClustersIsTold(t *testing.T) {
+func TestAMissingGaleraPackageIsReported(t *testing.T) {
 	for _, c := range []struct {
 		version string
 		found   int // exit code of the search for the program
@@ -40,7 +40,7 @@ func TestAServerWithoutItsPartForClustersIsTold(t *testing.T) {
 		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 255, ""}, // the connection failed
 		{"mariadbd  Ver 11.8.9-MariaDB for debian-linux-gnu on x86_64", 127, ""},
 	} {
-		way := Way{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
+		way := Transport{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
 			if argv[0] != "mariadbd" {
 				return c.found, nil
 			}
@@ -48,8 +48,8 @@ func TestAServerWithoutItsPartForClustersIsTold(t *testing.T) {
 			return 0, err
 		}}
 		got, err := Installed(t.Context(), way, "")
-		if err != nil || got.Lacks != c.lacks {
-			t.Errorf("%s, %d: lacks %q, %v", c.version, c.found, got.Lacks, err)
+		if err != nil || got.MissingPackage != c.lacks {
+			t.Errorf("%s, %d: lacks %q, %v", c.version, c.found, got.MissingPackage, err)
 		}
 	}
 }

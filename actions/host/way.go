@@ -26,7 +26,7 @@ var Placeholders = []struct{ Mark, Meaning string }{
 
 // Transport runs commands on a node's host by prepending a prefix such as ssh. An empty prefix runs them locally; a nil
 // prefix means no transport is configured.
-type Way struct {
+type Transport struct {
 	Prefix []string
 	// Through, if set, runs commands instead of a child process.
 	Through Through
@@ -40,33 +40,33 @@ type Way struct {
 type Through func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (exit int, err error)
 
 // Known reports whether a transport is configured.
-func (w Way) Known() bool { return w.Prefix != nil }
+func (w Transport) Known() bool { return w.Prefix != nil }
 
 // Local reports whether commands run locally, without a prefix.
-func (w Way) Local() bool { return w.Prefix != nil && len(w.Prefix) == 0 }
+func (w Transport) Local() bool { return w.Prefix != nil && len(w.Prefix) == 0 }
 
 // PerHost reports whether the prefix contains {host}. Otherwise commands for every node run on this host.
-func (w Way) Names() bool { return w.has(hostMark) }
+func (w Transport) PerHost() bool { return w.has(hostMark) }
 
-func (w Way) has(mark string) bool {
+func (w Transport) has(mark string) bool {
 	return slices.ContainsFunc(w.Prefix, func(word string) bool { return strings.Contains(word, mark) })
 }
 
 // Check returns what is wrong with the prefix, or "".
-func (w Way) Check() string {
+func (w Transport) Check() string {
 	if len(w.Prefix) == 0 {
 		return ""
 	}
 	if w.Prefix[0] == "" {
 		return "names no program"
 	}
-	if mark := UnknownMark(w.Prefix); mark != "" {
+	if mark := UnknownPlaceholder(w.Prefix); mark != "" {
 		return mark + " is not a placeholder"
 	}
 	switch last := w.Prefix[len(w.Prefix)-1]; {
 	case last == "--command", strings.HasPrefix(last, "-") && !strings.HasPrefix(last, "--") && strings.HasSuffix(last, "c"):
 		return "ends with " + last + ", which expects a whole shell command as one argument, but arguments are appended one by one"
-	case !w.Names() && w.program() != thisHost:
+	case !w.PerHost() && w.program() != thisHost:
 		return "has no " + hostMark + ", so every command would run in the same place, whichever node is meant"
 	}
 	return ""
@@ -76,7 +76,7 @@ func (w Way) Check() string {
 var markForm = regexp.MustCompile(`\{[A-Za-z_-]+\}`)
 
 // UnknownPlaceholder returns the first undefined placeholder in words, or "".
-func UnknownMark(words []string) string {
+func UnknownPlaceholder(words []string) string {
 	for _, mark := range markForm.FindAllString(strings.Join(words, " "), -1) {
 		if !slices.ContainsFunc(Placeholders, func(p struct{ Mark, Meaning string }) bool { return p.Mark == mark }) {
 			return mark
@@ -87,25 +87,25 @@ func UnknownMark(words []string) string {
 
 // Argv returns the full command for a host. It rejects names that look like options: "-oProxyCommand=..." would run an
 // arbitrary command.
-func (w Way) Argv(name string, c Command) ([]string, error) {
+func (w Transport) Argv(name string, c Command) ([]string, error) {
 	if !w.Known() {
-		return nil, &Error{Host: name, Kind: NoWay}
+		return nil, &Error{Host: name, Kind: NoTransport}
 	}
 	if len(c.Argv) == 0 || c.Argv[0] == "" {
 		return nil, &Error{Host: name, Kind: Missing, Text: "the command is empty"}
 	}
-	if w.Names() {
+	if w.PerHost() {
 		if why := CheckName(name); why != "" {
 			return nil, &Error{Host: name, Kind: BadName, Text: why}
 		}
 	}
-	words, why := w.carried(c.Argv)
+	words, why := w.escape(c.Argv)
 	if why != "" {
 		return nil, &Error{Host: name, Kind: BadName, Text: why}
 	}
 	argv := make([]string, 0, len(w.Prefix)+len(words))
 	for _, word := range w.Prefix {
-		argv = append(argv, fill(word, name, c.limit()))
+		argv = append(argv, fill(word, name, c.timeout()))
 	}
 	if w.makesRoot() && plainWord(c.As) {
 		argv = append(argv, "-u", c.As)
@@ -114,7 +114,7 @@ func (w Way) Argv(name string, c Command) ([]string, error) {
 }
 
 // makesRoot reports whether the prefix ends in a sudo or doas that names no user.
-func (w Way) makesRoot() bool {
+func (w Transport) makesRoot() bool {
 	for _, word := range slices.Backward(w.Prefix) {
 		if name := path.Base(word); name == "sudo" || name == "doas" {
 			return true
@@ -132,7 +132,7 @@ func fill(word, name string, limit time.Duration) string {
 }
 
 // escape quotes the arguments for the prefix, or returns why they cannot be passed safely.
-func (w Way) carried(words []string) (out []string, why string) {
+func (w Transport) escape(words []string) (out []string, why string) {
 	for _, word := range words {
 		if strings.ContainsRune(word, 0) {
 			return nil, "an argument contains a NUL"
@@ -172,13 +172,13 @@ func CheckName(name string) string {
 		return "a host's name cannot begin with a hyphen"
 	}
 	for _, r := range name {
-		if !letter(r) && !strings.ContainsRune("-._:", r) && (r != '%' || !strings.Contains(name, "::")) {
+		if !isAlphanumeric(r) && !strings.ContainsRune("-._:", r) && (r != '%' || !strings.Contains(name, "::")) {
 			return "a host's name cannot contain " + quote(string(r))
 		}
 	}
 	return ""
 }
 
-func letter(r rune) bool {
+func isAlphanumeric(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
 }

@@ -30,7 +30,7 @@ func TestACommandGoesThroughThePrefixOfItsHost(t *testing.T) {
 		"empty arguments":   {ssh, []string{"echo", ""}, "ssh|-o|BatchMode=yes|db1.shop|sudo|-n|echo|''"},
 		"a tool of its own": {[]string{"/opt/on-node", "{host}"}, []string{"cat", "/a-b_c.d"}, "/opt/on-node|db1.shop|cat|/a-b_c.d"},
 	} {
-		argv, err := Way{Prefix: c.prefix}.Argv("db1.shop", Command{Argv: c.command, Limit: 1500 * time.Millisecond})
+		argv, err := Transport{Prefix: c.prefix}.Argv("db1.shop", Command{Argv: c.command, Timeout: 1500 * time.Millisecond})
 		if got := strings.Join(argv, "|"); err != nil || got != c.want {
 			t.Errorf("%s: %s, %v", name, got, err)
 		}
@@ -45,15 +45,15 @@ func TestAFileOfTheServerIsReadWithTheServersRights(t *testing.T) {
 		{"ssh root@{host}", "ssh root@db1 cat /x"},
 		{"ssh {host} sudo -n timeout 5", "ssh db1 sudo -n timeout 5 cat /x"},
 	} {
-		argv, err := Way{Prefix: strings.Fields(c.prefix)}.Argv("db1", Command{Argv: []string{"cat", "/x"}, As: "mysql"})
+		argv, err := Transport{Prefix: strings.Fields(c.prefix)}.Argv("db1", Command{Argv: []string{"cat", "/x"}, As: "mysql"})
 		if got := strings.Join(argv, " "); err != nil || got != c.want {
 			t.Errorf("%s: %s, %v", c.prefix, got, err)
 		}
 	}
 }
 
-func TestAHostThatIsNoNameRunsNothing(t *testing.T) {
-	way := Way{Prefix: []string{"ssh", "{host}"}}
+func TestAnInvalidHostNameRunsNothing(t *testing.T) {
+	way := Transport{Prefix: []string{"ssh", "{host}"}}
 	for _, name := range []string{
 		"", "-oProxyCommand=touch /tmp/x", "db1;reboot", "db1 reboot", "$(reboot)", "`reboot`", "db1\nreboot", "a|b", "a&b",
 		"root@db1", "ssh://db1", "%h", "../db1", "dß1", "db1\x00", "{limit}", strings.Repeat("a", 254),
@@ -73,7 +73,7 @@ func TestAHostThatIsNoNameRunsNothing(t *testing.T) {
 func TestAProgramThatMayUseAShellGetsOnlyWordsThatAreSafeInOne(t *testing.T) {
 	for _, prefix := range [][]string{{"/opt/on-node", "{host}"}, {"sudo", "-n", "on-node", "{host}"}} {
 		for _, word := range []string{"a b", "$(id)", "a;b", "", "*", "~", "x=y"} {
-			_, err := Way{Prefix: prefix}.Argv("db1", Command{Argv: []string{"cat", word}})
+			_, err := Transport{Prefix: prefix}.Argv("db1", Command{Argv: []string{"cat", word}})
 			if err == nil || !strings.Contains(err.Error(), "may pass arguments to a shell") {
 				t.Errorf("%q %q: %v", prefix, word, err)
 			}
@@ -81,7 +81,7 @@ func TestAProgramThatMayUseAShellGetsOnlyWordsThatAreSafeInOne(t *testing.T) {
 	}
 }
 
-func TestAPrefixThatCannotWorkIsTold(t *testing.T) {
+func TestAnInvalidPrefixIsReported(t *testing.T) {
 	for want, prefix := range map[string][]string{
 		"names no program":            {""},
 		"{hots} is not a placeholder": {"ssh", "{hots}"},
@@ -91,19 +91,19 @@ func TestAPrefixThatCannotWorkIsTold(t *testing.T) {
 		"has no {host}":               {"ssh", "db1"},
 		"has no {host}, so every co":  {"sudo", "docker", "exec", "db"},
 	} {
-		if why := (Way{Prefix: prefix}).Check(); !strings.Contains(why, want) {
+		if why := (Transport{Prefix: prefix}).Check(); !strings.Contains(why, want) {
 			t.Errorf("%q: %q", prefix, why)
 		}
 	}
 	for _, prefix := range [][]string{nil, {}, {"sudo", "-n"}, {"timeout", "{limit}"}, {"ssh", "{host}"}, {"kubectl", "exec", "{host}", "-c", "db", "--"}, {"x", "{host}", "{"}, {"x", "{host}", "{{.State}}", "{}"}} {
-		if why := (Way{Prefix: prefix}).Check(); why != "" {
+		if why := (Transport{Prefix: prefix}).Check(); why != "" {
 			t.Errorf("%q: %s", prefix, why)
 		}
 	}
 }
 
-func TestWithoutAWayTheConfigurationIsNamed(t *testing.T) {
-	_, err := Way{}.Argv("db1", Command{Argv: []string{"true"}})
+func TestAMissingTransportNamesTheConfigKey(t *testing.T) {
+	_, err := Transport{}.Argv("db1", Command{Argv: []string{"true"}})
 	if err == nil || !strings.Contains(err.Error(), "set host_command") {
 		t.Errorf("%v", err)
 	}
@@ -120,7 +120,7 @@ func FuzzANameNeverBecomesAnythingElse(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name string) {
 		for _, prefix := range [][]string{{"ssh", "{host}"}, {"docker", "exec", "{host}"}} {
-			argv, err := Way{Prefix: prefix}.Argv(name, Command{Argv: []string{"true"}})
+			argv, err := Transport{Prefix: prefix}.Argv(name, Command{Argv: []string{"true"}})
 			if err != nil {
 				continue
 			}
@@ -145,7 +145,7 @@ func FuzzAShellReadsQuotedWordsAsTheyWere(f *testing.F) {
 		f.Skip("no sh")
 	}
 	f.Fuzz(func(t *testing.T, word string) {
-		argv, err := Way{Prefix: []string{"ssh", "{host}"}}.Argv("db1", Command{Argv: []string{"printf", "%s|", word, "end"}})
+		argv, err := Transport{Prefix: []string{"ssh", "{host}"}}.Argv("db1", Command{Argv: []string{"printf", "%s|", word, "end"}})
 		if err != nil {
 			if !strings.ContainsRune(word, 0) {
 				t.Fatal(err)
@@ -157,7 +157,7 @@ func FuzzAShellReadsQuotedWordsAsTheyWere(f *testing.F) {
 		if want := word + "|end|"; err != nil || string(out) != want {
 			t.Errorf("%q, %v; want %q", out, err, want)
 		}
-		twice, err := Way{Prefix: []string{sh, "jump", "ssh", "jump", "ssh", "{host}"}}.Argv("db1", Command{Argv: []string{"printf", "%s|", word}})
+		twice, err := Transport{Prefix: []string{sh, "jump", "ssh", "jump", "ssh", "{host}"}}.Argv("db1", Command{Argv: []string{"printf", "%s|", word}})
 		if err != nil {
 			t.Fatal(err)
 		}

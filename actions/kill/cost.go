@@ -12,7 +12,7 @@ import (
 )
 
 // addCost records what killing a target rolls back or leaves open.
-func (k *killPlanner) cost(t *killTarget, n *model.Node) {
+func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 	trx := k.transaction(n, t.key.Thread)
 	if trx == nil {
 		return
@@ -25,10 +25,10 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
 	if trx.Age > t.seen.Time+time.Second {
 		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
-			t.what(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
+			t.label(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
 		return
 	}
-	k.unsure = true
+	k.mayStayOpen = true
 	k.rollback += trx.Modified
 	k.longest = max(k.longest, trx.Age)
 }
@@ -37,7 +37,7 @@ func (k *killPlanner) cost(t *killTarget, n *model.Node) {
 func (k *killPlanner) finish() *actions.Plan {
 	p := k.plan
 	p.Title = k.title()
-	k.confirm()
+	k.setConfirmation()
 	switch {
 	case p.Session.ReadOnly:
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
@@ -70,7 +70,7 @@ func (k *killPlanner) title() string {
 			if s.Target < 0 {
 				continue
 			}
-			what := k.subject.targets[s.Target].what()
+			what := k.subject.targets[s.Target].label()
 			if k.subject.kind == Connection {
 				return "Kill the connection of " + what
 			}
@@ -88,7 +88,7 @@ func (k *killPlanner) title() string {
 }
 
 // setConfirmation sets the confirmation level and the word to type.
-func (k *killPlanner) confirm() {
+func (k *killPlanner) setConfirmation() {
 	p := k.plan
 	p.Level = actions.LevelYes
 	if k.count > 1 {
@@ -97,7 +97,7 @@ func (k *killPlanner) confirm() {
 	p.Level = p.Session.Raise(p.Level)
 	switch {
 	case p.Level == actions.LevelNode && len(k.nodes) == 1:
-		p.Word = actions.Called(k.snapshot, k.nodes[0])
+		p.Word = actions.ConfirmName(k.snapshot, k.nodes[0])
 	case p.Level >= actions.LevelNode:
 		p.Word = p.Cluster
 	}
@@ -110,10 +110,10 @@ func (k *killPlanner) connectionEffects() {
 	switch {
 	case k.rollback > 0:
 		p.Effects = append(p.Effects, k.rollbackEffect())
-	case !k.blind:
+	case !k.trxUnknown:
 		p.Effects = append(p.Effects, "nothing to roll back, as far as seen")
 	}
-	if k.blind {
+	if k.trxUnknown {
 		p.Unknowns = append(p.Unknowns, "how many rows will be rolled back: the open transactions could not be read")
 	}
 	k.commonUnknowns()
@@ -131,12 +131,12 @@ func (k *killPlanner) queryEffects() {
 		if n > 1 {
 			text = strconv.Itoa(n) + " transactions stay open and keep their locks; X ends them"
 		}
-		p.Effects = append(p.Effects, text+" ("+strings.Join(k.open[:min(n, 3)], "; ")+more(n-3)+")")
+		p.Effects = append(p.Effects, text+" ("+strings.Join(k.open[:min(n, 3)], "; ")+andMore(n-3)+")")
 	}
 	switch {
-	case k.blind:
+	case k.trxUnknown:
 		p.Unknowns = append(p.Unknowns, "whether a transaction stays open and keeps its locks: the open transactions could not be read")
-	case k.unsure:
+	case k.mayStayOpen:
 		p.Unknowns = append(p.Unknowns, "whether the statement started a transaction that stays open and keeps its locks; X would end it")
 	}
 	for _, n := range k.nodes {
@@ -163,7 +163,7 @@ func (k *killPlanner) rollbackEffect() string {
 		phrase.Number(int(k.rollback), "changed row is", "changed rows are"), actions.Names(k.nodes), span(k.longest))
 }
 
-func more(n int) string {
+func andMore(n int) string {
 	if n <= 0 {
 		return ""
 	}

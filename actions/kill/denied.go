@@ -9,7 +9,7 @@ import (
 
 // explainDenied explains errors 1095 and 1979. Servers use them both for a missing privilege and for protected threads;
 // only the message tells which.
-func denied(s *model.Server, code uint16, text string) string {
+func explainDenied(s *model.Server, code uint16, text string) string {
 	if lower := strings.ToLower(text); strings.Contains(lower, "not owner") {
 		return fmt.Sprintf("not killed: the account may not kill other accounts' threads: it lacks %s (error %d)", killGrant(s), code)
 	}

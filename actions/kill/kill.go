@@ -50,16 +50,16 @@ type killTarget struct {
 	at   time.Time // a moment just before the process list was read
 
 	// Filled in by the run.
-	killed model.Process // the row read just before the KILL
-	asked  time.Time     // when the KILL was sent
-	again  int           // how often it was resent
-	most   int64         // the most rows seen waiting for rollback
-	left   int64         // rows waiting for rollback at the last poll
-	since  time.Time     // when peakRows was seen
+	killed   model.Process // the row read just before the KILL
+	sentAt   time.Time     // when the KILL was sent
+	resends  int           // how often it was resent
+	peakRows int64         // the most rows seen waiting for rollback
+	rowsLeft int64         // rows waiting for rollback at the last poll
+	since    time.Time     // when peakRows was seen
 }
 
 // label names the target for display.
-func (t *killTarget) what() string { return fmt.Sprintf("thread %d on %s", t.key.Thread, t.node) }
+func (t *killTarget) label() string { return fmt.Sprintf("thread %d on %s", t.key.Thread, t.node) }
 
 func client(p *model.Process) string { return p.User + "@" + p.Host }
 
@@ -70,12 +70,12 @@ func client(p *model.Process) string { return p.User + "@" + p.Host }
 //
 // read is when the new row arrived; at is just before the old one was read.
 func sameConnection(now, seen *model.Process, read, at time.Time) bool {
-	return now.ID == seen.ID && ((now.User == seen.User && now.Host == seen.Host) || unbroken(now, read, at))
+	return now.ID == seen.ID && ((now.User == seen.User && now.Host == seen.Host) || runningSince(now, read, at))
 }
 
 // runningSince reports whether the thread's current command started before at. Only MariaDB, recognised by its query
 // IDs, reports times precise enough for this.
-func unbroken(now *model.Process, read, at time.Time) bool {
+func runningSince(now *model.Process, read, at time.Time) bool {
 	return now.QueryID.Known && now.Time >= read.Sub(at)
 }
 
@@ -87,13 +87,13 @@ func sameStatement(now, seen *model.Process, read, at time.Time) bool {
 	case !now.Active() || !seen.Active() || !sameConnection(now, seen, read, at):
 		return false
 	case now.QueryID.Known:
-		return now.QueryID == seen.QueryID || unbroken(now, read, at)
+		return now.QueryID == seen.QueryID || runningSince(now, read, at)
 	}
 	return now.Time+time.Second >= read.Sub(at) && now.Continues(seen)
 }
 
 // mismatch returns why a row no longer shows what was selected, or nil.
-func (t *killTarget) unlike(kind Kind, now *model.Process, read time.Time) *actions.Refusal {
+func (t *killTarget) mismatch(kind Kind, now *model.Process, read time.Time) *actions.Refusal {
 	switch {
 	case !sameConnection(now, t.seen, read, t.at):
 		return actions.NewRefusal("other-session", fmt.Sprintf("the id belongs to another session now: %s, not %s", client(now), client(t.seen)))

@@ -58,13 +58,13 @@ func startChurn(t *testing.T, c *cluster.Cluster) *churn {
 		for i := range victims {
 			v := &victim{}
 			ch.victims[mark(n.Name, i)] = v
-			ch.group.Go(func() { ch.suffer(n.Address, mark(n.Name, i), v) })
+			ch.group.Go(func() { ch.runSleeper(n.Address, mark(n.Name, i), v) })
 		}
 		for i := range bystanders {
-			ch.group.Go(func() { ch.suffer(n.Address, fmt.Sprintf("bystander %d", i), nil) })
+			ch.group.Go(func() { ch.runSleeper(n.Address, fmt.Sprintf("bystander %d", i), nil) })
 		}
 		for range churners {
-			ch.group.Go(func() { ch.comeAndGo(n) })
+			ch.group.Go(func() { ch.runShortConnections(n) })
 		}
 	}
 	t.Cleanup(func() {
@@ -105,7 +105,7 @@ func query(ctx context.Context, conn driver.Conn, query string) (int64, error) {
 
 // runSleeper runs long statements in a loop and counts how they end. An interrupted SLEEP may return 1 instead of an
 // error.
-func (ch *churn) suffer(address, mark string, v *victim) {
+func (ch *churn) runSleeper(address, mark string, v *victim) {
 	var conn driver.Conn
 	for round := int64(1); ch.ctx.Err() == nil; round++ {
 		if conn == nil {
@@ -146,7 +146,7 @@ func (ch *churn) hit(err error) {
 }
 
 // runShortConnections connects and disconnects in a loop.
-func (ch *churn) comeAndGo(n *cluster.Node) {
+func (ch *churn) runShortConnections(n *cluster.Node) {
 	for ch.ctx.Err() == nil {
 		conn, err := open(ch.ctx, n.Address)
 		if err != nil {
@@ -201,7 +201,7 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	ch := startChurn(t, c)
 	begin := time.Now()
-	wrap(t, ch, c)
+	wrapThreadIDs(t, ch, c)
 	var ordered, stages int64
 	count := make(map[actions.Stage]int64)
 	for kind := Query; ch.ended.Load() < want && ch.innocent.Load() == 0; kind = 1 - kind {

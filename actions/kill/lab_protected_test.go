@@ -51,15 +51,15 @@ func protectedThreads(t *testing.T, c *cluster.Cluster) {
 		t.Logf("%s: %s, %s, %q, %q", class.name, thread.User, thread.Command, thread.State, thread.Query)
 		for _, kind := range []Kind{Query, Connection} {
 			p := Plan(console.Latest(), actions.Session{}, []threads.ThreadKey{thread.Key()}, kind)
-			if len(p.Steps) > 0 || !strings.Contains(p.Refuse(), class.reason) {
-				t.Errorf("%s: %s", class.name, actiontest.Say(p))
+			if len(p.Steps) > 0 || !strings.Contains(p.Refusal(), class.reason) {
+				t.Errorf("%s: %s", class.name, actiontest.PlanText(p))
 			}
-			if r, _ := console.CarryOut(p); r.Stage != actions.Stopped {
+			if r, _ := console.RunPlan(p); r.Stage != actions.Stopped {
 				t.Errorf("%s: %+v", class.name, r)
 			}
 		}
-		if p := plan(readOnlyConsole, Connection, thread.Key()); p.Refuse() != actions.ReadOnly {
-			t.Errorf("%s, read-only: %s", class.name, p.Refuse())
+		if p := plan(readOnlyConsole, Connection, thread.Key()); p.Refusal() != actions.ReadOnly {
+			t.Errorf("%s, read-only: %s", class.name, p.Refusal())
 		}
 	}
 	_, err = locker.ExecContext(t.Context(), "UNLOCK TABLES")

@@ -102,7 +102,7 @@ func everyStatement(t *testing.T, c *cluster.Cluster) {
 			id := idOf(t, client)
 			ended := background(t.Context(), client, s.query, s.args...)
 			thread := active(console, c.Node(1).Name, id)
-			result, _ := console.CarryOut(plan(console, kind, thread.Key()))
+			result, _ := console.RunPlan(plan(console, kind, thread.Key()))
 			if result.Stage != actions.Done {
 				t.Errorf("%s, %s: %+v", s.name, killWords[kind].action, result)
 				continue
@@ -133,10 +133,10 @@ func leftOpen(t *testing.T, c *cluster.Cluster) {
 		return t.ID == id && t.Node.Name == c.Node(2).Name && strings.Contains(t.Query, "600") && t.Trx != nil && t.Trx.Modified == 1
 	})
 	p := plan(console, Query, thread.Key())
-	if !strings.Contains(actiontest.Say(p), "its transaction stays open and keeps its locks; X ends it") {
-		t.Errorf("%s", actiontest.Say(p))
+	if !strings.Contains(actiontest.PlanText(p), "its transaction stays open and keeps its locks; X ends it") {
+		t.Errorf("%s", actiontest.PlanText(p))
 	}
-	result, _ := console.CarryOut(p)
+	result, _ := console.RunPlan(p)
 	if result.Stage != actions.Done || !strings.Contains(result.Text, "still open with 1 row changed") {
 		t.Errorf("%+v", result)
 	}
@@ -163,10 +163,10 @@ func bigRollback(t *testing.T, c *cluster.Cluster) {
 		return t.ID == id && t.Node.Name == c.Node(1).Name && t.Trx != nil && t.Trx.Modified >= 60000 && t.Idle()
 	})
 	p := plan(console, Connection, thread.Key())
-	if !strings.Contains(actiontest.Say(p), "changed rows are rolled back") {
-		t.Errorf("%s", actiontest.Say(p))
+	if !strings.Contains(actiontest.PlanText(p), "changed rows are rolled back") {
+		t.Errorf("%s", actiontest.PlanText(p))
 	}
-	result, news := console.CarryOut(p)
+	result, news := console.RunPlan(p)
 	var seen []string
 	rolls := false
 	for _, n := range news {
@@ -223,7 +223,7 @@ func withoutPrivilege(t *testing.T, c *cluster.Cluster) {
 	client := actiontest.LabClient(t, c.Node(1), "")
 	ended := background(t.Context(), client, "SELECT SLEEP(5)")
 	thread := console.Thread("the sleeper", func(t *threads.Thread) bool { return strings.Contains(t.Query, "SLEEP(5)") })
-	result, _ := console.CarryOut(plan(console, Query, thread.Key()))
+	result, _ := console.RunPlan(plan(console, Query, thread.Key()))
 	if result.Stage != actions.Wrong || !strings.Contains(result.Text, "GRANT CONNECTION ADMIN ON *.*") {
 		t.Errorf("%+v", result)
 	}
@@ -242,9 +242,9 @@ func outsidePrimary(t *testing.T, c *cluster.Cluster) {
 	})
 	p := plan(console, Connection, thread.Key())
 	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads {
-		t.Errorf("%s", actiontest.Say(p))
+		t.Errorf("%s", actiontest.PlanText(p))
 	}
-	if result, _ := console.CarryOut(p); result.Stage != actions.Done {
+	if result, _ := console.RunPlan(p); result.Stage != actions.Done {
 		t.Errorf("%+v", result)
 	}
 	if err := <-ended; err == nil {

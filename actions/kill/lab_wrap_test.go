@@ -14,7 +14,7 @@ import (
 )
 
 // wrapThreadIDs moves each server's thread ID counter near its end every two seconds, if possible.
-func wrap(t *testing.T, ch *churn, c *cluster.Cluster) {
+func wrapThreadIDs(t *testing.T, ch *churn, c *cluster.Cluster) {
 	t.Helper()
 	counters := make([]*idCounter, 0, 3)
 	for _, n := range c.Nodes() {

@@ -17,10 +17,10 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 	subject := &killSubject{kind: kind}
 	k := newKillPlanner(s, session, subject)
 	for _, key := range chosen {
-		if k.met[key] {
+		if k.added[key] {
 			continue
 		}
-		k.met[key] = true
+		k.added[key] = true
 		target := &killTarget{key: key, node: key.Node}
 		subject.targets = append(subject.targets, target)
 		n := s.Node(key.Node)
@@ -58,19 +58,19 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 
 // killPlanner builds one plan.
 type killPlanner struct {
-	snapshot *model.Snapshot
-	plan     *actions.Plan
-	subject  *killSubject
-	met      map[threads.ThreadKey]bool
-	byID     map[*model.Node]map[uint64]*model.Process
-	trx      map[*model.Node]map[uint64]*model.Transaction
-	nodes    []*model.Node // those with a target, in order of appearance
-	count    int
-	rollback int64 // rows to roll back, of all targets
-	longest  time.Duration
-	open     []string // transactions that stay open
-	unsure   bool     // a transaction may stay open
-	blind    bool     // the transactions of a target's node could not be read
+	snapshot    *model.Snapshot
+	plan        *actions.Plan
+	subject     *killSubject
+	added       map[threads.ThreadKey]bool
+	byID        map[*model.Node]map[uint64]*model.Process
+	trx         map[*model.Node]map[uint64]*model.Transaction
+	nodes       []*model.Node // those with a target, in order of appearance
+	count       int
+	rollback    int64 // rows to roll back, of all targets
+	longest     time.Duration
+	open        []string // transactions that stay open
+	mayStayOpen bool     // a transaction may stay open
+	trxUnknown  bool     // the transactions of a target's node could not be read
 }
 
 func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSubject) *killPlanner {
@@ -79,7 +79,7 @@ func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSub
 		p.Cluster = session.Cluster
 	}
 	return &killPlanner{
-		snapshot: s, plan: p, subject: subject, met: make(map[threads.ThreadKey]bool),
+		snapshot: s, plan: p, subject: subject, added: make(map[threads.ThreadKey]bool),
 		byID: make(map[*model.Node]map[uint64]*model.Process),
 		trx:  make(map[*model.Node]map[uint64]*model.Transaction),
 	}
@@ -103,7 +103,7 @@ func (k *killPlanner) rows(n *model.Node) map[uint64]*model.Process {
 func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transaction {
 	t := n.Sample.Slow.Transactions
 	if t == nil || t.Error != "" {
-		k.blind = true
+		k.trxUnknown = true
 		return nil
 	}
 	all := k.trx[n]
@@ -119,7 +119,7 @@ func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transacti
 
 func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 	t := k.subject.targets[target]
-	what := t.what()
+	what := t.label()
 	if t.seen != nil {
 		what += " (" + client(t.seen) + ")"
 	}
@@ -129,24 +129,24 @@ func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 // add adds the step for a target, or excludes it with a reason.
 func (k *killPlanner) add(target int, n *model.Node) {
 	t := k.subject.targets[target]
-	if reason := k.unfit(t, n); reason != nil {
+	if reason := k.refusal(t, n); reason != nil {
 		k.exclude(target, reason)
 		return
 	}
 	k.prepare(n)
 	k.count++
-	k.cost(t, n)
+	k.addCost(t, n)
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
-		Node: n.ID, Name: n.Name, Text: killText(k.subject.kind, n, t.seen), About: about(t.seen), Target: target,
+		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.seen), About: describeThread(t.seen), Target: target,
 	})
 }
 
 // refusal returns why a target cannot be killed, or nil.
-func (k *killPlanner) unfit(t *killTarget, n *model.Node) *actions.Refusal {
+func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 	if !n.Up() {
 		return actions.NewRefusal(actions.CodeUnreachable, n.Name+" does not answer; unreachable does not mean down")
 	}
-	if n.Age > actions.Freshness(k.snapshot) {
+	if n.Age > actions.MaxAge(k.snapshot) {
 		return actions.NewRefusal(actions.CodeStale, fmt.Sprintf("the last sample of %s is %s old", n.Name, phrase.Span(n.Age)))
 	}
 	now := k.rows(n)[t.key.Thread]
@@ -170,7 +170,7 @@ func (k *killPlanner) unfit(t *killTarget, n *model.Node) *actions.Refusal {
 	if n.Sample.At.Equal(t.at) {
 		return nil
 	}
-	return t.unlike(k.subject.kind, now, n.Sample.At)
+	return t.mismatch(k.subject.kind, now, n.Sample.At)
 }
 
 // prepare adds what a node needs before the first kill on it.
@@ -187,7 +187,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 	if n.Status().Ready != model.Off {
 		why = n.Name + " turns clients away (wsrep_reject_queries) and would refuse KILL with error 1047; this lets the session run it"
 	}
-	if actions.Refuses(n) {
+	if actions.RejectsQueries(n) {
 		k.plan.Steps = append(k.plan.Steps, actions.Step{
 			Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
 			About: why,
@@ -197,7 +197,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 
 // killStatement returns the KILL to send. On MariaDB it names the query ID, so that it cannot hit a later query of the
 // same session.
-func killText(kind Kind, n *model.Node, p *model.Process) string {
+func killStatement(kind Kind, n *model.Node, p *model.Process) string {
 	switch maria := n.Sample.Server.Flavour == model.FlavourMariaDB; {
 	case kind == Connection:
 		return fmt.Sprintf("KILL CONNECTION %d", p.ID)
@@ -211,7 +211,7 @@ func killText(kind Kind, n *model.Node, p *model.Process) string {
 
 // describeThread returns a thread's client and activity. It omits the statement text, which may contain customer data
 // and passwords.
-func about(p *model.Process) string {
+func describeThread(p *model.Process) string {
 	if !p.Active() {
 		return fmt.Sprintf("%s, idle for %s", client(p), span(p.Time))
 	}

@@ -167,7 +167,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 		if !actiontest.RefusedFor(p, c.refused) {
 			t.Errorf("%s: refused with %q, not %q", name, actiontest.RefusalText(p), c.refused)
 		}
-		text := actiontest.Say(p)
+		text := actiontest.PlanText(p)
 		for _, want := range c.want {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s: %q is not in\n%s", name, want, text)
@@ -247,8 +247,8 @@ func TestThePlanOfAKillCarriesNoTextOfStatements(t *testing.T) {
 	other := w.Thread(1, model.Process{ID: 8, Command: "Query", Query: "hunter2()"})
 	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key, other}, Connection)
 	text, err := json.Marshal(actiontest.Logged(t, p))
-	if err != nil || strings.Contains(string(text), "hunter2") || strings.Contains(actiontest.Say(p), "hunter2") {
-		t.Errorf("%v: %s\n%s", err, text, actiontest.Say(p))
+	if err != nil || strings.Contains(string(text), "hunter2") || strings.Contains(actiontest.PlanText(p), "hunter2") {
+		t.Errorf("%v: %s\n%s", err, text, actiontest.PlanText(p))
 	}
 }
 
@@ -258,6 +258,6 @@ func TestAThreadOfADrainedNodeIsKilledWithDirtyReads(t *testing.T) {
 	key := w.Thread(1, model.Process{ID: 7})
 	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key}, Connection)
 	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads || !strings.Contains(p.Steps[0].About, "turns clients away") {
-		t.Errorf("%s", actiontest.Say(p))
+		t.Errorf("%s", actiontest.PlanText(p))
 	}
 }

@@ -18,17 +18,17 @@ import (
 // Rule selects threads to kill without confirmation: those that have been in one statement long enough and match all
 // terms. Its syntax is "kill query|connection after DURATION where TERMS"; see ExampleRule.
 type Rule struct {
-	Kind  Kind
-	After time.Duration
-	Text  string // as typed, in one line
-	terms *terms.Filter
-	bare  string // Text up to the terms
+	Kind   Kind
+	After  time.Duration
+	Text   string // as typed, in one line
+	terms  *terms.Filter
+	prefix string // Text up to the terms
 }
 
 // The bounds of a rule's duration.
 const (
-	leastAfter = time.Second
-	mostAfter  = 24 * time.Hour
+	minAfter = time.Second
+	maxAfter = 24 * time.Hour
 )
 
 // ExampleRule shows the syntax of a rule.
@@ -38,18 +38,18 @@ const ExampleRule = "kill query after 60 s where user:report"
 func ParseRule(text string) (*Rule, error) {
 	p := &ruleParser{text: model.Printable(text, 0)}
 	r := &Rule{}
-	p.word("kill")
-	r.Kind = map[string]Kind{"query": Query, "connection": Connection}[p.word("query", "connection")]
-	p.word("after")
+	p.expect("kill")
+	r.Kind = map[string]Kind{"query": Query, "connection": Connection}[p.expect("query", "connection")]
+	p.expect("after")
 	r.After = p.duration()
-	p.word("where")
+	p.expect("where")
 	if p.err != nil {
 		return nil, p.err
 	}
-	p.blanks()
+	p.skipSpaces()
 	typed := strings.TrimSpace(p.text[p.at:])
 	if typed == "" {
-		return nil, p.wrong(len(p.text), "expected terms, as in user:report")
+		return nil, p.errorAt(len(p.text), "expected terms, as in user:report")
 	}
 	var err error
 	if r.terms, err = terms.Parse(typed); err != nil {
@@ -58,13 +58,13 @@ func ParseRule(text string) (*Rule, error) {
 		}
 		return nil, err
 	}
-	r.bare = strings.Join(strings.Fields(p.text[:p.at]), " ")
-	r.Text = r.bare + " " + typed
+	r.prefix = strings.Join(strings.Fields(p.text[:p.at]), " ")
+	r.Text = r.prefix + " " + typed
 	return r, nil
 }
 
 // Redacted returns the rule without its terms, which may name people.
-func (r *Rule) Bare() string { return r.bare + " ..." }
+func (r *Rule) Redacted() string { return r.prefix + " ..." }
 
 // Match reports whether the rule applies to a thread now. Protected threads never match.
 func (r *Rule) Match(t *threads.Thread) bool {
@@ -81,14 +81,14 @@ type ruleParser struct {
 	err  error
 }
 
-func (p *ruleParser) wrong(at int, format string, args ...any) error {
+func (p *ruleParser) errorAt(at int, format string, args ...any) error {
 	return fmt.Errorf("character %d: "+format, append([]any{p.character(at)}, args...)...)
 }
 
 // character converts a byte offset to a character position, counted from 1.
 func (p *ruleParser) character(at int) int { return utf8.RuneCountInString(p.text[:at]) + 1 }
 
-func (p *ruleParser) blanks() {
+func (p *ruleParser) skipSpaces() {
 	for p.at < len(p.text) && p.text[p.at] == ' ' {
 		p.at++
 	}
@@ -96,7 +96,7 @@ func (p *ruleParser) blanks() {
 
 // next returns the next word and its offset.
 func (p *ruleParser) next() (word string, start int) {
-	p.blanks()
+	p.skipSpaces()
 	start = p.at
 	for p.at < len(p.text) && p.text[p.at] != ' ' {
 		p.at++
@@ -105,7 +105,7 @@ func (p *ruleParser) next() (word string, start int) {
 }
 
 // expect consumes one of the given words, ignoring case.
-func (p *ruleParser) word(one ...string) string {
+func (p *ruleParser) expect(one ...string) string {
 	if p.err != nil {
 		return ""
 	}
@@ -117,9 +117,9 @@ func (p *ruleParser) word(one ...string) string {
 	}
 	expected := phrase.Or(one)
 	if got == "" {
-		p.err = p.wrong(start, "expected %s", expected)
+		p.err = p.errorAt(start, "expected %s", expected)
 	} else {
-		p.err = p.wrong(start, "%q found where %s was expected", got, expected)
+		p.err = p.errorAt(start, "%q found where %s was expected", got, expected)
 	}
 	return ""
 }
@@ -139,7 +139,7 @@ func (p *ruleParser) duration() time.Duration {
 	digits := strings.TrimRightFunc(got, func(r rune) bool { return !unicode.IsDigit(r) })
 	n, err := strconv.ParseUint(digits, 10, 32)
 	if err != nil {
-		p.err = p.wrong(start, "%q is not a duration: use one like 60 s, 5 min or 1 h", got)
+		p.err = p.errorAt(start, "%q is not a duration: use one like 60 s, 5 min or 1 h", got)
 		return 0
 	}
 	unit, unitAt := got[len(digits):], start+len(digits)
@@ -148,11 +148,11 @@ func (p *ruleParser) duration() time.Duration {
 	}
 	each, ok := durationUnits[strings.ToLower(unit)]
 	if !ok {
-		p.err = p.wrong(unitAt, "%q is not a unit: use s, min or h", unit)
+		p.err = p.errorAt(unitAt, "%q is not a unit: use s, min or h", unit)
 		return 0
 	}
-	if n > uint64(mostAfter/each) || time.Duration(n)*each < leastAfter {
-		p.err = p.wrong(start, "%s %s is out of range: 1 s to 24 h", digits, unit)
+	if n > uint64(maxAfter/each) || time.Duration(n)*each < minAfter {
+		p.err = p.errorAt(start, "%s %s is out of range: 1 s to 24 h", digits, unit)
 		return 0
 	}
 	return time.Duration(n) * each

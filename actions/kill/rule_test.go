@@ -69,7 +69,7 @@ func FuzzAWatchRuleEitherReadsBackOrSaysWhere(f *testing.F) {
 			}
 			return
 		}
-		if r.After < leastAfter || r.After > mostAfter || model.Printable(r.Text, 0) != r.Text {
+		if r.After < minAfter || r.After > maxAfter || model.Printable(r.Text, 0) != r.Text {
 			t.Errorf("%q: read as %+v", text, r)
 		}
 	})

@@ -23,7 +23,7 @@ const (
 
 // maxAttempts limits how often a query ID is looked up and killed: a stored procedure may move on to its next ID in
 // between.
-const attempts = 20
+const maxAttempts = 20
 
 // execute runs one step of a kill.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
@@ -38,7 +38,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		return actions.Outcome{Stage: actions.Wrong, Text: "not killed: " + err.Error()}
 	}
 	if st.Target < 0 {
-		return l.Ready(ctx, st.Text)
+		return l.Prepare(ctx, st.Text)
 	}
 	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: subject.targets[st.Target]}
 	return k.kill(ctx)
@@ -57,34 +57,34 @@ type killer struct {
 // kill rereads the thread's row and sends the KILL if it still shows what was selected. Both use one connection, so
 // they reach the same server.
 func (k *killer) kill(ctx context.Context) actions.Outcome {
-	for attempt := range attempts {
-		if o, ok := k.look(ctx); !ok {
+	for attempt := range maxAttempts {
+		if o, ok := k.recheck(ctx); !ok {
 			return o
 		}
-		sql := killText(k.kind, k.node, &k.target.killed)
-		if attempt == attempts-1 && k.kind == Query {
+		sql := killStatement(k.kind, k.node, &k.target.killed)
+		if attempt == maxAttempts-1 && k.kind == Query {
 			// Still the same statement, but its query IDs keep changing: a stored procedure. Fall back to the thread
 			// ID.
 			sql = fmt.Sprintf("KILL QUERY %d", k.target.killed.ID)
 		}
 		k.ran = append(k.ran, sql)
-		k.target.asked = k.run.Runner.Options.Clock()
+		k.target.sentAt = k.run.Runner.Options.Clock()
 		err := k.link.Exec(ctx, sql)
 		code, text, answered := ask.ServerError(err)
 		switch {
 		case err == nil:
-			return k.out(actions.Verifying, "the server accepted the command")
+			return k.outcome(actions.Verifying, "the server accepted the command")
 		case !answered:
-			return k.out(actions.Verifying, "connection lost before the server answered; checking whether it took effect")
+			return k.outcome(actions.Verifying, "connection lost before the server answered; checking whether it took effect")
 		case code == errNoQuery:
 			continue
 		}
 		return k.refused(code, text)
 	}
-	return k.out(actions.Wrong, "not killed")
+	return k.outcome(actions.Wrong, "not killed")
 }
 
-func (k *killer) out(stage actions.Stage, text string) actions.Outcome {
+func (k *killer) outcome(stage actions.Stage, text string) actions.Outcome {
 	return actions.Outcome{Stage: stage, Text: text, Ran: k.sent()}
 }
 
@@ -94,26 +94,26 @@ func (k *killer) sent() []string {
 }
 
 // recheck rereads the thread's row. It returns false and the outcome if the thread must not be killed.
-func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
+func (k *killer) recheck(ctx context.Context) (actions.Outcome, bool) {
 	found, err := k.link.Threads(ctx, k.target.key.Thread)
 	if err != nil {
-		return k.out(actions.Wrong, "not killed: its row could not be read again: "+model.Printable(err.Error(), 300)), false
+		return k.outcome(actions.Wrong, "not killed: its row could not be read again: "+model.Printable(err.Error(), 300)), false
 	}
 	if len(found) == 0 {
 		return k.gone(), false
 	}
 	now := &found[0]
-	if reason := k.target.unlike(k.kind, now, k.run.Runner.Options.Clock()); reason != nil {
+	if reason := k.target.mismatch(k.kind, now, k.run.Runner.Options.Clock()); reason != nil {
 		if len(k.ran) > 0 && k.kind == Query {
-			return k.out(actions.Done, "its statement ended on its own"), false
+			return k.outcome(actions.Done, "its statement ended on its own"), false
 		}
-		return k.out(actions.Stopped, "not killed: "+reason.Text), false
+		return k.outcome(actions.Stopped, "not killed: "+reason.Text), false
 	}
 	// Use this console's current connections, not those of the last sample.
 	sample := *k.node.Sample
 	sample.Processes.Own = k.link.Session.Own()
 	if reason := threads.Protected(now, &sample); reason != "" {
-		return k.out(actions.Stopped, "not killed: "+reason), false
+		return k.outcome(actions.Stopped, "not killed: "+reason), false
 	}
 	k.target.killed = *now
 	return actions.Outcome{}, true
@@ -123,9 +123,9 @@ func (k *killer) look(ctx context.Context) (actions.Outcome, bool) {
 // ended.
 func (k *killer) gone() actions.Outcome {
 	if server := k.link.Session.Server; !server.CanSeeAll {
-		return k.out(actions.Stopped, "not killed: the thread is not visible; the account lacks PROCESS on "+k.node.Name)
+		return k.outcome(actions.Stopped, "not killed: the thread is not visible; the account lacks PROCESS on "+k.node.Name)
 	}
-	return k.out(actions.Done, "already gone: its connection had ended")
+	return k.outcome(actions.Done, "already gone: its connection had ended")
 }
 
 // refused returns the outcome of a KILL that the server rejected.
@@ -134,17 +134,17 @@ func (k *killer) refused(code uint16, text string) actions.Outcome {
 	case errNoThread:
 		return k.gone()
 	case errKillDenied, errQueryDenied:
-		return k.out(actions.Wrong, denied(&k.node.Sample.Server, code, text))
+		return k.outcome(actions.Wrong, explainDenied(&k.node.Sample.Server, code, text))
 	case errInterrupted:
-		return k.out(actions.Wrong, "not killed: somebody killed this console's own statement (error 1317)")
+		return k.outcome(actions.Wrong, "not killed: somebody killed this console's own statement (error 1317)")
 	case errUnready:
-		return k.out(actions.Wrong, fmt.Sprintf("not killed: %s is not ready and refuses KILL (error 1047); look again, then try again", k.node.Name))
+		return k.outcome(actions.Wrong, fmt.Sprintf("not killed: %s is not ready and refuses KILL (error 1047); look again, then try again", k.node.Name))
 	}
-	return k.out(actions.Wrong, fmt.Sprintf("not killed: error %d: %s", code, text))
+	return k.outcome(actions.Wrong, fmt.Sprintf("not killed: error %d: %s", code, text))
 }
 
 // The first and the longest interval between the polls of verify.
 const (
-	firstLook = 20 * time.Millisecond
-	lastLook  = 500 * time.Millisecond
+	minPollInterval = 20 * time.Millisecond
+	maxPollInterval = 500 * time.Millisecond
 )

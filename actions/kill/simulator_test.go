@@ -15,7 +15,7 @@ import (
 )
 
 // startSleeper starts a client whose statement takes a minute, and delivers its error.
-func asleep(t *testing.T, sim *demo.Cluster, node int, mark string) <-chan error {
+func startSleeper(t *testing.T, sim *demo.Cluster, node int, mark string) <-chan error {
 	t.Helper()
 	db := actiontest.Client(t, sim, node)
 	out := make(chan error, 1)
@@ -37,10 +37,10 @@ func TestAKillOnTheSimulatorEndsTheChosenAndIsWrittenDown(t *testing.T) {
 			t.Run(killWords[kind].action+" "+string(flavour), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					c, sim := actiontest.Simulated(t, demo.Options{Flavour: flavour}, actions.Session{})
-					chosen, spared := asleep(t, sim, 1, "61"), asleep(t, sim, 1, "62")
+					chosen, spared := startSleeper(t, sim, 1, "61"), startSleeper(t, sim, 1, "62")
 					c.Thread("the other one", running("62"))
 					thread := c.Thread("the chosen one", running("61"))
-					result, news := c.CarryOut(plan(c, kind, thread.Key()))
+					result, news := c.RunPlan(plan(c, kind, thread.Key()))
 					if result.Stage != actions.Done || len(news) == 0 || news[len(news)-1].Text != result.Text {
 						t.Fatalf("%+v after %+v", result, news)
 					}
@@ -68,14 +68,14 @@ func TestAKillOnTheSimulatorEndsTheChosenAndIsWrittenDown(t *testing.T) {
 func TestAReadOnlyConsoleKillsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{ReadOnly: true})
-		client := asleep(t, sim, 0, "61")
+		client := startSleeper(t, sim, 0, "61")
 		thread := c.Thread("the query", running("61"))
 		p := plan(c, Query, thread.Key())
-		if p.Refuse() != actions.ReadOnly {
-			t.Errorf("the plan is refused with %q", p.Refuse())
+		if p.Refusal() != actions.ReadOnly {
+			t.Errorf("the plan is refused with %q", p.Refusal())
 		}
 		p.Refused = ""
-		if result, _ := c.CarryOut(p); result.Stage != actions.Stopped || result.Text != actions.ReadOnly {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Text != actions.ReadOnly {
 			t.Errorf("the runner says %+v", result)
 		}
 		if _, err := os.Stat(c.Options.Audit.Path); err == nil {
@@ -106,7 +106,7 @@ func TestTheConsolesOwnConnectionsAreLeftOut(t *testing.T) {
 		})
 		p := plan(c, Connection, chosen...)
 		if len(p.Steps) > 0 || !actiontest.RefusedFor(p, "protected: own connection") {
-			t.Errorf("%s", actiontest.Say(p))
+			t.Errorf("%s", actiontest.PlanText(p))
 		}
 	})
 }
@@ -119,20 +119,20 @@ func TestAConnectionOfANodeOutsideThePrimaryComponentIsKilled(t *testing.T) {
 		})
 		p := plan(c, Connection, thread.Key())
 		if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads {
-			t.Fatalf("%s", actiontest.Say(p))
+			t.Fatalf("%s", actiontest.PlanText(p))
 		}
-		if result, _ := c.CarryOut(p); result.Stage != actions.Done {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Done {
 			t.Errorf("%+v", result)
 		}
 	})
 }
 
-func TestAGivenUpRunSaysWhatWasNotDone(t *testing.T) {
+func TestACancelledRunSaysWhatWasNotDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 		var keys []threads.ThreadKey
 		for _, mark := range []string{"61", "62"} {
-			asleep(t, sim, 0, mark)
+			startSleeper(t, sim, 0, mark)
 			thread := c.Thread("a query", running(mark))
 			keys = append(keys, thread.Key())
 		}

@@ -13,15 +13,15 @@ import (
 )
 
 // batchSize limits the number of threads in one query.
-const batch = 200
+const batchSize = 200
 
 // verify polls the killed threads until all kills have taken effect, the timeout expires, or the run is cancelled.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
-	deadline := time.NewTimer(r.Runner.Options.Patience)
+	deadline := time.NewTimer(r.Runner.Options.VerifyTimeout)
 	defer deadline.Stop()
-	pause := firstLook
+	pause := minPollInterval
 	for {
-		steps = lookAtKilled(ctx, r, steps)
+		steps = pollKilled(ctx, r, steps)
 		if len(steps) == 0 {
 			return
 		}
@@ -35,12 +35,12 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 			tick.Stop()
 			return
 		}
-		pause = min(pause*2, lastLook)
+		pause = min(pause*2, maxPollInterval)
 	}
 }
 
 // pollKilled polls the threads of all steps once and returns the steps still pending.
-func lookAtKilled(ctx context.Context, r *actions.Run, steps []int) []int {
+func pollKilled(ctx context.Context, r *actions.Run, steps []int) []int {
 	byNode := make(map[string][]int)
 	var order []string
 	for _, i := range steps {
@@ -52,8 +52,8 @@ func lookAtKilled(ctx context.Context, r *actions.Run, steps []int) []int {
 	}
 	var open []int
 	for _, id := range order {
-		for some := range slices.Chunk(byNode[id], batch) {
-			open = append(open, lookOnNode(ctx, r, id, some)...)
+		for some := range slices.Chunk(byNode[id], batchSize) {
+			open = append(open, pollNode(ctx, r, id, some)...)
 		}
 	}
 	return open
@@ -66,7 +66,7 @@ type killedRows struct {
 	trx     map[uint64]*model.Transaction
 }
 
-func lookOnNode(ctx context.Context, r *actions.Run, node string, steps []int) (open []int) {
+func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (open []int) {
 	subject := r.Plan.Subject.(*killSubject)
 	n := r.Runner.Latest().Node(node)
 	if n == nil || n.Sample == nil {
@@ -79,21 +79,21 @@ func lookOnNode(ctx context.Context, r *actions.Run, node string, steps []int) (
 	seen, err := readKilled(ctx, r, n, ids)
 	if err != nil {
 		for _, s := range steps {
-			r.Tell(actions.Progress{Step: s, Stage: actions.Verifying, Text: "cannot be checked: " + model.Printable(err.Error(), 200)})
+			r.Publish(actions.Progress{Step: s, Stage: actions.Verifying, Text: "cannot be checked: " + model.Printable(err.Error(), 200)})
 		}
 		return steps
 	}
 	for _, s := range steps {
 		t := subject.targets[r.Plan.Steps[s].Target]
-		stage, text := t.judge(subject.kind, seen, r.Runner.Options.Clock())
+		stage, text := t.progress(subject.kind, seen, r.Runner.Options.Clock())
 		if stage != actions.Verifying {
 			r.Settle(s, stage, text)
 			continue
 		}
-		r.Tell(actions.Progress{Step: s, Stage: stage, Text: text})
+		r.Publish(actions.Progress{Step: s, Stage: stage, Text: text})
 		open = append(open, s)
-		if t.overtaken(subject.kind, seen.threads[t.key.Thread], r.Runner.Options.Clock()) {
-			askAgain(ctx, r, n, s)
+		if t.needsResend(subject.kind, seen.threads[t.key.Thread], r.Runner.Options.Clock()) {
+			resend(ctx, r, n, s)
 		}
 	}
 	return open
@@ -101,26 +101,26 @@ func lookOnNode(ctx context.Context, r *actions.Run, node string, steps []int) (
 
 // How often, and after what delay, KILL QUERY is resent.
 const (
-	mostAgain  = 3
-	againAfter = time.Second
+	maxResends  = 3
+	resendAfter = time.Second
 )
 
 // needsResend reports whether a stored procedure moved on to its next statement although the server accepted the KILL.
 // MariaDB loses a KILL that arrives just as a statement of a procedure ends.
-func (t *killTarget) overtaken(kind Kind, p *model.Process, now time.Time) bool {
-	return kind == Query && p != nil && t.again < mostAgain && now.Sub(t.asked) >= againAfter &&
+func (t *killTarget) needsResend(kind Kind, p *model.Process, now time.Time) bool {
+	return kind == Query && p != nil && t.resends < maxResends && now.Sub(t.sentAt) >= resendAfter &&
 		p.QueryID.Known && p.QueryID != t.killed.QueryID && !committing(strings.ToLower(p.State))
 }
 
 // resend repeats the KILL, with the same checks as the first time. The next poll shows the result.
-func askAgain(ctx context.Context, r *actions.Run, n *model.Node, step int) {
+func resend(ctx context.Context, r *actions.Run, n *model.Node, step int) {
 	subject := r.Plan.Subject.(*killSubject)
 	t := subject.targets[r.Plan.Steps[step].Target]
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return
 	}
-	t.again++
+	t.resends++
 	begin := time.Now()
 	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: t}
 	o := k.kill(ctx)
@@ -154,17 +154,17 @@ func readKilled(ctx context.Context, r *actions.Run, n *model.Node, ids []uint64
 }
 
 // progress returns the stage and a description of a killed thread.
-func (t *killTarget) judge(kind Kind, seen *killedRows, now time.Time) (actions.Stage, string) {
-	after := span(now.Sub(t.asked))
+func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actions.Stage, string) {
+	after := span(now.Sub(t.sentAt))
 	p, trx := seen.threads[t.key.Thread], seen.trx[t.key.Thread]
 	switch {
 	case p == nil && trx == nil:
 		return actions.Done, "gone after " + after
 	case p == nil:
 		return actions.Verifying, t.rollingBack(trx, now)
-	case kind == Connection && p.Command != "Killed" && !sameConnection(p, &t.killed, seen.read, t.asked):
+	case kind == Connection && p.Command != "Killed" && !sameConnection(p, &t.killed, seen.read, t.sentAt):
 		return actions.Done, "gone after " + after
-	case kind == Query && !sameStatement(p, &t.killed, seen.read, t.asked):
+	case kind == Query && !sameStatement(p, &t.killed, seen.read, t.sentAt):
 		return actions.Done, "its statement ended after " + after + stillOpen(trx)
 	}
 	return actions.Verifying, t.pending(p, trx, now)
@@ -185,7 +185,7 @@ func stillOpen(trx *model.Transaction) string {
 func (t *killTarget) pending(p *model.Process, trx *model.Transaction, now time.Time) string {
 	state := strings.ToLower(p.State)
 	switch {
-	case trx != nil && (strings.Contains(strings.ToLower(trx.State), "rolling") || strings.Contains(state, "rollback") || t.falls(trx)):
+	case trx != nil && (strings.Contains(strings.ToLower(trx.State), "rolling") || strings.Contains(state, "rollback") || t.shrinking(trx)):
 		return t.rollingBack(trx, now)
 	case committing(state):
 		return "waiting for certification or commit (" + p.State + "); the server ends it right after that, and the commit stands"
@@ -206,19 +206,19 @@ func committing(state string) bool {
 }
 
 // shrinking reports whether the transaction has fewer modified rows than before.
-func (t *killTarget) falls(trx *model.Transaction) bool {
-	t.most = max(t.most, trx.Modified)
-	return trx.Modified < t.most
+func (t *killTarget) shrinking(trx *model.Transaction) bool {
+	t.peakRows = max(t.peakRows, trx.Modified)
+	return trx.Modified < t.peakRows
 }
 
 // rollingBack describes the progress of a rollback and estimates the time left.
 func (t *killTarget) rollingBack(trx *model.Transaction, now time.Time) string {
-	if t.since.IsZero() || trx.Modified > t.left {
-		t.since, t.most, t.left = now, max(t.most, trx.Modified), trx.Modified
+	if t.since.IsZero() || trx.Modified > t.rowsLeft {
+		t.since, t.peakRows, t.rowsLeft = now, max(t.peakRows, trx.Modified), trx.Modified
 	}
-	done := t.most - trx.Modified
+	done := t.peakRows - trx.Modified
 	took := now.Sub(t.since)
-	t.left = trx.Modified
+	t.rowsLeft = trx.Modified
 	text := "rolling back, " + phrase.Count(int(trx.Modified), "row") + " left"
 	if done > 0 && took >= 100*time.Millisecond {
 		left := time.Duration(float64(took) * float64(trx.Modified) / float64(done))

@@ -53,7 +53,7 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 			Query, row(func(p *model.Process) { p.Command, p.Time = "Sleep", 0 }), &model.Transaction{Thread: 7}, actions.Done, "has changed nothing",
 		},
 	} {
-		target := &killTarget{key: threads.ThreadKey{Node: "db1", Thread: 7}, killed: killed, asked: actiontest.Noon}
+		target := &killTarget{key: threads.ThreadKey{Node: "db1", Thread: 7}, killed: killed, sentAt: actiontest.Noon}
 		now := actiontest.Noon.Add(time.Second)
 		seen := &killedRows{read: now, threads: map[uint64]*model.Process{}, trx: map[uint64]*model.Transaction{}}
 		if c.row != nil {
@@ -62,13 +62,13 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		if c.trx != nil {
 			seen.trx[7] = c.trx
 		}
-		if stage, text := target.judge(c.kind, seen, now); stage != c.stage || !strings.Contains(text, c.text) {
+		if stage, text := target.progress(c.kind, seen, now); stage != c.stage || !strings.Contains(text, c.text) {
 			t.Errorf("%s: %s %q, want %s %q", name, stage, text, c.stage, c.text)
 		}
 	}
 }
 
-func TestARollbackTellsHowLongItStillTakes(t *testing.T) {
+func TestARollbackEstimatesTheTimeLeft(t *testing.T) {
 	target := &killTarget{}
 	var got string
 	for i, left := range []int64{1000, 750, 500} {
@@ -95,13 +95,13 @@ func TestARefusedKillNamesTheGrantOrTheProtection(t *testing.T) {
 			"the server protects this thread: This is a high priority",
 		},
 	} {
-		if got := denied(&c.server, errKillDenied, c.text); !strings.Contains(got, c.want) {
+		if got := explainDenied(&c.server, errKillDenied, c.text); !strings.Contains(got, c.want) {
 			t.Errorf("%s: %s", name, got)
 		}
 	}
 }
 
-func TestAProcedureThatOutlivesItsOrderIsToldAgain(t *testing.T) {
+func TestAKillIsResentToAProcedureThatMovedOn(t *testing.T) {
 	asked := time.Unix(1000, 0)
 	killed := model.Process{ID: 7, QueryID: model.N(9), Command: "Query"}
 	at := func(after time.Duration, query int64, state string) (*model.Process, time.Time) {
@@ -119,16 +119,16 @@ func TestAProcedureThatOutlivesItsOrderIsToldAgain(t *testing.T) {
 		"it is the statement that was killed": {Query, 2 * time.Second, 9, "", 0, false},
 		"it was told only just now":           {Query, 100 * time.Millisecond, 12, "", 0, false},
 		"it commits":                          {Query, 2 * time.Second, 12, "Waiting for certification", 0, false},
-		"it was told often enough":            {Query, 2 * time.Second, 12, "", mostAgain, false},
+		"it was told often enough":            {Query, 2 * time.Second, 12, "", maxResends, false},
 		"its connection is to be ended":       {Connection, 2 * time.Second, 12, "", 0, false},
 	} {
-		target := &killTarget{killed: killed, asked: asked, again: c.again}
+		target := &killTarget{killed: killed, sentAt: asked, resends: c.again}
 		p, now := at(c.after, c.query, c.state)
-		if got := target.overtaken(c.kind, p, now); got != c.want {
+		if got := target.needsResend(c.kind, p, now); got != c.want {
 			t.Errorf("%s: told again: %t", name, got)
 		}
 	}
-	if (&killTarget{killed: killed, asked: asked}).overtaken(Query, nil, asked.Add(time.Minute)) {
+	if (&killTarget{killed: killed, sentAt: asked}).needsResend(Query, nil, asked.Add(time.Minute)) {
 		t.Error("a thread that is gone is told again")
 	}
 }

@@ -15,19 +15,19 @@ import (
 // Watch applies a rule to successive snapshots. It starts as a preview, which only counts what it would kill, until it
 // is armed. It does no I/O: the caller kills the threads that it returns.
 type Watch struct {
-	Rule  *Rule
-	Began time.Time // time of the first snapshot
-	Looks int       // number of snapshots seen
-	Hits  []Hit     // the last maxHits matches, newest last
-	Total int       // all matches, including those dropped from Hits
-	Armed bool
+	Rule      *Rule
+	Began     time.Time // time of the first snapshot
+	Snapshots int       // number of snapshots seen
+	Hits      []Hit     // the last maxHits matches, newest last
+	Total     int       // all matches, including those dropped from Hits
+	Armed     bool
 	// DisarmReason says why the watch disarmed itself; "" if it did not.
-	Over string
+	DisarmReason string
 
-	at    time.Time // of the newest snapshot
-	last  map[threads.ThreadKey]*model.Process
-	told  map[threads.ThreadKey]*model.Process
-	spent []time.Time // times of the kills within the last minute
+	at          time.Time // of the newest snapshot
+	last        map[threads.ThreadKey]*model.Process
+	reported    map[threads.ThreadKey]*model.Process
+	recentKills []time.Time // times of the kills within the last minute
 }
 
 // Hit is a statement that matched a rule.
@@ -40,32 +40,32 @@ type Hit struct {
 const (
 	// MaxPerMinute is how many threads a rule may kill within a minute. One more disarms it: either the rule is wrong
 	// or its kills do not help.
-	MostPerMinute = 10
-	hitsKept      = 200
+	MaxPerMinute = 10
+	maxHits      = 200
 	// A preview lasts for the rule's duration, within these bounds on the number of snapshots.
-	previewMost  = 300
-	previewLeast = 10
+	maxPreview = 300
+	minPreview = 10
 )
 
 // NewWatch starts the preview of a rule.
 func NewWatch(r *Rule) *Watch {
-	return &Watch{Rule: r, last: make(map[threads.ThreadKey]*model.Process), told: make(map[threads.ThreadKey]*model.Process)}
+	return &Watch{Rule: r, last: make(map[threads.ThreadKey]*model.Process), reported: make(map[threads.ThreadKey]*model.Process)}
 }
 
 // Observe returns the threads of a snapshot that match the rule and were not returned before. A thread must match in
 // two consecutive snapshots, so that one odd sample kills nothing; a gap between them restarts the count.
-func (w *Watch) Look(s *model.Snapshot) []threads.Thread {
-	if w.Looks++; w.Looks == 1 {
+func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
+	if w.Snapshots++; w.Snapshots == 1 {
 		w.Began = s.At
 	}
-	gap := s.At.Sub(w.at) > patience(s)
+	gap := s.At.Sub(w.at) > maxSampleAge(s)
 	w.at = s.At
 	now := make(map[threads.ThreadKey]*model.Process)
 	var due []threads.Thread
 	threads := threads.Threads(s)
 	for i := range threads {
 		t := &threads[i]
-		if t.Node.Age > patience(s) || !w.Rule.Match(t) {
+		if t.Node.Age > maxSampleAge(s) || !w.Rule.Match(t) {
 			continue
 		}
 		key := t.Key()
@@ -73,69 +73,69 @@ func (w *Watch) Look(s *model.Snapshot) []threads.Thread {
 		if was := w.last[key]; gap || was == nil || !t.Continues(was) {
 			continue
 		}
-		if told := w.told[key]; told != nil && t.Continues(told) {
-			w.told[key] = t.Process
+		if told := w.reported[key]; told != nil && t.Continues(told) {
+			w.reported[key] = t.Process
 			continue
 		}
-		w.told[key] = t.Process
+		w.reported[key] = t.Process
 		due = append(due, *t)
 	}
-	for key := range w.told {
+	for key := range w.reported {
 		if now[key] == nil {
-			delete(w.told, key)
+			delete(w.reported, key)
 		}
 	}
 	w.last = now
-	return w.name(s, due)
+	return w.record(s, due)
 }
 
 // record counts the hits. When armed, it cuts them off at the rate limit.
-func (w *Watch) name(s *model.Snapshot, due []threads.Thread) []threads.Thread {
-	for len(w.spent) > 0 && s.At.Sub(w.spent[0]) >= time.Minute {
-		w.spent = w.spent[1:]
+func (w *Watch) record(s *model.Snapshot, due []threads.Thread) []threads.Thread {
+	for len(w.recentKills) > 0 && s.At.Sub(w.recentKills[0]) >= time.Minute {
+		w.recentKills = w.recentKills[1:]
 	}
 	for i := range due {
-		if w.Armed && len(w.spent) == MostPerMinute {
+		if w.Armed && len(w.recentKills) == MaxPerMinute {
 			w.Armed = false
-			w.Over = fmt.Sprintf("disarmed itself: more than %d kills within a minute", MostPerMinute)
+			w.DisarmReason = fmt.Sprintf("disarmed itself: more than %d kills within a minute", MaxPerMinute)
 			return due[:i]
 		}
 		if w.Armed {
-			w.spent = append(w.spent, s.At)
+			w.recentKills = append(w.recentKills, s.At)
 		}
 		w.Total++
 		w.Hits = append(w.Hits, Hit{due[i].Bare(), s.At})
-		if len(w.Hits) > hitsKept {
-			w.Hits = w.Hits[len(w.Hits)-hitsKept:]
+		if len(w.Hits) > maxHits {
+			w.Hits = w.Hits[len(w.Hits)-maxHits:]
 		}
 	}
 	return due
 }
 
 // maxSampleAge returns the age at which a sample becomes stale.
-func patience(s *model.Snapshot) time.Duration { return 2*s.Interval + 2*time.Second }
+func maxSampleAge(s *model.Snapshot) time.Duration { return 2*s.Interval + 2*time.Second }
 
 // Watched returns the time between the first and the newest snapshot.
 func (w *Watch) Watched() time.Duration { return w.at.Sub(w.Began) }
 
 // PreviewPending describes the progress of an unfinished preview; "" once it has run long enough.
-func (w *Watch) Early() string {
+func (w *Watch) PreviewPending() string {
 	switch left := w.Rule.After - w.Watched(); {
-	case w.Looks < previewLeast:
-		return fmt.Sprintf("%d of at least %d refreshes watched", w.Looks, previewLeast)
-	case left > 0 && w.Looks < previewMost:
-		return fmt.Sprintf("watched for %s of %s, or for %d of %d refreshes", whole(w.Watched()), whole(w.Rule.After), w.Looks, previewMost)
+	case w.Snapshots < minPreview:
+		return fmt.Sprintf("%d of at least %d refreshes watched", w.Snapshots, minPreview)
+	case left > 0 && w.Snapshots < maxPreview:
+		return fmt.Sprintf("watched for %s of %s, or for %d of %d refreshes", wholeSeconds(w.Watched()), wholeSeconds(w.Rule.After), w.Snapshots, maxPreview)
 	}
 	return ""
 }
 
-func whole(d time.Duration) string { return phrase.Span(d.Truncate(time.Second)) }
+func wholeSeconds(d time.Duration) string { return phrase.Span(d.Truncate(time.Second)) }
 
 // Arm makes the rule kill from the next snapshot on, including threads that matched in the preview and still run.
 func (w *Watch) Arm() {
-	w.Armed, w.Over = true, ""
-	w.Hits, w.Total, w.spent = nil, 0, nil
-	clear(w.told)
+	w.Armed, w.DisarmReason = true, ""
+	w.Hits, w.Total, w.recentKills = nil, 0, nil
+	clear(w.reported)
 }
 
 // Disarm stops the rule from killing.
@@ -145,10 +145,10 @@ func (w *Watch) Disarm() { w.Armed = false }
 func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan {
 	seen := actions.Check{
 		Text:     "the preview ran long enough",
-		Evidence: fmt.Sprintf("watched for %s and %d refreshes, would have killed %d", whole(w.Watched()), w.Looks, w.Total),
+		Evidence: fmt.Sprintf("watched for %s and %d refreshes, would have killed %d", wholeSeconds(w.Watched()), w.Snapshots, w.Total),
 		Verdict:  actions.Met,
 	}
-	if early := w.Early(); early != "" {
+	if early := w.PreviewPending(); early != "" {
 		seen.Evidence, seen.Verdict = early, actions.Failed
 	}
 	p := &actions.Plan{
@@ -156,7 +156,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen.RefusedAs("preview-too-short")},
 		Effects: []string{
 			"While it is armed, this console kills every match without asking.",
-			fmt.Sprintf("At most %d kills a minute: one more, and it disarms itself and says so.", MostPerMinute),
+			fmt.Sprintf("At most %d kills a minute: one more, and it disarms itself and says so.", MaxPerMinute),
 			"Every kill passes the same checks as a manual one. Kills and arming go to the audit log. Protected threads are never killed.",
 			"It kills nothing while the screen is frozen, while a node does not answer, or without fresh data.",
 		},
@@ -179,12 +179,12 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 const hitsLogged = 50
 
 // Preview summarises the hits so far for the audit log.
-func (w *Watch) Preview() *actions.Preview {
-	out := &actions.Preview{Rule: w.Rule.Text, Watched: w.Watched(), Looks: w.Looks, Total: w.Total}
+func (w *Watch) Preview() *actions.WatchReport {
+	out := &actions.WatchReport{Rule: w.Rule.Text, Watched: w.Watched(), Looks: w.Snapshots, Total: w.Total}
 	for i := max(0, len(w.Hits)-hitsLogged); i < len(w.Hits); i++ {
 		h := &w.Hits[i]
-		out.Would = append(out.Would, actions.PreviewHit{
-			At: h.At, Node: h.Thread.Node.Name, Thread: h.Thread.ID, About: about(h.Thread.Process), Time: h.Thread.Time,
+		out.Would = append(out.Would, actions.WatchHit{
+			At: h.At, Node: h.Thread.Node.Name, Thread: h.Thread.ID, About: describeThread(h.Thread.Process), Time: h.Thread.Time,
 		})
 	}
 	return out

@@ -22,14 +22,14 @@ func previewed(t *testing.T) (*Watch, actiontest.World) {
 	out := NewWatch(rule)
 	for range 12 {
 		w.At = w.At.Add(time.Second)
-		out.Look(w.Snapshot)
+		out.Observe(w.Snapshot)
 	}
 	return out, w
 }
 
 func TestArmingAndDisarmingARuleIsWrittenDownWithWhatItWouldHaveKilled(t *testing.T) {
 	watch, w := previewed(t)
-	r := actions.NewRunner(actions.Options{Audit: actiontest.AuditIn(t), Clock: func() time.Time { return actiontest.Noon }})
+	r := actions.NewRunner(actions.Options{Audit: actiontest.TempAudit(t), Clock: func() time.Time { return actiontest.Noon }})
 	log := r.LogWatch(PlanWatch(w.Snapshot, actions.Session{}, watch), watch.Preview())
 	if err := log.Armed(); err != nil {
 		t.Fatal(err)
@@ -54,7 +54,7 @@ func TestArmingAndDisarmingARuleIsWrittenDownWithWhatItWouldHaveKilled(t *testin
 	}
 }
 
-func TestARuleIsNotWrittenDownAsArmedWhereItMayNotBe(t *testing.T) {
+func TestARefusedRuleIsNotLoggedAsArmed(t *testing.T) {
 	watch, w := previewed(t)
 	early := NewWatch(watch.Rule)
 	for name, c := range map[string]struct {
@@ -63,11 +63,11 @@ func TestARuleIsNotWrittenDownAsArmedWhereItMayNotBe(t *testing.T) {
 		watch   *Watch
 		why     string
 	}{
-		"read-only":     {actions.Options{Audit: actiontest.AuditIn(t), Session: actions.Session{ReadOnly: true}}, actions.Session{}, watch, actions.ReadOnly},
-		"too early":     {actions.Options{Audit: actiontest.AuditIn(t)}, actions.Session{}, early, "refreshes"},
+		"read-only":     {actions.Options{Audit: actiontest.TempAudit(t), Session: actions.Session{ReadOnly: true}}, actions.Session{}, watch, actions.ReadOnly},
+		"too early":     {actions.Options{Audit: actiontest.TempAudit(t)}, actions.Session{}, early, "refreshes"},
 		"no log":        {actions.Options{}, actions.Session{}, watch, "no audit log"},
 		"a broken log":  {actions.Options{Audit: &actions.Audit{Path: "/dev/null"}}, actions.Session{}, watch, "not a regular file"},
-		"read-only too": {actions.Options{Audit: actiontest.AuditIn(t)}, actions.Session{ReadOnly: true}, watch, actions.ReadOnly},
+		"read-only too": {actions.Options{Audit: actiontest.TempAudit(t)}, actions.Session{ReadOnly: true}, watch, actions.ReadOnly},
 	} {
 		log := actions.NewRunner(c.options).LogWatch(PlanWatch(w.Snapshot, c.session, c.watch), c.watch.Preview())
 		if err := log.Armed(); err == nil || !strings.Contains(err.Error(), c.why) {

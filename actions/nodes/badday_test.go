@@ -25,11 +25,11 @@ func withoutQuorum(c *actiontest.Console, sim *demo.Cluster) *actions.Plan {
 			c.T.Fatal(err)
 		}
 	}
-	c.NonPrimary("db1")
+	c.WaitNonPrimary("db1")
 	c.Until("the crashed ones without an answer", func(s *model.Snapshot) bool {
 		return !s.Node(c.NodeID("db2")).Up() && !s.Node(c.NodeID("db3")).Up()
 	})
-	return c.Declares(Plan(c.Latest(), c.Options.Session, c.NodeID("db1"), "make-primary", ""), "db2 is dead", "db3 is dead")
+	return c.Declare(Plan(c.Latest(), c.Options.Session, c.NodeID("db1"), "make-primary", ""), "db2 is dead", "db3 is dead")
 }
 
 func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
@@ -56,9 +56,9 @@ func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
 				} else {
 					p = ready(c, "db1", a.id, a.value)
 				}
-				impatient(c, t, a.id)
-				listen(c, always(swallowed))
-				result, _ := c.CarryOut(p)
+				shortenTimeout(c, t, a.id)
+				intercept(c, always(swallowed))
+				result, _ := c.RunPlan(p)
 				if result.Stage != actions.NotYet || !strings.Contains(result.Text, a.text) {
 					t.Errorf("%s, %q", result.Stage, result.Text)
 				}
@@ -67,11 +67,11 @@ func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
 	}
 }
 
-func TestWhatBecameOfAStatementWhoseAnswerWasLostIsLookedUp(t *testing.T) {
+func TestAStatementWithALostReplyIsVerified(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, a := range []struct {
 			id, value string
-			fate      fate
+			fate      fault
 			stage     actions.Stage
 			text      string
 		}{
@@ -83,10 +83,10 @@ func TestWhatBecameOfAStatementWhoseAnswerWasLostIsLookedUp(t *testing.T) {
 			c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 			p := ready(c, "db2", a.id, a.value)
 			if a.stage == actions.NotYet {
-				impatient(c, t, a.id)
+				shortenTimeout(c, t, a.id)
 			}
-			listen(c, always(a.fate))
-			result, _ := c.CarryOut(p)
+			intercept(c, always(a.fate))
+			result, _ := c.RunPlan(p)
 			lines := c.Log()
 			if result.Stage != a.stage || !strings.Contains(result.Text, a.text) || !strings.Contains(lines[1].Step.Text, "checking whether it took effect") {
 				t.Errorf("%s: %+v, %+v", a.id, result, lines[1].Step)
@@ -103,27 +103,27 @@ func TestANodeThatDiesInTheMiddleIsNotTakenForDone(t *testing.T) {
 		} {
 			c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 			p := ready(c, "db2", a.id, a.value)
-			impatient(c, t, a.id)
-			listen(c, func(string) fate {
+			shortenTimeout(c, t, a.id)
+			intercept(c, func(string) fault {
 				if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db2"}); err != nil {
 					t.Error(err)
 				}
 				return lostBefore
 			})
-			if result, _ := c.CarryOut(p); result.Stage != actions.NotYet || !strings.Contains(result.Text, a.text) {
+			if result, _ := c.RunPlan(p); result.Stage != actions.NotYet || !strings.Contains(result.Text, a.text) {
 				t.Errorf("%s: %+v", a.id, result)
 			}
 		}
 	})
 }
 
-func TestWhoWasDeclaredDeadIsAskedOnceMoreJustBefore(t *testing.T) {
+func TestNodesDeclaredDeadAreProbedBeforeTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Speed: 4}, actions.Session{})
 		if err := sim.Do(demo.Action{Do: demo.Partition, Nodes: []string{"db1"}}); err != nil {
 			t.Fatal(err)
 		}
-		c.NonPrimary("db1")
+		c.WaitNonPrimary("db1")
 		// This console believes that db2 and db3 are down, while they are Primary.
 		blind := *c.Latest()
 		blind.Nodes = slices.Clone(blind.Nodes)
@@ -136,8 +136,8 @@ func TestWhoWasDeclaredDeadIsAskedOnceMoreJustBefore(t *testing.T) {
 		runner := actions.NewRunner(c.Options)
 		runner.Observe(&blind)
 		p, err := actions.Declare(&blind, actions.Session{}, Plan(&blind, actions.Session{}, blind.Nodes[0].ID, "make-primary", ""), "db2 is dead", "db3 is dead")
-		if err != nil || p.Refuse() != "" {
-			t.Fatalf("%v %s", err, actiontest.Say(p))
+		if err != nil || p.Refusal() != "" {
+			t.Fatalf("%v %s", err, actiontest.PlanText(p))
 		}
 		result := runner.Start(t.Context(), p).Result()
 		if !actiontest.StoppedFor(result, "primary-exists: db2 db3") {
@@ -176,7 +176,7 @@ func TestARunOnANodeIsCancelledAtEveryStep(t *testing.T) {
 		} {
 			c, p := twoSteps(t)
 			ctx, cancel := context.WithCancel(t.Context())
-			tap := listen(c, func(sql string) fate {
+			tap := intercept(c, func(sql string) fault {
 				if sql == first && at == 1 || sql == second {
 					cancel()
 				}
@@ -199,7 +199,7 @@ func TestAWaitThatIsCancelledSaysThatTheOrderWasGiven(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 		p := ready(c, "db2", "fc-limit", "64")
 		ctx, cancel := context.WithCancel(t.Context())
-		listen(c, func(string) fate { cancel(); return swallowed })
+		intercept(c, func(string) fault { cancel(); return swallowed })
 		result := c.Start(ctx, p).Result()
 		if result.Stage != actions.NotYet || result.Text != "gcs.fc_limit is still 16; cancelled, so no longer watched: the command had been sent" {
 			t.Errorf("%+v", result)
@@ -211,8 +211,8 @@ func TestAConsoleThatIsKilledInTheMiddleLeavesWhatItHasBegun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, p := twoSteps(t)
 		var logs [][]actions.AuditLine
-		listen(c, func(string) fate { logs = append(logs, c.Log()); return delivered })
-		if result, _ := c.CarryOut(p); result.Stage != actions.Done || len(logs) != 2 {
+		intercept(c, func(string) fault { logs = append(logs, c.Log()); return delivered })
+		if result, _ := c.RunPlan(p); result.Stage != actions.Done || len(logs) != 2 {
 			t.Fatalf("%+v", result)
 		}
 		for i, want := range []string{"intent", "intent step verified"} {
@@ -234,13 +234,13 @@ func TestWhatAnotherConsoleDoesBetweenTwoStepsStopsTheRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, p := twoSteps(t)
 		other := c.Options.Driver
-		tap := listen(c, func(sql string) fate {
+		tap := intercept(c, func(sql string) fault {
 			if strings.Contains(sql, "reject_queries") {
 				sendTo(t, other, p.Steps[0].Node, "SET GLOBAL pxc_maint_mode = DISABLED")
 			}
 			return delivered
 		})
-		result, _ := c.CarryOut(p)
+		result, _ := c.RunPlan(p)
 		if !actiontest.StoppedFor(result, "changed-by-other: pxc_maint_mode db2 DISABLED MAINTENANCE") ||
 			strings.Contains(tap.statements(), "pxc_maint_mode") {
 			t.Errorf("%+v after %q", result, tap.statements())
@@ -255,7 +255,7 @@ func sendTo(t *testing.T, driver func(string) (*mysql.Config, error), address, s
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := actiontest.Connections(t, cfg).ExecContext(t.Context(), sql); err != nil {
+	if _, err := actiontest.OpenDB(t, cfg).ExecContext(t.Context(), sql); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -263,11 +263,11 @@ func sendTo(t *testing.T, driver func(string) (*mysql.Config, error), address, s
 func TestTheAuditLogAloneTellsWhatWasSentAndHoldsNoSecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Password: "hunter2-and-more"}, actions.Session{})
-		tap := listen(c, always(delivered))
+		tap := intercept(c, always(delivered))
 		for _, a := range []struct{ id, value string }{{"drain", ""}, {"fc-limit", "64"}, {"weight", "2"}, {"reconnect", ""}} {
-			c.CarryOut(ready(c, "db2", a.id, a.value))
+			c.RunPlan(ready(c, "db2", a.id, a.value))
 		}
-		c.CarryOut(ready(c, "db2", "stop", ""))
+		c.RunPlan(ready(c, "db2", "stop", ""))
 		refused := ready(c, "db1", "fc-limit", "99")
 		driver := c.Options.Driver
 		c.Options.Driver = func(address string) (*mysql.Config, error) {
@@ -277,7 +277,7 @@ func TestTheAuditLogAloneTellsWhatWasSentAndHoldsNoSecret(t *testing.T) {
 			}
 			return cfg, err
 		}
-		if result, _ := c.CarryOut(refused); result.Stage == actions.Done {
+		if result, _ := c.RunPlan(refused); result.Stage == actions.Done {
 			t.Errorf("%+v", result)
 		}
 		var told []string

@@ -18,14 +18,14 @@ type Case struct {
 	before *model.Node
 	// declared holds the words typed to waive preconditions.
 	declared []string
-	told     []*actions.Reading // from the hosts of members that may be stopped
+	readings []*actions.Reading // from the hosts of members that may be stopped
 	// final is set just before a statement is sent, when everything has been reread.
-	final   bool
-	members *lastMembers // read only if final
-	log     *logStart    // likewise
-	asked   time.Time    // when the statement was sent; for verification
-	ended   time.Time    // when it was answered; likewise
-	agent   *model.Node  // the node it was sent to; likewise
+	final      bool
+	members    *lastMembers // read only if final
+	log        *logStart    // likewise
+	sentAt     time.Time    // when the statement was sent; for verification
+	answeredAt time.Time    // when it was answered; likewise
+	sentTo     *model.Node  // the node it was sent to; likewise
 }
 
 // CaseOf returns a Case, so that other packages can reuse these preconditions. declared holds the waiver words typed so
@@ -56,10 +56,10 @@ func readLogStart(ctx context.Context, r *actions.Run, c *Case) *logStart {
 	if err != nil {
 		return &logStart{err: err.Error()}
 	}
-	ctx, cancel := context.WithTimeout(ctx, actions.StatementLimit)
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
 	start, err := l.Session.LogStart(ctx)
-	if err = l.Check(err); err != nil {
+	if err = l.DropIfBroken(err); err != nil {
 		return &logStart{err: model.Printable(err.Error(), 200)}
 	}
 	return &logStart{LogStart: start}
@@ -67,17 +67,17 @@ func readLogStart(ctx context.Context, r *actions.Run, c *Case) *logStart {
 
 // readLastMembers reads the membership table of the node's last Primary Component.
 func readLastMembers(ctx context.Context, r *actions.Run, n *model.Node) *lastMembers {
-	if !ask.KeepsMembers(&n.Sample.Server) {
+	if !ask.HasMemberTable(&n.Sample.Server) {
 		return nil
 	}
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return &lastMembers{err: err.Error()}
 	}
-	ctx, cancel := context.WithTimeout(ctx, actions.StatementLimit)
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
 	rows, err := l.Session.LastMembers(ctx)
-	if err = l.Check(err); err != nil {
+	if err = l.DropIfBroken(err); err != nil {
 		return &lastMembers{err: model.Printable(err.Error(), 200)}
 	}
 	return &lastMembers{rows: rows}

@@ -21,22 +21,22 @@ func Answers(c *Case) actions.Check {
 	switch {
 	case !c.node.Up():
 		return actions.Unproven(text, "no answer; unreachable does not mean down").RefusedAs(actions.CodeUnreachable)
-	case c.node.Age > actions.Freshness(c.Snapshot):
+	case c.node.Age > actions.MaxAge(c.Snapshot):
 		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age))).RefusedAs(actions.CodeStale)
 	}
-	return actions.Judged(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
+	return actions.Require(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
 
 func isSynced(c *Case) actions.Check {
-	return actions.Judged(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-synced")
+	return actions.Require(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+StateText(c.node)).RefusedAs("not-synced")
 }
 
 func isPrimary(c *Case) actions.Check {
-	return actions.Judged(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+Standing(c.node)).RefusedAs("not-primary")
+	return actions.Require(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+StateText(c.node)).RefusedAs("not-primary")
 }
 
 // StateText describes a node's cluster status and local state: "Primary, Synced".
-func Standing(n *model.Node) string {
+func StateText(n *model.Node) string {
 	s := n.Status()
 	status := cmp.Or(s.ClusterStatus, "in no group")
 	if !s.LocalState.Known {
@@ -49,7 +49,7 @@ func Standing(n *model.Node) string {
 func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
 	var out []*model.Node
 	for _, n := range c.Nodes {
-		if n.ID != c.node.ID && !n.Nowhere() && ok(n) {
+		if n.ID != c.node.ID && !n.Defunct() && ok(n) {
 			out = append(out, n)
 		}
 	}
@@ -82,21 +82,21 @@ func OnePrimary(c *Case) actions.Check {
 	const text = "there is one Primary Component"
 	all := c.Primaries()
 	if len(all) == 1 {
-		return actions.Judged(true, text, c.Named(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
+		return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 	}
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is in one").RefusedAs("no-primary")
+		return actions.Require(false, text, "no node that answers is in one").RefusedAs("no-primary")
 	}
 	sides := make([]string, len(all))
 	for i, p := range all {
-		sides[i] = c.Named(p.Nodes)
+		sides[i] = c.JoinNames(p.Nodes)
 	}
-	return actions.Judged(false, text, "SPLIT BRAIN: there are several, one with "+strings.Join(sides, "; one with ")+
+	return actions.Require(false, text, "SPLIT BRAIN: there are several, one with "+strings.Join(sides, "; one with ")+
 		"; the losing side must come back by SST, never by IST").RefusedAs("split-brain")
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) Named(ids []string) string {
+func (c *Case) JoinNames(ids []string) string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
 		out[i] = id
@@ -112,32 +112,32 @@ func Stable(c *Case) actions.Check {
 	state := c.node.Status().EVSState
 	const text = "the membership is stable"
 	if state == "" {
-		return actions.Judged(true, text, "the server does not report wsrep_evs_state")
+		return actions.Require(true, text, "the server does not report wsrep_evs_state")
 	}
-	return actions.Judged(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state).RefusedAs("unstable")
+	return actions.Require(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state).RefusedAs("unstable")
 }
 
 // NotDonor requires that the node is not serving a state transfer or a backup.
-func ServesNobody(c *Case) actions.Check {
+func NotDonor(c *Case) actions.Check {
 	text := c.node.Name + " is not serving a joiner"
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.DonorID == c.node.ID {
-			return actions.Judged(false, text, "it is the donor of "+cmp.Or(t.Joiner, Unseen)+": the transfer would fail").RefusedAs("donor")
+			return actions.Require(false, text, "it is the donor of "+cmp.Or(t.Joiner, UnknownNode)+": the transfer would fail").RefusedAs("donor")
 		}
 	}
 	if value, ok := c.node.Running("wsrep_desync"); c.node.Status().State() == model.StateDonor && (!ok || equal(value, "OFF")) {
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
+		return actions.Require(false, text, "it is "+StateText(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
 	}
-	return actions.Judged(true, text, "it is "+Standing(c.node))
+	return actions.Require(true, text, "it is "+StateText(c.node))
 }
 
 // UnknownNode stands in for the name of a node that is not monitored.
-const Unseen = "a node not visible here"
+const UnknownNode = "a node not visible here"
 
 // takesClients reports whether a node serves clients now.
 func takesClients(n *model.Node) bool {
-	for _, l := range []lever{rejecting, maintaining} {
-		if value, ok := l.value(n); ok && !equal(value, l.open()) {
+	for _, l := range []setting{rejectQueries, pxcMaintMode} {
+		if value, ok := l.value(n); ok && !equal(value, l.undrained()) {
 			return false
 		}
 	}
@@ -149,9 +149,9 @@ func AnotherServes(c *Case) actions.Check {
 	rest := c.Others(takesClients)
 	const text = "another node can take the clients"
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced and accepts clients").RefusedAs("last-serving")
+		return actions.Require(false, text, "no other node that answers is Synced and accepts clients").RefusedAs("last-serving")
 	}
-	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
+	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
 }
 
 // anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.
@@ -159,9 +159,9 @@ func anotherSynced(c *Case) actions.Check {
 	const text = "another node stays Synced and can be a donor"
 	rest := c.Others((*model.Node).Synced)
 	if len(rest) == 0 {
-		return actions.Judged(false, text, "no other node that answers is Synced").RefusedAs("last-synced")
+		return actions.Require(false, text, "no other node that answers is Synced").RefusedAs("last-synced")
 	}
-	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
+	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
 }
 
 // split reports whether there are several Primary Components.

@@ -11,7 +11,7 @@ import (
 func Actions(n *model.Node) []actions.NodeAction {
 	var out []actions.NodeAction
 	for _, row := range nodeRows {
-		if row.fits(n) {
+		if row.appliesTo(n) {
 			out = append(out, actions.NodeAction{ID: row.id, Name: row.name, About: row.about})
 		}
 	}
@@ -27,13 +27,13 @@ func Choices(s *model.Snapshot, session actions.Session, node string) []actions.
 	var out []actions.NodeChoice
 	for _, section := range nodeSections {
 		for _, row := range section.rows {
-			if !row.fits(n) {
+			if !row.appliesTo(n) {
 				continue
 			}
 			p := planNode(s, session, &nodeSubject{row: row, node: n.ID}, nil, 0)
 			out = append(out, actions.NodeChoice{
 				ID: row.id, Name: row.name, About: row.about, Section: section.name,
-				Now: row.now(n), Level: p.Level, Refused: p.Refuse(), Asks: row.ask != nil,
+				Current: row.currentValue(n), Level: p.Level, Refused: p.Refusal(), NeedsValue: row.ask != nil,
 			})
 		}
 	}
@@ -41,16 +41,16 @@ func Choices(s *model.Snapshot, session actions.Session, node string) []actions.
 }
 
 // currentValue returns the value of the first setting that the action would change.
-func (row *nodeRow) now(n *model.Node) string {
+func (row *nodeRow) currentValue(n *model.Node) string {
 	if n.Sample == nil {
 		return ""
 	}
-	for i := range row.turns {
-		t := &row.turns[i]
-		if t.sql != "" || t.order || t.flavours != nil && !slices.Contains(t.flavours, n.Sample.Server.Flavour) {
+	for i := range row.statements {
+		t := &row.statements[i]
+		if t.sql != "" || t.isCommand || t.flavours != nil && !slices.Contains(t.flavours, n.Sample.Server.Flavour) {
 			continue
 		}
-		value, _ := t.lever.value(n)
+		value, _ := t.setting.value(n)
 		return value
 	}
 	return ""

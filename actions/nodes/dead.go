@@ -14,10 +14,10 @@ import (
 // operator has to declare it dead.
 
 // DeadWords returns what must be typed to declare a member dead.
-func IsDead(name string) string { return name + " is dead" }
+func DeadWords(name string) string { return name + " is dead" }
 
 // secondPrimaryRisk describes the risk of declaring a member dead.
-func secondPrimary(name string) string {
+func secondPrimaryRisk(name string) string {
 	return name + " may be Primary somewhere, and this causes a split brain: both sides take writes, and one side's writes are lost"
 }
 
@@ -30,40 +30,40 @@ func (c *Case) DeadName(n *model.Node) string {
 }
 
 // silent reports whether a node is unreachable or its sample is stale.
-func (c *Case) silent(n *model.Node) bool { return !n.Up() || n.Age > actions.Freshness(c.Snapshot) }
+func (c *Case) silent(n *model.Node) bool { return !n.Up() || n.Age > actions.MaxAge(c.Snapshot) }
 
 // DeadStaySilent requires that no node declared dead answers.
-func TheDeadAreSilent(c *Case) actions.Check {
+func DeadStaySilent(c *Case) actions.Check {
 	const text = "no node declared dead answers"
 	for _, n := range c.Others((*model.Node).Up) {
-		if slices.Contains(c.declared, IsDead(c.DeadName(n))) {
-			return actions.Judged(false, text, n.Name+" answers, it is "+Standing(n)).RefusedAs("dead-answers")
+		if slices.Contains(c.declared, DeadWords(c.DeadName(n))) {
+			return actions.Require(false, text, n.Name+" answers, it is "+StateText(n)).RefusedAs("dead-answers")
 		}
 	}
 	if len(c.declared) == 0 {
-		return actions.Judged(true, text, "no node was declared dead")
+		return actions.Require(true, text, "no node was declared dead")
 	}
-	return actions.Judged(true, text, "declared: "+phrase.And(c.declared))
+	return actions.Require(true, text, "declared: "+phrase.And(c.declared))
 }
 
 // allAnswer requires that every known member is accounted for: unreachable is not dead.
 func allAnswer(c *Case) actions.Check {
 	const text = "every known member answers or is proven stopped"
-	silent := c.unproven()
+	silent := c.maybeRunning()
 	if stopped := c.Others(c.silent); len(silent) == 0 && len(stopped) > 0 {
-		return actions.Judged(true, text, "no process is using the data of "+actions.Names(stopped))
+		return actions.Require(true, text, "no process is using the data of "+actions.Names(stopped))
 	}
 	if len(silent) == 0 {
-		return actions.Judged(true, text, fmt.Sprintf("all %d answer", len(c.Nodes)))
+		return actions.Require(true, text, fmt.Sprintf("all %d answer", len(c.Nodes)))
 	}
 	for _, n := range silent {
-		if r := c.hostOf(n); r != nil {
-			return actions.Judged(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary").RefusedAs("member-running")
+		if r := c.hostReading(n); r != nil {
+			return actions.Require(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary").RefusedAs("member-running")
 		}
 	}
 	out := actions.Unproven(text, actions.Names(silent)+" "+phrase.Agree(len(silent), "does", "do")+" not answer and may still be Primary; unreachable does not mean down").RefusedAs("member-unreachable")
 	for _, n := range silent {
-		out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: IsDead(c.DeadName(n))})
+		out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: DeadWords(c.DeadName(n))})
 	}
 	return out
 }
@@ -71,7 +71,7 @@ func allAnswer(c *Case) actions.Check {
 // DeadRisk describes the risk of wrongly declaring a node dead, with its last known state.
 func (c *Case) DeadRisk(n *model.Node) string {
 	name := c.DeadName(n)
-	text := secondPrimary(name)
+	text := secondPrimaryRisk(name)
 	mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted
 	if mine.Known && theirs.Known && theirs.V > mine.V {
 		text += fmt.Sprintf("; when last seen it was ahead, at seqno %d against %d: writes that only it has are lost", theirs.V, mine.V)
@@ -89,8 +89,8 @@ func allKnown(c *Case) actions.Check {
 	if c.Looking {
 		return actions.Unproven(text, "members named by the servers are still being looked up").RefusedAs("discovering")
 	}
-	lost := c.unfollowed()
-	table := c.former()
+	lost := c.unmonitored()
+	table := c.memberTable()
 	if table != nil && table.err != "" {
 		out := actions.Unproven(text, "mysql.wsrep_cluster_members cannot be read: "+table.err).RefusedAs("members-unreadable")
 		out.Waivers = []actions.Waiver{{Risk: "a member or an arbitrator that is not on the screen may still be Primary: this then causes a split brain", Words: "all members are on the screen"}}
@@ -107,7 +107,7 @@ func allKnown(c *Case) actions.Check {
 			case m.Address == "":
 				arbitrators++
 			case slices.Contains(lost, m.Address):
-			case !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.Has(m.Address) || n.Name == m.Name }):
+			case !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.HasAddress(m.Address) || n.Name == m.Name }):
 				lost = append(lost, m.Name+" at "+m.Address)
 			}
 		}
@@ -119,14 +119,14 @@ func allKnown(c *Case) actions.Check {
 		lost = append(lost, fmt.Sprintf("each of the %d arbitrators", arbitrators))
 	}
 	if len(lost) == 0 {
-		return actions.Judged(true, text, evidence)
+		return actions.Require(true, text, evidence)
 	}
 	return withLost(actions.Unproven(text, "cannot be reached and may still be Primary: "+phrase.And(lost)).RefusedAs("member-unknown"), lost)
 }
 
 // arbitratorsHere counts the arbitrators in the node's own component, which therefore cannot be Primary elsewhere.
 func (c *Case) arbitratorsHere() int {
-	home := c.home()
+	home := c.component()
 	if home == nil {
 		return 0
 	}
@@ -136,14 +136,14 @@ func (c *Case) arbitratorsHere() int {
 // withLost adds a waiver for each unmonitored member.
 func withLost(out actions.Check, lost []string) actions.Check {
 	for _, name := range lost {
-		out.Waivers = append(out.Waivers, actions.Waiver{Risk: secondPrimary(name), Words: IsDead(name)})
+		out.Waivers = append(out.Waivers, actions.Waiver{Risk: secondPrimaryRisk(name), Words: DeadWords(name)})
 	}
 	return out
 }
 
 // memberTable returns the last membership, freshly read or from the snapshot; nil if the server has no such table.
-func (c *Case) former() *lastMembers {
-	if c.final || !ask.KeepsMembers(&c.node.Sample.Server) {
+func (c *Case) memberTable() *lastMembers {
+	if c.final || !ask.HasMemberTable(&c.node.Sample.Server) {
 		return c.members
 	}
 	switch m := c.node.Sample.Slow.Members; {
@@ -157,11 +157,11 @@ func (c *Case) former() *lastMembers {
 }
 
 // unmonitored returns the member addresses that belong to no known node.
-func (c *Case) unfollowed() []string {
+func (c *Case) unmonitored() []string {
 	var out []string
 	for i := range c.Components {
 		for _, m := range c.Components[i].Members {
-			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.Has(m) }) && !slices.Contains(out, m) {
+			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.HasAddress(m) }) && !slices.Contains(out, m) {
 				out = append(out, m)
 			}
 		}

@@ -42,12 +42,12 @@ func TestSilentMembersAreDeclaredDeadOneByOne(t *testing.T) {
 		}
 	}
 	p, err := actions.Declare(w.Snapshot, actions.Session{Cluster: "shop"}, p, " db3 is dead ")
-	if err != nil || p.Refuse() == "" || len(p.Waivers()) != 1 {
-		t.Fatalf("%v, %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() == "" || len(p.Waivers()) != 1 {
+		t.Fatalf("%v, %s", err, actiontest.PlanText(p))
 	}
 	p, err = actions.Declare(w.Snapshot, actions.Session{Cluster: "shop"}, p, "db2 is dead")
-	if err != nil || p.Refuse() != "" || p.Waivers() != nil || p.Level != actions.LevelCluster || len(p.Steps) != 1 || len(p.Declared) != 2 {
-		t.Fatalf("%v, %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" || p.Waivers() != nil || p.Level != actions.LevelCluster || len(p.Steps) != 1 || len(p.Declared) != 2 {
+		t.Fatalf("%v, %s", err, actiontest.PlanText(p))
 	}
 	for _, c := range actiontest.Logged(t, p).Plan.Checks {
 		if len(c.Waivers) > 0 && (c.Verdict != "waived" || !c.Waivers[0].Typed || c.Waivers[0].Words != "db2 is dead") {
@@ -59,8 +59,8 @@ func TestSilentMembersAreDeclaredDeadOneByOne(t *testing.T) {
 func TestADeclarationThatTurnsOutWrongRefuses(t *testing.T) {
 	w := quorumLost()
 	p, err := actions.Declare(w.Snapshot, actions.Session{}, planned(w, actions.Session{}, "make-primary", ""), "db2 is dead", "db3 is dead")
-	if err != nil || p.Refuse() != "" {
-		t.Fatalf("%v %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" {
+		t.Fatalf("%v %s", err, actiontest.PlanText(p))
 	}
 	next := w.Later(time.Second)
 	next.Nodes[2].Link = model.LinkUp
@@ -74,7 +74,7 @@ func TestNoWordsOverrideWhatIsSeenToBeWrong(t *testing.T) {
 	w := quorumLost()
 	w.Status(1, "wsrep_cluster_status", "Primary")
 	p := planned(w, actions.Session{}, "make-primary", "")
-	if p.Refuse() == "" || p.Waivers() != nil {
+	if p.Refusal() == "" || p.Waivers() != nil {
 		t.Errorf("%+v", p.Waivers())
 	}
 	w = quorumLost()
@@ -93,13 +93,13 @@ func TestAMemberThatIsNotOnTheScreenIsDeclaredDeadToo(t *testing.T) {
 	*table = append(*table, model.Member{Name: "garb"}, model.Member{Name: "db4", Address: "db4:3306"})
 	p := planned(w, actions.Session{}, "make-primary", "")
 	p, err := actions.Declare(w.Snapshot, actions.Session{}, p, "the arbitrator is dead", "db4 at db4:3306 is dead")
-	if err != nil || p.Refuse() != "" {
-		t.Errorf("%v %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" {
+		t.Errorf("%v %s", err, actiontest.PlanText(p))
 	}
 	w.On(1).Slow.Members = &model.Members{Reading: model.Reading{Error: "the account lacks SELECT"}}
 	p, err = actions.Declare(w.Snapshot, actions.Session{}, planned(w, actions.Session{}, "make-primary", ""), "all members are on the screen")
-	if err != nil || p.Refuse() != "" {
-		t.Errorf("%v %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" {
+		t.Errorf("%v %s", err, actiontest.PlanText(p))
 	}
 }
 
@@ -109,7 +109,7 @@ func TestAnArbitratorInTheSameComponentIsNotElsewhere(t *testing.T) {
 	table := &w.On(1).Slow.Members.Rows
 	*table = append(*table, model.Member{Name: "garb"})
 	w.Status(1, "wsrep_cluster_size", "2", "wsrep_incoming_addresses", "db1:3306,")
-	if p := planned(w, actions.Session{}, "make-primary", ""); p.Refuse() != "" {
-		t.Errorf("%s", actiontest.Say(p))
+	if p := planned(w, actions.Session{}, "make-primary", ""); p.Refusal() != "" {
+		t.Errorf("%s", actiontest.PlanText(p))
 	}
 }

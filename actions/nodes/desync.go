@@ -9,15 +9,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-var desyncing = lever{names: []string{"wsrep_desync"}}
+var wsrepDesync = setting{names: []string{"wsrep_desync"}}
 
 // desyncRows take a node out of flow control and back.
 var desyncRows = []*nodeRow{
 	{
 		id: "desync", name: "Desync", title: "Desync {node}: take it out of flow control",
 		about: "lets it fall behind without blocking the group's writers", level: actions.LevelNode, opposite: "resync",
-		turns:  []turn{{lever: desyncing, to: "ON"}},
-		checks: []Check{Answers, settingKnown(desyncing), isSynced, ServesNobody, anotherSynced},
+		statements: []statementSpec{{setting: wsrepDesync, to: "ON"}},
+		checks:     []Check{Answers, settingKnown(wsrepDesync), isSynced, NotDonor, anotherSynced},
 		effects: func(c *Case) []string {
 			return []string{
 				c.node.Name + " leaves flow control: it may fall behind without limit, and its readers see stale data",
@@ -26,7 +26,7 @@ var desyncRows = []*nodeRow{
 		},
 		unknowns: []string{"whether a load balancer keeps sending it clients: its wsrep_local_state becomes 2"},
 		verify:   "wsrep_desync is checked until it is ON and the state is Donor/Desynced",
-		seen: func(c *Case) (actions.Stage, string) {
+		checkEffect: func(c *Case) (actions.Stage, string) {
 			if s := c.node.Status(); s.State() != model.StateDonor {
 				return actions.Verifying, "wsrep_desync is ON, the state is still " + s.State().String()
 			}
@@ -36,14 +36,14 @@ var desyncRows = []*nodeRow{
 	{
 		id: "resync", name: "Resync", title: "Resync {node}: back into flow control",
 		about: "ends a manual desync; the node catches up and becomes Synced", level: actions.LevelYes, opposite: "desync",
-		turns:  []turn{{lever: desyncing, to: "OFF"}},
-		checks: []Check{Answers, settingKnown(desyncing), isPrimary, isDesynced},
+		statements: []statementSpec{{setting: wsrepDesync, to: "OFF"}},
+		checks:     []Check{Answers, settingKnown(wsrepDesync), isPrimary, isDesynced},
 		effects: func(c *Case) []string {
 			applies := c.node.Name + " applies its queue, becomes Synced and takes part in flow control again"
-			return append([]string{applies}, burden(c)...)
+			return append([]string{applies}, queueEffects(c)...)
 		},
 		verify: "wsrep_desync is checked until it is OFF and the state is Synced, for up to 30 s",
-		seen: func(c *Case) (actions.Stage, string) {
+		checkEffect: func(c *Case) (actions.Stage, string) {
 			switch s := c.node.Status(); {
 			case s.State() == model.StateSynced:
 				return actions.Done, "Synced again"
@@ -53,12 +53,12 @@ var desyncRows = []*nodeRow{
 				return actions.Verifying, fmt.Sprintf("catching up: %s, %d write-sets queued", s.State(), s.RecvQueue.Or(0))
 			}
 		},
-		patience: 30 * time.Second,
+		verifyTimeout: 30 * time.Second,
 	},
 }
 
 // settingKnown requires that the current value has been read.
-func settingKnown(l lever) Check {
+func settingKnown(l setting) Check {
 	return func(c *Case) actions.Check {
 		name := l.name(c.node)
 		text := "the current " + name + " is known"
@@ -66,17 +66,17 @@ func settingKnown(l lever) Check {
 		if !ok {
 			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 		}
-		return actions.Judged(true, text, "it is "+value)
+		return actions.Require(true, text, "it is "+value)
 	}
 }
 
 func isDesynced(c *Case) actions.Check {
-	value, _ := desyncing.value(c.node)
-	return actions.Judged(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value).RefusedAs("not-desynced")
+	value, _ := wsrepDesync.value(c.node)
+	return actions.Require(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value).RefusedAs("not-desynced")
 }
 
 // queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.
-func burden(c *Case) []string {
+func queueEffects(c *Case) []string {
 	queue, limit := c.node.Status().RecvQueue, galera.QueueLimit(c.node)
 	switch {
 	case !queue.Known:

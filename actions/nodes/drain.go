@@ -19,20 +19,20 @@ var drainRows = []*nodeRow{
 	{
 		id: "drain", name: "Drain", title: "Drain {node}: send its clients elsewhere",
 		about: "turns clients away while the node stays a member and keeps up", level: actions.LevelNode, opposite: "undrain",
-		turns: []turn{
-			{flavours: onPXC, lever: maintaining, to: "MAINTENANCE"},
-			{flavours: noPXC, lever: rejecting, to: "ALL"},
+		statements: []statementSpec{
+			{flavours: onPXC, setting: pxcMaintMode, to: "MAINTENANCE"},
+			{flavours: noPXC, setting: rejectQueries, to: "ALL"},
 		},
-		checks: []Check{Answers, drainable, AnotherServes}, effects: drained,
-		unknowns: []string{"how soon the load balancer notices, and where it sends the clients"},
-		verify:   valueRead,
-		seen:     turnedAway,
+		checks: []Check{Answers, drainable, AnotherServes}, effects: drainEffects,
+		unknowns:    []string{"how soon the load balancer notices, and where it sends the clients"},
+		verify:      verifyByValue,
+		checkEffect: verifyDrained,
 	},
 	{
 		id: "drain-kill", name: "Drain and disconnect", title: "Drain {node} and disconnect its clients",
 		about: "turns clients away and closes their connections at once", level: actions.LevelNode, opposite: "undrain",
-		turns:  []turn{{lever: rejecting, to: "ALL_KILL"}},
-		checks: []Check{Answers, drainable, AnotherServes},
+		statements: []statementSpec{{setting: rejectQueries, to: "ALL_KILL"}},
+		checks:     []Check{Answers, drainable, AnotherServes},
 		effects: func(c *Case) []string {
 			return []string{
 				fmt.Sprintf("all its clients are disconnected (%s now), and their open transactions are rolled back", Connections(c.node)),
@@ -40,35 +40,35 @@ var drainRows = []*nodeRow{
 				"it stays a member, keeps its vote and keeps applying writes",
 			}
 		},
-		unknowns: []string{"how long the rollbacks take", "how soon the load balancer notices, and where it sends the clients"},
-		verify:   valueRead,
-		seen:     turnedAway,
+		unknowns:    []string{"how long the rollbacks take", "how soon the load balancer notices, and where it sends the clients"},
+		verify:      verifyByValue,
+		checkEffect: verifyDrained,
 	},
 	{
 		id: "undrain", name: "Undrain", title: "Undrain {node}: let clients back",
 		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: "drain",
-		turns:   []turn{{lever: rejecting, to: "NONE"}, {flavours: onPXC, lever: maintaining, to: "DISABLED"}},
-		checks:  []Check{Answers, settingKnown(rejecting), isPrimary},
-		effects: func(c *Case) []string { return []string{c.node.Name + " accepts clients again"} },
-		verify:  valueRead,
-		seen:    func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
+		statements:  []statementSpec{{setting: rejectQueries, to: "NONE"}, {flavours: onPXC, setting: pxcMaintMode, to: "DISABLED"}},
+		checks:      []Check{Answers, settingKnown(rejectQueries), isPrimary},
+		effects:     func(c *Case) []string { return []string{c.node.Name + " accepts clients again"} },
+		verify:      verifyByValue,
+		checkEffect: func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
 	},
 }
 
 // drainable requires that the node's drain setting has been read.
 func drainable(c *Case) actions.Check {
-	return settingKnown(c.gate())(c)
+	return settingKnown(c.drainSetting())(c)
 }
 
 // drainSetting returns the setting that turns clients away on this node.
-func (c *Case) gate() lever {
+func (c *Case) drainSetting() setting {
 	if c.node.Sample.Server.Flavour == model.FlavourPXC {
-		return maintaining
+		return pxcMaintMode
 	}
-	return rejecting
+	return rejectQueries
 }
 
-func drained(c *Case) []string {
+func drainEffects(c *Case) []string {
 	stays := "it stays a member, keeps its vote and keeps applying writes"
 	if c.node.Sample.Server.Flavour == model.FlavourPXC {
 		return []string{"a load balancer that reads pxc_maint_mode (ProxySQL does) sends it no new clients; open connections stay usable", stays}
@@ -97,6 +97,6 @@ func openTransactions(n *model.Node) string {
 	return strconv.Itoa(len(t.Rows) + t.Left)
 }
 
-func turnedAway(c *Case) (actions.Stage, string) {
+func verifyDrained(c *Case) (actions.Stage, string) {
 	return actions.Done, "it turns clients away; " + Connections(c.node) + " open, including galeratop's own"
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-var evicting = lever{option: "evs.evict"}
+var evsEvict = setting{option: "evs.evict"}
 
 // memberUUID is a placeholder for the node's wsrep_gcomm_uuid.
 const memberUUID = "{gcomm uuid}"
@@ -21,8 +21,8 @@ var evictRows = []*nodeRow{
 	{
 		id: "evict", name: "Evict", title: "Evict {node} from the group for good",
 		about: "shuts out a silent or flapping member until its server is restarted", level: actions.LevelNode,
-		turns:  []turn{{lever: evicting, to: memberUUID, order: true, agents: firstHealthy}},
-		checks: []Check{unwell, isListed, knownToTheGroup, healthyAgent, quorumWithout},
+		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: firstHealthy}},
+		checks:     []Check{silentOrDelayed, isListed, uuidKnown, healthyAgent, quorumWithout},
 		effects: func(c *Case) []string {
 			return []string{
 				"the group continues without " + c.node.Name + " and does not let its server back in under this ID",
@@ -36,20 +36,20 @@ var evictRows = []*nodeRow{
 		},
 		verify: "samples are watched until no member lists it any more, for up to 30 s",
 		undo:   "restart or reconnect its server: it gets a new ID; after a crash it comes back with the old one, which needs Forget evictions",
-		seen: func(c *Case) (actions.Stage, string) {
+		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {
 				return actions.Verifying, actions.Names(left) + " still " + phrase.Agree(len(left), "lists", "list") + " it as a member"
 			}
 			return actions.Done, "no member lists it any more"
 		},
-		patience: 30 * time.Second, everywhere: true,
+		verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
 	{
 		id: "unevict", name: "Forget evictions", title: "Forget all evictions, including those of {node}",
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
-		turns:  []turn{{lever: evicting, order: true, agents: evictors}},
-		checks: []Check{somebodyIsOut},
+		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: evictors}},
+		checks:     []Check{hasEvictions},
 		effects: func(c *Case) []string {
 			return []string{
 				"the group lets back in: " + strings.Join(evicted(c), ", "),
@@ -59,16 +59,16 @@ var evictRows = []*nodeRow{
 		unknowns: []string{"whether the reason for the eviction is gone"},
 		verify:   "samples are watched until wsrep_evs_evict_list is empty on every node, for up to 30 s",
 		undo:     "Evict",
-		seen: func(c *Case) (actions.Stage, string) {
+		checkEffect: func(c *Case) (actions.Stage, string) {
 			switch {
-			case !c.agent.Up() || !c.agent.Sample.At.After(c.asked):
-				return actions.Verifying, c.agent.Name + " has not been seen since"
-			case c.agent.Status().EVSEvictList != "":
-				return actions.Verifying, c.agent.Name + " still lists " + c.agent.Status().EVSEvictList
+			case !c.sentTo.Up() || !c.sentTo.Sample.At.After(c.sentAt):
+				return actions.Verifying, c.sentTo.Name + " has not been seen since"
+			case c.sentTo.Status().EVSEvictList != "":
+				return actions.Verifying, c.sentTo.Name + " still lists " + c.sentTo.Status().EVSEvictList
 			}
-			return actions.Done, c.agent.Name + " has forgotten all evictions"
+			return actions.Done, c.sentTo.Name + " has forgotten all evictions"
 		},
-		patience: 30 * time.Second,
+		verifyTimeout: 30 * time.Second,
 	},
 }
 
@@ -77,7 +77,7 @@ func quorumWithout(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	all := c.Primaries()
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no node that answers is Primary").RefusedAs("no-primary")
+		return actions.Require(false, text, "no node that answers is Primary").RefusedAs("no-primary")
 	}
 	p := all[0]
 	if p.Quorum == nil {
@@ -85,41 +85,41 @@ func quorumWithout(c *Case) actions.Check {
 	}
 	gone := append([]string{c.node.ID}, p.Silent...)
 	rest := p.Quorum.Without(gone...).Total
-	return actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
+	return actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
 }
 
 // silentOrDelayed keeps a healthy node from being evicted.
-func unwell(c *Case) actions.Check {
+func silentOrDelayed(c *Case) actions.Check {
 	text := c.node.Name + " does not answer, or is delayed in the group"
 	if !c.node.Up() {
-		return actions.Judged(true, text, "it does not answer")
+		return actions.Require(true, text, "it does not answer")
 	}
 	id := c.node.Status().GcommUUID
 	saying := c.Others(func(n *model.Node) bool {
 		return n.Up() && id != "" && strings.Contains(strings.ToLower(n.Status().EVSDelayed), strings.ToLower(id))
 	})
 	if len(saying) > 0 {
-		return actions.Judged(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
+		return actions.Require(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
 	}
-	return actions.Judged(false, text, "it answers and no member reports it as delayed; to take it out, stop it").RefusedAs("healthy")
+	return actions.Require(false, text, "it answers and no member reports it as delayed; to take it out, stop it").RefusedAs("healthy")
 }
 
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
-		return actions.Judged(false, text, "no Primary node that answers lists it: it is already out of the group").RefusedAs("not-listed")
+		return actions.Require(false, text, "no Primary node that answers lists it: it is already out of the group").RefusedAs("not-listed")
 	}
-	return actions.Judged(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
+	return actions.Require(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
 }
 
-func knownToTheGroup(c *Case) actions.Check {
+func uuidKnown(c *Case) actions.Check {
 	const text = "its group ID is known"
 	id := c.node.Status().GcommUUID
 	if id == "" || strings.Trim(id, "0123456789abcdefABCDEF-") != "" {
 		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here").RefusedAs("uuid-unknown")
 	}
-	return actions.Judged(true, text, id)
+	return actions.Require(true, text, id)
 }
 
 // firstHealthy returns a Synced node to run the eviction on.
@@ -134,9 +134,9 @@ func healthyAgent(c *Case) actions.Check {
 	const text = "a Synced node can evict it"
 	all := firstHealthy(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "no other node is Synced").RefusedAs("last-synced")
+		return actions.Require(false, text, "no other node is Synced").RefusedAs("last-synced")
 	}
-	return actions.Judged(true, text, all[0].Name)
+	return actions.Require(true, text, all[0].Name)
 }
 
 // evictors returns the nodes with a non-empty eviction list. The list spreads to all members, but must be cleared on
@@ -169,17 +169,17 @@ func evicted(c *Case) []string {
 	return out
 }
 
-func somebodyIsOut(c *Case) actions.Check {
+func hasEvictions(c *Case) actions.Check {
 	const text = "there is an eviction to forget"
 	all := evicted(c)
 	if len(all) == 0 {
-		return actions.Judged(false, text, "wsrep_evs_evict_list is empty on every node that answers").RefusedAs("no-evictions")
+		return actions.Require(false, text, "wsrep_evs_evict_list is empty on every node that answers").RefusedAs("no-evictions")
 	}
-	return actions.Judged(true, text, phrase.And(all))
+	return actions.Require(true, text, phrase.And(all))
 }
 
 // Lists reports whether other is a member of n's view.
 func Lists(n, other *model.Node) bool {
 	members, _ := n.Status().Members()
-	return slices.ContainsFunc(members, other.Has)
+	return slices.ContainsFunc(members, other.HasAddress)
 }

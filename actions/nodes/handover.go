@@ -23,30 +23,30 @@ func LinkEffects(c *Case) []string {
 		}
 		text := "replication from " + s.SourceName(l) + " stops until " + n.Name + " is back"
 		if !n.WithoutGalera() {
-			text += ", and the cluster gets no writes from there meanwhile; " + standIn(s, n, l)
+			text += ", and the cluster gets no writes from there meanwhile; " + takeoverAdvice(s, n, l)
 		}
 		out = append(out, text)
 	}
 	replicas := s.Replicas(n)
-	if all := slices.Concat(replicas, s.Unmet(n)); len(all) > 0 {
+	if all := slices.Concat(replicas, s.UnseenReplicas(n)); len(all) > 0 {
 		out = append(out, actions.Names(all)+" "+phrase.Agree(len(all), "replicates", "replicate")+" from "+n.Name+" and "+phrase.Agree(len(all), "gets", "get")+" nothing until it is back")
 	}
 	const mostNamed = 3
 	for _, r := range replicas[:min(len(replicas), mostNamed)] {
-		out = append(out, otherSource(s, r, n))
+		out = append(out, newSourceAdvice(s, r, n))
 	}
 	return out
 }
 
 // takeoverAdvice says which member could take over a link, or why none can.
-func standIn(s *model.Snapshot, n *model.Node, l *model.Source) string {
+func takeoverAdvice(s *model.Snapshot, n *model.Node, l *model.Source) string {
 	why := "no other Synced member has a link to it"
 	for _, o := range galera.Counterparts(s, n, l) {
 		if !o.Synced() {
 			continue
 		}
 		var at gtid.Position
-		if at, why = galera.AppliedHere(s, o, galera.LinkTo(o, l)); why == "" {
+		if at, why = galera.TakeoverPosition(s, o, galera.LinkTo(o, l)); why == "" {
 			return o.Name + " can take over (Take over replication): its binary log is at " + at.String() + " now"
 		}
 	}
@@ -54,7 +54,7 @@ func standIn(s *model.Snapshot, n *model.Node, l *model.Source) string {
 }
 
 // newSourceAdvice says which other source a replica could use, judged by the preconditions of move-replica.
-func otherSource(s *model.Snapshot, replica, source *model.Node) string {
+func newSourceAdvice(s *model.Snapshot, replica, source *model.Node) string {
 	if !replica.Up() {
 		return replica.Name + " does not answer, and cannot be moved to another source"
 	}
@@ -71,7 +71,7 @@ func otherSource(s *model.Snapshot, replica, source *model.Node) string {
 			}
 		}
 		if refused == "" {
-			return replica.Name + " can replicate from " + to.Name + " instead (Change source), from " + place(l)
+			return replica.Name + " can replicate from " + to.Name + " instead (Change source), from " + linkPosition(l)
 		}
 		why = cmp.Or(why, refused)
 	}

@@ -29,22 +29,22 @@ func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
 		n := s.Node(m.console.NodeID(m.replica.Address))
 		return n.Up() && len(n.Links()) == 2 && n.Links()[0].Running() && n.Links()[1].Running() && s.Headline.Level == model.LevelOK
 	})
-	m.same("s1.t", m.heir, m.replica)
+	m.waitEqual("s1.t", m.heir, m.replica)
 
 	m.do(m.replica, "SET sql_log_bin = 0", "INSERT INTO s1.t VALUES (2, 1)", "SET sql_log_bin = 1")
 	m.do(m.heir, "INSERT INTO s1.t VALUES (2, 1)", "INSERT INTO s1.t VALUES (3, 1)")
 	m.console.Until("the cause", func(s *model.Snapshot) bool {
 		return strings.Contains(s.Headline.Text, "stopped replicating from "+m.heir.Address+": it already has a row with that key")
 	})
-	m.runs(m.replica, "skip-transaction", "", actions.Done, "both threads run")
-	m.same("s1.t", m.heir, m.replica)
+	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.waitEqual("s1.t", m.heir, m.replica)
 
-	p := does(m.console, m.replica.Address, "stop-link", "replication from "+m.heir.Address+" (connection o'clock)", "stopped")
+	p := mustRun(m.console, m.replica.Address, "stop-link", "replication from "+m.heir.Address+" (connection o'clock)", "stopped")
 	m.do(m.source, "INSERT INTO s0.t VALUES (2, 1)")
-	m.same("s0.t", m.source, m.replica)
-	undoes(m.console, p)
+	m.waitEqual("s0.t", m.source, m.replica)
+	mustUndo(m.console, p)
 	m.do(m.heir, "INSERT INTO s1.t VALUES (4, 1)")
-	m.same("s1.t", m.heir, m.replica)
+	m.waitEqual("s1.t", m.heir, m.replica)
 }
 
 // A long transaction fails at its end, while other appliers have the next ones ready.
@@ -61,7 +61,7 @@ func TestMySQLServersWithoutGTIDsSkipOneTransactionOnly(t *testing.T) {
 	for m.replica.Exec(t.Context(), "SELECT * FROM shop.t") != nil && t.Context().Err() == nil {
 		time.Sleep(100 * time.Millisecond)
 	}
-	m.same("shop.t", servers...)
+	m.waitEqual("shop.t", servers...)
 	m.console = actiontest.OpenConsole(t, []string{m.source.Address, m.replica.Address}, actiontest.LabUser("lab"), actions.Session{})
 	m.skips()
 }

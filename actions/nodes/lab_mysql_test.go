@@ -27,7 +27,7 @@ func (m *mysqlTrio) do(n *cluster.Node, statements ...string) {
 }
 
 // waitEqual waits until all the servers have the same rows in a table.
-func (m *mysqlTrio) same(table string, servers ...*cluster.Node) {
+func (m *mysqlTrio) waitEqual(table string, servers ...*cluster.Node) {
 	m.Helper()
 	ctx, cancel := context.WithTimeout(m.Context(), 30*time.Second)
 	defer cancel()
@@ -42,16 +42,16 @@ func (m *mysqlTrio) same(table string, servers ...*cluster.Node) {
 }
 
 // run runs an action as soon as it is allowed.
-func (m *mysqlTrio) runs(n *cluster.Node, id, value string, want actions.Stage, text string) {
+func (m *mysqlTrio) run(n *cluster.Node, id, value string, want actions.Stage, text string) {
 	m.Helper()
-	r, _ := m.console.CarryOut(ready(m.console, n.Address, id, value))
+	r, _ := m.console.RunPlan(ready(m.console, n.Address, id, value))
 	if last := r.Steps[len(r.Steps)-1]; r.Stage != want || !strings.Contains(last.Text, text) {
 		m.Fatalf("%s: %+v", id, r)
 	}
 }
 
 // waitRefused waits until an action is refused for the given reason.
-func (m *mysqlTrio) refuses(n *cluster.Node, id, value, reason string) {
+func (m *mysqlTrio) waitRefused(n *cluster.Node, id, value, reason string) {
 	m.Helper()
 	m.console.Until(id+" is refused: "+reason, func(s *model.Snapshot) bool {
 		return actiontest.RefusedFor(Plan(s, m.console.Options.Session, m.console.NodeID(n.Address), id, value), reason)
@@ -70,7 +70,7 @@ func TestLinksOfMySQLServersAreMovedAndMended(t *testing.T) {
 	m.do(m.source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)", "CREATE TABLE shop.large LIKE shop.t", "CREATE TABLE shop.few LIKE shop.t",
 		"INSERT INTO shop.few VALUES (1, 1), (2, 1)", "SET cte_max_recursion_depth = 20000",
 		"INSERT INTO shop.large WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) SELECT i, 1 FROM n")
-	m.same("shop.large", servers...)
+	m.waitEqual("shop.large", servers...)
 	m.console = actiontest.OpenConsole(t, []string{m.source.Address, m.heir.Address, m.replica.Address}, actiontest.LabUser("lab"), actions.Session{})
 	for _, part := range []struct {
 		name string
@@ -102,10 +102,10 @@ func (m *mysqlTrio) skips() {
 	m.console.Until("the cause", func(s *model.Snapshot) bool {
 		return strings.Contains(s.Headline.Text, "it lacks a row that was changed")
 	})
-	m.runs(m.replica, "skip-transaction", "", actions.Wrong, "stopped at another event: error 1062")
-	m.same("shop.t", m.source, m.replica)
-	m.runs(m.replica, "skip-transaction", "", actions.Done, "both threads run")
-	m.same("shop.few", m.source, m.replica)
+	m.run(m.replica, "skip-transaction", "", actions.Wrong, "stopped at another event: error 1062")
+	m.waitEqual("shop.t", m.source, m.replica)
+	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.waitEqual("shop.few", m.source, m.replica)
 }
 
 func (m *mysqlTrio) stops() {
@@ -113,25 +113,25 @@ func (m *mysqlTrio) stops() {
 	for _, a := range []struct{ id, value, text string }{
 		{"stop-replication", "", "stopped at GTID "}, {"stop-link", "applying" + from, "applying is stopped"}, {"stop-link", "receiving" + from, "receiving is stopped"},
 	} {
-		p := does(m.console, m.replica.Address, a.id, a.value, a.text)
+		p := mustRun(m.console, m.replica.Address, a.id, a.value, a.text)
 		m.do(m.source, "UPDATE shop.t SET v = v + 1")
-		undoes(m.console, p)
-		m.same("shop.t", m.source, m.replica)
+		mustUndo(m.console, p)
+		m.waitEqual("shop.t", m.source, m.replica)
 	}
 }
 
 // skipsReadOnly covers a replica with super_read_only.
 func (m *mysqlTrio) skipsReadOnly() {
 	m.do(m.replica, "SET sql_log_bin = 0", "INSERT INTO shop.few VALUES (4, 1)", "SET sql_log_bin = 1")
-	p := does(m.console, m.replica.Address, "read-only", "", "read_only is ON")
-	m.refuses(m.replica, "writable", "", "replicating")
+	p := mustRun(m.console, m.replica.Address, "read-only", "", "read_only is ON")
+	m.waitRefused(m.replica, "writable", "", "replicating")
 	m.do(m.replica, "SET GLOBAL super_read_only = ON")
 	m.do(m.source, "INSERT INTO shop.few VALUES (4, 1)", "INSERT INTO shop.few VALUES (5, 1)")
-	m.runs(m.replica, "skip-transaction", "", actions.Done, "both threads run")
-	m.same("shop.few", m.source, m.replica)
-	m.runs(m.replica, "stop-replication", "", actions.Done, "stopped at")
-	undoes(m.console, p)
-	m.runs(m.replica, "start-replication", "", actions.Done, "both threads run")
+	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.waitEqual("shop.few", m.source, m.replica)
+	m.run(m.replica, "stop-replication", "", actions.Done, "stopped at")
+	mustUndo(m.console, p)
+	m.run(m.replica, "start-replication", "", actions.Done, "both threads run")
 }
 
 func (m *mysqlTrio) moves() {
@@ -144,34 +144,34 @@ func (m *mysqlTrio) moves() {
 		}
 		written <- err
 	}()
-	m.runs(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
-	m.runs(m.replica, "move-replica", m.source.Address, actions.Done, "replicates from "+m.source.Address)
+	m.run(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
+	m.run(m.replica, "move-replica", m.source.Address, actions.Done, "replicates from "+m.source.Address)
 	stop.Store(true)
 	actiontest.Must(m.T, <-written)
-	m.same("shop.t", m.source, m.heir, m.replica)
+	m.waitEqual("shop.t", m.source, m.heir, m.replica)
 }
 
 func (m *mysqlTrio) findsLogs() {
 	m.do(m.replica, "STOP REPLICA")
 	m.do(m.source, "INSERT INTO shop.t VALUES (40, 1)", "FLUSH BINARY LOGS", "INSERT INTO shop.t VALUES (41, 1)")
-	m.same("shop.t", m.source, m.heir)
+	m.waitEqual("shop.t", m.source, m.heir)
 	m.do(m.source, "PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
 	m.do(m.replica, "START REPLICA")
 	m.console.Until("the cause, and the way out", func(s *model.Snapshot) bool {
 		return strings.Contains(s.Headline.Text, "the source has purged the binary logs it needs") && s.Findings[0].Action == "move-replica"
 	})
-	m.runs(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
-	m.same("shop.t", m.source, m.heir, m.replica)
-	m.runs(m.replica, "move-replica", m.source.Address, actions.Done, "replicates from "+m.source.Address)
+	m.run(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
+	m.waitEqual("shop.t", m.source, m.heir, m.replica)
+	m.run(m.replica, "move-replica", m.source.Address, actions.Done, "replicates from "+m.source.Address)
 }
 
 func (m *mysqlTrio) inherits() {
 	m.do(m.heir, "INSERT INTO shop.t VALUES (50, 1)")
-	m.refuses(m.heir, "move-replica", m.replica.Address, "errant-writes: "+m.heir.Address)
+	m.waitRefused(m.heir, "move-replica", m.replica.Address, "errant-writes: "+m.heir.Address)
 	m.source.Crash()
-	m.runs(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
-	m.runs(m.heir, "end-replication", "", actions.Done, "it has no source")
+	m.run(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
+	m.run(m.heir, "end-replication", "", actions.Done, "it has no source")
 	m.do(m.heir, "INSERT INTO shop.t VALUES (51, 1)")
-	m.same("shop.t", m.heir, m.replica)
-	m.refuses(m.replica, "skip-transaction", "", "no-error")
+	m.waitEqual("shop.t", m.heir, m.replica)
+	m.waitRefused(m.replica, "skip-transaction", "", "no-error")
 }

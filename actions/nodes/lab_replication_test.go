@@ -71,7 +71,7 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 	c.Node(2).Crash()
 	x := actiontest.OpenConsole(t, []string{c.Node(1).Address}, actiontest.LabUser("lab"), actions.Session{Cluster: "lab"})
 	for {
-		r, _ := x.CarryOut(ready(x, "db3", "take-over-replication", ""))
+		r, _ := x.RunPlan(ready(x, "db3", "take-over-replication", ""))
 		if r.Stage == actions.Done {
 			break
 		}
@@ -145,7 +145,7 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 	source.Crash()
 	x := actiontest.OpenConsole(t, []string{heir.Address, replica.Address}, actiontest.LabUser("lab"), actions.Session{})
 	for {
-		r, _ := x.CarryOut(ready(x, replica.Address, "move-replica", heir.Address))
+		r, _ := x.RunPlan(ready(x, replica.Address, "move-replica", heir.Address))
 		if r.Stage == actions.Done {
 			break
 		}
@@ -153,7 +153,7 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 			t.Fatalf("%+v", r)
 		}
 	}
-	if r, _ := x.CarryOut(ready(x, heir.Address, "end-replication", "")); r.Stage != actions.Done {
+	if r, _ := x.RunPlan(ready(x, heir.Address, "end-replication", "")); r.Stage != actions.Done {
 		t.Errorf("%+v", r)
 	}
 	do(heir, "INSERT INTO shop.t VALUES (4)")

@@ -23,7 +23,7 @@ func TestActionsOnNodesOfARealCluster(t *testing.T) {
 		name string
 		run  func(*testing.T, *cluster.Cluster)
 	}{
-		{"settings are changed and restored", turnSettings},
+		{"settings are changed and restored", changeSettings},
 		{"clients of a drained node are refused, and then not", drainAndBack},
 		{"connections of a drained node are closed", drainAndDisconnect},
 		{"what another console changed is noticed", twoConsoles},
@@ -40,7 +40,7 @@ func TestActionsOnNodesOfARealCluster(t *testing.T) {
 	}
 }
 
-func turnSettings(t *testing.T, c *cluster.Cluster) {
+func changeSettings(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	for _, a := range []struct{ id, value, text, look, want, back string }{
 		{"desync", "", "desynced", "SELECT @@wsrep_desync", "1", "0"},
@@ -49,14 +49,14 @@ func turnSettings(t *testing.T, c *cluster.Cluster) {
 		{"appliers", "3", "is 3, it was 1", "SELECT @@wsrep_slave_threads", "3", "1"},
 		{"weight", "2", "total weight 4", "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, 'pc.weight = [0-9]+')", "pc.weight = 2", "pc.weight = 1"},
 	} {
-		p := does(console, "db2", a.id, a.value, a.text)
+		p := mustRun(console, "db2", a.id, a.value, a.text)
 		if got := actiontest.Scalar(t, c.Node(2), a.look); got != a.want {
 			t.Errorf("%s: the server has %q, not %q", a.id, got, a.want)
 		}
 		if a.id == "weight" && actiontest.Status(t, c.Node(1), "wsrep_cluster_weight") != "4" {
 			t.Error("the group does not know the new weight")
 		}
-		undoes(console, p)
+		mustUndo(console, p)
 		if got := actiontest.Scalar(t, c.Node(2), a.look); got != a.back {
 			t.Errorf("%s: undone, the server has %q, not %q", a.id, got, a.back)
 		}
@@ -73,43 +73,43 @@ func drainAndBack(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(2), "acting")
 	actiontest.Must(t, actiontest.Drain(t.Context(), client, "SELECT COUNT(*) FROM stock"))
-	p := does(console, "db2", "drain", "", "it turns clients away")
+	p := mustRun(console, "db2", "drain", "", "it turns clients away")
 	if err := actiontest.Drain(t.Context(), client, "SELECT COUNT(*) FROM stock"); !refusedByNode(err) {
 		t.Errorf("the client got %v, not error 1047", err)
 	}
 	if got := actiontest.Status(t, c.Node(2), "wsrep_local_state_comment"); got != "Synced" {
 		t.Errorf("the drained node is %s", got)
 	}
-	undoes(console, p)
+	mustUndo(console, p)
 	actiontest.Must(t, actiontest.Drain(t.Context(), client, "SELECT COUNT(*) FROM stock"))
 }
 
 func drainAndDisconnect(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(2), "acting")
-	p := does(console, "db2", "drain-kill", "", "it turns clients away")
+	p := mustRun(console, "db2", "drain-kill", "", "it turns clients away")
 	if err := actiontest.Drain(t.Context(), client, "SELECT 1"); err == nil || refusedByNode(err) {
 		t.Errorf("the client got %v, its connection is still there", err)
 	}
-	undoes(console, p)
+	mustUndo(console, p)
 	actiontest.Must(t, actiontest.Drain(t.Context(), actiontest.LabClient(t, c.Node(2), "acting"), "SELECT COUNT(*) FROM stock"))
 }
 
 func twoConsoles(t *testing.T, c *cluster.Cluster) {
 	first, second := actiontest.LabConsole(t, c, "ops", actions.Session{}), actiontest.LabConsole(t, c, "ops", actions.Session{})
 	late := ready(first, "db3", "fc-limit", "100")
-	quick := does(second, "db3", "fc-limit", "50", "gcs.fc_limit is 50")
-	result, _ := first.CarryOut(late)
+	quick := mustRun(second, "db3", "fc-limit", "50", "gcs.fc_limit is 50")
+	result, _ := first.RunPlan(late)
 	if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db3 50 16") {
 		t.Errorf("%+v", result)
 	}
-	undoes(second, quick)
+	mustUndo(second, quick)
 }
 
 func deniedAction(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "mon", actions.Session{})
 	for _, a := range []struct{ id, grant string }{{"desync", "GRANT SUPER"}, {"stop", "GRANT SHUTDOWN"}} {
-		result, _ := console.CarryOut(ready(console, "db3", a.id, ""))
+		result, _ := console.RunPlan(ready(console, "db3", a.id, ""))
 		if result.Stage != actions.Wrong || !strings.Contains(result.Text, a.grant) {
 			t.Errorf("%s: %+v", a.id, result)
 		}
@@ -129,7 +129,7 @@ func nothingToMakePrimary(t *testing.T, c *cluster.Cluster) {
 func reconnectNode(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	before := actiontest.Status(t, c.Node(2), "wsrep_gcomm_uuid")
-	does(console, "db2", "reconnect", "", "back in the group and Synced")
+	mustRun(console, "db2", "reconnect", "", "back in the group and Synced")
 	if after := actiontest.Status(t, c.Node(2), "wsrep_gcomm_uuid"); after == before {
 		t.Error("it has the id in the group that it had before")
 	}
@@ -142,7 +142,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
 	}
 	actiontest.Must(t, c.Node(3).Hang())
-	does(console, "db3", "evict", "", "no member lists it any more")
+	mustRun(console, "db3", "evict", "", "no member lists it any more")
 	for _, i := range []int{1, 2} {
 		if got := actiontest.Status(t, c.Node(i), "wsrep_cluster_size"); got != "2" {
 			t.Errorf("db%d sees %s members", i, got)
@@ -153,8 +153,8 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		n := s.Node(console.NodeID("db3"))
 		return n.Up() && n.Status().ClusterStatus == model.Disconnected
 	})
-	does(console, "db3", "reconnect", "", "back in the group and Synced")
-	does(console, "db3", "unevict", "", "3 done of 3")
+	mustRun(console, "db3", "reconnect", "", "back in the group and Synced")
+	mustRun(console, "db3", "unevict", "", "3 done of 3")
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S'"))
 	}
@@ -163,7 +163,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	actiontest.Must(t, c.Node(3).Isolate(t.Context()))
-	console.NonPrimary("db3")
+	console.WaitNonPrimary("db3")
 	p := Plan(console.Latest(), console.Options.Session, console.NodeID("db3"), "make-primary", "")
 	if !actiontest.RefusedFor(p, "primary-exists: db1 db2") || p.Waivers() != nil {
 		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
@@ -172,7 +172,7 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, c.Node(1).Exec(t.Context(), fmt.Sprintf("INSERT INTO acting.stock VALUES (%d)", 100+i)))
 	}
 	actiontest.Must(t, c.Node(1).Isolate(t.Context()))
-	console.NonPrimary("db1", "db2")
+	console.WaitNonPrimary("db1", "db2")
 	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db3"), "make-primary", "")
 	if !actiontest.RefusedFor(p, "behind: db3 db1") || p.Waivers() != nil {
 		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
@@ -180,8 +180,8 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 	// Another console is quicker: the second pc.bootstrap does not happen.
 	second := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	late := ready(second, "db2", "make-primary", "")
-	does(console, "db1", "make-primary", "", "Primary and Synced, 1 member")
-	if result, _ := second.CarryOut(late); !actiontest.StoppedFor(result, "primary-exists: db1") {
+	mustRun(console, "db1", "make-primary", "", "Primary and Synced, 1 member")
+	if result, _ := second.RunPlan(late); !actiontest.StoppedFor(result, "primary-exists: db1") {
 		t.Errorf("%+v", result)
 	}
 	for _, n := range c.Nodes() {
@@ -197,7 +197,7 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 
 func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
-	p := does(console, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
+	p := mustRun(console, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
 	if text := strings.Join(p.Effects, "\n"); !strings.Contains(text, "the rest stays Primary: total weight 2, a single crash can cost quorum") {
 		t.Errorf("it forecast:\n%s", text)
 	}
@@ -207,20 +207,20 @@ func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	}
 	// The forecast said that one more crash is one too many.
 	c.Node(2).Crash()
-	console.NonPrimary("db1")
+	console.WaitNonPrimary("db1")
 	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db1"), "make-primary", "")
 	if !actiontest.RefusedFor(p, "member-unreachable: db2 db3") || len(p.Waivers()) != 2 {
 		t.Errorf("%q, %v", actiontest.RefusalText(p), p.Waivers())
 	}
-	if result, _ := console.CarryOut(p); result.Stage != actions.Stopped {
+	if result, _ := console.RunPlan(p); result.Stage != actions.Stopped {
 		t.Errorf("it ran though it was refused: %+v", result)
 	}
-	result, _ := console.CarryOut(console.Declares(p, "db2 is dead", "db3 is dead"))
+	result, _ := console.RunPlan(console.Declare(p, "db2 is dead", "db3 is dead"))
 	if result.Stage != actions.Done || actiontest.Status(t, c.Node(1), "wsrep_cluster_status") != "Primary" {
 		t.Fatalf("%+v", result)
 	}
 	actiontest.Must(t, c.Node(2).Start(t.Context()))
-	does(console, "db1", "stop", "", "stopped; db2 is Primary without it")
+	mustRun(console, "db1", "stop", "", "stopped; db2 is Primary without it")
 	if got := actiontest.Status(t, c.Node(2), "wsrep_cluster_status"); got != "Primary" {
 		t.Errorf("the last member is %s", got)
 	}

@@ -10,13 +10,13 @@ import (
 )
 
 // setting is either a provider option or a global variable. A variable lists all its aliases, the preferred one first.
-type lever struct {
+type setting struct {
 	option string
 	names  []string
 }
 
 // name returns the setting's name on the node. A provider option keeps its own name, whichever variable holds it.
-func (l lever) name(n *model.Node) string {
+func (l setting) name(n *model.Node) string {
 	if l.option != "" {
 		return l.option
 	}
@@ -30,33 +30,33 @@ func (l lever) name(n *model.Node) string {
 
 // plugin returns the option's own variable on a server with the provider plugin, where wsrep_provider_options is
 // read-only; otherwise "".
-func (l lever) plugin(n *model.Node) string {
-	if _, ok := n.Running(model.PluginVariable(bootstrapping.option)); !ok {
+func (l setting) plugin(n *model.Node) string {
+	if _, ok := n.Running(model.PluginVariable(pcBootstrap.option)); !ok {
 		return ""
 	}
 	return model.PluginVariable(l.option)
 }
 
-func (l lever) value(n *model.Node) (value string, ok bool) {
+func (l setting) value(n *model.Node) (value string, ok bool) {
 	return n.Running(l.name(n))
 }
 
 // set returns the statement that assigns value.
-func (l lever) set(n *model.Node, value string) string {
+func (l setting) set(n *model.Node, value string) string {
 	name := l.name(n)
 	if plugin := l.plugin(n); l.option != "" && plugin != "" {
 		name = plugin
 	} else if l.option != "" {
 		return fmt.Sprintf("SET GLOBAL wsrep_provider_options = '%s=%s'", l.option, value)
 	}
-	if _, err := strconv.ParseFloat(value, 64); err == nil || bare[value] {
+	if _, err := strconv.ParseFloat(value, 64); err == nil || unquoted[value] {
 		return fmt.Sprintf("SET GLOBAL %s = %s", name, value)
 	}
 	return fmt.Sprintf("SET GLOBAL %s = '%s'", name, value)
 }
 
 // unquoted lists the keywords that servers accept without quotes.
-var bare = map[string]bool{"ON": true, "OFF": true, "ALL": true, "ALL_KILL": true, "NONE": true, "MAINTENANCE": true, "DISABLED": true}
+var unquoted = map[string]bool{"ON": true, "OFF": true, "ALL": true, "ALL_KILL": true, "NONE": true, "MAINTENANCE": true, "DISABLED": true}
 
 // equal compares two values as a server would.
 func equal(a, b string) bool {
@@ -74,16 +74,16 @@ func equal(a, b string) bool {
 }
 
 var (
-	rejecting   = lever{names: []string{"wsrep_reject_queries"}}
-	maintaining = lever{names: []string{"pxc_maint_mode"}}
+	rejectQueries = setting{names: []string{"wsrep_reject_queries"}}
+	pxcMaintMode  = setting{names: []string{"pxc_maint_mode"}}
 )
 
 // undrained returns the value with which a node accepts clients.
-func (l lever) open() string {
-	if slices.Equal(l.names, maintaining.names) {
+func (l setting) undrained() string {
+	if slices.Equal(l.names, pxcMaintMode.names) {
 		return "DISABLED"
 	}
 	return "NONE"
 }
 
-var bootstrapping = lever{option: "pc.bootstrap"}
+var pcBootstrap = setting{option: "pc.bootstrap"}

@@ -15,45 +15,45 @@ import (
 // endRows remove a server's replication links for good, after a failover or a migration.
 var endRows = []*nodeRow{{
 	id: "end-replication", name: "End replication", title: "End replication on {node} for good",
-	about: "forgets its source: for a replica that has taken over", level: actions.LevelNode, links: true, plain: true,
-	turns:  []turn{{order: true, script: forgetLinks}},
-	checks: []Check{Answers, knowsLinks, followsSomebody, allApplied},
+	about: "forgets its source: for a replica that has taken over", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
+	statements: []statementSpec{{isCommand: true, script: forgetLinks}},
+	checks:     []Check{Answers, knowsLinks, hasSource, allApplied},
 	effects: func(c *Case) []string {
 		out := []string{
-			c.node.Name + " no longer replicates from " + phrase.And(c.Follows(c.node)) + ", not even after a restart",
-			"source, account and position are forgotten; it is at " + places(c) + " now",
+			c.node.Name + " no longer replicates from " + phrase.And(c.SourceNames(c.node)) + ", not even after a restart",
+			"source, account and position are forgotten; it is at " + linkPositions(c) + " now",
 		}
 		if !c.node.WithoutGalera() {
-			out = append(out, "the cluster gets no more writes from "+phrase.And(c.Follows(c.node)))
+			out = append(out, "the cluster gets no more writes from "+phrase.And(c.SourceNames(c.node)))
 		}
 		return out
 	},
 	unknowns: []string{"what the source still writes: it will not arrive here"},
 	verify:   "its links are checked until none is left",
 	undo:     "none: set the link up again by hand",
-	seen: func(c *Case) (actions.Stage, string) {
+	checkEffect: func(c *Case) (actions.Stage, string) {
 		switch r := c.node.Sample.Slow.Replication; {
-		case !c.node.Up() || r == nil || r.Error != "" || !r.At.After(c.asked):
+		case !c.node.Up() || r == nil || r.Error != "" || !r.At.After(c.sentAt):
 			return actions.Verifying, "its links have not been read since"
 		case len(r.Sources) > 0:
 			return actions.Verifying, "it still has a link"
 		}
 		return actions.Done, "it has no source"
 	},
-	patience: 30 * time.Second,
+	verifyTimeout: 30 * time.Second,
 }}
 
 func forgetLinks(c *Case) []string {
 	links := c.node.Links()
 	out := make([]string, 0, 2*len(links))
 	for i := range links {
-		out = append(out, c.onLink(&links[i], "STOP", ""), c.onLink(&links[i], "RESET", "ALL"))
+		out = append(out, c.linkStatement(&links[i], "STOP", ""), c.linkStatement(&links[i], "RESET", "ALL"))
 	}
 	return out
 }
 
-func followsSomebody(c *Case) actions.Check {
-	return actions.Judged(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.Follows(c.node))).RefusedAs("no-links")
+func hasSource(c *Case) actions.Check {
+	return actions.Require(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.SourceNames(c.node))).RefusedAs("no-links")
 }
 
 // unapplied describes what a link has received but not applied; "" if nothing.
@@ -77,10 +77,10 @@ func allApplied(c *Case) actions.Check {
 	links := c.node.Links()
 	for i := range links {
 		if rest := unapplied(&links[i]); rest != "" {
-			return actions.Judged(false, text, "not applied yet: "+rest+" from "+c.SourceName(&links[i])).RefusedAs("unapplied")
+			return actions.Require(false, text, "not applied yet: "+rest+" from "+c.SourceName(&links[i])).RefusedAs("unapplied")
 		}
 	}
-	return actions.Judged(true, text, places(c))
+	return actions.Require(true, text, linkPositions(c))
 }
 
 // resendable requires that nothing is lost with the relay logs. A GTID replica discards them when it starts after both
@@ -89,15 +89,15 @@ func resendable(c *Case) actions.Check {
 	const text = "what it has received but not applied can be sent again"
 	links := c.node.Links()
 	for i := range links {
-		if why := c.thrownAway(&links[i]); why != "" {
-			return actions.Judged(false, text, why).RefusedAs("relay-log-loss")
+		if why := c.relayLogLoss(&links[i]); why != "" {
+			return actions.Require(false, text, why).RefusedAs("relay-log-loss")
 		}
 	}
-	return actions.Judged(true, text, "nothing is waiting, or the source answers")
+	return actions.Require(true, text, "nothing is waiting, or the source answers")
 }
 
 // relayLogLoss describes what a link would lose with its relay logs; "" if nothing.
-func (c *Case) thrownAway(l *model.Source) string {
+func (c *Case) relayLogLoss(l *model.Source) string {
 	rest, from := unapplied(l), c.SourceOf(l)
 	if rest == "" || !l.GTID || c.node.Sample.Server.Flavour != model.FlavourMariaDB {
 		return ""
@@ -113,16 +113,16 @@ func (c *Case) thrownAway(l *model.Source) string {
 }
 
 // notPromoted keeps a promoted replica from following its old source again.
-func notInCharge(c *Case) actions.Check {
+func notPromoted(c *Case) actions.Check {
 	const text = "it has not taken over from its source"
-	if l := c.failed(); replication.TookOver(c.Snapshot, c.node, l) {
-		return actions.Judged(false, text, fmt.Sprintf("others replicate from it, and it has writes that %s lacks: end its replication instead", c.SourceName(l))).RefusedAs("promoted")
+	if l := c.failedLink(); replication.TookOver(c.Snapshot, c.node, l) {
+		return actions.Require(false, text, fmt.Sprintf("others replicate from it, and it has writes that %s lacks: end its replication instead", c.SourceName(l))).RefusedAs("promoted")
 	}
-	return actions.Judged(true, text, "no other server depends on its own writes")
+	return actions.Require(true, text, "no other server depends on its own writes")
 }
 
 // anyLinkWas reports whether any link satisfied was before the action. Starting or stopping all links would then do
 // more than undo it.
-func ranBefore(c *Case, was func(*model.Source) bool) bool {
+func anyLinkWas(c *Case, was func(*model.Source) bool) bool {
 	return c.before != nil && slices.ContainsFunc(c.before.Links(), func(l model.Source) bool { return was(&l) })
 }

@@ -14,20 +14,20 @@ func TestNothingThatOnlyAReplicaHasIsThrownAway(t *testing.T) {
 		change func(actiontest.World)
 		reason string // "" if allowed
 	}{
-		"stopped while its source is dead": {"stop-replication", func(w actiontest.World) { dies(w); link(w, 2).GotGTID = "0-1-9" }, "relay-log-loss: 2 db1"},
+		"stopped while its source is dead": {"stop-replication", func(w actiontest.World) { loseSource(w); link(w, 2).GotGTID = "0-1-9" }, "relay-log-loss: 2 db1"},
 		"stopped while its source lives":   {"stop-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, ""},
-		"all is applied":                   {"stop-replication", func(w actiontest.World) { dies(w) }, ""},
+		"all is applied":                   {"stop-replication", func(w actiontest.World) { loseSource(w) }, ""},
 		"started while its source is dead": {"start-replication", func(w actiontest.World) {
-			dies(w)
+			loseSource(w)
 			link(w, 2).GotGTID, link(w, 2).Receives, link(w, 2).Applies = "0-1-9", model.Off, model.Off
 		}, "relay-log-loss: 2 db1"},
 		"ended before all is applied": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID = "0-1-9" }, "unapplied: 2 db1"},
 		"ended before all is applied, by position": {"end-replication", func(w actiontest.World) {
 			l := link(w, 2)
-			l.GTID, l.Received, l.Executed = false, model.LogAt{File: "bin.000002", Pos: 4}, model.LogAt{File: "bin.000001", Pos: 900}
+			l.GTID, l.Received, l.Executed = false, model.LogPosition{File: "bin.000002", Pos: 4}, model.LogPosition{File: "bin.000001", Pos: 900}
 		}, "unapplied: bin.000002:4"},
 		"ended before all is applied, on MySQL": {"end-replication", func(w actiontest.World) { link(w, 2).GotGTID, link(w, 2).DoneGTID = "ab-c:1-9", "ab-c:1-7" }, "unapplied: 8-9"},
-		"ended":                                 {"end-replication", func(w actiontest.World) { dies(w) }, ""},
+		"ended":                                 {"end-replication", func(w actiontest.World) { loseSource(w) }, ""},
 	} {
 		w := replicas()
 		c.change(w)
@@ -52,7 +52,7 @@ func TestAServerWithoutASourceIsMadeReadOnlyAndWritable(t *testing.T) {
 	for id, now := range map[string]string{"read-only": "OFF", "writable": "ON"} {
 		w := replicas()
 		w.Set(1, "read_only", now)
-		if reason := Plan(w.Snapshot, actions.Session{}, w.Nodes[0].ID, id, "").Refuse(); reason != "" {
+		if reason := Plan(w.Snapshot, actions.Session{}, w.Nodes[0].ID, id, "").Refusal(); reason != "" {
 			t.Errorf("%s: %s", id, reason)
 		}
 		w.Set(2, "read_only", now)

@@ -14,25 +14,25 @@ import (
 )
 
 // fault is what happens to a statement on its way to the server.
-type fate int
+type fault int
 
 const (
-	delivered  fate = iota
-	swallowed       // dropped, but answered with OK, like a server that ignores it
-	lostBefore      // the connection breaks before the server gets it
-	lostAfter       // the server runs it, but the connection breaks before the reply
+	delivered  fault = iota
+	swallowed        // dropped, but answered with OK, like a server that ignores it
+	lostBefore       // the connection breaks before the server gets it
+	lostAfter        // the server runs it, but the connection breaks before the reply
 )
 
 // wiretap sits between a console and its servers. It records every modifying statement and injects faults.
 type wiretap struct {
-	mutex sync.Mutex
-	sent  []string
-	fate  func(sql string) fate
+	mutex  sync.Mutex
+	sent   []string
+	decide func(sql string) fault
 }
 
 // intercept taps the connections of runs, but not the collector's.
-func listen(c *actiontest.Console, decide func(sql string) fate) *wiretap {
-	w := &wiretap{fate: decide}
+func intercept(c *actiontest.Console, decide func(sql string) fault) *wiretap {
+	w := &wiretap{decide: decide}
 	driver := c.Options.Driver
 	c.Options.Driver = func(address string) (*mysql.Config, error) {
 		cfg, err := driver(address)
@@ -64,8 +64,8 @@ func changes(sql string) bool {
 // tapped is one connection.
 type tapped struct {
 	net.Conn
-	tap  *wiretap
-	fate fate // of the statement whose answer is read next
+	tap     *wiretap
+	pending fault // of the statement whose answer is read next
 }
 
 func (t *tapped) Write(b []byte) (int, error) {
@@ -80,7 +80,7 @@ func (t *tapped) Write(b []byte) (int, error) {
 	if sql == actions.DirtyReads {
 		return t.Conn.Write(b)
 	}
-	switch t.fate = t.tap.fate(sql); t.fate {
+	switch t.pending = t.tap.decide(sql); t.pending {
 	case swallowed:
 		return len(b), nil
 	case lostBefore:
@@ -91,8 +91,8 @@ func (t *tapped) Write(b []byte) (int, error) {
 }
 
 func (t *tapped) Read(b []byte) (int, error) {
-	fate := t.fate
-	t.fate = delivered
+	fate := t.pending
+	t.pending = delivered
 	switch fate {
 	case swallowed:
 		return copy(b, "\x07\x00\x00\x01\x00\x00\x00\x02\x00\x00\x00"), nil
@@ -104,13 +104,13 @@ func (t *tapped) Read(b []byte) (int, error) {
 	return t.Conn.Read(b)
 }
 
-func always(f fate) func(string) fate { return func(string) fate { return f } }
+func always(f fault) func(string) fault { return func(string) fault { return f } }
 
 // shortenTimeout shortens an action's verification timeout until the test ends.
-func impatient(c *actiontest.Console, t *testing.T, id string) {
+func shortenTimeout(c *actiontest.Console, t *testing.T, id string) {
 	t.Helper()
 	row := rowOf(id)
-	was := row.patience
-	row.patience = 3 * c.Latest().Interval
-	t.Cleanup(func() { row.patience = was })
+	was := row.verifyTimeout
+	row.verifyTimeout = 3 * c.Latest().Interval
+	t.Cleanup(func() { row.verifyTimeout = was })
 }

@@ -19,23 +19,23 @@ import (
 var moveRows = []*nodeRow{
 	{
 		id: "move-replica", name: "Change source", title: "Make {node} replicate from {value}",
-		about: "switches to another source by GTID, when the current one is lost or has to be stopped", level: actions.LevelNode, links: true, plain: true,
-		ask: &question{choices: movesOf, about: "new source", present: func(c *Case) string { return phrase.And(c.Follows(c.node)) }},
-		turns: []turn{
-			{order: true, script: stopLink, seen: caughtUp},
-			{order: true, script: changeSource},
+		about: "switches to another source by GTID, when the current one is lost or has to be stopped", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
+		ask: &question{choices: movesOf, about: "new source", current: func(c *Case) string { return phrase.And(c.SourceNames(c.node)) }},
+		statements: []statementSpec{
+			{isCommand: true, script: stopLink, checkEffect: caughtUp},
+			{isCommand: true, script: changeSource},
 		},
 		checks: []Check{
-			Answers, knowsLinks, notOvertaken, someSource, sameLink,
-			ofSource("the new source answers", func(_ *Case, _ *model.Source, to *model.Node, text string) actions.Check {
-				return actions.Judged(true, text, to.Name+" does")
+			Answers, knowsLinks, notTakenOver, someSource, sameLink,
+			sourceCheck("the new source answers", func(_ *Case, _ *model.Source, to *model.Node, text string) actions.Check {
+				return actions.Require(true, text, to.Name+" does")
 			}),
-			ofSource("the replica can use the address of the new source too", sourceReachable),
-			ofSource("the new source does not replicate from it", noRing),
-			ofSource("no other server there has its server_id", ownServerID),
-			ofSource("the new source logs everything it receives", logsForReplicas),
-			ofSource("the new source has everything the replica has received", hasAll),
-			ofSource("the new source still has the binary logs from there on", logsGoBack),
+			sourceCheck("the replica can use the address of the new source too", sourceReachable),
+			sourceCheck("the new source does not replicate from it", noRing),
+			sourceCheck("no other server there has its server_id", ownServerID),
+			sourceCheck("the new source logs everything it receives", logsForReplicas),
+			sourceCheck("the new source has everything the replica has received", hasAll),
+			sourceCheck("the new source still has the binary logs from there on", logsGoBack),
 		},
 		effects: func(c *Case) []string {
 			l, to := c.move()
@@ -50,7 +50,7 @@ var moveRows = []*nodeRow{
 				out = append(out, "the standby links on "+actions.Names(others)+" still point at "+c.SourceName(l)+": change them too, or they cannot take over")
 			}
 			if links := to.Links(); len(links) > 0 {
-				text := to.Name + " replicates from " + phrase.And(c.Follows(to)) + " itself"
+				text := to.Name + " replicates from " + phrase.And(c.SourceNames(to)) + " itself"
 				if slices.ContainsFunc(links, func(l model.Source) bool { return !l.Running() }) {
 					text += ", and that link is down: " + c.node.Name + " receives only what clients write to " + to.Name
 				}
@@ -61,11 +61,11 @@ var moveRows = []*nodeRow{
 			}
 			return out
 		},
-		unknowns: []string{"whether the new source accepts the replication account, and whether it can be reached from there"},
-		verify:   "its link is watched until both threads run with the new source, or one reports an error",
-		undo:     "switch back to the old source the same way",
-		seen:     movedOn, patience: 30 * time.Second, everywhere: true, logs: true,
-		back: func(c *Case) (id, value string) {
+		unknowns:    []string{"whether the new source accepts the replication account, and whether it can be reached from there"},
+		verify:      "its link is watched until both threads run with the new source, or one reports an error",
+		undo:        "switch back to the old source the same way",
+		checkEffect: verifyMoved, verifyTimeout: 30 * time.Second, rereadAll: true, rereadLogs: true,
+		undoWith: func(c *Case) (id, value string) {
 			l, _ := c.move()
 			was := linkOf(c.before, l.Connection)
 			if was == nil || was.Address() == l.Address() {
@@ -137,7 +137,7 @@ func linkOf(n *model.Node, connection string) *model.Source {
 }
 
 // linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
-func (c *Case) onLink(l *model.Source, verb, rest string) string {
+func (c *Case) linkStatement(l *model.Source, verb, rest string) string {
 	if c.node.Sample.Server.Flavour != model.FlavourMariaDB {
 		return strings.TrimRight(verb+" REPLICA "+rest, " ") + " FOR CHANNEL " + actions.Quoted(l.Connection)
 	}
@@ -151,7 +151,7 @@ func (c *Case) onLink(l *model.Source, verb, rest string) string {
 
 func stopLink(c *Case) []string {
 	l, _ := c.move()
-	return []string{c.onLink(l, "STOP", "")}
+	return []string{c.linkStatement(l, "STOP", "")}
 }
 
 func changeSource(c *Case) []string {
@@ -168,19 +168,19 @@ func changeSource(c *Case) []string {
 		}
 		change += " MASTER_HOST = " + actions.Quoted(host) + ", MASTER_PORT = " + port
 	}
-	return []string{change, c.onLink(l, "START", "")}
+	return []string{change, c.linkStatement(l, "START", "")}
 }
 
 // sourceCheck wraps a precondition on the new source. It is met until a source is selected.
-func ofSource(text string, check func(*Case, *model.Source, *model.Node, string) actions.Check) Check {
+func sourceCheck(text string, check func(*Case, *model.Source, *model.Node, string) actions.Check) Check {
 	return func(c *Case) actions.Check {
 		l, to := c.move()
 		switch {
 		case to == nil:
-			return actions.Judged(true, text, "no new source was chosen yet")
-		case to.Failure != nil && to.Failure.Kind == model.FailStranger:
+			return actions.Require(true, text, "no new source was chosen yet")
+		case to.Failure != nil && to.Failure.Kind == model.FailNotAccepted:
 			return actions.Unproven(text, to.Name+" was never connected to: accept it first").RefusedAs("source-unaccepted")
-		case !to.Up() || to.Age > actions.Freshness(c.Snapshot):
+		case !to.Up() || to.Age > actions.MaxAge(c.Snapshot):
 			return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 		}
 		return check(c, l, to, text)
@@ -190,13 +190,13 @@ func ofSource(text string, check func(*Case, *model.Source, *model.Node, string)
 func someSource(c *Case) actions.Check {
 	const text = "there is another server to replicate from"
 	if c.value == "" {
-		return actions.Judged(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers").RefusedAs("no-other-server")
+		return actions.Require(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers").RefusedAs("no-other-server")
 	}
 	l, to := c.move()
 	if to == nil {
-		return actions.Judged(false, text, c.value+" is not known here").RefusedAs("source-unknown")
+		return actions.Require(false, text, c.value+" is not known here").RefusedAs("source-unknown")
 	}
-	return actions.Judged(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
+	return actions.Require(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
 }
 
 // sameLink requires that the link's source has not changed since the plan was made.
@@ -205,9 +205,9 @@ func sameLink(c *Case) actions.Check {
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
 	if strings.Contains(l.Connection, `\`) {
-		return actions.Judged(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
+		return actions.Require(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
 	}
-	return actions.Judged(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
+	return actions.Require(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
 // sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
@@ -215,18 +215,18 @@ func sameLink(c *Case) actions.Check {
 func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	host, port, err := net.SplitHostPort(to.Address)
 	if err != nil || strings.ContainsAny(host, `/\'`) {
-		return actions.Judged(false, text, to.Address+" is valid on this host only").RefusedAs("local-address")
+		return actions.Require(false, text, to.Address+" is valid on this host only").RefusedAs("local-address")
 	}
 	if ip := net.ParseIP(host); strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback() {
 		here, there := &c.node.Sample.Server, &to.Sample.Server
-		if here.Hostname == "" || here.Hostname != there.Hostname || port != there.Port.Word() {
-			return actions.Judged(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use").RefusedAs("tunnel")
+		if here.Hostname == "" || here.Hostname != there.Hostname || port != there.Port.Text() {
+			return actions.Require(false, text, to.Address+" is a tunnel, or valid on its own host only: give galeratop the address that servers use").RefusedAs("tunnel")
 		}
 	}
 	if to.Elsewhere > 0 {
-		return actions.Judged(false, text, "several servers answer at "+to.Address).RefusedAs("load-balancer")
+		return actions.Require(false, text, "several servers answer at "+to.Address).RefusedAs("load-balancer")
 	}
-	return actions.Judged(true, text, to.Address)
+	return actions.Require(true, text, to.Address)
 }
 
 func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
@@ -236,60 +236,60 @@ func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.
 	}
 	for _, o := range append(c.Replicas(to), to) {
 		if o != c.node && o.Setting("server_id") == id {
-			return actions.Judged(false, text, o.Name+" has "+id+" too").RefusedAs("same-server-id")
+			return actions.Require(false, text, o.Name+" has "+id+" too").RefusedAs("same-server-id")
 		}
 	}
-	return actions.Judged(true, text, "it is "+id)
+	return actions.Require(true, text, "it is "+id)
 }
 
 func noRing(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	above := galera.Upstream(c.Snapshot, to)
 	if slices.Contains(above, c.node) {
-		return actions.Judged(false, text, to.Name+" gets its writes from "+c.node.Name).RefusedAs("ring")
+		return actions.Require(false, text, to.Name+" gets its writes from "+c.node.Name).RefusedAs("ring")
 	}
 	if p := c.Primary(); p != nil { // what one member receives reaches all of them
 		i := slices.IndexFunc(above, func(o *model.Node) bool { return slices.Contains(p.Nodes, o.ID) })
 		switch {
 		case i == 0:
-			return actions.Judged(false, text, to.Name+" is a member of the same cluster").RefusedAs("same-cluster")
+			return actions.Require(false, text, to.Name+" is a member of the same cluster").RefusedAs("same-cluster")
 		case i > 0:
-			return actions.Judged(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster").RefusedAs("cluster-ring")
+			return actions.Require(false, text, to.Name+" gets its writes from "+above[i].Name+", a member of the same cluster").RefusedAs("cluster-ring")
 		}
 	}
-	return actions.Judged(true, text, "it does not")
+	return actions.Require(true, text, "it does not")
 }
 
 var (
-	logging        = lever{names: []string{"log_bin"}}
-	loggingUpdates = lever{names: []string{"log_replica_updates", "log_slave_updates"}}
+	logBin     = setting{names: []string{"log_bin"}}
+	logUpdates = setting{names: []string{"log_replica_updates", "log_slave_updates"}}
 )
 
 func logsForReplicas(_ *Case, _ *model.Source, to *model.Node, text string) actions.Check {
-	for _, l := range []lever{logging, loggingUpdates} {
+	for _, l := range []setting{logBin, logUpdates} {
 		value, ok := l.value(to)
 		if !ok {
 			return actions.Unproven(text, l.name(to)+" has not been read yet").RefusedAs("settings-unread")
 		}
 		if model.ParseFlag(value) != model.On {
-			return actions.Judged(false, text, l.name(to)+" is "+value+" on "+to.Name).RefusedAs("no-binlog")
+			return actions.Require(false, text, l.name(to)+" is "+value+" on "+to.Name).RefusedAs("no-binlog")
 		}
 	}
-	return actions.Judged(true, text, "log_bin and "+loggingUpdates.name(to)+" are ON")
+	return actions.Require(true, text, "log_bin and "+logUpdates.name(to)+" are ON")
 }
 
 // hasAll requires that the new source has every transaction that the replica has. Samples of live servers always differ
 // a little; the missing transactions are then in flight, and are waited for once the link is stopped.
 func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check {
-	at := galera.GoesOn(c.Snapshot, c.node, l, to)
+	at := galera.CompareSource(c.Snapshot, c.node, l, to)
 	switch {
 	case at.Why != "":
-		return actions.Judged(false, text, at.Why).RefusedAs("gtid-unusable")
+		return actions.Require(false, text, at.Why).RefusedAs("gtid-unusable")
 	case at.Lacks == "":
-		return actions.Judged(true, text, place(l))
+		return actions.Require(true, text, linkPosition(l))
 	case at.Own:
-		return actions.Judged(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself").RefusedAs("errant-writes")
-	case c.supplied(l, to) && (!c.final || !l.Idle()):
-		return actions.Judged(true, text, "all but the newest, which is in flight and awaited")
+		return actions.Require(false, text, to.Name+" lacks "+at.Lacks+", part of it written on "+c.node.Name+" itself").RefusedAs("errant-writes")
+	case c.sameUpstream(l, to) && (!c.final || !l.Idle()):
+		return actions.Require(true, text, "all but the newest, which is in flight and awaited")
 	}
 	links := to.Links()
 	for i := range links {
@@ -297,14 +297,14 @@ func hasAll(c *Case, l *model.Source, to *model.Node, text string) actions.Check
 			if o.Applies == model.On {
 				return actions.Unproven(text, to.Name+" has received "+at.Lacks+" and is still applying it").RefusedAs("source-applying")
 			}
-			return actions.Judged(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped").RefusedAs("source-stopped")
+			return actions.Require(false, text, to.Name+" has received "+at.Lacks+" but not applied it: its applier is stopped").RefusedAs("source-stopped")
 		}
 	}
-	return actions.Judged(false, text, to.Name+" lacks "+at.Lacks).RefusedAs("source-behind")
+	return actions.Require(false, text, to.Name+" lacks "+at.Lacks).RefusedAs("source-behind")
 }
 
 // sameUpstream reports whether the old and the new source are both healthy and receive the same writes.
-func (c *Case) supplied(l *model.Source, to *model.Node) bool {
+func (c *Case) sameUpstream(l *model.Source, to *model.Node) bool {
 	old := c.SourceOf(l)
 	if old == nil || !old.Up() {
 		return false
@@ -327,24 +327,24 @@ func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.C
 			return actions.Unproven(text, "gtid_purged cannot be compared").RefusedAs("purged-unknown")
 		}
 		if lost != "" {
-			return actions.Judged(false, text, "purged: "+lost).RefusedAs("logs-purged")
+			return actions.Require(false, text, "purged: "+lost).RefusedAs("logs-purged")
 		}
-		return actions.Judged(true, text, "nothing that it needs is purged")
+		return actions.Require(true, text, "nothing that it needs is purged")
 	case !c.final:
-		return actions.Judged(true, text, "read just before")
+		return actions.Require(true, text, "read just before")
 	case c.log == nil:
 		return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 	case c.log.err != "":
 		return actions.Unproven(text, "they cannot be read: "+c.log.err).RefusedAs("logs-unreadable")
 	}
-	if missed := missedBefore(c.log, gtid.Parse(l.DoneGTID), gtid.Parse(to.Sample.Slow.Replication.Position)); missed != "" {
-		return actions.Judged(false, text, missed).RefusedAs("log-gap")
+	if missed := logGap(c.log, gtid.Parse(l.DoneGTID), gtid.Parse(to.Sample.Slow.Replication.Position)); missed != "" {
+		return actions.Require(false, text, missed).RefusedAs("log-gap")
 	}
-	return actions.Judged(true, text, place(l))
+	return actions.Require(true, text, linkPosition(l))
 }
 
 // logGap describes the gap between a replica's position and the start of a log; "" if there is none.
-func missedBefore(log *logStart, done, now gtid.Position) string {
+func logGap(log *logStart, done, now gtid.Position) string {
 	for _, id := range log.After {
 		if at, known := done.In(id.Domain); !known || at.Number < id.Number {
 			return "they begin after " + id.String()
@@ -372,16 +372,16 @@ func caughtUp(c *Case) (actions.Stage, string) {
 	case to == nil || !to.Up() || !c.node.Up():
 		return actions.Verifying, "a server does not answer; replication is stopped"
 	case !l.Idle():
-		return actions.Verifying, linkWords(l)
+		return actions.Verifying, linkState(l)
 	}
-	if at := galera.GoesOn(c.Snapshot, c.node, l, to); at.Lacks != "" {
+	if at := galera.CompareSource(c.Snapshot, c.node, l, to); at.Lacks != "" {
 		return actions.Verifying, "stopped, and " + to.Name + " still lacks " + at.Lacks + ": undo starts replication again"
 	}
-	return actions.Done, "stopped at " + place(l)
+	return actions.Done, "stopped at " + linkPosition(l)
 }
 
-func movedOn(c *Case) (actions.Stage, string) {
-	if c.settled() == nil {
+func verifyMoved(c *Case) (actions.Stage, string) {
+	if c.settledLinks() == nil {
 		return actions.Verifying, tooEarly
 	}
 	l, to := c.move()
@@ -390,9 +390,9 @@ func movedOn(c *Case) (actions.Stage, string) {
 	case to == nil || c.SourceOf(l) != to:
 		return actions.Verifying, "it still uses " + c.SourceName(l)
 	case l.Running():
-		return actions.Done, "replicates from " + to.Name + "; " + place(l)
+		return actions.Done, "replicates from " + to.Name + "; " + linkPosition(l)
 	case e.Code != 0:
 		return actions.Wrong, fmt.Sprintf("it does not work with %s: error %d: %s", to.Name, e.Code, e.Text)
 	}
-	return actions.Verifying, linkWords(l)
+	return actions.Verifying, linkState(l)
 }

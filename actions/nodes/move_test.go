@@ -23,13 +23,13 @@ func replicas() actiontest.World {
 		w.Set(i+1, "server_id", string(rune('1'+i)), "log_bin", "ON", "log_slave_updates", "ON", "slave_parallel_threads", "0")
 		s.Slow.Replication = &model.Replication{Position: "0-1-7", Logged: "0-1-7"}
 		if i > 0 {
-			s.Slow.Replication.Sources = []model.Source{fed("db1")}
+			s.Slow.Replication.Sources = []model.Source{linkFrom("db1")}
 		}
 	}
 	return w
 }
 
-func fed(host string) model.Source {
+func linkFrom(host string) model.Source {
 	return model.Source{Host: host, Port: model.N(3306), Receives: model.On, Applies: model.On, GTID: true, GotGTID: "0-1-7", DoneGTID: "0-1-7", User: "repl"}
 }
 
@@ -37,13 +37,13 @@ func fed(host string) model.Source {
 func link(w actiontest.World, node int) *model.Source { return &w.On(node).Slow.Replication.Sources[0] }
 
 // loseSource makes db1 unreachable; its replicas keep trying to connect.
-func dies(w actiontest.World) {
+func loseSource(w actiontest.World) {
 	w.Silence(1)
 	link(w, 2).Receives, link(w, 3).Receives = model.Unknown, model.Unknown
 }
 
 // fallBehind removes the last transaction from db2.
-func behind(w actiontest.World) {
+func fallBehind(w actiontest.World) {
 	w.On(2).Slow.Replication.Logged, link(w, 2).GotGTID, link(w, 2).DoneGTID = "0-1-6", "0-1-6", "0-1-6"
 }
 
@@ -53,10 +53,10 @@ func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 		reason string // "" if allowed
 	}{
 		"both live":                    {func(actiontest.World) {}, ""},
-		"the source is dead":           {func(w actiontest.World) { dies(w) }, ""},
-		"a little behind":              {func(w actiontest.World) { behind(w) }, ""},
-		"one is missing":               {func(w actiontest.World) { dies(w); behind(w) }, "source-behind: db2 0-1-7"},
-		"one is only received":         {func(w actiontest.World) { dies(w); link(w, 3).GotGTID = "0-1-8" }, "source-behind: db2 0-1-8"},
+		"the source is dead":           {func(w actiontest.World) { loseSource(w) }, ""},
+		"a little behind":              {func(w actiontest.World) { fallBehind(w) }, ""},
+		"one is missing":               {func(w actiontest.World) { loseSource(w); fallBehind(w) }, "source-behind: db2 0-1-7"},
+		"one is only received":         {func(w actiontest.World) { loseSource(w); link(w, 3).GotGTID = "0-1-8" }, "source-behind: db2 0-1-8"},
 		"it wrote by itself":           {func(w actiontest.World) { w.On(3).Slow.Replication.Logged = "0-1-7,0-3-8" }, "errant-writes: db2 0-3-8 db3"},
 		"no binary log":                {func(w actiontest.World) { w.Set(2, "log_bin", "OFF") }, "no-binlog: log_bin OFF db2"},
 		"a log of its own writes only": {func(w actiontest.World) { w.Set(2, "log_slave_updates", "OFF") }, "no-binlog: log_slave_updates OFF db2"},
@@ -67,13 +67,13 @@ func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 		"a tunnel":                     {func(w actiontest.World) { w.Nodes[1].Address = "127.0.0.1:13306" }, "tunnel: 127.0.0.1:13306"},
 		"a load balancer":              {func(w actiontest.World) { w.Nodes[1].Elsewhere = 3 }, "load-balancer: db2:3306"},
 		"one is received there and not applied": {func(w actiontest.World) {
-			dies(w)
-			behind(w)
+			loseSource(w)
+			fallBehind(w)
 			link(w, 2).GotGTID, link(w, 2).Applies = "0-1-7", model.Off
 		}, "source-stopped: db2 0-1-7"},
 		"nobody has accepted it": {func(w actiontest.World) {
 			w.Silence(2)
-			w.Nodes[1].Failure = &model.Failure{Kind: model.FailStranger}
+			w.Nodes[1].Failure = &model.Failure{Kind: model.FailNotAccepted}
 		}, "source-unaccepted: db2"},
 		"it is silent": {func(w actiontest.World) { w.Silence(2) }, "source-unreachable: db2"},
 		"a member that numbers by itself": {func(w actiontest.World) {
@@ -92,7 +92,7 @@ func TestAReplicaMovesOnlyWhereItCanGoOn(t *testing.T) {
 
 func TestAMoveNamesTheLinkItIsAbout(t *testing.T) {
 	w := replicas()
-	w.On(3).Slow.Replication.Sources = append(w.On(3).Slow.Replication.Sources, fed("elsewhere"))
+	w.On(3).Slow.Replication.Sources = append(w.On(3).Slow.Replication.Sources, linkFrom("elsewhere"))
 	w.On(3).Slow.Replication.Sources[1].Connection = "it's"
 	p := Plan(w.Snapshot, actions.Session{}, "db3", "move-replica", "db2 (connection it's)")
 	want := []string{"STOP SLAVE 'it''s'", "CHANGE MASTER 'it''s' TO MASTER_HOST = 'db2', MASTER_PORT = 3306; START SLAVE 'it''s'"}
@@ -100,8 +100,8 @@ func TestAMoveNamesTheLinkItIsAbout(t *testing.T) {
 	for _, s := range p.Steps {
 		got = append(got, s.Text)
 	}
-	if !slices.Equal(got, want) || p.Refuse() != "" {
-		t.Errorf("%q, %s", got, p.Refuse())
+	if !slices.Equal(got, want) || p.Refusal() != "" {
+		t.Errorf("%q, %s", got, p.Refusal())
 	}
 }
 
@@ -110,7 +110,7 @@ func TestAMoveIsOffWhenSomebodyElseMovedTheLink(t *testing.T) {
 	p := Plan(w.Snapshot, actions.Session{}, "db3", "move-replica", "db2")
 	later := w.Later(time.Minute)
 	moved := *later.On(3).Slow.Replication
-	moved.Sources = []model.Source{fed("db9")}
+	moved.Sources = []model.Source{linkFrom("db9")}
 	later.On(3).Slow.Replication = &moved
 	if got := actions.Replan(later.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "link-changed: db9") {
 		t.Error(actiontest.RefusalText(got))
@@ -124,7 +124,7 @@ func TestTheUndoOfAMoveLeadsBack(t *testing.T) {
 	for host, want := range map[string]string{"db1": "start-replication", "db2": "move-replica"} {
 		later := w.Later(time.Minute)
 		moved := *later.On(3).Slow.Replication
-		moved.Sources = []model.Source{fed(host)}
+		moved.Sources = []model.Source{linkFrom(host)}
 		later.On(3).Slow.Replication = &moved
 		if undo := actions.Undo(later.Snapshot, actions.Session{}, p); undo == nil || undo.Action != want {
 			t.Errorf("at %s: %+v", host, undo)
@@ -151,7 +151,7 @@ func TestALogThatBeginsLaterIsNoSource(t *testing.T) {
 		"nothing new":                 {at("", ""), "0-1-7", "0-1-7", false},
 		"a beginning nobody has seen": {at("", "0-1-1"), "0-1-7,5-1-2", "0-1-9,5-1-4", true},
 	} {
-		if got := missedBefore(c.log, gtid.Parse(c.done), gtid.Parse(c.now)); (got != "") != c.misses {
+		if got := logGap(c.log, gtid.Parse(c.done), gtid.Parse(c.now)); (got != "") != c.misses {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -159,11 +159,11 @@ func TestALogThatBeginsLaterIsNoSource(t *testing.T) {
 
 func TestOnlyTheTransactionThatWasShownIsSkipped(t *testing.T) {
 	w := replicas()
-	*link(w, 3) = fed("db1")
+	*link(w, 3) = linkFrom("db1")
 	link(w, 3).Applies, link(w, 3).SQLError = model.Off, model.ReplicationError{Code: 1062, Text: "Duplicate entry '1', end_log_pos 77"}
 	p := Plan(w.Snapshot, actions.Session{}, "db3", "skip-transaction", "")
-	if p.Refuse() != "" || p.Steps[0].Text != "BEGIN NOT ATOMIC SET default_master_connection = ''; SET GLOBAL sql_slave_skip_counter = 1; START SLAVE; END" {
-		t.Fatalf("%q %+v", p.Refuse(), p.Steps)
+	if p.Refusal() != "" || p.Steps[0].Text != "BEGIN NOT ATOMIC SET default_master_connection = ''; SET GLOBAL sql_slave_skip_counter = 1; START SLAVE; END" {
+		t.Fatalf("%q %+v", p.Refusal(), p.Steps)
 	}
 	later := w.Later(time.Minute)
 	next := *later.On(3).Slow.Replication
@@ -182,8 +182,8 @@ func TestMySQLSkipsATransactionByItsGTID(t *testing.T) {
 	w.Set(3, "gtid_mode", "ON")
 	link(w, 3).Applies, link(w, 3).SQLError, link(w, 3).FailedGTID = model.Off, model.ReplicationError{Code: 1062, Text: "Duplicate entry"}, id
 	p := Plan(w.Snapshot, actions.Session{}, "db3", "skip-transaction", "")
-	if want := "SET gtid_next = '" + id + "'; BEGIN; COMMIT; SET gtid_next = 'AUTOMATIC'; START REPLICA FOR CHANNEL ''"; p.Refuse() != "" || p.Steps[0].Text != want {
-		t.Errorf("%q %+v", p.Refuse(), p.Steps)
+	if want := "SET gtid_next = '" + id + "'; BEGIN; COMMIT; SET gtid_next = 'AUTOMATIC'; START REPLICA FOR CHANNEL ''"; p.Refusal() != "" || p.Steps[0].Text != want {
+		t.Errorf("%q %+v", p.Refusal(), p.Steps)
 	}
 	link(w, 3).FailedGTID = ""
 	if got := Plan(w.Snapshot, actions.Session{}, "db3", "skip-transaction", ""); !actiontest.RefusedFor(got, "gtid-unknown") {

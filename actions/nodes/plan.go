@@ -20,13 +20,13 @@ func NameOf(id string) string {
 }
 
 // appliesTo reports whether the node's server supports the action. A server that never answered may be of any flavour.
-func (row *nodeRow) fits(n *model.Node) bool {
+func (row *nodeRow) appliesTo(n *model.Node) bool {
 	if n.Sample == nil {
-		return !row.links && !row.outside
+		return !row.needsLinks && !row.onlyPlain
 	}
 	server := &n.Sample.Server
 	outside := server.Flavour == model.FlavourPlain || n.Plain()
-	if outside && !row.plain || row.links && len(n.Links()) == 0 || row.outside && !n.WithoutGalera() {
+	if outside && !row.allowsPlain || row.needsLinks && len(n.Links()) == 0 || row.onlyPlain && !n.WithoutGalera() {
 		return false
 	}
 	return row.flavours == nil || slices.Contains(row.flavours, server.Flavour)
@@ -41,7 +41,7 @@ func Plan(s *model.Snapshot, session actions.Session, node, id, value string, to
 		p.Reject(actions.NewRefusal("unknown-action", "there is no node action "+id))
 		return p
 	}
-	return planRow(s, session, &nodeSubject{row: row, node: node, value: value, before: s.Node(node), told: told})
+	return planRow(s, session, &nodeSubject{row: row, node: node, value: value, before: s.Node(node), readings: told})
 }
 
 // planRow makes the first plan for a subject.
@@ -64,9 +64,9 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
 	row, value := rowOf(subject.row.opposite), ""
-	if subject.row.back != nil && s.Node(subject.node) != nil {
+	if subject.row.undoWith != nil && s.Node(subject.node) != nil {
 		var id string
-		id, value = subject.row.back(&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before})
+		id, value = subject.row.undoWith(&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before})
 		row = rowOf(id)
 	}
 	if row == nil {
@@ -78,23 +78,23 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 		}
 		value = subject.targets[0].was
 	}
-	next := &nodeSubject{row: row, node: subject.node, value: value, before: s.Node(subject.node), read: subject.read}
-	s = next.newest(s)
+	next := &nodeSubject{row: row, node: subject.node, value: value, before: s.Node(subject.node), readBack: subject.readBack}
+	s = next.withReadBack(s)
 	undo := planRow(s, session, next)
-	undo.Reject(subject.overtaken(s))
+	undo.Reject(subject.changedAfterRun(s))
 	return undo
 }
 
 // changedAfterRun refuses an undo if a setting is known to have been changed since the run.
-func (t *nodeSubject) overtaken(s *model.Snapshot) *actions.Refusal {
+func (t *nodeSubject) changedAfterRun(s *model.Snapshot) *actions.Refusal {
 	for i := range t.targets {
 		target := &t.targets[i]
 		n := s.Node(target.node)
-		if n == nil || target.turn.order {
+		if n == nil || target.spec.isCommand {
 			continue
 		}
-		if now, ok := target.turn.lever.value(n); ok && !equal(now, target.to) && !equal(now, target.was) {
-			name := target.turn.lever.name(n)
+		if now, ok := target.spec.setting.value(n); ok && !equal(now, target.to) && !equal(now, target.was) {
+			name := target.spec.setting.name(n)
 			return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", name, n.Name, now, target.to))
 		}
 	}
@@ -103,8 +103,8 @@ func (t *nodeSubject) overtaken(s *model.Snapshot) *actions.Refusal {
 
 // planNode builds a plan. If old is not nil, it rebuilds that plan starting at step from.
 func planNode(s *model.Snapshot, session actions.Session, subject *nodeSubject, old *actions.Plan, from int) *actions.Plan {
-	s = galera.Around(subject.newest(s), subject.node)
-	c := &rowCase{&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, told: subject.told}, subject.row}
+	s = galera.ClusterOf(subject.withReadBack(s), subject.node)
+	c := &rowCase{&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, readings: subject.readings}, subject.row}
 	if old != nil {
 		c.declared = old.Declared
 	}
@@ -118,46 +118,46 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		Unknowns: row.unknowns, Verify: row.verify, Declared: c.declared, Subject: subject, Tick: c.Tick, Session: session,
 	}
 	if c.node == nil {
-		p.Title = row.words(subject.node, subject.value)
+		p.Title = row.formatTitle(subject.node, subject.value)
 		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 		return p
 	}
-	p.Title = row.words(c.node.Name, c.value)
-	if p.Word = actions.Called(c.Snapshot, c.node); p.Level == actions.LevelCluster {
+	p.Title = row.formatTitle(c.node.Name, c.value)
+	if p.Word = actions.ConfirmName(c.Snapshot, c.node); p.Level == actions.LevelCluster {
 		p.Word = p.Cluster
 	}
 	switch {
 	case session.ReadOnly:
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
-	case !row.fits(c.node):
+	case !row.appliesTo(c.node):
 		p.Reject(actions.NewRefusal("unsupported", c.node.Name+" does not support this"))
 	}
-	c.checks(p)
+	c.addChecks(p)
 	if old == nil {
-		subject.targets, subject.company = c.targets(), c.others()
+		subject.targets, subject.peers = c.targets(), c.peerNames()
 		p.Steps = c.steps(subject)
 	} else {
 		p.Steps = old.Steps[min(from, len(old.Steps)):]
-		p.Reject(cmp.Or(c.moved(subject), c.changed(subject, p.Steps)))
+		p.Reject(cmp.Or(c.membershipChanged(subject), c.changed(subject, p.Steps)))
 	}
-	if p.Refuse() == "" && len(p.Steps) == 0 {
-		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.already()))
+	if p.Refusal() == "" && len(p.Steps) == 0 {
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))
 	}
 	if row.effects != nil && c.node.Sample != nil {
 		p.Effects = row.effects(c.Case)
 	}
-	p.Undo = c.undoing(subject)
+	p.Undo = c.undoText(subject)
 	return p
 }
 
 // formatTitle fills in the placeholders of the title.
-func (row *nodeRow) words(node, value string) string {
+func (row *nodeRow) formatTitle(node, value string) string {
 	return strings.NewReplacer("{node}", node, "{value}", value).Replace(row.title)
 }
 
 // addChecks evaluates the preconditions. It stops if the first one fails: the last sample of an unreachable node proves
 // nothing.
-func (c *rowCase) checks(p *actions.Plan) {
+func (c *rowCase) addChecks(p *actions.Plan) {
 	for _, check := range c.row.checks {
 		found := check(c.Case)
 		p.Add(found)
@@ -173,25 +173,25 @@ func (c *rowCase) targets() []nodeTarget {
 		return nil
 	}
 	var out []nodeTarget
-	for i := range c.row.turns {
-		t := &c.row.turns[i]
+	for i := range c.row.statements {
+		t := &c.row.statements[i]
 		if t.flavours != nil && !slices.Contains(t.flavours, c.node.Sample.Server.Flavour) {
 			continue
 		}
 		nodes := []*model.Node{c.node}
-		if t.agents != nil {
-			nodes = t.agents(c.Case)
+		if t.runOn != nil {
+			nodes = t.runOn(c.Case)
 		}
 		for _, n := range nodes {
-			target := nodeTarget{turn: t, node: n.ID, to: cmp.Or(t.to, c.value)}
-			if t.reckon != nil {
-				target.to = t.reckon(c.Case)
+			target := nodeTarget{spec: t, node: n.ID, to: cmp.Or(t.to, c.value)}
+			if t.compute != nil {
+				target.to = t.compute(c.Case)
 			}
 			if t.script != nil {
-				target.all = t.script(c.Case)
+				target.script = t.script(c.Case)
 			}
-			if !t.order && t.sql == "" {
-				target.was, _ = t.lever.value(n)
+			if !t.isCommand && t.sql == "" {
+				target.was, _ = t.setting.value(n)
 				if equal(target.was, target.to) {
 					continue
 				}
@@ -208,7 +208,7 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 	for i := range subject.targets {
 		t := &subject.targets[i]
 		n := c.Node(t.node)
-		if shuts(t) && actions.Refuses(n) {
+		if isShutdown(t) && actions.RejectsQueries(n) {
 			out = append(out, actions.Step{
 				Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
 				About: n.Name + " refuses statements now, even SHUTDOWN; this lets the session run it",
@@ -219,56 +219,56 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 	return out
 }
 
-func shuts(t *nodeTarget) bool { return t.turn.sql == shutdown }
+func isShutdown(t *nodeTarget) bool { return t.spec.sql == shutdown }
 
 func (t *nodeTarget) statement(c *Case, n *model.Node) string {
-	if t.turn.sql != "" {
-		return t.turn.sql
+	if t.spec.sql != "" {
+		return t.spec.sql
 	}
-	if t.turn.script != nil {
-		return strings.Join(t.all, "; ")
+	if t.spec.script != nil {
+		return strings.Join(t.script, "; ")
 	}
 	to := t.to
-	if t.turn.lever.option == evicting.option && to == memberUUID {
+	if t.spec.setting.option == evsEvict.option && to == memberUUID {
 		to = c.node.Status().GcommUUID
 	}
-	if t.turn.lever.option == bootstrapping.option && t.turn.lever.plugin(n) != "" {
+	if t.spec.setting.option == pcBootstrap.option && t.spec.setting.plugin(n) != "" {
 		to = "ON"
 	}
-	return t.turn.lever.set(n, to)
+	return t.spec.setting.set(n, to)
 }
 
 // about describes the current value of the setting.
 func (t *nodeTarget) about(n *model.Node) string {
-	if t.was == "" || t.turn.order {
+	if t.was == "" || t.spec.isCommand {
 		return ""
 	}
-	name := t.turn.lever.name(n)
+	name := t.spec.setting.name(n)
 	return fmt.Sprintf("%s is %s now", name, t.was)
 }
 
 // membershipChanged refuses the plan if the node has rejoined the group, or its component has changed, since the plan
 // was made.
-func (c *Case) moved(subject *nodeSubject) *actions.Refusal {
-	if subject.asked.IsZero() && subject.before != nil {
+func (c *Case) membershipChanged(subject *nodeSubject) *actions.Refusal {
+	if subject.sentAt.IsZero() && subject.before != nil {
 		was, is := subject.before.Status().GcommUUID, c.node.Status().GcommUUID
 		if was != "" && strings.Trim(is, "0-") != "" && was != is {
 			return actions.NewRefusal("rejoined", c.node.Name+" has left and rejoined the group since this was chosen: start over")
 		}
 	}
-	if with := c.others(); subject.row.members && with != subject.company {
-		return actions.NewRefusal("component-changed", fmt.Sprintf("%s saw %s when this was chosen and now sees %s: start over", c.node.Name, subject.company, with))
+	if with := c.peerNames(); subject.row.rereadMembers && with != subject.peers {
+		return actions.NewRefusal("component-changed", fmt.Sprintf("%s saw %s when this was chosen and now sees %s: start over", c.node.Name, subject.peers, with))
 	}
 	return nil
 }
 
 // peerNames lists the other nodes of the node's component.
-func (c *Case) others() string {
-	home := c.home()
+func (c *Case) peerNames() string {
+	home := c.component()
 	if home == nil || len(home.Nodes) < 2 {
 		return "no other node"
 	}
-	return c.Named(slices.DeleteFunc(slices.Clone(home.Nodes), func(id string) bool { return id == c.node.ID }))
+	return c.JoinNames(slices.DeleteFunc(slices.Clone(home.Nodes), func(id string) bool { return id == c.node.ID }))
 }
 
 // changed refuses the plan if a setting or statement differs from when the plan was made.
@@ -282,15 +282,15 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refus
 		switch {
 		case n == nil:
 			return actions.NewRefusal(actions.CodeNodeGone, rest[i].Name+" is no longer known")
-		case t.turn.reckon != nil && t.turn.reckon(c) != t.to:
+		case t.spec.compute != nil && t.spec.compute(c) != t.to:
 			return actions.NewRefusal("outdated", "the cluster has moved on since this was chosen: start over")
-		case t.turn.script != nil && !slices.Equal(t.turn.script(c), t.all):
+		case t.spec.script != nil && !slices.Equal(t.spec.script(c), t.script):
 			return actions.NewRefusal("outdated", "this is no longer what was chosen: start over")
-		case t.turn.order || t.turn.sql != "":
+		case t.spec.isCommand || t.spec.sql != "":
 			continue
 		}
-		name := t.turn.lever.name(n)
-		if now, ok := t.turn.lever.value(n); ok && !equal(now, t.was) {
+		name := t.spec.setting.name(n)
+		if now, ok := t.spec.setting.value(n); ok && !equal(now, t.was) {
 			return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, n.Name, now, t.was))
 		}
 	}
@@ -298,14 +298,14 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refus
 }
 
 // nothingToDo explains why the plan has no steps.
-func (c *rowCase) already() string {
-	for i := range c.row.turns {
-		t := &c.row.turns[i]
-		if t.sql != "" || t.order {
+func (c *rowCase) nothingToDo() string {
+	for i := range c.row.statements {
+		t := &c.row.statements[i]
+		if t.sql != "" || t.isCommand {
 			continue
 		}
-		if now, ok := t.lever.value(c.node); ok {
-			name := t.lever.name(c.node)
+		if now, ok := t.setting.value(c.node); ok {
+			name := t.setting.name(c.node)
 			return fmt.Sprintf("%s on %s is already %s", name, c.node.Name, now)
 		}
 	}
@@ -313,15 +313,15 @@ func (c *rowCase) already() string {
 }
 
 // undoText describes how to undo the action.
-func (c *rowCase) undoing(subject *nodeSubject) string {
+func (c *rowCase) undoText(subject *nodeSubject) string {
 	opposite := rowOf(c.row.opposite)
 	if opposite == nil {
 		return c.row.undo
 	}
-	if c.row.back != nil {
+	if c.row.undoWith != nil {
 		now := *c.Case
 		now.before = c.node
-		if id, _ := c.row.back(&now); id == "" {
+		if id, _ := c.row.undoWith(&now); id == "" {
 			return c.row.undo
 		}
 	}
@@ -329,7 +329,7 @@ func (c *rowCase) undoing(subject *nodeSubject) string {
 	for i := range subject.targets {
 		t := &subject.targets[i]
 		if n := c.Node(t.node); n != nil && t.was != "" {
-			all = append(all, t.turn.lever.set(n, t.was))
+			all = append(all, t.spec.setting.set(n, t.was))
 		}
 	}
 	if len(all) == 0 {

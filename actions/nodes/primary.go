@@ -16,14 +16,14 @@ import (
 var primaryRows = []*nodeRow{{
 	id: "make-primary", name: "Make Primary", title: "Make the component of {node} the Primary one",
 	about: "restores quorum by hand (pc.bootstrap), on one node of a cluster without a Primary Component", level: actions.LevelCluster,
-	turns: []turn{{lever: bootstrapping, to: "1", order: true}},
+	statements: []statementSpec{{setting: pcBootstrap, to: "1", isCommand: true}},
 	checks: []Check{
-		Answers, isCutOff, NoPrimary, TheDeadAreSilent, allAnswer, allKnown, sharedHistory, appliedAll, mostAdvanced, stoppedAreBehind, Stable,
+		Answers, isCutOff, NoPrimary, DeadStaySilent, allAnswer, allKnown, sharedHistory, appliedAll, mostAdvanced, stoppedAreBehind, Stable,
 	},
 	effects: func(c *Case) []string {
 		with := "it alone"
-		if home := c.home(); home != nil && len(home.Nodes) > 1 {
-			with = c.Named(home.Nodes)
+		if home := c.component(); home != nil && len(home.Nodes) > 1 {
+			with = c.JoinNames(home.Nodes)
 		}
 		return []string{
 			"the component of " + c.node.Name + " (" + with + ") becomes Primary and takes writes again",
@@ -34,8 +34,8 @@ var primaryRows = []*nodeRow{{
 		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",
 	},
 	verify: "the server's OK proves nothing: samples are watched until its wsrep_cluster_status is Primary and it is Synced, for up to 30 s",
-	seen: func(c *Case) (actions.Stage, string) {
-		if !c.node.Up() || !c.node.Sample.At.After(c.asked) {
+	checkEffect: func(c *Case) (actions.Stage, string) {
+		if !c.node.Up() || !c.node.Sample.At.After(c.sentAt) {
 			return actions.Verifying, "not seen since"
 		}
 		if !c.node.Status().InPrimary() {
@@ -46,11 +46,11 @@ var primaryRows = []*nodeRow{{
 		}
 		return actions.Done, "Primary and Synced, " + phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
 	},
-	patience: 30 * time.Second, limit: 15 * time.Second, everywhere: true, members: true,
+	verifyTimeout: 30 * time.Second, statementTimeout: 15 * time.Second, rereadAll: true, rereadMembers: true,
 }}
 
 // component returns the node's component, Primary or not.
-func (c *Case) home() *model.Component {
+func (c *Case) component() *model.Component {
 	for i := range c.Components {
 		if slices.Contains(c.Components[i].Nodes, c.node.ID) {
 			return &c.Components[i]
@@ -64,13 +64,13 @@ func isCutOff(c *Case) actions.Check {
 	s, text := c.node.Status(), c.node.Name+" is connected and non-Primary"
 	switch {
 	case s.InPrimary():
-		return actions.Judged(false, text, "it is Primary already").RefusedAs("already-primary")
+		return actions.Require(false, text, "it is Primary already").RefusedAs("already-primary")
 	case s.Connected != model.On || !strings.EqualFold(s.ClusterStatus, model.NonPrimary):
-		return actions.Judged(false, text, "it is "+Standing(c.node)+" and not connected to a group: start it or reconnect it instead").RefusedAs("disconnected")
+		return actions.Require(false, text, "it is "+StateText(c.node)+" and not connected to a group: start it or reconnect it instead").RefusedAs("disconnected")
 	case s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining:
-		return actions.Judged(false, text, "it is joining a Primary Component").RefusedAs("joining")
+		return actions.Require(false, text, "it is joining a Primary Component").RefusedAs("joining")
 	}
-	return actions.Judged(true, text, "it is "+Standing(c.node))
+	return actions.Require(true, text, "it is "+StateText(c.node))
 }
 
 // NoPrimary requires that no other node is Primary or joining a Primary Component.
@@ -78,19 +78,19 @@ func NoPrimary(c *Case) actions.Check {
 	const text = "no Primary Component exists"
 	found := c.Others(func(n *model.Node) bool { return n.Status().InPrimary() && n.Up() })
 	if len(found) > 0 {
-		return actions.Judged(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
+		return actions.Require(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
 	}
 	joining := c.Others(func(n *model.Node) bool {
 		s := n.Status()
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		return actions.Judged(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
+		return actions.Require(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {
-		return actions.Judged(true, text, "no node answers; the next checks show whether one is Primary out of sight")
+		return actions.Require(true, text, "no node answers; the next checks show whether one is Primary out of sight")
 	}
-	return actions.Judged(true, text, "every node that answers is non-Primary")
+	return actions.Require(true, text, "every node that answers is non-Primary")
 }
 
 // sharedHistory requires one history on all nodes.
@@ -101,11 +101,11 @@ func sharedHistory(c *Case) actions.Check {
 		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")").RefusedAs("no-history")
 	}
 	// A node that was given up comes back by SST, whatever its history.
-	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.Of(n).History != mine })
+	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.PositionOf(n).History != mine })
 	if len(other) > 0 {
-		return actions.Judged(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.Of(other[0]).History)).RefusedAs("other-history")
+		return actions.Require(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.PositionOf(other[0]).History)).RefusedAs("other-history")
 	}
-	return actions.Judged(true, text, mine)
+	return actions.Require(true, text, mine)
 }
 
 // appliedAll requires empty receive queues: until then a node's seqno is not its final position.
@@ -118,10 +118,10 @@ func appliedAll(c *Case) actions.Check {
 		case !queue.Known:
 			return actions.Unproven(text, n.Name+" does not report its queue").RefusedAs("queue-unknown")
 		case queue.V > 0:
-			return actions.Judged(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V)).RefusedAs("queue-not-empty")
+			return actions.Require(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V)).RefusedAs("queue-not-empty")
 		}
 	}
-	return actions.Judged(true, text, "all queues are empty")
+	return actions.Require(true, text, "all queues are empty")
 }
 
 // mostAdvanced requires that no reachable node has a higher seqno.
@@ -142,8 +142,8 @@ func mostAdvanced(c *Case) actions.Check {
 		}
 	}
 	if best != nil {
-		return actions.Judged(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: make %s Primary instead",
+		return actions.Require(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: make %s Primary instead",
 			c.node.Name, mine.V, best.Name, best.Status().LastCommitted.V, best.Name)).RefusedAs("behind")
 	}
-	return actions.Judged(true, text, fmt.Sprintf("it is at seqno %d", mine.V))
+	return actions.Require(true, text, fmt.Sprintf("it is at seqno %d", mine.V))
 }

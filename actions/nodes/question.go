@@ -11,18 +11,18 @@ import (
 
 // question defines the input that an action needs: a number, or one of several choices.
 type question struct {
-	choices     func(*Case) []string
-	about       string // what is chosen: "new source"
-	present     func(*Case) string
-	lever       lever
-	least, most float64
-	whole       bool
+	choices          func(*Case) []string
+	about            string // what is chosen: "new source"
+	current          func(*Case) string
+	setting          setting
+	minimum, maximum float64
+	integer          bool
 }
 
 // Question is the prompt for the input that an action needs.
 type Question struct {
 	Text    string // "gcs.fc_limit on db1: a number from 1 to 1000000, now 16"
-	Present string // the current value; "" if unknown
+	Current string // the current value; "" if unknown
 	About   string // what is chosen: "new source"; "" for a number
 	Choices []Choice
 }
@@ -34,15 +34,15 @@ type Choice struct {
 }
 
 // rangeText describes the valid numbers.
-func (q *question) words() string {
+func (q *question) rangeText() string {
 	kind := "a number"
-	if q.whole {
+	if q.integer {
 		kind = "a whole number"
 	}
-	return fmt.Sprintf("%s from %s to %s", kind, numeral(q.least), numeral(q.most))
+	return fmt.Sprintf("%s from %s to %s", kind, formatNumber(q.minimum), formatNumber(q.maximum))
 }
 
-func numeral(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
+func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
 // choose returns the choice that matches text, ignoring case.
 func (q *question) choose(c *Case, text string) (string, error) {
@@ -56,13 +56,13 @@ func (q *question) choose(c *Case, text string) (string, error) {
 }
 
 // parse validates a number and returns it in the form sent to the server.
-func (q *question) read(n *model.Node, text string) (string, error) {
-	name := q.lever.name(n)
+func (q *question) parse(n *model.Node, text string) (string, error) {
+	name := q.setting.name(n)
 	v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
-	if err != nil || v != v || v < q.least || v > q.most || q.whole && v != float64(int64(v)) {
-		return "", fmt.Errorf("%q is not valid for %s: enter %s", model.Printable(text, 40), name, q.words())
+	if err != nil || v != v || v < q.minimum || v > q.maximum || q.integer && v != float64(int64(v)) {
+		return "", fmt.Errorf("%q is not valid for %s: enter %s", model.Printable(text, 40), name, q.rangeText())
 	}
-	return numeral(v), nil
+	return formatNumber(v), nil
 }
 
 // QuestionOf returns the prompt of an action; nil if it takes no input.
@@ -73,16 +73,16 @@ func QuestionOf(s *model.Snapshot, session actions.Session, node, id string) *Qu
 	}
 	if row.ask.choices != nil {
 		c := &Case{Snapshot: s, node: n}
-		q := &Question{Text: row.ask.about + " of " + n.Name, About: row.ask.about, Present: row.ask.present(c)}
+		q := &Question{Text: row.ask.about + " of " + n.Name, About: row.ask.about, Current: row.ask.current(c)}
 		for _, value := range row.ask.choices(c) {
-			q.Choices = append(q.Choices, Choice{value, Plan(s, session, node, id, value).Found()})
+			q.Choices = append(q.Choices, Choice{value, Plan(s, session, node, id, value).ShortRefusal()})
 		}
 		return q
 	}
-	name := row.ask.lever.name(n)
-	q := &Question{Text: fmt.Sprintf("%s on %s: %s", name, n.Name, row.ask.words())}
-	if now, ok := row.ask.lever.value(n); ok {
-		q.Present, q.Text = now, q.Text+", now "+now
+	name := row.ask.setting.name(n)
+	q := &Question{Text: fmt.Sprintf("%s on %s: %s", name, n.Name, row.ask.rangeText())}
+	if now, ok := row.ask.setting.value(n); ok {
+		q.Current, q.Text = now, q.Text+", now "+now
 	}
 	return q
 }
@@ -96,5 +96,5 @@ func ValueOf(s *model.Snapshot, node, id, text string) (string, error) {
 	if row.ask.choices != nil {
 		return row.ask.choose(&Case{Snapshot: s, node: n}, text)
 	}
-	return row.ask.read(n, text)
+	return row.ask.parse(n, text)
 }

@@ -20,9 +20,9 @@ var reconnectRows = []*nodeRow{
 	{
 		id: "reconnect", name: "Reconnect", title: "Reconnect {node} to the group",
 		about: "leaves and rejoins the group over the same wsrep_cluster_address", level: actions.LevelNode,
-		turns: []turn{{sql: reconnect, order: true}},
+		statements: []statementSpec{{sql: reconnect, isCommand: true}},
 		checks: []Check{
-			Answers, addressJoins, reachesOthers, oneHistory, notVotedOut, neverApart, servedByIST, ServesNobody, QuorumAfterStop, AnotherServes,
+			Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, NotDonor, QuorumAfterStop, AnotherServes,
 		},
 		effects: func(c *Case) []string {
 			return []string{
@@ -35,8 +35,8 @@ var reconnectRows = []*nodeRow{
 			"whether it was Primary on its own before this console was watching: then its rows differ, IST leaves them so, and it must come back by SST instead",
 			"on MariaDB, whether it was ever bootstrapped by an empty gcomm:// while running: it remembers that, and would bootstrap again",
 		},
-		verify: "samples are watched until it has a new id in the group and is Synced in the Primary Component, for up to 60 s",
-		seen:   returned, patience: time.Minute, limit: 40 * time.Second, everywhere: true,
+		verify:      "samples are watched until it has a new id in the group and is Synced in the Primary Component, for up to 60 s",
+		checkEffect: verifyRejoined, verifyTimeout: time.Minute, statementTimeout: 40 * time.Second, rereadAll: true,
 	},
 }
 
@@ -47,20 +47,20 @@ func addressJoins(c *Case) actions.Check {
 	if !ok {
 		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 	}
-	if settings.FoundsAlone(address) {
-		return actions.Judged(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
+	if settings.IsBootstrapAddress(address) {
+		return actions.Require(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
 	}
-	return actions.Judged(address != "", text, "it is "+address).RefusedAs("no-address")
+	return actions.Require(address != "", text, "it is "+address).RefusedAs("no-address")
 }
 
 // notLastMember requires another Primary node: the group ends when its last member leaves.
-func reachesOthers(c *Case) actions.Check {
+func notLastMember(c *Case) actions.Check {
 	const text = "another node is in the Primary Component"
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	if len(rest) == 0 {
-		return actions.Judged(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin").RefusedAs("last-primary")
+		return actions.Require(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin").RefusedAs("last-primary")
 	}
-	return actions.Judged(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
+	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
 }
 
 // oneHistory requires no sign of a split brain. A node that was Primary on its own keeps the same history, and would
@@ -73,13 +73,13 @@ func oneHistory(c *Case) actions.Check {
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
-			return actions.Judged(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs)).RefusedAs("other-history")
+			return actions.Require(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs)).RefusedAs("other-history")
 		}
 		if mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted; mine.Known && theirs.Known && !c.node.Status().InPrimary() && mine.V > theirs.V {
-			return actions.Judged(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V)).RefusedAs("ahead")
+			return actions.Require(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V)).RefusedAs("ahead")
 		}
 	}
-	return actions.Judged(true, text, history(c.node))
+	return actions.Require(true, text, history(c.node))
 }
 
 // history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
@@ -93,14 +93,14 @@ func history(n *model.Node) string {
 }
 
 // notDiverged requires that the node's data has not diverged from the group's, which its state UUID would not show.
-func neverApart(c *Case) actions.Check {
+func notDiverged(c *Case) actions.Check {
 	text := c.node.Name + " took no writes on its own"
-	why := apart.Why(c.Snapshot, c.node.ID, apart.Of(c.node))
+	why := apart.Why(c.Snapshot, c.node.ID, apart.PositionOf(c.node))
 	if why == "" {
-		return actions.Judged(true, text, "no console on this machine has seen any, nor does any log that was read show any")
+		return actions.Require(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}
-	out := actions.Judged(false, text, why+": it must come back by SST only").RefusedAs("diverged")
-	if c.Apart(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
+	out := actions.Require(false, text, why+": it must come back by SST only").RefusedAs("diverged")
+	if c.Divergence(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
 			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",
 			Words: c.node.Name + " has the right data",
@@ -115,28 +115,28 @@ func servedByIST(c *Case) actions.Check {
 	f := galera.ForecastJoin(c.Snapshot, galera.JoinerOf(c.node), galera.GroupRate(c.Snapshot))
 	switch f.Kind {
 	case galera.ProspectIST:
-		return actions.Judged(true, text, f.Why)
+		return actions.Require(true, text, f.Why)
 	case galera.ProspectUnknown:
 		return actions.Unproven(text, f.Why).RefusedAs("ist-unknown")
 	}
-	return actions.Judged(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead").RefusedAs("needs-sst")
+	return actions.Require(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead").RefusedAs("needs-sst")
 }
 
 func notVotedOut(c *Case) actions.Check {
-	return actions.Judged(c.node.Status().State() != model.StateInconsistent, c.node.Name+" was not voted out as inconsistent",
+	return actions.Require(c.node.Status().State() != model.StateInconsistent, c.node.Name+" was not voted out as inconsistent",
 		"its state is "+c.node.Status().State().String()).RefusedAs("inconsistent")
 }
 
 // verifyRejoined checks that the node left the group and is Synced again.
-func returned(c *Case) (actions.Stage, string) {
+func verifyRejoined(c *Case) (actions.Stage, string) {
 	s := c.node.Status()
 	switch {
-	case !c.node.Up() || !c.node.Sample.At.After(c.asked):
+	case !c.node.Up() || !c.node.Sample.At.After(c.sentAt):
 		return actions.Verifying, "it does not answer yet"
 	case s.GcommUUID == c.before.Status().GcommUUID && s.GcommUUID != "":
 		return actions.Verifying, "it has not left the group yet"
 	case !c.node.Synced():
-		return actions.Verifying, "rejoining: " + Standing(c.node)
+		return actions.Verifying, "rejoining: " + StateText(c.node)
 	}
 	return actions.Done, "back in the group and Synced"
 }

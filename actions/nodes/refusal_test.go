@@ -204,8 +204,8 @@ func TestActionsOnANodeAreRefusedWithTheReason(t *testing.T) {
 func TestAReadOnlyConsoleAndAServerWithoutGaleraRefuseEveryActionOnANode(t *testing.T) {
 	for _, row := range nodeRows {
 		w := actiontest.Group(model.FlavourMariaDB)
-		if p := planned(w, actions.Session{ReadOnly: true}, row.id, "2"); p.Refuse() != actions.ReadOnly || p.Waivers() != nil {
-			t.Errorf("%s, read-only: %q", row.id, p.Refuse())
+		if p := planned(w, actions.Session{ReadOnly: true}, row.id, "2"); p.Refusal() != actions.ReadOnly || p.Waivers() != nil {
+			t.Errorf("%s, read-only: %q", row.id, p.Refusal())
 		}
 		w.On(1).Server.Flavour = model.FlavourPlain
 		if p := planned(w, actions.Session{}, row.id, "2"); !actiontest.RefusedFor(p, "unsupported: db1") {
@@ -305,7 +305,7 @@ func TestMakingANodePrimaryWantsEveryFormerMember(t *testing.T) {
 
 func TestTypedValuesAreChecked(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
-	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit"); q == nil || q.Text != "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16" || q.Present != "16" {
+	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit"); q == nil || q.Text != "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16" || q.Current != "16" {
 		t.Errorf("%+v", q)
 	}
 	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "desync"); q != nil {
@@ -345,7 +345,7 @@ func TestTheUndoOfATunedValueIsTheOldValue(t *testing.T) {
 	w.Set(1, "wsrep_provider_options", "gcs.fc_limit = 64; pc.weight = 1")
 	galera.Complete(w.Snapshot)
 	undo := actions.Undo(w.Snapshot, actions.Session{}, p)
-	if undo == nil || undo.Refuse() != "" || undo.Steps[0].Text != "SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=16'" {
+	if undo == nil || undo.Refusal() != "" || undo.Steps[0].Text != "SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=16'" {
 		t.Errorf("%+v", undo)
 	}
 	for _, id := range []string{"stop", "evict", "unevict", "reconnect", "make-primary"} {
@@ -383,7 +383,7 @@ func TestANodeThatJoinedAnewStopsThePlan(t *testing.T) {
 	}
 }
 
-func TestOtherCompanyStopsAPlanToMakeANodePrimary(t *testing.T) {
+func TestAChangedComponentStopsMakePrimary(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
 	w.LoseQuorum()
 	p := planned(w, actions.Session{}, "make-primary", "")
@@ -403,11 +403,11 @@ func TestTheLosingSideOfASplitBrainIsStoppedOnceAPersonSaysThatItIs(t *testing.T
 	p := planned(w, actions.Session{}, "stop", "")
 	open := p.Waivers()
 	if len(open) != 1 || open[0].Words != "db1 is on the losing side" || !strings.Contains(open[0].Risk, "lost for good if that is the side to keep") {
-		t.Fatalf("%+v, %s", open, actiontest.Say(p))
+		t.Fatalf("%+v, %s", open, actiontest.PlanText(p))
 	}
 	p, err := actions.Declare(w.Snapshot, actions.Session{}, p, open[0].Words)
-	if err != nil || p.Refuse() != "" {
-		t.Errorf("%v %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" {
+		t.Errorf("%v %s", err, actiontest.PlanText(p))
 	}
 }
 
@@ -416,13 +416,13 @@ func parted(w actiontest.World) {
 	w.Partings = []model.Parting{{Since: actiontest.Noon, Known: model.PartingLogged, Sides: []model.PartedSide{{Nodes: []string{"db1"}}, {Nodes: []string{"db2", "db3"}}}}}
 }
 
-func TestWhatASplitBrainLeftIsReconnectedOnlyByWhoVouchesForItsData(t *testing.T) {
+func TestReconnectingADivergedNodeNeedsAWaiver(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
 	parted(w)
 	p := planned(w, actions.Session{}, "reconnect", "")
 	p, err := actions.Declare(w.Snapshot, actions.Session{}, p, "db1 has the right data")
-	if err != nil || p.Refuse() != "" {
-		t.Errorf("%v %s", err, actiontest.Say(p))
+	if err != nil || p.Refusal() != "" {
+		t.Errorf("%v %s", err, actiontest.PlanText(p))
 	}
 }
 

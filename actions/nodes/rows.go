@@ -19,44 +19,44 @@ type nodeRow struct {
 	flavours []model.Flavour
 	// needsLinks limits the action to replicas. allowsPlain extends it to servers without Galera, and onlyPlain limits
 	// it to them.
-	links, plain, outside bool
-	ask                   *question // the input it needs, if any
-	turns                 []turn    // what is sent, in this order
-	checks                []Check
-	effects               func(*Case) []string
-	unknowns              []string
-	verify                string
+	needsLinks, allowsPlain, onlyPlain bool
+	ask                                *question       // the input it needs, if any
+	statements                         []statementSpec // what is sent, in this order
+	checks                             []Check
+	effects                            func(*Case) []string
+	unknowns                           []string
+	verify                             string
 	// checkEffect looks for the effect in a newer snapshot. If nil, the new values of the settings are enough.
-	seen     func(*Case) (actions.Stage, string)
-	patience time.Duration // 0: the runner's default
-	limit    time.Duration // 0: the default
+	checkEffect      func(*Case) (actions.Stage, string)
+	verifyTimeout    time.Duration // 0: the runner's default
+	statementTimeout time.Duration // 0: the default
 	// opposite is the ID of the action that undoes this one, given the old value if it takes one. If there is none,
 	// undo describes the alternative.
 	opposite string
 	undo     string
 	// undoWith returns the undo action and its value, if they depend on how far the run got.
-	back func(*Case) (id, value string)
+	undoWith func(*Case) (id, value string)
 	// What to reread just before running, besides this node: all nodes, the members of the last Primary Component, and
 	// the start of the new source's binary log.
-	everywhere, members, logs bool
+	rereadAll, rereadMembers, rereadLogs bool
 }
 
 // statementSpec declares one statement of an action.
-type turn struct {
+type statementSpec struct {
 	flavours []model.Flavour // nil: all
-	lever    lever
+	setting  setting
 	to       string // the new value; "" means the user's input
 	sql      string // a literal statement, instead of a setting
 	// compute derives the new value from the case.
-	reckon func(*Case) string
+	compute func(*Case) string
 	// script returns statements to run in one session, instead of a setting.
 	script func(*Case) []string
 	// checkEffect verifies this statement alone, against freshly read servers. If nil, the row's is used.
-	seen func(*Case) (actions.Stage, string)
+	checkEffect func(*Case) (actions.Stage, string)
 	// isCommand marks a one-off command, which has no value to compare or read back.
-	order bool
+	isCommand bool
 	// runOn returns the nodes to send the statement to, instead of the node itself.
-	agents func(*Case) []*model.Node
+	runOn func(*Case) []*model.Node
 }
 
 // nodeSection is a group of related actions.
@@ -101,23 +101,23 @@ type nodeSubject struct {
 	node  string // ID
 	value string // what was typed
 	// targets holds the settings as they were when the plan was first made. Steps refer to them by index.
-	targets []nodeTarget
-	before  *model.Node        // when the plan was first made
-	company string             // the other nodes of its component then
-	asked   time.Time          // when the last statement was sent
-	ended   time.Time          // when it was answered
-	told    []*actions.Reading // recent readings of the members' hosts
+	targets    []nodeTarget
+	before     *model.Node        // when the plan was first made
+	peers      string             // the other nodes of its component then
+	sentAt     time.Time          // when the last statement was sent
+	answeredAt time.Time          // when it was answered
+	readings   []*actions.Reading // recent readings of the members' hosts
 	// readBack holds nodes as they were reread after a change, because snapshots refresh settings only occasionally.
-	read map[string]*model.Node
+	readBack map[string]*model.Node
 }
 
 // nodeTarget is one statement on one node.
 type nodeTarget struct {
-	turn *turn
-	node string // ID
-	was  string // the old value; "" for a command
-	to   string
-	all  []string // the statements of a script
+	spec   *statementSpec
+	node   string // ID
+	was    string // the old value; "" for a command
+	to     string
+	script []string // the statements of a script
 }
 
 // rowCase is a Case together with the action being planned.
@@ -128,6 +128,6 @@ type rowCase struct {
 
 func init() {
 	for _, r := range nodeRows {
-		actions.Register(&actions.Action{ID: r.id, Replan: replan, Anew: anew, Undo: undo, Execute: execute, Verify: verify})
+		actions.Register(&actions.Action{ID: r.id, Replan: replan, PlanAfresh: anew, Undo: undo, Execute: execute, Verify: verify})
 	}
 }

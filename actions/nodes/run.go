@@ -13,44 +13,44 @@ import (
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*nodeSubject)
-	c, err := present(ctx, r, subject)
+	c, err := rereadCase(ctx, r, subject)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
 	}
-	if subject.row.logs {
+	if subject.row.rereadLogs {
 		c.log = readLogStart(ctx, r, c.Case)
 	}
-	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refuse() != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refuse()}
+	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refusal() != "" {
+		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refusal()}
 	}
 	l, err := r.Link(ctx, c.Node(st.Node))
 	if err != nil {
 		return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + err.Error()}
 	}
 	if st.Target < 0 {
-		return l.Ready(ctx, st.Text)
+		return l.Prepare(ctx, st.Text)
 	}
-	subject.asked = r.Runner.Options.Clock()
-	limit := max(subject.row.limit, actions.OrderLimit)
-	defer func() { subject.ended = r.Runner.Options.Clock() }()
-	if all := subject.targets[st.Target].all; len(all) > 0 {
+	subject.sentAt = r.Runner.Options.Clock()
+	limit := max(subject.row.statementTimeout, actions.ApplyTimeout)
+	defer func() { subject.answeredAt = r.Runner.Options.Clock() }()
+	if all := subject.targets[st.Target].script; len(all) > 0 {
 		return l.Script(ctx, limit, all)
 	}
-	return l.Order(ctx, limit, st.Text)
+	return l.Apply(ctx, limit, st.Text)
 }
 
 // rereadCase returns the case with fresh samples of the node and of those that receive statements, or of all nodes.
-func present(ctx context.Context, r *actions.Run, subject *nodeSubject) (*rowCase, error) {
+func rereadCase(ctx context.Context, r *actions.Run, subject *nodeSubject) (*rowCase, error) {
 	now := *r.Runner.Latest()
 	now.Nodes = slices.Clone(now.Nodes)
 	failed := make([]error, len(now.Nodes))
 	var all sync.WaitGroup
 	for i, n := range now.Nodes {
 		switch {
-		case n.Up() && (subject.row.everywhere || subject.needs(n.ID) || n.ID == subject.node):
-			all.Go(func() { now.Nodes[i], failed[i] = r.RereadOrSilent(ctx, n) })
-		case !n.Up() && subject.row.members:
-			all.Go(func() { now.Nodes[i] = r.Knock(ctx, n) })
+		case n.Up() && (subject.row.rereadAll || subject.needs(n.ID) || n.ID == subject.node):
+			all.Go(func() { now.Nodes[i], failed[i] = r.RereadOrStale(ctx, n) })
+		case !n.Up() && subject.row.rereadMembers:
+			all.Go(func() { now.Nodes[i] = r.Probe(ctx, n) })
 		}
 	}
 	all.Wait()
@@ -61,12 +61,12 @@ func present(ctx context.Context, r *actions.Run, subject *nodeSubject) (*rowCas
 	}
 	now.At = r.Runner.Options.Clock()
 	galera.Complete(&now)
-	here := galera.Around(&now, subject.node)
+	here := galera.ClusterOf(&now, subject.node)
 	c := &Case{
 		Snapshot: here, node: here.Node(subject.node), value: subject.value,
-		before: subject.before, final: true, asked: subject.asked, ended: subject.ended, declared: r.Plan.Declared, told: askHosts(ctx, r, now.Nodes, subject.told),
+		before: subject.before, final: true, sentAt: subject.sentAt, answeredAt: subject.answeredAt, declared: r.Plan.Declared, readings: rereadHosts(ctx, r, now.Nodes, subject.readings),
 	}
-	if subject.row.members && c.node != nil && c.node.Up() {
+	if subject.row.rereadMembers && c.node != nil && c.node.Up() {
 		c.members = readLastMembers(ctx, r, c.node)
 	}
 	return &rowCase{c, subject.row}, nil

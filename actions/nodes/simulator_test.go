@@ -25,17 +25,17 @@ func ready(c *actiontest.Console, node, id, value string) *actions.Plan {
 	}()
 	c.Until(id+" of "+node+" can be run", func(s *model.Snapshot) bool {
 		p = Plan(s, c.Options.Session, at, id, value)
-		last = p.Refuse()
+		last = p.Refusal()
 		return last == ""
 	})
 	return p
 }
 
 // mustRun runs an action on a node and expects it to be verified.
-func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
+func mustRun(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 	c.T.Helper()
 	p := ready(c, node, id, value)
-	result, _ := c.CarryOut(p)
+	result, _ := c.RunPlan(p)
 	if result.Stage != actions.Done || !strings.Contains(result.Text, text) {
 		for _, n := range c.Latest().Nodes {
 			if n.Sample == nil {
@@ -49,19 +49,19 @@ func does(c *actiontest.Console, node, id, value, text string) *actions.Plan {
 }
 
 // mustUndo undoes a plan as soon as its node answers and its settings have been reread.
-func undoes(c *actiontest.Console, p *actions.Plan) {
+func mustUndo(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	var undo *actions.Plan
 	c.Until("the node of "+p.Action, func(s *model.Snapshot) bool {
 		undo = actions.Undo(s, c.Options.Session, p)
-		return undo != nil && undo.Refuse() == "" && s.Node(undo.Steps[0].Node).Up()
+		return undo != nil && undo.Refusal() == "" && s.Node(undo.Steps[0].Node).Up()
 	})
-	if result, _ := c.CarryOut(undo); result.Stage != actions.Done {
+	if result, _ := c.RunPlan(undo); result.Stage != actions.Done {
 		c.T.Fatalf("undo of %s: %+v", p.Action, result)
 	}
 }
 
-func TestSettingsOfASimulatedNodeAreTurnedAndTurnedBack(t *testing.T) {
+func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 	for _, flavour := range []model.Flavour{model.FlavourMariaDB, model.FlavourPXC} {
 		t.Run(string(flavour), func(t *testing.T) {
 			t.Parallel()
@@ -76,11 +76,11 @@ func TestSettingsOfASimulatedNodeAreTurnedAndTurnedBack(t *testing.T) {
 					{"weight", "3", "total weight 5"},
 					{"drain", "", "it turns clients away"},
 				} {
-					plans = append(plans, does(c, "db2", a.id, a.value, a.text))
+					plans = append(plans, mustRun(c, "db2", a.id, a.value, a.text))
 				}
-				plans = append(plans, does(c, "db3", "drain-kill", "", "it turns clients away"))
+				plans = append(plans, mustRun(c, "db3", "drain-kill", "", "it turns clients away"))
 				for _, p := range plans {
-					undoes(c, p)
+					mustUndo(c, p)
 				}
 			})
 		})
@@ -90,8 +90,8 @@ func TestSettingsOfASimulatedNodeAreTurnedAndTurnedBack(t *testing.T) {
 func TestASimulatedNodeIsStoppedAndTheLastOnesAreNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
-		does(c, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
-		does(c, "db2", "stop", "", "stopped; db1 is Primary without it")
+		mustRun(c, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
+		mustRun(c, "db2", "stop", "", "stopped; db1 is Primary without it")
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "stop", "")
 		if !actiontest.RefusedFor(p, "last-member: db1") {
 			t.Error(actiontest.RefusalText(p))
@@ -110,7 +110,7 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		p := does(c, "db2", "skip-transaction", "", "skipped; both threads run")
+		p := mustRun(c, "db2", "skip-transaction", "", "skipped; both threads run")
 		if !slices.ContainsFunc(p.Effects, func(e string) bool { return strings.Contains(e, "all members of the cluster lack these changes") }) {
 			t.Errorf("%q", p.Effects)
 		}
@@ -120,7 +120,7 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 func TestASimulatedNodeReconnects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{})
-		does(c, "db2", "reconnect", "", "back in the group and Synced")
+		mustRun(c, "db2", "reconnect", "", "back in the group and Synced")
 	})
 }
 
@@ -130,7 +130,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Hang, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		does(c, "db3", "evict", "", "no member lists it any more")
+		mustRun(c, "db3", "evict", "", "no member lists it any more")
 		if err := sim.Do(demo.Action{Do: demo.Resume, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
@@ -138,8 +138,8 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 			n := s.Node(c.NodeID("db3"))
 			return n.Up() && n.Status().ClusterStatus == model.Disconnected
 		})
-		does(c, "db3", "reconnect", "", "back in the group and Synced")
-		does(c, "db3", "unevict", "", "2 done of 2")
+		mustRun(c, "db3", "reconnect", "", "back in the group and Synced")
+		mustRun(c, "db3", "unevict", "", "2 done of 2")
 	})
 }
 
@@ -181,11 +181,11 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 		if !actiontest.RefusedFor(p, "member-unreachable") {
 			t.Error(actiontest.RefusalText(p))
 		}
-		if result, _ := c.CarryOut(p); result.Stage != actions.Stopped {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped {
 			t.Errorf("%+v", result)
 		}
-		declared := c.Declares(p, "db2 is dead", "db3 is dead")
-		result, _ := c.CarryOut(declared)
+		declared := c.Declare(p, "db2 is dead", "db3 is dead")
+		result, _ := c.RunPlan(declared)
 		if result.Stage != actions.Done || !strings.Contains(result.Text, "Primary and Synced, 1 member") {
 			t.Errorf("%+v", result)
 		}
@@ -200,7 +200,7 @@ func TestWhatChangedSinceItWasConfirmedStopsTheRun(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_provider_options=gcs.fc_limit=200"}); err != nil {
 			t.Fatal(err)
 		}
-		result, _ := c.CarryOut(p)
+		result, _ := c.RunPlan(p)
 		if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db2 200 16") {
 			t.Errorf("%+v", result)
 		}

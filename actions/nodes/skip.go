@@ -15,11 +15,11 @@ import (
 // skipRows skip a transaction that cannot be applied.
 var skipRows = []*nodeRow{{
 	id: "skip-transaction", name: "Skip one transaction", title: "Skip the transaction that {node} stopped at, and never apply it",
-	about: "a last resort when an event cannot be applied: its data then differs from the source's", level: actions.LevelNode, links: true, plain: true,
-	turns:  []turn{{order: true, script: skipStatements}},
-	checks: []Check{Answers, knowsLinks, stoppedByEvent, sameEvent, skipIsExact, notInCharge},
+	about: "a last resort when an event cannot be applied: its data then differs from the source's", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
+	statements: []statementSpec{{isCommand: true, script: skipStatements}},
+	checks:     []Check{Answers, knowsLinks, stoppedByEvent, sameEvent, skipIsExact, notPromoted},
 	effects: func(c *Case) []string {
-		l := c.failed()
+		l := c.failedLink()
 		if l.SQLError.Code == 0 {
 			return nil
 		}
@@ -36,14 +36,14 @@ var skipRows = []*nodeRow{{
 		}
 		return out
 	},
-	unknowns: []string{"how many rows differ already: whatever caused this error may have changed more"},
-	verify:   "its link is watched until it applies again, or stops at another error",
-	undo:     "none: copy the rows from the source",
-	seen:     skipped, patience: 30 * time.Second,
+	unknowns:    []string{"how many rows differ already: whatever caused this error may have changed more"},
+	verify:      "its link is watched until it applies again, or stops at another error",
+	undo:        "none: copy the rows from the source",
+	checkEffect: verifySkipped, verifyTimeout: 30 * time.Second,
 }}
 
 // failedLink returns the first link whose applier stopped with an error, or an empty one.
-func (c *Case) failed() *model.Source {
+func (c *Case) failedLink() *model.Source {
 	links := c.node.Links()
 	for i := range links {
 		if links[i].SQLError.Code != 0 && links[i].Applies == model.Off {
@@ -56,7 +56,7 @@ func (c *Case) failed() *model.Source {
 // eventOf names the transaction that a link stopped at.
 func eventOf(l *model.Source) string {
 	switch {
-	case gtid.One(l.FailedGTID) != "":
+	case gtid.Single(l.FailedGTID) != "":
 		return "transaction " + l.FailedGTID
 	case l.GTID:
 		return "the transaction at " + l.Executed.String() + ", the next one after GTID " + l.DoneGTID
@@ -67,12 +67,12 @@ func eventOf(l *model.Source) string {
 // skipStatements returns a single compound statement on MariaDB: a skip counter that is set but not used at once would
 // hit whatever comes next.
 func skipStatements(c *Case) []string {
-	l := c.failed()
-	start := c.onLink(l, "START", "")
+	l := c.failedLink()
+	start := c.linkStatement(l, "START", "")
 	if c.node.Sample.Server.Flavour == model.FlavourMariaDB {
 		return []string{"BEGIN NOT ATOMIC SET default_master_connection = " + actions.Quoted(l.Connection) + "; SET GLOBAL sql_slave_skip_counter = 1; " + start + "; END"}
 	}
-	if id := gtid.One(l.FailedGTID); id != "" {
+	if id := gtid.Single(l.FailedGTID); id != "" {
 		return []string{"SET gtid_next = '" + id + "'", "BEGIN", "COMMIT", "SET gtid_next = 'AUTOMATIC'", start}
 	}
 	return []string{"SET GLOBAL sql_replica_skip_counter = 1", start}
@@ -81,21 +81,21 @@ func skipStatements(c *Case) []string {
 // stoppedByEvent requires a data error. Other errors go away with their cause, and the transaction then applies.
 func stoppedByEvent(c *Case) actions.Check {
 	const text = "an event that cannot be applied has stopped it"
-	l := c.failed()
+	l := c.failedLink()
 	switch {
 	case l.SQLError.Code == 0:
-		return actions.Judged(false, text, "no applier is stopped by an error").RefusedAs("no-error")
-	case !replication.AboutData(l.SQLError):
-		return actions.Judged(false, text, fmt.Sprintf("error %d is not about the data: remove its cause, then start replication", l.SQLError.Code)).RefusedAs("not-data-error")
+		return actions.Require(false, text, "no applier is stopped by an error").RefusedAs("no-error")
+	case !replication.IsDataError(l.SQLError):
+		return actions.Require(false, text, fmt.Sprintf("error %d is not about the data: remove its cause, then start replication", l.SQLError.Code)).RefusedAs("not-data-error")
 	}
-	return actions.Judged(true, text, fmt.Sprintf("error %d at %s", l.SQLError.Code, eventOf(l)))
+	return actions.Require(true, text, fmt.Sprintf("error %d at %s", l.SQLError.Code, eventOf(l)))
 }
 
 // sameEvent ensures that only the transaction that was shown is skipped.
 func sameEvent(c *Case) actions.Check {
 	const text = "it is still stopped at the event that was shown"
-	l := c.failed()
-	return actions.Judged(c.before == nil || atSameEvent(l, linkOf(c.before, l.Connection)), text, fmt.Sprintf("error %d at %s", l.SQLError.Code, l.Executed)).RefusedAs("event-changed")
+	l := c.failedLink()
+	return actions.Require(c.before == nil || atSameEvent(l, linkOf(c.before, l.Connection)), text, fmt.Sprintf("error %d at %s", l.SQLError.Code, l.Executed)).RefusedAs("event-changed")
 }
 
 func atSameEvent(l, was *model.Source) bool {
@@ -103,7 +103,7 @@ func atSameEvent(l, was *model.Source) bool {
 		return false
 	}
 	// MySQL's error text names the worker, which differs from one attempt to the next.
-	return gtid.One(l.FailedGTID) != "" || l.SQLError == was.SQLError && l.Executed == was.Executed
+	return gtid.Single(l.FailedGTID) != "" || l.SQLError == was.SQLError && l.Executed == was.Executed
 }
 
 // skipIsExact requires that the server can skip exactly this transaction. With several GTID domains, MariaDB's parallel
@@ -111,7 +111,7 @@ func atSameEvent(l, was *model.Source) bool {
 // switched off it hits a transaction that was already applied, and the position moves back (seen on 10.11).
 func skipIsExact(c *Case) actions.Check {
 	const text = "the server can skip this transaction and no other"
-	l := c.failed()
+	l := c.failedLink()
 	if c.node.Sample.Server.Flavour == model.FlavourMariaDB {
 		threads, known := c.node.Running("slave_parallel_threads")
 		domains := len(gtid.Parse(l.DoneGTID))
@@ -120,24 +120,24 @@ func skipIsExact(c *Case) actions.Check {
 		case !known:
 			return actions.Unproven(text, "slave_parallel_threads has not been read yet").RefusedAs("settings-unread")
 		case threads != "0" || l.RelayPos.V <= logHeader:
-			return actions.Judged(false, text, fmt.Sprintf("with parallel appliers and %s it cannot tell the next one: "+
+			return actions.Require(false, text, fmt.Sprintf("with parallel appliers and %s it cannot tell the next one: "+
 				"STOP ALL SLAVES, SET GLOBAL slave_parallel_threads = 0, START ALL SLAVES, and skip where it stops again", phrase.Count(domains, "GTID domain"))).RefusedAs("parallel-domains")
 		}
-		return actions.Judged(true, text, "it is the next one to be applied")
+		return actions.Require(true, text, "it is the next one to be applied")
 	}
 	mode, known := c.node.Running("gtid_mode")
 	switch {
 	case !known:
 		return actions.Unproven(text, "gtid_mode has not been read yet").RefusedAs("settings-unread")
 	case !c.node.WithoutGalera():
-		return actions.Judged(false, text, "with Galera for MySQL, only this member would consider it applied").RefusedAs("mysql-galera")
-	case gtid.One(l.FailedGTID) != "":
+		return actions.Require(false, text, "with Galera for MySQL, only this member would consider it applied").RefusedAs("mysql-galera")
+	case gtid.Single(l.FailedGTID) != "":
 	case !equal(mode, "OFF"):
 		return actions.Unproven(text, "its GTID is not reported").RefusedAs("gtid-unknown")
-	case !serial(c.node):
-		return actions.Judged(false, text, "parallel appliers may have left others out: set replica_preserve_commit_order=ON").RefusedAs("commit-order")
+	case !commitsInOrder(c.node):
+		return actions.Require(false, text, "parallel appliers may have left others out: set replica_preserve_commit_order=ON").RefusedAs("commit-order")
 	}
-	return actions.Judged(true, text, "it is known by its GTID, or the next one")
+	return actions.Require(true, text, "it is known by its GTID, or the next one")
 }
 
 // logHeader is the offset of the first event of a binary log, which is not a transaction.
@@ -145,23 +145,23 @@ const logHeader = 4
 
 // commitsInOrder reports whether a MySQL replica commits in the order of its source. Releases before 8.0.26 name these
 // variables differently.
-func serial(n *model.Node) bool {
+func commitsInOrder(n *model.Node) bool {
 	order, _ := n.Running("replica_preserve_commit_order")
 	workers, _ := n.Running("replica_parallel_workers")
 	return model.ParseFlag(order) == model.On || workers == "0" || workers == "1"
 }
 
-func skipped(c *Case) (actions.Stage, string) {
-	if c.settled() == nil {
+func verifySkipped(c *Case) (actions.Stage, string) {
+	if c.settledLinks() == nil {
 		return actions.Verifying, tooEarly
 	}
-	was := (&Case{node: c.before}).failed()
+	was := (&Case{node: c.before}).failedLink()
 	l := linkOf(c.node, was.Connection)
 	switch {
 	case l == nil:
 		return actions.Verifying, "its link is gone"
 	case l.Running():
-		return actions.Done, "skipped; both threads run; " + place(l)
+		return actions.Done, "skipped; both threads run; " + linkPosition(l)
 	case l.SQLError.Code != 0 && atSameEvent(l, was):
 		return actions.Wrong, "it still stops at the same event"
 	case l.SQLError.Code != 0:
@@ -169,5 +169,5 @@ func skipped(c *Case) (actions.Stage, string) {
 	case l.Applies == model.On && l.IOError.Code != 0:
 		return actions.Done, fmt.Sprintf("skipped; it applies, and receives nothing: error %d: %s", l.IOError.Code, l.IOError.Text)
 	}
-	return actions.Verifying, linkWords(l)
+	return actions.Verifying, linkState(l)
 }

@@ -19,17 +19,17 @@ var stopRows = []*nodeRow{
 	{
 		id: "stop", name: "Stop", title: "Stop the server of {node}",
 		about: "shuts the server down, leaving the group cleanly", level: actions.LevelNode,
-		turns:  []turn{{sql: shutdown, order: true}},
-		checks: []Check{Answers, oneSide, Stable, QuorumAfterStop, OthersSynced, anotherSynced, AnotherServes, ServesNobody},
+		statements: []statementSpec{{sql: shutdown, isCommand: true}},
+		checks:     []Check{Answers, oneSide, Stable, QuorumAfterStop, OthersSynced, anotherSynced, AnotherServes, NotDonor},
 		effects: func(c *Case) []string {
 			out := []string{
 				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),
-				"when it comes back: " + window(c),
+				"when it comes back: " + istWindow(c),
 			}
 			if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.split() {
 				out = slices.Insert(out, 1, "the rest stays Primary: "+Forecast(q.Without(c.node.ID), c.node))
 			}
-			if lost := galera.WayBack(c.Snapshot, c.node.ID); lost != "" {
+			if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 				out = append(out, lost)
 			}
 			return append(out, LinkEffects(c)...)
@@ -39,9 +39,9 @@ var stopRows = []*nodeRow{
 			"when its process ends: some time after its port closes, and only its host shows it",
 			"whether something on its host restarts the server automatically",
 		},
-		verify: "samples are watched until its port is closed and the others are Primary without it, for up to 2 min",
-		undo:   "start the service on its host",
-		seen:   stopped, patience: 2 * time.Minute, everywhere: true,
+		verify:      "samples are watched until its port is closed and the others are Primary without it, for up to 2 min",
+		undo:        "start the service on its host",
+		checkEffect: verifyStopped, verifyTimeout: 2 * time.Minute, rereadAll: true,
 	},
 }
 
@@ -51,10 +51,10 @@ func QuorumAfterStop(c *Case) actions.Check {
 	const text = "the rest stays Primary without it"
 	p := c.Primary()
 	if c.split() && p != nil {
-		return actions.Judged(true, text, "its side ("+c.Named(p.Nodes)+") is given up; another one is Primary")
+		return actions.Require(true, text, "its side ("+c.JoinNames(p.Nodes)+") is given up; another one is Primary")
 	}
 	if p == nil {
-		return actions.Judged(true, text, c.node.Name+" is outside it: no vote is lost")
+		return actions.Require(true, text, c.node.Name+" is outside it: no vote is lost")
 	}
 	q := p.Quorum
 	if q == nil || q.Vote(c.node.ID) == nil {
@@ -63,12 +63,12 @@ func QuorumAfterStop(c *Case) actions.Check {
 	w := q.Vote(c.node.ID).Weight
 	evidence := fmt.Sprintf("weight %d of %d remains", q.Total-w, q.Total)
 	if len(q.Votes) == 1 {
-		return actions.Judged(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
+		return actions.Require(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
 	}
 	if len(p.Silent) > 0 {
-		evidence += ", and " + c.Named(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
+		evidence += ", and " + c.JoinNames(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
 	}
-	return actions.Judged(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
+	return actions.Require(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
 }
 
 // OthersSynced requires that no other member is joining, donating or unreachable.
@@ -77,23 +77,23 @@ func OthersSynced(c *Case) actions.Check {
 	p := c.Primary()
 	switch {
 	case c.split():
-		return actions.Judged(true, text, "its side is given up")
+		return actions.Require(true, text, "its side is given up")
 	case p == nil:
-		return actions.Judged(true, text, c.node.Name+" is outside the Primary Component")
+		return actions.Require(true, text, c.node.Name+" is outside the Primary Component")
 	}
 	if len(p.Silent) > 0 {
-		return actions.Unproven(text, c.Named(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
+		return actions.Unproven(text, c.JoinNames(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
 	}
 	var bad []string
 	for _, n := range c.Others(func(n *model.Node) bool { return slices.Contains(p.Nodes, n.ID) }) {
-		if manual, ok := desyncing.value(n); !n.Synced() && (!ok || !equal(manual, "ON")) {
-			bad = append(bad, n.Name+" is "+Standing(n))
+		if manual, ok := wsrepDesync.value(n); !n.Synced() && (!ok || !equal(manual, "ON")) {
+			bad = append(bad, n.Name+" is "+StateText(n))
 		}
 	}
 	if bad != nil {
-		return actions.Judged(false, text, strings.Join(bad, "; ")).RefusedAs("others-not-synced")
+		return actions.Require(false, text, strings.Join(bad, "; ")).RefusedAs("others-not-synced")
 	}
-	return actions.Judged(true, text, c.Named(p.Nodes)+" were checked")
+	return actions.Require(true, text, c.JoinNames(p.Nodes)+" were checked")
 }
 
 // oneSide requires one Primary Component, or that the node is known to be on the
@@ -110,21 +110,21 @@ func oneSide(c *Case) actions.Check {
 }
 
 // istWindow describes how long the node can be away and still get IST.
-func window(c *Case) string {
+func istWindow(c *Case) string {
 	for _, w := range galera.Windows(c.Snapshot, galera.GroupRate(c.Snapshot)) {
 		if w.Node == c.node.ID {
-			return w.Words() + ", from " + c.Named([]string{w.Donor})
+			return w.Describe() + ", from " + c.JoinNames([]string{w.Donor})
 		}
 	}
 	return "no donor seen that could serve it by IST: it may need an SST"
 }
 
 // verifyStopped checks that the node is gone and the others are Primary without it.
-func stopped(c *Case) (actions.Stage, string) {
-	if c.node.Up() && c.node.Sample.At.After(c.asked) {
+func verifyStopped(c *Case) (actions.Stage, string) {
+	if c.node.Up() && c.node.Sample.At.After(c.sentAt) {
 		return actions.Verifying, "it still answers: shutdown in progress"
 	}
-	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.asked) })
+	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.sentAt) })
 	holding := slices.DeleteFunc(slices.Clone(rest), func(n *model.Node) bool { return !Lists(n, c.node) })
 	switch {
 	case c.node.Link != model.LinkDown:

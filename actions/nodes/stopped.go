@@ -15,9 +15,9 @@ import (
 // that no other node has.
 
 // hostReading returns a recent reading of an unreachable node's host, or nil.
-func (c *Case) hostOf(n *model.Node) *actions.Reading {
-	for _, r := range c.told {
-		if r.Node == n.ID && c.silent(n) && !n.Since.After(r.At) && c.At.Sub(r.At) <= actions.ReadingLife && r.Err == nil && r.State.Server.Known() {
+func (c *Case) hostReading(n *model.Node) *actions.Reading {
+	for _, r := range c.readings {
+		if r.Node == n.ID && c.silent(n) && !n.Since.After(r.At) && c.At.Sub(r.At) <= actions.MaxReadingAge && r.Err == nil && r.State.Server.Known() {
 			return r
 		}
 	}
@@ -25,29 +25,29 @@ func (c *Case) hostOf(n *model.Node) *actions.Reading {
 }
 
 // stoppedReading returns the reading that proves an unreachable node stopped, or nil.
-func (c *Case) proof(n *model.Node) *actions.Reading {
-	if r := c.hostOf(n); r != nil && !r.State.Server.Value.Running {
+func (c *Case) stoppedReading(n *model.Node) *actions.Reading {
+	if r := c.hostReading(n); r != nil && !r.State.Server.Value.Running {
 		return r
 	}
 	return nil
 }
 
 // maybeRunning returns the unreachable nodes that are not proven stopped.
-func (c *Case) unproven() []*model.Node {
-	return c.Others(func(n *model.Node) bool { return c.silent(n) && c.proof(n) == nil })
+func (c *Case) maybeRunning() []*model.Node {
+	return c.Others(func(n *model.Node) bool { return c.silent(n) && c.stoppedReading(n) == nil })
 }
 
 // stoppedAreBehind requires that no stopped member has writes that the node lacks.
 func stoppedAreBehind(c *Case) actions.Check {
 	text := "no stopped member has writes that " + c.node.Name + " lacks"
-	stopped := c.Others(func(n *model.Node) bool { return c.proof(n) != nil })
+	stopped := c.Others(func(n *model.Node) bool { return c.stoppedReading(n) != nil })
 	words := make([]string, 0, len(stopped))
 	var open []actions.Waiver
 	for _, n := range stopped {
-		at, lost := c.beyond(n)
+		at, lost := c.stoppedPosition(n)
 		words = append(words, n.Name+" "+at)
 		if lost != "" {
-			open = append(open, actions.Waiver{Risk: lost, Words: IsDead(c.DeadName(n))})
+			open = append(open, actions.Waiver{Risk: lost, Words: DeadWords(c.DeadName(n))})
 		}
 	}
 	if len(open) > 0 {
@@ -55,17 +55,17 @@ func stoppedAreBehind(c *Case) actions.Check {
 		out.Waivers = open
 		return out
 	}
-	return actions.Judged(true, text, cmp.Or(strings.Join(words, "; "), "none is proven stopped"))
+	return actions.Require(true, text, cmp.Or(strings.Join(words, "; "), "none is proven stopped"))
 }
 
 // stoppedPosition describes a stopped node's position and what would be lost without it; lost is "" if nothing.
-func (c *Case) beyond(n *model.Node) (at, lost string) {
-	r, mine := c.proof(n), c.node.Status()
+func (c *Case) stoppedPosition(n *model.Node) (at, lost string) {
+	r, mine := c.stoppedReading(n), c.node.Status()
 	p, g := r.Position(), &r.State.Grastate
 	switch {
 	case c.GivenUp(n.ID):
 		return "was given up", ""
-	case r.Halfway():
+	case r.IncompleteSST():
 		return "has incomplete data: a state transfer into it never finished", ""
 	case g.Known() && g.Value == nil, r.Recovered != nil && p.Blank():
 		return "has no history", ""
@@ -80,17 +80,17 @@ func (c *Case) beyond(n *model.Node) (at, lost string) {
 }
 
 // rereadHosts refreshes the host readings of unreachable nodes.
-func askHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*actions.Reading) []*actions.Reading {
+func rereadHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*actions.Reading) []*actions.Reading {
 	before := map[string]*actions.Reading{}
 	for _, reading := range told {
 		before[reading.Node] = reading
 	}
 	silent := slices.DeleteFunc(slices.Clone(nodes), func(n *model.Node) bool { return n.Up() || before[n.ID] == nil })
-	ctx, cancel := context.WithTimeout(ctx, actions.LookLimit)
+	ctx, cancel := context.WithTimeout(ctx, actions.InspectTimeout)
 	defer cancel()
-	out := r.Runner.Options.Hosts.LookAll(ctx, silent, r.Runner.Options.Clock)
+	out := r.Runner.Options.Hosts.InspectAll(ctx, silent, r.Runner.Options.Clock)
 	for i, reading := range out {
-		out[i] = reading.Following(before[reading.Node])
+		out[i] = reading.CarryOver(before[reading.Node])
 	}
 	return out
 }

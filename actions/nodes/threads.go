@@ -16,25 +16,25 @@ import (
 var threadRows = []*nodeRow{
 	{
 		id: "start-link", name: "Start one link or thread", title: "Start {value} on {node}",
-		about: "starts only receiving or only applying, or one of several links", level: actions.LevelNode, links: true, plain: true, opposite: "stop-link",
-		ask:   &question{choices: partsThat(isStopped), about: "link or thread", present: linksNow},
-		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("START") }}},
+		about: "starts only receiving or only applying, or one of several links", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "stop-link",
+		ask:        &question{choices: partsThat(isStopped), about: "link or thread", current: linksNow},
+		statements: []statementSpec{{isCommand: true, script: func(c *Case) []string { return c.partStatement("START") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("link-changed", "its link is unchanged since planning", samePart),
-			ofPart("link-running", "it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkWords(p.link) }),
-			ofPart("taken-over", "no other member has continued from there", func(c *Case, p *part) (bool, string) {
-				why := c.overtaken(p.link)
-				return why == "" || !p.applies(), cmp.Or(why, place(p.link))
+			partCheck("link-changed", "its link is unchanged since planning", samePart),
+			partCheck("link-running", "it is stopped", func(_ *Case, p *part) (bool, string) { return isStopped(p), linkState(p.link) }),
+			partCheck("taken-over", "no other member has continued from there", func(c *Case, p *part) (bool, string) {
+				why := c.takenOver(p.link)
+				return why == "" || !p.applies(), cmp.Or(why, linkPosition(p.link))
 			}),
 			// MariaDB discards the relay logs even if only the applier is started (seen on 10.11).
-			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
-				why := c.thrownAway(p.link)
+			partCheck("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+				why := c.relayLogLoss(p.link)
 				return why == "" || !p.link.Idle(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
-			p := c.part()
+			p := c.selectedPart()
 			switch {
 			case p == nil:
 				return nil
@@ -43,7 +43,7 @@ var threadRows = []*nodeRow{
 			case !p.applies():
 				return []string{"it receives again, from " + p.link.Received.String()}
 			}
-			out := []string{"it applies again, from " + place(p.link)}
+			out := []string{"it applies again, from " + linkPosition(p.link)}
 			if !p.receives() && p.link.Receives == model.Off {
 				out = append(out, "it receives nothing new until receiving is started too")
 			}
@@ -52,26 +52,26 @@ var threadRows = []*nodeRow{
 			}
 			return out
 		},
-		verify: "its link is watched until this runs, or reports an error",
-		seen:   partRuns, patience: 30 * time.Second,
-		back: func(c *Case) (id, value string) { return "stop-link", c.changedPart(isStopped) },
+		verify:      "its link is watched until this runs, or reports an error",
+		checkEffect: verifyPartStarted, verifyTimeout: 30 * time.Second,
+		undoWith: func(c *Case) (id, value string) { return "stop-link", c.changedPart(isStopped) },
 	},
 	{
 		id: "stop-link", name: "Stop one link or thread", title: "Stop {value} on {node}",
-		about: "stops only receiving or only applying, or one of several links", level: actions.LevelNode, links: true, plain: true, opposite: "start-link",
-		ask:   &question{choices: partsThat(runs), about: "link or thread", present: linksNow},
-		turns: []turn{{order: true, script: func(c *Case) []string { return c.onPart("STOP") }}},
+		about: "stops only receiving or only applying, or one of several links", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "start-link",
+		ask:        &question{choices: partsThat(isRunning), about: "link or thread", current: linksNow},
+		statements: []statementSpec{{isCommand: true, script: func(c *Case) []string { return c.partStatement("STOP") }}},
 		checks: []Check{
 			Answers, knowsLinks,
-			ofPart("link-changed", "its link is unchanged since planning", samePart),
-			ofPart("link-stopped", "it runs", func(_ *Case, p *part) (bool, string) { return runs(p), linkWords(p.link) }),
-			ofPart("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
-				why := c.thrownAway(p.link)
+			partCheck("link-changed", "its link is unchanged since planning", samePart),
+			partCheck("link-stopped", "it runs", func(_ *Case, p *part) (bool, string) { return isRunning(p), linkState(p.link) }),
+			partCheck("relay-log-loss", "what it has received but not applied can be sent again", func(c *Case, p *part) (bool, string) {
+				why := c.relayLogLoss(p.link)
 				return why == "" || !p.isLast(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
 		effects: func(c *Case) []string {
-			p := c.part()
+			p := c.selectedPart()
 			if p == nil {
 				return nil
 			}
@@ -87,9 +87,9 @@ var threadRows = []*nodeRow{
 			}
 			return out
 		},
-		verify: "its link is watched until this has stopped",
-		seen:   partStops, patience: 30 * time.Second,
-		back: func(c *Case) (id, value string) { return "start-link", c.changedPart(runs) },
+		verify:      "its link is watched until this has stopped",
+		checkEffect: verifyPartStopped, verifyTimeout: 30 * time.Second,
+		undoWith: func(c *Case) (id, value string) { return "start-link", c.changedPart(isRunning) },
 	},
 }
 
@@ -107,7 +107,7 @@ func isStopped(p *part) bool {
 	return p.receives() && p.link.Receives == model.Off || p.applies() && p.link.Applies == model.Off
 }
 
-func runs(p *part) bool {
+func isRunning(p *part) bool {
 	return p.receives() && p.link.Receives != model.Off || p.applies() && p.link.Applies != model.Off
 }
 
@@ -132,7 +132,7 @@ func (c *Case) parts() []part {
 }
 
 // selectedPart returns nil if nothing is selected yet or the part is gone.
-func (c *Case) part() *part {
+func (c *Case) selectedPart() *part {
 	all := c.parts()
 	if i := slices.IndexFunc(all, func(p part) bool { return p.name == c.value }); i >= 0 {
 		return &all[i]
@@ -155,7 +155,7 @@ func partsThat(qualify func(*part) bool) func(*Case) []string {
 // changedPart returns the name of the part that the action actually changes. An undo must leave alone a thread that was
 // already running, or already stopped.
 func (c *Case) changedPart(was func(*part) bool) string {
-	p := c.part()
+	p := c.selectedPart()
 	if p == nil || c.before == nil {
 		return ""
 	}
@@ -180,32 +180,32 @@ func linksNow(c *Case) string {
 	links := c.node.Links()
 	out := make([]string, len(links))
 	for i := range links {
-		out[i] = linkWords(&links[i])
+		out[i] = linkState(&links[i])
 	}
 	return phrase.And(out)
 }
 
 // partStatement returns START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.
-func (c *Case) onPart(verb string) []string {
-	p := c.part()
+func (c *Case) partStatement(verb string) []string {
+	p := c.selectedPart()
 	if p == nil {
 		return nil
 	}
-	return []string{c.onLink(p.link, verb, p.thread)}
+	return []string{c.linkStatement(p.link, verb, p.thread)}
 }
 
 // partCheck wraps a precondition on the selected part. It is met until one is selected.
-func ofPart(code, text string, met func(*Case, *part) (bool, string)) Check {
+func partCheck(code, text string, met func(*Case, *part) (bool, string)) Check {
 	return func(c *Case) actions.Check {
-		p := c.part()
+		p := c.selectedPart()
 		switch {
 		case c.value == "":
-			return actions.Judged(true, text, "nothing was chosen yet")
+			return actions.Require(true, text, "nothing was chosen yet")
 		case p == nil:
-			return actions.Judged(false, text, "there is no "+c.value).RefusedAs("part-gone")
+			return actions.Require(false, text, "there is no "+c.value).RefusedAs("part-gone")
 		}
 		ok, found := met(c, p)
-		return actions.Judged(ok, text, found).RefusedAs(code)
+		return actions.Require(ok, text, found).RefusedAs(code)
 	}
 }
 
@@ -217,30 +217,30 @@ func samePart(c *Case, p *part) (ok bool, found string) {
 	return was == nil || was.Address() == p.link.Address(), "it uses " + c.SourceName(p.link)
 }
 
-func partRuns(c *Case) (actions.Stage, string) {
-	p := c.part()
-	if c.settled() == nil || p == nil {
+func verifyPartStarted(c *Case) (actions.Stage, string) {
+	p := c.selectedPart()
+	if c.settledLinks() == nil || p == nil {
 		return actions.Verifying, tooEarly
 	}
 	l := p.link
 	switch {
 	case (!p.receives() || l.Receives == model.On) && (!p.applies() || l.Applies == model.On):
-		return actions.Done, linkWords(l) + "; " + place(l)
+		return actions.Done, linkState(l) + "; " + linkPosition(l)
 	case p.applies() && l.Applies == model.Off && l.SQLError.Code != 0:
 		return actions.Wrong, fmt.Sprintf("it stopped again: error %d: %s", l.SQLError.Code, l.SQLError.Text)
 	case p.receives() && l.Receives != model.On && l.IOError.Code != 0:
 		return actions.Wrong, fmt.Sprintf("it cannot receive: error %d: %s", l.IOError.Code, l.IOError.Text)
 	}
-	return actions.Verifying, linkWords(l)
+	return actions.Verifying, linkState(l)
 }
 
-func partStops(c *Case) (actions.Stage, string) {
-	p := c.part()
-	if c.since() == nil || p == nil {
+func verifyPartStopped(c *Case) (actions.Stage, string) {
+	p := c.selectedPart()
+	if c.freshLinks() == nil || p == nil {
 		return actions.Verifying, "its links have not been read since"
 	}
-	if runs(p) {
-		return actions.Verifying, linkWords(p.link)
+	if isRunning(p) {
+		return actions.Verifying, linkState(p.link)
 	}
-	return actions.Done, linkWords(p.link) + "; stopped at " + place(p.link)
+	return actions.Done, linkState(p.link) + "; stopped at " + linkPosition(p.link)
 }

@@ -11,7 +11,7 @@ import (
 // twoLinks returns a world in which db3 replicates from db1 and, over a named connection, from db2.
 func twoLinks() actiontest.World {
 	w := replicas()
-	second := fed("db2")
+	second := linkFrom("db2")
 	second.Connection = "it's"
 	w.On(3).Slow.Replication.Sources = append(w.On(3).Slow.Replication.Sources, second)
 	return w
@@ -35,8 +35,8 @@ func TestOneThreadOfOneLinkIsStartedAndStopped(t *testing.T) {
 			c.change(&w.On(3).Slow.Replication.Sources[1])
 		}
 		p := Plan(w.Snapshot, actions.Session{}, "db3", c.id, c.value)
-		if p.Refuse() != "" || len(p.Steps) != 1 || p.Steps[0].Text != c.want {
-			t.Errorf("%s: %q %+v", c.value, p.Refuse(), p.Steps)
+		if p.Refusal() != "" || len(p.Steps) != 1 || p.Steps[0].Text != c.want {
+			t.Errorf("%s: %q %+v", c.value, p.Refusal(), p.Steps)
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestAThreadIsLeftAloneWhereTransactionsWouldBeLost(t *testing.T) {
 		"it is gone":      {"start-link", "applying from db9", func(*model.Source) {}, "part-gone: db9"},
 	} {
 		w := replicas()
-		dies(w)
+		loseSource(w)
 		link(w, 2).GotGTID = "0-1-9"
 		c.change(link(w, 2))
 		if got := Plan(w.Snapshot, actions.Session{}, "db2", c.id, c.value); !actiontest.RefusedFor(got, c.reason) {
@@ -73,7 +73,7 @@ func TestAThreadIsLeftAloneWhereTransactionsWouldBeLost(t *testing.T) {
 	}
 }
 
-func TestTakingAStartBackLeavesAloneWhatRanBefore(t *testing.T) {
+func TestUndoingAStartSparesThreadsThatAlreadyRan(t *testing.T) {
 	w := twoLinks()
 	w.On(3).Slow.Replication.Sources[1].Applies = model.Off
 	before := *w.On(3).Slow.Replication
@@ -85,7 +85,7 @@ func TestTakingAStartBackLeavesAloneWhatRanBefore(t *testing.T) {
 	running.Sources[1].Applies = model.On
 	later.On(3).Slow.Replication = &running
 	undo := actions.Undo(later.Snapshot, actions.Session{}, p)
-	if undo == nil || undo.Refuse() != "" || undo.Steps[0].Text != "STOP SLAVE 'it''s' SQL_THREAD" {
+	if undo == nil || undo.Refusal() != "" || undo.Steps[0].Text != "STOP SLAVE 'it''s' SQL_THREAD" {
 		t.Errorf("%+v", undo)
 	}
 }

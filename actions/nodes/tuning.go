@@ -9,50 +9,50 @@ import (
 )
 
 var (
-	queueLimit  = lever{option: "gcs.fc_limit"}
-	queueFactor = lever{option: "gcs.fc_factor"}
-	applying    = lever{names: []string{"wsrep_applier_threads", "wsrep_slave_threads"}}
-	weighing    = lever{option: "pc.weight"}
+	queueLimit     = setting{option: "gcs.fc_limit"}
+	queueFactor    = setting{option: "gcs.fc_factor"}
+	applierThreads = setting{names: []string{"wsrep_applier_threads", "wsrep_slave_threads"}}
+	pcWeight       = setting{option: "pc.weight"}
 )
 
 // verifyByValue describes the verification of a setting that takes effect at once.
-const valueRead = "the setting is checked until it has its new value"
+const verifyByValue = "the setting is checked until it has its new value"
 
 // tuningRows set a number on a node.
 var tuningRows = []*nodeRow{
 	{
 		id: "fc-limit", name: "Flow-control limit", title: "Set gcs.fc_limit of {node} to {value}",
 		about: "queue length at which it pauses the group", level: actions.LevelNode, opposite: "fc-limit",
-		ask:    &question{lever: queueLimit, least: 1, most: 1_000_000, whole: true},
-		turns:  []turn{{lever: queueLimit}},
-		checks: []Check{Answers, settingKnown(queueLimit)},
+		ask:        &question{setting: queueLimit, minimum: 1, maximum: 1_000_000, integer: true},
+		statements: []statementSpec{{setting: queueLimit}},
+		checks:     []Check{Answers, settingKnown(queueLimit)},
 		effects: func(c *Case) []string {
 			return append([]string{
 				"a higher limit blocks writers later and lets " + c.node.Name + " fall further behind; a lower one does the opposite",
 				"Galera multiplies it by the square root of the number of members, unless gcs.fc_single_primary is on",
-			}, unlike(c, queueLimit)...)
+			}, mismatchEffects(c, queueLimit)...)
 		},
-		verify: valueRead,
+		verify: verifyByValue,
 	},
 	{
 		id: "fc-factor", name: "Flow-control factor", title: "Set gcs.fc_factor of {node} to {value}",
 		about: "share of the limit at which the group resumes", level: actions.LevelNode, opposite: "fc-factor",
-		ask:    &question{lever: queueFactor, least: 0, most: 1},
-		turns:  []turn{{lever: queueFactor}},
-		checks: []Check{Answers, settingKnown(queueFactor)},
+		ask:        &question{setting: queueFactor, minimum: 0, maximum: 1},
+		statements: []statementSpec{{setting: queueFactor}},
+		checks:     []Check{Answers, settingKnown(queueFactor)},
 		effects: func(c *Case) []string {
 			return append([]string{
 				"after a pause the group resumes when the queue of " + c.node.Name + " is down to this share of its limit: near 1, pauses are short and frequent; near 0, long and rare",
-			}, unlike(c, queueFactor)...)
+			}, mismatchEffects(c, queueFactor)...)
 		},
-		verify: valueRead,
+		verify: verifyByValue,
 	},
 	{
 		id: "appliers", name: "Appliers", title: "Set the number of appliers of {node} to {value}",
 		about: "how many threads apply the others' writes", level: actions.LevelNode, opposite: "appliers",
-		ask:    &question{lever: applying, least: 1, most: 512, whole: true},
-		turns:  []turn{{lever: applying}},
-		checks: []Check{Answers, settingKnown(applying)},
+		ask:        &question{setting: applierThreads, minimum: 1, maximum: 512, integer: true},
+		statements: []statementSpec{{setting: applierThreads}},
+		checks:     []Check{Answers, settingKnown(applierThreads)},
 		effects: func(c *Case) []string {
 			out := []string{"new appliers start at once; surplus ones end after their next write-set"}
 			if could := c.node.Status().CertDepsDist; could.Known {
@@ -61,14 +61,14 @@ var tuningRows = []*nodeRow{
 			return out
 		},
 		unknowns: []string{"whether more appliers would block each other on row locks"},
-		verify:   valueRead,
+		verify:   verifyByValue,
 	},
 	{
 		id: "weight", name: "Weight in quorum", title: "Set pc.weight of {node} to {value}",
 		about: "how much its vote counts if the group splits", level: actions.LevelNode, opposite: "weight",
-		ask:    &question{lever: weighing, least: 0, most: 255, whole: true},
-		turns:  []turn{{lever: weighing}},
-		checks: []Check{Answers, settingKnown(weighing), isPrimary, OnePrimary, Stable, votesKnown, votesLeft},
+		ask:        &question{setting: pcWeight, minimum: 0, maximum: 255, integer: true},
+		statements: []statementSpec{{setting: pcWeight}},
+		checks:     []Check{Answers, settingKnown(pcWeight), isPrimary, OnePrimary, Stable, votesKnown, votesLeft},
 		effects: func(c *Case) []string {
 			q := c.Quorum()
 			if q == nil {
@@ -76,12 +76,12 @@ var tuningRows = []*nodeRow{
 			}
 			out := []string{"now: " + Forecast(q, c.node)}
 			if weight := model.ParseNum(c.value); weight.Known {
-				out = append(out, "then: "+Forecast(q.Reweighed(c.node.ID, weight.V), c.node))
+				out = append(out, "then: "+Forecast(q.WithWeight(c.node.ID, weight.V), c.node))
 			}
 			return out
 		},
 		verify: "the option and the weight of the component are checked until they have their new values",
-		seen: func(c *Case) (actions.Stage, string) {
+		checkEffect: func(c *Case) (actions.Stage, string) {
 			if q := c.Quorum(); q != nil {
 				return actions.Done, "in force: " + Forecast(q, c.node)
 			}
@@ -91,7 +91,7 @@ var tuningRows = []*nodeRow{
 }
 
 // mismatchEffects warns of nodes with another value: flow control settings should be the same everywhere.
-func unlike(c *Case, l lever) []string {
+func mismatchEffects(c *Case, l setting) []string {
 	if c.value == "" {
 		return nil
 	}
@@ -124,17 +124,17 @@ func votesKnown(c *Case) actions.Check {
 	if q.Assumed {
 		evidence += ", assuming 1 for members whose weight cannot be read"
 	}
-	return actions.Judged(true, text, evidence)
+	return actions.Require(true, text, evidence)
 }
 
 func votesLeft(c *Case) actions.Check {
 	const text = "at least one member keeps a weight"
 	q, weight := c.Quorum(), model.ParseNum(c.value)
 	if q == nil || !weight.Known {
-		return actions.Judged(true, text, "no value was chosen yet")
+		return actions.Require(true, text, "no value was chosen yet")
 	}
-	total := q.Reweighed(c.node.ID, weight.V).Total
-	return actions.Judged(total > 0, text, fmt.Sprintf("the total weight would be %d", total)).RefusedAs("zero-weight")
+	total := q.WithWeight(c.node.ID, weight.V).Total
+	return actions.Require(total > 0, text, fmt.Sprintf("the total weight would be %d", total)).RefusedAs("zero-weight")
 }
 
 // Forecast describes which failures the component would survive.

@@ -14,66 +14,66 @@ import (
 // reread from the server; everything else comes from snapshots.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*nodeSubject)
-	patience := cmp.Or(subject.row.patience, r.Runner.Options.Patience)
-	r.Watch(steps, patience, func(i int) (actions.Stage, string) { return sight(ctx, r, subject, r.Plan.Steps[i].Target) })
+	patience := cmp.Or(subject.row.verifyTimeout, r.Runner.Options.VerifyTimeout)
+	r.Watch(steps, patience, func(i int) (actions.Stage, string) { return verifyTarget(ctx, r, subject, r.Plan.Steps[i].Target) })
 }
 
 // verifyTarget checks once for the effect of one statement.
-func sight(ctx context.Context, r *actions.Run, subject *nodeSubject, target int) (actions.Stage, string) {
+func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, target int) (actions.Stage, string) {
 	t := &subject.targets[target]
-	s := galera.Around(r.Runner.Latest(), subject.node)
+	s := galera.ClusterOf(r.Runner.Latest(), subject.node)
 	row, c := subject.row, &Case{
-		Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, asked: subject.asked, ended: subject.ended,
+		Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, sentAt: subject.sentAt, answeredAt: subject.answeredAt,
 	}
 	if c.node == nil || c.node.Sample == nil {
 		return actions.Verifying, "it is no longer known"
 	}
-	if c.agent = s.Node(t.node); c.agent == nil {
+	if c.sentTo = s.Node(t.node); c.sentTo == nil {
 		return actions.Verifying, "the node that runs this is no longer known"
 	}
-	if t.turn.seen != nil {
-		now, err := present(ctx, r, subject)
+	if t.spec.checkEffect != nil {
+		now, err := rereadCase(ctx, r, subject)
 		if err != nil {
 			return actions.Verifying, "cannot be checked: " + err.Error()
 		}
-		return t.turn.seen(now.Case)
+		return t.spec.checkEffect(now.Case)
 	}
-	if t.turn.order {
-		return row.seen(c)
+	if t.spec.isCommand {
+		return row.checkEffect(c)
 	}
 	fresh, err := r.Reread(ctx, c.node)
 	if err != nil {
 		return actions.Verifying, "cannot be checked: " + err.Error()
 	}
-	c.put(fresh)
-	name := t.turn.lever.name(fresh)
-	now, ok := t.turn.lever.value(fresh)
+	c.replaceNode(fresh)
+	name := t.spec.setting.name(fresh)
+	now, ok := t.spec.setting.value(fresh)
 	switch {
 	case !ok:
 		return actions.Verifying, name + " cannot be read"
 	case !equal(now, t.to):
 		return actions.Verifying, name + " is still " + now
 	}
-	subject.note(fresh)
-	if row.seen == nil || t.turn.reckon != nil { // the action's real effect comes with a later step
+	subject.remember(fresh)
+	if row.checkEffect == nil || t.spec.compute != nil { // the action's real effect comes with a later step
 		return actions.Done, name + " is " + now + ", it was " + t.was
 	}
-	return row.seen(c)
+	return row.checkEffect(c)
 }
 
 // remember caches a reread node.
-func (t *nodeSubject) note(n *model.Node) {
-	if t.read == nil {
-		t.read = make(map[string]*model.Node)
+func (t *nodeSubject) remember(n *model.Node) {
+	if t.readBack == nil {
+		t.readBack = make(map[string]*model.Node)
 	}
-	t.read[n.ID] = n
+	t.readBack[n.ID] = n
 }
 
 // withReadBack returns the snapshot, updated with the settings that were read back since.
-func (t *nodeSubject) newest(s *model.Snapshot) *model.Snapshot {
+func (t *nodeSubject) withReadBack(s *model.Snapshot) *model.Snapshot {
 	now := s
 	for i, n := range s.Nodes {
-		known := t.read[n.ID]
+		known := t.readBack[n.ID]
 		if known == nil || n.Sample == nil || n.Sample.Slow.Variables == nil || !n.Sample.Slow.Variables.At.Before(known.Sample.Slow.Variables.At) {
 			continue
 		}
@@ -96,7 +96,7 @@ func (t *nodeSubject) newest(s *model.Snapshot) *model.Snapshot {
 }
 
 // replaceNode swaps in a newer sample of the node.
-func (c *Case) put(fresh *model.Node) {
+func (c *Case) replaceNode(fresh *model.Node) {
 	s := *c.Snapshot
 	s.Nodes = slices.Clone(s.Nodes)
 	for i, n := range s.Nodes {

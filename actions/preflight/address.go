@@ -51,21 +51,21 @@ func withPort(member, port string) string {
 
 // ChecksSafeFlag reports whether the address is exactly gcomm://, the only bootstrap address for which Galera checks
 // safe_to_bootstrap.
-func (a *GroupAddress) Checked() bool { return a.Text == scheme }
+func (a *GroupAddress) ChecksSafeFlag() bool { return a.Text == scheme }
 
 // Bootstraps reports whether the address bootstraps a cluster: its first member is empty or 0.0.0.0, or all members are
 // wildcards.
-func (a *GroupAddress) Founds() bool {
-	return settings.FoundsAlone(a.Text) || strings.HasPrefix(a.Text, scheme) && !slices.ContainsFunc(a.Members, func(m string) bool { return !Everywhere(m) })
+func (a *GroupAddress) Bootstraps() bool {
+	return settings.IsBootstrapAddress(a.Text) || strings.HasPrefix(a.Text, scheme) && !slices.ContainsFunc(a.Members, func(m string) bool { return !IsWildcard(m) })
 }
 
-func foundingAddress(text string) bool {
+func isBootstrapAddress(text string) bool {
 	a := ParseGroupAddress(text, "")
-	return a.Founds()
+	return a.Bootstraps()
 }
 
 // IsWildcard reports whether a member's address is unspecified, such as 0.0.0.0.
-func Everywhere(member string) bool {
+func IsWildcard(member string) bool {
 	host, _, err := net.SplitHostPort(member)
 	ip := net.ParseIP(host)
 	return err == nil && ip != nil && ip.IsUnspecified()

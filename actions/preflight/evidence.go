@@ -9,7 +9,7 @@ import (
 )
 
 // evidence returns the facts attached to every verdict.
-func (c *look) evidence() []model.Evidence {
+func (c *analysis) evidence() []model.Evidence {
 	own := func(variable, value string) model.Evidence {
 		return model.Evidence{Node: c.Name, Variable: variable, Value: value}
 	}
@@ -17,7 +17,7 @@ func (c *look) evidence() []model.Evidence {
 	if c.Options.Known() {
 		out = append(out, own("wsrep_cluster_address", cmp.Or(c.option("wsrep_cluster_address"), "not set")))
 	}
-	out = append(out, own("server", c.processWords()), own("grastate.dat", c.grastateWords()))
+	out = append(out, own("server", c.describeProcess()), own("grastate.dat", c.describeGrastate()))
 	if g := c.State.Gvwstate; g.Known() && g.Value != nil {
 		out = append(out, own("gvwstate.dat", "a view of "+strings.Join(g.Value.Members, ", ")))
 	}
@@ -40,7 +40,7 @@ func (c *look) evidence() []model.Evidence {
 	return out
 }
 
-func (c *look) processWords() string {
+func (c *analysis) describeProcess() string {
 	runs, known := c.running()
 	switch {
 	case !known:
@@ -51,7 +51,7 @@ func (c *look) processWords() string {
 	return "not running"
 }
 
-func (c *look) grastateWords() string {
+func (c *analysis) describeGrastate() string {
 	switch g := c.State.Grastate; {
 	case !g.Known():
 		return "not known: " + g.Unknown
@@ -63,14 +63,14 @@ func (c *look) grastateWords() string {
 }
 
 // unchecked lists what could not be checked, and why.
-func (c *look) unasked() []string {
+func (c *analysis) unchecked() []string {
 	var out []string
 	add := func(what, why string) {
 		if why != "" {
 			out = append(out, what+": "+why)
 		}
 	}
-	add("the members over SQL", c.Unasked)
+	add("the members over SQL", c.NotQueried)
 	if c.Snapshot != nil {
 		for _, n := range c.Snapshot.Nodes {
 			if n.ID != c.Self && !n.Up() && n.Failure != nil {
@@ -85,7 +85,7 @@ func (c *look) unasked() []string {
 	add("grastate.dat", c.State.Grastate.Unknown)
 	add("gvwstate.dat", c.State.Gvwstate.Unknown)
 	add("the free space on its disk", cmp.Or(c.State.Disk.Unknown, c.OwnSize.Unknown))
-	add("whether something else makes this start bootstrap a cluster", c.State.Founds.Unknown)
+	add("whether something else makes this start bootstrap a cluster", c.State.Bootstraps.Unknown)
 	add("its position", c.NotRecovered)
 	return out
 }

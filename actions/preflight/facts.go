@@ -15,7 +15,7 @@ type Facts struct {
 	// Provider is whether the wsrep_provider library exists.
 	Provider host.Part[bool]
 	// MissingPackage names a package that Galera needs and that is not installed.
-	Lacks string
+	MissingPackage string
 	// Empty is whether the data directory is empty.
 	Empty   host.Part[bool]
 	OwnSize host.Part[int64] // bytes in the data directory
@@ -28,12 +28,12 @@ type Facts struct {
 
 	Peers []Peer // the other members, from any source
 	// Snapshot holds the members' state from SQL. If nil, NotQueried says why.
-	Snapshot *model.Snapshot
-	Unasked  string
-	Self     string // the ID of the node in Snapshot; "" if it is not there
+	Snapshot   *model.Snapshot
+	NotQueried string
+	Self       string // the ID of the node in Snapshot; "" if it is not there
 
 	// Bootstrapping means the node is being started as the first, as by galera_new_cluster.
-	Founding bool
+	Bootstrapping bool
 	// AcceptSST approves a full copy.
 	AcceptSST bool
 	// Guard blocks only starts that could do harm.
@@ -56,19 +56,19 @@ type Answer string
 // The answers. Only Closed proves that nothing is listening, and only from the probing host, where the starting node
 // would get the same answer. Silent proves nothing, since a firewall may drop packets.
 const (
-	Listens Answer = "listens"
-	Closed  Answer = "refused"
-	Serves  Answer = "serves clients" // the default group port is closed, but the SQL port is open
-	Silent  Answer = "no answer"
-	Nowhere Answer = "unreachable" // no route, or rejected by a firewall
-	NoName  Answer = "unknown host name"
+	Listens     Answer = "listens"
+	Closed      Answer = "refused"
+	Serves      Answer = "serves clients" // the default group port is closed, but the SQL port is open
+	Silent      Answer = "no answer"
+	Unreachable Answer = "unreachable" // no route, or rejected by a firewall
+	Unresolved  Answer = "unknown host name"
 )
 
 var answerWords = map[Answer]string{
-	Listens: "something is listening there",
-	Closed:  "connection refused: nothing is listening there",
-	Serves:  "nothing is listening there, but a server answers clients on that host: its group port may be different",
-	Silent:  "no answer: down, cut off, or behind a firewall",
-	Nowhere: "unreachable: down, cut off, or behind a firewall",
-	NoName:  "its name does not resolve here",
+	Listens:     "something is listening there",
+	Closed:      "connection refused: nothing is listening there",
+	Serves:      "nothing is listening there, but a server answers clients on that host: its group port may be different",
+	Silent:      "no answer: down, cut off, or behind a firewall",
+	Unreachable: "unreachable: down, cut off, or behind a firewall",
+	Unresolved:  "its name does not resolve here",
 }

@@ -30,10 +30,10 @@ func stopped(changes ...change) *Facts {
 			"wsrep_on": "TRUE", "wsrep_provider": "/usr/lib/libgalera_smm.so", "wsrep_cluster_name": "shop",
 			"wsrep_cluster_address": "gcomm://db1,db2,db3",
 		}}},
-		Provider: host.Part[bool]{Value: true},
-		OwnSize:  host.Part[int64]{Value: 1 << 30},
-		Peers:    []Peer{{Address: "db1:4567", From: FromAddress, Answer: Listens}, {Address: "db2:4567", From: FromAddress, Answer: Listens}},
-		Unasked:  "access denied",
+		Provider:   host.Part[bool]{Value: true},
+		OwnSize:    host.Part[int64]{Value: 1 << 30},
+		Peers:      []Peer{{Address: "db1:4567", From: FromAddress, Answer: Listens}, {Address: "db2:4567", From: FromAddress, Answer: Listens}},
+		NotQueried: "access denied",
 	}
 	for _, c := range changes {
 		c(f)
@@ -73,7 +73,7 @@ func peers(answers ...Answer) change {
 
 func noPeers(f *Facts) { f.Peers = nil }
 
-func founding(f *Facts) { f.Founding = true }
+func bootstrapping(f *Facts) { f.Bootstrapping = true }
 
 func acceptSST(f *Facts) { f.AcceptSST = true }
 
@@ -106,7 +106,7 @@ func node(name, status string, state model.State, members string) *model.Node {
 
 func answering(nodes ...*model.Node) change {
 	return func(f *Facts) {
-		f.Unasked = ""
+		f.NotQueried = ""
 		f.Snapshot = &model.Snapshot{Nodes: nodes}
 		for _, n := range nodes {
 			n.Rates.Committed = model.R(10)
@@ -165,8 +165,8 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"nobody can log in, a copy is agreed to", stopped(acceptSST), Join, CodeSafe, "listens"},
 		{"nobody can log in, no data", stopped(empty), JoinSST, CodeConsent, "its data directory is empty; whether the copy fits on its disk is unknown"},
 		{"silence", stopped(peers(Silent, Silent)), Unknown, CodeUnknown, "unreachable does not mean down"},
-		{"half silence", stopped(peers(down, Nowhere)), Unknown, CodeUnknown, "db2:4567 could not be reached"},
-		{"an unknown name", stopped(peers(down, NoName)), Unknown, CodeUnknown, "db2:4567"},
+		{"half silence", stopped(peers(down, Unreachable)), Unknown, CodeUnknown, "db2:4567 could not be reached"},
+		{"an unknown name", stopped(peers(down, Unresolved)), Unknown, CodeUnknown, "db2:4567"},
 		{"nobody alive", stopped(peers(down, down)), Fails, CodeDown, "gives up"},
 		{"a view that waits", stopped(peers(down, down), view("a", "b", "c")), Waits, CodeDown, "all 3 members"},
 		{"a view that is not used", stopped(peers(down, down), view("a", "b", "c"), option("wsrep_provider_options", "pc.recovery = false;")), Fails, CodeDown, "gives up"},
@@ -192,32 +192,32 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"a list that begins with nobody", stopped(option("wsrep_cluster_address", "gcomm://,db1,db2")), SecondCluster, CodeHarm, "skips Galera's check"},
 		{"a list that begins with every address", stopped(option("wsrep_cluster_address", "gcomm://0.0.0.0:4567,db1,db2")), SecondCluster, CodeHarm, "skips Galera's check"},
 		{"wsrep_new_cluster in a file", stopped(option("wsrep_new_cluster", "TRUE"), grastate(history, 500, true)), SecondCluster, CodeHarm, "wsrep_new_cluster is in the option files"},
-		{"left behind by a script", stopped(func(f *Facts) { f.State.Founds.Value = "/run/x is there" }, grastate(history, 500, true)), SecondCluster, CodeHarm, "/run/x is there"},
+		{"left behind by a script", stopped(func(f *Facts) { f.State.Bootstraps.Value = "/run/x is there" }, grastate(history, 500, true)), SecondCluster, CodeHarm, "/run/x is there"},
 
-		{"as the first, others alive", stopped(founding, grastate(history, 500, true)), SecondCluster, CodeHarm, "being started as the first node, while"},
-		{"as the first, nobody alive, left last", stopped(founding, grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "safe_to_bootstrap: 1"},
-		{"as the first, nobody alive, left first", stopped(founding, peers(down, down)), Refused, CodeDown, "did not leave last"},
-		{"as the first, another is newer", stopped(founding, grastate(history, 500, true), peers(down, down), at(1, history, 501)), LosesWrites, CodeHarm, "db2:4567 is at " + history + ":501"},
-		{"as the first, another is older", stopped(founding, grastate(history, 500, true), peers(down, down), at(1, history, 499)), Bootstrap, CodeSafe, "no other member"},
-		{"as the first, another has data", stopped(founding, empty, peers(down, down), at(0, history, 1)), LosesWrites, CodeHarm, "would be lost"},
-		{"as the first, crashed", stopped(founding, grastate(history, -1, true), peers(down, down)), Unknown, CodeUnknown, "recovered"},
-		{"as the first, without an address", stopped(founding, option("wsrep_cluster_address", ""), grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "first node"},
+		{"as the first, others alive", stopped(bootstrapping, grastate(history, 500, true)), SecondCluster, CodeHarm, "being started as the first node, while"},
+		{"as the first, nobody alive, left last", stopped(bootstrapping, grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "safe_to_bootstrap: 1"},
+		{"as the first, nobody alive, left first", stopped(bootstrapping, peers(down, down)), Refused, CodeDown, "did not leave last"},
+		{"as the first, another is newer", stopped(bootstrapping, grastate(history, 500, true), peers(down, down), at(1, history, 501)), LosesWrites, CodeHarm, "db2:4567 is at " + history + ":501"},
+		{"as the first, another is older", stopped(bootstrapping, grastate(history, 500, true), peers(down, down), at(1, history, 499)), Bootstrap, CodeSafe, "no other member"},
+		{"as the first, another has data", stopped(bootstrapping, empty, peers(down, down), at(0, history, 1)), LosesWrites, CodeHarm, "would be lost"},
+		{"as the first, crashed", stopped(bootstrapping, grastate(history, -1, true), peers(down, down)), Unknown, CodeUnknown, "recovered"},
+		{"as the first, without an address", stopped(bootstrapping, option("wsrep_cluster_address", ""), grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "first node"},
 
-		{"grastate.dat is elsewhere", stopped(founding, option("wsrep_data_home_dir", "/srv/galera")), SecondCluster, CodeHarm, "unless Galera refuses: Galera keeps its grastate.dat in /srv/galera"},
-		{"a server on another port", stopped(founding, grastate(history, 500, true), peers(down, Serves)), Unknown, CodeUnknown, "db2:4567 is alive could not be checked"},
+		{"grastate.dat is elsewhere", stopped(bootstrapping, option("wsrep_data_home_dir", "/srv/galera")), SecondCluster, CodeHarm, "unless Galera refuses: Galera keeps its grastate.dat in /srv/galera"},
+		{"a server on another port", stopped(bootstrapping, grastate(history, 500, true), peers(down, Serves)), Unknown, CodeUnknown, "db2:4567 is alive could not be checked"},
 		{"an unknown variable beside others", stopped(func(f *Facts) { f.Options.Value.Faults = []string{"mariadbd: unknown variable 'x=1'"} }, option("wsrep_cluster_address", emptyAddress), noGrastate), SecondCluster, CodeHarm, "would stop soon after: mariadbd: unknown variable 'x=1'"},
 		{"no library beside others", stopped(func(f *Facts) { f.Provider.Value = false }, option("wsrep_cluster_address", emptyAddress), noGrastate), SecondCluster, CodeHarm, "as soon as its library"},
 		{"an unknown variable", stopped(func(f *Facts) { f.Options.Value.Faults = []string{"mariadbd: unknown variable 'x=1'"} }, option("wsrep_cluster_address", emptyAddress)), Fails, CodeDown, "unknown variable 'x=1'"},
 		{"no server", stopped(func(f *Facts) { f.Options.Unknown = "mariadbd does not exist on this host" }), Unknown, CodeUnknown, "mariadbd does not exist"},
 		{"wsrep_on is OFF", stopped(option("wsrep_on", "FALSE")), WithoutGalera, CodeHarm, "wsrep_on is OFF"},
 		{"no provider", stopped(option("wsrep_provider", "none")), WithoutGalera, CodeHarm, "no wsrep_provider"},
-		{"no part for clusters", stopped(func(f *Facts) { f.Lacks = "mariadb-server-galera" }), Fails, CodeDown, "mariadb-server-galera is not installed"},
+		{"no part for clusters", stopped(func(f *Facts) { f.MissingPackage = "mariadb-server-galera" }), Fails, CodeDown, "mariadb-server-galera is not installed"},
 		{"no library", stopped(func(f *Facts) { f.Provider.Value = false }), Fails, CodeDown, "does not exist"},
 		{"no address", stopped(option("wsrep_cluster_address", "")), Fails, CodeDown, "is not set"},
 		{"an option that is unclear", stopped(unclear("wsrep_provider", "ON", "ON")), Unknown, CodeUnknown, "wsrep_provider is ambiguous: ON, ON"},
 		{"an option that is not told", stopped(unclear("wsrep_on")), Unknown, CodeUnknown, "did not say what wsrep_on is"},
 		{"two addresses, one of which founds", stopped(unclear("wsrep_cluster_address", "gcomm://db1,db2", "gcomm://")), SecondCluster, CodeHarm, "one of which names no member"},
-		{"what founds cannot be read", stopped(func(f *Facts) { f.State.Founds.Unknown = "denied" }), Unknown, CodeUnknown, "could not be read: denied"},
+		{"what founds cannot be read", stopped(func(f *Facts) { f.State.Bootstraps.Unknown = "denied" }), Unknown, CodeUnknown, "could not be read: denied"},
 		{"no gcomm", stopped(option("wsrep_cluster_address", "db1,db2")), Fails, CodeDown, "does not begin with gcomm://"},
 		{"only itself", stopped(option("wsrep_cluster_address", "gcomm://db3"), noPeers), Fails, CodeDown, "names only the node itself"},
 	} {
@@ -244,21 +244,21 @@ func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
 		"silence":                {stopped(guard, peers(Silent, Silent)), CodeSafe},
 		"a full copy":            {stopped(guard, group(), noGrastate), CodeSafe},
 		"refused":                {stopped(guard, option("wsrep_cluster_address", emptyAddress)), CodeDown},
-		"refused, nobody alive":  {stopped(guard, founding, peers(Closed, Closed)), CodeSafe},
+		"refused, nobody alive":  {stopped(guard, bootstrapping, peers(Closed, Closed)), CodeSafe},
 		"fails, and founds":      {stopped(guard, option("wsrep_cluster_address", emptyAddress), func(f *Facts) { f.Options.Value.Faults = []string{"x"} }), CodeDown},
 		"fails, options unclear": {stopped(guard, unclear("wsrep_cluster_address"), func(f *Facts) { f.Options.Value.Faults = []string{"x"} }), CodeDown},
 		"fails, and joins":       {stopped(guard, func(f *Facts) { f.Provider.Value = false }), CodeSafe},
 		"a view of its own":      {stopped(guard, view("a"), group()), CodeUnknown},
 		"an unreadable view":     {stopped(guard, group(), func(f *Facts) { f.State.Gvwstate.Unknown = "x" }), CodeUnknown},
-		"the right first one":    {stopped(guard, founding, grastate(history, 500, true), peers(Closed, Closed)), CodeSafe},
+		"the right first one":    {stopped(guard, bootstrapping, grastate(history, 500, true), peers(Closed, Closed)), CodeSafe},
 		"a second cluster":       {stopped(guard, option("wsrep_cluster_address", emptyAddress), noGrastate), CodeHarm},
-		"founding in silence":    {stopped(guard, founding, grastate(history, 500, true), peers(Closed, Silent)), CodeUnknown},
+		"founding in silence":    {stopped(guard, bootstrapping, grastate(history, 500, true), peers(Closed, Silent)), CodeUnknown},
 		"founding for the first": {stopped(guard, option("wsrep_cluster_address", emptyAddress), empty, peers(Closed, Closed)), CodeUnknown},
 		"no Galera":              {stopped(guard, option("wsrep_on", "FALSE")), CodeHarm},
 		"no options":             {stopped(guard, func(f *Facts) { f.Options.Unknown = "x" }), CodeUnknown},
 		"a split cluster":        {stopped(guard, answering(primary("db1"), primary("db2"))), CodeUnknown},
 		"one side of a split":    {stopped(guard, runs, as(primary("db3"), primary("db1"))), CodeHarm},
-		"what founds is unknown": {stopped(guard, peers(Silent, Silent), func(f *Facts) { f.State.Founds.Unknown = "x" }), CodeUnknown},
+		"what founds is unknown": {stopped(guard, peers(Silent, Silent), func(f *Facts) { f.State.Bootstraps.Unknown = "x" }), CodeUnknown},
 	} {
 		if v := Decide(c.f); v.Code != c.code || v.Harm != (c.code != CodeSafe) {
 			t.Errorf("%s: %s (%d), harm %v: %s", name, v.Kind, v.Code, v.Harm, v.Text)
@@ -268,14 +268,14 @@ func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
 
 // An unreachable peer never makes a start safe.
 func TestSilenceIsNeverSafe(t *testing.T) {
-	for _, silence := range []Answer{Silent, Nowhere, NoName} {
+	for _, silence := range []Answer{Silent, Unreachable, Unresolved} {
 		for name, changes := range map[string][]change{
-			"ordinary": nil, "as the first": {founding}, "empty address": {option("wsrep_cluster_address", "gcomm://")},
+			"ordinary": nil, "as the first": {bootstrapping}, "empty address": {option("wsrep_cluster_address", "gcomm://")},
 			"a view of its own": {view("a")}, "a copy is agreed to": {acceptSST}, "empty": {empty},
 		} {
 			for _, answers := range [][]Answer{{silence, silence}, {silence, Closed}, {Closed, silence}} {
 				f := stopped(append([]change{grastate(history, 500, true), peers(answers...)}, changes...)...)
-				if v := Decide(f); v.Code == CodeSafe || v.Unasked == nil {
+				if v := Decide(f); v.Code == CodeSafe || v.Unchecked == nil {
 					t.Errorf("%s, %v: %+v", name, answers, v)
 				}
 			}
@@ -283,13 +283,13 @@ func TestSilenceIsNeverSafe(t *testing.T) {
 	}
 }
 
-func TestWhatCouldNotBeAskedIsSaid(t *testing.T) {
+func TestWhatCouldNotBeCheckedIsListed(t *testing.T) {
 	f := stopped(peers(Listens, Silent), func(f *Facts) { f.State.Disk.Unknown, f.State.Server.Unknown = "df failed", "ps failed" })
 	want := []string{
 		"the members over SQL: access denied", "db2:4567: no answer: down, cut off, or behind a firewall",
 		"whether the server is running: ps failed", "the free space on its disk: df failed",
 	}
-	if got := Decide(f).Unasked; !slices.Equal(got, want) {
+	if got := Decide(f).Unchecked; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 }
@@ -332,8 +332,8 @@ func TestGroupAddressesAreReadAsGaleraDoes(t *testing.T) {
 		"db1":                               {"db1:4567", false, false},
 	} {
 		a := ParseGroupAddress(text, "")
-		if got := strings.Join(a.Members, " "); got != c.members || a.Founds() != c.founds || a.Checked() != c.checked {
-			t.Errorf("%q: %q founds %v checked %v", text, got, a.Founds(), a.Checked())
+		if got := strings.Join(a.Members, " "); got != c.members || a.Bootstraps() != c.founds || a.ChecksSafeFlag() != c.checked {
+			t.Errorf("%q: %q founds %v checked %v", text, got, a.Bootstraps(), a.ChecksSafeFlag())
 		}
 	}
 }
@@ -358,7 +358,7 @@ func FuzzGroupAddress(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text, port string) {
 		a := ParseGroupAddress(text, port)
-		if a.Checked() && !a.Founds() {
+		if a.ChecksSafeFlag() && !a.Bootstraps() {
 			t.Errorf("%q is checked and does not found", text)
 		}
 	})

@@ -14,8 +14,8 @@ import (
 
 // rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
 // nil if it does not apply; the last always applies.
-var rules = []func(*look) *Verdict{
-	foundingBeside,
+var rules = []func(*analysis) *Verdict{
+	secondCluster,
 	badOptions,
 	unreadOptions,
 	unclearOptions,
@@ -23,22 +23,22 @@ var rules = []func(*look) *Verdict{
 	noProvider,
 	lacksGalera,
 	badAddress,
-	foundingRefused,
-	foundingBlind,
-	foundingAlone,
-	foundingUnread,
-	rebuiltBeside,
+	bootstrapRefused,
+	bootstrapPeersUnknown,
+	bootstrapAlone,
+	bootstrapUnknown,
+	restoresBesideOthers,
 	otherName,
 	split,
 	joining,
 	noQuorum,
-	joiningBlind,
+	joiningWithoutSQL,
 	nobodyKnown,
-	stale,
+	savedView,
 	nobodyAlive,
 }
 
-func badOptions(c *look) *Verdict {
+func badOptions(c *analysis) *Verdict {
 	if !c.Options.Known() || len(c.Options.Value.Faults) == 0 {
 		return nil
 	}
@@ -56,7 +56,7 @@ func badOptions(c *look) *Verdict {
 	return v
 }
 
-func unreadOptions(c *look) *Verdict {
+func unreadOptions(c *analysis) *Verdict {
 	if c.Options.Known() {
 		return nil
 	}
@@ -66,7 +66,7 @@ func unreadOptions(c *look) *Verdict {
 	}
 }
 
-func unclearOptions(c *look) *Verdict {
+func unclearOptions(c *analysis) *Verdict {
 	names := slices.Sorted(maps.Keys(c.Options.Value.Unclear))
 	if len(names) == 0 {
 		return nil
@@ -83,7 +83,7 @@ func unclearOptions(c *look) *Verdict {
 	}
 }
 
-func switchedOff(c *look) *Verdict {
+func switchedOff(c *analysis) *Verdict {
 	on, _ := model.ParseBool(c.option("wsrep_on"))
 	provider := c.option("wsrep_provider")
 	_, mariadb := c.values["wsrep_on"]
@@ -102,7 +102,7 @@ func switchedOff(c *look) *Verdict {
 	}
 }
 
-func noProvider(c *look) *Verdict {
+func noProvider(c *analysis) *Verdict {
 	if !c.Provider.Known() || c.Provider.Value {
 		return nil
 	}
@@ -112,20 +112,20 @@ func noProvider(c *look) *Verdict {
 	}
 }
 
-func lacksGalera(c *look) *Verdict {
-	if c.Lacks == "" {
+func lacksGalera(c *analysis) *Verdict {
+	if c.MissingPackage == "" {
 		return nil
 	}
 	return &Verdict{
-		Kind: Fails, Text: "the package " + c.Lacks + " is not installed: this server can neither bootstrap nor do a state transfer without it",
-		Do: []string{"Install " + c.Lacks + ", a separate package since MariaDB 12.3."},
+		Kind: Fails, Text: "the package " + c.MissingPackage + " is not installed: this server can neither bootstrap nor do a state transfer without it",
+		Do: []string{"Install " + c.MissingPackage + ", a separate package since MariaDB 12.3."},
 	}
 }
 
-func badAddress(c *look) *Verdict {
+func badAddress(c *analysis) *Verdict {
 	switch text := c.address.Text; {
 	case text == "":
-		if why, byHand := c.founds(); why != "" && byHand {
+		if why, byHand := c.bootstraps(); why != "" && byHand {
 			return nil
 		}
 		return &Verdict{
@@ -138,7 +138,7 @@ func badAddress(c *look) *Verdict {
 			Do: []string{"Put the full list of members into wsrep_cluster_address."},
 		}
 	}
-	if why, _ := c.founds(); why == "" && c.onlyItself() {
+	if why, _ := c.bootstraps(); why == "" && c.onlyItself() {
 		return &Verdict{
 			Kind: Fails, Text: "wsrep_cluster_address names only the node itself, so Galera gives up: No address to connect",
 			Do: []string{"Put the full list of members into wsrep_cluster_address."},
@@ -148,14 +148,14 @@ func badAddress(c *look) *Verdict {
 }
 
 // onlyItself reports whether the address names no other member.
-func (c *look) onlyItself() bool {
+func (c *analysis) onlyItself() bool {
 	return !slices.ContainsFunc(c.Peers, func(p Peer) bool { return p.From == FromAddress })
 }
 
 // FromAddress is Peer.From for members listed in wsrep_cluster_address.
 const FromAddress = "wsrep_cluster_address"
 
-func otherName(c *look) *Verdict {
+func otherName(c *analysis) *Verdict {
 	own := c.option("wsrep_cluster_name")
 	for _, n := range c.members() {
 		name := n.Sample.Server.ClusterName
@@ -172,7 +172,7 @@ func otherName(c *look) *Verdict {
 }
 
 // primaries returns the Primary Components, except one consisting of this node alone.
-func (c *look) primaries() []*model.Component {
+func (c *analysis) primaries() []*model.Component {
 	var out []*model.Component
 	if c.Snapshot == nil {
 		return nil
@@ -186,7 +186,7 @@ func (c *look) primaries() []*model.Component {
 	return out
 }
 
-func split(c *look) *Verdict {
+func split(c *analysis) *Verdict {
 	n := len(c.primaries())
 	if n < 2 {
 		return nil
@@ -197,13 +197,13 @@ func split(c *look) *Verdict {
 	}
 }
 
-func joining(c *look) *Verdict {
+func joining(c *analysis) *Verdict {
 	if len(c.primaries()) == 0 {
 		return nil
 	}
 	j, missing := c.joiner()
 	f := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
-	v := &Verdict{Text: f.Words(c.Snapshot), Evidence: f.Evidence}
+	v := &Verdict{Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
 	switch f.Kind {
 	case galera.ProspectIST:
 		v.Kind, v.Do = JoinIST, []string{"Start it."}
@@ -214,7 +214,7 @@ func joining(c *look) *Verdict {
 			v.Code, v.Do = CodeHarm, []string{"Do not let it come back by IST: stop it, keep a copy of its data, and remove grastate.dat so that it gets a full copy."}
 		}
 	case galera.ProspectSST:
-		c.copied(v)
+		c.checkSST(v)
 	case galera.ProspectImpossible:
 		v.Kind, v.Do = Refused, []string{"Keep a copy of its data: it holds writes that the group does not have. Then let it come back by a full copy."}
 		if f.Ahead == 0 {
@@ -230,11 +230,11 @@ func joining(c *look) *Verdict {
 }
 
 // checkSST fills in the verdict for an SST, checking that it fits on disk.
-func (c *look) copied(v *Verdict) {
+func (c *analysis) checkSST(v *Verdict) {
 	v.Kind = JoinSST
 	v.Do = []string{"Start it when a donor can be spared; all data on this node is replaced. --accept-sst approves that."}
 	room, known := c.room()
-	switch need, more := c.needs(); {
+	switch need, more := c.spaceNeeded(); {
 	case !c.Size.Known || !known:
 		v.Text += "; whether the copy fits on its disk is unknown"
 	case need > room:
@@ -248,27 +248,27 @@ func (c *look) copied(v *Verdict) {
 }
 
 // spaceNeeded returns the space used after an SST: the data plus the node's own files, which more names.
-func (c *look) needs() (bytes int64, more string) {
+func (c *analysis) spaceNeeded() (bytes int64, more string) {
 	redo := galera.ParseSize(c.option("innodb_log_file_size")).Or(0)
 	more = "the redo log"
 	if c.provider("gcache.dir") == "" && c.provider("gcache.name") == "" {
-		redo += galera.ParseSize(cmp.Or(c.provider("gcache.size"), usualGcache)).Or(0)
+		redo += galera.ParseSize(cmp.Or(c.provider("gcache.size"), defaultGcache)).Or(0)
 		more = "the gcache and the redo log"
 	}
 	return c.Size.V + redo, more
 }
 
-const usualGcache = "128M"
+const defaultGcache = "128M"
 
 // room returns the space available to an SST: free space plus the data it replaces.
-func (c *look) room() (int64, bool) {
+func (c *analysis) room() (int64, bool) {
 	if !c.State.Disk.Known() || !c.OwnSize.Known() {
 		return 0, false
 	}
 	return c.State.Disk.Value.Free + c.OwnSize.Value, true
 }
 
-func noQuorum(c *look) *Verdict {
+func noQuorum(c *analysis) *Verdict {
 	m := c.members()
 	if m == nil {
 		return nil
@@ -279,7 +279,7 @@ func noQuorum(c *look) *Verdict {
 	}
 }
 
-func joiningBlind(c *look) *Verdict {
+func joiningWithoutSQL(c *analysis) *Verdict {
 	p := c.answered(Listens)
 	if p == nil {
 		return nil
@@ -288,7 +288,7 @@ func joiningBlind(c *look) *Verdict {
 	_, blank, missing := c.position()
 	if runs, _ := c.running(); !runs && blank != "" {
 		v := &Verdict{Text: text + ", and gets a full copy (SST): " + blank}
-		c.copied(v)
+		c.checkSST(v)
 		return v
 	}
 	if missing == "" {
@@ -300,7 +300,7 @@ func joiningBlind(c *look) *Verdict {
 	}
 }
 
-func nobodyKnown(c *look) *Verdict {
+func nobodyKnown(c *analysis) *Verdict {
 	p := c.doubtful()
 	if p == nil && len(c.Peers) > 0 {
 		return nil
@@ -316,7 +316,7 @@ func nobodyKnown(c *look) *Verdict {
 
 // restores reports whether the node will try to rebuild its last view. A server that
 // runs removes the file when it stops.
-func (c *look) restores() bool {
+func (c *analysis) restores() bool {
 	if runs, _ := c.running(); runs {
 		return false
 	}
@@ -324,13 +324,13 @@ func (c *look) restores() bool {
 	return c.State.Gvwstate.Known() && c.State.Gvwstate.Value != nil && (on || !known)
 }
 
-func stale(c *look) *Verdict {
+func savedView(c *analysis) *Verdict {
 	if !c.restores() {
 		return nil
 	}
 	view := c.State.Gvwstate.Value
 	if view.Alone() {
-		return foundedAgain(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
+		return judgeBootstrap(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
 	}
 	return &Verdict{
 		Kind: Waits,
@@ -343,7 +343,7 @@ func stale(c *look) *Verdict {
 	}
 }
 
-func nobodyAlive(*look) *Verdict {
+func nobodyAlive(*analysis) *Verdict {
 	return &Verdict{
 		Kind: Fails, Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
 		Do: []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it. With --bootstrap, this command says whether it may be this one."},

@@ -10,21 +10,21 @@ import (
 const (
 	writeMembers      = "Put the full list of members into wsrep_cluster_address of %s, and check the other hosts for the same line."
 	startMostAdvanced = "Bootstrap from the most advanced node instead: galeratop recover guides you through it."
-	keepAway          = "Do not start or restart this node, and keep configuration management from doing so."
+	doNotStart        = "Do not start or restart this node, and keep configuration management from doing so."
 )
 
 // refused reports whether Galera is certain to refuse the bootstrap because safe_to_bootstrap is 0.
-func (c *look) refused() bool {
-	why, _ := c.founds()
+func (c *analysis) refused() bool {
+	why, _ := c.bootstraps()
 	safe, known, _ := c.safe()
-	return why != "" && c.certain() && c.checked() && known && !safe
+	return why != "" && c.certain() && c.checksSafeFlag() && known && !safe
 }
 
-func foundingRefused(c *look) *Verdict {
+func bootstrapRefused(c *analysis) *Verdict {
 	if !c.refused() {
 		return nil
 	}
-	why, byHand := c.founds()
+	why, byHand := c.bootstraps()
 	v := &Verdict{
 		Kind: Refused,
 		Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: Galera refuses to bootstrap from a node that did not leave last",
@@ -38,8 +38,8 @@ func foundingRefused(c *look) *Verdict {
 }
 
 // secondCluster precedes all other rules: any other fault may have been misread, or be fixed before the next start.
-func foundingBeside(c *look) *Verdict {
-	why, _ := c.founds()
+func secondCluster(c *analysis) *Verdict {
+	why, _ := c.bootstraps()
 	alive := c.alive()
 	if why == "" || alive == "" || c.refused() {
 		return nil
@@ -47,7 +47,7 @@ func foundingBeside(c *look) *Verdict {
 	v := &Verdict{
 		Kind: SecondCluster,
 		Text: why + ", while others are alive (" + alive + "): the node would bootstrap a second cluster and take writes there",
-		Do:   []string{keepAway, fmt.Sprintf(writeMembers, c.Name)},
+		Do:   []string{doNotStart, fmt.Sprintf(writeMembers, c.Name)},
 	}
 	switch _, known, evidence := c.safe(); {
 	case !known:
@@ -60,12 +60,12 @@ func foundingBeside(c *look) *Verdict {
 	return v
 }
 
-func foundingBlind(c *look) *Verdict {
-	why, _ := c.founds()
-	if why == "" || c.nobody() {
+func bootstrapPeersUnknown(c *analysis) *Verdict {
+	why, _ := c.bootstraps()
+	if why == "" || c.allPeersDown() {
 		return nil
 	}
-	v := &Verdict{Kind: Unknown, Do: []string{keepAway}}
+	v := &Verdict{Kind: Unknown, Do: []string{doNotStart}}
 	if p := c.doubtful(); p != nil {
 		v.Text = why + ", and whether " + addresses(p) + " is alive could not be checked: if it is, this bootstraps a second cluster"
 		v.Do = append(v.Do, "Check on the hosts of those members whether their servers are running.")
@@ -73,34 +73,34 @@ func foundingBlind(c *look) *Verdict {
 		v.Text = why + ", and no other member is known: if there is one, this bootstraps a second cluster"
 		v.Do = append(v.Do, "Name the other members on the command line.")
 	}
-	if _, byHand := c.founds(); !byHand {
+	if _, byHand := c.bootstraps(); !byHand {
 		v.Do = append(v.Do, fmt.Sprintf(writeMembers, c.Name))
 	}
 	return v
 }
 
-func foundingAlone(c *look) *Verdict {
-	why, byHand := c.founds()
+func bootstrapAlone(c *analysis) *Verdict {
+	why, byHand := c.bootstraps()
 	if why == "" {
 		return nil
 	}
-	return foundedAgain(c, why, byHand)
+	return judgeBootstrap(c, why, byHand)
 }
 
 // bootstrapUnknown applies if it is unknown whether the start bootstraps.
-func foundingUnread(c *look) *Verdict {
-	if c.State.Founds.Known() {
+func bootstrapUnknown(c *analysis) *Verdict {
+	if c.State.Bootstraps.Known() {
 		return nil
 	}
 	return &Verdict{
-		Kind: Unknown, Text: "whether something makes this start bootstrap a cluster could not be read: " + c.State.Founds.Unknown,
+		Kind: Unknown, Text: "whether something makes this start bootstrap a cluster could not be read: " + c.State.Bootstraps.Unknown,
 		Do: []string{"Check what the service unit passes to the server: systemctl cat, and the files named in its EnvironmentFile= lines."},
 	}
 }
 
 // restoresBesideOthers applies to a node that was alone in its last Primary Component: it becomes Primary again unless
 // it reaches others first. Any live members were bootstrapped without it or are waiting for it.
-func rebuiltBeside(c *look) *Verdict {
+func restoresBesideOthers(c *analysis) *Verdict {
 	alive := c.alive()
 	if !c.restores() || !c.State.Gvwstate.Value.Alone() || alive == "" {
 		return nil
@@ -117,19 +117,19 @@ func rebuiltBeside(c *look) *Verdict {
 	if !slices.ContainsFunc(c.answered(Listens), func(p Peer) bool { return p.From == FromAddress }) {
 		v.Kind = SecondCluster
 		v.Text = "its gvwstate.dat lists only itself, so it makes itself Primary, while others are alive that its wsrep_cluster_address does not name (" + alive + ")"
-		v.Do = slices.Insert(v.Do, 0, keepAway)
+		v.Do = slices.Insert(v.Do, 0, doNotStart)
 	}
 	return v
 }
 
 // judgeBootstrap decides whether this is the right node to bootstrap from, given that no other is alive.
-func foundedAgain(c *look, why string, byHand bool) *Verdict {
+func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	_, known, evidence := c.safe()
 	if !known {
-		return &Verdict{Kind: Unknown, Text: why + ", and whether it left last is unknown: " + evidence, Do: []string{keepAway}}
+		return &Verdict{Kind: Unknown, Text: why + ", and whether it left last is unknown: " + evidence, Do: []string{doNotStart}}
 	}
 	if runs, _ := c.running(); runs {
-		return founder(c, why+", and it is the last running member", byHand)
+		return rightBootstrap(c, why+", and it is the last running member", byHand)
 	}
 	at, blank, missing := c.position()
 	if p := c.ahead(at.UUID, at.Seqno); p != nil && missing == "" {
@@ -143,7 +143,7 @@ func foundedAgain(c *look, why string, byHand bool) *Verdict {
 	case blank != "":
 		return &Verdict{
 			Kind: Unknown, Text: why + ", and " + blank + ": it would bootstrap a new, empty cluster, and whether the others have data is unknown",
-			Do: []string{"Check on the other hosts whether they have data: if so, bootstrap from one of those. Only a brand-new cluster starts with an empty node.", keepAway},
+			Do: []string{"Check on the other hosts whether they have data: if so, bootstrap from one of those. Only a brand-new cluster starts with an empty node.", doNotStart},
 		}
 	case missing != "":
 		return &Verdict{
@@ -158,11 +158,11 @@ func foundedAgain(c *look, why string, byHand bool) *Verdict {
 			Do: []string{startMostAdvanced, fmt.Sprintf(writeMembers, c.Name)},
 		}
 	}
-	return founder(c, why+", no other member is alive, and "+evidence, byHand)
+	return rightBootstrap(c, why+", no other member is alive, and "+evidence, byHand)
 }
 
 // rightBootstrap returns the verdict for the right node.
-func founder(c *look, text string, byHand bool) *Verdict {
+func rightBootstrap(c *analysis, text string, byHand bool) *Verdict {
 	v := &Verdict{Kind: Bootstrap, Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
 	if !byHand {
 		v.Code = CodeConsent
@@ -172,7 +172,7 @@ func founder(c *look, text string, byHand bool) *Verdict {
 }
 
 // ahead returns a peer with newer data or another history, or nil.
-func (c *look) ahead(uuid string, seqno int64) *Peer {
+func (c *analysis) ahead(uuid string, seqno int64) *Peer {
 	for i := range c.Peers {
 		p := &c.Peers[i]
 		if p.Position != nil && p.Position.Exact() && (p.Position.UUID != uuid || p.Position.Seqno > seqno) {

@@ -20,15 +20,15 @@ type Verdict struct {
 	Text string `json:"text"` // one sentence
 	// Harm means the start could split the cluster, lose data or keep diverged rows. A start that merely fails or waits
 	// is harmless.
-	Harm     bool             `json:"harm"`
-	Do       []string         `json:"do"` // advice, in order
-	Evidence []model.Evidence `json:"evidence"`
-	Unasked  []string         `json:"not_asked"` // what could not be checked, one sentence each
+	Harm      bool             `json:"harm"`
+	Do        []string         `json:"do"` // advice, in order
+	Evidence  []model.Evidence `json:"evidence"`
+	Unchecked []string         `json:"not_asked"` // what could not be checked, one sentence each
 }
 
 // Decide predicts what a start would do.
 func Decide(f *Facts) *Verdict {
-	c := newCase(f)
+	c := newAnalysis(f)
 	var v *Verdict
 	for _, rule := range rules {
 		if v = rule(c); v != nil {
@@ -50,42 +50,42 @@ func Decide(f *Facts) *Verdict {
 		v.Code = CodeUnknown
 	}
 	v.Evidence = append(v.Evidence, c.evidence()...)
-	v.Unasked = c.unasked()
+	v.Unchecked = c.unchecked()
 	return v
 }
 
 // harmless reports whether the start provably neither splits the cluster nor loses data. That the server would fail for
 // another reason is not proof.
-func (c *look) harmless(kind Kind) bool {
-	switch why, _ := c.founds(); {
+func (c *analysis) harmless(kind Kind) bool {
+	switch why, _ := c.bootstraps(); {
 	case why != "":
-		return kind != Unknown && c.nobody()
+		return kind != Unknown && c.allPeersDown()
 	case !c.certain():
 		return false
 	}
 	if runs, _ := c.running(); !runs && !c.State.Gvwstate.Known() {
 		return false // it may say that the node was alone, and is to be Primary again
 	}
-	return len(c.primaries()) < 2 && rebuiltBeside(c) == nil
+	return len(c.primaries()) < 2 && restoresBesideOthers(c) == nil
 }
 
 // certain reports whether everything that decides between bootstrap, join and standalone was readable.
-func (c *look) certain() bool {
-	return c.Options.Known() && len(c.Options.Value.Unclear) == 0 && c.State.Founds.Known()
+func (c *analysis) certain() bool {
+	return c.Options.Known() && len(c.Options.Value.Unclear) == 0 && c.State.Bootstraps.Known()
 }
 
 // agreed reports whether the user has approved the verdict's cost.
-func (c *look) agreed(kind Kind) bool { return kind == JoinSST && c.AcceptSST }
+func (c *analysis) agreed(kind Kind) bool { return kind == JoinSST && c.AcceptSST }
 
 // analysis is the facts plus values derived from them.
-type look struct {
+type analysis struct {
 	*Facts
 	address GroupAddress
 	values  map[string]string // option values; nil if unknown
 }
 
-func newCase(f *Facts) *look {
-	c := &look{Facts: f}
+func newAnalysis(f *Facts) *analysis {
+	c := &analysis{Facts: f}
 	if f.Options.Known() {
 		c.values = f.Options.Value.Values
 	}
@@ -94,9 +94,9 @@ func newCase(f *Facts) *look {
 	return c
 }
 
-func (c *look) option(name string) string { return c.values[name] }
+func (c *analysis) option(name string) string { return c.values[name] }
 
-func (c *look) provider(name string) string {
+func (c *analysis) provider(name string) string {
 	value, _ := model.ProviderOption(c.values["wsrep_provider_options"], name)
 	return value
 }
@@ -115,7 +115,7 @@ func Listener(values map[string]string) string {
 }
 
 // members returns the other nodes that answer over SQL and are in a group.
-func (c *look) members() []*model.Node {
+func (c *analysis) members() []*model.Node {
 	if c.Snapshot == nil {
 		return nil
 	}
@@ -129,7 +129,7 @@ func (c *look) members() []*model.Node {
 }
 
 // self returns this node if it answers over SQL, or nil.
-func (c *look) self() *model.Node {
+func (c *analysis) self() *model.Node {
 	if c.Snapshot == nil {
 		return nil
 	}
@@ -140,7 +140,7 @@ func (c *look) self() *model.Node {
 }
 
 // running reports whether the server is running, and whether that is known.
-func (c *look) running() (runs, known bool) {
+func (c *analysis) running() (runs, known bool) {
 	if c.self() != nil {
 		return true, true
 	}
@@ -148,7 +148,7 @@ func (c *look) running() (runs, known bool) {
 }
 
 // answered returns the peers with any of the given answers.
-func (c *look) answered(answers ...Answer) []Peer {
+func (c *analysis) answered(answers ...Answer) []Peer {
 	var out []Peer
 	for _, p := range c.Peers {
 		if slices.Contains(answers, p.Answer) {
@@ -175,7 +175,7 @@ func names(nodes []*model.Node) string {
 }
 
 // alive names the members known to be alive, or returns "".
-func (c *look) alive() string {
+func (c *analysis) alive() string {
 	if m := c.members(); m != nil {
 		return names(m)
 	}
@@ -186,45 +186,45 @@ func (c *look) alive() string {
 }
 
 // doubtful returns the peers that may or may not be alive.
-func (c *look) doubtful() []Peer { return c.answered(Silent, Nowhere, NoName, Serves) }
+func (c *analysis) doubtful() []Peer { return c.answered(Silent, Unreachable, Unresolved, Serves) }
 
 // allPeersDown reports whether there are peers and all of them refuse connections.
-func (c *look) nobody() bool {
+func (c *analysis) allPeersDown() bool {
 	return len(c.Peers) > 0 && len(c.answered(Closed)) == len(c.Peers) && c.members() == nil
 }
 
 // bootstraps returns why this start would bootstrap, or "". Any source counts, even if another contradicts it. byHand
 // means it was requested rather than left in a file.
-func (c *look) founds() (why string, byHand bool) {
+func (c *analysis) bootstraps() (why string, byHand bool) {
 	unclear := c.Options.Value.Unclear
 	yes, _ := model.ParseBool(c.option("wsrep_new_cluster"))
 	switch {
-	case c.address.Founds() && c.address.Checked():
+	case c.address.Bootstraps() && c.address.ChecksSafeFlag():
 		return "wsrep_cluster_address is an empty gcomm://", false
-	case c.address.Founds():
+	case c.address.Bootstraps():
 		return "wsrep_cluster_address is " + c.address.Text + ", which names no member to join first and even skips Galera's check of safe_to_bootstrap", false
-	case slices.ContainsFunc(unclear["wsrep_cluster_address"], foundingAddress):
+	case slices.ContainsFunc(unclear["wsrep_cluster_address"], isBootstrapAddress):
 		return "the server printed several addresses for wsrep_cluster_address, one of which names no member to join", false
 	case yes, len(unclear["wsrep_new_cluster"]) > 0:
 		return "wsrep_new_cluster is in the option files", false
-	case c.Founding:
+	case c.Bootstrapping:
 		return "it is being started as the first node", true
-	case c.State.Founds.Known() && c.State.Founds.Value != "":
+	case c.State.Bootstraps.Known() && c.State.Bootstraps.Value != "":
 		// A running galera_new_cluster looks the same as the leftovers of an interrupted one.
-		a := c.State.Unit.Value.Founds()
-		return c.State.Founds.Value, a != nil && a.Passing
+		a := c.State.Unit.Value.BootstrapArgument()
+		return c.State.Bootstraps.Value, a != nil && a.Transient
 	}
 	return "", false
 }
 
 // checksSafeFlag reports whether Galera checks safe_to_bootstrap before bootstrapping.
-func (c *look) checked() bool {
-	return !c.address.Founds() || c.address.Checked()
+func (c *analysis) checksSafeFlag() bool {
+	return !c.address.Bootstraps() || c.address.ChecksSafeFlag()
 }
 
 // safe predicts safe_to_bootstrap at the next start. A running server writes it on shutdown: 1 if it is the last
 // member.
-func (c *look) safe() (safe, known bool, evidence string) {
+func (c *analysis) safe() (safe, known bool, evidence string) {
 	if runs, _ := c.running(); runs {
 		n := c.self()
 		if n == nil || !n.Status().ClusterSize.Known {
@@ -234,8 +234,8 @@ func (c *look) safe() (safe, known bool, evidence string) {
 		return size <= 1, true, "the server is running in a group of " + strconv.FormatInt(size, 10) + ", and writes safe_to_bootstrap accordingly when it stops"
 	}
 	switch g := c.State.Grastate; {
-	case c.elsewhere() != "":
-		return false, false, c.elsewhere()
+	case c.stateElsewhere() != "":
+		return false, false, c.stateElsewhere()
 	case !g.Known():
 		return false, false, g.Unknown
 	case g.Value == nil:
@@ -246,7 +246,7 @@ func (c *look) safe() (safe, known bool, evidence string) {
 }
 
 // stateElsewhere returns an explanation if grastate.dat is outside the inspected directory, or "".
-func (c *look) elsewhere() string {
+func (c *analysis) stateElsewhere() string {
 	dir := cmp.Or(c.provider("base_dir"), c.option("wsrep_data_home_dir"))
 	if !path.IsAbs(dir) || host.IsNoDataDir(dir) || !c.State.DataDir.Known() || path.Clean(dir) == path.Clean(c.State.DataDir.Value.Path) {
 		return ""
@@ -255,13 +255,13 @@ func (c *look) elsewhere() string {
 }
 
 // position returns the node's position at startup. blank explains why it has none, missing why it is unknown.
-func (c *look) position() (at host.Position, blank, missing string) {
+func (c *analysis) position() (at host.Position, blank, missing string) {
 	none := host.Position{Seqno: -1}
 	switch {
 	case c.Empty.Known() && c.Empty.Value:
 		return none, "its data directory is empty", ""
-	case c.elsewhere() != "":
-		return none, "", c.elsewhere()
+	case c.stateElsewhere() != "":
+		return none, "", c.stateElsewhere()
 	case !c.State.Grastate.Known():
 		return none, "", c.State.Grastate.Unknown
 	case c.State.Leftovers.Known() && slices.Contains(c.State.Leftovers.Value, "sst_in_progress"):
@@ -271,7 +271,7 @@ func (c *look) position() (at host.Position, blank, missing string) {
 	}
 	g := c.State.Grastate.Value.Position
 	switch {
-	case !g.History():
+	case !g.HasHistory():
 		return none, "its grastate.dat names no history", ""
 	case g.Exact():
 		return g, "", ""
@@ -285,7 +285,7 @@ func (c *look) position() (at host.Position, blank, missing string) {
 }
 
 // joiner describes the node for the join forecast.
-func (c *look) joiner() (j galera.Joiner, missing string) {
+func (c *analysis) joiner() (j galera.Joiner, missing string) {
 	if n := c.self(); n != nil {
 		j = galera.JoinerOf(n)
 	} else if runs, _ := c.running(); runs {

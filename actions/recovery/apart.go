@@ -11,16 +11,16 @@ import (
 
 // diverged handles nodes whose data differs from the group's, whatever their position says. An IST would keep the rows
 // that differ.
-func strayed(w *world) *steps.Move {
+func diverged(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
 	for _, n := range w.members {
-		if n.dead || n.stand == inPrimary || n.stand == onTheWay || n.stand == barred {
+		if n.dead || n.state == inPrimary || n.state == isJoining || n.state == rejectsUs {
 			continue
 		}
-		if why := w.apartness(n); why != "" {
-			if m := w.bringByCopy(n, why); m != nil {
+		if why := w.divergence(n); why != "" {
+			if m := w.rejoinBySST(n, why); m != nil {
 				return m
 			}
 		}
@@ -29,13 +29,13 @@ func strayed(w *world) *steps.Move {
 }
 
 // divergence returns why a node's data differs from the group's; "" if nothing suggests that.
-func (w *world) apartness(n *node) string {
+func (w *world) divergence(n *node) string {
 	switch {
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
-	case n.stand == isStopped && n.reading.Broken != "":
+	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
-	case n.stand == isStopped && w.Choices.Way[n.ID] == waySST:
+	case n.state == isStopped && w.Choices.Way[n.ID] == waySST:
 		return "nothing proves that its rows match the group's, and you chose to replace them by SST"
 	case n.Up() && n.WithoutGalera():
 		if w.finding("unreplicated", n.ID) == nil {
@@ -43,25 +43,25 @@ func (w *world) apartness(n *node) string {
 		}
 		return "it runs without Galera, so what was written to it reached no other node"
 	case n.Up():
-		return apart.Why(w.Snapshot, n.ID, apart.Of(n.Node))
-	case n.stand == isStopped:
+		return apart.Why(w.Snapshot, n.ID, apart.PositionOf(n.Node))
+	case n.state == isStopped:
 		if p := w.positionOf(n); p.Exact() && p.none == "" {
 			return apart.Why(w.Snapshot, n.ID, apart.Position{History: p.UUID, Seqno: p.Seqno})
 		}
 	}
-	return apart.Why(w.Snapshot, n.ID, nowhere)
+	return apart.Why(w.Snapshot, n.ID, noPosition)
 }
 
 // noPosition is the position of a node that does not report one.
-var nowhere = apart.Position{Seqno: -1}
+var noPosition = apart.Position{Seqno: -1}
 
 const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to come back by SST, which replaces all its data with a donor's."
 
 // rejoinBySST stops a node, keeps a copy of its data if wanted, and forces an SST.
-func (w *world) bringByCopy(n *node, why string) *steps.Move {
+func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
-	if !w.reaches() {
-		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.HandCommand{
+	if !w.hasHostAccess() {
+		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
 			{Node: n.Name, Line: "cp -a /var/lib/mysql /var/lib/mysql.kept", Why: "if its data is worth keeping and there is room"},
 			{Node: n.Name, Line: "grep -r wsrep_cluster_address /etc/my*", Why: "it must list the other nodes; never an empty gcomm://"},
@@ -69,18 +69,18 @@ func (w *world) bringByCopy(n *node, why string) *steps.Move {
 			{Node: n.Name, Line: "systemctl start mariadb", Why: ""},
 		})
 	}
-	switch n.stand {
-	case inNone, outside:
+	switch n.state {
+	case nonPrimary, outside:
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop the server of " + n.Name, Found: w.rows([]*node{n}), Means: means,
 			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it comes back by SST"}, Lost: []string{"nothing yet: its data stays where it is"},
 		})
-	case runs:
+	case unresponsive:
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows([]*node{n}),
 			Means: "It may be receiving its SST, which keeps its port closed, or be hung. " + means,
 		}
-		m.Instead = w.end(n, steps.Move{Found: m.Found, Means: means})
+		m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
 		return m
 	case isStopped:
 		return w.replaceData(n, means)
@@ -91,10 +91,10 @@ func (w *world) bringByCopy(n *node, why string) *steps.Move {
 // replaceData returns the next step towards an SST for a stopped node.
 func (w *world) replaceData(n *node, means string) *steps.Move {
 	found := w.rows([]*node{n})
-	if m := w.founds(n); m != nil {
+	if m := w.refuseUnlessJoining(n); m != nil {
 		return m
 	}
-	if ask := w.donorUnread(); ask != nil {
+	if ask := w.askDonorSize(); ask != nil {
 		return ask
 	}
 	wanted, decided := w.Choices.Copy[n.ID]
@@ -102,31 +102,31 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 		return &steps.Move{
 			Kind: steps.Ask, Node: n.ID, Title: "Keep a copy of the data of " + n.Name + " first?", Found: found, Means: means,
 			Will: []string{"with a copy, what only " + n.Name + " has can be looked up later and merged by hand", "the copy stays on its host and takes as much space as the data"},
-			Lost: []string{"without a copy, " + w.onlyHas(n)}, GivesUp: []string{n.ID},
+			Lost: []string{"without a copy, " + w.uniqueWrites(n)}, GivesUp: []string{n.ID},
 			Question: &steps.Question{
 				Need: steps.NeedCopy, Nodes: []string{n.ID}, Answers: []string{"yes", "no"}, Text: "keep a copy of the data of " + n.Name + " before the SST replaces it",
 			},
 		}
 	}
 	broken := n.unusable() != ""
-	if w.Choices.Torn[n.ID] && !broken && n.reading.Recovered == nil {
+	if w.Choices.StartFailed[n.ID] && !broken && n.reading.Recovered == nil {
 		return w.askPosition([]*node{n}, "Its server did not start, not even to receive an SST. If it cannot read what is left of its data, that must be removed first; if something else is wrong, it will say so now.")
 	}
 	order := steps.Order{Node: n.ID, Action: service.ForceSST}
 	m := steps.Move{
-		Title: "Let " + n.Name + " come back by SST", Found: found, Means: means, Lost: []string{w.onlyHas(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
+		Title: "Let " + n.Name + " come back by SST", Found: found, Means: means, Lost: []string{w.uniqueWrites(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
 		Will: []string{"its grastate.dat is set aside, so it cannot get IST", "it is started, and a donor sends it all the data"},
 	}
 	at, copied := w.Choices.Copied[n.ID]
 	copied = copied && (n.Sample == nil || n.Sample.At.Before(at)) // else it may have written since
 	switch {
 	case copied:
-		m.Lost = []string{"for the cluster, " + w.onlyHas(n) + "; the copy made earlier still has it"}
+		m.Lost = []string{"for the cluster, " + w.uniqueWrites(n) + "; the copy made earlier still has it"}
 	case wanted:
 		order.Action = service.ForceSSTWithCopy
 		m.Title = "Keep a copy of the data of " + n.Name + ", and let it come back by SST"
 		m.Will = append([]string{"its data directory is copied on its own host"}, m.Will...)
-		m.Lost = []string{"for the cluster, " + w.onlyHas(n) + "; the copy still has it"}
+		m.Lost = []string{"for the cluster, " + w.uniqueWrites(n) + "; the copy still has it"}
 	}
 	if broken && (!wanted || copied) {
 		order.Action = service.ForceSSTAnew
@@ -138,11 +138,11 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 }
 
 // uniqueWrites describes the data that no other node has, with figures if known.
-func (w *world) onlyHas(n *node) string {
+func (w *world) uniqueWrites(n *node) string {
 	for i := range w.Partings {
 		p := &w.Partings[i]
-		if last := n.standsAt().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "what only " + n.Name + " has: " + written(p.Fork, p.Since, model.N(last))
+		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
+			return "what only " + n.Name + " has: " + writesSince(p.Fork, p.Since, model.N(last))
 		}
 	}
 	return "everything that only " + n.Name + " has"

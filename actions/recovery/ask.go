@@ -21,8 +21,8 @@ func (w *world) askRead(nodes []*node, means string) *steps.Move {
 // askPosition asks to recover positions, confirmed like any plan that makes no lasting change. If a server just failed
 // to report its position, the cause must be fixed first.
 func (w *world) askPosition(nodes []*node, means string) *steps.Move {
-	if slices.ContainsFunc(nodes, func(n *node) bool { return n.reading.Hindered != nil }) {
-		return w.hindered()
+	if slices.ContainsFunc(nodes, func(n *node) bool { return n.reading.StartFailure != nil }) {
+		return w.blockedStart()
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
@@ -47,7 +47,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 
 // askDead asks the operator to declare a node lost.
 func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
-	words := n.words
+	words := n.deadWords
 	return &steps.Move{
 		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " lost for good?", Found: w.rows(found), Means: means,
 		Will: []string{
@@ -67,19 +67,19 @@ func (w *world) refuse(code, title, means string, found []*node, do ...string) *
 // for a declaration becomes the question for it. A server that ignores a normal stop is killed.
 func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	n := w.find(o.Node)
-	if n.reading == nil && w.reaches() && !slices.Contains(overSQL, o.Action) {
+	if n.reading == nil && w.hasHostAccess() && !slices.Contains(overSQL, o.Action) {
 		return w.askRead([]*node{n}, m.Means)
 	}
-	if o.Action == service.Stop && !n.Up() && n.deaf() {
+	if o.Action == service.Stop && !n.Up() && n.needsKill() {
 		o.Action = service.Kill
 		m.Title = "Kill the server of " + n.Name + ", which ignores a normal stop"
 	}
 	m.Kind, m.Order, m.Node = steps.Act, &o, o.Node
 	m.Plan = w.plan(o)
-	reason := m.Plan.Refuse()
+	reason := m.Plan.Refusal()
 	if reason == "" {
 		m.Agreed = w.agreed(o) && len(m.GivesUp) == 0
-		n.afterFailure(o, &m)
+		n.noteFailedStart(o, &m)
 		return &m
 	}
 	if asked := m.Plan.Waivers(); len(asked) > 0 {
@@ -87,7 +87,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	}
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
 	m.Code, m.Title = m.Plan.RefusalCode(), "Refused: "+m.Title
-	members := w.at(inPrimary)
+	members := w.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil
 		m.Code, m.Means = "donor-busy", "Not yet: "+reason+". Once the transfer is over, that may change."
@@ -101,20 +101,20 @@ func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
 	back := n != nil && n.Member.After(at) && !slices.Contains(w.Choices.Losers, o.Node)
-	return agreed && !back && w.At.Sub(at) <= wordsLife
+	return agreed && !back && w.At.Sub(at) <= declarationTTL
 }
 
 // askWaiver asks for the declaration that a plan waits for.
 func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	var about []string // the node that is declared lost
 	for _, n := range w.members {
-		if n.words == asked.Words {
+		if n.deadWords == asked.Words {
 			about = []string{n.ID}
 		}
 	}
 	return &steps.Move{
 		GivesUp: about,
-		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refuse(),
+		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refusal(),
 		Will:     []string{"if it is true, type: " + asked.Words},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Risk: asked.Risk, Text: "declare it"},
@@ -122,8 +122,8 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 }
 
 // stopOrKill ends a running, unresponsive server that is not worth waiting for.
-func (w *world) end(n *node, m steps.Move) *steps.Move {
-	if kill := (steps.Order{Node: n.ID, Action: service.Kill}); !n.deaf() && w.agreed(kill) {
+func (w *world) stopOrKill(n *node, m steps.Move) *steps.Move {
+	if kill := (steps.Order{Node: n.ID, Action: service.Kill}); !n.needsKill() && w.agreed(kill) {
 		m.Title = "Kill the server of " + n.Name + ", like the one before"
 		return w.act(kill, m)
 	}
@@ -132,7 +132,7 @@ func (w *world) end(n *node, m steps.Move) *steps.Move {
 }
 
 // byHand shows commands for the operator to run and waits for their effect.
-func (w *world) byHand(code, title, means string, found []*node, commands []steps.HandCommand) *steps.Move {
+func (w *world) byHand(code, title, means string, found []*node, commands []steps.ManualCommand) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Watch, Code: code, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
 		Will: []string{"galeratop waits for the effect, then shows the next step; with host_command set for the cluster in config.toml, it can run the commands itself"},

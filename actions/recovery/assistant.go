@@ -42,14 +42,14 @@ func (a *Assistant) now() time.Time {
 func (a *Assistant) Evidence() (*Evidence, error) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if err := a.Runner.Remembers(); err != nil {
+	if err := a.Runner.DivergenceErr(); err != nil {
 		return nil, err
 	}
 	e := &Evidence{Snapshot: a.Runner.Latest(), Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(), Choices: a.choices}
 	e.Choices.Losers = givenUp(e.Snapshot)
 	e.Choices.Copy, e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Copy), maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
-	e.Choices.Torn, e.Choices.Copied = maps.Clone(a.choices.Torn), maps.Clone(a.choices.Copied)
-	e.Choices.Agreed, e.Choices.Unheeded, e.Choices.Ended = maps.Clone(a.choices.Agreed), maps.Clone(a.choices.Unheeded), maps.Clone(a.choices.Ended)
+	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
+	e.Choices.Agreed, e.Choices.IgnoredStop, e.Choices.StoppedAt = maps.Clone(a.choices.Agreed), maps.Clone(a.choices.IgnoredStop), maps.Clone(a.choices.StoppedAt)
 	if s := e.Snapshot; s != nil {
 		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
@@ -83,20 +83,20 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 			nodes = append(nodes, n)
 		}
 	}
-	a.look(ctx, nodes)
+	a.readHosts(ctx, nodes)
 	if q.Need != steps.NeedPosition {
 		return
 	}
 	var all sync.WaitGroup
 	for _, n := range nodes {
-		all.Go(func() { a.recover(ctx, n, line) })
+		all.Go(func() { a.recoverPosition(ctx, n, line) })
 	}
 	all.Wait()
 }
 
-// Freshen rereads hosts before their readings expire, so that a waiting recovery is not interrupted by needless
+// Refresh rereads hosts before their readings expire, so that a waiting recovery is not interrupted by needless
 // questions.
-func (a *Assistant) Freshen(ctx context.Context) {
+func (a *Assistant) Refresh(ctx context.Context) {
 	s := a.Runner.Latest()
 	if s == nil || !a.Hosts.Known() {
 		return
@@ -108,38 +108,38 @@ func (a *Assistant) Freshen(ctx context.Context) {
 		if n.Up() || r == nil || n.Since.After(r.At) {
 			continue
 		}
-		if age := a.now().Sub(r.At); age > readingLife/2 && age < readingLife || age > strayLook && len(strays(r)) > 0 {
+		if age := a.now().Sub(r.At); age > readingTTL/2 && age < readingTTL || age > strayPollInterval && len(strayScripts(r)) > 0 {
 			due = append(due, n)
 		}
 	}
 	a.mutex.Unlock()
 	if len(due) > 0 {
-		a.look(ctx, due)
+		a.readHosts(ctx, due)
 	}
 }
 
 // readHosts refreshes host readings. A recovered position stays valid as long as nothing was written on the host.
-func (a *Assistant) look(ctx context.Context, nodes []*model.Node) {
-	fresh := a.Hosts.LookAll(ctx, nodes, a.now)
+func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
+	fresh := a.Hosts.InspectAll(ctx, nodes, a.now)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.keep(fresh)
+	a.store(fresh)
 }
 
 // store saves host readings, unless newer ones are known.
-func (a *Assistant) keep(readings []*actions.Reading) {
+func (a *Assistant) store(readings []*actions.Reading) {
 	if a.readings == nil {
 		a.readings = map[string]*actions.Reading{}
 	}
 	for _, r := range readings {
 		if old := a.readings[r.Node]; old == nil || !r.At.Before(old.At) {
-			a.readings[r.Node] = r.Following(old)
+			a.readings[r.Node] = r.CarryOver(old)
 		}
 	}
 }
 
 // recoverPosition finds the position of a stopped server. It runs a regular plan, so that it is checked and audited.
-func (a *Assistant) recover(ctx context.Context, n *model.Node, line func(node, text string)) {
+func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line func(node, text string)) {
 	e, err := a.Evidence()
 	if err != nil {
 		return
@@ -154,38 +154,38 @@ func (a *Assistant) recover(ctx context.Context, n *model.Node, line func(node, 
 	result := run.Result()
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.keep(run.Readings())
-	if old := a.readings[n.ID]; old != nil && result.Stage != actions.Done && old.Broken == "" && old.Hindered == nil {
+	a.store(run.Readings())
+	if old := a.readings[n.ID]; old != nil && result.Stage != actions.Done && old.Broken == "" && old.StartFailure == nil {
 		failed := *old
 		failed.Err = fmt.Errorf("its position cannot be recovered: %s", result.Text)
 		a.readings[n.ID] = &failed
 	}
 }
 
-// Again expires the readings of all hosts that a move depends on, so that they are read
+// Invalidate expires the readings of all hosts that a move depends on, so that they are read
 // again: somebody may have fixed something there.
-func (a *Assistant) Again(m *steps.Move) {
-	rests := a.restsOn(m)
+func (a *Assistant) Invalidate(m *steps.Move) {
+	rests := a.dependencies(m)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.forget(m.Node)
+	a.expire(m.Node)
 	if m.Kind == steps.Refused && m.Order != nil && m.Order.Action == service.ForceSSTWithCopy {
 		delete(a.choices.Copy, m.Node) // there may be no room for a copy, now or ever
 	}
 	if m.Kind == steps.Refused && m.Order == nil {
-		delete(a.choices.Torn, m.Node) // what kept it from starting may be corrected
+		delete(a.choices.StartFailed, m.Node) // what kept it from starting may be corrected
 	}
 	for _, n := range rests {
-		a.forget(n.ID)
+		a.expire(n.ID)
 	}
 }
 
 // expire marks a reading as stale. It is kept for comparison with the next one, so that a position need not be
 // recovered twice.
-func (a *Assistant) forget(id string) {
+func (a *Assistant) expire(id string) {
 	if old := a.readings[id]; old != nil {
 		expired := *old
-		expired.At, expired.Hindered = time.Time{}, nil // somebody may have corrected it
+		expired.At, expired.StartFailure = time.Time{}, nil // somebody may have corrected it
 		a.readings[id] = &expired
 	}
 }
@@ -197,19 +197,19 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q == nil {
 		return errors.New("there is no question to answer here")
 	}
-	text = spelled(q, strings.TrimSpace(text))
+	text = expandYesNo(q, strings.TrimSpace(text))
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if q.Words != "" && text != q.Words || q.Words == "" && !slices.Contains(q.Answers, text) {
-		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), wanted(q))
+		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), expectedAnswers(q))
 	}
 	switch q.Need {
 	case steps.NeedWords:
-		a.choices.Words = with(a.choices.Words, text, a.now())
+		a.choices.Words = withEntry(a.choices.Words, text, a.now())
 	case steps.NeedCopy:
-		a.choices.Copy = with(a.choices.Copy, q.Nodes[0], text == "yes")
-	case steps.NeedWay:
-		a.choices.Way = with(a.choices.Way, q.Nodes[0], text)
+		a.choices.Copy = withEntry(a.choices.Copy, q.Nodes[0], text == "yes")
+	case steps.NeedTransfer:
+		a.choices.Way = withEntry(a.choices.Way, q.Nodes[0], text)
 	case steps.NeedSide:
 		return a.choose(text)
 	}
@@ -217,7 +217,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 }
 
 // expandYesNo expands y and n if yes and no are valid answers.
-func spelled(q *steps.Question, text string) string {
+func expandYesNo(q *steps.Question, text string) string {
 	for _, word := range []string{"yes", "no"} {
 		if text == word[:1] && slices.Contains(q.Answers, word) {
 			return word
@@ -227,7 +227,7 @@ func spelled(q *steps.Question, text string) string {
 }
 
 // withEntry returns a copy of m with one more entry; others may still be reading m.
-func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+func withEntry[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 	out := maps.Clone(m)
 	if out == nil {
 		out = map[K]V{}
@@ -236,7 +236,7 @@ func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 	return out
 }
 
-func wanted(q *steps.Question) string {
+func expectedAnswers(q *steps.Question) string {
 	if q.Words != "" {
 		return q.Words
 	}
@@ -248,7 +248,7 @@ func (a *Assistant) choose(name string) error {
 	s, choices := a.Runner.Latest(), a.choices
 	choices.Losers = givenUp(s)
 	w := newWorld(&Evidence{Snapshot: s, Readings: a.readings, Choices: choices})
-	keep, losers := w.sidesOf(name)
+	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
 	}
@@ -257,7 +257,7 @@ func (a *Assistant) choose(name string) error {
 	}
 	a.choices.Keep = keep
 	for _, id := range losers { // as the question says
-		a.choices.Agreed = with(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
+		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
 	}
 	return nil
 }
@@ -269,16 +269,16 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		return nil, m
 	}
 	if a.Hosts.Known() {
-		a.look(ctx, a.restsOn(m))
+		a.readHosts(ctx, a.dependencies(m))
 	}
 	now := a.Next()
-	if instead := now.Instead; instead != nil && same(instead, m) {
+	if instead := now.Instead; instead != nil && sameMove(instead, m) {
 		now = instead
 	}
-	if !same(now, m) {
+	if !sameMove(now, m) {
 		return nil, now
 	}
-	if err := a.remember(now); err != nil {
+	if err := a.recordGivenUp(now); err != nil {
 		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: "Refused: " + m.Title, Means: err.Error(), Found: m.Found}
 	}
 	plan := now.Plan
@@ -287,17 +287,17 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	run := a.Runner.Start(ctx, plan)
 	if n := a.Runner.Latest().Node(m.Order.Node); m.Order.Action == service.Stop && n != nil && !n.Up() {
-		time.AfterFunc(heedLimit, run.Cancel)
+		time.AfterFunc(stopTimeout, run.Cancel)
 	}
 	return run, nil
 }
 
 // stopTimeout is how long an unresponsive server gets to react to a stop. One that is looking for its group ignores it;
 // once that is known, it can be killed.
-const heedLimit = 20 * time.Second
+const stopTimeout = 20 * time.Second
 
 // dependencies returns the nodes whose hosts a move depends on: its own and all unreachable ones.
-func (a *Assistant) restsOn(m *steps.Move) []*model.Node {
+func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
 	s, out := a.Runner.Latest(), []*model.Node(nil)
 	if s == nil {
 		return nil
@@ -311,7 +311,7 @@ func (a *Assistant) restsOn(m *steps.Move) []*model.Node {
 }
 
 // sameMove reports whether two moves have the same order and the same steps.
-func same(a, b *steps.Move) bool {
+func sameMove(a, b *steps.Move) bool {
 	if a.Kind != steps.Act || b.Kind != steps.Act || *a.Order != *b.Order || len(a.Plan.Steps) != len(b.Plan.Steps) {
 		return false
 	}
@@ -328,30 +328,30 @@ func same(a, b *steps.Move) bool {
 func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.Reading) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.keep(told)
+	a.store(told)
 	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
 	if m.Order.Action == service.Stop {
-		a.choices.Unheeded = with(a.choices.Unheeded, m.Order.Node, result.Stage == actions.NotYet)
-		a.choices.Ended = with(a.choices.Ended, m.Order.Node, a.now())
+		a.choices.IgnoredStop = withEntry(a.choices.IgnoredStop, m.Order.Node, result.Stage == actions.NotYet)
+		a.choices.StoppedAt = withEntry(a.choices.StoppedAt, m.Order.Node, a.now())
 	}
 	if m.Order.Action == opMakePrimary {
-		a.choices.Deaf = result.Stage == actions.NotYet
+		a.choices.IgnoredBootstrap = result.Stage == actions.NotYet
 	}
 	replaces := slices.Contains([]string{service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew}, m.Order.Action)
 	if replaces || m.Order.Action == service.Start {
-		a.choices.Torn = with(a.choices.Torn, m.Order.Node, failedToStart(result))
+		a.choices.StartFailed = withEntry(a.choices.StartFailed, m.Order.Node, failedToStart(result))
 	}
 	if replaces {
 		if m.Order.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {
-			a.choices.Copied = with(a.choices.Copied, m.Order.Node, a.now())
+			a.choices.Copied = withEntry(a.choices.Copied, m.Order.Node, a.now())
 		}
 	}
 	if result.Stage != actions.Done {
-		a.forget(m.Order.Node)
+		a.expire(m.Order.Node)
 		return
 	}
 	for _, o := range m.Covers {
-		a.choices.Agreed = with(a.choices.Agreed, o, a.now())
+		a.choices.Agreed = withEntry(a.choices.Agreed, o, a.now())
 	}
 	switch {
 	case replaces:
@@ -360,12 +360,12 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		delete(a.choices.Way, m.Order.Node)
 	case slices.Contains([]string{service.Bootstrap, service.MarkAndBootstrap, opMakePrimary}, m.Order.Action):
 		// Declarations about the cluster apply to this crash only.
-		a.choices.Deaf = false
-		a.choices.Others = a.choices.Others || !a.choices.Words[everybodyStopped].IsZero()
-		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, nodes.IsDead("")) })
+		a.choices.IgnoredBootstrap = false
+		a.choices.OthersStopped = a.choices.OthersStopped || !a.choices.Words[allStoppedWords].IsZero()
+		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, nodes.DeadWords("")) })
 	case m.Order.Action == service.Start:
 		delete(a.choices.Way, m.Order.Node) // it applied to this outage only
-		delete(a.choices.Unheeded, m.Order.Node)
+		delete(a.choices.IgnoredStop, m.Order.Node)
 	}
 }
 
@@ -379,12 +379,12 @@ func failedToStart(r actions.Result) bool {
 
 // recordGivenUp persists whose writes a move gives up, before it runs: a node of the losing side that is stopped, or
 // one that was declared lost.
-func (a *Assistant) remember(m *steps.Move) error {
+func (a *Assistant) recordGivenUp(m *steps.Move) error {
 	e, err := a.Evidence()
 	if err != nil {
 		return err
 	}
-	lost := newWorld(e).givenUp(*m.Order)
+	lost := newWorld(e).givenUpBy(*m.Order)
 	if len(m.Sides) > 1 && m.Order.Action == service.Stop {
 		lost = append(lost, m.Order.Node)
 	}

@@ -21,20 +21,20 @@ import (
 )
 
 // newAssistant returns an assistant for a fixture. All its host commands fail.
-func seated(t *testing.T, w town, path string) *Assistant {
+func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	t.Helper()
 	audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 	findings := w.Snapshot.Findings
 	galera.Complete(w.Snapshot)
 	w.Snapshot.Findings = findings
 	clock := func() time.Time { return noon }
-	way := host.Way{Prefix: []string{"ssh", "{host}"}, Through: func(context.Context, string, []string, io.Writer, io.Writer) (int, error) {
+	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: func(context.Context, string, []string, io.Writer, io.Writer) (int, error) {
 		return 0, errors.New("no route to host")
 	}}
-	hosts := actions.Hosts{Way: way}
+	hosts := actions.Hosts{Transport: way}
 	book := apart.New(path)
 	for id, l := range w.Logs {
-		book.Learn(w.Snapshot, id, l)
+		book.AddLog(w.Snapshot, id, l)
 	}
 	runner := actions.NewRunner(actions.Options{Session: w.Session, Hosts: hosts, Clock: clock, Audit: audit, Apart: book})
 	runner.Observe(w.Snapshot)
@@ -42,17 +42,17 @@ func seated(t *testing.T, w town, path string) *Assistant {
 }
 
 func TestWordsHaveToBeTypedExactly(t *testing.T) {
-	w := fallen()
+	w := allCrashed()
 	w.unreadable(3)
-	a := seated(t, w, "")
+	a := newAssistant(t, w, "")
 	m := a.Next()
 	for _, text := range []string{"", "y", "yes", "db3", "db3 is Dead", "db2 is dead", "db3 is dead; db2 is dead"} {
 		if err := a.Answer(m, text); err == nil || !strings.Contains(err.Error(), "db3 is dead") {
 			t.Errorf("%q is taken: %v", text, err)
 		}
 	}
-	if now := a.Next(); say(now) != say(m) {
-		t.Errorf("a wrong answer changed the step to %s", say(now))
+	if now := a.Next(); signature(now) != signature(m) {
+		t.Errorf("a wrong answer changed the step to %s", signature(now))
 	}
 	if err := a.Answer(m, " db3 is dead "); err != nil {
 		t.Error(err)
@@ -62,7 +62,7 @@ func TestWordsHaveToBeTypedExactly(t *testing.T) {
 
 func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state", "apart.json")
-	a := seated(t, split(), path)
+	a := newAssistant(t, split(), path)
 	m := a.Next()
 	if err := a.Answer(m, "db4"); err == nil {
 		t.Error("a side is kept that there is not")
@@ -74,24 +74,24 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 
 	// Later, from another console, which never saw the split: db3 looks like any node
 	// that was stopped.
-	w := without()
-	b := seated(t, w, path)
+	w := oneStopped()
+	b := newAssistant(t, w, path)
 	expect(t, "remembered", b.Next(), "apart ask copy", "its writes were given up")
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v %v", info, err)
 	}
 
 	// It is forgotten when its data is replaced, and only then.
-	if err := apart.New(path).Rebuilt(w.Snapshot, "db3:3306", "", noon.Add(time.Minute)); err != nil {
+	if err := apart.New(path).MarkRebuilt(w.Snapshot, "db3:3306", "", noon.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, "rebuilt", b.Next(), "stopped act start db3")
-	expect(t, "the next console", seated(t, without(), path).Next(), "stopped act start db3")
+	expect(t, "the next console", newAssistant(t, oneStopped(), path).Next(), "stopped act start db3")
 }
 
-func TestWhatAHostToldDuringARunNeedNotBeReadOnceMore(t *testing.T) {
-	w := fallen()
-	a := seated(t, w, "")
+func TestHostReadingsOfARunAreReused(t *testing.T) {
+	w := allCrashed()
+	a := newAssistant(t, w, "")
 	m := a.Next()
 	expect(t, "before", m, "full-crash act mark-bootstrap db2")
 	for stage, next := range map[actions.Stage]string{actions.Wrong: "full-crash ask read", actions.Done: "full-crash act bootstrap db2"} {
@@ -107,14 +107,14 @@ func TestWhatAHostToldDuringARunNeedNotBeReadOnceMore(t *testing.T) {
 
 func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
 	path := t.TempDir() // a directory cannot be read as a file
-	expect(t, "unreadable", seated(t, without(), path).Next(), "memory refused: choices-unreadable", path)
+	expect(t, "unreadable", newAssistant(t, oneStopped(), path).Next(), "memory refused: choices-unreadable", path)
 }
 
 func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := fallen()
+		w := allCrashed()
 		w.safe(2)
-		a := seated(t, w, "")
+		a := newAssistant(t, w, "")
 		m := a.Next()
 		expect(t, "before", m, "full-crash act bootstrap db2")
 		// Start rereads the hosts, which now fails.
@@ -127,52 +127,52 @@ func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 }
 
 func TestAStaleViewDecidesNothing(t *testing.T) {
-	a := seated(t, fallen(), "")
+	a := newAssistant(t, allCrashed(), "")
 	a.Clock = func() time.Time { return noon.Add(10 * time.Second) }
 	expect(t, "stale", a.Next(), "blind refused: stale", "10s old")
 }
 
-func TestWhoWasDeclaredLostComesBackBySSTOnly(t *testing.T) {
+func TestANodeDeclaredLostComesBackBySSTOnly(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		world  town
-		change func(t town)
+		world  fixture
+		change func(t fixture)
 		order  steps.Order
 		want   []string
 	}{
-		{"unreadable in a full crash", fallen(), func(t town) { t.unreadable(3) }, steps.Order{Node: "db2:3306", Action: service.Bootstrap}, []string{"db3:3306"}},
-		{"of another history", fallen(), func(t town) { t.Readings["db3:3306"].Recovered.UUID = foreign }, steps.Order{Node: "db2:3306", Action: service.Bootstrap}, []string{"db3:3306"}},
-		{"unreadable without quorum", survivor(), func(t town) { t.unreadable(3) }, steps.Order{Node: "db1:3306", Action: opMakePrimary}, []string{"db3:3306"}},
-		{"ahead of the new Primary", survivor(), func(t town) { t.crashed(3, 1003) }, steps.Order{Node: "db1:3306", Action: opMakePrimary}, []string{"db3:3306"}},
-		{"known to lack nothing but writes", survivor(), func(town) {}, steps.Order{Node: "db1:3306", Action: opMakePrimary}, nil},
-		{"an ordinary start gives nothing up", survivor(), func(t town) { t.unreadable(3) }, steps.Order{Node: "db1:3306", Action: service.Start}, nil},
+		{"unreadable in a full crash", allCrashed(), func(t fixture) { t.unreadable(3) }, steps.Order{Node: "db2:3306", Action: service.Bootstrap}, []string{"db3:3306"}},
+		{"of another history", allCrashed(), func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign }, steps.Order{Node: "db2:3306", Action: service.Bootstrap}, []string{"db3:3306"}},
+		{"unreadable without quorum", survivor(), func(t fixture) { t.unreadable(3) }, steps.Order{Node: "db1:3306", Action: opMakePrimary}, []string{"db3:3306"}},
+		{"ahead of the new Primary", survivor(), func(t fixture) { t.crashed(3, 1003) }, steps.Order{Node: "db1:3306", Action: opMakePrimary}, []string{"db3:3306"}},
+		{"known to lack nothing but writes", survivor(), func(fixture) {}, steps.Order{Node: "db1:3306", Action: opMakePrimary}, nil},
+		{"an ordinary start gives nothing up", survivor(), func(t fixture) { t.unreadable(3) }, steps.Order{Node: "db1:3306", Action: service.Start}, nil},
 	} {
-		c.world.says("db3 is dead")
+		c.world.declare("db3 is dead")
 		c.change(c.world)
 		galera.Complete(c.world.Snapshot)
-		if got := newWorld(c.world.Evidence).givenUp(c.order); !slices.Equal(got, c.want) {
+		if got := newWorld(c.world.Evidence).givenUpBy(c.order); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
 	}
 }
 
 func TestAStopThatIsConfirmedCoversNoKill(t *testing.T) {
-	w := fallen()
+	w := allCrashed()
 	w.running(1)
 	w.running(3)
 	m := w.next()
 	if m.Instead == nil || len(m.Instead.Covers) != 1 || m.Instead.Covers[0].Action != service.Stop {
-		t.Errorf("%s covers %+v", say(m), m.Instead)
+		t.Errorf("%s covers %+v", signature(m), m.Instead)
 	}
 }
 
-func TestOneWordBringsTheOthersBackToo(t *testing.T) {
-	a := seated(t, fallen(), "")
+func TestConfirmingABootstrapCoversTheOtherStarts(t *testing.T) {
+	a := newAssistant(t, allCrashed(), "")
 	m := a.Next()
 	expect(t, "confirmed", m, "full-crash act mark-bootstrap db2", "then db1 and db3 are started, one at a time")
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
 
-	w := without() // the group is back, and db3 is still down
+	w := oneStopped() // the group is back, and db3 is still down
 	a.readings = w.Readings
 	galera.Complete(w.Snapshot)
 	a.Runner.Observe(w.Snapshot)
@@ -183,13 +183,13 @@ func TestOneWordBringsTheOthersBackToo(t *testing.T) {
 	a.Ended(next, actions.Result{Stage: actions.Wrong}, nil)
 	a.readings = w.Readings
 	if again := a.Next(); again.Agreed {
-		t.Errorf("what has failed is tried again by itself: %s", say(again))
+		t.Errorf("what has failed is tried again by itself: %s", signature(again))
 	}
 }
 
 // An interrupted SST can leave data so broken that the server does not start, not even for a new SST.
 func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T) {
-	a := seated(t, given(), "")
+	a := newAssistant(t, loserStopped(), "")
 	a.choices.Copy = map[string]bool{"db3:3306": false}
 	m := a.Next()
 	expect(t, "first", m, "apart act force-sst db3")
@@ -202,10 +202,10 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 	}
 	// The requested copy failed, so nothing may be removed.
 	a.Ended(m, ended(actions.Wrong, actions.Stopped, actions.Stopped), nil)
-	a.readings = given().Readings
+	a.readings = loserStopped().Readings
 	expect(t, "after another step went wrong", a.Next(), "apart act force-sst db3")
 	a.Ended(m, ended(actions.Done, actions.Done, actions.Wrong), nil)
-	a.readings = given().Readings
+	a.readings = loserStopped().Readings
 	m = a.Next()
 	expect(t, "after it did not start", m, "apart ask position")
 	for what, c := range map[string]struct {
@@ -215,22 +215,22 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		"it reads its data":       {func(r *actions.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
 		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
 	} {
-		a.readings = given().Readings
+		a.readings = loserStopped().Readings
 		c.told(a.readings["db3:3306"])
 		m = a.Next()
 		expect(t, what, m, c.want)
 	}
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
-	if a.choices.Torn["db3:3306"] {
+	if a.choices.StartFailed["db3:3306"] {
 		t.Error("it counts for the next time too")
 	}
 }
 
 func TestACopyThatIsRefusedIsAskedForAgain(t *testing.T) {
-	a := seated(t, given(), "")
+	a := newAssistant(t, loserStopped(), "")
 	a.choices.Copy = map[string]bool{"db3:3306": true}
 	m := &steps.Move{Kind: steps.Refused, Node: "db3:3306", Order: &steps.Order{Node: "db3:3306", Action: service.ForceSSTWithCopy}}
-	a.Again(m)
+	a.Invalidate(m)
 	if _, decided := a.choices.Copy["db3:3306"]; decided {
 		t.Error("it stays refused for ever")
 	}
@@ -238,12 +238,12 @@ func TestACopyThatIsRefusedIsAskedForAgain(t *testing.T) {
 
 func TestYesAndNoCanBeAbbreviated(t *testing.T) {
 	for text, keep := range map[string]bool{"y": true, "yes": true, "n": false, "no": false} {
-		a := seated(t, given(), "")
+		a := newAssistant(t, loserStopped(), "")
 		if err := a.Answer(a.Next(), text); err != nil || a.choices.Copy["db3:3306"] != keep {
 			t.Errorf("%s: %v, %v", text, a.choices.Copy, err)
 		}
 	}
-	a := seated(t, split(), "")
+	a := newAssistant(t, split(), "")
 	if err := a.Answer(a.Next(), "n"); err == nil {
 		t.Error("n names a side")
 	}

@@ -14,12 +14,12 @@ import (
 
 // leftovers handles the files that a dead state transfer left behind.
 func leftovers(w *world) *steps.Move {
-	if len(w.primaries) != 1 || !w.reaches() {
+	if len(w.primaries) != 1 || !w.hasHostAccess() {
 		return nil
 	}
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		left := n.reading.State.Clearable()
-		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.apartness(n) != "" {
+		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.divergence(n) != "" {
 			continue // the forced SST removes gvwstate.dat anyway
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
@@ -43,11 +43,11 @@ func cutOff(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if list := w.at(inNone, outside); len(list) > 0 {
+	if list := w.inState(nonPrimary, outside); len(list) > 0 {
 		n := list[0]
 		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
 		m.Means = "It runs but is connected to no group: it is starting, has left, or was rejected. Its error log says why."
-		if n.stand == inNone {
+		if n.state == nonPrimary {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
 		}
 		m.Instead = w.act(steps.Order{Node: n.ID, Action: opReconnect}, steps.Move{
@@ -64,7 +64,7 @@ func stopped(w *world) *steps.Move {
 		return nil
 	}
 	// A node that cannot start must not block the others.
-	list := slices.DeleteFunc(w.at(isStopped), func(n *node) bool { return w.hindrance(n) != nil })
+	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return w.startBlocker(n) != nil })
 	var crashed []*node
 	for _, n := range list {
 		p := w.positionOf(n)
@@ -78,13 +78,13 @@ func stopped(w *world) *steps.Move {
 	if len(list) > 0 {
 		return w.startNode(list[0])
 	}
-	return w.hindered()
+	return w.blockedStart()
 }
 
 // refuseWrongName refuses to start a node whose wsrep_cluster_name differs from the members'.
-func (w *world) misnamed(n *node) *steps.Move {
+func (w *world) refuseWrongName(n *node) *steps.Move {
 	own := n.reading.State.Options.Value.Values["wsrep_cluster_name"]
-	for _, m := range w.at(inPrimary) {
+	for _, m := range w.inState(inPrimary) {
 		home := m.Sample.Server.ClusterName
 		if own == "" || home == "" || own == home {
 			continue
@@ -96,11 +96,11 @@ func (w *world) misnamed(n *node) *steps.Move {
 }
 
 // refuseUnlessJoining refuses to start a node that would not join the group.
-func (w *world) founds(n *node) *steps.Move {
-	if m := w.misnamed(n); m != nil {
+func (w *world) refuseUnlessJoining(n *node) *steps.Move {
+	if m := w.refuseWrongName(n); m != nil {
 		return m
 	}
-	f := n.reading.State.Founds
+	f := n.reading.State.Bootstraps
 	if !f.Known() || f.Value == "" {
 		return nil
 	}
@@ -110,21 +110,21 @@ func (w *world) founds(n *node) *steps.Move {
 }
 
 func (w *world) startNode(n *node) *steps.Move {
-	if m := w.founds(n); m != nil {
+	if m := w.refuseUnlessJoining(n); m != nil {
 		return m
 	}
 	// grastate.dat may claim a position that the data does not have, and a plain start would trust it.
-	if at := n.reading.Position(); w.positionOf(n).none != "" && !n.reading.Torn() {
+	if at := n.reading.Position(); w.positionOf(n).none != "" && !n.reading.LacksHistory() {
 		if why := apart.Why(w.Snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno}); why != "" {
-			return w.bringByCopy(n, why)
+			return w.rejoinBySST(n, why)
 		}
 	}
 	forecast := w.forecast(n)
-	words := forecast.Words(w.Snapshot)
+	words := forecast.Describe(w.Snapshot)
 	m := steps.Move{
 		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
 		Means: "It is stopped, and the group runs without it.",
-		Will:  []string{n.Name + " starts and joins " + names(w.at(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
+		Will:  []string{n.Name + " starts and joins " + names(w.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
 	if forecast.Kind == galera.ProspectIST && !w.proven(n) {
 		if ask := w.askWay(n); ask != nil {
@@ -139,14 +139,14 @@ func (w *world) startNode(n *node) *steps.Move {
 		}
 	case galera.ProspectSST:
 		if w.positionOf(n).none == "" && !w.proven(n) {
-			return w.bringByCopy(n, "no error log proves that the group has all its writes")
+			return w.rejoinBySST(n, "no error log proves that the group has all its writes")
 		}
-		if ask := w.donorUnread(); ask != nil {
+		if ask := w.askDonorSize(); ask != nil {
 			return ask
 		}
 		m.Lost = []string{"nothing that the group lacks: its data is replaced by a donor's"}
-		if l := w.Logs[n.ID]; l != nil && l.Nameless != nil {
-			m.Lost = []string{"what was written on " + n.Name + " while it was Primary by itself, in a group without a history, at " + l.Nameless.At.Local().Format(time.DateTime)}
+		if l := w.Logs[n.ID]; l != nil && l.ZeroUUIDView != nil {
+			m.Lost = []string{"what was written on " + n.Name + " while it was Primary by itself, in a group without a history, at " + l.ZeroUUIDView.At.Local().Format(time.DateTime)}
 			m.GivesUp = []string{n.ID}
 		}
 	case galera.ProspectUnknown:
@@ -156,13 +156,13 @@ func (w *world) startNode(n *node) *steps.Move {
 }
 
 // donorReadingTTL is how long the measured size of a donor's data stays valid.
-const donorLife = 15 * time.Minute
+const donorReadingTTL = 15 * time.Minute
 
 // askDonorSize asks to measure how much data an SST copies; nil if that is known.
-func (w *world) donorUnread() *steps.Move {
+func (w *world) askDonorSize() *steps.Move {
 	var first *node
-	for _, n := range w.at(inPrimary) {
-		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorLife {
+	for _, n := range w.inState(inPrimary) {
+		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorReadingTTL {
 			return nil
 		}
 		if first == nil && n.Synced() {
@@ -177,13 +177,13 @@ func (w *world) donorUnread() *steps.Move {
 
 // startByHand handles unreachable nodes when there is no host access.
 func (w *world) startByHand() *steps.Move {
-	list := w.at(unread, unreadable)
+	list := w.inState(unread, unreadable)
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
 	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: no command reaches its host",
-		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.HandCommand{
+		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			{Node: n.Name, Line: "tail -n 80 /var/log/mysql/error.log", Why: "why it stopped, or what it is doing"},
 			{Node: n.Name, Line: "systemctl start mariadb", Why: "comes back by IST after a short absence, else by SST"},
@@ -192,7 +192,7 @@ func (w *world) startByHand() *steps.Move {
 
 // hung handles servers that run but do not answer.
 func hung(w *world) *steps.Move {
-	if list := w.at(runs); len(list) > 0 && len(w.primaries) == 1 {
+	if list := w.inState(unresponsive); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
@@ -204,11 +204,11 @@ func hung(w *world) *steps.Move {
 		}
 		if scripts := server.Scripts; len(scripts) > 0 {
 			m.Found = append(m.Found, row(n.Name, "state transfer", "scripts running as process "+phrase.And(scripts)))
-			if !slices.ContainsFunc(w.at(inPrimary), func(o *node) bool { return o.Status().State() == model.StateDonor }) {
+			if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return o.Status().State() == model.StateDonor }) {
 				m.Found = append(m.Found, row("", "donor", "no member that answers is sending to it now: it is preparing what it received, or is stuck waiting"))
 			}
 		}
-		m.Instead = w.end(n, steps.Move{
+		m.Instead = w.stopOrKill(n, steps.Move{
 			Found: m.Found, Means: "Only if nothing moves: stopping it during an SST means starting the transfer over.",
 		})
 		return m
@@ -221,16 +221,16 @@ func silent(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if !w.reaches() {
+	if !w.hasHostAccess() {
 		if m := w.startByHand(); m != nil {
 			return m
 		}
 	}
-	for _, n := range w.at(unreadable) {
-		return w.askDead(n, []*node{n}, "The group runs without "+n.Name+". Cannot tell whether its server runs: "+n.unreadable()+".",
+	for _, n := range w.inState(unreadable) {
+		return w.askDead(n, []*node{n}, "The group runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
 			n.Name+" is left out, and the cluster continues without it")
 	}
-	for _, n := range w.at(barred) {
+	for _, n := range w.inState(rejectsUs) {
 		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
 	}
 	return nil

@@ -13,8 +13,8 @@ import (
 const compareFirst = "compare what each side has before you choose: waiting changes nothing"
 
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
-func primaryApart(w *world) *contest {
-	c := &contest{code: "concurrent-primaries", title: "Which side is kept?", means: splitMeans, will: "stop application writes to the side that you will give up, now, at the load balancer"}
+func concurrentPrimaries(w *world) *conflict {
+	c := &conflict{code: "concurrent-primaries", title: "Which side is kept?", means: splitMeans, advice: "stop application writes to the side that you will give up, now, at the load balancer"}
 	for _, p := range w.primaries {
 		c.sides = append(c.sides, w.membersOf(p))
 	}
@@ -26,24 +26,24 @@ func (w *world) membersOf(c *model.Component) []*node {
 	claimed := func(id string) bool {
 		return slices.ContainsFunc(w.primaries, func(o *model.Component) bool { return o != c && slices.Contains(slices.Concat(o.Nodes, o.Silent), id) })
 	}
-	return w.of(slices.Concat(c.Nodes, slices.DeleteFunc(slices.Clone(c.Silent), claimed)))
+	return w.withIDs(slices.Concat(c.Nodes, slices.DeleteFunc(slices.Clone(c.Silent), claimed)))
 }
 
 // pastSplit returns the conflict between the sides of a split brain that is over.
-func knownApart(w *world) *contest {
+func pastSplit(w *world) *conflict {
 	p := w.undecided()
 	if p == nil {
 		return nil
 	}
-	c := &contest{code: "past-split", title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, will: compareFirst}
+	c := &conflict{code: "past-split", title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, advice: compareFirst}
 	for _, s := range p.Sides {
-		all := w.of(s.Nodes)
+		all := w.withIDs(s.Nodes)
 		side, hollow := slices.DeleteFunc(slices.Clone(all), (*node).isEmpty), slices.DeleteFunc(all, func(n *node) bool { return !n.isEmpty() })
 		if len(side) == 0 {
 			c.gone = append(c.gone, hollow...)
 			continue
 		}
-		c.sides, c.hollow = append(c.sides, side), append(c.hollow, hollow)
+		c.sides, c.emptyNodes = append(c.sides, side), append(c.emptyNodes, hollow)
 	}
 	if len(c.sides) < 2 {
 		return nil
@@ -53,17 +53,17 @@ func knownApart(w *world) *contest {
 
 // isEmpty reports whether a node has no data that could be kept.
 func (n *node) isEmpty() bool {
-	return n.stand == isStopped && (n.reading.Halfway() || n.reading.State.Empty)
+	return n.state == isStopped && (n.reading.IncompleteSST() || n.reading.State.Empty)
 }
 
 // onlyLosersLeft returns the conflict when all nodes are down and every node with data was given up: one of them must
 // be kept after all.
-func lastData(w *world) *contest {
-	c := &contest{
+func onlyLosersLeft(w *world) *conflict {
+	c := &conflict{
 		code: "only-losers", title: "Whose data is kept after all? What is left was given up",
-		means: "The only stopped nodes with complete data are ones that were given up before.", will: compareFirst,
+		means: "The only stopped nodes with complete data are ones that were given up before.", advice: compareFirst,
 	}
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		if !n.isEmpty() && slices.Contains(w.Choices.Losers, n.ID) {
 			c.sides = append(c.sides, []*node{n})
 		}
@@ -76,7 +76,7 @@ func lastData(w *world) *contest {
 
 // splitWhenLastSeen returns the conflict between nodes that are all down and were last seen in different Primary
 // Components. Their seqnos are not comparable, despite the shared history.
-func lastSeenApart(w *world) *contest {
+func splitWhenLastSeen(w *world) *conflict {
 	sides := w.sidesLastSeen()
 	if len(w.candidates()) > 0 { // otherwise only given-up sides are left
 		sides = slices.DeleteFunc(sides, w.Choices.gaveUp)
@@ -84,9 +84,9 @@ func lastSeenApart(w *world) *contest {
 	if len(sides) < 2 || slices.ContainsFunc(slices.Concat(sides...), func(n *node) bool { return n.ID == w.Choices.Keep }) {
 		return nil // the others are losers then, so not candidates
 	}
-	return &contest{
+	return &conflict{
 		code: "split-last-seen", title: "Which side is kept? The nodes were in a split brain when they went down",
-		means: splitMeans + " Their seqnos cannot be compared, although they share one history.", sides: sides, will: compareFirst,
+		means: splitMeans + " Their seqnos cannot be compared, although they share one history.", sides: sides, advice: compareFirst,
 	}
 }
 
@@ -97,7 +97,7 @@ func (c *Choices) gaveUp(side []*node) bool {
 
 // splitOnDisk returns the conflict between stopped nodes whose state files show that their last Primary Components were
 // disjoint. Unlike error logs, these files are not rotated away.
-func downApart(w *world) *contest {
+func splitOnDisk(w *world) *conflict {
 	all, here := w.candidates(), map[string]bool{}
 	for _, c := range all {
 		if members := c.lastMembers(); members != nil {
@@ -110,15 +110,15 @@ func downApart(w *world) *contest {
 		members := c.lastMembers()
 		// A member that is gone may be here under another ID: IDs change with each start.
 		if members != nil && !slices.ContainsFunc(members, func(m string) bool { return !here[m] }) {
-			views, told = joined(views, view{members, []*node{c.node}}), append(told, c)
+			views, told = mergeView(views, view{members, []*node{c.node}}), append(told, c)
 		}
 	}
-	if len(views) < 2 || w.oneOrder(told) {
+	if len(views) < 2 || w.sharedLineage(told) {
 		return nil
 	}
-	return &contest{
+	return &conflict{
 		code: "split-on-disk", title: "Which side is kept? Their files show that the nodes were not in one group when they went down",
-		means: splitMeans + " Their seqnos cannot be compared, although they share one history. The error logs say no more.", sides: nodesOf(views), will: compareFirst,
+		means: splitMeans + " Their seqnos cannot be compared, although they share one history. The error logs say no more.", sides: nodesOf(views), advice: compareFirst,
 	}
 }
 
@@ -137,7 +137,7 @@ func (c *candidate) lastMembers() []string {
 }
 
 // sharedLineage reports whether the error logs prove that the nodes' data has not diverged.
-func (e *Evidence) oneOrder(all []candidate) bool {
+func (e *Evidence) sharedLineage(all []candidate) bool {
 	for i, a := range all {
 		for _, b := range all[:i] {
 			if e.Logs[a.ID].Shares(e.Logs[b.ID], min(a.Seqno, b.Seqno)) != apart.Shared {
@@ -151,7 +151,7 @@ func (e *Evidence) oneOrder(all []candidate) bool {
 // unknownSide returns the conflict between the kept side of a split brain and stopped nodes that were on no side,
 // unless a log proves that they have its data. Otherwise one that is ahead would be bootstrapped and replace the chosen
 // data.
-func beyondSides(w *world) *contest {
+func unknownSide(w *world) *conflict {
 	all := w.candidates()
 	for i := range w.Partings {
 		sides := w.Partings[i].Sides
@@ -167,14 +167,14 @@ func beyondSides(w *world) *contest {
 			}
 		}
 		others = slices.DeleteFunc(others, func(o candidate) bool {
-			return slices.ContainsFunc(kept, func(k candidate) bool { return w.oneOrder([]candidate{o, k}) })
+			return slices.ContainsFunc(kept, func(k candidate) bool { return w.sharedLineage([]candidate{o, k}) })
 		})
 		if len(kept) == 0 || len(others) == 0 {
 			continue
 		}
-		c := &contest{
+		c := &conflict{
 			code: "unknown-side", title: "Whose data is kept? Nothing shows which side of the split brain the data of " + names(nodesIn(others)) + " came from",
-			means: "Their seqnos cannot be compared with those of the side that was kept.", sides: [][]*node{nodesIn(kept)}, will: compareFirst,
+			means: "Their seqnos cannot be compared with those of the side that was kept.", sides: [][]*node{nodesIn(kept)}, advice: compareFirst,
 		}
 		for _, o := range others {
 			c.sides = append(c.sides, []*node{o.node})
@@ -193,7 +193,7 @@ func nodesIn(all []candidate) []*node {
 }
 
 // severalHistories returns the conflict between nodes of different histories while none is Primary.
-func severalHistories(w *world) *contest {
+func severalHistories(w *world) *conflict {
 	var order []string
 	of := map[string][]*node{}
 	add := func(uuid string, n *node) {
@@ -202,7 +202,7 @@ func severalHistories(w *world) *contest {
 		}
 		of[uuid] = append(of[uuid], n)
 	}
-	for _, n := range w.at(inNone) {
+	for _, n := range w.inState(nonPrimary) {
 		if uuid := n.Status().ClusterStateUUID; strings.Trim(uuid, "0-") != "" && !slices.Contains(w.Choices.Losers, n.ID) {
 			add(uuid, n)
 		}
@@ -213,10 +213,10 @@ func severalHistories(w *world) *contest {
 	if len(order) < 2 {
 		return nil
 	}
-	c := &contest{
+	c := &conflict{
 		code: "several-histories", title: "Whose history is kept? The nodes belong to different ones",
-		means: "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, and only you can say which one is the cluster.",
-		will:  "find out which history holds your data: check the error logs, and when each history began",
+		means:  "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, and only you can say which one is the cluster.",
+		advice: "find out which history holds your data: check the error logs, and when each history began",
 	}
 	for _, uuid := range order {
 		c.sides = append(c.sides, of[uuid])
@@ -226,54 +226,54 @@ func severalHistories(w *world) *contest {
 
 // leftBehind returns the conflict between the only Primary Component and outside nodes whose data is not part of its
 // history: the group was bootstrapped without them, from older data or none.
-func besideGroup(w *world) *contest {
+func leftBehind(w *world) *conflict {
 	group := w.membersOf(w.primaries[0])
 	var strays []*node
 	proof := []model.Evidence(nil)
-	for _, n := range w.at(isStopped, inNone, outside) {
-		if why := w.claims(n); why != "" {
+	for _, n := range w.inState(isStopped, nonPrimary, outside) {
+		if why := w.ownWrites(n); why != "" {
 			strays, proof = append(strays, n), append(proof, row(n.Name, "its data", why))
 		}
 	}
 	if len(strays) == 0 || len(group) == 0 {
 		return nil
 	}
-	return &contest{
+	return &conflict{
 		code: "left-behind", title: "Whose data is kept? The group went on without what " + names(strays) + " " + phrase.Agree(len(strays), "has", "have"),
 		means: "The Primary Component was bootstrapped again, or went on, without these writes. Being Primary now, or having more nodes, does not make its data the right one.",
-		proof: proof, sides: [][]*node{group, strays}, will: compareFirst,
+		proof: proof, sides: [][]*node{group, strays}, advice: compareFirst,
 	}
 }
 
 // ownWrites returns the evidence that a node outside the group has writes of its own that were not given up; "" if
 // there is none.
-func (w *world) claims(n *node) string {
+func (w *world) ownWrites(n *node) string {
 	switch {
 	case slices.Contains(w.Choices.Losers, n.ID), n.WithoutGalera(), n.Exit != nil && n.Exit.Reason == model.ExitOutvoted, n.Status().State() == model.StateInconsistent:
 		return ""
-	case n.stand != isStopped:
-		return apart.Strays(w.Snapshot, n.ID, apart.Of(n.Node))
-	case n.reading.State.Restores():
+	case n.state != isStopped:
+		return apart.PositionMismatch(w.Snapshot, n.ID, apart.PositionOf(n.Node))
+	case n.reading.State.RestoresPrimary():
 		return "its gvwstate.dat shows it alone in its last view, while the group was elsewhere"
 	}
 	p := w.positionOf(n)
 	if p.none != "" || !p.Exact() {
 		return ""
 	}
-	if !p.History() && !slices.ContainsFunc(w.at(inPrimary), func(o *node) bool { return o.Status().Nameless() }) {
+	if !p.HasHistory() && !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return o.Status().NoHistory() }) {
 		return "its data comes from a group without a history, whose seqnos mean nothing here"
 	}
 	at := apart.Position{History: p.UUID, Seqno: p.Seqno}
 	if !w.sampledSince(n) {
 		at.Seqno = -1 // its history is still valid evidence
 	}
-	return apart.Strays(w.Snapshot, n.ID, at)
+	return apart.PositionMismatch(w.Snapshot, n.ID, at)
 }
 
 // sampledSince reports whether the group was sampled after a stopped node's host was read. An older sample can make the
 // group seem behind.
 func (ms members) sampledSince(n *node) bool {
-	return slices.ContainsFunc(ms.at(inPrimary), func(o *node) bool { return o.Sample.At.After(n.reading.At) })
+	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool { return o.Sample.At.After(n.reading.At) })
 }
 
 // contestedGroup asks whose data to keep before any is replaced.
@@ -281,8 +281,8 @@ func contestedGroup(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if c := besideGroup(w); c != nil {
-		return w.ask(c)
+	if c := leftBehind(w); c != nil {
+		return w.askSide(c)
 	}
 	return nil
 }

@@ -11,14 +11,14 @@ import (
 // fullCrash handles a cluster with no node in a group: all are stopped, crashed, or waiting for the others. Every
 // node's state must be known before one is bootstrapped.
 func fullCrash(w *world) *steps.Move {
-	if len(w.primaries) > 0 || len(w.at(inPrimary, onTheWay, inNone)) > 0 {
+	if len(w.primaries) > 0 || len(w.inState(inPrimary, isJoining, nonPrimary)) > 0 {
 		return nil
 	}
-	if !w.reaches() {
+	if !w.hasHostAccess() {
 		return w.crashByHand()
 	}
 	for _, step := range []func(*world) *steps.Move{
-		crashUnread, crashUnreadable, crashRunning, crashArbitrators, crashStrangers, crashSides, crashPositions, crashHistories, crashFirst,
+		crashUnread, crashUnreadable, crashRunning, crashArbitrators, crashUnknownMembers, crashSides, crashPositions, crashHistories, crashBootstrap,
 	} {
 		if m := step(w); m != nil {
 			return m
@@ -31,25 +31,25 @@ const crashMeans = "No node is in a group. The one with every committed write mu
 	"unreachable means unknown, never dead."
 
 func crashUnread(w *world) *steps.Move {
-	if list := w.at(unread); len(list) > 0 {
+	if list := w.inState(unread); len(list) > 0 {
 		return w.askRead(list, crashMeans)
 	}
 	return nil
 }
 
 func crashUnreadable(w *world) *steps.Move {
-	list := w.at(unreadable)
+	list := w.inState(unreadable)
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
-	return w.askDead(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.unreadable()+". "+crashMeans,
+	return w.askDead(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+crashMeans,
 		"if it is not, there will be two clusters, or writes that only "+n.Name+" has are lost; this cluster loses them in any case")
 }
 
 // crashRunning handles servers that run without being in a group.
 func crashRunning(w *world) *steps.Move {
-	list := w.at(runs, outside)
+	list := w.inState(unresponsive, outside)
 	if len(list) == 0 {
 		return nil
 	}
@@ -63,15 +63,15 @@ func crashRunning(w *world) *steps.Move {
 	out := steps.Move{Found: m.Found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
 	for _, o := range list[1:] {
 		out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Stop})
-		if n.deaf() { // only a confirmed kill covers further kills
+		if n.needsKill() { // only a confirmed kill covers further kills
 			out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Kill})
 		}
 	}
 	if len(list) > 1 {
 		out.Will = []string{"then " + names(list[1:]) + " " + phrase.Agree(len(list)-1, "is", "are") + " stopped the same way"}
 	}
-	m.Instead = w.end(n, out)
-	if w.inVain(n) && m.Instead.Kind == steps.Act {
+	m.Instead = w.stopOrKill(n, out)
+	if w.waitIsPointless(n) && m.Instead.Kind == steps.Act {
 		return m.Instead
 	}
 	return m
@@ -79,14 +79,14 @@ func crashRunning(w *world) *steps.Move {
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
 // the same reason, or it is ignoring a stop.
-func (w *world) inVain(n *node) bool {
-	return n.stopping() && w.Choices.Unheeded[n.ID] || w.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(w.members, func(o *node) bool { return o.dead })
+func (w *world) waitIsPointless(n *node) bool {
+	return n.stopping() && w.Choices.IgnoredStop[n.ID] || w.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(w.members, func(o *node) bool { return o.dead })
 }
 
 // crashPositions requires the position of every stopped node.
 func crashPositions(w *world) *steps.Move {
 	var list []*node
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		switch p := w.positionOf(n); {
 		case p.unknown != "":
 			m := w.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
@@ -94,7 +94,7 @@ func crashPositions(w *world) *steps.Move {
 			if n.reading.Broken != "" {
 				m.Title = "Go on without the data of " + n.Name + "?"
 				m.Will[0] = "if its data can be repaired, do that first: its state then shows here, and you need not type anything"
-				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.words + "; it comes back by SST later"
+				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it comes back by SST later"
 			}
 			return m
 		case p.recover && p.none == "":

@@ -18,7 +18,7 @@ type candidate struct {
 
 func (w *world) candidates() []candidate {
 	var out []candidate
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		if p := w.positionOf(n); p.none == "" && p.unknown == "" && p.Exact() {
 			out = append(out, candidate{n, p})
 		}
@@ -28,8 +28,8 @@ func (w *world) candidates() []candidate {
 
 // crashHistories requires a single history, and a node that has it.
 func crashHistories(w *world) *steps.Move {
-	if c := lastData(w); c != nil {
-		return w.ask(c)
+	if c := onlyLosersLeft(w); c != nil {
+		return w.askSide(c)
 	}
 	if len(w.candidates()) == 0 {
 		return w.refuse("no-position", "No node has a position, so none can start first",
@@ -37,9 +37,9 @@ func crashHistories(w *world) *steps.Move {
 			"find out why on the hosts: emptied data directories, or a state transfer that died",
 			"restore a backup on one node if no data is left")
 	}
-	for _, look := range []func(*world) *contest{severalHistories, beyondSides, uncompared, downApart} {
+	for _, look := range []func(*world) *conflict{severalHistories, unknownSide, uncompared, splitOnDisk} {
 		if c := look(w); c != nil {
-			return w.ask(c)
+			return w.askSide(c)
 		}
 	}
 	return nil
@@ -47,28 +47,28 @@ func crashHistories(w *world) *steps.Move {
 
 // crashSides asks for a side if the nodes were last seen in a split brain.
 func crashSides(w *world) *steps.Move {
-	if c := lastSeenApart(w); c != nil {
-		return w.ask(c)
+	if c := splitWhenLastSeen(w); c != nil {
+		return w.askSide(c)
 	}
 	return nil
 }
 
 // bestCandidate returns the most advanced candidate. Ties go to one marked safe_to_bootstrap, then to one with an
 // intact grastate.dat.
-func first(all []candidate) candidate {
+func bestCandidate(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn), phrase.CompareNatural(a.Name, b.Name))
 	})
 }
 
 func (c *candidate) safe() bool {
-	return c.reading.Safe()
+	return c.reading.SafeToBootstrap()
 }
 
 // crashBootstrap bootstraps from the most advanced node.
-func crashFirst(w *world) *steps.Move {
+func crashBootstrap(w *world) *steps.Move {
 	all := w.candidates()
-	best := first(all)
+	best := bestCandidate(all)
 	m := steps.Move{Found: w.rows(w.members), Lost: w.lostBy(best), GivesUp: w.deadIDs()}
 	m.Means = whyFirst(best, all)
 	order := steps.Order{Node: best.ID, Action: service.Bootstrap}
@@ -78,13 +78,13 @@ func crashFirst(w *world) *steps.Move {
 	}
 	m.Title = "Bootstrap the cluster from " + best.Name
 	m.Will = append(m.Will, best.Name+" starts as the first node of a new Primary Component, at "+best.String())
-	w.cover(&m, best.node)
+	w.coverStarts(&m, best.node)
 	return w.act(order, m)
 }
 
 // coverStarts makes the confirmation of m also cover starting the other stopped nodes.
-func (w *world) cover(m *steps.Move, first *node) {
-	rest := slices.DeleteFunc(w.at(isStopped), func(n *node) bool { return n.ID == first.ID || slices.Contains(w.Choices.Losers, n.ID) })
+func (w *world) coverStarts(m *steps.Move, first *node) {
+	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n.ID == first.ID || slices.Contains(w.Choices.Losers, n.ID) })
 	for _, n := range rest {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}
@@ -94,7 +94,7 @@ func (w *world) cover(m *steps.Move, first *node) {
 }
 
 func whyFirst(best candidate, all []candidate) string {
-	if !best.History() {
+	if !best.HasHistory() {
 		return "The rows of " + best.Name + " are kept. Its group had no history, so it starts one, and all others get an SST."
 	}
 	equal := 0

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-const flushing = "innodb_flush_log_at_trx_commit"
+const flushVariable = "innodb_flush_log_at_trx_commit"
 
 // lostBy describes what a bootstrap from the node gives up.
 func (ms members) lostBy(best candidate) []string {
@@ -31,7 +31,7 @@ func (ms members) lostByCrash(best candidate) string {
 	if g := best.reading.State.Grastate.Value; g != nil && g.Exact() && g.SafeToBootstrap {
 		return ""
 	}
-	return lostIfCrashed(slices.DeleteFunc(ms.at(isStopped), func(n *node) bool { return n.reading.Recovered == nil }))
+	return lostIfCrashed(slices.DeleteFunc(ms.inState(isStopped), func(n *node) bool { return n.reading.Recovered == nil }))
 }
 
 // lostIfCrashed returns that warning for the given nodes; "" if all flushed every commit.
@@ -48,9 +48,9 @@ func lostIfCrashed(nodes []*node) string {
 	const lost = "commits confirmed in the last second or so before the crash may be lost"
 	switch {
 	case len(loose) > 0:
-		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1)", lost, phrase.And(loose), flushing)
+		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1)", lost, phrase.And(loose), flushVariable)
 	case len(untold) > 0:
-		return fmt.Sprintf("%s, unless %s was 1 on %s, which is unknown", lost, flushing, phrase.And(untold))
+		return fmt.Sprintf("%s, unless %s was 1 on %s, which is unknown", lost, flushVariable, phrase.And(untold))
 	}
 	return ""
 }
@@ -65,6 +65,6 @@ func wasDurable(n *node) (durable, known bool) {
 		return false, false
 	}
 	options := &n.reading.State.Options
-	value, set := options.Value.Values[flushing]
+	value, set := options.Value.Values[flushVariable]
 	return !set || value == "1", true
 }

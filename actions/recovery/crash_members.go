@@ -18,16 +18,16 @@ import (
 func crashArbitrators(w *world) *steps.Move {
 	const means = "An arbitrator left alone stays Primary. A server started next to it aborts with the misleading " +
 		"\"Group requested repl_proto_ver: 127\"."
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		garbds := n.reading.State.Arbitrators
 		if !garbds.Known() {
 			return w.refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown", means+" "+garbds.Unknown, []*node{n})
 		}
 		for _, g := range garbds.Value {
-			if g.Group != "" && w.group() != "" && g.Group != w.group() {
+			if g.Group != "" && w.clusterName() != "" && g.Group != w.clusterName() {
 				continue
 			}
-			m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+n.Name, means, []*node{n}, []steps.HandCommand{
+			m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+n.Name, means, []*node{n}, []steps.ManualCommand{
 				{Node: n.Name, Line: "systemctl stop garb", Why: "garbd runs there as process " + g.PID + "; if no unit started it: kill " + g.PID},
 			})
 			m.Found = append(m.Found, row(n.Name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))
@@ -63,8 +63,8 @@ func (ms members) arbitratorsSeen() int {
 }
 
 // withLargerView returns a stopped node whose last view had more members than there are known nodes, or nil.
-func (ms members) crowded() *node {
-	for _, n := range ms.at(isStopped) {
+func (ms members) withLargerView() *node {
+	for _, n := range ms.inState(isStopped) {
 		if g := n.reading.State.Gvwstate; g.Known() && g.Value != nil && len(g.Value.Members) > len(ms) {
 			return n
 		}
@@ -73,7 +73,7 @@ func (ms members) crowded() *node {
 }
 
 // clusterName returns wsrep_cluster_name; "" if unknown.
-func (ms members) group() string {
+func (ms members) clusterName() string {
 	for _, n := range ms {
 		if n.Sample != nil && n.Sample.Server.ClusterName != "" {
 			return n.Sample.Server.ClusterName
@@ -88,12 +88,12 @@ func (ms members) group() string {
 }
 
 // allStoppedWords declares that all members that cannot be checked are stopped.
-const everybodyStopped = "all members are stopped"
+const allStoppedWords = "all members are stopped"
 
 // crashUnknownMembers requires that every member named in an option file or last view is known, arbitrators included.
-func crashStrangers(w *world) *steps.Move {
-	strangers, arbitrators, crowded := w.strangers(), w.arbitratorsSeen(), w.crowded()
-	if len(strangers) == 0 && arbitrators == 0 && crowded == nil || w.said(everybodyStopped) {
+func crashUnknownMembers(w *world) *steps.Move {
+	strangers, arbitrators, crowded := w.strangers(), w.arbitratorsSeen(), w.withLargerView()
+	if len(strangers) == 0 && arbitrators == 0 && crowded == nil || w.declared(allStoppedWords) {
 		return nil
 	}
 	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
@@ -103,9 +103,9 @@ func crashStrangers(w *world) *steps.Move {
 		Will: []string{
 			"restart galeratop with its address added to the nodes of the cluster in config.toml, or on the command line",
 			"for an arbitrator, check its host: pgrep garbd; stop it: systemctl stop garb",
-			"or, if each is stopped, or just another name for a node above, type: " + everybodyStopped,
+			"or, if each is stopped, or just another name for a node above, type: " + allStoppedWords,
 		},
-		Question: &steps.Question{Need: steps.NeedWords, Words: everybodyStopped, Risk: risk, Text: "declare that no other member runs"},
+		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs"},
 	}
 	for _, s := range strangers {
 		m.Found = append(m.Found, row(s.by, s.in, s.address))
@@ -120,18 +120,18 @@ func crashStrangers(w *world) *steps.Move {
 }
 
 // unknownMember is a member that is listed somewhere but matches no known node.
-type stranger struct{ address, by, in string }
+type unknownMember struct{ address, by, in string }
 
-func (w *world) strangers() []stranger {
-	var out []stranger
+func (w *world) strangers() []unknownMember {
+	var out []unknownMember
 	add := func(address, by, in string) {
 		bare := bareHost(address)
-		if bare != "" && !slices.ContainsFunc(w.members, func(n *node) bool { return n.called(bare) }) &&
-			!slices.ContainsFunc(out, func(s stranger) bool { return s.address == bare }) {
-			out = append(out, stranger{bare, by, in})
+		if bare != "" && !slices.ContainsFunc(w.members, func(n *node) bool { return n.hasHost(bare) }) &&
+			!slices.ContainsFunc(out, func(s unknownMember) bool { return s.address == bare }) {
+			out = append(out, unknownMember{bare, by, in})
 		}
 	}
-	for _, name := range w.loggedStrangers() {
+	for _, name := range w.unknownInLogs() {
 		add(name, "", "a member of the last Primary Component, by the error logs")
 	}
 	for _, n := range w.members {
@@ -155,8 +155,8 @@ func (w *world) strangers() []stranger {
 
 // unknownInLogs returns the members of the newest logged view that match no node, such as an arbitrator. Each node
 // whose log was not read may account for one of them.
-func (w *world) loggedStrangers() []string {
-	v := apart.Latest(w.Logs)
+func (w *world) unknownInLogs() []string {
+	v := apart.LatestView(w.Logs)
 	if v == nil {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (w *world) loggedStrangers() []string {
 		if l == nil {
 			unnamed++
 		}
-		names = slices.DeleteFunc(names, func(name string) bool { return l != nil && l.Name == name || n.called(name) })
+		names = slices.DeleteFunc(names, func(name string) bool { return l != nil && l.Name == name || n.hasHost(name) })
 	}
 	if len(names) <= unnamed {
 		return nil
@@ -175,7 +175,7 @@ func (w *world) loggedStrangers() []string {
 }
 
 // hasHost reports whether a host name or IP address belongs to the node.
-func (n *node) called(bare string) bool {
+func (n *node) hasHost(bare string) bool {
 	all := append([]string{n.Address, n.Name}, n.Aliases...)
 	if n.Sample != nil {
 		all = append(all, n.Sample.Server.Incoming, n.Sample.Server.Hostname, n.Sample.Server.NodeName)

@@ -43,31 +43,31 @@ type Choices struct {
 	// from the others: wayIST or waySST.
 	Way map[string]string
 	// IgnoredStop holds the IDs of nodes that ignored a stop from this console.
-	Unheeded map[string]bool
+	IgnoredStop map[string]bool
 	// IgnoredBootstrap is set when pc.bootstrap had no effect.
-	Deaf bool
+	IgnoredBootstrap bool
 	// StartFailed holds the IDs of nodes whose last start failed.
-	Torn map[string]bool
+	StartFailed map[string]bool
 	// OthersStopped is set when unmonitored members were declared stopped.
-	Others bool
+	OthersStopped bool
 	// StoppedAt says by node ID when this console stopped the server.
-	Ended map[string]time.Time
+	StoppedAt map[string]time.Time
 	// Agreed are the steps that were confirmed together with an earlier one, and when.
 	Agreed map[steps.Order]time.Time
 }
 
 // declarationTTL is how long a declaration is valid. After that the incident has probably changed.
-const wordsLife = time.Hour
+const declarationTTL = time.Hour
 
 // declared reports whether the words were typed and are still valid.
-func (w *world) said(words string) bool {
+func (w *world) declared(words string) bool {
 	at, ok := w.Choices.Words[words]
-	if !ok || w.At.Sub(at) > wordsLife {
+	if !ok || w.At.Sub(at) > declarationTTL {
 		return false
 	}
 	for _, n := range w.Nodes {
 		// A node that has answered since was not dead, or the declaration no longer applies.
-		if (words == nodes.IsDead(n.Name) || words == nodes.IsDead(n.Name+" at "+n.Address)) && n.Since.After(at) {
+		if (words == nodes.DeadWords(n.Name) || words == nodes.DeadWords(n.Name+" at "+n.Address)) && n.Since.After(at) {
 			return false
 		}
 	}
@@ -75,47 +75,47 @@ func (w *world) said(words string) bool {
 }
 
 // readingTTL is how long decisions may rely on a host reading. A plan rereads the host before it acts.
-const readingLife = time.Minute
+const readingTTL = time.Minute
 
 // nodeState classifies a node by what is known about it.
-type stand int
+type nodeState int
 
 const (
-	inPrimary  stand = iota // answers, member of a Primary Component
-	onTheWay                // answers, is joining one
-	inNone                  // answers, connected to a group that is not Primary
-	outside                 // answers, connected to no group, or voted out
-	barred                  // runs, but rejects this console
-	unread                  // does not answer; no recent host reading
-	unreadable              // does not answer; its host does not show whether it runs
-	runs                    // does not answer; its process runs
-	isStopped               // does not answer; proven stopped
+	inPrimary    nodeState = iota // answers, member of a Primary Component
+	isJoining                     // answers, is joining one
+	nonPrimary                    // answers, connected to a group that is not Primary
+	outside                       // answers, connected to no group, or voted out
+	rejectsUs                     // runs, but rejects this console
+	unread                        // does not answer; no recent host reading
+	unreadable                    // does not answer; its host does not show whether it runs
+	unresponsive                  // does not answer; its process runs
+	isStopped                     // does not answer; proven stopped
 )
 
 // node is a node with what is known of its host.
 type node struct {
 	*model.Node
-	stand   stand
-	reading *actions.Reading // fresh; nil: none
-	dead    bool             // does not answer and was declared lost
-	words   string           // what to type to declare it lost
+	state     nodeState
+	reading   *actions.Reading // fresh; nil: none
+	dead      bool             // does not answer and was declared lost
+	deadWords string           // what to type to declare it lost
 	// ignoredStop is set if it ignored a stop from this console.
-	unheeded bool
+	ignoredStop bool
 }
 
 // stopping reports whether a running node was told to stop, according to systemd or else to this console's own
 // attempts.
 func (n *node) stopping() bool {
-	if n.stand != runs || n.reading.Service == nil {
+	if n.state != unresponsive || n.reading.Service == nil {
 		return false
 	}
-	return n.reading.Service.Stopping || n.unheeded && n.reading.Service.Init != host.Systemd
+	return n.reading.Service.Stopping || n.ignoredStop && n.reading.Service.Init != host.Systemd
 }
 
 // needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
 // a frozen server to stop it; other service managers would wait forever.
-func (n *node) deaf() bool {
-	return n.stopping() || n.stand == runs && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
+func (n *node) needsKill() bool {
+	return n.stopping() || n.state == unresponsive && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
 }
 
 // world is the evidence, prepared for the situations.
@@ -137,7 +137,7 @@ func newWorld(e *Evidence) *world {
 	w.Snapshot = w.Members()
 	for _, n := range w.Nodes {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
-			w.members = append(w.members, w.place(n))
+			w.members = append(w.members, w.classify(n))
 		}
 	}
 	for i := range w.Components {
@@ -149,71 +149,71 @@ func newWorld(e *Evidence) *world {
 }
 
 // classify determines the state of a node.
-func (w *world) place(n *model.Node) *node {
-	out := &node{Node: n, words: nodes.IsDead(n.Name), unheeded: w.Choices.Unheeded[n.ID]}
+func (w *world) classify(n *model.Node) *node {
+	out := &node{Node: n, deadWords: nodes.DeadWords(n.Name), ignoredStop: w.Choices.IgnoredStop[n.ID]}
 	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o != n && o.Name == n.Name }) {
-		out.words = nodes.IsDead(n.Name + " at " + n.Address)
+		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
 	}
-	if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= readingLife && !n.Since.After(r.At) {
+	if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= readingTTL && !n.Since.After(r.At) {
 		out.reading = r
 	}
-	if out.stand = out.silentStand(); n.Up() {
-		out.stand = answeringStand(n)
+	if out.state = out.unreachableState(); n.Up() {
+		out.state = reachableState(n)
 	}
 	// A node seen running is not dead, whatever was typed before. And once there is a
 	// Primary Component, a node seen stopped may come back.
-	silent := out.stand == unread || out.stand == unreadable
+	silent := out.state == unread || out.state == unreadable
 	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() })
-	out.dead = (silent && (!serving || out.stand == unreadable || !w.reaches()) || out.stand == isStopped && !serving) && w.said(out.words)
+	out.dead = (silent && (!serving || out.state == unreadable || !w.hasHostAccess()) || out.state == isStopped && !serving) && w.declared(out.deadWords)
 	return out
 }
 
 // reachableState returns the state of a node that answers.
-func answeringStand(n *model.Node) stand {
+func reachableState(n *model.Node) nodeState {
 	s := n.Status()
 	switch {
 	case s.InPrimary():
 		return inPrimary
-	case unaccepted(s):
-		return onTheWay
+	case awaitsState(s):
+		return isJoining
 	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected && s.State() != model.StateInconsistent:
-		return inNone
+		return nonPrimary
 	}
 	return outside
 }
 
 // unreachableState returns the state of a node that does not answer, from its host reading.
-func (n *node) silentStand() stand {
+func (n *node) unreachableState() nodeState {
 	switch {
-	case n.Failure != nil && barring[n.Failure.Kind]:
-		return barred
+	case n.Failure != nil && rejections[n.Failure.Kind]:
+		return rejectsUs
 	case n.reading == nil:
 		return unread
 	case n.reading.Err != nil || n.reading.State == nil || !n.reading.State.Server.Known():
 		return unreadable
 	case n.reading.State.Server.Value.Running:
-		return runs
+		return unresponsive
 	}
 	return isStopped
 }
 
 // rejections are the failures that mean a server runs but rejects this console.
-var barring = map[model.FailureKind]bool{
+var rejections = map[model.FailureKind]bool{
 	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
-	model.FailStranger: true,
+	model.FailNotAccepted: true,
 }
 
 // awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost
 // quorum, it has a view ID.
-func unaccepted(s *model.Status) bool {
+func awaitsState(s *model.Status) bool {
 	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 }
 
 // inState returns the nodes in any of the states, except those declared lost.
-func (ms members) at(places ...stand) []*node {
+func (ms members) inState(places ...nodeState) []*node {
 	var out []*node
 	for _, n := range ms {
-		if !n.dead && slices.Contains(places, n.stand) {
+		if !n.dead && slices.Contains(places, n.state) {
 			out = append(out, n)
 		}
 	}
@@ -235,7 +235,7 @@ func (ms members) deadIDs() []string {
 }
 
 // withIDs returns the nodes with these IDs.
-func (ms members) of(list []string) []*node {
+func (ms members) withIDs(list []string) []*node {
 	var out []*node
 	for _, n := range ms {
 		if slices.Contains(list, n.ID) {
@@ -246,7 +246,7 @@ func (ms members) of(list []string) []*node {
 }
 
 // hasHostAccess reports whether commands can be run on hosts.
-func (e *Evidence) reaches() bool { return e.Hosts.Known() }
+func (e *Evidence) hasHostAccess() bool { return e.Hosts.Known() }
 
 // finding returns a finding of the rule, about the given node if any; nil if there is none.
 func (w *world) finding(rule, about string) *model.Finding {

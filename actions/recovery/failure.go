@@ -35,25 +35,25 @@ var remedies = map[host.Cause]func(n *node) string{
 
 // startBlocker returns what keeps a stopped server from recovering its position, or the unrecognised failure of its
 // last start; nil if there is neither.
-func (w *world) hindrance(n *node) *host.Failure {
-	if n.reading.Hindered != nil {
-		return n.reading.Hindered
+func (w *world) startBlocker(n *node) *host.Failure {
+	if n.reading.StartFailure != nil {
+		return n.reading.StartFailure
 	}
-	if f := &n.reading.State.Failed.Value; w.Choices.Torn[n.ID] && n.reading.Broken == "" && f.Text != "" && f.Cause == "" {
+	if f := &n.reading.State.Failed.Value; w.Choices.StartFailed[n.ID] && n.reading.Broken == "" && f.Text != "" && f.Cause == "" {
 		return f
 	}
 	return nil
 }
 
 // blockedStart handles a server that cannot start. The operator fixes the cause or gives up its data.
-func (w *world) hindered() *steps.Move {
-	list := w.at(isStopped)
-	i := slices.IndexFunc(list, func(n *node) bool { return w.hindrance(n) != nil })
+func (w *world) blockedStart() *steps.Move {
+	list := w.inState(isStopped)
+	i := slices.IndexFunc(list, func(n *node) bool { return w.startBlocker(n) != nil })
 	if i < 0 {
 		return nil
 	}
 	n, first := list[i], "correct that on its host; its error log or journal says more"
-	f := w.hindrance(n)
+	f := w.startBlocker(n)
 	if remedy := remedies[f.Cause]; remedy != nil {
 		first = remedy(n)
 	}
@@ -62,31 +62,31 @@ func (w *world) hindered() *steps.Move {
 	switch {
 	case len(w.primaries) == 0:
 		risk := "writes that only " + n.Name + " has are lost"
-		m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.words)
+		m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.deadWords)
 		m.Lost, m.GivesUp = []string{"without it, " + risk}, []string{n.ID}
-		m.Question = &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.words, Answers: []string{n.words}, Risk: risk, Text: "declare " + n.Name + " lost"}
+		m.Question = &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.deadWords, Answers: []string{n.deadWords}, Risk: risk, Text: "declare " + n.Name + " lost"}
 	case f.Cause == "":
 		m.Will = append(m.Will, "or, if no cause can be found, let an SST replace its data: type "+waySST)
-		m.Question = &steps.Question{Need: steps.NeedWay, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}
+		m.Question = &steps.Question{Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}
 	}
 	return m
 }
 
 // unusable returns the server's own message on why it cannot use its data, or "".
 func (n *node) unusable() string {
-	if h := n.reading.Hindered; h != nil && h.Cause == "" {
+	if h := n.reading.StartFailure; h != nil && h.Cause == "" {
 		return h.Text
 	}
 	return n.reading.Broken
 }
 
 // startActions are the actions that start a server.
-var starting = []string{service.Start, service.Bootstrap, service.MarkAndBootstrap, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew}
+var startActions = []string{service.Start, service.Bootstrap, service.MarkAndBootstrap, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew}
 
 // noteFailedStart adds to a start why the previous one failed. Only another attempt can show whether the cause is
 // fixed, so the start is offered, but needs its own confirmation.
-func (n *node) afterFailure(o steps.Order, m *steps.Move) {
-	if n.reading == nil || n.stand != isStopped || !slices.Contains(starting, o.Action) {
+func (n *node) noteFailedStart(o steps.Order, m *steps.Move) {
+	if n.reading == nil || n.state != isStopped || !slices.Contains(startActions, o.Action) {
 		return
 	}
 	f := n.reading.State.Failed.Value

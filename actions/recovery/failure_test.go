@@ -18,32 +18,32 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 		{"", "stopped ask position", []string{"it says why"}},
 		{host.CauseCorrupt, "stopped ask", []string{"it says why"}},
 	} {
-		w := without()
+		w := oneStopped()
 		w.read(3, 900).State.Failed.Value = host.Failure{At: "2026-11-23 11:59:00", Text: "it says why", Cause: c.cause}
 		expect(t, string(c.cause), w.next(), c.begins, c.words...)
 	}
 }
 
-func TestWhoCannotTellItsPositionIsNotDead(t *testing.T) {
-	w := fallen()
+func TestANodeThatCannotRecoverItsPositionIsNotDead(t *testing.T) {
+	w := allCrashed()
 	r := w.read(2, -1)
-	r.Hindered = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
+	r.StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
 	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why", "chown", "Enter looks again")
 }
 
-func TestAServerThatCannotStartKeepsNoOtherFromIt(t *testing.T) {
-	w := without()
+func TestAServerThatCannotStartDoesNotBlockOthers(t *testing.T) {
+	w := oneStopped()
 	w.gone(2)
 	w.view(1)
 	w.read(3, 900)
-	w.read(2, 900).Hindered = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
+	w.read(2, 900).StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
 	expect(t, "the other", w.next(), "stopped act start db3")
 }
 
-func TestWhereNobodyFindsTheReasonAnSSTHelps(t *testing.T) {
-	w := without()
+func TestAnUnexplainedStartFailureOffersSST(t *testing.T) {
+	w := oneStopped()
 	r := w.read(3, 900)
-	r.Hindered = &host.Failure{Text: "it says why"}
+	r.StartFailure = &host.Failure{Text: "it says why"}
 	expect(t, "hindered", w.next(), "stopped refused way: cannot-start (db3)", "it says why", "type sst")
 	w.Choices.Way = map[string]string{"db3:3306": waySST}
 	expect(t, "replaced", w.next(), "apart ask copy: (db3)")
@@ -52,7 +52,7 @@ func TestWhereNobodyFindsTheReasonAnSSTHelps(t *testing.T) {
 }
 
 func TestANodeWithAnotherClusterNameIsNotStarted(t *testing.T) {
-	w := without()
+	w := oneStopped()
 	w.node(1).Sample.Server.ClusterName = "shop"
 	r := w.read(3, 900)
 	r.State.Options.Value.Values["wsrep_cluster_name"] = "shpo"

@@ -29,9 +29,9 @@ const (
 )
 
 // fixture is synthetic evidence. Initially all nodes are Synced members of one component.
-type town struct{ *Evidence }
+type fixture struct{ *Evidence }
 
-func newTown(n int) town {
+func newFixture(n int) fixture {
 	s := &model.Snapshot{Tick: 1, At: noon, Interval: time.Second, Cluster: "shop"}
 	var all []string
 	for i := range n {
@@ -55,9 +55,9 @@ func newTown(n int) town {
 		}}
 		s.Nodes = append(s.Nodes, node)
 	}
-	t := town{&Evidence{
+	t := fixture{&Evidence{
 		Snapshot: s, Session: actions.Session{Cluster: "shop"}, Readings: map[string]*actions.Reading{},
-		Hosts: &actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}},
+		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 	}}
 	var members []model.Member
 	for i := range n {
@@ -84,7 +84,7 @@ func logOf(i int, members []model.Member) *apart.Log {
 	}
 	parsed, ok := parsedLogs.Load(text.String())
 	if !ok {
-		parsed = apart.Read(text.String()+"====\n", time.UTC)
+		parsed = apart.ParseLog(text.String()+"====\n", time.UTC)
 		parsedLogs.Store(text.String(), parsed)
 	}
 	log := *parsed.(*apart.Log) // tests change its fields
@@ -95,7 +95,7 @@ func logOf(i int, members []model.Member) *apart.Log {
 var parsedLogs sync.Map
 
 // member makes a node a Synced member of a Primary Component.
-func (t town) member(i, size int, all []string) {
+func (t fixture) member(i, size int, all []string) {
 	t.status(i, "wsrep_cluster_status", "Primary", "wsrep_cluster_state_uuid", history, "wsrep_local_state_uuid", history,
 		"wsrep_cluster_conf_id", "7", "wsrep_cluster_size", strconv.Itoa(size), "wsrep_cluster_weight", strconv.Itoa(size),
 		"wsrep_connected", "ON", "wsrep_ready", "ON", "wsrep_local_state", "4", "wsrep_incoming_addresses", strings.Join(all, ","),
@@ -103,16 +103,16 @@ func (t town) member(i, size int, all []string) {
 		"wsrep_last_committed", "1000", "wsrep_local_cached_downto", "100", "wsrep_local_recv_queue", "0", "Threads_connected", "12")
 }
 
-func (t town) node(i int) *model.Node { return t.Snapshot.Nodes[i-1] }
+func (t fixture) node(i int) *model.Node { return t.Snapshot.Nodes[i-1] }
 
-func (t town) status(i int, rows ...string) {
+func (t fixture) status(i int, rows ...string) {
 	for k := 0; k < len(rows); k += 2 {
 		t.node(i).Sample.Status.Set(rows[k], rows[k+1])
 	}
 }
 
 // view puts nodes into a Primary Component of their own.
-func (t town) view(nodes ...int) {
+func (t fixture) view(nodes ...int) {
 	var all []string
 	for _, i := range nodes {
 		all = append(all, t.node(i).Address)
@@ -123,7 +123,7 @@ func (t town) view(nodes ...int) {
 }
 
 // alone makes reachable nodes non-Primary.
-func (t town) alone(nodes ...int) {
+func (t fixture) alone(nodes ...int) {
 	for _, i := range nodes {
 		t.status(i, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "18446744073709551615", "wsrep_cluster_size", "1",
 			"wsrep_cluster_weight", "0", "wsrep_local_state", "0", "wsrep_ready", "OFF", "wsrep_incoming_addresses", t.node(i).Address)
@@ -131,7 +131,7 @@ func (t town) alone(nodes ...int) {
 }
 
 // gone makes nodes unreachable.
-func (t town) gone(nodes ...int) {
+func (t fixture) gone(nodes ...int) {
 	for _, i := range nodes {
 		n := t.node(i)
 		n.Link, n.Age = model.LinkDown, time.Minute
@@ -140,14 +140,14 @@ func (t town) gone(nodes ...int) {
 	}
 }
 
-func (t town) goneAll() {
+func (t fixture) goneAll() {
 	for i := range t.Snapshot.Nodes {
 		t.gone(i + 1)
 	}
 }
 
 // read adds a host reading of a server that stopped cleanly at seqno.
-func (t town) read(i int, seqno int64) *actions.Reading {
+func (t fixture) read(i int, seqno int64) *actions.Reading {
 	n := t.node(i)
 	values := map[string]string{"wsrep_cluster_name": "shop", "wsrep_cluster_address": "gcomm://" + strings.Join(t.hosts(), ","), "datadir": "/var/lib/mysql"}
 	r := &actions.Reading{Node: n.ID, At: noon.Add(-time.Second), State: &host.State{
@@ -155,7 +155,7 @@ func (t town) read(i int, seqno int64) *actions.Reading {
 		DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: seqno}}},
 		Data: host.Part[host.Data]{Value: host.Data{
-			Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 10 << 30, Beside: host.Disk{Size: 100 << 30, Free: 60 << 30},
+			Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 10 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30},
 		}},
 		Disk: host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
 		Log:  host.Part[host.Log]{Value: host.Log{Source: "/var/log/mysql/error.log", Lines: []string{"Shutdown complete"}}},
@@ -164,7 +164,7 @@ func (t town) read(i int, seqno int64) *actions.Reading {
 	return r
 }
 
-func (t town) hosts() []string {
+func (t fixture) hosts() []string {
 	var out []string
 	for _, n := range t.Snapshot.Nodes {
 		out = append(out, n.Name)
@@ -173,31 +173,31 @@ func (t town) hosts() []string {
 }
 
 // crashed adds a host reading with a recovered position.
-func (t town) crashed(i int, seqno int64) *actions.Reading {
+func (t fixture) crashed(i int, seqno int64) *actions.Reading {
 	r := t.read(i, -1)
 	r.Recovered = &host.Position{UUID: history, Seqno: seqno}
 	return r
 }
 
 // unreadable adds a failed host reading.
-func (t town) unreadable(i int) {
+func (t fixture) unreadable(i int) {
 	t.Readings[t.node(i).ID] = &actions.Reading{
 		Node: t.node(i).ID, At: noon.Add(-time.Second), State: &host.State{}, Err: errors.New(t.node(i).Name + " cannot be reached: no route to host"),
 	}
 }
 
 // running adds a host reading of a running server.
-func (t town) running(i int) *actions.Reading {
+func (t fixture) running(i int) *actions.Reading {
 	r := t.read(i, -1)
 	r.State.Server = host.Part[host.Server]{Value: host.Server{Running: true, PID: "4711"}}
 	return r
 }
 
-func (t town) found(rule, about string) {
+func (t fixture) addFinding(rule, about string) {
 	t.Snapshot.Findings = append(t.Snapshot.Findings, model.Finding{Rule: rule, About: about, Title: rule + " was found", Why: "because it is so"})
 }
 
-func (t town) says(words ...string) {
+func (t fixture) declare(words ...string) {
 	if t.Choices.Words == nil {
 		t.Choices.Words = map[string]time.Time{}
 	}
@@ -207,7 +207,7 @@ func (t town) says(words ...string) {
 }
 
 // next completes the snapshot and returns the next move.
-func (t town) next() *steps.Move {
+func (t fixture) next() *steps.Move {
 	findings := t.Snapshot.Findings
 	galera.Complete(t.Snapshot)
 	t.Snapshot.Findings = findings
@@ -215,7 +215,7 @@ func (t town) next() *steps.Move {
 }
 
 // signature identifies a move by its IDs and nodes: "full-crash act bootstrap db2", "hung watch: unresponsive (db3)".
-func say(m *steps.Move) string {
+func signature(m *steps.Move) string {
 	out := m.Situation + " " + string(m.Kind)
 	switch {
 	case m.Question != nil:
@@ -235,8 +235,8 @@ func say(m *steps.Move) string {
 }
 
 // moveText renders everything that a move shows.
-func all(m *steps.Move) string {
-	lines := append([]string{say(m), m.Title, m.Means}, m.Will...)
+func moveText(m *steps.Move) string {
+	lines := append([]string{signature(m), m.Title, m.Means}, m.Will...)
 	lines = append(lines, m.Lost...)
 	for _, r := range m.Found {
 		lines = append(lines, r.Node+" "+r.Variable+" "+r.Value)
@@ -248,7 +248,7 @@ func all(m *steps.Move) string {
 		lines = append(lines, c.Node+": "+c.Line+" ("+c.Why+")")
 	}
 	if m.Instead != nil {
-		lines = append(lines, "instead "+say(m.Instead))
+		lines = append(lines, "instead "+signature(m.Instead))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -257,7 +257,7 @@ func all(m *steps.Move) string {
 // Anything after "; " in begins must appear in the title.
 func expect(t *testing.T, name string, m *steps.Move, begins string, words ...string) {
 	t.Helper()
-	text := all(m)
+	text := moveText(m)
 	prefix, inTitle, _ := strings.Cut(begins, "; ")
 	if !strings.HasPrefix(text, prefix) || !strings.Contains(m.Title, inTitle) {
 		t.Errorf("%s: %s\nwant %s", name, text, begins)

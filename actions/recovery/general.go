@@ -32,11 +32,11 @@ func blind(w *world) *steps.Move {
 
 // lockedOut handles servers that reject this console while no Primary Component is visible: they might be one.
 func lockedOut(w *world) *steps.Move {
-	shut := w.at(barred)
+	shut := w.inState(rejectsUs)
 	if len(shut) == 0 || len(w.primaries) > 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailStranger }); i >= 0 {
+	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailNotAccepted }); i >= 0 {
 		n := shut[i]
 		return w.refuse(
 			"unaccepted", n.Name+" is not accepted, so it was not asked",
@@ -60,11 +60,11 @@ func twoClusters(w *world) *steps.Move {
 }
 
 // healthy ends the recovery.
-func well(w *world) *steps.Move {
+func healthy(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	members := w.at(inPrimary)
+	members := w.inState(inPrimary)
 	behind := slices.DeleteFunc(slices.Clone(members), func(n *node) bool { return n.Synced() })
 	if i := slices.IndexFunc(behind, (*node).donates); i >= 0 {
 		n := behind[i]
@@ -82,7 +82,7 @@ func well(w *world) *steps.Move {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
-	if w.Choices.Others {
+	if w.Choices.OthersStopped {
 		means = append(means, "If an arbitrator was stopped for this, start it again on its host: systemctl start garb.")
 	}
 	switch {
@@ -96,7 +96,7 @@ func well(w *world) *steps.Move {
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out. If its server starts again, check it before it takes clients.")
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {
-		m.Lost = w.unfounded(f)
+		m.Lost = w.lostByNewHistory(f)
 		means = append(means, "The group was bootstrapped anew without these writes, before this recovery. Look for them in backups, and in the binary logs of the nodes that had them.")
 	}
 	m.Means = strings.Join(means, " ")
@@ -113,7 +113,7 @@ func (n *node) donates() bool {
 // member and be stopped again.
 func justStopped(w *world) *steps.Move {
 	for _, n := range w.members {
-		if n.Up() && n.silentStand() == isStopped && n.reading.At.After(n.Sample.At) {
+		if n.Up() && n.unreachableState() == isStopped && n.reading.At.After(n.Sample.At) {
 			return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting for the next sample of " + n.Name, Means: "Its last sample is from before it stopped."}
 		}
 	}

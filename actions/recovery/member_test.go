@@ -11,8 +11,8 @@ import (
 )
 
 // oneStopped returns three nodes, of which db3 stopped cleanly at seqno 990.
-func without() town {
-	t := newTown(3)
+func oneStopped() fixture {
+	t := newFixture(3)
 	t.gone(3)
 	t.view(1, 2)
 	t.running(1)
@@ -23,41 +23,43 @@ func without() town {
 func TestASingleNode(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		world  town
-		change func(t town)
+		world  fixture
+		change func(t fixture)
 		begins string
 		words  []string
 	}{
-		{"one is desynced", newTown(3), func(t town) {
+		{"one is desynced", newFixture(3), func(t fixture) {
 			t.status(3, "wsrep_local_state", "2", "wsrep_desync_count", "1")
 			t.node(3).Sample.Slow.Variables.Values["wsrep_desync"] = "ON"
 		}, "well done: whole; db1, db2 and db3 are in one Primary Component", []string{"db3 is desynced, by hand or for a backup"}},
-		{"one serves somebody who has gone", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "well watch", nil},
-		{"nothing is wrong", newTown(3), func(town) {}, "well done: whole; db1, db2 and db3 are Synced", nil},
-		{"one woke up and still shows the group as it was", newTown(3), func(t town) {
+		{"one serves somebody who has gone", newFixture(3), func(t fixture) { t.status(3, "wsrep_local_state", "2", "wsrep_desync_count", "1") }, "well watch", nil},
+		{"nothing is wrong", newFixture(3), func(fixture) {}, "well done: whole; db1, db2 and db3 are Synced", nil},
+		{"one woke up and still shows the group as it was", newFixture(3), func(t fixture) {
 			t.status(1, "wsrep_cluster_conf_id", "6")
 			t.status(2, "wsrep_cluster_size", "2")
 			t.status(3, "wsrep_cluster_size", "2")
 		}, "outdated watch: old-view (db1)", nil},
-		{"an arbitrator was stopped on the way", newTown(3), func(t town) { t.Choices.Others = true }, "well done: whole", []string{"systemctl start garb"}},
-		{"it began anew without the writes of one", newTown(3), func(t town) {
+		{"an arbitrator was stopped on the way", newFixture(3), func(t fixture) { t.Choices.OthersStopped = true }, "well done: whole", []string{"systemctl start garb"}},
+		{"it began anew without the writes of one", newFixture(3), func(t fixture) {
 			t.Logs["db1:3306"].Founded = &apart.View{At: t.Snapshot.At.Add(-time.Hour)}
-			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].Known = apart.Position{History: foreign, Seqno: 900}, t.Snapshot.At.Add(-2*time.Hour)
+			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].FormerSince = apart.Position{History: foreign, Seqno: 900}, t.Snapshot.At.Add(-2*time.Hour)
 		}, "well done", []string{"what db3 had written, up to seqno 900"}},
-		{"its host is read", without(), func(t town) { clear(t.Readings) }, "unread ask read: (db3)", nil},
-		{"it comes back by IST", without(), func(town) {}, "stopped act start db3: IST", []string{"IST from db"}},
-		{"its logs are gone, so nothing tells whose rows it has", without(), func(t town) { delete(t.Logs, "db3:3306") }, "stopped ask way: (db3)", []string{"an SST gives it the rows of the group", "type ist"}},
-		{"and it is rebuilt", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
-		{"and somebody knows where it was", without(), func(t town) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
-		{"the rows of one are in doubt", newTown(3), func(t town) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
-		{"how much it will receive is looked up", without(), func(t town) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
-		{"it comes back by SST", without(), func(t town) { t.read(3, 5) }, "stopped act start db3: SST", []string{"its data is replaced by a donor's"}},
-		{"it crashed", without(), func(t town) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
-		{"it crashed and is ahead", without(), func(t town) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
-		{"it is of another history", without(), func(t town) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},
-		{"it is of a group without a history", without(), func(t town) { t.crashed(3, 10).Recovered.UUID = "00000000-0000-0000-0000-000000000000" }, "contested ask side", []string{"without a history"}},
-		{"its next start would found a cluster", without(), func(t town) { t.Readings["db3:3306"].State.Founds.Value = "wsrep_new_cluster is in the option files" }, "stopped refused: would-bootstrap; db3", nil},
-		{"one at a time", newTown(4), func(t town) {
+		{"its host is read", oneStopped(), func(t fixture) { clear(t.Readings) }, "unread ask read: (db3)", nil},
+		{"it comes back by IST", oneStopped(), func(fixture) {}, "stopped act start db3: IST", []string{"IST from db"}},
+		{"its logs are gone, so nothing tells whose rows it has", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306") }, "stopped ask way: (db3)", []string{"an SST gives it the rows of the group", "type ist"}},
+		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
+		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
+		{"the rows of one are in doubt", newFixture(3), func(t fixture) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
+		{"how much it will receive is looked up", oneStopped(), func(t fixture) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
+		{"it comes back by SST", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped act start db3: SST", []string{"its data is replaced by a donor's"}},
+		{"it crashed", oneStopped(), func(t fixture) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
+		{"it crashed and is ahead", oneStopped(), func(t fixture) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
+		{"it is of another history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},
+		{"it is of a group without a history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = "00000000-0000-0000-0000-000000000000" }, "contested ask side", []string{"without a history"}},
+		{"its next start would found a cluster", oneStopped(), func(t fixture) {
+			t.Readings["db3:3306"].State.Bootstraps.Value = "wsrep_new_cluster is in the option files"
+		}, "stopped refused: would-bootstrap; db3", nil},
+		{"one at a time", newFixture(4), func(t fixture) {
 			t.gone(3, 4)
 			t.view(1, 2)
 			t.read(3, 990)
@@ -66,76 +68,76 @@ func TestASingleNode(t *testing.T) {
 			t.status(1, "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306", "wsrep_cluster_size", "3")
 			t.status(2, "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306", "wsrep_cluster_size", "3")
 		}, "joining watch: transfer (db3); db2", []string{"a second donor"}},
-		{"it catches up", newTown(3), func(t town) { t.status(3, "wsrep_local_state", "3", "wsrep_local_recv_queue", "70") }, "joining watch: catching-up (db3); Joined, 70 write-sets", nil},
-		{"it is stuck waiting for a donor", newTown(3), func(t town) {
+		{"it catches up", newFixture(3), func(t fixture) { t.status(3, "wsrep_local_state", "3", "wsrep_local_recv_queue", "70") }, "joining watch: catching-up (db3); Joined, 70 write-sets", nil},
+		{"it is stuck waiting for a donor", newFixture(3), func(t fixture) {
 			t.status(3, "wsrep_local_state", "1", "wsrep_cluster_status", "non-Primary")
 			t.running(3)
-			t.found("joiner-stuck", "db3:3306")
+			t.addFinding("joiner-stuck", "db3:3306")
 		}, "joining act service-stop db3: no-donor", []string{"nothing: it serves no clients yet"}},
-		{"a donor serves nobody", newTown(3), func(t town) { t.found("donor-stuck", "db2:3306") }, "stuck-donor ask read: (db2)", nil},
-		{"its script still runs", newTown(3), func(t town) {
+		{"a donor serves nobody", newFixture(3), func(t fixture) { t.addFinding("donor-stuck", "db2:3306") }, "stuck-donor ask read: (db2)", nil},
+		{"its script still runs", newFixture(3), func(t fixture) {
 			t.running(2).State.Server.Value.Scripts = []string{"812"}
-			t.found("donor-stuck", "db2:3306")
+			t.addFinding("donor-stuck", "db2:3306")
 		}, "stuck-donor watch", []string{"db2: kill 812", "kill the script, not the server"}},
-		{"no script runs any more", newTown(3), func(t town) { t.running(2); t.found("donor-stuck", "db2:3306") }, "stuck-donor act service-stop db2", []string{"started again"}},
-		{"it was voted out", newTown(3), func(t town) {
+		{"no script runs any more", newFixture(3), func(t fixture) { t.running(2); t.addFinding("donor-stuck", "db2:3306") }, "stuck-donor act service-stop db2", []string{"started again"}},
+		{"it was voted out", newFixture(3), func(t fixture) {
 			t.view(1, 2)
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", zero, "wsrep_last_committed", "-1")
 			t.running(3)
 		}, "apart act service-stop db3", []string{"left the group as inconsistent", "IST trusts the seqno"}},
-		{"it was voted out and stopped", without(), func(t town) {
+		{"it was voted out and stopped", oneStopped(), func(t fixture) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
 		}, "apart ask copy: (db3)", []string{"voted out"}},
-		{"it runs without Galera", newTown(3), func(t town) {
+		{"it runs without Galera", newFixture(3), func(t fixture) {
 			t.view(1, 2)
 			t.running(3)
 			t.node(3).Sample.Server.WsrepOn = model.Off
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
-			t.found("unreplicated", "db3:3306")
+			t.addFinding("unreplicated", "db3:3306")
 		}, "apart act service-stop db3", []string{"reached no other node"}},
-		{"a server beside it may be a replica", newTown(3), func(t town) {
+		{"a server beside it may be a replica", newFixture(3), func(t fixture) {
 			t.view(1, 2)
 			t.running(3)
 			t.node(3).Sample.Server.WsrepOn = model.Off
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
-			t.found("no-member", "db3:3306")
+			t.addFinding("no-member", "db3:3306")
 		}, "well done: whole; db1 and db2 are Synced", nil},
-		{"a transfer left files behind", without(), func(t town) {
+		{"a transfer left files behind", oneStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Leftovers.Value = []string{"sst_in_progress"}
 		}, "leftovers act clear-leftovers db3", []string{"sst_in_progress"}},
-		{"only what the next transfer removes by itself is left", without(), func(t town) {
+		{"only what the next transfer removes by itself is left", oneStopped(), func(t fixture) {
 			t.crashed(3, 990).State.Leftovers.Value = []string{".sst"}
 		}, "stopped act start db3: SST", nil},
-		{"on half a copy it founded a history of its own", without(), func(t town) {
+		{"on half a copy it founded a history of its own", oneStopped(), func(t fixture) {
 			r := t.read(3, -1)
 			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
 		}, "stopped ask copy", []string{foreign}},
-		{"the network between the servers is down", newTown(3), func(t town) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
-		{"its server runs and does not answer", without(), func(t town) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
-		{"and was told to stop by somebody", without(), func(t town) {
+		{"the network between the servers is down", newFixture(3), func(t fixture) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
+		{"its server runs and does not answer", oneStopped(), func(t fixture) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
+		{"and was told to stop by somebody", oneStopped(), func(t fixture) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
-		{"and ignores a stop, without systemd", without(), func(t town) {
-			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Own: map[host.Operation][]string{host.Kill: {"end-it"}}}
+		{"and ignores a stop, without systemd", oneStopped(), func(t fixture) {
+			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: map[host.Operation][]string{host.Kill: {"end-it"}}}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
-			t.Choices.Unheeded = map[string]bool{"db3:3306": true}
+			t.Choices.IgnoredStop = map[string]bool{"db3:3306": true}
 		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
-		{"it is frozen, and systemd would continue it", without(), func(t town) {
+		{"it is frozen, and systemd would continue it", oneStopped(), func(t fixture) {
 			t.running(3).State.Server.Value.Frozen = true
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-stop db3"}},
-		{"it is frozen, where nothing would continue it", without(), func(t town) {
+		{"it is frozen, where nothing would continue it", oneStopped(), func(t fixture) {
 			r := t.running(3)
 			r.State.Server.Value.Frozen = true
-			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Own: map[host.Operation][]string{host.Kill: {"end-it"}}}
+			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: map[host.Operation][]string{host.Kill: {"end-it"}}}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
-		{"its host cannot be read", without(), func(t town) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
-		{"it was declared lost", without(), func(t town) { t.unreadable(3); t.says("db3 is dead") }, "well done: incomplete; db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
-		{"it does not let us in", without(), func(t town) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
-		{"no host access", without(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
-		{"its data directory is empty", without(), func(t town) {
+		{"its host cannot be read", oneStopped(), func(t fixture) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
+		{"it was declared lost", oneStopped(), func(t fixture) { t.unreadable(3); t.declare("db3 is dead") }, "well done: incomplete; db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
+		{"it does not let us in", oneStopped(), func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
+		{"no host access", oneStopped(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
+		{"its data directory is empty", oneStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate, t.Readings["db3:3306"].State.Empty = host.Part[*host.Grastate]{}, true
 		}, "stopped act start db3: SST", nil},
 	} {

@@ -17,13 +17,13 @@ const namelessMeans = "All members had lost their grastate.dat and regrouped by 
 func nameless(w *world) *steps.Move {
 	members := w.namelessMembers()
 	switch {
-	case len(members) == 0 || knownApart(w) != nil || besideGroup(w) != nil:
+	case len(members) == 0 || pastSplit(w) != nil || leftBehind(w) != nil:
 		return nil // there may be a better choice
 	case len(members) > 1:
-		return w.ask(uncompared(w))
+		return w.askSide(uncompared(w))
 	}
 	n := members[0]
-	for _, loser := range w.at(inPrimary) {
+	for _, loser := range w.inState(inPrimary) {
 		if loser != n {
 			return w.stopLoser(loser, steps.Move{Found: w.rows(w.members), Means: namelessMeans})
 		}
@@ -36,27 +36,27 @@ func nameless(w *world) *steps.Move {
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
 		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
 	}
-	if !w.reaches() {
-		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n}, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
+	if !w.hasHostAccess() {
+		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n}, []steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
 // namelessMembers returns the members of a group without a history, except those given up.
 func (w *world) namelessMembers() []*node {
-	members := w.at(inPrimary)
-	if len(w.primaries) != 1 || !slices.ContainsFunc(members, func(n *node) bool { return n.Synced() && n.Status().Nameless() }) {
+	members := w.inState(inPrimary)
+	if len(w.primaries) != 1 || !slices.ContainsFunc(members, func(n *node) bool { return n.Synced() && n.Status().NoHistory() }) {
 		return nil
 	}
 	return slices.DeleteFunc(members, func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
 }
 
 // uncompared returns the conflict between nodes that are or were in a group without a history.
-func uncompared(w *world) *contest {
+func uncompared(w *world) *conflict {
 	all := w.namelessMembers()
 	if len(w.primaries) == 0 {
 		for _, c := range w.candidates() {
-			if !c.History() {
+			if !c.HasHistory() {
 				all = append(all, c.node)
 			}
 		}
@@ -64,8 +64,8 @@ func uncompared(w *world) *contest {
 	if len(all) < 2 {
 		return nil
 	}
-	c := &contest{
-		code: "uncompared", title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, will: compareFirst,
+	c := &conflict{
+		code: "uncompared", title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, advice: compareFirst,
 		lost: "rows that only it has",
 	}
 	for _, n := range all {

@@ -28,11 +28,11 @@ func bootstraps(o steps.Order) bool {
 
 // plan builds the plan for an order and applies the declarations made so far.
 func (w *world) plan(o steps.Order) *actions.Plan {
-	p := w.fresh(o)
+	p := w.basePlan(o)
 	for {
 		var words []string
 		for _, asked := range p.Waivers() {
-			if w.said(asked.Words) {
+			if w.declared(asked.Words) {
 				words = append(words, asked.Words)
 			}
 		}
@@ -47,12 +47,12 @@ func (w *world) plan(o steps.Order) *actions.Plan {
 	}
 }
 
-func (w *world) fresh(o steps.Order) *actions.Plan {
+func (w *world) basePlan(o steps.Order) *actions.Plan {
 	if slices.Contains(overSQL, o.Action) {
 		return nodes.Plan(w.Snapshot, w.Session, o.Node, o.Action, "", w.readings()...)
 	}
 	return service.Plan(w.Snapshot, w.Session, actions.HostOrder{
-		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Left: w.leftOut(),
+		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
 	})
 }
 
@@ -60,7 +60,7 @@ func (w *world) fresh(o steps.Order) *actions.Plan {
 func (w *world) readings() []*actions.Reading {
 	var out []*actions.Reading
 	for _, n := range w.members {
-		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorLife {
+		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorReadingTTL {
 			out = append(out, r)
 		}
 	}
@@ -71,7 +71,7 @@ func (w *world) readings() []*actions.Reading {
 func (w *world) leftOut() []string {
 	var out []string
 	for _, n := range w.members {
-		if p := w.positionOf(n); n.dead || n.stand == isStopped && p.none != "" {
+		if p := w.positionOf(n); n.dead || n.state == isStopped && p.none != "" {
 			out = append(out, n.ID)
 		}
 	}

@@ -13,8 +13,8 @@ const partedMeans = "They were Primary at the same time, and both took writes. G
 	"or rejects the one that happens to be ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 
 // awaitLogs waits for the error logs: they may show that data diverged, which decides which nodes come back and how.
-func reading(w *world) *steps.Move {
-	if !w.Looking || !w.reaches() || len(w.primaries) > 1 {
+func awaitLogs(w *world) *steps.Move {
+	if !w.Looking || !w.hasHostAccess() || len(w.primaries) > 1 {
 		return nil
 	}
 	return &steps.Move{Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Means: "After a split brain, only they show whose rows differ. This takes a few seconds."}
@@ -24,7 +24,7 @@ func reading(w *world) *steps.Move {
 // there is nothing left to choose.
 func (w *world) undecided() *model.Parting {
 	kept := slices.ContainsFunc(w.members, func(n *node) bool {
-		return !slices.Contains(w.Choices.Losers, n.ID) && (n.stand == inPrimary || n.stand == isStopped && !n.isEmpty())
+		return !slices.Contains(w.Choices.Losers, n.ID) && (n.state == inPrimary || n.state == isStopped && !n.isEmpty())
 	})
 	for i := range w.Partings {
 		p := &w.Partings[i]
@@ -47,15 +47,15 @@ func differentData(w *world) *steps.Move {
 	if len(w.primaries) > 1 {
 		return nil
 	}
-	if w.undecided() != nil && w.reaches() && len(w.at(unread)) > 0 {
-		return w.askRead(w.at(unread), "A split brain left two versions of the data. The hosts show which nodes still have any.")
+	if w.undecided() != nil && w.hasHostAccess() && len(w.inState(unread)) > 0 {
+		return w.askRead(w.inState(unread), "A split brain left two versions of the data. The hosts show which nodes still have any.")
 	}
-	if c := knownApart(w); c != nil {
-		return w.ask(c)
+	if c := pastSplit(w); c != nil {
+		return w.askSide(c)
 	}
-	losers := w.of(w.Choices.Losers)
+	losers := w.withIDs(w.Choices.Losers)
 	for _, n := range losers {
-		if n.stand != inPrimary && n.stand != onTheWay {
+		if n.state != inPrimary && n.state != isJoining {
 			continue
 		}
 		// Stop all losers before any SST: one of them might become the donor.

@@ -21,7 +21,7 @@ const (
 // proven reports whether a stopped node's rows are known to match the group's, up to its position.
 func (w *world) proven(n *node) bool {
 	at := w.positionOf(n)
-	return slices.ContainsFunc(w.at(inPrimary), func(o *node) bool { return w.Logs[n.ID].Shares(w.Logs[o.ID], at.Seqno) == apart.Shared })
+	return slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return w.Logs[n.ID].Shares(w.Logs[o.ID], at.Seqno) == apart.Shared })
 }
 
 // askWay asks for SST or IST when nothing shows whether a node diverged. It returns nil once IST was chosen.
@@ -39,7 +39,7 @@ func (w *world) askWay(n *node) *steps.Move {
 		},
 		Lost: []string{"with SST, everything that only " + n.Name + " has"}, GivesUp: []string{n.ID},
 		Question: &steps.Question{
-			Need: steps.NeedWay, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "say how " + n.Name + " comes back",
+			Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "say how " + n.Name + " comes back",
 			Risk: "if it wrote apart from the others and comes back by IST, its rows will differ",
 		},
 	}
@@ -51,11 +51,11 @@ func (w *world) equality(members []*node) (words string, proven bool) {
 	for i, n := range members {
 		all[i] = n.Node
 	}
-	since, doubtful := apart.Equal(w.Logs, all, w.At)
+	since, doubtful := apart.EqualSince(w.Logs, all, w.At)
 	if len(doubtful) == 0 && !since.IsZero() {
 		return "the error logs show that all members have the same write-sets in the same order since " + since.Local().Format(time.DateTime), true
 	}
-	return "no error log shows where " + names(w.of(idsOf(doubtful))) + " wrote before; it is not known whether all rows are equal", false
+	return "no error log shows where " + names(w.withIDs(idsOf(doubtful))) + " wrote before; it is not known whether all rows are equal", false
 }
 
 func idsOf(nodes []*model.Node) []string {

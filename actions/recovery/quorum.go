@@ -17,13 +17,13 @@ const quorumMeans = "No node that answers is in a Primary Component, so none of 
 
 // noPrimary handles nodes that lost quorum but are still connected to a group.
 func noPrimary(w *world) *steps.Move {
-	if len(w.primaries) > 0 || len(w.at(inNone, onTheWay)) == 0 {
+	if len(w.primaries) > 0 || len(w.inState(nonPrimary, isJoining)) == 0 {
 		return nil
 	}
 	if w.Looking {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
 	}
-	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumDeaf, quorumMake} {
+	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumIgnoredBootstrap, quorumMake} {
 		if m := step(w); m != nil {
 			return m
 		}
@@ -34,7 +34,7 @@ func noPrimary(w *world) *steps.Move {
 // quorumSettles waits while seqnos or the membership are changing. That can last forever: a server stuck requesting a
 // state transfer applies nothing. Once it is stopped, its position is on disk.
 func quorumSettles(w *world) *steps.Move {
-	for _, n := range w.at(inNone) {
+	for _, n := range w.inState(nonPrimary) {
 		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members)}
 		switch {
 		case s.EVSState != "" && !strings.EqualFold(s.EVSState, "OPERATIONAL"):
@@ -46,7 +46,7 @@ func quorumSettles(w *world) *steps.Move {
 		default:
 			continue
 		}
-		m.Instead = w.end(n, steps.Move{Found: m.Found, Means: "If nothing moves, it never will. Once it is stopped, its position can be read."})
+		m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: "If nothing moves, it never will. Once it is stopped, its position can be read."})
 		return m
 	}
 	return nil
@@ -54,7 +54,7 @@ func quorumSettles(w *world) *steps.Move {
 
 // quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
-	if list := w.at(unread); len(list) > 0 && w.reaches() {
+	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
 		return w.askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
 	}
 	return nil
@@ -62,7 +62,7 @@ func quorumUnread(w *world) *steps.Move {
 
 // quorumRuns handles a server that runs but does not answer: it may be Primary.
 func quorumRuns(w *world) *steps.Move {
-	list := w.at(runs)
+	list := w.inState(unresponsive)
 	if len(list) == 0 {
 		return nil
 	}
@@ -72,7 +72,7 @@ func quorumRuns(w *world) *steps.Move {
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
-	m.Instead = w.end(n, steps.Move{
+	m.Instead = w.stopOrKill(n, steps.Move{
 		Found: m.Found, Means: "Once it is stopped, it cannot be Primary, and its position can be read.",
 	})
 	return m
@@ -80,7 +80,7 @@ func quorumRuns(w *world) *steps.Move {
 
 func quorumPositions(w *world) *steps.Move {
 	var list []*node
-	for _, n := range w.at(isStopped) {
+	for _, n := range w.inState(isStopped) {
 		if p := w.positionOf(n); p.recover && p.none == "" && p.unknown == "" {
 			list = append(list, n)
 		}
@@ -94,9 +94,9 @@ func quorumPositions(w *world) *steps.Move {
 // quorumHistories handles waiting nodes whose history differs from that of other nodes.
 func quorumHistories(w *world) *steps.Move {
 	if c := severalHistories(w); c != nil {
-		return w.ask(c)
+		return w.askSide(c)
 	}
-	for _, n := range w.at(inNone) {
+	for _, n := range w.inState(nonPrimary) {
 		if slices.Contains(w.Choices.Losers, n.ID) {
 			return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a group that must not come back."})
 		}
@@ -143,14 +143,14 @@ func quorumAhead(w *world) *steps.Move {
 
 // quorumIgnoredBootstrap handles servers that ignore pc.bootstrap because the group communication layer still considers
 // itself Primary, as when all were joiners whose donor left.
-func quorumDeaf(w *world) *steps.Move {
+func quorumIgnoredBootstrap(w *world) *steps.Move {
 	n := w.mostAdvanced()
-	if n == nil || !w.Choices.Deaf || !w.reaches() {
+	if n == nil || !w.Choices.IgnoredBootstrap || !w.hasHostAccess() {
 		return nil
 	}
 	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced one",
 		"The setting was accepted but changed nothing: a server ignores it if its connection to the group calls itself Primary while the group does not. It serves no clients.")
-	for _, o := range w.at(inNone) {
+	for _, o := range w.inState(nonPrimary) {
 		if o != n && m.Kind == steps.Act {
 			m.Covers = append(m.Covers, steps.Order{Node: o.ID, Action: service.Stop})
 		}
@@ -160,7 +160,7 @@ func quorumDeaf(w *world) *steps.Move {
 
 // mostAdvanced returns the node to make Primary: the highest seqno wins, then the largest component.
 func (ms members) mostAdvanced() *node {
-	list := ms.at(inNone)
+	list := ms.inState(nonPrimary)
 	if len(list) == 0 {
 		return nil
 	}
@@ -176,16 +176,16 @@ func quorumMake(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil {
 		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
-		if list := w.at(onTheWay); len(list) > 0 {
+		if list := w.inState(isJoining); len(list) > 0 {
 			m.Node = list[0].ID
-			m.Instead = w.end(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
-			if !slices.ContainsFunc(w.members, func(n *node) bool { return n.stand != onTheWay && n.stand != isStopped && !n.dead }) {
+			m.Instead = w.stopOrKill(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
+			if !slices.ContainsFunc(w.members, func(n *node) bool { return n.state != isJoining && n.state != isStopped && !n.dead }) {
 				return m.Instead // nobody is left who could be Primary
 			}
 		}
 		return m
 	}
-	if n.Sample.Slow.Members == nil && ask.KeepsMembers(&n.Sample.Server) {
+	if n.Sample.Slow.Members == nil && ask.HasMemberTable(&n.Sample.Server) {
 		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
 	}
 	m := steps.Move{
@@ -198,6 +198,6 @@ func quorumMake(w *world) *steps.Move {
 			m.Lost = append(m.Lost, "whatever "+other.Name+" committed that "+n.Name+" may lack: it was declared lost")
 		}
 	}
-	w.cover(&m, n)
+	w.coverStarts(&m, n)
 	return w.act(steps.Order{Node: n.ID, Action: opMakePrimary}, m)
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // survivor returns three nodes of which two crashed at once: db1 answers and is non-Primary.
-func survivor() town {
-	t := newTown(3)
+func survivor() fixture {
+	t := newFixture(3)
 	t.alone(1)
 	t.gone(2, 3)
 	t.crashed(2, 998)
@@ -20,8 +20,8 @@ func survivor() town {
 }
 
 // allIsolated returns three reachable nodes that each see no other.
-func parted() town {
-	t := newTown(3)
+func allIsolated() fixture {
+	t := newFixture(3)
 	t.alone(1, 2, 3)
 	t.status(2, "wsrep_last_committed", "1004")
 	return t
@@ -31,47 +31,47 @@ func TestALostQuorum(t *testing.T) {
 	both := []string{"db2 is dead", "db3 is dead"}
 	for _, c := range []struct {
 		name   string
-		world  town
-		change func(t town)
+		world  fixture
+		change func(t fixture)
 		begins string
 		words  []string
 	}{
-		{"all answer", parted(), func(town) {}, "no-primary act make-primary db2", []string{"two would be a split brain", "db1 says non-Primary, Initialized, seqno 1000"}},
-		{"equal ones: the one that sees most", parted(), func(t town) {
+		{"all answer", allIsolated(), func(fixture) {}, "no-primary act make-primary db2", []string{"two would be a split brain", "db1 says non-Primary, Initialized, seqno 1000"}},
+		{"equal ones: the one that sees most", allIsolated(), func(t fixture) {
 			t.status(2, "wsrep_last_committed", "1000")
 			t.status(3, "wsrep_cluster_size", "2")
 		}, "no-primary act make-primary db3", nil},
-		{"one still applies", parted(), func(t town) { t.status(3, "wsrep_local_recv_queue", "12"); t.running(3) }, "no-primary watch: applying (db3); 12 write-sets", []string{"instead no-primary act service-stop db3"}},
-		{"the membership moves", parted(), func(t town) { t.status(3, "wsrep_evs_state", "GATHER"); t.running(3) }, "no-primary watch: unstable (db3)", []string{"GATHER", "instead no-primary act service-stop db3"}},
-		{"the table of members is awaited", parted(), func(t town) { t.node(2).Sample.Slow.Members = nil }, "no-primary watch: members-unread (db2)", nil},
-		{"an arbitrator was a member", parted(), func(t town) {
+		{"one still applies", allIsolated(), func(t fixture) { t.status(3, "wsrep_local_recv_queue", "12"); t.running(3) }, "no-primary watch: applying (db3); 12 write-sets", []string{"instead no-primary act service-stop db3"}},
+		{"the membership moves", allIsolated(), func(t fixture) { t.status(3, "wsrep_evs_state", "GATHER"); t.running(3) }, "no-primary watch: unstable (db3)", []string{"GATHER", "instead no-primary act service-stop db3"}},
+		{"the table of members is awaited", allIsolated(), func(t fixture) { t.node(2).Sample.Slow.Members = nil }, "no-primary watch: members-unread (db2)", nil},
+		{"an arbitrator was a member", allIsolated(), func(t fixture) {
 			t.node(2).Sample.Slow.Members = &model.Members{Rows: []model.Member{{Name: "garb"}}}
 		}, "no-primary ask words the arbitrator is dead", nil},
-		{"histories differ", parted(), func(t town) { t.status(3, "wsrep_cluster_state_uuid", foreign) }, "no-primary ask side: several-histories (db1 db2 db3)", []string{"side db1 and db2", "side db3"}},
-		{"one is joining somewhere", parted(), func(t town) { t.status(3, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary refused make-primary db2: primary-hidden", []string{"db3 is joining"}},
-		{"one asks for a donor, and nobody is left", survivor(), func(t town) { t.status(1, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary ask read: (db1)", []string{"cannot get another"}},
-		{"read-only", parted(), func(t town) { t.Session.ReadOnly = true }, "no-primary refused", []string{"read-only"}},
-		{"the silent are looked at first", survivor(), func(t town) { clear(t.Readings) }, "no-primary ask read: (db2 db3)", []string{"Primary somewhere else"}},
-		{"a position is recovered", survivor(), func(t town) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: (db2)", nil},
-		{"stopped ones need not be declared dead", survivor(), func(town) {}, "no-primary act make-primary db1", []string{"the server is stopped, position " + history + ":998"}},
-		{"the silent are never declared dead by themselves", survivor(), func(t town) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
-		{"one was declared", survivor(), func(t town) { t.unreadable(2); t.unreadable(3); t.says("db2 is dead") }, "no-primary ask words db3 is dead", nil},
-		{"all were declared", survivor(), func(t town) { t.unreadable(2); t.unreadable(3); t.says(both...) }, "no-primary act make-primary db1", []string{"declared lost"}},
-		{"one is ahead", survivor(), func(t town) { t.crashed(3, 1003); t.running(1) }, "no-primary act service-stop db1: stopped-ahead; db3", []string{"write-sets 1001 to 1003", "serves no clients"}},
-		{"it was started since, and has no history", survivor(), func(t town) {
+		{"histories differ", allIsolated(), func(t fixture) { t.status(3, "wsrep_cluster_state_uuid", foreign) }, "no-primary ask side: several-histories (db1 db2 db3)", []string{"side db1 and db2", "side db3"}},
+		{"one is joining somewhere", allIsolated(), func(t fixture) { t.status(3, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary refused make-primary db2: primary-hidden", []string{"db3 is joining"}},
+		{"one asks for a donor, and nobody is left", survivor(), func(t fixture) { t.status(1, "wsrep_cluster_conf_id", "9", "wsrep_local_state", "1") }, "no-primary ask read: (db1)", []string{"cannot get another"}},
+		{"read-only", allIsolated(), func(t fixture) { t.Session.ReadOnly = true }, "no-primary refused", []string{"read-only"}},
+		{"the silent are looked at first", survivor(), func(t fixture) { clear(t.Readings) }, "no-primary ask read: (db2 db3)", []string{"Primary somewhere else"}},
+		{"a position is recovered", survivor(), func(t fixture) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: (db2)", nil},
+		{"stopped ones need not be declared dead", survivor(), func(fixture) {}, "no-primary act make-primary db1", []string{"the server is stopped, position " + history + ":998"}},
+		{"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
+		{"one was declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare("db2 is dead") }, "no-primary ask words db3 is dead", nil},
+		{"all were declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare(both...) }, "no-primary act make-primary db1", []string{"declared lost"}},
+		{"one is ahead", survivor(), func(t fixture) { t.crashed(3, 1003); t.running(1) }, "no-primary act service-stop db1: stopped-ahead; db3", []string{"write-sets 1001 to 1003", "serves no clients"}},
+		{"it was started since, and has no history", survivor(), func(t fixture) {
 			t.status(1, "wsrep_cluster_state_uuid", zero, "wsrep_last_committed", "0")
 			t.running(1)
 		}, "no-primary act service-stop db1: no-history", []string{"cannot be made Primary", "serves no clients"}},
-		{"one has half a copy only", survivor(), func(t town) {
+		{"one has half a copy only", survivor(), func(t fixture) {
 			t.crashed(3, 1003)
 			t.Readings["db3:3306"].State.Leftovers.Value = []string{"sst_in_progress"}
 			t.Readings["db3:3306"].Recovered = nil
 		}, "no-primary act make-primary db1", nil},
-		{"one is ahead and is given up", survivor(), func(t town) { t.crashed(3, 1003); t.says(both...) }, "no-primary act make-primary db1", []string{"whatever db3 committed"}},
-		{"one runs and does not answer", survivor(), func(t town) { t.running(2); t.says(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
-		{"a host cannot be read", survivor(), func(t town) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},
-		{"no host access", survivor(), func(t town) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},
-		{"one does not let us in", survivor(), func(t town) { t.node(2).Failure.Kind = model.FailAccess; t.says(both...) }, "locked-out refused: rejected; db2", nil},
+		{"one is ahead and is given up", survivor(), func(t fixture) { t.crashed(3, 1003); t.declare(both...) }, "no-primary act make-primary db1", []string{"whatever db3 committed"}},
+		{"one runs and does not answer", survivor(), func(t fixture) { t.running(2); t.declare(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
+		{"a host cannot be read", survivor(), func(t fixture) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},
+		{"no host access", survivor(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},
+		{"one does not let us in", survivor(), func(t fixture) { t.node(2).Failure.Kind = model.FailAccess; t.declare(both...) }, "locked-out refused: rejected; db2", nil},
 	} {
 		c.change(c.world)
 		expect(t, c.name, c.world.next(), c.begins, c.words...)
@@ -79,7 +79,7 @@ func TestALostQuorum(t *testing.T) {
 }
 
 func TestProductionIsConfirmedByTheNameOfTheCluster(t *testing.T) {
-	w := parted()
+	w := allIsolated()
 	if m := w.next(); m.Plan.Level != actions.LevelCluster || m.Plan.Word != "shop" {
 		t.Errorf("%+v", m.Plan)
 	}
@@ -99,15 +99,15 @@ func TestProductionIsConfirmedByTheNameOfTheCluster(t *testing.T) {
 func TestADeclarationEndsWithWhatItWasAbout(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		change func(t town)
+		change func(t fixture)
 	}{
-		{"the node has answered since", func(t town) { t.node(3).Since = noon.Add(-500 * time.Millisecond) }},
-		{"it was long ago", func(t town) { t.Choices.Words["db3 is dead"] = noon.Add(-2 * time.Hour) }},
+		{"the node has answered since", func(t fixture) { t.node(3).Since = noon.Add(-500 * time.Millisecond) }},
+		{"it was long ago", func(t fixture) { t.Choices.Words["db3 is dead"] = noon.Add(-2 * time.Hour) }},
 	} {
-		w := fallen()
+		w := allCrashed()
 		w.unreadable(3)
 		w.Readings["db3:3306"].At = noon
-		w.says("db3 is dead")
+		w.declare("db3 is dead")
 		expect(t, "before", w.next(), "full-crash act mark-bootstrap db2")
 		c.change(w)
 		expect(t, c.name, w.next(), "full-crash ask words db3 is dead")

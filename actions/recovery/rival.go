@@ -7,16 +7,16 @@ import (
 )
 
 // soleOperatorWords declares that nobody else is recovering the cluster.
-const oneLeads = "nobody else recovers it"
+const soleOperatorWords = "nobody else recovers it"
 
 // rival detects another operator working against the choice made here: a server that was given up and stopped is
 // Primary again, without any node of the kept side. The two would keep stopping each other's servers while clients
 // write to both.
 func rival(w *world) *steps.Move {
-	for _, n := range w.of(w.Choices.Losers) {
-		ended, stopped := w.Choices.Ended[n.ID]
+	for _, n := range w.withIDs(w.Choices.Losers) {
+		ended, stopped := w.Choices.StoppedAt[n.ID]
 		c := w.componentOf(n.ID)
-		if !stopped || n.stand != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[oneLeads].After(n.Since) ||
+		if !stopped || n.state != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[soleOperatorWords].After(n.Since) ||
 			slices.ContainsFunc(c.Nodes, func(id string) bool { return !slices.Contains(w.Choices.Losers, id) }) {
 			continue
 		}
@@ -26,9 +26,9 @@ func rival(w *world) *steps.Move {
 			Means: "Its side was given up here, and " + n.Name + " was stopped. Someone has started it again, and it is Primary and takes writes. They may have chosen the other side.",
 			Will: []string{
 				"find out who it is, and agree on whose data is kept and who leads; the other person leaves with q",
-				"if you lead, type: " + oneLeads,
+				"if you lead, type: " + soleOperatorWords,
 			},
-			Question: &steps.Question{Need: steps.NeedWords, Words: oneLeads, Risk: risk, Text: "declare that nobody else is recovering the cluster"},
+			Question: &steps.Question{Need: steps.NeedWords, Words: soleOperatorWords, Risk: risk, Text: "declare that nobody else is recovering the cluster"},
 		}
 	}
 	return nil

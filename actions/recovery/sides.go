@@ -16,33 +16,33 @@ import (
 
 // conflict is a choice between sides that each have writes of their own. Only the operator can decide it; seqnos, node
 // counts and who is Primary do not.
-type contest struct {
+type conflict struct {
 	code         string // becomes Move.Code
 	title, means string
 	proof        []model.Evidence
 	sides        [][]*node
 	// emptyNodes holds each side's nodes that have no data left. They cannot be chosen, but share their side's fate.
-	hollow [][]*node
-	gone   []*node // nodes of sides with no data left at all
+	emptyNodes [][]*node
+	gone       []*node // nodes of sides with no data left at all
 	// fork is the first seqno at which the sides differ; since is its time.
-	fork  model.Num
-	since time.Time
-	will  string // what to do before choosing
-	lost  string // what a discarded side loses; "" to derive it from seqnos
+	fork   model.Num
+	since  time.Time
+	advice string // what to do before choosing
+	lost   string // what a discarded side loses; "" to derive it from seqnos
 }
 
 // openConflict returns the conflict that awaits a decision, or nil.
-func (w *world) contested() *contest {
-	looks := []func(*world) *contest{lastSeenApart, severalHistories, beyondSides, uncompared, downApart, lastData}
+func (w *world) openConflict() *conflict {
+	looks := []func(*world) *conflict{splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft}
 	switch len(w.primaries) {
 	case 0:
 	case 1:
-		looks = []func(*world) *contest{besideGroup, uncompared}
+		looks = []func(*world) *conflict{leftBehind, uncompared}
 	default:
-		looks = []func(*world) *contest{primaryApart}
+		looks = []func(*world) *conflict{concurrentPrimaries}
 	}
 	if len(w.primaries) < 2 {
-		looks = append([]func(*world) *contest{knownApart}, looks...)
+		looks = append([]func(*world) *conflict{pastSplit}, looks...)
 	}
 	for _, look := range looks {
 		if c := look(w); c != nil {
@@ -53,11 +53,11 @@ func (w *world) contested() *contest {
 }
 
 // askSide asks which side to keep.
-func (w *world) ask(c *contest) *steps.Move {
+func (w *world) askSide(c *conflict) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Ask, Code: c.code, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
 		Will: []string{
-			c.will, "the nodes of the other side are stopped one by one; you can keep a copy of their data; then they get an SST",
+			c.advice, "the nodes of the other side are stopped one by one; you can keep a copy of their data; then they get an SST",
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
@@ -66,11 +66,11 @@ func (w *world) ask(c *contest) *steps.Move {
 	}
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		if s.Own = cmp.Or(c.lost, c.own(i)); c.hollow != nil && len(c.hollow[i]) > 0 {
-			s.Own += "; that includes what clients wrote to " + names(c.hollow[i])
+		if s.OwnWrites = cmp.Or(c.lost, c.own(i)); c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
+			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
 		}
 		m.Sides = append(m.Sides, s)
-		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.Own)
+		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.OwnWrites)
 		for _, n := range nodes {
 			m.Question.Nodes = append(m.Question.Nodes, n.ID)
 			m.Question.Answers = append(m.Question.Answers, n.Name)
@@ -82,7 +82,7 @@ func (w *world) ask(c *contest) *steps.Move {
 
 // own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:
 // such a side may be far below it and still have taken writes all along.
-func (c *contest) own(side int) string {
+func (c *conflict) own(side int) string {
 	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
 	s, shared, foreign := sideOf(c.sides[side]), false, false
 	for i, nodes := range c.sides {
@@ -92,11 +92,11 @@ func (c *contest) own(side int) string {
 	}
 	switch {
 	case !c.fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
-		return written(c.fork, c.since, s.Seqno)
+		return writesSince(c.fork, c.since, s.Seqno)
 	case shared:
-		return written(c.fork, c.since, s.Seqno) + "; possibly more if a side of another history is kept"
+		return writesSince(c.fork, c.since, s.Seqno) + "; possibly more if a side of another history is kept"
 	}
-	return written(model.Num{}, time.Time{}, s.Seqno)
+	return writesSince(model.Num{}, time.Time{}, s.Seqno)
 }
 
 // forkOf returns where the sides diverged, according to their error logs.
@@ -126,7 +126,7 @@ func (e *Evidence) logOf(side []*node) *apart.Log {
 }
 
 // writesSince describes what a side wrote after the fork, as far as known.
-func written(fork model.Num, since time.Time, last model.Num) string {
+func writesSince(fork model.Num, since time.Time, last model.Num) string {
 	from := ""
 	if !since.IsZero() {
 		from = " since " + since.Local().Format(time.DateTime)
@@ -144,7 +144,7 @@ func written(fork model.Num, since time.Time, last model.Num) string {
 func sideOf(nodes []*node) steps.Side {
 	s := steps.Side{Names: names(nodes), Nodes: ids(nodes)}
 	for _, n := range nodes {
-		at := n.standsAt()
+		at := n.lastPosition()
 		if s.History == "" {
 			s.History = at.UUID
 		}
@@ -165,27 +165,27 @@ func sideOf(nodes []*node) steps.Side {
 }
 
 // lastPosition returns a node's position from disk if it is stopped, or else from its last sample.
-func (n *node) standsAt() host.Position {
-	if n.stand == isStopped {
+func (n *node) lastPosition() host.Position {
+	if n.state == isStopped {
 		if p := n.reading.Position(); p.Exact() {
 			return p
 		}
 	}
-	at := apart.Of(n.Node)
+	at := apart.PositionOf(n.Node)
 	return host.Position{UUID: at.History, Seqno: at.Seqno}
 }
 
 // resolveChoice returns the ID of the node to keep and those of the losers: all nodes on other sides than the named
 // one. Losers of an earlier split brain stay losers, unless that would empty the kept side.
-func (w *world) sidesOf(name string) (keep string, losers []string) {
-	c := w.contested()
+func (w *world) resolveChoice(name string) (keep string, losers []string) {
+	c := w.openConflict()
 	if c == nil {
 		return "", nil
 	}
 	var kept []string
 	for k, side := range c.sides {
-		if c.hollow != nil {
-			side = slices.Concat(side, c.hollow[k])
+		if c.emptyNodes != nil {
+			side = slices.Concat(side, c.emptyNodes[k])
 		}
 		if i := slices.IndexFunc(side, func(n *node) bool { return n.Name == name }); i >= 0 {
 			keep, kept = side[i].ID, ids(side)

@@ -18,9 +18,9 @@ var Situations = []Situation{
 	{"locked-out", "Servers run but refuse this console", lockedOut},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{"rival", "Somebody else is working on the cluster", rival},
-	{"founded-alone", "A node was started as a cluster of its own", foundedAlone},
+	{"founded-alone", "A node was started as a cluster of its own", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
-	{"reading", "The error logs of the hosts are being read", reading},
+	{"reading", "The error logs of the hosts are being read", awaitLogs},
 	{"nameless", "A group without a history: nobody compared its members' data", nameless},
 	{"parted", "A split brain has left different data behind", differentData},
 	{"contested", "The group went on without the writes of others", contestedGroup},
@@ -32,12 +32,12 @@ var Situations = []Situation{
 	{"stuck-donor", "A donor has no joiner", stuckDonor},
 	{"unread", "A node does not answer", unreadHosts},
 	{"leftovers", "A state transfer left files behind", leftovers},
-	{"apart", "A node's data is not the group's: it comes back by SST only", strayed},
+	{"apart", "A node's data is not the group's: it comes back by SST only", diverged},
 	{"cut-off", "A node runs outside the Primary Component", cutOff},
 	{"stopped", "A node is stopped", stopped},
 	{"hung", "A server runs but does not answer", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
-	{"well", "One Primary Component", well},
+	{"well", "One Primary Component", healthy},
 }
 
 // Next returns the single next step for the evidence. It never returns nil.

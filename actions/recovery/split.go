@@ -13,13 +13,13 @@ const splitMeans = "Each side takes writes that the others never see. Galera nev
 	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report Synced with rows that differ: it has to come back by SST."
 
 // bootstrappedAlone handles a node that was bootstrapped while its peers were up.
-func foundedAlone(w *world) *steps.Move {
+func bootstrappedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", "")
 	if f == nil || len(w.primaries) < 2 || w.Choices.Keep != "" {
 		return nil
 	}
 	n := w.find(f.About)
-	if n == nil || n.stand != inPrimary {
+	if n == nil || n.state != inPrimary {
 		return nil
 	}
 	return w.stopLoser(n, steps.Move{
@@ -41,16 +41,16 @@ func splitBrain(w *world) *steps.Move {
 				Means: "While the membership changes, nodes may briefly show two views.",
 			}
 		}
-		c := primaryApart(w)
-		if at, _ := w.forkOf(c.sides); !at.Known && w.Looking && w.reaches() {
+		c := concurrentPrimaries(w)
+		if at, _ := w.forkOf(c.sides); !at.Known && w.Looking && w.hasHostAccess() {
 			return &steps.Move{
 				Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Sides: w.sides(),
 				Means: "They show what each side has written by itself, which is what you give up by choosing. This takes a few seconds.",
 			}
 		}
-		return w.ask(c)
+		return w.askSide(c)
 	}
-	for _, n := range w.at(inPrimary, onTheWay) {
+	for _, n := range w.inState(inPrimary, isJoining) {
 		if other := w.componentOf(n.ID); other != nil && other.Primary && other != keep {
 			return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: splitMeans})
 		}
@@ -86,8 +86,8 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Code, m.Title = "given-up", "Stop the server of "+n.Name+", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
-	if !w.reaches() {
-		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil, []steps.HandCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
+	if !w.hasHostAccess() {
+		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil, []steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 		return hand
 	}
@@ -107,7 +107,7 @@ func (w *world) componentOf(id string) *model.Component {
 func (w *world) sides() []steps.Side {
 	out := make([]steps.Side, 0, len(w.primaries))
 	for _, p := range w.primaries {
-		out = append(out, sideOf(w.of(p.Nodes)))
+		out = append(out, sideOf(w.withIDs(p.Nodes)))
 	}
 	return out
 }
@@ -123,14 +123,14 @@ func (ms members) sidesLastSeen() [][]*node {
 	var views []view
 	for _, n := range ms {
 		if members := n.lastView(); !n.dead && members != nil {
-			views = joined(views, view{members, []*node{n}})
+			views = mergeView(views, view{members, []*node{n}})
 		}
 	}
 	return nodesOf(views)
 }
 
 // mergeView adds a view, merging it with those that share a member.
-func joined(views []view, next view) []view {
+func mergeView(views []view, next view) []view {
 	var rest []view
 	for _, v := range views {
 		if slices.ContainsFunc(v.members, func(m string) bool { return slices.Contains(next.members, m) }) {
@@ -172,8 +172,8 @@ func (w *world) losers() []string {
 		out = append(out, f.About)
 	}
 	for _, n := range w.members {
-		outside := len(w.primaries) == 1 && n.stand != inPrimary && n.stand != onTheWay
-		if outside && !slices.Contains(out, n.ID) && apart.Why(w.Snapshot, n.ID, nowhere) != "" {
+		outside := len(w.primaries) == 1 && n.state != inPrimary && n.state != isJoining
+		if outside && !slices.Contains(out, n.ID) && apart.Why(w.Snapshot, n.ID, noPosition) != "" {
 			out = append(out, n.ID)
 		}
 	}
@@ -183,7 +183,7 @@ func (w *world) losers() []string {
 // givenUpBy returns the nodes whose writes an order may give up: those declared lost, unless they are known not to be
 // ahead of the chosen node. The group will reuse their seqnos for other writes, and an IST would keep their own, so
 // they must come back by SST.
-func (w *world) givenUp(o steps.Order) []string {
+func (w *world) givenUpBy(o steps.Order) []string {
 	var uuid string
 	var seqno int64
 	n := w.find(o.Node)

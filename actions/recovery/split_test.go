@@ -12,8 +12,8 @@ import (
 )
 
 // split returns a split brain: db1 and db2 against db3, which wrote less.
-func split() town {
-	t := newTown(3)
+func split() fixture {
+	t := newFixture(3)
 	t.view(1, 2)
 	t.view(3)
 	t.status(1, "wsrep_last_committed", "1200")
@@ -21,20 +21,20 @@ func split() town {
 	for i := range 3 {
 		t.read(i+1, -1).State.Server.Value.Running = true
 	}
-	t.found("split-brain", "")
+	t.addFinding("split-brain", "")
 	return t
 }
 
 // strayBootstrap returns an accidental bootstrap of db3.
-func founded() town {
+func strayBootstrap() fixture {
 	t := split()
 	t.Snapshot.Findings = nil
-	t.found("founded-alone", "db3:3306")
+	t.addFinding("founded-alone", "db3:3306")
 	return t
 }
 
 // loserStopped returns the split brain after db3 was given up and stopped.
-func given() town {
+func loserStopped() fixture {
 	t := split()
 	t.Snapshot.Findings = nil
 	t.gone(3)
@@ -46,44 +46,44 @@ func given() town {
 func TestASplitBrain(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		world  town
-		change func(t town)
+		world  fixture
+		change func(t fixture)
 		begins string
 		words  []string
 	}{
-		{"seen once only", split(), func(t town) { t.Snapshot.Findings = nil }, "split-brain watch: unconfirmed", nil},
-		{"a person chooses", split(), func(town) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
-		{"what each side wrote is looked up first", split(), func(t town) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
-		{"without host access nothing is waited for", split(), func(t town) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
-		{"the other side is stopped", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{"its data stays where it is"}},
-		{"a silent member was named", split(), func(t town) {
+		{"seen once only", split(), func(t fixture) { t.Snapshot.Findings = nil }, "split-brain watch: unconfirmed", nil},
+		{"a person chooses", split(), func(fixture) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
+		{"what each side wrote is looked up first", split(), func(t fixture) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
+		{"without host access nothing is waited for", split(), func(t fixture) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
+		{"the other side is stopped", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{"its data stays where it is"}},
+		{"a silent member was named", split(), func(t fixture) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}
 		}, "split-brain act service-stop db3", nil},
-		{"the larger side may be given up", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
-		{"a choice of another split brain is none", split(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306"} }, "split-brain ask side", nil},
-		{"no host access", split(), func(t town) {
+		{"the larger side may be given up", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
+		{"a choice of another split brain is none", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306"} }, "split-brain ask side", nil},
+		{"no host access", split(), func(t fixture) {
 			t.Choices.Keep, t.Choices.Losers, t.Hosts = "db1:3306", []string{"db3:3306"}, nil
 		}, "split-brain watch: stop-by-hand (db3)", []string{"db3: systemctl stop mariadb", "until its grastate.dat is removed"}},
-		{"two clusters that never were one", split(), func(t town) { t.Snapshot.Findings = nil; t.found("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
-		{"the newcomer is stopped", founded(), func(town) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
-		{"the newcomer may be kept", founded(), func(t town) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
-		{"the copy is asked for", given(), func(town) {}, "apart ask copy: (db3)", []string{"silently keep the rows that differ"}},
-		{"never by IST", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": false} }, "apart act force-sst db3", []string{"no copy is kept", "cannot get IST"}},
-		{"never by IST, and the copy was made before", given(), func(t town) {
+		{"two clusters that never were one", split(), func(t fixture) { t.Snapshot.Findings = nil; t.addFinding("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
+		{"the newcomer is stopped", strayBootstrap(), func(fixture) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
+		{"the newcomer may be kept", strayBootstrap(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
+		{"the copy is asked for", loserStopped(), func(fixture) {}, "apart ask copy: (db3)", []string{"silently keep the rows that differ"}},
+		{"never by IST", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": false} }, "apart act force-sst db3", []string{"no copy is kept", "cannot get IST"}},
+		{"never by IST, and the copy was made before", loserStopped(), func(t fixture) {
 			t.Choices.Copy, t.Choices.Copied = map[string]bool{"db3:3306": true}, map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
 		}, "apart act force-sst db3", []string{"the copy made earlier still has it"}},
-		{"never by IST, with a copy", given(), func(t town) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3", []string{"the copy still has it"}},
-		{"another console knows by what was last seen", given(), func(t town) { t.Choices = Choices{} }, "apart ask copy", []string{"it was last seen Primary without any of the present members, db1 and db2"}},
-		{"its cached writes go too when it has no position any more", given(), func(t town) {
+		{"never by IST, with a copy", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3", []string{"the copy still has it"}},
+		{"another console knows by what was last seen", loserStopped(), func(t fixture) { t.Choices = Choices{} }, "apart ask copy", []string{"it was last seen Primary without any of the present members, db1 and db2"}},
+		{"its cached writes go too when it has no position any more", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Choices.Copy = map[string]bool{"db3:3306": false}
 		}, "apart act force-sst db3", nil},
-		{"the cause of its bootstrap is fixed first", given(), func(t town) {
+		{"the cause of its bootstrap is fixed first", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
-			t.Readings["db3:3306"].State.Founds.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
+			t.Readings["db3:3306"].State.Bootstraps.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
 		}, "apart refused: would-bootstrap; db3", []string{"configuration management"}},
-		{"by hand", given(), func(t town) { t.Hosts = nil }, "apart watch: sst-by-hand; db3", []string{"rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", "cp -a"}},
+		{"by hand", loserStopped(), func(t fixture) { t.Hosts = nil }, "apart watch: sst-by-hand; db3", []string{"rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", "cp -a"}},
 	} {
 		c.change(c.world)
 		expect(t, c.name, c.world.next(), c.begins, c.words...)
@@ -105,26 +105,26 @@ func TestSidesAreShownSideBySide(t *testing.T) {
 	}
 }
 
-func TestTwoWhoKeepDifferentSidesAreToldOfOneAnother(t *testing.T) {
+func TestOperatorsKeepingDifferentSidesAreWarned(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		change func(town)
+		change func(fixture)
 		begins string
 	}{
-		{"it was not stopped yet", func(t town) { t.Choices.Ended = nil }, "split-brain"},
-		{"it was started again by somebody else", func(town) {}, "rival ask words nobody else recovers it"},
-		{"and they have left", func(t town) { t.says("nobody else recovers it") }, "split-brain"},
-		{"it was started yet again after that", func(t town) { t.says("nobody else recovers it"); t.node(3).Since = noon }, "rival ask"},
-		{"it is back among those that are kept", func(t town) { t.view(1, 2, 3) }, "parted"},
+		{"it was not stopped yet", func(t fixture) { t.Choices.StoppedAt = nil }, "split-brain"},
+		{"it was started again by somebody else", func(fixture) {}, "rival ask words nobody else recovers it"},
+		{"and they have left", func(t fixture) { t.declare("nobody else recovers it") }, "split-brain"},
+		{"it was started yet again after that", func(t fixture) { t.declare("nobody else recovers it"); t.node(3).Since = noon }, "rival ask"},
+		{"it is back among those that are kept", func(t fixture) { t.view(1, 2, 3) }, "parted"},
 	} {
-		w := newTown(3)
+		w := newFixture(3)
 		w.view(1, 2)
 		w.view(3)
 		for i := range 3 {
 			w.running(i + 1)
 		}
-		w.leaves("db3:3306")
-		w.Choices.Keep, w.Choices.Ended = "db1:3306", map[string]time.Time{"db3:3306": noon.Add(-time.Minute)}
+		w.pastSplit("db3:3306")
+		w.Choices.Keep, w.Choices.StoppedAt = "db1:3306", map[string]time.Time{"db3:3306": noon.Add(-time.Minute)}
 		w.node(3).Since = noon.Add(-30 * time.Second)
 		c.change(w)
 		galera.Complete(w.Snapshot)
@@ -134,19 +134,19 @@ func TestTwoWhoKeepDifferentSidesAreToldOfOneAnother(t *testing.T) {
 
 func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
 	for _, other := range []string{foreign, zero} {
-		town := newTown(3)
+		town := newFixture(3)
 		town.status(1, "wsrep_cluster_state_uuid", other, "wsrep_local_state_uuid", other, "wsrep_last_committed", "512")
 		w := newWorld(town.Evidence)
-		m := w.ask(&contest{sides: [][]*node{w.members[:1], w.members[1:2], w.members[2:]}, fork: model.N(550)})
-		if unknown := written(model.Num{}, time.Time{}, model.Num{}); m.Sides[0].Own != unknown || !strings.Contains(m.Sides[1].Own, "550") {
+		m := w.askSide(&conflict{sides: [][]*node{w.members[:1], w.members[1:2], w.members[2:]}, fork: model.N(550)})
+		if unknown := writesSince(model.Num{}, time.Time{}, model.Num{}); m.Sides[0].OwnWrites != unknown || !strings.Contains(m.Sides[1].OwnWrites, "550") {
 			t.Errorf("%q", m.Lost)
 		}
 	}
 }
 
 func TestWhatASideLosesIncludesTheWritesOfItsNodesWithoutData(t *testing.T) {
-	w := newWorld(newTown(3).Evidence)
-	m := w.ask(&contest{sides: [][]*node{w.members[1:2], w.members[2:]}, hollow: [][]*node{nil, w.members[:1]}})
+	w := newWorld(newFixture(3).Evidence)
+	m := w.askSide(&conflict{sides: [][]*node{w.members[1:2], w.members[2:]}, emptyNodes: [][]*node{nil, w.members[:1]}})
 	if strings.Contains(m.Lost[0], "db1") || !strings.Contains(m.Lost[1], "db1") {
 		t.Errorf("%q", m.Lost)
 	}
@@ -157,6 +157,6 @@ func TestAServerThatHasStoppedSinceItsLastSampleIsNotStoppedAgain(t *testing.T) 
 	town.Choices.Keep, town.Choices.Losers = "db1:3306", []string{"db3:3306"}
 	town.read(3, 1100).At = town.node(3).Sample.At.Add(time.Second / 2)
 	if m := town.next(); m.Kind != steps.Watch {
-		t.Error(say(m))
+		t.Error(signature(m))
 	}
 }

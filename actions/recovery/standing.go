@@ -22,24 +22,24 @@ func (w *world) rows(nodes []*node) []model.Evidence {
 
 func (w *world) rowsOf(n *node) []model.Evidence {
 	s := n.Status()
-	switch n.stand {
-	case inPrimary, onTheWay, inNone, outside:
-		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoWord(s.LastCommitted)))}
+	switch n.state {
+	case inPrimary, isJoining, nonPrimary, outside:
+		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
 		return append([]model.Evidence{row(n.Name, "host", "the server is stopped, position "+w.positionOf(n).text())}, hostRows(n)...)
-	case runs:
+	case unresponsive:
 		words := "the server runs as process " + n.reading.State.Server.Value.PID + " but does not answer"
 		if n.stopping() {
 			words += "; it was told to stop but has not exited"
 		}
 		return append([]model.Evidence{row(n.Name, "host", words)}, hostRows(n)...)
 	}
-	out := []model.Evidence{row(n.Name, "connection", n.silence())}
-	if n.stand == unreadable {
-		out = append(out, row(n.Name, "host", "cannot be read: "+n.unreadable()))
+	out := []model.Evidence{row(n.Name, "connection", n.connectionError())}
+	if n.state == unreadable {
+		out = append(out, row(n.Name, "host", "cannot be read: "+n.hostError()))
 	}
 	if n.dead {
-		out = append(out, row(n.Name, "declared", n.words))
+		out = append(out, row(n.Name, "declared", n.deadWords))
 	}
 	return out
 }
@@ -54,8 +54,8 @@ func hostRows(n *node) []model.Evidence {
 	if s.Leftovers.Known() && len(s.Leftovers.Value) > 0 {
 		out = append(out, row(n.Name, "left behind", phrase.And(s.Leftovers.Value)))
 	}
-	if s.Founds.Known() && s.Founds.Value != "" {
-		out = append(out, row(n.Name, "next start", s.Founds.Value))
+	if s.Bootstraps.Known() && s.Bootstraps.Value != "" {
+		out = append(out, row(n.Name, "next start", s.Bootstraps.Value))
 	}
 	if f := s.Failed.Value; f.Text != "" {
 		out = append(out, row(n.Name, "last start", "failed at "+f.At+": "+f.Text))
@@ -73,7 +73,7 @@ func bit(b bool) int {
 	return 0
 }
 
-func seqnoWord(n model.Num) string {
+func seqnoText(n model.Num) string {
 	if !n.Known || n.V < 0 {
 		return "unknown"
 	}
@@ -81,7 +81,7 @@ func seqnoWord(n model.Num) string {
 }
 
 // connectionError returns why a node does not answer.
-func (n *node) silence() string {
+func (n *node) connectionError() string {
 	if n.Failure != nil {
 		return n.Failure.Text
 	}
@@ -89,7 +89,7 @@ func (n *node) silence() string {
 }
 
 // hostError returns why the host does not show whether the server runs.
-func (n *node) unreadable() string {
+func (n *node) hostError() string {
 	switch r := n.reading; {
 	case r == nil:
 		return "it was not read"
@@ -124,7 +124,7 @@ func (p position) text() string {
 
 func (w *world) positionOf(n *node) position {
 	r := n.reading
-	if n.stand != isStopped {
+	if n.state != isStopped {
 		return position{unknown: "it is not known to be stopped"}
 	}
 	g, left := &r.State.Grastate, &r.State.Leftovers
@@ -133,7 +133,7 @@ func (w *world) positionOf(n *node) position {
 		return position{unknown: "grastate.dat cannot be read: " + g.Unknown}
 	case !left.Known():
 		return position{unknown: "its data directory cannot be listed: " + left.Unknown}
-	case r.Halfway():
+	case r.IncompleteSST():
 		return position{none: "a state transfer to it never finished, so its data is incomplete"}
 	case r.State.Empty:
 		return position{none: "there is no database in its data directory: it needs an SST"}
@@ -142,7 +142,7 @@ func (w *world) positionOf(n *node) position {
 	case n.Sample != nil && n.Status().State() == model.StateInconsistent, n.Exit != nil && n.Exit.Reason == model.ExitOutvoted:
 		return position{none: "it was voted out of the group as inconsistent"}
 	}
-	p := position{Position: r.Position(), torn: r.Torn()}
+	p := position{Position: r.Position(), torn: r.LacksHistory()}
 	switch {
 	case r.Broken == "":
 	case len(w.primaries) > 0:

@@ -11,13 +11,13 @@ import (
 )
 
 func TestAServerThatIgnoresTheOrderToBePrimaryIsStopped(t *testing.T) {
-	w := parted()
-	a := seated(t, w, "")
+	w := allIsolated()
+	a := newAssistant(t, w, "")
 	m := a.Next()
 	expect(t, "first", m, "no-primary act make-primary db2")
 	a.Ended(m, actions.Result{Stage: actions.NotYet}, nil)
 	for i := range 3 {
-		a.keep([]*actions.Reading{w.running(i + 1)})
+		a.store([]*actions.Reading{w.running(i + 1)})
 	}
 	m = a.Next()
 	if expect(t, "it changed nothing", m, "no-primary act service-stop db2"); len(m.Covers) != 2 {
@@ -37,7 +37,7 @@ func TestADonorThatSendsNothingIsFoundOut(t *testing.T) {
 		"it may be an IST":           {func(_ *actions.Reading, t *model.Transfer) { t.Kind = "" }, "joining watch"},
 		"it was not looked at since": {func(r *actions.Reading, _ *model.Transfer) { r.At = noon.Add(-10 * time.Minute) }, "joining ask read"},
 	} {
-		w := without()
+		w := oneStopped()
 		w.status(1, "wsrep_local_state", "2")
 		donor := w.running(1)
 		w.running(3).State.Leftovers = host.Part[[]string]{Value: []string{"sst_in_progress"}}
@@ -50,7 +50,7 @@ func TestADonorThatSendsNothingIsFoundOut(t *testing.T) {
 
 // A joiner that waits for its data may ignore a stop, so repeating it is useless.
 func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
-	w := without()
+	w := oneStopped()
 	w.status(1, "wsrep_local_state", "2")
 	w.running(1)
 	w.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
@@ -62,12 +62,12 @@ func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 
 // The SST into db1 never finished. It cannot be chosen, but keeping db2 must give it up too.
 func TestASideWithoutWholeDataIsGivenUpWithTheOthers(t *testing.T) {
-	w := fallen()
+	w := allCrashed()
 	w.Snapshot.Partings = []model.Parting{{Since: noon.Add(-time.Hour), Known: model.PartingLogged, Sides: []model.PartedSide{
 		{Nodes: []string{"db1:3306"}}, {Nodes: []string{"db2:3306"}}, {Nodes: []string{"db3:3306"}},
 	}}}
 	w.Readings["db1:3306"].State.Leftovers = host.Part[[]string]{Value: []string{"sst_in_progress"}}
-	keep, losers := newWorld(w.Evidence).sidesOf("db2")
+	keep, losers := newWorld(w.Evidence).resolveChoice("db2")
 	if keep != "db2:3306" || len(losers) != 2 {
 		t.Errorf("%s is kept, %v are given up", keep, losers)
 	}
@@ -76,7 +76,7 @@ func TestASideWithoutWholeDataIsGivenUpWithTheOthers(t *testing.T) {
 // db1 and db3 were Primary separately, and both were given up for db2, which was never seen Primary here. Asking again
 // between the two would keep undoing that answer.
 func TestSidesThatWereGivenUpAreNotChosenAgain(t *testing.T) {
-	w := newTown(3)
+	w := newFixture(3)
 	w.view(1)
 	w.view(3)
 	w.status(2, "wsrep_cluster_status", "non-Primary")

@@ -20,7 +20,7 @@ func outdated(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	for _, n := range w.at(inPrimary) {
+	for _, n := range w.inState(inPrimary) {
 		if galera.HasOldView(w.Snapshot, n.Node) {
 			return &steps.Move{
 				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
@@ -36,7 +36,7 @@ func joining(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	for _, n := range w.at(inPrimary, onTheWay) {
+	for _, n := range w.inState(inPrimary, isJoining) {
 		if f := w.finding("joiner-stuck", n.ID); f != nil {
 			return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 				Code: "no-donor", Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
@@ -54,21 +54,21 @@ func joining(w *world) *steps.Move {
 		}
 		return w.watchTransfer(t)
 	}
-	for _, n := range w.at(inPrimary, onTheWay) {
-		if state := n.Status().State(); n.stand == onTheWay || state == model.StateJoined || state == model.StateJoining {
+	for _, n := range w.inState(inPrimary, isJoining) {
+		if state := n.Status().State(); n.state == isJoining || state == model.StateJoined || state == model.StateJoining {
 			means := "It has its data and is applying what was written meanwhile."
-			if n.stand == onTheWay {
+			if n.state == isJoining {
 				means = "It is requesting the writes it lacks."
 			}
 			return &steps.Move{
-				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queue(n), Found: w.rows(w.members), Means: means,
+				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: w.rows(w.members), Means: means,
 			}
 		}
 	}
 	return nil
 }
 
-func queue(n *node) string {
+func queueSuffix(n *node) string {
 	if q := n.Status().RecvQueue; q.Known && q.V > 0 {
 		return ", " + phrase.Count(int(q.V), "write-set") + " to apply"
 	}
@@ -76,17 +76,17 @@ func queue(n *node) string {
 }
 
 // sstStartTimeout is how long a donor may take to start sending an SST.
-const firstBytes = 30 * time.Second
+const sstStartTimeout = 30 * time.Second
 
 // idleDonor detects a donor that sends nothing to its joiner: its previous joiner died silently, and it stays a donor
 // forever. It is restarted once no joiner is waiting.
 func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 	donor, joiner := w.find(t.DonorID), w.find(t.JoinerID)
-	if donor == nil || joiner == nil || t.Kind != model.SST || w.At.Sub(t.Since) < firstBytes || !w.reaches() {
+	if donor == nil || joiner == nil || t.Kind != model.SST || w.At.Sub(t.Since) < sstStartTimeout || !w.hasHostAccess() {
 		return nil
 	}
 	r := w.Readings[donor.ID]
-	if r == nil || r.At.Before(t.Since.Add(firstBytes)) {
+	if r == nil || r.At.Before(t.Since.Add(sstStartTimeout)) {
 		return w.askRead([]*node{donor}, "Whether "+donor.Name+" sends anything to "+joiner.Name+" can only be seen on its host.")
 	}
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || len(r.State.Server.Value.Scripts) > 0 ||
@@ -119,30 +119,30 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 	if t.Why != "" {
 		m.Found = append(m.Found, row(t.Joiner, "kind of transfer", t.Why))
 	}
-	w.replacing(t, m)
+	w.warnOverwrite(t, m)
 	return m
 }
 
 // warnOverwrite adds what a joiner loses if its group was bootstrapped without it, and offers to stop it while its data
 // is not yet replaced.
-func (w *world) replacing(t *model.Transfer, m *steps.Move) {
+func (w *world) warnOverwrite(t *model.Transfer, m *steps.Move) {
 	f := apart.Founded(w.Snapshot, w.Logs)
 	if f == nil {
 		return
 	}
-	m.Lost = w.unfounded(f)
+	m.Lost = w.lostByNewHistory(f)
 	joiner := w.find(t.JoinerID)
-	if joiner == nil || !slices.ContainsFunc(f.Without, func(x model.Former) bool { return x.Node == joiner.ID && !x.Replaced }) || joiner.stand != runs {
+	if joiner == nil || !slices.ContainsFunc(f.Without, func(x model.FormerPosition) bool { return x.Node == joiner.ID && !x.Replaced }) || joiner.state != unresponsive {
 		return
 	}
-	m.Instead = w.end(joiner, steps.Move{
+	m.Instead = w.stopOrKill(joiner, steps.Move{
 		Found: m.Found, Means: "Its data belongs to the previous history. What the SST has not overwritten yet can be saved only if its server stops now.",
 		Will: []string{"what is left of its data stays where it is"},
 	})
 }
 
 // lostByNewHistory describes the writes lost because the group started a new history.
-func (ms members) unfounded(f *model.Founding) []string {
+func (ms members) lostByNewHistory(f *model.Founding) []string {
 	var out []string
 	for _, x := range f.Without {
 		n, founder := ms.find(x.Node), ms.find(f.Node)
@@ -151,7 +151,7 @@ func (ms members) unfounded(f *model.Founding) []string {
 		}
 		after := ""
 		if f.Base.Known && x.History == f.Without[0].History { // Base is a seqno of that history
-			after = " after seqno " + f.Base.Word()
+			after = " after seqno " + f.Base.Text()
 		}
 		out = append(out, fmt.Sprintf("what %s had written%s, up to seqno %d of the previous history: %s started a new one without it at %s",
 			n.Name, after, x.Seqno, founder.Name, f.At.Local().Format(time.DateTime)))
@@ -166,23 +166,23 @@ func stuckDonor(w *world) *steps.Move {
 		return nil
 	}
 	n := w.find(f.About)
-	if n == nil || n.stand != inPrimary {
+	if n == nil || n.state != inPrimary {
 		return nil
 	}
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
 	}
-	if !w.reaches() {
-		m.ByHand = []steps.HandCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
+	if !w.hasHostAccess() {
+		m.ByHand = []steps.ManualCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
 		return m
 	}
 	r := w.Readings[n.ID]
-	if r == nil || w.At.Sub(r.At) > readingLife {
+	if r == nil || w.At.Sub(r.At) > readingTTL {
 		return w.askRead([]*node{n}, f.Why+" Its host shows whether its transfer script still runs.")
 	}
 	if r.Err == nil && r.State != nil && r.State.Server.Known() {
 		for _, pid := range r.State.Server.Value.Scripts {
-			m.ByHand = append(m.ByHand, steps.HandCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid + "; kill the script, not the server"})
+			m.ByHand = append(m.ByHand, steps.ManualCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid + "; kill the script, not the server"})
 		}
 	}
 	if m.ByHand == nil {
@@ -197,10 +197,10 @@ func stuckDonor(w *world) *steps.Move {
 }
 
 // strayPollInterval is how often a host with a stray script is reread.
-const strayLook = 5 * time.Second
+const strayPollInterval = 5 * time.Second
 
 // strayScripts returns the PIDs of transfer scripts on a host whose server is stopped.
-func strays(r *actions.Reading) []string {
+func strayScripts(r *actions.Reading) []string {
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || r.State.Server.Value.Running {
 		return nil
 	}
@@ -210,8 +210,8 @@ func strays(r *actions.Reading) []string {
 // strayTransfer handles a script that outlived its server, often waiting forever for a node that is gone. Until it
 // ends, the server is not started and its position is not recovered.
 func strayTransfer(w *world) *steps.Move {
-	for _, n := range w.at(isStopped) {
-		scripts := strays(n.reading)
+	for _, n := range w.inState(isStopped) {
+		scripts := strayScripts(n.reading)
 		if len(scripts) == 0 || n.dead {
 			continue
 		}
@@ -220,7 +220,7 @@ func strayTransfer(w *world) *steps.Move {
 			Means: "Its server is stopped, but a script still reads or writes its data. If the other end of the transfer is gone, it never ends: kill it.",
 		}
 		for _, pid := range scripts {
-			m.ByHand = append(m.ByHand, steps.HandCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid})
+			m.ByHand = append(m.ByHand, steps.ManualCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid})
 		}
 		return m
 	}
@@ -229,8 +229,8 @@ func strayTransfer(w *world) *steps.Move {
 
 // unreadHosts asks to read the hosts of unreachable nodes.
 func unreadHosts(w *world) *steps.Move {
-	list := w.at(unread)
-	if len(list) == 0 || len(w.primaries) != 1 || !w.reaches() {
+	list := w.inState(unread)
+	if len(list) == 0 || len(w.primaries) != 1 || !w.hasHostAccess() {
 		return nil
 	}
 	return w.askRead(list, "The group runs without "+names(list)+", or waits. "+phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")+" stopped, starting or hung.")

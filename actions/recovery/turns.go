@@ -21,15 +21,15 @@ func (w *world) turns(m *steps.Move) []steps.Turn {
 	several, known := len(w.histories()) > 1, false
 	out := make([]steps.Turn, len(all))
 	for i, n := range all {
-		out[i] = steps.Turn{Name: n.Name, Address: n.Address, Position: w.placeOf(n, several)}
-		known = known || out[i].Position != unplaced
+		out[i] = steps.Turn{Name: n.Name, Address: n.Address, Position: w.shortPosition(n, several)}
+		known = known || out[i].Position != unknownPosition
 		switch {
 		case n.ID == m.Node && m.Kind != steps.Done:
-			out[i].State, out[i].Text = steps.Now, "this step"
-		case n.stand == inPrimary:
-			out[i].State, out[i].Text = steps.Over, "in the group"
+			out[i].State, out[i].Text = steps.Current, "this step"
+		case n.state == inPrimary:
+			out[i].State, out[i].Text = steps.Finished, "in the group"
 		case n.dead:
-			out[i].State, out[i].Text = steps.Dearly, "declared lost"
+			out[i].State, out[i].Text = steps.FinishedAtCost, "declared lost"
 		case m.Kind == steps.Act:
 			out[i].Text = "follows"
 		}
@@ -69,13 +69,13 @@ func (w *world) histories() []string {
 	return out
 }
 
-const unplaced = "?"
+const unknownPosition = "?"
 
 // shortPosition formats a node's seqno, prefixed with the start of its UUID if there are several histories.
-func (w *world) placeOf(n *node, several bool) string {
+func (w *world) shortPosition(n *node, several bool) string {
 	at := w.seqnoOf(n)
 	if at < 0 {
-		return unplaced
+		return unknownPosition
 	}
 	text := strconv.FormatInt(at, 10)
 	if history, _, _ := strings.Cut(w.historyOf(n), "-"); several && history != "" {

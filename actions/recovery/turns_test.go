@@ -15,11 +15,11 @@ func placed(m *steps.Move) (out []string) {
 }
 
 func TestTheNodeWithMostDataComesFirstAndThenWhoIsBack(t *testing.T) {
-	if got, want := placed(fallen().next()), []string{"db2 1007 this step", "db3 1003 follows", "db1 1000 follows"}; !slices.Equal(got, want) {
+	if got, want := placed(allCrashed().next()), []string{"db2 1007 this step", "db3 1003 follows", "db1 1000 follows"}; !slices.Equal(got, want) {
 		t.Errorf("%q, not %q", got, want)
 	}
-	back := without()
-	if got := placed(back.next()); len(got) != 3 || !slices.ContainsFunc(back.next().Turns, func(t steps.Turn) bool { return t.State == steps.Over }) {
+	back := oneStopped()
+	if got := placed(back.next()); len(got) != 3 || !slices.ContainsFunc(back.next().Turns, func(t steps.Turn) bool { return t.State == steps.Finished }) {
 		t.Errorf("%q", got)
 	}
 }

@@ -23,25 +23,25 @@ type Assistant struct {
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
 	// Requested is the order to start unless a rolling restart is unfinished. The Assistant fills in its nodes.
-	Wish Order
+	Requested Order
 
-	looking  sync.Mutex // serialises host reads
-	mutex    sync.Mutex
-	readings []*actions.Reading // the latest host readings
-	at       time.Time          // of the view
-	view     *View              // nil until the first poll
-	wrong    error              // why the view could not be refreshed
-	proc     *actions.Procedure // nil until the write rates are known
-	begun    bool               // it is in the journal
-	leads    bool               // this console runs its steps
+	readMutex sync.Mutex // serialises host reads
+	mutex     sync.Mutex
+	readings  []*actions.Reading // the latest host readings
+	at        time.Time          // of the view
+	view      *View              // nil until the first poll
+	viewErr   error              // why the view could not be refreshed
+	proc      *actions.Procedure // nil until the write rates are known
+	begun     bool               // it is in the journal
+	leads     bool               // this console runs its steps
 }
 
 const (
 	// readingTTL is how long the host reading of a reachable node is cached. A full reading takes about twenty
 	// commands, and is repeated before every action anyway.
-	known = 30 * time.Second
+	readingTTL = 30 * time.Second
 	// pollInterval is how often the journal and the hosts of unreachable nodes are read.
-	every = 2 * time.Second
+	pollInterval = 2 * time.Second
 	// Abort is the answer that ends a rolling restart where it stands.
 	Abort = "abort"
 )
@@ -74,47 +74,47 @@ func (a *Assistant) Unfinished() (*actions.Procedure, error) {
 }
 
 // Request replaces the requested order, unless this console is running one.
-func (a *Assistant) Want(o Order) {
+func (a *Assistant) Request(o Order) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if !a.leads {
-		a.Wish, a.proc, a.begun, a.view, a.wrong = o, nil, false, nil, nil
+		a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
 	}
 }
 
-// Freshen rereads the journal and the hosts whose readings may be stale.
-func (a *Assistant) Freshen(ctx context.Context) {
-	a.looking.Lock()
-	defer a.looking.Unlock()
+// Refresh rereads the journal and the hosts whose readings may be stale.
+func (a *Assistant) Refresh(ctx context.Context) {
+	a.readMutex.Lock()
+	defer a.readMutex.Unlock()
 	s := a.Runner.Latest()
 	a.mutex.Lock()
-	recent, told := a.view != nil && a.now().Sub(a.at) < every, a.readings
+	recent, told := a.view != nil && a.now().Sub(a.at) < pollInterval, a.readings
 	a.mutex.Unlock()
 	if s == nil || recent {
 		return
 	}
-	v, err := a.look(ctx, s.Members(), told)
+	v, err := a.readView(ctx, s.Members(), told)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.at, a.wrong = a.now(), err
+	a.at, a.viewErr = a.now(), err
 	if err != nil {
 		return
 	}
 	a.view, a.readings = v, v.Readings
-	a.follow(v.History)
+	a.syncProcedure(v.History)
 }
 
 // readView builds a new view, reusing the host readings that are still valid.
-func (a *Assistant) look(ctx context.Context, s *model.Snapshot, told []*actions.Reading) (*View, error) {
+func (a *Assistant) readView(ctx context.Context, s *model.Snapshot, told []*actions.Reading) (*View, error) {
 	now := a.now()
 	told = slices.DeleteFunc(slices.Clone(told), func(r *actions.Reading) bool {
 		n := s.Node(r.Node)
-		return n == nil || r.Err != nil || !n.Up() || !r.At.After(n.Since) || now.Sub(r.At) >= known
+		return n == nil || r.Err != nil || !n.Up() || !r.At.After(n.Since) || now.Sub(r.At) >= readingTTL
 	})
 	due := slices.DeleteFunc(slices.Clone(s.Nodes), func(n *model.Node) bool {
 		return slices.ContainsFunc(told, func(r *actions.Reading) bool { return r.Node == n.ID })
 	})
-	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: append(told, a.Hosts.LookAll(ctx, due, a.now)...)}
+	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: append(told, a.Hosts.InspectAll(ctx, due, a.now)...)}
 	var err error
 	if v.History, err = a.Audit.History(a.cluster()); err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (a *Assistant) decide() Move {
 }
 
 // syncProcedure reloads the procedure from the journal: another console may have paused it.
-func (a *Assistant) follow(h *actions.History) {
+func (a *Assistant) syncProcedure(h *actions.History) {
 	if a.proc == nil || !a.begun {
 		if open := Open(h); open != nil {
 			a.proc, a.begun = open, true
@@ -152,8 +152,8 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	if a.proc != nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Rates.Replicated.Known }) {
 		return nil
 	}
-	o := a.Wish
-	o.Nodes = Turns(s)
+	o := a.Requested
+	o.Nodes = RestartOrder(s)
 	var err error
 	a.proc, err = Draft(o)
 	return err
@@ -164,41 +164,41 @@ func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	s := a.Runner.Latest()
-	if a.wrong == nil && s != nil {
-		a.wrong = a.draft(s)
+	if a.viewErr == nil && s != nil {
+		a.viewErr = a.draft(s)
 	}
 	switch old := a.Runner.Stale(s); {
-	case a.wrong != nil:
+	case a.viewErr != nil:
 		a.leads = false
-		return a.named(&steps.Move{Kind: steps.Refused, Title: "The check failed", Means: model.Printable(a.wrong.Error(), 300)})
+		return a.withSituation(&steps.Move{Kind: steps.Refused, Title: "The check failed", Means: model.Printable(a.viewErr.Error(), 300)})
 	case old != "":
-		return a.named(&steps.Move{Kind: steps.Watch, Title: "On hold: " + old, Unattended: a.leads})
+		return a.withSituation(&steps.Move{Kind: steps.Watch, Title: "On hold: " + old, Unattended: a.leads})
 	case a.view == nil || a.proc == nil:
-		return a.named(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
+		return a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
 	m := a.decide()
 	if m.Kind == Finished && a.begun && a.proc.State == Begun && !a.Audit.ReadOnly {
-		if err := a.set(Ended); err != nil {
+		if err := a.setState(Ended); err != nil {
 			a.leads = false
-			return a.named(&steps.Move{Kind: steps.Refused, Title: "All nodes were restarted, but that cannot be logged", Means: model.Printable(err.Error(), 300)})
+			return a.withSituation(&steps.Move{Kind: steps.Refused, Title: "All nodes were restarted, but that cannot be logged", Means: model.Printable(err.Error(), 300)})
 		}
 	}
 	a.leads = a.leads && (m.Kind == Act || m.Kind == Wait)
-	return a.named(a.said(s, m))
+	return a.withSituation(a.toStep(s, m))
 }
 
 // Read does nothing: hosts are read by Refresh.
 func (*Assistant) Read(context.Context, *steps.Question, func(node, text string)) {}
 
-// Again drops the cached readings.
-func (a *Assistant) Again(*steps.Move) {
+// Invalidate drops the cached readings.
+func (a *Assistant) Invalidate(*steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.forget()
+	a.dropCache()
 }
 
-func (a *Assistant) forget() {
-	a.readings, a.at, a.wrong = nil, time.Time{}, nil
+func (a *Assistant) dropCache() {
+	a.readings, a.at, a.viewErr = nil, time.Time{}, nil
 }
 
 // Answer starts, resumes or aborts a rolling restart.
@@ -212,14 +212,14 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	case !slices.Contains(q.Answers, text):
 		return fmt.Errorf("%q is not %q: nothing was started", model.Printable(text, 80), q.Answers[0])
 	case text == Abort:
-		return a.set(Aborted)
+		return a.setState(Aborted)
 	}
 	if old := a.Runner.Stale(a.Runner.Latest()); old != "" {
 		return errors.New("nothing was started: " + old)
 	}
 	if a.begun {
 		a.leads = true
-		return a.set(Begun)
+		return a.setState(Begun)
 	}
 	o, err := OrderOf(a.proc)
 	if err != nil {
@@ -235,9 +235,9 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 }
 
 // setState writes a new state of the procedure to the journal.
-func (a *Assistant) set(state string) error {
+func (a *Assistant) setState(state string) error {
 	p := *a.proc
-	if err := Set(a.Audit, a.cluster(), &p, state, a.now()); err != nil {
+	if err := SetState(a.Audit, a.cluster(), &p, state, a.now()); err != nil {
 		return err
 	}
 	a.proc, a.at = &p, time.Time{}
@@ -252,7 +252,7 @@ func (a *Assistant) Pause() error {
 	if !a.leads {
 		return nil
 	}
-	return a.set(Paused)
+	return a.setState(Paused)
 }
 
 // Start runs a step, which first rechecks its preconditions.
@@ -260,11 +260,11 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if m.Kind != steps.Act || !a.leads {
-		return nil, a.named(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
+		return nil, a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
-	a.forget()
+	a.dropCache()
 	return a.Runner.Start(ctx, m.Plan), nil
 }
 
 // Ended drops the cached readings.
-func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) { a.Again(nil) }
+func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) { a.Invalidate(nil) }

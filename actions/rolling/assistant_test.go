@@ -13,7 +13,7 @@ import (
 
 // The last node may catch up between two reads of the journal.
 func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
-	s, clock := newStage(), func() time.Time { return noon }
+	s, clock := newFixture(), func() time.Time { return noon }
 	a := &Assistant{
 		Runner: actions.NewRunner(actions.Options{Clock: clock}), Audit: &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")},
 		Session: s.Session, Clock: clock, view: s.View, begun: true, leads: true,
@@ -23,7 +23,7 @@ func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, m := range s.order.Nodes {
-		back(s, m.Name, time.Minute)
+		restarted(s, m.Name, time.Minute)
 	}
 	for i := range s.History.Runs {
 		s.History.Runs[i].Part = a.proc.ID
@@ -39,12 +39,12 @@ func TestWhatIsShownAsDoneIsNotOfferedAsUnfinished(t *testing.T) {
 }
 
 func TestAnEmptyAnswerStartsNothing(t *testing.T) {
-	s, clock := newStage(), func() time.Time { return noon }
+	s, clock := newFixture(), func() time.Time { return noon }
 	p, err := Draft(s.order)
 	actiontest.Must(t, err)
-	a := &Assistant{Runner: actions.NewRunner(actions.Options{Clock: clock}), Audit: actiontest.AuditIn(t), Session: s.Session, Clock: clock, proc: p}
+	a := &Assistant{Runner: actions.NewRunner(actions.Options{Clock: clock}), Audit: actiontest.TempAudit(t), Session: s.Session, Clock: clock, proc: p}
 	a.Runner.Observe(s.Snapshot)
-	if err := a.Answer(a.said(s.Snapshot, Move{Kind: Wait}), " "); err == nil || a.begun {
+	if err := a.Answer(a.toStep(s.Snapshot, Move{Kind: Wait}), " "); err == nil || a.begun {
 		t.Errorf("begun %t, error %v", a.begun, err)
 	}
 }

@@ -22,18 +22,18 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // labConsole is a headless console on a real cluster. It counts the snapshots with fewer than two Primary nodes.
-type consoleOn struct {
+type labConsole struct {
 	*Assistant
-	lonely atomic.Int64
+	belowTwoPrimary atomic.Int64
 }
 
 // openLabConsole waits until the given number of nodes is Synced.
-func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) *consoleOn {
+func openLabConsole(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) *labConsole {
 	t.Helper()
 	driver := actiontest.LabUser("ops")
 	hosts := *actiontest.LabHosts(c)
 	session := actions.Session{Cluster: "shop"}
-	out := &consoleOn{Assistant: &Assistant{
+	out := &labConsole{Assistant: &Assistant{
 		Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Hosts: hosts, Audit: audit}),
 		Hosts:  &hosts, Audit: audit, Session: session,
 	}}
@@ -54,7 +54,7 @@ func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) 
 				}
 			}
 			if len(s.Nodes) == 3 && primary < 2 {
-				out.lonely.Add(1)
+				out.belowTwoPrimary.Add(1)
 			}
 		}
 	}()
@@ -66,7 +66,7 @@ func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) 
 	for {
 		s := out.Runner.Latest()
 		if s != nil && len(s.Nodes) == 3 && len(slices.DeleteFunc(slices.Clone(s.Nodes), func(n *model.Node) bool { return !n.Synced() })) == synced {
-			out.lonely.Store(0)
+			out.belowTwoPrimary.Store(0)
 			return out
 		}
 		select {
@@ -78,12 +78,12 @@ func openOn(t *testing.T, c *cluster.Cluster, audit *actions.Audit, synced int) 
 }
 
 // drive follows the steps to the end, or until it has run the given number of plans.
-func (c *consoleOn) walk(t *testing.T, plans int) *steps.Move {
+func (c *labConsole) drive(t *testing.T, plans int) *steps.Move {
 	t.Helper()
 	limit := time.Now().Add(2 * time.Minute)
 	last := ""
 	for time.Now().Before(limit) {
-		c.Freshen(t.Context())
+		c.Refresh(t.Context())
 		m := c.Next()
 		if m.Title != last {
 			last = m.Title
@@ -116,14 +116,14 @@ func (c *consoleOn) walk(t *testing.T, plans int) *steps.Move {
 
 func TestThreeNodesAreRestartedUnderLoadOneAfterTheOther(t *testing.T) {
 	t.Parallel()
-	rolls(t, cluster.Start(t, 3))
+	rollUnderLoad(t, cluster.Start(t, 3))
 }
 
 // TestThreeNodesAreUpgradedUnderLoad goes from the installed MariaDB to 11.8.
 func TestThreeNodesAreUpgradedUnderLoad(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithUpgrade(cluster.FindRelease(t, "trixie")))
-	rolls(t, c)
+	rollUnderLoad(t, c)
 	for _, n := range c.Nodes() {
 		var version string
 		if err := n.DB().QueryRowContext(t.Context(), "SELECT @@version").Scan(&version); err != nil || !strings.HasPrefix(version, "11.8.") {
@@ -133,28 +133,28 @@ func TestThreeNodesAreUpgradedUnderLoad(t *testing.T) {
 }
 
 // rollUnderLoad restarts and upgrades all nodes under load, switching consoles halfway.
-func rolls(t *testing.T, c *cluster.Cluster) {
+func rollUnderLoad(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	load, err := c.Load(t.Context(), cluster.LoadOptions{Threads: 3, Items: 1000, Pause: 20 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
 	audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-	first := openOn(t, c, audit, 3)
+	first := openLabConsole(t, c, audit, 3)
 	before := map[string]int{}
 	for _, n := range c.Nodes() {
 		before[n.Name] = n.PID()
 	}
-	first.Want(Order{Upgrade: true, Drain: time.Second, Settle: time.Second})
+	first.Request(Order{Upgrade: true, Drain: time.Second, Settle: time.Second})
 	// The first console ends when one node is stopped; another one goes on.
-	if m := first.walk(t, 2); m.Kind != steps.Act || m.Plan.Action != service.Upgrade {
+	if m := first.drive(t, 2); m.Kind != steps.Act || m.Plan.Action != service.Upgrade {
 		t.Fatalf("%+v", m)
 	}
-	second := openOn(t, c, audit, 2)
+	second := openLabConsole(t, c, audit, 2)
 	if open, err := second.Unfinished(); err != nil || open == nil {
 		t.Fatalf("%+v, %v", open, err)
 	}
-	end := second.walk(t, 100)
+	end := second.drive(t, 100)
 	if open, err := second.Unfinished(); err != nil || open != nil || end.Kind != steps.Done {
 		t.Fatalf("%+v, %v, %+v", open, err, end)
 	}
@@ -163,14 +163,14 @@ func rolls(t *testing.T, c *cluster.Cluster) {
 		t.Fatalf("%+v, %+v", did, end.Turns)
 	}
 	for _, turn := range end.Turns {
-		if turn.State != steps.Over {
+		if turn.State != steps.Finished {
 			t.Error(turn)
 		}
 	}
-	if n := first.lonely.Load() + second.lonely.Load(); n > 0 {
+	if n := first.belowTwoPrimary.Load() + second.belowTwoPrimary.Load(); n > 0 {
 		t.Errorf("in %d snapshots fewer than two nodes were Primary", n)
 	}
-	kept(t, c, did.Orders)
+	checkNoLoss(t, c, did.Orders)
 	for _, n := range c.Nodes() {
 		if n.PID() == before[n.Name] {
 			t.Errorf("%s was not restarted", n.Name)
@@ -183,7 +183,7 @@ func rolls(t *testing.T, c *cluster.Cluster) {
 }
 
 // checkNoLoss expects every acknowledged order on every node, and identical rows.
-func kept(t *testing.T, c *cluster.Cluster, orders int64) {
+func checkNoLoss(t *testing.T, c *cluster.Cluster, orders int64) {
 	t.Helper()
 	if err := c.Equal(t.Context(), "shop.orders"); err != nil {
 		t.Error(err)

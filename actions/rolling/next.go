@@ -61,7 +61,7 @@ type View struct {
 }
 
 // maxQuietQueue is the longest receive queue that still counts as caught up.
-const calmQueue = 10
+const maxQuietQueue = 10
 
 // Next returns the next move of a procedure.
 func Next(v *View, p *actions.Procedure) Move {
@@ -69,15 +69,15 @@ func Next(v *View, p *actions.Procedure) Move {
 	if err != nil {
 		return Move{Kind: Refused, Code: "bad-order", Why: err.Error()}
 	}
-	t := &turn{View: v, procedure: p, order: o}
-	t.sort()
+	t := &progress{View: v, procedure: p, order: o}
+	t.partition()
 	m := t.move()
 	m.Done, m.Left = t.done, t.left
 	return m
 }
 
 // progress is the state of a procedure, derived from the journal.
-type turn struct {
+type progress struct {
 	*View
 	procedure *actions.Procedure
 	order     *Order
@@ -90,7 +90,7 @@ type turn struct {
 }
 
 // partition splits the members into done and remaining.
-func (t *turn) sort() {
+func (t *progress) partition() {
 	for i := range t.History.Runs {
 		if r := &t.History.Runs[i]; r.Part == t.procedure.ID {
 			t.runs = append(t.runs, *r)
@@ -112,7 +112,7 @@ func (t *turn) sort() {
 }
 
 // find returns a member's node; nil if it is not in the snapshot.
-func (t *turn) find(m Member) *model.Node {
+func (t *progress) find(m Member) *model.Node {
 	for _, n := range t.Snapshot.Nodes {
 		if n.Address == m.Address || n.Name == m.Name && m.Name != "" {
 			return n
@@ -123,7 +123,7 @@ func (t *turn) find(m Member) *model.Node {
 
 // runsOf returns a member's runs of the given actions, newest last. A console started while the server was down knows
 // it only by its address.
-func (t *turn) of(m Member, ids ...string) []actions.PastRun {
+func (t *progress) runsOf(m Member, ids ...string) []actions.PastRun {
 	return slices.DeleteFunc(slices.Clone(t.runs), func(r actions.PastRun) bool {
 		return !slices.Contains(ids, r.Action) || len(r.Steps) == 0 || r.Steps[0].Node != m.Name && r.Steps[0].Node != m.Address
 	})
@@ -131,8 +131,8 @@ func (t *turn) of(m Member, ids ...string) []actions.PastRun {
 
 // isBack reports whether a node was stopped and started since the procedure began, according to the journal or, if that
 // was interrupted, to the server's uptime.
-func (t *turn) isBack(m Member) (came actions.Arrival, how string, back bool) {
-	stops, starts := t.of(m, service.Stop), t.of(m, service.Start)
+func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool) {
+	stops, starts := t.runsOf(m, service.Stop), t.runsOf(m, service.Start)
 	if len(stops) == 0 {
 		return "", "", false
 	}
@@ -147,16 +147,16 @@ func (t *turn) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	return "", "Synced; how it came back was not seen", true
 }
 
-func (t *turn) startedAfter(n *model.Node, moment time.Time) bool {
+func (t *progress) startedAfter(n *model.Node, moment time.Time) bool {
 	up := n.Status().Uptime
 	return up.Known && n.Sample.At.Add(-time.Duration(up.V)*time.Second).After(moment)
 }
 
-func (t *turn) wasUpgraded(m Member) bool {
-	return slices.ContainsFunc(t.of(m, service.Upgrade), func(r actions.PastRun) bool { return r.Stage == actions.Done.String() })
+func (t *progress) wasUpgraded(m Member) bool {
+	return slices.ContainsFunc(t.runsOf(m, service.Upgrade), func(r actions.PastRun) bool { return r.Stage == actions.Done.String() })
 }
 
-func (t *turn) move() Move {
+func (t *progress) move() Move {
 	switch t.procedure.State {
 	case Aborted:
 		return Move{Kind: Finished, Code: "aborted", Why: "aborted; " + t.remaining()}
@@ -164,9 +164,9 @@ func (t *turn) move() Move {
 		return Move{Kind: Stopped, Code: "paused", Why: "paused; " + t.remaining()}
 	}
 	if len(t.left) == 0 {
-		return t.calmOr(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
+		return t.whenQuiet(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
 	}
-	if t.order.Upgrade && len(t.Hosts.Own[host.Upgrade]) == 0 {
+	if t.order.Upgrade && len(t.Hosts.Custom[host.Upgrade]) == 0 {
 		return Move{Kind: Refused, Code: "no-upgrade-command", Node: t.left[0], Why: "no upgrade command is configured: set upgrade under the cluster's service in config.toml"}
 	}
 	if t.node == nil {
@@ -179,13 +179,13 @@ func (t *turn) move() Move {
 		return t.wait("busy", strings.Join(t.Others.Busy, "; "))
 	}
 	if t.isDown() {
-		return t.comeBack()
+		return t.bringUp()
 	}
-	return t.goAway()
+	return t.takeDown()
 }
 
 // remaining describes the state in which the current node is left.
-func (t *turn) remaining() string {
+func (t *progress) remaining() string {
 	if t.node == nil {
 		return "no node is being restarted"
 	}
@@ -202,19 +202,19 @@ func (t *turn) remaining() string {
 }
 
 // failure describes a step that failed since the operator last resumed; "" if none did.
-func (t *turn) failure() string {
+func (t *progress) failure() string {
 	if t.last == nil || !t.last.Ended || t.last.Stage == actions.Done.String() || t.last.Began.Before(t.procedure.At) {
 		return ""
 	}
 	return fmt.Sprintf("%q did not succeed: %s; check it, then continue", t.last.Title, t.last.Text)
 }
 
-func (t *turn) wait(code, why string) Move {
+func (t *progress) wait(code, why string) Move {
 	return Move{Kind: Wait, Code: code, Node: t.member.Name, Why: why}
 }
 
 // waitForRecovery waits on a problem that will not clear by itself.
-func (t *turn) broken(code, why string) Move {
+func (t *progress) waitForRecovery(code, why string) Move {
 	m := t.wait(code, why+". If this persists, use the recovery: R in the console, or galeratop recover; the restart continues afterwards")
 	m.Recover = true
 	return m
@@ -222,41 +222,41 @@ func (t *turn) broken(code, why string) Move {
 
 // isDown reports whether the node was stopped by this procedure and does not
 // answer.
-func (t *turn) isDown() bool { return !t.node.Up() && len(t.of(t.member, service.Stop)) > 0 }
+func (t *progress) isDown() bool { return !t.node.Up() && len(t.runsOf(t.member, service.Stop)) > 0 }
 
 // bringUp upgrades and starts the stopped node.
-func (t *turn) comeBack() Move {
+func (t *progress) bringUp() Move {
 	id := service.Start
 	if t.order.Upgrade && !t.wasUpgraded(t.member) {
 		id = service.Upgrade
 	}
-	m := t.host(id)
+	m := t.hostAction(id)
 	if m.Kind == Wait {
-		return t.broken(m.Code, m.Why)
+		return t.waitForRecovery(m.Code, m.Why)
 	}
 	return m
 }
 
 // takeDown drains and stops the node, once all others are healthy.
-func (t *turn) goAway() Move {
-	if started := t.of(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
+func (t *progress) takeDown() Move {
+	if started := t.runsOf(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
-	calm := t.calmOr(Move{Kind: Act})
+	calm := t.whenQuiet(Move{Kind: Act})
 	if calm.Kind != Act {
 		return calm
 	}
 	if len(t.Snapshot.Partings) > 0 {
-		return t.broken("diverged", "the data of the members has diverged: a node that is stopped now may not come back by IST")
+		return t.waitForRecovery("diverged", "the data of the members has diverged: a node that is stopped now may not come back by IST")
 	}
-	if lost := galera.WayBack(t.Snapshot, t.node.ID); lost != "" && !t.order.Upgrade {
+	if lost := galera.RejoinWarning(t.Snapshot, t.node.ID); lost != "" && !t.order.Upgrade {
 		return Move{Kind: Refused, Code: "needs-upgrade", Node: t.member.Name, Why: lost + ": a restart is not enough, it needs a rolling upgrade"}
 	}
-	if why := t.costsSST(); why != "" {
+	if why := t.sstRisk(); why != "" {
 		return t.wait("sst-risk", why)
 	}
 	if t.order.Drain <= 0 {
-		return t.host(service.Stop)
+		return t.hostAction(service.Stop)
 	}
 	drained := t.drained()
 	if drained == nil {
@@ -265,20 +265,20 @@ func (t *turn) goAway() Move {
 	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
 		return t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
 	}
-	return t.host(service.Stop)
+	return t.hostAction(service.Stop)
 }
 
 // minDowntime is the shortest time for which a restarted node is away.
-const shortestStop = time.Minute
+const minDowntime = time.Minute
 
 // sstRisk returns why the node would not get IST after a short stop; "" if it would.
-func (t *turn) costsSST() string {
+func (t *progress) sstRisk() string {
 	f := galera.ForecastJoin(t.Snapshot, galera.JoinerOf(t.node), galera.GroupRate(t.Snapshot))
-	words := f.Words(t.Snapshot)
+	words := f.Describe(t.Snapshot)
 	switch {
 	case f.Kind != galera.ProspectIST:
 		return t.member.Name + " would not come back by IST: " + words
-	case f.Rate.Known && !f.Endless && f.Full && f.Span < shortestStop:
+	case f.Rate.Known && !f.Endless && f.Full && f.Span < minDowntime:
 		return t.member.Name + " might not come back by IST in time: " + words
 	}
 	return ""
@@ -292,8 +292,8 @@ func isOutside(n *model.Node) bool {
 const drain = "drain" // an action of package nodes
 
 // drained returns the run that drained the node; nil if there is none or a restart has undone it.
-func (t *turn) drained() *actions.PastRun {
-	drains := t.of(t.member, drain)
+func (t *progress) drained() *actions.PastRun {
+	drains := t.runsOf(t.member, drain)
 	if len(drains) == 0 {
 		return nil
 	}
@@ -306,18 +306,18 @@ func (t *turn) drained() *actions.PastRun {
 
 // whenQuiet returns m once all nodes are Synced and caught up, no state transfer is running, and the last joiner has
 // settled. Until then it waits.
-func (t *turn) calmOr(m Move) Move {
+func (t *progress) whenQuiet(m Move) Move {
 	for _, n := range t.Snapshot.Members().Nodes {
 		queue := n.Status().RecvQueue
 		switch {
-		case n.Nowhere():
+		case n.Defunct():
 		case !n.Up():
-			return t.broken(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is stopped")
+			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is stopped")
 		case isOutside(n):
-			return t.broken("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
+			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
 		case !n.Synced():
 			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
-		case !queue.Known || queue.V > calmQueue:
+		case !queue.Known || queue.V > maxQuietQueue:
 			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
 		}
 	}
@@ -338,16 +338,16 @@ func (t *turn) calmOr(m Move) Move {
 }
 
 // hostAction returns the move for an action on the node's host.
-func (t *turn) host(id string) Move {
+func (t *progress) hostAction(id string) Move {
 	return t.act(service.Plan(t.Snapshot, t.Session, actions.HostOrder{
 		ID: id, Node: t.node.ID, Hosts: t.Hosts, Readings: t.Readings, Others: t.Others,
 	}))
 }
 
 // act turns a plan into a move. A refused plan becomes a wait, since the obstacle may clear.
-func (t *turn) act(p *actions.Plan) Move {
+func (t *progress) act(p *actions.Plan) Move {
 	p.Part = t.procedure.ID
-	if why := p.Refuse(); why != "" {
+	if why := p.Refusal(); why != "" {
 		if t.Session.ReadOnly || !t.Hosts.Known() {
 			return Move{Kind: Refused, Code: "plan-refused", Node: t.member.Name, Why: why}
 		}

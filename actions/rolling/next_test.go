@@ -24,17 +24,17 @@ var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 
 // fixture is a healthy group of three with a rolling restart in progress.
-type stage struct {
+type fixture struct {
 	*View
 	procedure actions.Procedure
 	order     Order
 }
 
-func newStage() *stage {
+func newFixture() *fixture {
 	s := &model.Snapshot{Tick: 1, At: noon, Interval: time.Second, Cluster: "shop"}
 	v := &View{
 		Snapshot: s, Session: actions.Session{Cluster: "shop"}, History: &actions.History{}, Now: noon,
-		Hosts: &actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}, Own: map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}},
+		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}, Custom: map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}},
 	}
 	for i, name := range []string{"db1", "db2", "db3"} {
 		n := &model.Node{
@@ -66,7 +66,7 @@ func newStage() *stage {
 		s.Nodes = append(s.Nodes, n)
 		v.Readings = append(v.Readings, &actions.Reading{
 			Node: n.ID, At: noon, Flavour: model.FlavourMariaDB,
-			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Own: v.Hosts.Own},
+			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: v.Hosts.Custom},
 			State: &host.State{
 				DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 				Server:   host.Part[host.Server]{Value: host.Server{Running: true, PID: "7"}},
@@ -74,13 +74,13 @@ func newStage() *stage {
 			},
 		})
 	}
-	st := &stage{View: v, procedure: actions.Procedure{ID: "p", Kind: Name, State: Begun, At: noon.Add(-time.Hour)}}
-	st.order = Order{Nodes: []Member{{"db3", "db3:3306"}, {"db2", "db2:3306"}, {"db1", "db1:3306"}}, Drain: DrainFor, Settle: SettleFor}
+	st := &fixture{View: v, procedure: actions.Procedure{ID: "p", Kind: Name, State: Begun, At: noon.Add(-time.Hour)}}
+	st.order = Order{Nodes: []Member{{"db3", "db3:3306"}, {"db2", "db2:3306"}, {"db1", "db1:3306"}}, Drain: DefaultDrain, Settle: DefaultSettle}
 	return st
 }
 
 // stop stops db3.
-func (s *stage) stop() {
+func (s *fixture) stop() {
 	s.Snapshot.Nodes[2].Link = model.LinkDown
 	s.Readings[2].State.Server.Value = host.Server{}
 	s.Readings[2].State.Grastate.Value.Seqno = 990
@@ -100,7 +100,7 @@ func (s *stage) stop() {
 }
 
 // replica adds a server without Galera that replicates from a member.
-func (s *stage) replica(of string) {
+func (s *fixture) replica(of string) {
 	n := &model.Node{ID: "reports", Name: "reports", Address: "reports:3306", Link: model.LinkUp, Sample: &model.Sample{At: noon}}
 	n.Sample.Server.Flavour = model.FlavourMariaDB
 	n.Sample.Slow.Variables = &model.Variables{}
@@ -109,21 +109,21 @@ func (s *stage) replica(of string) {
 }
 
 // provider sets the versions of the Galera library on db3 and on the others.
-func (s *stage) provider(db3, others string) {
+func (s *fixture) provider(db3, others string) {
 	for i, version := range []string{others, others, db3} {
 		s.Snapshot.Nodes[i].Sample.Status.ProviderVersion = version
 	}
 }
 
 // addRun records a past run of the procedure.
-func (s *stage) did(action, node, stage string, ago time.Duration) {
+func (s *fixture) addRun(action, node, stage string, ago time.Duration) {
 	s.History.Runs = append(s.History.Runs, actions.PastRun{
-		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it came back by IST", Came: actions.CameByIST,
+		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it came back by IST", Came: actions.ArrivalIST,
 		Began: noon.Add(-ago), Last: noon.Add(-ago), Steps: []actions.PastStep{{Node: node}},
 	})
 }
 
-func (s *stage) next(t *testing.T) Move {
+func (s *fixture) next(t *testing.T) Move {
 	t.Helper()
 	galera.Complete(s.Snapshot)
 	var err error
@@ -135,87 +135,87 @@ func (s *stage) next(t *testing.T) Move {
 
 func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(s *stage)
+		change func(s *fixture)
 		kind   Kind
 		action string // of the plan
 		why    string
 	}{
-		"the first is drained":          {func(*stage) {}, Act, "drain", ""},
-		"without a drain it is stopped": {func(s *stage) { s.order.Drain = 0 }, Act, service.Stop, ""},
-		"clients get time to go":        {func(s *stage) { s.did("drain", "db3", "done", 4*time.Second) }, Wait, "", "draining: db3 6s"},
-		"then it is stopped":            {func(s *stage) { s.did("drain", "db3", "done", time.Minute) }, Act, service.Stop, ""},
-		"it was started again since": {func(s *stage) {
-			s.did("drain", "db3", "done", time.Minute)
+		"the first is drained":          {func(*fixture) {}, Act, "drain", ""},
+		"without a drain it is stopped": {func(s *fixture) { s.order.Drain = 0 }, Act, service.Stop, ""},
+		"clients get time to go":        {func(s *fixture) { s.addRun("drain", "db3", "done", 4*time.Second) }, Wait, "", "draining: db3 6s"},
+		"then it is stopped":            {func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute) }, Act, service.Stop, ""},
+		"it was started again since": {func(s *fixture) {
+			s.addRun("drain", "db3", "done", time.Minute)
 			s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "20")
 		}, Act, "drain", ""},
-		"a stopped one is started": {func(s *stage) { s.did(service.Stop, "db3", "done", time.Minute); s.stop() }, Act, service.Start, ""},
-		"a console that does not know its name": {func(s *stage) {
-			s.did(service.Stop, "db3", "done", time.Minute)
+		"a stopped one is started": {func(s *fixture) { s.addRun(service.Stop, "db3", "done", time.Minute); s.stop() }, Act, service.Start, ""},
+		"a console that does not know its name": {func(s *fixture) {
+			s.addRun(service.Stop, "db3", "done", time.Minute)
 			s.stop()
 			s.Snapshot.Nodes[2].Name, s.Snapshot.Nodes[2].Sample = "db3:3306", nil
 		}, Act, service.Start, ""},
-		"or upgraded first": {func(s *stage) {
+		"or upgraded first": {func(s *fixture) {
 			s.order.Upgrade = true
-			s.did(service.Stop, "db3", "done", time.Minute)
+			s.addRun(service.Stop, "db3", "done", time.Minute)
 			s.stop()
 		}, Act, service.Upgrade, ""},
-		"a console died during the stop":  {func(s *stage) { s.did(service.Stop, "db3", "", time.Minute); s.stop() }, Act, service.Start, ""},
-		"a console died during the start": {func(s *stage) { diedStarting(s); s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "20") }, Wait, "", "settling: db3"},
-		"an upgraded one is started": {func(s *stage) {
+		"a console died during the stop":  {func(s *fixture) { s.addRun(service.Stop, "db3", "", time.Minute); s.stop() }, Act, service.Start, ""},
+		"a console died during the start": {func(s *fixture) { diedStarting(s); s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "20") }, Wait, "", "settling: db3"},
+		"an upgraded one is started": {func(s *fixture) {
 			s.order.Upgrade = true
-			s.did(service.Stop, "db3", "done", 2*time.Minute)
-			s.did(service.Upgrade, "db3", "done", time.Minute)
+			s.addRun(service.Stop, "db3", "done", 2*time.Minute)
+			s.addRun(service.Upgrade, "db3", "done", time.Minute)
 			s.stop()
 		}, Act, service.Start, ""},
-		"who has just joined is left alone": {func(s *stage) { back(s, "db3", 10*time.Second) }, Wait, "", "settling: db3 20s"},
-		"then comes the next":               {func(s *stage) { back(s, "db3", time.Minute) }, Act, "drain", ""},
-		"all had their turn": {func(s *stage) {
+		"who has just joined is left alone": {func(s *fixture) { restarted(s, "db3", 10*time.Second) }, Wait, "", "settling: db3 20s"},
+		"then comes the next":               {func(s *fixture) { restarted(s, "db3", time.Minute) }, Act, "drain", ""},
+		"all had their turn": {func(s *fixture) {
 			for _, name := range []string{"db3", "db2", "db1"} {
-				back(s, name, time.Minute)
+				restarted(s, name, time.Minute)
 			}
 		}, Finished, "", "completed"},
-		"a node is not Synced":   {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "3") }, Wait, "", "not-synced: db1 Joined"},
-		"a node lags":            {func(s *stage) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_recv_queue", "99") }, Wait, "", "lagging: db1 99"},
-		"a node does not answer": {func(s *stage) { s.Snapshot.Nodes[0].Link = model.LinkDown }, Wait, "", "unreachable: db1 galeratop recover"},
-		"a node is outside": {func(s *stage) {
+		"a node is not Synced":   {func(s *fixture) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "3") }, Wait, "", "not-synced: db1 Joined"},
+		"a node lags":            {func(s *fixture) { s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_recv_queue", "99") }, Wait, "", "lagging: db1 99"},
+		"a node does not answer": {func(s *fixture) { s.Snapshot.Nodes[0].Link = model.LinkDown }, Wait, "", "unreachable: db1 galeratop recover"},
+		"a node is outside": {func(s *fixture) {
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_cluster_status", "Disconnected")
 			s.Snapshot.Nodes[0].Sample.Status.Set("wsrep_local_state", "0")
 		}, Wait, "", "outside: db1 galeratop recover"},
-		"a replica beside the cluster is no member": {func(s *stage) { s.replica("db3") }, Act, "drain", ""},
-		"the members' data has diverged": {func(s *stage) {
+		"a replica beside the cluster is no member": {func(s *fixture) { s.replica("db3") }, Act, "drain", ""},
+		"the members' data has diverged": {func(s *fixture) {
 			s.Snapshot.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}}}
 		}, Wait, "", "diverged: galeratop recover"},
-		"another console is busy": {func(s *stage) { s.Others = &actions.Others{Busy: []string{"a run"}} }, Wait, "", "busy: a run"},
-		"nobody could serve it by IST": {func(s *stage) {
+		"another console is busy": {func(s *fixture) { s.Others = &actions.Others{Busy: []string{"a run"}} }, Wait, "", "busy: a run"},
+		"nobody could serve it by IST": {func(s *fixture) {
 			for _, n := range s.Snapshot.Nodes {
 				n.Sample.Status.Set("wsrep_local_cached_downto", "1001")
 			}
 		}, Wait, "", "sst-risk: db3 gcache"},
-		"it wrote apart from the others": {func(s *stage) {
+		"it wrote apart from the others": {func(s *fixture) {
 			s.order.Drain = 0
-			s.did(service.Stop, "db3", "done", time.Minute)
+			s.addRun(service.Stop, "db3", "done", time.Minute)
 			s.stop()
 			s.Readings[2].State.Grastate.Value.UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77"
 		}, Wait, "", "plan-refused: ffffffff"},
-		"a move failed":                          {func(s *stage) { s.did(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
-		"a person said to go on":                 {func(s *stage) { s.did(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
-		"paused":                                 {func(s *stage) { s.procedure.State = Paused }, Stopped, "", "paused: no node stopped"},
-		"aborted in the middle":                  {func(s *stage) { s.did(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
-		"aborted behind a drain":                 {func(s *stage) { s.did("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
-		"a node is gone for good":                {func(s *stage) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
-		"the last old one is not only restarted": {func(s *stage) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: 26.4.20 26.4.23 db1 db2"},
-		"the last old one is upgraded":           {func(s *stage) { s.provider("26.4.20", "26.4.23"); s.order.Upgrade = true }, Act, "drain", ""},
-		"no upgrade is configured":               {func(s *stage) { s.order.Upgrade = true; s.Hosts.Own = nil }, Refused, "", "no-upgrade-command"},
-		"read-only":                              {func(s *stage) { s.Session.ReadOnly = true }, Refused, "", "plan-refused: read-only"},
-		"the host is out of reach":               {func(s *stage) { s.order.Drain = 0; s.Readings[2].Err = errors.New("db3 cannot be reached") }, Wait, "", "plan-refused: db3 cannot be reached"},
+		"a move failed":                          {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
+		"a person said to go on":                 {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
+		"paused":                                 {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: no node stopped"},
+		"aborted in the middle":                  {func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
+		"aborted behind a drain":                 {func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
+		"a node is gone for good":                {func(s *fixture) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
+		"the last old one is not only restarted": {func(s *fixture) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: 26.4.20 26.4.23 db1 db2"},
+		"the last old one is upgraded":           {func(s *fixture) { s.provider("26.4.20", "26.4.23"); s.order.Upgrade = true }, Act, "drain", ""},
+		"no upgrade is configured":               {func(s *fixture) { s.order.Upgrade = true; s.Hosts.Custom = nil }, Refused, "", "no-upgrade-command"},
+		"read-only":                              {func(s *fixture) { s.Session.ReadOnly = true }, Refused, "", "plan-refused: read-only"},
+		"the host is out of reach":               {func(s *fixture) { s.order.Drain = 0; s.Readings[2].Err = errors.New("db3 cannot be reached") }, Wait, "", "plan-refused: db3 cannot be reached"},
 	} {
-		s := newStage()
+		s := newFixture()
 		c.change(s)
 		m := s.next(t)
 		action := ""
 		if m.Plan != nil {
 			action = m.Plan.Action
-			if m.Plan.Part != "p" || m.Plan.Refuse() != "" {
+			if m.Plan.Part != "p" || m.Plan.Refusal() != "" {
 				t.Errorf("%s: %+v", name, m.Plan)
 			}
 		}
@@ -228,50 +228,50 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 	}
 }
 
-func diedStarting(s *stage) {
-	s.did(service.Stop, "db3", "done", time.Minute)
-	s.did(service.Start, "db3", "", 20*time.Second)
+func diedStarting(s *fixture) {
+	s.addRun(service.Stop, "db3", "done", time.Minute)
+	s.addRun(service.Start, "db3", "", 20*time.Second)
 }
 
 // restarted records that a node was drained, stopped and started.
-func back(s *stage, node string, ago time.Duration) {
-	s.did("drain", node, "done", ago+3*time.Second)
-	s.did(service.Stop, node, "done", ago+2*time.Second)
-	s.did(service.Start, node, "done", ago)
+func restarted(s *fixture, node string, ago time.Duration) {
+	s.addRun("drain", node, "done", ago+3*time.Second)
+	s.addRun(service.Stop, node, "done", ago+2*time.Second)
+	s.addRun(service.Start, node, "done", ago)
 }
 
 func TestHowANodeCameBackIsKept(t *testing.T) {
-	s := newStage()
-	back(s, "db3", time.Minute)
-	if done := s.next(t).Done; len(done) != 1 || done[0].Node != "db3" || done[0].Came != actions.CameByIST {
+	s := newFixture()
+	restarted(s, "db3", time.Minute)
+	if done := s.next(t).Done; len(done) != 1 || done[0].Node != "db3" || done[0].Came != actions.ArrivalIST {
 		t.Errorf("%+v", done)
 	}
 }
 
-func TestWhoWritesMostGoesLast(t *testing.T) {
-	s := newStage()
+func TestTheMainWriterGoesLast(t *testing.T) {
+	s := newFixture()
 	for i, rate := range []float64{50, 3, 7} {
 		s.Snapshot.Nodes[i].Rates.Replicated = model.R(rate)
 	}
-	if got := fmt.Sprint(Turns(s.Snapshot)); got != "[{db2 db2:3306} {db3 db3:3306} {db1 db1:3306}]" {
+	if got := fmt.Sprint(RestartOrder(s.Snapshot)); got != "[{db2 db2:3306} {db3 db3:3306} {db1 db1:3306}]" {
 		t.Error(got)
 	}
 	for i, rate := range []float64{111, 77, 91} {
 		s.Snapshot.Nodes[i].Rates.Replicated = model.R(rate)
 	}
-	if got := fmt.Sprint(Turns(s.Snapshot)); got != "[{db1 db1:3306} {db2 db2:3306} {db3 db3:3306}]" {
+	if got := fmt.Sprint(RestartOrder(s.Snapshot)); got != "[{db1 db1:3306} {db2 db2:3306} {db3 db3:3306}]" {
 		t.Error("all write alike:", got)
 	}
 	s.Snapshot.Nodes[1].Sample.Status.Set("wsrep_gmcast_segment", "1")
 	s.Snapshot.Nodes[1].Rates.Replicated = model.R(500)
-	if got := Turns(s.Snapshot); got[2].Name != "db2" {
+	if got := RestartOrder(s.Snapshot); got[2].Name != "db2" {
 		t.Error(got)
 	}
 }
 
 func TestOneRollingRestartAtATimeAndItCanBeTakenUpAgain(t *testing.T) {
 	a := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-	order := newStage().order
+	order := newFixture().order
 	p, err := Begin(a, "shop", order, noon)
 	if err != nil {
 		t.Fatal(err)
@@ -288,10 +288,10 @@ func TestOneRollingRestartAtATimeAndItCanBeTakenUpAgain(t *testing.T) {
 		if open == nil || open.ID != p.ID {
 			t.Fatalf("before %s: %+v", state, open)
 		}
-		if got, err := OrderOf(open); err != nil || len(got.Nodes) != 3 || got.Settle != SettleFor {
+		if got, err := OrderOf(open); err != nil || len(got.Nodes) != 3 || got.Settle != DefaultSettle {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if err := Set(a, "shop", open, state, noon); err != nil {
+		if err := SetState(a, "shop", open, state, noon); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -308,8 +308,8 @@ func TestAStartSaysSoIfNoLogShowsWhereTheNodeWrote(t *testing.T) {
 		untraced []string
 		doubt    bool
 	}{{nil, false}, {[]string{"db1"}, false}, {[]string{"db3"}, true}, {[]string{"db1", "db2"}, true}} {
-		s := newStage()
-		s.did(service.Stop, "db3", "done", time.Minute)
+		s := newFixture()
+		s.addRun(service.Stop, "db3", "done", time.Minute)
 		s.stop()
 		s.Snapshot.Untraced = c.untraced
 		if p := s.next(t).Plan; slices.Contains(p.Unknowns, galera.UnknownLineage) != c.doubt {

@@ -37,8 +37,8 @@ type Order struct {
 
 // The defaults of Order.Drain and Order.Settle.
 const (
-	DrainFor  = 10 * time.Second
-	SettleFor = 30 * time.Second
+	DefaultDrain  = 10 * time.Second
+	DefaultSettle = 30 * time.Second
 )
 
 // Member is a node to restart.
@@ -58,7 +58,7 @@ func OrderOf(p *actions.Procedure) (*Order, error) {
 
 // RestartOrder sorts the members by write rate, so that the main writer goes last and its clients move only once. The
 // nodes of a segment stay together; nodes with similar load are sorted by name.
-func Turns(s *model.Snapshot) []Member {
+func RestartOrder(s *model.Snapshot) []Member {
 	nodes := slices.Clone(s.Members().Nodes)
 	writes := map[int64]float64{}
 	for _, n := range nodes {
@@ -102,7 +102,7 @@ func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.P
 	if err != nil {
 		return nil, err
 	}
-	return p, Set(a, cluster, p, Begun, now)
+	return p, SetState(a, cluster, p, Begun, now)
 }
 
 // Draft returns a procedure that is not in the journal, to preview its first move.
@@ -129,7 +129,7 @@ func Open(h *actions.History) *actions.Procedure {
 
 // SetState writes a new state to the journal: Paused, Begun to resume, Aborted or Ended. Aborting changes no server: a
 // stopped node stays stopped, as the last move says.
-func Set(a *actions.Audit, cluster string, p *actions.Procedure, state string, now time.Time) error {
+func SetState(a *actions.Audit, cluster string, p *actions.Procedure, state string, now time.Time) error {
 	p.State, p.At = state, now
-	return a.Tell(cluster, *p, now)
+	return a.LogProcedure(cluster, *p, now)
 }

@@ -25,17 +25,17 @@ func (a *Assistant) order() Order {
 			return *o
 		}
 	}
-	return a.Wish
+	return a.Requested
 }
 
-func (a *Assistant) named(m *steps.Move) *steps.Move {
+func (a *Assistant) withSituation(m *steps.Move) *steps.Move {
 	s := situations[a.order().Upgrade]
 	m.Situation, m.Name = s[0], s[1]
 	return m
 }
 
 // toStep converts a move into the step shown to the operator.
-func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
+func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
 	out := &steps.Move{Code: m.Code, Node: idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
 	switch {
@@ -48,14 +48,14 @@ func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"
-		out.Will = slices.Concat(promises(&o), linkEffects(s), []string{"first: " + m.Why})
-		out.Question = a.question("restart all of them in this order", a.word(s))
+		out.Will = slices.Concat(describeOrder(&o), linkEffects(s), []string{"first: " + m.Why})
+		out.Question = a.question("restart all of them in this order", a.confirmWord(s))
 	case !a.leads:
 		out.Kind, out.Means = steps.Ask, "It was started at "+a.proc.At.Local().Format(time.DateTime)+", and is not being run from here."
 		if m.Kind != Stopped {
 			out.Title = "Go on? " + m.Why
 		}
-		out.Question = a.question("continue, or end it as it is", a.word(s), Abort)
+		out.Question = a.question("continue, or end it as it is", a.confirmWord(s), Abort)
 	case m.Kind == Act:
 		out.Kind, out.Plan, out.Agreed = steps.Act, m.Plan, true
 		out.Order = &steps.Order{Node: out.Node, Action: m.Plan.Action}
@@ -66,7 +66,9 @@ func (a *Assistant) said(s *model.Snapshot, m Move) *steps.Move {
 }
 
 // confirmWord returns what must be typed to confirm: the cluster's name as its servers report it.
-func (a *Assistant) word(s *model.Snapshot) string { return cmp.Or(s.Cluster, a.Session.Cluster) }
+func (a *Assistant) confirmWord(s *model.Snapshot) string {
+	return cmp.Or(s.Cluster, a.Session.Cluster)
+}
 
 func (a *Assistant) question(text string, answers ...string) *steps.Question {
 	return &steps.Question{Need: steps.NeedGo, Text: text, Answers: answers}
@@ -91,7 +93,7 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 		case done >= 0:
 			t.State, t.Text = cameBack(&m.Done[done])
 		case a.begun && m.Node == member.Name:
-			t.State, t.Text = steps.Now, "its turn"
+			t.State, t.Text = steps.Current, "its turn"
 		case i == len(o.Nodes)-1 && i > 0 && mostWrites(s, member):
 			t.Text = "goes last: most writes"
 		}
@@ -103,14 +105,14 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 // cameBack summarises an outcome. Only IST, or having missed nothing, counts as planned.
 func cameBack(o *Outcome) (steps.TurnState, string) {
 	switch o.Came {
-	case actions.CameByIST:
-		return steps.Over, "done, by IST"
-	case actions.CameCurrent:
-		return steps.Over, "done, nothing was missed"
-	case actions.CameBySST:
-		return steps.Dearly, "done, by SST"
+	case actions.ArrivalIST:
+		return steps.Finished, "done, by IST"
+	case actions.ArrivalCurrent:
+		return steps.Finished, "done, nothing was missed"
+	case actions.ArrivalSST:
+		return steps.FinishedAtCost, "done, by SST"
 	}
-	return steps.Dearly, "done: " + o.Text
+	return steps.FinishedAtCost, "done: " + o.Text
 }
 
 // mostWrites reports whether a node clearly sends more write-sets than any other.
@@ -122,7 +124,7 @@ func mostWrites(s *model.Snapshot, m Member) bool {
 }
 
 // describeOrder lists what happens to each node.
-func promises(o *Order) []string {
+func describeOrder(o *Order) []string {
 	var out []string
 	if o.Drain > 0 {
 		out = append(out, "drained: it rejects new queries, and its clients get "+phrase.Span(o.Drain)+" to move to other nodes")

@@ -10,7 +10,7 @@ import (
 )
 
 // Only a console in which somebody typed the cluster's name runs steps.
-func TestAMoveIsAStepOnlyForWhoLeads(t *testing.T) {
+func TestOnlyTheLeadingConsoleRunsSteps(t *testing.T) {
 	act := Move{Kind: Act, Node: "db3", Plan: &actions.Plan{Action: drain}, Left: []string{"db3", "db2", "db1"}}
 	for name, c := range map[string]struct {
 		move         Move
@@ -28,13 +28,13 @@ func TestAMoveIsAStepOnlyForWhoLeads(t *testing.T) {
 		"that cannot go on":         {Move{Kind: Refused}, true, false, steps.Refused, []string{Abort}},
 		"at its end":                {Move{Kind: Finished}, true, false, steps.Done, nil},
 	} {
-		st := newStage()
+		st := newFixture()
 		p, err := Draft(st.order)
 		if err != nil {
 			t.Fatal(err)
 		}
 		a := &Assistant{Session: st.Session, proc: p, begun: c.begun, leads: c.leads}
-		m := a.said(st.Snapshot, c.move)
+		m := a.toStep(st.Snapshot, c.move)
 		var answers []string
 		if m.Question != nil {
 			answers = m.Question.Answers
@@ -46,25 +46,25 @@ func TestAMoveIsAStepOnlyForWhoLeads(t *testing.T) {
 }
 
 func TestTurnsSayWhatBecameOfTheNodes(t *testing.T) {
-	st := newStage()
+	st := newFixture()
 	p, err := Draft(st.order)
 	if err != nil {
 		t.Fatal(err)
 	}
 	a := &Assistant{Session: st.Session, proc: p, begun: true}
 	var got []steps.TurnState
-	for _, turn := range a.said(st.Snapshot, Move{Kind: Wait, Node: "db1", Done: []Outcome{{Node: "db3", Came: actions.CameByIST}, {Node: "db2", Came: actions.CameBySST}}}).Turns {
+	for _, turn := range a.toStep(st.Snapshot, Move{Kind: Wait, Node: "db1", Done: []Outcome{{Node: "db3", Came: actions.ArrivalIST}, {Node: "db2", Came: actions.ArrivalSST}}}).Turns {
 		got = append(got, turn.State)
 	}
-	if want := []steps.TurnState{steps.Over, steps.Dearly, steps.Now}; !slices.Equal(got, want) {
+	if want := []steps.TurnState{steps.Finished, steps.FinishedAtCost, steps.Current}; !slices.Equal(got, want) {
 		t.Errorf("%v, not %v", got, want)
 	}
 }
 
 func TestReplicasAreNamedBeforeTheRestartBegins(t *testing.T) {
-	st := newStage()
+	st := newFixture()
 	st.replica("db1")
-	m := (&Assistant{Wish: st.order}).said(st.Snapshot.Members(), Move{Kind: Wait})
+	m := (&Assistant{Requested: st.order}).toStep(st.Snapshot.Members(), Move{Kind: Wait})
 	if about := slices.DeleteFunc(m.Will, func(line string) bool { return !strings.HasPrefix(line, "reports ") }); len(about) != 2 {
 		t.Errorf("what it loses, and where it could go: %q", about)
 	}

@@ -17,7 +17,7 @@ import (
 
 // stuckHosts returns simulated hosts on which a start never returns.
 func stuckHosts(sim *demo.Cluster, begun chan<- struct{}, starts *atomic.Int64) actions.Hosts {
-	return actions.Hosts{Name: sim.HostOf, Way: host.Way{
+	return actions.Hosts{Name: sim.HostOf, Transport: host.Transport{
 		Prefix: []string{"ssh", "{host}"},
 		Through: func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 			if !slices.Equal(argv, []string{"systemctl", "start", "mariadb"}) {
@@ -38,7 +38,7 @@ func TestWaitingForAHostEndsWhenTheRunIsCancelledAndNothingIsTriedAgain(t *testi
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
 		begun, starts := make(chan struct{}, 9), &atomic.Int64{}
 		c.Options.Hosts = stuckHosts(sim, begun, starts)
-		operates(c, "db2", Stop, "stopped at seqno")
+		mustRun(c, "db2", Stop, "stopped at seqno")
 		awaitDown(c, "db2")
 		run := c.Start(context.Background(), allowed(c, "db2", Start))
 		<-begun
@@ -47,11 +47,11 @@ func TestWaitingForAHostEndsWhenTheRunIsCancelledAndNothingIsTriedAgain(t *testi
 		others, err := c.Options.Audit.Others("shop-prod", actiontest.Noon)
 		actiontest.Must(t, err)
 		o.Others = &others
-		if got := Plan(c.Latest(), c.Options.Session, o).Refuse(); !strings.Contains(got, "no other console is working on the cluster") {
+		if got := Plan(c.Latest(), c.Options.Session, o).Refusal(); !strings.Contains(got, "no other console is working on the cluster") {
 			t.Errorf("a second one is planned: %q", got)
 		}
 		o.Others = nil
-		if result, _ := c.CarryOut(Plan(c.Latest(), c.Options.Session, o)); result.Stage != actions.Stopped || !strings.Contains(result.Text, "another run is in progress") {
+		if result, _ := c.RunPlan(Plan(c.Latest(), c.Options.Session, o)); result.Stage != actions.Stopped || !strings.Contains(result.Text, "another run is in progress") {
 			t.Errorf("a second one: %+v", result)
 		}
 		run.Cancel()
@@ -61,7 +61,7 @@ func TestWaitingForAHostEndsWhenTheRunIsCancelledAndNothingIsTriedAgain(t *testi
 		}
 		said := false
 		for _, line := range c.Log() {
-			said = said || line.Step != nil && slices.Equal(line.Step.Said, []string{"starting"}) && slices.Equal(line.Step.Ran, []string{"systemctl start mariadb"})
+			said = said || line.Step != nil && slices.Equal(line.Step.Output, []string{"starting"}) && slices.Equal(line.Step.Ran, []string{"systemctl start mariadb"})
 		}
 		if !said {
 			t.Error("what it printed is not in the log")

@@ -17,14 +17,14 @@ func serverStopped(c *hostCase) actions.Check {
 	text := "the server of " + c.node.Name + " is stopped"
 	server := &c.state().Server
 	switch {
-	case c.node.Up() && c.node.Age <= actions.Freshness(c.Snapshot):
-		return actions.Judged(false, text, "it answers at "+c.node.Address)
+	case c.node.Up() && c.node.Age <= actions.MaxAge(c.Snapshot):
+		return actions.Require(false, text, "it answers at "+c.node.Address)
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown)
 	case server.Value.Running:
-		return actions.Judged(false, text, "it is running, as process "+server.Value.PID+": it was started since, or does not answer")
+		return actions.Require(false, text, "it is running, as process "+server.Value.PID+": it was started since, or does not answer")
 	}
-	return actions.Judged(true, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory"))
+	return actions.Require(true, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory"))
 }
 
 // serverRuns requires a process that can be stopped.
@@ -35,9 +35,9 @@ func serverRuns(c *hostCase) actions.Check {
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown)
 	case !server.Value.Running:
-		return actions.Judged(false, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory")+": it is already stopped")
+		return actions.Require(false, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory")+": it is already stopped")
 	}
-	return actions.Judged(true, text, "as process "+server.Value.PID)
+	return actions.Require(true, text, "as process "+server.Value.PID)
 }
 
 // noTransferRuns requires that no script is still writing to the stopped server's data directory.
@@ -51,29 +51,29 @@ func noTransferRuns(c *hostCase) actions.Check {
 		return actions.Unproven(text, phrase.Number(len(server.Value.Scripts), "wsrep_sst_* process", "wsrep_sst_* processes")+", perhaps for another server: "+
 			strings.Join(server.Value.Scripts, ", "))
 	}
-	return actions.Judged(true, text, "none is in its process table")
+	return actions.Require(true, text, "none is in its process table")
 }
 
 // doesNotBootstrap requires that a normal start joins the cluster.
-func foundsNothing(c *hostCase) actions.Check {
+func doesNotBootstrap(c *hostCase) actions.Check {
 	const text = "a normal start does not bootstrap a new cluster"
-	founds := &c.state().Founds
+	founds := &c.state().Bootstraps
 	switch {
 	case !founds.Known():
 		return actions.Unproven(text, founds.Unknown)
 	case founds.Value != "":
-		return actions.Judged(false, text, founds.Value+": correct that first")
+		return actions.Require(false, text, founds.Value+": correct that first")
 	}
-	return actions.Judged(true, text, "its option files and its host were checked")
+	return actions.Require(true, text, "its option files and its host were checked")
 }
 
 // doesNotRestorePrimary requires that the saved view does not make the node Primary on its own.
-func restoresNothing(c *hostCase) actions.Check {
+func doesNotRestorePrimary(c *hostCase) actions.Check {
 	const text = "its saved view does not make it Primary on its own"
-	if c.state().Restores() {
-		return actions.Judged(false, text, "its gvwstate.dat lists only itself: it would make itself Primary on startup (pc.recovery); clear that first")
+	if c.state().RestoresPrimary() {
+		return actions.Require(false, text, "its gvwstate.dat lists only itself: it would make itself Primary on startup (pc.recovery); clear that first")
 	}
-	return actions.Judged(true, text, "its gvwstate.dat is gone, or names others")
+	return actions.Require(true, text, "its gvwstate.dat is gone, or names others")
 }
 
 // noLeftovers requires that no stale file makes the next transfer fail.
@@ -84,22 +84,22 @@ func noLeftovers(c *hostCase) actions.Check {
 	case !left.Known():
 		return actions.Unproven(text, left.Unknown)
 	case slices.Contains(left.Value, "sst_in_progress"):
-		return actions.Judged(false, text, "sst_in_progress is in its data directory: the last SST did not finish, and its data is incomplete; clear that first")
+		return actions.Require(false, text, "sst_in_progress is in its data directory: the last SST did not finish, and its data is incomplete; clear that first")
 	}
-	return actions.Judged(true, text, "there is no sst_in_progress in its data directory")
+	return actions.Require(true, text, "there is no sst_in_progress in its data directory")
 }
 
 // primaryExists requires exactly one Primary Component.
-func somebodyToJoin(c *hostCase) actions.Check {
+func primaryExists(c *hostCase) actions.Check {
 	const text = "there is one Primary Component to join"
 	all := c.Primaries()
 	switch {
 	case len(all) == 0:
-		return actions.Judged(false, text, "no node that answers is in one: the cluster needs a recovery")
+		return actions.Require(false, text, "no node that answers is in one: the cluster needs a recovery")
 	case len(all) > 1:
 		return nodes.OnePrimary(c.Case)
 	}
-	return actions.Judged(true, text, c.Named(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
+	return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 }
 
 // donorFree requires a Synced node and no other running transfer.
@@ -110,28 +110,28 @@ func donorFree(c *hostCase) actions.Check {
 		if t.JoinerID == c.node.ID && t.DonorID == "" {
 			continue
 		}
-		return actions.Judged(false, text, cmp.Or(t.Donor, nodes.Unseen)+" is serving "+cmp.Or(t.Joiner, nodes.Unseen)+": wait for it to finish, or two nodes are out of service at once")
+		return actions.Require(false, text, cmp.Or(t.Donor, nodes.UnknownNode)+" is serving "+cmp.Or(t.Joiner, nodes.UnknownNode)+": wait for it to finish, or two nodes are out of service at once")
 	}
 	free := c.Others((*model.Node).Synced)
 	if len(free) == 0 {
-		return actions.Judged(false, text, "no other node is Synced")
+		return actions.Require(false, text, "no other node is Synced")
 	}
-	return actions.Judged(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
+	return actions.Require(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
 }
 
 // notDiverged requires that the node has no writes the others never saw. A node that was Primary on its own keeps the
 // history UUID, so it would get an IST and report Synced with different rows.
-func joinsTruthfully(c *hostCase) actions.Check {
+func notDiverged(c *hostCase) actions.Check {
 	text := c.node.Name + " took no writes on its own"
 	const cure = "it must come back by SST: force one"
 	stopped := c.state().Server.Known() && !c.state().Server.Value.Running
-	if g := &c.state().Grastate; stopped && g.Known() && (g.Value == nil || !g.Value.History()) {
-		return actions.Judged(true, text, "it has no position: an SST replaces all its data")
+	if g := &c.state().Grastate; stopped && g.Known() && (g.Value == nil || !g.Value.HasHistory()) {
+		return actions.Require(true, text, "it has no position: an SST replaces all its data")
 	}
-	if why := c.apart(); why != "" {
-		return actions.Judged(false, text, why+"; an IST would silently keep what was written there, "+cure)
+	if why := c.divergence(); why != "" {
+		return actions.Require(false, text, why+"; an IST would silently keep what was written there, "+cure)
 	}
-	head := c.head()
+	head := c.mostAdvanced()
 	if head == nil {
 		return actions.Unproven(text, "no Primary node reports its position")
 	}
@@ -139,11 +139,11 @@ func joinsTruthfully(c *hostCase) actions.Check {
 	if galera.Untraced(c.Snapshot, c.node.ID) {
 		found = "by its position only, which is no proof: " + found
 	}
-	return actions.Judged(true, text, found)
+	return actions.Require(true, text, found)
 }
 
 // mostAdvanced returns the other Primary node with the highest seqno, or nil.
-func (c *hostCase) head() *model.Node {
+func (c *hostCase) mostAdvanced() *model.Node {
 	var best *model.Node
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		at := n.Status().LastCommitted

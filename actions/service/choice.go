@@ -17,8 +17,8 @@ func Choices(s *model.Snapshot, session actions.Session, o actions.HostOrder) []
 		o.ID = row.id
 		p := Plan(s, session, o)
 		out = append(out, actions.NodeChoice{
-			ID: row.id, Name: row.name, About: row.about, Section: hostSection(row), Level: p.Level, Refused: p.Refuse(), Seen: p.Seen(),
-			OnHost: true, Everywhere: row.everywhere,
+			ID: row.id, Name: row.name, About: row.about, Section: hostSection(row), Level: p.Level, Refused: p.Refusal(), CertainRefusal: p.CertainRefusal(),
+			OnHost: true, AllHosts: row.allHosts,
 		})
 	}
 	return out

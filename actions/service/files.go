@@ -20,16 +20,16 @@ var fileRows = []*hostRow{
 	{
 		id: RecoverPosition, name: "Recover position", title: "Recover the position of {node}",
 		about: "reads the position from InnoDB: briefly starts the server in a mode that only prints it", level: actions.LevelYes,
-		checks:  []hostCheck{serverStopped, noTransferRuns},
-		tasks:   []task{recoverTask},
-		effects: func(*hostCase) []string { return []string{"InnoDB replays its log; no data is changed"} },
-		verify:  "the position is printed",
-		besides: true, // on a large server it takes as long as a start after a crash
+		checks:     []hostCheck{serverStopped, noTransferRuns},
+		tasks:      []task{recoverTask},
+		effects:    func(*hostCase) []string { return []string{"InnoDB replays its log; no data is changed"} },
+		verify:     "the position is printed",
+		concurrent: true, // on a large server it takes as long as a start after a crash
 	},
 	{
 		id: MarkSafe, name: "Mark safe to bootstrap", title: "Set safe_to_bootstrap of {node} to 1",
-		about: "allows the next bootstrap from this node", level: actions.LevelCluster, everywhere: true,
-		checks: slices.Concat(firstChecks, []hostCheck{dataKnown, notMarkedYet}),
+		about: "allows the next bootstrap from this node", level: actions.LevelCluster, allHosts: true,
+		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet}),
 		tasks:  []task{markTask},
 		effects: func(c *hostCase) []string {
 			return []string{"a bootstrap from " + c.node.Name + " is no longer refused"}
@@ -46,30 +46,30 @@ var fileRows = []*hostRow{
 	},
 	{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} come back by SST",
-		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, everywhere: true,
-		checks: forgetChecks, tasks: []task{forgetTask, forgetPast, startBlank}, effects: forgetEffects,
+		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
+		checks: forceSSTChecks, tasks: []task{moveStateTask, removeCacheTask, startBlank}, effects: sstEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
 	{
 		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it come back by SST",
-		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, everywhere: true,
-		checks: slices.Concat(forgetChecks, copyChecks[len(stoppedChecks):]), tasks: []task{copyTask, forgetTask, forgetPast, startBlank},
-		effects: func(c *hostCase) []string { return append(copyEffects(c), forgetEffects(c)...) },
+		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
+		checks: slices.Concat(forceSSTChecks, copyChecks[len(stoppedChecks):]), tasks: []task{copyTask, moveStateTask, removeCacheTask, startBlank},
+		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
 		verify:  "the copy is compared with the original; then samples are watched until the node is Synced in the Primary Component",
 		undo:    "stop the server and put the copy back by hand",
 	},
 	{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} come back by SST, without the files that keep it from starting",
-		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, everywhere: true,
-		checks: forgetChecks, tasks: []task{forgetTask, forgetPast, abandonTask, startBlank}, effects: abandonEffects,
+		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
+		checks: forceSSTChecks, tasks: []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 	},
 	{
 		id: ClearLeftovers, name: "Clear leftovers", title: "Remove failed state transfer leftovers on {node}",
 		about: "removes files such as sst_in_progress, which make the next transfer fail", level: actions.LevelNode,
-		checks: slices.Concat(stoppedChecks, []hostCheck{leftSomething, nobodyServesIt}),
-		tasks:  []task{changing(clearLeftovers, isClear, "")},
+		checks: slices.Concat(stoppedChecks, []hostCheck{hasLeftovers, hasNoDonor}),
+		tasks:  []task{changeTask(clearLeftovers, isClear, "")},
 		effects: func(c *hostCase) []string {
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
 				return []string{"its data is still that of an unfinished SST: the next start must bring a full copy"}
@@ -84,13 +84,13 @@ var fileRows = []*hostRow{
 var stoppedChecks = []hostCheck{serverStopped, noTransferRuns, dataKnown}
 
 var (
-	copyChecks   = slices.Concat(stoppedChecks, []hostCheck{nothingOutside, roomForCopy})
-	emptyChecks  = slices.Concat(stoppedChecks, []hostCheck{pastFound, foundsNothing, noLeftovers, somebodyToJoin, donorFree, roomForSST})
-	forgetChecks = append(slices.Clone(emptyChecks), stateKnown)
+	copyChecks     = slices.Concat(stoppedChecks, []hostCheck{nothingOutside, roomForCopy})
+	sstChecks      = slices.Concat(stoppedChecks, []hostCheck{cachePathKnown, doesNotBootstrap, noLeftovers, primaryExists, donorFree, roomForSST})
+	forceSSTChecks = append(slices.Clone(sstChecks), stateKnown)
 )
 
 // changeTask returns a task for one file change. By default it cannot be cancelled halfway.
-func changing(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stage, string), about string) task {
+func changeTask(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stage, string), about string) task {
 	return task{
 		about: about,
 		lines: func(c *hostCase) ([]string, error) {
@@ -99,22 +99,22 @@ func changing(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stag
 			}
 			change := of(c)
 			if len(change.Argv) == 0 {
-				return nil, errNothing
+				return nil, errNoChange
 			}
 			return []string{change.Line()}, nil
 		},
 		run: func(ctx context.Context, w *hostWork) error {
 			change := of(w.hostCase)
 			w.ran = []string{change.Line()}
-			return change.Apply(ctx, w.hosts.Way, w.host, w.facts, w.report)
+			return change.Apply(ctx, w.hosts.Transport, w.host, w.facts, w.report)
 		},
-		seen: seen,
+		verify: seen,
 	}
 }
 
-var errNothing = errors.New("nothing to change on its host")
+var errNoChange = errors.New("nothing to change on its host")
 
-var markTask = changing(markSafe, isMarked, "")
+var markTask = changeTask(markSafe, isMarked, "")
 
 func markSafe(c *hostCase) host.Change { return c.state().Data.Value.MarkSafe() }
 
@@ -123,68 +123,68 @@ func clearLeftovers(c *hostCase) host.Change {
 }
 
 var copyTask = func() task {
-	t := changing(func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }, isCopied, "keeps what an SST would replace")
-	t.yields = true
+	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }, isCopied, "keeps what an SST would replace")
+	t.cancellable = true
 	return t
 }()
 
-var forgetTask = func() task {
-	t := changing(func(c *hostCase) host.Change {
+var moveStateTask = func() task {
+	t := changeTask(func(c *hostCase) host.Change {
 		if c.state().Grastate.Value == nil {
-			return c.state().Data.Value.StayForgotten() // someone has set it aside already
+			return c.state().Data.Value.RemoveState() // someone has set it aside already
 		}
-		return c.state().Data.Value.ForgetState(c.subject.stamp)
-	}, isForgotten,
+		return c.state().Data.Value.MoveStateAside(c.subject.stamp)
+	}, stateMoved,
 		"without grastate.dat the server has no position and requests an SST")
-	t.checks = forgetChecks
+	t.checks = forceSSTChecks
 	return t
 }()
 
-var forgetPast = func() task {
-	t := changing(pastOf, isPast, "its saved view and its cached write-sets may be from its own side")
-	t.checks = append(slices.Clone(emptyChecks), stateForgotten)
+var removeCacheTask = func() task {
+	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may be from its own side")
+	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
-var abandonTask = func() task {
-	t := changing(func(c *hostCase) host.Change { return c.state().Data.Value.Abandon() }, isAbandoned, "the server cannot start with them, and the SST brings new ones")
-	t.checks = append(slices.Clone(emptyChecks), stateForgotten)
+var removeEngineTask = func() task {
+	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST brings new ones")
+	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
-func isAbandoned(c *hostCase) (actions.Stage, string) {
+func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
 		return actions.Wrong, why
 	}
 	return actions.Done, "the files that its server could not read are gone"
 }
 
-func abandonEffects(c *hostCase) []string {
-	return append([]string{"what is left of its data becomes unreadable for good: this cannot be undone"}, forgetEffects(c)...)
+func removeEngineEffects(c *hostCase) []string {
+	return append([]string{"what is left of its data becomes unreadable for good: this cannot be undone"}, sstEffects(c)...)
 }
 
-func pastOf(c *hostCase) host.Change {
-	return c.state().Data.Value.ForgetPast(c.state().Options.Value.Values["wsrep_provider_options"])
+func cacheRemoval(c *hostCase) host.Change {
+	return c.state().Data.Value.RemoveViewAndCache(c.state().Options.Value.Values["wsrep_provider_options"])
 }
 
-func isPast(c *hostCase) (actions.Stage, string) {
+func cacheRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
 		return actions.Wrong, why
 	}
 	return actions.Done, "its saved view and its cached write-sets are gone"
 }
 
-func pastFound(c *hostCase) actions.Check {
-	change := pastOf(c)
-	return actions.Judged(len(change.Argv) > 0, "the provider's write-set cache file is known",
+func cachePathKnown(c *hostCase) actions.Check {
+	change := cacheRemoval(c)
+	return actions.Require(len(change.Argv) > 0, "the provider's write-set cache file is known",
 		cmp.Or(strings.Join(change.Argv[min(len(change.Argv), 4):], ""), "gcache.name and gcache.dir give no plain path: remove it by hand, and start the node"))
 }
 
 // startBlank starts a server that has no position any more.
 var startBlank = func() task {
 	t := startTask
-	t.seen = joinedBlank
-	t.checks, t.about = slices.Concat(emptyChecks, []hostCheck{stateForgotten, restoresNothing}), "receives all data from a donor"
+	t.verify = joinedBlank
+	t.checks, t.about = slices.Concat(sstChecks, []hostCheck{stateAbsent, doesNotRestorePrimary}), "receives all data from a donor"
 	return t
 }()
 
@@ -192,45 +192,45 @@ var recoverTask = task{
 	lines: func(c *hostCase) ([]string, error) {
 		lines := host.RecoverLines(c.facts())
 		if len(lines) == 0 {
-			return nil, &host.Error{Kind: host.NoWay, Text: "no known way to recover the position of this server"}
+			return nil, &host.Error{Kind: host.NoTransport, Text: "no known way to recover the position of this server"}
 		}
 		return []string{strings.Join(lines, "; or if that does not exist: ")}, nil
 	},
 	run: func(ctx context.Context, w *hostWork) error {
 		w.ran = host.RecoverLines(w.facts)[:1]
-		p, err := host.Recover(ctx, w.hosts.Way, w.host, w.facts, w.report)
+		p, err := host.Recover(ctx, w.hosts.Transport, w.host, w.facts, w.report)
 		said, is := errors.AsType[*host.Error](err)
-		if err != nil && (!is || said.Kind != host.Broken && said.Kind != host.Hinders) {
+		if err != nil && (!is || said.Kind != host.Broken && said.Kind != host.StartBlocked) {
 			return err
 		}
-		r := w.hosts.Look(ctx, w.node, w.run.Runner.Options.Clock)
+		r := w.hosts.Inspect(ctx, w.node, w.run.Runner.Options.Clock)
 		switch {
 		case !is:
 			r.Recovered = &p
 		case said.Kind == host.Broken:
 			r.Broken = said.Text
 		default:
-			r.Hindered = &host.Failure{Text: said.Text, Cause: said.Cause}
+			r.StartFailure = &host.Failure{Text: said.Text, Cause: said.Cause}
 		}
-		w.subject.take(r)
+		w.subject.addReadings(r)
 		return err
 	},
-	seen: func(c *hostCase) (actions.Stage, string) {
+	verify: func(c *hostCase) (actions.Stage, string) {
 		if why := c.unfinished(); why != "" {
 			return actions.Wrong, "its position is unknown: " + why
 		}
-		r := c.mine()
+		r := c.reading()
 		if r.Recovered == nil {
 			return actions.Wrong, "the position is outdated: " + cmp.Or(r.Outdated, "it was not recovered")
 		}
 		return actions.Done, "it is at " + r.Recovered.String()
 	},
-	yields: true,
+	cancellable: true,
 }
 
 func (c *hostCase) facts() host.Facts {
 	_, facts := c.hosts.Of(c.node)
-	facts.Flavour = c.mine().Flavour
+	facts.Flavour = c.reading().Flavour
 	return facts
 }
 
@@ -240,25 +240,25 @@ func dataKnown(c *hostCase) actions.Check {
 	if !data.Known() {
 		return actions.Unproven(text, data.Unknown)
 	}
-	return actions.Judged(true, text, data.Value.Dir+", "+data.Value.Owner)
+	return actions.Require(true, text, data.Value.Dir+", "+data.Value.Owner)
 }
 
 func nothingOutside(c *hostCase) actions.Check {
 	const text = "all data is inside the data directory"
 	out := c.state().Data.Value.Outside
 	if len(out) > 0 {
-		return actions.Judged(false, text, phrase.Some(out)+" "+phrase.Agree(len(out), "points", "point")+" outside it"+": a copy would miss that; copy it by hand")
+		return actions.Require(false, text, phrase.Some(out)+" "+phrase.Agree(len(out), "points", "point")+" outside it"+": a copy would miss that; copy it by hand")
 	}
 	for _, name := range []string{"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"} {
 		if dir := c.state().Options.Value.Values[name]; dir != "" && path.IsAbs(dir) && path.Clean(dir) != c.state().DataDir.Value.Path {
-			return actions.Judged(false, text, name+" is "+dir+": a copy would miss that; copy it by hand")
+			return actions.Require(false, text, name+" is "+dir+": a copy would miss that; copy it by hand")
 		}
 	}
-	return actions.Judged(true, text, "no link points outside it")
+	return actions.Require(true, text, "no link points outside it")
 }
 
 // dataSize returns an upper bound for the size of a node's data.
-func extent(r *actions.Reading) (bytes int64, known bool) {
+func dataSize(r *actions.Reading) (bytes int64, known bool) {
 	switch {
 	case r == nil || r.State == nil:
 		return 0, false
@@ -271,26 +271,26 @@ func extent(r *actions.Reading) (bytes int64, known bool) {
 }
 
 // withMargin adds the space to keep free: 5% plus 64 MiB.
-func spare(bytes int64) int64 { return bytes + bytes/20 + 64<<20 }
+func withMargin(bytes int64) int64 { return bytes + bytes/20 + 64<<20 }
 
 func roomForCopy(c *hostCase) actions.Check {
 	const text = "the disk has room for a copy"
-	bytes, known := extent(c.mine())
+	bytes, known := dataSize(c.reading())
 	data := &c.state().Data
 	if !known || !data.Known() {
 		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown)
 	}
-	free := data.Value.Beside.Free
-	return actions.Judged(free >= spare(bytes), text, fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), phrase.Bytes(bytes)))
+	free := data.Value.ParentDisk.Free
+	return actions.Require(free >= withMargin(bytes), text, fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), phrase.Bytes(bytes)))
 }
 
 func copyEffects(c *hostCase) []string {
-	bytes, _ := extent(c.mine())
-	return []string{fmt.Sprintf("%s are copied to %s, which stays until someone removes it", phrase.Bytes(bytes), c.state().Data.Value.CopyTo(c.subject.stamp))}
+	bytes, _ := dataSize(c.reading())
+	return []string{fmt.Sprintf("%s are copied to %s, which stays until someone removes it", phrase.Bytes(bytes), c.state().Data.Value.CopyPath(c.subject.stamp))}
 }
 
 func isCopied(c *hostCase) (actions.Stage, string) {
-	to := c.state().Data.Value.CopyTo(c.subject.stamp)
+	to := c.state().Data.Value.CopyPath(c.subject.stamp)
 	if why := c.unfinished(); why != "" {
 		return actions.Wrong, why + "; a partial copy may be in " + to + ": remove it by hand"
 	}
@@ -304,11 +304,11 @@ func roomForSST(c *hostCase) actions.Check {
 	if !disk.Known() {
 		return actions.Unproven(text, disk.Unknown)
 	}
-	own, _ := extent(c.mine())
+	own, _ := dataSize(c.reading())
 	room := disk.Value.Free + own
 	for _, n := range c.Others((*model.Node).Synced) {
-		if bytes, known := extent(c.subject.Reading(n.ID)); known {
-			return actions.Judged(room >= spare(bytes), text, fmt.Sprintf("%s available, the data of %s takes at most %s", phrase.Bytes(room), n.Name, phrase.Bytes(bytes)))
+		if bytes, known := dataSize(c.subject.Reading(n.ID)); known {
+			return actions.Require(room >= withMargin(bytes), text, fmt.Sprintf("%s available, the data of %s takes at most %s", phrase.Bytes(room), n.Name, phrase.Bytes(bytes)))
 		}
 	}
 	out := actions.Unproven(text, phrase.Bytes(room)+" available; the size of a donor's data is unknown")
@@ -322,15 +322,15 @@ func stateKnown(c *hostCase) actions.Check {
 	if !state.Known() {
 		return actions.Unproven(text, state.Unknown)
 	}
-	return actions.Judged(true, text, orNone(grastateWords(c.state())))
+	return actions.Require(true, text, orNone(describeGrastate(c.state())))
 }
 
-func stateForgotten(c *hostCase) actions.Check {
+func stateAbsent(c *hostCase) actions.Check {
 	state := &c.state().Grastate
-	return actions.Judged(state.Known() && state.Value == nil, "its grastate.dat is gone", orNone(grastateWords(c.state())))
+	return actions.Require(state.Known() && state.Value == nil, "its grastate.dat is gone", orNone(describeGrastate(c.state())))
 }
 
-func isForgotten(c *hostCase) (actions.Stage, string) {
+func stateMoved(c *hostCase) (actions.Stage, string) {
 	switch state := &c.state().Grastate; {
 	case !state.Known():
 		return actions.Verifying, "grastate.dat cannot be checked: " + state.Unknown
@@ -341,14 +341,14 @@ func isForgotten(c *hostCase) (actions.Stage, string) {
 }
 
 // sstEffects describes which data is lost.
-func forgetEffects(c *hostCase) []string {
+func sstEffects(c *hostCase) []string {
 	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
-	head, at := c.head(), c.mine().Position()
+	head, at := c.mostAdvanced(), c.reading().Position()
 	switch {
-	case c.GivenUp(c.node.ID) || c.Apart(c.node.ID) != nil || c.given():
+	case c.GivenUp(c.node.ID) || c.Divergence(c.node.ID) != nil || c.onLosingSide():
 		out = append(out, "everything written on its side of the split brain is lost, unless a copy is kept")
 	case head == nil:
-	case !at.History():
+	case !at.HasHistory():
 		out = append(out, "its position is unknown: writes that only it has are lost, unless a copy is kept")
 	case at.UUID != head.Status().ClusterStateUUID:
 		out = append(out, "its data belongs to another history, "+at.UUID+": all of it is lost, unless a copy is kept")
@@ -362,25 +362,25 @@ func forgetEffects(c *hostCase) []string {
 	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")
 }
 
-func leftSomething(c *hostCase) actions.Check {
+func hasLeftovers(c *hostCase) actions.Check {
 	const text = "there are leftovers of a state transfer"
 	left := &c.state().Leftovers
 	if !left.Known() {
 		return actions.Unproven(text, left.Unknown)
 	}
 	names := c.state().Clearable()
-	return actions.Judged(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove"))
+	return actions.Require(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove"))
 }
 
 // hasNoDonor requires that no donor is serving the node.
-func nobodyServesIt(c *hostCase) actions.Check {
+func hasNoDonor(c *hostCase) actions.Check {
 	text := "no donor is serving " + c.node.Name
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.JoinerID == c.node.ID && t.DonorID != "" {
-			return actions.Judged(false, text, t.Donor+" is")
+			return actions.Require(false, text, t.Donor+" is")
 		}
 	}
-	return actions.Judged(true, text, "no node that answers is")
+	return actions.Require(true, text, "no node that answers is")
 }
 
 func isClear(c *hostCase) (actions.Stage, string) {
@@ -396,16 +396,16 @@ func isClear(c *hostCase) (actions.Stage, string) {
 
 func notMarkedYet(c *hostCase) actions.Check {
 	g := c.state().Grastate.Value
-	return actions.Judged(g != nil && !g.SafeToBootstrap, "its safe_to_bootstrap is 0", cmp.Or(grastateWords(c.state()), "it has no grastate.dat"))
+	return actions.Require(g != nil && !g.SafeToBootstrap, "its safe_to_bootstrap is 0", cmp.Or(describeGrastate(c.state()), "it has no grastate.dat"))
 }
 
 func isMarked(c *hostCase) (actions.Stage, string) {
-	was, now := c.subject.chosen.State.Grastate.Value, &c.state().Grastate
+	was, now := c.subject.initial.State.Grastate.Value, &c.state().Grastate
 	switch {
 	case !now.Known():
 		return actions.Verifying, "grastate.dat cannot be read: " + now.Unknown
 	case now.Value == nil || was == nil || now.Value.Position != was.Position:
-		return actions.Wrong, "grastate.dat has changed: " + orNone(grastateWords(c.state()))
+		return actions.Wrong, "grastate.dat has changed: " + orNone(describeGrastate(c.state()))
 	case !now.Value.SafeToBootstrap:
 		return actions.Wrong, "safe_to_bootstrap is still 0: " + cmp.Or(c.unfinished(), "the command printed nothing")
 	}

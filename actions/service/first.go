@@ -15,37 +15,37 @@ import (
 )
 
 // bootstrapChecks prove that the cluster is down and that this is the node to bootstrap from.
-var firstChecks = []hostCheck{
-	serverStopped, noTransferRuns, bySQL(nodes.NoPrimary), bySQL(nodes.TheDeadAreSilent), allStopped, noArbitrator, allMembersHere, wholeData,
-	positionsShared, furthest, wholeServer,
+var bootstrapChecks = []hostCheck{
+	serverStopped, noTransferRuns, bySQL(nodes.NoPrimary), bySQL(nodes.DeadStaySilent), allStopped, noArbitrator, allMembersKnown, dataComplete,
+	positionsShared, isMostAdvanced, serverComplete,
 }
 
-var foundTask = task{
+var bootstrapTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.commands(host.Bootstrap) },
-	run:   serve(host.Bootstrap), seen: founded, patience: foundPatience, yields: true,
-	checks: slices.Concat(firstChecks, []hostCheck{isSafe}),
+	run:   runOperation(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true,
+	checks: slices.Concat(bootstrapChecks, []hostCheck{isSafe}),
 }
 
-var firstRows = []*hostRow{
+var bootstrapRows = []*hostRow{
 	{
 		id: Bootstrap, name: "Bootstrap", title: "Bootstrap the cluster from {node}",
-		about: "starts the server as the first of a new Primary Component, keeping its history", level: actions.LevelCluster, everywhere: true,
-		checks: foundTask.checks, tasks: []task{foundTask}, effects: foundEffects, unknowns: foundUnknowns, verify: foundVerify, undo: "stop it",
+		about: "starts the server as the first of a new Primary Component, keeping its history", level: actions.LevelCluster, allHosts: true,
+		checks: bootstrapTask.checks, tasks: []task{bootstrapTask}, effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: bootstrapVerify, undo: "stop it",
 	},
 	{
 		id: MarkAndBootstrap, name: "Mark safe, and bootstrap", title: "Mark {node} safe to bootstrap, and bootstrap the cluster from it",
-		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, everywhere: true,
-		checks: slices.Concat(firstChecks, []hostCheck{dataKnown, notMarkedYet}), tasks: []task{markTask, foundTask},
-		effects: foundEffects, unknowns: foundUnknowns, verify: "grastate.dat is read again; then " + foundVerify, undo: "stop it",
+		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, allHosts: true,
+		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet}), tasks: []task{markTask, bootstrapTask},
+		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
 	},
 }
 
-const foundVerify = "samples are watched until it is Primary and Synced, with its old history and position"
+const bootstrapVerify = "samples are watched until it is Primary and Synced, with its old history and position"
 
-var foundUnknowns = []string{"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain"}
+var bootstrapUnknowns = []string{"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain"}
 
-func foundEffects(c *hostCase) []string {
-	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.mine().Position())}
+func bootstrapEffects(c *hostCase) []string {
+	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.reading().Position())}
 	if dead := c.dead(); len(dead) > 0 {
 		out = append(out, "writes that only "+actions.Names(dead)+" "+phrase.Agree(len(dead), "has", "have")+" are lost: "+phrase.Agree(len(dead), "its position was", "their positions were")+" never read")
 	}
@@ -55,11 +55,11 @@ func foundEffects(c *hostCase) []string {
 // bySQL adapts a check that needs only the snapshot.
 func bySQL(f nodes.Check) hostCheck { return func(c *hostCase) actions.Check { return f(c.Case) } }
 
-const foundPatience = 5 * time.Minute
+const bootstrapTimeout = 5 * time.Minute
 
 // dead returns the other nodes that the user declared dead.
 func (c *hostCase) dead() []*model.Node {
-	return c.Others(func(n *model.Node) bool { return slices.Contains(c.declared, nodes.IsDead(c.DeadName(n))) })
+	return c.Others(func(n *model.Node) bool { return slices.Contains(c.declared, nodes.DeadWords(c.DeadName(n))) })
 }
 
 // living returns the other nodes not declared dead.
@@ -70,24 +70,24 @@ func (c *hostCase) living() []*model.Node {
 
 // compared returns the other nodes whose positions count.
 func (c *hostCase) compared() []*model.Node {
-	left := slices.Concat(c.subject.order.Left, c.subject.order.Losers)
+	left := slices.Concat(c.subject.order.Ignored, c.subject.order.Losers)
 	return slices.DeleteFunc(c.living(), func(n *model.Node) bool { return slices.Contains(left, n.ID) })
 }
 
 // allStopped requires proof for every known node that its server is stopped.
 func allStopped(c *hostCase) actions.Check {
 	const text = "the servers of all other nodes are proven stopped"
-	out := actions.Judged(true, text, actions.Names(c.living())+": no process is using their data")
+	out := actions.Require(true, text, actions.Names(c.living())+": no process is using their data")
 	var open []string
 	for _, n := range c.Others(func(*model.Node) bool { return true }) {
 		why, seen := c.stillRuns(n)
 		switch {
 		case why == "":
 		case seen:
-			return actions.Judged(false, text, why)
+			return actions.Require(false, text, why)
 		default:
 			open = append(open, why)
-			out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: nodes.IsDead(c.DeadName(n))})
+			out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: nodes.DeadWords(c.DeadName(n))})
 		}
 	}
 	if open != nil {
@@ -103,7 +103,7 @@ func (c *hostCase) stillRuns(n *model.Node) (why string, seen bool) {
 	r := c.subject.Reading(n.ID)
 	switch {
 	case n.Up():
-		return n.Name + " answers, it is " + nodes.Standing(n), true
+		return n.Name + " answers, it is " + nodes.StateText(n), true
 	case r == nil || r.State == nil:
 		return "the host of " + n.Name + " was not read", false
 	case r.Err != nil:
@@ -120,7 +120,7 @@ func (c *hostCase) stillRuns(n *model.Node) (why string, seen bool) {
 // left alone stays Primary.
 func noArbitrator(c *hostCase) actions.Check {
 	const text = "no arbitrator of the cluster is running on its hosts"
-	group := c.group()
+	group := c.clusterName()
 	for _, n := range append(c.living(), c.node) {
 		r := c.subject.Reading(n.ID)
 		if r == nil || r.State == nil || r.Err != nil {
@@ -132,15 +132,15 @@ func noArbitrator(c *hostCase) actions.Check {
 		}
 		for _, a := range garbds.Value {
 			if a.Group == group || a.Group == "" || group == "" {
-				return actions.Judged(false, text, "garbd is running on the host of "+n.Name+" as process "+a.PID+" and may be Primary alone: stop it")
+				return actions.Require(false, text, "garbd is running on the host of "+n.Name+" as process "+a.PID+" and may be Primary alone: stop it")
 			}
 		}
 	}
-	return actions.Judged(true, text, "no garbd in the process tables of the hosts that were read")
+	return actions.Require(true, text, "no garbd in the process tables of the hosts that were read")
 }
 
 // clusterName returns wsrep_cluster_name, or "" if unknown.
-func (c *hostCase) group() string {
+func (c *hostCase) clusterName() string {
 	for _, n := range append([]*model.Node{c.node}, c.living()...) {
 		if r := c.subject.Reading(n.ID); r != nil && r.State != nil {
 			if name := r.State.Options.Value.Values["wsrep_cluster_name"]; name != "" {
@@ -158,7 +158,7 @@ func (c *hostCase) group() string {
 const everybodyStopped = "all members are stopped"
 
 // allMembersKnown requires that saved views, option files and member tables name no unknown member.
-func allMembersHere(c *hostCase) actions.Check {
+func allMembersKnown(c *hostCase) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	missing := func(evidence string) actions.Check {
 		out := actions.Unproven(text, evidence+": another member or an arbitrator may still be Primary")
@@ -183,16 +183,16 @@ func allMembersHere(c *hostCase) actions.Check {
 			continue
 		}
 		for _, m := range n.Sample.Slow.Members.Rows {
-			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.Has(m.Address) || n.Name == m.Name }) {
+			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.HasAddress(m.Address) || n.Name == m.Name }) {
 				return missing(cmp.Or(m.Name, "a member without a name") + " was a member according to " + n.Name + " and is not on the screen")
 			}
 		}
 	}
-	return actions.Judged(true, text, "by gvwstate.dat, option files and tables of members, as far as they were read")
+	return actions.Require(true, text, "by gvwstate.dat, option files and tables of members, as far as they were read")
 }
 
 // dataComplete requires that the node's data is not from an unfinished SST.
-func wholeData(c *hostCase) actions.Check {
+func dataComplete(c *hostCase) actions.Check {
 	found := noLeftovers(c)
 	found.Text = "its data is complete"
 	return found
@@ -201,7 +201,7 @@ func wholeData(c *hostCase) actions.Check {
 // positionsShared requires that all positions are known and of one history.
 func positionsShared(c *hostCase) actions.Check {
 	const text = "all positions are known and belong to one history"
-	at := c.mine().Position()
+	at := c.reading().Position()
 	if !at.Exact() {
 		return actions.Unproven(text, "the position of "+c.node.Name+" is "+at.String()+": recover it first")
 	}
@@ -219,52 +219,52 @@ func positionsShared(c *hostCase) actions.Check {
 		case !p.Exact():
 			return actions.Unproven(text, "the position of "+n.Name+" is "+p.String()+": recover it first")
 		case p.UUID != at.UUID:
-			return actions.Judged(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a person has to choose", c.node.Name, at, n.Name, p))
+			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a person has to choose", c.node.Name, at, n.Name, p))
 		default:
 			words = append(words, fmt.Sprintf("%s is at %d", n.Name, p.Seqno))
 		}
 	}
-	return actions.Judged(true, text, strings.Join(append([]string{fmt.Sprintf("%s is at %d", c.node.Name, at.Seqno)}, words...), ", "))
+	return actions.Require(true, text, strings.Join(append([]string{fmt.Sprintf("%s is at %d", c.node.Name, at.Seqno)}, words...), ", "))
 }
 
 // isMostAdvanced requires the highest seqno. On a tie, a node that is safe to bootstrap wins.
-func furthest(c *hostCase) actions.Check {
+func isMostAdvanced(c *hostCase) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
-	at := c.mine().Position()
+	at := c.reading().Position()
 	for _, n := range c.compared() {
 		r := c.subject.Reading(n.ID)
 		if r == nil || r.State == nil {
 			continue
 		}
 		p := r.Position()
-		switch safe := r.Safe(); {
+		switch safe := r.SafeToBootstrap(); {
 		case p.Seqno > at.Seqno:
-			return actions.Judged(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: start with %s instead", c.node.Name, at.Seqno, n.Name, p.Seqno, n.Name))
+			return actions.Require(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: start with %s instead", c.node.Name, at.Seqno, n.Name, p.Seqno, n.Name))
 		case p.Seqno == at.Seqno && safe && p.Exact() && !c.safe():
-			return actions.Judged(false, text, fmt.Sprintf("%s is at the same position and already safe to bootstrap: start with %s instead", n.Name, n.Name))
+			return actions.Require(false, text, fmt.Sprintf("%s is at the same position and already safe to bootstrap: start with %s instead", n.Name, n.Name))
 		}
 	}
-	return actions.Judged(true, text, fmt.Sprintf("it is at seqno %d", at.Seqno))
+	return actions.Require(true, text, fmt.Sprintf("it is at seqno %d", at.Seqno))
 }
 
-func (c *hostCase) safe() bool { return c.mine().Safe() }
+func (c *hostCase) safe() bool { return c.reading().SafeToBootstrap() }
 
 func isSafe(c *hostCase) actions.Check {
-	evidence := grastateWords(c.state())
+	evidence := describeGrastate(c.state())
 	if !c.safe() {
 		evidence += ": mark it first"
 	}
-	return actions.Judged(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node"))
+	return actions.Require(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node"))
 }
 
 // bootstrapped verifies that the node is Primary with its previous history.
-func founded(c *hostCase) (actions.Stage, string) {
-	was, now := c.subject.chosen.Position(), c.node.Status()
-	if !c.node.Up() || !c.node.Sample.At.After(c.asked) || !now.InPrimary() {
+func bootstrapped(c *hostCase) (actions.Stage, string) {
+	was, now := c.subject.initial.Position(), c.node.Status()
+	if !c.node.Up() || !c.node.Sample.At.After(c.startedAt) || !now.InPrimary() {
 		return joined(c)
 	}
 	switch {
-	case now.ClusterStateUUID != was.UUID && c.subject.chosen.Torn():
+	case now.ClusterStateUUID != was.UUID && c.subject.initial.LacksHistory():
 		if !c.node.Synced() {
 			return actions.Verifying, "Primary; its state is " + now.State().String()
 		}

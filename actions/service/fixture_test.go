@@ -26,7 +26,7 @@ type machines struct {
 
 // newMachines is a healthy group whose servers run.
 func newMachines() *machines {
-	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}}}}
+	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	for i, n := range m.Nodes {
 		m.readings = append(m.readings, &actions.Reading{
 			Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB,
@@ -38,7 +38,7 @@ func newMachines() *machines {
 				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: groupHistory, Seqno: -1}}},
 				Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}}},
 				Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
-				Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, Beside: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
+				Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
 			},
 		})
 	}
@@ -82,7 +82,7 @@ func (m *machines) provider(version string, nodes ...int) {
 }
 
 // allDown returns a fully stopped cluster that db1 left last.
-func ended() *machines {
+func allDown() *machines {
 	m := newMachines()
 	for i, seqno := range []int64{1007, 1003, 1000} {
 		m.stop(i+1, seqno)

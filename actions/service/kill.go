@@ -18,7 +18,7 @@ var killRow = &hostRow{
 	checks: []hostCheck{serverRuns, hangs, quorumKept},
 	tasks: []task{{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
-		run:   serve(host.Kill), seen: wasKilled,
+		run:   runOperation(host.Kill), verify: wasKilled,
 	}},
 	effects: func(c *hostCase) []string {
 		out := []string{"its process ends at once; open transactions are rolled back when it starts"}
@@ -44,9 +44,9 @@ func hangs(c *hostCase) actions.Check {
 	text := c.node.Name + " has not answered for a while"
 	silent := c.silence(c.node)
 	if c.node.Up() {
-		return actions.Judged(false, text, "it answers at "+c.node.Address+": stop it instead")
+		return actions.Require(false, text, "it answers at "+c.node.Address+": stop it instead")
 	}
-	return actions.Judged(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent))
+	return actions.Require(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent))
 }
 
 // silence returns how long a node has been unresponsive.
@@ -58,9 +58,9 @@ func (c *hostCase) silence(n *model.Node) time.Duration {
 }
 
 func wasKilled(c *hostCase) (actions.Stage, string) {
-	was, now := c.subject.chosen.State.Server.Value.PID, &c.mine().State.Server
+	was, now := c.subject.initial.State.Server.Value.PID, &c.reading().State.Server
 	switch {
-	case !c.mine().At.After(c.asked) || !now.Known():
+	case !c.reading().At.After(c.startedAt) || !now.Known():
 		return actions.Verifying, "not known yet whether its process is gone"
 	case now.Value.Running && now.Value.PID == was:
 		if why := c.failed(); why != "" {

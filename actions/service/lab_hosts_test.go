@@ -24,7 +24,7 @@ func hostConsole(t *testing.T, c *cluster.Cluster) *actiontest.Console {
 func order(c *actiontest.Console, node, id string) actions.HostOrder {
 	c.T.Helper()
 	at := c.NodeID(node)
-	return actions.HostOrder{ID: id, Node: at, Hosts: &c.Options.Hosts, Readings: c.Options.Hosts.LookAll(c.T.Context(), c.Latest().Nodes, time.Now)}
+	return actions.HostOrder{ID: id, Node: at, Hosts: &c.Options.Hosts, Readings: c.Options.Hosts.InspectAll(c.T.Context(), c.Latest().Nodes, time.Now)}
 }
 
 // allowed waits until an operation is not refused, and plans it.
@@ -34,21 +34,21 @@ func allowed(c *actiontest.Console, node, id string) *actions.Plan {
 	limit := time.Now().Add(40 * time.Second)
 	for {
 		o := order(c, node, id)
-		if p = Plan(c.Latest(), c.Options.Session, o); p.Refuse() == "" {
+		if p = Plan(c.Latest(), c.Options.Session, o); p.Refusal() == "" {
 			return p
 		}
 		if time.Now().After(limit) {
-			c.T.Fatalf("%s of %s is refused: %s\n%s", id, node, p.Refuse(), actiontest.Screen(c.Latest()))
+			c.T.Fatalf("%s of %s is refused: %s\n%s", id, node, p.Refusal(), actiontest.SnapshotText(c.Latest()))
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
 }
 
 // mustRun runs an operation and requires verified success.
-func operates(c *actiontest.Console, node, id, text string) *actions.Plan {
+func mustRun(c *actiontest.Console, node, id, text string) *actions.Plan {
 	c.T.Helper()
 	p := allowed(c, node, id)
-	result, news := c.CarryOut(p)
+	result, news := c.RunPlan(p)
 	if result.Stage != actions.Done || !strings.Contains(result.Text, text) {
 		c.T.Fatalf("%s of %s: %s, %q; lacks %q\n%+v", id, node, result.Stage, result.Text, text, news)
 	}

@@ -59,7 +59,7 @@ func refuses(c *actiontest.Console, node, id, reason string) {
 	c.T.Helper()
 	got := ""
 	for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(200 * time.Millisecond) {
-		if got = Plan(c.Latest(), c.Options.Session, order(c, node, id)).Refuse(); strings.Contains(got, reason) {
+		if got = Plan(c.Latest(), c.Options.Session, order(c, node, id)).Refusal(); strings.Contains(got, reason) {
 			return
 		}
 	}
@@ -70,7 +70,7 @@ func refuses(c *actiontest.Console, node, id, reason string) {
 // at times.
 func ownServers(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	for _, r := range console.Options.Hosts.LookAll(t.Context(), console.Latest().Nodes, time.Now) {
+	for _, r := range console.Options.Hosts.InspectAll(t.Context(), console.Latest().Nodes, time.Now) {
 		if s := r.State.Server; !s.Value.Running || len(s.Value.Others) > 0 || s.Unknown != "" {
 			t.Errorf("%s: %+v", r.Node, s)
 		}
@@ -97,7 +97,7 @@ func crashedStarts(t *testing.T, c *cluster.Cluster) {
 	o.Readings = append(o.Readings, run.Readings()...)
 	p = Plan(console.Latest(), console.Options.Session, o)
 	effect(console, p, "IST from ")
-	if result, _ := console.CarryOut(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it came back by IST") || c.Node(3).Transfer() != "IST" {
+	if result, _ := console.RunPlan(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it came back by IST") || c.Node(3).Transfer() != "IST" {
 		t.Fatalf("%+v, the log says %q", result, c.Node(3).Transfer())
 	}
 }
@@ -107,18 +107,18 @@ func killsTheHung(t *testing.T, c *cluster.Cluster) {
 	refuses(console, "db2", Kill, "stop it instead")
 	actiontest.Must(t, c.Node(2).Hang())
 	console.Until("db2 is silent", func(s *model.Snapshot) bool { return !s.Node(console.NodeID("db2")).Up() })
-	operates(console, "db2", Kill, "is gone")
-	operates(console, "db2", RecoverPosition, "it is at")
-	operates(console, "db2", Start, "it came back by IST")
+	mustRun(console, "db2", Kill, "is gone")
+	mustRun(console, "db2", RecoverPosition, "it is at")
+	mustRun(console, "db2", Start, "it came back by IST")
 }
 
 func stopsAndStarts(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	effect(console, operates(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
+	effect(console, mustRun(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (4, 4)"))
 	awaitDown(console, "db2")
-	effect(console, operates(console, "db2", Start, "Synced; it came back by IST"), "IST from ")
-	effect(console, operates(console, "db1", Restart, "Synced"), "when it comes back: IST")
+	effect(console, mustRun(console, "db2", Start, "Synced; it came back by IST"), "IST from ")
+	effect(console, mustRun(console, "db1", Restart, "Synced"), "when it comes back: IST")
 }
 
 func votedOut(t *testing.T, c *cluster.Cluster) {
@@ -133,9 +133,9 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 		return s.Node(console.NodeID("db3")).Status().State() == model.StateInconsistent
 	})
 	refuses(console, "db3", Restart, "took no writes on its own; found: it left the group as inconsistent")
-	operates(console, "db3", Stop, "stopped")
+	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
-	p := operates(console, "db3", ForceSSTWithCopy, "")
+	p := mustRun(console, "db3", ForceSSTWithCopy, "")
 	effect(console, p, "ALL data of db3 is replaced")
 	if c.Node(3).Transfer() != "SST" {
 		t.Errorf("it got %q", c.Node(3).Transfer())
@@ -153,12 +153,12 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 
 func staleLeftovers(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	operates(console, "db2", Stop, "stopped")
+	mustRun(console, "db2", Stop, "stopped")
 	awaitDown(console, "db2")
 	actiontest.Must(t, os.WriteFile(filepath.Join(c.Node(2).DataDir, "sst_in_progress"), nil, 0o600))
 	refuses(console, "db2", Start, "sst_in_progress is in its data directory")
-	operates(console, "db2", ClearLeftovers, "all leftovers are gone")
-	operates(console, "db2", ForceSST, "")
+	mustRun(console, "db2", ClearLeftovers, "all leftovers are gone")
+	mustRun(console, "db2", ForceSST, "")
 	if c.Node(2).Transfer() != "SST" {
 		t.Errorf("it got %q", c.Node(2).Transfer())
 	}
@@ -166,30 +166,30 @@ func staleLeftovers(t *testing.T, c *cluster.Cluster) {
 
 func foreignChanges(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	operates(console, "db3", Stop, "stopped")
+	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
 	p := allowed(console, "db3", Start)
 	actiontest.Must(t, c.Node(3).Start(t.Context()))
-	result, _ := console.CarryOut(p)
+	result, _ := console.RunPlan(p)
 	if result.Stage != actions.Stopped || !strings.Contains(result.Text, "the server of db3 is stopped; found: ") {
 		t.Errorf("%+v", result)
 	}
 	console.Until("db3 is Synced", func(s *model.Snapshot) bool { return s.Node(console.NodeID("db3")).Synced() })
 	stale := allowed(console, "db3", Restart)
 	console.Options.Session.ReadOnly = true
-	if result, _ := console.CarryOut(stale); result.Text != actions.ReadOnly {
+	if result, _ := console.RunPlan(stale); result.Text != actions.ReadOnly {
 		t.Errorf("%+v", result)
 	}
 	console.Options.Session.ReadOnly = false
 	console.Options.Clock = func() time.Time { return time.Now().Add(time.Minute) }
-	if result, _ := console.CarryOut(stale); result.Stage != actions.Stopped || !strings.Contains(result.Text, "no action is run on stale data") {
+	if result, _ := console.RunPlan(stale); result.Stage != actions.Stopped || !strings.Contains(result.Text, "no action is run on stale data") {
 		t.Errorf("%+v", result)
 	}
 }
 
 func lastOnes(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	operates(console, "db3", Stop, "stopped")
+	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
 	// While one node is a donor, no other may join or leave.
 	conn := actiontest.LabClient(t, c.Node(2), "")
@@ -198,13 +198,13 @@ func lastOnes(t *testing.T, c *cluster.Cluster) {
 	refuses(console, "db1", Stop, "db2 is Primary, Donor/Desynced")
 	_, err = conn.ExecContext(t.Context(), "UNLOCK TABLES")
 	actiontest.Must(t, err)
-	operates(console, "db2", Stop, "stopped")
+	mustRun(console, "db2", Stop, "stopped")
 	awaitDown(console, "db2")
 	refuses(console, "db1", Stop, "db1 is the last member")
 	refuses(console, "db1", Restart, "db1 is the last member")
 	refuses(console, "db2", Bootstrap, "db1 is Primary: a second one would be a split brain")
-	operates(console, "db2", Start, "Synced")
-	operates(console, "db3", Start, "Synced")
+	mustRun(console, "db2", Start, "Synced")
+	mustRun(console, "db3", Start, "Synced")
 }
 
 func wroteApart(t *testing.T, c *cluster.Cluster) {
@@ -223,7 +223,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 	refuses(console, "db3", Restart, "SPLIT BRAIN")
 	o := order(console, "db3", Stop)
 	o.Losers = []string{o.Node}
-	if result, _ := console.CarryOut(Plan(console.Latest(), console.Options.Session, o)); result.Stage != actions.Done {
+	if result, _ := console.RunPlan(Plan(console.Latest(), console.Options.Session, o)); result.Stage != actions.Done {
 		t.Fatalf("%+v", result)
 	}
 	awaitDown(console, "db3")
@@ -234,7 +234,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s is given up: %t", n.Name, got)
 		}
 	}
-	effect(console, operates(console, "db3", ForceSST, ""), "everything written on its side of the split brain is lost")
+	effect(console, mustRun(console, "db3", ForceSST, ""), "everything written on its side of the split brain is lost")
 	if loser.Transfer() != "SST" {
 		t.Errorf("it got %q", loser.Transfer())
 	}

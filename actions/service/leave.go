@@ -15,7 +15,7 @@ import (
 
 // onLosingSide reports whether the node's side of a split brain was given up, so that it is meant to leave. Once it has
 // merged with the surviving side, its vote counts like any other.
-func (c *hostCase) given() bool {
+func (c *hostCase) onLosingSide() bool {
 	all := c.Primaries()
 	merged := len(all) == 1 && slices.Contains(all[0].Nodes, c.node.ID) && slices.ContainsFunc(all[0].Nodes, func(id string) bool { return !c.lost(id) })
 	return c.lost(c.node.ID) && !merged
@@ -27,25 +27,25 @@ func (c *hostCase) lost(id string) bool {
 }
 
 // divergence returns why the node's data differs from the group's, or "".
-func (c *hostCase) apart() string {
+func (c *hostCase) divergence() string {
 	if slices.Contains(c.subject.order.Losers, c.node.ID) {
 		return "its side is given up"
 	}
-	at := c.mine().Position()
+	at := c.reading().Position()
 	return apart.Why(c.Snapshot, c.node.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
 }
 
 // ifInPrimary applies a check only if the node is in a Primary Component that must survive.
-func insideOnly(f nodes.Check) hostCheck {
+func ifInPrimary(f nodes.Check) hostCheck {
 	return func(c *hostCase) actions.Check {
 		found := f(c.Case)
 		switch {
-		case c.given():
-			return actions.Judged(true, found.Text, "does not matter: its side is given up")
+		case c.onLosingSide():
+			return actions.Require(true, found.Text, "does not matter: its side is given up")
 		case c.Primary() == nil:
-			return actions.Judged(true, found.Text, "does not matter: "+c.node.Name+" is outside the Primary Component")
-		case c.lastMust():
-			return actions.Judged(true, found.Text, "does not matter: "+c.node.Name+" is the last member")
+			return actions.Require(true, found.Text, "does not matter: "+c.node.Name+" is outside the Primary Component")
+		case c.lastMustRestart():
+			return actions.Require(true, found.Text, "does not matter: "+c.node.Name+" is the last member")
 		}
 		return found
 	}
@@ -54,12 +54,12 @@ func insideOnly(f nodes.Check) hostCheck {
 // quorumKept requires that the rest stays Primary. A responsive server leaves gracefully; any other counts as a crash.
 func quorumKept(c *hostCase) actions.Check {
 	const text = "the rest stays Primary without it"
-	if c.given() {
-		return actions.Judged(true, text, "does not matter: its side is given up")
+	if c.onLosingSide() {
+		return actions.Require(true, text, "does not matter: its side is given up")
 	}
-	if c.lastMust() {
+	if c.lastMustRestart() {
 		why := "cannot be a donor until it is restarted"
-		if c.node.Status().Nameless() {
+		if c.node.Status().NoHistory() {
 			why = "its group has no history: it gets one when it is bootstrapped"
 		}
 		out := actions.Unproven(text, c.node.Name+" is the last member, and "+why)
@@ -78,7 +78,7 @@ func quorumKept(c *hostCase) actions.Check {
 		}
 		gone := slices.DeleteFunc(slices.Clone(p.Silent), func(id string) bool { return id != c.node.ID && c.votes(p, id) })
 		rest := p.Quorum.Without(gone...).Total
-		out := actions.Judged(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("it does not answer but is still a member; weight %d of %d remains", rest, p.Quorum.Total))
+		out := actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("it does not answer but is still a member; weight %d of %d remains", rest, p.Quorum.Total))
 		words := "stop without quorum"
 		if len(p.Nodes) == 1 && c.Node(p.Nodes[0]).Status().State() == model.StateDonor {
 			words = "stop the joiner"
@@ -86,16 +86,16 @@ func quorumKept(c *hostCase) actions.Check {
 		out.Waivers = []actions.Waiver{{Risk: "if the rest loses quorum, the cluster takes no writes until a node is made Primary again, which comes next", Words: words}}
 		return out
 	}
-	return actions.Judged(true, text, c.node.Name+" is outside it: no vote is lost")
+	return actions.Require(true, text, c.node.Name+" is outside it: no vote is lost")
 }
 
 // maxEvictionTime is longer than any group takes to evict a silent member.
-const heldPlace = time.Minute
+const maxEvictionTime = time.Minute
 
 // votes reports whether a member that does not answer SQL still votes, as a server hung in shutdown does: otherwise the
 // group would have evicted it by now. Only a member with an empty queue is sure to have seen the latest view.
 func (c *hostCase) votes(p *model.Component, id string) bool {
-	return c.silence(c.Node(id)) >= heldPlace && slices.ContainsFunc(p.Nodes, func(member string) bool {
+	return c.silence(c.Node(id)) >= maxEvictionTime && slices.ContainsFunc(p.Nodes, func(member string) bool {
 		queue := c.Node(member).Status().RecvQueue
 		return queue.Known && queue.V == 0
 	})
@@ -103,10 +103,10 @@ func (c *hostCase) votes(p *model.Component, id string) bool {
 
 // hasStopped verifies that the process is gone and the rest is still Primary.
 func hasStopped(c *hostCase) (actions.Stage, string) {
-	r := c.mine()
+	r := c.reading()
 	server := &r.State.Server
 	switch {
-	case !r.At.After(c.asked) || !server.Known():
+	case !r.At.After(c.startedAt) || !server.Known():
 		return actions.Verifying, "not known yet whether its process is gone"
 	case server.Value.Running:
 		if why := c.failed(); why != "" {
@@ -114,13 +114,13 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 		}
 		return actions.Verifying, "its server is still running: shutdown in progress"
 	}
-	if c.given() || c.before == nil || !c.before.Status().InPrimary() {
+	if c.onLosingSide() || c.before == nil || !c.before.Status().InPrimary() {
 		return actions.Done, "stopped" + c.stopPosition()
 	}
 	if size := c.before.Status().ClusterSize; size.Known && size.V == 1 {
 		return actions.Done, "stopped" + c.stopPosition() + "; it was the last member"
 	}
-	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.asked) })
+	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.startedAt) })
 	holding := slices.DeleteFunc(slices.Clone(rest), func(n *model.Node) bool { return !nodes.Lists(n, c.node) })
 	switch {
 	case len(rest) == 0:
@@ -132,7 +132,7 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 }
 
 func (c *hostCase) stopPosition() string {
-	if at := c.mine().Position(); at.Exact() {
+	if at := c.reading().Position(); at.Exact() {
 		return fmt.Sprintf(" at seqno %d", at.Seqno)
 	}
 	return ""
@@ -140,8 +140,8 @@ func (c *hostCase) stopPosition() string {
 
 // rejoined verifies that the server runs as a new process and is Synced.
 func rejoined(c *hostCase) (actions.Stage, string) {
-	was, now := c.subject.chosen.State.Server.Value.PID, &c.mine().State.Server
-	if c.mine().At.After(c.asked) && now.Known() && now.Value.Running && now.Value.PID == was {
+	was, now := c.subject.initial.State.Server.Value.PID, &c.reading().State.Server
+	if c.reading().At.After(c.startedAt) && now.Known() && now.Value.Running && now.Value.PID == was {
 		if why := c.failed(); why != "" {
 			return actions.Wrong, "its server was not restarted, it is still process " + was + ": " + why
 		}
@@ -155,11 +155,11 @@ func rejoined(c *hostCase) (actions.Stage, string) {
 
 // notDonating requires that the node serves no joiner. It also checks the host, because a server stays Donor if the
 // transfer died while it was partitioned.
-func sendsNothing(c *hostCase) actions.Check {
+func notDonating(c *hostCase) actions.Check {
 	if c.stuckDonor() {
-		return actions.Judged(true, c.node.Name+" is not serving a joiner", "it reports itself as donor, but no node is joining, and no state transfer script is running on its host")
+		return actions.Require(true, c.node.Name+" is not serving a joiner", "it reports itself as donor, but no node is joining, and no state transfer script is running on its host")
 	}
-	return insideOnly(nodes.ServesNobody)(c)
+	return ifInPrimary(nodes.NotDonor)(c)
 }
 
 // stuckDonor reports whether the node is a Donor with no transfer running.
@@ -171,17 +171,17 @@ func (c *hostCase) stuckDonor() bool {
 
 // lastMustRestart reports whether the node is the last member and needs a restart: either it is a stuck donor, so no
 // node can join, or its group has no history.
-func (c *hostCase) lastMust() bool {
+func (c *hostCase) lastMustRestart() bool {
 	p := c.Primary()
-	return p != nil && len(p.Nodes) == 1 && len(p.Silent) == 0 && p.Arbitrators == 0 && (c.node.Status().Nameless() || c.stuckDonor())
+	return p != nil && len(p.Nodes) == 1 && len(p.Silent) == 0 && p.Arbitrators == 0 && (c.node.Status().NoHistory() || c.stuckDonor())
 }
 
 // runningNotDiverged is notDiverged for a running server.
-func staysTruthful(c *hostCase) actions.Check {
-	if c.Primary() != nil && !c.given() {
-		return actions.Judged(true, c.node.Name+" took no writes on its own", "it is a member of the Primary Component")
+func runningNotDiverged(c *hostCase) actions.Check {
+	if c.Primary() != nil && !c.onLosingSide() {
+		return actions.Require(true, c.node.Name+" took no writes on its own", "it is a member of the Primary Component")
 	}
-	return joinsTruthfully(c)
+	return notDiverged(c)
 }
 
 // shortestStop is the minimum downtime assumed for a restart.
@@ -191,15 +191,15 @@ const shortestStop = time.Minute
 func comesBackByIST(c *hostCase) actions.Check {
 	const text = "it comes back by IST after a short stop"
 	if c.Primary() == nil {
-		return actions.Judged(true, text, "does not matter: it is outside the Primary Component")
+		return actions.Require(true, text, "does not matter: it is outside the Primary Component")
 	}
 	f := c.forecast()
-	words := f.Words(c.Snapshot)
+	words := f.Describe(c.Snapshot)
 	short := f.Rate.Known && !f.Endless && f.Span < shortestStop
 	if f.Kind == galera.ProspectIST && short && f.Full {
 		words += "; a stop may take longer than that: wait for a quieter time, or give it a bigger gcache first"
 	}
-	return actions.Judged(f.Kind == galera.ProspectIST && (!short || !f.Full), text, words)
+	return actions.Require(f.Kind == galera.ProspectIST && (!short || !f.Full), text, words)
 }
 
 func leaveEffects(c *hostCase) []string {
@@ -208,10 +208,10 @@ func leaveEffects(c *hostCase) []string {
 	}
 	out := []string{fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", nodes.Connections(c.node))}
 	f := c.forecast()
-	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.given() {
-		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node), "when it comes back: "+f.Words(c.Snapshot))
+	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
+		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node), "when it comes back: "+f.Describe(c.Snapshot))
 	}
-	if lost := galera.WayBack(c.Snapshot, c.node.ID); lost != "" {
+	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 		out = append(out, lost)
 	}
 	return append(out, nodes.LinkEffects(c.Case)...)

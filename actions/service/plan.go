@@ -23,8 +23,8 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*actions.Reading{},
 	}
-	subject.take(slices.SortedFunc(slices.Values(o.Readings), func(a, b *actions.Reading) int { return a.At.Compare(b.At) })...)
-	subject.chosen = subject.readings[o.Node]
+	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *actions.Reading) int { return a.At.Compare(b.At) })...)
+	subject.initial = subject.readings[o.Node]
 	return planHost(s, session, subject, nil, 0)
 }
 
@@ -33,7 +33,7 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 }
 
 func newHostCase(s *model.Snapshot, subject *hostSubject, declared []string) *hostCase {
-	s = galera.Around(s, subject.order.Node)
+	s = galera.ClusterOf(s, subject.order.Node)
 	n := s.Node(subject.order.Node)
 	return &hostCase{
 		Case: nodes.CaseOf(s, n, declared), node: n, before: subject.before, declared: declared, subject: subject, hosts: subject.order.Hosts,
@@ -62,7 +62,7 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 		return p
 	}
 	p.Title = strings.ReplaceAll(row.title, "{node}", c.node.Name)
-	p.Over = c.over()
+	p.Route = c.route()
 	if session.ReadOnly {
 		p.Refused = actions.ReadOnly
 	}
@@ -70,11 +70,11 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 		p.GivenUp = []string{c.node.Name}
 	}
 	known := c.checkAll(p, from)
-	p.Unknowns = slices.Concat(p.Unknowns, c.doubts(known))
-	if known && row.grave != nil && row.grave(c) {
+	p.Unknowns = slices.Concat(p.Unknowns, c.extraUnknowns(known))
+	if known && row.dangerous != nil && row.dangerous(c) {
 		p.Level = actions.LevelCluster
 	}
-	if p.Word = actions.Called(c.Snapshot, c.node); p.Level == actions.LevelCluster {
+	if p.Word = actions.ConfirmName(c.Snapshot, c.node); p.Level == actions.LevelCluster {
 		p.Word = p.Cluster
 	}
 	if known && row.effects != nil {
@@ -87,9 +87,9 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 }
 
 // route describes where the commands run and through which transport.
-func (c *hostCase) over() string {
+func (c *hostCase) route() string {
 	name, _ := c.hosts.Of(c.node)
-	argv, err := c.hosts.Way.Argv(name, host.Command{Argv: []string{"COMMAND"}})
+	argv, err := c.hosts.Transport.Argv(name, host.Command{Argv: []string{"COMMAND"}})
 	if err != nil {
 		return c.node.Address
 	}
@@ -109,7 +109,7 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		return false
 	}
 	if o := c.subject.order.Others; o != nil && from == 0 && !c.subject.running() {
-		p.Add(actions.Judged(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")))
+		p.Add(actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")))
 	}
 	for _, check := range checks {
 		p.Add(check(c))
@@ -123,7 +123,7 @@ func (c *hostCase) steps(p, old *actions.Plan, from int) {
 	for i := from; i < len(tasks); i++ {
 		lines, err := tasks[i].lines(c)
 		switch {
-		case errors.Is(err, errNothing) && p.Refuse() != "":
+		case errors.Is(err, errNoChange) && p.Refusal() != "":
 			return // the existing refusal is more specific
 		case err != nil:
 			p.Refused = cmp.Or(p.Refused, err.Error())
@@ -149,24 +149,24 @@ type hostCheck func(*hostCase) actions.Check
 // hostRead requires a reading of the node's host.
 func hostRead(c *hostCase) actions.Check {
 	text := "the host of " + c.node.Name + " can be read"
-	r := c.mine()
+	r := c.reading()
 	switch {
 	case !c.hosts.Known():
-		return actions.Judged(false, text, "no command can be run on hosts: set host_command for the cluster in config.toml")
+		return actions.Require(false, text, "no command can be run on hosts: set host_command for the cluster in config.toml")
 	case r == nil || r.State == nil:
 		return actions.Unproven(text, "it has not been read yet")
 	case r.Err != nil:
 		return actions.Unproven(text, r.Err.Error())
-	case !c.subject.running() && c.At.Sub(r.At) > actions.ReadingLife:
+	case !c.subject.running() && c.At.Sub(r.At) > actions.MaxReadingAge:
 		return actions.Unproven(text, "the last reading is "+phrase.Span(c.At.Sub(r.At))+" old: read it again")
 	}
 	name, _ := c.hosts.Of(c.node)
-	return actions.Judged(true, text, name+" was read "+phrase.Span(max(c.At.Sub(r.At), 0))+" ago")
+	return actions.Require(true, text, name+" was read "+phrase.Span(max(c.At.Sub(r.At), 0))+" ago")
 }
 
 // commands returns the command lines of a service operation.
 func (c *hostCase) commands(op host.Operation) ([]string, error) {
-	r := c.mine()
+	r := c.reading()
 	if r.Service == nil {
 		return nil, r.ServiceErr
 	}
@@ -177,7 +177,7 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 	name, _ := c.hosts.Of(c.node)
 	lines := make([]string, len(steps))
 	for i := range steps {
-		_, command, err := steps[i].Route(c.hosts.Way, name)
+		_, command, err := steps[i].Route(c.hosts.Transport, name)
 		if err != nil {
 			return nil, err
 		}
@@ -187,9 +187,9 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 }
 
 // extraUnknowns returns the unknowns specific to this case. read is whether the host was read.
-func (c *hostCase) doubts(read bool) (out []string) {
+func (c *hostCase) extraUnknowns(read bool) (out []string) {
 	if o := c.subject.order.Others; o != nil {
-		for _, run := range o.CutOff {
+		for _, run := range o.Interrupted {
 			out = append(out, "what a run left half done when its console died: "+run)
 		}
 	}

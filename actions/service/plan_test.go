@@ -39,7 +39,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
 		{Upgrade, func(m *machines) {
 			m.stop(1, 990)
-			m.readings[0].Service.Own = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
+			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
 		}, actions.LevelNode, "apt-get install -y mariadb-server", "another version"},
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
 		{CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode, "cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "20 GiB are copied"},
@@ -66,14 +66,14 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			"rm -- /var/lib/mysql/sst_in_progress", "an unfinished SST",
 		},
 		{
-			MarkSafe, func(m *machines) { *m = *ended(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
+			MarkSafe, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
 			"sed -i -e 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat", "no longer refused",
 		},
 		{
-			MarkAndBootstrap, func(m *machines) { *m = *ended(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
+			MarkAndBootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
 			"sed -i -e 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat; galera_new_cluster", "db1 becomes Primary alone",
 		},
-		{Bootstrap, func(m *machines) { *m = *ended() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone, at " + groupHistory + ":1007"},
+		{Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone, at " + groupHistory + ":1007"},
 	} {
 		m := newMachines()
 		c.change(m)
@@ -84,8 +84,8 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		}
 		runs, effects := strings.Join(lines, "; "), strings.Join(p.Effects, "; ")
 		word := map[actions.Level]string{actions.LevelYes: "db1", actions.LevelNode: "db1", actions.LevelCluster: "shop"}[c.level]
-		if p.Refuse() != "" || runs != c.runs || p.Level != c.level || p.Word != word || !contains(effects, c.effect) || p.Verify == "" {
-			t.Errorf("%s: refused %q, level %d, word %q\nruns %s\neffects %s", c.id, p.Refuse(), p.Level, p.Word, runs, effects)
+		if p.Refusal() != "" || runs != c.runs || p.Level != c.level || p.Word != word || !contains(effects, c.effect) || p.Verify == "" {
+			t.Errorf("%s: refused %q, level %d, word %q\nruns %s\neffects %s", c.id, p.Refusal(), p.Level, p.Word, runs, effects)
 		}
 	}
 }
@@ -94,11 +94,11 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 	m := newMachines()
 	m.stop(1, 990)
 	m.readings[0].At = actiontest.Noon.Add(-3 * time.Minute)
-	if got := m.plan(actions.Session{}, Start).Refuse(); !contains(got, "read it again") {
+	if got := m.plan(actions.Session{}, Start).Refusal(); !contains(got, "read it again") {
 		t.Error(got)
 	}
 	m.readings = append(m.readings, &actions.Reading{Node: "db1", At: actiontest.Noon, Flavour: model.FlavourMariaDB, State: m.state(1), Service: m.readings[0].Service})
-	if got := m.plan(actions.Session{}, Start).Refuse(); got != "" {
+	if got := m.plan(actions.Session{}, Start).Refusal(); got != "" {
 		t.Error(got)
 	}
 }

@@ -31,15 +31,15 @@ var hostRefusals = []struct {
 	{Start, func(m *machines) { down(m); m.state(1).Server.Value.Scripts = []string{"9"} }, "no state transfer script is running"},
 	{Start, func(m *machines) {
 		down(m)
-		m.state(1).Founds.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
+		m.state(1).Bootstraps.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
 	}, "an empty gcomm://: correct that first"},
-	{Start, func(m *machines) { down(m); m.state(1).Founds.Unknown = "unreadable" }, "does not bootstrap a new cluster; found: unreadable"},
+	{Start, func(m *machines) { down(m); m.state(1).Bootstraps.Unknown = "unreadable" }, "does not bootstrap a new cluster; found: unreadable"},
 	{Start, func(m *machines) {
 		down(m)
 		m.state(1).Gvwstate.Value = &host.Gvwstate{Me: "a", Members: []string{"a"}}
 	}, "its gvwstate.dat lists only itself"},
 	{Start, func(m *machines) { down(m); m.state(1).Leftovers.Value = []string{"sst_in_progress"} }, "sst_in_progress is in its data directory"},
-	{Start, func(m *machines) { *m = *ended() }, "the cluster needs a recovery"},
+	{Start, func(m *machines) { *m = *allDown() }, "the cluster needs a recovery"},
 	{Start, func(m *machines) { down(m); m.losers = []string{"db1"} }, "its side is given up; an IST would silently keep what was written there, it must come back by SST"},
 	{Start, func(m *machines) { down(m); m.Status(1, "wsrep_incoming_addresses", "db1:3306") }, "it was last seen Primary without any of the present members"},
 	{Start, func(m *machines) { down(m); m.Status(1, "wsrep_local_state", "5") }, "it left the group as inconsistent"},
@@ -90,7 +90,7 @@ var hostRefusals = []struct {
 		m.longSilent(2)
 		m.Status(3, "wsrep_local_recv_queue", "7") // it may not know yet that db2 is gone
 	}, "it does not answer but is still a member; weight 1 of 3 remains"},
-	{Restart, func(m *machines) { m.state(1).Founds.Value = "wsrep_new_cluster is in the option files" }, "wsrep_new_cluster is in the option files"},
+	{Restart, func(m *machines) { m.state(1).Bootstraps.Value = "wsrep_new_cluster is in the option files" }, "wsrep_new_cluster is in the option files"},
 	{Restart, func(m *machines) {
 		m.Status(2, "wsrep_local_cached_downto", "0")
 		m.Status(3, "wsrep_local_cached_downto", "0")
@@ -99,7 +99,7 @@ var hostRefusals = []struct {
 		m.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_incoming_addresses", "")
 	}, "it left the group as inconsistent"},
 	{Upgrade, func(m *machines) {
-		m.readings[0].Service.Own = map[host.Operation][]string{host.Upgrade: {"apt-get", "upgrade"}}
+		m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "upgrade"}}
 	}, "the server of db1 is stopped; found: it answers"},
 	{Upgrade, down, "no command to upgrade the server; set upgrade under the cluster's service"},
 	{Start, func(m *machines) {
@@ -108,12 +108,12 @@ var hostRefusals = []struct {
 	}, "10.10.0 is installed, 10.11.0 ran: downgrades are not possible"},
 	{RecoverPosition, func(*machines) {}, "the server of db1 is stopped; found: it answers"},
 	{CopyData, func(*machines) {}, "the server of db1 is stopped; found: it answers"},
-	{CopyData, func(m *machines) { down(m); m.state(1).Data.Value.Beside.Free = 20 << 30 }, "the disk has room for a copy; found: 20 GiB free in /var/lib, the data takes 20 GiB"},
+	{CopyData, func(m *machines) { down(m); m.state(1).Data.Value.ParentDisk.Free = 20 << 30 }, "the disk has room for a copy; found: 20 GiB free in /var/lib, the data takes 20 GiB"},
 	{CopyData, func(m *machines) { down(m); m.state(1).Data.Value.Outside = []string{"/var/lib/mysql/big"} }, "/var/lib/mysql/big points outside it"},
 	{CopyData, func(m *machines) { down(m); m.state(1).Options.Value.Values["innodb_log_group_home_dir"] = "/fast" }, "innodb_log_group_home_dir is /fast"},
 	{CopyData, func(m *machines) { down(m); m.state(1).Data.Unknown = "/ is odd" }, "/ is odd"},
 	{ForceSST, func(m *machines) { down(m); m.state(1).Grastate.Unknown = "it is torn" }, "it is torn"},
-	{ForceSST, func(m *machines) { *m = *ended() }, "there is one Primary Component to join"},
+	{ForceSST, func(m *machines) { *m = *allDown() }, "there is one Primary Component to join"},
 	{ForceSST, func(m *machines) {
 		down(m)
 		m.Status(2, "wsrep_local_state", "3")
@@ -124,7 +124,7 @@ var hostRefusals = []struct {
 		m.state(1).Options.Value.Values["wsrep_provider_options"] = "gcache.dir=/etc"
 	}, "gcache.name and gcache.dir give no plain path"},
 	{ForceSSTAnew, func(*machines) {}, "the server of db1 is stopped"},
-	{ForceSSTWithCopy, func(m *machines) { down(m); m.state(1).Data.Value.Beside.Free = 1 << 30 }, "the disk has room for a copy"},
+	{ForceSSTWithCopy, func(m *machines) { down(m); m.state(1).Data.Value.ParentDisk.Free = 1 << 30 }, "the disk has room for a copy"},
 	{ClearLeftovers, down, "there are leftovers of a state transfer; found: nothing to remove"},
 	{ClearLeftovers, func(m *machines) {
 		down(m)
@@ -139,30 +139,30 @@ var hostRefusals = []struct {
 		m.Findings = []model.Finding{{Rule: "donor-stuck", About: m.Nodes[0].ID}}
 	}, "db1 is the last member, and cannot be a donor until it is restarted"},
 	{MarkAndBootstrap, down, "db2 and db3 are Primary: a second one would be a split brain"},
-	{MarkAndBootstrap, func(m *machines) { *m = *ended() }, "its safe_to_bootstrap is 0"},
-	{MarkSafe, func(m *machines) { *m = *ended() }, "its safe_to_bootstrap is 0"},
+	{MarkAndBootstrap, func(m *machines) { *m = *allDown() }, "its safe_to_bootstrap is 0"},
+	{MarkSafe, func(m *machines) { *m = *allDown() }, "its safe_to_bootstrap is 0"},
 	{Bootstrap, func(*machines) {}, "the server of db1 is stopped; found: it answers"},
 	{Bootstrap, down, "db2 and db3 are Primary: a second one would be a split brain"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.grastate(1).SafeToBootstrap = false }, "its safe_to_bootstrap is 1"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.state(2).Server.Value.Running = true }, "the server of db2 is running"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.readings[2].Err = errors.New("db3 cannot be reached") }, "db3 cannot be reached; unreachable does not mean down"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.grastate(2).Seqno = 1009 }, "db1 is at seqno 1007, db2 at 1009: start with db2 instead"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.grastate(2).Seqno = -1 }, "the position of db2 is " + groupHistory + ":-1: recover it first"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.grastate(1).Seqno = -1 }, "the position of db1 is " + groupHistory + ":-1: recover it first"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.grastate(3).UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77" }, "the histories differ"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, "its safe_to_bootstrap is 1"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(2).Server.Value.Running = true }, "the server of db2 is running"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.readings[2].Err = errors.New("db3 cannot be reached") }, "db3 cannot be reached; unreachable does not mean down"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = 1009 }, "db1 is at seqno 1007, db2 at 1009: start with db2 instead"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = -1 }, "the position of db2 is " + groupHistory + ":-1: recover it first"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).Seqno = -1 }, "the position of db1 is " + groupHistory + ":-1: recover it first"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(3).UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77" }, "the histories differ"},
 	{Bootstrap, func(m *machines) {
-		*m = *ended()
+		*m = *allDown()
 		m.state(2).Arbitrators.Value = []host.Arbitrator{{PID: "5", Group: "shop"}}
 	}, "garbd is running on the host of db2 as process 5"},
 	{Bootstrap, func(m *machines) {
-		*m = *ended()
+		*m = *allDown()
 		m.state(2).Gvwstate.Value = &host.Gvwstate{Me: "a", Members: []string{"a", "b", "c", "d"}}
 	}, "gvwstate.dat of db2 lists 4 members, but only 3 nodes are here"},
 	{Bootstrap, func(m *machines) {
-		*m = *ended()
+		*m = *allDown()
 		m.state(2).Options.Value.Values["wsrep_cluster_address"] = "gcomm://a,b,c,d?x=y"
 	}, "names 4 addresses"},
-	{Bootstrap, func(m *machines) { *m = *ended(); m.state(1).Leftovers.Value = []string{"sst_in_progress"} }, "its data is complete; found: sst_in_progress"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(1).Leftovers.Value = []string{"sst_in_progress"} }, "its data is complete; found: sst_in_progress"},
 	{"dance", func(*machines) {}, "there is no operation dance on a host"},
 }
 
@@ -170,13 +170,13 @@ func TestOperationsOnHostsAreRefusedWithTheReason(t *testing.T) {
 	for _, c := range hostRefusals {
 		m := newMachines()
 		c.change(m)
-		if got := m.plan(actions.Session{}, c.id).Refuse(); !contains(got, c.reason) {
+		if got := m.plan(actions.Session{}, c.id).Refusal(); !contains(got, c.reason) {
 			t.Errorf("%s: refused with %q, not %q", c.id, got, c.reason)
 		}
 	}
 	for _, row := range hostRows {
 		m := newMachines()
-		if got := m.plan(actions.Session{ReadOnly: true}, row.id).Refuse(); got != actions.ReadOnly {
+		if got := m.plan(actions.Session{ReadOnly: true}, row.id).Refusal(); got != actions.ReadOnly {
 			t.Errorf("%s, read-only: %q", row.id, got)
 		}
 	}
@@ -195,23 +195,23 @@ func TestEveryOperationOnAHostIsRefusedForSomething(t *testing.T) {
 }
 
 func TestALostNodeIsDeclaredByTypingBeforeABootstrap(t *testing.T) {
-	m := ended()
+	m := allDown()
 	m.readings[2].Err = errors.New("db3 cannot be reached")
 	m.state(3).Server.Unknown = "db3 cannot be reached"
 	p := m.plan(actions.Session{}, Bootstrap)
 	if w := p.Waivers(); len(w) != 1 || w[0].Words != "db3 is dead" || !contains(w[0].Risk, "split brain") {
-		t.Fatalf("%+v, refused %q", w, p.Refuse())
+		t.Fatalf("%+v, refused %q", w, p.Refusal())
 	}
 	m.declared = []string{"db3 is dead"}
 	p = m.plan(actions.Session{}, Bootstrap)
-	if p.Refuse() != "" || !contains(strings.Join(p.Effects, "; "), "writes that only db3 has are lost") {
-		t.Errorf("%q %q", p.Refuse(), p.Effects)
+	if p.Refusal() != "" || !contains(strings.Join(p.Effects, "; "), "writes that only db3 has are lost") {
+		t.Errorf("%q %q", p.Refusal(), p.Effects)
 	}
 	// A node that answers is not dead, whatever was declared.
 	m.Nodes[2].Link = model.LinkUp
 	m.Status(3, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1")
 	galera.Complete(m.Snapshot)
-	if got := actions.Replan(m.Snapshot, actions.Session{}, p).Refuse(); !contains(got, "no node declared dead answers; found: db3 answers") {
+	if got := actions.Replan(m.Snapshot, actions.Session{}, p).Refusal(); !contains(got, "no node declared dead answers; found: db3 answers") {
 		t.Error(got)
 	}
 }
@@ -221,7 +221,7 @@ func TestWhatIsRunMustStayWhatWasShown(t *testing.T) {
 	m.stop(1, 990)
 	p := m.plan(actions.Session{}, Start)
 	m.readings[0].Service.Unit = "mysqld"
-	if got := actions.Replan(m.Snapshot, actions.Session{}, p).Refuse(); !contains(got, "no longer the one that was shown: systemctl start mysqld instead of systemctl start mariadb") {
+	if got := actions.Replan(m.Snapshot, actions.Session{}, p).Refusal(); !contains(got, "no longer the one that was shown: systemctl start mysqld instead of systemctl start mariadb") {
 		t.Error(got)
 	}
 }

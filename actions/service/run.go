@@ -28,28 +28,28 @@ type hostWork struct {
 // report shows a line of output and keeps it.
 func (w *hostWork) report(line string) {
 	line = sqltext.HideSecrets(line)
-	w.subject.keep(line)
-	w.run.Tell(actions.Progress{Step: w.step, Stage: actions.Running, Text: line})
+	w.subject.keepOutput(line)
+	w.run.Publish(actions.Progress{Step: w.step, Stage: actions.Running, Text: line})
 }
 
 // Limits on the task output kept for the audit log.
 const (
-	saidLines = 40
-	saidChars = 300
+	outputLines = 40
+	outputChars = 300
 )
 
-func (h *hostSubject) keep(line string) {
+func (h *hostSubject) keepOutput(line string) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	h.said = append(h.said, model.Printable(line, saidChars))
-	if len(h.said) > saidLines {
-		h.said = h.said[1:]
+	h.output = append(h.output, model.Printable(line, outputChars))
+	if len(h.output) > outputLines {
+		h.output = h.output[1:]
 	}
 }
 
 // reinspect rereads the hosts and combines them with the newest snapshot.
-func lookAgain(ctx context.Context, r *actions.Run, subject *hostSubject, all bool) (*hostCase, error) {
-	ctx, cancel := context.WithTimeout(ctx, actions.LookLimit)
+func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, all bool) (*hostCase, error) {
+	ctx, cancel := context.WithTimeout(ctx, actions.InspectTimeout)
 	defer cancel()
 	s := r.Runner.Latest()
 	n := s.Node(subject.order.Node)
@@ -60,7 +60,7 @@ func lookAgain(ctx context.Context, r *actions.Run, subject *hostSubject, all bo
 	if all {
 		nodes = s.Nodes
 	}
-	subject.take(r.Runner.Options.Hosts.LookAll(ctx, nodes, r.Runner.Options.Clock)...)
+	subject.addReadings(r.Runner.Options.Hosts.InspectAll(ctx, nodes, r.Runner.Options.Clock)...)
 	c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
 	if c.node == nil {
 		return nil, actions.ErrNodeGone
@@ -69,11 +69,11 @@ func lookAgain(ctx context.Context, r *actions.Run, subject *hostSubject, all bo
 	return c, nil
 }
 
-func look(ctx context.Context, r *actions.Run, subject *hostSubject) {
-	ctx, cancel := context.WithTimeout(ctx, actions.LookLimit)
+func pollHost(ctx context.Context, r *actions.Run, subject *hostSubject) {
+	ctx, cancel := context.WithTimeout(ctx, actions.InspectTimeout)
 	defer cancel()
 	if n := r.Runner.Latest().Node(subject.order.Node); n != nil {
-		subject.take(r.Runner.Options.Hosts.Glance(ctx, n, subject.Reading(n.ID), r.Runner.Options.Clock))
+		subject.addReadings(r.Runner.Options.Hosts.Poll(ctx, n, subject.Reading(n.ID), r.Runner.Options.Clock))
 	}
 }
 
@@ -81,33 +81,33 @@ func look(ctx context.Context, r *actions.Run, subject *hostSubject) {
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
-	c, err := lookAgain(ctx, r, subject, row.everywhere)
+	c, err := reinspect(ctx, r, subject, row.allHosts)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + err.Error()}
 	}
-	if reason := c.plan(r.Runner.Options.Session, r.Plan, step).Refuse(); reason != "" {
+	if reason := c.plan(r.Runner.Options.Session, r.Plan, step).Refusal(); reason != "" {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
 	}
 	if reason := c.changedOnHost(); reason != "" {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
 	}
 	name, facts := c.hosts.Of(c.node)
-	facts.Flavour = c.mine().Flavour
+	facts.Flavour = c.reading().Flavour
 	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: facts}
 	subject.begin(r.Runner.Options.Clock())
-	r.Runner.Remember(subject.order.Node, subject)
-	return w.outcome(w.carryOut(ctx, &row.tasks[step]))
+	r.Runner.TrackReadings(subject.order.Node, subject)
+	return w.outcome(w.runTask(ctx, &row.tasks[step]))
 }
 
 func (h *hostSubject) begin(now time.Time) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	h.begun, h.asked, h.failure, h.doubt, h.said = true, now, "", false, nil
+	h.begun, h.startedAt, h.failure, h.mayStillRun, h.output = true, now, "", false, nil
 }
 
 // runTask runs a task, interrupting a cancellable one when the run is cancelled.
-func (w *hostWork) carryOut(ctx context.Context, t *task) error {
-	if !t.yields {
+func (w *hostWork) runTask(ctx context.Context, t *task) error {
+	if !t.cancellable {
 		return t.run(ctx, w)
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -141,15 +141,15 @@ func (w *hostWork) outcome(err error) actions.Outcome {
 	w.subject.mutex.Lock()
 	defer w.subject.mutex.Unlock()
 	if err != nil {
-		w.subject.failure, w.subject.doubt = err.Error(), !known || e.Begun && e.Kind != host.Failed && e.Kind != host.Denied
+		w.subject.failure, w.subject.mayStillRun = err.Error(), !known || e.Begun && e.Kind != host.Failed && e.Kind != host.Denied
 	}
-	out.Said = w.subject.said
+	out.Output = w.subject.output
 	return out
 }
 
 // changedOnHost returns what changed on the host between planning and the first task, or "".
 func (c *hostCase) changedOnHost() string {
-	was, now := c.subject.chosen, c.mine()
+	was, now := c.subject.initial, c.reading()
 	if c.subject.running() || was == nil || was.State == nil || now.State == nil {
 		return ""
 	}
@@ -159,7 +159,7 @@ func (c *hostCase) changedOnHost() string {
 	}{
 		{"the data directory", was.State.DataDir.Value.Path, now.State.DataDir.Value.Path},
 		{"the server's process", was.State.Server.Value.PID, now.State.Server.Value.PID},
-		{"grastate.dat", grastateWords(was.State), grastateWords(now.State)},
+		{"grastate.dat", describeGrastate(was.State), describeGrastate(now.State)},
 	} {
 		if part.was != part.now {
 			return fmt.Sprintf("%s of %s is now %s, it was %s when this was chosen: someone else has changed it",
@@ -171,21 +171,21 @@ func (c *hostCase) changedOnHost() string {
 
 func orNone(text string) string { return cmp.Or(text, "none") }
 
-func grastateWords(s *host.State) string {
+func describeGrastate(s *host.State) string {
 	if g := s.Grastate.Value; g != nil {
 		return fmt.Sprintf("%s with safe_to_bootstrap %t", g.Position, g.SafeToBootstrap)
 	}
 	return s.Grastate.Unknown
 }
 
-func serve(op host.Operation) func(context.Context, *hostWork) error {
+func runOperation(op host.Operation) func(context.Context, *hostWork) error {
 	return func(ctx context.Context, w *hostWork) error {
 		lines, err := w.commands(op)
 		if err != nil {
 			return err
 		}
 		w.ran = lines
-		_, err = w.mine().Service.Do(ctx, w.hosts.Way, w.host, op, w.facts, w.report)
+		_, err = w.reading().Service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)
 		return err
 	}
 }
@@ -195,22 +195,22 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*hostSubject)
 	for _, i := range steps {
 		t := &subject.row.tasks[i]
-		deadline := time.NewTimer(cmp.Or(t.patience, r.Runner.Options.Patience))
+		deadline := time.NewTimer(cmp.Or(t.timeout, r.Runner.Options.VerifyTimeout))
 		watchTask(ctx, r, subject, i, deadline.C)
 		deadline.Stop()
 	}
 }
 
 // pollInterval is how often the host is polled during verification.
-const hostPause = 2 * time.Second
+const pollInterval = 2 * time.Second
 
 func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline <-chan time.Time) {
 	t := &subject.row.tasks[step]
 	var looked time.Time
 	for {
 		_, news := r.Runner.Observed()
-		if now := time.Now(); now.Sub(looked) >= hostPause {
-			look(ctx, r, subject)
+		if now := time.Now(); now.Sub(looked) >= pollInterval {
+			pollHost(ctx, r, subject)
 			looked = time.Now()
 		}
 		c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
@@ -218,17 +218,17 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 			r.Settle(step, actions.NotYet, actions.ErrNodeGone.Error())
 			return
 		}
-		c.hosts, c.asked = &r.Runner.Options.Hosts, subject.asked
-		stage, text := t.seen(c)
+		c.hosts, c.startedAt = &r.Runner.Options.Hosts, subject.startedAt
+		stage, text := t.verify(c)
 		if old := r.Runner.Stale(c.Snapshot); old != "" && stage == actions.Verifying {
 			text = old
 		}
 		if stage != actions.Verifying {
-			r.Came = c.came
+			r.Arrival = c.arrival
 			r.Settle(step, stage, text)
 			return
 		}
-		r.Tell(actions.Progress{Step: step, Stage: stage, Text: text})
+		r.Publish(actions.Progress{Step: step, Stage: stage, Text: text})
 		select {
 		case <-news:
 		case <-r.Stopping():
@@ -250,7 +250,7 @@ func (h *hostSubject) All() []*actions.Reading {
 // still be running.
 func (c *hostCase) failed() string {
 	c.subject.mutex.Lock()
-	text, doubt := c.subject.failure, c.subject.doubt
+	text, doubt := c.subject.failure, c.subject.mayStillRun
 	c.subject.mutex.Unlock()
 	if text == "" || doubt {
 		return ""

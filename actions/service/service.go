@@ -20,16 +20,16 @@ type hostRow struct {
 	title string // of a plan; {node} is filled in
 	level actions.Level
 	// dangerous, if set and true, raises the level to LevelCluster.
-	grave    func(*hostCase) bool
-	checks   []hostCheck // before the first task
-	tasks    []task      // run in order
-	effects  func(*hostCase) []string
-	unknowns []string
-	verify   string
-	undo     string
+	dangerous func(*hostCase) bool
+	checks    []hostCheck // before the first task
+	tasks     []task      // run in order
+	effects   func(*hostCase) []string
+	unknowns  []string
+	verify    string
+	undo      string
 	// allHosts rereads every node's host before each task, not just this node's.
-	everywhere bool
-	besides    bool // see actions.Action
+	allHosts   bool
+	concurrent bool // see actions.Action
 	replaces   bool // an SST replaces the node's data
 }
 
@@ -42,14 +42,14 @@ type task struct {
 	checks []hostCheck
 	run    func(ctx context.Context, w *hostWork) error
 	// verify looks for the effect in the newest data.
-	seen     func(*hostCase) (actions.Stage, string)
-	patience time.Duration // for verify; the runner's if 0
+	verify  func(*hostCase) (actions.Stage, string)
+	timeout time.Duration // for verify; the runner's if 0
 	// cancellable marks a long task that cancelling interrupts.
-	yields bool
+	cancellable bool
 }
 
 // hostRows lists every operation in menu order.
-var hostRows = slices.Concat(serviceRows, fileRows, firstRows)
+var hostRows = slices.Concat(serviceRows, fileRows, bootstrapRows)
 
 func hostRowOf(id string) *hostRow {
 	for _, r := range hostRows {
@@ -87,14 +87,14 @@ type hostSubject struct {
 	before *model.Node // when the plan was first made
 	stamp  string      // planning time, used in the names of backups
 
-	mutex    sync.Mutex
-	readings map[string]*actions.Reading // the newest, by node
-	chosen   *actions.Reading            // of the node, when the plan was first made
-	begun    bool                        // a task has started
-	asked    time.Time                   // when the last command started
-	failure  string                      // the last command's error
-	doubt    bool                        // despite that error
-	said     []string                    // the tail of its output
+	mutex       sync.Mutex
+	readings    map[string]*actions.Reading // the newest, by node
+	initial     *actions.Reading            // of the node, when the plan was first made
+	begun       bool                        // a task has started
+	startedAt   time.Time                   // when the last command started
+	failure     string                      // the last command's error
+	mayStillRun bool                        // despite that error
+	output      []string                    // the tail of its output
 }
 
 func (h *hostSubject) Reading(id string) *actions.Reading {
@@ -103,11 +103,11 @@ func (h *hostSubject) Reading(id string) *actions.Reading {
 	return h.readings[id]
 }
 
-func (h *hostSubject) take(readings ...*actions.Reading) {
+func (h *hostSubject) addReadings(readings ...*actions.Reading) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	for _, r := range readings {
-		h.readings[r.Node] = r.Following(h.readings[r.Node])
+		h.readings[r.Node] = r.CarryOver(h.readings[r.Node])
 	}
 }
 
@@ -121,23 +121,23 @@ func (h *hostSubject) running() bool {
 // hostCase is the input to a row's checks: a node, its snapshot and the host readings.
 type hostCase struct {
 	*nodes.Case
-	node     *model.Node
-	before   *model.Node // when the plan was first made
-	declared []string    // phrases typed to override preconditions
-	asked    time.Time   // when the last command started; only newer data verifies it
-	subject  *hostSubject
-	hosts    *actions.Hosts
-	came     actions.Arrival // set once a started node is Synced
+	node      *model.Node
+	before    *model.Node // when the plan was first made
+	declared  []string    // phrases typed to override preconditions
+	startedAt time.Time   // when the last command started; only newer data verifies it
+	subject   *hostSubject
+	hosts     *actions.Hosts
+	arrival   actions.Arrival // set once a started node is Synced
 }
 
 // reading returns the node's own reading, or nil.
-func (c *hostCase) mine() *actions.Reading { return c.subject.Reading(c.node.ID) }
+func (c *hostCase) reading() *actions.Reading { return c.subject.Reading(c.node.ID) }
 
 // state is valid only once hostRead is met.
-func (c *hostCase) state() *host.State { return c.mine().State }
+func (c *hostCase) state() *host.State { return c.reading().State }
 
 func init() {
 	for _, r := range hostRows {
-		actions.Register(&actions.Action{ID: r.id, Replan: replan, Execute: execute, Verify: verify, Alone: true, Besides: r.besides})
+		actions.Register(&actions.Action{ID: r.id, Replan: replan, Execute: execute, Verify: verify, Exclusive: true, Concurrent: r.concurrent})
 	}
 }

@@ -15,15 +15,15 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{Cluster: "shop-prod"})
-		c.Options.Hosts = actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
-		effect(c, operates(c, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
+		c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		effect(c, mustRun(c, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
 		awaitDown(c, "db2")
-		effect(c, operates(c, "db2", Start, "Synced; it came back by IST"), "IST from ")
+		effect(c, mustRun(c, "db2", Start, "Synced; it came back by IST"), "IST from ")
 		if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
 		awaitDown(c, "db3")
-		operates(c, "db3", Start, "Synced")
-		operates(c, "db1", Restart, "Synced")
+		mustRun(c, "db3", Start, "Synced")
+		mustRun(c, "db1", Restart, "Synced")
 	})
 }

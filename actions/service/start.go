@@ -14,12 +14,12 @@ import (
 )
 
 // joinChecks apply to a normal start.
-var joinChecks = []hostCheck{serverStopped, noTransferRuns, foundsNothing, restoresNothing, noLeftovers, somebodyToJoin, joinsTruthfully, donorFree, canBeServed, roomIfSST, noDowngrade, wholeServer, speaksWithGroup}
+var joinChecks = []hostCheck{serverStopped, noTransferRuns, doesNotBootstrap, doesNotRestorePrimary, noLeftovers, primaryExists, notDiverged, donorFree, canBeServed, roomIfSST, noDowngrade, serverComplete, protocolCompatible}
 
 // startTask starts the server and watches it join.
 var startTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.commands(host.Start) },
-	run:   serve(host.Start), seen: joined, patience: 2 * time.Minute, yields: true,
+	run:   runOperation(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true,
 }
 
 // serviceRows start and stop the server.
@@ -27,7 +27,7 @@ var serviceRows = []*hostRow{
 	{
 		id: Start, name: "Start", title: "Start the server of {node}",
 		about: "starts the service on its host and watches it join", level: actions.LevelNode,
-		grave: needsSST, checks: joinChecks, tasks: []task{startTask}, effects: joinEffects,
+		dangerous: needsSST, checks: joinChecks, tasks: []task{startTask}, effects: joinEffects,
 		unknowns: []string{"how long the start takes: it depends on crash recovery and on how much it must receive"},
 		verify:   "samples are watched until it is Synced in the Primary Component",
 		undo:     "stop it",
@@ -38,7 +38,7 @@ var serviceRows = []*hostRow{
 		checks: leaveChecks, effects: leaveEffects,
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Stop) },
-			run:   serve(host.Stop), seen: hasStopped, patience: 2 * time.Minute, yields: true,
+			run:   runOperation(host.Stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
 		}},
 		unknowns: []string{"how long the shutdown takes: a big rollback or many dirty pages slow it down"},
 		verify:   "its host is checked until no process uses its data, and samples until the others are Primary without it",
@@ -48,10 +48,10 @@ var serviceRows = []*hostRow{
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
-		checks: slices.Concat(leaveChecks, []hostCheck{foundsNothing, noLeftovers, staysTruthful, donorFree, comesBackByIST, noDowngrade, wholeServer, speaksWithGroup}),
+		checks: slices.Concat(leaveChecks, []hostCheck{doesNotBootstrap, noLeftovers, runningNotDiverged, donorFree, comesBackByIST, noDowngrade, serverComplete, protocolCompatible}),
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
-			run:   serve(host.Restart), seen: rejoined, patience: 2 * time.Minute, yields: true,
+			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true,
 		}},
 		effects: leaveEffects,
 		unknowns: []string{
@@ -66,10 +66,10 @@ var serviceRows = []*hostRow{
 		checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Upgrade) },
-			run:   serve(host.Upgrade), seen: isUpgraded, yields: true,
+			run:   runOperation(host.Upgrade), verify: isUpgraded, cancellable: true,
 		}},
 		effects: func(c *hostCase) []string {
-			return []string{"another version of its server is installed; the current one is " + cmp.Or(c.mine().Installed.Text, "unknown")}
+			return []string{"another version of its server is installed; the current one is " + cmp.Or(c.reading().Installed.Text, "unknown")}
 		},
 		unknowns: []string{"whether the upgrade also starts the server, as some packages do"},
 		verify:   "the installed version is read again",
@@ -80,86 +80,86 @@ var serviceRows = []*hostRow{
 // data, and Galera rejects an older protocol.
 func noDowngrade(c *hostCase) actions.Check {
 	const text = "the installed server is not older, as far as known"
-	r := c.mine()
+	r := c.reading()
 	if r.InstalledErr != nil || r.Installed.Release == 0 {
-		return actions.Judged(true, text, "the installed version cannot be read")
+		return actions.Require(true, text, "the installed version cannot be read")
 	}
 	if c.node.Sample == nil || c.node.Sample.Server.Release == 0 {
-		return actions.Judged(true, text, "it is "+r.Installed.Release.String()+"; which one ran is unknown")
+		return actions.Require(true, text, "it is "+r.Installed.Release.String()+"; which one ran is unknown")
 	}
 	ran := c.node.Sample.Server
 	switch {
 	case r.Installed.Flavour != ran.Flavour && r.Installed.Flavour != model.FlavourPlain:
-		return actions.Judged(false, text, fmt.Sprintf("%s is installed, it was %s", r.Installed.Flavour.Word(), ran.Flavour.Word()))
+		return actions.Require(false, text, fmt.Sprintf("%s is installed, it was %s", r.Installed.Flavour.Name(), ran.Flavour.Name()))
 	case r.Installed.Release < ran.Release:
-		return actions.Judged(false, text, fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", r.Installed.Release, ran.Release))
+		return actions.Require(false, text, fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", r.Installed.Release, ran.Release))
 	case r.Installed.Release != ran.Release:
-		return actions.Judged(true, text, fmt.Sprintf("%s is installed, %s ran: this is an upgrade", r.Installed.Release, ran.Release))
+		return actions.Require(true, text, fmt.Sprintf("%s is installed, %s ran: this is an upgrade", r.Installed.Release, ran.Release))
 	}
-	return actions.Judged(true, text, "both are "+ran.Release.String())
+	return actions.Require(true, text, "both are "+ran.Release.String())
 }
 
 // serverComplete requires the Galera package where it is separate from the server.
-func wholeServer(c *hostCase) actions.Check {
+func serverComplete(c *hostCase) actions.Check {
 	const text = "the installed server is complete, as far as known"
-	r := c.mine()
-	if r.InstalledErr == nil && r.Installed.Lacks != "" {
-		return actions.Judged(false, text, incomplete(&r.Installed))
+	r := c.reading()
+	if r.InstalledErr == nil && r.Installed.MissingPackage != "" {
+		return actions.Require(false, text, incomplete(&r.Installed))
 	}
-	return actions.Judged(true, text, "the installed version is "+cmp.Or(r.Installed.Text, "not known"))
+	return actions.Require(true, text, "the installed version is "+cmp.Or(r.Installed.Text, "not known"))
 }
 
 func incomplete(v *host.Version) string {
-	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Word(), v.Release, v.Lacks)
+	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Name(), v.Release, v.MissingPackage)
 }
 
 // protocolCompatible requires that the installed library supports the group's protocol.
-func speaksWithGroup(c *hostCase) actions.Check {
+func protocolCompatible(c *hostCase) actions.Check {
 	const text = "its Galera library is new enough, as far as known"
-	found := galera.CompareBuild(c.Snapshot, c.node.ID, c.mine().Build())
+	found := galera.CompareBuild(c.Snapshot, c.node.ID, c.reading().Build())
 	switch {
-	case found.Kind == galera.LeftBehind:
-		return actions.Judged(false, text, found.Text+"; upgrade it first")
-	case found.Kind == galera.MayBeLeft && c.Primary() != nil:
+	case found.Kind == galera.Incompatible:
+		return actions.Require(false, text, found.Text+"; upgrade it first")
+	case found.Kind == galera.MaybeIncompatible && c.Primary() != nil:
 		return actions.Unproven(text, found.Text) // a stopped one has nothing to lose by trying
 	}
-	return actions.Judged(true, text, found.Text)
+	return actions.Require(true, text, found.Text)
 }
 
 // isUpgraded checks the installed version after an upgrade.
 func isUpgraded(c *hostCase) (actions.Stage, string) {
-	r := c.mine()
+	r := c.reading()
 	switch why := c.unfinished(); {
 	case why != "":
 		return actions.Wrong, why + "; check the host before doing anything else"
 	case r.InstalledErr != nil:
 		return actions.Wrong, "the command has ended, but the installed version cannot be read: " + r.InstalledErr.Error()
-	case r.Installed.Lacks != "":
+	case r.Installed.MissingPackage != "":
 		return actions.Wrong, incomplete(&r.Installed)
 	}
 	return actions.Done, "installed: " + r.Installed.Text
 }
 
 // leaveChecks apply to stopping a running server.
-var leaveChecks = []hostCheck{serverRuns, insideOnly(nodes.OnePrimary), quorumKept, insideOnly(nodes.Stable), insideOnly(nodes.OthersSynced), insideOnly(nodes.AnotherServes), sendsNothing}
+var leaveChecks = []hostCheck{serverRuns, ifInPrimary(nodes.OnePrimary), quorumKept, ifInPrimary(nodes.Stable), ifInPrimary(nodes.OthersSynced), ifInPrimary(nodes.AnotherServes), notDonating}
 
 // joined verifies that a started server is Synced.
 func joined(c *hostCase) (actions.Stage, string) {
-	if c.node.Up() && c.node.Sample.At.After(c.asked) {
+	if c.node.Up() && c.node.Sample.At.After(c.startedAt) {
 		if !c.node.Synced() {
-			return actions.Verifying, "it answers and is joining: " + nodes.Standing(c.node)
+			return actions.Verifying, "it answers and is joining: " + nodes.StateText(c.node)
 		}
-		c.came = c.expectedArrival()
-		return actions.Done, "Synced; " + c.came.String()
+		c.arrival = c.expectedArrival()
+		return actions.Done, "Synced; " + c.arrival.String()
 	}
-	r := c.mine()
+	r := c.reading()
 	server := &r.State.Server
-	if why := c.failed(); why != "" && server.Known() && !server.Value.Running && r.At.After(c.asked) {
+	if why := c.failed(); why != "" && server.Known() && !server.Value.Running && r.At.After(c.startedAt) {
 		return actions.Wrong, "its server is not running: " + why
 	}
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.JoinerID == c.node.ID {
-			return actions.Verifying, fmt.Sprintf("receiving %s from %s", cmp.Or(string(t.Kind), "its state"), cmp.Or(t.Donor, nodes.Unseen))
+			return actions.Verifying, fmt.Sprintf("receiving %s from %s", cmp.Or(string(t.Kind), "its state"), cmp.Or(t.Donor, nodes.UnknownNode))
 		}
 	}
 	if server.Known() && server.Value.Running {
@@ -172,8 +172,8 @@ func joined(c *hostCase) (actions.Stage, string) {
 func joinedBlank(c *hostCase) (actions.Stage, string) {
 	stage, text := joined(c)
 	if stage == actions.Done {
-		c.came = actions.CameBySST
-		text = "Synced; " + c.came.String()
+		c.arrival = actions.ArrivalSST
+		text = "Synced; " + c.arrival.String()
 	}
 	return stage, text
 }
@@ -181,10 +181,10 @@ func joinedBlank(c *hostCase) (actions.Stage, string) {
 // expectedArrival infers the kind of transfer from the gcache: after an IST it reaches back to where the node stopped,
 // after an SST it starts later.
 func (c *hostCase) expectedArrival() actions.Arrival {
-	if g := &c.subject.chosen.State.Grastate; g.Known() && (g.Value == nil || !g.Value.History()) && c.subject.chosen.Recovered == nil {
-		return actions.CameBySST
+	if g := &c.subject.initial.State.Grastate; g.Known() && (g.Value == nil || !g.Value.HasHistory()) && c.subject.initial.Recovered == nil {
+		return actions.ArrivalSST
 	}
-	at, now := c.subject.chosen.Position(), c.node.Status()
+	at, now := c.subject.initial.Position(), c.node.Status()
 	exact := at.Exact()
 	if seen := c.subject.before; !exact && seen != nil {
 		// After a crash, only a lower bound is known.
@@ -192,22 +192,22 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 	}
 	switch {
 	case at.Seqno < 0 || now.ClusterStateUUID != at.UUID:
-		return actions.CameUnknown
+		return actions.ArrivalUnknown
 	case !now.CachedDownto.Known || now.CachedDownto.V <= 0:
-		return actions.CameCurrent
+		return actions.ArrivalCurrent
 	case now.CachedDownto.V <= at.Seqno+1:
-		return actions.CameByIST
+		return actions.ArrivalIST
 	case !exact:
-		return actions.CameUnknown
+		return actions.ArrivalUnknown
 	}
-	return actions.CameBySST
+	return actions.ArrivalSST
 }
 
 // forecast predicts how the node would join, from its position on disk if stopped, or else its live one.
 func (c *hostCase) forecast() galera.JoinForecast {
 	j := galera.JoinerOf(c.node)
 	if state := c.state(); state.Server.Known() && !state.Server.Value.Running {
-		at := c.mine().Position()
+		at := c.reading().Position()
 		j.UUID, j.Seqno = at.UUID, model.N(at.Seqno)
 		if state.Grastate.Known() && state.Grastate.Value == nil {
 			j.Blank = "it has no grastate.dat"
@@ -224,7 +224,7 @@ func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.Pro
 // canBeServed requires that a donor can bring the node up to date.
 func canBeServed(c *hostCase) actions.Check {
 	f := c.forecast()
-	return actions.Judged(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Words(c.Snapshot))
+	return actions.Require(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Describe(c.Snapshot))
 }
 
 // roomIfSST applies roomForSST if an SST is forecast.
@@ -232,15 +232,15 @@ func roomIfSST(c *hostCase) actions.Check {
 	if needsSST(c) {
 		return roomForSST(c)
 	}
-	return actions.Judged(true, "the disk has room for what it receives", "no SST is forecast")
+	return actions.Require(true, "the disk has room for what it receives", "no SST is forecast")
 }
 
 func joinEffects(c *hostCase) []string {
 	f := c.forecast()
-	out := []string{"when it starts: " + f.Words(c.Snapshot)}
+	out := []string{"when it starts: " + f.Describe(c.Snapshot)}
 	if f.Kind == galera.ProspectSST {
 		out = append(out, "all its data is replaced by a copy of the donor's",
 			"its donor falls behind or takes no writes meanwhile, depending on the SST method")
 	}
-	return append(out, nodes.LinkReturns(c.Case)...)
+	return append(out, nodes.LinkRestartWarnings(c.Case)...)
 }

@@ -22,13 +22,13 @@ import (
 type Guide interface {
 	Next() *Move
 	// Refresh rereads hosts before their readings go stale.
-	Freshen(context.Context)
+	Refresh(context.Context)
 	// Read inspects hosts or recovers positions. line receives server output and may be called concurrently.
 	Read(ctx context.Context, q *Question, line func(node, text string))
 	// Answer takes the user's answer to the move's question. The error explains what is expected.
 	Answer(m *Move, text string) error
 	// Invalidate marks the data a move depends on as stale.
-	Again(*Move)
+	Invalidate(*Move)
 	// Start runs a confirmed move's plan. If the next move has changed, it runs nothing and returns the new one.
 	Start(context.Context, *Move) (Run, *Move)
 	Ended(*Move, actions.Result, []*actions.Reading)

@@ -34,7 +34,7 @@ type Move struct {
 	// every node outside it.
 	GivesUp []string
 	// ByHand lists commands for the user to run when there is no host access. The move watches for their effect.
-	ByHand []HandCommand
+	ByHand []ManualCommand
 
 	Question *Question // for Ask, and for Refused if a typed phrase can override it
 	Order    *Order    // for Act
@@ -68,14 +68,14 @@ type TurnState int
 
 // The states of a turn.
 const (
-	Later TurnState = iota
-	Now
-	Over   // as planned
-	Dearly // at a cost the plan tried to avoid
+	Pending TurnState = iota
+	Current
+	Finished       // as planned
+	FinishedAtCost // at a cost the plan tried to avoid
 )
 
 // ManualCommand is a command for the user to run.
-type HandCommand struct {
+type ManualCommand struct {
 	Node string // name
 	Line string // what to type on its host
 	Why  string
@@ -95,7 +95,7 @@ const (
 	NeedSide     Need = "side"  // the user names a node on the side to keep
 	NeedCopy     Need = "copy"  // yes or no: keep a copy of the data first
 	NeedGo       Need = "go"    // start, resume or end a procedure
-	NeedWay      Need = "way"   // sst or ist: how a node comes back if no log shows where it was
+	NeedTransfer Need = "way"   // sst or ist: how a node comes back if no log shows where it was
 )
 
 // Question is a prompt whose answer goes to Guide.Answer.
@@ -110,13 +110,13 @@ type Question struct {
 
 // Side is one of several Primary Components.
 type Side struct {
-	Nodes   []string   `json:"nodes"`                 // IDs
-	Names   string     `json:"names"`                 // "db1 and db2"
-	History string     `json:"history"`               // state UUID
-	Seqno   model.Num  `json:"seqno"`                 // the highest committed on this side
-	Writes  model.Real `json:"write_sets_per_second"` // of the whole side
-	Clients model.Num  `json:"clients"`               // connections
-	Own     string     `json:"own_writes"`            // what is lost if another side is kept
+	Nodes     []string   `json:"nodes"`                 // IDs
+	Names     string     `json:"names"`                 // "db1 and db2"
+	History   string     `json:"history"`               // state UUID
+	Seqno     model.Num  `json:"seqno"`                 // the highest committed on this side
+	Writes    model.Real `json:"write_sets_per_second"` // of the whole side
+	Clients   model.Num  `json:"clients"`               // connections
+	OwnWrites string     `json:"own_writes"`            // what is lost if another side is kept
 }
 
 // Order names an action and its node, before planning.

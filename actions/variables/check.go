@@ -42,7 +42,7 @@ func (c *settingCase) every(text string, find func(*model.Node) actions.Check) a
 			all[i] += ": " + evidence
 		}
 	}
-	return actions.Judged(len(all) > 0, text, strings.Join(all, "; "))
+	return actions.Require(len(all) > 0, text, strings.Join(all, "; "))
 }
 
 // answering requires a fresh sample of every node to change.
@@ -57,26 +57,26 @@ func (c *settingCase) answering() actions.Check {
 }
 
 // allReachable requires exactly one Primary Component, with all its nodes reachable.
-func (c *settingCase) whole() actions.Check {
+func (c *settingCase) allReachable() actions.Check {
 	const text = "all nodes of the one Primary Component can be reached"
 	group := nodes.CaseOf(c.Snapshot, nil, nil)
 	all := group.Primaries()
 	if len(all) != 1 {
 		found := nodes.OnePrimary(group)
-		return actions.Judged(false, text, found.Evidence).RefusedAs(found.Code)
+		return actions.Require(false, text, found.Evidence).RefusedAs(found.Code)
 	}
 	if silent := all[0].Silent; len(silent) > 0 {
-		return actions.Unproven(text, group.Named(silent)+" "+phrase.Agree(len(silent), "is", "are")+" in it but not answering; unreachable does not mean down").RefusedAs("member-unreachable")
+		return actions.Unproven(text, group.JoinNames(silent)+" "+phrase.Agree(len(silent), "is", "are")+" in it but not answering; unreachable does not mean down").RefusedAs("member-unreachable")
 	}
-	return actions.Judged(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
+	return actions.Require(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
 }
 
 // known requires that the current value has been read.
 func (c *settingCase) known() actions.Check {
 	return c.every("the current "+c.subject.name+" is known", func(n *model.Node) actions.Check {
-		a, ok := c.subject.present(n)
+		a, ok := c.subject.current(n)
 		if ok {
-			return actions.Check{Verdict: actions.Met, Evidence: valueWord(a.Value)}
+			return actions.Check{Verdict: actions.Met, Evidence: displayValue(a.Value)}
 		}
 		if s := n.Sample.Slow.Settings; s != nil && len(s.Rows) > 0 {
 			return actions.Check{Verdict: actions.Failed, Code: "no-such-setting", Evidence: "its server has no such setting"}
@@ -85,12 +85,12 @@ func (c *settingCase) known() actions.Check {
 	})
 }
 
-func valueWord(value string) string { return cmp.Or(model.Printable(value, 80), "(empty)") }
+func displayValue(value string) string { return cmp.Or(model.Printable(value, 80), "(empty)") }
 
 // dynamic requires a setting that can be changed while the server runs.
 func (c *settingCase) dynamic() actions.Check {
 	return c.every("it can be changed while the server runs", func(n *model.Node) actions.Check {
-		if a, _ := c.subject.present(n); needsRestart(c.subject.name, &a) {
+		if a, _ := c.subject.current(n); needsRestart(c.subject.name, &a) {
 			return actions.Check{Verdict: actions.Failed, Code: "needs-restart", Evidence: "it takes effect only after a restart: set it in the option file and restart the node"}
 		}
 		return actions.Check{Verdict: actions.Met}
@@ -98,14 +98,14 @@ func (c *settingCase) dynamic() actions.Check {
 }
 
 // validValue requires a value of the right type.
-func (c *settingCase) formed() actions.Check {
+func (c *settingCase) validValue() actions.Check {
 	return c.every("the value has the right type", func(n *model.Node) actions.Check {
-		a, _ := c.subject.present(n)
-		to, err := shaped(c.subject.name, c.subject.wanted(n.ID), a.Value)
+		a, _ := c.subject.current(n)
+		to, err := normalize(c.subject.name, c.subject.wanted(n.ID), a.Value)
 		if err != nil {
 			return actions.Check{Verdict: actions.Failed, Code: "bad-value", Evidence: err.Error()}
 		}
-		return actions.Check{Verdict: actions.Met, Evidence: valueWord(to)}
+		return actions.Check{Verdict: actions.Met, Evidence: displayValue(to)}
 	})
 }
 
@@ -118,11 +118,11 @@ func (t *settingSubject) wanted(node string) string {
 }
 
 // valueAfter returns the value that a node will have after the change.
-func (c *settingCase) then(n *model.Node) (value string, ok bool) {
-	a, ok := c.subject.present(n)
+func (c *settingCase) valueAfter(n *model.Node) (value string, ok bool) {
+	a, ok := c.subject.current(n)
 	for _, to := range c.nodes {
 		if ok && to.ID == n.ID {
-			if value, err := shaped(c.subject.name, c.subject.wanted(n.ID), a.Value); err == nil {
+			if value, err := normalize(c.subject.name, c.subject.wanted(n.ID), a.Value); err == nil {
 				return value, true
 			}
 		}
@@ -135,7 +135,7 @@ func (c *settingCase) dangers() []model.Finding {
 	var out []model.Finding
 	seen := make(map[string]bool)
 	for _, n := range c.nodes {
-		value, _ := c.then(n)
+		value, _ := c.valueAfter(n)
 		for _, f := range configuration.Dangers(n, c.subject.name, value) {
 			if !seen[f.Rule] {
 				seen[f.Rule] = true
@@ -151,24 +151,24 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	const text = "the value is not dangerous"
 	for _, f := range found {
 		if f.Level >= model.LevelCritical {
-			check := actions.Judged(false, text, "result: "+f.Title).RefusedAs("dangerous")
-			check.Waivers = []actions.Waiver{{Risk: f.Why, Words: c.subject.name + "=" + c.subject.value, Meant: true}}
+			check := actions.Require(false, text, "result: "+f.Title).RefusedAs("dangerous")
+			check.Waivers = []actions.Waiver{{Risk: f.Why, Words: c.subject.name + "=" + c.subject.value, Deliberate: true}}
 			return check
 		}
 	}
 	if len(found) > 0 {
-		return actions.Judged(true, text, "not immediately, but see below")
+		return actions.Require(true, text, "not immediately, but see below")
 	}
-	return actions.Judged(true, text, "no rule objects to it")
+	return actions.Require(true, text, "no rule objects to it")
 }
 
 // sameEverywhere keeps a setting that must be equal on all nodes from diverging.
 func (c *settingCase) sameEverywhere(why string) actions.Check {
 	text := c.subject.name + " ends up the same on all nodes"
-	mine, _ := c.then(c.nodes[0])
+	mine, _ := c.valueAfter(c.nodes[0])
 	var with, apart []*model.Node
 	for _, n := range c.others() {
-		if value, ok := c.then(n); ok && settings.SameMeaning(c.subject.name, value, mine) {
+		if value, ok := c.valueAfter(n); ok && settings.Equivalent(c.subject.name, value, mine) {
 			with = append(with, n)
 		} else if ok {
 			apart = append(apart, n)
@@ -176,17 +176,17 @@ func (c *settingCase) sameEverywhere(why string) actions.Check {
 	}
 	switch {
 	case len(apart) == 0:
-		return actions.Judged(true, text, "no other node that answers has a different value")
-	case len(with) > 0 || c.shared():
-		return actions.Judged(true, text, "more nodes agree than before; "+c.values(apart)+" still "+phrase.Agree(len(apart), "differs", "differ"))
+		return actions.Require(true, text, "no other node that answers has a different value")
+	case len(with) > 0 || c.clusterWide():
+		return actions.Require(true, text, "more nodes agree than before; "+c.values(apart)+" still "+phrase.Agree(len(apart), "differs", "differ"))
 	}
-	check := actions.Judged(false, text, c.values(apart)+"; change it on all nodes").RefusedAs("would-differ")
-	check.Waivers = []actions.Waiver{{Risk: why, Words: "only " + c.nodes[0].Name, Meant: true}}
+	check := actions.Require(false, text, c.values(apart)+"; change it on all nodes").RefusedAs("would-differ")
+	check.Waivers = []actions.Waiver{{Risk: why, Words: "only " + c.nodes[0].Name, Deliberate: true}}
 	return check
 }
 
 // clusterWide reports whether all nodes of the component are changed.
-func (c *settingCase) shared() bool { return c.subject.node == "" }
+func (c *settingCase) clusterWide() bool { return c.subject.node == "" }
 
 // others returns the reachable Primary nodes, except the first one to change.
 func (c *settingCase) others() []*model.Node {
@@ -199,8 +199,8 @@ func (c *settingCase) others() []*model.Node {
 func (c *settingCase) values(nodes []*model.Node) string {
 	out := make([]string, len(nodes))
 	for i, n := range nodes {
-		value, _ := c.then(n)
-		out[i] = fmt.Sprintf("%s has %s", n.Name, valueWord(value))
+		value, _ := c.valueAfter(n)
+		out[i] = fmt.Sprintf("%s has %s", n.Name, displayValue(value))
 	}
 	return phrase.And(out)
 }
@@ -208,14 +208,14 @@ func (c *settingCase) values(nodes []*model.Node) string {
 // distinct requires that a setting that must be unique per node stays so.
 func (c *settingCase) distinct(why string) actions.Check {
 	text := c.subject.name + " differs from node to node"
-	mine, _ := c.then(c.nodes[0])
+	mine, _ := c.valueAfter(c.nodes[0])
 	if len(c.nodes) > 1 {
-		return actions.Judged(false, text, "all nodes would get the same value. "+why).RefusedAs("same-everywhere")
+		return actions.Require(false, text, "all nodes would get the same value. "+why).RefusedAs("same-everywhere")
 	}
 	for _, n := range c.others() {
-		if value, ok := c.then(n); ok && mine != "" && !strings.EqualFold(mine, "AUTO") && settings.SameMeaning(c.subject.name, value, mine) {
-			return actions.Judged(false, text, n.Name+" has "+valueWord(value)+" already. "+why).RefusedAs("value-taken")
+		if value, ok := c.valueAfter(n); ok && mine != "" && !strings.EqualFold(mine, "AUTO") && settings.Equivalent(c.subject.name, value, mine) {
+			return actions.Require(false, text, n.Name+" has "+displayValue(value)+" already. "+why).RefusedAs("value-taken")
 		}
 	}
-	return actions.Judged(true, text, "no other node that answers has "+valueWord(mine))
+	return actions.Require(true, text, "no other node that answers has "+displayValue(mine))
 }

@@ -36,7 +36,7 @@ func TestSettingsOfARealCluster(t *testing.T) {
 }
 
 // expectValues checks a setting on each node, in order.
-func has(t *testing.T, c *cluster.Cluster, name string, want ...string) {
+func expectValues(t *testing.T, c *cluster.Cluster, name string, want ...string) {
 	t.Helper()
 	for i, value := range want {
 		var got string
@@ -75,12 +75,12 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 	} {
 		p := ready(console, a.name, a.value, a.node)
 		if a.words != nil {
-			p = console.Declares(p, a.words...)
+			p = console.Declare(p, a.words...)
 		}
-		sets(console, p, a.text)
-		has(t, c, a.name, a.then[:]...)
-		unsets(console, p)
-		has(t, c, a.name, a.before[:]...)
+		mustSet(console, p, a.text)
+		expectValues(t, c, a.name, a.then[:]...)
+		mustUndo(console, p)
+		expectValues(t, c, a.name, a.before[:]...)
 	}
 }
 
@@ -88,23 +88,23 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	readSettings(console)
 	p := ready(console, "gcs.fc_factor", "7", "")
-	result, _ := console.CarryOut(p)
+	result, _ := console.RunPlan(p)
 	if result.Steps[0].Stage != actions.Wrong || result.Steps[1].Stage != actions.Stopped || !strings.Contains(result.Steps[0].Text, "error 1210") {
 		t.Errorf("%+v", result)
 	}
-	has(t, c, "gcs.fc_factor", "1.0", "1.0", "1.0")
+	expectValues(t, c, "gcs.fc_factor", "1.0", "1.0", "1.0")
 	// MariaDB has a guard of its own here.
-	p = console.Declares(ready(console, "binlog_format", "STATEMENT", ""), "binlog_format=STATEMENT")
-	if result, _ = console.CarryOut(p); result.Steps[0].Stage != actions.Wrong || !strings.Contains(result.Steps[0].Text, "error 1231") {
+	p = console.Declare(ready(console, "binlog_format", "STATEMENT", ""), "binlog_format=STATEMENT")
+	if result, _ = console.RunPlan(p); result.Steps[0].Stage != actions.Wrong || !strings.Contains(result.Steps[0].Text, "error 1231") {
 		t.Errorf("%+v", result)
 	}
 	p = ready(console, "max_connections", "300", "")
 	actiontest.Must(t, c.Node(2).Exec(t.Context(), "SET GLOBAL max_connections = 400"))
-	result, _ = console.CarryOut(p)
+	result, _ = console.RunPlan(p)
 	if result.Steps[2].Stage != actions.Stopped || !actiontest.StoppedFor(result, "changed-by-other: max_connections db2 400 151") {
 		t.Errorf("%+v", result)
 	}
-	has(t, c, "max_connections", map[actions.Stage]string{actions.Done: "300", actions.Stopped: "151"}[result.Steps[0].Stage], "400", "151")
+	expectValues(t, c, "max_connections", map[actions.Stage]string{actions.Done: "300", actions.Stopped: "151"}[result.Steps[0].Stage], "400", "151")
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL max_connections = 151"))
 	}
@@ -118,7 +118,7 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	}
 	reader := actiontest.LabConsole(t, c, "mon", actions.Session{})
 	readSettings(reader)
-	result, _ = reader.CarryOut(ready(reader, "max_connections", "300", "db1"))
+	result, _ = reader.RunPlan(ready(reader, "max_connections", "300", "db1"))
 	if result.Stage != actions.Wrong || !strings.Contains(result.Text, "GRANT SUPER") {
 		t.Errorf("%+v", result)
 	}
@@ -202,7 +202,7 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 	for i := range planted {
 		p := &planted[i]
 		r := row(p.name)
-		if (r.Wrong != "") != p.wrong || !r.Differs || p.wrong && !r.Cells[at(p.node)].Odd || !r.Notable() && r.Class != settings.ConfigOwn && r.Class != settings.ConfigLocal {
+		if (r.Wrong != "") != p.wrong || !r.Differs || p.wrong && !r.Cells[at(p.node)].Odd || !r.Notable() && r.Class != settings.ConfigUnique && r.Class != settings.ConfigLocal {
 			t.Errorf("%s on db%d: %s, wrong %q, differs %v, %+v", p.name, p.node, r.Class, r.Wrong, r.Differs, r.Cells[at(p.node)])
 		}
 		if p.rule != "" && !slices.ContainsFunc(r.Findings, func(f *model.Finding) bool { return f.Rule == p.rule }) {
@@ -217,7 +217,7 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("%+v", r)
 	}
 	for _, name := range []string{"wsrep_node_name", "wsrep_node_incoming_address", "auto_increment_offset"} {
-		if r := row(name); r.Class != settings.ConfigOwn || r.Wrong != "" {
+		if r := row(name); r.Class != settings.ConfigUnique || r.Wrong != "" {
 			t.Errorf("%s: %s, %q", name, r.Class, r.Wrong)
 		}
 	}
@@ -245,10 +245,10 @@ func driftingSettings(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	readSettings(console)
 	s := console.Latest()
-	files := make(map[string]*actions.Written)
+	files := make(map[string]*actions.NodeOptions)
 	hosts := actiontest.LabHosts(c)
 	for _, w := range hosts.Files(t.Context(), s.Nodes) {
-		if !w.Written.Known() {
+		if !w.Options.Known() {
 			t.Fatalf("%+v", w)
 		}
 		files[w.Node] = &w
@@ -281,7 +281,7 @@ func driftingSettings(t *testing.T, c *cluster.Cluster) {
 	}
 	// Persisting one option keeps the others in the file.
 	one := s.Node(console.NodeID("db1"))
-	lines := Lasting([]*model.Node{one}, "gcs.fc_factor", files)
+	lines := PersistCurrent([]*model.Node{one}, "gcs.fc_factor", files)
 	if len(lines) != 1 || lines[0].Partial || !strings.Contains(lines[0].OptionFile[1], "gcache.size=16M; gmcast.listen_addr=") || !strings.HasSuffix(lines[0].OptionFile[1], "; gcs.fc_factor=0.5") {
 		t.Errorf("%+v", lines)
 	}

@@ -10,16 +10,16 @@ import (
 )
 
 // ConfigLines are the lines that persist a setting, with the nodes they apply to.
-type LastingLines struct {
+type ConfigLines struct {
 	Nodes []*model.Node
 	Path  string // of the option file that sets it, if the server reports it
-	settings.Lasting
+	settings.Snippets
 }
 
 // PersistCurrent returns the lines that persist the nodes' running values. files holds the option files that were read,
 // by node ID.
-func Lasting(nodes []*model.Node, name string, files map[string]*actions.Written) []LastingLines {
-	return lasting(nodes, canonical(name), files, func(n *model.Node) (string, bool) {
+func PersistCurrent(nodes []*model.Node, name string, files map[string]*actions.NodeOptions) []ConfigLines {
+	return groupLines(nodes, canonical(name), files, func(n *model.Node) (string, bool) {
 		a, _, ok := settings.AssignmentOf(n, canonical(name))
 		return a.Value, ok
 	})
@@ -27,7 +27,7 @@ func Lasting(nodes []*model.Node, name string, files map[string]*actions.Written
 
 // PersistPlan returns the lines that persist the values that a plan set and read back. It skips unchanged nodes, and
 // returns nil for other kinds of plan.
-func LastingOf(s *model.Snapshot, p *actions.Plan, files map[string]*actions.Written) []LastingLines {
+func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*actions.NodeOptions) []ConfigLines {
 	subject, ok := p.Subject.(*settingSubject)
 	if !ok {
 		return nil
@@ -41,27 +41,27 @@ func LastingOf(s *model.Snapshot, p *actions.Plan, files map[string]*actions.Wri
 			got[n.ID] = t.got
 		}
 	}
-	return lasting(nodes, subject.name, files, func(n *model.Node) (string, bool) { return got[n.ID], true })
+	return groupLines(nodes, subject.name, files, func(n *model.Node) (string, bool) { return got[n.ID], true })
 }
 
-func lasting(nodes []*model.Node, name string, files map[string]*actions.Written, value func(*model.Node) (string, bool)) []LastingLines {
-	var out []LastingLines
+func groupLines(nodes []*model.Node, name string, files map[string]*actions.NodeOptions, value func(*model.Node) (string, bool)) []ConfigLines {
+	var out []ConfigLines
 	for _, n := range nodes {
 		v, ok := value(n)
 		if !ok {
 			continue
 		}
 		server := serverName(n, name)
-		lines := LastingLines{Nodes: []*model.Node{n}, Path: wherePath(n, server)}
+		lines := ConfigLines{Nodes: []*model.Node{n}, Path: optionFilePath(n, server)}
 		if server == "wsrep_provider_options" {
 			server = name
 		}
 		var written map[string]string
-		if w := files[n.ID]; w != nil && w.Written.Known() {
-			written = w.Written.Value.Values
+		if w := files[n.ID]; w != nil && w.Options.Known() {
+			written = w.Options.Value.Values
 		}
-		lines.Lasting = settings.LastingOf(server, v, written)
-		if i := slices.IndexFunc(out, func(o LastingLines) bool { return o.same(&lines) }); i >= 0 {
+		lines.Snippets = settings.SnippetsFor(server, v, written)
+		if i := slices.IndexFunc(out, func(o ConfigLines) bool { return o.same(&lines) }); i >= 0 {
 			out[i].Nodes = append(out[i].Nodes, n)
 			continue
 		}
@@ -70,19 +70,19 @@ func lasting(nodes []*model.Node, name string, files map[string]*actions.Written
 	return out
 }
 
-func wherePath(n *model.Node, server string) string {
+func optionFilePath(n *model.Node, server string) string {
 	if s := n.Sample.Slow.Settings; s != nil {
 		return s.Rows[server].Path
 	}
 	return ""
 }
 
-func (l *LastingLines) same(o *LastingLines) bool {
+func (l *ConfigLines) same(o *ConfigLines) bool {
 	return l.Path == o.Path && l.Partial == o.Partial && slices.Equal(l.OptionFile, o.OptionFile)
 }
 
 // Text renders the lines for pasting, with a comment above each format.
-func (l *LastingLines) Text() string {
+func (l *ConfigLines) Text() string {
 	var b strings.Builder
 	head := "# " + actions.Names(l.Nodes)
 	if l.Path != "" {

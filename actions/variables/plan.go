@@ -23,7 +23,7 @@ func Check(s *model.Snapshot, o Order) error {
 	name := canonical(o.Name)
 	for _, n := range settingNodes(s, &settingSubject{name: name, node: o.Node}) {
 		if a, _, ok := settings.AssignmentOf(n, name); ok {
-			if _, err := shaped(name, o.Value, a.Value); err != nil {
+			if _, err := normalize(name, o.Value, a.Value); err != nil {
 				return err
 			}
 		}
@@ -41,11 +41,11 @@ func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 	if of.undo {
 		return actions.Replan(s, session, p)
 	}
-	return planSetting(s, session, &settingSubject{name: of.name, node: of.node, value: of.value, read: of.read}, nil, 0)
+	return planSetting(s, session, &settingSubject{name: of.name, node: of.node, value: of.value, readBack: of.readBack}, nil, 0)
 }
 
 // anchorNode returns a node that identifies the cluster to change; "" means the snapshot's main cluster.
-func (t *settingSubject) place() string {
+func (t *settingSubject) anchorNode() string {
 	if t.node == "" && t.undo && len(t.targets) > 0 {
 		return t.targets[0].node
 	}
@@ -79,7 +79,7 @@ func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 }
 
 func planSetting(s *model.Snapshot, session actions.Session, subject *settingSubject, old *actions.Plan, from int) *actions.Plan {
-	s = galera.Around(s, subject.place())
+	s = galera.ClusterOf(s, subject.anchorNode())
 	c := &settingCase{Snapshot: s, subject: subject, nodes: settingNodes(s, subject)}
 	p := &actions.Plan{
 		Action: setVariableID, Cluster: cmp.Or(session.Cluster, s.Cluster), Subject: subject, Tick: s.Tick, Session: session,
@@ -101,17 +101,17 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	}
 	dangers := c.check(p)
 	if old == nil {
-		c.aim(p)
+		c.addSteps(p)
 	} else {
 		p.Steps, p.Excluded = old.Steps[min(from, len(old.Steps)):], old.Excluded
-		if p.Refuse() == "" || p.Waivers() != nil {
+		if p.Refusal() == "" || p.Waivers() != nil {
 			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
-	if p.Refuse() == "" && len(p.Steps) == 0 {
-		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), valueWord(subject.value))))
+	if p.Refusal() == "" && len(p.Steps) == 0 {
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), displayValue(subject.value))))
 	}
-	c.level(p, dangers)
+	c.setConfirmation(p, dangers)
 	c.predict(p, dangers)
 	return p
 }
@@ -128,7 +128,7 @@ func (c *settingCase) title() string {
 	if t.undo {
 		return fmt.Sprintf("Set %s back on %s", t.name, where)
 	}
-	return fmt.Sprintf("Set %s to %s on %s", t.name, valueWord(t.value), where)
+	return fmt.Sprintf("Set %s to %s on %s", t.name, displayValue(t.value), where)
 }
 
 // check evaluates the preconditions. Each depends on the previous ones, so it stops at the first failure that cannot be
@@ -137,9 +137,9 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	if p.Refused != "" {
 		return nil
 	}
-	checks := []func() actions.Check{c.answering, c.known, c.dynamic, c.formed}
-	if c.shared() && !c.subject.undo {
-		checks = append([]func() actions.Check{c.whole}, checks...)
+	checks := []func() actions.Check{c.answering, c.known, c.dynamic, c.validValue}
+	if c.clusterWide() && !c.subject.undo {
+		checks = append([]func() actions.Check{c.allReachable}, checks...)
 	}
 	for _, check := range checks {
 		found := check()
@@ -156,7 +156,7 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	switch class, why := settings.ClassOf(c.subject.name); class {
 	case settings.ConfigEqual:
 		p.Add(c.sameEverywhere(why))
-	case settings.ConfigOwn:
+	case settings.ConfigUnique:
 		p.Add(c.distinct(why))
 	case settings.ConfigFree, settings.ConfigLocal:
 	}
@@ -164,17 +164,17 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 }
 
 // addSteps builds the targets and their steps from the current values.
-func (c *settingCase) aim(p *actions.Plan) {
+func (c *settingCase) addSteps(p *actions.Plan) {
 	t := c.subject
 	if !t.undo {
 		t.targets = nil
 	}
 	for _, n := range c.nodes {
-		a, ok := t.present(n)
+		a, ok := t.current(n)
 		if !ok {
 			continue
 		}
-		to, err := shaped(t.name, t.wanted(n.ID), a.Value)
+		to, err := normalize(t.name, t.wanted(n.ID), a.Value)
 		if err != nil {
 			continue
 		}
@@ -183,12 +183,12 @@ func (c *settingCase) aim(p *actions.Plan) {
 		}
 		i := slices.IndexFunc(t.targets, func(t settingTarget) bool { return t.node == n.ID })
 		t.targets[i].was, t.targets[i].to = a.Value, to
-		if settings.SameMeaning(t.name, a.Value, to) {
-			p.Excluded = append(p.Excluded, actions.Exclusion{What: n.Name, Code: actions.CodeNothingToDo, Reason: "its " + t.name + " is " + valueWord(a.Value) + " already", Target: i})
+		if settings.Equivalent(t.name, a.Value, to) {
+			p.Excluded = append(p.Excluded, actions.Exclusion{What: n.Name, Code: actions.CodeNothingToDo, Reason: "its " + t.name + " is " + displayValue(a.Value) + " already", Target: i})
 			continue
 		}
 		p.Steps = append(p.Steps, actions.Step{
-			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), About: fmt.Sprintf("%s is %s now", t.name, valueWord(a.Value)), Target: i,
+			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), About: fmt.Sprintf("%s is %s now", t.name, displayValue(a.Value)), Target: i,
 		})
 	}
 }
@@ -196,7 +196,7 @@ func (c *settingCase) aim(p *actions.Plan) {
 // joined refuses the plan if a node has joined the component since it was made.
 func (c *settingCase) joined() *actions.Refusal {
 	for _, n := range c.nodes {
-		if c.shared() && c.subject.target(n.ID) == nil {
+		if c.clusterWide() && c.subject.target(n.ID) == nil {
 			return actions.NewRefusal("component-changed", n.Name+" has joined since this was chosen: start over")
 		}
 	}
@@ -208,11 +208,11 @@ func (c *settingCase) changed(rest []actions.Step) *actions.Refusal {
 	for i := range rest {
 		t := &c.subject.targets[rest[i].Target]
 		n := c.Node(t.node)
-		if n == nil || c.shared() && !c.subject.undo && !slices.Contains(c.nodes, n) {
+		if n == nil || c.clusterWide() && !c.subject.undo && !slices.Contains(c.nodes, n) {
 			return actions.NewRefusal("component-changed", rest[i].Name+" is no longer in the Primary Component")
 		}
-		if a, ok := c.subject.present(n); ok {
-			if reason := t.overtaken(c.subject.name, n.Name, a.Value); reason != nil {
+		if a, ok := c.subject.current(n); ok {
+			if reason := t.changedSince(c.subject.name, n.Name, a.Value); reason != nil {
 				return reason
 			}
 		}
@@ -221,22 +221,22 @@ func (c *settingCase) changed(rest []actions.Step) *actions.Refusal {
 }
 
 // changedSince refuses the step if the value is no longer the one it was planned for.
-func (t *settingTarget) overtaken(name, node, now string) *actions.Refusal {
-	if settings.SameMeaning(name, now, t.was) {
+func (t *settingTarget) changedSince(name, node, now string) *actions.Refusal {
+	if settings.Equivalent(name, now, t.was) {
 		return nil
 	}
-	return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, node, valueWord(now), valueWord(t.was)))
+	return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, node, displayValue(now), displayValue(t.was)))
 }
 
 // setConfirmation asks for the node's name, or for the cluster's if all nodes change or a rule warns of the value.
-func (c *settingCase) level(p *actions.Plan, dangers []model.Finding) {
+func (c *settingCase) setConfirmation(p *actions.Plan, dangers []model.Finding) {
 	level := actions.LevelNode
-	if c.shared() || slices.ContainsFunc(dangers, func(f model.Finding) bool { return f.Level >= model.LevelWarning }) {
+	if c.clusterWide() || slices.ContainsFunc(dangers, func(f model.Finding) bool { return f.Level >= model.LevelWarning }) {
 		level = actions.LevelCluster
 	}
 	p.Level, p.Word = p.Session.Raise(level), p.Cluster
 	if p.Level < actions.LevelCluster && len(c.nodes) > 0 {
-		p.Word = actions.Called(c.Snapshot, c.nodes[0])
+		p.Word = actions.ConfirmName(c.Snapshot, c.nodes[0])
 	}
 }
 
@@ -255,7 +255,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	p.Effects = append(p.Effects, "it is lost at the next restart of "+actions.Names(c.nodes)+" unless the option files say the same; the lines for them are shown afterwards")
 	var persisted, undo []string
 	for _, n := range c.nodes {
-		if a, _ := c.subject.present(n); a.Origin == model.OriginPersisted {
+		if a, _ := c.subject.current(n); a.Origin == model.OriginPersisted {
 			persisted = append(persisted, n.Name)
 		}
 	}

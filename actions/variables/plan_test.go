@@ -14,7 +14,7 @@ import (
 )
 
 // groupWithSettings returns a group whose settings have all been read.
-func settled() actiontest.World {
+func groupWithSettings() actiontest.World {
 	w := actiontest.Group(model.FlavourMariaDB)
 	for _, n := range w.Nodes {
 		rows := map[string]model.Assignment{
@@ -84,14 +84,14 @@ func TestASettingIsChangedOnOneNodeOrOnAll(t *testing.T) {
 		// A rule warns: the cluster's name is asked for.
 		{"default_storage_engine", "Aria", "", nil, "db1: SET GLOBAL default_storage_engine = 'Aria'; db2: SET GLOBAL default_storage_engine = 'Aria'; db3: SET GLOBAL default_storage_engine = 'Aria'", actions.LevelCluster, "'InnoDB'"},
 	} {
-		w := settled()
+		w := groupWithSettings()
 		if c.change != nil {
 			c.change(w)
 		}
 		p := planned(w, c.name, c.value, c.node)
 		word := map[actions.Level]string{actions.LevelNode: "db1", actions.LevelCluster: "shop"}[c.level]
-		if p.Refuse() != "" || ran(p) != c.runs || p.Level != c.level || p.Word != word || !strings.Contains(p.Undo, c.undo) {
-			t.Errorf("%s=%s on %q: %s\nundo %q", c.name, c.value, c.node, actiontest.Say(p), p.Undo)
+		if p.Refusal() != "" || ran(p) != c.runs || p.Level != c.level || p.Word != word || !strings.Contains(p.Undo, c.undo) {
+			t.Errorf("%s=%s on %q: %s\nundo %q", c.name, c.value, c.node, actiontest.PlanText(p), p.Undo)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func TestASettingIsRefusedWithTheReason(t *testing.T) {
 		{"binlog_format", "STATEMENT", "", nil, "dangerous: STATEMENT ROW"},
 		{"gcs.fc_limit", "64", "db1", nil, "would-differ: gcs.fc_limit db2 16 db3 16"},
 	} {
-		w := settled()
+		w := groupWithSettings()
 		if c.change != nil {
 			c.change(w)
 		}
@@ -162,9 +162,9 @@ func TestASettingIsRefusedWithTheReason(t *testing.T) {
 			t.Errorf("%s=%s on %q: refused with %q, not %q", c.name, c.value, c.node, actiontest.RefusalText(p), c.want)
 		}
 	}
-	w := settled()
-	if p := Plan(w.Snapshot, actions.Session{ReadOnly: true}, Order{"max_connections", "200", "db1"}); p.Refuse() != actions.ReadOnly {
-		t.Error(p.Refuse())
+	w := groupWithSettings()
+	if p := Plan(w.Snapshot, actions.Session{ReadOnly: true}, Order{"max_connections", "200", "db1"}); p.Refusal() != actions.ReadOnly {
+		t.Error(p.Refusal())
 	}
 }
 
@@ -177,7 +177,7 @@ func TestAWordThatNamesTheRiskOverridesADangerAndADifference(t *testing.T) {
 		{"pc.ignore_sb", "true", "db1", []string{"pc.ignore_sb=true", "only db1"}, "db1: SET GLOBAL wsrep_provider_options = 'pc.ignore_sb=true'", "WARNING, critical"},
 		{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'", "lost at the next restart"},
 	} {
-		w := settled()
+		w := groupWithSettings()
 		p := planned(w, c.name, c.value, c.node)
 		var asked []string
 		for _, a := range p.Waivers() {
@@ -187,20 +187,20 @@ func TestAWordThatNamesTheRiskOverridesADangerAndADifference(t *testing.T) {
 			t.Errorf("%s: asks for %q", c.name, asked)
 		}
 		p, err := actions.Declare(w.Snapshot, actions.Session{Cluster: "shop"}, p, c.words...)
-		if err != nil || p.Refuse() != "" || ran(p) != c.runs || !strings.Contains(strings.Join(p.Effects, "\n"), c.effect) {
-			t.Errorf("%s: %v, %s", c.name, err, actiontest.Say(p))
+		if err != nil || p.Refusal() != "" || ran(p) != c.runs || !strings.Contains(strings.Join(p.Effects, "\n"), c.effect) {
+			t.Errorf("%s: %v, %s", c.name, err, actiontest.PlanText(p))
 		}
 	}
 }
 
 func TestASettingThatSomebodyElseChangedIsLeftAlone(t *testing.T) {
-	w := settled()
+	w := groupWithSettings()
 	p := planned(w, "max_connections", "200", "")
 	assign(w, 2, "max_connections", model.Assignment{Value: "300"})
 	if got := actions.Replan(w.Snapshot, actions.Session{}, p); !actiontest.RefusedFor(got, "changed-by-other: max_connections db2 300 151") {
 		t.Error(actiontest.RefusalText(got))
 	}
-	w = settled()
+	w = groupWithSettings()
 	p = planned(w, "max_connections", "200", "")
 	w.Silence(3)
 	galera.Complete(w.Snapshot)
@@ -209,16 +209,16 @@ func TestASettingThatSomebodyElseChangedIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestWhatWasSetIsToldAsLinesForTheFilesOfEachNode(t *testing.T) {
-	w := settled()
+func TestConfigLinesAreGroupedByNode(t *testing.T) {
+	w := groupWithSettings()
 	for i := range w.Nodes {
 		assign(w, i+1, "wsrep_provider_options", model.Assignment{Value: "gcs.fc_limit = 64", Path: "/etc/mysql/galera.cnf"})
 	}
-	files := map[string]*actions.Written{}
+	files := map[string]*actions.NodeOptions{}
 	for node, provider := range map[string]string{"db1": "pc.weight=2; gcs.fc_limit=16", "db2": "pc.weight=2; gcs.fc_limit=16"} {
-		files[node] = &actions.Written{Node: node, Written: host.Part[host.Written]{Value: host.Written{Values: map[string]string{"wsrep_provider_options": provider}}}}
+		files[node] = &actions.NodeOptions{Node: node, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{"wsrep_provider_options": provider}}}}
 	}
-	got := Lasting(w.Nodes, "gcs.fc_limit", files)
+	got := PersistCurrent(w.Nodes, "gcs.fc_limit", files)
 	if len(got) != 2 {
 		t.Fatalf("%+v", got)
 	}
@@ -250,7 +250,7 @@ func FuzzSettingStatement(f *testing.F) {
 		if forbidden(name) != nil {
 			return
 		}
-		to, err := shaped(name, value, now)
+		to, err := normalize(name, value, now)
 		if err != nil {
 			return
 		}

@@ -10,13 +10,13 @@ import (
 )
 
 // dedicatedActions maps settings to the actions that change them with the proper checks.
-var elsewhere = map[string]string{
+var dedicatedActions = map[string]string{
 	"wsrep_desync": "desync or resync", "wsrep_reject_queries": "drain or undrain", "pxc_maint_mode": "drain or undrain",
 	"pc.bootstrap": "make-primary", "evs.evict": "evict or unevict", "wsrep_cluster_address": "reconnect", "pc.weight": "weight",
 }
 
 // blocked maps the settings that are never changed here to the reason.
-var never = map[string]string{
+var blocked = map[string]string{
 	"wsrep_on":               "with wsrep_on OFF, clients write to this node only and the nodes' data diverges; ON is the normal state",
 	"wsrep_provider":         "the library is loaded when the server starts: set it in the option file and restart the node",
 	"wsrep_provider_options": "set its options one by one, under their own names: gcs.fc_limit",
@@ -29,7 +29,7 @@ var never = map[string]string{
 
 // staticSettings lists, by name or prefix, settings that need a restart whatever the server says. No server reports
 // this for provider options.
-var restarted = []string{
+var staticSettings = []string{
 	"gcache.*", "gmcast.segment", "gmcast.listen_addr", "gmcast.group", "gmcast.mcast_*", "gmcast.version", "gcs.fc_single_primary",
 	"gcs.fc_master_slave", "gcs.sync_donor", "pc.recovery", "pc.version", "pc.npvo", "evs.version", "protonet.*", "ist.recv_*", "base_*",
 	"socket.ssl*", "repl.commit_order", "repl.proto_max", "wsrep_node_address", "wsrep_status_file", "innodb_autoinc_lock_mode",
@@ -38,7 +38,7 @@ var restarted = []string{
 
 // needsRestart reports whether a setting cannot be changed while the server runs.
 func needsRestart(name string, a *model.Assignment) bool {
-	return a.Fixed || slices.ContainsFunc(restarted, func(pattern string) bool {
+	return a.Fixed || slices.ContainsFunc(staticSettings, func(pattern string) bool {
 		begin, some := strings.CutSuffix(pattern, "*")
 		return pattern == name || some && strings.HasPrefix(name, begin)
 	})
@@ -54,10 +54,10 @@ func forbidden(name string) *actions.Refusal {
 	switch {
 	case !settingName.MatchString(name):
 		return actions.NewRefusal("bad-name", "a setting's name has only letters, digits, underscores and dots: "+model.Printable(name, 60)+" is not one")
-	case elsewhere[name] != "":
-		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+elsewhere[name]+", under a")
-	case never[name] != "":
-		return actions.NewRefusal("blocked", name+" is not set here: "+never[name])
+	case dedicatedActions[name] != "":
+		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+dedicatedActions[name]+", under a")
+	case blocked[name] != "":
+		return actions.NewRefusal("blocked", name+" is not set here: "+blocked[name])
 	case secret(name):
 		return actions.NewRefusal("secret", name+" is not set here: its value is a credential and would end up in the audit log")
 	}

@@ -12,16 +12,16 @@ import (
 )
 
 // query reads the setting from a node's server.
-func (t *settingSubject) ask(ctx context.Context, r *actions.Run, n *model.Node) (value string, err error) {
+func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Node) (value string, err error) {
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return "", err
 	}
 	server := serverName(n, t.name)
-	ctx, cancel := context.WithTimeout(ctx, actions.StatementLimit)
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
 	all, err := l.Session.Globals(ctx, server)
-	if err = l.Check(err); err != nil {
+	if err = l.DropIfBroken(err); err != nil {
 		return "", fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
 	value, ok := all[server]
@@ -32,7 +32,7 @@ func (t *settingSubject) ask(ctx context.Context, r *actions.Run, n *model.Node)
 		return "", fmt.Errorf("%s: its server has no %s", n.Name, t.name)
 	}
 	value = strings.TrimSpace(value)
-	t.note(n.ID, value, r.Runner.Options.Clock())
+	t.remember(n.ID, value, r.Runner.Options.Clock())
 	return value, nil
 }
 
@@ -41,18 +41,18 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st, subject := &r.Plan.Steps[step], r.Plan.Subject.(*settingSubject)
 	t := &subject.targets[st.Target]
 	n := r.Runner.Latest().Node(st.Node)
-	now, err := subject.ask(ctx, r, n)
+	now, err := subject.query(ctx, r, n)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
 	}
-	if reason := t.overtaken(subject.name, n.Name, now); reason != nil {
+	if reason := t.changedSince(subject.name, n.Name, now); reason != nil {
 		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: "not run: " + reason.Text}
 	}
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + err.Error()}
 	}
-	out := l.Order(ctx, actions.OrderLimit, st.Text)
+	out := l.Apply(ctx, actions.ApplyTimeout, st.Text)
 	t.sent = out.Stage != actions.Wrong
 	return out
 }
@@ -60,39 +60,39 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 // verify polls the value until it changes.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	subject := r.Plan.Subject.(*settingSubject)
-	r.Watch(steps, r.Runner.Options.Patience, func(i int) (actions.Stage, string) {
-		return subject.sight(ctx, r, &r.Plan.Steps[i])
+	r.Watch(steps, r.Runner.Options.VerifyTimeout, func(i int) (actions.Stage, string) {
+		return subject.verifyStep(ctx, r, &r.Plan.Steps[i])
 	})
 }
 
 // verifyStep checks once for the new value on a node.
-func (t *settingSubject) sight(ctx context.Context, r *actions.Run, st *actions.Step) (actions.Stage, string) {
+func (t *settingSubject) verifyStep(ctx context.Context, r *actions.Run, st *actions.Step) (actions.Stage, string) {
 	target := &t.targets[st.Target]
 	n := r.Runner.Latest().Node(st.Node)
 	if n == nil || n.Sample == nil {
 		return actions.Verifying, "it is no longer known"
 	}
-	now, err := t.ask(ctx, r, n)
+	now, err := t.query(ctx, r, n)
 	if err != nil {
 		return actions.Verifying, "cannot be checked: " + err.Error()
 	}
 	target.got, target.known = now, true
-	was := ", it was " + valueWord(target.was)
+	was := ", it was " + displayValue(target.was)
 	switch {
-	case settings.SameMeaning(t.name, now, target.to):
-		return actions.Done, t.name + " is " + valueWord(now) + was
-	case settings.SameMeaning(t.name, now, target.was):
-		return actions.Verifying, t.name + " is still " + valueWord(now)
+	case settings.Equivalent(t.name, now, target.to):
+		return actions.Done, t.name + " is " + displayValue(now) + was
+	case settings.Equivalent(t.name, now, target.was):
+		return actions.Verifying, t.name + " is still " + displayValue(now)
 	case numeralForm.MatchString(now) && numeralForm.MatchString(target.to):
-		return actions.Done, fmt.Sprintf("%s is %s%s: the server rounded or limited the requested %s", t.name, valueWord(now), was, valueWord(target.to))
+		return actions.Done, fmt.Sprintf("%s is %s%s: the server rounded or limited the requested %s", t.name, displayValue(now), was, displayValue(target.to))
 	}
-	return actions.Wrong, fmt.Sprintf("%s is %s%s, not the requested %s: the server changed it, or someone else did", t.name, valueWord(now), was, valueWord(target.to))
+	return actions.Wrong, fmt.Sprintf("%s is %s%s, not the requested %s: the server changed it, or someone else did", t.name, displayValue(now), was, displayValue(target.to))
 }
 
 // undo plans restoring the old value on every node that was changed.
 func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*settingSubject)
-	next := &settingSubject{name: subject.name, node: subject.node, undo: true, read: maps.Clone(subject.read)}
+	next := &settingSubject{name: subject.name, node: subject.node, undo: true, readBack: maps.Clone(subject.readBack)}
 	for i := range subject.targets {
 		if t := &subject.targets[i]; t.sent {
 			next.targets = append(next.targets, settingTarget{node: t.node, to: t.was})
@@ -108,9 +108,9 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 		if !t.sent || n == nil {
 			continue
 		}
-		now, ok := next.present(n)
-		if ok && !settings.SameMeaning(subject.name, now.Value, t.was) && !settings.SameMeaning(subject.name, now.Value, t.to) && !settings.SameMeaning(subject.name, now.Value, t.got) {
-			undo.Reject(actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", subject.name, n.Name, valueWord(now.Value), valueWord(t.to))))
+		now, ok := next.current(n)
+		if ok && !settings.Equivalent(subject.name, now.Value, t.was) && !settings.Equivalent(subject.name, now.Value, t.to) && !settings.Equivalent(subject.name, now.Value, t.got) {
+			undo.Reject(actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, this had set it to %s: someone else has changed it since", subject.name, n.Name, displayValue(now.Value), displayValue(t.to))))
 		}
 	}
 	return undo

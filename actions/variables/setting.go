@@ -20,7 +20,7 @@ type Order struct {
 
 const setVariableID = "set-variable"
 
-var setVariable = &actions.Action{ID: setVariableID, Replan: replan, Anew: anew, Undo: undo, Execute: execute, Verify: verify}
+var setVariable = &actions.Action{ID: setVariableID, Replan: replan, PlanAfresh: anew, Undo: undo, Execute: execute, Verify: verify}
 
 func init() { actions.Register(setVariable) }
 
@@ -31,8 +31,8 @@ type settingSubject struct {
 	value   string // as typed; in an undo each target has its own
 	targets []settingTarget
 	// readBack holds values queried during the run, because snapshots refresh settings only occasionally.
-	read map[string]settingReading
-	undo bool
+	readBack map[string]settingReading
+	undo     bool
 }
 
 // settingTarget is the setting on one node.
@@ -74,20 +74,20 @@ func serverName(n *model.Node, name string) string {
 }
 
 // current returns the most recently read value on a node.
-func (t *settingSubject) present(n *model.Node) (a model.Assignment, ok bool) {
+func (t *settingSubject) current(n *model.Node) (a model.Assignment, ok bool) {
 	a, at, ok := settings.AssignmentOf(n, t.name)
-	if r, known := t.read[n.ID]; known && ok && r.at.After(at) {
+	if r, known := t.readBack[n.ID]; known && ok && r.at.After(at) {
 		a.Value = r.value
 	}
 	return a, ok
 }
 
 // remember caches a queried value.
-func (t *settingSubject) note(node, value string, at time.Time) {
-	if t.read == nil {
-		t.read = make(map[string]settingReading)
+func (t *settingSubject) remember(node, value string, at time.Time) {
+	if t.readBack == nil {
+		t.readBack = make(map[string]settingReading)
 	}
-	t.read[node] = settingReading{value, at}
+	t.readBack[node] = settingReading{value, at}
 }
 
 func (t *settingSubject) target(node string) *settingTarget {

@@ -35,15 +35,15 @@ func ready(c *actiontest.Console, name, value, node string) *actions.Plan {
 	var p *actions.Plan
 	c.Until("a plan for "+name, func(s *model.Snapshot) bool {
 		p = Plan(s, c.Options.Session, Order{name, value, node})
-		return p.Refuse() == "" || p.Waivers() != nil
+		return p.Refusal() == "" || p.Waivers() != nil
 	})
 	return p
 }
 
 // mustSet runs a plan and expects the value to be verified.
-func sets(c *actiontest.Console, p *actions.Plan, text string) {
+func mustSet(c *actiontest.Console, p *actions.Plan, text string) {
 	c.T.Helper()
-	result, news := c.CarryOut(p)
+	result, news := c.RunPlan(p)
 	said := slices.ContainsFunc(news, func(n actions.Progress) bool { return strings.Contains(n.Text, text) })
 	if result.Stage != actions.Done || !said {
 		c.T.Fatalf("%s: %s, %+v; lacks %q", p.Title, result.Stage, news, text)
@@ -51,13 +51,13 @@ func sets(c *actiontest.Console, p *actions.Plan, text string) {
 }
 
 // mustUndo undoes such a plan at once.
-func unsets(c *actiontest.Console, p *actions.Plan) {
+func mustUndo(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	undo := actions.Undo(c.Latest(), c.Options.Session, p)
-	if undo == nil || undo.Refuse() != "" {
+	if undo == nil || undo.Refusal() != "" {
 		c.T.Fatalf("the undo of %s is refused: %+v", p.Title, undo)
 	}
-	result, _ := c.CarryOut(undo)
+	result, _ := c.RunPlan(undo)
 	if result.Stage != actions.Done {
 		c.T.Fatalf("undo of %s: %+v", p.Title, result)
 	}
@@ -87,13 +87,13 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 				} {
 					p := ready(c, a.name, a.value, a.node)
 					if a.words != nil {
-						p = c.Declares(p, a.words...)
+						p = c.Declare(p, a.words...)
 					}
-					sets(c, p, a.text)
-					if lines := LastingOf(c.Latest(), p, nil); len(lines) == 0 {
+					mustSet(c, p, a.text)
+					if lines := PersistPlan(c.Latest(), p, nil); len(lines) == 0 {
 						t.Errorf("%s: nothing tells how it lasts", a.name)
 					}
-					unsets(c, p)
+					mustUndo(c, p)
 				}
 			})
 		})
@@ -109,7 +109,7 @@ func TestASettingStopsAtTheFirstNodeThatDoesNotTakeIt(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_provider_options=gcs.fc_limit=100"}); err != nil {
 			t.Fatal(err)
 		}
-		result, _ := c.CarryOut(p)
+		result, _ := c.RunPlan(p)
 		if !actiontest.StoppedFor(result, "changed-by-other: gcs.fc_limit db2 100 16") {
 			t.Errorf("%+v", result)
 		}
@@ -139,9 +139,9 @@ func TestAServersRefusalOfASettingIsExplained(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop"})
 		readSettings(c)
 		p := ready(c, "cert.log_conflicts", "yes", "db2")
-		sets(c, p, "cert.log_conflicts is yes, it was no")
+		mustSet(c, p, "cert.log_conflicts is yes, it was no")
 		p = ready(c, "gcs.fc_factor", "7", "")
-		result, _ := c.CarryOut(p)
+		result, _ := c.RunPlan(p)
 		if result.Stage != actions.Wrong || result.Steps[0].Stage != actions.Wrong || result.Steps[1].Stage != actions.Stopped || !strings.Contains(result.Steps[0].Text, "error 1210") {
 			t.Errorf("%+v", result)
 		}

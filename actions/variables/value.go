@@ -14,7 +14,7 @@ import (
 )
 
 // maxValueLen limits the length of a value, in bytes.
-const longestValue = 4096
+const maxValueLen = 4096
 
 var (
 	numeralForm = regexp.MustCompile(`^-?[0-9]{1,20}(\.[0-9]{1,20})?$`)
@@ -26,9 +26,9 @@ var errValueForm = errors.New("a value may contain only printable characters and
 // wellFormed rejects input that could be parsed as more than a value.
 func wellFormed(name, value string) error {
 	switch {
-	case len(value) > longestValue:
-		return fmt.Errorf("the value is longer than %d bytes", longestValue)
-	case !utf8.ValidString(value) || model.Printable(value, longestValue) != value || strings.ContainsRune(value, '\\'):
+	case len(value) > maxValueLen:
+		return fmt.Errorf("the value is longer than %d bytes", maxValueLen)
+	case !utf8.ValidString(value) || model.Printable(value, maxValueLen) != value || strings.ContainsRune(value, '\\'):
 		return errValueForm
 	case strings.Contains(name, ".") && strings.ContainsAny(value, ";=\"'"):
 		return errors.New("the value of a provider option may not contain ; or = or quotes: that would set another option")
@@ -37,16 +37,16 @@ func wellFormed(name, value string) error {
 }
 
 // normalize converts a value to the type of the current one, now: sizes to bytes, booleans to ON or OFF.
-func shaped(name, value, now string) (string, error) {
+func normalize(name, value, now string) (string, error) {
 	value = strings.TrimSpace(value)
 	if err := wellFormed(name, value); err != nil {
 		return "", err
 	}
 	if strings.Contains(name, ".") {
-		return value, optionShape(name, value, now)
+		return value, checkOptionType(name, value, now)
 	}
 	switch _, isSwitch := model.ParseBool(now); {
-	case numeralForm.MatchString(now) && !named(name):
+	case numeralForm.MatchString(now) && !isIdentifier(name):
 		if parts := sizeForm.FindStringSubmatch(value); parts != nil {
 			return inBytes(parts[1], parts[2])
 		}
@@ -62,9 +62,9 @@ func shaped(name, value, now string) (string, error) {
 }
 
 // isIdentifier reports whether a setting is a string even if it has only digits.
-func named(name string) bool {
+func isIdentifier(name string) bool {
 	class, _ := settings.ClassOf(name)
-	return class == settings.ConfigOwn && name != "auto_increment_offset"
+	return class == settings.ConfigUnique && name != "auto_increment_offset"
 }
 
 // inBytes converts a size to bytes, because SET does not accept unit suffixes.
@@ -78,9 +78,9 @@ func inBytes(digits, unit string) (string, error) {
 }
 
 // checkOptionType rejects a provider option value whose type differs from the current one's.
-func optionShape(name, value, now string) error {
+func checkOptionType(name, value, now string) error {
 	_, wasPeriod := settings.ParsePeriod(now)
-	wasPeriod = wasPeriod || settings.OptionLasts(name) // a plain number of seconds with the provider plugin
+	wasPeriod = wasPeriod || settings.IsDurationOption(name) // a plain number of seconds with the provider plugin
 	_, isPeriod := settings.ParsePeriod(value)
 	_, wasSwitch := model.ParseBool(now)
 	_, isSwitch := model.ParseBool(value)
@@ -101,7 +101,7 @@ func optionShape(name, value, now string) error {
 // literal formats a value for SET: numbers and booleans bare, the rest quoted. The current value, now, gives the type.
 func literal(name, value, now string) string {
 	_, isSwitch := model.ParseBool(now)
-	if numeralForm.MatchString(value) && numeralForm.MatchString(now) && !named(name) || isSwitch && (value == "ON" || value == "OFF") {
+	if numeralForm.MatchString(value) && numeralForm.MatchString(now) && !isIdentifier(name) || isSwitch && (value == "ON" || value == "OFF") {
 		return value
 	}
 	return actions.Quoted(value)
@@ -114,13 +114,13 @@ func assignment(n *model.Node, name, value, now string) string {
 		return "SET GLOBAL wsrep_provider_options = " + actions.Quoted(name+"="+value)
 	}
 	if server != name {
-		return "SET GLOBAL " + server + " = " + plain(value)
+		return "SET GLOBAL " + server + " = " + pluginLiteral(value)
 	}
 	return "SET GLOBAL " + server + " = " + literal(name, value, now)
 }
 
 // pluginLiteral formats an option value for the provider plugin's variables: seconds, bytes, ON or OFF.
-func plain(value string) string {
+func pluginLiteral(value string) string {
 	if numeralForm.MatchString(value) {
 		return value
 	}

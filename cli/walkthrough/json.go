@@ -90,7 +90,7 @@ func planOf(p *actions.Plan) *planJSON {
 	}
 	out := &planJSON{
 		Action: p.Action, Title: p.Title, Level: int(p.Level), Word: p.Word, Effects: p.Effects, Unknowns: p.Unknowns,
-		Verify: p.Verify, Undo: p.Undo, Refused: p.Refuse(),
+		Verify: p.Verify, Undo: p.Undo, Refused: p.Refusal(),
 	}
 	out.Checks, out.Steps = p.JSON()
 	return out

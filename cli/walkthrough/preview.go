@@ -7,17 +7,17 @@ import (
 	"github.com/galeratop/galeratop/collector"
 )
 
-// mostReads bounds how often hosts are read before a step is shown.
-const mostReads = 5
+// maxHostReads bounds how often hosts are read before a step is shown.
+const maxHostReads = 5
 
 // Preview returns the next step without running it. It may read hosts, but changes nothing.
 func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
 	m := w.Guide.Next()
-	for range mostReads {
+	for range maxHostReads {
 		if m.Kind != steps.Ask || m.Question.Need != steps.NeedRead {
 			break
 		}
-		w.Guide.Read(ctx, m.Question, w.line)
+		w.Guide.Read(ctx, m.Question, w.printNodeLine)
 		m = w.Guide.Next()
 	}
 	return m
@@ -25,16 +25,16 @@ func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
 
 // AwaitOrder returns the next step once the restart order is known. The order depends on write rates, which take two
 // samples.
-func (w *Walkthrough) Order(ctx context.Context) (*steps.Move, error) {
+func (w *Walkthrough) AwaitOrder(ctx context.Context) (*steps.Move, error) {
 	waiting, enough := context.WithTimeout(ctx, collector.SettleLimit)
 	defer enough()
 	for {
-		w.Guide.Freshen(waiting)
+		w.Guide.Refresh(waiting)
 		m := w.Guide.Next()
 		if m.Turns != nil || m.Kind != steps.Watch {
 			return m, nil
 		}
-		if err := w.next(waiting); err != nil {
+		if err := w.awaitSnapshot(waiting); err != nil {
 			return m, ctx.Err()
 		}
 	}

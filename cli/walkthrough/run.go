@@ -20,18 +20,18 @@ type Walkthrough struct {
 	Guide  steps.Guide
 	Runner *actions.Runner
 
-	news  chan struct{} // signals a new snapshot
-	in    io.Reader
-	typed typed
-	out   io.Writer
-	mutex sync.Mutex // guards out: hosts are read concurrently
-	shown string     // the last move that was printed
-	told  time.Time
+	updated chan struct{} // signals a new snapshot
+	in      io.Reader
+	input   lineReader
+	out     io.Writer
+	mutex   sync.Mutex // guards out: hosts are read concurrently
+	shown   string     // the last move that was printed
+	shownAt time.Time
 }
 
 // New returns a walkthrough. Set Guide before calling Run.
 func New(in io.Reader, out io.Writer, runner *actions.Runner) *Walkthrough {
-	return &Walkthrough{Runner: runner, news: make(chan struct{}, 1), in: in, typed: newTyped(), out: out}
+	return &Walkthrough{Runner: runner, updated: make(chan struct{}, 1), in: in, input: newLineReader(), out: out}
 }
 
 // Follow passes snapshots to the runner until the channel is closed.
@@ -39,14 +39,14 @@ func (w *Walkthrough) Follow(snapshots <-chan *model.Snapshot) {
 	for s := range snapshots {
 		w.Runner.Observe(s)
 		select {
-		case w.news <- struct{}{}:
+		case w.updated <- struct{}{}:
 		default:
 		}
 	}
 }
 
 // ReadInput reads the operator's input until EOF.
-func (w *Walkthrough) Listen() { w.typed.listen(w.in) }
+func (w *Walkthrough) ReadInput() { w.input.listen(w.in) }
 
 // Errors for a walkthrough that ends early.
 var (
@@ -61,15 +61,15 @@ func (w *Walkthrough) Print(text string) {
 	_, _ = fmt.Fprintln(w.out, text)
 }
 
-func (w *Walkthrough) line(node, text string) { w.Print("  " + node + ": " + text) }
+func (w *Walkthrough) printNodeLine(node, text string) { w.Print("  " + node + ": " + text) }
 
 // Prompt prints text and reads a line. It returns ErrLeft for q.
 func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
-	w.typed.asked = time.Now()
+	w.input.promptedAt = time.Now()
 	w.mutex.Lock()
 	_, _ = fmt.Fprint(w.out, text+" ")
 	w.mutex.Unlock()
-	return w.typed.next(ctx, func(text string) {
+	return w.input.next(ctx, func(text string) {
 		if text != "" {
 			w.Print(fmt.Sprintf("(%q was typed before the question, and was ignored)", model.Printable(text, 80)))
 		}
@@ -80,7 +80,7 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 func (w *Walkthrough) Run(ctx context.Context) error {
 	w.Print("Leave at any time with q or Ctrl-C; run the same command again to continue.")
 	for {
-		w.Guide.Freshen(ctx)
+		w.Guide.Refresh(ctx)
 		m := w.Guide.Next()
 		w.Show(m)
 		var err error
@@ -105,8 +105,8 @@ func (w *Walkthrough) Run(ctx context.Context) error {
 // Show prints a move.
 func (w *Walkthrough) Show(m *steps.Move) { w.printOnce(textOf(m), m.Title, m.Kind == steps.Watch) }
 
-// tellPause is how often progress is printed while waiting.
-const tellPause = 10 * time.Second
+// progressInterval is how often progress is printed while waiting.
+const progressInterval = 10 * time.Second
 
 // printOnce prints text unless it was just printed. If only numbers change during a wait, it prints line instead, once
 // per progressInterval.
@@ -114,17 +114,17 @@ func (w *Walkthrough) printOnce(text, line string, waits bool) {
 	switch {
 	case text == w.shown:
 		return
-	case !waits || figureless(text) != figureless(w.shown):
+	case !waits || withoutDigits(text) != withoutDigits(w.shown):
 		w.Print(text)
-	case time.Since(w.told) < tellPause:
+	case time.Since(w.shownAt) < progressInterval:
 		return
 	default:
 		w.Print("  " + time.Now().Format(time.TimeOnly) + " " + model.Printable(line, 300))
 	}
-	w.shown, w.told = text, time.Now()
+	w.shown, w.shownAt = text, time.Now()
 }
 
-func figureless(text string) string {
+func withoutDigits(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= '0' && r <= '9' {
 			return -1
@@ -139,12 +139,12 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 	switch q.Need {
 	case steps.NeedRead:
 		w.Print("reading ...")
-		w.Guide.Read(ctx, q, w.line)
+		w.Guide.Read(ctx, q, w.printNodeLine)
 		return ctx.Err()
 	case steps.NeedPosition:
 		answer, err := w.Prompt(ctx, "To "+q.Text+", type "+q.Answers[0]+"; Enter looks again, q leaves:")
 		if err == nil && answer == q.Answers[0] {
-			w.Guide.Read(ctx, q, w.line)
+			w.Guide.Read(ctx, q, w.printNodeLine)
 		}
 		w.shown = ""
 		return err
@@ -163,8 +163,8 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 	}
 	w.shown = ""
 	if text == "" {
-		w.Guide.Again(m)
-		return w.next(ctx)
+		w.Guide.Invalidate(m)
+		return w.awaitSnapshot(ctx)
 	}
 	if err := w.Guide.Answer(m, text); err != nil {
 		w.Print(model.Printable(err.Error(), 500))
@@ -175,7 +175,7 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 // refused waits for the operator to remove the cause of a refusal.
 func (w *Walkthrough) refused(ctx context.Context, m *steps.Move) error {
 	if m.Situation == "blind" {
-		return w.next(ctx) // a newer snapshot may resolve it
+		return w.awaitSnapshot(ctx) // a newer snapshot may resolve it
 	}
 	prompt := "Enter looks again, q leaves:"
 	if m.Question != nil {
@@ -188,13 +188,13 @@ func (w *Walkthrough) refused(ctx context.Context, m *steps.Move) error {
 		return err
 	}
 	w.shown = ""
-	w.Guide.Again(m)
-	return w.next(ctx)
+	w.Guide.Invalidate(m)
+	return w.awaitSnapshot(ctx)
 }
 
-func (w *Walkthrough) next(ctx context.Context) error {
+func (w *Walkthrough) awaitSnapshot(ctx context.Context) error {
 	select {
-	case <-w.news:
+	case <-w.updated:
 		return nil
 	case <-ctx.Done():
 		return ErrLeft
@@ -204,14 +204,14 @@ func (w *Walkthrough) next(ctx context.Context) error {
 // watch waits for a new snapshot or for input.
 func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 	select {
-	case <-w.news:
+	case <-w.updated:
 		return nil
-	case l, open := <-w.typed.lines:
+	case l, open := <-w.input.lines:
 		switch {
-		case !open || l.text == leaves:
+		case !open || l.text == quitWord:
 			return ErrLeft
 		case l.text == "i" && m.Instead != nil:
-			return w.instead(ctx, m.Instead)
+			return w.runAlternative(ctx, m.Instead)
 		}
 		return nil
 	case <-ctx.Done():
@@ -220,7 +220,7 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 }
 
 // runAlternative runs the move that is offered in case a wait is stuck.
-func (w *Walkthrough) instead(ctx context.Context, m *steps.Move) error {
+func (w *Walkthrough) runAlternative(ctx context.Context, m *steps.Move) error {
 	switch m.Kind {
 	case steps.Act:
 		w.Show(m)
@@ -229,7 +229,7 @@ func (w *Walkthrough) instead(ctx context.Context, m *steps.Move) error {
 		return w.ask(ctx, m)
 	}
 	w.Show(m)
-	return w.next(ctx)
+	return w.awaitSnapshot(ctx)
 }
 
 // act asks for confirmation and runs the move's plan.
@@ -254,7 +254,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 	result := run.Result()
 	w.Print(fmt.Sprintf("%s: %s", strings.ToUpper(result.Stage.String()), result.Text))
 	w.Guide.Ended(m, result, run.Readings())
-	return w.next(ctx)
+	return w.awaitSnapshot(ctx)
 }
 
 // Confirm prompts for word and reports whether it was typed.
@@ -281,7 +281,7 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(acti
 			case p.Text != "" && p.Step >= 0:
 				tell(p)
 			}
-		case <-time.After(tellPause):
+		case <-time.After(progressInterval):
 			w.Print("  " + time.Now().Format(time.TimeOnly) + " still running, for " + phrase.Span(time.Since(began)) + "; Ctrl-C leaves, but what was started on a host continues")
 		}
 	}

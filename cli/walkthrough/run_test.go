@@ -29,7 +29,7 @@ func step() *steps.Move {
 	}
 }
 
-func TestAStepIsShownWithAllThatItRestsOn(t *testing.T) {
+func TestAStepIsShownWithItsEvidence(t *testing.T) {
 	text := textOf(step())
 	for _, word := range []string{
 		"SITUATION    Split brain\n", "  found      db3, says: Primary", "  side       db1 and db2: seqno 7, clients 3",
@@ -46,7 +46,7 @@ func TestAStepIsShownWithAllThatItRestsOn(t *testing.T) {
 	}
 }
 
-func TestWhatIsWaitedForIsShownOnceAndThenInALineNowAndThen(t *testing.T) {
+func TestAWaitIsPrintedOnceThenAsProgressLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
 		w := &Walkthrough{out: &out}
@@ -65,7 +65,7 @@ func TestWhatIsWaitedForIsShownOnceAndThenInALineNowAndThen(t *testing.T) {
 	})
 }
 
-func TestAStepIsTheSameForPrograms(t *testing.T) {
+func TestAStepIsWrittenAsJSON(t *testing.T) {
 	var b strings.Builder
 	if err := WriteJSON(&b, step()); err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestAStepIsTheSameForPrograms(t *testing.T) {
 	}
 }
 
-func TestLongTextsAreCutIntoLines(t *testing.T) {
+func TestLongTextsAreWrapped(t *testing.T) {
 	var p page
 	p.part("MEANS", strings.Repeat("word ", 40)+strings.Repeat("x", 120))
 	for line := range strings.Lines(p.text.String()) {
@@ -93,7 +93,7 @@ func TestLongTextsAreCutIntoLines(t *testing.T) {
 	}
 }
 
-func TestALongCommandIsSaidToBeRunningStill(t *testing.T) {
+func TestALongCommandPrintsStillRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
 		w, news := &Walkthrough{out: &out}, make(chan actions.Progress)

@@ -75,7 +75,7 @@ func (p *page) plan(plan *actions.Plan) {
 	for _, c := range plan.Checks {
 		p.part("  "+verdictMarks[c.Verdict], c.Summary())
 	}
-	p.part("  on", plan.Over)
+	p.part("  on", plan.Route)
 	for i, s := range plan.Steps {
 		p.part(fmt.Sprintf("  step %d", i+1), "on "+s.Name+": "+s.About)
 		p.line("             " + model.Printable(s.Text, 2000))
@@ -92,12 +92,12 @@ func (p *page) plan(plan *actions.Plan) {
 
 // sideText renders one side of a split brain.
 func sideText(s *steps.Side) string {
-	text := s.Names + ": seqno " + s.Seqno.Word()
+	text := s.Names + ": seqno " + s.Seqno.Text()
 	if s.Writes.Known {
 		text += fmt.Sprintf(", %.1f write-sets a second", s.Writes.V)
 	}
 	if s.Clients.Known {
-		text += ", clients " + s.Clients.Word()
+		text += ", clients " + s.Clients.Text()
 	}
 	if s.History != "" {
 		text += ", history " + s.History

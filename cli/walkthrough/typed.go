@@ -10,9 +10,9 @@ import (
 
 // lineReader reads the operator's input. A line only answers a prompt that was shown before it arrived: one typed too
 // early, or twice, must not confirm a step that nobody has read.
-type typed struct {
-	lines chan typedLine
-	asked time.Time // when the current prompt was shown
+type lineReader struct {
+	lines      chan typedLine
+	promptedAt time.Time // when the current prompt was shown
 }
 
 type typedLine struct {
@@ -21,12 +21,12 @@ type typedLine struct {
 }
 
 // maxTypeAhead is how many lines are buffered; the rest are dropped.
-const manyLines = 1000
+const maxTypeAhead = 1000
 
-func newTyped() typed { return typed{lines: make(chan typedLine, manyLines)} }
+func newLineReader() lineReader { return lineReader{lines: make(chan typedLine, maxTypeAhead)} }
 
 // listen reads until the input ends.
-func (t *typed) listen(in io.Reader) {
+func (t *lineReader) listen(in io.Reader) {
 	for scan := bufio.NewScanner(in); scan.Scan(); {
 		select {
 		case t.lines <- typedLine{strings.TrimSpace(scan.Text()), time.Now()}:
@@ -37,17 +37,17 @@ func (t *typed) listen(in io.Reader) {
 }
 
 // quitWord is accepted at any time, even before a prompt.
-const leaves = "q"
+const quitWord = "q"
 
 // next returns the first line typed after the prompt, and calls early for each one typed before it.
-func (t *typed) next(ctx context.Context, early func(text string)) (string, error) {
+func (t *lineReader) next(ctx context.Context, early func(text string)) (string, error) {
 	for {
 		select {
 		case l, open := <-t.lines:
 			switch {
-			case !open || l.text == leaves:
+			case !open || l.text == quitWord:
 				return "", ErrLeft
-			case !l.at.Before(t.asked):
+			case !l.at.Before(t.promptedAt):
 				return l.text, nil
 			}
 			early(l.text)

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-func TestWhatWasTypedBeforeItWasAskedConfirmsNothing(t *testing.T) {
+func TestTypeAheadConfirmsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		keyboard := newTyped()
+		keyboard := newLineReader()
 		in, hands := io.Pipe()
 		go keyboard.listen(in)
 		types := func(text string) {
@@ -20,7 +20,7 @@ func TestWhatWasTypedBeforeItWasAskedConfirmsNothing(t *testing.T) {
 		}
 		types("shop\nshop\n") // the name, and once more by mistake
 		time.Sleep(time.Second)
-		keyboard.asked = time.Now()
+		keyboard.promptedAt = time.Now()
 		time.Sleep(time.Second)
 		types(" db1 \n")
 		var early []string
@@ -29,7 +29,7 @@ func TestWhatWasTypedBeforeItWasAskedConfirmsNothing(t *testing.T) {
 			t.Errorf("%q counts, %q do not: %v", text, early, err)
 		}
 		types("q\n") // leaves, whenever it was typed
-		keyboard.asked = time.Now().Add(time.Second)
+		keyboard.promptedAt = time.Now().Add(time.Second)
 		if _, err := keyboard.next(t.Context(), nil); !errors.Is(err, ErrLeft) {
 			t.Error("q was typed, and it goes on")
 		}

@@ -15,7 +15,7 @@ var BinaryLogs = &Statement{
 
 var logList = &Statement{
 	Name: "list of binary logs", Grant: "REPLICATION CLIENT",
-	Forms: []Form{{Flavours: MySQLFamily, SQL: "SHOW BINARY LOGS", Some: true, Columns: []string{"Log_name"}}},
+	Forms: []Form{{Flavours: MySQLFamily, SQL: "SHOW BINARY LOGS", ByName: true, Columns: []string{"Log_name"}}},
 	Row: func(s *model.Sample, r Row) {
 		if s.Slow.BinaryLogs.Newest = r.Text(0, 256); s.Slow.BinaryLogs.Oldest == "" {
 			s.Slow.BinaryLogs.Oldest = s.Slow.BinaryLogs.Newest
@@ -28,7 +28,7 @@ var logList = &Statement{
 var oldestLog = &Statement{
 	Name: "oldest binary log", Grant: "REPLICATION CLIENT",
 	Forms: []Form{{
-		Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW BINLOG EVENTS LIMIT 2", Some: true,
+		Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW BINLOG EVENTS LIMIT 2", ByName: true,
 		Columns: []string{"Log_name", "Event_type", "Info"},
 	}},
 	Row: func(s *model.Sample, r Row) {

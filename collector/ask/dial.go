@@ -13,9 +13,9 @@ import (
 
 // Dial connects to an address. If the server is out of connections, it tries the reserve port, if there is one.
 func Dial(ctx context.Context, driver func(address string) (*mysql.Config, error), address string, reserve model.Num) (*Session, error) {
-	way := Port{Number: reserve.Or(0)}
+	way := SparePort{Number: reserve.Or(0)}
 	for {
-		cfg, err := driver(way.Of(address))
+		cfg, err := driver(way.Address(address))
 		if err != nil {
 			return nil, err
 		}

@@ -40,12 +40,12 @@ var Digests = &Statement{
 	Row: func(s *model.Sample, r Row) {
 		s.Slow.Digests.Rows = append(s.Slow.Digests.Rows, model.Digest{
 			ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: r.Text(2, digestText), Calls: r.Num(3).V,
-			Total: Timer(r.Real(4)), Max: Timer(r.Real(5)),
+			Total: Picoseconds(r.Real(4)), Max: Picoseconds(r.Real(5)),
 			Examined: r.Num(6).V, Sent: r.Num(7).V, Affected: r.Num(8).V,
-			Age: max(r.Duration(9, time.Second), 0), P95: Timer(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
+			Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
 		})
 	},
 }
 
 // Picoseconds converts a performance_schema timer value.
-func Timer(v model.Real) time.Duration { return time.Duration(v.V / 1000) }
+func Picoseconds(v model.Real) time.Duration { return time.Duration(v.V / 1000) }

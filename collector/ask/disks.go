@@ -9,7 +9,7 @@ import (
 // Disks reads the file systems that hold a server's files. It needs MariaDB's disks plugin.
 var Disks = &Statement{
 	Name: "disks", Subject: model.SubjectDisks, Grant: "FILE", Absent: "the plugin disks is not installed",
-	Start: startDisks, Parts: []*Statement{fileSystems}, Done: settleDisks,
+	Start: startDisks, Parts: []*Statement{fileSystems}, Done: keepUsedDisks,
 }
 
 func startDisks(s *model.Sample) { s.Slow.Disks = &model.Disks{} }
@@ -30,10 +30,10 @@ var fileSystems = &Statement{
 }
 
 // fileKinds labels the paths that fileSystems selects, in order.
-var kept = []string{"data", "temporary files", "binary logs"}
+var fileKinds = []string{"data", "temporary files", "binary logs"}
 
 // keepUsedDisks assigns each path to its longest matching mount point and drops the other file systems.
-func settleDisks(s *model.Sample) {
+func keepUsedDisks(s *model.Sample) {
 	rows := s.Slow.Disks.Rows
 	if len(rows) == 0 {
 		if s.Server.Flavour == model.FlavourMariaDB {
@@ -52,7 +52,7 @@ func settleDisks(s *model.Sample) {
 			}
 		}
 		if best >= 0 {
-			holds[best] = append(holds[best], kept[kind])
+			holds[best] = append(holds[best], fileKinds[kind])
 		}
 	}
 	s.Slow.Disks.Rows = nil

@@ -13,7 +13,7 @@ func TestEachOfAServersFilesIsOnTheFileSystemClosestToIt(t *testing.T) {
 	for _, path := range []string{"/", "/snap/core", "/var/lib/mysql", "/var/log"} {
 		fileSystems.Row(&s, Row{[]byte(path), []byte("1000"), []byte("10"), []byte("/var/lib/mysql/"), []byte("/tmp"), []byte("/var/lib/mysql/binlog")})
 	}
-	settleDisks(&s)
+	keepUsedDisks(&s)
 	var got []string
 	for _, d := range s.Slow.Disks.Rows {
 		got = append(got, d.Path+": "+d.Holds)
@@ -22,7 +22,7 @@ func TestEachOfAServersFilesIsOnTheFileSystemClosestToIt(t *testing.T) {
 		t.Error(text)
 	}
 	startDisks(&s)
-	if settleDisks(&s); s.Slow.Disks.Error == "" {
+	if keepUsedDisks(&s); s.Slow.Disks.Error == "" {
 		t.Error("an empty list is taken for an answer")
 	}
 }

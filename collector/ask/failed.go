@@ -13,7 +13,7 @@ import (
 
 const (
 	relayEvents = 200 // events read
-	mostFailed  = 5   // statements kept
+	maxFailed   = 5   // statements kept
 )
 
 // quotable matches names that are safe to quote in every SQL mode.
@@ -21,39 +21,39 @@ var quotable = regexp.MustCompile(`^[^'\\%]*$`)
 
 // FailedStatements reads the transaction that a link stopped at from the relay log. It returns nothing if that cannot
 // be identified.
-func (s *Session) Failed(ctx context.Context, l *model.Source) ([]string, error) {
+func (s *Session) FailedStatements(ctx context.Context, l *model.Source) ([]string, error) {
 	if l.RelayFile == "" || !quotable.MatchString(l.RelayFile+l.Connection) {
 		return nil, nil
 	}
 	where := fmt.Sprintf("EVENTS IN '%s' FROM %d LIMIT %d", l.RelayFile, l.RelayPos.V, relayEvents)
 	columns := []string{"Event_type", "Info", "End_log_pos"}
-	var all []logged
+	var all []relayEvent
 	err := s.Ask(ctx, &Statement{
 		Name: "relay log",
 		Forms: []Form{
-			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW RELAYLOG '" + l.Connection + "' " + where, Some: true, Columns: columns},
-			{Flavours: MySQLFamily, SQL: "SHOW RELAYLOG " + where + " FOR CHANNEL '" + l.Connection + "'", Some: true, Columns: columns},
+			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW RELAYLOG '" + l.Connection + "' " + where, ByName: true, Columns: columns},
+			{Flavours: MySQLFamily, SQL: "SHOW RELAYLOG " + where + " FOR CHANNEL '" + l.Connection + "'", ByName: true, Columns: columns},
 		},
 		Row: func(_ *model.Sample, r Row) {
 			kind, info := r.Text(0, 40), r.Text(1, 300)
 			if kind == "Rows_query" { // MySQL adds "# " here; in other events it is the client's
 				info = strings.TrimPrefix(info, "# ")
 			}
-			all = append(all, logged{kind, sqltext.HideSecrets(info), r.Num(2).Word()})
+			all = append(all, relayEvent{kind, sqltext.HideSecrets(info), r.Num(2).Text()})
 		},
 	}, &model.Sample{}, relayEvents)
 	return failedAmong(all, l), err
 }
 
-type logged struct{ kind, info, end string }
+type relayEvent struct{ kind, info, end string }
 
 var endPosition = regexp.MustCompile(`end_log_pos (\d+)`)
 
 // failedAmong describes the transaction at the position in the link's error, which with parallel appliers need not be
 // the first. An error without a position already quotes its statement.
-func failedAmong(all []logged, l *model.Source) (does []string) {
+func failedAmong(all []relayEvent, l *model.Source) (does []string) {
 	named := endPosition.FindStringSubmatch(l.SQLError.Text)
-	first := slices.IndexFunc(all, func(e logged) bool { return named != nil && e.end == named[1] })
+	first := slices.IndexFunc(all, func(e relayEvent) bool { return named != nil && e.end == named[1] })
 	if first < 0 {
 		return nil
 	}
@@ -65,20 +65,20 @@ func failedAmong(all []logged, l *model.Source) (does []string) {
 		if whole = e.begins() || e.kind == "Xid" || e.info == "COMMIT"; whole {
 			break
 		}
-		if text := e.does(); text != "" && (e.kind != "Table_map" || !annotated) {
+		if text := e.describe(); text != "" && (e.kind != "Table_map" || !annotated) {
 			does, annotated = append(does, text), e.kind != "Table_map"
 		}
 	}
-	if !whole || len(does) > mostFailed {
-		does = append(does[:min(len(does), mostFailed)], "and more")
+	if !whole || len(does) > maxFailed {
+		does = append(does[:min(len(does), maxFailed)], "and more")
 	}
 	return slices.Compact(does)
 }
 
-func (e *logged) begins() bool { return e.kind == "Gtid" || e.kind == "Anonymous_Gtid" }
+func (e *relayEvent) begins() bool { return e.kind == "Gtid" || e.kind == "Anonymous_Gtid" }
 
 // describe returns the event's statement, or the table whose rows follow.
-func (e *logged) does() string {
+func (e *relayEvent) describe() string {
 	switch _, table, _ := strings.Cut(e.info, " ("); {
 	case e.kind == "Table_map":
 		return "row changes in " + strings.TrimSuffix(table, ")")

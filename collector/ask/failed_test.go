@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheFailedTransactionIsTheOneThatTheErrorNames(t *testing.T) {
-	log := []logged{
+	log := []relayEvent{
 		{"Gtid", "", "1"},
 		{"Annotate_rows", "# don't retry", "2"},
 		{"Table_map", "table_id: 1 (s.a)", "3"},

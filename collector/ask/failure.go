@@ -35,8 +35,8 @@ var codeKinds = []struct {
 // Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	reason := model.Printable(words(kind, err), 300)
-	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isMute(err)}
+	reason := model.Printable(failureText(kind, err), 300)
+	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isHung(err)}
 }
 
 // KindOf classifies a connection or query error.
@@ -52,7 +52,7 @@ func KindOf(err error) model.FailureKind {
 	if _, ok := errors.AsType[*unknownPlugin](err); ok || isUnsafeLogin(err) {
 		return model.FailAccess
 	}
-	if _, ok := errors.AsType[*nonsense](err); ok || errors.Is(err, errTooMuch) {
+	if _, ok := errors.AsType[*invalidResponseError](err); ok || errors.Is(err, errTooLarge) {
 		return model.FailOther
 	}
 	var (
@@ -93,7 +93,7 @@ var advice = map[model.FailureKind]string{
 	model.FailHost:    "unknown host name",
 }
 
-func words(kind model.FailureKind, err error) string {
+func failureText(kind model.FailureKind, err error) string {
 	var e *mysql.MySQLError
 	switch {
 	case errors.As(err, &e) && kind == model.FailAccess:
@@ -110,7 +110,7 @@ func words(kind model.FailureKind, err error) string {
 		return "the server asks for the password in a form that would reveal it: use an account with mysql_native_password, ed25519 or caching_sha2_password"
 	case errors.Is(err, mysql.ErrNoTLS):
 		return "the server offers no TLS, but --ssl-mode requires it"
-	case isMute(err):
+	case isHung(err):
 		return "no answer in time: the port accepts connections, but the server is hung"
 	case kind == model.FailTLS:
 		return "TLS: " + strings.TrimPrefix(err.Error(), "tls: ") + " (check --ssl-mode and --ssl-ca)"
@@ -127,7 +127,7 @@ func words(kind model.FailureKind, err error) string {
 var Denied = []uint16{1044, 1142, 1143, 1227}
 
 // FinishReading sets a reading's time, duration and error message.
-func Describe(sample *model.Sample, st *Statement, begin time.Time, err error) {
+func FinishReading(sample *model.Sample, st *Statement, begin time.Time, err error) {
 	if err != nil {
 		st.Start(sample)
 	}
@@ -138,7 +138,7 @@ func Describe(sample *model.Sample, st *Statement, begin time.Time, err error) {
 	case err == nil:
 	case IsServerError(err, Denied...):
 		reading.Grant, reading.Error = st.Grant, "the account lacks "+st.Grant
-	case IsServerError(err, notReady):
+	case IsServerError(err, errNotReady):
 		reading.Error = "the node refuses it: not in a Primary Component, or not ready"
 	case st.Absent != "" && IsServerError(err, errUnknownTable):
 		reading.Error = st.Absent

@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestAFailureIsNamedByWhatAPersonWouldDo(t *testing.T) {
+func TestFailuresAreClassified(t *testing.T) {
 	server := func(code uint16, text string) error { return &mysql.MySQLError{Number: code, Message: text} }
 	for _, c := range []struct {
 		err  error
@@ -61,19 +61,19 @@ func TestAFailureIsNamedByWhatAPersonWouldDo(t *testing.T) {
 
 func TestTheSparePortIsTriedOnlyWhenTheOrdinaryOneIsFull(t *testing.T) {
 	for _, c := range []struct {
-		p    Port
+		p    SparePort
 		want string
 	}{
-		{Port{}, "db1:3306"},
-		{Port{Number: 33062}, "db1:3306"},
-		{Port{Number: 33062, Use: true}, "db1:33062"},
-		{Port{Number: 0, Use: true}, "db1:3306"},
+		{SparePort{}, "db1:3306"},
+		{SparePort{Number: 33062}, "db1:3306"},
+		{SparePort{Number: 33062, Use: true}, "db1:33062"},
+		{SparePort{Number: 0, Use: true}, "db1:3306"},
 	} {
-		if got := c.p.Of("db1:3306"); got != c.want {
+		if got := c.p.Address("db1:3306"); got != c.want {
 			t.Errorf("%+v dials %s, not %s", c.p, got, c.want)
 		}
 	}
-	if got := (&Port{Number: 1, Use: true}).Of("/run/mysqld/mysqld.sock"); got != "/run/mysqld/mysqld.sock" {
+	if got := (&SparePort{Number: 1, Use: true}).Address("/run/mysqld/mysqld.sock"); got != "/run/mysqld/mysqld.sock" {
 		t.Errorf("a socket becomes %s", got)
 	}
 }

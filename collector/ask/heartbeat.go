@@ -23,36 +23,36 @@ var beatTables = &Statement{
 }
 
 const (
-	beatsSought = 10 * time.Minute
-	mostBeats   = 3
+	heartbeatSearchInterval = 10 * time.Minute
+	maxHeartbeatTables      = 3
 )
 
 // heartbeats caches the tables that a session has found.
 type heartbeats struct {
-	sought time.Time
-	in     []string
+	searched time.Time
+	schemas  []string
 }
 
 // readBeats reads any heartbeat tables. They are optional, so server errors are ignored.
 func (s *Session) readBeats(ctx context.Context, sample *model.Sample) error {
-	if time.Since(s.beats.sought) > beatsSought {
-		s.beats = heartbeats{sought: time.Now()}
+	if time.Since(s.beats.searched) > heartbeatSearchInterval {
+		s.beats = heartbeats{searched: time.Now()}
 		find := *beatTables
 		find.Row = func(_ *model.Sample, r Row) {
-			if len(s.beats.in) < mostBeats {
-				s.beats.in = append(s.beats.in, r.Text(0, 64))
+			if len(s.beats.schemas) < maxHeartbeatTables {
+				s.beats.schemas = append(s.beats.schemas, r.Text(0, 64))
 			}
 		}
 		if err := s.Ask(ctx, &find, sample, 0); Broken(err) {
 			return err
 		}
 	}
-	for _, schema := range slices.Clone(s.beats.in) {
+	for _, schema := range slices.Clone(s.beats.schemas) {
 		switch err := s.Ask(ctx, beatsIn(schema), sample, 0); {
 		case Broken(err):
 			return err
-		case IsServerError(err, NotThere...):
-			s.beats.in = slices.DeleteFunc(s.beats.in, func(o string) bool { return o == schema })
+		case IsServerError(err, NoSuchObject...):
+			s.beats.schemas = slices.DeleteFunc(s.beats.schemas, func(o string) bool { return o == schema })
 		}
 	}
 	return nil
@@ -73,7 +73,7 @@ func beatsIn(schema string) *Statement {
 			here, ok2 := timeOf(r.Raw(2))
 			utc, ok3 := timeOf(r.Raw(3))
 			if id := r.Num(0); id.Known && ok && ok2 && ok3 {
-				s.Slow.Replication.Beats = append(s.Slow.Replication.Beats, model.Beat{Server: id.V, Written: written, Age: ageOf(written, here, utc)})
+				s.Slow.Replication.Beats = append(s.Slow.Replication.Beats, model.Heartbeat{Server: id.V, Written: written, Age: ageOf(written, here, utc)})
 			}
 		},
 	}

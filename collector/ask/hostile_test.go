@@ -45,20 +45,20 @@ func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 func serveHostile(c net.Conn, own tls.Certificate, answer func(c net.Conn, sql string)) {
 	defer func() { _ = c.Close() }()
 	_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
-	login, err := requested(c)
+	login, err := readPacket(c)
 	if err != nil {
 		return
 	}
 	done := byte(2)
 	if len(login) == requestTLS {
 		c, done = tls.Server(c, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS12}), 3
-		if _, err := requested(c); err != nil {
+		if _, err := readPacket(c); err != nil {
 			return
 		}
 	}
 	_, _ = c.Write(packet(done, okay))
 	for {
-		sql, err := requested(c)
+		sql, err := readPacket(c)
 		if err != nil || sql == "" || sql[0] == 1 {
 			return
 		}
@@ -74,7 +74,7 @@ func packet(seq byte, body string) []byte {
 	return append(head, body...)
 }
 
-func requested(c net.Conn) (string, error) {
+func readPacket(c net.Conn) (string, error) {
 	head := make([]byte, 4)
 	if _, err := io.ReadFull(c, head); err != nil {
 		return "", err
@@ -98,19 +98,19 @@ func accountAt(address string) *mysql.Config {
 	return cfg
 }
 
-func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
+func TestHostileResponsesEndOnlyTheirConnection(t *testing.T) {
 	anything := errors.New("whatever it is")
 	for name, c := range map[string]struct {
 		answer func(net.Conn)
 		is     error // nil: the driver accepts the response
 	}{
-		"more columns than there is memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x00\x00\x00\x40")) }, errTooMuch},
-		"columns that just fit into memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")) }, errTooMuch},
+		"more columns than there is memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x00\x00\x00\x40")) }, errTooLarge},
+		"columns that just fit into memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")) }, errTooLarge},
 		"columns that come byte by byte": {func(c net.Conn) {
 			for _, b := range packet(1, "\xfd\xff\xff\xff") {
 				_, _ = c.Write([]byte{b})
 			}
-		}, errTooMuch},
+		}, errTooLarge},
 		"rows without end": {func(c net.Conn) {
 			_, _ = c.Write(append(packet(1, "\x01"), column()...))
 			var rows []byte
@@ -120,14 +120,14 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 			for err := error(nil); err == nil; {
 				_, err = c.Write(rows)
 			}
-		}, errTooMuch},
+		}, errTooLarge},
 		"one row without end": {func(c net.Conn) {
 			_, _ = c.Write(append(packet(1, "\x01"), column()...))
 			part := append([]byte{0xff, 0xff, 0xff, 4}, make([]byte, 1<<24-1)...)
 			for err := error(nil); err == nil; part[3]++ {
 				_, err = c.Write(part)
 			}
-		}, errTooMuch},
+		}, errTooLarge},
 		"a row that is cut off": {func(c net.Conn) {
 			_, _ = c.Write(append(append(packet(1, "\x01"), column()...), packet(4, "\xfd\xff\xff\xffx")...))
 		}, nil},
@@ -135,12 +135,12 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 		"a file that it wants":   {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfb/etc/passwd")) }, anything},
 		"an error without words": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xff")) }, anything},
 	} {
-		for way, encryption := range map[string]*tls.Config{"plain": nil, "TLS": withinProcess} {
+		for way, encryption := range map[string]*tls.Config{"plain": nil, "TLS": inProcessTLS} {
 			t.Run(name+"/"+way, func(t *testing.T) {
 				cfg := accountAt(hostile(t, func(conn net.Conn, _ string) { c.answer(conn) }))
 				cfg.TLS = encryption
-				grown, err := queried(t, cfg, 1)
-				if (err == nil) != (c.is == nil) || errors.Is(c.is, errTooMuch) && !errors.Is(err, errTooMuch) {
+				grown, err := measureQueries(t, cfg, 1)
+				if (err == nil) != (c.is == nil) || errors.Is(c.is, errTooLarge) && !errors.Is(err, errTooLarge) {
 					t.Errorf("%v", err)
 				}
 				if grown > 600<<20 {
@@ -158,7 +158,7 @@ func TestWhatAServerAnswersEndsItsConnectionAndNothingElse(t *testing.T) {
 }
 
 // measureQueries runs a query several times and returns the memory growth and the last error.
-func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err error) {
+func measureQueries(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
@@ -171,7 +171,7 @@ func queried(t *testing.T, cfg *mysql.Config, times int) (grown uint64, err erro
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for range times {
-		err = w.query(ctx, "SELECT 1", mostRows, func([]string) error { return nil }, func(Row) {})
+		err = w.query(ctx, "SELECT 1", maxRows, func([]string) error { return nil }, func(Row) {})
 	}
 	runtime.ReadMemStats(&after)
 	return max(after.Sys, before.Sys) - before.Sys, err
@@ -183,7 +183,7 @@ func TestColumnsAnnouncedAheadOfTheQuestionAreCountedToo(t *testing.T) {
 	address := hostile(t, func(c net.Conn, _ string) {
 		_, _ = c.Write(append(whole, packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")...))
 	})
-	if grown, err := queried(t, accountAt(address), 2); err == nil || grown > 600<<20 {
+	if grown, err := measureQueries(t, accountAt(address), 2); err == nil || grown > 600<<20 {
 		t.Errorf("%v, and it took %d MiB", err, grown>>20)
 	}
 }
@@ -218,7 +218,7 @@ func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = w.query(ctx, "SELECT 1", mostRows, func([]string) error { return nil }, func(Row) {})
+		_ = w.query(ctx, "SELECT 1", maxRows, func([]string) error { return nil }, func(Row) {})
 		w.close()
 	}
 }

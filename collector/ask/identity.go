@@ -19,7 +19,7 @@ var identityVariables = []string{
 var identity = &Statement{
 	Name: "identity",
 	Forms: []Form{{
-		SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name IN " + in(identityVariables),
+		SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name IN " + inList(identityVariables),
 		Columns: []string{"Variable_name", "Value"},
 	}},
 	Start: func(s *model.Sample) { s.Server = model.Server{Flavour: model.FlavourPlain} },
@@ -38,17 +38,17 @@ var identityOf = map[string]func(*model.Server, string){
 		}
 	},
 	"version_comment":             func(s *model.Server, v string) { s.Comment = v },
-	"hostname":                    func(s *model.Server, v string) { s.Hostname = v; tell(s, v) },
-	"port":                        func(s *model.Server, v string) { s.Port = model.ParseNum(v); tell(s, v) },
-	"server_uuid":                 func(s *model.Server, v string) { s.UID = v; tell(s, v) },
-	"server_uid":                  func(s *model.Server, v string) { s.UID = v; tell(s, v) },
-	"pid_file":                    tell,
-	"datadir":                     tell,
+	"hostname":                    func(s *model.Server, v string) { s.Hostname = v; addToFingerprint(s, v) },
+	"port":                        func(s *model.Server, v string) { s.Port = model.ParseNum(v); addToFingerprint(s, v) },
+	"server_uuid":                 func(s *model.Server, v string) { s.UID = v; addToFingerprint(s, v) },
+	"server_uid":                  func(s *model.Server, v string) { s.UID = v; addToFingerprint(s, v) },
+	"pid_file":                    addToFingerprint,
+	"datadir":                     addToFingerprint,
 	"performance_schema":          func(s *model.Server, v string) { s.PerfSchema = model.ParseFlag(v) },
-	"wsrep_node_name":             func(s *model.Server, v string) { s.NodeName = v; tell(s, v) },
+	"wsrep_node_name":             func(s *model.Server, v string) { s.NodeName = v; addToFingerprint(s, v) },
 	"wsrep_cluster_name":          func(s *model.Server, v string) { s.ClusterName = v },
-	"wsrep_node_incoming_address": func(s *model.Server, v string) { s.Incoming = v; tell(s, v) },
-	"wsrep_node_address":          tell,
+	"wsrep_node_incoming_address": func(s *model.Server, v string) { s.Incoming = v; addToFingerprint(s, v) },
+	"wsrep_node_address":          addToFingerprint,
 	"wsrep_on":                    func(s *model.Server, v string) { s.WsrepOn = model.ParseFlag(v) },
 	"wsrep_provider":              func(s *model.Server, v string) { s.Provider = v },
 	"wsrep_cluster_address":       func(s *model.Server, v string) { s.Peers = v },
@@ -59,15 +59,15 @@ var identityOf = map[string]func(*model.Server, string){
 
 // addToFingerprint adds a value to the server's identity. No single variable is unique: server_uid is derived from
 // machine and port, server_uuid is cloned with disk images, and containers share host names.
-func tell(s *model.Server, v string) { s.UUID += v + "\x1f" }
+func addToFingerprint(s *model.Server, v string) { s.UUID += v + "\x1f" }
 
 // HasProvider reports whether wsrep_provider is set. Only Galera-capable servers have that variable.
-func Provided(s *model.Server) bool {
+func HasProvider(s *model.Server) bool {
 	return s.Provider != "" && !strings.EqualFold(s.Provider, "none")
 }
 
 // DetectFlavour distinguishes PXC and MySQL-wsrep from plain MySQL; galera is whether the server has a wsrep provider.
-func SettleFlavour(s *model.Server, galera bool) {
+func DetectFlavour(s *model.Server, galera bool) {
 	if s.Flavour == model.FlavourMariaDB || !galera {
 		return
 	}
@@ -78,10 +78,10 @@ func SettleFlavour(s *model.Server, galera bool) {
 }
 
 // CompleteIdentity derives the flavour and the node's incoming address from its variables and status.
-func Settle(s *model.Sample) {
+func CompleteIdentity(s *model.Sample) {
 	server := &s.Server
-	SettleFlavour(server, s.Status.Galera())
-	server.Incoming = server.Announced(server.Incoming)
+	DetectFlavour(server, s.Status.Galera())
+	server.Incoming = server.FillPorts(server.Incoming)
 	server.Incoming = cmp.Or(ownEntry(server.Incoming, &s.Status), server.Incoming)
 	if strings.EqualFold(server.Incoming, "AUTO") {
 		server.Incoming = "" // the default, not an address

@@ -13,8 +13,8 @@ import (
 // table, so it is done only for tables that a lagging replica is changing.
 
 const (
-	lateFrom    = 30 // seconds behind
-	mostKeyless = 3  // tables checked
+	keylessMinLag = 30 // seconds behind
+	maxKeyless    = 3  // tables checked
 )
 
 // rowAppliers lists the original statements of the row events being applied.
@@ -33,14 +33,14 @@ func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	if err := s.readBeats(ctx, sample); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(sample.Slow.Replication.Sources, func(l model.Source) bool { return l.Running() && l.Lag().V >= lateFrom }) {
+	if !slices.ContainsFunc(sample.Slow.Replication.Sources, func(l model.Source) bool { return l.Running() && l.Lag().V >= keylessMinLag }) {
 		return nil
 	}
 	var tables []string
 	find := *rowAppliers
 	find.Row = func(_ *model.Sample, r Row) {
 		for _, name := range threads.Tables(&model.Process{DB: r.Text(0, 64), Query: r.Text(1, 1000)}) {
-			if !slices.Contains(tables, name) && len(tables) < mostKeyless {
+			if !slices.Contains(tables, name) && len(tables) < maxKeyless {
 				tables = append(tables, name)
 			}
 		}

@@ -17,7 +17,7 @@ var Locks = &Statement{
 	Name: "locks", Subject: model.SubjectLocks, Grant: "PROCESS",
 	Start: func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
 	Parts: []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks},
-	Done:  settleLocks,
+	Done:  markLocksTruncated,
 }
 
 var rowLockColumns = []string{
@@ -38,7 +38,7 @@ var rowLocks = &Statement{
 			object += " (" + index + ")"
 		}
 		_, record, _ := strings.Cut(r.Raw(1), ":")
-		keep(s, model.Lock{
+		addLock(s, model.Lock{
 			Thread: thread(r, 0), Kind: model.LockRow, Object: object, Mode: r.Text(3, 16), Record: strings.Clone(record),
 			Pending: r.Raw(1) == r.Raw(2), Age: max(r.Duration(6, time.Second), 0),
 		})
@@ -90,7 +90,7 @@ var metadataInfo = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Slow.Locks.Metadata = true },
 	Row: func(s *model.Sample, r Row) {
-		keep(s, model.Lock{
+		addLock(s, model.Lock{
 			Thread: thread(r, 0), Kind: metadataKind(r.Raw(3)), Object: LockedObject(r.Raw(3), tableName(r, 4)),
 			Mode: strings.TrimPrefix(r.Text(1, 32), "MDL_"), Age: max(r.Duration(2, time.Millisecond), 0),
 		})
@@ -150,7 +150,7 @@ var metadataLocks = &Statement{
 		{Flavours: MySQLFamily, Since: 50700, PerfS: true, SQL: metadataSQL, Columns: metadataColumns},
 	},
 	Row: func(s *model.Sample, r Row) {
-		keep(s, model.Lock{
+		addLock(s, model.Lock{
 			Thread: thread(r, 0), Kind: metadataKind(r.Raw(1)), Object: LockedObject(r.Raw(1), tableName(r, 2)),
 			Mode: strings.TrimPrefix(r.Text(4, 32), "MDL_"), Pending: strings.EqualFold(r.Raw(5), "PENDING"),
 		})
@@ -164,7 +164,7 @@ const metadataSQL = `SELECT t.PROCESSLIST_ID, m.OBJECT_TYPE, m.OBJECT_SCHEMA, m.
  FROM performance_schema.metadata_locks m JOIN performance_schema.threads t ON t.THREAD_ID = m.OWNER_THREAD_ID
  WHERE t.PROCESSLIST_ID <> CONNECTION_ID() ORDER BY m.LOCK_STATUS LIMIT %d`
 
-func keep(s *model.Sample, l model.Lock) {
+func addLock(s *model.Sample, l model.Lock) {
 	if l.Thread != 0 {
 		s.Slow.Locks.Known = append(s.Slow.Locks.Known, l)
 	}
@@ -202,7 +202,7 @@ func metadataKind(on string) model.LockKind {
 }
 
 // markLocksTruncated records that a list hit the row limit.
-func settleLocks(s *model.Sample) {
+func markLocksTruncated(s *model.Sample) {
 	l := s.Slow.Locks
 	rows, metadata := len(l.Waits), 0
 	for i := range l.Known {

@@ -11,7 +11,7 @@ import (
 func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
 	if len(st.Parts) == 0 {
 		err := s.Ask(ctx, st, sample, rows)
-		if st.Dirty && IsServerError(err, notReady) {
+		if st.Dirty && IsServerError(err, errNotReady) {
 			err = s.askDirty(ctx, st, sample, rows)
 		}
 		if err == nil && st.Then != nil {
@@ -45,9 +45,9 @@ func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sampl
 	return nil
 }
 
-// notReady is ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for
+// errNotReady is ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for
 // application use".
-const notReady = 1047
+const errNotReady = 1047
 
 // askDirty runs one statement with wsrep_dirty_reads on.
 func (s *Session) askDirty(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {

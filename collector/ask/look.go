@@ -10,7 +10,7 @@ import (
 )
 
 // Sample reads the server's current status, variables and replication state.
-func (s *Session) Look(ctx context.Context) (*model.Sample, error) {
+func (s *Session) Sample(ctx context.Context) (*model.Sample, error) {
 	begin := time.Now()
 	sample := &model.Sample{Server: s.Server}
 	if err := s.Ask(ctx, Status, sample, 0); err != nil {
@@ -20,17 +20,17 @@ func (s *Session) Look(ctx context.Context) (*model.Sample, error) {
 	if err := s.Ask(ctx, Variables, sample, 0); err != nil {
 		return nil, err
 	}
-	Describe(sample, Variables, begin, nil)
+	FinishReading(sample, Variables, begin, nil)
 	err := s.AskAll(ctx, Replication, sample, 0)
 	if Broken(err) {
 		return nil, err
 	}
-	Describe(sample, Replication, begin, err)
+	FinishReading(sample, Replication, begin, err)
 	return sample, nil
 }
 
-// KeepsMembers reports whether a server has a membership table.
-func KeepsMembers(server *model.Server) bool {
+// HasMemberTable reports whether a server has a membership table.
+func HasMemberTable(server *model.Server) bool {
 	_, ok := Members.Form(server)
 	return ok
 }
@@ -56,7 +56,7 @@ func (s *Session) LogStart(ctx context.Context) (LogStart, error) {
 	var out LogStart
 	err := s.Ask(ctx, &Statement{
 		Name:  "the oldest binary log",
-		Forms: []Form{{SQL: "SHOW BINLOG EVENTS LIMIT 1000", Columns: []string{"Event_type", "Info"}, Some: true}},
+		Forms: []Form{{SQL: "SHOW BINLOG EVENTS LIMIT 1000", Columns: []string{"Event_type", "Info"}, ByName: true}},
 		Row: func(_ *model.Sample, r Row) {
 			text := r.Text(1, gtidLimit)
 			switch r.Raw(0) {
@@ -81,12 +81,12 @@ func (s *Session) Globals(ctx context.Context, names ...string) (map[string]stri
 	err := s.Ask(ctx, &Statement{
 		Name: "some settings",
 		Forms: []Form{{
-			SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name IN " + in(names),
+			SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name IN " + inList(names),
 			Columns: []string{"Variable_name", "Value"},
 		}},
 		Row: func(_ *model.Sample, r Row) {
 			name := strings.ToLower(r.Text(0, 64))
-			out[name] = secretless(name, r.Text(1, 8192))
+			out[name] = redact(name, r.Text(1, 8192))
 		},
 	}, &model.Sample{Server: s.Server}, 0)
 	return out, err

@@ -18,14 +18,14 @@ func (e *unknownPlugin) Error() string {
 		"use an account with mysql_native_password, ed25519 or caching_sha2_password", e.name)
 }
 
-// listener catches the plugin's name, which the driver writes only to its log.
-type listener struct {
+// pluginLogger catches the plugin's name, which the driver writes only to its log.
+type pluginLogger struct {
 	next   mysql.Logger
 	plugin string
 }
 
 // Print implements mysql.Logger.
-func (l *listener) Print(v ...any) {
+func (l *pluginLogger) Print(v ...any) {
 	if i := slices.Index(v, any("unknown auth plugin:")); i >= 0 && i+1 < len(v) {
 		l.plugin = fmt.Sprint(v[i+1])
 	}
@@ -35,7 +35,7 @@ func (l *listener) Print(v ...any) {
 }
 
 // annotate replaces mysql.ErrUnknownPlugin with an error that names the plugin.
-func (l *listener) named(err error) error {
+func (l *pluginLogger) annotate(err error) error {
 	if !errors.Is(err, mysql.ErrUnknownPlugin) {
 		return err
 	}

@@ -7,13 +7,13 @@ import (
 
 // SparePort is MariaDB's extra_port or MySQL's admin_port. It is learned from an earlier connection and tried only
 // after the regular port has run out of connections.
-type Port struct {
+type SparePort struct {
 	Number int64
 	Use    bool
 }
 
 // Address returns the address to dial.
-func (p *Port) Of(address string) string {
+func (p *SparePort) Address(address string) string {
 	host, _, err := net.SplitHostPort(address)
 	if !p.Use || p.Number <= 0 || err != nil {
 		return address

@@ -36,11 +36,11 @@ func (p *Probe) Run(ctx context.Context, s *Session, into *model.Inspection) err
 	err := ErrNoForm
 	for i := range p.Forms {
 		f := &p.Forms[i]
-		if !f.Serves(&s.Server) {
+		if !f.Supports(&s.Server) {
 			continue
 		}
 		err = s.Each(ctx, fmt.Sprintf(f.SQL, about.V), len(f.Columns), func(r Row) { p.Row(into, r) })
-		if !IsServerError(err, NotThere...) {
+		if !IsServerError(err, NoSuchObject...) {
 			break
 		}
 	}
@@ -59,7 +59,7 @@ func (p *Probe) outcome(err error) model.Part {
 		return model.Part{Grant: p.Grant, Error: "the account lacks " + p.Grant}
 	case errors.Is(err, ErrNoForm), IsServerError(err, noSuchTable...):
 		return model.Part{Error: p.Absent}
-	case IsServerError(err, notReady):
+	case IsServerError(err, errNotReady):
 		return model.Part{Error: "the node refuses it: not in a Primary Component, or not ready"}
 	}
 	return model.Part{Error: model.Printable(err.Error(), 300)}
@@ -74,7 +74,7 @@ func (s *Session) Each(ctx context.Context, sql string, columns int, row func(Ro
 // EachNamed is like Each but also returns the column names.
 func (s *Session) EachNamed(ctx context.Context, sql string, columns int, row func(Row)) ([]string, error) {
 	var names []string
-	err := s.Wire.query(ctx, sql, mostRows, func(all []string) error {
+	err := s.Wire.query(ctx, sql, maxRows, func(all []string) error {
 		if names = slices.Clone(all); columns > 0 && len(names) != columns {
 			return fmt.Errorf("the answer has %d columns (%v), not %d", len(names), names, columns)
 		}

@@ -58,18 +58,18 @@ var Processes = &Statement{
 // SHOW PROCESSLIST truncates statements at showTextLimit. At least ShowRows rows are kept, since they are transferred
 // anyway.
 const (
-	glanceText = 100
-	GlanceRows = 100
+	showTextLimit = 100
+	ShowRows      = 100
 )
 
 // ShowLimit returns the number of connections up to which ShowProcesses is preferred. It has no LIMIT and sends about
 // 45 bytes per thread, while Processes takes several times the server CPU because it builds the full list first. Large
 // clusters have low row limits and so favour fewer bytes.
-func GlanceLimit(rows int) int { return max(GlanceRows, rows*5/2) }
+func ShowLimit(rows int) int { return max(ShowRows, rows*5/2) }
 
 // ShowProcesses is the process list used while threads are not on screen. It takes a tenth of the server time of
 // information_schema, which writes an on-disk temporary table each time because statements may be long.
-var Glance = &Statement{
+var ShowProcesses = &Statement{
 	Name:  "glance",
 	Grant: "PROCESS",
 	Forms: []Form{{
@@ -92,7 +92,7 @@ var Glance = &Statement{
 			State:   r.Text(6, 128),
 			Query:   sqltext.HideSecrets(r.Text(7, QueryLimit)),
 		}
-		if len(r.Raw(7)) >= glanceText {
+		if len(r.Raw(7)) >= showTextLimit {
 			p.Query += "…"
 		}
 		if progress := r.Real(8); progress.V > 0 {

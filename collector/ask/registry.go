@@ -13,8 +13,8 @@ var Registry = &Statement{
 var registered = &Statement{
 	Name: "registered replicas", Grant: "REPLICATION SLAVE",
 	Forms: []Form{
-		{Flavours: MySQLFamily, Since: 80022, SQL: "SHOW REPLICAS", Some: true, Columns: registeredColumns("Server_Id")},
-		{SQL: "SHOW SLAVE HOSTS", Some: true, Columns: registeredColumns("Server_id")},
+		{Flavours: MySQLFamily, Since: 80022, SQL: "SHOW REPLICAS", ByName: true, Columns: registeredColumns("Server_Id")},
+		{SQL: "SHOW SLAVE HOSTS", ByName: true, Columns: registeredColumns("Server_id")},
 	},
 	Refused: func(s *model.Sample, err error) {
 		r := &s.Slow.Registry.Reading
@@ -28,13 +28,13 @@ var registered = &Statement{
 		}
 	},
 	Row: func(s *model.Sample, r Row) {
-		if rows := s.Slow.Registry.Rows; len(rows) < mostRegistered {
+		if rows := s.Slow.Registry.Rows; len(rows) < maxRegistered {
 			s.Slow.Registry.Rows = append(rows, model.Registered{ServerID: r.Num(0), Host: r.Text(1, 256), Port: r.Num(2)})
 		}
 	},
 }
 
 // maxRegistered exceeds any realistic number of replicas.
-const mostRegistered = 500
+const maxRegistered = 500
 
 func registeredColumns(id string) []string { return []string{id, "Host", "Port"} }

@@ -20,7 +20,7 @@ import (
 // driver's TLS ends at an in-process relay, which makes its own TLS connection to the server.
 
 // inProcessTLS is the driver's TLS configuration for the relay.
-var withinProcess = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13} //nolint:gosec // it never leaves this process
+var inProcessTLS = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13} //nolint:gosec // it never leaves this process
 
 // relay is the driver's end of a relayed connection.
 type relay struct {
@@ -30,7 +30,7 @@ type relay struct {
 }
 
 // newRelay starts forwarding between driver and server, switching to TLS when the driver requests it.
-func relayed(ctx context.Context, server *allowance, encryption *tls.Config) (*relay, error) {
+func newRelay(ctx context.Context, server *limitedConn, encryption *tls.Config) (*relay, error) {
 	own, err := ownCertificate()
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func relayed(ctx context.Context, server *allowance, encryption *tls.Config) (*r
 	near, far := net.Pipe()
 	r := &relay{Conn: near, server: server.Conn}
 	go func() {
-		if err := r.run(ctx, far, server, encryption, own); refused(err) {
+		if err := r.run(ctx, far, server, encryption, own); isTLSRejection(err) {
 			r.fault.Store(&err)
 		}
 		_, _ = r.server.Close(), far.Close()
@@ -52,28 +52,28 @@ func (r *relay) Close() error {
 }
 
 // cause returns the TLS failure behind err, if any: the driver sees only a closed connection.
-func (r *relay) why(err error) error {
+func (r *relay) cause(err error) error {
 	if fault := r.fault.Load(); fault != nil {
 		return *fault
 	}
 	return err
 }
 
-type handshake struct{ error }
+type handshakeError struct{ error }
 
-func (h handshake) Unwrap() error { return h.error }
+func (h handshakeError) Unwrap() error { return h.error }
 
 // isTLSRejection reports whether either side rejected the other's certificate or parameters. A server that requires a
 // client certificate says so only after the handshake.
-func refused(err error) bool {
-	if _, ok := errors.AsType[handshake](err); ok {
+func isTLSRejection(err error) bool {
+	if _, ok := errors.AsType[handshakeError](err); ok {
 		return true
 	}
 	e, ok := errors.AsType[*net.OpError](err)
 	return ok && e.Op == "remote error"
 }
 
-func (r *relay) run(ctx context.Context, client net.Conn, server *allowance, encryption *tls.Config, own tls.Certificate) error {
+func (r *relay) run(ctx context.Context, client net.Conn, server *limitedConn, encryption *tls.Config, own tls.Certificate) error {
 	if _, err := forward(client, server); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *allowance, enc
 	if size == requestTLS {
 		encrypted := tls.Client(server.Conn, encryption)
 		if err := encrypted.HandshakeContext(ctx); err != nil {
-			return handshake{err}
+			return handshakeError{err}
 		}
 		server.Conn = encrypted
 		client = tls.Server(client, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13})

@@ -12,12 +12,12 @@ import (
 var Replication = &Statement{
 	Name: "replication", Subject: model.SubjectReplication,
 	Start: func(s *model.Sample) { s.Slow.Replication = &model.Replication{} },
-	Parts: []*Statement{follows, workers, commits, applies, position, group},
+	Parts: []*Statement{replicaStatus, workers, commits, slaveRunning, position, group},
 	Then:  (*Session).readTables,
 }
 
 // slaveRunning needs no privilege. It is the fallback when replicaStatus fails.
-var applies = &Statement{
+var slaveRunning = &Statement{
 	Name: "replication threads",
 	Forms: []Form{{
 		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name = 'Slave_running'",
@@ -70,19 +70,19 @@ func gtids(text string) string {
 }
 
 // replicaStatus lists the configured replication sources, running or not.
-var follows = &Statement{
+var replicaStatus = &Statement{
 	Name: "replication sources", Grant: "SLAVE MONITOR",
 	Forms: []Form{
 		{
-			Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW ALL SLAVES STATUS", Some: true, Needed: 5,
+			Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW ALL SLAVES STATUS", ByName: true, Needed: 5,
 			Columns: append(linkColumns("Connection_name", "Using_Gtid", "Gtid_IO_Pos", "Gtid_Slave_Pos", "Master", "Slave"), filterNames[commonFilters:]...),
 		},
 		{
-			Flavours: MySQLFamily, Since: 80022, SQL: "SHOW REPLICA STATUS", Some: true, Needed: 5,
+			Flavours: MySQLFamily, Since: 80022, SQL: "SHOW REPLICA STATUS", ByName: true, Needed: 5,
 			Columns: linkColumns("Channel_Name", "Auto_Position", "Retrieved_Gtid_Set", "Executed_Gtid_Set", "Source", "Replica"),
 		},
 		{
-			Flavours: MySQLFamily, Since: 50700, Until: 80022, SQL: "SHOW SLAVE STATUS", Some: true, Needed: 5,
+			Flavours: MySQLFamily, Since: 50700, Until: 80022, SQL: "SHOW SLAVE STATUS", ByName: true, Needed: 5,
 			Columns: linkColumns("Channel_Name", "Auto_Position", "Retrieved_Gtid_Set", "Executed_Gtid_Set", "Master", "Slave"),
 		},
 	},
@@ -130,10 +130,10 @@ var workers = &Statement{
 		if l == nil {
 			return
 		}
-		dated(l, r.Num(5), r.Num(6))
-		blame(l, model.ReplicationError{Code: r.Num(2).Or(0), Text: r.Text(3, 1024)}, r.Text(4, 128))
+		applyCommitAges(l, r.Num(5), r.Num(6))
+		applyWorkerError(l, model.ReplicationError{Code: r.Num(2).Or(0), Text: r.Text(3, 1024)}, r.Text(4, 128))
 		l.Retried = r.Num(8)
-		if len(l.Workers) < mostWorkers {
+		if len(l.Workers) < maxWorkers {
 			l.Workers = append(l.Workers, model.Worker{
 				ID: r.Num(1).Or(0), Retries: r.Num(7).Or(0), State: r.Text(9, 100), Done: r.Num(10), Spent: r.Num(11),
 			})
@@ -142,7 +142,7 @@ var workers = &Statement{
 }
 
 // maxWorkers caps the appliers kept per link.
-const mostWorkers = 64
+const maxWorkers = 64
 
 func linkNamed(s *model.Sample, connection string) *model.Source {
 	all := s.Slow.Replication.Sources
@@ -154,21 +154,21 @@ func linkNamed(s *model.Sample, connection string) *model.Source {
 
 // errPriorWorkerFailed means that an applier stopped because an earlier one did. Its own transaction is fine and is
 // applied later.
-const gaveWay = 3030
+const errPriorWorkerFailed = 3030
 
 // applyWorkerError replaces the coordinator's error, which is about the last applier to stop, with that of the one that
 // failed. If several failed, the earliest transaction in source order wins.
-func blame(l *model.Source, e model.ReplicationError, transaction string) {
+func applyWorkerError(l *model.Source, e model.ReplicationError, transaction string) {
 	if e.Code == 0 || l.SQLError.Code == 0 || l.FailedGTID != "" && !gtid.Earlier(transaction, l.FailedGTID) {
 		return
 	}
-	if e.Code != gaveWay {
+	if e.Code != errPriorWorkerFailed {
 		l.SQLError, l.FailedGTID = e, transaction
 	}
 }
 
 // applyCommitAges keeps the ages of the newest applied and the oldest pending transaction across appliers.
-func dated(l *model.Source, applied, applying model.Num) {
+func applyCommitAges(l *model.Source, applied, applying model.Num) {
 	if applied.Known && (!l.Applied.Known || applied.V < l.Applied.V) {
 		l.Applied = applied
 	}
@@ -189,7 +189,7 @@ var commits = &Statement{
 	Refused: func(*model.Sample, error) {},
 	Row: func(s *model.Sample, r Row) {
 		if l := linkNamed(s, r.Text(0, 64)); l != nil {
-			dated(l, r.Num(1), model.Num{})
+			applyCommitAges(l, r.Num(1), model.Num{})
 		}
 	},
 }
@@ -231,7 +231,7 @@ func linkOf(r Row) model.Source {
 		Connection: r.Text(0, 64), Host: r.Text(1, 256), Port: r.Num(2), Receives: model.ParseFlag(r.Raw(3)), Applies: model.ParseFlag(r.Raw(4)),
 		ServerID: r.Num(5), User: r.Text(6, 64), IOError: fault(7), SQLError: fault(9), State: r.Text(11, 100),
 		Behind: r.Num(12), Delay: r.Num(13),
-		Received: model.LogAt{File: r.Text(14, 256), Pos: r.Num(15).Or(0)}, Executed: model.LogAt{File: r.Text(16, 256), Pos: r.Num(17).Or(0)},
+		Received: model.LogPosition{File: r.Text(14, 256), Pos: r.Num(15).Or(0)}, Executed: model.LogPosition{File: r.Text(16, 256), Pos: r.Num(17).Or(0)},
 		GTID:    !strings.EqualFold(r.Raw(18), "No") && r.Raw(18) != "0" && r.Raw(18) != "",
 		GotGTID: gtids(r.Text(19, gtidLimit)), DoneGTID: gtids(r.Text(20, gtidLimit)), Waiting: r.Num(21),
 		RelayFile: r.Text(25, 256), RelayPos: r.Num(22), Encrypted: model.ParseFlag(r.Raw(23)), Filtered: len(filters) > 0, Filters: strings.Join(filters, "; "), Retried: r.Num(24),

@@ -25,18 +25,18 @@ type Session struct {
 }
 
 // serverTimeout bounds every statement on the server side, in case this client disappears.
-const serverLimit = 10 * time.Second
+const serverTimeout = 10 * time.Second
 
 // Open connects, turns wsrep_sync_wait off (on a stalled node even SHOW would hang for 30 s), identifies the server and
 // sets a statement timeout.
 func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
-	heard := &listener{next: cfg.Logger}
+	heard := &pluginLogger{next: cfg.Logger}
 	cfg = cfg.Clone()
 	cfg.Logger = heard
 	w, err := connect(ctx, cfg)
 	if err != nil {
 		w.close()
-		return nil, heard.named(err)
+		return nil, heard.annotate(err)
 	}
 	s := &Session{Wire: w}
 	if err := s.prepare(ctx); err != nil {
@@ -56,16 +56,16 @@ func (s *Session) prepare(ctx context.Context) error {
 	}
 	s.Server = sample.Server
 	s.Server.Connected = time.Now()
-	SettleFlavour(&s.Server, Provided(&s.Server))
+	DetectFlavour(&s.Server, HasProvider(&s.Server))
 	s.Server.UUID = digest(s.Server.UUID)
 	if err := s.Ask(ctx, self, &sample, 0); err != nil {
 		return err
 	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
-	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", serverLimit.Milliseconds())
+	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", serverTimeout.Milliseconds())
 	if s.Server.Flavour == model.FlavourMariaDB {
-		limit = fmt.Sprintf("SET SESSION max_statement_time = %d", int(serverLimit.Seconds()))
+		limit = fmt.Sprintf("SET SESSION max_statement_time = %d", int(serverTimeout.Seconds()))
 	}
 	if err := s.Exec(ctx, limit); err != nil && !UnknownVariable(err) {
 		return err
@@ -106,10 +106,10 @@ func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, 
 	var strange []string
 	for i := range st.Forms {
 		form := &st.Forms[i]
-		if !form.Serves(&s.Server) || s.Refused[form.SQL] {
+		if !form.Supports(&s.Server) || s.Refused[form.SQL] {
 			continue
 		}
-		if err = s.askIn(ctx, form, st, sample, form.Bounded(rows, first...), rows); !IsServerError(err, NotThere...) {
+		if err = s.askIn(ctx, form, st, sample, form.Bounded(rows, first...), rows); !IsServerError(err, NoSuchObject...) {
 			s.skip(strange)
 			return err
 		}
@@ -120,7 +120,7 @@ func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, 
 
 // NoSuchObject lists the error codes for a missing column or table: ER_BAD_FIELD_ERROR, ER_UNKNOWN_TABLE,
 // ER_NO_SUCH_TABLE.
-var NotThere = []uint16{1054, errUnknownTable, 1146}
+var NoSuchObject = []uint16{1054, errUnknownTable, 1146}
 
 // skip remembers forms that the server did not understand.
 func (s *Session) skip(forms []string) {
@@ -135,16 +135,16 @@ func (s *Session) skip(forms []string) {
 func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *model.Sample, sql string, rows int) error {
 	var places []int
 	var picked Row
-	most := mostRows
+	most := maxRows
 	if sql != form.SQL && rows > 0 {
 		most = rows
 	}
 	query := s.Wire.query
-	if st.Often {
-		query = s.Wire.again
+	if st.Prepared {
+		query = s.Wire.queryPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {
-		if places, err = form.places(columns); err != nil {
+		if places, err = form.columnIndexes(columns); err != nil {
 			return fmt.Errorf("%s: %w", st.Name, err)
 		}
 		picked = make(Row, len(form.Columns))

@@ -22,7 +22,7 @@ var values = &Statement{
 	Forms: []Form{{SQL: "SHOW GLOBAL VARIABLES", Columns: []string{"Variable_name", "Value"}}},
 	Row: func(s *model.Sample, r Row) {
 		name := strings.ToLower(r.Text(0, 64))
-		s.Slow.Settings.Rows[name] = model.Assignment{Value: secretless(name, r.Text(1, 8192))}
+		s.Slow.Settings.Rows[name] = model.Assignment{Value: redact(name, r.Text(1, 8192))}
 	},
 }
 
@@ -43,14 +43,14 @@ var origins = &Statement{
 	},
 	Start: func(s *model.Sample) { s.Slow.Settings.Traced = true },
 	Row: func(s *model.Sample, r Row) {
-		trace(s, r, func(name string, a *model.Assignment) {
-			a.Default, a.Origin, a.Fixed = secretless(name, r.Text(1, 8192)), model.ParseOrigin(r.Raw(2)), r.Raw(3) == "YES"
+		updateSetting(s, r, func(name string, a *model.Assignment) {
+			a.Default, a.Origin, a.Fixed = redact(name, r.Text(1, 8192)), model.ParseOrigin(r.Raw(2)), r.Raw(3) == "YES"
 			if len(r) > 4 {
 				a.Path = r.Text(4, 512)
 			}
 		})
 	},
-	Refused: untraced,
+	Refused: originsRefused,
 }
 
 const sourcesGrant = "SELECT ON performance_schema.*"
@@ -69,18 +69,18 @@ var sources = &Statement{
 		if strings.EqualFold(r.Raw(0), "max_execution_time") {
 			return // the row reflects this session's own SET
 		}
-		trace(s, r, func(_ string, a *model.Assignment) {
+		updateSetting(s, r, func(_ string, a *model.Assignment) {
 			a.Origin, a.Path, a.By = model.ParseOrigin(r.Raw(1)), r.Text(2, 512), r.Text(3, 64)
 			if at := r.Real(4); at.Known && at.V > 0 {
 				a.Since = time.UnixMicro(int64(at.V * 1e6))
 			}
 		})
 	},
-	Refused: untraced,
+	Refused: originsRefused,
 }
 
 // updateSetting modifies the row's setting if it has a global value.
-func trace(s *model.Sample, r Row, with func(name string, a *model.Assignment)) {
+func updateSetting(s *model.Sample, r Row, with func(name string, a *model.Assignment)) {
 	name := strings.ToLower(r.Text(0, 64))
 	if a, ok := s.Slow.Settings.Rows[name]; ok {
 		with(name, &a)
@@ -89,7 +89,7 @@ func trace(s *model.Sample, r Row, with func(name string, a *model.Assignment)) 
 }
 
 // originsRefused records the missing privilege, if that was the cause.
-func untraced(s *model.Sample, err error) {
+func originsRefused(s *model.Sample, err error) {
 	if IsServerError(err, Denied...) {
 		s.Slow.Settings.Grant = sourcesGrant
 	}

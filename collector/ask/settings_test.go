@@ -8,11 +8,11 @@ func TestOnlyCredentialsAmongVariablesAreHidden(t *testing.T) {
 		"old_passwords": false, "disconnect_on_expired_password": false, "strict_password_validation": false, "default_password_lifetime": false,
 		"socket.ssl_password_file": false, "sql_mode": false,
 	} {
-		if got := secretless(name, "hunter2"); (got != "hunter2") != hidden {
+		if got := redact(name, "hunter2"); (got != "hunter2") != hidden {
 			t.Errorf("%s shows %q", name, got)
 		}
 	}
-	if got := secretless("report_password", ""); got != "" {
+	if got := redact("report_password", ""); got != "" {
 		t.Errorf("an empty password shows as %q", got)
 	}
 }

@@ -24,12 +24,12 @@ var shownVariables = []string{
 var Variables = &Statement{
 	Name: "variables", Subject: model.SubjectVariables,
 	Forms: []Form{{
-		SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name LIKE 'wsrep%' OR Variable_name IN " + in(shownVariables),
+		SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name LIKE 'wsrep%' OR Variable_name IN " + inList(shownVariables),
 		Columns: []string{"Variable_name", "Value"},
 	}},
 	Start: func(s *model.Sample) { s.Slow.Variables = &model.Variables{Values: make(map[string]string, 80)} },
 	Row: func(s *model.Sample, r Row) {
-		s.Slow.Variables.Values[strings.ToLower(r.Text(0, 64))] = secretless(r.Raw(0), r.Text(1, 8192))
+		s.Slow.Variables.Values[strings.ToLower(r.Text(0, 64))] = redact(r.Raw(0), r.Text(1, 8192))
 	},
 	Then: (*Session).readSemiSync,
 }
@@ -57,7 +57,7 @@ func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error 
 
 // redact hides credentials: wsrep_sst_auth holds a cleartext user and password on servers that still have it, and any
 // account can read report_password. Password policy settings are not secret.
-func secretless(name, value string) string {
+func redact(name, value string) string {
 	name = strings.ToLower(name)
 	secret := name == "wsrep_sst_auth" || strings.HasSuffix(name, "_password") && name != "disconnect_on_expired_password"
 	if secret && value != "" {
@@ -81,7 +81,7 @@ var Members = &Statement{
 	},
 	Start: func(s *model.Sample) { s.Slow.Members = &model.Members{} },
 	Row: func(s *model.Sample, r Row) {
-		m := model.Member{UUID: r.Text(0, 64), Name: r.Text(1, 64), Address: s.Server.Announced(r.Text(2, 256))}
+		m := model.Member{UUID: r.Text(0, 64), Name: r.Text(1, 64), Address: s.Server.FillPorts(r.Text(2, 256))}
 		s.Slow.Members.Rows = append(s.Slow.Members.Rows, m)
 	},
 }

@@ -11,12 +11,12 @@ import (
 
 // Statement is a declarative query, with a form for each kind of server. Each subject has its own file.
 type Statement struct {
-	Name    string        // for messages and tests
-	Subject model.Subject // 0 if run on every tick or connection
-	Grant   string        // the privilege to suggest if access is denied
-	Absent  string        // the message if the table does not exist
-	Forms   []Form        // the first that supports the server is used
-	Often   bool          // runs unchanged on every tick, so it is prepared
+	Name     string        // for messages and tests
+	Subject  model.Subject // 0 if run on every tick or connection
+	Grant    string        // the privilege to suggest if access is denied
+	Absent   string        // the message if the table does not exist
+	Forms    []Form        // the first that supports the server is used
+	Prepared bool          // runs unchanged on every tick, so it is prepared
 	// Dirty retries with wsrep_dirty_reads, for results that are useful on a non-Primary node.
 	Dirty bool
 	// Start and Row parse the result into the sample. Start is optional unless there is a Subject or Parts.
@@ -40,7 +40,7 @@ type Form struct {
 	SQL      string          // %d stands for the row limit, if any
 	Columns  []string        // the result columns, in order
 	// ByName selects Columns by name from a wider result that varies between releases.
-	Some bool
+	ByName bool
 	// Needed is, with ByName, the number of leading columns that are required (0: all). The rest are NULL if missing.
 	Needed int
 }
@@ -48,7 +48,7 @@ type Form struct {
 // Form returns the first form that supports the server, if any.
 func (s *Statement) Form(server *model.Server) (form *Form, ok bool) {
 	for i := range s.Forms {
-		if s.Forms[i].Serves(server) {
+		if s.Forms[i].Supports(server) {
 			return &s.Forms[i], true
 		}
 	}
@@ -56,7 +56,7 @@ func (s *Statement) Form(server *model.Server) (form *Form, ok bool) {
 }
 
 // Supports reports whether the form works on a server.
-func (f *Form) Serves(server *model.Server) bool {
+func (f *Form) Supports(server *model.Server) bool {
 	if server.Release < f.Since || (f.Until > 0 && server.Release >= f.Until) || (f.PerfS && server.PerfSchema != model.On) {
 		return false
 	}
@@ -64,8 +64,8 @@ func (f *Form) Serves(server *model.Server) bool {
 }
 
 // columnIndexes maps the form's columns to the result's. It returns nil if no mapping is needed.
-func (f *Form) places(got []string) ([]int, error) {
-	if !f.Some {
+func (f *Form) columnIndexes(got []string) ([]int, error) {
+	if !f.ByName {
 		if len(got) != len(f.Columns) {
 			return nil, fmt.Errorf("the answer has %d columns (%v), not %d", len(got), got, len(f.Columns))
 		}
@@ -98,13 +98,13 @@ var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.Fl
 
 // Statements lists all statements that the collector issues, for tests that compare servers.
 func Statements() []*Statement {
-	return append([]*Statement{identity, self, access, Status, Processes, Glance}, slowStatements...)
+	return append([]*Statement{identity, self, access, Status, Processes, ShowProcesses}, slowStatements...)
 }
 
 // slowStatements are asked on their own cadence or on demand.
 var slowStatements = slices.Concat([]*Statement{Variables, values, origins, sources, Members, View, Transactions, Digests, Clock, fileSystems, Files, beatTables}, Locks.Parts, Replication.Parts, BinaryLogs.Parts, Registry.Parts)
 
 // inList formats names as the list of an IN clause.
-func in(names []string) string {
+func inList(names []string) string {
 	return "('" + strings.Join(names, "','") + "')"
 }

@@ -112,7 +112,7 @@ func TestAServersFlavourFollowsFromWhatItSays(t *testing.T) {
 		if c.wsrep {
 			s.Status.ClusterStatus = model.Primary
 		}
-		if Settle(&s); s.Server.Flavour != c.want {
+		if CompleteIdentity(&s); s.Server.Flavour != c.want {
 			t.Errorf("%s is taken for %s", name, s.Server.Flavour)
 		}
 	}
@@ -142,7 +142,7 @@ func TestANodeIsKnownByItsOwnEntryInTheView(t *testing.T) {
 		s.Server.Incoming = c.variable
 		s.Status.ClusterStatus, s.Status.ClusterSize = model.Primary, model.N(c.size)
 		s.Status.IncomingAddrs, s.Status.LocalIndex = c.list, c.index
-		if Settle(&s); s.Server.Incoming != c.want {
+		if CompleteIdentity(&s); s.Server.Incoming != c.want {
 			t.Errorf("%+v: known as %q", c, s.Server.Incoming)
 		}
 	}
@@ -153,9 +153,9 @@ func TestANodeThatIsAloneForAMomentKeepsItsEntry(t *testing.T) {
 	s.Server.Incoming = "AUTO"
 	s.Status.ClusterStatus, s.Status.ClusterSize = model.Primary, model.N(3)
 	s.Status.IncomingAddrs, s.Status.LocalIndex = "a:1,b:2,c:3", model.N(2)
-	Settle(&s)
+	CompleteIdentity(&s)
 	s.Status.ClusterStatus, s.Status.ClusterSize, s.Status.LocalIndex = model.NonPrimary, model.N(1), model.N(0)
-	if Settle(&s); s.Server.Incoming != "c:3" {
+	if CompleteIdentity(&s); s.Server.Incoming != "c:3" {
 		t.Errorf("known as %q", s.Server.Incoming)
 	}
 }
@@ -180,13 +180,13 @@ func TestRowsAreReadWhateverTheDriverMakesOfThem(t *testing.T) {
 }
 
 func TestCredentialsInVariablesAreHidden(t *testing.T) {
-	if got := secretless("wsrep_sst_auth", "root:secret"); got != "********" {
+	if got := redact("wsrep_sst_auth", "root:secret"); got != "********" {
 		t.Errorf("shown as %q", got)
 	}
-	if got := secretless("wsrep_sst_auth", ""); got != "" {
+	if got := redact("wsrep_sst_auth", ""); got != "" {
 		t.Errorf("empty is shown as %q", got)
 	}
-	if got := secretless("wsrep_node_name", "db1"); got != "db1" {
+	if got := redact("wsrep_node_name", "db1"); got != "db1" {
 		t.Errorf("shown as %q", got)
 	}
 }

@@ -6,17 +6,17 @@ import "github.com/galeratop/galeratop/model"
 // the answer at a third of SHOW STATUS LIKE 'wsrep%' and adds the few others
 // without another trip.
 var Status = &Statement{
-	Name:  "status",
-	Often: true,
+	Name:     "status",
+	Prepared: true,
 	Forms: []Form{{
-		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN " + in(statusNames()),
+		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(statusNames()),
 		Columns: []string{"Variable_name", "Value"},
 	}},
 	Start: func(s *model.Sample) { s.Status = model.Status{} },
 	Row: func(s *model.Sample, r Row) {
 		name, value := r.Raw(0), r.Text(1, 4096)
 		if name == "wsrep_incoming_addresses" {
-			value = s.Server.Announced(value)
+			value = s.Server.FillPorts(value)
 		}
 		s.Status.Set(name, value)
 	},

@@ -20,23 +20,23 @@ import (
 // Limits per response. The largest legitimate ones are process lists with tens of thousands of threads, and single
 // statements of 16 MiB.
 const (
-	mostBytes = 64 << 20
-	mostRows  = 200_000
+	maxBytes = 64 << 20
+	maxRows  = 200_000
 )
 
-var errTooMuch = errors.New("response too large")
+var errTooLarge = errors.New("response too large")
 
-type nonsense struct{ what any }
+type invalidResponseError struct{ what any }
 
-func (e *nonsense) Error() string {
+func (e *invalidResponseError) Error() string {
 	return "invalid response: " + model.Printable(fmt.Sprint(e.what), 120)
 }
 
 // catchPanic turns a panic into an error: the driver trusts some of the lengths that it receives.
-func guarded(do func() error) (err error) {
+func catchPanic(do func() error) (err error) {
 	defer func() {
 		if what := recover(); what != nil {
-			err = &nonsense{what}
+			err = &invalidResponseError{what}
 		}
 	}()
 	return do()
@@ -45,34 +45,34 @@ func guarded(do func() error) (err error) {
 // wire is a connection to one server.
 type wire struct {
 	Conn  driver.Conn
-	in    *allowance // nil until it is connected
-	relay *relay     // nil without TLS
+	in    *limitedConn // nil until it is connected
+	relay *relay       // nil without TLS
 	// prepared caches prepared statements by SQL; a nil entry means that preparing does not work.
-	ready    map[string]driver.StmtQueryContext
+	prepared map[string]driver.StmtQueryContext
 	drainFor time.Duration // drainTimeout, except in tests
 }
 
 // limitedConn enforces the response limits on reads.
-type allowance struct {
+type limitedConn struct {
 	net.Conn
 	left    atomic.Int64 // bytes still allowed for this response
-	packets packets
+	packets packetScanner
 }
 
 // reset must be called before each statement.
-func (a *allowance) begins() { a.left.Store(mostBytes) }
+func (a *limitedConn) reset() { a.left.Store(maxBytes) }
 
-func (a *allowance) Read(p []byte) (int, error) {
+func (a *limitedConn) Read(p []byte) (int, error) {
 	n, err := a.Conn.Read(p)
-	if a.left.Add(int64(-n)) < 0 || a.packets.endless(p[:n]) {
+	if a.left.Add(int64(-n)) < 0 || a.packets.tooManyColumns(p[:n]) {
 		a.left.Store(-1)
-		return 0, errTooMuch
+		return 0, errTooLarge
 	}
 	return n, err
 }
 
 // packetScanner tracks packet boundaries in the input.
-type packets struct {
+type packetScanner struct {
 	head [4]byte // length and sequence number of the current packet
 	have int     // header bytes read
 	rest int     // body bytes remaining
@@ -82,7 +82,7 @@ type packets struct {
 // tooManyColumns reports whether a response announces a column count wider than two bytes. No table has that many, and
 // the driver allocates them up front. A response's first packet has sequence number 1. So does every 256th after it,
 // but no query here returns 64 KiB values in its first column.
-func (k *packets) endless(p []byte) bool {
+func (k *packetScanner) tooManyColumns(p []byte) bool {
 	const three, eight = 0xfd, 0xfe // prefixes of 3- and 8-byte integers
 	for len(p) > 0 {
 		if k.have < len(k.head) {
@@ -104,7 +104,7 @@ func (k *packets) endless(p []byte) bool {
 }
 
 // abort closes the connection without reading the rest of the response.
-func (w *wire) cut() {
+func (w *wire) abort() {
 	switch {
 	case w.relay != nil:
 		_ = w.relay.Close() // closing the TLS layer would send an alert first
@@ -114,29 +114,29 @@ func (w *wire) cut() {
 }
 
 func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
-	w := &wire{drainFor: restLimit}
+	w := &wire{drainFor: drainTimeout}
 	through := cfg.DialFunc
 	if through == nil {
 		through = (&net.Dialer{Timeout: cfg.Timeout}).DialContext
 	}
 	encryption := cfg.TLS
 	if encryption != nil {
-		cfg.TLS = withinProcess
+		cfg.TLS = inProcessTLS
 	}
 	cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := through(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}
-		w.in = &allowance{Conn: conn}
-		w.in.begins()
+		w.in = &limitedConn{Conn: conn}
+		w.in.reset()
 		if encryption == nil {
 			return w.in, nil
 		}
-		w.relay, err = relayed(ctx, w.in, encryption)
+		w.relay, err = newRelay(ctx, w.in, encryption)
 		return w.relay, err
 	}
-	err := guarded(func() error {
+	err := catchPanic(func() error {
 		connector, err := mysql.NewConnector(cfg)
 		if err != nil {
 			return err
@@ -144,18 +144,18 @@ func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
 		w.Conn, err = connector.Connect(ctx)
 		return err
 	})
-	return w, w.masked(w.why(err))
+	return w, w.markHung(w.cause(err))
 }
 
 // cause returns the reason behind err: the driver sees only a closed connection.
-func (w *wire) why(err error) error {
+func (w *wire) cause(err error) error {
 	switch {
 	case err == nil || w.in == nil:
 		return err
 	case w.in.left.Load() < 0:
-		return errTooMuch
+		return errTooLarge
 	case w.relay != nil:
-		return w.relay.why(err)
+		return w.relay.cause(err)
 	}
 	return err
 }
@@ -165,8 +165,8 @@ func (w *wire) exec(ctx context.Context, sql string) error {
 	if !ok {
 		return driver.ErrSkip
 	}
-	w.in.begins()
-	return w.why(guarded(func() error {
+	w.in.reset()
+	return w.cause(catchPanic(func() error {
 		_, err := execer.ExecContext(ctx, sql, nil)
 		return err
 	}))
@@ -184,11 +184,11 @@ func (w *wire) query(ctx context.Context, sql string, most int, head func([]stri
 
 // queryPrepared is like query but prepares the statement if possible. It is for per-tick SQL that is longer than its
 // result.
-func (w *wire) again(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
-	kept, known := w.ready[sql]
+func (w *wire) queryPrepared(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
+	kept, known := w.prepared[sql]
 	if preparer, ok := w.Conn.(driver.ConnPrepareContext); ok && !known {
-		w.in.begins()
-		err := w.why(guarded(func() error {
+		w.in.reset()
+		err := w.cause(catchPanic(func() error {
 			statement, err := preparer.PrepareContext(ctx, sql)
 			kept, _ = statement.(driver.StmtQueryContext)
 			return err
@@ -196,10 +196,10 @@ func (w *wire) again(ctx context.Context, sql string, most int, head func([]stri
 		if Broken(err) {
 			return err
 		}
-		if w.ready == nil {
-			w.ready = make(map[string]driver.StmtQueryContext)
+		if w.prepared == nil {
+			w.prepared = make(map[string]driver.StmtQueryContext)
 		}
-		w.ready[sql] = kept
+		w.prepared[sql] = kept
 	}
 	if kept == nil {
 		return w.query(ctx, sql, most, head, row)
@@ -208,18 +208,18 @@ func (w *wire) again(ctx context.Context, sql string, most int, head func([]stri
 	if err == nil || Broken(err) {
 		return err
 	}
-	w.ready[sql] = nil // a proxy may have switched to a server that does not know it
+	w.prepared[sql] = nil // a proxy may have switched to a server that does not know it
 	return w.query(ctx, sql, most, head, row)
 }
 
 func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]string) error, row func(Row)) error {
-	w.in.begins()
-	return w.why(guarded(func() error {
+	w.in.reset()
+	return w.cause(catchPanic(func() error {
 		answer, err := issue()
 		if err != nil {
 			return err
 		}
-		defer w.finish(answer)
+		defer w.drain(answer)
 		if err := head(answer.Columns()); err != nil {
 			return err
 		}
@@ -229,13 +229,13 @@ func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]str
 			case errors.Is(err, io.EOF):
 				return nil
 			case Broken(err):
-				w.cut()
+				w.abort()
 				return err
 			case err != nil:
 				return err
 			case n >= most:
-				w.cut()
-				return errTooMuch
+				w.abort()
+				return errTooLarge
 			}
 			row(r)
 		}
@@ -244,17 +244,17 @@ func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]str
 
 // drain lets the driver read the rest of a result. It needs a deadline: by then the driver no longer watches the
 // context, and it treats a malformed row as the end.
-func (w *wire) finish(answer driver.Rows) {
+func (w *wire) drain(answer driver.Rows) {
 	_ = w.in.SetReadDeadline(time.Now().Add(w.drainFor))
-	_ = guarded(answer.Close)
+	_ = catchPanic(answer.Close)
 	_ = w.in.SetReadDeadline(time.Time{})
 }
 
-const restLimit = time.Second
+const drainTimeout = time.Second
 
 // close closes the connection without waiting for a hung server.
 func (w *wire) close() {
 	if w != nil && w.Conn != nil {
-		_ = guarded(w.Conn.Close)
+		_ = catchPanic(w.Conn.Close)
 	}
 }

@@ -18,8 +18,8 @@ const planLimit = 256 << 10
 
 // Server-side timeouts. A thread that waits for a row lock does not answer SHOW EXPLAIN until it gets the lock.
 const (
-	liveLimit = 1500 * time.Millisecond
-	anewLimit = 3 * time.Second
+	liveTimeout = 1500 * time.Millisecond
+	textTimeout = 3 * time.Second
 )
 
 // Server error codes for EXPLAIN.
@@ -53,7 +53,7 @@ func (i *Inspector) Explain(ctx context.Context, address string, server *model.S
 				return err
 			}
 		}
-		return i.text(ctx, x, address, ended)
+		return i.explainText(ctx, x, address, ended)
 	})
 	if err != nil {
 		return nil, err
@@ -65,11 +65,11 @@ func (i *Inspector) Explain(ctx context.Context, address string, server *model.S
 
 // Explainer is one request for a plan.
 type Explainer struct {
-	s        *ask.Session
-	json     bool
-	Out      *model.Explanation
-	db, Text string
-	tried    string // why the running statement's plan was unavailable
+	s           *ask.Session
+	json        bool
+	Out         *model.Explanation
+	db, Text    string
+	liveFailure string // why the running statement's plan was unavailable
 }
 
 // liveForms read the plan of a running statement.
@@ -88,15 +88,15 @@ var liveForms = []struct {
 func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err error) {
 	for k := range liveForms {
 		f := &liveForms[k]
-		if f.json != x.json || !f.form.Serves(&x.s.Server) {
+		if f.json != x.json || !f.form.Supports(&x.s.Server) {
 			continue
 		}
-		if err := x.limit(ctx, liveLimit); err != nil {
+		if err := x.setTimeout(ctx, liveTimeout); err != nil {
 			return false, err
 		}
-		err := x.ask(ctx, fmt.Sprintf(f.form.SQL, p.ID))
+		err := x.readPlan(ctx, fmt.Sprintf(f.form.SQL, p.ID))
 		if err != nil {
-			x.tried = unexplained(err)
+			x.liveFailure = explainFailure(err)
 			x.Out.Columns, x.Out.Rows, x.Out.JSON = nil, nil, ""
 			if ask.Broken(err) {
 				return false, err
@@ -116,8 +116,8 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 	column := 2
 	if !noted {
 		column = 8
-		for k := range InspectedForms {
-			if f := &InspectedForms[k]; f.Serves(&x.s.Server) {
+		for k := range ThreadForms {
+			if f := &ThreadForms[k]; f.Supports(&x.s.Server) {
 				look = fmt.Sprintf(f.SQL, p.ID)
 				break
 			}
@@ -131,7 +131,7 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 	if err != nil {
 		return err
 	}
-	if explained == "" || !alike(explained, x.Text) {
+	if explained == "" || !sameStatement(explained, x.Text) {
 		x.Refuse("the thread moved on to another statement while its plan was being read; try again")
 		return nil
 	}
@@ -139,30 +139,30 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 	return nil
 }
 
-// alike compares two texts of one statement, either of which may be truncated.
-func alike(a, b string) bool {
+// sameStatement compares two texts of one statement, either of which may be truncated.
+func sameStatement(a, b string) bool {
 	a, b = model.Printable(strings.TrimSpace(a), 0), model.Printable(strings.TrimSpace(b), 0)
 	n := min(len(a), len(b), listedText-8)
 	return n > 0 && a[:n] == b[:n]
 }
 
 // explainText checks the text and the EXPLAIN account, then explains the text with that account.
-func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ended bool) error {
+func (i *Inspector) explainText(ctx context.Context, x *Explainer, address string, ended bool) error {
 	why := unexplainable(x.Text)
-	if why == "" && i.Texts == nil {
+	if why == "" && i.ExplainDriver == nil {
 		why = "it may run user-defined functions, so it needs an account of its own: explain in config.toml"
 	}
 	if why != "" {
-		x.Refuse(x.besides(why))
+		x.Refuse(x.withLiveFailure(why))
 		return nil
 	}
-	cfg, err := i.Texts(address)
+	cfg, err := i.ExplainDriver(address)
 	if err != nil {
 		return err
 	}
 	s, err := ask.Open(ctx, cfg)
 	if err != nil {
-		x.Refuse(x.besides("the explain account can't connect: " + ask.Failure(address, err, time.Now()).Text))
+		x.Refuse(x.withLiveFailure("the explain account can't connect: " + ask.Failure(address, err, time.Now()).Text))
 		return nil
 	}
 	defer s.Close()
@@ -170,23 +170,23 @@ func (i *Inspector) text(ctx context.Context, x *Explainer, address string, ende
 		return errors.New(address + ": a different server now answers here; a load balancer?")
 	}
 	x.s = s
-	switch more, err := excess(ctx, s); {
+	switch more, err := excessGrant(ctx, s); {
 	case err != nil:
 		return err
 	case more != "":
-		x.Refuse(x.besides("the explain account has privileges beyond data access: " + more))
+		x.Refuse(x.withLiveFailure("the explain account has privileges beyond data access: " + more))
 		return nil
 	}
-	return x.anew(ctx, ended)
+	return x.fromText(ctx, ended)
 }
 
 // fromText runs EXPLAIN in a read-only transaction.
-func (x *Explainer) anew(ctx context.Context, ended bool) error {
+func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	x.Out.Statement, x.Out.Source = sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), "made from its text"
 	if ended {
 		x.Out.Source = "made from its text, as it has ended"
 	}
-	if err := x.limit(ctx, anewLimit); err != nil {
+	if err := x.setTimeout(ctx, textTimeout); err != nil {
 		return err
 	}
 	explain := "EXPLAIN "
@@ -207,23 +207,23 @@ func (x *Explainer) anew(ctx context.Context, ended bool) error {
 		}
 	}
 	if err == nil {
-		err = x.ask(ctx, explain+x.Text)
+		err = x.readPlan(ctx, explain+x.Text)
 	}
 	if ask.Broken(err) {
 		return err
 	}
 	if err != nil {
-		x.Refuse(x.besides(unexplained(err)))
-		x.Out.Grant = lacking(err, x.db)
+		x.Refuse(x.withLiveFailure(explainFailure(err)))
+		x.Out.Grant = missingGrant(err, x.db)
 	}
 	return x.s.Exec(ctx, "ROLLBACK")
 }
 
-func (x *Explainer) ask(ctx context.Context, sql string) error {
+func (x *Explainer) readPlan(ctx context.Context, sql string) error {
 	x.Out.Columns, x.Out.Rows = nil, nil
 	names, err := x.s.EachNamed(ctx, sql, 0, func(r ask.Row) {
 		if x.json {
-			x.Out.JSON = HideInPlan(model.PrintableLines(strings.Clone(r.Raw(0)), planLimit))
+			x.Out.JSON = RedactPlan(model.PrintableLines(strings.Clone(r.Raw(0)), planLimit))
 			return
 		}
 		cells := make([]string, len(r))
@@ -246,7 +246,7 @@ var planText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // RedactPlan removes secrets from a JSON plan, which repeats the statement's conditions. Some servers do not escape
 // quotes, so the rest of the line after a secret is dropped too.
-func HideInPlan(plan string) string {
+func RedactPlan(plan string) string {
 	lines := strings.Split(plan, "\n")
 	for i, line := range lines {
 		for _, at := range planText.FindAllStringIndex(line, -1) {
@@ -260,7 +260,7 @@ func HideInPlan(plan string) string {
 	return strings.Join(lines, "\n")
 }
 
-func (x *Explainer) limit(ctx context.Context, d time.Duration) error {
+func (x *Explainer) setTimeout(ctx context.Context, d time.Duration) error {
 	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", d.Milliseconds())
 	if x.s.Server.Flavour == mariadbOnly {
 		limit = fmt.Sprintf("SET SESSION max_statement_time = %g", d.Seconds())
@@ -277,15 +277,15 @@ func (x *Explainer) Refuse(why string) {
 }
 
 // withLiveFailure prefixes why with liveFailure, if any.
-func (x *Explainer) besides(why string) string {
-	if x.tried == "" {
+func (x *Explainer) withLiveFailure(why string) string {
+	if x.liveFailure == "" {
 		return why
 	}
-	return x.tried + "; as for its text: " + why
+	return x.liveFailure + "; as for its text: " + why
 }
 
 // explainFailure describes an EXPLAIN error.
-func unexplained(err error) string {
+func explainFailure(err error) string {
 	switch {
 	case ask.IsServerError(err, errNotExplainable, errNotSupported):
 		return "the running statement has no plan right now"
@@ -309,7 +309,7 @@ func unexplained(err error) string {
 var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")
 
 // missingGrant returns the privilege that EXPLAIN lacked, or "". It needs the same ones as the statement itself.
-func lacking(err error, db string) string {
+func missingGrant(err error, db string) string {
 	if !ask.IsServerError(err, append([]uint16{errViewDenied}, ask.Denied...)...) {
 		return ""
 	}

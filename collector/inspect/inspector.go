@@ -13,17 +13,17 @@ import (
 )
 
 // inspectTimeout bounds one request, including connecting.
-const inspectLimit = 5 * time.Second
+const inspectTimeout = 5 * time.Second
 
 // Inspector examines single threads. Each request uses its own connection, and requests to one node run one at a time.
 type Inspector struct {
 	// ExplainDriver configures the data-only account that explains statement texts, which may run untrusted functions.
 	// If it is nil, only running statements are explained.
-	Texts  func(address string) (*mysql.Config, error)
-	Driver func(address string) (*mysql.Config, error)
-	mu     sync.Mutex
-	Turns  map[string]chan struct{} // by address; holds one token while a request runs
-	Long   map[string]LongText      // by address
+	ExplainDriver func(address string) (*mysql.Config, error)
+	Driver        func(address string) (*mysql.Config, error)
+	mu            sync.Mutex
+	Slots         map[string]chan struct{} // by address; holds one token while a request runs
+	Long          map[string]LongText      // by address
 }
 
 // LongText caches the last long statement read from a node, to avoid transferring it again.
@@ -37,14 +37,14 @@ type LongText struct {
 
 // NewInspector returns an inspector; driver is the same as in the collector's options.
 func NewInspector(driver func(address string) (*mysql.Config, error)) *Inspector {
-	return &Inspector{Driver: driver, Turns: make(map[string]chan struct{}), Long: make(map[string]LongText)}
+	return &Inspector{Driver: driver, Slots: make(map[string]chan struct{}), Long: make(map[string]LongText)}
 }
 
 // Session waits for the node's slot, connects, checks that the expected server answered, and calls use.
 func (i *Inspector) Session(ctx context.Context, address string, server *model.Server, use func(context.Context, *ask.Session) error) error {
-	ctx, cancel := context.WithTimeout(ctx, inspectLimit)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
-	slot := i.turn(address)
+	slot := i.slot(address)
 	select {
 	case slot <- struct{}{}:
 		defer func() { <-slot }()
@@ -69,13 +69,13 @@ func (i *Inspector) Session(ctx context.Context, address string, server *model.S
 	return nil
 }
 
-func (i *Inspector) turn(address string) chan struct{} {
+func (i *Inspector) slot(address string) chan struct{} {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if i.Turns[address] == nil {
-		i.Turns[address] = make(chan struct{}, 1)
+	if i.Slots[address] == nil {
+		i.Slots[address] = make(chan struct{}, 1)
 	}
-	return i.Turns[address]
+	return i.Slots[address]
 }
 
 // Inspect reads the current state of p's thread. It returns a one-line error only if nothing could be read.
@@ -86,12 +86,12 @@ func (i *Inspector) Inspect(ctx context.Context, address string, server *model.S
 		if _, err := i.identify(ctx, s, address, &p, out); err != nil || out.Gone != "" {
 			return err
 		}
-		for _, probe := range InspectProbes {
+		for _, probe := range Probes {
 			if err := probe.Run(ctx, s, out); err != nil {
 				return err
 			}
 		}
-		remark(out, &s.Server)
+		addNotes(out, &s.Server)
 		return nil
 	})
 	if err != nil {
@@ -99,16 +99,16 @@ func (i *Inspector) Inspect(ctx context.Context, address string, server *model.S
 	}
 	out.At = time.Now()
 	out.Took = out.At.Sub(begin)
-	out.Settle()
+	out.MarkOpenStatements()
 	return out, nil
 }
 
 // addNotes explains parts that are empty or incomplete.
-func remark(i *model.Inspection, server *model.Server) {
+func addNotes(i *model.Inspection, server *model.Server) {
 	if locked := i.Trx.RowsLocked; i.Trx.Open && locked.Or(0) > tooManyLocks {
 		i.Locks.Note = fmt.Sprintf("not listed: reading %d row locks would load the server too much", locked.V)
 	} else if i.Trx.Open && i.Locks.Error == "" && (server.Flavour == mariadbOnly || server.Release < 80000) {
-		i.Locks.Note = Contended
+		i.Locks.Note = ContendedOnlyNote
 	}
 	if i.Metadata.Error != "" && i.History.Grant != "" {
 		i.Metadata.Error, i.Metadata.Grant = i.History.Error, i.History.Grant
@@ -125,9 +125,9 @@ func remark(i *model.Inspection, server *model.Server) {
 // servers.
 func InspectorQueries(server *model.Server, about int64) []string {
 	var out []string
-	for _, forms := range append([][]ask.Form{InspectedForms}, formsOf(InspectProbes)...) {
+	for _, forms := range append([][]ask.Form{ThreadForms}, formsOf(Probes)...) {
 		for i := range forms {
-			if forms[i].Serves(server) {
+			if forms[i].Supports(server) {
 				out = append(out, fmt.Sprintf(forms[i].SQL, about))
 			}
 		}

@@ -46,7 +46,7 @@ const (
 )
 
 // ContendedOnlyNote accompanies locks read from INNODB_LOCKS.
-const Contended = "this server lists only locks with waiters, or those this thread waits for; it may hold more"
+const ContendedOnlyNote = "this server lists only locks with waiters, or those this thread waits for; it may hold more"
 
 // unquoted turns InnoDB's `a`.`b` into a.b.
 func unquoted(name string) string { return strings.ReplaceAll(name, "`", "") }

@@ -30,7 +30,7 @@ func ofThread(i *model.Inspection) model.Num { return model.N(int64(min(i.Thread
 func ofInstrumented(i *model.Inspection) model.Num { return i.InstrumentedAs }
 
 // Probes run in this order: later ones use IDs that earlier ones found.
-var InspectProbes = []*ask.Probe{
+var Probes = []*ask.Probe{
 	transactionProbe, instrumentedProbe, attributeProbe, currentTrxProbe, HistoryProbe, lockProbe, metadataProbe,
 	instrumentedMetadataProbe,
 }
@@ -114,11 +114,11 @@ var HistoryProbe = &ask.Probe{
 	Part: func(i *model.Inspection) *model.Part { return &i.History.Part },
 	Row: func(i *model.Inspection, r ask.Row) {
 		st := model.InspectedStatement{
-			Event: r.Num(0), Text: sqltext.HideSecrets(r.Text(1, perfText)), Took: ask.Timer(r.Real(2)), Affected: r.Num(3), Examined: r.Num(4),
+			Event: r.Num(0), Text: sqltext.HideSecrets(r.Text(1, perfText)), Took: ask.Picoseconds(r.Real(2)), Affected: r.Num(3), Examined: r.Num(4),
 			Errno: r.Num(5),
 		}
 		if r.Raw(7) == "TRANSACTION" {
-			st.Within(r.Num(6))
+			st.SetTransaction(r.Num(6))
 		}
 		i.History.Rows = append(i.History.Rows, st)
 	},

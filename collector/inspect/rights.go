@@ -17,10 +17,10 @@ var (
 )
 
 // excessGrant returns a grant of the session's account that goes beyond data access, or "".
-func excess(ctx context.Context, s *ask.Session) (string, error) {
+func excessGrant(ctx context.Context, s *ask.Session) (string, error) {
 	found := ""
 	err := s.Each(ctx, "SHOW GRANTS", 0, func(r ask.Row) {
-		if grant := r.Text(0, 1024); found == "" && !AboutData(grant) {
+		if grant := r.Text(0, 1024); found == "" && !IsDataOnlyGrant(grant) {
 			found, _, _ = strings.Cut(grant, " TO ")
 		}
 	})
@@ -31,7 +31,7 @@ var grantForm = regexp.MustCompile("^GRANT (.+) ON (?:TABLE )?(?:(\\*)|`((?:[^`]
 
 // IsDataOnlyGrant reports whether a line of SHOW GRANTS allows only data access to specific databases. Roles never
 // qualify, since their privileges may change.
-func AboutData(grant string) bool {
+func IsDataOnlyGrant(grant string) bool {
 	m := grantForm.FindStringSubmatch(grant)
 	if m == nil || strings.Contains(grant, " WITH GRANT OPTION") {
 		return false

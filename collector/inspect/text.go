@@ -22,8 +22,8 @@ const (
 
 var inspectedColumns = []string{"ID", "QUERY_ID", "USER", "HOST", "DB", "COMMAND", "TIME_MS", "STATE", "INFO"}
 
-// InspectedForms read one thread out of the process list.
-var InspectedForms = []ask.Form{
+// ThreadForms read one thread out of the process list.
+var ThreadForms = []ask.Form{
 	{
 		Flavours: []model.Flavour{mariadbOnly},
 		SQL: `SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, TIME_MS, STATE, INFO
@@ -47,11 +47,11 @@ func inspectedOf(table string) string {
 func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string, meant *model.Process, into *model.Inspection) (string, error) {
 	raw, found := "", false
 	err := ask.ErrNoForm
-	for k := range InspectedForms {
-		if f := &InspectedForms[k]; f.Serves(&s.Server) {
+	for k := range ThreadForms {
+		if f := &ThreadForms[k]; f.Supports(&s.Server) {
 			err = s.Each(ctx, fmt.Sprintf(f.SQL, meant.ID), len(f.Columns), func(r ask.Row) {
 				found, raw = true, strings.Clone(r.Raw(8))
-				into.Process = Inspected(r)
+				into.Process = ParseProcess(r)
 				into.Text = StatementText(raw)
 			})
 			break
@@ -73,13 +73,13 @@ func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string
 	}
 	into.Changed = !now.Continues(meant)
 	if len(raw) >= listedText {
-		return i.whole(ctx, s, address, raw, into)
+		return i.fullText(ctx, s, address, raw, into)
 	}
 	return raw, nil
 }
 
 // ParseProcess parses a row of ThreadForms.
-func Inspected(r ask.Row) model.Process {
+func ParseProcess(r ask.Row) model.Process {
 	return model.Process{
 		ID: uint64(max(r.Num(0).V, 0)), QueryID: r.Num(1), User: r.Text(2, 128), Host: r.Text(3, 256), DB: r.Text(4, 64),
 		Command: r.Text(5, 32), Time: max(r.Duration(6, time.Millisecond), 0), State: r.Text(7, 128), Query: sqltext.HideSecrets(r.Text(8, ask.QueryLimit)),
@@ -95,7 +95,7 @@ func StatementText(raw string) model.StatementText {
 
 // fullText reads a truncated statement from SHOW FULL PROCESSLIST. That transfers every thread's statement, so the
 // result is cached.
-func (i *Inspector) whole(ctx context.Context, s *ask.Session, address, start string, into *model.Inspection) (string, error) {
+func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start string, into *model.Inspection) (string, error) {
 	i.mu.Lock()
 	known := i.Long[address]
 	i.mu.Unlock()

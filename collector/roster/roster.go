@@ -16,7 +16,7 @@ import (
 type File = statefile.File[Clusters]
 
 // Default returns the current user's file, or the zero value if there is no state directory.
-func Usual() File {
+func Default() File {
 	dir := statefile.Dir()
 	if dir == "" {
 		return File{}
@@ -37,12 +37,12 @@ type Cluster struct {
 	Seen      time.Time `json:"seen"`
 	Nodes     []Node    `json:"nodes"`
 	// TracksAccepted is false in old files that lack Node.Accepted, written when every member was connected to.
-	Asked bool `json:"asked,omitempty"`
+	TracksAccepted bool `json:"asked,omitempty"`
 }
 
 // Accepts reports whether a node of the cluster may be sent an account's password.
 func (c *Cluster) Accepts(n *Node) bool {
-	return !n.Gone() && (!n.Accepted.IsZero() || !c.Asked && !n.Member.IsZero())
+	return !n.Gone() && (!n.Accepted.IsZero() || !c.TracksAccepted && !n.Member.IsZero())
 }
 
 // Node is a server of a cluster, or an address listed as one.
@@ -51,7 +51,7 @@ type Node struct {
 	Address string `json:"address"`         // client host:port, as the group lists it
 	Group   string `json:"group,omitempty"` // host:port for group communication
 	// NameShared is set if several members had this name at once, so that it identifies none.
-	Namesakes bool `json:"namesakes,omitempty"`
+	NameShared bool `json:"namesakes,omitempty"`
 	// Aliases are other client addresses that reached it.
 	Aliases []string `json:"aliases,omitempty"`
 	// Member is when the node was last seen in a Primary Component; zero if it only appears in a server's options.
@@ -66,11 +66,11 @@ type Node struct {
 
 // Retention limits. The least recently seen entries are dropped first.
 const (
-	keptClusters = 100
-	keptNodes    = 200
-	keptFor      = 180 * 24 * time.Hour
-	histories    = 8
-	keptAliases  = 5
+	keptClusters  = 100
+	keptNodes     = 200
+	keptFor       = 180 * 24 * time.Hour
+	keptHistories = 8
+	keptAliases   = 5
 )
 
 // Gone reports whether the user declared the node gone and it has not been a member since.
@@ -82,7 +82,7 @@ func (n *Node) Has(address string) bool {
 }
 
 // Matches reports whether name is the node's name or one of its addresses, with or without the port.
-func (n *Node) Called(name string) bool {
+func (n *Node) Matches(name string) bool {
 	return slices.ContainsFunc(append([]string{n.Name, n.Address, n.Group}, n.Aliases...), func(own string) bool {
 		host, _, err := net.SplitHostPort(own)
 		return own != "" && strings.EqualFold(own, name) || err == nil && strings.EqualFold(host, strings.Trim(name, "[]"))
@@ -90,7 +90,7 @@ func (n *Node) Called(name string) bool {
 }
 
 // Find returns the cluster of that name that has the history or one of the addresses, or nil.
-func (c Clusters) Of(name, history string, addresses []string) *Cluster {
+func (c Clusters) Find(name, history string, addresses []string) *Cluster {
 	for i := range c {
 		if c[i].Name == name && slices.Contains(c[i].Histories, history) {
 			return &c[i]
@@ -105,7 +105,7 @@ func (c Clusters) Of(name, history string, addresses []string) *Cluster {
 }
 
 // WithAddress returns the clusters that have a node at one of the addresses.
-func (c Clusters) Having(addresses []string) []*Cluster {
+func (c Clusters) WithAddress(addresses []string) []*Cluster {
 	var out []*Cluster
 	for i := range c {
 		if slices.ContainsFunc(c[i].Nodes, func(n Node) bool { return !n.Gone() && slices.ContainsFunc(addresses, n.Has) }) {
@@ -133,10 +133,10 @@ func (c Clusters) Accepted(address string) bool {
 }
 
 // Merge records an observation of a cluster, keeping newer timestamps from other consoles.
-func (c *Clusters) Learn(seen Cluster) {
-	known := c.Of(seen.Name, seen.Histories[0], seen.addresses())
+func (c *Clusters) Merge(seen Cluster) {
+	known := c.Find(seen.Name, seen.Histories[0], seen.addresses())
 	if known == nil {
-		*c = append(*c, Cluster{Name: seen.Name, Asked: true})
+		*c = append(*c, Cluster{Name: seen.Name, TracksAccepted: true})
 		known = &(*c)[len(*c)-1]
 	}
 	for i := range known.Nodes {
@@ -144,43 +144,47 @@ func (c *Clusters) Learn(seen Cluster) {
 			n.Accepted = later(n.Accepted, n.Member)
 		}
 	}
-	known.Asked = true
+	known.TracksAccepted = true
 	known.Seen = later(known.Seen, seen.Seen)
 	for _, h := range seen.Histories {
 		if !slices.Contains(known.Histories, h) {
 			known.Histories = append([]string{h}, known.Histories...)
 		}
 	}
-	known.Histories = known.Histories[:min(len(known.Histories), histories)]
+	known.Histories = known.Histories[:min(len(known.Histories), keptHistories)]
 	for i := range seen.Nodes {
-		known.learn(&seen.Nodes[i])
+		known.mergeNode(&seen.Nodes[i])
 	}
-	known.settleNames(&seen)
+	known.dropOldAddresses(&seen)
 	c.prune(seen.Seen)
 }
 
 // dropOldAddresses removes the old entries of members that came back at another address.
-func (c *Cluster) settleNames(seen *Cluster) {
+func (c *Cluster) dropOldAddresses(seen *Cluster) {
 	for i := range seen.Nodes {
 		at := &seen.Nodes[i]
-		if at.Name == "" || !seen.has(at) {
+		if at.Name == "" || !seen.isCurrentMember(at) {
 			continue
 		}
-		namesakes := slices.ContainsFunc(seen.Nodes, func(n Node) bool { return n.Name == at.Name && n.Address != at.Address && seen.has(&n) })
+		namesakes := slices.ContainsFunc(seen.Nodes, func(n Node) bool { return n.Name == at.Name && n.Address != at.Address && seen.isCurrentMember(&n) })
 		if n := c.Node(at.Address); namesakes && n != nil {
-			n.Namesakes = true
+			n.NameShared = true
 		}
-		c.Nodes = slices.DeleteFunc(c.Nodes, func(n Node) bool { return !namesakes && !n.Has(at.Address) && n.Moved(at.Name) && !seen.has(&n) })
+		c.Nodes = slices.DeleteFunc(c.Nodes, func(n Node) bool {
+			return !namesakes && !n.Has(at.Address) && n.Moved(at.Name) && !seen.isCurrentMember(&n)
+		})
 	}
 }
 
 // isCurrentMember reports whether a node was a member at c.Seen.
-func (c *Cluster) has(n *Node) bool { return !n.Member.IsZero() && c.Seen.Sub(n.Member) < exactLeft }
+func (c *Cluster) isCurrentMember(n *Node) bool {
+	return !n.Member.IsZero() && c.Seen.Sub(n.Member) < departedPrecision
+}
 
 // Moved reports whether a member with a name, at another address, is this node.
-func (n *Node) Moved(name string) bool { return n.Name != "" && n.Name == name && !n.Namesakes }
+func (n *Node) Moved(name string) bool { return n.Name != "" && n.Name == name && !n.NameShared }
 
-func (c *Cluster) learn(seen *Node) {
+func (c *Cluster) mergeNode(seen *Node) {
 	n := c.Node(seen.Address)
 	if n == nil {
 		c.Nodes = append(c.Nodes, *seen)
@@ -198,23 +202,23 @@ func (c *Cluster) learn(seen *Node) {
 // Precision of Node.Member: coarse for current members, to avoid needless writes, and fine for departed ones, where the
 // time matters.
 const (
-	exactStaying = time.Hour
-	exactLeft    = 30 * time.Second
+	memberPrecision   = time.Hour
+	departedPrecision = 30 * time.Second
 )
 
 // NeedsUpdate reports whether an observation differs enough to be saved.
-func (c Clusters) News(seen *Cluster) bool {
-	known := c.Of(seen.Name, seen.Histories[0], seen.addresses())
+func (c Clusters) NeedsUpdate(seen *Cluster) bool {
+	known := c.Find(seen.Name, seen.Histories[0], seen.addresses())
 	if known == nil || !slices.Contains(known.Histories, seen.Histories[0]) {
 		return true
 	}
 	return slices.ContainsFunc(seen.Nodes, func(n Node) bool {
-		k, exact := known.Node(n.Address), exactLeft
-		if seen.Seen.Sub(n.Member) < exactLeft {
-			exact = exactStaying
+		k, exact := known.Node(n.Address), departedPrecision
+		if seen.Seen.Sub(n.Member) < departedPrecision {
+			exact = memberPrecision
 		}
 		return k == nil || n.Name != "" && n.Name != k.Name || n.Group != "" && n.Group != k.Group || k.Accepted.IsZero() && !n.Accepted.IsZero() ||
-			n.Member.Sub(k.Member) > exact || n.Replica.Sub(k.Replica) > exactStaying || k.Forgotten.After(k.Member) && n.Member.After(k.Forgotten)
+			n.Member.Sub(k.Member) > exact || n.Replica.Sub(k.Replica) > memberPrecision || k.Forgotten.After(k.Member) && n.Member.After(k.Forgotten)
 	})
 }
 
@@ -234,7 +238,7 @@ func later(a, b time.Time) time.Time {
 }
 
 // DropInvalid removes entries from old versions that mistook AUTO for an address.
-func (c Clusters) Sound() Clusters {
+func (c Clusters) DropInvalid() Clusters {
 	for i := range c {
 		c[i].Nodes = slices.DeleteFunc(c[i].Nodes, func(n Node) bool { return strings.HasPrefix(n.Address, "AUTO:") })
 	}
@@ -243,7 +247,7 @@ func (c Clusters) Sound() Clusters {
 
 // prune keeps the file small.
 func (c *Clusters) prune(now time.Time) {
-	*c = c.Sound()
+	*c = c.DropInvalid()
 	*c = slices.DeleteFunc(*c, func(one Cluster) bool { return now.Sub(one.Seen) > keptFor })
 	slices.SortStableFunc(*c, func(a, b Cluster) int { return b.Seen.Compare(a.Seen) })
 	*c = (*c)[:min(len(*c), keptClusters)]
@@ -276,7 +280,7 @@ func (c Clusters) mark(node, cluster string, does func(*Node)) (marked []Node, i
 	for i := range c {
 		before := len(found)
 		for j := range c[i].Nodes {
-			if n := &c[i].Nodes[j]; n.Called(node) && (cluster == "" || c[i].Name == cluster) {
+			if n := &c[i].Nodes[j]; n.Matches(node) && (cluster == "" || c[i].Name == cluster) {
 				found = append(found, n)
 			}
 		}

@@ -22,23 +22,23 @@ func shop(at time.Time, history string, nodes ...string) Cluster {
 
 func TestTwoClustersOfOneNameStayApart(t *testing.T) {
 	var c Clusters
-	c.Learn(shop(noon, "a", "db1", "db2"))
-	c.Learn(shop(noon, "b", "db8", "db9"))
-	if len(c) != 2 || c.Of("shop", "b", nil).Node("db9:3306") == nil || c.Of("shop", "b", nil).Node("db1:3306") != nil {
+	c.Merge(shop(noon, "a", "db1", "db2"))
+	c.Merge(shop(noon, "b", "db8", "db9"))
+	if len(c) != 2 || c.Find("shop", "b", nil).Node("db9:3306") == nil || c.Find("shop", "b", nil).Node("db1:3306") != nil {
 		t.Errorf("%+v", c)
 	}
 	// A member that was bootstrapped with no data has a new history.
-	if got := c.Of("shop", "new", []string{"db2:3306"}); got == nil || got.Node("db1:3306") == nil {
+	if got := c.Find("shop", "new", []string{"db2:3306"}); got == nil || got.Node("db1:3306") == nil {
 		t.Errorf("a new history is taken for a new cluster: %+v", got)
 	}
-	if c.Of("bank", "a", []string{"db1:3306"}) != nil || c.Of("shop", "new", []string{"db5:3306"}) != nil {
+	if c.Find("bank", "a", []string{"db1:3306"}) != nil || c.Find("shop", "new", []string{"db5:3306"}) != nil {
 		t.Error("a stranger is taken for a member")
 	}
 }
 
-func TestWhatIsNoNewsIsNotWrittenDown(t *testing.T) {
+func TestAnUnchangedClusterNeedsNoUpdate(t *testing.T) {
 	var c Clusters
-	c.Learn(shop(noon, "a", "db1", "db2"))
+	c.Merge(shop(noon, "a", "db1", "db2"))
 	for name, want := range map[string]struct {
 		seen Cluster
 		news bool
@@ -52,7 +52,7 @@ func TestWhatIsNoNewsIsNotWrittenDown(t *testing.T) {
 			Name: "shop", Histories: []string{"a"}, Seen: noon.Add(20 * time.Minute), Nodes: []Node{{Name: "db1", Address: "db1:3306", Member: noon.Add(19 * time.Minute)}},
 		}, true},
 	} {
-		if got := c.News(&want.seen); got != want.news {
+		if got := c.NeedsUpdate(&want.seen); got != want.news {
 			t.Errorf("%s: news %v", name, got)
 		}
 	}
@@ -68,7 +68,7 @@ func TestAForgottenNodeCountsAgainOnceItIsAMember(t *testing.T) {
 		}
 		return c
 	}
-	update(func(c *Clusters) { c.Learn(shop(noon, "a", "db1", "db2", "db3")) })
+	update(func(c *Clusters) { c.Merge(shop(noon, "a", "db1", "db2", "db3")) })
 	c := update(func(c *Clusters) {
 		if gone, in, err := c.Forget("db3", "", noon.Add(time.Hour)); err != nil || len(gone) != 1 || !slices.Equal(in, []string{"shop"}) {
 			t.Errorf("%v of %v, %v", gone, in, err)
@@ -78,10 +78,10 @@ func TestAForgottenNodeCountsAgainOnceItIsAMember(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	back := shop(noon.Add(2*time.Hour), "a", "db3")
-	if !c.News(&back) {
+	if !c.NeedsUpdate(&back) {
 		t.Error("its return is no news")
 	}
-	c.Learn(back)
+	c.Merge(back)
 	if c[0].Node("db3:3306").Gone() {
 		t.Error("a member is taken for gone")
 	}
@@ -89,10 +89,10 @@ func TestAForgottenNodeCountsAgainOnceItIsAMember(t *testing.T) {
 
 func TestANameInSeveralClustersNeedsTheCluster(t *testing.T) {
 	var c Clusters
-	c.Learn(shop(noon, "a", "db1"))
+	c.Merge(shop(noon, "a", "db1"))
 	bank := shop(noon, "b", "db1")
 	bank.Name = "bank"
-	c.Learn(bank)
+	c.Merge(bank)
 	if _, in, err := c.Forget("db1", "", noon); !errors.Is(err, ErrAmbiguous) || len(in) != 2 {
 		t.Errorf("in %v: %v", in, err)
 	}
@@ -107,17 +107,17 @@ func TestANameInSeveralClustersNeedsTheCluster(t *testing.T) {
 func TestTheListStaysSmall(t *testing.T) {
 	var c Clusters
 	for i := range keptClusters + 20 {
-		c.Learn(shop(noon.Add(time.Duration(i)*time.Second), strconv.Itoa(i), "db"+strconv.Itoa(i)))
+		c.Merge(shop(noon.Add(time.Duration(i)*time.Second), strconv.Itoa(i), "db"+strconv.Itoa(i)))
 	}
 	many := Cluster{Name: "shop", Histories: []string{"x"}, Seen: noon.Add(time.Hour)}
 	for i := range keptNodes + 20 {
 		many.Nodes = append(many.Nodes, Node{Address: "n" + strconv.Itoa(i) + ":3306"})
 	}
-	c.Learn(many)
+	c.Merge(many)
 	if len(c) != keptClusters || len(c[0].Nodes) != keptNodes {
 		t.Errorf("%d clusters, %d nodes", len(c), len(c[0].Nodes))
 	}
-	c.Learn(shop(noon.Add(keptFor+24*time.Hour), "y", "db500"))
+	c.Merge(shop(noon.Add(keptFor+24*time.Hour), "y", "db500"))
 	if len(c) != 1 {
 		t.Errorf("%d clusters after half a year", len(c))
 	}
@@ -130,7 +130,7 @@ func TestAMemberThatMovedLeavesItsOldAddressBehind(t *testing.T) {
 			name, address, _ := strings.Cut(a, "@")
 			seen.Nodes = append(seen.Nodes, Node{Name: name, Address: address + ":3306", Member: when})
 		}
-		c.Learn(seen)
+		c.Merge(seen)
 	}
 	var c Clusters
 	at(&c, noon, "db1@10.0.0.1", "db2@10.0.0.2")
@@ -148,12 +148,12 @@ func TestAMemberThatMovedLeavesItsOldAddressBehind(t *testing.T) {
 }
 
 // Old files do not record acceptance; every member in them had been connected to.
-func TestWhoWasConnectedToBeforeStaysAccepted(t *testing.T) {
+func TestMembersInOldFilesStayAccepted(t *testing.T) {
 	old := Clusters{shop(noon, "a", "db1", "db2")}
 	if c := &old[0]; !c.Accepts(c.Node("db2:3306")) {
 		t.Error("db2 has to be accepted anew")
 	}
-	old.Learn(shop(noon.Add(time.Hour), "a", "db1", "db2", "intruder"))
+	old.Merge(shop(noon.Add(time.Hour), "a", "db1", "db2", "intruder"))
 	c := &old[0]
 	if !c.Accepts(c.Node("db2:3306")) || c.Accepts(c.Node("intruder:3306")) {
 		t.Errorf("%+v", c.Nodes)

@@ -27,7 +27,7 @@ func init() {
 		{`SET (NAMES|SESSION TRANSACTION) .+`, func(*Session, []string) error { return nil }},
 		{`KILL (CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},
 		{"USE `?(\\w+)`?", (*Session).use},
-		{`(START|STOP) (?:ALL SLAVES|SLAVE|REPLICA)\b.*`, (*Session).halt},
+		{`(START|STOP) (?:ALL SLAVES|SLAVE|REPLICA)\b.*`, (*Session).startOrStopReplica},
 		{`(BEGIN|COMMIT|ROLLBACK|START TRANSACTION)( READ ONLY)?`, (*Session).transact},
 		{`BEGIN NOT ATOMIC (.+); END`, (*Session).block},
 		{`SHUTDOWN`, (*Session).shutdown},
@@ -49,7 +49,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 		return s.plan(m[1], m[2], m[3])
 	}
 	if strings.Contains(sql, " FROM `") && s.Node.ServesData(s.dirtyReads) {
-		if r := s.data(sql); r != nil {
+		if r := s.selectRows(sql); r != nil {
 			return r, nil
 		}
 	}
@@ -57,7 +57,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 		if len(s.listings) >= maxListings || s.listings == nil {
 			s.listings = make(map[string]*listing)
 		}
-		l := parse(s.Node.Engine.Face, sql)
+		l := parse(s.Node.Engine.Profile, sql)
 		s.listings[strings.Clone(sql)] = l
 		return l.answer(s)
 	}
@@ -70,7 +70,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 			return &protocol.Result{}, nil
 		}
 	}
-	return nil, unanswered(sql)
+	return nil, unsupported(sql)
 }
 
 // transact handles transaction control. A node that is not ready rejects everything but ROLLBACK.
@@ -92,7 +92,7 @@ func (s *Session) block(words []string) error {
 	return nil
 }
 
-func (s *Session) halt(words []string) error {
+func (s *Session) startOrStopReplica(words []string) error {
 	s.Node.Link.Halt(words[0] == "STOP", s.Node.Engine.Now)
 	return nil
 }
@@ -107,17 +107,17 @@ func (s *Session) use(words []string) error {
 
 // shutdown schedules a graceful shutdown.
 func (s *Session) shutdown([]string) error {
-	if !s.Node.ServesData(s.dirtyReads) && s.Node.Engine.Face.Flavour == group.MariaDB {
+	if !s.Node.ServesData(s.dirtyReads) && s.Node.Engine.Profile.Flavour == group.MariaDB {
 		return notReady()
 	}
-	s.Node.Engine.Say(s.Node.Name + ": SHUTDOWN by a client")
+	s.Node.Engine.Narrate(s.Node.Name + ": SHUTDOWN by a client")
 	s.Node.Quitting = true
 	return nil
 }
 
 // setAll handles SET with one or more assignments.
 func (s *Session) setAll(words []string) error {
-	for _, text := range commas(words[1]) {
+	for _, text := range splitList(words[1]) {
 		name, to, _ := strings.Cut(text, "=")
 		if err := s.set([]string{words[0], strings.TrimSpace(name), strings.TrimSpace(to)}); err != nil {
 			return err
@@ -127,7 +127,7 @@ func (s *Session) setAll(words []string) error {
 }
 
 func (s *Session) set(words []string) error {
-	name, value, f := strings.ToLower(words[1]), words[2], s.Node.Engine.Face
+	name, value, f := strings.ToLower(words[1]), words[2], s.Node.Engine.Profile
 	v := f.Variable(name)
 	if v == nil {
 		return protocol.Errorf(protocol.ErrNoVariable, "Unknown system variable '%s'", name)
@@ -142,7 +142,7 @@ func (s *Session) set(words []string) error {
 	if quoted, ok := strings.CutPrefix(value, "'"); ok {
 		value = strings.ReplaceAll(strings.TrimSuffix(quoted, "'"), "''", "'")
 	}
-	value, ok := v.Accepts(value)
+	value, ok := v.Normalize(value)
 	switch {
 	case v.Access == group.ReadOnly:
 		return protocol.Errorf(protocol.ErrReadOnly, "Variable '%s' is a read only variable", name)
@@ -159,7 +159,7 @@ func (s *Session) set(words []string) error {
 }
 
 // unsupported returns the error for invalid SQL, and for valid SQL that the simulator does not implement.
-func unanswered(sql string) *protocol.Error {
+func unsupported(sql string) *protocol.Error {
 	return protocol.Errorf(protocol.ErrSyntax, "The simulated server has no answer to '%s'", clip(sql, 200))
 }
 
@@ -169,7 +169,7 @@ func notReady() *protocol.Error {
 
 // kill answers KILL [CONNECTION|QUERY [ID]] n.
 func (s *Session) kill(words []string) error {
-	maria, query, byQuery := s.Node.Engine.Face.Flavour == group.MariaDB, words[0] == "QUERY ", words[1] != ""
+	maria, query, byQuery := s.Node.Engine.Profile.Flavour == group.MariaDB, words[0] == "QUERY ", words[1] != ""
 	id, _ := strconv.ParseUint(words[2], 10, 64)
 	if !s.Node.ServesData(s.dirtyReads) {
 		return notReady()

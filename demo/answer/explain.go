@@ -23,11 +23,11 @@ func (s *Session) plan(format, number, text string) (*protocol.Result, error) {
 			return nil, err
 		}
 		text, s.note = t.Text, t.Text
-	} else if err := s.mayPlan(text); err != nil {
+	} else if err := s.checkExplainable(text); err != nil {
 		return nil, err
 	}
 	steps, columns := planOf(text), planColumns
-	if s.Node.Engine.Face.Flavour == group.MariaDB {
+	if s.Node.Engine.Profile.Flavour == group.MariaDB {
 		columns = slices.DeleteFunc(slices.Clone(columns), func(c column) bool { return c.name == "partitions" || c.name == "filtered" })
 	}
 	if format == "JSON" {
@@ -58,7 +58,7 @@ func (s *Session) explainable(number string) (*group.Thread, error) {
 }
 
 // checkExplainable rejects, as servers do, writes in a read-only transaction and statements without a plan.
-func (s *Session) mayPlan(text string) error {
+func (s *Session) checkExplainable(text string) error {
 	word, _, _ := strings.Cut(strings.ToLower(strings.TrimLeft(text, " (")), " ")
 	switch word {
 	case "select", "with":
@@ -71,7 +71,7 @@ func (s *Session) mayPlan(text string) error {
 			return nil
 		}
 	default:
-		return unanswered(text)
+		return unsupported(text)
 	}
 	return protocol.Errorf(protocol.ErrReadOnlyTrx, "Cannot execute statement in a READ ONLY transaction")
 }

@@ -33,7 +33,7 @@ func clause(sql, word string) (before, after string) {
 }
 
 // parse parses a statement. Errors are kept in the listing and returned when it runs.
-func parse(f *group.Face, sql string) *listing {
+func parse(f *group.Profile, sql string) *listing {
 	l := &listing{limit: 1 << 30}
 	rest, limit := clause(strings.Join(strings.Fields(sql), " "), "LIMIT")
 	if limit != "" {
@@ -62,15 +62,15 @@ func parse(f *group.Face, sql string) *listing {
 		l.err = protocol.Errorf(protocol.ErrNoTable, "Table '%s' doesn't exist", from)
 		return l
 	}
-	l.choose(where)
+	l.parseWhere(where)
 	if _, ids, ok := strings.Cut(order, "WHEN ID IN ("); ok && l.table.column("ID") != nil {
 		ids, _, _ = strings.Cut(ids, ")")
-		l.first = set(ids)
+		l.first = literalSet(ids)
 	}
 	if list == "" {
 		l.items = l.table.columns
 	}
-	for _, text := range commas(list) {
+	for _, text := range splitList(list) {
 		l.items = append(l.items, l.item(f, text))
 	}
 	for _, c := range l.items {
@@ -80,7 +80,7 @@ func parse(f *group.Face, sql string) *listing {
 }
 
 // splitList splits at commas outside parentheses and string literals.
-func commas(list string) (out []string) {
+func splitList(list string) (out []string) {
 	depth, start, quoted := 0, 0, false
 	for i := range len(list) {
 		switch c := list[i]; {
@@ -107,7 +107,7 @@ var (
 )
 
 // item resolves an item of the select list: a variable, a literal, a column, or an expression known by its alias.
-func (l *listing) item(f *group.Face, text string) column {
+func (l *listing) item(f *group.Profile, text string) column {
 	expression, name := clause(text, "AS")
 	if name == "" {
 		name = expression
@@ -134,7 +134,7 @@ func (l *listing) item(f *group.Face, text string) column {
 	case c != nil:
 		return column{name, c.get}
 	case !plainName.MatchString(expression):
-		l.err = unanswered(text)
+		l.err = unsupported(text)
 	default:
 		l.err = protocol.Errorf(protocol.ErrBadColumn, "Unknown column '%s' in 'field list'", name)
 	}
@@ -153,7 +153,7 @@ type term struct {
 
 var termForm = regexp.MustCompile(`^(?:\w+\.)?(\w+) (=|<>|IN|LIKE) (.+)$`)
 
-func (l *listing) choose(where string) {
+func (l *listing) parseWhere(where string) {
 	l.any = strings.Contains(where, " OR ")
 	for text := range strings.SplitSeq(strings.ReplaceAll(where, " OR ", " AND "), " AND ") {
 		if text == "" || strings.HasSuffix(text, "CURRENT_USER(), '@', '''@'''), '''')") { // there is only one account
@@ -166,7 +166,7 @@ func (l *listing) choose(where string) {
 		}
 		m := termForm.FindStringSubmatch(text)
 		if m == nil {
-			l.err = unanswered(where)
+			l.err = unsupported(where)
 			return
 		}
 		c := l.table.column(m[1])
@@ -179,14 +179,14 @@ func (l *listing) choose(where string) {
 			pattern := strings.NewReplacer("%", ".*", `\\_`, "_").Replace(regexp.QuoteMeta(strings.Trim(m[3], "'")))
 			t.like = regexp.MustCompile("^(?i:" + pattern + ")$")
 		} else {
-			t.values = set(m[3])
+			t.values = literalSet(m[3])
 		}
 		l.terms = append(l.terms, t)
 	}
 }
 
 // literalSet returns the literals of a list in lower case, since the collations are case-insensitive.
-func set(list string) map[string]bool {
+func literalSet(list string) map[string]bool {
 	out := make(map[string]bool)
 	for text := range strings.SplitSeq(strings.Trim(list, "()"), ",") {
 		text, coded := strings.CutPrefix(strings.Trim(text, " "), "_utf8mb4 x")
@@ -199,7 +199,7 @@ func set(list string) map[string]bool {
 	return out
 }
 
-func (t *term) holds(s *Session, row any, own string) bool {
+func (t *term) matches(s *Session, row any, own string) bool {
 	got := t.of(s, row)
 	v := got.s
 	switch {
@@ -221,7 +221,7 @@ func (l *listing) rows(s *Session) []any {
 	rows, own := l.table.rows(s), intValue(s.ID).s
 	if len(l.terms) > 0 {
 		rows = slices.DeleteFunc(rows, func(row any) bool {
-			is := func(t term) bool { return t.holds(s, row, own) == l.any }
+			is := func(t term) bool { return t.matches(s, row, own) == l.any }
 			return slices.ContainsFunc(l.terms, is) != l.any
 		})
 	}
@@ -231,13 +231,13 @@ func (l *listing) rows(s *Session) []any {
 	return rows
 }
 
-type place struct {
+type sortKey struct {
 	at  float64
 	seq int
 	row any
 }
 
-func (p place) compare(q place) int {
+func (p sortKey) compare(q sortKey) int {
 	switch {
 	case p.at < q.at:
 		return -1
@@ -249,17 +249,17 @@ func (p place) compare(q place) int {
 
 // sorted returns the first l.limit rows in the table's order.
 func (l *listing) sorted(s *Session, rows []any) []any {
-	var best []place
+	var best []sortKey
 	id := l.table.column("ID")
 	for i, row := range rows {
-		p := place{l.table.order(row), i, row}
+		p := sortKey{l.table.order(row), i, row}
 		if l.first != nil && l.first[id.get(s, row).s] {
 			p.at -= 10 * rank
 		}
 		if len(best) == l.limit && p.compare(best[l.limit-1]) > 0 {
 			continue
 		}
-		at, _ := slices.BinarySearchFunc(best, p, place.compare)
+		at, _ := slices.BinarySearchFunc(best, p, sortKey.compare)
 		best = slices.Insert(best[:min(len(best), l.limit-1)], at, p)
 	}
 	for i := range best {

@@ -15,9 +15,9 @@ type relation struct {
 	next         int64 // AUTO_INCREMENT
 	definition   string
 
-	fields  []field
-	keys    []indexed
-	parents []parent
+	fields      []field
+	keys        []indexPart
+	foreignKeys []foreignKey
 }
 
 var relations = []*relation{
@@ -121,7 +121,7 @@ type field struct {
 }
 
 // indexPart is a column of an index.
-type indexed struct {
+type indexPart struct {
 	of     *relation
 	name   string
 	unique bool
@@ -130,15 +130,15 @@ type indexed struct {
 }
 
 // foreignKey is a single-column foreign key.
-type parent struct {
+type foreignKey struct {
 	of                                     *relation
 	name, column, table, referred, deleted string
 }
 
 var (
-	indexForm  = regexp.MustCompile(`^(PRIMARY |UNIQUE )?KEY ?(\w*) \((.+)\)$`)
-	parentForm = regexp.MustCompile(`^CONSTRAINT (\w+) FOREIGN KEY \((\w+)\) REFERENCES (\w+) \((\w+)\) ON DELETE (\w+)$`)
-	fieldForm  = regexp.MustCompile(`^(\w+) (\w+(?:\(\d+\))?(?: unsigned)?)(?: CHARACTER SET (\w+))?.*$`)
+	indexForm      = regexp.MustCompile(`^(PRIMARY |UNIQUE )?KEY ?(\w*) \((.+)\)$`)
+	foreignKeyForm = regexp.MustCompile(`^CONSTRAINT (\w+) FOREIGN KEY \((\w+)\) REFERENCES (\w+) \((\w+)\) ON DELETE (\w+)$`)
+	fieldForm      = regexp.MustCompile(`^(\w+) (\w+(?:\(\d+\))?(?: unsigned)?)(?: CHARACTER SET (\w+))?.*$`)
 )
 
 func init() {
@@ -152,10 +152,10 @@ func init() {
 					m[2] = "PRIMARY"
 				}
 				for i, name := range strings.Split(m[3], ",") {
-					r.keys = append(r.keys, indexed{r, m[2], m[1] != "", name, i + 1})
+					r.keys = append(r.keys, indexPart{r, m[2], m[1] != "", name, i + 1})
 				}
-			} else if m := parentForm.FindStringSubmatch(line); m != nil {
-				r.parents = append(r.parents, parent{r, m[1], m[2], m[3], m[4], m[5]})
+			} else if m := foreignKeyForm.FindStringSubmatch(line); m != nil {
+				r.foreignKeys = append(r.foreignKeys, foreignKey{r, m[1], m[2], m[3], m[4], m[5]})
 			} else if m := fieldForm.FindStringSubmatch(line); m != nil {
 				if m[3] == "" && strings.ContainsAny(m[2][:1], "tv") && !strings.HasPrefix(m[2], "tiny") { // text and varchar
 					m[3] = "utf8mb4"

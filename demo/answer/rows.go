@@ -20,7 +20,7 @@ var (
 )
 
 // selectRows answers the queries that compare table data, and returns nil for all others.
-func (s *Session) data(sql string) *protocol.Result {
+func (s *Session) selectRows(sql string) *protocol.Result {
 	m := rowsForm.FindStringSubmatch(sql)
 	if m == nil {
 		return nil
@@ -29,10 +29,10 @@ func (s *Session) data(sql string) *protocol.Result {
 		if r.schema == m[2] && r.name == m[3] {
 			ids := r.ids(m[4], m[5], m[6])
 			if strings.HasPrefix(m[1], "COUNT(*)") {
-				return answered(2, [][]string{{strconv.Itoa(max(ids.to-ids.after, 0)), strconv.FormatUint(s.sum(r, ids), 10)}})
+				return textResult(2, [][]string{{strconv.Itoa(max(ids.to-ids.after, 0)), strconv.FormatUint(s.sum(r, ids), 10)}})
 			}
-			items := commas(m[1])
-			return answered(len(items), s.cells(r, ids, items))
+			items := splitList(m[1])
+			return textResult(len(items), s.cells(r, ids, items))
 		}
 	}
 	return nil
@@ -72,7 +72,7 @@ func hashOf(what ...any) uint64 {
 
 func (s *Session) sum(r *relation, ids span) uint64 {
 	if ids.to == int(r.rows) {
-		return hashOf(r.name, ids.after, ids.to, s.Node.Rows.Past())
+		return hashOf(r.name, ids.after, ids.to, s.Node.Rows.StableSum())
 	}
 	return hashOf(r.name, ids.after, ids.to)
 }
@@ -90,7 +90,7 @@ func (s *Session) cells(r *relation, ids span, items []string) (out [][]string) 
 			others := strings.Contains(strings.ReplaceAll(item, "`id`", ""), "`")
 			hash := hashOf(r.name, id)
 			if others && id == int(r.rows) {
-				hash = hashOf(r.name, id, s.Node.Rows.Past())
+				hash = hashOf(r.name, id, s.Node.Rows.StableSum())
 			}
 			switch {
 			case strings.HasPrefix(item, "SHA2("):
@@ -107,7 +107,7 @@ func (s *Session) cells(r *relation, ids span, items []string) (out [][]string) 
 }
 
 // textResult builds a result set whose column names do not matter.
-func answered(columns int, rows [][]string) *protocol.Result {
+func textResult(columns int, rows [][]string) *protocol.Result {
 	r := &protocol.Result{Columns: slices.Repeat([][]byte{protocol.Column("value")}, columns)}
 	for _, row := range rows {
 		var data []byte

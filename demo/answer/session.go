@@ -17,7 +17,7 @@ type Session struct {
 	ID         uint64
 	Thread     *group.Thread
 	cluster    sync.Locker     // guards all simulated state
-	over       <-chan struct{} // closed when the simulation ends
+	done       <-chan struct{} // closed when the simulation ends
 	hangUp     func()          // closes the connection from any goroutine
 	Quit       bool            // the connection ends after this answer
 	stop       chan struct{}   // delivers KILL QUERY to a SLEEP
@@ -29,7 +29,7 @@ type Session struct {
 
 // New returns a session on a node. cluster guards all simulated state; over is closed when the simulation ends.
 func New(n *group.Node, cluster sync.Locker, over <-chan struct{}, hangUp func()) *Session {
-	s := &Session{Node: n, cluster: cluster, over: over, hangUp: hangUp, stop: make(chan struct{}, 1)}
+	s := &Session{Node: n, cluster: cluster, done: over, hangUp: hangUp, stop: make(chan struct{}, 1)}
 	s.Thread = &group.Thread{Node: n, Real: s, Opened: group.NoTransaction, Memory: 90 << 10}
 	return s
 }
@@ -49,13 +49,13 @@ func (s *Session) Interrupt() {
 
 // Query answers a statement.
 func (s *Session) Query(sql string) (*protocol.Result, error) {
-	if d, ok := sleeps(sql); ok {
+	if d, ok := parseSleep(sql); ok {
 		return s.sleep(sql, d)
 	}
 	s.cluster.Lock()
 	defer s.cluster.Unlock()
 	s.run(sql)
-	defer s.rest()
+	defer s.idle()
 	return s.Answer(sql)
 }
 
@@ -64,7 +64,7 @@ func (s *Session) run(sql string) {
 	s.Thread.Run(s.Thread.Schema, sql, "executing")
 }
 
-func (s *Session) rest() {
+func (s *Session) idle() {
 	t := s.Thread
 	t.Running, t.Text, t.State, t.Since = false, "", "", s.Node.Engine.Now
 }
@@ -85,11 +85,11 @@ func (s *Session) sleep(sql string, d time.Duration) (*protocol.Result, error) {
 	case <-timer.C:
 	case <-s.stop:
 		killed = true
-	case <-s.over:
+	case <-s.done:
 	}
 	s.cluster.Lock()
 	defer s.cluster.Unlock()
-	s.rest()
+	s.idle()
 	if killed {
 		return nil, protocol.Errorf(protocol.ErrInterrupted, "Query execution was interrupted")
 	}
@@ -99,7 +99,7 @@ func (s *Session) sleep(sql string, d time.Duration) (*protocol.Result, error) {
 var sleepQuery = regexp.MustCompile(`^SELECT SLEEP\(([0-9.]+)\)$`)
 
 // parseSleep returns the duration of SELECT SLEEP(n), the only statement that takes time.
-func sleeps(sql string) (time.Duration, bool) {
+func parseSleep(sql string) (time.Duration, bool) {
 	m := sleepQuery.FindStringSubmatch(sql)
 	if m == nil {
 		return 0, false

@@ -68,7 +68,7 @@ var statusRows = slices.Concat(
 		{"wsrep_local_cert_failures", "", count(func(c *group.Counters) int64 { return c.CertFailures })},
 		{"wsrep_local_replays", "", count(func(c *group.Counters) int64 { return c.Replays })},
 		{"wsrep_local_send_queue", "", func(n *group.Node) value {
-			if n.Load.Stalled() == group.WaitCertify && n.View.Trouble > 0 {
+			if n.Load.Stalled() == group.WaitCertify && n.View.SuspectSince > 0 {
 				return intValue(n.Load.Backlog + int64(n.Load.Unsent))
 			}
 			return intValue(int64(n.Load.Unsent))
@@ -114,7 +114,7 @@ var statusRows = slices.Concat(
 		{"wsrep_local_state_comment", "", func(n *group.Node) value { return textValue(n.State.String()) }},
 		{"wsrep_cert_index_size", "", func(n *group.Node) value { return intValue(int64(n.Flow.Parallelism() * 41)) }},
 		{"wsrep_cert_bucket_count", group.PXC, always(intValue(1482))},
-		{"wsrep_gcache_pool_size", group.PXC, func(n *group.Node) value { return intValue((n.Committed - n.DonatesFrom) * group.WriteBytes) }},
+		{"wsrep_gcache_pool_size", group.PXC, func(n *group.Node) value { return intValue((n.Committed - n.CachedDownto) * group.WriteBytes) }},
 		{"wsrep_causal_reads", "", always(intValue(0))},
 		{"wsrep_cert_interval", "", func(n *group.Node) value { return fraction(n.Count.Average(n.Engine.Now, n.Flow.Parallelism()/9)) }},
 		{"wsrep_open_transactions", "", func(n *group.Node) value { return intValue(n.Load.Backlog) }},
@@ -137,7 +137,7 @@ var statusRows = slices.Concat(
 		}},
 		{"wsrep_desync_count", "", func(n *group.Node) value { return intValue(int64(n.DesyncCount())) }},
 		{"wsrep_evs_delayed", "", delayed},
-		{"wsrep_evs_evict_list", "", func(n *group.Node) value { return textValue(strings.Join(n.ShutOut, ",")) }},
+		{"wsrep_evs_evict_list", "", func(n *group.Node) value { return textValue(strings.Join(n.EvictList, ",")) }},
 		{"wsrep_evs_repl_latency", "", latency},
 		{"wsrep_evs_state", "", evsState},
 		{"wsrep_gcomm_uuid", "", func(n *group.Node) value {
@@ -169,7 +169,7 @@ var statusRows = slices.Concat(
 		}},
 		{"wsrep_cluster_state_uuid", "", func(n *group.Node) value {
 			switch {
-			case n.Outcast:
+			case n.Evicted:
 				return textValue(group.NilUUID)
 			case n.View == nil:
 				return textValue(group.OrNil(n.LastView.History))
@@ -183,13 +183,13 @@ var statusRows = slices.Concat(
 			if n.View == nil {
 				return textValue(noSeqno)
 			}
-			return intValue(int64(n.Index1))
+			return intValue(int64(n.LocalIndex))
 		}},
 		{"wsrep_provider_capabilities", "", always(textValue(":MULTI_MASTER:CERTIFICATION:PARALLEL_APPLYING:TRX_REPLAY:" +
 			"ISOLATION:PAUSE:CAUSAL_READS:INCREMENTAL_WRITESET:UNORDERED:PREORDERED:STREAMING:NBO:"))},
 		{"wsrep_provider_name", "", always(textValue("Galera"))},
 		{"wsrep_provider_vendor", "", always(textValue("Codership Oy <info@codership.com>"))},
-		{"wsrep_provider_version", "", func(n *group.Node) value { return textValue(n.Engine.Face.Provider) }},
+		{"wsrep_provider_version", "", func(n *group.Node) value { return textValue(n.Engine.Profile.Provider) }},
 		{"wsrep_ready", "", func(n *group.Node) value { return textValue(group.OnOff(n.Ready())) }},
 		{"wsrep_rollbacker_thread_count", group.MariaDB, always(intValue(1))},
 		{"wsrep_thread_count", "", func(n *group.Node) value { return intValue(int64(n.Appliers() + 1)) }},
@@ -240,7 +240,7 @@ var serverRows = []statusRow{
 // Status returns a status variable of a node, and whether it exists.
 func Status(n *group.Node, name string) (text string, ok bool) {
 	for i := range statusRows {
-		if r := &statusRows[i]; r.name == name && n.Engine.Face.Is(r.flavour) {
+		if r := &statusRows[i]; r.name == name && n.Engine.Profile.Is(r.flavour) {
 			return r.get(n).s, true
 		}
 	}
@@ -263,7 +263,7 @@ func cachedDownto(n *group.Node) value {
 	if n.Join != nil || n.Committed < 0 {
 		return textValue(noSeqno)
 	}
-	return intValue(n.DonatesFrom)
+	return intValue(n.CachedDownto)
 }
 
 func evsState(n *group.Node) value {
@@ -283,7 +283,7 @@ func delayed(n *group.Node) value {
 	}
 	text := ""
 	for _, m := range n.Engine.Nodes {
-		if m == n || !n.Finds(m) {
+		if m == n || !n.SeesDelayed(m) {
 			continue
 		}
 		if text != "" {

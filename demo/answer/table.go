@@ -57,14 +57,14 @@ func list[T any](rows ...T) []any {
 	return out
 }
 
-func nothing(*Session) []any { return nil }
+func noRows(*Session) []any { return nil }
 
 // tables is keyed by the table name without its schema, or by the SHOW statement, in lower case.
 var tables map[string]*table
 
 func init() {
 	tables = map[string]*table{
-		"":                      {columns: ownColumns, rows: func(*Session) []any { return list("") }},
+		"":                      {columns: dualColumns, rows: func(*Session) []any { return list("") }},
 		"show processlist":      {columns: shownProcesses(100), rows: threadRows},
 		"show full processlist": {columns: shownProcesses(1 << 30), rows: threadRows},
 		"processlist":           {columns: processColumns, rows: threadRows, order: byLoad},
@@ -72,15 +72,15 @@ func init() {
 
 		"innodb_trx":                          {columns: transactionColumns, rows: openTransactions, order: byAge},
 		"events_transactions_current":         {columns: transactionColumns, rows: openTransactions},
-		"events_statements_history":           {columns: pastColumns, rows: pastRows},
+		"events_statements_history":           {columns: historyColumns, rows: historyRows},
 		"events_statements_summary_by_digest": {columns: digestColumns, rows: digestRows, order: byWeight},
 		"session_connect_attrs":               {columns: attributeColumns, rows: attributeRows},
 
-		"innodb_locks":       {columns: rowLockColumns, rows: heldRows(rowLocks), order: waitersLast},
-		"data_locks":         {columns: rowLockColumns, rows: heldRows(rowLocks)},
-		"data_lock_waits":    {columns: rowLockColumns, rows: heldRows(requests)},
-		"metadata_lock_info": {columns: pluginColumns, rows: heldRows(func(n *group.Node) []group.Held { return n.Threads.MetadataLocks(false) }), order: longestFirst},
-		"metadata_locks":     {columns: metadataColumns, rows: heldRows(func(n *group.Node) []group.Held { return n.Threads.MetadataLocks(true) }), order: waitersLast},
+		"innodb_locks":       {columns: rowLockColumns, rows: lockRows(rowLocks), order: waitersLast},
+		"data_locks":         {columns: rowLockColumns, rows: lockRows(rowLocks)},
+		"data_lock_waits":    {columns: rowLockColumns, rows: lockRows(waitingRowLocks)},
+		"metadata_lock_info": {columns: pluginColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(false) }), order: longestFirst},
+		"metadata_locks":     {columns: metadataColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(true) }), order: waitersLast},
 		"setup_instruments":  {columns: instrumentColumns, rows: func(*Session) []any { return list("wait/lock/metadata/sql/mdl") }},
 
 		"show status":      {columns: statusColumns, rows: statusTableRows, fixed: true},
@@ -93,27 +93,27 @@ func init() {
 
 		"show all slaves status": {columns: linkColumns(strings.NewReplacer("Source", "Master", "Replica", "Slave")), rows: links},
 		"show replica status":    {columns: linkColumns(strings.NewReplacer()), rows: links},
-		"show slave hosts":       {columns: feedColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Feeds...) }},
-		"show replicas":          {columns: feedColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Feeds...) }},
+		"show slave hosts":       {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},
+		"show replicas":          {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},
 		"show binary logs":       {columns: texts("Log_name"), rows: func(*Session) []any { return list("binlog.000001") }},
-		"show binlog events":     {columns: texts("Log_name", "Event_type", "Info"), rows: nothing}, // log_bin is OFF on MariaDB
+		"show binlog events":     {columns: texts("Log_name", "Event_type", "Info"), rows: noRows}, // log_bin is OFF on MariaDB
 		"replication_applier_status_by_worker": {
 			columns: texts("CHANNEL_NAME", "WORKER_ID", "LAST_ERROR_NUMBER", "LAST_ERROR_MESSAGE", "APPLYING_TRANSACTION", "applied", "applying",
-				"APPLYING_TRANSACTION_RETRIES_COUNT", "COUNT_TRANSACTIONS_RETRIES", "PROCESSLIST_STATE", "COUNT_STAR", "spent"), rows: nothing,
+				"APPLYING_TRANSACTION_RETRIES_COUNT", "COUNT_TRANSACTIONS_RETRIES", "PROCESSLIST_STATE", "COUNT_STAR", "spent"), rows: noRows,
 		},
 
 		"schemata":                              {columns: texts("SCHEMA_NAME"), rows: schemaRows, fixed: true},
 		"tables":                                {columns: relationColumns, rows: relationRows, fixed: true},
 		"columns":                               {columns: fieldColumns, rows: each(func(r *relation) []field { return r.fields }), fixed: true},
-		"statistics":                            {columns: indexColumns, rows: each(func(r *relation) []indexed { return r.keys }), fixed: true},
-		"key_column_usage":                      {columns: parentColumns, rows: each(func(r *relation) []parent { return r.parents }), fixed: true},
-		"referential_constraints":               {columns: parentColumns, rows: each(func(r *relation) []parent { return r.parents }), fixed: true},
+		"statistics":                            {columns: indexColumns, rows: each(func(r *relation) []indexPart { return r.keys }), fixed: true},
+		"key_column_usage":                      {columns: foreignKeyColumns, rows: each(func(r *relation) []foreignKey { return r.foreignKeys }), fixed: true},
+		"referential_constraints":               {columns: foreignKeyColumns, rows: each(func(r *relation) []foreignKey { return r.foreignKeys }), fixed: true},
 		"show create table":                     {columns: createColumns, rows: relationRows, fixed: true},
-		"table_io_waits_summary_by_index_usage": {columns: indexColumns, rows: each(func(r *relation) []indexed { return r.keys }), fixed: true},
-		"routines":                              {columns: texts("ROUTINE_SCHEMA", "ROUTINE_NAME", "DEFINER", "SECURITY_TYPE", "KIND", "BODY"), rows: nothing},
-		"views":                                 {columns: texts("TABLE_SCHEMA", "TABLE_NAME", "DEFINER", "SECURITY_TYPE", "BODY"), rows: nothing},
-		"triggers":                              {columns: texts("TRIGGER_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: nothing},
-		"events":                                {columns: texts("EVENT_SCHEMA", "EVENT_NAME", "DEFINER", "RUNS", "BODY"), rows: nothing},
+		"table_io_waits_summary_by_index_usage": {columns: indexColumns, rows: each(func(r *relation) []indexPart { return r.keys }), fixed: true},
+		"routines":                              {columns: texts("ROUTINE_SCHEMA", "ROUTINE_NAME", "DEFINER", "SECURITY_TYPE", "KIND", "BODY"), rows: noRows},
+		"views":                                 {columns: texts("TABLE_SCHEMA", "TABLE_NAME", "DEFINER", "SECURITY_TYPE", "BODY"), rows: noRows},
+		"triggers":                              {columns: texts("TRIGGER_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: noRows},
+		"events":                                {columns: texts("EVENT_SCHEMA", "EVENT_NAME", "DEFINER", "RUNS", "BODY"), rows: noRows},
 		"user":                                  {columns: accountColumns, rows: accountRows},
 		"user_privileges":                       {columns: texts("PRIVILEGE_TYPE", "GRANTEE"), rows: func(*Session) []any { return list("SELECT", "SHOW VIEW", "TRIGGER", "EVENT") }},
 
@@ -128,17 +128,17 @@ func init() {
 }
 
 // dualColumns lists what a SELECT without FROM supports.
-var ownColumns = []column{
+var dualColumns = []column{
 	{"CONNECTION_ID()", func(s *Session, _ any) value { return intValue(s.ID) }},
 	{"UNIX_TIMESTAMP()", func(s *Session, _ any) value {
-		return intValue(s.Node.Engine.Outside(s.Node.Engine.Clock().UnixMicro()) / 1e6)
+		return intValue(s.Node.Engine.WallMicro(s.Node.Engine.Clock().UnixMicro()) / 1e6)
 	}},
 	{"CLOCK", func(s *Session, _ any) value { return unix(s.Node, s.Node.Engine.Clock()) }},
 }
 
 // unix converts a simulated time to a wall-clock Unix timestamp.
 func unix(n *group.Node, t time.Time) value {
-	return fixedValue(float64(n.Engine.Outside(t.UnixMicro()))/1e6, 6)
+	return fixedValue(float64(n.Engine.WallMicro(t.UnixMicro()))/1e6, 6)
 }
 
 // ago returns the seconds since a simulated time.

@@ -72,38 +72,38 @@ var fieldColumns = []column{
 }
 
 var indexColumns = []column{
-	of("TABLE_SCHEMA", func(k indexed) value { return textValue(k.of.schema) }),
-	of("TABLE_NAME", func(k indexed) value { return textValue(k.of.name) }),
-	of("INDEX_NAME", func(k indexed) value { return textValue(k.name) }),
-	of("NON_UNIQUE", func(k indexed) value {
+	of("TABLE_SCHEMA", func(k indexPart) value { return textValue(k.of.schema) }),
+	of("TABLE_NAME", func(k indexPart) value { return textValue(k.of.name) }),
+	of("INDEX_NAME", func(k indexPart) value { return textValue(k.name) }),
+	of("NON_UNIQUE", func(k indexPart) value {
 		if k.unique {
 			return intValue(0)
 		}
 		return intValue(1)
 	}),
 	constant("INDEX_TYPE", textValue("BTREE")),
-	of("COLUMN_NAME", func(k indexed) value { return textValue(k.column) }),
+	of("COLUMN_NAME", func(k indexPart) value { return textValue(k.column) }),
 	constant("SUB_PART", null),
-	of("SEQ_IN_INDEX", func(k indexed) value { return intValue(k.at) }),
+	of("SEQ_IN_INDEX", func(k indexPart) value { return intValue(k.at) }),
 	constant("EXPRESSION", null),
 	constant("HIDDEN", intValue(0)),
 	// From performance_schema.
-	of("OBJECT_SCHEMA", func(k indexed) value { return textValue(k.of.schema) }),
-	of("OBJECT_NAME", func(k indexed) value { return textValue(k.of.name) }),
-	of("COUNT_READ", func(k indexed) value { return intValue(k.of.rows * 3) }),
+	of("OBJECT_SCHEMA", func(k indexPart) value { return textValue(k.of.schema) }),
+	of("OBJECT_NAME", func(k indexPart) value { return textValue(k.of.name) }),
+	of("COUNT_READ", func(k indexPart) value { return intValue(k.of.rows * 3) }),
 }
 
-var parentColumns = []column{
-	of("TABLE_SCHEMA", func(p parent) value { return textValue(p.of.schema) }),
-	of("CONSTRAINT_SCHEMA", func(p parent) value { return textValue(p.of.schema) }),
-	of("TABLE_NAME", func(p parent) value { return textValue(p.of.name) }),
-	of("CONSTRAINT_NAME", func(p parent) value { return textValue(p.name) }),
-	of("COLUMN_NAME", func(p parent) value { return textValue(p.column) }),
-	of("REFERENCED_TABLE_SCHEMA", func(p parent) value { return textValue(p.of.schema) }),
-	of("REFERENCED_TABLE_NAME", func(p parent) value { return textValue(p.table) }),
-	of("REFERENCED_COLUMN_NAME", func(p parent) value { return textValue(p.referred) }),
+var foreignKeyColumns = []column{
+	of("TABLE_SCHEMA", func(p foreignKey) value { return textValue(p.of.schema) }),
+	of("CONSTRAINT_SCHEMA", func(p foreignKey) value { return textValue(p.of.schema) }),
+	of("TABLE_NAME", func(p foreignKey) value { return textValue(p.of.name) }),
+	of("CONSTRAINT_NAME", func(p foreignKey) value { return textValue(p.name) }),
+	of("COLUMN_NAME", func(p foreignKey) value { return textValue(p.column) }),
+	of("REFERENCED_TABLE_SCHEMA", func(p foreignKey) value { return textValue(p.of.schema) }),
+	of("REFERENCED_TABLE_NAME", func(p foreignKey) value { return textValue(p.table) }),
+	of("REFERENCED_COLUMN_NAME", func(p foreignKey) value { return textValue(p.referred) }),
 	constant("ORDINAL_POSITION", intValue(1)),
-	of("DELETE_RULE", func(p parent) value { return textValue(p.deleted) }),
+	of("DELETE_RULE", func(p foreignKey) value { return textValue(p.deleted) }),
 	constant("UPDATE_RULE", textValue("RESTRICT")),
 }
 

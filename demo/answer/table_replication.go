@@ -45,10 +45,10 @@ func linkColumns(dialect *strings.Replacer) []column {
 		constant("Source_SSL_Allowed", textValue("Yes")),
 		constant("Retried_transactions", intValue(0)),
 		constant("Source_Server_Id", intValue(99)),
-		of("Replica_IO_Running", func(n *group.Node) value { return textValue(n.Link.Receives()) }),
-		of("Replica_SQL_Running", func(n *group.Node) value { return textValue(n.Link.Applies()) }),
+		of("Replica_IO_Running", func(n *group.Node) value { return textValue(n.Link.IORunning()) }),
+		of("Replica_SQL_Running", func(n *group.Node) value { return textValue(n.Link.SQLRunning()) }),
 		of("Replica_SQL_Running_State", func(n *group.Node) value {
-			if n.Link.Applies() != "Yes" {
+			if n.Link.SQLRunning() != "Yes" {
 				return textValue("")
 			}
 			return textValue("Slave has read all relay log; waiting for more updates")
@@ -91,9 +91,9 @@ func linkColumns(dialect *strings.Replacer) []column {
 func binlogAt(t time.Duration) value { return intValue(4000 + int64(t/time.Second)*900) }
 
 // replicaColumns covers SHOW REPLICAS and SHOW SLAVE HOSTS.
-var feedColumns = []column{
-	of("Server_id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Feeds, t)) }),
-	of("Server_Id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Feeds, t)) }),
+var replicaColumns = []column{
+	of("Server_id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Dumps, t)) }),
+	of("Server_Id", func(t *group.Thread) value { return intValue(101 + slices.Index(t.Node.Threads.Dumps, t)) }),
 	of("Host", func(t *group.Thread) value { return textValue(t.Schema) }),
 	constant("Port", intValue(3306)),
 }

@@ -14,7 +14,7 @@ var statusColumns = []column{
 func statusTableRows(s *Session) []any {
 	out := make([]any, 0, len(statusRows))
 	for i := range statusRows {
-		if r := &statusRows[i]; s.Node.Engine.Face.Is(r.flavour) {
+		if r := &statusRows[i]; s.Node.Engine.Profile.Is(r.flavour) {
 			out = append(out, r)
 		}
 	}
@@ -24,7 +24,7 @@ func statusTableRows(s *Session) []any {
 func variableTableRows(s *Session) []any {
 	out := make([]any, 0, len(group.Variables))
 	for i := range group.Variables {
-		if v := &group.Variables[i]; s.Node.Engine.Face.Is(v.Flavour) {
+		if v := &group.Variables[i]; s.Node.Engine.Profile.Is(v.Flavour) {
 			out = append(out, v)
 		}
 	}

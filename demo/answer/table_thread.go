@@ -8,7 +8,7 @@ import (
 )
 
 func threads(n *group.Node) []*group.Thread {
-	return slices.Concat(n.Threads.System, n.Threads.Clients, n.Threads.Reals, n.Threads.Feeds)
+	return slices.Concat(n.Threads.System, n.Threads.Clients, n.Threads.Sessions, n.Threads.Dumps)
 }
 
 func threadRows(s *Session) []any { return list(threads(s.Node)...) }
@@ -22,7 +22,7 @@ var processColumns = []column{
 	of("DB", func(t *group.Thread) value { return textOrNull(t.Schema) }),
 	of("COMMAND", func(t *group.Thread) value { return textValue(t.Command()) }),
 	of("TIME_MS", func(t *group.Thread) value {
-		if t.Node.Engine.Face.Flavour == group.MariaDB {
+		if t.Node.Engine.Profile.Flavour == group.MariaDB {
 			return fixedValue(t.Seconds()*1000, 3)
 		}
 		return intValue(int64(t.Seconds() * 1000))
@@ -106,7 +106,7 @@ var transactionColumns = []column{
 		}
 		return null
 	}),
-	of("trx_requested_lock_id", func(t *group.Thread) value { return textOrNull(requested(t)) }),
+	of("trx_requested_lock_id", func(t *group.Thread) value { return textOrNull(requestedLockID(t)) }),
 	constant("trx_operation_state", null),
 	constant("trx_tables_in_use", intValue(1)),
 	constant("trx_tables_locked", intValue(1)),
@@ -164,7 +164,7 @@ func attributeRows(s *Session) []any {
 }
 
 // historyRow is a row of events_statements_history.
-type past struct {
+type historyRow struct {
 	t     *group.Thread
 	event int64
 	tmpl  *group.Template
@@ -173,31 +173,31 @@ type past struct {
 }
 
 // HistorySize is the number of statements per thread in events_statements_history.
-const PastStatements = 5
+const HistorySize = 5
 
-var pastColumns = []column{
-	of("THREAD_ID", func(h past) value { return intValue(perfThread(h.t)) }),
-	of("EVENT_ID", func(h past) value { return intValue(h.event) }),
-	of("SQL_TEXT", func(h past) value { return textValue(h.text) }),
-	of("TIMER_WAIT", func(h past) value { return picoseconds(time.Duration(h.tmpl.Took * float64(time.Millisecond))) }),
-	of("ROWS_AFFECTED", func(h past) value { return intValue(h.tmpl.Affected) }),
-	of("ROWS_EXAMINED", func(h past) value { return intValue(h.tmpl.Examined) }),
+var historyColumns = []column{
+	of("THREAD_ID", func(h historyRow) value { return intValue(perfThread(h.t)) }),
+	of("EVENT_ID", func(h historyRow) value { return intValue(h.event) }),
+	of("SQL_TEXT", func(h historyRow) value { return textValue(h.text) }),
+	of("TIMER_WAIT", func(h historyRow) value { return picoseconds(time.Duration(h.tmpl.Took * float64(time.Millisecond))) }),
+	of("ROWS_AFFECTED", func(h historyRow) value { return intValue(h.tmpl.Affected) }),
+	of("ROWS_EXAMINED", func(h historyRow) value { return intValue(h.tmpl.Examined) }),
 	constant("MYSQL_ERRNO", intValue(0)),
-	of("NESTING_EVENT_ID", func(h past) value { return value{intValue(trxEvent(h.t)).s, h.inTrx} }),
-	of("NESTING_EVENT_TYPE", func(h past) value { return value{"TRANSACTION", h.inTrx} }),
+	of("NESTING_EVENT_ID", func(h historyRow) value { return value{intValue(trxEvent(h.t)).s, h.inTrx} }),
+	of("NESTING_EVENT_TYPE", func(h historyRow) value { return value{"TRANSACTION", h.inTrx} }),
 }
 
 // historyRows returns each thread's statements, newest first.
-func pastRows(s *Session) []any {
+func historyRows(s *Session) []any {
 	var out []any
 	for _, t := range s.Node.Threads.Clients {
 		c := group.ClientOf(t.User)
-		for k := PastStatements - 1; k >= 0 && len(c.Templates) > 0; k-- {
+		for k := HistorySize - 1; k >= 0 && len(c.Templates) > 0; k-- {
 			n := int(t.Query) + int(t.ID)*7 + k*3
 			tmpl := &group.Templates[c.Templates[n%len(c.Templates)]]
-			out = append(out, past{
+			out = append(out, historyRow{
 				t: t, event: int64(t.ID)*40 + int64(k), tmpl: tmpl, text: tmpl.Variants[n%len(tmpl.Variants)],
-				inTrx: t.Opened != group.NoTransaction && k >= PastStatements-2,
+				inTrx: t.Opened != group.NoTransaction && k >= HistorySize-2,
 			})
 		}
 	}

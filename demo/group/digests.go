@@ -16,7 +16,7 @@ func (d *DigestRow) advance(now time.Duration, t *Template, calls int64, slower 
 		return
 	}
 	each := time.Duration(t.Took * slower * float64(time.Millisecond))
-	d.note(now, t)
+	d.markSeen(now, t)
 	d.Calls += calls
 	d.Examined += calls * t.Examined
 	d.Sent += calls * t.sent
@@ -25,7 +25,7 @@ func (d *DigestRow) advance(now time.Duration, t *Template, calls int64, slower 
 	d.Longest = max(d.Longest, each*7)
 }
 
-func (d *DigestRow) note(now time.Duration, t *Template) {
+func (d *DigestRow) markSeen(now time.Duration, t *Template) {
 	if d.Calls == 0 {
 		d.First, d.Sample = now, t.Variants[0]
 	}
@@ -39,7 +39,7 @@ func (t *Thread) endRunaway() {
 	}
 	last := len(Templates) - 1
 	d, took := &t.Node.Load.Digests[last], time.Duration(t.Seconds()*float64(time.Second))
-	d.note(t.Node.Engine.Now, &Templates[last])
+	d.markSeen(t.Node.Engine.Now, &Templates[last])
 	d.Calls++
 	d.Examined += t.Examined()
 	d.Total += took

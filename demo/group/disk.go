@@ -52,19 +52,19 @@ func newDisk(host string) *disk {
 }
 
 // DataPath returns the path of a file in the data directory.
-func (d *disk) InData(name string) string { return path.Join(d.Data, name) }
+func (d *disk) DataPath(name string) string { return path.Join(d.Data, name) }
 
 // fill puts a server's usual files into the data directory.
 func (d *disk) fill() {
 	for _, dir := range append([]string{"performance_schema", "sys"}, Schemas...) {
 		if dir != "information_schema" {
-			d.Files[d.InData(dir)] = File{Dir: true}
+			d.Files[d.DataPath(dir)] = File{Dir: true}
 		}
 	}
 	for name, size := range map[string]int64{
 		TablesFile: DataSize, "ib_logfile0": 2 << 30, "galera.cache": gcacheBytes, "aria_log_control": 52, "ib_buffer_pool": 910,
 	} {
-		d.Files[d.InData(name)] = File{Size: size}
+		d.Files[d.DataPath(name)] = File{Size: size}
 	}
 	d.Broken = false
 }
@@ -77,7 +77,7 @@ func (n *Node) EmptyData() {
 		}
 	}
 	n.Disk.Broken = false
-	n.Forget()
+	n.DropRows()
 }
 
 // Grastate is the provider's saved state.
@@ -101,14 +101,14 @@ func (d *disk) WriteGrastate(g Grastate) {
 }
 
 func (d *disk) write(name, text string) {
-	d.Files[d.InData(name)] = File{Text: text, Size: int64(len(text))}
+	d.Files[d.DataPath(name)] = File{Text: text, Size: int64(len(text))}
 }
 
-func (d *disk) remove(name string) { delete(d.Files, d.InData(name)) }
+func (d *disk) remove(name string) { delete(d.Files, d.DataPath(name)) }
 
 // Has reports whether a file is in the data directory.
 func (d *disk) Has(name string) bool {
-	_, is := d.Files[d.InData(name)]
+	_, is := d.Files[d.DataPath(name)]
 	return is
 }
 
@@ -116,7 +116,7 @@ func (d *disk) Has(name string) bool {
 // bootstrap.
 func (d *disk) ReadGrastate() Grastate {
 	g := Grastate{seqno: -1, Safe: true}
-	for line := range strings.Lines(d.Files[d.InData(GrastateFile)].Text) {
+	for line := range strings.Lines(d.Files[d.DataPath(GrastateFile)].Text) {
 		key, value, _ := strings.Cut(line, ":")
 		switch value = strings.TrimSpace(value); key {
 		case "uuid":
@@ -158,7 +158,7 @@ func (n *Node) saveView(v *view) {
 
 // savedView returns the last Primary view from gvwstate.dat, or nil if there is none.
 func (d *disk) savedView(known map[string]vote) (conf int64, last []vote) {
-	for line := range strings.Lines(d.Files[d.InData(gvwstateFile)].Text) {
+	for line := range strings.Lines(d.Files[d.DataPath(gvwstateFile)].Text) {
 		fields := strings.Fields(line)
 		switch {
 		case len(fields) == 4 && fields[0] == "view_id:":
@@ -173,7 +173,7 @@ func (d *disk) savedView(known map[string]vote) (conf int64, last []vote) {
 }
 
 // saveExitState updates grastate.dat and removes gvwstate.dat. Only a graceful shutdown saves the seqno.
-func (n *Node) leaveOnDisk(graceful bool) {
+func (n *Node) saveExitState(graceful bool) {
 	if n.Arbitrator {
 		return
 	}
@@ -191,13 +191,13 @@ func (n *Node) OptionList() [][2]string {
 	list := [][2]string{
 		{"user", "mysql"},
 		{"socket", "/run/mysqld/mysqld.sock"},
-		{"pid_file", n.Engine.Face.Variable("pid_file").Initial(n)},
+		{"pid_file", n.Engine.Profile.Variable("pid_file").Initial(n)},
 		{"log_error", n.Log.Path},
-		{"port", n.Engine.Face.Variable("port").Initial(n)},
+		{"port", n.Engine.Profile.Variable("port").Initial(n)},
 		{"bind_address", "0.0.0.0"},
 	}
 	for _, name := range slices.Sorted(maps.Keys(fileVariables)) {
-		if v := n.Engine.Face.Variable(name); v != nil {
+		if v := n.Engine.Profile.Variable(name); v != nil {
 			list = append(list, [2]string{name, fileVariables[name](n, v)})
 		}
 	}
@@ -218,7 +218,7 @@ func (n *Node) peers() string {
 }
 
 // DiskUsed returns the used disk space in bytes.
-func (n *Node) Used() int64 {
+func (n *Node) DiskUsed() int64 {
 	var sum int64
 	for _, f := range n.Disk.Files {
 		sum += f.Size
@@ -234,7 +234,7 @@ func (n *Node) PID() int { return 1200 + n.Index*211 + n.Starts*37 }
 
 // nextIncarnation returns the gcomm UUID after a restart that restored the view: the provider increments the fourth
 // group.
-func bumped(uuid string) string {
+func nextIncarnation(uuid string) string {
 	groups := strings.Split(uuid, "-")
 	number, err := strconv.ParseUint(groups[3], 16, 16)
 	if err != nil {

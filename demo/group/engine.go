@@ -24,27 +24,27 @@ const ClusterName = "shop-prod"
 // clock: only Step advances time.
 type Engine struct {
 	Setup
-	Face    *Face
-	rng     rng
-	steps   int64
-	Now     time.Duration // simulated time since the start
-	birth   time.Time     // wall-clock time at which Now was 0
-	Nodes   []*Node
-	Views   []*view
-	write   float64 // write-sets per second of the whole group at normal load
-	Factor  float64 // load multiplier, set by scenarios
-	Pace    float64 // relative load in this step
-	serving int     // nodes that serve clients in this step
+	Profile    *Profile
+	rng        rng
+	steps      int64
+	Now        time.Duration // simulated time since the start
+	epoch      time.Time     // wall-clock time at which Now was 0
+	Nodes      []*Node
+	Views      []*view
+	writeRate  float64 // write-sets per second of the whole group at normal load
+	LoadFactor float64 // load multiplier, set by scenarios
+	Pace       float64 // relative load in this step
+	serving    int     // nodes that serve clients in this step
 	// address assigns an address to a new node.
-	address  func(n *Node) string
-	Said     []Line
-	Rivalry  float64         // share of write-sets that collide on hot rows
-	known    map[string]vote // members by every gcomm UUID they ever had
-	branches uint64
-	DDL      *ddl               // the running TOI statement
-	before   map[uint64]lineage // the rows that each new history started from
-	Ledger   *ledger            // nil unless Setup.Ledger
-	events   []event            // Primary views, oldest first
+	address    func(n *Node) string
+	Narration  []Line
+	Contention float64         // share of write-sets that collide on hot rows
+	known      map[string]vote // members by every gcomm UUID they ever had
+	branches   uint64
+	DDL        *ddl               // the running TOI statement
+	ancestors  map[uint64]lineage // the rows that each new history started from
+	Ledger     *ledger            // nil unless Setup.Ledger
+	events     []event            // Primary views, oldest first
 }
 
 // Setup configures an engine.
@@ -56,9 +56,9 @@ type Setup struct {
 	Speed          float64           // simulated seconds per second; negative: manual clock
 	SST            time.Duration     // duration of an SST; 0: default
 	Respawn        bool              // restart killed servers
-	Supervised     time.Duration     // delay before any stopped server is restarted; 0: never
+	RestartAfter   time.Duration     // delay before any stopped server is restarted; 0: never
 	Ledger         bool              // record every write
-	Young          bool              // count views from 0, as in a recently re-formed group
+	ResetConfID    bool              // count views from 0, as in a recently re-formed group
 	Config         map[string]string // extra my.cnf settings for all nodes
 	Script         func(*Engine)     // runs before each step
 }
@@ -66,21 +66,21 @@ type Setup struct {
 // New returns a cluster that has been up for days, with all nodes Synced.
 func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 	e := &Engine{
-		Setup: o, Face: Faces[o.Flavour], rng: newRNG(o.Seed), birth: birth,
-		Factor: 1, Pace: 1, serving: o.Nodes, address: address,
-		known: make(map[string]vote), before: make(map[uint64]lineage), Ledger: newLedger(o.Ledger),
+		Setup: o, Profile: Profiles[o.Flavour], rng: newRNG(o.Seed), epoch: birth,
+		LoadFactor: 1, Pace: 1, serving: o.Nodes, address: address,
+		known: make(map[string]vote), ancestors: make(map[uint64]lineage), Ledger: newLedger(o.Ledger),
 	}
 	e.SST = cmp.Or(o.SST, sstTime)
 	history := e.rng.uuid()
 	// A group's total writes grow with its size, but less than linearly.
-	e.write = 130 * math.Sqrt(float64(o.Nodes))
+	e.writeRate = 130 * math.Sqrt(float64(o.Nodes))
 	seqno := int64(48_000_000 + e.rng.IntN(9_000_000))
 	members := make([]*Node, 0, o.Nodes+1)
 	for i := range o.Nodes {
 		n := e.newNode(fmt.Sprintf("db%d", i+1), i)
-		n.History, n.Committed, n.DonatesFrom = history, seqno, seqno-260_000-int64(e.rng.IntN(90_000))
+		n.History, n.Committed, n.CachedDownto = history, seqno, seqno-260_000-int64(e.rng.IntN(90_000))
 		n.reset(-time.Duration(6+e.rng.IntN(300_000)) * time.Second * 2)
-		n.inherit()
+		n.seedCounters()
 		n.Rows = lineage{{1, seqno}}
 		n.Disk.fill()
 		n.State, n.Life = model.StateSynced, LifeRunning
@@ -92,7 +92,7 @@ func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 		members = append(members, garb)
 	}
 	conf := int64(14 + e.rng.IntN(60))
-	if o.Young {
+	if o.ResetConfID {
 		conf = 0
 	}
 	e.install(&view{Primary: true, Conf: conf, Seqno: seqno, branch: e.newBranch(), Members: members})
@@ -104,15 +104,15 @@ func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 }
 
 // Clock returns the simulated time of day.
-func (e *Engine) Clock() time.Time { return e.birth.Add(e.Now) }
+func (e *Engine) Clock() time.Time { return e.epoch.Add(e.Now) }
 
 // WallMicro converts simulated Unix microseconds to wall-clock time, so that server clocks look right even when the
 // simulation runs fast.
-func (e *Engine) Outside(micro int64) int64 {
+func (e *Engine) WallMicro(micro int64) int64 {
 	if e.Speed <= 0 {
 		return micro
 	}
-	birth := e.birth.UnixMicro()
+	birth := e.epoch.UnixMicro()
 	return birth + int64(float64(micro-birth)/e.Speed)
 }
 
@@ -123,26 +123,26 @@ func (e *Engine) Step() {
 	if e.Script != nil {
 		e.Script(e)
 	}
-	e.Pace, e.serving = e.load()*e.Factor, 0
+	e.Pace, e.serving = e.traffic()*e.LoadFactor, 0
 	for _, n := range e.Nodes {
 		if n.Serving() {
 			e.serving++
 		}
 	}
 	for _, n := range e.Nodes {
-		n.wake()
+		n.runScheduled()
 	}
-	e.delays()
-	e.settle()
+	e.trackDelays()
+	e.detectFailures()
 	e.merge()
-	e.isolate()
+	e.advanceDDL()
 	for _, v := range e.Views {
 		for range StepTime / flowTime {
 			e.flow(v)
 		}
 	}
 	if e.steps%int64(time.Second/StepTime) == 0 {
-		e.audit()
+		e.voteOutDiverged()
 	}
 	each := int64(threadTime / StepTime)
 	for i, n := range e.Nodes {
@@ -166,10 +166,10 @@ func (e *Engine) Node(name string) *Node {
 }
 
 // Narrate adds a line to the narration; only the latest lines are kept.
-func (e *Engine) Say(text string) {
-	e.Said = append(e.Said, Line{At: e.Now, Text: text})
-	if len(e.Said) > 50 {
-		e.Said = e.Said[1:]
+func (e *Engine) Narrate(text string) {
+	e.Narration = append(e.Narration, Line{At: e.Now, Text: text})
+	if len(e.Narration) > 50 {
+		e.Narration = e.Narration[1:]
 	}
 }
 

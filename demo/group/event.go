@@ -40,7 +40,7 @@ func viewText(history string, seqno int64, primary bool, own int, members []Memb
 
 const doubleLine = "================================================"
 
-func (ev *event) own(n *Node) int {
+func (ev *event) indexOf(n *Node) int {
 	return slices.IndexFunc(ev.members, func(m MemberRow) bool { return m.UUID == n.UUID })
 }
 
@@ -56,11 +56,11 @@ func (n *Node) logEvent(v *view) {
 	} else {
 		seqno = n.Committed
 	}
-	n.Log.note("%s", viewText(OrNil(v.History), seqno, v.Primary, ev.own(n), ev.members))
+	n.Log.note("%s", viewText(OrNil(v.History), seqno, v.Primary, ev.indexOf(n), ev.members))
 }
 
 // eventsBetween returns the events in the lineage with a seqno in (from, to].
-func (e *Engine) within(rows lineage, from, to int64) []event {
+func (e *Engine) eventsBetween(rows lineage, from, to int64) []event {
 	var out []event
 	for _, ev := range e.events {
 		last := int64(-1)
@@ -75,11 +75,11 @@ func (e *Engine) within(rows lineage, from, to int64) []event {
 }
 
 // logSST logs a completed SST.
-func (j *Join) logCopy() {
+func (j *Join) logSST() {
 	n := j.node
-	if all := n.Engine.within(n.Rows, -1, j.To); len(all) > 0 {
+	if all := n.Engine.eventsBetween(n.Rows, -1, j.To); len(all) > 0 {
 		ev := all[len(all)-1]
-		text := viewText(ev.history, ev.seqno, true, ev.own(n), ev.members)
+		text := viewText(ev.history, ev.seqno, true, ev.indexOf(n), ev.members)
 		n.Log.note("WSREP: Recovered view from SST:%s", strings.TrimPrefix(text, "WSREP: "+doubleLine+"\nView:"))
 	}
 	n.Log.note("WSREP: SST received: %s:%d", n.History, j.To)
@@ -93,7 +93,7 @@ func (j *Join) logReplay() {
 		from = j.To
 	}
 	rows := j.Donor.Rows.until(j.To).grow(n.View.branch, n.View.Seqno)
-	for _, ev := range n.Engine.within(rows, from, n.View.Seqno) {
-		n.Log.note("%s", viewText(ev.history, ev.seqno, true, ev.own(n), ev.members))
+	for _, ev := range n.Engine.eventsBetween(rows, from, n.View.Seqno) {
+		n.Log.note("%s", viewText(ev.history, ev.seqno, true, ev.indexOf(n), ev.members))
 	}
 }

@@ -9,7 +9,7 @@ const (
 )
 
 // Profile holds what differs between the simulated flavours.
-type Face struct {
+type Profile struct {
 	Flavour  model.Flavour
 	Version  string // @@version
 	Greeting string // in the handshake
@@ -35,7 +35,7 @@ const (
 )
 
 // Profiles holds the profile of each flavour.
-var Faces = map[model.Flavour]*Face{
+var Profiles = map[model.Flavour]*Profile{
 	// performance_schema is ON here, unlike MariaDB's default, so that the demo
 	// has digests to show.
 	MariaDB: {
@@ -67,4 +67,4 @@ var Faces = map[model.Flavour]*Face{
 }
 
 // Is reports whether the profile is of the given flavour; "" matches all.
-func (f *Face) Is(flavour model.Flavour) bool { return flavour == "" || f.Flavour == flavour }
+func (f *Profile) Is(flavour model.Flavour) bool { return flavour == "" || f.Flavour == flavour }

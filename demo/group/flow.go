@@ -30,10 +30,10 @@ func (e *Engine) flow(v *view) {
 	if v.frozen {
 		return
 	}
-	v.Lag = v.slowest()
+	v.Lag = v.maxLag()
 	paused := v.PausedBy() != nil
 	var total, bytes int64
-	if v.Primary && v.Trouble == 0 {
+	if v.Primary && v.SuspectSince == 0 {
 		for _, n := range v.Members {
 			sets := n.Load.writes(paused)
 			e.Ledger.ordered(n, v.branch, v.Seqno+total, sets)
@@ -45,7 +45,7 @@ func (e *Engine) flow(v *view) {
 	for _, n := range v.Members {
 		n.Flow.deliver(total, bytes)
 		n.Flow.apply()
-		if v.Primary && v.Trouble == 0 {
+		if v.Primary && v.SuspectSince == 0 {
 			n.Flow.Control(v)
 		}
 	}
@@ -80,7 +80,7 @@ func (f *flow) deliver(total, bytes int64) {
 // apply applies as much of the queue as the appliers can. A joiner applies nothing until its state transfer is done.
 func (f *flow) apply() {
 	n := f.node
-	if n.Arbitrator || !n.alive() || n.View == nil || n.Join != nil || n.Frozen || n.Engine.DDL.isolates(n) {
+	if n.Arbitrator || !n.alive() || n.View == nil || n.Join != nil || n.Frozen || n.Engine.DDL.blocks(n) {
 		return
 	}
 	threads := float64(n.Appliers())
@@ -97,7 +97,7 @@ func (f *flow) apply() {
 	}
 	n.Rows = n.Rows.grow(n.View.branch, n.Committed)
 	n.Engine.Ledger.committed(n)
-	n.DonatesFrom = max(n.DonatesFrom, n.Committed-gcacheBytes/WriteBytes)
+	n.CachedDownto = max(n.CachedDownto, n.Committed-gcacheBytes/WriteBytes)
 }
 
 // spend takes whole write-sets out of the appliers' credit.
@@ -119,8 +119,8 @@ func (f *flow) Parallelism() float64 {
 // high·gcs.fc_factor.
 func (f *flow) Limits(v *view) (low, high float64) {
 	n := f.node
-	high = numberIn(n.Options, "gcs.fc_limit", n.Engine.Face.fcLimit) * math.Sqrt(float64(len(v.Members)))
-	return high * numberIn(n.Options, "gcs.fc_factor", 1), high
+	high = numericOption(n.Options, "gcs.fc_limit", n.Engine.Profile.fcLimit) * math.Sqrt(float64(len(v.Members)))
+	return high * numericOption(n.Options, "gcs.fc_factor", 1), high
 }
 
 // Control requests or ends a pause. Donors and desynced nodes request none (gcs.sync_donor is off).
@@ -145,7 +145,7 @@ func (f *flow) Control(v *view) {
 }
 
 // numericOption returns a provider option as a number, or other if it is not set.
-func numberIn(options map[string]string, name string, other float64) float64 {
+func numericOption(options map[string]string, name string, other float64) float64 {
 	text, set := options[name]
 	if !set {
 		return other // the usual case; a parse error would allocate

@@ -7,20 +7,20 @@ import "time"
 func (n *Node) FlushStatus() {
 	v := n.View
 	if v == nil || !v.Primary {
-		n.Count.zero(n.Engine.Now)
+		n.Count.flush(n.Engine.Now)
 		return
 	}
 	v.Seqno++
 	for _, m := range v.Members {
 		if !m.Arbitrator {
 			m.Flow.Queue++
-			m.Count.zero(m.Engine.Now)
+			m.Count.flush(m.Engine.Now)
 		}
 	}
 }
 
 // flush resets what FLUSH STATUS does; wsrep_flow_control_paused_ns and the write-set counts are kept.
-func (c *Counters) zero(now time.Duration) {
+func (c *Counters) flush(now time.Duration) {
 	c.RecvMax, c.QueueSum, c.QueueSamples, c.SendMax, c.SendSum = 0, 0, 0, 0, 0
 	c.FCSent, c.FcRecv, c.Aborted, c.Slow, c.maxUsed = 0, 0, 0, 0, 0
 	c.Since, c.pausedBefore = now, c.Paused

@@ -22,7 +22,7 @@ const (
 
 // Crash kills the server (kill -9).
 func (n *Node) Crash() {
-	n.settleAccounts()
+	n.abortPending()
 	n.end(true)
 }
 
@@ -47,7 +47,7 @@ func (n *Node) Age(by int64) {
 
 // Stall leaves the joiner waiting for a donor that has dropped the transfer.
 func (j *Join) Stall() {
-	j.Donor.Release()
+	j.Donor.ReleaseDonor()
 	j.Donor, j.stalled = nil, true
 }
 
@@ -64,28 +64,28 @@ func (n *Node) SetDesync(on bool) {
 // VoteOut simulates an apply error on this node only: it leaves the group, and its port stays open.
 func (e *Engine) VoteOut(n *Node) {
 	e.leave(n)
-	n.Log.Fail("Slave SQL: Could not execute Update_rows_v1 event on table inventory.stock; Can't find record in 'stock', Error_code: 1032; " +
+	n.Log.Errorf("Slave SQL: Could not execute Update_rows_v1 event on table inventory.stock; Can't find record in 'stock', Error_code: 1032; " +
 		"handler error HA_ERR_KEY_NOT_FOUND; the event's master log FIRST, end_log_pos 231, Internal MariaDB error code: 1032")
-	n.Log.Fail("WSREP: Inconsistency detected: Inconsistent by consensus on %s:%d\n\t at ./galera/src/replicator_smm.cpp:process_apply_error():1471", n.History, n.Committed)
-	n.beneath = n.Keep()
+	n.Log.Errorf("WSREP: Inconsistency detected: Inconsistent by consensus on %s:%d\n\t at ./galera/src/replicator_smm.cpp:process_apply_error():1471", n.History, n.Committed)
+	n.votedOutRows = n.CopyRows()
 	n.Disk.WriteGrastate(Grastate{"", -1, n.Disk.ReadGrastate().Safe})
-	n.State, n.evicted, n.History, n.Committed, n.Flow.Queue = model.StateInconsistent, true, "", -1, 0
-	e.Say(n.Name + ": voted out as inconsistent")
+	n.State, n.votedOut, n.History, n.Committed, n.Flow.Queue = model.StateInconsistent, true, "", -1, 0
+	e.Narrate(n.Name + ": voted out as inconsistent")
 }
 
 // BootstrapNew starts a node as a Primary Component of one, regardless of safe_to_bootstrap.
-func (e *Engine) Found(n *Node) {
+func (e *Engine) BootstrapNew(n *Node) {
 	n.Start()
 	n.loaded = true
 	g := n.Disk.ReadGrastate()
 	n.blank = g.uuid == "" || g.uuid != n.History
-	n.establish()
+	n.bootstrapAlone()
 }
 
 // formPrimary makes the node a Primary Component of one.
-func (e *Engine) lead(n *Node) {
+func (e *Engine) formPrimary(n *Node) {
 	n.Flow.drain()
-	n.State, n.UUID, n.wakes = model.StateSynced, n.named(e.rng.uuid()), 0
+	n.State, n.UUID, n.connectAt = model.StateSynced, n.registerUUID(e.rng.uuid()), 0
 	e.install(&view{Primary: true, Conf: 1, Seqno: n.Committed, branch: e.newBranch(), Members: []*Node{n}})
 	n.Threads.fill()
 }
@@ -93,7 +93,7 @@ func (e *Engine) lead(n *Node) {
 // StartAlone starts a node with an empty gcomm:// left in my.cnf: it bootstraps a cluster, and shows that address as
 // long as it runs.
 func (e *Engine) StartAlone(n *Node) {
-	e.Found(n)
+	e.BootstrapNew(n)
 	n.variables["wsrep_cluster_address"] = EmptyAddress
 }
 
@@ -117,12 +117,12 @@ const EmptyAddress = "gcomm://"
 // where safe_to_bootstrap allows it, on the last member. Any other node stays disconnected, and only its log says why.
 func (n *Node) reconnect() {
 	alone := n.View != nil && n.View.Primary && len(n.View.Members) == 1
-	n.settleAccounts()
+	n.abortPending()
 	n.Disk.remove(gvwstateFile)
 	n.Engine.leave(n)
 	n.State, n.Join, n.Flow.Requested, n.Donating = model.StateInitialized, nil, false, 0
-	if !n.evicted && (alone || !n.founding) {
-		n.wakes, n.gaveUp = n.Engine.Now+time.Second, n.Engine.Now+waitPrimary
+	if !n.votedOut && (alone || !n.emptyAddress) {
+		n.connectAt, n.giveUpAt = n.Engine.Now+time.Second, n.Engine.Now+waitPrimary
 	}
 }
 
@@ -142,7 +142,7 @@ func (l *threadList) Runaway() {
 // LockRows leaves a transaction idle after a large update. KILL CONNECTION releases its locks; KILL QUERY does not.
 func (l *threadList) LockRows() {
 	t := l.pin(RoleLocker, "shop_admin")
-	t.rest(0)
+	t.sleep(0)
 	t.Schema, t.Opened, t.Modified, t.Locked, t.locks = "inventory", t.Since-2*time.Second, 18_400, 36_912, true
 	l.lockers = append(l.lockers, t)
 }
@@ -155,7 +155,7 @@ func (l *threadList) pin(role, user string) *Thread {
 }
 
 // EndIncidents disconnects all clients that play a role in an incident.
-func (l *threadList) Calm() {
+func (l *threadList) EndIncidents() {
 	for _, t := range slices.Clone(l.Clients) {
 		if t.Role != "" {
 			l.drop(t)
@@ -166,20 +166,20 @@ func (l *threadList) Calm() {
 
 // Leak opens idle connections up to a share of max_connections.
 func (l *threadList) Leak(share float64) {
-	limit := share * LeadingNumber(l.node.Engine.Face.Variable("max_connections").Value(l.node))
-	for len(l.Clients)+len(l.Reals) < int(limit) {
-		l.pin(roleLeaked, clients[0].user).rest(0)
+	limit := share * LeadingNumber(l.node.Engine.Profile.Variable("max_connections").Value(l.node))
+	for len(l.Clients)+len(l.Sessions) < int(limit) {
+		l.pin(roleLeaked, clients[0].user).sleep(0)
 	}
 }
 
 // SetGlobal runs SET GLOBAL name=value and ignores errors.
 func (n *Node) SetGlobal(text string) {
 	name, value, _ := strings.Cut(text, "=")
-	v := n.Engine.Face.Variable(name)
+	v := n.Engine.Profile.Variable(name)
 	if v == nil {
 		return
 	}
-	if value, ok := v.Accepts(value); ok {
+	if value, ok := v.Normalize(value); ok {
 		_ = v.Assign(n, value, nil)
 	}
 }

@@ -16,19 +16,19 @@ const (
 
 // Join is a state transfer in progress.
 type Join struct {
-	node     *Node // the joiner
-	SST      bool
-	Donor    *Node
-	From, To int64 // seqno range of the IST
-	At       float64
-	began    time.Duration
-	said     time.Duration // when progress was last logged
-	stalled  bool          // no more data arrives
+	node       *Node // the joiner
+	SST        bool
+	Donor      *Node
+	From, To   int64 // seqno range of the IST
+	At         float64
+	began      time.Duration
+	lastLogged time.Duration // when progress was last logged
+	stalled    bool          // no more data arrives
 }
 
 // canServeIST reports whether a donor can serve a joiner from its gcache: it still holds position+1, and position is
 // far enough above the lowest cached seqno of the group (galera gcs_group.cpp, group_find_ist_donor).
-func istServes(position, cachedDownto, group, lowest int64) bool {
+func canServeIST(position, cachedDownto, group, lowest int64) bool {
 	margin := min((group-lowest)/128, 1<<20)
 	return cachedDownto <= position+1 && position >= lowest+margin
 }
@@ -37,43 +37,43 @@ func istServes(position, cachedDownto, group, lowest int64) bool {
 // With wsrep_on=OFF it just opens the port.
 func (n *Node) connect() {
 	if n.Disk.options["wsrep_on"] == "OFF" {
-		n.variables["wsrep_on"], n.wakes = "OFF", 0
+		n.variables["wsrep_on"], n.connectAt = "OFF", 0
 		n.open()
 		return
 	}
-	if !n.load() {
+	if !n.loadState() {
 		return
 	}
 	e := n.Engine
 	i := slices.IndexFunc(e.Views, func(v *view) bool {
-		return v.Primary && !v.frozen && v.Trouble == 0 && v.whole() && slices.ContainsFunc(v.Members, n.reaches)
+		return v.Primary && !v.frozen && v.SuspectSince == 0 && v.connected() && slices.ContainsFunc(v.Members, n.reaches)
 	})
 	if i < 0 {
-		n.waitFor()
+		n.awaitPrimary()
 		return
 	}
 	v := e.Views[i]
 	if v.onlyArbitrators() && !n.Arbitrator {
-		e.Say(n.Name + ": aborts (Group requested repl_proto_ver: 127): its only peer is an arbitrator")
-		n.Log.Fail("WSREP: Group requested repl_proto_ver: 127, while max supported: 11. Upgrade the node before joining this group. Need to abort.")
+		e.Narrate(n.Name + ": aborts (Group requested repl_proto_ver: 127): its only peer is an arbitrator")
+		n.Log.Errorf("WSREP: Group requested repl_proto_ver: 127, while max supported: 11. Upgrade the node before joining this group. Need to abort.")
 		n.Failed = true
 		n.Quit(true)
 		return
 	}
-	n.UUID, n.Outcast = n.named(e.rng.uuid()), false
+	n.UUID, n.Evicted = n.registerUUID(e.rng.uuid()), false
 	was := v.Seqno
-	n.State, n.wakes = model.StateJoining, 0
+	n.State, n.connectAt = model.StateJoining, 0
 	e.install(&view{
 		Primary: true, Conf: v.Conf + 1, Seqno: v.Seqno, last: v.last, branch: v.branch,
 		Members: append(slices.Clone(v.Members), n),
 	})
 	if n.Arbitrator {
 		n.Life, n.State = LifeRunning, model.StateSynced
-		n.token()
+		n.requestTrivialSST()
 		return
 	}
-	if !n.reverses(v.History, was) {
-		n.request(was)
+	if !n.abortIfAhead(v.History, was) {
+		n.requestState(was)
 	}
 }
 
@@ -82,7 +82,7 @@ func (n *Node) resume(group int64) {
 	switch {
 	case n.Arbitrator:
 		n.State = model.StateSynced
-	case n.reverses(n.View.History, group):
+	case n.abortIfAhead(n.View.History, group):
 	case n.Committed+n.Flow.Queue >= group && !n.blank && n.History == n.View.History:
 		n.open()
 		n.logEvent(n.View)
@@ -92,29 +92,29 @@ func (n *Node) resume(group int64) {
 		}
 	default:
 		n.State = model.StateJoining
-		n.request(group)
+		n.requestState(group)
 	}
 }
 
 // requestState requests a state transfer up to the group's seqno.
-func (n *Node) request(group int64) {
+func (n *Node) requestState(group int64) {
 	position := n.Committed + n.Flow.Queue
 	if n.Life == LifeRunning {
 		n.Flow.drain()
 	}
-	n.Log.note("WSREP: State transfer required:\n\tGroup state: %s:%d\n\tLocal state: %s", n.View.History, group, n.claim())
+	n.Log.note("WSREP: State transfer required:\n\tGroup state: %s:%d\n\tLocal state: %s", n.View.History, group, n.joinPosition())
 	n.Join = &Join{node: n, From: position, To: group, At: float64(position), began: n.Engine.Now}
-	n.Join.choose()
+	n.Join.chooseDonor()
 }
 
 // chooseDonor picks a Synced donor, and IST or SST. Without a donor, the next step retries.
-func (j *Join) choose() {
+func (j *Join) chooseDonor() {
 	n, v := j.node, j.node.View
 	var donors []*Node
 	lowest := v.Seqno
 	for _, m := range v.Members {
 		if m != n && !m.Arbitrator {
-			lowest = min(lowest, m.DonatesFrom)
+			lowest = min(lowest, m.CachedDownto)
 			if m.State == model.StateSynced && m.View == v {
 				donors = append(donors, m)
 			}
@@ -124,28 +124,28 @@ func (j *Join) choose() {
 		return
 	}
 	i := slices.IndexFunc(donors, func(d *Node) bool {
-		return !n.blank && n.History == d.History && istServes(j.From, d.DonatesFrom, v.Seqno, lowest)
+		return !n.blank && n.History == d.History && canServeIST(j.From, d.CachedDownto, v.Seqno, lowest)
 	})
 	j.SST = i < 0
 	if j.SST {
 		// A running server cannot take a physical SST, so it aborts.
 		if n.Life == LifeRunning {
-			n.Engine.Say(n.Name + ": needs a full state transfer and aborts, it must be restarted")
-			n.Log.Fail("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
+			n.Engine.Narrate(n.Name + ": needs a full state transfer and aborts, it must be restarted")
+			n.Log.Errorf("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
 			n.Failed, n.Join = true, nil // its data is untouched
 			n.Quit(true)
 			return
 		}
-		i = n.preferred(donors)
+		i = n.preferredDonor(donors)
 	}
 	j.Donor, j.began = donors[i], n.Engine.Now
 	j.Donor.Donating++
 	j.Donor.State, j.Donor.Flow.Requested = model.StateDonor, false
 	j.begin()
 	if n.Life == LifeStarting && !j.SST {
-		n.Engine.Say(n.Name + ": receives missing write-sets (IST) from " + j.Donor.Name)
+		n.Engine.Narrate(n.Name + ": receives missing write-sets (IST) from " + j.Donor.Name)
 	} else if j.SST {
-		n.Engine.Say(n.Name + ": receives a full copy (SST) from " + j.Donor.Name)
+		n.Engine.Narrate(n.Name + ": receives a full copy (SST) from " + j.Donor.Name)
 	}
 }
 
@@ -154,7 +154,7 @@ func (n *Node) transfer() {
 	if !n.alive() || n.View == nil || !n.View.Primary {
 		return
 	}
-	if n.State == model.StateJoined && n.Flow.Queue <= 2 && n.View.Trouble == 0 {
+	if n.State == model.StateJoined && n.Flow.Queue <= 2 && n.View.SuspectSince == 0 {
 		n.State = model.StateSynced
 		n.Log.note("WSREP: Shifting JOINED -> SYNCED (TO: %d)", n.View.Seqno)
 		n.Log.note("WSREP: Synchronized with group, ready for connections")
@@ -164,10 +164,10 @@ func (n *Node) transfer() {
 	case n.Arbitrator: // it needs no data
 		if n.Engine.Now-j.began >= time.Second {
 			n.Join = nil
-			j.Donor.Release()
+			j.Donor.ReleaseDonor()
 		}
 	case j.Donor == nil:
-		j.choose()
+		j.chooseDonor()
 	case !j.Donor.reaches(n) || j.Donor.View != n.View:
 		j.LostDonor()
 	default:
@@ -181,11 +181,11 @@ func (j *Join) receive() {
 	since := n.Engine.Now - j.began
 	switch {
 	case j.SST && since >= n.Engine.SST:
-		n.History, n.DonatesFrom = j.Donor.History, j.To+1
+		n.History, n.CachedDownto = j.Donor.History, j.To+1
 		before := n.Rows
 		n.Rows = j.Donor.Rows.until(j.To)
 		n.Engine.Ledger.replaced(n, before)
-		j.logCopy()
+		j.logSST()
 		n.Disk.Written = n.Engine.Clock()
 		j.install()
 		j.end()
@@ -208,12 +208,12 @@ func (j *Join) receive() {
 func (j *Join) LostDonor() {
 	n := j.node
 	if j.Donor.Donating > 0 {
-		j.Donor.Release()
+		j.Donor.ReleaseDonor()
 	}
 	j.Donor = nil
 	if j.SST {
-		n.Engine.Say(n.Name + ": lost its donor and aborts")
-		n.Log.Fail("WSREP: SST failed: 2 (No such file or directory)")
+		n.Engine.Narrate(n.Name + ": lost its donor and aborts")
+		n.Log.Errorf("WSREP: SST failed: 2 (No such file or directory)")
 		n.Failed = true
 		n.Quit(true)
 	}
@@ -227,31 +227,31 @@ func (j *Join) end() {
 	j.logReplay()
 	n.Disk.WriteGrastate(Grastate{n.History, -1, false})
 	n.Log.note("WSREP: Shifting JOINER -> JOINED (TO: %d)", n.View.Seqno)
-	j.Donor.Release()
+	j.Donor.ReleaseDonor()
 }
 
 // ReleaseDonor ends one of the transfers that the node is serving.
-func (n *Node) Release() {
+func (n *Node) ReleaseDonor() {
 	n.Donating = max(n.Donating-1, 0)
 	n.resync()
 }
 
 // Quit ends the process by a shutdown or, if crashed, by an abort. Either way the group is notified.
 func (n *Node) Quit(crashed bool) {
-	n.settleAccounts()
-	n.leaveOnDisk(!crashed)
+	n.abortPending()
+	n.saveExitState(!crashed)
 	n.logLeave(crashed)
 	n.Engine.leave(n)
 	n.end(crashed)
 }
 
 // abortPending releases the donor, and discards a partial SST and the receive queue.
-func (n *Node) settleAccounts() {
+func (n *Node) abortPending() {
 	if n.Join != nil && n.Join.Donor != nil {
-		n.Join.Donor.Release()
+		n.Join.Donor.ReleaseDonor()
 	}
 	if n.Join != nil && n.Join.SST { // the partial copy is useless, but stays on disk
-		n.Forget()
+		n.DropRows()
 		n.Disk.Broken = n.Disk.Has(SSTMark)
 		n.Disk.WriteGrastate(Grastate{})
 	}
@@ -259,7 +259,7 @@ func (n *Node) settleAccounts() {
 }
 
 // preferredDonor returns the index of the donor named in wsrep_sst_donor, or else of an arbitrary one.
-func (n *Node) preferred(donors []*Node) int {
+func (n *Node) preferredDonor(donors []*Node) int {
 	for name := range strings.SplitSeq(n.variables["wsrep_sst_donor"], ",") {
 		if i := slices.IndexFunc(donors, func(d *Node) bool { return d.Name == name }); i >= 0 {
 			return i
@@ -269,7 +269,7 @@ func (n *Node) preferred(donors []*Node) int {
 }
 
 // requestTrivialSST briefly makes a member a donor: a joining arbitrator requests a state transfer like any node.
-func (n *Node) token() {
+func (n *Node) requestTrivialSST() {
 	i := slices.IndexFunc(n.View.Members, func(m *Node) bool { return m.State == model.StateSynced && !m.Arbitrator })
 	if i < 0 {
 		return

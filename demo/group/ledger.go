@@ -11,15 +11,15 @@ import (
 // ledger records every write: its position in its branch, and which node confirmed the commit to a client. It grows
 // without bound.
 type ledger struct {
-	writes    map[uint64][]stint // by branch
-	confirmed map[*Node][]stint
-	waits     map[*Node][]stint // ordered, but not yet committed on the originating node
-	held      map[*Node][]stint // what each node had at the last Checkpoint
-	steered   bool              // a remote command has bootstrapped a node since then
+	writes          map[uint64][]seqnoRange // by branch
+	confirmed       map[*Node][]seqnoRange
+	pending         map[*Node][]seqnoRange // ordered, but not yet committed on the originating node
+	held            map[*Node][]seqnoRange // what each node had at the last Checkpoint
+	remoteBootstrap bool                   // a remote command has bootstrapped a node since then
 }
 
 // seqnoRange is a contiguous range of writes, both ends included.
-type stint struct {
+type seqnoRange struct {
 	branch   uint64
 	from, to int64
 }
@@ -28,7 +28,7 @@ func newLedger(wanted bool) *ledger {
 	if !wanted {
 		return nil
 	}
-	return &ledger{writes: map[uint64][]stint{}, confirmed: map[*Node][]stint{}, waits: map[*Node][]stint{}, held: map[*Node][]stint{}}
+	return &ledger{writes: map[uint64][]seqnoRange{}, confirmed: map[*Node][]seqnoRange{}, pending: map[*Node][]seqnoRange{}, held: map[*Node][]seqnoRange{}}
 }
 
 // ordered records count writes that follow the seqno behind.
@@ -36,12 +36,12 @@ func (l *ledger) ordered(n *Node, branch uint64, behind, count int64) {
 	if l == nil || count == 0 {
 		return
 	}
-	s := stint{branch, behind + 1, behind + count}
+	s := seqnoRange{branch, behind + 1, behind + count}
 	l.writes[branch] = extend(l.writes[branch], s)
-	l.waits[n] = append(l.waits[n], s)
+	l.pending[n] = append(l.pending[n], s)
 }
 
-func extend(list []stint, s stint) []stint {
+func extend(list []seqnoRange, s seqnoRange) []seqnoRange {
 	if last := len(list) - 1; last >= 0 && list[last].branch == s.branch && list[last].to == s.from-1 {
 		list[last].to = s.to
 		return list
@@ -55,30 +55,30 @@ func (l *ledger) committed(n *Node) {
 		return
 	}
 	done := 0
-	for _, s := range l.waits[n] {
+	for _, s := range l.pending[n] {
 		if s.to > n.Committed {
 			break
 		}
 		l.confirmed[n] = extend(l.confirmed[n], s)
 		done++
 	}
-	l.waits[n] = l.waits[n][done:]
+	l.pending[n] = l.pending[n][done:]
 }
 
 // dropPending forgets the node's unconfirmed writes.
-func (l *ledger) broken(n *Node) {
+func (l *ledger) dropPending(n *Node) {
 	if l != nil {
-		delete(l.waits, n)
+		delete(l.pending, n)
 	}
 }
 
 // writesIn returns the writes that a lineage contains. Views take seqnos too, but change no rows.
-func (l *ledger) in(e *Engine, rows lineage) []stint {
-	var out []stint
+func (l *ledger) writesIn(e *Engine, rows lineage) []seqnoRange {
+	var out []seqnoRange
 	from := int64(-1)
 	for _, b := range rows {
-		if before := e.before[b.id]; before != nil {
-			out = append(out, l.in(e, before)...)
+		if before := e.ancestors[b.id]; before != nil {
+			out = append(out, l.writesIn(e, before)...)
 		}
 		for _, s := range l.writes[b.id] {
 			if s.from, s.to = max(s.from, from+1), min(s.to, b.to); s.from <= s.to {
@@ -91,10 +91,10 @@ func (l *ledger) in(e *Engine, rows lineage) []stint {
 }
 
 // holders returns the node that confirmed s, and those that had part of it at the last Checkpoint.
-func (l *ledger) had(e *Engine, by *Node, s stint) []string {
+func (l *ledger) holders(e *Engine, by *Node, s seqnoRange) []string {
 	var out []string
 	for _, n := range e.Nodes {
-		if n == by || slices.ContainsFunc(l.held[n], func(r stint) bool { return r.branch == s.branch && r.from <= s.to && s.from <= r.to }) {
+		if n == by || slices.ContainsFunc(l.held[n], func(r seqnoRange) bool { return r.branch == s.branch && r.from <= s.to && s.from <= r.to }) {
 			out = append(out, n.Name)
 		}
 	}
@@ -102,14 +102,14 @@ func (l *ledger) had(e *Engine, by *Node, s stint) []string {
 }
 
 // without returns the parts of s that rows does not cover.
-func without(s stint, rows []stint) []stint {
-	var out []stint
+func without(s seqnoRange, rows []seqnoRange) []seqnoRange {
+	var out []seqnoRange
 	for _, r := range rows {
 		if r.branch != s.branch || r.to < s.from || s.to < r.from {
 			continue
 		}
 		if s.from < r.from {
-			out = append(out, stint{s.branch, s.from, r.from - 1})
+			out = append(out, seqnoRange{s.branch, s.from, r.from - 1})
 		}
 		s.from = r.to + 1
 	}
@@ -120,28 +120,28 @@ func without(s stint, rows []stint) []stint {
 }
 
 // NoteBootstrap records a bootstrap by a remote command: from now on, lost writes count against the operator.
-func (l *ledger) Founded() {
+func (l *ledger) NoteBootstrap() {
 	if l != nil {
-		l.steered = true
+		l.remoteBootstrap = true
 	}
 }
 
 // replaced forgets confirmed writes whose last copy an SST overwrote, unless the operator had a part in it. A server
 // that systemd restarts loses them to an earlier bootstrap, which no advice could prevent.
 func (l *ledger) replaced(joiner *Node, rows lineage) {
-	if l == nil || l.steered || joiner.Ordered {
+	if l == nil || l.remoteBootstrap || joiner.StartedRemotely {
 		return
 	}
-	gone := l.in(joiner.Engine, rows)
+	gone := l.writesIn(joiner.Engine, rows)
 	for _, n := range joiner.Engine.Nodes {
-		var left []stint
+		var left []seqnoRange
 		for _, s := range gone {
-			left = append(left, without(s, l.in(joiner.Engine, n.Rows))...)
+			left = append(left, without(s, l.writesIn(joiner.Engine, n.Rows))...)
 		}
 		gone = left
 	}
 	for n, told := range l.confirmed {
-		var left []stint
+		var left []seqnoRange
 		for _, s := range told {
 			left = append(left, without(s, gone)...)
 		}
@@ -151,19 +151,19 @@ func (l *ledger) replaced(joiner *Node, rows lineage) {
 
 // CompareRows compares the named nodes. differ names two whose rows differ; missing lists the holders of confirmed
 // writes that one of them lacks. It requires a ledger.
-func (e *Engine) Survey(names []string) (differ string, missing [][]string) {
+func (e *Engine) CompareRows(names []string) (differ string, missing [][]string) {
 	l := e.Ledger
-	first := l.in(e, e.Node(names[0]).Rows)
+	first := l.writesIn(e, e.Node(names[0]).Rows)
 	known := map[string]bool{}
 	for _, name := range names {
-		rows := l.in(e, e.Node(name).Rows)
+		rows := l.writesIn(e, e.Node(name).Rows)
 		if !slices.Equal(rows, first) {
 			differ = names[0] + " and " + name
 		}
 		for _, n := range e.Nodes {
 			for _, s := range l.confirmed[n] {
 				for _, gone := range without(s, rows) {
-					had := l.had(e, n, gone)
+					had := l.holders(e, n, gone)
 					if key := strings.Join(had, " "); !known[key] {
 						known[key], missing = true, append(missing, had)
 					}
@@ -176,21 +176,21 @@ func (e *Engine) Survey(names []string) (differ string, missing [][]string) {
 
 // Checkpoint forgets confirmed writes that are on no disk any more and records who has the rest, so that only later
 // losses count.
-func (e *Engine) WriteOff() {
+func (e *Engine) Checkpoint() {
 	l := e.Ledger
-	l.steered = false
+	l.remoteBootstrap = false
 	for _, n := range e.Nodes {
-		l.held[n] = l.in(e, n.Rows)
+		l.held[n] = l.writesIn(e, n.Rows)
 	}
 	for n, told := range l.confirmed {
-		l.confirmed[n] = slices.DeleteFunc(told, func(s stint) bool {
+		l.confirmed[n] = slices.DeleteFunc(told, func(s seqnoRange) bool {
 			return !slices.ContainsFunc(e.Nodes, func(m *Node) bool { return len(without(s, l.held[m])) == 0 })
 		})
 	}
 }
 
 // Unhealthy returns why the named nodes are not all Synced in one Primary Component, or "" if they are.
-func (e *Engine) Whole(names []string) string {
+func (e *Engine) Unhealthy(names []string) string {
 	var bad []string
 	first := e.Node(names[0])
 	for _, name := range names {

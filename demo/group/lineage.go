@@ -53,7 +53,7 @@ func (l lineage) until(to int64) lineage {
 }
 
 // StableSum returns a checksum that further writes do not change. It differs between members only if their rows do.
-func (l lineage) Past() uint64 {
+func (l lineage) StableSum() uint64 {
 	past := slices.Clone(l)
 	if last := len(past) - 1; last >= 0 {
 		past[last].to = 0
@@ -70,9 +70,9 @@ func (l lineage) newest() uint64 {
 }
 
 // rebase returns the same rows as seqno 0 of a new history.
-func (e *Engine) renamed(l lineage) lineage {
+func (e *Engine) rebase(l lineage) lineage {
 	id := l.Sum("", -1)
-	e.before[id] = l
+	e.ancestors[id] = l
 	return lineage{{id, 0}}
 }
 
@@ -97,15 +97,15 @@ type tables struct {
 }
 
 // DropRows discards the data and its position.
-func (t *tables) Forget() { *t = tables{Committed: -1} }
+func (t *tables) DropRows() { *t = tables{Committed: -1} }
 
 // CopyRows returns a deep copy.
-func (t *tables) Keep() *tables { return &tables{t.History, t.Committed, slices.Clone(t.Rows)} }
+func (t *tables) CopyRows() *tables { return &tables{t.History, t.Committed, slices.Clone(t.Rows)} }
 
 // RestoreRows replaces the data with a copy of kept; nil leaves it empty.
-func (t *tables) Restore(kept *tables) {
-	if t.Forget(); kept != nil {
-		*t = *kept.Keep()
+func (t *tables) RestoreRows(kept *tables) {
+	if t.DropRows(); kept != nil {
+		*t = *kept.CopyRows()
 	}
 }
 
@@ -118,7 +118,7 @@ func (t *tables) Position() string {
 }
 
 // SameRows reports whether two nodes agree up to the lower of their seqnos.
-func (n *Node) Same(m *Node) bool {
+func (n *Node) SameRows(m *Node) bool {
 	if len(n.Rows) == 1 && len(m.Rows) == 1 {
 		return n.Rows[0].id == m.Rows[0].id
 	}

@@ -26,20 +26,20 @@ const (
 )
 
 // HasRole reports whether a client thread plays this role in an incident.
-func (l *threadList) Holds(role string) bool { return l.role(role) != nil }
+func (l *threadList) HasRole(role string) bool { return l.withRole(role) != nil }
 
 // Freeze starts a backup under FLUSH TABLES WITH READ LOCK. The node desyncs itself while wsrep_desync stays OFF, and
 // neither clients nor appliers can commit. Appliers show no lock wait: the provider is paused, so they keep the state
 // of their last write-set.
 func (n *Node) Freeze() {
 	n.Threads.pin(RoleFreezer, "backup").Run("shop", dumpText, "Sending data")
-	n.unfreeze()
+	n.updateFrozen()
 }
 
 // updateFrozen tracks the global read lock. Once it is released, the node has a queue to drain.
-func (n *Node) unfreeze() {
-	n.Threads.queueUp()
-	if on := n.Threads.Holds(RoleFreezer) || n.Threads.Holds(roleAlter); on != n.Frozen {
+func (n *Node) updateFrozen() {
+	n.Threads.updateLockQueues()
+	if on := n.Threads.HasRole(RoleFreezer) || n.Threads.HasRole(roleAlter); on != n.Frozen {
 		n.Frozen, n.frozenAt = on, n.Engine.Now
 		if on && n.State == model.StateSynced {
 			n.State, n.Flow.Requested = model.StateDonor, false
@@ -52,7 +52,7 @@ func (n *Node) unfreeze() {
 // releases it.
 func (l *threadList) LockTables() {
 	t := l.pin(RoleTables, "report")
-	t.rest(0)
+	t.sleep(0)
 	t.Schema = "shop"
 }
 
@@ -74,10 +74,10 @@ func (e *Engine) Alter(n *Node) {
 }
 
 // blocks reports whether the node's commits wait for the DDL.
-func (d *ddl) isolates(n *Node) bool { return d != nil && d.left[n] > 0 }
+func (d *ddl) blocks(n *Node) bool { return d != nil && d.left[n] > 0 }
 
 // advanceDDL runs the DDL on every member. It waits for LOCK TABLES, which an applier cannot abort.
-func (e *Engine) isolate() {
+func (e *Engine) advanceDDL() {
 	d := e.DDL
 	if d == nil {
 		return
@@ -85,10 +85,10 @@ func (e *Engine) isolate() {
 	for _, n := range e.Nodes {
 		switch {
 		case d.left[n] <= 0:
-		case n.View == nil || !alters(n):
+		case n.View == nil || !canRunDDL(n):
 			delete(d.left, n)
 		case n.Frozen || n.Hung: // has not reached the DDL yet
-		case n.Threads.Holds(RoleTables):
+		case n.Threads.HasRole(RoleTables):
 			d.show(n, StateMetadata)
 		default:
 			d.left[n] -= StepTime
@@ -101,12 +101,12 @@ func (e *Engine) isolate() {
 	}
 	if len(d.left) == 0 {
 		e.DDL = nil
-		e.Say("the ALTER is done on all nodes")
+		e.Narrate("the ALTER is done on all nodes")
 	}
 }
 
 // canRunDDL reports whether the node can still run the DDL; a restarted one gets the result by state transfer.
-func alters(n *Node) bool { return n.Life == LifeRunning && n.Join == nil }
+func canRunDDL(n *Node) bool { return n.Life == LifeRunning && n.Join == nil }
 
 // show puts the DDL in the process list: in the client's thread on the originating node, in an applier on the others.
 func (d *ddl) show(n *Node, state string) {
@@ -125,7 +125,7 @@ func (d *ddl) end(n *Node) {
 	l := &n.Threads
 	if n == d.origin && d.client.Role == RoleDDL && slices.Contains(l.Clients, d.client) {
 		d.client.Role = ""
-		d.client.rest(2)
+		d.client.sleep(2)
 	}
 	if n != d.origin && len(l.System) > 0 && l.System[0].Running {
 		t := l.System[0]

@@ -18,7 +18,7 @@ const (
 func (t *Thread) RowHolder() (holder *Thread, schema, table string) {
 	switch l := &t.Node.Threads; {
 	case t.Role == roleMiddle:
-		return l.role(roleEnd), "shop", "orders"
+		return l.withRole(roleEnd), "shop", "orders"
 	case t.WaitsForRow() && len(l.lockers) > 0:
 		return l.lockers[0], "inventory", "stock"
 	}
@@ -26,7 +26,7 @@ func (t *Thread) RowHolder() (holder *Thread, schema, table string) {
 }
 
 // withRole returns the first client with this role, or nil.
-func (l *threadList) role(role string) *Thread {
+func (l *threadList) withRole(role string) *Thread {
 	for _, t := range l.Clients {
 		if t.Role == role {
 			return t
@@ -36,26 +36,26 @@ func (l *threadList) role(role string) *Thread {
 }
 
 // RowLocks returns the contended row locks, both granted and waiting.
-func (l *threadList) RowLocks() []Held {
-	var out []Held
+func (l *threadList) RowLocks() []Lock {
+	var out []Lock
 	has := make(map[*Thread]bool)
 	for _, t := range l.Clients {
 		holder, schema, table := t.RowHolder()
 		if holder == nil {
 			continue
 		}
-		out = append(out, Held{T: t, On: LockOnRow, Schema: schema, Table: table, Since: t.Since, Asks: true, Holder: holder})
+		out = append(out, Lock{T: t, On: LockOnRow, Schema: schema, Table: table, Since: t.Since, Waiting: true, Holder: holder})
 		if !has[holder] {
 			has[holder] = true
-			out = append(out, Held{T: holder, On: LockOnRow, Schema: schema, Table: table, Since: holder.Opened})
+			out = append(out, Lock{T: holder, On: LockOnRow, Schema: schema, Table: table, Since: holder.Opened})
 		}
 	}
 	return out
 }
 
 // MetadataLocks returns the granted metadata locks and, if requests is set, the pending ones.
-func (l *threadList) MetadataLocks(requests bool) []Held {
-	var out []Held
+func (l *threadList) MetadataLocks(requests bool) []Lock {
+	var out []Lock
 	for _, list := range [][]*Thread{l.System, l.Clients} {
 		for _, t := range list {
 			out = t.metadata(out, requests)
@@ -65,13 +65,13 @@ func (l *threadList) MetadataLocks(requests bool) []Held {
 }
 
 // metadata appends the metadata locks of one thread.
-func (t *Thread) metadata(out []Held, requests bool) []Held {
+func (t *Thread) metadata(out []Lock, requests bool) []Lock {
 	add := func(on, schema, table, mode string, since time.Duration) {
-		out = append(out, Held{T: t, On: on, Schema: schema, Table: table, Mode: mode, Since: since})
+		out = append(out, Lock{T: t, On: on, Schema: schema, Table: table, Mode: mode, Since: since})
 	}
 	switch t.Role {
 	case RoleFreezer:
-		if t.Node.Engine.Face.Flavour == MariaDB {
+		if t.Node.Engine.Profile.Flavour == MariaDB {
 			add(LockOnBackup, "", "", "BACKUP_FTWRL2", t.Since)
 		} else {
 			add(lockOnGlobal, "", "", "SHARED", t.Since)
@@ -93,10 +93,10 @@ func (t *Thread) metadata(out []Held, requests bool) []Held {
 			add(lockOnTable, schema, table, "SHARED_UPGRADABLE", t.Since)
 		}
 		if requests {
-			out = append(out, Held{T: t, On: lockOnTable, Schema: schema, Table: table, Mode: t.wants(), Since: t.Since, Asks: true})
+			out = append(out, Lock{T: t, On: lockOnTable, Schema: schema, Table: table, Mode: t.lockMode(), Since: t.Since, Waiting: true})
 		}
 	default:
-		add(lockOnTable, schema, table, t.wants(), t.Since)
+		add(lockOnTable, schema, table, t.lockMode(), t.Since)
 	}
 	return out
 }
@@ -104,7 +104,7 @@ func (t *Thread) metadata(out []Held, requests bool) []Held {
 func (t *Thread) alters() bool { return strings.HasPrefix(t.Text, "ALTER ") }
 
 // lockMode returns the metadata lock mode that the statement needs.
-func (t *Thread) wants() string {
+func (t *Thread) lockMode() string {
 	switch {
 	case t.alters():
 		return "EXCLUSIVE"
@@ -129,12 +129,12 @@ func (t *Thread) table() (schema, table string) {
 }
 
 // Lock is a granted or requested lock, as the lock tables list it.
-type Held struct {
+type Lock struct {
 	T             *Thread
 	On            string // kind of object: row, table, backup or global
 	Schema, Table string
 	Mode          string
 	Since         time.Duration // negative: unknown
-	Asks          bool
+	Waiting       bool
 	Holder        *Thread // blocker of a requested row lock
 }

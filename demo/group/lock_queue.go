@@ -16,26 +16,26 @@ const (
 
 const (
 	chainText = "UPDATE shop.orders SET status = 'shipped', shipped_at = NOW() WHERE id = 881204"
-	hereText  = "ALTER TABLE shop.orders ADD INDEX status_created (status, created_at)"
+	rsuText   = "ALTER TABLE shop.orders ADD INDEX status_created (status, created_at)"
 )
 
 // ChainRows builds a lock chain: an admin's transaction locks an order, a shipping job that has locked stock waits for
 // it, and all sales wait for that job.
 func (l *threadList) ChainRows() {
-	if l.role(roleEnd) != nil {
+	if l.withRole(roleEnd) != nil {
 		return
 	}
 	end := l.pin(roleEnd, "shop_admin")
-	end.rest(0)
+	end.sleep(0)
 	end.Opened, end.Modified, end.Locked = l.node.Engine.Now-2*time.Second, 1, 1
 	middle := l.pin(roleMiddle, "shop_app")
-	middle.Run("shop", chainText, l.node.Engine.Face.States[waitRow])
+	middle.Run("shop", chainText, l.node.Engine.Profile.States[waitRow])
 	middle.Opened, middle.Locked = middle.Since-time.Second, 214
-	middle.tmpl = writing()
+	middle.tmpl = firstWriteTemplate()
 	l.lockers = append(l.lockers, middle)
 }
 
-func writing() *Template {
+func firstWriteTemplate() *Template {
 	for i := range Templates {
 		if Templates[i].writes() {
 			return &Templates[i]
@@ -47,27 +47,27 @@ func writing() *Template {
 // ReadIdle leaves a transaction idle after it has read shop.orders.
 func (l *threadList) ReadIdle() {
 	t := l.pin(roleReader, "report")
-	t.rest(0)
+	t.sleep(0)
 	t.Schema, t.Opened = "shop", l.node.Engine.Now-time.Second
 }
 
 // AlterRSU starts a local schema change, which aborts no reader's transaction. The node is desynced and commits nothing
 // from the start.
-func (l *threadList) AlterHere() {
-	l.pin(roleAlter, "shop_admin").Run("shop", hereText, StateMetadata)
-	l.node.unfreeze()
+func (l *threadList) AlterRSU() {
+	l.pin(roleAlter, "shop_admin").Run("shop", rsuText, StateMetadata)
+	l.node.updateFrozen()
 }
 
 // updateLockQueues blocks statements behind locks, and releases them once the blocker is gone.
-func (l *threadList) queueUp() {
-	if m := l.role(roleMiddle); m != nil && l.role(roleEnd) == nil {
+func (l *threadList) updateLockQueues() {
+	if m := l.withRole(roleMiddle); m != nil && l.withRole(roleEnd) == nil {
 		l.unlock(m)
 		m.Role, m.until, m.Modified = "", l.node.Engine.Now, 1
 	}
-	reader, alter := l.role(roleReader), l.role(roleAlter)
+	reader, alter := l.withRole(roleReader), l.withRole(roleAlter)
 	if alter != nil && reader == nil {
 		alter.Role = ""
-		alter.rest(2)
+		alter.sleep(2)
 		alter = nil
 	}
 	for _, t := range l.Clients {

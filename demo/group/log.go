@@ -30,7 +30,7 @@ func (l *errorLog) note(format string, args ...any) { l.add("Note", format, args
 func (l *errorLog) warn(format string, args ...any) { l.add("Warning", format, args...) }
 
 // Errorf logs an error.
-func (l *errorLog) Fail(format string, args ...any) { l.add("ERROR", format, args...) }
+func (l *errorLog) Errorf(format string, args ...any) { l.add("ERROR", format, args...) }
 
 func (l *errorLog) add(level, format string, args ...any) {
 	if l.lines = append(l.lines, logLine{l.engine.Clock(), level, fmt.Sprintf(format, args...)}); len(l.lines) > keptLines {
@@ -43,14 +43,14 @@ func (l *errorLog) add(level, format string, args ...any) {
 // Text returns the contents of the log file.
 func (l *errorLog) Text() string {
 	for _, line := range l.lines[l.formatted:] {
-		l.text.WriteString(l.engine.Face.LogLine(line.at, line.level, line.text))
+		l.text.WriteString(l.engine.Profile.LogLine(line.at, line.level, line.text))
 	}
 	l.formatted = len(l.lines)
 	return l.text.String()
 }
 
 // LogLine formats a line of the flavour's error log.
-func (f *Face) LogLine(at time.Time, level, text string) string {
+func (f *Profile) LogLine(at time.Time, level, text string) string {
 	at = at.UTC()
 	if f.Flavour == PXC {
 		part, wsrep := "Server", strings.HasPrefix(text, "WSREP: ")
@@ -82,34 +82,34 @@ func (n *Node) logView(v *view) {
 	}
 	n.Log.note("WSREP: view(view_id(%s,%s,%d) memb {\n%s} joined {\n} left {\n} partitioned {\n})", kind, shortUUID(v.Members[0].UUID), v.Conf, b.String())
 	if !v.Primary {
-		n.Log.note("WSREP: New COMPONENT: primary = no, bootstrap = no, my_idx = %d, memb_num = %d", n.Index1, len(v.Members))
+		n.Log.note("WSREP: New COMPONENT: primary = no, bootstrap = no, my_idx = %d, memb_num = %d", n.LocalIndex, len(v.Members))
 		n.Log.note("WSREP: Received NON-PRIMARY.")
 		return
 	}
 	n.Log.note("WSREP: save pc into disk")
-	n.Log.note("WSREP: New COMPONENT: primary = yes, bootstrap = no, my_idx = %d, memb_num = %d", n.Index1, len(v.Members))
+	n.Log.note("WSREP: New COMPONENT: primary = yes, bootstrap = no, my_idx = %d, memb_num = %d", n.LocalIndex, len(v.Members))
 }
 
 func (n *Node) logStart() {
-	banner := n.Engine.Face.banner
-	if uid := n.Engine.Face.Variable("server_uid"); uid != nil {
+	banner := n.Engine.Profile.banner
+	if uid := n.Engine.Profile.Variable("server_uid"); uid != nil {
 		banner += " server_uid " + uid.Initial(n)
 	}
 	n.Log.note("Starting %s as process %d", banner, n.PID())
-	n.Log.note("WSREP: Loading provider %s initial position: %s", n.Engine.Face.Variable("wsrep_provider").Initial(n), n.Position())
-	n.Log.note("WSREP: wsrep_load(): Galera %s by Codership Oy <info@codership.com> loaded successfully.", n.Engine.Face.Provider)
+	n.Log.note("WSREP: Loading provider %s initial position: %s", n.Engine.Profile.Variable("wsrep_provider").Initial(n), n.Position())
+	n.Log.note("WSREP: wsrep_load(): Galera %s by Codership Oy <info@codership.com> loaded successfully.", n.Engine.Profile.Provider)
 }
 
 // logLeave logs a shutdown or an abort.
 func (n *Node) logLeave(aborted bool) {
 	if aborted {
 		n.Log.note("%s", viewText(NilUUID, -1, false, -1, nil))
-		n.Log.note("WSREP: %s: Terminated.", n.Engine.Face.Program)
+		n.Log.note("WSREP: %s: Terminated.", n.Engine.Profile.Program)
 		return
 	}
-	n.Log.note("%s (initiated by: unknown): Normal shutdown", n.Engine.Face.Program)
+	n.Log.note("%s (initiated by: unknown): Normal shutdown", n.Engine.Profile.Program)
 	n.Log.note("WSREP: Shutdown replication")
 	n.Log.note("%s", viewText(OrNil(n.History), n.Committed, false, -1, nil))
 	n.Log.note("WSREP: Shifting OPEN -> CLOSED (TO: %d)", n.Committed)
-	n.Log.note("%s: Shutdown complete", n.Engine.Face.Program)
+	n.Log.note("%s: Shutdown complete", n.Engine.Profile.Program)
 }

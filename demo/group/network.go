@@ -22,12 +22,12 @@ func (l *lateness) grow(now time.Duration) {
 	l.until = now + delayedKeep
 }
 
-func (l *lateness) lasts(now time.Duration) bool { return now < l.until && l.Total >= time.Second }
+func (l *lateness) active(now time.Duration) bool { return now < l.until && l.Total >= time.Second }
 
 // SeesDelayed reports whether n lists m as delayed. A member cannot tell that it is the slow one itself, and then lists
 // all others.
-func (n *Node) Finds(m *Node) bool {
-	own, other := n.Delay.lasts(n.Engine.Now), m.Delay.lasts(n.Engine.Now)
+func (n *Node) SeesDelayed(m *Node) bool {
+	own, other := n.Delay.active(n.Engine.Now), m.Delay.active(n.Engine.Now)
 	if own && other {
 		return !m.reaches(n)
 	}
@@ -36,14 +36,14 @@ func (n *Node) Finds(m *Node) bool {
 
 // trackDelays marks members as delayed: those with a slow network, and those outside the largest part of a splitting
 // component.
-func (e *Engine) delays() {
+func (e *Engine) trackDelays() {
 	for _, n := range e.Nodes {
 		if n.Lag > 0 && n.View != nil {
 			n.Delay.grow(e.Now)
 		}
 	}
 	for _, v := range e.Views {
-		if v.Trouble == 0 || v.frozen {
+		if v.SuspectSince == 0 || v.frozen {
 			continue
 		}
 		largest := v.largest()
@@ -66,7 +66,7 @@ func (v *view) largest() []*Node {
 }
 
 // maxLag returns the network delay of the slowest member. It delays everyone: a message is safe only when all have it.
-func (v *view) slowest() float64 {
+func (v *view) maxLag() float64 {
 	worst := 0.0
 	for _, n := range v.Members {
 		worst = max(worst, n.Lag)
@@ -77,7 +77,7 @@ func (v *view) slowest() float64 {
 // Scatter cuts every node off from every other.
 func (e *Engine) Scatter() {
 	for i, n := range e.Nodes {
-		n.Cut = i + 1
+		n.Partition = i + 1
 	}
 }
 
@@ -93,11 +93,11 @@ func (e *Engine) Halve() {
 	for i, n := range e.Nodes {
 		switch {
 		case n.Arbitrator:
-			n.Cut = 3
+			n.Partition = 3
 		case i < (data+1)/2:
-			n.Cut = 1
+			n.Partition = 1
 		default:
-			n.Cut = 2
+			n.Partition = 2
 		}
 	}
 }

@@ -27,18 +27,18 @@ type Node struct {
 	Arbitrator bool
 
 	// Its host.
-	Disk    *disk
-	Log     errorLog
-	Cut     int     // nodes with the same number reach each other
-	Lag     float64 // network delay in seconds
-	Delay   lateness
-	Dark    bool // ssh fails
-	Away    bool // packets to the server are dropped
-	Starts  int  // number of server starts
-	Crashes int  // each one resets the connections
-	Ordered bool // started over ssh, not by systemd or on the host itself
-	wakes   time.Duration
-	Revives time.Duration // when a supervisor restarts the server; 0: never
+	Disk            *disk
+	Log             errorLog
+	Partition       int     // nodes with the same number reach each other
+	Lag             float64 // network delay in seconds
+	Delay           lateness
+	HostUnreachable bool // ssh fails
+	SQLUnreachable  bool // packets to the server are dropped
+	Starts          int  // number of server starts
+	Crashes         int  // each one resets the connections
+	StartedRemotely bool // started over ssh, not by systemd or on the host itself
+	connectAt       time.Duration
+	RestartAt       time.Duration // when a supervisor restarts the server; 0: never
 
 	// Its server.
 	Life life
@@ -52,42 +52,42 @@ type Node struct {
 	Link     *upstream            // nil: not a replica
 
 	// Its place in the group.
-	View        *view // nil when not connected to one
-	UUID        string
-	self        int // incremented by each start without a saved view
-	Index1      int // wsrep_local_index, -1 outside
-	State       model.State
-	DonatesFrom int64         // the oldest write-set in the gcache
-	beneath     *tables       // the real data of a node that was voted out
-	gaveUp      time.Duration // deadline of a reconnect
-	Members     []MemberRow   // mysql.wsrep_cluster_members
-	LastView    viewRow       // mysql.wsrep_cluster
+	View         *view // nil when not connected to one
+	UUID         string
+	identity     int // incremented by each start without a saved view
+	LocalIndex   int // wsrep_local_index, -1 outside
+	State        model.State
+	CachedDownto int64         // the oldest write-set in the gcache
+	votedOutRows *tables       // the real data of a node that was voted out
+	giveUpAt     time.Duration // deadline of a reconnect
+	Members      []MemberRow   // mysql.wsrep_cluster_members
+	LastView     viewRow       // mysql.wsrep_cluster
 }
 
 // process is the state that a restart resets.
 type process struct {
-	Started   time.Duration
-	First     bool // started with --wsrep-new-cluster
-	BootUnit  bool // started by PXC's mysql@bootstrap unit
-	Failed    bool // exited with an error
-	Quitting  bool // shuts down in the next step
-	loaded    bool // has read grastate.dat
-	blank     bool // grastate.dat has no UUID, or not that of the data
-	Count     Counters
-	variables map[string]string // what SET GLOBAL changed
-	Options   map[string]string // wsrep_provider_options
-	weight    int64
-	Join      *Join
-	Donating  int // joiners served
-	desynced  bool
-	Frozen    bool // somebody holds the global read lock
-	frozenAt  time.Duration
-	Isolated  bool          // gmcast.isolate
-	founding  bool          // wsrep_cluster_address was gcomm:// at runtime; it sticks
-	parted    time.Duration // when its rows were first found to differ
-	evicted   bool          // voted out: state Inconsistent
-	Outcast   bool          // evicted by evs.evict, until it rejoins
-	ShutOut   []string      // wsrep_evs_evict_list
+	Started      time.Duration
+	NewCluster   bool // started with --wsrep-new-cluster
+	BootUnit     bool // started by PXC's mysql@bootstrap unit
+	Failed       bool // exited with an error
+	Quitting     bool // shuts down in the next step
+	loaded       bool // has read grastate.dat
+	blank        bool // grastate.dat has no UUID, or not that of the data
+	Count        Counters
+	variables    map[string]string // what SET GLOBAL changed
+	Options      map[string]string // wsrep_provider_options
+	weight       int64
+	Join         *Join
+	Donating     int // joiners served
+	desynced     bool
+	Frozen       bool // somebody holds the global read lock
+	frozenAt     time.Duration
+	Isolated     bool          // gmcast.isolate
+	emptyAddress bool          // wsrep_cluster_address was gcomm:// at runtime; it sticks
+	divergedAt   time.Duration // when its rows were first found to differ
+	votedOut     bool          // voted out: state Inconsistent
+	Evicted      bool          // evicted by evs.evict, until it rejoins
+	EvictList    []string      // wsrep_evs_evict_list
 }
 
 // Counters holds the counters of SHOW STATUS.
@@ -109,14 +109,14 @@ type Counters struct {
 
 func (e *Engine) newNode(name string, index int) *Node {
 	n := &Node{
-		Engine: e, Index: index, Name: name, State: model.StateInitialized, Index1: -1, Assigned: make(map[string]time.Time),
+		Engine: e, Index: index, Name: name, State: model.StateInitialized, LocalIndex: -1, Assigned: make(map[string]time.Time),
 		Disk: newDisk(name), Log: errorLog{Path: "/var/log/mysql-" + name + ".err", engine: e},
 	}
 	n.Flow = flow{node: n, Speed: 1}
 	n.Load = workload{node: n, Noise: 1, skew: 1 + 0.12*math.Sin(float64(index)*2.4), Digests: make([]DigestRow, len(Templates))}
 	n.reset(-time.Hour)
 	n.Threads = threadList{node: n, nextID: 100_000 + uint64(e.rng.IntN(800_000)), NextQuery: 30_000_000 + uint64(e.rng.IntN(20_000_000))}
-	n.UUID = n.named(e.rng.uuid())
+	n.UUID = n.registerUUID(e.rng.uuid())
 	n.Address = e.address(n)
 	e.Nodes = append(e.Nodes, n)
 	return n
@@ -134,9 +134,9 @@ func (n *Node) reset(started time.Duration) {
 }
 
 // seedCounters makes up the counters of a server that has been up for a while.
-func (n *Node) inherit() {
+func (n *Node) seedCounters() {
 	up := (n.Engine.Now - n.Started).Seconds()
-	own := int64(up * n.Engine.write / 8)
+	own := int64(up * n.Engine.writeRate / 8)
 	n.Count = Counters{
 		Replicated: own, ReplicatedBytes: own * 1340, Keys: own * 4, Received: own * 2, ReceivedBytes: own * 2 * 1340,
 		Commits: own - own/2000, CertFailures: own / 2100, BfAborts: own / 3100, Replays: own / 45000,
@@ -152,7 +152,7 @@ func (n *Node) inherit() {
 
 // reaches reports whether two processes can talk now.
 func (n *Node) reaches(m *Node) bool {
-	return n.alive() && m.alive() && (n == m || (n.Cut == m.Cut && !n.Isolated && !m.Isolated))
+	return n.alive() && m.alive() && (n == m || (n.Partition == m.Partition && !n.Isolated && !m.Isolated))
 }
 
 // alive reports whether the process is running and not hung.
@@ -198,20 +198,20 @@ func (n *Node) DesyncCount() int {
 }
 
 // runScheduled carries out a restart, shutdown or connection attempt that is due.
-func (n *Node) wake() {
+func (n *Node) runScheduled() {
 	switch {
-	case n.Life == LifeStopped && n.Revives > 0 && n.Engine.Now >= n.Revives:
-		n.Engine.Say(n.Name + ": its supervisor restarts the server")
+	case n.Life == LifeStopped && n.RestartAt > 0 && n.Engine.Now >= n.RestartAt:
+		n.Engine.Narrate(n.Name + ": its supervisor restarts the server")
 		n.Start()
 	case n.Hung:
 	case n.Quitting:
 		n.Quit(false)
-	case n.Life == LifeStarting && n.Join == nil && n.View == nil && n.Engine.Now >= n.wakes:
+	case n.Life == LifeStarting && n.Join == nil && n.View == nil && n.Engine.Now >= n.connectAt:
 		n.connect()
-	case n.Life == LifeRunning && n.wakes > 0 && n.View == nil && n.Engine.Now >= n.wakes:
-		n.wakes = 0
-		if n.founding {
-			n.Engine.lead(n)
+	case n.Life == LifeRunning && n.connectAt > 0 && n.View == nil && n.Engine.Now >= n.connectAt:
+		n.connectAt = 0
+		if n.emptyAddress {
+			n.Engine.formPrimary(n)
 			return
 		}
 		n.connect()
@@ -223,8 +223,8 @@ func (n *Node) Start() {
 	if n.Life != LifeStopped {
 		return
 	}
-	n.Life, n.Hung, n.Revives, n.Ordered = LifeStarting, false, 0, false
-	n.wakes = n.Engine.Now + 2*time.Second
+	n.Life, n.Hung, n.RestartAt, n.StartedRemotely = LifeStarting, false, 0, false
+	n.connectAt = n.Engine.Now + 2*time.Second
 	n.reset(n.Engine.Now)
 	n.State = model.StateInitialized
 	n.Starts++
@@ -237,15 +237,15 @@ func (n *Node) end(crashed bool) {
 		n.Crashes++
 		n.View = nil // no leave message: the others have yet to notice
 	}
-	if n.beneath != nil {
-		n.Restore(n.beneath)
-		n.beneath = nil
+	if n.votedOutRows != nil {
+		n.RestoreRows(n.votedOutRows)
+		n.votedOutRows = nil
 	}
-	n.Engine.Ledger.broken(n)
-	n.Life, n.Hung, n.Quitting, n.wakes = LifeStopped, false, false, 0
-	n.State, n.Index1, n.Join, n.Donating, n.Flow.Requested = model.StateInitialized, -1, nil, 0, false
+	n.Engine.Ledger.dropPending(n)
+	n.Life, n.Hung, n.Quitting, n.connectAt = LifeStopped, false, false, 0
+	n.State, n.LocalIndex, n.Join, n.Donating, n.Flow.Requested = model.StateInitialized, -1, nil, 0, false
 	n.Threads.end()
-	if n.Engine.Supervised > 0 && n.Revives == 0 {
-		n.Revives = n.Engine.Now + n.Engine.Supervised
+	if n.Engine.RestartAfter > 0 && n.RestartAt == 0 {
+		n.RestartAt = n.Engine.Now + n.Engine.RestartAfter
 	}
 }

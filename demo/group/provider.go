@@ -46,7 +46,7 @@ func init() {
 		"gcs.fc_factor": {least: 0, most: 1},
 		"pc.weight": {least: 0, most: 255, set: func(n *Node, value string) error {
 			// A weight change is a message that only a Primary Component delivers.
-			if n.View == nil || !n.View.Primary || n.View.Trouble > 0 {
+			if n.View == nil || !n.View.Primary || n.View.SuspectSince > 0 {
 				return badOption()
 			}
 			n.weight = int64(LeadingNumber(value))
@@ -62,7 +62,7 @@ func init() {
 			case n.View == nil:
 				return badOption()
 			case !n.View.Primary && isTrue(value):
-				n.Engine.Ledger.Founded()
+				n.Engine.Ledger.NoteBootstrap()
 				n.Engine.Bootstrap(n.View)
 			}
 			return nil // silently ignored in a Primary Component
@@ -75,7 +75,7 @@ func init() {
 	}
 }
 
-func (o *providerOption) takes(value string) bool {
+func (o *providerOption) accepts(value string) bool {
 	if o.least == 0 && o.most == 0 {
 		return true
 	}
@@ -83,16 +83,16 @@ func (o *providerOption) takes(value string) bool {
 	return err == nil && v >= o.least && v <= o.most
 }
 
-var instance = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // evict implements evs.evict. The instance is evicted at once, even if healthy, and all members list it; it shows
 // Disconnected and keeps its port open. An empty value clears the list, on this node only.
 func evict(n *Node, value string) error {
 	switch {
 	case value == "":
-		n.ShutOut = nil
+		n.EvictList = nil
 		return nil
-	case !instance.MatchString(value):
+	case !uuidPattern.MatchString(value):
 		return badOption()
 	case n.View == nil:
 		return nil
@@ -102,16 +102,16 @@ func evict(n *Node, value string) error {
 		switch {
 		case m == n || m.UUID != value:
 			if slices.Contains(members, m) {
-				m.ShutOut = append(m.ShutOut, value)
+				m.EvictList = append(m.EvictList, value)
 			}
 			continue
 		case !m.Hung && !slices.Contains(members, m):
 			continue // unreachable: it finds out when it is back
 		}
-		m.settleAccounts()
+		m.abortPending()
 		n.Engine.leave(m)
-		m.State, m.Join, m.Flow.Requested, m.Donating, m.Outcast = model.StateInitialized, nil, false, 0, true
-		n.Engine.Say(m.Name + ": is evicted by " + n.Name)
+		m.State, m.Join, m.Flow.Requested, m.Donating, m.Evicted = model.StateInitialized, nil, false, 0, true
+		n.Engine.Narrate(m.Name + ": is evicted by " + n.Name)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func setProviderOptions(n *Node, _ *Thread, text string) error {
 		if _, ok := known[name]; !ok && !special {
 			return badOption()
 		}
-		if !option.takes(value) {
+		if !option.accepts(value) {
 			return badOption()
 		}
 		if option.set != nil {
@@ -161,7 +161,7 @@ func (n *Node) providerOptions() string {
 		end := start + strings.IndexByte(list[start:], ';')
 		list = list[:start] + value + list[end:]
 	}
-	put("gcs.fc_limit", strconv.Itoa(int(n.Engine.Face.fcLimit)))
+	put("gcs.fc_limit", strconv.Itoa(int(n.Engine.Profile.fcLimit)))
 	put("base_host", hostOf(n))
 	for name, value := range n.Options {
 		put(name, value)

@@ -53,7 +53,7 @@ func TestISTIsPossibleAsLongAsADonorHasTheNextWriteSet(t *testing.T) {
 		{"gone", 400, 500, 1000, 500, false},
 		{"no position", -1, 500, 1000, 500, false},
 	} {
-		if got := istServes(c.position, c.cached, c.group, c.lowest); got != c.want {
+		if got := canServeIST(c.position, c.cached, c.group, c.lowest); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

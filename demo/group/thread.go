@@ -44,7 +44,7 @@ type connection interface {
 // NoTransaction is the value of Thread.Opened outside a transaction.
 const NoTransaction = time.Duration(-1 << 62)
 
-func (t *Thread) rest(seconds float64) {
+func (t *Thread) sleep(seconds float64) {
 	t.endRunaway()
 	t.Running, t.Text, t.State, t.hold, t.tmpl = false, "", "", "", nil
 	t.Since, t.until = t.Node.Engine.Now, t.Node.Engine.Now+time.Duration(seconds*float64(time.Second))
@@ -59,19 +59,19 @@ func (t *Thread) Run(schema, text, state string) {
 }
 
 // advance moves the thread to its next state and reports whether it disconnects.
-func (t *Thread) tend(m *state, free bool) (gone bool) {
+func (t *Thread) advance(m *conditions, free bool) (gone bool) {
 	rng := t.Node.Engine.rng
 	switch {
 	case t.killed:
 		return true
 	case free: // the commit goes through
-		t.rest(rng.exp(1.2))
+		t.sleep(rng.exp(1.2))
 		t.Opened = NoTransaction
 	case !t.Node.Serving():
-		t.rest(5 + rng.exp(5))
+		t.sleep(5 + rng.exp(5))
 		t.Opened = NoTransaction
-		if m.goes > 0 && rng.IntN(3) == 0 {
-			m.goes--
+		if m.disconnects > 0 && rng.IntN(3) == 0 {
+			m.disconnects--
 			return true
 		}
 	case t.Running:
@@ -87,13 +87,13 @@ func (t *Thread) begin(stall string) {
 	c, n, e := ClientOf(t.User), t.Node, t.Node.Engine
 	tmpl := &Templates[c.Templates[e.rng.IntN(len(c.Templates))]]
 	if tmpl.writes() && e.Pace == 0 { // nobody writes
-		t.rest(e.rng.exp(c.pause))
+		t.sleep(e.rng.exp(c.pause))
 		return
 	}
 	n.Threads.NextQuery += 1 + uint64(e.rng.IntN(40))
 	t.Running, t.tmpl, t.Query, t.Schema = true, tmpl, n.Threads.NextQuery, tmpl.Schema
 	t.Text, t.State = tmpl.Variants[e.rng.IntN(variantsEach)], tmpl.state
-	if e.Rivalry > 0 && tmpl.writes() && t.User == clients[0].user && e.rng.IntN(2) == 0 {
+	if e.Contention > 0 && tmpl.writes() && t.User == clients[0].user && e.rng.IntN(2) == 0 {
 		t.Schema, t.Text = "inventory", HotText
 	}
 	took := e.rng.exp(tmpl.Took / 1000)
@@ -114,7 +114,7 @@ func (t *Thread) begin(stall string) {
 	case stall != "":
 		t.wait(stall)
 	case len(n.Threads.lockers) > 0 && tmpl.Schema == "inventory" && !slices.Contains(n.Threads.lockers, t):
-		t.State, t.until, t.Modified = e.Face.States[waitRow], e.Now+50*time.Second, 0
+		t.State, t.until, t.Modified = e.Profile.States[waitRow], e.Now+50*time.Second, 0
 		t.Locked = 1
 		n.Count.RowLockWaits++
 	}
@@ -128,7 +128,7 @@ func (t *Thread) finish(stall string) (gone bool) {
 		return false
 	}
 	e := t.Node.Engine
-	t.rest(e.rng.exp(ClientOf(t.User).pause / max(e.Pace, 0.1)))
+	t.sleep(e.rng.exp(ClientOf(t.User).pause / max(e.Pace, 0.1)))
 	t.Opened = NoTransaction
 	return e.rng.IntN(400) == 0
 }
@@ -140,11 +140,11 @@ func (t *Thread) wait(stall string) {
 	case stall != WaitTOI:
 	case !strings.Contains(t.Text, "orders"):
 		stall = WaitCertify
-	case t.Node.Threads.Holds(RoleTables):
+	case t.Node.Threads.HasRole(RoleTables):
 		t.State = StateMetadata
 		return
 	}
-	t.State = t.Node.Engine.Face.States[stall]
+	t.State = t.Node.Engine.Profile.States[stall]
 }
 
 // WaitsForRow reports whether the thread is in a row lock wait now.
@@ -166,11 +166,11 @@ func (t *Thread) Kill(query bool) {
 		t.killed = !query
 	case query:
 		keep := t.Role == RoleLocker || t.Role == RoleFreezer || t.Role == RoleTables
-		t.rest(e.rng.exp(4))
+		t.sleep(e.rng.exp(4))
 		if !keep {
 			t.Role = ""
 		}
-		l.hot = l.burning()
+		l.hot = l.hasRunaway()
 	case t.Modified > rollbackRate/4:
 		if !t.killed {
 			t.killed, t.Running, t.State, t.Role = true, true, "Rollback", ""
@@ -180,7 +180,7 @@ func (t *Thread) Kill(query bool) {
 	default:
 		t.Node.Count.Aborted++
 		l.drop(t)
-		l.hot = l.burning()
+		l.hot = l.hasRunaway()
 	}
 }
 
@@ -216,9 +216,9 @@ func (t *Thread) StateNow() string {
 	case t.idleState != "":
 		return t.idleState
 	}
-	text, seqno := t.Node.Engine.Face.ApplierIdle, t.Node.Committed
+	text, seqno := t.Node.Engine.Profile.ApplierIdle, t.Node.Committed
 	if t.Node.Flow.Queue > 0 && !t.Node.Frozen {
-		text, seqno = t.Node.Engine.Face.applierBusy, seqno+int64(t.ID)
+		text, seqno = t.Node.Engine.Profile.applierBusy, seqno+int64(t.ID)
 	}
 	if strings.Contains(text, "%d") {
 		text = fmt.Sprintf(text, seqno)

@@ -8,17 +8,17 @@ import (
 
 // threadList holds the threads of a node.
 type threadList struct {
-	node      *Node
-	Clients   []*Thread
-	Reals     []*Thread // real connections
-	System    []*Thread
-	Feeds     []*Thread // one per external replica
-	spare     []*Thread
-	lockers   []*Thread // hold row locks that others wait for
-	nextID    uint64
-	NextQuery uint64
-	hot       bool // a runaway statement eats the node's CPU
-	stuck     int  // clients in a row lock wait at the last refresh
+	node       *Node
+	Clients    []*Thread
+	Sessions   []*Thread // real connections
+	System     []*Thread
+	Dumps      []*Thread // one per external replica
+	spare      []*Thread
+	lockers    []*Thread // hold row locks that others wait for
+	nextID     uint64
+	NextQuery  uint64
+	hot        bool // a runaway statement eats the node's CPU
+	rowWaiters int  // clients in a row lock wait at the last refresh
 }
 
 // fill connects clients until there are Setup.Threads of them.
@@ -49,7 +49,7 @@ func (l *threadList) add(c *Client) *Thread {
 		Node: l.node, ID: l.nextID, User: c.user, Schema: c.schema, Opened: NoTransaction,
 		Host: fmt.Sprintf("%s:%d", c.hosts[rng.IntN(len(c.hosts))], 32768+rng.IntN(28000)),
 	}
-	t.rest(rng.exp(c.pause))
+	t.sleep(rng.exp(c.pause))
 	t.Since -= time.Duration(rng.exp(c.pause) * float64(time.Second))
 	l.Clients = append(l.Clients, t)
 	return t
@@ -69,7 +69,7 @@ func (l *threadList) startSystem() {
 
 // end drops all threads when the server exits.
 func (l *threadList) end() {
-	l.Clients, l.Reals, l.System, l.lockers, l.spare = nil, nil, nil, nil, nil
+	l.Clients, l.Sessions, l.System, l.lockers, l.spare = nil, nil, nil, nil, nil
 }
 
 // refresh finishes and starts the statements that are due.
@@ -79,20 +79,20 @@ func (l *threadList) refresh() {
 		return
 	}
 	l.fill()
-	m := n.Load.state()
-	n.unfreeze()
-	l.hot, l.stuck, n.Load.pausedThen, n.Load.passed = l.burning(), 0, n.Count.Paused, 0
+	m := n.Load.conditions()
+	n.updateFrozen()
+	l.hot, l.rowWaiters, n.Load.pausedThen, n.Load.passed = l.hasRunaway(), 0, n.Count.Paused, 0
 	for i := 0; i < len(l.Clients); i++ {
 		t := l.Clients[i]
 		if t.WaitsForRow() {
-			l.stuck++
+			l.rowWaiters++
 		}
 		free := t.hold != "" && (m.stall == "" || e.rng.Float64() < m.through)
 		called := m.crowded && !t.Running && t.User == clients[0].user && e.rng.IntN(4) == 0
 		if t.Role != "" || (t.until > e.Now && !free && !called) {
 			continue
 		}
-		if t.tend(&m, free) {
+		if t.advance(&m, free) {
 			l.drop(t) // the last thread takes its place in the list
 			i--
 		}
@@ -127,13 +127,13 @@ func (l *threadList) unlock(t *Thread) {
 	}
 }
 
-func (l *threadList) burning() bool {
+func (l *threadList) hasRunaway() bool {
 	return slices.ContainsFunc(l.Clients, func(t *Thread) bool { return t.Role == RoleRunaway && t.Running })
 }
 
 // Find returns the thread with this thread ID or, if byQuery, query ID; nil if there is none.
 func (l *threadList) Find(id uint64, byQuery bool) *Thread {
-	for _, list := range [][]*Thread{l.Clients, l.Reals, l.System, l.Feeds} {
+	for _, list := range [][]*Thread{l.Clients, l.Sessions, l.System, l.Dumps} {
 		for _, t := range list {
 			if (!byQuery && t.ID == id) || (byQuery && t.Query == id && t.Running) {
 				return t
@@ -145,7 +145,7 @@ func (l *threadList) Find(id uint64, byQuery bool) *Thread {
 
 // Counts returns Threads_connected, Threads_running and Innodb_row_lock_current_waits.
 func (l *threadList) Counts() (connected, running, waiting int) {
-	connected = len(l.Clients) + len(l.Reals)
+	connected = len(l.Clients) + len(l.Sessions)
 	for _, t := range l.Clients {
 		if t.Running {
 			running++
@@ -160,6 +160,6 @@ func (l *threadList) Counts() (connected, running, waiting int) {
 // MaxUsed returns Max_used_connections.
 func (l *threadList) MaxUsed() int64 {
 	c := &l.node.Count
-	c.maxUsed = max(c.maxUsed, int64(len(l.Clients)+len(l.Reals)))
+	c.maxUsed = max(c.maxUsed, int64(len(l.Clients)+len(l.Sessions)))
 	return c.maxUsed
 }

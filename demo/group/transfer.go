@@ -3,7 +3,7 @@ package group
 import "time"
 
 // joinPosition returns the position that the node announces to the group.
-func (n *Node) claim() string {
+func (n *Node) joinPosition() string {
 	if n.blank {
 		return NilUUID + ":-1"
 	}
@@ -12,7 +12,7 @@ func (n *Node) claim() string {
 
 // SSTScript returns the name of the SST script.
 func (n *Node) SSTScript() string {
-	return "wsrep_sst_" + n.Engine.Face.Variable("wsrep_sst_method").Initial(n)
+	return "wsrep_sst_" + n.Engine.Profile.Variable("wsrep_sst_method").Initial(n)
 }
 
 // begin logs the start of a transfer and, for an SST, invalidates the joiner's data.
@@ -21,7 +21,7 @@ func (j *Join) begin() {
 	for _, m := range n.View.Members {
 		if !m.Arbitrator {
 			m.Log.note("WSREP: Member %d.0 (%s) requested state transfer from '*any*'. Selected %d.0 (%s)(SYNCED) as donor.",
-				n.Index1, n.Name, j.Donor.Index1, j.Donor.Name)
+				n.LocalIndex, n.Name, j.Donor.LocalIndex, j.Donor.Name)
 		}
 	}
 	n.Log.note("WSREP: Shifting PRIMARY -> JOINER (TO: %d)", n.View.Seqno)
@@ -32,12 +32,12 @@ func (j *Join) begin() {
 	n.Log.note("WSREP: Running: '%s --role 'joiner' --datadir '%s/''", n.SSTScript(), n.Disk.Data)
 	n.Log.note("WSREP_SST: [INFO] Waiting for SST streaming to complete!")
 	j.Donor.Log.note("WSREP: Running: '%s --role 'donor' --address '%s:4444/xtrabackup_sst//1''", n.SSTScript(), n.Name)
-	if f, is := n.Disk.Files[n.Disk.InData(TablesFile)]; is {
+	if f, is := n.Disk.Files[n.Disk.DataPath(TablesFile)]; is {
 		f.Size = 0
-		n.Disk.Files[n.Disk.InData(TablesFile)] = f
+		n.Disk.Files[n.Disk.DataPath(TablesFile)] = f
 	}
 	n.Disk.write(SSTMark, "")
-	n.Disk.Files[n.Disk.InData(sstDir)] = File{Dir: true}
+	n.Disk.Files[n.Disk.DataPath(sstDir)] = File{Dir: true}
 	n.Disk.WriteGrastate(Grastate{})
 }
 
@@ -46,13 +46,13 @@ const progressEvery = 2 * time.Second
 // progress logs the progress of the transfer, at most once per progressEvery.
 func (j *Join) progress() {
 	n := j.node
-	if n.Engine.Now-j.said < progressEvery {
+	if n.Engine.Now-j.lastLogged < progressEvery {
 		return
 	}
-	j.said = n.Engine.Now
+	j.lastLogged = n.Engine.Now
 	if j.SST {
 		share := min(float64(n.Engine.Now-j.began)/float64(n.Engine.SST), 1)
-		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB", n.Disk.InData(sstDir), share*(DataSize>>30), int64(DataSize>>30))
+		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB", n.Disk.DataPath(sstDir), share*(DataSize>>30), int64(DataSize>>30))
 		return
 	}
 	done, all := int64(j.At)-j.From, j.To-j.From

@@ -34,7 +34,7 @@ var upstreamErrors = map[int]string{
 	ErrNetwork: "error reconnecting to master 'repl@old-master:3306' - retry-time: 60  maximum-retries: 100000  message: Can't connect to server on 'old-master' (111 \"Connection refused\")",
 }
 
-func (u *upstream) Receives() string {
+func (u *upstream) IORunning() string {
 	if u.Halted {
 		return "No"
 	}
@@ -44,7 +44,7 @@ func (u *upstream) Receives() string {
 	return "Yes"
 }
 
-func (u *upstream) Applies() string {
+func (u *upstream) SQLRunning() string {
 	if u.Halted || u.Code != 0 && u.Code != ErrNetwork {
 		return "No"
 	}
@@ -60,7 +60,7 @@ func (u *upstream) AppliedUntil(now time.Duration) time.Duration {
 }
 
 // ReplicateFrom makes the node a replica of an external server.
-func (n *Node) Follows(host string) { n.Link = &upstream{Host: host, Port: 3306} }
+func (n *Node) ReplicateFrom(host string) { n.Link = &upstream{Host: host, Port: 3306} }
 
 // Behind returns the lag of a running link.
 func (u *upstream) Behind(now time.Duration) time.Duration {
@@ -89,7 +89,7 @@ func (n *Node) WriteErrant() {
 // BreakLink stops replication with an error.
 func (n *Node) BreakLink(code int) {
 	if n.Link == nil {
-		n.Follows("old-master")
+		n.ReplicateFrom("old-master")
 	}
 	n.Link.Code, n.Link.Text, n.Link.since = code, upstreamErrors[code], n.Engine.Now
 	if n.Link.Text == "" {
@@ -111,16 +111,16 @@ func (u *upstream) Halt(stop bool, now time.Duration) {
 }
 
 // AddReplica connects an external replica. All that the node sees of it is a Binlog Dump thread.
-func (l *threadList) Feed(host string) {
-	l.Abandon(host)
+func (l *threadList) AddReplica(host string) {
+	l.RemoveReplica(host)
 	l.nextID++
-	l.Feeds = append(l.Feeds, &Thread{
-		Node: l.node, ID: l.nextID, User: "repl", Host: host + ":" + strconv.Itoa(40000+len(l.Feeds)), Role: RoleDump, Running: true,
+	l.Dumps = append(l.Dumps, &Thread{
+		Node: l.node, ID: l.nextID, User: "repl", Host: host + ":" + strconv.Itoa(40000+len(l.Dumps)), Role: RoleDump, Running: true,
 		State: "Master has sent all binlog to slave; waiting for more updates", Since: l.node.Engine.Now, Opened: NoTransaction, Schema: host,
 	})
 }
 
 // RemoveReplica disconnects an external replica.
-func (l *threadList) Abandon(host string) {
-	l.Feeds = slices.DeleteFunc(l.Feeds, func(t *Thread) bool { return t.Schema == host })
+func (l *threadList) RemoveReplica(host string) {
+	l.Dumps = slices.DeleteFunc(l.Dumps, func(t *Thread) bool { return t.Schema == host })
 }

@@ -76,7 +76,7 @@ var variableByName = func() map[string][]*Variable {
 }()
 
 // Variable returns the variable with this lower-case name, or nil if the flavour has none.
-func (f *Face) Variable(name string) *Variable {
+func (f *Profile) Variable(name string) *Variable {
 	for _, v := range variableByName[name] {
 		if f.Is(v.Flavour) {
 			return v
@@ -88,7 +88,7 @@ func (f *Face) Variable(name string) *Variable {
 var switchWords = map[string]string{"on": "ON", "1": "ON", "true": "ON", "off": "OFF", "0": "OFF", "false": "OFF"}
 
 // Normalize returns a value as the server would show it, and whether it is valid.
-func (v *Variable) Accepts(text string) (string, bool) {
+func (v *Variable) Normalize(text string) (string, bool) {
 	if v.check != nil {
 		return v.check(text)
 	}
@@ -131,12 +131,12 @@ func (n *Node) Appliers() int {
 			return int(LeadingNumber(set))
 		}
 	}
-	return n.Engine.Face.appliers
+	return n.Engine.Profile.appliers
 }
 
 // setSkip sets sql_slave_skip_counter, which servers refuse while the SQL thread runs.
 func setSkip(n *Node, _ *Thread, value string) error {
-	if n.Link != nil && n.Link.Applies() == "Yes" {
+	if n.Link != nil && n.Link.SQLRunning() == "Yes" {
 		return protocol.Errorf(protocol.ErrRunning, "This operation cannot be performed as you have a running slave ''; run STOP SLAVE '' first")
 	}
 	if n.Link != nil {
@@ -148,11 +148,11 @@ func setSkip(n *Node, _ *Thread, value string) error {
 func setDesync(n *Node, _ *Thread, value string) error {
 	on := value == "ON"
 	switch {
-	case !n.Ready() && n.Engine.Face.Flavour == MariaDB:
+	case !n.Ready() && n.Engine.Profile.Flavour == MariaDB:
 		return protocol.Errorf(protocol.ErrFailed, "Operation 'desync' failed for set global wsrep_desync=%s", value)
 	case !n.Ready():
 		return protocol.Errorf(protocol.ErrWrongValue, "Variable 'wsrep_desync' can't be set to the value of '%s'", value)
-	case on == n.desynced && n.Engine.Face.Flavour == PXC:
+	case on == n.desynced && n.Engine.Profile.Flavour == PXC:
 		return protocol.Errorf(protocol.ErrWrongValue, "Variable 'wsrep_desync' can't be set to the value of '%s'", value)
 	}
 	n.SetDesync(on)
@@ -167,8 +167,8 @@ func setReject(n *Node, by *Thread, value string) error {
 	for len(l.Clients) > 0 {
 		l.drop(l.Clients[len(l.Clients)-1])
 	}
-	for _, t := range l.Reals {
-		if t != by || n.Engine.Face.Flavour == PXC {
+	for _, t := range l.Sessions {
+		if t != by || n.Engine.Profile.Flavour == PXC {
 			t.Real.End()
 		}
 	}
@@ -182,7 +182,7 @@ func setAppliers(n *Node, _ *Thread, _ string) error {
 
 func setAddress(n *Node, _ *Thread, value string) error {
 	n.variables["wsrep_cluster_address"] = value
-	n.founding = value == EmptyAddress || n.founding && n.Engine.Face.Flavour == MariaDB
+	n.emptyAddress = value == EmptyAddress || n.emptyAddress && n.Engine.Profile.Flavour == MariaDB
 	n.reconnect()
 	return nil
 }
@@ -212,7 +212,7 @@ func toggle(name string, flavour model.Flavour, value string) Variable {
 
 func (v Variable) as(a access) Variable { v.Access = a; return v }
 
-func (v Variable) does(check func(string) (string, bool), set func(*Node, *Thread, string) error) Variable {
+func (v Variable) onSet(check func(string) (string, bool), set func(*Node, *Thread, string) error) Variable {
 	v.Access, v.check, v.set = GlobalOnly, check, set
 	return v
 }
@@ -241,7 +241,7 @@ var Variables = []Variable{
 		}
 		return strconv.Itoa(len(n.View.Members))
 	}),
-	number("auto_increment_offset", "", "").as(both).from(func(n *Node) string { return strconv.Itoa(max(n.Index1, 0) + 1) }),
+	number("auto_increment_offset", "", "").as(both).from(func(n *Node) string { return strconv.Itoa(max(n.LocalIndex, 0) + 1) }),
 	toggle("autocommit", "", "ON").as(both),
 	text("binlog_format", "", "ROW").as(both),
 	text("character_set_server", "", "utf8mb4").as(both),
@@ -277,8 +277,8 @@ var Variables = []Variable{
 	text("pid_file", "", "").from(func(n *Node) string { return "/run/mysqld/" + n.Name + ".pid" }),
 	number("port", "", "").from(port),
 	text("pxc_encrypt_cluster_traffic", PXC, "ON"),
-	text("pxc_maint_mode", PXC, "DISABLED").does(oneOf("DISABLED", "MAINTENANCE"), nil),
-	text("pxc_strict_mode", PXC, "ENFORCING").does(oneOf("DISABLED", "PERMISSIVE", "ENFORCING", "MASTER"), nil),
+	text("pxc_maint_mode", PXC, "DISABLED").onSet(oneOf("DISABLED", "MAINTENANCE"), nil),
+	text("pxc_strict_mode", PXC, "ENFORCING").onSet(oneOf("DISABLED", "PERMISSIVE", "ENFORCING", "MASTER"), nil),
 	toggle("read_only", "", "OFF").as(GlobalOnly),
 	number("server_id", "", "").as(both).from(func(n *Node) string { return strconv.Itoa(n.Index + 1) }),
 	text("server_uid", MariaDB, "").from(func(n *Node) string { return fmt.Sprintf("demo%s%016xQ5Q=", n.Name, n.Engine.Seed) }),
@@ -295,28 +295,28 @@ var Variables = []Variable{
 	text("time_zone", "", "SYSTEM").as(both),
 	text("transaction_isolation", PXC, "REPEATABLE-READ").as(both),
 	text("tx_isolation", MariaDB, "REPEATABLE-READ").as(both),
-	text("version", "", "").from(func(n *Node) string { return n.Engine.Face.Version }),
-	text("version_comment", "", "").from(func(n *Node) string { return n.Engine.Face.Comment }),
+	text("version", "", "").from(func(n *Node) string { return n.Engine.Profile.Version }),
+	text("version_comment", "", "").from(func(n *Node) string { return n.Engine.Profile.Comment }),
 	number("wait_timeout", "", "28800").as(both),
 
 	text("wsrep_osu_method", MariaDB, "TOI").as(both),
 	text("wsrep_osu_method", PXC, "TOI").as(both),
 	text("wsrep_sr_store", MariaDB, "table"),
 	text("wsrep_allowlist", MariaDB, ""),
-	number("wsrep_applier_threads", PXC, "").from(func(n *Node) string { return strconv.Itoa(n.Appliers()) }).does(atLeastOne, setAppliers),
+	number("wsrep_applier_threads", PXC, "").from(func(n *Node) string { return strconv.Itoa(n.Appliers()) }).onSet(atLeastOne, setAppliers),
 	toggle("wsrep_applier_fk_checks", PXC, "ON").as(GlobalOnly),
 	toggle("wsrep_applier_uk_checks", PXC, "OFF").as(GlobalOnly),
 	toggle("wsrep_auto_increment_control", "", "ON").as(GlobalOnly),
 	toggle("wsrep_causal_reads", "", "OFF").as(both),
 	text("wsrep_certification_rules", "", "strict").as(GlobalOnly),
 	toggle("wsrep_certify_nonpk", "", "ON").as(GlobalOnly),
-	text("wsrep_cluster_address", "", "").from(ClusterAddress).does(nil, setAddress),
+	text("wsrep_cluster_address", "", "").from(ClusterAddress).onSet(nil, setAddress),
 	text("wsrep_cluster_name", "", ClusterName).as(GlobalOnly),
 	toggle("wsrep_convert_lock_to_trx", MariaDB, "OFF").as(GlobalOnly),
 	text("wsrep_data_home_dir", "", "").from(func(n *Node) string { return "/var/lib/mysql-" + n.Name + "/" }),
 	text("wsrep_dbug_option", "", "").as(GlobalOnly),
 	text("wsrep_debug", "", "NONE").as(GlobalOnly),
-	toggle("wsrep_desync", "", "OFF").from(func(n *Node) string { return OnOff(n.desynced) }).does(nil, setDesync),
+	toggle("wsrep_desync", "", "OFF").from(func(n *Node) string { return OnOff(n.desynced) }).onSet(nil, setDesync),
 	toggle("wsrep_dirty_reads", "", "OFF").as(both),
 	text("wsrep_disk_pages_encrypt", PXC, "OFF"),
 	toggle("wsrep_drupal_282555_workaround", MariaDB, "OFF").as(GlobalOnly),
@@ -330,7 +330,7 @@ var Variables = []Variable{
 	text("gtid_purged", PXC, "").as(GlobalOnly),
 	text("default_master_connection", MariaDB, "").as(both),
 	number("slave_parallel_threads", MariaDB, "0").as(GlobalOnly),
-	number("sql_slave_skip_counter", MariaDB, "0").does(nil, setSkip),
+	number("sql_slave_skip_counter", MariaDB, "0").onSet(nil, setSkip),
 	number("replica_parallel_workers", PXC, "4").as(GlobalOnly),
 	toggle("replica_preserve_commit_order", PXC, "ON").as(GlobalOnly),
 	number("binlog_expire_logs_seconds", MariaDB, "0").as(GlobalOnly),
@@ -356,14 +356,14 @@ var Variables = []Variable{
 	text("wsrep_patch_version", MariaDB, "wsrep_26.22"),
 	text("wsrep_provider", MariaDB, "/usr/lib/galera/libgalera_smm.so"),
 	text("wsrep_provider", PXC, "/usr/lib/galera4/libgalera_smm.so"),
-	text("wsrep_provider_options", "", "").from((*Node).providerOptions).does(nil, setProviderOptions),
+	text("wsrep_provider_options", "", "").from((*Node).providerOptions).onSet(nil, setProviderOptions),
 	toggle("wsrep_recover", "", "OFF"),
-	text("wsrep_reject_queries", "", "NONE").does(oneOf("NONE", "ALL", "ALL_KILL"), setReject),
+	text("wsrep_reject_queries", "", "NONE").onSet(oneOf("NONE", "ALL", "ALL_KILL"), setReject),
 	toggle("wsrep_restart_slave", "", "OFF").as(GlobalOnly),
 	number("wsrep_retry_autocommit", "", "1").as(both),
 	toggle("wsrep_slave_fk_checks", "", "ON").as(GlobalOnly),
 	toggle("wsrep_slave_uk_checks", "", "OFF").as(GlobalOnly),
-	number("wsrep_slave_threads", "", "").from(func(n *Node) string { return strconv.Itoa(n.Appliers()) }).does(atLeastOne, setAppliers),
+	number("wsrep_slave_threads", "", "").from(func(n *Node) string { return strconv.Itoa(n.Appliers()) }).onSet(atLeastOne, setAppliers),
 	text("wsrep_sst_allowed_methods", PXC, "xtrabackup-v2,clone"),
 	text("wsrep_sst_auth", MariaDB, "").as(GlobalOnly),
 	text("wsrep_sst_donor", "", "").as(GlobalOnly),

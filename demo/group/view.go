@@ -24,27 +24,27 @@ type view struct {
 	Seqno   int64  // the last write-set in the component's total order
 	Members []*Node
 	// last holds the members and weights of the last known Primary Component.
-	last    []vote
-	Trouble time.Duration // when a member went silent; 0: none is
-	Gather  bool
-	near    time.Duration // when another component became reachable
-	frozen  bool          // the old view of a hung process
-	Lag     float64       // network delay of the slowest member, in seconds
-	branch  uint64        // where its writes go
-	gone    []*Node       // dead members that have not been detected yet
+	last         []vote
+	SuspectSince time.Duration // when a member went silent; 0: none is
+	Gather       bool
+	mergeSince   time.Duration // when another component became reachable
+	frozen       bool          // the old view of a hung process
+	Lag          float64       // network delay of the slowest member, in seconds
+	branch       uint64        // where its writes go
+	gone         []*Node       // dead members that have not been detected yet
 }
 
 // vote is a member of a Primary Component, as its group knows it.
 type vote struct {
-	node   *Node
-	weight int64
-	self   int
+	node     *Node
+	weight   int64
+	identity int
 }
 
 // presentIn reports whether the member is among the nodes. One that restarted without its saved view has a new identity
 // and does not count.
-func (v vote) back(among []*Node) bool {
-	return v.self == v.node.self && slices.Contains(among, v.node)
+func (v vote) presentIn(among []*Node) bool {
+	return v.identity == v.node.identity && slices.Contains(among, v.node)
 }
 
 // MemberRow is a row of mysql.wsrep_cluster_members. Like viewRow it is only written on Primary views, so it is stale
@@ -80,12 +80,12 @@ func (e *Engine) install(v *view) {
 	})
 	e.Views = append(e.Views, v)
 	slices.SortFunc(v.Members, func(a, b *Node) int { return strings.Compare(a.UUID, b.UUID) })
-	e.name(v)
+	e.assignHistory(v)
 	if v.Primary {
 		v.Seqno++ // a Primary view is an event in the total order
 		v.last = v.last[:0:0]
 		for _, n := range v.Members {
-			v.last = append(v.last, vote{n, n.weight, n.self})
+			v.last = append(v.last, vote{n, n.weight, n.identity})
 		}
 	}
 	if v.branch == 0 {
@@ -96,7 +96,7 @@ func (e *Engine) install(v *view) {
 	}
 	for i, n := range v.Members {
 		if !slices.Contains(v.gone, n) {
-			n.View, n.Index1 = v, i
+			n.View, n.LocalIndex = v, i
 			n.enter(v)
 		}
 	}
@@ -104,7 +104,7 @@ func (e *Engine) install(v *view) {
 
 // assignHistory gives a view the state UUID of its members. If all members of a Primary view have lost theirs, it gets
 // the nil UUID and each member keeps its own rows.
-func (e *Engine) name(v *view) {
+func (e *Engine) assignHistory(v *view) {
 	if v.History != "" {
 		return
 	}
@@ -119,7 +119,7 @@ func (e *Engine) name(v *view) {
 	}
 	v.History, v.Seqno, v.branch = NilUUID, 0, e.newBranch()
 	for _, n := range old {
-		n.History, n.Committed, n.Flow.Queue, n.DonatesFrom, n.Rows, n.blank = NilUUID, 0, 0, 1, e.renamed(n.Rows), false
+		n.History, n.Committed, n.Flow.Queue, n.CachedDownto, n.Rows, n.blank = NilUUID, 0, 0, 1, e.rebase(n.Rows), false
 	}
 }
 
@@ -149,7 +149,7 @@ func (n *Node) enter(v *view) {
 func (v *view) Incoming() string {
 	items := make([]string, 0, len(v.Members))
 	for _, m := range v.Members {
-		if !m.Arbitrator || m.Engine.Face.Flavour != PXC {
+		if !m.Arbitrator || m.Engine.Profile.Flavour != PXC {
 			items = append(items, m.Address)
 		}
 	}
@@ -190,7 +190,7 @@ func (v *view) parts() [][]*Node {
 }
 
 // connected reports whether all members reach one another.
-func (v *view) whole() bool {
+func (v *view) connected() bool {
 	for _, n := range v.Members {
 		if n.View != v || !v.Members[0].reaches(n) {
 			return false
@@ -200,20 +200,20 @@ func (v *view) whole() bool {
 }
 
 // detectFailures suspects silent members and splits the component when the timers expire.
-func (e *Engine) settle() {
+func (e *Engine) detectFailures() {
 	for _, v := range slices.Clone(e.Views) {
 		if v.frozen {
 			continue
 		}
 		switch {
-		case v.whole():
-			v.Trouble, v.Gather = 0, false
-		case v.Trouble == 0:
-			v.Trouble = e.Now
-		case e.Now-v.Trouble >= suspectTime+gatherTime:
+		case v.connected():
+			v.SuspectSince, v.Gather = 0, false
+		case v.SuspectSince == 0:
+			v.SuspectSince = e.Now
+		case e.Now-v.SuspectSince >= suspectTime+gatherTime:
 			e.divide(v, v.parts())
 		default:
-			v.Gather = e.Now-v.Trouble >= suspectTime
+			v.Gather = e.Now-v.SuspectSince >= suspectTime
 		}
 	}
 }
@@ -249,14 +249,14 @@ func (e *Engine) leave(n *Node) {
 	if n.View = nil; v == nil || v.frozen {
 		return
 	}
-	n.Index1 = -1
+	n.LocalIndex = -1
 	rest := slices.DeleteFunc(slices.Clone(v.Members), func(m *Node) bool { return m == n })
 	e.Views = slices.DeleteFunc(e.Views, func(w *view) bool { return w == v })
 	if len(rest) == 0 {
 		return
 	}
 	in := func(m *Node) bool { return slices.Contains(rest, m) }
-	next := &view{Seqno: v.Seqno, Conf: v.Conf, last: v.last, branch: v.branch, Members: rest, Trouble: v.Trouble}
+	next := &view{Seqno: v.Seqno, Conf: v.Conf, last: v.last, branch: v.branch, Members: rest, SuspectSince: v.SuspectSince}
 	for _, m := range rest {
 		if m.View != v {
 			next.gone = append(next.gone, m)
@@ -272,14 +272,14 @@ func (e *Engine) leave(n *Node) {
 func (e *Engine) merge() {
 	for i, v := range e.Views {
 		for _, w := range e.Views[i+1:] {
-			if v.Trouble > 0 || w.Trouble > 0 || v.frozen || w.frozen || (v.Primary && w.Primary) ||
+			if v.SuspectSince > 0 || w.SuspectSince > 0 || v.frozen || w.frozen || (v.Primary && w.Primary) ||
 				!v.Members[0].reaches(w.Members[0]) {
 				continue
 			}
-			if v.near == 0 {
-				v.near = e.Now
+			if v.mergeSince == 0 {
+				v.mergeSince = e.Now
 			}
-			if e.Now-v.near >= mergeTime {
+			if e.Now-v.mergeSince >= mergeTime {
 				e.unite(v, w)
 				return
 			}
@@ -297,7 +297,7 @@ func (e *Engine) unite(v, w *view) {
 		next.Seqno, next.History = v.Seqno, v.History
 	} else {
 		// If neither is Primary, the last Primary Component is restored once all its members are back.
-		next.Primary = !slices.ContainsFunc(v.last, func(x vote) bool { return !x.back(all) })
+		next.Primary = !slices.ContainsFunc(v.last, func(x vote) bool { return !x.presentIn(all) })
 	}
 	if next.Primary {
 		next.Conf++
@@ -331,10 +331,10 @@ func (e *Engine) Bootstrap(v *view) {
 }
 
 // Resume sends SIGCONT. A node that was dropped meanwhile ends up alone.
-func (e *Engine) Awaken(n *Node) {
+func (e *Engine) Resume(n *Node) {
 	n.Hung = false
 	if n.View != nil && n.View.frozen {
-		n.UUID = n.named(e.rng.uuid())
+		n.UUID = n.registerUUID(e.rng.uuid())
 		old := n.View
 		n.View = nil
 		e.install(&view{Conf: old.Conf, Seqno: n.Committed + n.Flow.Queue, last: old.last, branch: old.branch, Members: []*Node{n}})

@@ -19,7 +19,7 @@ type workload struct {
 }
 
 // traffic returns the shop's relative load, around 1: a cycle of a few minutes, with ripples.
-func (e *Engine) load() float64 {
+func (e *Engine) traffic() float64 {
 	t := e.Now.Seconds()
 	return 1 + 0.3*math.Sin(t/41) + 0.08*math.Sin(t/7.3) + 0.05*math.Sin(t/2.9)
 }
@@ -36,8 +36,8 @@ func (w *workload) share() float64 {
 // Rate returns how many write-sets per second the node's clients try to commit.
 func (w *workload) Rate() float64 {
 	n := w.node
-	stuck := 0.7 * float64(n.Threads.stuck) / float64(max(len(n.Threads.Clients), 1))
-	return n.Engine.write / float64(len(n.Engine.Nodes)) * n.Engine.Pace * w.share() * w.Noise * (1 - stuck)
+	stuck := 0.7 * float64(n.Threads.rowWaiters) / float64(max(len(n.Threads.Clients), 1))
+	return n.Engine.writeRate / float64(len(n.Engine.Nodes)) * n.Engine.Pace * w.share() * w.Noise * (1 - stuck)
 }
 
 // step updates the statement counters and digests.
@@ -73,15 +73,15 @@ func (w *workload) Stalled() string {
 	switch v := n.View; {
 	case v == nil || !v.Primary:
 		return ""
-	case v.Trouble > 0:
+	case v.SuspectSince > 0:
 		return WaitCertify
-	case n.Engine.DDL.isolates(n):
+	case n.Engine.DDL.blocks(n):
 		return WaitTOI
-	case n.Threads.Holds(roleAlter):
+	case n.Threads.HasRole(roleAlter):
 		return WaitCertify
 	case n.Frozen:
 		return WaitLock
-	case v.Lag > 0 && w.Backlog >= w.waiting()/2:
+	case v.Lag > 0 && w.Backlog >= w.maxBacklog()/2:
 		return WaitCertify
 	case v.PausedBy() != nil:
 		return WaitFlow
@@ -99,9 +99,9 @@ func (w *workload) writes(paused bool) int64 {
 	if paused {
 		n.Count.Paused += flowTime
 	}
-	if paused || n.Frozen || n.Engine.DDL.isolates(n) {
+	if paused || n.Frozen || n.Engine.DDL.blocks(n) {
 		// Each waiting write occupies a thread.
-		w.Backlog = min(w.Backlog, w.waiting())
+		w.Backlog = min(w.Backlog, w.maxBacklog())
 		return 0
 	}
 	sets := w.Backlog
@@ -114,7 +114,7 @@ func (w *workload) writes(paused bool) int64 {
 			through = 0.15
 		}
 		sets = min(sets, n.Engine.rng.poisson(through*w.Rate()*flowTime.Seconds()))
-		w.Backlog = min(w.Backlog, w.waiting())
+		w.Backlog = min(w.Backlog, w.maxBacklog())
 	}
 	w.Backlog -= min(sets, w.Backlog)
 	w.own = sets
@@ -127,13 +127,13 @@ func (w *workload) writes(paused bool) int64 {
 }
 
 // maxBacklog returns how many commits can wait: half of the threads.
-func (w *workload) waiting() int64 { return int64(w.node.Engine.Threads)/2 + 1 }
+func (w *workload) maxBacklog() int64 { return int64(w.node.Engine.Threads)/2 + 1 }
 
 // conflicts draws certification failures and brute-force aborts. A longer queue means staler reads, and so more of
 // them.
 func (w *workload) conflicts(sets int64) {
 	n := w.node
-	share := n.Engine.Rivalry + 0.0004 + 0.00002*min(float64(n.Flow.Queue), 400)
+	share := n.Engine.Contention + 0.0004 + 0.00002*min(float64(n.Flow.Queue), 400)
 	failed := min(n.Engine.rng.poisson(float64(sets)*share), sets)
 	aborted := n.Engine.rng.poisson(float64(sets) * share * 0.7)
 	n.Count.CertFailures += failed
@@ -155,21 +155,21 @@ func (w *workload) send() {
 }
 
 // conditions holds what affects all client threads during one refresh.
-type state struct {
-	stall   string  // what commits wait for, or ""
-	through float64 // share of the waiting commits that still got through
-	crowded bool    // the application uses every connection in its pool
-	goes    int     // how many clients may disconnect from a node that is not serving
+type conditions struct {
+	stall       string  // what commits wait for, or ""
+	through     float64 // share of the waiting commits that still got through
+	crowded     bool    // the application uses every connection in its pool
+	disconnects int     // how many clients may disconnect from a node that is not serving
 }
 
-func (w *workload) state() state {
+func (w *workload) conditions() conditions {
 	n := w.node
-	m := state{stall: w.Stalled(), goes: 1 + n.Engine.Threads/40}
+	m := conditions{stall: w.Stalled(), disconnects: 1 + n.Engine.Threads/40}
 	if m.stall == "" && n.Count.Paused-w.pausedThen > threadTime/5 {
 		m.stall = WaitFlow
 	}
 	// A pause is a sequence of short ones: some commits get through in between.
 	m.through = float64(w.passed) / float64(w.passed+w.Backlog+1)
-	m.crowded = m.stall != "" && w.Backlog >= w.waiting()/2
+	m.crowded = m.stall != "" && w.Backlog >= w.maxBacklog()/2
 	return m
 }

@@ -36,9 +36,9 @@ type Conn struct {
 
 // Capability flags.
 const (
-	withSchema = 1 << 3
-	pluginAuth = 1 << 19
-	abilities  = 1 | 1<<1 | 1<<2 | withSchema | 1<<9 | 1<<13 | 1<<15 | pluginAuth // passwords, found rows, long flags, 4.1, transactions, scrambles
+	withSchema   = 1 << 3
+	pluginAuth   = 1 << 19
+	capabilities = 1 | 1<<1 | 1<<2 | withSchema | 1<<9 | 1<<13 | 1<<15 | pluginAuth // passwords, found rows, long flags, 4.1, transactions, scrambles
 )
 
 const nativePassword = "mysql_native_password"
@@ -47,12 +47,12 @@ const nativePassword = "mysql_native_password"
 const firstID = 10_000
 
 // Handshake greets and authenticates a client.
-func (s *Server) Greet(conn net.Conn, h Handler) (*Conn, error) {
+func (s *Server) Handshake(conn net.Conn, h Handler) (*Conn, error) {
 	c := &Conn{ID: firstID + s.last.Add(1), conn: conn, handler: h}
 	salt := []byte(rand.Text()[:20]) // contains no NUL
 	hello := append([]byte{10}, s.Version+"\x00"...)
 	hello = binary.LittleEndian.AppendUint32(hello, c.ID)
-	hello = append(append(hello, salt[:8]...), 0, byte(abilities&0xff), byte(abilities>>8&0xff), 45, autocommit, 0, byte(abilities>>16&0xff), byte(abilities>>24&0xff), 21)
+	hello = append(append(hello, salt[:8]...), 0, byte(capabilities&0xff), byte(capabilities>>8&0xff), 45, autocommit, 0, byte(capabilities>>16&0xff), byte(capabilities>>24&0xff), 21)
 	hello = append(append(append(hello, make([]byte, 10)...), salt[8:]...), 0)
 	if err := c.write(append(hello, nativePassword+"\x00"...)); err != nil {
 		return nil, err
@@ -73,17 +73,17 @@ func (s *Server) Greet(conn net.Conn, h Handler) (*Conn, error) {
 			return nil, err
 		}
 	}
-	if l.user != s.User || !knows(l.scramble, salt, s.Password) {
+	if l.user != s.User || !checkScramble(l.scramble, salt, s.Password) {
 		using := map[bool]string{true: "YES", false: "NO"}[len(l.scramble) > 0]
 		err = &Error{1045, "28000", "Access denied for user '" + l.user + "'@'localhost' (using password: " + using + ")"}
 	} else if l.schema != "" {
 		err = h.Use(l.schema)
 	}
 	if c.User = l.user; err != nil {
-		_ = c.refuse(err)
+		_ = c.writeError(err)
 		return nil, err
 	}
-	return c, c.answer(nil, nil)
+	return c, c.writeResult(nil, nil)
 }
 
 // login is the client's handshake response.
@@ -92,11 +92,11 @@ type login struct {
 	scramble             []byte
 }
 
-var errNoLogin = errors.New("malformed packet from the client")
+var errMalformed = errors.New("malformed packet from the client")
 
 func parseLogin(b []byte) (l login, err error) {
 	if len(b) < 33 {
-		return l, errNoLogin // an SSL request, or not a MySQL client
+		return l, errMalformed // an SSL request, or not a MySQL client
 	}
 	wants, rest := binary.LittleEndian.Uint32(b), b[32:]
 	text := func() string {
@@ -106,7 +106,7 @@ func parseLogin(b []byte) (l login, err error) {
 	}
 	l.user = text()
 	if len(rest) == 0 || len(rest) < 1+int(rest[0]) {
-		return l, errNoLogin
+		return l, errMalformed
 	}
 	l.scramble, rest = rest[1:1+int(rest[0])], rest[1+int(rest[0]):]
 	if wants&withSchema != 0 {
@@ -119,7 +119,7 @@ func parseLogin(b []byte) (l login, err error) {
 }
 
 // checkScramble reports whether the scramble matches the password and salt.
-func knows(scramble, salt []byte, password string) bool {
+func checkScramble(scramble, salt []byte, password string) bool {
 	if len(scramble) != sha1.Size {
 		return false
 	}
@@ -150,21 +150,21 @@ func (c *Conn) Answer() error {
 		return err
 	}
 	if len(body) == 0 {
-		return errNoLogin
+		return errMalformed
 	}
 	switch text := string(body[1:]); body[0] {
 	case comQuit:
 		return ErrQuit
 	case comUse:
-		return c.answer(nil, c.handler.Use(text))
+		return c.writeResult(nil, c.handler.Use(text))
 	case comQuery:
-		return c.answer(c.handler.Query(text))
+		return c.writeResult(c.handler.Query(text))
 	case comFieldList:
-		return c.end() // there are no columns to complete
+		return c.writeEOF() // there are no columns to complete
 	case comPing:
-		return c.answer(nil, nil)
+		return c.writeResult(nil, nil)
 	case comPrepare:
-		return c.refuse(&Error{1295, "HY000", "This command is not supported in the prepared statement protocol yet"})
+		return c.writeError(&Error{1295, "HY000", "This command is not supported in the prepared statement protocol yet"})
 	}
-	return c.refuse(&Error{1047, "08S01", "Unknown command"})
+	return c.writeError(&Error{1047, "08S01", "Unknown command"})
 }

@@ -28,7 +28,7 @@ func (e *echo) Use(schema string) error {
 	return nil
 }
 
-func serving(t *testing.T) string {
+func startServer(t *testing.T) string {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -44,7 +44,7 @@ func serving(t *testing.T) string {
 			}
 			go func() {
 				defer func() { _ = conn.Close() }()
-				for c, err := s.Greet(conn, &echo{}); err == nil; {
+				for c, err := s.Handshake(conn, &echo{}); err == nil; {
 					err = c.Answer()
 				}
 			}()
@@ -53,8 +53,8 @@ func serving(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func TestClientsAreLetInByTheirPasswordAndAnswered(t *testing.T) {
-	address := serving(t)
+func TestClientsAuthenticateAndGetResults(t *testing.T) {
+	address := startServer(t)
 	ask := func(login, text string) (string, error) {
 		db, err := sql.Open("mysql", login+"@tcp("+address+")/shop")
 		if err != nil {

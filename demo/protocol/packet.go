@@ -7,10 +7,10 @@ import (
 )
 
 // maxPayload is the length of a packet that continues in the next one.
-const full = 1<<24 - 1
+const maxPayload = 1<<24 - 1
 
 // maxStatement is the equivalent of max_allowed_packet.
-const mostStatement = 64 << 20
+const maxStatement = 64 << 20
 
 var errTooLong = errors.New("the client sends more than max_allowed_packet")
 
@@ -25,14 +25,14 @@ func (c *Conn) read() ([]byte, error) {
 		c.seq = head[3] + 1
 		head[3] = 0
 		length := int(binary.LittleEndian.Uint32(head[:]))
-		if len(all)+length > mostStatement {
+		if len(all)+length > maxStatement {
 			return nil, errTooLong
 		}
 		part := make([]byte, length)
 		if _, err := io.ReadFull(c.conn, part); err != nil {
 			return nil, err
 		}
-		if all = append(all, part...); length < full {
+		if all = append(all, part...); length < maxPayload {
 			return all, nil
 		}
 	}
@@ -41,7 +41,7 @@ func (c *Conn) read() ([]byte, error) {
 // write sends a packet, in parts if it is long.
 func (c *Conn) write(body []byte) error {
 	for {
-		part := body[:min(len(body), full)]
+		part := body[:min(len(body), maxPayload)]
 		length := len(part)
 		if _, err := c.conn.Write([]byte{byte(length), byte(length >> 8), byte(length >> 16), c.seq}); err != nil {
 			return err
@@ -50,7 +50,7 @@ func (c *Conn) write(body []byte) error {
 		if _, err := c.conn.Write(part); err != nil {
 			return err
 		}
-		if body = body[length:]; length < full {
+		if body = body[length:]; length < maxPayload {
 			return nil
 		}
 	}

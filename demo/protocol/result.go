@@ -40,10 +40,10 @@ type Result struct {
 // autocommit is the server status flag of every session.
 const autocommit = 2
 
-func (c *Conn) answer(r *Result, err error) error {
+func (c *Conn) writeResult(r *Result, err error) error {
 	switch {
 	case err != nil:
-		return c.refuse(err)
+		return c.writeError(err)
 	case r == nil || len(r.Columns) == 0:
 		return c.write([]byte{0, 0, 0, autocommit, 0, 0, 0})
 	}
@@ -56,16 +56,16 @@ func (c *Conn) answer(r *Result, err error) error {
 				return err
 			}
 		}
-		if err := c.end(); err != nil {
+		if err := c.writeEOF(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c *Conn) end() error { return c.write([]byte{0xfe, 0, 0, autocommit, 0}) }
+func (c *Conn) writeEOF() error { return c.write([]byte{0xfe, 0, 0, autocommit, 0}) }
 
-func (c *Conn) refuse(err error) error {
+func (c *Conn) writeError(err error) error {
 	e, ok := errors.AsType[*Error](err)
 	if !ok {
 		e = &Error{1105, "HY000", err.Error()}

@@ -13,7 +13,7 @@ import (
 )
 
 func (sh *Shell) missing(who, name string) int {
-	return sh.fails(exitFailure, who+": "+name+": No such file or directory")
+	return sh.fail(exitFailure, who+": "+name+": No such file or directory")
 }
 
 // fileAt looks up a file. The error log and /proc are generated on demand.
@@ -43,22 +43,22 @@ func procFile(n *group.Node, name string) (group.File, bool) {
 	case fields[3] == "cmdline" && n.Arbitrator:
 		return group.File{Text: "/usr/bin/garbd\x00--address\x00" + group.ClusterAddress(n) + "\x00--group\x00" + group.ClusterName + "\x00--name\x00" + n.Name + "\x00"}, true
 	case fields[3] == "cmdline":
-		return group.File{Text: n.Engine.Face.Program + "\x00"}, true
+		return group.File{Text: n.Engine.Profile.Program + "\x00"}, true
 	}
 	return group.File{}, false
 }
 
 func runCat(sh *Shell, args []string) (int, Pending) {
-	_, names := split(args)
+	_, names := splitOptions(args)
 	for _, name := range names {
 		f, ok := fileAt(sh.Node, name)
 		switch {
 		case !ok:
 			return sh.missing("cat", name), nil
 		case f.Dir:
-			return sh.fails(exitFailure, "cat: "+name+": Is a directory"), nil
+			return sh.fail(exitFailure, "cat: "+name+": Is a directory"), nil
 		}
-		sh.prints(f.Text)
+		sh.print(f.Text)
 	}
 	return 0, nil
 }
@@ -72,11 +72,11 @@ func runTail(sh *Shell, args []string) (int, Pending) {
 	if !ok {
 		return sh.missing("tail: cannot open", name[0]), nil
 	}
-	return sh.prints(lastLines(f.Text, countOf(args))), nil
+	return sh.print(lastLines(f.Text, lineCount(args))), nil
 }
 
 func runLS(sh *Shell, args []string) (int, Pending) {
-	options, names := split(args)
+	options, names := splitOptions(args)
 	flags := strings.Join(options, "")
 	for _, name := range names {
 		f, ok := fileAt(sh.Node, name)
@@ -85,12 +85,12 @@ func runLS(sh *Shell, args []string) (int, Pending) {
 			sh.missing("ls: cannot access", "'"+name+"'")
 			return exitUsage, nil
 		case !f.Dir || strings.Contains(flags, "d"):
-			sh.prints(name + "\n")
+			sh.print(name + "\n")
 			continue
 		}
 		for _, entry := range entries(sh.Node, path.Clean(name)) {
 			if !strings.HasPrefix(entry, ".") || strings.ContainsAny(flags, "aA") {
-				sh.prints(entry + "\n")
+				sh.print(entry + "\n")
 			}
 		}
 	}
@@ -113,7 +113,7 @@ func entries(n *group.Node, dir string) []string {
 }
 
 // filesUnder returns name and all paths below it.
-func under(n *group.Node, name string) []string {
+func filesUnder(n *group.Node, name string) []string {
 	var out []string
 	for f := range n.Disk.Files {
 		if f == name || strings.HasPrefix(f, name+"/") {
@@ -125,18 +125,18 @@ func under(n *group.Node, name string) []string {
 }
 
 func runDF(sh *Shell, args []string) (int, Pending) {
-	options, _ := split(args)
+	options, _ := splitOptions(args)
 	unit, header := int64(1<<10), "1024-blocks"
 	if slices.ContainsFunc(options, func(o string) bool { return o == "-B1" || o == "--block-size=1" || strings.HasSuffix(o, "PB1") }) {
 		unit, header = 1, "1-blocks"
 	}
-	used := sh.Node.Used()
-	return sh.prints(fmt.Sprintf("Filesystem     %s Used Available Capacity Mounted on\n/dev/nvme1n1 %d %d %d %d%% /var\n",
+	used := sh.Node.DiskUsed()
+	return sh.print(fmt.Sprintf("Filesystem     %s Used Available Capacity Mounted on\n/dev/nvme1n1 %d %d %d %d%% /var\n",
 		header, group.DiskSize/unit, used/unit, max(group.DiskSize-used, 0)/unit, used*100/group.DiskSize)), nil
 }
 
 func runDU(sh *Shell, args []string) (int, Pending) {
-	options, names := split(args)
+	options, names := splitOptions(args)
 	unit := int64(1 << 10)
 	if slices.ContainsFunc(options, func(o string) bool { return strings.Contains(o, "b") }) {
 		unit = 1
@@ -145,13 +145,13 @@ func runDU(sh *Shell, args []string) (int, Pending) {
 		if _, ok := fileAt(sh.Node, name); !ok {
 			return sh.missing("du: cannot access", "'"+name+"'"), nil
 		}
-		sh.prints(fmt.Sprintf("%d\t%s\n", size(sh.Node, path.Clean(name))/unit, name))
+		sh.print(fmt.Sprintf("%d\t%s\n", size(sh.Node, path.Clean(name))/unit, name))
 	}
 	return 0, nil
 }
 
 func size(n *group.Node, name string) (sum int64) {
-	for _, f := range under(n, name) {
+	for _, f := range filesUnder(n, name) {
 		sum += n.Disk.Files[f].Size
 	}
 	return sum
@@ -160,16 +160,16 @@ func size(n *group.Node, name string) (sum int64) {
 // dropFile removes a file. A stopped server loses its rows with TablesFile; a running one still has the file open.
 func dropFile(n *group.Node, name string) {
 	delete(n.Disk.Files, name)
-	if name == n.Disk.InData(group.TablesFile) && n.Life == group.LifeStopped {
-		n.Forget()
+	if name == n.Disk.DataPath(group.TablesFile) && n.Life == group.LifeStopped {
+		n.DropRows()
 	}
-	if (name == n.Disk.InData(group.SSTMark) || name == n.Disk.InData(group.TablesFile)) && n.Life == group.LifeStopped {
+	if (name == n.Disk.DataPath(group.SSTMark) || name == n.Disk.DataPath(group.TablesFile)) && n.Life == group.LifeStopped {
 		n.Disk.Broken = false
 	}
 }
 
 func runRM(sh *Shell, args []string) (int, Pending) {
-	options, names := split(args)
+	options, names := splitOptions(args)
 	flags := strings.Join(options, "")
 	for _, name := range names {
 		f, ok := fileAt(sh.Node, name)
@@ -178,9 +178,9 @@ func runRM(sh *Shell, args []string) (int, Pending) {
 		case !ok:
 			return sh.missing("rm: cannot remove", "'"+name+"'"), nil
 		case f.Dir && !strings.ContainsAny(flags, "rR"):
-			return sh.fails(exitFailure, "rm: cannot remove '"+name+"': Is a directory"), nil
+			return sh.fail(exitFailure, "rm: cannot remove '"+name+"': Is a directory"), nil
 		default:
-			for _, each := range under(sh.Node, path.Clean(name)) {
+			for _, each := range filesUnder(sh.Node, path.Clean(name)) {
 				dropFile(sh.Node, each)
 			}
 		}
@@ -201,9 +201,9 @@ func target(n *group.Node, from, to string, into bool) string {
 
 func runCP(sh *Shell, args []string) (int, Pending) {
 	n := sh.Node
-	options, names := split(args)
+	options, names := splitOptions(args)
 	if len(names) != 2 {
-		return sh.fails(exitUsage, "cp: the simulated host copies one thing at a time"), nil
+		return sh.fail(exitUsage, "cp: the simulated host copies one thing at a time"), nil
 	}
 	from := path.Clean(names[0])
 	f, ok := fileAt(n, from)
@@ -212,18 +212,18 @@ func runCP(sh *Shell, args []string) (int, Pending) {
 	case !ok:
 		return sh.missing("cp: cannot stat", "'"+names[0]+"'"), nil
 	case f.Dir && !strings.ContainsAny(flags, "rRa"):
-		return sh.fails(exitFailure, "cp: -r not specified; omitting directory '"+names[0]+"'"), nil
+		return sh.fail(exitFailure, "cp: -r not specified; omitting directory '"+names[0]+"'"), nil
 	}
 	to := target(n, from, names[1], !strings.Contains(flags, "T"))
 	if _, ok := fileAt(n, path.Dir(to)); !ok {
 		return sh.missing("cp: cannot create", "'"+names[1]+"'"), nil
 	}
 	if to == from || strings.HasPrefix(to, from+"/") {
-		return sh.fails(exitFailure, "cp: cannot copy '"+names[0]+"' into itself, '"+to+"'"), nil
+		return sh.fail(exitFailure, "cp: cannot copy '"+names[0]+"' into itself, '"+to+"'"), nil
 	}
 	size := size(n, from)
-	if n.Used()+size > group.DiskSize {
-		return sh.fails(exitFailure, "cp: error writing '"+to+"': No space left on device"), nil
+	if n.DiskUsed()+size > group.DiskSize {
+		return sh.fail(exitFailure, "cp: error writing '"+to+"': No space left on device"), nil
 	}
 	return 0, sh.after(time.Duration(size/(copyRate/1000))*time.Millisecond, func() int {
 		copyFiles(n, from, to)
@@ -233,14 +233,14 @@ func runCP(sh *Shell, args []string) (int, Pending) {
 
 // copyFiles copies a tree. A copy of TablesFile carries the rows, and copying it back restores them.
 func copyFiles(n *group.Node, from, to string) {
-	for _, name := range under(n, from) {
+	for _, name := range filesUnder(n, from) {
 		f := n.Disk.Files[name]
 		at := to + strings.TrimPrefix(name, from)
-		if name == n.Disk.InData(group.TablesFile) {
-			f.Kept = n.Keep()
+		if name == n.Disk.DataPath(group.TablesFile) {
+			f.Kept = n.CopyRows()
 		}
-		if at == n.Disk.InData(group.TablesFile) && n.Life == group.LifeStopped {
-			n.Restore(f.Kept)
+		if at == n.Disk.DataPath(group.TablesFile) && n.Life == group.LifeStopped {
+			n.RestoreRows(f.Kept)
 			n.Disk.Broken, f.Kept = false, nil
 		}
 		n.Disk.Files[at] = f
@@ -249,9 +249,9 @@ func copyFiles(n *group.Node, from, to string) {
 
 func runMV(sh *Shell, args []string) (int, Pending) {
 	n := sh.Node
-	options, names := split(args)
+	options, names := splitOptions(args)
 	if len(names) != 2 {
-		return sh.fails(exitUsage, "mv: the simulated host moves one thing at a time"), nil
+		return sh.fail(exitUsage, "mv: the simulated host moves one thing at a time"), nil
 	}
 	from := path.Clean(names[0])
 	if _, ok := fileAt(n, from); !ok {
@@ -264,7 +264,7 @@ func runMV(sh *Shell, args []string) (int, Pending) {
 	if _, exists := fileAt(n, to); to == from || exists && slices.Contains(options, "-n") {
 		return 0, nil
 	}
-	moved := under(n, from)
+	moved := filesUnder(n, from)
 	copyFiles(n, from, to)
 	for _, name := range moved {
 		dropFile(n, name)
@@ -276,18 +276,18 @@ var substitution = regexp.MustCompile(`^s([/|#])(.*)([/|#])(.*)([/|#])g?$`)
 
 // runSed supports -i with one substitution.
 func runSed(sh *Shell, args []string) (int, Pending) {
-	options, words := split(slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-e" }))
+	options, words := splitOptions(slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-e" }))
 	if len(words) != 2 || !slices.ContainsFunc(options, func(o string) bool { return strings.HasPrefix(o, "-") && strings.Contains(o, "i") }) {
-		return sh.fails(exitUsage, "sed: the simulated host knows only -i with one substitution and one file"), nil
+		return sh.fail(exitUsage, "sed: the simulated host knows only -i with one substitution and one file"), nil
 	}
 	m := substitution.FindStringSubmatch(words[0])
 	if m == nil {
-		return sh.fails(exitUsage, "sed: -e expression #1, char 1: unknown command"), nil
+		return sh.fail(exitUsage, "sed: -e expression #1, char 1: unknown command"), nil
 	}
 	pattern := strings.NewReplacer(`\(`, "(", `\)`, ")", `\+`, "+", `\?`, "?").Replace(m[2])
 	re, err := regexp.Compile("(?m)" + pattern)
 	if err != nil {
-		return sh.fails(exitFailure, "sed: -e expression #1: "+err.Error()), nil
+		return sh.fail(exitFailure, "sed: -e expression #1: "+err.Error()), nil
 	}
 	f, ok := fileAt(sh.Node, words[1])
 	if !ok {
@@ -300,10 +300,10 @@ func runSed(sh *Shell, args []string) (int, Pending) {
 }
 
 func runMkdir(sh *Shell, args []string) (int, Pending) {
-	options, names := split(args)
+	options, names := splitOptions(args)
 	for _, name := range names {
 		if _, ok := fileAt(sh.Node, name); ok && !slices.Contains(options, "-p") {
-			return sh.fails(exitFailure, "mkdir: cannot create directory '"+name+"': File exists"), nil
+			return sh.fail(exitFailure, "mkdir: cannot create directory '"+name+"': File exists"), nil
 		}
 		sh.Node.Disk.Files[path.Clean(name)] = group.File{Dir: true}
 	}
@@ -311,7 +311,7 @@ func runMkdir(sh *Shell, args []string) (int, Pending) {
 }
 
 func runTouch(sh *Shell, args []string) (int, Pending) {
-	_, names := split(args)
+	_, names := splitOptions(args)
 	for _, name := range names {
 		if _, ok := fileAt(sh.Node, name); !ok {
 			sh.Node.Disk.Files[path.Clean(name)] = group.File{}
@@ -325,7 +325,7 @@ func runTest(sh *Shell, args []string) (int, Pending) {
 		return exitFailure, nil
 	}
 	name := args[len(args)-1]
-	if name == sh.Node.Engine.Face.Variable("wsrep_provider").Initial(sh.Node) && !slices.Contains(args, "-d") {
+	if name == sh.Node.Engine.Profile.Variable("wsrep_provider").Initial(sh.Node) && !slices.Contains(args, "-d") {
 		return 0, nil // it was installed with the server
 	}
 	f, ok := fileAt(sh.Node, name)
@@ -340,15 +340,15 @@ func runGrep(sh *Shell, args []string) (int, Pending) {
 	if len(args) == 0 {
 		return exitUsage, nil
 	}
-	face := sh.Node.Engine.Face
+	face := sh.Node.Engine.Profile
 	if name := args[len(args)-1]; len(args) != 4 || name != face.Variable("wsrep_provider").Initial(sh.Node) {
 		return sh.missing("grep:", name), nil
 	}
 	pattern, err := regexp.Compile(args[2])
 	if err != nil {
-		return sh.fails(exitFailure, "grep: "+err.Error()), nil
+		return sh.fail(exitFailure, "grep: "+err.Error()), nil
 	}
-	return sh.prints(strings.Join(pattern.FindAllString(face.Provider, -1), "\n") + "\n"), nil
+	return sh.print(strings.Join(pattern.FindAllString(face.Provider, -1), "\n") + "\n"), nil
 }
 
 // runStat supports the formats %F, %U, %G, %a and %s.
@@ -358,7 +358,7 @@ func runStat(sh *Shell, args []string) (int, Pending) {
 		format = args[i+1]
 		args = slices.Delete(slices.Clone(args), i, i+2)
 	}
-	_, names := split(args)
+	_, names := splitOptions(args)
 	for _, name := range names {
 		f, ok := fileAt(sh.Node, name)
 		if !ok {
@@ -371,7 +371,7 @@ func runStat(sh *Shell, args []string) (int, Pending) {
 		if !f.Dir {
 			mode = "660"
 		}
-		sh.prints(strings.NewReplacer("%F", kind(&f), "%U", owner, "%G", owner, "%a", mode, "%s", strconv.FormatInt(f.Size, 10)).Replace(format) + "\n")
+		sh.print(strings.NewReplacer("%F", kind(&f), "%U", owner, "%G", owner, "%a", mode, "%s", strconv.FormatInt(f.Size, 10)).Replace(format) + "\n")
 	}
 	return 0, nil
 }
@@ -398,13 +398,13 @@ func runFind(sh *Shell, args []string) (int, Pending) {
 }
 
 func runReadlink(sh *Shell, args []string) (int, Pending) {
-	options, names := split(args)
+	options, names := splitOptions(args)
 	for _, name := range names {
 		switch f, ok := fileAt(sh.Node, name); {
 		case slices.Contains(options, "-f"):
-			sh.prints(path.Clean(name) + "\n")
+			sh.print(path.Clean(name) + "\n")
 		case ok && strings.HasPrefix(name, "/proc/"):
-			sh.prints(f.Text + "\n")
+			sh.print(f.Text + "\n")
 		default:
 			return exitFailure, nil
 		}
@@ -414,7 +414,7 @@ func runReadlink(sh *Shell, args []string) (int, Pending) {
 
 // runOwner implements chown and chmod as no-ops.
 func runOwner(sh *Shell, args []string) (int, Pending) {
-	_, names := split(args)
+	_, names := splitOptions(args)
 	for _, name := range names[min(1, len(names)):] {
 		if _, ok := fileAt(sh.Node, name); !ok {
 			return sh.missing("chown: cannot access", "'"+name+"'"), nil

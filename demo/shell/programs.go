@@ -25,7 +25,7 @@ var hostPrograms = map[string]struct {
 	"touch": {"", runTouch}, "test": {"", runTest}, "stat": {"", runStat}, "find": {"", runFind}, "readlink": {"", runReadlink},
 	"grep": {"", runGrep}, "sh": {"", runShell},
 	"true": {"", func(*Shell, []string) (int, Pending) { return 0, nil }}, "sync": {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
-	"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.prints(sh.Node.Name + "\n"), nil }},
+	"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.print(sh.Node.Name + "\n"), nil }},
 	"chown":    {"", runOwner}, "chmod": {"", runOwner},
 }
 
@@ -46,7 +46,7 @@ func runPrintDefaults(sh *Shell, _ []string) (int, Pending) {
 	if sh.Node.Arbitrator {
 		return 0, nil
 	}
-	return sh.prints(defaults(sh.Node, "\n")), nil
+	return sh.print(defaults(sh.Node, "\n")), nil
 }
 
 // runServer implements the invocations of mariadbd or mysqld that exit by themselves.
@@ -54,19 +54,19 @@ func runServer(sh *Shell, args []string) (int, Pending) {
 	n := sh.Node
 	switch {
 	case n.Arbitrator:
-		return sh.fails(exitNotFound, "sh: 1: "+n.Engine.Face.Program+": not found"), nil
+		return sh.fail(exitNotFound, "sh: 1: "+n.Engine.Profile.Program+": not found"), nil
 	case slices.Contains(args, "--print-defaults"):
-		return sh.prints(n.Engine.Face.Program + " would have been started with the following arguments:\n" + defaults(n, " ") + "\n"), nil
+		return sh.print(n.Engine.Profile.Program + " would have been started with the following arguments:\n" + defaults(n, " ") + "\n"), nil
 	case slices.Contains(args, "--version"):
-		return sh.prints(fmt.Sprintf("%s  Ver %s for debian-linux-gnu on x86_64 (%s)\n", n.Engine.Face.Program, n.Engine.Face.Version, n.Engine.Face.Comment)), nil
+		return sh.print(fmt.Sprintf("%s  Ver %s for debian-linux-gnu on x86_64 (%s)\n", n.Engine.Profile.Program, n.Engine.Profile.Version, n.Engine.Profile.Comment)), nil
 	case slices.Contains(args, "--help"):
-		return sh.prints(optionTable(n)), nil
+		return sh.print(optionTable(n)), nil
 	case slices.Contains(args, "--validate-config"):
 		return 0, nil
 	case slices.Contains(args, "--wsrep-recover") || slices.Contains(args, "--wsrep_recover"):
 		return sh.recoverPosition(func(line string) string { return line }, &sh.Err)
 	}
-	return sh.fails(exitFailure, n.Engine.Face.Program+": the simulated host starts its server through its service only"), nil
+	return sh.fail(exitFailure, n.Engine.Profile.Program+": the simulated host starts its server through its service only"), nil
 }
 
 // optionTable returns the table at the end of --help --verbose.
@@ -85,7 +85,7 @@ func runGaleraRecovery(sh *Shell, _ []string) (int, Pending) {
 
 func runMysqlSystemd(sh *Shell, args []string) (int, Pending) {
 	if !slices.Equal(args, []string{"galera-recovery"}) {
-		return sh.fails(exitUsage, "mysql-systemd: unknown argument"), nil
+		return sh.fail(exitUsage, "mysql-systemd: unknown argument"), nil
 	}
 	return sh.recoverPosition(startPosition, &sh.Out)
 }
@@ -100,15 +100,15 @@ func startPosition(line string) string {
 func (sh *Shell) recoverPosition(form func(string) string, to interface{ WriteString(string) (int, error) }) (int, Pending) {
 	n := sh.Node
 	stamp := func(level, text string) string {
-		return n.Engine.Face.LogLine(n.Engine.Clock(), level, text)
+		return n.Engine.Profile.LogLine(n.Engine.Clock(), level, text)
 	}
 	switch {
 	case n.Life != group.LifeStopped:
 		sh.Err.WriteString(stamp("ERROR", "InnoDB: Unable to lock ./ibdata1 error: 11"))
-		return sh.fails(exitFailure, strings.TrimSuffix(stamp("ERROR", "Aborting"), "\n")), nil
+		return sh.fail(exitFailure, strings.TrimSuffix(stamp("ERROR", "Aborting"), "\n")), nil
 	case n.Disk.Broken:
 		sh.Err.WriteString(stamp("ERROR", "InnoDB: Page [page id: space=0, page number=2] log sequence number 571891 is in the future! Current system log sequence number 358506."))
-		return sh.fails(exitFailure, strings.TrimSuffix(stamp("ERROR", "Aborting"), "\n")), nil
+		return sh.fail(exitFailure, strings.TrimSuffix(stamp("ERROR", "Aborting"), "\n")), nil
 	}
 	return 0, sh.after(time.Second, func() int {
 		sh.Err.WriteString(stamp("Note", "InnoDB: Starting crash recovery from checkpoint LSN"))
@@ -146,22 +146,22 @@ func processes(n *group.Node) []process {
 	if n.Hung {
 		stat = "Tsl"
 	}
-	_, name, _ := strings.Cut(n.Engine.Face.Program, "/usr/sbin/")
-	list = append(list, process{n.PID(), stat, name, n.Engine.Face.Program})
-	if copying(n) {
-		list = append(list, process{script(n), "S", "bash", "bash /usr//bin/" + n.SSTScript()})
+	_, name, _ := strings.Cut(n.Engine.Profile.Program, "/usr/sbin/")
+	list = append(list, process{n.PID(), stat, name, n.Engine.Profile.Program})
+	if runsSST(n) {
+		list = append(list, process{scriptPID(n), "S", "bash", "bash /usr//bin/" + n.SSTScript()})
 	}
 	return list
 }
 
-func copying(n *group.Node) bool { return n.Donating > 0 || n.Join != nil && n.Join.SST }
+func runsSST(n *group.Node) bool { return n.Donating > 0 || n.Join != nil && n.Join.SST }
 
-func script(n *group.Node) int { return n.PID() + 11 }
+func scriptPID(n *group.Node) int { return n.PID() + 11 }
 
 func runPS(sh *Shell, _ []string) (int, Pending) {
-	sh.prints("    PID STAT COMMAND         COMMAND\n")
+	sh.print("    PID STAT COMMAND         COMMAND\n")
 	for _, p := range processes(sh.Node) {
-		sh.prints(fmt.Sprintf("%7d %-4s %-15s %s\n", p.pid, p.stat, p.comm, p.args))
+		sh.print(fmt.Sprintf("%7d %-4s %-15s %s\n", p.pid, p.stat, p.comm, p.args))
 	}
 	return 0, nil
 }
@@ -169,7 +169,7 @@ func runPS(sh *Shell, _ []string) (int, Pending) {
 // runKill ends the server, or the script of a state transfer.
 func runKill(sh *Shell, args []string) (int, Pending) {
 	n := sh.Node
-	options, pids := split(args)
+	options, pids := splitOptions(args)
 	hard := slices.Contains(options, "-9") || slices.Contains(options, "-KILL")
 	for _, text := range pids {
 		pid, _ := strconv.Atoi(text)
@@ -180,10 +180,10 @@ func runKill(sh *Shell, args []string) (int, Pending) {
 			n.Quitting = true
 		case n.Life == group.LifeStarting && pid == n.PID():
 			n.Quit(false)
-		case copying(n) && pid == script(n):
+		case runsSST(n) && pid == scriptPID(n):
 			endScript(n)
 		default:
-			return sh.fails(exitFailure, "kill: ("+text+") - No such process"), nil
+			return sh.fail(exitFailure, "kill: ("+text+") - No such process"), nil
 		}
 	}
 	return 0, nil
@@ -199,20 +199,20 @@ func endScript(n *group.Node) {
 	}
 	switch {
 	case n.Donating > 0:
-		n.Release()
+		n.ReleaseDonor()
 	case n.Join != nil:
-		n.Log.Fail("WSREP: SST script aborted with error 143 (Terminated)")
+		n.Log.Errorf("WSREP: SST script aborted with error 143 (Terminated)")
 		n.Failed = true
 		n.Quit(true)
 	}
 }
 
 func runJournal(sh *Shell, args []string) (int, Pending) {
-	return sh.prints(lastLines(sh.Node.Log.Text(), countOf(args))), nil
+	return sh.print(lastLines(sh.Node.Log.Text(), lineCount(args))), nil
 }
 
 // lineCount returns the argument of -n, or 10.
-func countOf(args []string) int {
+func lineCount(args []string) int {
 	if i := slices.Index(args, "-n"); i >= 0 && i+1 < len(args) {
 		if n, err := strconv.Atoi(args[i+1]); err == nil {
 			return n
@@ -232,7 +232,7 @@ func lastLines(text string, count int) string {
 // runShell supports one script: the one that prints the time zone and the error log.
 func runShell(sh *Shell, args []string) (int, Pending) {
 	if len(args) != 6 || args[0] != "-c" || !strings.HasPrefix(args[1], "date +%z") || args[3] == "file" && args[4] != sh.Node.Log.Path {
-		return sh.fails(exitUsage, "sh: script not simulated"), nil
+		return sh.fail(exitUsage, "sh: script not simulated"), nil
 	}
-	return sh.prints("+0000\n" + sh.Node.Log.Text()), nil
+	return sh.print("+0000\n" + sh.Node.Log.Text()), nil
 }

@@ -12,7 +12,7 @@ import (
 type Shell struct {
 	Node     *group.Node
 	Out, Err bytes.Buffer
-	Sits     bool // runs on the host itself, without ssh
+	Local    bool // runs on the host itself, without ssh
 }
 
 // Pending continues a long-running command. It is called after each step until more is nil.
@@ -30,32 +30,32 @@ const (
 )
 
 // Run runs a command as ssh would. It returns the exit code, or a Pending if the command takes time.
-func (sh *Shell) Login(name string, argv []string) (int, Pending) {
+func (sh *Shell) Run(name string, argv []string) (int, Pending) {
 	n := sh.Node
 	switch {
 	case n == nil:
-		return sh.fails(exitUnreachable, "ssh: Could not resolve hostname "+name+": Name or service not known"), nil
-	case n.Dark && !sh.Sits:
-		return sh.fails(exitUnreachable, "ssh: connect to host "+name+" port 22: No route to host"), nil
+		return sh.fail(exitUnreachable, "ssh: Could not resolve hostname "+name+": Name or service not known"), nil
+	case n.HostUnreachable && !sh.Local:
+		return sh.fail(exitUnreachable, "ssh: connect to host "+name+" port 22: No route to host"), nil
 	case len(argv) > 1 && argv[0] == "sudo" && argv[1] == "-n":
-		return sh.Login(name, argv[2:])
+		return sh.Run(name, argv[2:])
 	case len(argv) == 0:
 		return 0, nil
 	}
 	p, ok := hostPrograms[strings.TrimPrefix(strings.TrimPrefix(argv[0], "/usr/sbin/"), "/usr/bin/")]
-	if !ok || !n.Engine.Face.Is(p.flavour) {
-		return sh.fails(exitNotFound, "sh: 1: "+argv[0]+": not found"), nil
+	if !ok || !n.Engine.Profile.Is(p.flavour) {
+		return sh.fail(exitNotFound, "sh: 1: "+argv[0]+": not found"), nil
 	}
 	return p.run(sh, argv[1:])
 }
 
 // fail prints an error and returns exit.
-func (sh *Shell) fails(exit int, text string) int {
+func (sh *Shell) fail(exit int, text string) int {
 	sh.Err.WriteString(text + "\n")
 	return exit
 }
 
-func (sh *Shell) prints(text string) int {
+func (sh *Shell) print(text string) int {
 	sh.Out.WriteString(text)
 	return 0
 }
@@ -74,7 +74,7 @@ func (sh *Shell) after(d time.Duration, do func() int) Pending {
 	return wait
 }
 
-func split(args []string) (options, rest []string) {
+func splitOptions(args []string) (options, rest []string) {
 	for i, a := range args {
 		switch {
 		case a == "--":

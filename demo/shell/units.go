@@ -12,14 +12,14 @@ import (
 const bootUnit = "mysql@bootstrap"
 
 // unitTimeout is how long systemd waits for a start or stop (TimeoutStartSec).
-const unitLimit = 15 * time.Minute
+const unitTimeout = 15 * time.Minute
 
 // unitsOf returns the name of the server's unit, then its aliases.
 func unitsOf(n *group.Node) []string {
 	switch {
 	case n.Arbitrator:
 		return []string{"garb", "garbd"}
-	case n.Engine.Face.Flavour == group.PXC:
+	case n.Engine.Profile.Flavour == group.PXC:
 		return []string{"mysql"}
 	}
 	return []string{"mariadb", "mysql", "mysqld"}
@@ -46,7 +46,7 @@ func unitState(n *group.Node, unit string) string {
 // unit resolves an alias, and reports whether the unit exists.
 func unit(n *group.Node, name string) (own string, known bool) {
 	name = strings.TrimSuffix(name, ".service")
-	if name == bootUnit && n.Engine.Face.Flavour == group.PXC && !n.Arbitrator {
+	if name == bootUnit && n.Engine.Profile.Flavour == group.PXC && !n.Arbitrator {
 		return bootUnit, true
 	}
 	names := unitsOf(n)
@@ -54,24 +54,24 @@ func unit(n *group.Node, name string) (own string, known bool) {
 }
 
 func runSystemctl(sh *Shell, args []string) (int, Pending) {
-	options, words := split(args)
+	options, words := splitOptions(args)
 	if len(words) == 0 {
-		return sh.fails(exitUsage, "systemctl: the simulated host needs a command"), nil
+		return sh.fail(exitUsage, "systemctl: the simulated host needs a command"), nil
 	}
 	switch verb, units := words[0], words[1:]; verb {
 	case "show-environment":
-		return sh.prints("LANG=C.UTF-8\nPATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n"), nil
+		return sh.print("LANG=C.UTF-8\nPATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n"), nil
 	case "show":
 		return sh.showUnits(units, options), nil
 	case "daemon-reload", "reset-failed":
 		return 0, nil
 	case "is-active", "is-enabled", "start", "stop", "restart", "kill":
 		if len(units) != 1 {
-			return sh.fails(exitFailure, "Too few arguments."), nil
+			return sh.fail(exitFailure, "Too few arguments."), nil
 		}
 		return sh.unitVerb(verb, units[0], options)
 	default:
-		return sh.fails(exitFailure, "Unknown command verb "+verb+"."), nil
+		return sh.fail(exitFailure, "Unknown command verb "+verb+"."), nil
 	}
 }
 
@@ -80,21 +80,21 @@ func (sh *Shell) unitVerb(verb, name string, options []string) (int, Pending) {
 	unit, known := unit(n, name)
 	switch {
 	case verb == "is-active" && !known:
-		sh.prints("inactive\n")
+		sh.print("inactive\n")
 		return 4, nil
 	case !known:
-		return sh.fails(5, "Unit "+strings.TrimSuffix(name, ".service")+".service not found."), nil
+		return sh.fail(5, "Unit "+strings.TrimSuffix(name, ".service")+".service not found."), nil
 	}
 	switch verb {
 	case "is-active":
 		state := unitState(n, unit)
-		sh.prints(state + "\n")
+		sh.print(state + "\n")
 		if state != "active" {
 			return 3, nil
 		}
 		return 0, nil
 	case "is-enabled":
-		sh.prints("disabled\n")
+		sh.print("disabled\n")
 		return exitFailure, nil
 	case "start":
 		return sh.startUnit(unit, unit == bootUnit, options)
@@ -110,7 +110,7 @@ func (sh *Shell) unitVerb(verb, name string, options []string) (int, Pending) {
 	if n.Life != group.LifeStopped { // kill
 		told := n.Quitting
 		if n.Crash(); !told {
-			n.Revives = n.Engine.Now + group.RestartPause
+			n.RestartAt = n.Engine.Now + group.RestartPause
 		}
 	}
 	return 0, nil
@@ -126,13 +126,13 @@ func (sh *Shell) showUnits(units, options []string) int {
 	}
 	for i, name := range units {
 		if i > 0 {
-			sh.prints("\n")
+			sh.print("\n")
 		}
 		own, known := unit(n, name)
 		is := map[string]string{"LoadState": "not-found", "ActiveState": "inactive", "Environment": ""}
 		if known {
 			is = map[string]string{"LoadState": "loaded", "ActiveState": unitState(n, own), "User": "mysql", "Environment": "", "ExecStart": execStart(n)}
-			if n.Engine.Face.Flavour != group.PXC && !n.Arbitrator {
+			if n.Engine.Profile.Flavour != group.PXC && !n.Arbitrator {
 				is["EnvironmentFiles"] = "/run/mariadb-wsrep-new-cluster (ignore_errors=yes)"
 			}
 		} else {
@@ -141,7 +141,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 		is["Id"] = own + ".service"
 		for _, property := range []string{"ExecStart", "Environment", "EnvironmentFiles", "User", "Id", "LoadState", "ActiveState"} {
 			if value, has := is[property]; has && (wanted == nil || slices.Contains(wanted, property)) {
-				sh.prints(property + "=" + value + "\n")
+				sh.print(property + "=" + value + "\n")
 			}
 		}
 	}
@@ -154,7 +154,7 @@ func execStart(n *group.Node) string {
 	switch {
 	case n.Arbitrator:
 		program = "/usr/bin/garb-systemd start"
-	case n.Engine.Face.Flavour == group.PXC:
+	case n.Engine.Profile.Flavour == group.PXC:
 		program = "/usr/sbin/mysqld $_WSREP_START_POSITION"
 	}
 	path, _, _ := strings.Cut(program, " ")
@@ -165,15 +165,15 @@ func execStart(n *group.Node) string {
 func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pending) {
 	n := sh.Node
 	if n.Life == group.LifeStopped {
-		if why := refusesStart(n); why != "" {
+		if why := preStartError(n); why != "" {
 			n.Failed, n.BootUnit = true, unit == bootUnit
-			n.Log.Fail("%s", why)
+			n.Log.Errorf("%s", why)
 			return sh.jobFailed(unit), nil
 		}
 		n.Start()
-		n.First, n.BootUnit, n.Ordered = first, unit == bootUnit, !sh.Sits
-		if first && n.Ordered {
-			n.Engine.Ledger.Founded()
+		n.NewCluster, n.BootUnit, n.StartedRemotely = first, unit == bootUnit, !sh.Local
+		if first && n.StartedRemotely {
+			n.Engine.Ledger.NoteBootstrap()
 		}
 	} else if n.BootUnit != (unit == bootUnit) {
 		return sh.jobFailed(unit), nil // two servers cannot share their data
@@ -186,15 +186,15 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 	wait = func() (int, Pending) {
 		switch {
 		case n.Starts != process || n.Quitting:
-			return sh.fails(exitFailure, "Job for "+unit+".service canceled."), nil
+			return sh.fail(exitFailure, "Job for "+unit+".service canceled."), nil
 		case n.Life == group.LifeRunning || n.Arbitrator && n.Life == group.LifeStarting:
 			return 0, nil
 		case n.Life == group.LifeStopped:
 			return sh.jobFailed(unit), nil
-		case n.Engine.Now-began >= unitLimit:
+		case n.Engine.Now-began >= unitTimeout:
 			n.Failed = true
 			n.Quit(true)
-			return sh.fails(exitFailure, "Job for "+unit+".service failed because a timeout was exceeded."), nil
+			return sh.fail(exitFailure, "Job for "+unit+".service failed because a timeout was exceeded."), nil
 		}
 		return 0, wait
 	}
@@ -202,7 +202,7 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 }
 
 func (sh *Shell) jobFailed(unit string) int {
-	return sh.fails(exitFailure, "Job for "+unit+".service failed because the control process exited with error code.\n"+
+	return sh.fail(exitFailure, "Job for "+unit+".service failed because the control process exited with error code.\n"+
 		"See \"systemctl status "+unit+".service\" and \"journalctl -xeu "+unit+".service\" for details.")
 }
 
@@ -221,7 +221,7 @@ func (sh *Shell) stopUnit(unit string, then func() (int, Pending)) (int, Pending
 		return then()
 	}
 	if n.Hung {
-		n.Engine.Awaken(n) // SIGTERM comes with a SIGCONT
+		n.Engine.Resume(n) // SIGTERM comes with a SIGCONT
 	}
 	n.Quitting = true
 	began := n.Engine.Now
@@ -230,7 +230,7 @@ func (sh *Shell) stopUnit(unit string, then func() (int, Pending)) (int, Pending
 		if n.Life == group.LifeStopped {
 			return then()
 		}
-		if n.Engine.Now-began >= unitLimit {
+		if n.Engine.Now-began >= unitTimeout {
 			n.Crash()
 			n.Failed = true
 			return then()
@@ -248,18 +248,18 @@ func runNewCluster(sh *Shell, args []string) (int, Pending) {
 	}
 	unit, known := unit(sh.Node, name)
 	if !known || sh.Node.Arbitrator {
-		return sh.fails(5, "Failed to restart "+name+".service: Unit "+name+".service not found."), nil
+		return sh.fail(5, "Failed to restart "+name+".service: Unit "+name+".service not found."), nil
 	}
 	return sh.stopUnit(unit, func() (int, Pending) { return sh.startUnit(unit, true, nil) })
 }
 
 // preStartError returns why the unit's own checks prevent a start, or "".
-func refusesStart(n *group.Node) string {
+func preStartError(n *group.Node) string {
 	switch {
 	case n.Arbitrator:
 		return ""
 	case n.Disk.Has(group.SSTMark):
-		return "wsrep_sst_check: " + n.Disk.InData(group.SSTMark) + " is there: a state transfer was interrupted. Remove it once no transfer runs, and start again"
+		return "wsrep_sst_check: " + n.Disk.DataPath(group.SSTMark) + " is there: a state transfer was interrupted. Remove it once no transfer runs, and start again"
 	}
 	return ""
 }

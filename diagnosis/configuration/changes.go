@@ -9,7 +9,7 @@ import (
 )
 
 // maxListedChanges limits how many changes one event lists.
-const configTold = 8
+const maxListedChanges = 8
 
 // Changed lists what changed in a node's variables between two readings,
 // provider options one by one.
@@ -27,8 +27,8 @@ func Changed(old, now *model.Node) (model.Level, string) {
 		return model.LevelOK, ""
 	}
 	slices.Sort(changes)
-	text := strings.Join(changes[:min(len(changes), configTold)], ", ")
-	if more := len(changes) - configTold; more > 0 {
+	text := strings.Join(changes[:min(len(changes), maxListedChanges)], ", ")
+	if more := len(changes) - maxListedChanges; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return model.LevelNotice, "changed " + text
@@ -39,7 +39,7 @@ func options(v *model.Variables) map[string]string {
 }
 
 // selfChanging variables change with the group or the data, not because somebody set them.
-var changing = map[string]bool{
+var selfChanging = map[string]bool{
 	"wsrep_provider_options": true, "auto_increment_increment": true, "auto_increment_offset": true, "wsrep_start_position": true,
 	"gtid_slave_pos": true, "gtid_purged": true,
 }
@@ -47,7 +47,7 @@ var changing = map[string]bool{
 func changesOf(a, b map[string]string) []string {
 	var out []string
 	for name, value := range b {
-		if was, ok := a[name]; ok && was != value && !changing[name] {
+		if was, ok := a[name]; ok && was != value && !selfChanging[name] {
 			out = append(out, fmt.Sprintf("%s from %s to %s", name, cutValue(quotedEmpty(was)), cutValue(quotedEmpty(value))))
 		}
 	}

@@ -14,7 +14,7 @@ var closedRules = []rule.Rule{
 		ID: "no-node-open", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Covers: []string{"rejects-queries"},
 		Source: "documentation of wsrep_reject_queries",
 		Find: func(v *rule.View) []model.Finding {
-			return everywhere(v, "rejects-queries", "No node accepts queries: %s is set on all %s",
+			return onAllMembers(v, "rejects-queries", "No node accepts queries: %s is set on all %s",
 				"Every client gets error 1047, although the cluster is healthy.", "Set wsrep_reject_queries=NONE on the nodes that should serve clients.")
 		},
 	},
@@ -22,7 +22,7 @@ var closedRules = []rule.Rule{
 		ID: "no-node-writable", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2, Covers: []string{"read-only"},
 		Source: "documentation of read_only",
 		Find: func(v *rule.View) []model.Finding {
-			return everywhere(v, "read-only", "No node accepts writes: %s is ON on all %s",
+			return onAllMembers(v, "read-only", "No node accepts writes: %s is ON on all %s",
 				"Clients without special privileges can only read.", "Unless this is a standby, set read_only=OFF on nodes that should take writes.")
 		},
 	},
@@ -30,7 +30,7 @@ var closedRules = []rule.Rule{
 
 // onAllMembers finds a risky setting that every member has. It skips a cluster that is a replica, which is read-only on
 // purpose.
-func everywhere(v *rule.View, id, title, why, do string) []model.Finding {
+func onAllMembers(v *rule.View, id, title, why, do string) []model.Finding {
 	var members []*model.Node
 	for _, n := range v.Nodes {
 		if n.Up() && n.Status().InPrimary() {
@@ -44,13 +44,13 @@ func everywhere(v *rule.View, id, title, why, do string) []model.Finding {
 		}
 		f := model.Finding{Why: why, Do: []string{do, "Ask first whether somebody closed the cluster on purpose, for a migration or a restore."}}
 		for _, n := range members {
-			name, value, is := s.on(n)
+			name, value, is := s.badValue(n)
 			if !is || len(n.Links()) > 0 {
 				return nil
 			}
 			f.Title = fmt.Sprintf(title, name, phrase.Count(len(members), "node"))
 			f.Nodes = append(f.Nodes, n.ID)
-			f.Evidence = append(f.Evidence, rule.Said(n, name, value))
+			f.Evidence = append(f.Evidence, rule.Reported(n, name, value))
 		}
 		return []model.Finding{f}
 	}

@@ -12,7 +12,7 @@ const flushing = "innodb_flush_log_at_trx_commit"
 
 var durability = rule.Rule{
 	ID: "durability", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
-	Source: "Jepsen, MariaDB Galera Cluster 12.1.2, 2026; documentation of " + flushing, Find: undurable,
+	Source: "Jepsen, MariaDB Galera Cluster 12.1.2, 2026; documentation of " + flushing, Find: findNonDurable,
 }
 
 // Durable reports whether a node flushes each commit to disk before confirming it; known is false if the setting was
@@ -24,7 +24,7 @@ func Durable(n *model.Node) (durable, known bool) {
 
 // findNonDurable finds members that confirm commits before flushing them. This is often intentional, so it yields one
 // notice for all.
-func undurable(v *rule.View) []model.Finding {
+func findNonDurable(v *rule.View) []model.Finding {
 	var nodes []*model.Node
 	var names []string
 	f := model.Finding{About: flushing}
@@ -34,7 +34,7 @@ func undurable(v *rule.View) []model.Finding {
 			continue
 		}
 		nodes, names = append(nodes, n), append(names, n.Name)
-		f.Evidence = append(f.Evidence, rule.Said(n, flushing, value))
+		f.Evidence = append(f.Evidence, rule.Reported(n, flushing, value))
 	}
 	if len(nodes) == 0 {
 		return nil

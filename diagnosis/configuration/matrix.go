@@ -29,9 +29,9 @@ type Row struct {
 	// Findings are the findings about this setting, the worst first.
 	Findings []*model.Finding
 	// AllDefault is true if every known value is the compiled-in default.
-	Usual bool
+	AllDefault bool
 	// DefaultsDiffer is true if the values differ only because releases have different defaults, as during an upgrade.
-	Released bool
+	DefaultsDiffer bool
 }
 
 // Cell is the value of a setting on one node.
@@ -56,13 +56,13 @@ func (r *Row) Level() model.Level {
 
 // Notable reports whether the row is shown by default: it has an unexpected difference or a dangerous value.
 func (r *Row) Notable() bool {
-	return r.Wrong != "" || len(r.Findings) > 0 || r.Differs && !r.Released && r.Class != settings.ConfigLocal && r.Class != settings.ConfigOwn
+	return r.Wrong != "" || len(r.Findings) > 0 || r.Differs && !r.DefaultsDiffer && r.Class != settings.ConfigLocal && r.Class != settings.ConfigUnique
 }
 
 // SideBySide puts the settings of all nodes side by side, those that are wrong or
 // dangerous first, then by name.
 func SideBySide(s *model.Snapshot) Matrix {
-	m := Matrix{Nodes: slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).Found)} // never queried
+	m := Matrix{Nodes: slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).RegisteredOnly)} // never queried
 	names := make(map[string]bool, 800)
 	columns := make([]map[string]model.Assignment, len(m.Nodes))
 	for i, n := range m.Nodes {
@@ -77,7 +77,7 @@ func SideBySide(s *model.Snapshot) Matrix {
 		for i := range columns {
 			row.Cells[i].Assignment, row.Cells[i].Known = columns[i][name]
 		}
-		row.judge(m.Nodes)
+		row.compare(m.Nodes)
 		m.Rows = append(m.Rows, row)
 	}
 	slices.SortStableFunc(m.Rows, func(a, b Row) int { return cmp.Compare(b.Level(), a.Level()) })
@@ -103,7 +103,7 @@ func assignments(n *model.Node) map[string]model.Assignment {
 	default:
 		return nil
 	}
-	settings.FoldProvider(out)
+	settings.ExpandProviderOptions(out)
 	return out
 }
 
@@ -141,30 +141,30 @@ var configRule = func() map[string]bool {
 // automatic values let each server choose its own.
 var automatic = map[string]bool{"": true, "AUTO": true}
 
-func (r *Row) judge(nodes []*model.Node) {
+func (r *Row) compare(nodes []*model.Node) {
 	class, why := settings.ClassOf(r.Name)
 	r.Class = class
 	count := make(map[string]int, 2)
-	r.Usual = true
+	r.AllDefault = true
 	for i := range r.Cells {
 		c := &r.Cells[i]
 		if !c.Known {
 			continue
 		}
-		r.Usual = r.Usual && c.usual(r.Name)
-		if compared(nodes[i], r.Name) && (class != settings.ConfigOwn || !automatic[c.Value]) {
-			count[settings.Meaning(r.Name, c.Value)]++
+		r.AllDefault = r.AllDefault && c.isDefault(r.Name)
+		if compared(nodes[i], r.Name) && (class != settings.ConfigUnique || !automatic[c.Value]) {
+			count[settings.Normalize(r.Name, c.Value)]++
 		}
 	}
 	r.Differs = len(count) > 1
-	r.Released = r.Differs && r.Usual && r.alikeByRelease(nodes)
+	r.DefaultsDiffer = r.Differs && r.AllDefault && r.alikeByRelease(nodes)
 	switch most := mostOf(count); {
 	case class == settings.ConfigEqual && r.Differs:
 		r.Wrong = why
-	case class == settings.ConfigOwn && most > 1:
+	case class == settings.ConfigUnique && most > 1:
 		r.Wrong = why
 	}
-	if r.Differs && class != settings.ConfigOwn && class != settings.ConfigLocal {
+	if r.Differs && class != settings.ConfigUnique && class != settings.ConfigLocal {
 		r.markOdd(nodes, count)
 	}
 }
@@ -176,7 +176,7 @@ func (r *Row) alikeByRelease(nodes []*model.Node) bool {
 		if !r.Cells[i].Known {
 			continue
 		}
-		release, m := nodes[i].Sample.Server.Release, settings.Meaning(r.Name, r.Cells[i].Value)
+		release, m := nodes[i].Sample.Server.Release, settings.Normalize(r.Name, r.Cells[i].Value)
 		if other, ok := values[release]; ok && other != m {
 			return false
 		}
@@ -203,7 +203,7 @@ func (r *Row) markOdd(nodes []*model.Node, count map[string]int) {
 	}
 	for i := range r.Cells {
 		c := &r.Cells[i]
-		n, in := count[settings.Meaning(r.Name, c.Value)]
+		n, in := count[settings.Normalize(r.Name, c.Value)]
 		c.Odd = c.Known && compared(nodes[i], r.Name) && in && (n < most || tie > 1)
 	}
 }
@@ -214,12 +214,12 @@ func compared(n *model.Node, name string) bool {
 	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 
-func (c *Cell) usual(name string) bool {
+func (c *Cell) isDefault(name string) bool {
 	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto {
 		return true
 	}
 	standard, known := settings.ProviderDefaults[name]
-	return known && settings.SameMeaning(name, standard, c.Value) || c.Default != "" && settings.SameMeaning(name, c.Default, c.Value)
+	return known && settings.Equivalent(name, standard, c.Value) || c.Default != "" && settings.Equivalent(name, c.Default, c.Value)
 }
 
 // Summary lists the nodes by value, most common first: "db1 and db2 have 16, db3 has 200".
@@ -231,13 +231,13 @@ func (r *Row) Summary(nodes []*model.Node) string {
 		if !c.Known {
 			continue
 		}
-		m := settings.Meaning(r.Name, c.Value)
+		m := settings.Normalize(r.Name, c.Value)
 		if _, ok := first[m]; !ok {
-			first[m] = quotedEmpty(settings.Written(r.Name, c.Value))
+			first[m] = quotedEmpty(settings.FormatSize(r.Name, c.Value))
 			order = append(order, first[m])
 		}
 		values[first[m]] = append(values[first[m]], nodes[i])
 	}
 	slices.SortStableFunc(order, func(a, b string) int { return len(values[b]) - len(values[a]) })
-	return odds(values, order)
+	return describeValues(values, order)
 }

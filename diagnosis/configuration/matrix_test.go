@@ -43,7 +43,7 @@ func TestValuesAreComparedByWhatTheyMean(t *testing.T) {
 		{"evs.info_log_mask", "0x0", "0", true},
 		{"evs.debug_log_mask", "0x1", "0x11", false},
 	} {
-		if got := settings.SameMeaning(c.name, c.a, c.b); got != c.same {
+		if got := settings.Equivalent(c.name, c.a, c.b); got != c.same {
 			t.Errorf("%s: %q and %q mean the same: %t", c.name, c.a, c.b, got)
 		}
 	}
@@ -73,7 +73,7 @@ func configured(columns ...map[string]string) *model.Snapshot {
 	return s
 }
 
-func TestOptionsOfTheProviderAreOneRowHoweverServersTellThem(t *testing.T) {
+func TestOptionsOfTheProviderAreOneRowHoweverServersReportThem(t *testing.T) {
 	m := SideBySide(configured(
 		map[string]string{"wsrep_provider_options": "base_dir = /a/; base_host = 10.0.0.1; debug = no; gcs.fc_limit = 16; pc.ignore_sb = false; ist.recv_addr = 10.0.0.1"},
 		map[string]string{
@@ -96,7 +96,7 @@ func TestOptionsOfTheProviderAreOneRowHoweverServersTellThem(t *testing.T) {
 	}
 }
 
-func TestWhatDiffersByReleaseOnlyIsNotShouted(t *testing.T) {
+func TestWhatDiffersByReleaseOnlyIsNotNotable(t *testing.T) {
 	s := configured(map[string]string{"histogram_type": "DOUBLE", "max_connections": "151"}, map[string]string{"histogram_type": "JSON", "max_connections": "300"})
 	for i, release := range []model.Release{101119, 110809} {
 		s.Nodes[i].Sample.Server.Release = release
@@ -209,10 +209,10 @@ func TestMeaningIsAnEquivalenceForAnyValues(t *testing.T) {
 	pick := func() string { return strings.TrimSpace(pieces[random.IntN(len(pieces))]) }
 	for range 5000 {
 		name, a, b, c := names[random.IntN(len(names))], pick(), pick(), pick()
-		if !settings.SameMeaning(name, a, a) || settings.SameMeaning(name, a, b) != settings.SameMeaning(name, b, a) {
+		if !settings.Equivalent(name, a, a) || settings.Equivalent(name, a, b) != settings.Equivalent(name, b, a) {
 			t.Fatalf("%s: %q and %q", name, a, b)
 		}
-		if settings.SameMeaning(name, a, b) && settings.SameMeaning(name, b, c) && !settings.SameMeaning(name, a, c) {
+		if settings.Equivalent(name, a, b) && settings.Equivalent(name, b, c) && !settings.Equivalent(name, a, c) {
 			t.Fatalf("%s: %q, %q and %q", name, a, b, c)
 		}
 	}

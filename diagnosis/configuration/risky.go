@@ -9,7 +9,7 @@ import (
 // risky lists dangerous or leftover values. Values that every server has by default are not included.
 var risky = []setting{
 	{
-		rule: "empty-gcomm", names: []string{"wsrep_cluster_address"}, level: model.LevelCritical, kind: model.KindExposed, bad: founds,
+		rule: "empty-gcomm", names: []string{"wsrep_cluster_address"}, level: model.LevelCritical, kind: model.KindExposed, bad: wouldBootstrap,
 		title: "The next restart of {node} may bootstrap a second cluster; its wsrep_cluster_address is {value}",
 		why: "An empty address makes a starting node bootstrap a new cluster instead of joining one. It then takes its own writes, " +
 			"and the two clusters' data can never be merged again.",

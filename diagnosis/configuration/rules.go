@@ -59,8 +59,8 @@ func on(_ *model.Node, value string) bool  { return model.ParseFlag(value) == mo
 func off(_ *model.Node, value string) bool { return model.ParseFlag(value) == model.Off }
 
 // wouldBootstrap reports whether a cluster address would bootstrap a new cluster although the node has peers.
-func founds(n *model.Node, value string) bool {
-	return settings.FoundsAlone(value) && n.Status().ClusterSize.Or(0) > 1
+func wouldBootstrap(n *model.Node, value string) bool {
+	return settings.IsBootstrapAddress(value) && n.Status().ClusterSize.Or(0) > 1
 }
 
 // settingRules returns one rule per entry of risky.
@@ -79,7 +79,7 @@ func (s *setting) find(v *rule.View) []model.Finding {
 		if !n.Up() || n.WithoutGalera() {
 			continue
 		}
-		if name, value, is := s.on(n); is {
+		if name, value, is := s.badValue(n); is {
 			out = append(out, s.finding(n, name, value))
 		}
 	}
@@ -87,7 +87,7 @@ func (s *setting) find(v *rule.View) []model.Finding {
 }
 
 // badValue returns the first of the setting's names that has a bad value on n.
-func (s *setting) on(n *model.Node) (name, value string, is bool) {
+func (s *setting) badValue(n *model.Node) (name, value string, is bool) {
 	for _, name := range s.names {
 		if value, ok := n.Running(name); ok && value != "" && s.bad(n, value) {
 			return name, value, true
@@ -98,16 +98,16 @@ func (s *setting) on(n *model.Node) (name, value string, is bool) {
 
 func (s *setting) finding(n *model.Node, name, value string) model.Finding {
 	f := model.Finding{
-		About: n.ID, Title: filled(s.title, n.Name, value, name), Why: s.why, Nodes: []string{n.ID}, Action: s.action,
-		Evidence: []model.Evidence{rule.Said(n, name, value)},
+		About: n.ID, Title: fillTemplate(s.title, n.Name, value, name), Why: s.why, Nodes: []string{n.ID}, Action: s.action,
+		Evidence: []model.Evidence{rule.Reported(n, name, value)},
 	}
 	for _, step := range s.do {
-		f.Do = append(f.Do, filled(step, n.Name, value, name))
+		f.Do = append(f.Do, fillTemplate(step, n.Name, value, name))
 	}
 	return f
 }
 
-func filled(text, node, value, name string) string {
+func fillTemplate(text, node, value, name string) string {
 	return strings.NewReplacer("{node}", node, "{value}", value, "{name}", name).Replace(text)
 }
 
@@ -135,12 +135,12 @@ func desyncLeft(v *rule.View) []model.Finding {
 				"and if it falls behind the others' gcache, it cannot catch up by IST.",
 			Do: []string{
 				"Ask whether somebody is working on it: a backup, a rolling schema change, a planned SST.",
-				fmt.Sprintf("Its queue holds %s write-sets. Set wsrep_desync to OFF once that is near 0; any sooner, all writers pause until it has caught up.", n.Status().RecvQueue.Word()),
+				fmt.Sprintf("Its queue holds %s write-sets. Set wsrep_desync to OFF once that is near 0; any sooner, all writers pause until it has caught up.", n.Status().RecvQueue.Text()),
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_desync", value),
-				rule.Said(n, "wsrep_desync_count", n.Status().DesyncCount.Word()),
-				rule.Said(n, "wsrep_local_recv_queue", n.Status().RecvQueue.Word()),
+				rule.Reported(n, "wsrep_desync", value),
+				rule.Reported(n, "wsrep_desync_count", n.Status().DesyncCount.Text()),
+				rule.Reported(n, "wsrep_local_recv_queue", n.Status().RecvQueue.Text()),
 			},
 		})
 	}
@@ -157,7 +157,7 @@ func differing(v *rule.View) []model.Finding {
 		}
 		f := model.Finding{
 			About: e.Name, Level: e.Level, Why: e.Why,
-			Title: e.Name + " differs: " + odds(values, order),
+			Title: e.Name + " differs: " + describeValues(values, order),
 			Do: []string{
 				"Decide which value is right; check configuration management before you change it by hand.",
 				"Set it on the nodes that differ, in their configuration files too, or it will differ again after the next restart.",
@@ -165,7 +165,7 @@ func differing(v *rule.View) []model.Finding {
 		}
 		if len(order) == 2 {
 			for i, part := range order {
-				if missing := settings.Lacks(e.Name, order[1-i], part); missing != "" {
+				if missing := settings.MissingItems(e.Name, order[1-i], part); missing != "" {
 					has := values[part]
 					f.Title = e.Name + " differs: " + phrase.Some(rule.NodeNames(has)) + phrase.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
 				}
@@ -174,7 +174,7 @@ func differing(v *rule.View) []model.Finding {
 		for _, value := range order {
 			for _, n := range values[value] {
 				f.Nodes = append(f.Nodes, n.ID)
-				f.Evidence = append(f.Evidence, rule.Said(n, e.Name, cutValue(value)))
+				f.Evidence = append(f.Evidence, rule.Reported(n, e.Name, cutValue(value)))
 			}
 		}
 		out = append(out, f)
@@ -190,7 +190,7 @@ func valuesOf(v *rule.View, name string) (values map[string][]*model.Node, order
 		if value == "" {
 			return ""
 		}
-		m := settings.Meaning(name, value)
+		m := settings.Normalize(name, value)
 		if spelled[m] == "" {
 			spelled[m] = value
 		}
@@ -218,7 +218,7 @@ func grouped(v *rule.View, of func(*model.Node) string) (values map[string][]*mo
 }
 
 // describeValues lists the nodes by value: "db1 and db2 have 30, db3 has 20".
-func odds(values map[string][]*model.Node, order []string) string {
+func describeValues(values map[string][]*model.Node, order []string) string {
 	parts := make([]string, len(order))
 	for i, value := range order {
 		names := rule.NodeNames(values[value])
@@ -242,7 +242,7 @@ func versionsDiffer(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{
-		Title: "Mixed versions, " + what + ": " + odds(values, order) + oldest(servers, kinds),
+		Title: "Mixed versions, " + what + ": " + describeValues(values, order) + oldest(servers, kinds),
 		Why: "A mixed group works, but new features stay off, and once the last old node has left, old ones may be unable to rejoin. " +
 			"Downgrading is not possible.",
 		Do: []string{
@@ -254,7 +254,7 @@ func versionsDiffer(v *rule.View) []model.Finding {
 	for _, value := range order {
 		for _, n := range values[value] {
 			f.Nodes = append(f.Nodes, n.ID)
-			f.Evidence = append(f.Evidence, rule.Said(n, "version", n.Sample.Server.Version), rule.Said(n, "wsrep_provider_version", n.Status().ProviderVersion))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "version", n.Sample.Server.Version), rule.Reported(n, "wsrep_provider_version", n.Status().ProviderVersion))
 		}
 	}
 	return []model.Finding{f}

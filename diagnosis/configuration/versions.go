@@ -17,7 +17,7 @@ var VersionRules = []rule.Rule{
 	},
 	{
 		ID: "end-of-life", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
-		Source: "vendor announcements", Find: pastEnd,
+		Source: "vendor announcements", Find: findEndOfLife,
 	},
 }
 
@@ -26,7 +26,7 @@ func Series(r model.Release) model.Release { return r / 100 }
 
 // fixedIn returns the release that fixes the bug for nodes, which share one release; 0 if they are not known to be
 // affected.
-func (x *bug) affects(nodes []*model.Node) model.Release {
+func (x *bug) fixedIn(nodes []*model.Node) model.Release {
 	server := &nodes[0].Sample.Server
 	if server.Flavour != x.flavour || x.matters != nil && !slices.ContainsFunc(nodes, x.matters) {
 		return 0
@@ -39,15 +39,15 @@ func (x *bug) affects(nodes []*model.Node) model.Release {
 }
 
 // isEnterprise reports whether the server is an enterprise build, which is numbered and patched separately.
-func bySubscription(n *model.Node) bool {
+func isEnterprise(n *model.Node) bool {
 	return strings.Contains(strings.ToLower(n.Sample.Server.Version+n.Sample.Server.Comment), "enterprise")
 }
 
 // nodesByRelease groups the reachable Galera nodes by server release.
-func released(v *rule.View) (by map[model.Release][]*model.Node, order []model.Release) {
+func nodesByRelease(v *rule.View) (by map[model.Release][]*model.Node, order []model.Release) {
 	by = make(map[model.Release][]*model.Node, 1)
 	for _, n := range v.Nodes {
-		if !n.Up() || n.Sample.Server.Release == 0 || !n.Status().Galera() || bySubscription(n) {
+		if !n.Up() || n.Sample.Server.Release == 0 || !n.Status().Galera() || isEnterprise(n) {
 			continue
 		}
 		r := n.Sample.Server.Release
@@ -61,17 +61,17 @@ func released(v *rule.View) (by map[model.Release][]*model.Node, order []model.R
 
 // knownBugs returns one finding per running release with serious bugs that are fixed later in its series.
 func knownBugs(v *rule.View) []model.Finding {
-	by, order := released(v)
+	by, order := nodesByRelease(v)
 	var out []model.Finding
 	for _, release := range order {
 		nodes := by[release]
 		f := model.Finding{
 			About: release.String(), Nodes: rule.IDs(nodes),
-			Evidence: []model.Evidence{rule.Said(nodes[0], "version", nodes[0].Sample.Server.Version)},
+			Evidence: []model.Evidence{rule.Reported(nodes[0], "version", nodes[0].Sample.Server.Version)},
 		}
 		var fixed model.Release
 		for i := range bugs {
-			if r := bugs[i].affects(nodes); r != 0 {
+			if r := bugs[i].fixedIn(nodes); r != 0 {
 				fixed = max(fixed, r)
 				f.Evidence = append(f.Evidence, rule.Fact("", bugs[i].ticket, bugs[i].what))
 			}
@@ -79,7 +79,7 @@ func knownBugs(v *rule.View) []model.Finding {
 		if fixed == 0 {
 			continue
 		}
-		name := nodes[0].Sample.Server.Flavour.Word() + " " + release.String()
+		name := nodes[0].Sample.Server.Flavour.Name() + " " + release.String()
 		f.Title = fmt.Sprintf("%s has serious known bugs, fixed in %s: %s", name, fixed, f.Evidence[1].Variable)
 		if more := len(f.Evidence) - 2; more > 0 {
 			f.Title += fmt.Sprintf(" and %d more", more)
@@ -94,8 +94,8 @@ func knownBugs(v *rule.View) []model.Finding {
 	return out
 }
 
-func pastEnd(v *rule.View) []model.Finding {
-	by, order := released(v)
+func findEndOfLife(v *rule.View) []model.Finding {
+	by, order := nodesByRelease(v)
 	var out []model.Finding
 	told := make(map[model.Release]bool, 1)
 	for _, release := range order {
@@ -111,7 +111,7 @@ func pastEnd(v *rule.View) []model.Finding {
 				nodes = append(nodes, by[other]...)
 			}
 		}
-		series := fmt.Sprintf("%s %d.%d", n.Sample.Server.Flavour.Word(), release/10000, release/100%100)
+		series := fmt.Sprintf("%s %d.%d", n.Sample.Server.Flavour.Name(), release/10000, release/100%100)
 		out = append(out, model.Finding{
 			About: series, Nodes: rule.IDs(nodes),
 			Title: fmt.Sprintf("%s reached end of life on %s", series, end.Format("2 January 2006")),
@@ -120,7 +120,7 @@ func pastEnd(v *rule.View) []model.Finding {
 				"Plan an upgrade to a maintained series, one node at a time.",
 				"If a distribution maintains the packages, or you pay for extended support, ask how long that lasts.",
 			},
-			Evidence: []model.Evidence{rule.Said(n, "version", n.Sample.Server.Version), rule.Fact("", "maintained until", end.Format("2006-01-02"))},
+			Evidence: []model.Evidence{rule.Reported(n, "version", n.Sample.Server.Version), rule.Fact("", "maintained until", end.Format("2006-01-02"))},
 		})
 	}
 	return out

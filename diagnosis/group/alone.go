@@ -9,7 +9,7 @@ import (
 // loneFounder finds a one-node cluster that was started with an empty gcomm://. It looks healthy, and nothing on it
 // reveals that other nodes exist.
 func loneFounder(v *rule.View, n *model.Node) *model.Finding {
-	if len(v.Nodes) != 1 || !n.InGroup() || n.Status().ClusterSize.Or(0) != 1 || !settings.FoundsAlone(n.Sample.Server.Peers) {
+	if len(v.Nodes) != 1 || !n.InGroup() || n.Status().ClusterSize.Or(0) != 1 || !settings.IsBootstrapAddress(n.Sample.Server.Peers) {
 		return nil
 	}
 	return &model.Finding{
@@ -21,7 +21,7 @@ func loneFounder(v *rule.View, n *model.Node) *model.Finding {
 			"If it is the first node of a new cluster, start the others. If it is meant to run alone, nothing is wrong.",
 		},
 		Evidence: []model.Evidence{
-			rule.Said(n, "wsrep_cluster_address", n.Sample.Server.Peers), rule.Said(n, "wsrep_cluster_size", n.Status().ClusterSize.Word()), rule.Said(n, "wsrep_cluster_conf_id", n.Status().ConfID.Word()),
+			rule.Reported(n, "wsrep_cluster_address", n.Sample.Server.Peers), rule.Reported(n, "wsrep_cluster_size", n.Status().ClusterSize.Text()), rule.Reported(n, "wsrep_cluster_conf_id", n.Status().ConfID.Text()),
 		},
 	}
 }

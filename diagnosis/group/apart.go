@@ -20,7 +20,7 @@ func findApart(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for i := range v.Partings {
 		if p := &v.Partings[i]; !splitNow(v, p) {
-			out = append(out, apart(v, p))
+			out = append(out, divergenceFinding(v, p))
 		}
 	}
 	return out
@@ -38,7 +38,7 @@ func splitNow(v *rule.View, p *model.Parting) bool {
 	return primary > 1
 }
 
-func apart(v *rule.View, p *model.Parting) model.Finding {
+func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 	sides := make([]string, len(p.Sides))
 	var all, inside, outside []string
 	serving := 0
@@ -58,7 +58,7 @@ func apart(v *rule.View, p *model.Parting) model.Finding {
 	f.Since = p.Since
 	for _, n := range v.NodesOf(all) {
 		if n.Up() {
-			f.Evidence = append(f.Evidence, rule.Said(n, "wsrep_cluster_status", n.Status().ClusterStatus+", "+n.Status().State().String()))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus+", "+n.Status().State().String()))
 		}
 	}
 	choose := "Decide whose writes to keep. Neither node count nor seqno answers that: compare the data on each side."
@@ -74,10 +74,10 @@ func apart(v *rule.View, p *model.Parting) model.Finding {
 			"Run galeratop verify: it shows which rows differ. If none do, it can end this warning.", choose, save, rebuild,
 		}
 	case serving == 1:
-		f.Title = joined(v, outside) + " diverged from " + joined(v, inside) + ": a normal start would mix their data"
+		f.Title = sideLabel(v, outside) + " diverged from " + sideLabel(v, inside) + ": a normal start would mix their data"
 		f.Why = "Both sides share one history and continued from the same seqno. A node of the other side may therefore get IST: it then keeps its own rows and reports Synced. " +
-			"That " + joined(v, inside) + " " + phrase.Agree(len(inside), "is", "are") + " Primary now does not make " + phrase.Agree(len(inside), "its", "their") + " writes the right ones to keep."
-		f.Do = []string{"Do not start " + joined(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
+			"That " + sideLabel(v, inside) + " " + phrase.Agree(len(inside), "is", "are") + " Primary now does not make " + phrase.Agree(len(inside), "its", "their") + " writes the right ones to keep."
+		f.Do = []string{"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
 	default:
 		f.Title = strings.Join(sides, " and ") + " diverged: only one side's writes can be kept"
 		f.Why = "They share one history and continued from the same seqno, so their positions cannot be compared: the highest seqno is not the newest data."
@@ -89,4 +89,4 @@ func apart(v *rule.View, p *model.Parting) model.Finding {
 	return f
 }
 
-func joined(v *rule.View, ids []string) string { return strings.Join(v.SortedNames(ids), "+") }
+func sideLabel(v *rule.View, ids []string) string { return strings.Join(v.SortedNames(ids), "+") }

@@ -20,7 +20,7 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 		Title: missingArbitrators(missing, a),
 		Evidence: []model.Evidence{
 			{Variable: "arbitrators", Value: fmt.Sprintf("%d, and %d until %s ago", a.Now, a.Most, phrase.Span(v.At.Sub(a.Seen)))},
-			rule.Said(n, "wsrep_cluster_size", phrase.Int(c.Size.V)), rule.Said(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
+			rule.Reported(n, "wsrep_cluster_size", phrase.Int(c.Size.V)), rule.Reported(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
 		},
 		Why: "It counts as a member but holds no data. Without it ",
 		Do: []string{
@@ -29,7 +29,7 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 		},
 	}
 	if a.Lost {
-		f.Evidence = slices.Insert(f.Evidence, 1, model.Evidence{Variable: "commits stalled", Value: "for " + phrase.Span(a.Stood) + ", then the view changed"})
+		f.Evidence = slices.Insert(f.Evidence, 1, model.Evidence{Variable: "commits stalled", Value: "for " + phrase.Span(a.Stalled) + ", then the view changed"})
 	}
 	if !c.Quorum.EvenSplit {
 		f.Title += fmt.Sprintf(": the %d members left cannot split into equal halves", len(c.Quorum.Votes))
@@ -61,7 +61,7 @@ func missingArbitrators(missing int, a *rule.Arbitration) string {
 }
 
 // warnOfLoneArbitrator extends a finding about unreachable servers: an arbitrator may have outlived them.
-func aloneArbitrator(f *model.Finding, n int) {
+func warnOfLoneArbitrator(f *model.Finding, n int) {
 	f.Title += ", and an arbitrator may be alone"
 	f.Evidence = append(f.Evidence, model.Evidence{Variable: "arbitrators when a node last answered", Value: phrase.Int(int64(n))})
 	f.Why += " An arbitrator left alone stays Primary: no server can join it, since it has no data, " +

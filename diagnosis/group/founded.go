@@ -12,11 +12,11 @@ import (
 // foundedRules cover a cluster that was bootstrapped with a new history.
 var foundedRules = []rule.Rule{{
 	ID: "founded-anew", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 1,
-	Source: "all nodes killed, one started with an empty gcomm://: systemd started the others, and their data was replaced", Find: foundedAnew,
+	Source: "all nodes killed, one started with an empty gcomm://: systemd started the others, and their data was replaced", Find: findNewHistory,
 }}
 
 // findNewHistory reports, after the fact, that a healthy-looking cluster lost data in a bootstrap.
-func foundedAnew(v *rule.View) []model.Finding {
+func findNewHistory(v *rule.View) []model.Finding {
 	f := v.Founded
 	if f == nil {
 		return nil
@@ -25,9 +25,9 @@ func foundedAnew(v *rule.View) []model.Finding {
 	if founder == nil {
 		return nil
 	}
-	out := model.Finding{About: f.Node, Nodes: []string{f.Node}, Since: f.At, Evidence: []model.Evidence{rule.Said(founder, "started a new history", f.At.Local().Format(time.DateTime))}}
+	out := model.Finding{About: f.Node, Nodes: []string{f.Node}, Since: f.At, Evidence: []model.Evidence{rule.Reported(founder, "started a new history", f.At.Local().Format(time.DateTime))}}
 	if f.Base.Known {
-		out.Evidence = append(out.Evidence, rule.Said(founder, "seqno in the old history", f.Base.Word()))
+		out.Evidence = append(out.Evidence, rule.Reported(founder, "seqno in the old history", f.Base.Text()))
 	}
 	var gone, left []string
 	for _, w := range f.Without {
@@ -43,7 +43,7 @@ func foundedAnew(v *rule.View) []model.Finding {
 		} else {
 			left = append(left, n.Name)
 		}
-		out.Evidence = append(out.Evidence, rule.Said(n, "seqno in the old history", fmt.Sprintf("%d, %s", w.Seqno, word)))
+		out.Evidence = append(out.Evidence, rule.Reported(n, "seqno in the old history", fmt.Sprintf("%d, %s", w.Seqno, word)))
 	}
 	out.Title = fmt.Sprintf("The cluster was re-bootstrapped on %s, without the writes of %s", founder.Name, phrase.And(append(gone, left...)))
 	out.Why = "It was started as a new cluster, with an empty gcomm:// or --wsrep-new-cluster, while others had newer data. Each joiner gets its data by SST and loses its own, " +

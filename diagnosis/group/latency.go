@@ -27,7 +27,7 @@ func Latency(v *rule.View) []model.Finding {
 	worst, bad := 0.0, false
 	for _, n := range v.Nodes {
 		past := &v.Past.Node(n.ID).Delivery
-		mean, ok := past.Lately()
+		mean, ok := past.Median()
 		if !n.Up() || !ok {
 			continue
 		}
@@ -38,10 +38,10 @@ func Latency(v *rule.View) []model.Finding {
 		worst, bad = max(worst, mean), bad || rough
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence,
-			rule.Said(n, "messages to the group", fmt.Sprintf("%s on average in the last few seconds, fastest %s", phrase.Millis(mean), phrase.Millis(past.Last.Min))),
-			rule.Said(n, "wsrep_evs_repl_latency", n.Status().EVSReplLatency))
+			rule.Reported(n, "messages to the group", fmt.Sprintf("%s on average in the last few seconds, fastest %s", phrase.Millis(mean), phrase.Millis(past.Last.Min))),
+			rule.Reported(n, "wsrep_evs_repl_latency", n.Status().EVSReplLatency))
 		if waits, writes := inCommit(n); writes > 0 {
-			f.Evidence = append(f.Evidence, rule.Said(n, "writers waiting in COMMIT", fmt.Sprintf("%d of %d", waits, writes)))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "writers waiting in COMMIT", fmt.Sprintf("%d of %d", waits, writes)))
 		}
 	}
 	// All nodes wait while a member is being evicted; another rule reports that.
@@ -90,7 +90,7 @@ func lateNodes(v *rule.View) []string {
 	var names []string
 	most := 0
 	for _, d := range delays(v) {
-		if n := instance(v, d.uuid); n != nil && len(d.by) >= most {
+		if n := nodeByInstance(v, d.uuid); n != nil && len(d.by) >= most {
 			if len(d.by) > most {
 				names, most = nil, len(d.by)
 			}

@@ -55,9 +55,9 @@ func findDropping(v *rule.View) []model.Finding {
 		About: worst.ID, Nodes: []string{worst.ID},
 		Title: fmt.Sprintf("%s keeps leaving the group: %d times in %s", worst.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
 		Evidence: []model.Evidence{
-			rule.Said(worst, "dropped out of the Primary Component", phrase.Count(len(times), "time")),
-			rule.Said(worst, "connection", silenceText(worst, v)),
-			rule.Said(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
+			rule.Reported(worst, "dropped out of the Primary Component", phrase.Count(len(times), "time")),
+			rule.Reported(worst, "connection", connectionText(worst, v)),
+			rule.Reported(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
 		},
 		Why: "Each time, all writers wait until the group gives up on it, and again while it rejoins.",
 		Do: []string{
@@ -68,7 +68,7 @@ func findDropping(v *rule.View) []model.Finding {
 }
 
 // flapQuietPeriod is how long the membership must be unchanged to count as stable.
-const flapCalm = time.Minute
+const flapQuietPeriod = time.Minute
 
 func findFlapping(v *rule.View) []model.Finding {
 	if found := findDropping(v); found != nil {
@@ -77,8 +77,8 @@ func findFlapping(v *rule.View) []model.Finding {
 	var worst *model.Node
 	most := 0
 	for _, n := range v.Select((*model.Node).Up) {
-		changes := v.Past.Node(n.ID).ConfIDs
-		if len(changes) > most && v.At.Sub(changes[len(changes)-1]) <= flapCalm {
+		changes := v.Past.Node(n.ID).ViewChanges
+		if len(changes) > most && v.At.Sub(changes[len(changes)-1]) <= flapQuietPeriod {
 			worst, most = n, len(changes)
 		}
 	}
@@ -88,8 +88,8 @@ func findFlapping(v *rule.View) []model.Finding {
 	return []model.Finding{{
 		Title: fmt.Sprintf("The membership is flapping: %d view changes in %s", most, phrase.Span(rule.FlapSpan)),
 		Evidence: []model.Evidence{
-			rule.Said(worst, "changes of wsrep_cluster_conf_id", phrase.Int(int64(most))),
-			rule.Said(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
+			rule.Reported(worst, "changes of wsrep_cluster_conf_id", phrase.Int(int64(most))),
+			rule.Reported(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
 		},
 		Why: "Every view change briefly blocks all writes. Usually one node or link keeps failing, " +
 			"or a joiner keeps failing and retrying.",
@@ -137,7 +137,7 @@ func findDelayed(v *rule.View) []model.Finding {
 		if strings.TrimPrefix(name, "tcp://") == "" {
 			name = "an arbitrator"
 		}
-		if n := instance(v, d.uuid); n != nil {
+		if n := nodeByInstance(v, d.uuid); n != nil {
 			name = n.Name
 			f.Nodes = append(f.Nodes, n.ID)
 		}
@@ -155,18 +155,18 @@ func findDelayed(v *rule.View) []model.Finding {
 func delays(v *rule.View) []*delay {
 	var out []*delay
 	for _, n := range v.Select((*model.Node).InGroup) {
-		if !n.Status().InPrimary() || absent(v, n) {
+		if !n.Status().InPrimary() || recentlyAbsent(v, n) {
 			continue
 		}
 		for _, d := range parseDelayed(n.Status().EVSDelayed) {
-			if absent(v, instance(v, d.uuid)) {
+			if recentlyAbsent(v, nodeByInstance(v, d.uuid)) {
 				continue
 			}
 			i := slices.IndexFunc(out, func(x *delay) bool { return x.uuid == d.uuid })
 			if i < 0 {
 				i, out = len(out), append(out, &delay{uuid: d.uuid, address: d.address})
 			}
-			out[i].by = append(out[i].by, rule.Said(n, "wsrep_evs_delayed", fmt.Sprintf("%s %s", d.address, phrase.Count(d.times, "time"))))
+			out[i].by = append(out[i].by, rule.Reported(n, "wsrep_evs_delayed", fmt.Sprintf("%s %s", d.address, phrase.Count(d.times, "time"))))
 			out[i].nodes = append(out[i].nodes, n.ID)
 		}
 	}
@@ -175,7 +175,7 @@ func delays(v *rule.View) []*delay {
 
 // recentlyAbsent reports whether a peer is gone or was until recently. It then stays listed as delayed for half a
 // minute (evs.delayed_keep_period), which says nothing about its link.
-func absent(v *rule.View, n *model.Node) bool {
+func recentlyAbsent(v *rule.View, n *model.Node) bool {
 	const remembered = 45 * time.Second
 	switch {
 	case n == nil: // an unknown instance matters only if the group has unknown members
@@ -184,11 +184,11 @@ func absent(v *rule.View, n *model.Node) bool {
 		return true
 	}
 	drops := v.Past.Node(n.ID).Drops
-	return len(drops) > 0 && v.At.Sub(drops[len(drops)-1]) < remembered+flapCalm
+	return len(drops) > 0 && v.At.Sub(drops[len(drops)-1]) < remembered+flapQuietPeriod
 }
 
 // nodeByInstance returns the node with the given wsrep_gcomm_uuid, or nil.
-func instance(v *rule.View, uuid string) *model.Node {
+func nodeByInstance(v *rule.View, uuid string) *model.Node {
 	i := slices.IndexFunc(v.Nodes, func(n *model.Node) bool { return uuid != "" && n.Status().GcommUUID == uuid })
 	if i < 0 {
 		return nil

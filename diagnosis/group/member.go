@@ -20,7 +20,7 @@ var memberRules = []rule.Rule{
 	{
 		ID: "silent", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
 		Source: "a joiner under SST has no SQL port; seen on MariaDB 10.11 with Galera 26.4",
-		Find:   each(quiet),
+		Find:   each(unreachableNode),
 	},
 	{
 		ID: "disconnected", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2, Recover: true,
@@ -68,8 +68,8 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	f := &model.Finding{
 		Title: n.Name + " left the cluster as inconsistent; its data may differ from the others'",
 		Evidence: []model.Evidence{
-			rule.Said(n, "wsrep_local_state_comment", s.StateComment), rule.Said(n, "wsrep_cluster_status", s.ClusterStatus),
-			rule.Said(n, "wsrep_local_state_uuid", s.LocalStateUUID),
+			rule.Reported(n, "wsrep_local_state_comment", s.StateComment), rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus),
+			rule.Reported(n, "wsrep_local_state_uuid", s.LocalStateUUID),
 		},
 		Why: "Its port is still open, but it is no longer part of the cluster. Either the others voted it out, or it has more writes than the group it met, " +
 			"as after a split brain: then its data may be the copy to keep.",
@@ -82,13 +82,13 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	if n.Exit == nil {
 		return f
 	}
-	f.Evidence = append(f.Evidence, rule.Said(n, "error log", n.Exit.Line))
+	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", n.Exit.Line))
 	switch {
 	case n.Exit.Reason != model.ExitOutvoted:
 		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
 		f.Why = "It was not voted out. Each side has writes that the other lacks, and neither node count nor seqno shows which are the right ones."
 		f.Do = []string{f.Do[0], "Decide whose writes to keep, and save what only the other side has.", "Only then let the other side rejoin, by SST. A normal start may mix the data."}
-	case v.Apart(n.ID) == nil:
+	case v.Divergence(n.ID) == nil:
 		f.Title = n.Name + " was voted out of the cluster: its data differs from the others'"
 		f.Why = "A write-set failed on " + n.Name + " with a different result than on the majority, so the group expelled it. " +
 			"Its port is still open, but it is no longer part of the cluster. The vote may have been wrong, so its data may be worth keeping."
@@ -106,22 +106,22 @@ var exitWords = map[model.ExitReason]string{
 	model.ExitConflict: "it met another Primary Component",
 }
 
-func groupBeside(v *rule.View, n *model.Node) bool {
+func othersInGroup(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && o.InGroup() })
 }
 
 // unreachableNode finds a node that does not answer while a Primary Component does.
-func quiet(v *rule.View, n *model.Node) *model.Finding {
-	if n.Up() || n.Link == model.LinkConnecting || LockedOut(n) || elsewhere(n) || !v.AnyPrimary() {
+func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
+	if n.Up() || n.Link == model.LinkConnecting || LockedOut(n) || reachesOtherNode(n) || !v.AnyPrimary() {
 		return nil
 	}
 	refused := n.Failure != nil && n.Failure.Kind == model.FailRefused
-	if n.Listed && refused && receives(v, n) {
+	if n.Listed && refused && hasDonor(v, n) {
 		return nil // the transfer rules report it
 	}
-	f := &model.Finding{Evidence: []model.Evidence{rule.Said(n, "connection", silenceText(n, v))}}
+	f := &model.Finding{Evidence: []model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}}
 	names := primaryNames(v)
-	donor := donor(v, n)
+	donor := likelyDonor(v, n)
 	switch {
 	case n.Listed && refused && donor != "":
 		f.Level = model.LevelNotice
@@ -141,13 +141,13 @@ func quiet(v *rule.View, n *model.Node) *model.Finding {
 			"If it does not answer there either, save stack traces and its error log, then restart it, but only if the others keep quorum without it.",
 		}
 	default:
-		gone(v, n, f, names)
+		describeGone(v, n, f, names)
 	}
 	f.Evidence = append(f.Evidence, model.Evidence{Node: names, Variable: "wsrep_incoming_addresses", Value: listing(n)})
 	return f
 }
 
-func receives(v *rule.View, n *model.Node) bool {
+func hasDonor(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID && t.Donor != "" })
 }
 
@@ -160,7 +160,7 @@ func listing(n *model.Node) string {
 
 // describeGone completes the finding for a node that is no longer a member. It becomes critical if that lasts and the
 // rest cannot survive another crash.
-func gone(v *rule.View, n *model.Node, f *model.Finding, names string) {
+func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	f.Title = n.Name + " is down or cut off: it does not answer and is no longer a member"
 	if n.Failure != nil && n.Failure.Kind == model.FailTimeout {
 		f.Title = n.Name + " is hung, down or cut off: it does not answer and is no longer a member"
@@ -181,11 +181,11 @@ func gone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 			"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.",
 		}
 	}
-	turnedAway(v, n, f)
+	warnIfDiverged(v, n, f)
 	if n.Sample == nil && !n.Expected {
-		f.Do = append(f.Do, forgetting(n))
+		f.Do = append(f.Do, forgetAdvice(n))
 	}
-	c := v.Sole()
+	c := v.SolePrimary()
 	if c == nil || c.Quorum == nil || c.Quorum.Crashes > 0 {
 		return
 	}
@@ -204,11 +204,11 @@ func primaryNames(v *rule.View) string {
 			ids = append(ids, v.Components[i].Nodes...)
 		}
 	}
-	return v.InWords(ids)
+	return v.JoinNames(ids)
 }
 
 // likelyDonor returns the name of a member in state Donor that is not known to be desynced manually, or "".
-func donor(v *rule.View, joiner *model.Node) string {
+func likelyDonor(v *rule.View, joiner *model.Node) string {
 	for i := range v.Components {
 		c := &v.Components[i]
 		if !slices.Contains(c.Silent, joiner.ID) {
@@ -231,7 +231,7 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 	f := &model.Finding{
 		Title: n.Name + " is not connected to any group: it answers, but refuses queries",
 		Evidence: []model.Evidence{
-			rule.Said(n, "wsrep_cluster_status", s.ClusterStatus), rule.Said(n, "wsrep_connected", s.Connected.String()), rule.Said(n, "wsrep_ready", s.Ready.String()),
+			rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus), rule.Reported(n, "wsrep_connected", s.Connected.String()), rule.Reported(n, "wsrep_ready", s.Ready.String()),
 		},
 		Why: "The provider is loaded but not connected to other members: the node is starting, has left, or refused to bootstrap.",
 		Do: []string{
@@ -239,18 +239,18 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 			"Otherwise check wsrep_cluster_address and the network to the members, and start the server again.",
 		},
 	}
-	return turnedAway(v, n, f)
+	return warnIfDiverged(v, n, f)
 }
 
 // warnIfDiverged replaces the advice for a node whose data has diverged: a normal start would use IST and keep its
 // rows.
-func turnedAway(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
+func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
 	exit := n.Exit != nil && n.Exit.Reason != model.ExitOutvoted
 	if exit {
-		f.Evidence = append(f.Evidence, rule.Said(n, "error log", n.Exit.Line))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "error log", n.Exit.Line))
 		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
 	}
-	if exit || v.Apart(n.ID) != nil {
+	if exit || v.Divergence(n.ID) != nil {
 		f.Why += " Its data has diverged from the group's."
 		f.Do = []string{
 			"Do not start " + n.Name + " normally: it may get IST, keep its own rows and report Synced.",
@@ -261,10 +261,12 @@ func turnedAway(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
 }
 
 // reachesOtherNode reports whether the node's address leads to another known node.
-func elsewhere(n *model.Node) bool { return n.Failure != nil && n.Failure.Kind == model.FailElse }
+func reachesOtherNode(n *model.Node) bool {
+	return n.Failure != nil && n.Failure.Kind == model.FailOtherServer
+}
 
 func manyServers(_ *rule.View, n *model.Node) *model.Finding {
-	if n.Elsewhere == 0 && !elsewhere(n) {
+	if n.Elsewhere == 0 && !reachesOtherNode(n) {
 		return nil
 	}
 	f := &model.Finding{
@@ -272,35 +274,35 @@ func manyServers(_ *rule.View, n *model.Node) *model.Finding {
 		Why:   "Readings from it come from one node, then another, so no rate or state shown for it can be trusted.",
 		Do:    []string{"Give galeratop the addresses of the nodes themselves, not of a load balancer or a round-robin name."},
 	}
-	if atHome(n) {
+	if queriedDirectly(n) {
 		f.Level = model.LevelNotice
 		f.Title = n.Aliases[len(n.Aliases)-1] + " reaches different servers; each node is read at its own address"
 		f.Why = "It is probably a load balancer. The nodes behind it were found, so nothing here depends on where it leads."
 	}
 	if n.Elsewhere > 0 {
-		f.Evidence = append(f.Evidence, rule.Said(n, "another server answered", phrase.Count(n.Elsewhere, "time")))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "another server answered", phrase.Count(n.Elsewhere, "time")))
 	}
 	if n.Failure != nil {
-		f.Evidence = append(f.Evidence, rule.Said(n, "connection", string(n.Failure.Kind)))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "connection", string(n.Failure.Kind)))
 	}
 	return f
 }
 
 // queriedDirectly reports whether a node first reached through a load balancer is now queried at its own incoming
 // address.
-func atHome(n *model.Node) bool {
+func queriedDirectly(n *model.Node) bool {
 	return n.Elsewhere > 0 && len(n.Aliases) > 0 && n.Sample != nil && n.Sample.Server.Incoming == n.Address
 }
 
 // lockedOut holds the advice for failures where the server may be running but galeratop cannot log in.
 var lockedOut = map[model.FailureKind]string{
-	model.FailAccess:   "Check the user, the password, and the host that the account may connect from.",
-	model.FailTLS:      "Check the TLS mode and the certificates on both sides.",
-	model.FailFull:     "Free connections on the node, or let galeratop in through extra_port or admin_port.",
-	model.FailQuota:    "Raise the connection limit of galeratop's account, or close connections that it does not need.",
-	model.FailBlocked:  "The server blocked this host after connection errors: find the cause, then flush the server's host cache.",
-	model.FailStranger: "If it is yours, accept it: press Enter on it in the console, or run galeratop accept with its address. If not, find out who joined your group.",
-	model.FailHost:     "Check the host name and name resolution on this machine.",
+	model.FailAccess:      "Check the user, the password, and the host that the account may connect from.",
+	model.FailTLS:         "Check the TLS mode and the certificates on both sides.",
+	model.FailFull:        "Free connections on the node, or let galeratop in through extra_port or admin_port.",
+	model.FailQuota:       "Raise the connection limit of galeratop's account, or close connections that it does not need.",
+	model.FailBlocked:     "The server blocked this host after connection errors: find the cause, then flush the server's host cache.",
+	model.FailNotAccepted: "If it is yours, accept it: press Enter on it in the console, or run galeratop accept with its address. If not, find out who joined your group.",
+	model.FailHost:        "Check the host name and name resolution on this machine.",
 }
 
 // LockedOut reports whether the node may be healthy although galeratop cannot query it.
@@ -309,24 +311,24 @@ func LockedOut(n *model.Node) bool {
 }
 
 func unreadable(v *rule.View, n *model.Node) *model.Finding {
-	if !LockedOut(n) || n.Failure.Kind == model.FailFull || n.Failure.Kind == model.FailQuota || n.Found() {
+	if !LockedOut(n) || n.Failure.Kind == model.FailFull || n.Failure.Kind == model.FailQuota || n.RegisteredOnly() {
 		return nil // connection limits and unseen replicas have their own rules
 	}
 	f := &model.Finding{
 		Title:    fmt.Sprintf("%s cannot be read: %s", n.Name, n.Failure.Kind),
-		Evidence: append([]model.Evidence{rule.Said(n, "connection", silenceText(n, v))}, reportedByOthers(n)...),
+		Evidence: append([]model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}, reportedByOthers(n)...),
 		Why:      "Nothing can be read from this node itself, so problems on it would go unnoticed. All that is known comes from the other nodes.",
 		Do:       []string{lockedOut[n.Failure.Kind]},
 	}
-	if n.Failure.Kind == model.FailStranger {
+	if n.Failure.Kind == model.FailNotAccepted {
 		f.Title = n.Name + " is a member known only from the group and not queried"
 		f.Level = model.LevelWarning
 		f.Why = "It is in no address given here and in no trusted server's wsrep_cluster_address. Anyone who can reach the group's port can join it, and would be sent this account's password."
 	}
-	if n.Nowhere() {
+	if n.Defunct() {
 		f.Title = n.Name + " is in wsrep_cluster_address, but its host name does not resolve"
 		f.Why = "It was never seen here as a member, so it was probably decommissioned. If it is still one, problems on it would go unnoticed."
-		f.Do = append(f.Do, forgetting(n))
+		f.Do = append(f.Do, forgetAdvice(n))
 	}
 	return f
 }

@@ -27,6 +27,6 @@ func reportedByOthers(n *model.Node) []model.Evidence {
 	return out
 }
 
-func forgetting(n *model.Node) string {
+func forgetAdvice(n *model.Node) string {
 	return "If it is gone for good, remove it from wsrep_cluster_address in the option files, and run: galeratop forget " + n.Name
 }

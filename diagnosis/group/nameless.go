@@ -7,20 +7,20 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// namelessRules are about a group that has no history.
-var namelessRules = []rule.Rule{{
+// noHistoryRules are about a group that has no history.
+var noHistoryRules = []rule.Rule{{
 	ID: "nameless", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 	Source: "three servers killed, grastate.dat removed on each, started: Primary and Synced with the state UUID 00000000",
-	Find:   findNameless,
+	Find:   findNoHistory,
 }}
 
-func findNameless(v *rule.View) []model.Finding {
+func findNoHistory(v *rule.View) []model.Finding {
 	for i := range v.Components {
 		members := v.NodesOf(v.Components[i].Nodes)
 		var evidence []model.Evidence
 		for _, n := range members {
-			if n.Synced() && n.Status().Nameless() {
-				evidence = append(evidence, rule.Said(n, "wsrep_cluster_state_uuid", n.Status().ClusterStateUUID))
+			if n.Synced() && n.Status().NoHistory() {
+				evidence = append(evidence, rule.Reported(n, "wsrep_cluster_state_uuid", n.Status().ClusterStateUUID))
 			}
 		}
 		if evidence == nil {

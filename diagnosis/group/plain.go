@@ -29,16 +29,16 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 	if n.Up() && WsrepOff(n) {
 		return switchedOff(n)
 	}
-	if !n.Up() || !n.WithoutGalera() || v.Unplaced(n) || !groupBeside(v, n) {
+	if !n.Up() || !n.WithoutGalera() || v.RolePending(n) || !othersInGroup(v, n) {
 		return nil
 	}
-	belongs, isMember := belongs(v, n)
+	belongs, isMember := membershipEvidence(v, n)
 	if !isMember {
 		return nil
 	}
 	f := &model.Finding{
 		Title:    n.Name + " runs without Galera: its writes reach no other node",
-		Evidence: append(withoutGalera(n), belongs...),
+		Evidence: append(wsrepEvidence(n), belongs...),
 		Why: "The server answers normally, but does not replicate. Its clients read stale data, " +
 			"and every write to it makes it diverge from the cluster.",
 		Do: []string{
@@ -48,7 +48,7 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 		},
 	}
 	if n.Replicates() == model.Unknown {
-		f.Do = slices.Insert(f.Do, 0, "First make sure that it is not an asynchronous replica: "+askReplication(n)+" on it must be empty, which could not be checked from here. Leave a replica as it is.")
+		f.Do = slices.Insert(f.Do, 0, "First make sure that it is not an asynchronous replica: "+replicaStatusSQL(n)+" on it must be empty, which could not be checked from here. Leave a replica as it is.")
 	}
 	if model.ParseFlag(n.Setting("read_only")) == model.On {
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
@@ -69,7 +69,7 @@ func switchedOff(n *model.Node) *model.Finding {
 	return &model.Finding{
 		Title: n.Name + " has wsrep_on=OFF: its clients' writes reach no other node",
 		Evidence: []model.Evidence{
-			rule.Said(n, "wsrep_on", "OFF"), rule.Said(n, "wsrep_cluster_status", n.Status().ClusterStatus), rule.Said(n, "wsrep_local_state", "not reported"),
+			rule.Reported(n, "wsrep_on", "OFF"), rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus), rule.Reported(n, "wsrep_local_state", "not reported"),
 		},
 		Why: "The node is still a member and applies the others' writes, but sessions opened since it was turned off commit only locally. " +
 			"Its rows diverge, and a later write to one of them can get it voted out.",
@@ -84,25 +84,25 @@ func switchedOff(n *model.Node) *model.Finding {
 // noMember finds servers that run without Galera and that may not, or do not,
 // belong to the cluster. It advises nothing that would hurt a replica.
 func noMember(v *rule.View, n *model.Node) *model.Finding {
-	if !n.Up() || !n.WithoutGalera() || v.Unplaced(n) || !groupBeside(v, n) {
+	if !n.Up() || !n.WithoutGalera() || v.RolePending(n) || !othersInGroup(v, n) {
 		return nil
 	}
-	belongs, isMember := belongs(v, n)
+	belongs, isMember := membershipEvidence(v, n)
 	if isMember {
 		return nil
 	}
 	replicates := n.Replicates()
-	f := &model.Finding{Evidence: append(withoutGalera(n), belongs...)}
+	f := &model.Finding{Evidence: append(wsrepEvidence(n), belongs...)}
 	const leave = "If it is a replica, leave it as it is: wsrep_on, grastate.dat and an SST are for members, and would stop its replication and overwrite its data."
 	switch replicates {
 	case model.On:
-		f.Title = n.Name + " replicates from " + rule.OrNone(phrase.And(v.Follows(n))) + ", but also has a cluster address: a replica, or a member with Galera off"
+		f.Title = n.Name + " replicates from " + rule.OrNone(phrase.And(v.SourceNames(n))) + ", but also has a cluster address: a replica, or a member with Galera off"
 		f.Why = "Both look like this. A replica receives the cluster's writes; a member without Galera accepts writes that reach no other node."
 		f.Do = []string{leave, "Then remove wsrep_cluster_address from its option file, so that nobody turns it into a member by mistake.", "If it should be a member, send it no writes and find out who turned Galera off."}
 	case model.Unknown:
 		f.Title = n.Name + " runs without Galera: an asynchronous replica, or a server with writes of its own"
 		f.Why = "This account may not check whether it replicates from the cluster. If it does, all is well; if not, writes to it reach no other node."
-		f.Do = []string{"Look at " + askReplication(n) + " on it, or give galeratop's account the privilege to check.", leave}
+		f.Do = []string{"Look at " + replicaStatusSQL(n) + " on it, or give galeratop's account the privilege to check.", leave}
 	default:
 		f.Title = n.Name + " is not a cluster member: it runs without Galera and replicates from nowhere"
 		f.Why = "The cluster's writes do not reach it, and its writes do not reach the cluster."
@@ -115,7 +115,7 @@ func noMember(v *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-func askReplication(n *model.Node) string {
+func replicaStatusSQL(n *model.Node) string {
 	if n.Sample.Server.Flavour == model.FlavourMariaDB {
 		return "SHOW ALL SLAVES STATUS"
 	}
@@ -124,13 +124,13 @@ func askReplication(n *model.Node) string {
 
 // membershipEvidence returns the evidence that a server is meant to be a member, and whether it is conclusive. A
 // cluster address proves nothing on a replica, which may share the members' option file.
-func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) {
-	if served := v.Past.Node(n.ID).Served; !served.IsZero() {
-		out = append(out, rule.Said(n, "was a member", phrase.Span(v.At.Sub(served))+" ago"))
+func membershipEvidence(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) {
+	if served := v.Past.Node(n.ID).LastPrimary; !served.IsZero() {
+		out = append(out, rule.Reported(n, "was a member", phrase.Span(v.At.Sub(served))+" ago"))
 		isMember = true
 	}
 	if address := strings.TrimSpace(n.Setting("wsrep_cluster_address")); address != "" {
-		out = append(out, rule.Said(n, "wsrep_cluster_address", address))
+		out = append(out, rule.Reported(n, "wsrep_cluster_address", address))
 		isMember = isMember || n.Replicates() != model.On
 	}
 	for _, o := range v.Select((*model.Node).InGroup) {
@@ -138,21 +138,21 @@ func belongs(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) 
 		if at := slices.IndexFunc(o.Peers(), func(p model.Peer) bool {
 			return n.IsPeer(p) && !slices.ContainsFunc(v.Nodes, func(m *model.Node) bool { return m.InGroup() && m.IsPeer(p) })
 		}); at >= 0 {
-			return append(out, rule.Said(o, "wsrep_cluster_address", o.Setting("wsrep_cluster_address"))), true
+			return append(out, rule.Reported(o, "wsrep_cluster_address", o.Setting("wsrep_cluster_address"))), true
 		}
 	}
 	return out, isMember
 }
 
 // wsrepEvidence returns the server's wsrep and replication status as evidence.
-func withoutGalera(n *model.Node) []model.Evidence {
+func wsrepEvidence(n *model.Node) []model.Evidence {
 	server := &n.Sample.Server
 	replicates := n.Replicates().String()
 	if r := n.Sample.Slow.Replication; r != nil && r.Error != "" && n.Replicates() == model.Unknown {
 		replicates = r.Error
 	}
 	return []model.Evidence{
-		rule.Said(n, "wsrep_on", server.WsrepOn.String()), rule.Said(n, "wsrep_provider", rule.OrNone(server.Provider)),
-		rule.Said(n, "wsrep_cluster_status", rule.OrNone(n.Status().ClusterStatus)), rule.Said(n, "asynchronous replication", replicates),
+		rule.Reported(n, "wsrep_on", server.WsrepOn.String()), rule.Reported(n, "wsrep_provider", rule.OrNone(server.Provider)),
+		rule.Reported(n, "wsrep_cluster_status", rule.OrNone(n.Status().ClusterStatus)), rule.Reported(n, "asynchronous replication", replicates),
 	}
 }

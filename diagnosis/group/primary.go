@@ -54,16 +54,16 @@ func silentNodes(v *rule.View) []string {
 }
 
 // possibleMembers returns the unreachable nodes that may be in a group elsewhere.
-func unheard(v *rule.View) []string {
-	return v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Nowhere() })
+func possibleMembers(v *rule.View) []string {
+	return v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Defunct() })
 }
 
 // starting reports whether a server has just started and has not been Primary since, so that it has not lost quorum but
 // has yet to join.
 func starting(v *rule.View, id string) bool {
 	n := v.Node(id)
-	young := n.Status().Uptime.Known && n.Status().Uptime.V < int64(rule.Silence.Seconds())
-	return young && !v.Past.Node(id).Served.After(n.Restart) && !servedBefore(n)
+	young := n.Status().Uptime.Known && n.Status().Uptime.V < int64(rule.RestartGrace.Seconds())
+	return young && !v.Past.Node(id).LastPrimary.After(n.Restart) && !servedBefore(n)
 }
 
 // servedBefore reports whether the node's current instance has ever been Primary: only then is it in its own membership
@@ -78,9 +78,9 @@ func findNotJoined(v *rule.View) []model.Finding {
 	if len(young) == 0 || !v.AnyPrimary() {
 		return nil
 	}
-	names := v.InWords(young)
+	names := v.JoinNames(young)
 	return []model.Finding{{
-		Nodes: young, Evidence: standing(v, young),
+		Nodes: young, Evidence: statusEvidence(v, young),
 		Title: names + phrase.Agree(len(young), " has", " have") + " just started and " + phrase.Agree(len(young), "is", "are") + " not in the Primary Component yet",
 		Why:   "A starting server refuses queries until it has joined the group. If that takes long, it cannot reach the others.",
 		Do: []string{
@@ -101,12 +101,12 @@ func findPartition(v *rule.View) []model.Finding {
 			inside = append(inside, c.Nodes...)
 		}
 	}
-	names, rest := phrase.Some(v.SortedNames(cut)), v.InWords(inside)
+	names, rest := phrase.Some(v.SortedNames(cut)), v.JoinNames(inside)
 	if len(inside) > readableNames {
 		rest = "the other " + phrase.Count(len(inside), "node")
 	}
 	return []model.Finding{{
-		Nodes: cut, Evidence: standing(v, cut),
+		Nodes: cut, Evidence: statusEvidence(v, cut),
 		Title: fmt.Sprintf("PARTITION: %s %s cut off from %s and %s all queries", names, phrase.Agree(len(cut), "is", "are"), rest, phrase.Agree(len(cut), "refuses", "refuse")),
 		Why:   names + " lost the majority: clients there get error 1047 until the partition heals. The Primary Component is now " + rest + ".",
 		Do: []string{
@@ -119,15 +119,15 @@ func findPartition(v *rule.View) []model.Finding {
 
 func findNoPrimary(v *rule.View) []model.Finding {
 	cut := cutOff(v)
-	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(unheard(v)) > 0 || joining(v) {
+	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(possibleMembers(v)) > 0 || joining(v) {
 		return nil
 	}
-	who := v.InWords(cut) + phrase.Agree(len(cut), " is", " are all")
+	who := v.JoinNames(cut) + phrase.Agree(len(cut), " is", " are all")
 	if len(cut) > readableNames {
 		who = "all " + phrase.Count(len(cut), "node") + " are"
 	}
 	f := model.Finding{
-		Nodes: cut, Evidence: standing(v, cut),
+		Nodes: cut, Evidence: statusEvidence(v, cut),
 		Title: "NO WRITES ANYWHERE: " + who + " non-Primary",
 		Why: "No node has a majority, so all of them refuse queries with error 1047. " +
 			"The group re-forms on its own only if enough of its last members can reach each other.",
@@ -143,9 +143,9 @@ func findNoPrimary(v *rule.View) []model.Finding {
 		if len(best) == len(cut) && len(cut) > 1 {
 			f.Title += ", equally advanced"
 		} else {
-			f.Title += "; " + v.InWords(best) + phrase.Agree(len(best), " is", " are") + " the most advanced"
+			f.Title += "; " + v.JoinNames(best) + phrase.Agree(len(best), " is", " are") + " the most advanced"
 		}
-		f.Nodes = startingWith(best[0], cut)
+		f.Nodes = moveToFront(best[0], cut)
 		f.Do = append(f.Do, check,
 			"Only then make exactly one node Primary: SET GLOBAL wsrep_provider_options='pc.bootstrap=1' on "+v.NodesOf(best)[0].Name+
 				", which has the highest wsrep_last_committed. Never do it on two nodes.",
@@ -154,14 +154,14 @@ func findNoPrimary(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-func startingWith(id string, all []string) []string {
+func moveToFront(id string, all []string) []string {
 	rest := slices.DeleteFunc(slices.Clone(all), func(other string) bool { return other == id })
 	return append([]string{id}, rest...)
 }
 
 // joining reports whether a node is joining, which implies a Primary Component somewhere.
 func joining(v *rule.View) bool {
-	return slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.InGroup() && n.Unaccepted() })
+	return slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.InGroup() && n.AwaitsState() })
 }
 
 // mostAdvanced returns the nodes with the highest seqno; known is false unless all share one history and report a
@@ -188,13 +188,13 @@ func mostAdvanced(v *rule.View, ids []string) (best []string, known bool) {
 }
 
 func findPrimaryUnknown(v *rule.View) []model.Finding {
-	cut, away := cutOff(v), unheard(v)
+	cut, away := cutOff(v), possibleMembers(v)
 	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(away) == 0 || joining(v) {
 		return nil
 	}
-	names, gone := v.InWords(cut), v.InWords(away)
+	names, gone := v.JoinNames(cut), v.JoinNames(away)
 	return []model.Finding{{
-		Nodes: slices.Concat(cut, away), Evidence: append(standing(v, cut), absence(v, away)...),
+		Nodes: slices.Concat(cut, away), Evidence: append(statusEvidence(v, cut), connectionEvidence(v, away)...),
 		Title: fmt.Sprintf("%s %s all queries; %s may still be Primary but %s not answer",
 			names, phrase.Agree(len(cut), "refuses", "refuse"), gone, phrase.Agree(len(away), "does", "do")),
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
@@ -218,12 +218,12 @@ func findNobody(v *rule.View) []model.Finding {
 	if len(away) == 0 || len(away) < len(v.Nodes) || len(waiting) == len(away) {
 		return nil
 	}
-	who := v.InWords(away)
+	who := v.JoinNames(away)
 	if len(away) > readableNames {
 		who = "any of " + phrase.Count(len(away), "node")
 	}
 	f := model.Finding{
-		Nodes: away, Evidence: absence(v, away),
+		Nodes: away, Evidence: connectionEvidence(v, away),
 		Title: fmt.Sprintf("No answer from %s: the state of the cluster is unknown", who),
 		Why: "The cluster may be down or hung, or it may be serving its clients normally " +
 			"behind a network that is broken only here.",
@@ -234,7 +234,7 @@ func findNobody(v *rule.View) []model.Finding {
 		},
 	}
 	if v.Past.Arbitration.Now > 0 {
-		aloneArbitrator(&f, v.Past.Arbitration.Now)
+		warnOfLoneArbitrator(&f, v.Past.Arbitration.Now)
 	}
 	if len(locked) == len(away) {
 		f.Level, f.Title = model.LevelWarning, "No node lets galeratop in: the state of the cluster is unknown"
@@ -243,30 +243,30 @@ func findNobody(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-func standing(v *rule.View, ids []string) []model.Evidence {
+func statusEvidence(v *rule.View, ids []string) []model.Evidence {
 	var out []model.Evidence
 	for _, n := range v.NodesOf(ids) {
 		s := n.Status()
-		out = append(out, rule.Said(n, "wsrep_cluster_status", s.ClusterStatus),
-			rule.Said(n, "wsrep_cluster_conf_id", rule.ConfID(s.ConfID)),
-			rule.Said(n, "wsrep_incoming_addresses", s.IncomingAddrs))
+		out = append(out, rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus),
+			rule.Reported(n, "wsrep_cluster_conf_id", rule.ConfID(s.ConfID)),
+			rule.Reported(n, "wsrep_incoming_addresses", s.IncomingAddrs))
 		if last := model.Seqno(s.LastCommitted); last.Known {
-			out = append(out, rule.Said(n, "wsrep_last_committed", phrase.Int(last.V)))
+			out = append(out, rule.Reported(n, "wsrep_last_committed", phrase.Int(last.V)))
 		}
 	}
 	return out
 }
 
-func absence(v *rule.View, ids []string) []model.Evidence {
+func connectionEvidence(v *rule.View, ids []string) []model.Evidence {
 	nodes := v.NodesOf(ids)
 	out := make([]model.Evidence, len(nodes))
 	for i, n := range nodes {
-		out[i] = rule.Said(n, "connection", silenceText(n, v))
+		out[i] = rule.Reported(n, "connection", connectionText(n, v))
 	}
 	return out
 }
 
-func silenceText(n *model.Node, v *rule.View) string {
+func connectionText(n *model.Node, v *rule.View) string {
 	text := string(n.Link)
 	if n.Failure != nil {
 		text = cmp.Or(strings.TrimSpace(n.Failure.Text), string(n.Failure.Kind))

@@ -52,7 +52,7 @@ var quorumRules = []rule.Rule{
 // withQuorum turns a check into a Find function that runs only if there is one Primary Component with known weights.
 func withQuorum(look func(*rule.View, *model.Component) *model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) []model.Finding {
-		c := v.Sole()
+		c := v.SolePrimary()
 		if c == nil || c.Quorum == nil {
 			return nil
 		}
@@ -60,13 +60,13 @@ func withQuorum(look func(*rule.View, *model.Component) *model.Finding) func(*ru
 		if f == nil {
 			return nil
 		}
-		f.Evidence = append(f.Evidence, weights(c.Quorum)...)
+		f.Evidence = append(f.Evidence, weightEvidence(c.Quorum)...)
 		f.Nodes = slices.Clone(c.Nodes)
 		return []model.Finding{*f}
 	}
 }
 
-func weights(q *model.Quorum) []model.Evidence {
+func weightEvidence(q *model.Quorum) []model.Evidence {
 	total := phrase.Int(q.Total)
 	if q.Assumed {
 		total += ", assuming 1 where pc.weight could not be read"
@@ -91,26 +91,26 @@ func servers(q *model.Quorum) (out []model.Vote) {
 
 func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 	gone := v.NodesWhere(func(n *model.Node) bool {
-		return !n.Up() && !n.Listed && !elsewhere(n) && !n.Nowhere() && n.Link != model.LinkConnecting
+		return !n.Up() && !n.Listed && !reachesOtherNode(n) && !n.Defunct() && n.Link != model.LinkConnecting
 	})
-	unreal := len(v.NodesWhere((*model.Node).Nowhere))
+	unreal := len(v.NodesWhere((*model.Node).Defunct))
 	if len(servers(c.Quorum)) != 1 || len(c.Nodes) != 1 || len(gone) == 0 || len(gone) != len(v.Nodes)-1-unreal {
 		return nil
 	}
-	name := v.InWords(c.Nodes)
+	name := v.JoinNames(c.Nodes)
 	level := model.LevelWarning
 	if !slices.ContainsFunc(v.NodesOf(gone), func(n *model.Node) bool { return !v.LongGone(n) }) {
 		level = model.LevelCritical
 	}
 	return &model.Finding{
 		Level:    level,
-		Title:    name + " is the last survivor: " + v.InWords(gone) + phrase.Agree(len(gone), " does", " do") + " not answer",
-		Evidence: append(standing(v, c.Nodes), absence(v, gone)...),
+		Title:    name + " is the last survivor: " + v.JoinNames(gone) + phrase.Agree(len(gone), " does", " do") + " not answer",
+		Evidence: append(statusEvidence(v, c.Nodes), connectionEvidence(v, gone)...),
 		Why: "All writes depend on one node. If it fails, the cluster is down and must be recovered by hand; " +
 			"if a silent node is still running somewhere as a separate cluster, it cannot be seen from here.",
 		Do: []string{
 			"Do not stop or restart " + name + ".",
-			"Check on their hosts what " + v.InWords(gone) + phrase.Agree(len(gone), " is", " are") + " doing.",
+			"Check on their hosts what " + v.JoinNames(gone) + phrase.Agree(len(gone), " is", " are") + " doing.",
 			"Start the stopped ones one at a time, normally and never as a bootstrap. Each needs a donor, which is " + name + " itself.",
 			"Do not start one like this if it took writes on its own meanwhile: it would keep those rows. It must rejoin by SST.",
 		},
@@ -157,16 +157,16 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 	if len(fatal) < len(q.Votes) {
 		f.Do = []string{"Lower pc.weight of " + phrase.Or(fatal) + ", or raise that of the others, so that no member has half of the weight."}
 	}
-	away := v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Listed && !elsewhere(n) && !n.Nowhere() })
+	away := v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Listed && !reachesOtherNode(n) && !n.Defunct() })
 	away = append(away, cutOff(v)...)
 	expelled := v.NodesWhere(func(n *model.Node) bool { return n.Up() && n.Status().Galera() && !n.InGroup() })
 	switch {
 	case len(expelled) > 0:
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
-		f.Do = []string{"Bring " + v.InWords(append(away, expelled...)) + " back into the group, as the findings about them say."}
+		f.Do = []string{"Bring " + v.JoinNames(append(away, expelled...)) + " back into the group, as the findings about them say."}
 	case len(away) > 0:
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
-		f.Do = []string{"Bring " + v.InWords(away) + " back into the group. Restore the network of a node that is cut off; start a stopped node normally, never as a bootstrap."}
+		f.Do = []string{"Bring " + v.JoinNames(away) + " back into the group. Restore the network of a node that is cut off; start a stopped node normally, never as a bootstrap."}
 	}
 	return f
 }
@@ -197,7 +197,7 @@ func siteLoss(v *rule.View, c *model.Component) *model.Finding {
 			continue
 		}
 		f := &model.Finding{
-			Title: fmt.Sprintf("The loss of segment %d (%s) would stop writes at all other sites", site.Segment, v.InWords(site.Nodes)),
+			Title: fmt.Sprintf("The loss of segment %d (%s) would stop writes at all other sites", site.Segment, v.JoinNames(site.Nodes)),
 			Evidence: []model.Evidence{{
 				Variable: "weight of segment " + phrase.Int(site.Segment),
 				Value:    fmt.Sprintf("%d of %d", site.Weight, c.Quorum.Total),
@@ -207,7 +207,7 @@ func siteLoss(v *rule.View, c *model.Component) *model.Finding {
 		}
 		if !site.Alone {
 			f.Title = fmt.Sprintf("Segment %d (%s) has half of the weight: if the sites lose contact, all writes stop",
-				site.Segment, v.InWords(site.Nodes))
+				site.Segment, v.JoinNames(site.Nodes))
 		}
 		return f
 	}

@@ -31,13 +31,13 @@ var splitRules = []rule.Rule{
 }
 
 // splitKind is the reason why there are several Primary Components.
-type story uint8
+type splitKind uint8
 
 const (
-	storyNone     story = iota
-	storySplit          // one cluster split into several
-	storyFounded        // a member was bootstrapped on its own
-	storyDistinct       // they never were one cluster
+	noSplit          splitKind = iota
+	splitBrain                 // one cluster split into several
+	loneBootstrap              // a member was bootstrapped on its own
+	distinctClusters           // they never were one cluster
 )
 
 // side is one of several Primary Components.
@@ -46,7 +46,7 @@ type side struct {
 	nodes []*model.Node
 }
 
-func (s *side) describe(of func(*model.Node) string) string {
+func (s *side) firstValue(of func(*model.Node) string) string {
 	for _, n := range s.nodes {
 		if text := of(n); text != "" {
 			return text
@@ -56,11 +56,11 @@ func (s *side) describe(of func(*model.Node) string) string {
 }
 
 func (s *side) uuid() string {
-	return s.describe(func(n *model.Node) string { return n.Status().ClusterStateUUID })
+	return s.firstValue(func(n *model.Node) string { return n.Status().ClusterStateUUID })
 }
 
 func (s *side) clusterName() string {
-	return s.describe(func(n *model.Node) string { return n.Sample.Server.ClusterName })
+	return s.firstValue(func(n *model.Node) string { return n.Sample.Server.ClusterName })
 }
 
 // sides returns the Primary Components if there are certainly several: each knows its members and has a node whose view
@@ -75,7 +75,7 @@ func sides(v *rule.View) []side {
 		s := side{c, v.NodesOf(c.Nodes)}
 		told := len(c.Members) > 0 || slices.ContainsFunc(s.nodes, func(n *model.Node) bool { return galera.Instances(n) != nil })
 		stood := slices.ContainsFunc(s.nodes, func(n *model.Node) bool {
-			changes := v.Past.Node(n.ID).ConfIDs
+			changes := v.Past.Node(n.ID).ViewChanges
 			return len(changes) == 0 || changes[len(changes)-1].Before(v.At)
 		})
 		if told && stood {
@@ -89,30 +89,30 @@ func sides(v *rule.View) []side {
 }
 
 // compare classifies the sides; founder is the side that was bootstrapped on its own, if any.
-func compare(sides []side) (what story, founder *side) {
+func compare(sides []side) (what splitKind, founder *side) {
 	if len(sides) < 2 {
-		return storyNone, nil
+		return noSplit, nil
 	}
-	if strangers(sides) {
-		return storyDistinct, nil
+	if allDistinct(sides) {
+		return distinctClusters, nil
 	}
 	for i := range sides {
-		if sides[i].founded() {
+		if sides[i].bootstrapped() {
 			if founder != nil {
-				return storySplit, nil // no way to tell which is the real cluster
+				return splitBrain, nil // no way to tell which is the real cluster
 			}
 			founder = &sides[i]
 		}
 	}
 	// A group restored from its last view counts from 0, so after a partition every side may be at conf_id 1.
 	if founder == nil || slices.ContainsFunc(sides, func(s side) bool { return s.Component != founder.Component && s.ConfID.Or(0) <= founder.ConfID.V }) {
-		return storySplit, nil
+		return splitBrain, nil
 	}
-	return storyFounded, founder
+	return loneBootstrap, founder
 }
 
 // allDistinct reports whether no two sides were ever one cluster.
-func strangers(sides []side) bool {
+func allDistinct(sides []side) bool {
 	for i := range sides {
 		for j := range i {
 			if !distinct(&sides[i], &sides[j]) {
@@ -129,22 +129,22 @@ func distinct(a, b *side) bool {
 	if x, y := a.clusterName(), b.clusterName(); x != "" && y != "" && x != y {
 		return true
 	}
-	forB, known := looksFor(a, b)
-	forA, too := looksFor(b, a)
-	if !estranged(a, b) || !known || !too {
+	forB, known := listsMemberOf(a, b)
+	forA, too := listsMemberOf(b, a)
+	if !historiesDiffer(a, b) || !known || !too {
 		return false
 	}
 	// If both have several nodes, a one-way reference is a stale address whose host was reused.
 	return !forA && !forB || forA != forB && len(a.nodes) > 1 && len(b.nodes) > 1
 }
 
-func estranged(a, b *side) bool {
+func historiesDiffer(a, b *side) bool {
 	return a.uuid() != "" && b.uuid() != "" && a.uuid() != b.uuid()
 }
 
 // listsMemberOf reports whether a's cluster addresses include a member of b; known is false if they are unread or
 // empty.
-func looksFor(a, b *side) (found, known bool) {
+func listsMemberOf(a, b *side) (found, known bool) {
 	for _, n := range a.nodes {
 		for _, p := range n.Peers() {
 			known = true
@@ -157,14 +157,14 @@ func looksFor(a, b *side) (found, known bool) {
 // bootstrapped reports whether the side is a single server that was started as a new cluster, so that its conf_id
 // counts from 1. A node that was cut off and made Primary continues the group's count, however often it was restarted
 // before. One that restored its last view counts from 0.
-func (s *side) founded() bool {
+func (s *side) bootstrapped() bool {
 	return len(s.nodes) == 1 && s.Size.Or(0)-int64(s.Arbitrators) == 1 && s.ConfID.Known && !s.ConfID.Undefined() &&
 		s.ConfID.V >= 1 && s.ConfID.V <= 1+int64(s.Arbitrators)
 }
 
 func findSplitBrain(v *rule.View) []model.Finding {
 	sides := sides(v)
-	if what, _ := compare(sides); what != storySplit {
+	if what, _ := compare(sides); what != splitBrain {
 		return nil
 	}
 	why := "Each side accepts writes that the others never see, and the data diverges further every second. " +
@@ -189,7 +189,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 func findFoundedAlone(v *rule.View) []model.Finding {
 	sides := sides(v)
 	what, founder := compare(sides)
-	if what != storyFounded {
+	if what != loneBootstrap {
 		return nil
 	}
 	n := founder.nodes[0]
@@ -202,7 +202,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	others := phrase.Some(rest)
 	evidence := sideEvidence(sides)
 	if address := n.Setting("wsrep_cluster_address"); address != "" {
-		evidence = append([]model.Evidence{rule.Said(n, "wsrep_cluster_address", address)}, evidence...)
+		evidence = append([]model.Evidence{rule.Reported(n, "wsrep_cluster_address", address)}, evidence...)
 	}
 	return []model.Finding{{
 		About: n.ID, Evidence: evidence, Nodes: sideNodes(sides), Action: rule.Drain(n),
@@ -221,7 +221,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 
 func findTwoClusters(v *rule.View) []model.Finding {
 	sides := sides(v)
-	if what, _ := compare(sides); what != storyDistinct {
+	if what, _ := compare(sides); what != distinctClusters {
 		return nil
 	}
 	return []model.Finding{{
@@ -277,15 +277,15 @@ func sideEvidence(sides []side) []model.Evidence {
 		s := &sides[i]
 		n := s.nodes[0]
 		out = append(out,
-			rule.Said(n, "wsrep_cluster_status", n.Status().ClusterStatus),
-			rule.Said(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
-			rule.Said(n, "wsrep_cluster_state_uuid", s.uuid()),
-			rule.Said(n, "wsrep_cluster_conf_id", rule.ConfID(s.ConfID)))
+			rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus),
+			rule.Reported(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
+			rule.Reported(n, "wsrep_cluster_state_uuid", s.uuid()),
+			rule.Reported(n, "wsrep_cluster_conf_id", rule.ConfID(s.ConfID)))
 		if name := s.clusterName(); name != "" {
-			out = append(out, rule.Said(n, "wsrep_cluster_name", name))
+			out = append(out, rule.Reported(n, "wsrep_cluster_name", name))
 		}
 		if last := model.Seqno(n.Status().LastCommitted); last.Known {
-			out = append(out, rule.Said(n, "wsrep_last_committed", phrase.Int(last.V)))
+			out = append(out, rule.Reported(n, "wsrep_last_committed", phrase.Int(last.V)))
 		}
 		if writes := s.writes(); writes.Known {
 			out = append(out, model.Evidence{Node: strings.Join(rule.NodeNames(s.nodes), ", "), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})

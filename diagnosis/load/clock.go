@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	skewTold  = 2 * time.Second  // applications begin to notice
-	skewWarns = 30 * time.Second // breaks sessions, tokens and log correlation
-	skewAge   = 2 * time.Minute  // older readings are ignored
+	skewNotice  = 2 * time.Second  // applications begin to notice
+	skewWarning = 30 * time.Second // breaks sessions, tokens and log correlation
+	skewAge     = 2 * time.Minute  // older readings are ignored
 )
 
 // clockSkew compares the nodes' clocks with each other, so that this machine's own error cancels out.
@@ -32,14 +32,14 @@ func clockSkew(v *rule.View) []model.Finding {
 			last, most = n, ahead
 		}
 		doubt = max(doubt, unsure)
-		proof = append(proof, rule.Said(n, "NOW(6) vs this machine", fmt.Sprintf("%+.1f s", ahead.Seconds())))
+		proof = append(proof, rule.Reported(n, "NOW(6) vs this machine", fmt.Sprintf("%+.1f s", ahead.Seconds())))
 	}
 	skew := most - least - 2*doubt
-	if first == nil || skew < skewTold {
+	if first == nil || skew < skewNotice {
 		return nil
 	}
 	level := model.LevelNotice
-	if skew >= skewWarns {
+	if skew >= skewWarning {
 		level = model.LevelWarning
 	}
 	return []model.Finding{{

@@ -30,11 +30,11 @@ func diskEvidence(n *model.Node) []model.Evidence {
 	case d == nil:
 		return nil
 	case d.Error != "":
-		return []model.Evidence{rule.Said(n, "free space", "unknown: "+d.Error)}
+		return []model.Evidence{rule.Reported(n, "free space", "unknown: "+d.Error)}
 	}
 	var out []model.Evidence
 	for _, row := range d.Rows {
-		out = append(out, rule.Said(n, "free space", fmt.Sprintf("%s of %s on %s, for %s", phrase.Bytes(row.Available), phrase.Bytes(row.Total), row.Path, row.Holds)))
+		out = append(out, rule.Reported(n, "free space", fmt.Sprintf("%s of %s on %s, for %s", phrase.Bytes(row.Available), phrase.Bytes(row.Total), row.Path, row.Holds)))
 	}
 	return out
 }

@@ -15,9 +15,9 @@ import (
 // Thresholds for the paused share. Above standstill clients see a stall; above HeavyPauses their latency suffers
 // visibly.
 const (
-	standstill  = 0.8
-	stillStands = 0.6 // hysteresis, so that a share near the threshold is one stall, not many
-	HeavyPauses = 0.3
+	standstill       = 0.8
+	standstillClears = 0.6 // hysteresis, so that a share near the threshold is one stall, not many
+	HeavyPauses      = 0.3
 	// unseenFrom is the share from which a pause without a visible sender is a finding:
 	// below it, the sender may have paused and resumed between two samples.
 	unseenFrom = HeavyPauses
@@ -31,7 +31,7 @@ var FlowRules = []rule.Rule{
 		Source: "galera#510",
 		Find: func(v *rule.View) []model.Finding {
 			return flowControl(v, func(share float64) model.Level {
-				if share >= standstill || share >= stillStands && v.Said("flow-control-standstill") {
+				if share >= standstill || share >= standstillClears && v.Active("flow-control-standstill") {
 					return model.LevelCritical
 				}
 				return model.LevelOK
@@ -40,7 +40,7 @@ var FlowRules = []rule.Rule{
 	},
 	{
 		ID: "flow-control-unseen", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3,
-		Source: "galera#164; PXC-4453", Find: brakedUnseen,
+		Source: "galera#164; PXC-4453", Find: findUnattributedPause,
 	},
 	{
 		ID: "flow-control", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
@@ -48,7 +48,7 @@ var FlowRules = []rule.Rule{
 		Find: func(v *rule.View) []model.Finding {
 			return flowControl(v, func(share float64) model.Level {
 				switch {
-				case share < galera.PausedMatters:
+				case share < galera.PausedThreshold:
 					return model.LevelOK
 				case share < HeavyPauses:
 					return model.LevelNotice
@@ -82,29 +82,29 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 	advice := adviceFor[b.Reason]
 	out := model.Finding{
 		Level: level(f.Paused.V),
-		Title: slowed(f.Paused.V) + ": " + Reason(b, n),
+		Title: pausedTitle(f.Paused.V) + ": " + Reason(b, n),
 		Why:   "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + advice.why,
 		Do:    advice.do(b, n), Nodes: []string{n.ID}, Action: cmp.Or(advice.frees, advice.helps),
-		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, evidence(b, n)...),
+		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, flowEvidence(b, n)...),
 	}
 	if h := threads.LockOwner(n); b.Reason == model.BecauseLock && h != nil {
-		out.Thread, out.Action = endable(n, h)
+		out.Thread, out.Action = killAction(n, h)
 	}
 	for i := range brakes[1:] {
 		other := v.Node(brakes[i+1].ID)
 		out.Nodes = append(out.Nodes, other.ID)
-		out.Evidence = append(out.Evidence, rule.Said(other, "also pauses", string(brakes[i+1].Brake)))
+		out.Evidence = append(out.Evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
 	}
 	return []model.Finding{out}
 }
 
-func slowed(share float64) string {
+func pausedTitle(share float64) string {
 	return "Writes are paused " + phrase.Percent(share) + " of the time"
 }
 
 // Reason describes why the node lags.
 func Reason(f *model.FlowNode, n *model.Node) string {
-	queue := "queue " + f.Queue.Word()
+	queue := "queue " + f.Queue.Text()
 	switch f.Reason {
 	case model.BecauseLock:
 		if f.Holder != 0 {
@@ -125,39 +125,39 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 }
 
 // flowEvidence returns the evidence that a node lags, and why.
-func evidence(f *model.FlowNode, n *model.Node) []model.Evidence {
+func flowEvidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	out := make([]model.Evidence, 0, 10)
-	add := func(variable, value string) { out = append(out, rule.Said(n, variable, value)) }
+	add := func(variable, value string) { out = append(out, rule.Reported(n, variable, value)) }
 	if f.Brake != "" {
 		add("flow control", string(f.Brake))
 	}
 	if f.Queue.Known {
-		queue := f.Queue.Word()
+		queue := f.Queue.Text()
 		if f.Limit.Known {
 			queue += fmt.Sprintf(" of %.0f allowed", f.Limit.V)
 		}
 		add("wsrep_local_recv_queue", queue)
 	}
 	if f.Trend.Growth.Known {
-		add("receive queue", fmt.Sprintf("%+.1f write-sets a second, %s", f.Trend.Growth.V, galera.TrendWords(f.Trend)))
+		add("receive queue", fmt.Sprintf("%+.1f write-sets a second, %s", f.Trend.Growth.V, galera.DescribeTrend(f.Trend)))
 	}
 	if r := n.Rates.Committed; r.Known {
 		add("applied", fmt.Sprintf("%.0f write-sets a second", r.V))
 	}
 	if f.Appliers.Known {
-		add("appliers", f.Appliers.Word())
+		add("appliers", f.Appliers.Text())
 	}
 	if f.Parallel.Known {
 		add("wsrep_cert_deps_distance", fmt.Sprintf("%.1f", f.Parallel.V))
 	}
 	if f.Reason == model.BecauseHuge && n.Rates.ReceivedBps.Known {
-		add("received", bytesWord(n.Rates.ReceivedBps))
+		add("received", formatByteRate(n.Rates.ReceivedBps))
 	}
 	if p := n.Process(f.Holder); p != nil {
-		add("holds the lock", rule.ThreadWords(p))
+		add("holds the lock", rule.DescribeThread(p))
 	}
 	if p := n.Process(f.Runs); p != nil && f.Runs != f.Holder {
-		add("runs", rule.ThreadWords(p))
+		add("runs", rule.DescribeThread(p))
 	}
 	return out
 }
@@ -172,7 +172,7 @@ type advice struct {
 }
 
 var adviceFor = map[model.Reason]advice{
-	model.BecauseLock: {"Appliers cannot abort the holder of a global read lock, a backup lock or LOCK TABLES, so this ends only when the lock is released.", doLock, "", ""},
+	model.BecauseLock: {"Appliers cannot abort the holder of a global read lock, a backup lock or LOCK TABLES, so this ends only when the lock is released.", lockAdvice, "", ""},
 	model.BecauseDDL: {"A schema change keeps its place in the write-set order, so everything after it waits until it is done.", func(_ *model.FlowNode, n *model.Node) []string {
 		return []string{
 			"Let the schema change finish: killing it on one node can make that node differ from the others.",
@@ -182,7 +182,7 @@ var adviceFor = map[model.Reason]advice{
 	}, "desync", ""},
 	model.BecauseJoined: {"It has just received its data and is now applying what was written in the meantime.", func(f *model.FlowNode, n *model.Node) []string {
 		first := "Let it catch up; this resolves itself."
-		if words := galera.TrendWords(f.Trend); words != "" {
+		if words := galera.DescribeTrend(f.Trend); words != "" {
 			first = "Let it catch up (queue " + words + ")."
 		}
 		return []string{
@@ -215,23 +215,23 @@ var adviceFor = map[model.Reason]advice{
 	}, "desync", ""},
 }
 
-func doLock(f *model.FlowNode, n *model.Node) []string {
-	do := findHolder(n)
+func lockAdvice(f *model.FlowNode, n *model.Node) []string {
+	do := unknownHolderAdvice(n)
 	if f.Holder != 0 {
-		do = endHolder(n, &threads.Owner{ID: f.Holder, Thread: n.Process(f.Holder)})
+		do = holderAdvice(n, &threads.Owner{ID: f.Holder, Thread: n.Process(f.Holder)})
 	}
 	return append(do, "Wait for the queue of "+n.Name+" to shrink before you use it for backups again.")
 }
 
 // findUnattributedPause finds flow control that no reachable node requests.
-func brakedUnseen(v *rule.View) []model.Finding {
+func findUnattributedPause(v *rule.View) []model.Finding {
 	f := v.Flow
 	if f == nil || !f.Paused.Known || f.Paused.V < unseenFrom || len(f.Brakes()) > 0 {
 		return nil
 	}
 	out := model.Finding{
 		Level: model.LevelWarning,
-		Title: slowed(f.Paused.V) + ", but no reachable node asks for it",
+		Title: pausedTitle(f.Paused.V) + ", but no reachable node asks for it",
 		Why: "A node told the group to pause and never told it to resume. It may be one that hangs or cannot be reached, " +
 			"or one that lost track of its own request; writers will wait for it indefinitely.",
 		Evidence: []model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))},
@@ -242,14 +242,14 @@ func brakedUnseen(v *rule.View) []model.Finding {
 	for i := range f.Nodes {
 		n := v.Node(f.Nodes[i].ID)
 		out.Evidence = append(out.Evidence,
-			rule.Said(n, "wsrep_flow_control_requested", n.Status().FCRequested.String()),
-			rule.Said(n, "wsrep_local_recv_queue", f.Nodes[i].Queue.Word()))
+			rule.Reported(n, "wsrep_flow_control_requested", n.Status().FCRequested.String()),
+			rule.Reported(n, "wsrep_local_recv_queue", f.Nodes[i].Queue.Text()))
 	}
 	suspect := "the node whose seqno is stuck"
 	for _, n := range v.Nodes {
 		if !n.Up() && n.Link != model.LinkConnecting {
 			out.Nodes = append(out.Nodes, n.ID)
-			out.Evidence = append(out.Evidence, rule.Said(n, "link", string(n.Link)))
+			out.Evidence = append(out.Evidence, rule.Reported(n, "link", string(n.Link)))
 			suspect = "the member that does not answer"
 		}
 	}
@@ -273,10 +273,10 @@ func readLocked(v *rule.View) []model.Finding {
 		b := &f.Nodes[i]
 		n := v.Node(b.ID)
 		st := n.Status()
-		if st.State() != model.StateDonor || st.DesyncCount.Or(0) < 1 || len(galera.Joining(v.Snapshot)) > 0 || threads.ChangesAlone(n) {
+		if st.State() != model.StateDonor || st.DesyncCount.Or(0) < 1 || len(galera.Joining(v.Snapshot)) > 0 || threads.RunsRSU(n) {
 			continue
 		}
-		if !threads.HeldWhole(n) && (b.Trend.Frozen < galera.HugeAfter || !desyncedByItself(v, n) && !threads.AppliersHeld(n)) {
+		if !threads.HeldGlobally(n) && (b.Trend.Frozen < galera.HugeAfter || !desyncedByItself(v, n) && !threads.AppliersHeld(n)) {
 			continue
 		}
 		b.Reason = model.BecauseLock
@@ -285,10 +285,10 @@ func readLocked(v *rule.View) []model.Finding {
 			b.Holder = h.ID
 		}
 		lock := "a backup or global read lock"
-		if !threads.HeldWhole(n) && threads.AppliersHeld(n) {
+		if !threads.HeldGlobally(n) && threads.AppliersHeld(n) {
 			lock = "a table lock"
 		}
-		title := n.Name + " applies nothing: blocked by " + lock + " (queue " + b.Queue.Word() + ")"
+		title := n.Name + " applies nothing: blocked by " + lock + " (queue " + b.Queue.Text() + ")"
 		if b.Holder != 0 {
 			title = fmt.Sprintf("%s applies nothing: blocked by %s of thread %d (queue %d)", n.Name, lock, b.Holder, b.Queue.V)
 		}
@@ -297,17 +297,17 @@ func readLocked(v *rule.View) []model.Finding {
 			About: n.ID, Title: title, Nodes: []string{n.ID},
 			Why: "The node is desynced and falls behind without slowing the others, but its readers see stale data, " +
 				"its own writers hang, and its backlog grows with every write in the group.",
-			Do: doLock(b, n),
+			Do: lockAdvice(b, n),
 			Evidence: append([]model.Evidence{
-				rule.Said(n, "wsrep_local_state_comment", st.State().String()),
-				rule.Said(n, "wsrep_desync_count", st.DesyncCount.Word()),
-				rule.Said(n, "wsrep_desync", rule.OrNone(desync)),
-			}, evidence(b, n)...),
+				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
+				rule.Reported(n, "wsrep_desync_count", st.DesyncCount.Text()),
+				rule.Reported(n, "wsrep_desync", rule.OrNone(desync)),
+			}, flowEvidence(b, n)...),
 		}
 		if h != nil {
-			f.Thread, f.Action = endable(n, h)
+			f.Thread, f.Action = killAction(n, h)
 		} else {
-			f.Evidence = append(f.Evidence, blindness(n)...)
+			f.Evidence = append(f.Evidence, unknownHolderEvidence(n)...)
 		}
 		out = append(out, f)
 	}
@@ -328,7 +328,7 @@ const lagQueue = 50
 func lagging(v *rule.View) []model.Finding {
 	var out []model.Finding
 	f := v.Flow
-	if f == nil || f.Paused.V >= galera.PausedMatters {
+	if f == nil || f.Paused.V >= galera.PausedThreshold {
 		return nil
 	}
 	for i := range f.Nodes {
@@ -337,7 +337,7 @@ func lagging(v *rule.View) []model.Finding {
 		if s := n.Status().State(); (s != model.StateSynced && s != model.StateJoined) || !lagged(v.Past.Node(b.ID).Queue) || b.Brake != "" {
 			continue
 		}
-		advice, words := adviceFor[b.Reason], galera.TrendWords(b.Trend)
+		advice, words := adviceFor[b.Reason], galera.DescribeTrend(b.Trend)
 		level := model.LevelWarning
 		if b.Trend.Growth.V < 0 || n.Status().State() == model.StateJoined {
 			level = model.LevelNotice
@@ -350,8 +350,8 @@ func lagging(v *rule.View) []model.Finding {
 			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
 			Why:   "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses every writer. " + advice.why,
 			Do:    append([]string{"Send no reads that need fresh data to " + n.Name + " until its queue is short."}, advice.do(b, n)...),
-			Evidence: append(evidence(b, n),
-				rule.Said(n, "wsrep_last_committed", n.Status().LastCommitted.Word())),
+			Evidence: append(flowEvidence(b, n),
+				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text())),
 		})
 	}
 	return out

@@ -11,10 +11,10 @@ import (
 )
 
 // findRejectedClients finds otherwise healthy members that reject new clients. wsrep_reject_queries has its own rule.
-func turnsAway(v *rule.View) []model.Finding {
+func findRejectedClients(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		f := full(n)
+		f := atMaxConnections(n)
 		if f == nil {
 			f = overQuota(n)
 		}
@@ -30,7 +30,7 @@ func turnsAway(v *rule.View) []model.Finding {
 }
 
 // atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
-func full(n *model.Node) *model.Finding {
+func atMaxConnections(n *model.Node) *model.Finding {
 	value, _ := n.Running("max_connections")
 	limit, open := model.ParseNum(value), n.Status().ThreadsConnected
 	refused := !n.Up() && n.Failure != nil && n.Failure.Kind == model.FailFull
@@ -47,12 +47,12 @@ func full(n *model.Node) *model.Finding {
 		},
 	}
 	if refused {
-		f.Evidence = []model.Evidence{rule.Said(n, "connection", string(n.Failure.Kind)+": "+n.Failure.Text)}
+		f.Evidence = []model.Evidence{rule.Reported(n, "connection", string(n.Failure.Kind)+": "+n.Failure.Text)}
 		f.Do = append(f.Do, "To investigate now, let galeratop connect through extra_port or admin_port.")
 		return f
 	}
 	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit.V)
-	f.Evidence = []model.Evidence{rule.Said(n, "Threads_connected", open.Word()), rule.Said(n, "max_connections", value)}
+	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", value)}
 	return f
 }
 
@@ -70,7 +70,7 @@ func overQuota(n *model.Node) *model.Finding {
 			return nil
 		}
 		f.Title = n.Name + " rejects galeratop's account: it has reached its connection limit"
-		f.Evidence = []model.Evidence{rule.Said(n, "connection", n.Failure.Text)}
+		f.Evidence = []model.Evidence{rule.Reported(n, "connection", n.Failure.Text)}
 		return f
 	}
 	value, _ := n.Running("max_user_connections")
@@ -87,7 +87,7 @@ func overQuota(n *model.Node) *model.Finding {
 	for _, user := range slices.Sorted(maps.Keys(count)) {
 		if count[user] >= limit.V {
 			f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account", n.Name, user, count[user], limit.V)
-			f.Evidence = []model.Evidence{rule.Said(n, "connections of "+user, phrase.Int(count[user])), rule.Said(n, "max_user_connections", value)}
+			f.Evidence = []model.Evidence{rule.Reported(n, "connections of "+user, phrase.Int(count[user])), rule.Reported(n, "max_user_connections", value)}
 			return f
 		}
 	}
@@ -107,6 +107,6 @@ func notReady(n *model.Node) *model.Finding {
 			"Take " + n.Name + " out of the load balancer and read the end of its error log.",
 			"If it stays like this, shut it down cleanly while the others keep quorum without it, and start it again.",
 		},
-		Evidence: []model.Evidence{rule.Said(n, "wsrep_ready", "OFF"), rule.Said(n, "wsrep_local_state_comment", s.State().String())},
+		Evidence: []model.Evidence{rule.Reported(n, "wsrep_ready", "OFF"), rule.Reported(n, "wsrep_local_state_comment", s.State().String())},
 	}
 }

@@ -23,7 +23,7 @@ var Rules = []rule.Rule{
 	{ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "documentation of INNODB_TRX", Find: idleTransactions},
 	{ID: "huge-transaction", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 2, Clear: 2, Source: "icingadb#941", Find: hugeTransactions},
 	{ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 10, Source: "galera#391; mysql-wsrep#140", Find: conflicts},
-	{ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: turnsAway},
+	{ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients},
 	{ID: "connections", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 5, Source: "max_connections, Threads_connected", Find: perNode(connections)},
 	{ID: "send-queue", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5, Source: "documentation of wsrep_local_send_queue", Find: perNode(sendQueue)},
 	{ID: "latency", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 10, Source: "documentation of wsrep_evs_repl_latency", Find: group.Latency},
@@ -88,9 +88,9 @@ func connections(n *model.Node) *model.Finding {
 			"If they are asleep, shrink the applications' connection pools; if all is well, raise max_connections on " + n.Name + " as far as memory allows.",
 		},
 		Evidence: []model.Evidence{
-			rule.Said(n, "Threads_connected", open.Word()),
-			rule.Said(n, "max_connections", value),
-			rule.Said(n, "Threads_running", n.Status().ThreadsRunning.Word()),
+			rule.Reported(n, "Threads_connected", open.Text()),
+			rule.Reported(n, "max_connections", value),
+			rule.Reported(n, "Threads_running", n.Status().ThreadsRunning.Text()),
 		},
 	}
 }
@@ -112,14 +112,14 @@ func sendQueue(n *model.Node) *model.Finding {
 			"Compare with the other nodes: if only this one has a send queue, its interface or network path is the cause.",
 		},
 		Evidence: []model.Evidence{
-			rule.Said(n, "wsrep_local_send_queue", queue.Word()),
-			rule.Said(n, "sent", bytesWord(n.Rates.ReplicatedBps)),
-			rule.Said(n, "wsrep_evs_repl_latency", n.Status().EVSReplLatency),
+			rule.Reported(n, "wsrep_local_send_queue", queue.Text()),
+			rule.Reported(n, "sent", formatByteRate(n.Rates.ReplicatedBps)),
+			rule.Reported(n, "wsrep_evs_repl_latency", n.Status().EVSReplLatency),
 		},
 	}
 }
 
-func bytesWord(r model.Real) string {
+func formatByteRate(r model.Real) string {
 	if !r.Known {
 		return "unknown"
 	}
@@ -142,7 +142,7 @@ func historyList(n *model.Node) *model.Finding {
 			"Find the oldest transaction on " + n.Name + ", even an idle read-only one, and ask its owner to end it: an interrupted dump has to start over.",
 			"If there is none, purge is lagging: check the disk and innodb_purge_threads.",
 		},
-		Evidence: []model.Evidence{rule.Said(n, "Innodb_history_list_length", length.Word())},
+		Evidence: []model.Evidence{rule.Reported(n, "Innodb_history_list_length", length.Text())},
 	}
 }
 
@@ -161,7 +161,7 @@ func slowAnswer(n *model.Node) *model.Finding {
 			"Look at the host of " + n.Name + ": CPU, memory and swap, disk.",
 			"If the host is idle, check the network between it and this machine.",
 		},
-		Evidence: []model.Evidence{rule.Said(n, "time for two statements", n.Sample.Took.String()), rule.Said(n, "Threads_running", n.Status().ThreadsRunning.Word())},
+		Evidence: []model.Evidence{rule.Reported(n, "time for two statements", n.Sample.Took.String()), rule.Reported(n, "Threads_running", n.Status().ThreadsRunning.Text())},
 	}
 }
 
@@ -185,10 +185,10 @@ func conflicts(v *rule.View) []model.Finding {
 		}
 		failed, aborted = failed+n.Rates.CertFailures.V, aborted+n.Rates.BFAborts.V
 		f.Nodes = append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Said(n, "lost to conflicts",
+		f.Evidence = append(f.Evidence, rule.Reported(n, "lost to conflicts",
 			fmt.Sprintf("%.1f certification failures and %.1f brute-force aborts a second; %.1f commits succeed", n.Rates.CertFailures.V, n.Rates.BFAborts.V, n.Rates.LocalCommits.V),
 		))
-		writers(n, where)
+		countWriters(n, where)
 	}
 	lost := failed + aborted
 	part := lost / (lost + commits)
@@ -202,7 +202,7 @@ func conflicts(v *rule.View) []model.Finding {
 	f.Why = "Two nodes change the same rows at the same time; one of the two transactions is rolled back and its client gets a deadlock error. " +
 		"Applications that do not retry lose data."
 	f.Do = []string{"Send the writes of the hot tables to one node only; the conflicts stop at once."}
-	if hot := frequent(where); hot != "" {
+	if hot := mostFrequent(where); hot != "" {
 		f.Evidence = append(f.Evidence, rule.Fact("", "most written now", hot))
 		f.Do[0] = "Send the writes of the hot tables to one node only (most written now: " + hot + "); the conflicts stop at once."
 	}
@@ -213,7 +213,7 @@ func conflicts(v *rule.View) []model.Finding {
 }
 
 // countWriters counts the node's running writes by table and user.
-func writers(n *model.Node, where map[string]int) {
+func countWriters(n *model.Node, where map[string]int) {
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		if table := threads.ChangedTable(p.Query); p.Active() && table != "" {
@@ -223,7 +223,7 @@ func writers(n *model.Node, where map[string]int) {
 }
 
 // mostFrequent lists the three keys with the highest counts.
-func frequent(where map[string]int) string {
+func mostFrequent(where map[string]int) string {
 	keys := slices.SortedFunc(maps.Keys(where), func(a, b string) int { return cmp.Or(where[b]-where[a], strings.Compare(a, b)) })
 	return strings.Join(keys[:min(len(keys), 3)], ", ")
 }

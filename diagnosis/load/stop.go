@@ -30,7 +30,7 @@ const (
 )
 
 // currentStop returns the snapshot's write stop, or nil.
-func stopped(v *rule.View) *stop { return rule.Once(v, findStop) }
+func currentStop(v *rule.View) *stop { return rule.Once(v, findStop) }
 
 func findStop(v *rule.View) *stop {
 	s := &stop{}
@@ -45,7 +45,7 @@ func findStop(v *rule.View) *stop {
 			s.nodes = append(s.nodes, n)
 		}
 	}
-	stood := v.Past.Writes.Stood()
+	stood := v.Past.Writes.Stalled()
 	if s.waiting == 0 || stood == 0 {
 		return nil
 	}
@@ -54,7 +54,7 @@ func findStop(v *rule.View) *stop {
 	if s.longest.Thread != nil {
 		longest = s.longest.Thread.Time
 	}
-	if s.lasts = v.Past.Writes.Lasts(v.Snapshot, longest); s.lasts < stopAfter {
+	if s.lasts = v.Past.Writes.StopDuration(v.Snapshot, longest); s.lasts < stopAfter {
 		return nil
 	}
 	if s.causes = causesOf(v, s); len(s.causes) == 0 && s.lasts < unknownAfter {

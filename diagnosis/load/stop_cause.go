@@ -24,7 +24,7 @@ type cause struct {
 
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
-	fullDisk, heldLock, runningChange, largeWriteSet, silentMember, brakedStop,
+	fullDisk, heldLock, runningChange, largeWriteSet, silentMember, flowControlCause,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {
@@ -39,10 +39,10 @@ func causesOf(v *rule.View, s *stop) []*cause {
 
 // explained reports whether a visible cause accounts for a node's stall, so that it is not hung.
 func explained(v *rule.View, n *model.Node) bool {
-	if s := stopped(v); s != nil && len(s.causes) > 0 {
+	if s := currentStop(v); s != nil && len(s.causes) > 0 {
 		return true
 	}
-	if threads.Held(n) || len(noSpace(n)) > 0 || applying(n).Thread != nil {
+	if threads.Held(n) || len(spaceWaiters(n)) > 0 || applying(n).Thread != nil {
 		return true
 	}
 	return slices.ContainsFunc(rule.Once(v, changes), func(c threads.SchemaChange) bool {
@@ -52,7 +52,7 @@ func explained(v *rule.View, n *model.Node) bool {
 
 func changes(v *rule.View) []threads.SchemaChange { return threads.SchemaChanges(v.Snapshot) }
 
-func noSpace(n *model.Node) []*model.Process {
+func spaceWaiters(n *model.Node) []*model.Process {
 	var out []*model.Process
 	if n.Sample == nil {
 		return nil
@@ -70,7 +70,7 @@ func fullDisk(v *rule.View, _ *stop) *cause {
 		if !n.Up() {
 			continue
 		}
-		if threads := noSpace(n); len(threads) > 0 {
+		if threads := spaceWaiters(n); len(threads) > 0 {
 			return diskCause(n, threads)
 		}
 	}
@@ -89,7 +89,7 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 		},
 	}
 	for _, p := range threads[:min(len(threads), 3)] {
-		c.evidence = append(c.evidence, rule.Said(n, "waiting for space", rule.ThreadWords(p)))
+		c.evidence = append(c.evidence, rule.Reported(n, "waiting for space", rule.DescribeThread(p)))
 	}
 	c.evidence = append(c.evidence, diskEvidence(n)...)
 	if d := fullest(n); d != nil {
@@ -106,18 +106,18 @@ func heldLock(v *rule.View, s *stop) *cause {
 		}
 		what := "the writes"
 		c := &cause{nodes: []string{n.ID}}
-		if len(v.Transfers) > 0 && threads.HeldWhole(n) && n.Status().State() == model.StateDonor {
+		if len(v.Transfers) > 0 && threads.HeldGlobally(n) && n.Status().State() == model.StateDonor {
 			return lockedDonor(v, n)
 		}
 		for i := range changes {
 			for _, at := range changes[i].Blocked {
 				if at.Node == n {
 					what = changes[i].What
-					c.evidence = append(c.evidence, rule.Said(n, "the schema change", rule.ThreadWords(at.Thread)))
+					c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DescribeThread(at.Thread)))
 				}
 			}
 		}
-		setCause(c, n, what)
+		blameLockHolder(c, n, what)
 		return c
 	}
 	return nil
@@ -133,7 +133,7 @@ func lockedDonor(v *rule.View, n *model.Node) *cause {
 			"Send writes to another node until the transfer is complete.",
 			"Use mariabackup or xtrabackup for the next transfer: they lock the donor only briefly.",
 		},
-		evidence: []model.Evidence{rule.Said(n, "wsrep_local_state_comment", n.Status().StateComment)},
+		evidence: []model.Evidence{rule.Reported(n, "wsrep_local_state_comment", n.Status().StateComment)},
 	}
 }
 
@@ -143,7 +143,7 @@ func runningChange(v *rule.View, s *stop) *cause {
 			continue
 		}
 		out := &cause{
-			text: c.Words(),
+			text: c.Summary(),
 			why:  "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done.",
 			do: []string{
 				"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",
@@ -155,12 +155,12 @@ func runningChange(v *rule.View, s *stop) *cause {
 			out.text += fmt.Sprintf(", %.0f%%", done.V)
 		}
 		for _, at := range c.Runs {
-			value := rule.ThreadWords(at.Thread)
+			value := rule.DescribeThread(at.Thread)
 			if at.Thread.Progress.V > 0 {
 				value = fmt.Sprintf("%.0f%% done, %s", at.Thread.Progress.V, value)
 			}
 			out.nodes = append(out.nodes, at.Node.ID)
-			out.evidence = append(out.evidence, rule.Said(at.Node, "the schema change", value))
+			out.evidence = append(out.evidence, rule.Reported(at.Node, "the schema change", value))
 		}
 		return out
 	}
@@ -180,19 +180,19 @@ func silentMember(v *rule.View, _ *stop) *cause {
 				"Wait a few seconds: the group continues without " + n.Name + " on its own if the others have quorum.",
 				"Check the host of " + n.Name + " and the network to it.",
 			},
-			evidence: []model.Evidence{rule.Said(n, "connection", string(n.Link))},
+			evidence: []model.Evidence{rule.Reported(n, "connection", string(n.Link))},
 		}
 	}
 	return nil
 }
 
 // flowControlCause blames flow control, as the last resort.
-func brakedStop(v *rule.View, _ *stop) *cause {
+func flowControlCause(v *rule.View, _ *stop) *cause {
 	f := v.Flow
 	if f == nil || f.Paused.V < standstill {
 		return nil
 	}
-	found := brakedUnseen(v)
+	found := findUnattributedPause(v)
 	if brakes := f.Brakes(); len(brakes) > 0 {
 		found = flowControl(v, func(float64) model.Level { return model.LevelCritical })
 	}

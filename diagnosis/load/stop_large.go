@@ -67,7 +67,7 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 				query = at.Thread.Query
 			}
 			c.nodes = append(c.nodes, n.ID)
-			c.evidence = append(c.evidence, rule.Said(n, role, fmt.Sprintf("%d rows so far, %s", t.Modified, rule.ThreadWords(at.Thread))))
+			c.evidence = append(c.evidence, rule.Reported(n, role, fmt.Sprintf("%d rows so far, %s", t.Modified, rule.DescribeThread(at.Thread))))
 		}
 	}
 	if most == 0 {
@@ -78,7 +78,7 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 		most, by = max(most, w.Rows), " by "+w.User+" from "+w.Node
 		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", fmt.Sprintf("thread %d of %s, %d rows", w.Thread, w.User, w.Rows)))
 	}
-	c.text = "a write-set of " + rowWords(most)
+	c.text = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {
 		c.text += " of " + table
 	}
@@ -86,7 +86,7 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 	return c
 }
 
-func rowWords(n int64) string {
+func formatRows(n int64) string {
 	switch {
 	case n >= 1e6:
 		return fmt.Sprintf("%.1f million rows", float64(n)/1e6)

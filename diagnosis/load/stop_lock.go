@@ -11,25 +11,25 @@ import (
 
 // blameLockHolder fills c with the holder of the lock that blocks what. It offers a kill only if the server lists that
 // thread's lock.
-func setCause(c *cause, n *model.Node, what string) {
+func blameLockHolder(c *cause, n *model.Node, what string) {
 	c.why = "Appliers cannot break a lock held by LOCK TABLES, FLUSH TABLES WITH READ LOCK or a backup, so every later write-set waits."
 	h := threads.LockOwner(n)
 	if h == nil {
 		c.text = fmt.Sprintf("a lock on %s blocks %s, its holder is unknown", n.Name, what)
-		c.do = findHolder(n)
-		c.evidence = append(c.evidence, blindness(n)...)
+		c.do = unknownHolderAdvice(n)
+		c.evidence = append(c.evidence, unknownHolderEvidence(n)...)
 		return
 	}
 	c.text = fmt.Sprintf("thread %d on %s holds a lock blocking %s", h.ID, n.Name, what)
-	c.evidence = append(c.evidence, rule.Said(n, "holds the lock", ownerWords(h)))
-	c.do = endHolder(n, h)
-	c.thread, c.action = endable(n, h)
+	c.evidence = append(c.evidence, rule.Reported(n, "holds the lock", describeOwner(h)))
+	c.do = holderAdvice(n, h)
+	c.thread, c.action = killAction(n, h)
 }
 
-func ownerWords(h *threads.Owner) string {
+func describeOwner(h *threads.Owner) string {
 	text := fmt.Sprintf("thread %d", h.ID)
 	if h.Thread != nil {
-		text = rule.ThreadWords(h.Thread)
+		text = rule.DescribeThread(h.Thread)
 	}
 	if h.Object != "" {
 		text += ", on " + h.Object
@@ -38,14 +38,14 @@ func ownerWords(h *threads.Owner) string {
 }
 
 // killAction returns the action that kills a lock holder, unless the thread is protected.
-func endable(n *model.Node, h *threads.Owner) (thread uint64, action string) {
+func killAction(n *model.Node, h *threads.Owner) (thread uint64, action string) {
 	if h.Thread == nil || threads.Protected(h.Thread, n.Sample) != "" {
 		return 0, ""
 	}
 	return h.ID, "kill-connection"
 }
 
-func endHolder(n *model.Node, h *threads.Owner) []string {
+func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	who := ""
 	if h.Thread != nil {
 		who = fmt.Sprintf(" (%s@%s)", h.Thread.User, h.Thread.Host)
@@ -57,7 +57,7 @@ func endHolder(n *model.Node, h *threads.Owner) []string {
 }
 
 // unknownHolderAdvice returns the steps to take when the server does not identify the holder.
-func findHolder(n *model.Node) []string {
+func unknownHolderAdvice(n *model.Node) []string {
 	return []string{
 		"Find out on " + n.Name + " who holds the lock before you kill anything: a backup, FLUSH TABLES WITH READ LOCK or LOCK TABLES, usually in a session that is now idle.",
 		"To see the holder next time, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata lock instrument elsewhere. Not now: installing the plugin would hang too.",
@@ -66,10 +66,10 @@ func findHolder(n *model.Node) []string {
 }
 
 // unknownHolderEvidence explains why the holder cannot be identified.
-func blindness(n *model.Node) []model.Evidence {
+func unknownHolderEvidence(n *model.Node) []model.Evidence {
 	if l := n.Sample.Slow.Locks; l != nil {
 		if why := cmp.Or(l.Blind, l.Error); why != "" {
-			return []model.Evidence{rule.Said(n, "locks", why)}
+			return []model.Evidence{rule.Reported(n, "locks", why)}
 		}
 	}
 	return nil

@@ -21,7 +21,7 @@ var StopRules = []rule.Rule{
 }
 
 func noWrites(v *rule.View) []model.Finding {
-	s := stopped(v)
+	s := currentStop(v)
 	if s == nil {
 		return nil
 	}
@@ -29,10 +29,10 @@ func noWrites(v *rule.View) []model.Finding {
 	f.Nodes = rule.IDs(s.nodes)
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.waiting, phrase.Some(v.Names(f.Nodes))))}
 	if s.longest.Thread != nil {
-		f.Evidence = append(f.Evidence, rule.Said(s.longest.Node, "longest wait", rule.ThreadWords(s.longest.Thread)))
+		f.Evidence = append(f.Evidence, rule.Reported(s.longest.Node, "longest wait", rule.DescribeThread(s.longest.Thread)))
 	}
 	if len(s.causes) == 0 {
-		return []model.Finding{causeless(v, f)}
+		return []model.Finding{withUnknownCause(v, f)}
 	}
 	c := s.causes[0]
 	f.Title += ": " + c.text
@@ -46,7 +46,7 @@ func noWrites(v *rule.View) []model.Finding {
 }
 
 // withUnknownCause completes the finding when nothing visible explains the stop.
-func causeless(v *rule.View, f model.Finding) model.Finding {
+func withUnknownCause(v *rule.View, f model.Finding) model.Finding {
 	f.Title += ", cause not known yet"
 	f.Why = "Clients are waiting to commit on every node, and no seqno advances. No schema change, lock, large write-set or full disk was found."
 	f.Do = []string{
@@ -56,10 +56,10 @@ func causeless(v *rule.View, f model.Finding) model.Finding {
 	}
 	for _, n := range v.Nodes {
 		if n.Up() && n.Status().InPrimary() {
-			f.Evidence = append(f.Evidence, rule.Said(n, "wsrep_last_committed", fmt.Sprintf("%s, receive queue %s, send queue %s",
-				n.Status().LastCommitted.Word(), n.Status().RecvQueue.Word(), n.Status().SendQueue.Word())))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_last_committed", fmt.Sprintf("%s, receive queue %s, send queue %s",
+				n.Status().LastCommitted.Text(), n.Status().RecvQueue.Text(), n.Status().SendQueue.Text())))
 			if n.Sample.Processes.OwnOnly {
-				f.Evidence = append(f.Evidence, rule.Said(n, "threads", "only this account's own are visible: it lacks "+n.Sample.Processes.Grant))
+				f.Evidence = append(f.Evidence, rule.Reported(n, "threads", "only this account's own are visible: it lacks "+n.Sample.Processes.Grant))
 			}
 		}
 	}
@@ -77,7 +77,7 @@ func diskFull(v *rule.View) []model.Finding {
 		if !n.Up() {
 			continue
 		}
-		threads := noSpace(n)
+		threads := spaceWaiters(n)
 		if len(threads) == 0 {
 			continue
 		}

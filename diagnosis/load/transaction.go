@@ -66,8 +66,8 @@ func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe 
 				f := describe(n, t)
 				f.About, f.Nodes = n.ID, []string{n.ID}
 				f.Evidence = append([]model.Evidence{
-					rule.Said(n, "thread", rule.ThreadWords(t.p)),
-					rule.Said(n, "transaction", fmt.Sprintf("open for %s, %s changed, %d locked", phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), t.Locked)),
+					rule.Reported(n, "thread", rule.DescribeThread(t.p)),
+					rule.Reported(n, "transaction", fmt.Sprintf("open for %s, %s changed, %d locked", phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), t.Locked)),
 				}, f.Evidence...)
 				first = &f
 			default:
@@ -78,7 +78,7 @@ func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe 
 			continue
 		}
 		if more > 0 {
-			first.Evidence = append(first.Evidence, rule.Said(n, "more like it", model.N(int64(more)).Word()))
+			first.Evidence = append(first.Evidence, rule.Reported(n, "more like it", model.N(int64(more)).Text()))
 		}
 		out = append(out, *first)
 	}
@@ -105,18 +105,18 @@ func idleTransactions(v *rule.View) []model.Finding {
 					"and schema changes to its tables cannot start.",
 				Do: []string{
 					fmt.Sprintf("Find the application behind %s@%s and have it commit or roll back.", t.p.User, t.p.Host),
-					fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, undoes(t.Modified)),
+					fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, rollbackClause(t.Modified)),
 				},
 			}
 			if w := n.Status().RowLockWaits; w.V > 0 {
-				f.Evidence = []model.Evidence{rule.Said(n, "Innodb_row_lock_current_waits", w.Word())}
+				f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", w.Text())}
 			}
 			return f
 		})
 }
 
 // rollbackClause describes what a kill would roll back.
-func undoes(rows int64) string {
+func rollbackClause(rows int64) string {
 	if rows == 0 {
 		return "; it has changed no rows"
 	}
@@ -188,7 +188,7 @@ func ddlStall(v *rule.View) []model.Finding {
 			nodes++
 			waiting += here
 			f.Nodes = append(f.Nodes, n.ID)
-			f.Evidence = append(f.Evidence, rule.Said(n, "threads running or waiting for a schema change", model.N(int64(here)).Word()))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "threads running or waiting for a schema change", model.N(int64(here)).Text()))
 		}
 	}
 	if waiting == 0 {
@@ -204,40 +204,40 @@ func ddlStall(v *rule.View) []model.Finding {
 // ddlWaits completes the finding about a schema change that waits for a lock.
 func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
 	f.Title = "A schema change waits for a lock on " + place.Name
-	f.Evidence = append([]model.Evidence{rule.Said(place, "the schema change", rule.ThreadWords(blocked))}, f.Evidence...)
-	f.Do = findHolder(place)
-	alone := outsideOrder(v, place, blocked)
+	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DescribeThread(blocked))}, f.Evidence...)
+	f.Do = unknownHolderAdvice(place)
+	alone := isRSU(v, place, blocked)
 	if alone {
 		f.Why = "The schema change runs on " + place.Name + " only (wsrep_OSU_method=RSU). That node is desynced and commits nothing until it is done; the others go on."
 		f.Do = f.Do[:len(f.Do)-1]
 	}
 	h := threads.LockOwner(place)
 	if h == nil {
-		f.Evidence = append(f.Evidence, blindness(place)...)
+		f.Evidence = append(f.Evidence, unknownHolderEvidence(place)...)
 		if alone {
-			f.Do = append(f.Do, cancelled)
+			f.Do = append(f.Do, cancelAdvice)
 		}
 		return f
 	}
 	f.Title += fmt.Sprintf(" that thread %d holds", h.ID)
-	f.Evidence = append(f.Evidence, rule.Said(place, "holds the lock", ownerWords(h)))
+	f.Evidence = append(f.Evidence, rule.Reported(place, "holds the lock", describeOwner(h)))
 	last := "Do not kill the schema change itself: if it completes on one node but not another, they differ."
 	if alone {
-		last = cancelled
+		last = cancelAdvice
 	}
-	f.Do = append(endHolder(place, h), last)
+	f.Do = append(holderAdvice(place, h), last)
 	f.Nodes = append([]string{place.ID}, without(f.Nodes, []string{place.ID})...)
-	f.Thread, f.Action = endable(place, h)
+	f.Thread, f.Action = killAction(place, h)
 	return f
 }
 
-const cancelled = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
+const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
 
 // isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
 // not manually, for a joiner or for a backup.
-func outsideOrder(v *rule.View, n *model.Node, ddl *model.Process) bool {
-	return threads.ChangesAlone(n) && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock") &&
-		!threads.HeldWhole(n) && len(galera.Joining(v.Snapshot)) == 0 && desyncedByItself(v, n)
+func isRSU(v *rule.View, n *model.Node, ddl *model.Process) bool {
+	return threads.RunsRSU(n) && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock") &&
+		!threads.HeldGlobally(n) && len(galera.Joining(v.Snapshot)) == 0 && desyncedByItself(v, n)
 }
 
 // ddlRuns completes the finding about a schema change that runs rather than waits.
@@ -249,10 +249,10 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 		}
 		if p := threads.RunningDDL(n); p != nil {
 			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name, phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
-			if threads.ChangesAlone(n) {
+			if threads.RunsRSU(n) {
 				f.Why = "It runs outside the total order (wsrep_OSU_method=RSU): its node is desynced until it is done, then has to catch up. The others keep working."
 			}
-			f.Evidence = append([]model.Evidence{rule.Said(n, "the schema change", rule.ThreadWords(p))}, f.Evidence...)
+			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DescribeThread(p))}, f.Evidence...)
 			break
 		}
 	}
@@ -265,7 +265,7 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 }
 
 // stuckFor returns how long the seqno has been unchanged.
-func stands(points []galera.QueuePoint) time.Duration {
+func stuckFor(points []galera.QueuePoint) time.Duration {
 	if len(points) == 0 {
 		return 0
 	}
@@ -298,7 +298,7 @@ func certificationHung(v *rule.View) []model.Finding {
 	const crowd = 3
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		if !n.Synced() || n.Rates.Paused.V >= galera.PausedMatters || !undisturbed(v, n) || stands(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
+		if !n.Synced() || n.Rates.Paused.V >= galera.PausedThreshold || !undisturbed(v, n) || stuckFor(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
 			continue
 		}
 		var longest *model.Process
@@ -324,8 +324,8 @@ func certificationHung(v *rule.View) []model.Finding {
 				"Restart only this node, and only while the others keep quorum without it.",
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_last_committed", n.Status().LastCommitted.Word()+" for "+phrase.Span(stands(v.Past.Node(n.ID).Queue))),
-				rule.Said(n, "longest wait", rule.ThreadWords(longest)),
+				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
+				rule.Reported(n, "longest wait", rule.DescribeThread(longest)),
 			},
 		})
 	}
@@ -335,7 +335,7 @@ func certificationHung(v *rule.View) []model.Finding {
 // zombies finds nodes that report Synced and an empty queue but no longer receive the group's write-sets.
 func zombies(v *rule.View) []model.Finding {
 	const behind = 20 // write-sets; with a stuck seqno, more than sampling skew explains
-	head := galera.Foremost(v.Snapshot)
+	head := galera.MostAdvanced(v.Snapshot)
 	var out []model.Finding
 	for _, n := range v.Nodes {
 		st := n.Status()
@@ -344,21 +344,21 @@ func zombies(v *rule.View) []model.Finding {
 			continue
 		}
 		missed := head.Status().LastCommitted.V - st.LastCommitted.V
-		if missed < behind || stands(past) < hungAfter || !moves(v.Past.Node(head.ID).Queue) || head.Status().LastCommitted.V-past[len(past)-1].Applied < behind {
+		if missed < behind || stuckFor(past) < hungAfter || !seqnoAdvances(v.Past.Node(head.ID).Queue) || head.Status().LastCommitted.V-past[len(past)-1].Applied < behind {
 			continue
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID, head.ID}, Action: rule.Drain(n),
-			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name, phrase.Span(stands(past)), missed),
+			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name, phrase.Span(stuckFor(past)), missed),
 			Why:   "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
 			Do: []string{
 				"Take " + n.Name + " out of the load balancer.",
 				"Read its error log, then restart only this node while the others keep quorum without it.",
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_last_committed", st.LastCommitted.Word()+" for "+phrase.Span(stands(past))),
-				rule.Said(head, "wsrep_last_committed", head.Status().LastCommitted.Word()),
-				rule.Said(n, "wsrep_local_recv_queue", st.RecvQueue.Word()),
+				rule.Reported(n, "wsrep_last_committed", st.LastCommitted.Text()+" for "+phrase.Span(stuckFor(past))),
+				rule.Reported(head, "wsrep_last_committed", head.Status().LastCommitted.Text()),
+				rule.Reported(n, "wsrep_local_recv_queue", st.RecvQueue.Text()),
 			},
 		})
 	}

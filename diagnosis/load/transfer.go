@@ -54,7 +54,7 @@ func transferring(v *rule.View) []model.Finding {
 		if t.Donor == "" || t.Joiner == "" {
 			continue
 		}
-		since, level := v.Past.Node(t.DonorID).StateFrom, model.LevelNotice
+		since, level := v.Past.Node(t.DonorID).StateSince, model.LevelNotice
 		lasted := v.At.Sub(since)
 		if since.IsZero() {
 			lasted = 0
@@ -62,14 +62,14 @@ func transferring(v *rule.View) []model.Finding {
 		if lasted > longTransit {
 			level = model.LevelWarning
 		}
-		galera.SettleKind(&t, v.Snapshot, lasted)
+		galera.InferSST(&t, v.Snapshot, lasted)
 		evidence := []model.Evidence{
 			rule.Fact(t.Donor, "wsrep_local_state_comment", model.StateDonor.String()+" for "+phrase.Span(lasted)),
-			rule.Fact(t.Donor, "wsrep_desync_count", v.Node(t.DonorID).Status().DesyncCount.Word()),
+			rule.Fact(t.Donor, "wsrep_desync_count", v.Node(t.DonorID).Status().DesyncCount.Text()),
 			rule.Fact("", "kind", cmp.Or(string(t.Kind), "not known")+because(t.Why)),
 		}
 		if t.Kind == model.SST {
-			evidence = append(evidence, rule.Fact("", "copied", galera.CopyingWords(&t.Copying)))
+			evidence = append(evidence, rule.Fact("", "copied", galera.DescribeCopying(&t.Copying)))
 		} else if t.Progress.Known {
 			evidence = append(evidence, rule.Fact(t.Joiner, "wsrep_ist_receive_status", v.Node(t.JoinerID).Status().ISTStatus))
 		}
@@ -87,7 +87,7 @@ func transferring(v *rule.View) []model.Finding {
 			},
 		}
 		if t.Kind == model.SST {
-			barring(v, &t, &f)
+			escalateBlockedDonor(v, &t, &f)
 		}
 		out = append(out, f)
 	}
@@ -96,10 +96,10 @@ func transferring(v *rule.View) []model.Finding {
 
 // escalateBlockedDonor escalates the finding if the donor's writers are blocked: an rsync SST holds its lock to the
 // end.
-func barring(v *rule.View, t *model.Transfer, f *model.Finding) {
+func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 	donor := v.Node(t.DonorID)
-	clients, longest := galera.Barred(donor)
-	committing, first := paused(v, donor)
+	clients, longest := galera.BlockedWriters(donor)
+	committing, first := blockedCommits(v, donor)
 	clients, longest = clients+committing, max(longest, first)
 	method, _ := donor.Variable("wsrep_sst_method")
 	if clients == 0 || strings.Contains(method, "backup") && longest < backupLocks {
@@ -147,7 +147,7 @@ func donorStuck(v *rule.View) []model.Finding {
 	for _, n := range galera.Donating(v.Snapshot, false) {
 		past := v.Past.Node(n.ID)
 		lasted := v.At.Sub(past.Desynced)
-		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || hidden(v, n) {
+		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || hasUnseenMember(v, n) {
 			continue
 		}
 		out = append(out, model.Finding{
@@ -162,9 +162,9 @@ func donorStuck(v *rule.View) []model.Finding {
 				"If it stays a donor with no script and no backup running, restart " + n.Name + " while the others keep quorum without it.",
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+phrase.Span(lasted)),
-				rule.Said(n, "wsrep_desync_count", n.Status().DesyncCount.Word()),
-				rule.Said(n, "wsrep_desync", "OFF"),
+				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+phrase.Span(lasted)),
+				rule.Reported(n, "wsrep_desync_count", n.Status().DesyncCount.Text()),
+				rule.Reported(n, "wsrep_desync", "OFF"),
 				rule.Fact("", "joiners", "no node is Joining, and every member answers"),
 			},
 		})
@@ -174,7 +174,7 @@ func donorStuck(v *rule.View) []model.Finding {
 
 // hasUnseenMember reports whether the group may have a member that is not queried, such as a joiner with its port
 // closed. A listed node that answers as non-Primary is still waiting for a donor.
-func hidden(v *rule.View, n *model.Node) bool {
+func hasUnseenMember(v *rule.View, n *model.Node) bool {
 	for i := range v.Components {
 		c := &v.Components[i]
 		if !slices.Contains(c.Nodes, n.ID) {
@@ -201,8 +201,8 @@ func joinerStuck(v *rule.View) []model.Finding {
 	}
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		from := v.Past.Node(n.ID).StateFrom
-		if !n.Up() || n.Status().State() != model.StateJoining || from.IsZero() || v.At.Sub(from) < loneJoiner || moves(v.Past.Node(n.ID).Queue) {
+		from := v.Past.Node(n.ID).StateSince
+		if !n.Up() || n.Status().State() != model.StateJoining || from.IsZero() || v.At.Sub(from) < loneJoiner || seqnoAdvances(v.Past.Node(n.ID).Queue) {
 			continue
 		}
 		lasted := phrase.Span(v.At.Sub(from))
@@ -217,8 +217,8 @@ func joinerStuck(v *rule.View) []model.Finding {
 					"Interrupting a transfer leaves its data unusable and forces a full SST.",
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+lasted),
-				rule.Said(n, "wsrep_last_committed", n.Status().LastCommitted.Word()),
+				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+lasted),
+				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()),
 				rule.Fact("", "donors", "every other member answers, and none is Donor/Desynced"),
 			},
 		})
@@ -226,7 +226,7 @@ func joinerStuck(v *rule.View) []model.Finding {
 	return out
 }
 
-func moves(points []galera.QueuePoint) bool {
+func seqnoAdvances(points []galera.QueuePoint) bool {
 	return len(points) > 1 && points[len(points)-1].Applied > points[0].Applied
 }
 
@@ -242,8 +242,8 @@ func istImpossible(v *rule.View) []model.Finding {
 			continue
 		}
 		g := galera.GroupFor(v.Snapshot, n.ID)
-		first, known := g.Safe()
-		if !known || g.Holders(last.V) != nil || !g.Whole(v.Snapshot, n.ID) || !oneHistory(v, st.LocalStateUUID) {
+		first, known := g.LowestISTSeqno()
+		if !known || g.Holders(last.V) != nil || !g.AllReported(v.Snapshot, n.ID) || !oneHistory(v, st.LocalStateUUID) {
 			continue
 		}
 		out = append(out, model.Finding{
@@ -257,8 +257,8 @@ func istImpossible(v *rule.View) []model.Finding {
 				"Afterwards raise gcache.size so that IST still works after an absence of this length.",
 			},
 			Evidence: []model.Evidence{
-				rule.Said(n, "wsrep_last_committed when last seen", last.Word()),
-				rule.Fact("", "lowest seqno for a safe IST", model.N(first).Word()),
+				rule.Reported(n, "wsrep_last_committed when last seen", last.Text()),
+				rule.Fact("", "lowest seqno for a safe IST", model.N(first).Text()),
 			},
 		})
 	}
@@ -306,10 +306,10 @@ func smallWindows(v *rule.View) []model.Finding {
 			"Look for a job that writes more than necessary.",
 		},
 		Evidence: []model.Evidence{
-			rule.Said(n, "write-sets it can miss", model.N(worst.Writesets).Word()),
+			rule.Reported(n, "write-sets it can miss", model.N(worst.Writesets).Text()),
 			rule.Fact("", "write rate of the group", fmt.Sprintf("%.0f write-sets a second", worst.Rate.V)),
-			rule.Said(donor, "wsrep_local_cached_downto", donor.Status().CachedDownto.Word()),
-			rule.Said(donor, "gcache.size", model.ProviderOptions(size)["gcache.size"]),
+			rule.Reported(donor, "wsrep_local_cached_downto", donor.Status().CachedDownto.Text()),
+			rule.Reported(donor, "gcache.size", model.ProviderOptions(size)["gcache.size"]),
 		},
 	}}
 }
@@ -334,12 +334,12 @@ func steadyRate(v *rule.View) model.Real {
 
 // blockedCommits counts clients that were committing when the SST began; they wait in the provider, not on a lock. If
 // the rest of the group is not ahead, they are waiting for something else.
-func paused(v *rule.View, n *model.Node) (clients int, longest time.Duration) {
-	head := galera.Foremost(v.Snapshot)
+func blockedCommits(v *rule.View, n *model.Node) (clients int, longest time.Duration) {
+	head := galera.MostAdvanced(v.Snapshot)
 	if head == nil || head == n || model.Seqno(head.Status().LastCommitted).V <= model.Seqno(n.Status().LastCommitted).V {
 		return 0, 0
 	}
 	return galera.Waiting(n, func(p *model.Process) bool {
-		return strings.HasPrefix(p.State, "Waiting for certification") && p.Time >= galera.IstLimit
+		return strings.HasPrefix(p.State, "Waiting for certification") && p.Time >= galera.ISTLimit
 	})
 }

@@ -19,107 +19,107 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 	}
 	fault := faultOf(e)
 	f := &model.Finding{
-		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.on.Name, l.name, fault.what),
-		Why:   fault.why, Do: l.withLink(l.fitting(v, fault.do)),
-		Evidence: []model.Evidence{rule.Said(l.on, "error "+phrase.Int(e.Code), e.Text), rule.Said(l.on, "read up to", l.Received.String()), rule.Said(l.on, "applied up to", l.Executed.String())},
+		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.replica.Name, l.name, fault.what),
+		Why:   fault.why, Do: l.fillNames(l.adaptAdvice(v, fault.do)),
+		Evidence: []model.Evidence{rule.Reported(l.replica, "error "+phrase.Int(e.Code), e.Text), rule.Reported(l.replica, "read up to", l.Received.String()), rule.Reported(l.replica, "applied up to", l.Executed.String())},
 	}
-	f.Evidence = append(f.Evidence, l.proven()...)
+	f.Evidence = append(f.Evidence, l.lagEvidence()...)
 	if l.Applies == model.On {
-		f.Title = fmt.Sprintf("%s receives nothing from %s: %s", l.on.Name, l.name, fault.what)
+		f.Title = fmt.Sprintf("%s receives nothing from %s: %s", l.replica.Name, l.name, fault.what)
 	}
-	l.add(f, e)
-	if galera.Overtaken(v.Whole, l.on, l.Source) && !slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied) {
-		orphaned(v, f, l)
+	l.addErrorDetails(f, e)
+	if galera.Overtaken(v.Whole, l.replica, l.Source) && !slices.ContainsFunc(galera.Counterparts(v.Whole, l.replica, l.Source), l.appliedBy) {
+		describeOrphaned(v, f, l)
 	}
-	if fault.elsewhere {
-		l.offer(v, f, fault)
+	if fault.otherSource {
+		l.offerSources(v, f, fault)
 	}
 	if unreachable[e.Code] && l.Receives == model.Off {
-		l.gaveUp(f)
+		l.describeGaveUp(f)
 	}
-	if l.beside(v) {
+	if l.outsideCluster(v) {
 		f.Level = model.LevelWarning
 	}
-	if !l.feedsBack(v) && TookOver(v.Whole, l.on, l.Source) {
-		l.obsolete(f)
+	if !l.feedsBack(v) && TookOver(v.Whole, l.replica, l.Source) {
+		l.describeObsolete(f)
 	}
 	return f
 }
 
-func (l *link) add(f *model.Finding, e model.ReplicationError) {
+func (l *link) addErrorDetails(f *model.Finding, e model.ReplicationError) {
 	if l.GTID {
-		f.Evidence = append(f.Evidence, rule.Said(l.on, "applied GTIDs", rule.OrNone(l.DoneGTID)))
+		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID)))
 	}
 	if io := l.IOError; io.Code != 0 && io != e && !unreachable[io.Code] {
-		f.Evidence = append(f.Evidence, rule.Said(l.on, "also, error "+phrase.Int(io.Code), io.Text))
+		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "also, error "+phrase.Int(io.Code), io.Text))
 		f.Why += " It cannot receive either: " + faultOf(io).what + "."
 	}
-	if l.into() {
+	if l.intoCluster() {
 		f.Why += " The cluster gets no writes from " + l.name + " meanwhile."
 	}
 }
 
 // describeGaveUp handles a receiver that stopped after failing to connect. Most servers retry almost forever; MySQL 8.4
 // and later make 10 attempts, a minute apart.
-func (l *link) gaveUp(f *model.Finding) {
+func (l *link) describeGaveUp(f *model.Finding) {
 	f.Why = "Its receiver thread has stopped: it used up its connection attempts, or somebody stopped it. It will not restart on its own."
 	if l.from == nil || !l.from.Up() {
-		f.Do = append(f.Do, l.withLink([]string{"When {source} is back, run {start} on {replica}."})...)
+		f.Do = append(f.Do, l.fillNames([]string{"When {source} is back, run {start} on {replica}."})...)
 		return
 	}
-	f.Title, f.Action = l.on.Name+" has given up connecting to "+l.name+", which answers again", "start-replication"
-	f.Do = l.withLink([]string{
+	f.Title, f.Action = l.replica.Name+" has given up connecting to "+l.name+", which answers again", "start-replication"
+	f.Do = l.fillNames([]string{
 		"Run {start} on {replica}.",
 		"Allow more attempts next time: since 8.4, MySQL makes only 10, a minute apart, unless SOURCE_RETRY_COUNT is set.",
 	})
 }
 
 // describeObsolete handles a link left over from a failover, whose events would now do harm.
-func (l *link) obsolete(f *model.Finding) {
-	f.Title = l.on.Name + " has taken over, but still replicates from its old source " + l.name
-	f.Why = "Others replicate from " + l.on.Name + ", and it has writes that " + l.name + " lacks. What " + l.name + " sends now would overwrite them."
+func (l *link) describeObsolete(f *model.Finding) {
+	f.Title = l.replica.Name + " has taken over, but still replicates from its old source " + l.name
+	f.Why = "Others replicate from " + l.replica.Name + ", and it has writes that " + l.name + " lacks. What " + l.name + " sends now would overwrite them."
 	f.Action = "end-replication"
-	f.Do = l.withLink([]string{
+	f.Do = l.fillNames([]string{
 		"Do not repair or skip anything on {replica}: end its replication instead.",
 		"Keep clients away from {source}. Save what only {source} has, then rebuild it as a replica of {replica}.",
 	})
 }
 
 // offerSources adds the servers, if any, that the replica could switch to.
-func (l *link) offer(v *rule.View, f *model.Finding, fault replicationFault) {
+func (l *link) offerSources(v *rule.View, f *model.Finding, fault replicationFault) {
 	heirs := l.successors(v)
 	if len(heirs) == 0 {
 		return
 	}
 	f.Action = "move-replica"
-	way := phrase.Or(heirs) + " " + phrase.Agree(len(heirs), "has", "have") + " all that " + l.on.Name + " has received: if " + l.name + " cannot provide the rest, point " + l.on.Name + " there."
-	if i := slices.Index(fault.do, promote); i >= 0 {
+	way := phrase.Or(heirs) + " " + phrase.Agree(len(heirs), "has", "have") + " all that " + l.replica.Name + " has received: if " + l.name + " cannot provide the rest, point " + l.replica.Name + " there."
+	if i := slices.Index(fault.do, stepPromote); i >= 0 {
 		f.Do = slices.Insert(f.Do, i+1, way)
 	} else {
-		f.Do[slices.Index(fault.do, another)] = way
+		f.Do[slices.Index(fault.do, stepOtherSource)] = way
 	}
 }
 
 // isLesserSibling reports whether n lost the same source and is not the replica that should be promoted.
-func (l *link) rival(v *rule.View, n *model.Node) bool {
+func (l *link) isLesserSibling(v *rule.View, n *model.Node) bool {
 	return l.from != nil && !l.from.Up() && v.Whole.LinkFrom(l.from, n) != nil && n != mostReceived(v.Whole, v.Whole.Replicas(l.from), l.from)
 }
 
 // successors returns the servers that the replica can switch to when its source is gone or has purged the logs it
 // needs.
 func (l *link) successors(v *rule.View) []string {
-	if l.into() || unreachable[l.Error().Code] && l.from != nil && l.from.Up() {
+	if l.intoCluster() || unreachable[l.Error().Code] && l.from != nil && l.from.Up() {
 		return nil
 	}
 	var out []string
 	for _, n := range v.Whole.Nodes {
-		if n == l.on || n == l.from || !n.Up() || slices.Contains(galera.Upstream(v.Whole, n), l.on) || l.rival(v, n) {
+		if n == l.replica || n == l.from || !n.Up() || slices.Contains(galera.Upstream(v.Whole, n), l.replica) || l.isLesserSibling(v, n) {
 			continue
 		}
-		if lost, known := galera.Purged(l.on, n); known && lost != "" {
+		if lost, known := galera.Purged(l.replica, n); known && lost != "" {
 			continue
 		}
-		if at := galera.GoesOn(v.Whole, l.on, l.Source, n); at.Why == "" && at.Lacks == "" && galera.Unlogged(n) == "" {
+		if at := galera.CompareSource(v.Whole, l.replica, l.Source, n); at.Why == "" && at.Lacks == "" && galera.BinlogProblem(n) == "" {
 			out = append(out, n.Name)
 		}
 	}
@@ -128,15 +128,15 @@ func (l *link) successors(v *rule.View) []string {
 
 // adaptAdvice replaces steps that suit only plain replication. A cluster member takes client writes and is not rebuilt
 // from the source; a replica of a cluster can switch to any member.
-func (l *link) fitting(v *rule.View, do []string) []string {
+func (l *link) adaptAdvice(v *rule.View, do []string) []string {
 	out := slices.Clone(do)
 	for i, step := range out {
 		switch {
-		case l.into() && step == findWhy:
+		case l.intoCluster() && step == stepFindWriter:
 			out[i] = "Find out who changes these rows in the cluster. More rows may differ."
-		case l.into() && (step == rebuild || step == stepRebuildIfAhead || step == stepRebuildIfPurged):
+		case l.intoCluster() && (step == stepRebuild || step == stepRebuildIfAhead || step == stepRebuildIfPurged):
 			out[i] = "Copy what is missing from {source}, then resume replication from there. Do not rebuild {replica} from {source}: it is a cluster member."
-		case step == promote && l.beside(v):
+		case step == stepPromote && l.outsideCluster(v):
 			out[i] = "If {source} is a member that will not come back, point {replica} at another member, by GTID."
 		}
 	}

@@ -25,12 +25,12 @@ func gtidDomains(v *rule.View) []model.Finding {
 		return nil
 	}
 	name, one := "wsrep_gtid_mode", model.ParseFlag(members[0].Setting("wsrep_gtid_mode")) == model.On
-	if one && alike(members, name) {
+	if one && sameSetting(members, name) {
 		name = "wsrep_gtid_domain_id"
 	}
-	if !alike(members, name) {
+	if !sameSetting(members, name) {
 		return []model.Finding{{
-			Nodes: rule.IDs(members), Evidence: values(members, name),
+			Nodes: rule.IDs(members), Evidence: settingEvidence(members, name),
 			Title: "Members assign different GTIDs to the same transaction: " + name + " differs",
 			Why: "Replication into the cluster or out of it runs through " + phrase.And(rule.NodeNames(linked)) + ". If it has to move to another member, " +
 				"its GTIDs mean something else there: transactions are lost or applied twice.",
@@ -65,11 +65,11 @@ func sharedDomain(v *rule.View, members []*model.Node) []model.Finding {
 			}
 			return []model.Finding{{
 				About: n.ID, Nodes: []string{n.ID}, Level: model.LevelNotice,
-				Title: "The cluster and " + from.Name + " write in the same GTID domain, " + there.Word(),
+				Title: "The cluster and " + from.Name + " write in the same GTID domain, " + there.Text(),
 				Why: "The members' binary logs do not show what came from " + from.Name + ". If " + n.Name +
 					" fails, no other member can take over its replication by GTID.",
 				Do:       []string{"Give " + from.Name + " a gtid_domain_id that no member uses, in its option file too. It applies to new sessions."},
-				Evidence: []model.Evidence{rule.Said(from, "gtid_domain_id", there.Word()), rule.Said(n, own, here.Word())},
+				Evidence: []model.Evidence{rule.Reported(from, "gtid_domain_id", there.Text()), rule.Reported(n, own, here.Text())},
 			}}
 		}
 	}
@@ -93,7 +93,7 @@ func ownDomains(v *rule.View, members []*model.Node) []model.Finding {
 			continue
 		}
 		return []model.Finding{{
-			Nodes: rule.IDs(members), Level: model.LevelNotice, Evidence: append(values(members, "gtid_domain_id"), values(members[:1], "wsrep_gtid_domain_id")...),
+			Nodes: rule.IDs(members), Level: model.LevelNotice, Evidence: append(settingEvidence(members, "gtid_domain_id"), settingEvidence(members[:1], "wsrep_gtid_domain_id")...),
 			Title: "Writes that stay on " + n.Name + " get GTIDs that other members use too",
 			Why: "Writes that stay on one member (wsrep_on=OFF, tables that Galera does not replicate) are numbered in its gtid_domain_id. " +
 				"A replica that moves to another member mistakes that member's local transactions for them, and skips those.",
@@ -103,14 +103,14 @@ func ownDomains(v *rule.View, members []*model.Node) []model.Finding {
 	return nil
 }
 
-func alike(nodes []*model.Node, name string) bool {
+func sameSetting(nodes []*model.Node, name string) bool {
 	return !slices.ContainsFunc(nodes, func(n *model.Node) bool { return n.Setting(name) != nodes[0].Setting(name) })
 }
 
-func values(nodes []*model.Node, name string) []model.Evidence {
+func settingEvidence(nodes []*model.Node, name string) []model.Evidence {
 	out := make([]model.Evidence, len(nodes))
 	for i, n := range nodes {
-		out[i] = rule.Said(n, name, n.Setting(name))
+		out[i] = rule.Reported(n, name, n.Setting(name))
 	}
 	return out
 }

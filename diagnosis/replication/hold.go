@@ -12,15 +12,15 @@ import (
 
 // othersLag reports whether another link of the replica lags too. Appliers then cannot be attributed to a link.
 func (l *link) othersLag() bool {
-	return slices.ContainsFunc(l.on.Links(), func(o model.Source) bool { return o.Connection != l.Connection && o.Lag().V >= 10 })
+	return slices.ContainsFunc(l.replica.Links(), func(o model.Source) bool { return o.Connection != l.Connection && o.Lag().V >= 10 })
 }
 
 // manyQueued is how many appliers must be waiting for another to be worth reporting.
 const manyQueued = 2
 
 // addLagCause adds what is blocking the replica's appliers, if known.
-func (l *link) heldUp(f *model.Finding) {
-	at, keyless := threads.AppliesLinks(l.on), l.on.Sample.Slow.Replication.Keyless
+func (l *link) addLagCause(f *model.Finding) {
+	at, keyless := threads.ReplicaAppliers(l.replica), l.replica.Sample.Slow.Replication.Keyless
 	if at.By == nil {
 		return
 	}
@@ -31,7 +31,7 @@ func (l *link) heldUp(f *model.Finding) {
 		do = fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.", at.Owner.ID)
 		f.Action, f.Thread = "kill-connection", at.Owner.ID
 		if at.Owner.Thread != nil {
-			f.Evidence = append(f.Evidence, rule.Said(l.on, "holds the lock", rule.ThreadWords(at.Owner.Thread)))
+			f.Evidence = append(f.Evidence, rule.Reported(l.replica, "holds the lock", rule.DescribeThread(at.Owner.Thread)))
 		}
 	case threads.WaitsForLock(at.By):
 		why = "it is waiting for a lock that a client there holds"
@@ -52,6 +52,6 @@ func (l *link) heldUp(f *model.Finding) {
 		return
 	}
 	f.Title += ": " + why
-	f.Do = append(l.withLink([]string{do}), f.Do[len(f.Do)-1])
-	f.Evidence = append(f.Evidence, rule.Said(l.on, "applies", rule.ThreadWords(at.By)))
+	f.Do = append(l.fillNames([]string{do}), f.Do[len(f.Do)-1])
+	f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applies", rule.DescribeThread(at.By)))
 }

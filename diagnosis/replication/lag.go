@@ -22,18 +22,18 @@ func (l *link) lagLevel(v *rule.View, lag time.Duration, shrinks bool) model.Lev
 	switch {
 	case shrinks && lag < lagWarning:
 		return model.LevelNotice
-	case !shrinks && lag >= lagCritical && !l.beside(v):
+	case !shrinks && lag >= lagCritical && !l.outsideCluster(v):
 		return model.LevelCritical
 	}
 	return model.LevelWarning
 }
 
 // lagEvidence returns the lag and its measure, if there is a better one than Seconds_Behind.
-func (l *link) proven() []model.Evidence {
+func (l *link) lagEvidence() []model.Evidence {
 	if !l.Late.Known {
 		return nil
 	}
-	return []model.Evidence{rule.Said(l.on, "seconds behind", l.Late.Word()+", by "+l.LateBy.String())}
+	return []model.Evidence{rule.Reported(l.replica, "seconds behind", l.Late.Text()+", by "+l.LateBy.String())}
 }
 
 func (l *link) atLeast() string {
@@ -49,13 +49,13 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	if !l.Running() || lag < lagNotice {
 		return nil
 	}
-	past := v.Past.Node(l.on.ID)
+	past := v.Past.Node(l.replica.ID)
 	trend := galera.TrendOf(past.Lag)
 	// Lag keeps growing while a burst of writes is applied, so use the backlog instead.
 	if left := galera.TrendOf(past.Unapplied).Empty; trend.Growth.V > 0 && left.V > 0 {
 		trend.Empty = left
 	}
-	text := l.on.Name + " is " + l.atLeast() + phrase.Span(lag) + " behind " + l.name
+	text := l.replica.Name + " is " + l.atLeast() + phrase.Span(lag) + " behind " + l.name
 	shrinks := trend.Empty.Known && trend.Empty.V > 0
 	switch {
 	case shrinks:
@@ -66,24 +66,24 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	f := &model.Finding{
 		Title: text, Timed: true, Level: l.lagLevel(v, lag, shrinks),
 		Why: "Its readers get stale data, and if it has to take over, writes are missing.",
-		Do: l.withLink([]string{
+		Do: l.fillNames([]string{
 			"Check what {replica} is applying: one long transaction or schema change holds up everything behind it. Without a primary key, each changed row costs a table scan.",
 			"More appliers help if transactions are small and independent: replica_parallel_workers (MariaDB: slave_parallel_threads).",
 			"Take {replica} out of the load balancer until it has caught up.",
 		}),
-		Evidence: append(l.proven(),
-			rule.Said(l.on, "Seconds_Behind", l.Behind.Word()), rule.Said(l.on, "SQL_Delay", l.Delay.Word()), rule.Said(l.on, "applier", rule.OrNone(l.State)),
-			rule.Said(l.on, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
+		Evidence: append(l.lagEvidence(),
+			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(l.replica, "SQL_Delay", l.Delay.Text()), rule.Reported(l.replica, "applier", rule.OrNone(l.State)),
+			rule.Reported(l.replica, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
 	}
-	if l.on.InGroup() {
-		f.Why = "All members get these writes through " + l.on.Name + ", so the whole cluster has stale data."
+	if l.replica.InGroup() {
+		f.Why = "All members get these writes through " + l.replica.Name + ", so the whole cluster has stale data."
 		f.Do[2] = "Read from " + l.name + " what must be current, and do not switch over to the cluster until it has caught up."
 	}
 	if trend.Growth.Known {
-		f.Evidence = append(f.Evidence, rule.Said(l.on, "lag trend", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
+		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "lag trend", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
 	}
 	if !l.othersLag() {
-		l.heldUp(f)
+		l.addLagCause(f)
 	}
 	return f
 }

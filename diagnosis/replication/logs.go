@@ -12,7 +12,7 @@ import (
 // A source never purges the binary log it is sending, so these rules cover only links that are not receiving.
 
 // resumePoint returns where a link that is not receiving must resume, and the source's binary logs (nil if unknown).
-func (l *link) unread(v *rule.View) (file, position string, logs *model.BinaryLogs) {
+func (l *link) resumePoint(v *rule.View) (file, position string, logs *model.BinaryLogs) {
 	if l.Receives == model.On || l.standsBy(v) || l.from == nil || !l.from.Up() {
 		return "", "", nil
 	}
@@ -20,16 +20,16 @@ func (l *link) unread(v *rule.View) (file, position string, logs *model.BinaryLo
 	if logs == nil || logs.Error != "" || logs.Oldest == "" {
 		return "", "", nil
 	}
-	has := l.DoneGTID + "," + l.on.Sample.Slow.Replication.Position // in a ring, its own writes come back
-	if l.GTID && l.Idle() && l.on.Sample.Server.Flavour == model.FlavourMariaDB {
+	has := l.DoneGTID + "," + l.replica.Sample.Slow.Replication.Position // in a ring, its own writes come back
+	if l.GTID && l.Idle() && l.replica.Sample.Server.Flavour == model.FlavourMariaDB {
 		return l.Executed.File, has, logs // MariaDB discards the relay logs on start
 	}
 	return l.Received.File, has + "," + l.GotGTID, logs
 }
 
 // logsPurged reports whether the source no longer has what the link needs next.
-func (l *link) lost(v *rule.View) bool {
-	file, position, logs := l.unread(v)
+func (l *link) logsPurged(v *rule.View) bool {
+	file, position, logs := l.resumePoint(v)
 	switch {
 	case logs == nil:
 		return false
@@ -41,23 +41,23 @@ func (l *link) lost(v *rule.View) bool {
 
 // purgedLogs finds links that cannot resume. Once somebody tries, link-broken reports the error instead.
 func purgedLogs(v *rule.View, l *link) *model.Finding {
-	if !l.lost(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
+	if !l.logsPurged(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
 		return nil
 	}
-	file, _, logs := l.unread(v)
+	file, _, logs := l.resumePoint(v)
 	f := &model.Finding{
-		Title: l.on.Name + " cannot resume: " + l.name + " has purged binary logs that it still needed",
-		Why:   "Those changes are missing on " + l.on.Name + " for good. Once started, replication will stop with error 1236.",
-		Do: l.withLink(l.fitting(v, []string{
+		Title: l.replica.Name + " cannot resume: " + l.name + " has purged binary logs that it still needed",
+		Why:   "Those changes are missing on " + l.replica.Name + " for good. Once started, replication will stop with error 1236.",
+		Do: l.fillNames(l.adaptAdvice(v, []string{
 			"If another server still has these binary logs, point {replica} at that one, by GTID.",
 			stepRebuildIfPurged,
 		})),
 		Evidence: []model.Evidence{
-			rule.Said(l.on, "needs", file), rule.Said(l.from, "oldest binary log", logs.Oldest),
-			rule.Said(l.on, "applied GTIDs", rule.OrNone(l.DoneGTID)), rule.Said(l.from, "purged GTIDs", rule.OrNone(logs.Purged)),
+			rule.Reported(l.replica, "needs", file), rule.Reported(l.from, "oldest binary log", logs.Oldest),
+			rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID)), rule.Reported(l.from, "purged GTIDs", rule.OrNone(logs.Purged)),
 		},
 	}
-	if l.beside(v) {
+	if l.outsideCluster(v) {
 		f.Level = model.LevelWarning
 	}
 	return f
@@ -68,32 +68,32 @@ const expiresSoon = 24 * time.Hour
 
 // expiringLogs finds links whose source will soon purge logs they need.
 func expiringLogs(v *rule.View, l *link) *model.Finding {
-	file, _, logs := l.unread(v)
-	if logs == nil || file == "" || file == logs.Newest || l.lost(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
+	file, _, logs := l.resumePoint(v)
+	if logs == nil || file == "" || file == logs.Newest || l.logsPurged(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
 		return nil
 	}
-	kept, by := keepsLogs(l.from)
+	kept, by := logRetention(l.from)
 	if kept == 0 {
 		return nil
 	}
 	late := l.Age()
 	age := time.Duration(late.Or(0)) * time.Second
 	f := &model.Finding{
-		Why: l.from.Name + " deletes binary logs after " + phrase.Span(kept) + ". " + l.on.Name + " is not receiving, and without them it would have to be rebuilt.",
-		Do: l.withLink([]string{
+		Why: l.from.Name + " deletes binary logs after " + phrase.Span(kept) + ". " + l.replica.Name + " is not receiving, and without them it would have to be rebuilt.",
+		Do: l.fillNames([]string{
 			"Get replication on {replica} running again.",
 			"If that takes longer, raise " + by + " on {source} meanwhile (SET GLOBAL), and watch the disk there.",
 		}),
-		Evidence: append(l.proven(), rule.Said(l.on, "needs", file), rule.Said(l.from, "oldest binary log", logs.Oldest), rule.Said(l.from, by, l.from.Setting(by))),
+		Evidence: append(l.lagEvidence(), rule.Reported(l.replica, "needs", file), rule.Reported(l.from, "oldest binary log", logs.Oldest), rule.Reported(l.from, by, l.from.Setting(by))),
 	}
 	switch left := kept - age; {
 	case age >= kept/2 && left <= 0:
-		f.Title = l.name + " may at any moment purge binary logs that " + l.on.Name + " still needs"
+		f.Title = l.name + " may at any moment purge binary logs that " + l.replica.Name + " still needs"
 	case age >= kept/2 && left <= expiresSoon:
-		f.Title, f.Timed = "In about "+phrase.Roughly(left)+", "+l.name+" may start to purge binary logs that "+l.on.Name+" still needs", true
+		f.Title, f.Timed = "In about "+phrase.Roughly(left)+", "+l.name+" may start to purge binary logs that "+l.replica.Name+" still needs", true
 	case file == logs.Oldest && logs.Purged != "" && (!late.Known || l.LateBy == model.ByPosition):
 		// The time is unknown: servers do not report the age of a binary log.
-		f.Title = "The next binary log that " + l.name + " purges is one that " + l.on.Name + " still needs"
+		f.Title = "The next binary log that " + l.name + " purges is one that " + l.replica.Name + " still needs"
 	default:
 		return nil
 	}
@@ -102,7 +102,7 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 
 // logRetention returns a server's binary log retention and the variable that sets it, or 0 if it does not purge.
 // MariaDB 11.4 and later purge only while enough replicas are connected.
-func keepsLogs(n *model.Node) (kept time.Duration, by string) {
+func logRetention(n *model.Node) (kept time.Duration, by string) {
 	if model.ParseFlag(n.Setting("binlog_expire_logs_auto_purge")) == model.Off {
 		return 0, ""
 	}

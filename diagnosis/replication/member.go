@@ -24,10 +24,10 @@ func unreadLinks(v *rule.View) []model.Finding {
 		}
 		r := n.Sample.Slow.Replication
 		grant, names, f.Nodes = r.Grant, append(names, n.Name), append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Said(n, "replica status", r.Error))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "replica status", r.Error))
 		if receivesOnly(n) {
 			halted = append(halted, n.Name)
-			f.Evidence = append(f.Evidence, rule.Said(n, "process list", "a Slave_IO thread, and no Slave_SQL thread"))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "process list", "a Slave_IO thread, and no Slave_SQL thread"))
 		}
 	}
 	if grant == "" {
@@ -56,15 +56,15 @@ const parallelSafe model.Release = 120101
 
 // parallelLink finds members that apply a link with several threads where that is unsafe.
 func parallelLink(_ *rule.View, l *link) *model.Finding {
-	server, threads := &l.on.Sample.Server, l.on.Setting("slave_parallel_threads")
-	if !l.into() || l.Idle() || server.Flavour != model.FlavourMariaDB || server.Release >= parallelSafe || model.ParseNum(threads).V < 2 ||
-		strings.EqualFold(l.on.Setting("slave_parallel_mode"), "none") {
+	server, threads := &l.replica.Sample.Server, l.replica.Setting("slave_parallel_threads")
+	if !l.intoCluster() || l.Idle() || server.Flavour != model.FlavourMariaDB || server.Release >= parallelSafe || model.ParseNum(threads).V < 2 ||
+		strings.EqualFold(l.replica.Setting("slave_parallel_mode"), "none") {
 		return nil
 	}
 	return &model.Finding{
-		Title:    l.on.Name + " applies the writes of " + l.name + " in parallel, which is unsafe on a member before MariaDB " + parallelSafe.String(),
+		Title:    l.replica.Name + " applies the writes of " + l.name + " in parallel, which is unsafe on a member before MariaDB " + parallelSafe.String(),
 		Why:      "The link commits in the order of its source and Galera in that of the cluster. Where the two disagree, the appliers can deadlock and stall the node.",
-		Do:       l.withLink([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread is slower."}),
-		Evidence: []model.Evidence{rule.Said(l.on, "slave_parallel_threads", threads), rule.Said(l.on, "version", server.Version)},
+		Do:       l.fillNames([]string{"Stop replication on {replica}, set slave_parallel_threads=0, in its option file too, and start it again.", "Then watch its lag: one thread is slower."}),
+		Evidence: []model.Evidence{rule.Reported(l.replica, "slave_parallel_threads", threads), rule.Reported(l.replica, "version", server.Version)},
 	}
 }

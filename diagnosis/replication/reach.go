@@ -15,20 +15,20 @@ import (
 
 // unseenSource reports whether a source is known only from its replicas and has never answered. It may be unreachable
 // only from here.
-func unmet(n *model.Node) bool { return n.Sample == nil && n.Origin }
+func unseenSource(n *model.Node) bool { return n.Sample == nil && n.Origin }
 
 // Events that a replica received since our failed connection attempt began prove, for a while, that the source is
 // alive.
 const (
-	attempt = 3 * time.Second
-	proves  = time.Minute
+	connectDuration = 3 * time.Second
+	livenessWindow  = time.Minute
 )
 
 // hangs reports whether a source's port accepts connections while neither we nor its replicas receive anything.
 func hangs(v *rule.View, n *model.Node) bool {
 	return n.Failure != nil && n.Failure.Mute && !slices.ContainsFunc(v.Whole.Replicas(n), func(r *model.Node) bool {
-		at := v.Past.Node(r.ID).Arrived(v.Whole.LinkFrom(n, r).Address())
-		return at.After(n.Failure.Since.Add(-attempt)) && v.At.Sub(at) < proves
+		at := v.Past.Node(r.ID).LastReceived(v.Whole.LinkFrom(n, r).Address())
+		return at.After(n.Failure.Since.Add(-connectDuration)) && v.At.Sub(at) < livenessWindow
 	})
 }
 
@@ -51,14 +51,14 @@ func unreachedSources(v *rule.View) []model.Finding {
 		for i := range links {
 			l := &links[i]
 			from := v.Whole.SourceOf(l)
-			if !r.Up() || !l.Running() || seen[l.Address()] || from != nil && (!unmet(from) || from.Link == model.LinkConnecting || refuses(from) || hangs(v, from)) {
+			if !r.Up() || !l.Running() || seen[l.Address()] || from != nil && (!unseenSource(from) || from.Link == model.LinkConnecting || refuses(from) || hangs(v, from)) {
 				continue
 			}
 			seen[l.Address()] = true
 			name, about := v.Whole.SourceName(l), l.Address()
-			how, evidence := "is not watched from here", rule.Said(r, "replicates from", about)
+			how, evidence := "is not watched from here", rule.Reported(r, "replicates from", about)
 			if from != nil && from.Failure != nil {
-				about, how, evidence = from.ID, "cannot be read from here: "+string(from.Failure.Kind), rule.Said(from, "connection", from.Failure.Text)
+				about, how, evidence = from.ID, "cannot be read from here: "+string(from.Failure.Kind), rule.Reported(from, "connection", from.Failure.Text)
 			}
 			out = append(out, model.Finding{
 				About: about, Nodes: []string{r.ID}, Title: name + ", the source of " + r.Name + ", " + how,

@@ -58,7 +58,7 @@ var Rules = []rule.Rule{
 	},
 	{
 		ID: "writes-twice", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
-		Source: "documentation of gtid_ignore_duplicates", Find: eachLink(twoWays),
+		Source: "documentation of gtid_ignore_duplicates", Find: eachLink(duplicatePaths),
 	},
 	{
 		ID: "partial-log", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
@@ -114,16 +114,16 @@ var Rules = []rule.Rule{
 	},
 	{
 		ID: "link-ends-with-restart", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
-		Source: "documentation of wsrep_restart_slave", Find: eachLink(mortalLink),
+		Source: "documentation of wsrep_restart_slave", Find: eachLink(nonRestartingLink),
 	},
 }
 
 // link is one server that replicates from another.
 type link struct {
 	*model.Source
-	on   *model.Node // the replica
-	from *model.Node // the source; nil if not in the snapshot
-	name string      // of the source
+	replica *model.Node // the replica
+	from    *model.Node // the source; nil if not in the snapshot
+	name    string      // of the source
 }
 
 // eachLink turns a per-link check into a rule's Find function. Findings are attributed to the replica.
@@ -136,7 +136,7 @@ func eachLink(look func(*rule.View, *link) *model.Finding) func(*rule.View) []mo
 			}
 			links := n.Links()
 			for i := range links {
-				l := &link{Source: &links[i], on: n, from: v.Whole.SourceOf(&links[i]), name: v.Whole.SourceName(&links[i])}
+				l := &link{Source: &links[i], replica: n, from: v.Whole.SourceOf(&links[i]), name: v.Whole.SourceName(&links[i])}
 				f := look(v, l)
 				if f == nil {
 					continue
@@ -145,7 +145,7 @@ func eachLink(look func(*rule.View, *link) *model.Finding) func(*rule.View) []mo
 					f.About += "/" + l.Connection
 				}
 				if l.Connection != "" {
-					f.Evidence = append(f.Evidence, rule.Said(n, "connection", l.Connection))
+					f.Evidence = append(f.Evidence, rule.Reported(n, "connection", l.Connection))
 				}
 				out = append(out, *f)
 			}
@@ -155,25 +155,25 @@ func eachLink(look func(*rule.View, *link) *model.Finding) func(*rule.View) []mo
 }
 
 // intoCluster reports whether the replica is a cluster member.
-func (l *link) into() bool { return !l.on.WithoutGalera() }
+func (l *link) intoCluster() bool { return !l.replica.WithoutGalera() }
 
 // outsideCluster reports whether there is a cluster and the replica is not part of it.
-func (l *link) beside(v *rule.View) bool {
-	return !l.into() && slices.ContainsFunc(v.Whole.Nodes, (*model.Node).InGroup)
+func (l *link) outsideCluster(v *rule.View) bool {
+	return !l.intoCluster() && slices.ContainsFunc(v.Whole.Nodes, (*model.Node).InGroup)
 }
 
 // feedsBack reports whether the replica's writes reach its source, directly or indirectly.
 func (l *link) feedsBack(v *rule.View) bool {
-	return l.from != nil && slices.Contains(galera.Upstream(v.Whole, l.from), l.on)
+	return l.from != nil && slices.Contains(galera.Upstream(v.Whole, l.from), l.replica)
 }
 
 // fillNames expands {replica}, {source} and {start}, the statement that starts this link, in advice.
-func (l *link) withLink(do []string) []string {
+func (l *link) fillNames(do []string) []string {
 	mariadb := "START SLAVE"
 	if l.Connection != "" {
 		mariadb += " '" + strings.ReplaceAll(l.Connection, "'", "''") + "'"
 	}
-	names := strings.NewReplacer("{replica}", l.on.Name, "{source}", l.name, "{start}", "START REPLICA (MariaDB: "+mariadb+")")
+	names := strings.NewReplacer("{replica}", l.replica.Name, "{source}", l.name, "{start}", "START REPLICA (MariaDB: "+mariadb+")")
 	out := make([]string, len(do))
 	for i, step := range do {
 		out[i] = names.Replace(step)
@@ -183,10 +183,10 @@ func (l *link) withLink(do []string) []string {
 
 // standsBy reports whether this link is rightly stopped because another member replicates from the source.
 func (l *link) standsBy(v *rule.View) bool {
-	return l.into() && l.Applies == model.Off && slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)
+	return l.intoCluster() && l.Applies == model.Off && slices.ContainsFunc(galera.Counterparts(v.Whole, l.replica, l.Source), l.appliedBy)
 }
 
 // appliedBy reports whether a member applies the writes of the link's source.
-func (l *link) applied(by *model.Node) bool {
+func (l *link) appliedBy(by *model.Node) bool {
 	return by.Up() && by.Status().InPrimary() && galera.LinkTo(by, l.Source).Applies != model.Off
 }

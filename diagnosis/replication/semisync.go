@@ -34,7 +34,7 @@ func semiSync(v *rule.View) []model.Finding {
 					"Find out why the replicas are not receiving: start their replication, or fix the network.",
 					"If the writers cannot wait, set rpl_semi_sync_master_enabled=OFF (MySQL 8.0.26 and later: rpl_semi_sync_source_enabled) on " + n.Name + ". Until it is ON again, a crash there may lose commits.",
 				},
-				Evidence: []model.Evidence{rule.Said(n, "threads waiting for a replica", phrase.Int(int64(waiting)))},
+				Evidence: []model.Evidence{rule.Reported(n, "threads waiting for a replica", phrase.Int(int64(waiting)))},
 			})
 		}
 	}
@@ -60,7 +60,7 @@ func semiSyncOff(v *rule.View) []model.Finding {
 				"Check that a replica is receiving, and has rpl_semi_sync_slave_enabled=ON (MySQL 8.0.26 and later: rpl_semi_sync_replica_enabled).",
 				"It becomes semi-synchronous again by itself once such a replica has caught up.",
 			},
-			Evidence: []model.Evidence{rule.Said(n, "semi-sync enabled", "ON"), rule.Said(n, "semi-sync status", "OFF")},
+			Evidence: []model.Evidence{rule.Reported(n, "semi-sync enabled", "ON"), rule.Reported(n, "semi-sync status", "OFF")},
 		})
 	}
 	return out

@@ -14,10 +14,10 @@ func connectingLink(_ *rule.View, l *link) *model.Finding {
 		return nil
 	}
 	return &model.Finding{
-		Title:    l.on.Name + " is connecting to " + l.name + " and receives nothing",
+		Title:    l.replica.Name + " is connecting to " + l.name + " and receives nothing",
 		Why:      "Until it gets an answer, it falls behind.",
-		Do:       l.withLink([]string{"Check that {source} is running, and the network from {replica} to it: something may be dropping packets."}),
-		Evidence: []model.Evidence{rule.Said(l.on, "receives", "connecting"), rule.Said(l.on, "read up to", l.Received.String())},
+		Do:       l.fillNames([]string{"Check that {source} is running, and the network from {replica} to it: something may be dropping packets."}),
+		Evidence: []model.Evidence{rule.Reported(l.replica, "receives", "connecting"), rule.Reported(l.replica, "read up to", l.Received.String())},
 	}
 }
 
@@ -28,39 +28,39 @@ func ignoresSource(l *link, id string) *model.Finding {
 		return nil
 	}
 	return &model.Finding{
-		Title: l.on.Name + " skips everything that " + l.name + " writes: both have server_id " + id,
+		Title: l.replica.Name + " skips everything that " + l.name + " writes: both have server_id " + id,
 		Why:   "A replica mistakes events with its own server_id for its own writes, and skips them without an error. GTIDs and lag look fine, but the rows are missing.",
-		Do: l.withLink([]string{
+		Do: l.fillNames([]string{
 			"Give {source} its own server_id now (SET GLOBAL), and in its option file too.",
 			"Compare the rows that {source} has changed since it got this ID: they will not arrive later.",
 			"If {replica} has replicate_same_server_id=ON, nothing is wrong.",
 		}),
-		Evidence: []model.Evidence{rule.Said(l.on, "server_id", id), rule.Said(l.from, "server_id", id)},
+		Evidence: []model.Evidence{rule.Reported(l.replica, "server_id", id), rule.Reported(l.from, "server_id", id)},
 	}
 }
 
 // sameIDs finds duplicate server IDs in a replication topology.
 func sameIDs(v *rule.View, l *link) *model.Finding {
-	id := l.on.Setting("server_id")
+	id := l.replica.Setting("server_id")
 	if id == "" || l.Receives == model.Off {
 		return nil
 	}
-	if f := ignoresSource(l, id); f != nil || l.into() {
+	if f := ignoresSource(l, id); f != nil || l.intoCluster() {
 		return f
 	}
 	for _, n := range v.Whole.Nodes {
-		if n.ID <= l.on.ID || !n.Up() || n.Setting("server_id") != id {
+		if n.ID <= l.replica.ID || !n.Up() || n.Setting("server_id") != id {
 			continue
 		}
 		if o := galera.LinkTo(n, l.Source); o != nil && o.Receives != model.Off {
 			f := &model.Finding{
-				Title:    l.on.Name + " and " + n.Name + " have the same server_id: " + l.name + " keeps disconnecting one for the other",
+				Title:    l.replica.Name + " and " + n.Name + " have the same server_id: " + l.name + " keeps disconnecting one for the other",
 				Why:      "A source serves only one replica per server_id. Both replicate on and off, and neither reports an error.",
 				Do:       []string{"Give each server its own server_id, in its option file too, and restart its replication."},
-				Evidence: []model.Evidence{rule.Said(l.on, "server_id", id), rule.Said(n, "server_id", id)},
+				Evidence: []model.Evidence{rule.Reported(l.replica, "server_id", id), rule.Reported(n, "server_id", id)},
 			}
-			if l.on.Sample.Server.Flavour != model.FlavourMariaDB && l.on.Sample.Server.UID != n.Sample.Server.UID {
-				f.Level, f.Kind, f.Title = model.LevelWarning, model.KindExposed, l.on.Name+" and "+n.Name+" have the same server_id, "+id
+			if l.replica.Sample.Server.Flavour != model.FlavourMariaDB && l.replica.Sample.Server.UID != n.Sample.Server.UID {
+				f.Level, f.Kind, f.Title = model.LevelWarning, model.KindExposed, l.replica.Name+" and "+n.Name+" have the same server_id, "+id
 				f.Why = "Both replicate, since MySQL tells replicas apart by server_uuid. If one becomes the source of the other, its writes are skipped there without an error."
 			}
 			return f
@@ -79,7 +79,7 @@ func lostLink(v *rule.View) []model.Finding {
 			continue
 		}
 		for i := range links {
-			l := &link{Source: &links[i], on: n, name: v.Whole.SourceName(&links[i])}
+			l := &link{Source: &links[i], replica: n, name: v.Whole.SourceName(&links[i])}
 			if !l.Running() || len(galera.Counterparts(v.Whole, n, l.Source)) > 0 {
 				continue
 			}
@@ -87,12 +87,12 @@ func lostLink(v *rule.View) []model.Finding {
 				About: n.ID, Nodes: []string{n.ID},
 				Title: "The cluster gets no writes from " + l.name + ": " + n.Name + ", which replicates from it, is down",
 				Why:   "No other member has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name + " is back, or another member replicates from it.",
-				Do: l.withLink([]string{
+				Do: l.fillNames([]string{
 					"If {replica} comes back soon with its data, it resumes on its own. If it needs a state transfer, start it with skip_slave_start: its position may be lost.",
 					"If not, set up a link by GTID on another member and leave it stopped. Take over replication (a) finds the cluster's position, or says why it cannot.",
 					"Do not start a link from the position below: {replica} may have applied more after it was last seen, and that would be applied twice.",
 				}),
-				Evidence: []model.Evidence{rule.Said(n, "last seen at", l.Executed.String()), rule.Said(n, "last seen GTIDs", rule.OrNone(l.DoneGTID))},
+				Evidence: []model.Evidence{rule.Reported(n, "last seen at", l.Executed.String()), rule.Reported(n, "last seen GTIDs", rule.OrNone(l.DoneGTID))},
 			})
 		}
 	}

@@ -19,7 +19,7 @@ func silentSource(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
 		replicas := v.Whole.Replicas(n)
-		if n.Up() || n.Link == model.LinkConnecting || unmet(n) && !hangs(v, n) || len(n.Links()) > 0 || len(replicas) == 0 {
+		if n.Up() || n.Link == model.LinkConnecting || unseenSource(n) && !hangs(v, n) || len(n.Links()) > 0 || len(replicas) == 0 {
 			continue
 		}
 		f := model.Finding{
@@ -28,15 +28,15 @@ func silentSource(v *rule.View) []model.Finding {
 			Why:   "All writes go there first. Only its host can show whether it is dead, hung or just unreachable from here.",
 			Do:    []string{"Check its host, its server and the network to it."},
 		}
-		if unmet(n) { // a slow reverse DNS lookup of this machine would look the same
+		if unseenSource(n) { // a slow reverse DNS lookup of this machine would look the same
 			f.Level = model.LevelWarning
 		}
 		if n.Failure != nil {
-			f.Evidence = append(f.Evidence, rule.Said(n, "connection", n.Failure.Text))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", n.Failure.Text))
 		}
 		for _, r := range replicas {
 			if l := v.Whole.LinkFrom(n, r); r.Up() && l != nil {
-				f.Evidence = append(f.Evidence, rule.Said(r, "has received up to", received(l)))
+				f.Evidence = append(f.Evidence, rule.Reported(r, "has received up to", received(l)))
 			}
 		}
 		if best := mostReceived(v.Whole, replicas, n); best != nil {
@@ -52,7 +52,7 @@ func silentSource(v *rule.View) []model.Finding {
 }
 
 func received(l *model.Source) string {
-	switch set, _ := gtid.ParseSet(has(l)); {
+	switch set, _ := gtid.ParseSet(knownGTIDs(l)); {
 	case l.GTID && len(set) > 0:
 		return set.String()
 	case l.GTID && l.GotGTID != "":
@@ -63,7 +63,7 @@ func received(l *model.Source) string {
 
 // knownGTIDs returns the GTIDs that a replica has applied or received. MySQL's received set starts over when the relay
 // logs are discarded.
-func has(l *model.Source) string { return strings.Trim(l.DoneGTID+","+l.GotGTID, ",") }
+func knownGTIDs(l *model.Source) string { return strings.Trim(l.DoneGTID+","+l.GotGTID, ",") }
 
 // mostReceived returns the reachable, unfiltered replica that has received the most, or nil.
 func mostReceived(s *model.Snapshot, replicas []*model.Node, from *model.Node) *model.Node {
@@ -99,7 +99,7 @@ func fitness(n *model.Node, l *model.Source) (points int) {
 
 func ahead(a, b *model.Source) bool {
 	if a.GTID && b.GTID {
-		return gtid.Lacks(has(b), has(a))
+		return gtid.Lacks(knownGTIDs(b), knownGTIDs(a))
 	}
 	return b.Received.Before(a.Received)
 }

@@ -17,10 +17,10 @@ func returnedSources(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, old := range v.Whole.Nodes {
 		for _, heir := range v.Whole.Nodes {
-			if old == heir || !independent(old) || !independent(heir) || !tookWritesOf(heir, old) {
+			if old == heir || !independent(old) || !independent(heir) || !wasReplicaOf(heir, old) {
 				continue
 			}
-			if f := besideHeir(v, old, heir); f != nil {
+			if f := returnedSourceFinding(v, old, heir); f != nil {
 				out = append(out, *f)
 			}
 		}
@@ -30,13 +30,13 @@ func returnedSources(v *rule.View) []model.Finding {
 
 // independent reports whether a server is in no cluster, has no source, and its status has been read.
 func independent(n *model.Node) bool {
-	return n.Up() && n.WithoutGalera() && len(n.Links()) == 0 && n.GroupPlace() == nil &&
+	return n.Up() && n.WithoutGalera() && len(n.Links()) == 0 && n.GroupMembership() == nil &&
 		n.Sample.Slow.Replication != nil && n.Sample.Slow.Replication.Error == "" && n.Sample.Slow.Variables != nil
 }
 
 // wasReplicaOf reports whether n has transactions written by of. Equal server IDs prove nothing: unconfigured MariaDB
 // servers share the default.
-func tookWritesOf(n, of *model.Node) bool {
+func wasReplicaOf(n, of *model.Node) bool {
 	r, id := n.Sample.Slow.Replication, of.Setting("server_id")
 	switch {
 	case n.Sample.Server.Flavour != of.Sample.Server.Flavour || id == n.Setting("server_id"):
@@ -49,7 +49,7 @@ func tookWritesOf(n, of *model.Node) bool {
 }
 
 // extraGTIDs returns the GTIDs that n has logged and other has not; "" if none or unknown.
-func lacking(n, other *model.Node) string {
+func extraGTIDs(n, other *model.Node) string {
 	mine, theirs := n.Sample.Slow.Replication, other.Sample.Slow.Replication
 	if n.Sample.Server.Flavour == model.FlavourMariaDB {
 		there := gtid.Parse(theirs.Logged)
@@ -63,13 +63,13 @@ func lacking(n, other *model.Node) string {
 	return have.Without(there).String()
 }
 
-func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
-	lost, newer := lacking(old, heir), lacking(heir, old)
+func returnedSourceFinding(v *rule.View, old, heir *model.Node) *model.Finding {
+	lost, newer := extraGTIDs(old, heir), extraGTIDs(heir, old)
 	writable := model.ParseFlag(old.Setting("read_only")) == model.Off
 	if newer == "" || lost == "" && !writable { // a server without new writes may just be a copy
 		return nil
 	}
-	if lost != "" && heir.ID < old.ID && tookWritesOf(old, heir) { // they have swapped roles before; report the pair once
+	if lost != "" && heir.ID < old.ID && wasReplicaOf(old, heir) { // they have swapped roles before; report the pair once
 		return nil
 	}
 	f := &model.Finding{
@@ -80,7 +80,7 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 			"If " + old.Name + " now serves another purpose, nothing is wrong.",
 			"If not, keep its clients away and set read_only=ON on it. It has nothing that " + heir.Name + " lacks: let it replicate from there, by GTID.",
 		},
-		Evidence: []model.Evidence{rule.Said(old, "read_only", old.Setting("read_only")), rule.Said(heir, "only there", newer)},
+		Evidence: []model.Evidence{rule.Reported(old, "read_only", old.Setting("read_only")), rule.Reported(heir, "only there", newer)},
 		Action:   "read-only",
 	}
 	if lost == "" {
@@ -93,7 +93,7 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 		"If not, decide which one keeps its clients. Keep them away from the other one, and set read_only=ON there.",
 		"Save the transactions that only that one has (mysqlbinlog), and repeat what is needed. Then rebuild it as a replica.",
 	}
-	f.Evidence = append(f.Evidence, rule.Said(old, "only there", lost))
+	f.Evidence = append(f.Evidence, rule.Reported(old, "only there", lost))
 	f.Action = "" // only the operator knows which to keep
 	if writable && (v.Whole.Feeds(heir) || v.Whole.Feeds(old)) {
 		f.Level = model.LevelCritical
@@ -103,14 +103,14 @@ func besideHeir(v *rule.View, old, heir *model.Node) *model.Finding {
 
 // writableRing finds servers that replicate from one another and all take writes.
 func writableRing(v *rule.View, l *link) *model.Finding {
-	if l.into() || !l.feedsBack(v) {
+	if l.intoCluster() || !l.feedsBack(v) {
 		return nil
 	}
 	writers := slices.DeleteFunc(galera.Upstream(v.Whole, l.from), func(n *model.Node) bool {
-		return !n.Up() || model.ParseFlag(n.Setting("read_only")) != model.Off || !slices.Contains(galera.Upstream(v.Whole, n), l.on)
+		return !n.Up() || model.ParseFlag(n.Setting("read_only")) != model.Off || !slices.Contains(galera.Upstream(v.Whole, n), l.replica)
 	})
 	slices.SortFunc(writers, func(a, b *model.Node) int { return cmp.Compare(a.ID, b.ID) })
-	if len(writers) < 2 || writers[0] != l.on {
+	if len(writers) < 2 || writers[0] != l.replica {
 		return nil // report once, on the first node
 	}
 	names, all := rule.NodeNames(writers), "both"
@@ -120,36 +120,36 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 	f := &model.Finding{
 		Title: phrase.Some(names) + " replicate from one another, and " + all + " accept writes",
 		Why:   "If clients change the same row on two of them at about the same time, the two differ from then on, often without an error.",
-		Do: l.withLink([]string{
+		Do: l.fillNames([]string{
 			"Let clients write to one of them only, and set read_only=ON on the rest.",
 			"If several have to take writes, keep their tables or rows apart.",
 		}),
-		Evidence: values(writers, "read_only"),
+		Evidence: settingEvidence(writers, "read_only"),
 	}
 	if slices.ContainsFunc(writers, func(n *model.Node) bool { return n.Setting("auto_increment_increment") == "1" }) {
 		f.Why += " They generate the same auto-increment values, and the first collision stops replication."
 		f.Do = append(f.Do, "Give them distinct values: auto_increment_increment="+strconv.Itoa(len(writers))+" on "+all+", and a different auto_increment_offset on each.")
-		f.Evidence = append(f.Evidence, values(writers, "auto_increment_increment")...)
+		f.Evidence = append(f.Evidence, settingEvidence(writers, "auto_increment_increment")...)
 	}
 	return f
 }
 
 // filteredLink finds replicas with replication filters.
 func filteredLink(v *rule.View, l *link) *model.Finding {
-	if !l.Filtered || l.into() && (l.Idle() || slices.ContainsFunc(galera.Counterparts(v.Whole, l.on, l.Source), l.applied)) { // members may each replicate a subset
+	if !l.Filtered || l.intoCluster() && (l.Idle() || slices.ContainsFunc(galera.Counterparts(v.Whole, l.replica, l.Source), l.appliedBy)) { // members may each replicate a subset
 		return nil
 	}
 	repair := "rebuild {replica} from a backup"
-	if l.into() {
+	if l.intoCluster() {
 		repair = "copy what is missing into the cluster"
 	}
 	return &model.Finding{
-		Title: l.on.Name + " gets only part of what " + l.name + " writes",
+		Title: l.replica.Name + " gets only part of what " + l.name + " writes",
 		Why:   "Filtered writes are silently missing there, and GTIDs do not show it.",
-		Do: l.withLink([]string{
+		Do: l.fillNames([]string{
 			"If intended, nothing is wrong. Do not let {replica} take over from {source}.",
 			"If not, remove the filters and " + repair + ": skipped writes are not sent again.",
 		}),
-		Evidence: []model.Evidence{rule.Said(l.on, "filters", l.Filters)},
+		Evidence: []model.Evidence{rule.Reported(l.replica, "filters", l.Filters)},
 	}
 }

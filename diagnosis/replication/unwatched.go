@@ -14,12 +14,12 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
 		var names, addresses []string
-		for _, r := range v.Whole.Unmet(n) {
-			if r.Failure != nil && r.Failure.Kind == model.FailStranger {
+		for _, r := range v.Whole.UnseenReplicas(n) {
+			if r.Failure != nil && r.Failure.Kind == model.FailNotAccepted {
 				names, addresses = append(names, r.Name), append(addresses, r.Address)
 			}
 		}
-		count := max(v.Whole.Unwatched(n)-len(v.Whole.Unmet(n))+len(names), len(names))
+		count := max(v.Whole.Unwatched(n)-len(v.Whole.UnseenReplicas(n))+len(names), len(names))
 		if count == 0 {
 			continue
 		}
@@ -28,7 +28,7 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 			Why: "Lag and errors there go unnoticed.",
 		}
 		if n.Up() {
-			f.Evidence = append(f.Evidence, rule.Said(n, "clients that read its binary log", phrase.Int(int64(n.Sample.Dumps()))))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "clients that read its binary log", phrase.Int(int64(n.Sample.Dumps()))))
 		}
 		if len(names) > 0 {
 			shown := names[:min(len(names), 3)]
@@ -41,14 +41,14 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 				"Accept what is yours, and nothing else: press Enter on it in the console, or run: galeratop accept " + addresses[0],
 				"Hide what is not a server, or does not matter: galeratop forget " + addresses[0],
 			}
-			f.Evidence = append(f.Evidence, rule.Said(n, "registered replicas", strings.Join(addresses, ", ")))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "registered replicas", strings.Join(addresses, ", ")))
 		}
 		if rest := count - len(names); rest > 0 {
 			whose := phrase.Agree(rest, "its address", "their addresses")
 			if len(names) > 0 {
 				whose = "the addresses of the others"
 			}
-			f.Do = append(f.Do, "Give galeratop "+whose+naming(n)+".")
+			f.Do = append(f.Do, "Give galeratop "+whose+discoveryHint(n)+".")
 		}
 		out = append(out, f)
 	}
@@ -56,7 +56,7 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 }
 
 // discoveryHint returns a clause on how to make the source report its replicas' addresses, or "".
-func naming(n *model.Node) string {
+func discoveryHint(n *model.Node) string {
 	r := n.Sample.Slow.Registry
 	switch {
 	case r == nil:
@@ -74,14 +74,14 @@ func unreachedReplicas(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
 		by := v.Whole.Node(n.FedBy)
-		if !n.Found() || by == nil || n.Failure == nil || n.Failure.Kind == model.FailStranger {
+		if !n.RegisteredOnly() || by == nil || n.Failure == nil || n.Failure.Kind == model.FailNotAccepted {
 			continue
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Title: n.Name + ", a replica of " + by.Name + ", cannot be read from here: " + string(n.Failure.Kind),
 			Why:      "It replicates, according to its source, but lag and errors on it go unnoticed.",
 			Do:       []string{"Check the network from this machine to it, and its account for galeratop."},
-			Evidence: []model.Evidence{rule.Said(n, "connection", n.Failure.Text), rule.Said(by, "lists as its replica", n.Address)},
+			Evidence: []model.Evidence{rule.Reported(n, "connection", n.Failure.Text), rule.Reported(by, "lists as its replica", n.Address)},
 		})
 	}
 	return out

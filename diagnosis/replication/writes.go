@@ -13,19 +13,19 @@ import (
 
 // writableReplica finds replicas that take writes of their own.
 func writableReplica(v *rule.View, l *link) *model.Finding {
-	value, ok := l.on.Variable("read_only")
-	if !ok || l.into() || model.ParseFlag(value) != model.Off || l.Source != &l.on.Links()[0] {
+	value, ok := l.replica.Variable("read_only")
+	if !ok || l.intoCluster() || model.ParseFlag(value) != model.Off || l.Source != &l.replica.Links()[0] {
 		return nil
 	}
-	if fed := v.Whole.Replicas(l.on); len(fed) > 0 && (!l.Running() || l.from == nil || l.feedsBack(v) || !writtenAbove(v.Whole, l.from, fed...)) {
+	if fed := v.Whole.Replicas(l.replica); len(fed) > 0 && (!l.Running() || l.from == nil || l.feedsBack(v) || !writableUpstream(v.Whole, l.from, fed...)) {
 		return nil // it may have taken over from its source, or is part of a ring
 	}
 	return &model.Finding{
-		Title: l.on.Name + " is a replica but accepts writes",
+		Title: l.replica.Name + " is a replica but accepts writes",
 		Why:   "A write there never reaches its source, and the next change to the same row from " + l.name + " stops replication.",
-		Do:    l.withLink([]string{"Set read_only=ON on {replica}, in its option file too.", "If clients are meant to write there, nothing is wrong."}),
+		Do:    l.fillNames([]string{"Set read_only=ON on {replica}, in its option file too.", "If clients are meant to write there, nothing is wrong."}),
 		Evidence: []model.Evidence{
-			rule.Said(l.on, "read_only", value),
+			rule.Reported(l.replica, "read_only", value),
 		},
 	}
 }
@@ -47,7 +47,7 @@ func partialLog(v *rule.View) []model.Finding {
 					"Set log_slave_updates=ON in the option file of " + n.Name + " and restart it, one node at a time if others lack it too.",
 					"Then rebuild " + phrase.And(names) + ": the missed writes will not arrive later.",
 				},
-				Evidence: []model.Evidence{rule.Said(n, "log_slave_updates", value)},
+				Evidence: []model.Evidence{rule.Reported(n, "log_slave_updates", value)},
 			})
 		}
 	}
@@ -56,7 +56,7 @@ func partialLog(v *rule.View) []model.Finding {
 
 // writableUpstream reports whether source or any server upstream of it is writable, ignoring those in but and their
 // cluster.
-func writtenAbove(s *model.Snapshot, source *model.Node, but ...*model.Node) bool {
+func writableUpstream(s *model.Snapshot, source *model.Node, but ...*model.Node) bool {
 	return slices.ContainsFunc(galera.Upstream(s, source), func(n *model.Node) bool {
 		same := func(o *model.Node) bool { return o == n || !o.WithoutGalera() && !n.WithoutGalera() }
 		return model.ParseFlag(n.Setting("read_only")) == model.Off && !slices.ContainsFunc(but, same)
@@ -68,7 +68,7 @@ func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 	for _, r := range s.Replicas(n) {
 		relayed := func(l model.Source) bool {
 			from := s.SourceOf(&l)
-			return l.Running() && from != nil && s.LinkFrom(from, r) == nil && writtenAbove(s, from, n, r)
+			return l.Running() && from != nil && s.LinkFrom(from, r) == nil && writableUpstream(s, from, n, r)
 		}
 		if n.InGroup() || slices.ContainsFunc(n.Links(), relayed) {
 			names = append(names, r.Name)
@@ -79,28 +79,28 @@ func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 
 // errantWrites finds errant transactions on a replica. In a ring they reach the source and are not errant.
 func errantWrites(v *rule.View, l *link) *model.Finding {
-	r := l.on.Sample.Slow.Replication
-	if l.into() || !l.GTID || l.feedsBack(v) {
+	r := l.replica.Sample.Slow.Replication
+	if l.intoCluster() || !l.GTID || l.feedsBack(v) {
 		return nil
 	}
-	own, level, kind := ownWrites(l.on, l.Source, l.from), model.LevelWarning, model.KindExposed
+	own, level, kind := ownWrites(l.replica, l.Source, l.from), model.LevelWarning, model.KindExposed
 	if own == "" && l.from != nil && l.from.Up() && l.from.Sample.Slow.Replication != nil {
 		// Older ones may predate replication, such as locally created accounts.
-		own, level, kind = earlierWrites(r.Logged, l.from.Sample.Slow.Replication.Logged, l.on.Setting("server_id")), model.LevelNotice, model.KindStanding
+		own, level, kind = earlierWrites(r.Logged, l.from.Sample.Slow.Replication.Logged, l.replica.Setting("server_id")), model.LevelNotice, model.KindStanding
 	}
 	if own == "" {
 		return nil
 	}
 	return &model.Finding{
 		Level: level, Kind: kind,
-		Title: l.on.Name + " has writes of its own that " + l.name + " lacks",
-		Why:   "Rows differ already, or will. If " + l.on.Name + " becomes the source, the others fetch these transactions from it, or stop because they are purged.",
-		Do: l.withLink([]string{
+		Title: l.replica.Name + " has writes of its own that " + l.name + " lacks",
+		Why:   "Rows differ already, or will. If " + l.replica.Name + " becomes the source, the others fetch these transactions from it, or stop because they are purged.",
+		Do: l.fillNames([]string{
 			"Find out what they are: SHOW BINLOG EVENTS or mysqlbinlog on {replica}, from the first of them.",
 			"Set read_only=ON on {replica}.",
 			"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, so its replication may stop on them.",
 		}),
-		Evidence: []model.Evidence{rule.Said(l.on, "own transactions", own), rule.Said(l.on, "applied GTIDs", rule.OrNone(l.DoneGTID))},
+		Evidence: []model.Evidence{rule.Reported(l.replica, "own transactions", own), rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID))},
 	}
 }
 
@@ -142,19 +142,19 @@ func localWrites(logged, received gtid.Position, server string) gtid.Position {
 
 // doubleLink finds two members replicating from the same source. Filtered links are exempt: each may carry a subset.
 func doubleLink(v *rule.View, l *link) *model.Finding {
-	if !l.into() || l.Filtered || !l.applied(l.on) {
+	if !l.intoCluster() || l.Filtered || !l.appliedBy(l.replica) {
 		return nil
 	}
-	for _, o := range galera.Counterparts(v.Whole, l.on, l.Source) {
+	for _, o := range galera.Counterparts(v.Whole, l.replica, l.Source) {
 		other := galera.LinkTo(o, l.Source)
-		if o.ID < l.on.ID || other.Filtered || !l.applied(o) {
+		if o.ID < l.replica.ID || other.Filtered || !l.appliedBy(o) {
 			continue // report once, on the first node
 		}
 		return &model.Finding{
-			Title:    l.on.Name + " and " + o.Name + " both replicate from " + l.name + ": every write arrives twice",
+			Title:    l.replica.Name + " and " + o.Name + " both replicate from " + l.name + ": every write arrives twice",
 			Why:      "Each transaction is applied by both. Inserts collide and stop a link; updates such as a = a + 1 are silently done twice.",
 			Do:       []string{"Stop replication on one of them now, and remove its link: RESET SLAVE ALL.", "Compare the rows that " + l.name + " changed since."},
-			Evidence: []model.Evidence{rule.Said(l.on, "applied up to", l.Executed.String()), rule.Said(o, "applied up to", other.Executed.String())},
+			Evidence: []model.Evidence{rule.Reported(l.replica, "applied up to", l.Executed.String()), rule.Reported(o, "applied up to", other.Executed.String())},
 		}
 	}
 	return nil

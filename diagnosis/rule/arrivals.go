@@ -12,7 +12,7 @@ type arrival struct {
 	at    time.Time
 }
 
-func (p *NodePast) learnArrivals(n *model.Node) {
+func (p *NodePast) updateArrivals(n *model.Node) {
 	links := n.Links()
 	if len(links) == 0 {
 		p.arrivals = nil
@@ -33,4 +33,4 @@ func (p *NodePast) learnArrivals(n *model.Node) {
 }
 
 // LastReceived returns when the link from address was last seen receiving, or zero.
-func (p *NodePast) Arrived(address string) time.Time { return p.arrivals[address].at }
+func (p *NodePast) LastReceived(address string) time.Time { return p.arrivals[address].at }

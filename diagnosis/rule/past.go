@@ -24,20 +24,20 @@ type Past struct {
 
 // NodePast is what is remembered of one node.
 type NodePast struct {
-	Queue     []galera.QueuePoint // of the receive queue, the oldest first, at most queueDepth
-	State     model.State         // of the last sample
-	StateFrom time.Time           // when it entered State
-	Desynced  time.Time           // time of the first status with desync_count > 0; zero if not desynced
-	ConfIDs   []time.Time         // when the view changed, in the last ten minutes
-	confID    model.Num           // the last that was known
-	Served    time.Time           // when it was last seen in a Primary Component
-	Delivery  delivery            // of its own messages to the group
-	Drops     []time.Time         // when it dropped out of a surviving Primary Component, in the last ten minutes
-	Lag       []galera.QueuePoint // seconds behind an asynchronous source
-	lagBy     model.Proof         // how Lag was measured
-	Unapplied []galera.QueuePoint // transactions that the replica has received and not applied
-	arrivals  map[string]arrival  // by the address of the source
-	inside    bool                // it was in a Primary Component, by its own status or the group's
+	Queue       []galera.QueuePoint // of the receive queue, the oldest first, at most queueDepth
+	State       model.State         // of the last sample
+	StateSince  time.Time           // when it entered State
+	Desynced    time.Time           // time of the first status with desync_count > 0; zero if not desynced
+	ViewChanges []time.Time         // when the view changed, in the last ten minutes
+	confID      model.Num           // the last that was known
+	LastPrimary time.Time           // when it was last seen in a Primary Component
+	Delivery    delivery            // of its own messages to the group
+	Drops       []time.Time         // when it dropped out of a surviving Primary Component, in the last ten minutes
+	Lag         []galera.QueuePoint // seconds behind an asynchronous source
+	lagBy       model.LagMeasure    // how Lag was measured
+	Unapplied   []galera.QueuePoint // transactions that the replica has received and not applied
+	arrivals    map[string]arrival  // by the address of the source
+	inside      bool                // it was in a Primary Component, by its own status or the group's
 }
 
 const (
@@ -60,7 +60,7 @@ func (p *Past) Node(id string) *NodePast {
 }
 
 // Add records a snapshot.
-func (p *Past) Learn(s *model.Snapshot) {
+func (p *Past) Add(s *model.Snapshot) {
 	shape := membership(s)
 	if shape == p.shape {
 		p.steady++
@@ -69,19 +69,19 @@ func (p *Past) Learn(s *model.Snapshot) {
 	}
 	for _, n := range s.Nodes {
 		if n.Up() {
-			p.Node(n.ID).learn(n, s.At)
+			p.Node(n.ID).update(n, s.At)
 		}
 	}
-	p.Arbitration.learn(p, s)
-	p.Writes.learn(s)
-	p.Large.learn(s)
-	p.learnDrops(s)
+	p.Arbitration.update(p, s)
+	p.Writes.update(s)
+	p.Large.update(s)
+	p.updateDrops(s)
 }
 
-func (p *NodePast) learn(n *model.Node, now time.Time) {
-	st, first := n.Status(), p.StateFrom.IsZero()
+func (p *NodePast) update(n *model.Node, now time.Time) {
+	st, first := n.Status(), p.StateSince.IsZero()
 	if state := st.State(); state != p.State {
-		p.State, p.StateFrom = state, now
+		p.State, p.StateSince = state, now
 	}
 	switch desynced := st.DesyncCount.Or(0) > 0; {
 	case desynced && p.Desynced.IsZero():
@@ -96,27 +96,27 @@ func (p *NodePast) learn(n *model.Node, now time.Time) {
 	}
 	if st.ConfID.Known {
 		if p.confID.Known && st.ConfID != p.confID {
-			p.ConfIDs = append(p.ConfIDs, now)
+			p.ViewChanges = append(p.ViewChanges, now)
 		}
 		p.confID = st.ConfID
 	}
 	if st.InPrimary() {
-		p.Served = now
+		p.LastPrimary = now
 	}
-	p.learnDelivery(st.EVSReplLatency, now)
-	p.learnLag(n)
-	p.learnArrivals(n)
-	p.ConfIDs = slices.DeleteFunc(p.ConfIDs, func(t time.Time) bool { return now.Sub(t) > FlapSpan })
+	p.updateDelivery(st.EVSReplLatency, now)
+	p.updateLag(n)
+	p.updateArrivals(n)
+	p.ViewChanges = slices.DeleteFunc(p.ViewChanges, func(t time.Time) bool { return now.Sub(t) > FlapSpan })
 	if len(p.Queue) > 0 && !n.Sample.At.After(p.Queue[len(p.Queue)-1].At) {
 		return
 	}
-	p.Queue = pushed(p.Queue, galera.QueuePoint{At: n.Sample.At, Queue: st.RecvQueue.Or(0), Applied: st.LastCommitted.Or(0), View: st.ConfID.Or(-1)})
+	p.Queue = appendPoint(p.Queue, galera.QueuePoint{At: n.Sample.At, Queue: st.RecvQueue.Or(0), Applied: st.LastCommitted.Or(0), View: st.ConfID.Or(-1)})
 }
 
 // updateDelivery tracks message latency. Delays around a view change say nothing about the network and are discarded.
-func (p *NodePast) learnDelivery(latency string, now time.Time) {
-	p.Delivery.learn(latency, now)
-	if n := len(p.ConfIDs); n > 0 && now.Sub(p.ConfIDs[n-1]) < viewSettles {
+func (p *NodePast) updateDelivery(latency string, now time.Time) {
+	p.Delivery.update(latency, now)
+	if n := len(p.ViewChanges); n > 0 && now.Sub(p.ViewChanges[n-1]) < viewSettles {
 		p.Delivery.means = nil
 	}
 }
@@ -135,7 +135,7 @@ func membership(s *model.Snapshot) string {
 }
 
 // updateLag tracks the lag of the node's first link.
-func (p *NodePast) learnLag(n *model.Node) {
+func (p *NodePast) updateLag(n *model.Node) {
 	links := n.Links()
 	if len(links) == 0 || !links[0].Lag().Known {
 		p.Lag, p.Unapplied = nil, nil
@@ -148,14 +148,14 @@ func (p *NodePast) learnLag(n *model.Node) {
 	if len(p.Lag) > 0 && !at.After(p.Lag[len(p.Lag)-1].At) {
 		return
 	}
-	p.Lag = pushed(p.Lag, galera.QueuePoint{At: at, Queue: links[0].Lag().V})
+	p.Lag = appendPoint(p.Lag, galera.QueuePoint{At: at, Queue: links[0].Lag().V})
 	if n, ok := gtid.Count(links[0].DoneGTID, links[0].GotGTID); ok {
-		p.Unapplied = pushed(p.Unapplied, galera.QueuePoint{At: at, Queue: n})
+		p.Unapplied = appendPoint(p.Unapplied, galera.QueuePoint{At: at, Queue: n})
 	}
 }
 
 // appendPoint appends next and keeps the last queueDepth points.
-func pushed(points []galera.QueuePoint, next galera.QueuePoint) []galera.QueuePoint {
+func appendPoint(points []galera.QueuePoint, next galera.QueuePoint) []galera.QueuePoint {
 	points = append(points, next)
 	if extra := len(points) - queueDepth; extra > 0 {
 		points = append(points[:0], points[extra:]...)

@@ -10,21 +10,21 @@ import (
 
 // Arbitration tracks the number of arbitrators over time.
 type Arbitration struct {
-	Most   int       // highest stable count
-	Now    int       // members without an address in the last Primary view, capped at Most
-	view   int64     // conf_id of the last view with Most arbitrators
-	Seen   time.Time // when that view was last seen
-	rounds int       // consecutive snapshots with more than Most
-	Stood  time.Duration
-	Lost   bool // commits stalled for about evs.suspect_timeout before the first one left
+	Most    int       // highest stable count
+	Now     int       // members without an address in the last Primary view, capped at Most
+	view    int64     // conf_id of the last view with Most arbitrators
+	Seen    time.Time // when that view was last seen
+	rounds  int       // consecutive snapshots with more than Most
+	Stalled time.Duration
+	Lost    bool // commits stalled for about evs.suspect_timeout before the first one left
 }
 
 // arbitratorRounds is how many snapshots confirm a new arbitrator: a joining server briefly has no address either.
 const arbitratorRounds = 3
 
 // update records the arbitrators, ignoring counts that a joiner makes uncertain.
-func (a *Arbitration) learn(p *Past, s *model.Snapshot) {
-	c := s.Sole()
+func (a *Arbitration) update(p *Past, s *model.Snapshot) {
+	c := s.SolePrimary()
 	if c == nil || !c.Size.Known || len(c.Members) == 0 {
 		return
 	}
@@ -41,7 +41,7 @@ func (a *Arbitration) learn(p *Past, s *model.Snapshot) {
 	case a.Now == a.Most:
 		a.view, a.Seen, a.Lost = c.ConfID.Or(-1), s.At, false
 	case before == a.Most:
-		a.Stood, a.Lost = p.standstill(s, c, a.view)
+		a.Stalled, a.Lost = p.standstill(s, c, a.view)
 	}
 }
 

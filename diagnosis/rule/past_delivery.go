@@ -48,7 +48,7 @@ const (
 	deliverySpan  = 10 * time.Second
 )
 
-func (d *delivery) learn(text string, now time.Time) {
+func (d *delivery) update(text string, now time.Time) {
 	l, ok := ParseLatency(text)
 	if !ok {
 		return
@@ -70,7 +70,7 @@ func (d *delivery) learn(text string, now time.Time) {
 
 // Median returns the median latency of the recent intervals, which ignores a single spike; ok is false if there are too
 // few.
-func (d *delivery) Lately() (seconds float64, ok bool) {
+func (d *delivery) Median() (seconds float64, ok bool) {
 	const enough = 3
 	if len(d.means) < enough {
 		return 0, false
@@ -80,7 +80,7 @@ func (d *delivery) Lately() (seconds float64, ok bool) {
 }
 
 // updateDrops records the nodes that drop out of a surviving Primary Component.
-func (p *Past) learnDrops(s *model.Snapshot) {
+func (p *Past) updateDrops(s *model.Snapshot) {
 	primary := slices.ContainsFunc(s.Components, func(c model.Component) bool { return c.Primary })
 	for _, n := range s.Nodes {
 		past := p.Node(n.ID)

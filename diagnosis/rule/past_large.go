@@ -23,10 +23,10 @@ type largeWrite struct {
 // largeWrites outlive their commit, because the nodes that then apply them do not show who wrote them.
 type largeWrites []largeWrite
 
-const largeKept = 3 * time.Minute
+const largeRetention = 3 * time.Minute
 
-func (l *largeWrites) learn(s *model.Snapshot) {
-	*l = slices.DeleteFunc(*l, func(w largeWrite) bool { return s.At.Sub(w.at) >= largeKept })
+func (l *largeWrites) update(s *model.Snapshot) {
+	*l = slices.DeleteFunc(*l, func(w largeWrite) bool { return s.At.Sub(w.at) >= largeRetention })
 	for _, n := range s.Nodes {
 		if !n.Up() || n.Sample.Slow.Transactions == nil {
 			continue

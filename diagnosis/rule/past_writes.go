@@ -37,7 +37,7 @@ type writes struct {
 // stopOver is how long without waiting clients ends a stop, even if nothing was committed.
 const stopOver = 10 * time.Second
 
-func (w *writes) learn(s *model.Snapshot) {
+func (w *writes) update(s *model.Snapshot) {
 	head, moved, oldest := int64(0), w.commits == nil, time.Time{}
 	if moved {
 		w.commits = make(map[string]int64)
@@ -63,17 +63,17 @@ func (w *writes) learn(s *model.Snapshot) {
 }
 
 // Stalled returns how long no commit has been observed.
-func (w *writes) Stood() time.Duration { return max(w.at.Sub(w.from), 0) }
+func (w *writes) Stalled() time.Duration { return max(w.at.Sub(w.from), 0) }
 
 // StopDuration records an ongoing write stop and returns its duration, given the longest client wait. Thread times
 // cover the period before this console started.
-func (w *writes) Lasts(s *model.Snapshot, longest time.Duration) time.Duration {
+func (w *writes) StopDuration(s *model.Snapshot, longest time.Duration) time.Duration {
 	if s.At.Sub(w.seen) > stopOver {
 		w.began = time.Time{}
 	}
 	w.seen = s.At
 	if ago, known := lastApplied(s); known {
-		longest = min(longest, max(ago, w.Stood()))
+		longest = min(longest, max(ago, w.Stalled()))
 	}
 	if began := s.At.Add(-longest); w.began.IsZero() || began.Before(w.began) {
 		w.began = began

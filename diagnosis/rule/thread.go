@@ -11,7 +11,7 @@ import (
 const HugeRows = 100_000
 
 // DescribeThread returns a one-line summary of a thread, ending with its statement.
-func ThreadWords(p *model.Process) string {
+func DescribeThread(p *model.Process) string {
 	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, p.User, p.Command, phrase.Span(p.Time))
 	if p.State != "" {
 		text += ", " + p.State

@@ -14,10 +14,10 @@ type View struct {
 	*model.Snapshot // cluster members only
 	Past            *Past
 	Whole           *model.Snapshot // all servers
-	Beside          string          // the cluster's name, if it is not the home cluster
+	LinkedCluster   string          // the cluster's name, if it is not the home cluster
 
 	// Active reports whether a rule currently has a confirmed finding.
-	Said func(rule string) bool
+	Active func(rule string) bool
 
 	shared []any // cache for Once
 }
@@ -51,26 +51,26 @@ func (v *View) Names(ids []string) []string {
 func (v *View) Settled(snapshots int) bool { return v.Past.steady >= snapshots }
 
 // RestartGrace is how long a node may be down and still be assumed to be restarting.
-const Silence = time.Minute
+const RestartGrace = time.Minute
 
 // LongGone reports whether a node has been unreachable for at least RestartGrace.
 func (v *View) LongGone(n *model.Node) bool {
-	since := v.missing(n)
-	return !since.IsZero() && v.At.Sub(since) >= Silence
+	since := v.missingSince(n)
+	return !since.IsZero() && v.At.Sub(since) >= RestartGrace
 }
 
 // recentViewChange is how long a view change may be attributed to a node known only from wsrep_cluster_address.
-const recently = time.Hour
+const recentViewChange = time.Hour
 
 // missingSince returns the latest time at which the node can have left, or zero if unknown. One that was gone before
 // this console started left no later than the last view change.
-func (v *View) missing(n *model.Node) time.Time {
+func (v *View) missingSince(n *model.Node) time.Time {
 	if n.Sample != nil {
 		return n.Since
 	}
-	changed := v.changed()
+	changed := v.lastViewChange()
 	switch {
-	case n.OnPaper() && v.At.Sub(changed) > recently:
+	case n.NamedOnly() && v.At.Sub(changed) > recentViewChange:
 		return time.Time{}
 	case changed.IsZero() || n.Since.Before(changed):
 		return n.Since
@@ -79,7 +79,7 @@ func (v *View) missing(n *model.Node) time.Time {
 }
 
 // lastViewChange returns when the Primary Component last changed, or zero if no node reports it.
-func (v *View) changed() (at time.Time) {
+func (v *View) lastViewChange() (at time.Time) {
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
 			continue
@@ -92,7 +92,7 @@ func (v *View) changed() (at time.Time) {
 }
 
 // JoinNames lists nodes in natural order: "db1, db2 and db3".
-func (v *View) InWords(ids []string) string { return phrase.And(v.SortedNames(ids)) }
+func (v *View) JoinNames(ids []string) string { return phrase.And(v.SortedNames(ids)) }
 
 // SortedNames returns the nodes' names in natural order.
 func (v *View) SortedNames(ids []string) []string {

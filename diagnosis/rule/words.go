@@ -8,7 +8,9 @@ import (
 )
 
 // Reported returns evidence reported by a node.
-func Said(n *model.Node, variable, value string) model.Evidence { return Fact(n.Name, variable, value) }
+func Reported(n *model.Node, variable, value string) model.Evidence {
+	return Fact(n.Name, variable, value)
+}
 
 // Fact returns evidence that is derived, or about a node given by name.
 func Fact(node, variable, value string) model.Evidence {

@@ -35,7 +35,7 @@ func OpenConsole(t *testing.T, seeds []string, driver func(address string) (*mys
 	t.Helper()
 	feed := collector.New(collector.Options{Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver})
 	feed.Demand(model.SubjectProcesses | model.SubjectTransactions | model.SubjectVariables)
-	c := &Console{T: t, Demand: feed.Demand, Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Audit: AuditIn(t)})}
+	c := &Console{T: t, Demand: feed.Demand, Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Audit: TempAudit(t)})}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go feed.Run(ctx)
@@ -64,13 +64,13 @@ func (c *Console) Until(what string, ok func(*model.Snapshot) bool) *model.Snaps
 		select {
 		case <-news:
 		case <-limit:
-			c.T.Fatalf("not seen in 40 s: %s\n%s", what, Screen(s))
+			c.T.Fatalf("not seen in 40 s: %s\n%s", what, SnapshotText(s))
 		}
 	}
 }
 
 // SnapshotText renders a snapshot for a failure message.
-func Screen(s *model.Snapshot) string {
+func SnapshotText(s *model.Snapshot) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, s.Headline.Text)
 	for _, n := range s.Nodes {
@@ -99,7 +99,7 @@ func (c *Console) Thread(what string, ok func(*threads.Thread) bool) threads.Thr
 }
 
 // RunPlan runs a plan and returns its result and all progress updates.
-func (c *Console) CarryOut(p *actions.Plan) (actions.Result, []actions.Progress) {
+func (c *Console) RunPlan(p *actions.Plan) (actions.Result, []actions.Progress) {
 	c.T.Helper()
 	run := c.Start(context.Background(), p)
 	var all []actions.Progress
@@ -125,7 +125,7 @@ func ReadLog(t *testing.T, a *actions.Audit) (out []actions.AuditLine) {
 // Logged returns a plan as the audit log records it.
 func Logged(t *testing.T, p *actions.Plan) actions.AuditLine {
 	t.Helper()
-	a := AuditIn(t)
+	a := TempAudit(t)
 	Must(t, actions.NewRunner(actions.Options{Audit: a}).LogWatch(p, nil).Armed())
 	return ReadLog(t, a)[0]
 }
@@ -157,11 +157,11 @@ func Client(t *testing.T, sim *demo.Cluster, node int) *sql.DB {
 	t.Helper()
 	cfg, err := sim.Driver(sim.Addresses()[node])
 	Must(t, err)
-	return Connections(t, cfg)
+	return OpenDB(t, cfg)
 }
 
 // OpenDB opens a connection pool that is closed when the test ends.
-func Connections(t *testing.T, cfg *mysql.Config) *sql.DB {
+func OpenDB(t *testing.T, cfg *mysql.Config) *sql.DB {
 	t.Helper()
 	connector, err := mysql.NewConnector(cfg)
 	Must(t, err)
@@ -185,17 +185,17 @@ func (c *Console) NodeID(name string) string {
 }
 
 // Declare waives preconditions by their words, and fails the test if the plan is still refused.
-func (c *Console) Declares(p *actions.Plan, words ...string) *actions.Plan {
+func (c *Console) Declare(p *actions.Plan, words ...string) *actions.Plan {
 	c.T.Helper()
 	out, err := actions.Declare(c.Latest(), c.Options.Session, p, words...)
-	if err != nil || out.Refuse() != "" {
-		c.T.Fatalf("%s with %q: %v, %q", p.Action, words, err, out.Refuse())
+	if err != nil || out.Refusal() != "" {
+		c.T.Fatalf("%s with %q: %v, %q", p.Action, words, err, out.Refusal())
 	}
 	return out
 }
 
 // WaitNonPrimary waits until the console sees the nodes as non-Primary.
-func (c *Console) NonPrimary(names ...string) {
+func (c *Console) WaitNonPrimary(names ...string) {
 	c.T.Helper()
 	for _, name := range names {
 		id := c.NodeID(name)

@@ -88,5 +88,5 @@ func Scalar(t *testing.T, n *cluster.Node, query string) string {
 // LabHosts returns access to the hosts of a real cluster.
 func LabHosts(c *cluster.Cluster) *actions.Hosts {
 	h := service.Of(c)
-	return &actions.Hosts{Way: h.Way, Own: h.Own, DefaultsFile: h.DefaultsFile}
+	return &actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 }

@@ -9,9 +9,9 @@ import (
 // RefusedFor reports whether a plan is refused as described by want; see Matches. "" expects no refusal.
 func RefusedFor(p *actions.Plan, want string) bool {
 	if want == "" {
-		return p.Refuse() == ""
+		return p.Refusal() == ""
 	}
-	return Matches(p.RefusalCode(), p.Refuse(), want)
+	return Matches(p.RefusalCode(), p.Refusal(), want)
 }
 
 // StoppedFor reports whether a run was stopped by the refusal that want describes; see Matches.
@@ -33,4 +33,4 @@ func Matches(code, text, want string) bool {
 }
 
 // RefusalText renders a plan's refusal with its code, for failure messages.
-func RefusalText(p *actions.Plan) string { return p.RefusalCode() + ": " + p.Refuse() }
+func RefusalText(p *actions.Plan) string { return p.RefusalCode() + ": " + p.Refusal() }

@@ -160,15 +160,15 @@ func (w World) SplitBrain() {
 }
 
 // TempAudit returns an empty audit log in a temporary directory.
-func AuditIn(t *testing.T) *actions.Audit {
+func TempAudit(t *testing.T) *actions.Audit {
 	t.Helper()
 	return &actions.Audit{Path: filepath.Join(t.TempDir(), "state", "audit.jsonl")}
 }
 
 // PlanText renders a plan for assertions and failure messages.
-func Say(p *actions.Plan) string {
+func PlanText(p *actions.Plan) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\nlevel %d, word %q\nrefused: %s\n", p.Title, p.Level, p.Word, p.Refuse())
+	fmt.Fprintf(&b, "%s\nlevel %d, word %q\nrefused: %s\n", p.Title, p.Level, p.Word, p.Refusal())
 	for _, s := range p.Steps {
 		fmt.Fprintf(&b, "%s: %s (%s)\n", s.Name, s.Text, s.About)
 	}

@@ -24,14 +24,14 @@ type Frame struct {
 
 // The size of a cell, and the colours of the terminal.
 const (
-	wide, high = 8, 17
-	baseline   = 13
-	paper, ink = "#1c1c1c", "#d4d4d4"
+	cellWidth, cellHeight  = 8, 17
+	baseline               = 13
+	background, foreground = "#1c1c1c", "#d4d4d4"
 )
 
 // Draw writes the frames as one picture: a still, or a loop of several.
 func Draw(w io.Writer, frames ...Frame) error {
-	width, height := len(frames[0].Rows[0])*wide, len(frames[0].Rows)*high
+	width, height := len(frames[0].Rows[0])*cellWidth, len(frames[0].Rows)*cellHeight
 	rows := make(map[string]int) // each is drawn once, however many frames have it
 	var shapes, strip, steps strings.Builder
 	var all, at time.Duration
@@ -51,7 +51,7 @@ func Draw(w io.Writer, frames ...Frame) error {
 				rows[row] = n
 				fmt.Fprintf(&shapes, `<g id="r%d">%s</g>`, n, row)
 			}
-			fmt.Fprintf(&strip, `<use href="#r%d" y="%d"/>`, n, y*high)
+			fmt.Fprintf(&strip, `<use href="#r%d" y="%d"/>`, n, y*cellHeight)
 		}
 		strip.WriteString("</g>")
 		fmt.Fprintf(&steps, "%.3f%%{transform:translateX(%dpx)}", 100*at.Seconds()/max(all.Seconds(), 1e-9), -i*width)
@@ -64,7 +64,7 @@ func Draw(w io.Writer, frames ...Frame) error {
 	_, err := fmt.Fprintf(w, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" xml:space="preserve">`+
 		`<style>text{font:13px ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace;white-space:pre}.b{font-weight:bold}%s</style>`+
 		`<rect width="100%%" height="100%%" fill="%s"/><defs>%s</defs><g id="film">%s</g></svg>`+"\n",
-		width, height, width, height, loop, paper, shapes.String(), strip.String())
+		width, height, width, height, loop, background, shapes.String(), strip.String())
 	return err
 }
 
@@ -77,13 +77,13 @@ func drawRow(cells []Cell) string {
 			end++
 		}
 		if back := hex(cells[x].Back, ""); back != "" {
-			fmt.Fprintf(&b, `<path fill="%s" d="M%d 0h%dv%dh-%dz"/>`, back, x*wide, (end-x)*wide, high, (end-x)*wide)
+			fmt.Fprintf(&b, `<path fill="%s" d="M%d 0h%dv%dh-%dz"/>`, back, x*cellWidth, (end-x)*cellWidth, cellHeight, (end-x)*cellWidth)
 		}
 		x = end
 	}
 	for x := 0; x < len(cells); {
 		end := x + 1
-		for end < len(cells) && alike(&cells[x], &cells[end]) {
+		for end < len(cells) && sameStyle(&cells[x], &cells[end]) {
 			end++
 		}
 		b.WriteString(drawRun(cells[x:end], x))
@@ -93,8 +93,8 @@ func drawRow(cells []Cell) string {
 }
 
 // sameStyle reports whether two adjacent cells can be drawn as one run.
-func alike(a, b *Cell) bool {
-	return hex(a.Fore, ink) == hex(b.Fore, ink) && a.Bold == b.Bold && (bar(a) > 0) == (bar(b) > 0)
+func sameStyle(a, b *Cell) bool {
+	return hex(a.Fore, foreground) == hex(b.Fore, foreground) && a.Bold == b.Bold && (bar(a) > 0) == (bar(b) > 0)
 }
 
 // bar returns the height of a block character in eighths, or 0 for text. Bars are drawn as shapes because fonts leave
@@ -108,12 +108,12 @@ func bar(c *Cell) int {
 
 // drawRun draws adjacent cells of one style. The text width is explicit because fonts differ.
 func drawRun(cells []Cell, x int) string {
-	fill := hex(cells[0].Fore, ink)
+	fill := hex(cells[0].Fore, foreground)
 	if bar(&cells[0]) > 0 {
 		var d strings.Builder
 		for i := range cells {
-			tall := high * bar(&cells[i]) / 8
-			fmt.Fprintf(&d, "M%d %dh%dv%dh-%dz", (x+i)*wide, high-tall, wide, tall, wide)
+			tall := cellHeight * bar(&cells[i]) / 8
+			fmt.Fprintf(&d, "M%d %dh%dv%dh-%dz", (x+i)*cellWidth, cellHeight-tall, cellWidth, tall, cellWidth)
 		}
 		return fmt.Sprintf(`<path fill="%s" d="%s"/>`, fill, d.String())
 	}
@@ -137,7 +137,7 @@ func drawRun(cells []Cell, x int) string {
 		class = ` class="b"`
 	}
 	return fmt.Sprintf(`<text x="%d" y="%d" fill="%s"%s textLength="%d">%s</text>`,
-		(x+first)*wide, baseline, fill, class, (last-first)*wide, html.EscapeString(text.String()))
+		(x+first)*cellWidth, baseline, fill, class, (last-first)*cellWidth, html.EscapeString(text.String()))
 }
 
 // hex formats a colour as #rrggbb, or returns none for nil.

@@ -86,18 +86,18 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 	}
 	fmt.Printf("%-44s %12s %12s %8s\n", "what", "measured", "budget", "ratio")
 	for _, m := range chosen {
-		if err := b.loaded(ctx, m.load); err != nil {
+		if err := b.setLoad(ctx, m.load); err != nil {
 			return err
 		}
 		if err := m.run(ctx, b); err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 	}
-	return b.loaded(ctx, false)
+	return b.setLoad(ctx, false)
 }
 
 // setLoad starts or stops the load.
-func (b *bench) loaded(ctx context.Context, on bool) error {
+func (b *bench) setLoad(ctx context.Context, on bool) error {
 	switch {
 	case on && b.stop == nil && b.kind == "sysbench":
 		s, err := startSysbench(ctx, b.cluster)

@@ -33,7 +33,7 @@ func newMeter(ctx context.Context, n *cluster.Node, user string) (*meter, error)
 	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr = user, user, "tcp", n.Address
 	cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := (&net.Dialer{}).DialContext(ctx, network, address)
-		return &counted{Conn: conn, bytes: &m.bytes}, err
+		return &countingConn{Conn: conn, bytes: &m.bytes}, err
 	}
 	connector, err := mysql.NewConnector(cfg)
 	if err != nil {
@@ -107,18 +107,18 @@ func (m *meter) print(name string, c, base cost) {
 	fmt.Printf("%-34s %10.3f %10.3f %10.0f %8.2f\n", name, c.server, c.whole, c.bytes, c.server/base.server)
 }
 
-type counted struct {
+type countingConn struct {
 	net.Conn
 	bytes *atomic.Int64
 }
 
-func (c *counted) Read(p []byte) (int, error) {
+func (c *countingConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	c.bytes.Add(int64(n))
 	return n, err
 }
 
-func (c *counted) Write(p []byte) (int, error) {
+func (c *countingConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	c.bytes.Add(int64(n))
 	return n, err

@@ -24,7 +24,7 @@ func firstFrame(ctx context.Context, b *bench) error {
 		if err != nil {
 			return err
 		}
-		at, err := t.shown()
+		at, err := t.awaitText()
 		t.quit()
 		if err != nil {
 			return err
@@ -43,7 +43,7 @@ func console(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer t.quit()
-	if _, err := t.shown(); err != nil {
+	if _, err := t.awaitText(); err != nil {
 		return err
 	}
 	time.Sleep(5 * time.Second) // past the first full screens
@@ -65,7 +65,7 @@ func server(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer t.quit()
-	if _, err := t.shown(); err != nil {
+	if _, err := t.awaitText(); err != nil {
 		return err
 	}
 	time.Sleep(5 * time.Second)
@@ -79,7 +79,7 @@ func server(ctx context.Context, b *bench) error {
 	}
 	defer m.close()
 	begin := time.Now()
-	alone, err := m.paced(ctx, plain, time.Duration(b.seconds)*time.Second, time.Second)
+	alone, err := m.paced(ctx, baselineQuery, time.Duration(b.seconds)*time.Second, time.Second)
 	if err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func many(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer t.quit()
-	if _, err := t.shown(); err != nil {
+	if _, err := t.awaitText(); err != nil {
 		return err
 	}
 	time.Sleep(5 * time.Second)

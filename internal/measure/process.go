@@ -52,7 +52,7 @@ func (t *terminal) read(await string) {
 	}
 }
 
-func (t *terminal) shown() (time.Time, error) {
+func (t *terminal) awaitText() (time.Time, error) {
 	select {
 	case at := <-t.found:
 		return at, nil

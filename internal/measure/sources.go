@@ -11,10 +11,10 @@ import (
 
 // connections is the number of clients during the measurement: most idle, a tenth in an open transaction, a twentieth
 // in a row lock wait.
-const crowd = 1000
+const connections = 1000
 
 // baselineQuery is what all other statements are compared with.
-const plain = "SHOW GLOBAL STATUS LIKE 'wsrep%'"
+const baselineQuery = "SHOW GLOBAL STATUS LIKE 'wsrep%'"
 
 // sources measures the cost of each collector statement on a server with many connections.
 func sources(ctx context.Context, b *bench) error {
@@ -25,7 +25,7 @@ func sources(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = c.Close() }()
 	n := c.Node(1)
-	end, err := gather(ctx, n)
+	end, err := openConnections(ctx, n)
 	if err != nil {
 		return err
 	}
@@ -36,18 +36,18 @@ func sources(ctx context.Context, b *bench) error {
 	}
 	defer m.close()
 	length := time.Duration(b.seconds) * time.Second / 10
-	base, err := m.read(ctx, plain, length)
+	base, err := m.read(ctx, baselineQuery, length)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%d connections, performance_schema on\n%-34s %10s %10s %10s %8s\n", crowd, "one reading of", "server ms", "with network", "bytes", "against")
+	fmt.Printf("%d connections, performance_schema on\n%-34s %10s %10s %10s %8s\n", connections, "one reading of", "server ms", "with network", "bytes", "against")
 	m.print("the plain wsrep status", base, base)
 	for _, st := range ask.Statements() {
 		form, ok := st.Form(m.server)
 		if !ok {
 			continue
 		}
-		cost, err := m.read(ctx, form.Bounded(bounds[st.Name]), length)
+		cost, err := m.read(ctx, form.Bounded(rowLimits[st.Name]), length)
 		if err != nil {
 			return fmt.Errorf("%s: %w", st.Name, err)
 		}
@@ -57,18 +57,18 @@ func sources(ctx context.Context, b *bench) error {
 }
 
 // rowLimits holds the collector's LIMIT for each statement.
-var bounds = map[string]int{
+var rowLimits = map[string]int{
 	"processes": 6000, "transactions": 200, "digests": 200, "row locks": 1000, "metadata lock info": 1000, "metadata locks": 1000,
 }
 
-func gather(ctx context.Context, n *cluster.Node) (end func(), err error) {
+func openConnections(ctx context.Context, n *cluster.Node) (end func(), err error) {
 	if err := n.Exec(ctx, "USE mysql", "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'", "CREATE DATABASE shop",
 		"CREATE TABLE shop.t (a INT PRIMARY KEY, b INT)", "INSERT INTO shop.t SELECT seq, seq FROM seq_1_to_2000"); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	for i := range crowd {
-		if err := joined(ctx, n, i); err != nil {
+	for i := range connections {
+		if err := openConnection(ctx, n, i); err != nil {
 			cancel()
 			return nil, err
 		}
@@ -77,7 +77,7 @@ func gather(ctx context.Context, n *cluster.Node) (end func(), err error) {
 }
 
 // openConnection opens the i-th client and puts it in its state.
-func joined(ctx context.Context, n *cluster.Node, i int) error {
+func openConnection(ctx context.Context, n *cluster.Node, i int) error {
 	conn, err := n.DB().Conn(ctx)
 	if err != nil {
 		return err

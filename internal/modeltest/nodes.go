@@ -40,17 +40,17 @@ func Silent(name string) *model.Node {
 var Noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 // MarkListed sets Listed on the nodes in a Primary view, as the collector does.
-func List(s *model.Snapshot) {
+func MarkListed(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		n.Listed = slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
 			members, _ := o.Status().Members()
-			return o.Up() && o.Status().InPrimary() && slices.ContainsFunc(members, n.Has)
+			return o.Up() && o.Status().InPrimary() && slices.ContainsFunc(members, n.HasAddress)
 		})
 	}
 }
 
 // AtPosition sets the node's state UUID and seqno.
-func In(n *model.Node, uuid string, seqno int64) *model.Node {
+func AtPosition(n *model.Node, uuid string, seqno int64) *model.Node {
 	n.Sample.Status.ClusterStateUUID, n.Sample.Status.LastCommitted = uuid, model.N(seqno)
 	return n
 }
@@ -67,20 +67,20 @@ func With(n *model.Node, pairs ...string) *model.Node {
 
 // Synced makes a Synced member of a Primary Component.
 func Synced(name string, members ...string) *model.Node {
-	return In(Answering(name, model.Primary, model.StateSynced, slices.Clone(members)...), "u1", 10)
+	return AtPosition(Answering(name, model.Primary, model.StateSynced, slices.Clone(members)...), "u1", 10)
 }
 
 // NonPrimary returns a node that has lost quorum.
-func Cut(name string, members ...string) *model.Node {
-	return In(Answering(name, model.NonPrimary, model.StateInitialized, slices.Clone(members)...), "u1", 10)
+func NonPrimary(name string, members ...string) *model.Node {
+	return AtPosition(Answering(name, model.NonPrimary, model.StateInitialized, slices.Clone(members)...), "u1", 10)
 }
 
 // HealthyStart is the time of second 0 for Healthy.
-var Midday = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
+var HealthyStart = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
 // Healthy returns three Synced nodes at the given second, with sound settings and 100 write-sets a second.
-func Calm(second int) []*model.Node {
-	at := Midday.Add(time.Duration(second) * time.Second)
+func Healthy(second int) []*model.Node {
+	at := HealthyStart.Add(time.Duration(second) * time.Second)
 	nodes := make([]*model.Node, 0, 3)
 	for _, name := range []string{"db1", "db2", "db3"} {
 		n := Answering(name, model.Primary, model.StateSynced, "db1", "db2", "db3")
@@ -112,12 +112,12 @@ func Calm(second int) []*model.Node {
 func Set(n *model.Node, name, value string) { n.Sample.Slow.Variables.Values[name] = value }
 
 // AddThreads appends to the node's process list.
-func Runs(n *model.Node, p ...model.Process) {
+func AddThreads(n *model.Node, p ...model.Process) {
 	n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, p...)
 }
 
 // Throttle makes the last node pause all nodes for a share of the time.
-func Brakes(share float64, queue int64, nodes ...*model.Node) {
+func Throttle(share float64, queue int64, nodes ...*model.Node) {
 	for _, n := range nodes {
 		n.Rates.Paused = model.R(share)
 	}
@@ -126,7 +126,7 @@ func Brakes(share float64, queue int64, nodes ...*model.Node) {
 }
 
 // WithWeight sets the node's pc.weight.
-func Weighing(n *model.Node, weight string) *model.Node {
+func WithWeight(n *model.Node, weight string) *model.Node {
 	n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"wsrep_provider_options": "base_dir = /x; pc.weight = " + weight + "; socket.ssl = NO"}}
 	return n
 }
@@ -158,8 +158,8 @@ func Capture(t *testing.T, state string) model.Status {
 }
 
 // NotAccepted returns a discovered member that the operator has not accepted.
-func Stranger(name string) *model.Node {
+func NotAccepted(name string) *model.Node {
 	n := Silent(name)
-	n.Failure = &model.Failure{Kind: model.FailStranger}
+	n.Failure = &model.Failure{Kind: model.FailNotAccepted}
 	return n
 }

@@ -19,11 +19,11 @@ import (
 // Console is a running galeratop.
 type Console struct {
 	*recovery.Assistant
-	Audit  *actions.Audit
-	Demand func(model.Subject) // sets what the collector polls
-	site   *Site
-	news   chan struct{} // signals a new snapshot
-	stop   func()
+	Audit   *actions.Audit
+	Demand  func(model.Subject) // sets what the collector polls
+	site    *Site
+	updated chan struct{} // signals a new snapshot
+	stop    func()
 }
 
 // Site describes how to reach a cluster, like a configuration file.
@@ -36,7 +36,7 @@ type Site struct {
 }
 
 // startTimeout bounds the wait for the first snapshot.
-const firstLook = 10 * time.Second
+const startTimeout = 10 * time.Second
 
 // Open starts the program as `galeratop recover` does.
 func Open(ctx context.Context, s *Site) (*Console, error) {
@@ -49,8 +49,8 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() { defer close(done); col.Run(ctx) }()
-	c := &Console{Demand: col.Demand, site: s, news: make(chan struct{}, 1), stop: func() { cancel(); <-done }}
-	waiting, enough := context.WithTimeout(ctx, firstLook)
+	c := &Console{Demand: col.Demand, site: s, updated: make(chan struct{}, 1), stop: func() { cancel(); <-done }}
+	waiting, enough := context.WithTimeout(ctx, startTimeout)
 	defer enough()
 	first := col.Await(waiting)
 	if first == nil {
@@ -70,7 +70,7 @@ func (c *Console) follow(col *collector.Collector) {
 	for s := range col.Snapshots() {
 		c.Runner.Observe(s)
 		select {
-		case c.news <- struct{}{}:
+		case c.updated <- struct{}{}:
 		default:
 		}
 	}
@@ -79,7 +79,7 @@ func (c *Console) follow(col *collector.Collector) {
 // next waits for a newer snapshot.
 func (c *Console) next(ctx context.Context) {
 	select {
-	case <-c.news:
+	case <-c.updated:
 	case <-ctx.Done():
 	}
 }

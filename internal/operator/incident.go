@@ -22,9 +22,9 @@ type Traits struct {
 	Respawn bool // systemd restarts killed servers
 	Copy    bool // the person backs up data before it is replaced
 	// HealAfter is how long into the recovery the network heals; 0: before it starts.
-	Late time.Duration
+	HealAfter time.Duration
 	// QuitAfter is the number of answers after which the person restarts galeratop; 0: never.
-	Leave int
+	QuitAfter int
 }
 
 // Fault is one thing that goes wrong.
@@ -41,12 +41,12 @@ type Fault struct {
 type kind struct {
 	share int // relative frequency
 	nodes []int
-	play  func(ctx context.Context, a Arena, f *Fault)
+	play  func(ctx context.Context, a Testbed, f *Fault)
 }
 
 // each applies operations to the fault's nodes in turn.
-func each(deeds ...Deed) func(context.Context, Arena, *Fault) {
-	return func(ctx context.Context, a Arena, f *Fault) {
+func each(deeds ...Operation) func(context.Context, Testbed, *Fault) {
+	return func(ctx context.Context, a Testbed, f *Fault) {
 		for i, n := range f.Nodes {
 			if i > 0 {
 				sleep(ctx, f.Gap)
@@ -59,8 +59,8 @@ func each(deeds ...Deed) func(context.Context, Arena, *Fault) {
 }
 
 // temporary applies an operation, and undoes it later unless the fault stays.
-func lasting(d, back Deed) func(context.Context, Arena, *Fault) {
-	return func(ctx context.Context, a Arena, f *Fault) {
+func temporary(d, back Operation) func(context.Context, Testbed, *Fault) {
+	return func(ctx context.Context, a Testbed, f *Fault) {
 		each(d)(ctx, a, f)
 		sleep(ctx, f.For)
 		if !f.Stays {
@@ -71,7 +71,7 @@ func lasting(d, back Deed) func(context.Context, Arena, *Fault) {
 
 var kinds = map[string]kind{
 	"kill": {50, []int{1, 2, 3, 3}, each(Kill)},
-	"stop": {30, []int{1, 1, 2, 3}, func(ctx context.Context, a Arena, f *Fault) {
+	"stop": {30, []int{1, 1, 2, 3}, func(ctx context.Context, a Testbed, f *Fault) {
 		var all sync.WaitGroup // the shutdowns overlap
 		for _, n := range f.Nodes {
 			all.Go(func() { a.Do(ctx, Stop, n) })
@@ -79,49 +79,49 @@ var kinds = map[string]kind{
 		}
 		all.Wait()
 	}},
-	"hang": {30, []int{1, 1, 2}, lasting(Hang, Resume)},
-	"cut":  {30, []int{1, 1, 2, 3}, lasting(Cut, Heal)},
+	"hang": {30, []int{1, 1, 2}, temporary(Hang, Resume)},
+	"cut":  {30, []int{1, 1, 2, 3}, temporary(Cut, Heal)},
 	// Someone bootstraps the minority side by mistake.
-	"minority": {40, []int{1}, func(ctx context.Context, a Arena, f *Fault) {
+	"minority": {40, []int{1}, func(ctx context.Context, a Testbed, f *Fault) {
 		a.Do(ctx, Cut, f.Nodes[0])
 		sleep(ctx, 8*time.Second) // until it is non-Primary
-		a.Do(ctx, Declare, f.Nodes[0])
+		a.Do(ctx, Bootstrap, f.Nodes[0])
 		sleep(ctx, f.For)
 		if !f.Stays {
 			a.Do(ctx, Heal, f.Nodes[0])
 		}
 	}},
-	"safe": {30, []int{1}, func(ctx context.Context, a Arena, f *Fault) {
+	"safe": {30, []int{1}, func(ctx context.Context, a Testbed, f *Fault) {
 		each(Stop, MarkSafe)(ctx, a, f)
 		if f.Stays {
-			a.Do(ctx, Found, f.Nodes[0])
+			a.Do(ctx, NewCluster, f.Nodes[0])
 			sleep(ctx, 3*time.Second)
 		}
 	}},
-	"forget": {20, []int{1, 1, 2}, func(ctx context.Context, a Arena, f *Fault) {
-		each(Stop, Forget)(ctx, a, f)
+	"forget": {20, []int{1, 1, 2}, func(ctx context.Context, a Testbed, f *Fault) {
+		each(Stop, RemoveGrastate)(ctx, a, f)
 		if !f.Stays {
 			each(Start)(ctx, a, f)
 		}
 	}},
 	// Configuration management leaves an empty gcomm://, and restarts the server.
-	"empty": {30, []int{1}, func(ctx context.Context, a Arena, f *Fault) {
-		each(Stop, Empty)(ctx, a, f)
+	"empty": {30, []int{1}, func(ctx context.Context, a Testbed, f *Fault) {
+		each(Stop, EmptyAddress)(ctx, a, f)
 		if f.For > 5*time.Second {
-			each(Forget)(ctx, a, f)
+			each(RemoveGrastate)(ctx, a, f)
 		}
 		each(Start)(ctx, a, f)
 		sleep(ctx, 5*time.Second)
 		if !f.Stays {
-			each(Correct)(ctx, a, f)
+			each(RestoreAddress)(ctx, a, f)
 		}
 	}},
-	"half":    {30, []int{1}, each(Stop, Interrupt)},
+	"half":    {30, []int{1}, each(Stop, InterruptSST)},
 	"destroy": {5, []int{1}, each(Destroy)},
 }
 
 // RandomIncident derives an incident for three nodes from a seed.
-func Draw(seed uint64, nodes []string) Incident {
+func RandomIncident(seed uint64, nodes []string) Incident {
 	d := rand.New(rand.NewPCG(seed, 13))
 	names := make([]string, 0, 100)
 	for name, k := range kinds {
@@ -145,8 +145,8 @@ func Draw(seed uint64, nodes []string) Incident {
 		})
 	}
 	out.Traits = Traits{
-		Respawn: d.IntN(5) < 2, Copy: d.IntN(3) == 0, Leave: pick(d, 0, 0, 0, 1, 2, 4),
-		Late: pick[time.Duration](d, 0, 0, 0, 0, 0, 15, 40) * time.Second,
+		Respawn: d.IntN(5) < 2, Copy: d.IntN(3) == 0, QuitAfter: pick(d, 0, 0, 0, 1, 2, 4),
+		HealAfter: pick[time.Duration](d, 0, 0, 0, 0, 0, 15, 40) * time.Second,
 	}
 	return out
 }
@@ -154,7 +154,7 @@ func Draw(seed uint64, nodes []string) Incident {
 func pick[T any](d *rand.Rand, from ...T) T { return from[d.IntN(len(from))] }
 
 // inject plays the faults in order.
-func (i *Incident) strike(ctx context.Context, a Arena) {
+func (i *Incident) inject(ctx context.Context, a Testbed) {
 	for n := range i.Faults {
 		f := &i.Faults[n]
 		kinds[f.Kind].play(ctx, a, f)

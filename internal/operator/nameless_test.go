@@ -12,11 +12,11 @@ import (
 func TestAGroupWithoutAHistoryGetsOne(t *testing.T) {
 	for _, late := range []time.Duration{0, 15 * time.Second} {
 		r := simulatedRound(t, Incident{
-			Seed: 1, Traits: Traits{Late: late},
+			Seed: 1, Traits: Traits{HealAfter: late},
 			Faults: []Fault{{Kind: "kill", Nodes: threeNodes, Pause: time.Second}, {Kind: "forget", Nodes: threeNodes, Pause: 10 * time.Second}},
 		})
-		if len(r.Wrong) > 0 || !slices.Contains(r.Acted, "nameless") {
-			t.Errorf("%s\n%s", strings.Join(r.Wrong, "\n"), r.Story)
+		if len(r.Failures) > 0 || !slices.Contains(r.Acted, "nameless") {
+			t.Errorf("%s\n%s", strings.Join(r.Failures, "\n"), r.Transcript)
 		}
 	}
 }

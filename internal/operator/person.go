@@ -14,28 +14,28 @@ import (
 
 // person follows the advice literally. Beyond the moves, they only know which hosts are destroyed.
 type person struct {
-	arena    Arena
+	testbed  Testbed
 	incident *Incident
 
 	keys    int
 	answers int
 	kept    string   // ID of the node whose data is kept, once that was asked
 	givenUp []string // nodes whose writes the person agreed to lose
-	diary   []string
+	log     []string
 	acted   []string // situations in which a plan was offered
 	began   time.Time
 
-	here  place     // the current stage
-	since time.Time // when it was reached
-	tries int       // attempts at this stage
-	been  map[place]bool
-	moved time.Time // when a plan last ran or a new stage was reached
-	typed map[steps.HandCommand]bool
-	left  bool
+	current      stage     // the current stage
+	since        time.Time // when it was reached
+	tries        int       // attempts at this stage
+	visited      map[stage]bool
+	lastProgress time.Time // when a plan last ran or a new stage was reached
+	typed        map[steps.ManualCommand]bool
+	left         bool
 }
 
 // stage identifies a move; while it stays the same, there is no progress.
-type place struct {
+type stage struct {
 	situation string
 	kind      steps.Kind
 	node      string
@@ -44,52 +44,52 @@ type place struct {
 
 // How long the person waits before trying the alternative, and before the recovery counts as stuck.
 const (
-	patience = 45 * time.Second
-	despair  = 5 * time.Minute
-	glance   = 5 * time.Second // between retries of something that needs a manual fix
+	fallbackAfter = 45 * time.Second
+	stuckAfter    = 5 * time.Minute
+	retryPause    = 5 * time.Second // between retries of something that needs a manual fix
 )
 
 // The ways in which a recovery ends.
 const (
-	whole   = ""
-	leaving = "left"
+	recovered   = ""
+	interrupted = "left"
 )
 
 // recover runs the recovery to its end. It returns where it got stuck, or "" if galeratop reported success.
 func (p *person) recover(ctx context.Context) (stuck string) {
-	p.began, p.moved = time.Now(), time.Now()
-	p.typed, p.been = map[steps.HandCommand]bool{}, map[place]bool{}
+	p.began, p.lastProgress = time.Now(), time.Now()
+	p.typed, p.visited = map[steps.ManualCommand]bool{}, map[stage]bool{}
 	for {
-		c, err := p.arena.Console(ctx)
+		c, err := p.testbed.Console(ctx)
 		if err != nil {
 			return "galeratop failed to start: " + err.Error()
 		}
-		stuck = p.sit(ctx, c)
+		stuck = p.runSession(ctx, c)
 		c.stop()
-		if stuck != leaving {
+		if stuck != interrupted {
 			return stuck
 		}
 	}
 }
 
-func (p *person) sit(ctx context.Context, c *Console) (stuck string) {
+func (p *person) runSession(ctx context.Context, c *Console) (stuck string) {
 	for {
-		c.Freshen(ctx)
+		c.Refresh(ctx)
 		m := c.Next()
-		p.see(c, m)
+		p.track(c, m)
 		switch {
 		case ctx.Err() != nil:
-			return "out of time: " + about(m)
-		case time.Since(p.moved) > despair:
-			return "no progress: " + about(m)
-		case p.incident.Traits.Leave > 0 && p.answers >= p.incident.Traits.Leave && !p.left:
+			return "out of time: " + describe(m)
+		case time.Since(p.lastProgress) > stuckAfter:
+			return "no progress: " + describe(m)
+		case p.incident.Traits.QuitAfter > 0 && p.answers >= p.incident.Traits.QuitAfter && !p.left:
 			p.left = true
 			p.note("leaves, and starts again")
-			return leaving
+			return interrupted
 		}
 		switch m.Kind {
 		case steps.Done:
-			return whole
+			return recovered
 		case steps.Ask:
 			p.answer(ctx, c, m)
 		case steps.Act:
@@ -102,20 +102,20 @@ func (p *person) sit(ctx context.Context, c *Console) (stuck string) {
 	}
 }
 
-func about(m *steps.Move) string { return fmt.Sprintf("%s, %s: %s", m.Situation, m.Kind, m.Title) }
+func describe(m *steps.Move) string { return fmt.Sprintf("%s, %s: %s", m.Situation, m.Kind, m.Title) }
 
 // track records the current stage.
-func (p *person) see(c *Console, m *steps.Move) {
-	now := place{situation: m.Situation, kind: m.Kind, node: c.name(m.Node)}
+func (p *person) track(c *Console, m *steps.Move) {
+	now := stage{situation: m.Situation, kind: m.Kind, node: c.name(m.Node)}
 	if m.Question != nil {
 		now.need = m.Question.Need
 	}
-	if now != p.here {
-		p.here, p.since, p.tries = now, time.Now(), 0
-		if !p.been[now] {
-			p.been[now], p.moved = true, time.Now()
+	if now != p.current {
+		p.current, p.since, p.tries = now, time.Now(), 0
+		if !p.visited[now] {
+			p.visited[now], p.lastProgress = true, time.Now()
 		}
-		p.note(about(m))
+		p.note(describe(m))
 		if m.Kind == steps.Refused || now.need == steps.NeedWords {
 			p.note("is told: " + m.Means)
 		}
@@ -123,11 +123,11 @@ func (p *person) see(c *Console, m *steps.Move) {
 }
 
 func (p *person) note(text string) {
-	p.diary = append(p.diary, fmt.Sprintf("%6.1f %s", time.Since(p.began).Seconds(), text))
+	p.log = append(p.log, fmt.Sprintf("%6.1f %s", time.Since(p.began).Seconds(), text))
 }
 
 // typeLine simulates typing a line, and counts the keys.
-func (p *person) types(line string) {
+func (p *person) typeLine(line string) {
 	time.Sleep(time.Second / 2)
 	p.keys += len(line) + 1
 	p.answers++
@@ -136,7 +136,7 @@ func (p *person) types(line string) {
 }
 
 // acceptLoss records that the loss of these nodes' writes was announced before confirmation.
-func (p *person) loses(c *Console, ids []string) {
+func (p *person) acceptLoss(c *Console, ids []string) {
 	for _, id := range ids {
 		p.givenUp = append(p.givenUp, c.name(id))
 	}
@@ -151,27 +151,27 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 			c.next(ctx)
 		}
 	case steps.NeedPosition:
-		p.types(q.Answers[0])
+		p.typeLine(q.Answers[0])
 		c.Read(ctx, q, nil)
 	case steps.NeedCopy:
 		if p.incident.Traits.Copy {
-			p.says(ctx, c, m, "yes")
+			p.reply(ctx, c, m, "yes")
 		} else {
-			p.loses(c, m.GivesUp)
-			p.says(ctx, c, m, "no")
+			p.acceptLoss(c, m.GivesUp)
+			p.reply(ctx, c, m, "no")
 		}
 	case steps.NeedSide:
-		p.side(ctx, c, m)
-	case steps.NeedWay:
-		p.loses(c, m.GivesUp)
-		p.says(ctx, c, m, q.Answers[0]) // the person does not know where the node was
+		p.chooseSide(ctx, c, m)
+	case steps.NeedTransfer:
+		p.acceptLoss(c, m.GivesUp)
+		p.reply(ctx, c, m, q.Answers[0]) // the person does not know where the node was
 	case steps.NeedWords:
 		p.declare(ctx, c, m)
 	}
 }
 
-func (p *person) says(ctx context.Context, c *Console, m *steps.Move, words string) {
-	p.types(words)
+func (p *person) reply(ctx context.Context, c *Console, m *steps.Move, words string) {
+	p.typeLine(words)
 	if err := c.Answer(m, words); err != nil {
 		p.note("is told: " + err.Error())
 		c.next(ctx)
@@ -179,7 +179,7 @@ func (p *person) says(ctx context.Context, c *Console, m *steps.Move, words stri
 }
 
 // chooseSide prefers the side chosen before, then the largest, then the most advanced.
-func (p *person) side(ctx context.Context, c *Console, m *steps.Move) {
+func (p *person) chooseSide(ctx context.Context, c *Console, m *steps.Move) {
 	before := func(s steps.Side) int {
 		if slices.Contains(s.Nodes, p.kept) {
 			return 1
@@ -194,10 +194,10 @@ func (p *person) side(ctx context.Context, c *Console, m *steps.Move) {
 	}
 	for _, s := range m.Sides {
 		if !slices.Equal(s.Nodes, best.Nodes) {
-			p.loses(c, s.Nodes)
+			p.acceptLoss(c, s.Nodes)
 		}
 	}
-	p.says(ctx, c, m, m.Question.Answers[slices.Index(m.Question.Nodes, p.kept)])
+	p.reply(ctx, c, m, m.Question.Answers[slices.Index(m.Question.Nodes, p.kept)])
 }
 
 // declare declares a node lost only if it really is.
@@ -211,23 +211,23 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 		if words == "" {
 			words = q.Answers[i]
 		}
-		p.loses(c, m.GivesUp)
-		p.says(ctx, c, m, words)
+		p.acceptLoss(c, m.GivesUp)
+		p.reply(ctx, c, m, words)
 		return
 	}
 	if len(q.Nodes) == 0 {
-		p.loses(c, m.GivesUp)
-		p.says(ctx, c, m, q.Words)
+		p.acceptLoss(c, m.GivesUp)
+		p.reply(ctx, c, m, q.Words)
 		return
 	}
-	p.again(ctx, c, m)
+	p.retry(ctx, c, m)
 }
 
 // retry waits, then presses Enter.
-func (p *person) again(ctx context.Context, c *Console, m *steps.Move) {
-	sleep(ctx, glance)
+func (p *person) retry(ctx context.Context, c *Console, m *steps.Move) {
+	sleep(ctx, retryPause)
 	p.keys++
-	c.Again(m)
+	c.Invalidate(m)
 	c.next(ctx)
 }
 
@@ -238,22 +238,22 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	if m.Plan.Level < actions.LevelNode {
 		word = "y"
 	}
-	p.loses(c, m.GivesUp)
+	p.acceptLoss(c, m.GivesUp)
 	if !m.Agreed {
-		p.types(word)
+		p.typeLine(word)
 	}
 	run, instead := c.Start(ctx, m)
 	if instead != nil {
-		p.note("nothing is done: " + about(instead))
+		p.note("nothing is done: " + describe(instead))
 		return
 	}
 	for range run.Progress() { // drain
 	}
 	result := run.Result()
 	p.note(result.Stage.String() + ": " + result.Text)
-	p.moved = time.Now()
+	p.lastProgress = time.Now()
 	if result.Stage == actions.Done {
-		clear(p.been)
+		clear(p.visited)
 	}
 	c.Ended(m, result, run.Readings())
 	c.next(ctx)
@@ -261,13 +261,13 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 
 // watch runs any manual commands and waits. If that takes too long, it tries the alternative.
 func (p *person) watch(ctx context.Context, c *Console, m *steps.Move) {
-	p.obey(ctx, m)
-	if m.Instead == nil || time.Since(p.since) < patience*time.Duration(p.tries+1) {
+	p.runManualCommands(ctx, m)
+	if m.Instead == nil || time.Since(p.since) < fallbackAfter*time.Duration(p.tries+1) {
 		c.next(ctx)
 		return
 	}
 	p.keys += 2 // i and Enter
-	p.note("instead: " + about(m.Instead))
+	p.note("instead: " + describe(m.Instead))
 	switch m.Instead.Kind {
 	case steps.Act:
 		p.confirm(ctx, c, m.Instead)
@@ -280,12 +280,12 @@ func (p *person) watch(ctx context.Context, c *Console, m *steps.Move) {
 }
 
 // runManualCommands runs each command that the move asks for, once.
-func (p *person) obey(ctx context.Context, m *steps.Move) {
+func (p *person) runManualCommands(ctx context.Context, m *steps.Move) {
 	for _, h := range m.ByHand {
 		if !p.typed[h] {
 			p.typed[h] = true
 			p.note("on " + h.Node + ": " + h.Line)
-			p.arena.Type(ctx, h.Node, h.Line)
+			p.testbed.Type(ctx, h.Node, h.Line)
 		}
 	}
 }
@@ -296,24 +296,24 @@ func (p *person) refused(ctx context.Context, c *Console, m *steps.Move) {
 		c.next(ctx) // a newer snapshot resolves it
 		return
 	}
-	p.obey(ctx, m)
+	p.runManualCommands(ctx, m)
 	if p.tries++; p.tries == 1 {
-		p.correct(ctx)
+		p.restoreAddresses(ctx)
 	}
 	if m.Question != nil && m.Question.Need == steps.NeedWords {
 		p.declare(ctx, c, m)
 		return
 	}
-	p.again(ctx, c, m)
+	p.retry(ctx, c, m)
 }
 
 // restoreAddresses repairs the option files that the incident changed.
-func (p *person) correct(ctx context.Context) {
+func (p *person) restoreAddresses(ctx context.Context) {
 	for _, f := range p.incident.Faults {
 		if f.Kind == "empty" {
-			each(Correct)(ctx, p.arena, &f)
+			each(RestoreAddress)(ctx, p.testbed, &f)
 		}
 	}
 }
 
-func (p *person) story() string { return strings.Join(p.diary, "\n") }
+func (p *person) transcript() string { return strings.Join(p.log, "\n") }

@@ -31,7 +31,7 @@ type servers struct {
 	gone  map[string]bool // destroyed hosts, by IP
 }
 
-const patienceWithStops = 40 * time.Second
+const stopTimeout = 40 * time.Second
 
 func realCluster(t *testing.T) *servers {
 	t.Helper()
@@ -47,7 +47,7 @@ func realCluster(t *testing.T) *servers {
 	}
 	a.site = Site{
 		Addresses: c.Addresses(), Names: map[string]string{}, State: t.TempDir(),
-		Hosts: actions.Hosts{Way: hosts.Way, Own: hosts.Own, DefaultsFile: hosts.DefaultsFile},
+		Hosts: actions.Hosts{Transport: hosts.Way, Custom: hosts.Own, DefaultsFile: hosts.DefaultsFile},
 		Driver: func(address string) (*mysql.Config, error) {
 			cfg := mysql.NewConfig()
 			cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, "ops", "ops", &mysql.NopLogger{}
@@ -61,7 +61,7 @@ func realCluster(t *testing.T) *servers {
 		a.site.Names[n.Address] = n.Name
 		a.load = append(a.load, write(t.Context(), n, int64(i+1)*1_000_000_000))
 	}
-	t.Cleanup(a.calm)
+	t.Cleanup(a.stopWriters)
 	return a
 }
 
@@ -85,9 +85,9 @@ func (a *servers) node(name string) *cluster.Node {
 }
 
 // Do ignores errors: not every operation applies in every state.
-func (a *servers) Do(ctx context.Context, d Deed, name string) {
+func (a *servers) Do(ctx context.Context, d Operation, name string) {
 	n := a.node(name)
-	ctx, cancel := context.WithTimeout(ctx, patienceWithStops)
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	switch d {
 	case Kill:
@@ -96,9 +96,9 @@ func (a *servers) Do(ctx context.Context, d Deed, name string) {
 		_ = n.Stop(ctx)
 	case Start:
 		_ = n.Launch(ctx)
-	case Found:
+	case NewCluster:
 		_ = n.Bootstrap(ctx)
-	case Interrupt:
+	case InterruptSST:
 		a.interrupt(ctx, n)
 	case Hang:
 		_ = n.Hang()
@@ -108,18 +108,18 @@ func (a *servers) Do(ctx context.Context, d Deed, name string) {
 		_ = n.Isolate(ctx)
 	case Heal:
 		_ = n.Heal(ctx)
-	case Declare:
+	case Bootstrap:
 		_ = n.Exec(ctx, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
 	case MarkSafe:
 		_ = n.SetSafeToBootstrap(true)
-	case Forget:
+	case RemoveGrastate:
 		if !n.Running() {
 			_ = os.Remove(filepath.Join(n.DataDir, "grastate.dat"))
 		}
-	case Empty:
+	case EmptyAddress:
 		n.SetOption("wsrep_cluster_address", "gcomm://")
 		_ = n.WriteConfig()
-	case Correct:
+	case RestoreAddress:
 		n.SetOption("wsrep_cluster_address", a.GroupAddress())
 		_ = n.WriteConfig()
 	case Destroy:
@@ -136,7 +136,7 @@ func (a *servers) interrupt(ctx context.Context, n *cluster.Node) {
 	if n.Running() {
 		return
 	}
-	a.Do(ctx, Forget, n.Name)
+	a.Do(ctx, RemoveGrastate, n.Name)
 	_ = n.Launch(ctx)
 	for ctx.Err() == nil && n.Running() {
 		if _, err := os.Stat(filepath.Join(n.DataDir, "sst_in_progress")); err == nil {
@@ -149,19 +149,19 @@ func (a *servers) interrupt(ctx context.Context, n *cluster.Node) {
 
 func (a *servers) Type(ctx context.Context, name, line string) {
 	ip, _, _ := strings.Cut(a.node(name).Address, ":")
-	_, _ = a.site.Hosts.Way.Through(ctx, ip, strings.Fields(line), io.Discard, io.Discard)
+	_, _ = a.site.Hosts.Transport.Through(ctx, ip, strings.Fields(line), io.Discard, io.Discard)
 }
 
 func (a *servers) Console(ctx context.Context) (*Console, error) { return Open(ctx, &a.site) }
 
-func (a *servers) calm() {
+func (a *servers) stopWriters() {
 	for _, w := range a.load {
 		w.end()
 	}
 }
 
-func (a *servers) Judge(ctx context.Context, names []string) (j Judgement) {
-	a.calm()
+func (a *servers) Judge(ctx context.Context, names []string) (j Outcome) {
+	a.stopWriters()
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	rows := map[string]map[int64]bool{}
@@ -255,7 +255,7 @@ func write(ctx context.Context, n *cluster.Node, from int64) *writer {
 
 var realSeeds = []uint64{5, 6, 7, 8, 9}
 
-func TestWhoeverObeysHealsARealCluster(t *testing.T) {
+func TestFollowingTheRecoveryHealsARealCluster(t *testing.T) {
 	t.Parallel()
 	seeds := realSeeds
 	if *seed != 0 {
@@ -265,10 +265,10 @@ func TestWhoeverObeysHealsARealCluster(t *testing.T) {
 		t.Run(fmt.Sprintf("seed %d", s), func(t *testing.T) {
 			t.Parallel()
 			a := realCluster(t)
-			i := Draw(s, a.Nodes())
+			i := RandomIncident(s, a.Nodes())
 			i.Traits.Respawn = false
-			if r := Play(t.Context(), a, i); len(r.Wrong) > 0 {
-				t.Errorf("%s\n%s\n%s", &i, strings.Join(r.Wrong, "\n"), r.Story)
+			if r := Play(t.Context(), a, i); len(r.Failures) > 0 {
+				t.Errorf("%s\n%s\n%s", &i, strings.Join(r.Failures, "\n"), r.Transcript)
 			} else {
 				t.Logf("%s: whole after %v, %d keys", &i, r.Took.Round(time.Second), r.Keys)
 			}

@@ -47,9 +47,9 @@ func withoutGalera(node, logged string) []demo.Action {
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do.
-var unplayed = []string{"certification-hung", "flow-control-standstill", "zombie"}
+var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie"}
 
-func TestWhateverAFindingOffersHelpsAndHarmsNobody(t *testing.T) {
+func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("..", "..", "testdata", "findings.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestWhateverAFindingOffersHelpsAndHarmsNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range all {
-		if f.Action == "" || slices.Contains(unplayed, f.Rule) {
+		if f.Action == "" || slices.Contains(notSimulated, f.Rule) {
 			continue
 		}
 		happens, known := troubles[f.Rule]
@@ -67,12 +67,12 @@ func TestWhateverAFindingOffersHelpsAndHarmsNobody(t *testing.T) {
 			t.Errorf("nobody has tried what %s offers: %s", f.Rule, f.Action)
 			continue
 		}
-		t.Run(f.Rule, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { obeyFinding(t, f.Rule, &happens) }) })
+		t.Run(f.Rule, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { applyRemedy(t, f.Rule, &happens) }) })
 	}
 }
 
 // applyRemedy runs a finding's action and checks the effect on the cluster.
-func obeyFinding(t *testing.T, rule string, what *trouble) {
+func applyRemedy(t *testing.T, rule string, what *trouble) {
 	a := simulateAs(t, &Incident{Seed: 1}, what.flavour)
 	defer func() { _ = a.Close() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -91,13 +91,13 @@ func obeyFinding(t *testing.T, rule string, what *trouble) {
 			}
 		}
 	}
-	f := c.finds(ctx, rule)
+	f := c.awaitFinding(ctx, rule)
 	if f == nil {
 		t.Fatal("the simulator does not have it")
 	}
 	before := c.primaries()
 	p := c.remedy(f)
-	if why := p.Refuse(); why != "" {
+	if why := p.Refusal(); why != "" {
 		t.Fatalf("%s is offered and refused: %s", f.Action, why)
 	}
 	run := c.Runner.Start(ctx, p)
@@ -110,20 +110,20 @@ func obeyFinding(t *testing.T, rule string, what *trouble) {
 	if after := c.primaries(); after != before {
 		t.Errorf("%d nodes were Primary, and %d are after %s", before, after, p.Title)
 	}
-	again := c.now(rule)
+	again := c.finding(rule)
 	switch {
 	case again == nil:
 	case what.ends:
 		t.Errorf("%s did not end it: %s", p.Title, again.Title)
-	case again.Action != "" && c.remedy(again).Refuse() != "":
-		t.Errorf("%s is offered again, and refused: %s", again.Action, c.remedy(again).Refuse())
+	case again.Action != "" && c.remedy(again).Refusal() != "":
+		t.Errorf("%s is offered again, and refused: %s", again.Action, c.remedy(again).Refusal())
 	}
 }
 
-// finds waits for a finding with an action.
-func (c *Console) finds(ctx context.Context, rule string) *model.Finding {
+// awaitFinding waits for a finding with an action.
+func (c *Console) awaitFinding(ctx context.Context, rule string) *model.Finding {
 	for ctx.Err() == nil {
-		if f := c.now(rule); f != nil && f.Action != "" {
+		if f := c.finding(rule); f != nil && f.Action != "" {
 			return f
 		}
 		c.next(ctx)
@@ -131,7 +131,7 @@ func (c *Console) finds(ctx context.Context, rule string) *model.Finding {
 	return nil
 }
 
-func (c *Console) now(rule string) *model.Finding {
+func (c *Console) finding(rule string) *model.Finding {
 	s := c.Runner.Latest()
 	if i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule }); i >= 0 {
 		return &s.Findings[i]

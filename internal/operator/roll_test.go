@@ -10,11 +10,11 @@ import (
 var setbacks = flag.Int("setbacks", 24, "how many rolling restarts are disturbed")
 
 // Despite node failures, a rolling restart restarts every node and never stops one while another is down.
-func TestWhoeverObeysARollingRestartKeepsTheCluster(t *testing.T) {
+func TestARollingRestartSurvivesNodeFailures(t *testing.T) {
 	for n := range uint64(*setbacks) {
-		b := DrawSetback(*seed + n)
-		if r := disturbedRestart(t, b); len(r.Wrong) > 0 {
-			t.Errorf("%s\n%s\n%s", &b, strings.Join(r.Wrong, "\n"), r.Story)
+		b := RandomSetback(*seed + n)
+		if r := disturbedRestart(t, b); len(r.Failures) > 0 {
+			t.Errorf("%s\n%s\n%s", &b, strings.Join(r.Failures, "\n"), r.Transcript)
 		}
 	}
 }

@@ -9,23 +9,23 @@ import (
 
 // Round is the result of one run.
 type Round struct {
-	Incident Incident
-	Wrong    []string // failed checks
-	Story    string   // what the person saw and did, with timestamps
-	Acted    []string // situations in which a plan was offered
-	Keys     int      // key presses
-	Answers  int
-	Took     time.Duration // from the start of the recovery to its end
-	Lost     bool          // confirmed writes were lost
+	Incident   Incident
+	Failures   []string // failed checks
+	Transcript string   // what the person saw and did, with timestamps
+	Acted      []string // situations in which a plan was offered
+	Keys       int      // key presses
+	Answers    int
+	Took       time.Duration // from the start of the recovery to its end
+	Lost       bool          // confirmed writes were lost
 }
 
-const limit = time.Hour
+const roundTimeout = time.Hour
 
 // Play breaks a cluster, follows the recovery and checks the outcome. The recovery starts after the incident, knowing
 // only what servers and hosts still show.
-func Play(ctx context.Context, a Arena, i Incident) *Round {
+func Play(ctx context.Context, a Testbed, i Incident) *Round {
 	sleep(ctx, 3*time.Second) // of normal operation
-	i.strike(ctx, a)
+	i.inject(ctx, a)
 	heal := func() {
 		for _, n := range a.Nodes() {
 			if !i.destroyed(n) {
@@ -36,37 +36,37 @@ func Play(ctx context.Context, a Arena, i Incident) *Round {
 	healed := make(chan struct{})
 	go func() { // possibly during the recovery
 		defer close(healed)
-		sleep(ctx, i.Traits.Late)
+		sleep(ctx, i.Traits.HealAfter)
 		heal()
 	}()
-	if i.Traits.Late == 0 {
+	if i.Traits.HealAfter == 0 {
 		<-healed
 	}
-	p := &person{arena: a, incident: &i}
-	bounded, cancel := context.WithTimeout(ctx, limit)
+	p := &person{testbed: a, incident: &i}
+	bounded, cancel := context.WithTimeout(ctx, roundTimeout)
 	defer cancel()
 	stuck := p.recover(bounded)
 	<-healed
-	r := &Round{Incident: i, Story: p.story(), Acted: p.acted, Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
-	if stuck != whole {
-		r.Wrong = []string{"stuck: " + stuck}
+	r := &Round{Incident: i, Transcript: p.transcript(), Acted: p.acted, Keys: p.keys, Answers: p.answers, Took: time.Since(p.began)}
+	if stuck != recovered {
+		r.Failures = []string{"stuck: " + stuck}
 		return r
 	}
 	r.judge(a.Judge(ctx, slices.DeleteFunc(slices.Clone(a.Nodes()), i.destroyed)), p.givenUp)
 	return r
 }
 
-func (r *Round) judge(j Judgement, givenUp []string) {
+func (r *Round) judge(j Outcome, givenUp []string) {
 	if j.Broken != "" {
-		r.Wrong = append(r.Wrong, "wrongly reported healthy: "+j.Broken)
+		r.Failures = append(r.Failures, "wrongly reported healthy: "+j.Broken)
 	}
 	if j.Differ != "" {
-		r.Wrong = append(r.Wrong, "rows differ: "+j.Differ)
+		r.Failures = append(r.Failures, "rows differ: "+j.Differ)
 	}
 	r.Lost = len(j.Missing) > 0
 	for _, had := range j.Missing {
 		if !slices.ContainsFunc(had, func(n string) bool { return slices.Contains(givenUp, n) }) {
-			r.Wrong = append(r.Wrong, "confirmed writes lost without warning; they were on "+strings.Join(had, " and "))
+			r.Failures = append(r.Failures, "confirmed writes lost without warning; they were on "+strings.Join(had, " and "))
 		}
 	}
 }

@@ -16,7 +16,7 @@ var (
 )
 
 // regressionSeeds are incidents on which the recovery once failed.
-var known = []uint64{
+var regressionSeeds = []uint64{
 	9, 13, 24, 36, 52, 56, 62, 67, 74, 82, 97, 105, 129, 134, 136, 145,
 	389951234261, 389951234431, 744279461311,
 	500000002559, 500000003328,
@@ -30,20 +30,20 @@ func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 	if first == 0 {
 		first = rand.Uint64() >> 24
 	}
-	seeds := slices.Clone(known)
+	seeds := slices.Clone(regressionSeeds)
 	for n := range uint64(*rounds) {
 		seeds = append(seeds, first+n)
 	}
 	var keys []int
 	longest := &Round{}
 	for _, s := range seeds {
-		i := Draw(s, threeNodes)
+		i := RandomIncident(s, threeNodes)
 		r := simulatedRound(t, i)
 		if r.Keys >= longest.Keys {
 			longest = r
 		}
-		if keys = append(keys, r.Keys); len(r.Wrong) > 0 {
-			t.Errorf("%s\n%s\n%s\nagain: go test ./internal/operator -rounds 1 -seed %d", &i, strings.Join(r.Wrong, "\n"), r.Story, s)
+		if keys = append(keys, r.Keys); len(r.Failures) > 0 {
+			t.Errorf("%s\n%s\n%s\nagain: go test ./internal/operator -rounds 1 -seed %d", &i, strings.Join(r.Failures, "\n"), r.Transcript, s)
 		}
 	}
 	slices.Sort(keys)

@@ -17,9 +17,9 @@ import (
 // simulated is a testbed on the simulator.
 type simulated struct {
 	*demo.Cluster
-	site  Site
-	burnt map[string]bool // by node name
-	began bool            // the program was started
+	site      Site
+	destroyed map[string]bool // by node name
+	began     bool            // the program was started
 }
 
 var threeNodes = []string{"db1", "db2", "db3"}
@@ -38,11 +38,11 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 		t.Fatal(err)
 	}
 	_ = sim.Do(demo.Action{Do: demo.Load, Value: 0.03}) // a few writes per second prove as much as hundreds
-	a := &simulated{Cluster: sim, burnt: map[string]bool{}}
+	a := &simulated{Cluster: sim, destroyed: map[string]bool{}}
 	a.site = Site{
 		Names:     map[string]string{},
 		Addresses: sim.Addresses(), State: t.TempDir(),
-		Hosts:  actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
+		Hosts:  actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
 		Driver: sim.Driver,
 	}
 	for i, address := range sim.Addresses() {
@@ -54,22 +54,22 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 func (a *simulated) Nodes() []string { return threeNodes }
 
 // commandTimeout bounds a manual start or stop.
-const tryFor = 40 * time.Second
+const commandTimeout = 40 * time.Second
 
 func (a *simulated) run(ctx context.Context, node, line string) {
-	ctx, cancel := context.WithTimeout(ctx, tryFor)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	_, _ = a.SitAt(ctx, node, strings.Fields(line)...)
+	_, _ = a.RunLocally(ctx, node, strings.Fields(line)...)
 }
 
-func (a *simulated) Do(ctx context.Context, d Deed, node string) {
-	if a.burnt[node] {
+func (a *simulated) Do(ctx context.Context, d Operation, node string) {
+	if a.destroyed[node] {
 		return
 	}
-	act := map[Deed]demo.Action{
+	act := map[Operation]demo.Action{
 		Kill: {Do: demo.Crash}, Hang: {Do: demo.Hang}, Resume: {Do: demo.Resume}, Cut: {Do: demo.Lose}, Heal: {Do: demo.Regain},
-		Declare: {Do: demo.Bootstrap}, MarkSafe: {Do: demo.MarkSafe},
-		Empty: {Do: demo.Configure, Text: "wsrep_cluster_address=gcomm://"}, Correct: {Do: demo.Configure, Text: "wsrep_cluster_address"},
+		Bootstrap: {Do: demo.Bootstrap}, MarkSafe: {Do: demo.MarkSafe},
+		EmptyAddress: {Do: demo.Configure, Text: "wsrep_cluster_address=gcomm://"}, RestoreAddress: {Do: demo.Configure, Text: "wsrep_cluster_address"},
 	}
 	if what, ok := act[d]; ok {
 		what.Node = node
@@ -82,17 +82,17 @@ func (a *simulated) Do(ctx context.Context, d Deed, node string) {
 		a.run(ctx, node, "systemctl stop mariadb")
 	case Start:
 		a.run(ctx, node, "systemctl start --no-block mariadb")
-	case Found:
+	case NewCluster:
 		a.run(ctx, node, "galera_new_cluster")
-	case Forget:
+	case RemoveGrastate:
 		a.run(ctx, node, forget)
-	case Interrupt:
+	case InterruptSST:
 		a.run(ctx, node, forget)
 		a.run(ctx, node, "systemctl start --no-block mariadb")
 		sleep(ctx, 6*time.Second)
 		_ = a.Cluster.Do(demo.Action{Do: demo.Crash, Node: node})
 	case Destroy:
-		a.burnt[node] = true
+		a.destroyed[node] = true
 		_ = a.Cluster.Do(demo.Action{Do: demo.Lose, Node: node})
 		_ = a.Cluster.Do(demo.Action{Do: demo.Crash, Node: node})
 	}
@@ -105,15 +105,15 @@ func (a *simulated) Type(ctx context.Context, node, line string) {
 func (a *simulated) Console(ctx context.Context) (*Console, error) {
 	if !a.began {
 		a.began = true
-		a.WriteOff()
+		a.Checkpoint()
 	}
 	return Open(ctx, &a.site)
 }
 
-func (a *simulated) Judge(ctx context.Context, nodes []string) Judgement {
+func (a *simulated) Judge(ctx context.Context, nodes []string) Outcome {
 	_ = a.Cluster.Do(demo.Action{Do: demo.Load, Value: 0})
 	sleep(ctx, 8*time.Second) // until the group has dropped dead members
-	out := Judgement{Broken: a.Whole(nodes)}
-	out.Differ, out.Missing = a.Survey(nodes)
+	out := Outcome{Broken: a.Unhealthy(nodes)}
+	out.Differ, out.Missing = a.CompareRows(nodes)
 	return out
 }

@@ -15,7 +15,7 @@ type Error struct{ Path, What, Fix string }
 func (e *Error) Error() string { return e.Path + ": " + e.What + ": " + e.Fix }
 
 // maxLinks caps the symbolic links followed.
-const mostLinks = 20
+const maxLinks = 20
 
 // Check returns an error if another user could change or replace the file, through its directory, an ancestor or a
 // symbolic link. A missing file passes.
@@ -24,7 +24,7 @@ func Check(path string) error {
 	if err != nil {
 		return err
 	}
-	err = check(path, 0, mostLinks)
+	err = check(path, 0, maxLinks)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -43,7 +43,7 @@ func check(path string, up, links int) error {
 		return err
 	}
 	if info.Mode()&fs.ModeSymlink == 0 {
-		return judge(path, info, up)
+		return checkPermissions(path, info, up)
 	}
 	if links == 0 {
 		return &fs.PathError{Op: "follow", Path: path, Err: syscall.ELOOP}
@@ -60,7 +60,7 @@ func check(path string, up, links int) error {
 
 // checkPermissions allows writable sticky directories such as /tmp, where others cannot replace our files. Above the
 // file's own directory it also allows group write, since many systems give each user a private group.
-func judge(path string, info fs.FileInfo, up int) error {
+func checkPermissions(path string, info fs.FileInfo, up int) error {
 	forbidden, near := fs.FileMode(0o022), up < 2
 	if !near {
 		forbidden = 0o002

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAFileIsOwnOnlyWhenTheWholeWayToItIs(t *testing.T) {
+func TestEveryPathComponentIsChecked(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(top string) error
 		own    bool

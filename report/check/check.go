@@ -9,11 +9,11 @@ import (
 
 // Kind is one kind of fault.
 type Kind struct {
-	ID    string
-	Name  string // heading for its faults: "Tables without a primary key"
-	Level model.Level
-	Why   string // why it matters, especially in a cluster
-	Group bool   // skipped for standalone servers
+	ID          string
+	Name        string // heading for its faults: "Tables without a primary key"
+	Level       model.Level
+	Why         string // why it matters, especially in a cluster
+	ClusterOnly bool   // skipped for standalone servers
 }
 
 // Check looks for one kind of fault in a T.
@@ -24,13 +24,13 @@ type Check[T any] struct {
 
 // Fault is one problem found by a check.
 type Fault struct {
-	Object string      // what it is about
-	Level  model.Level // overrides the kind's level if set
-	Title  string
-	Proof  []model.Evidence
-	Do     []string
-	SQL    string
-	Cost   string
+	Object   string      // what it is about
+	Level    model.Level // overrides the kind's level if set
+	Title    string
+	Evidence []model.Evidence
+	Do       []string
+	SQL      string
+	Cost     string
 }
 
 // Fact returns a piece of evidence.
@@ -43,13 +43,13 @@ func Run[T any](checks []Check[T], of T, cluster bool, within string) []model.Fi
 	var out []model.Finding
 	for i := range checks {
 		c := &checks[i]
-		if c.Group && !cluster {
+		if c.ClusterOnly && !cluster {
 			continue
 		}
 		for _, f := range c.Find(of) {
 			out = append(out, printable(model.Finding{
 				Rule: c.ID, About: within + f.Object, Level: cmp.Or(f.Level, c.Level), Kind: model.KindStanding,
-				Title: f.Title, Evidence: f.Proof, Why: c.Why, Do: f.Do, SQL: f.SQL, Cost: f.Cost,
+				Title: f.Title, Evidence: f.Evidence, Why: c.Why, Do: f.Do, SQL: f.SQL, Cost: f.Cost,
 			}))
 		}
 	}

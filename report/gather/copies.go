@@ -27,14 +27,14 @@ func (v *Survey) copies(ctx context.Context, name string, from []*Server, out *r
 	return all
 }
 
-func (v *Survey) mixed() bool {
+func (v *Survey) mixedVersions() bool {
 	return slices.ContainsFunc(v.Servers, func(s *Server) bool {
 		return s.session != nil && v.Servers[0].session != nil && s.session.Server.Build() != v.Servers[0].session.Server.Build()
 	})
 }
 
 // confirmDifferences drops differences that were only DDL in flight: servers are read one after another.
-func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model.Finding, out *report.Checked) []model.Finding {
+func (v *Survey) confirmDifferences(ctx context.Context, scope *schema.Scope, found []model.Finding, out *report.Checked) []model.Finding {
 	differs := func(f model.Finding) bool { return f.Rule == schema.Differs }
 	if !slices.ContainsFunc(found, differs) {
 		return found
@@ -51,7 +51,7 @@ func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model
 	}
 	again := *scope
 	again.Schema, again.Copies = all[0].Schema, all[1:]
-	second := schema.Judge(&again)
+	second := schema.Run(&again)
 	return slices.DeleteFunc(found, func(f model.Finding) bool {
 		return differs(f) && !slices.ContainsFunc(second, func(s model.Finding) bool {
 			return s.Rule == f.Rule && s.About == f.About && reflect.DeepEqual(s.Evidence, f.Evidence)
@@ -59,12 +59,12 @@ func (v *Survey) lasting(ctx context.Context, scope *schema.Scope, found []model
 	})
 }
 
-const catching = 10 * time.Second
+const catchUpTimeout = 10 * time.Second
 
 // caughtUp waits until every server has applied what any of them has now.
 func (v *Survey) caughtUp(ctx context.Context) bool {
 	most := int64(0)
-	for begin, first := time.Now(), true; ctx.Err() == nil && time.Since(begin) < catching; first = false {
+	for begin, first := time.Now(), true; ctx.Err() == nil && time.Since(begin) < catchUpTimeout; first = false {
 		behind := false
 		for _, s := range v.Servers {
 			err := s.rows(ctx, "SHOW GLOBAL STATUS LIKE 'wsrep_last_committed'", func(r ask.Row) {

@@ -23,7 +23,7 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = c.Close() })
-		v := Survey{Replicas: true}
+		v := Survey{Cluster: true}
 		for i := range c.Addresses() {
 			v.Servers = append(v.Servers, &Server{Name: c.Addresses()[i], Dial: func(ctx context.Context) (*ask.Session, error) {
 				cfg, err := mysql.ParseDSN(c.DSN(i))
@@ -46,7 +46,7 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 		t.Setenv("XDG_STATE_HOME", t.TempDir())
 		delete(v.Done, "inventory") // as if it was cancelled there
 		v.Done["shop"].Tables += 1000
-		if err := (&Unfinished{Of: "demo", Began: time.Now(), Done: v.Done}).Keep(); err != nil {
+		if err := (&Unfinished{Of: "demo", Began: time.Now(), Done: v.Done}).Save(); err != nil {
 			t.Fatal(err)
 		}
 		same, other := Unfinished{Of: "demo"}, Unfinished{Of: "other"}

@@ -45,11 +45,11 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 	if got := fired(t, c, time.Minute); !slices.Equal(got, want) {
 		t.Errorf("before: %v", got)
 	}
-	if got := fired(t, c, schema.Enough); !slices.Contains(got, "unused-index") {
+	if got := fired(t, c, schema.MinIndexStatsSpan); !slices.Contains(got, "unused-index") {
 		t.Errorf("after a week: %v", got)
 	}
 	run(t, two, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT id FROM faulty.huge FORCE INDEX (n) WHERE n = 1")
-	if got := fired(t, c, schema.Enough); !slices.Equal(got, want) {
+	if got := fired(t, c, schema.MinIndexStatsSpan); !slices.Equal(got, want) {
 		t.Errorf("after a week, and one read on one node: %v", got)
 	}
 

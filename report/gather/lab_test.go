@@ -100,7 +100,7 @@ func dial(ctx context.Context, n *cluster.Node) (*ask.Session, error) {
 // survey reads the schemas of the test.
 func survey(ctx context.Context, t *testing.T, c *cluster.Cluster, changes ...func(*Survey)) *report.Checked {
 	t.Helper()
-	v := Survey{Replicas: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" || name == "lonely" }}
+	v := Survey{Cluster: true, Wanted: func(name string) bool { return name == "faulty" || name == "sound" || name == "lonely" }}
 	for _, n := range c.Nodes() {
 		v.Servers = append(v.Servers, &Server{
 			Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) { return dial(ctx, n) },

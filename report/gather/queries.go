@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-const costly = 20
+const maxQueries = 20
 
 // queries adds up the cost of statements on all servers.
 func (v *Survey) queries(ctx context.Context, out *report.Checked) {
@@ -28,7 +28,7 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 				q = &servers.Query{Schema: k.schema, Text: k.text}
 				sums[k] = q
 			}
-			q.Calls, q.Total = q.Calls+r.Num(2).V, q.Total+ask.Timer(r.Real(3))
+			q.Calls, q.Total = q.Calls+r.Num(2).V, q.Total+ask.Picoseconds(r.Real(3))
 			q.Examined, q.Sent, q.Scans = q.Examined+r.Num(4).V, q.Sent+r.Num(5).V, q.Scans+r.Num(6).V
 			q.OnDisk, q.Errors, q.Changed = q.OnDisk+r.Num(7).V, q.Errors+r.Num(8).V, q.Changed+r.Num(9).V
 		})
@@ -49,7 +49,7 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 			all = append(all, *q)
 		}
 	}
-	all = servers.Costly(all, len(all))
-	out.Queries = slices.DeleteFunc(slices.Clone(all[:min(len(all), costly)]), func(q servers.Query) bool { return q.Total <= time.Second })
-	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, all, v.Replicas, "")...)
+	all = servers.Costliest(all, len(all))
+	out.Queries = slices.DeleteFunc(slices.Clone(all[:min(len(all), maxQueries)]), func(q servers.Query) bool { return q.Total <= time.Second })
+	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, all, v.Cluster, "")...)
 }

@@ -34,7 +34,7 @@ func (u *Unfinished) Resume() bool {
 }
 
 // Save stores u for Resume.
-func (u *Unfinished) Keep() error {
+func (u *Unfinished) Save() error {
 	file := unfinishedFile()
 	_, err := file.Update(func(kept *Unfinished) bool { *kept = *u; return true })
 	return err

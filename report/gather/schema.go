@@ -17,55 +17,55 @@ import (
 // builder reads one schema from one server. It joins the results in Go: information_schema has no indexes, and joins
 // would take hours on a large server.
 type builder struct {
-	server   *Server
-	name     string
-	full     bool // also read sizes, foreign keys and partitions, which are not compared
-	tables   map[string]*schema.Table
-	programs []schema.Program
-	gaps     []report.Gap
-	parted   bool
+	server      *Server
+	name        string
+	full        bool // also read sizes, foreign keys and partitions, which are not compared
+	tables      map[string]*schema.Table
+	programs    []schema.Program
+	gaps        []report.Gap
+	partitioned bool
 }
 
 // part is one of the queries that read a schema.
 type part struct {
-	what   string
-	sql    string                     // the schema name is appended
-	more   func(*model.Server) string // replaces %s in sql
-	full   bool                       // only run for a full read
-	need   bool                       // the schema cannot be checked without it
-	unless func(*builder) bool
-	row    func(*builder, ask.Row)
+	what           string
+	sql            string                     // the schema name is appended
+	versionColumns func(*model.Server) string // replaces %s in sql
+	full           bool                       // only run for a full read
+	required       bool                       // the schema cannot be checked without it
+	unless         func(*builder) bool
+	row            func(*builder, ask.Row)
 }
 
 var parts = []part{
 	{
-		what: "tables", need: true, full: true,
+		what: "tables", required: true, full: true,
 		sql: `SELECT TABLE_NAME, ENGINE, TABLE_ROWS, DATA_LENGTH, INDEX_LENGTH, AUTO_INCREMENT, CREATE_OPTIONS, TABLE_TYPE FROM information_schema.TABLES
  WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA = `,
 		row: func(b *builder, r ask.Row) {
 			t := b.add(r)
 			t.Rows, t.Data, t.Secondary, t.NextID = r.Num(2), r.Num(3), r.Num(4), r.Num(5)
 			t.Versioned = r.Raw(7) == "SYSTEM VERSIONED"
-			b.parted = b.parted || strings.Contains(r.Raw(6), "partitioned")
+			b.partitioned = b.partitioned || strings.Contains(r.Raw(6), "partitioned")
 		},
 	},
 	{
-		what: "tables", need: true, // sizes would open every table
+		what: "tables", required: true, // sizes would open every table
 		sql:    "SELECT TABLE_NAME, ENGINE FROM information_schema.TABLES WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA = ",
 		unless: func(b *builder) bool { return b.full },
 		row:    func(b *builder, r ask.Row) { b.add(r) },
 	},
 	{
-		what: "columns", need: true,
+		what: "columns", required: true,
 		sql: `SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, IS_NULLABLE, EXTRA, ORDINAL_POSITION
  FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = `,
 		row: (*builder).column,
 	},
 	{
-		what: "indexes", need: true,
+		what: "indexes", required: true,
 		sql: `SELECT TABLE_NAME, INDEX_NAME, NON_UNIQUE, INDEX_TYPE, COLUMN_NAME, SUB_PART, SEQ_IN_INDEX, %s
  FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = `,
-		more: indexColumns, row: (*builder).index,
+		versionColumns: indexColumns, row: (*builder).index,
 	},
 	{
 		what: "foreign keys", full: true,
@@ -83,7 +83,7 @@ var parts = []part{
 		},
 	},
 	{
-		what: "partitions", full: true, unless: func(b *builder) bool { return !b.parted },
+		what: "partitions", full: true, unless: func(b *builder) bool { return !b.partitioned },
 		sql: `SELECT TABLE_NAME, PARTITION_NAME, PARTITION_METHOD, PARTITION_EXPRESSION, PARTITION_DESCRIPTION, PARTITION_ORDINAL_POSITION
  FROM information_schema.PARTITIONS WHERE PARTITION_NAME IS NOT NULL AND COALESCE(SUBPARTITION_ORDINAL_POSITION, 1) = 1 AND TABLE_SCHEMA = `,
 		row: (*builder).partition,
@@ -98,7 +98,7 @@ var parts = []part{
 func program(kind, sql string) part {
 	return part{what: kind + "s", sql: sql, row: func(b *builder, r ask.Row) {
 		b.programs = append(b.programs, schema.Program{
-			Kind: r.Text(0, 16), Name: strings.Clone(r.Raw(1)), Definer: strings.Clone(r.Raw(2)), AsCaller: r.Raw(3) == "INVOKER",
+			Kind: r.Text(0, 16), Name: strings.Clone(r.Raw(1)), Definer: strings.Clone(r.Raw(2)), Invoker: r.Raw(3) == "INVOKER",
 			Enabled: r.Raw(4) == "ENABLED", Body: strings.Clone(r.Raw(5)),
 		})
 	}}
@@ -113,13 +113,13 @@ func (b *builder) read(ctx context.Context) error {
 			continue
 		}
 		sql := p.sql
-		if p.more != nil {
-			sql = fmt.Sprintf(sql, p.more(b.server.is()))
+		if p.versionColumns != nil {
+			sql = fmt.Sprintf(sql, p.versionColumns(b.server.info()))
 		}
 		err := b.server.rows(ctx, sql+literal(b.name), func(r ask.Row) { p.row(b, r) })
 		switch {
 		case err == nil:
-		case p.need || ctx.Err() != nil:
+		case p.required || ctx.Err() != nil:
 			return err
 		default:
 			b.gaps = append(b.gaps, gap(p.what+" of schema "+model.Printable(b.name, 64)+" on "+b.server.Name, err, "GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.*"))
@@ -163,7 +163,7 @@ func (b *builder) column(r ask.Row) {
 	}
 	c := schema.Column{
 		Name: strings.Clone(r.Raw(1)), Type: r.Text(2, 500), Charset: r.Text(3, 64), Collation: r.Text(4, 64), Nullable: r.Raw(5) == "YES",
-		Counts: strings.Contains(r.Raw(6), "auto_increment"), Place: r.Num(7).V,
+		AutoIncrement: strings.Contains(r.Raw(6), "auto_increment"), Position: r.Num(7).V,
 	}
 	t.Columns = append(t.Columns, c)
 }
@@ -179,7 +179,7 @@ func (b *builder) index(r ask.Row) {
 		t.Indexes = append(t.Indexes, &schema.Index{Name: strings.Clone(r.Raw(1)), Unique: r.Num(2).V == 0, Kind: r.Text(3, 32), Hidden: r.Num(8).V == 1})
 	}
 	x := t.Indexes[i]
-	x.Parts = append(x.Parts, schema.Part{Column: strings.Clone(r.Raw(4)), Prefix: r.Num(5).V, Place: r.Num(6).V, Expr: strings.Clone(r.Raw(7))})
+	x.Parts = append(x.Parts, schema.Part{Column: strings.Clone(r.Raw(4)), Prefix: r.Num(5).V, Position: r.Num(6).V, Expr: strings.Clone(r.Raw(7))})
 }
 
 // key returns the foreign key that a row describes, creating it if needed.
@@ -213,7 +213,7 @@ func (b *builder) foreign(r ask.Row) {
 func (b *builder) partition(r ask.Row) {
 	if t := b.tables[r.Raw(0)]; t != nil {
 		t.Partitions = append(t.Partitions, schema.Partition{
-			Name: strings.Clone(r.Raw(1)), Method: r.Text(2, 32), Expression: r.Text(3, 200), Bound: r.Text(4, 200), Place: r.Num(5).V,
+			Name: strings.Clone(r.Raw(1)), Method: r.Text(2, 32), Expression: r.Text(3, 200), Bound: r.Text(4, 200), Position: r.Num(5).V,
 		})
 	}
 }
@@ -222,11 +222,11 @@ func (b *builder) partition(r ask.Row) {
 func (b *builder) schema() schema.Schema {
 	tables := slices.SortedFunc(maps.Values(b.tables), byName)
 	for _, t := range tables {
-		slices.SortFunc(t.Columns, func(a, b schema.Column) int { return cmp.Compare(a.Place, b.Place) })
-		slices.SortFunc(t.Partitions, func(a, b schema.Partition) int { return cmp.Compare(a.Place, b.Place) })
+		slices.SortFunc(t.Columns, func(a, b schema.Column) int { return cmp.Compare(a.Position, b.Position) })
+		slices.SortFunc(t.Partitions, func(a, b schema.Partition) int { return cmp.Compare(a.Position, b.Position) })
 		for _, x := range t.Indexes {
-			slices.SortFunc(x.Parts, func(a, b schema.Part) int { return cmp.Compare(a.Place, b.Place) })
+			slices.SortFunc(x.Parts, func(a, b schema.Part) int { return cmp.Compare(a.Position, b.Position) })
 		}
 	}
-	return schema.Schema{Name: b.name, Tables: tables, Programs: b.programs, Partly: len(b.gaps) > 0}
+	return schema.Schema{Name: b.name, Tables: tables, Programs: b.programs, Incomplete: len(b.gaps) > 0}
 }

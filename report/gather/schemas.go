@@ -18,12 +18,12 @@ import (
 type Survey struct {
 	Servers []*Server // the first is read in full, the others to compare with it
 	// Others also serve reads of the same tables: replicas, and members that are not Synced.
-	Others []*Server
-	Silent []string // server names
-	Wanted func(schema string) bool
+	Others      []*Server
+	Unreachable []string // server names
+	Wanted      func(schema string) bool
 	// Progress is called before each schema is read.
 	Progress func(name string, done, all int)
-	Replicas bool // the servers are a cluster
+	Cluster  bool // the servers are a cluster
 	// Account formats an account name; nil leaves it unchanged.
 	Account func(user, host string) string
 	// Done holds the completed schemas by name. Those present before Run are not read again.
@@ -43,11 +43,11 @@ func (v *Survey) Close() {
 // readers returns all servers that clients may read from.
 func (v *Survey) readers() []*Server { return slices.Concat(v.Servers, v.Others) }
 
-var own = []string{"information_schema", "performance_schema", "mysql", "sys"}
+var systemSchemas = []string{"information_schema", "performance_schema", "mysql", "sys"}
 
 // Run reads and checks one schema at a time. If ctx ends, it returns what it has and lists the rest as gaps.
 func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
-	out := &report.Checked{Cluster: v.Replicas}
+	out := &report.Checked{Cluster: v.Cluster}
 	names, err := v.names(ctx, out)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 	if v.Done == nil {
 		v.Done = map[string]*report.Checked{}
 	}
-	v.learn(ctx, out)
+	v.readCommonScope(ctx, out)
 	v.servers(ctx, out)
 	v.queries(ctx, out)
 	for i, name := range names {
@@ -84,7 +84,7 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string, err error) {
 	for i, s := range v.Servers {
 		err := s.rows(ctx, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", func(r ask.Row) {
-			if name := strings.Clone(r.Raw(0)); !slices.Contains(own, strings.ToLower(name)) && (v.Wanted == nil || v.Wanted(name)) {
+			if name := strings.Clone(r.Raw(0)); !slices.Contains(systemSchemas, strings.ToLower(name)) && (v.Wanted == nil || v.Wanted(name)) {
 				names = append(names, name)
 			}
 		})
@@ -100,16 +100,16 @@ func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string
 }
 
 // readCommonScope reads the server facts that the checks of every schema need.
-func (v *Survey) learn(ctx context.Context, out *report.Checked) {
+func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 	lead := v.Servers[0]
-	s := schema.Scope{Node: lead.Name, Now: time.Now(), Replicas: v.Replicas, Stride: 1, Account: v.Account}
+	s := schema.Scope{Node: lead.Name, Now: time.Now(), Cluster: v.Cluster, Stride: 1, Account: v.Account}
 	err := lead.rows(ctx, "SELECT @@GLOBAL.auto_increment_increment, UNIX_TIMESTAMP()", func(r ask.Row) {
 		s.Stride, s.Now = r.Num(0).Or(1), time.Unix(r.Num(1).Or(s.Now.Unix()), 0).UTC()
 	})
 	if err != nil {
 		out.Gaps = append(out.Gaps, gap("auto_increment_increment", err, ""))
 	}
-	server := lead.is()
+	server := lead.info()
 	s.MariaDB = server.Flavour == model.FlavourMariaDB
 	s.Invisible = s.MariaDB && server.Release >= 100600 || !s.MariaDB && server.Release >= 80023
 	accounts := map[string]bool{}
@@ -132,14 +132,14 @@ func (v *Survey) learn(ctx context.Context, out *report.Checked) {
 			Grant: "GRANT " + strings.Join(lacks, ", ") + " ON *.*", Checks: []string{"definer-gone", "event-twice", schema.Differs},
 		})
 	}
-	s.Watched = v.watched(ctx, out)
+	s.IndexStatsSpan = v.indexStatsSpan(ctx, out)
 	v.common = s
 }
 
 // indexStatsSpan returns the shortest time for which a server has counted index reads, or 0 if one does not.
-func (v *Survey) watched(ctx context.Context, out *report.Checked) time.Duration {
-	if len(v.Silent) > 0 {
-		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: phrase.Some(v.Silent) + " did not answer", Checks: []string{"unused-index"}})
+func (v *Survey) indexStatsSpan(ctx context.Context, out *report.Checked) time.Duration {
+	if len(v.Unreachable) > 0 {
+		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: phrase.Some(v.Unreachable) + " did not answer", Checks: []string{"unused-index"}})
 		return 0
 	}
 	least := time.Duration(0)
@@ -162,8 +162,8 @@ func (v *Survey) watched(ctx context.Context, out *report.Checked) time.Duration
 			least = up
 		}
 	}
-	if least < schema.Enough {
-		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: "not all servers have been counting for " + phrase.Roughly(schema.Enough), Checks: []string{"unused-index"}})
+	if least < schema.MinIndexStatsSpan {
+		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: "not all servers have been counting for " + phrase.Roughly(schema.MinIndexStatsSpan), Checks: []string{"unused-index"}})
 	}
 	return least
 }
@@ -180,27 +180,27 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	out.Gaps = append(out.Gaps, b.gaps...)
 	scope.Schema = b.schema()
 	for _, t := range scope.Tables {
-		if c := t.RunsOut(); c != nil {
+		if c := t.NearlyExhausted(); c != nil {
 			b.definition(ctx, t, c)
 		}
 	}
-	scope.Copies, scope.Mixed = v.copies(ctx, name, v.Servers[1:], out), v.mixed()
-	if scope.Watched > 0 {
-		if err := v.reads(ctx, name, b); err != nil {
-			scope.Watched = 0
+	scope.Copies, scope.MixedVersions = v.copies(ctx, name, v.Servers[1:], out), v.mixedVersions()
+	if scope.IndexStatsSpan > 0 {
+		if err := v.countIndexReads(ctx, name, b); err != nil {
+			scope.IndexStatsSpan = 0
 			out.Gaps = append(out.Gaps, gap("which indexes of "+label+" are read", err, "GRANT SELECT ON performance_schema.*", "unused-index"))
 		}
 	}
 	for _, t := range scope.Tables {
 		out.Sizes = append(out.Sizes, report.Size{Table: model.Printable(name+"."+t.Name, 200), Bytes: t.Data.Or(0) + t.Secondary.Or(0), Rows: t.Rows.Or(0)})
 	}
-	out.Findings = append(out.Findings, v.lasting(ctx, &scope, schema.Judge(&scope), out)...)
+	out.Findings = append(out.Findings, v.confirmDifferences(ctx, &scope, schema.Run(&scope), out)...)
 	out.Schemas++
 	out.Tables += len(scope.Tables)
 }
 
-// reads adds up how often each index was read, on all servers.
-func (v *Survey) reads(ctx context.Context, name string, b *builder) error {
+// countIndexReads adds up how often each index was read, on all servers.
+func (v *Survey) countIndexReads(ctx context.Context, name string, b *builder) error {
 	type key struct{ table, index string }
 	sums, seen := map[key]int64{}, map[key]int{}
 	for _, s := range v.readers() {

@@ -24,14 +24,14 @@ type Server struct {
 }
 
 // queryTimeout limits each query, on both server and client. A schema with ten thousand tables takes a few seconds.
-const patience = 60 * time.Second
+const queryTimeout = 60 * time.Second
 
 // maxRows limits each result set.
-const mostRows = 2_000_000
+const maxRows = 2_000_000
 
 // rows runs a query, reconnecting if the last connection broke.
 func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error {
-	ctx, enough := context.WithTimeout(ctx, patience+5*time.Second)
+	ctx, enough := context.WithTimeout(ctx, queryTimeout+5*time.Second)
 	defer enough()
 	if s.session == nil {
 		session, err := s.Dial(ctx)
@@ -40,8 +40,8 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 		}
 		s.session = session
 		for _, set := range []string{
-			fmt.Sprintf("SET SESSION max_statement_time = %d", int(patience.Seconds())),
-			fmt.Sprintf("SET SESSION max_execution_time = %d", patience.Milliseconds()),
+			fmt.Sprintf("SET SESSION max_statement_time = %d", int(queryTimeout.Seconds())),
+			fmt.Sprintf("SET SESSION max_execution_time = %d", queryTimeout.Milliseconds()),
 			"SET SESSION information_schema_stats_expiry = 0", // MySQL 8 caches AUTO_INCREMENT for a day
 			"SET SESSION sql_mode = '', sql_quote_show_create = ON",
 		} {
@@ -51,7 +51,7 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 			}
 		}
 	}
-	err := s.session.Rows(ctx, sql, mostRows, row)
+	err := s.session.Rows(ctx, sql, maxRows, row)
 	if ask.Broken(err) {
 		s.Close()
 	}
@@ -59,7 +59,7 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 }
 
 // info returns the server's flavour and version; they are empty while it is not connected.
-func (s *Server) is() *model.Server {
+func (s *Server) info() *model.Server {
 	if s.session == nil {
 		return &model.Server{}
 	}
@@ -78,7 +78,7 @@ func literal(text string) string { return "_utf8mb4 x'" + hex.EncodeToString([]b
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // deniedCodes are the error codes for missing privileges.
-var refusals = []uint16{1044, 1045, 1142, 1143, 1227}
+var deniedCodes = []uint16{1044, 1045, 1142, 1143, 1227}
 
 // gap says why something was not read, and which checks could not run without it.
 func gap(what string, err error, grant string, checks ...string) report.Gap {
@@ -91,13 +91,13 @@ func gap(what string, err error, grant string, checks ...string) report.Gap {
 
 // reason describes a query error and reports whether it is a missing privilege.
 func reason(err error) (why string, refused bool) {
-	if ask.IsServerError(err, refusals...) {
+	if ask.IsServerError(err, deniedCodes...) {
 		return "the account may not read it", true
 	}
 	if code, text, ok := ask.ServerError(err); ok {
 		const tooLong, interrupted = 1969, 3024
 		if code == tooLong || code == interrupted {
-			return "it took longer than " + patience.String(), false
+			return "it took longer than " + queryTimeout.String(), false
 		}
 		return text, false
 	}

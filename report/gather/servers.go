@@ -18,7 +18,7 @@ import (
 func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	now, hosts := v.common.Now, v.hosts(ctx)
 	for i, s := range v.Servers {
-		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, Settled: v.settled, Host: &hosts[i]}
+		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, MinUptime: v.settled, Host: &hosts[i]}
 		into := func(m map[string]string) func(ask.Row) {
 			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 16<<10) }
 		}
@@ -34,7 +34,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 			c.Accounts = v.accounts(ctx, out)
 		}
 		v.host(ctx, s, c, out)
-		out.Findings = append(out.Findings, servers.Judge(c, v.Replicas)...)
+		out.Findings = append(out.Findings, servers.Run(c, v.Cluster)...)
 		out.Figures = append(out.Figures, servers.Figures(c)...)
 		if c.HidesCertificate() {
 			out.Gaps = append(out.Gaps, report.Gap{What: "when the certificate of " + s.Name + " expires", Why: "the connection to it is not encrypted", Checks: []string{"certificate-ends"}})
@@ -77,7 +77,7 @@ func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *re
 	} else {
 		what, checks, why = append(what, "free disk space"), append(checks, "disk-fills"), cmp.Or(why, c.Host.Disk.Unknown)
 	}
-	if _, known := c.SSTEncrypted(); v.Replicas && !known {
+	if _, known := c.SSTEncrypted(); v.Cluster && !known {
 		what, checks = append(what, "SST encryption"), append(checks, servers.SSTInClear)
 		why = cmp.Or(why, c.Host.SST.Unknown, "galeratop does not know the options of its SST method")
 	}
@@ -118,7 +118,7 @@ func (v *Survey) accounts(ctx context.Context, out *report.Checked) []servers.Ac
 	var list []servers.Account
 	err := v.Servers[0].rows(ctx, sql, func(r ask.Row) {
 		if r.Num(4).V == 1 {
-			list = append(list, servers.Account{User: r.Text(0, 128), Host: r.Text(1, 255), All: r.Num(2).V == 1, Open: r.Num(3).V == 1})
+			list = append(list, servers.Account{User: r.Text(0, 128), Host: r.Text(1, 255), AllPrivileges: r.Num(2).V == 1, NoPassword: r.Num(3).V == 1})
 		}
 	})
 	if err != nil {

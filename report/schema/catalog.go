@@ -10,18 +10,18 @@ import (
 // Scope is a schema with the context needed to check it.
 type Scope struct {
 	Schema
-	Node      string          // name of the server that it was read from
-	Copies    []Copy          // the same schema on the other servers
-	Stride    int64           // auto_increment_increment: how fast ids are used up
-	Watched   time.Duration   // how long all servers have counted index reads; 0 if one does not
-	Now       time.Time       // by the server's clock
-	Accounts  map[string]bool // user@host of all accounts; nil: not known
-	Hidden    bool            // there may be tables that the account does not see
-	Replicas  bool            // the servers form a cluster
-	Mixed     bool            // the servers run different versions
-	Invisible bool            // invisible (ignored) indexes are supported
-	MariaDB   bool
-	Account   func(user, host string) string // formats an account name; nil leaves it unchanged
+	Node           string          // name of the server that it was read from
+	Copies         []Copy          // the same schema on the other servers
+	Stride         int64           // auto_increment_increment: how fast ids are used up
+	IndexStatsSpan time.Duration   // how long all servers have counted index reads; 0 if one does not
+	Now            time.Time       // by the server's clock
+	Accounts       map[string]bool // user@host of all accounts; nil: not known
+	Hidden         bool            // there may be tables that the account does not see
+	Cluster        bool            // the servers form a cluster
+	MixedVersions  bool            // the servers run different versions
+	Invisible      bool            // invisible (ignored) indexes are supported
+	MariaDB        bool
+	Account        func(user, host string) string // formats an account name; nil leaves it unchanged
 }
 
 // Copy is a schema as another server has it.
@@ -32,10 +32,10 @@ type Copy struct {
 
 // Schema holds the tables and stored programs of a database.
 type Schema struct {
-	Name     string
-	Tables   []*Table // base tables, by name
-	Programs []Program
-	Partly   bool // some programs could not be read
+	Name       string
+	Tables     []*Table // base tables, by name
+	Programs   []Program
+	Incomplete bool // some programs could not be read
 }
 
 // Table is a base table. Estimates are the server's.
@@ -55,14 +55,14 @@ type Table struct {
 
 // Column is a column of a table.
 type Column struct {
-	Name       string
-	Type       string // with its width and sign: int(10) unsigned
-	Charset    string // "" where it has none
-	Collation  string
-	Nullable   bool
-	Counts     bool
-	Place      int64
-	Definition string // from SHOW CREATE TABLE, without the name; only set for Table.NearlyExhausted
+	Name          string
+	Type          string // with its width and sign: int(10) unsigned
+	Charset       string // "" where it has none
+	Collation     string
+	Nullable      bool
+	AutoIncrement bool
+	Position      int64
+	Definition    string // from SHOW CREATE TABLE, without the name; only set for Table.NearlyExhausted
 }
 
 // Index is an index of a table.
@@ -77,10 +77,10 @@ type Index struct {
 
 // Part is a column of an index.
 type Part struct {
-	Column string // "" for an expression
-	Prefix int64  // prefix length; 0 for the whole column
-	Expr   string
-	Place  int64
+	Column   string // "" for an expression
+	Prefix   int64  // prefix length; 0 for the whole column
+	Expr     string
+	Position int64
 }
 
 // ForeignKey is a foreign key of a child table.
@@ -99,17 +99,17 @@ type Partition struct {
 	Method     string // RANGE, RANGE COLUMNS, LIST, HASH, ...
 	Expression string
 	Bound      string // as the server prints it: a number, quoted values, or MAXVALUE
-	Place      int64
+	Position   int64
 }
 
 // Program is a routine, view, trigger or event.
 type Program struct {
-	Kind     string // procedure, function, view, trigger, event
-	Name     string
-	Definer  string // user@host
-	AsCaller bool   // SQL SECURITY INVOKER
-	Enabled  bool   // the event runs on this server
-	Body     string // hash of the body, for comparing servers
+	Kind    string // procedure, function, view, trigger, event
+	Name    string
+	Definer string // user@host
+	Invoker bool   // SQL SECURITY INVOKER
+	Enabled bool   // the event runs on this server
+	Body    string // hash of the body, for comparing servers
 }
 
 // column returns the named column, or nil.

@@ -9,7 +9,7 @@ import (
 )
 
 type (
-	scan  = check.Check[*sight]
+	scan  = check.Check[*indexedScope]
 	fault = check.Fault
 )
 
@@ -17,25 +17,25 @@ type (
 var Checks = slices.Concat(keyChecks, copyChecks, engineChecks, foreignChecks, programChecks, partitionChecks, textChecks, indexChecks, sizeChecks)
 
 // indexedScope is a Scope with table lookup by name.
-type sight struct {
+type indexedScope struct {
 	*Scope
 	tables map[string]*Table
 }
 
-func (s *sight) table(name string) *Table { return s.tables[strings.ToLower(name)] }
+func (s *indexedScope) table(name string) *Table { return s.tables[strings.ToLower(name)] }
 
-// Judge runs all checks over a schema.
-func Judge(s *Scope) []model.Finding {
-	look := &sight{s, make(map[string]*Table, len(s.Tables))}
+// Run runs all checks over a schema.
+func Run(s *Scope) []model.Finding {
+	look := &indexedScope{s, make(map[string]*Table, len(s.Tables))}
 	for _, t := range s.Tables {
 		look.tables[strings.ToLower(t.Name)] = t
 	}
-	return check.Run(Checks, look, s.Replicas, s.Name+".")
+	return check.Run(Checks, look, s.Cluster, s.Name+".")
 }
 
 // perTable applies a check to each table.
-func perTable(look func(*sight, *Table) []fault) func(*sight) []fault {
-	return func(s *sight) []fault {
+func perTable(look func(*indexedScope, *Table) []fault) func(*indexedScope) []fault {
+	return func(s *indexedScope) []fault {
 		out := make([]fault, 0, len(s.Tables)/8) // most have none
 		for _, t := range s.Tables {
 			out = append(out, look(s, t)...)
@@ -45,10 +45,10 @@ func perTable(look func(*sight, *Table) []fault) func(*sight) []fault {
 }
 
 // qualified returns schema.object for display.
-func (s *sight) full(object string) string { return s.Name + "." + object }
+func (s *indexedScope) qualified(object string) string { return s.Name + "." + object }
 
 // alter returns an ALTER TABLE statement, or "" if a name makes it unsafe to paste.
-func (s *sight) alter(t *Table, what string) string {
+func (s *indexedScope) alter(t *Table, what string) string {
 	sql := "ALTER TABLE " + quoted(s.Name) + "." + quoted(t.Name) + " " + what + ";"
 	if t.Versioned { // with SET STATEMENT, the setting replicates along with the DDL
 		sql = "SET STATEMENT system_versioning_alter_history=KEEP FOR " + sql

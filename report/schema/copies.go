@@ -15,7 +15,7 @@ const Differs = "schema-differs"
 
 var copyChecks = []scan{{
 	Kind: check.Kind{
-		ID: Differs, Name: "Tables and stored programs that differ between nodes", Level: model.LevelCritical, Group: true,
+		ID: Differs, Name: "Tables and stored programs that differ between nodes", Level: model.LevelCritical, ClusterOnly: true,
 		Why: "A write that works on one node fails on another. The group then votes, and expels one of them. The cause is a change that was made on one node only: " +
 			"with wsrep_OSU_method=RSU, with wsrep_on=OFF, or during a split brain.",
 	},
@@ -28,7 +28,7 @@ type object struct{ kind, name string }
 func (o object) String() string { return o.kind + " " + o.name }
 
 // differ compares the schema across servers. The most common definition counts as correct.
-func differ(s *sight) []fault {
+func differ(s *indexedScope) []fault {
 	all := make([]Copy, 0, len(s.Copies)+1)
 	all = append(append(all, Copy{s.Schema, s.Node}), s.Copies...)
 	if len(all) < 2 {
@@ -36,7 +36,7 @@ func differ(s *sight) []fault {
 	}
 	shapes := map[object][]string{} // by object, one for each copy
 	var order []object
-	partly := slices.ContainsFunc(all, func(c Copy) bool { return c.Partly })
+	partly := slices.ContainsFunc(all, func(c Copy) bool { return c.Incomplete })
 	for i := range all {
 		if partly {
 			all[i].Programs = nil
@@ -60,7 +60,7 @@ func differ(s *sight) []fault {
 }
 
 // shapes returns the definition of every object.
-func (c *Copy) shapes(s *sight) map[object]string {
+func (c *Copy) shapes(s *indexedScope) map[object]string {
 	out := make(map[object]string, len(c.Tables)+len(c.Programs))
 	for _, t := range c.Tables {
 		out[object{"table", t.Name}] = t.shape()
@@ -68,7 +68,7 @@ func (c *Copy) shapes(s *sight) map[object]string {
 	for i := range c.Programs {
 		p := &c.Programs[i]
 		shape := "definer " + s.account(p.Definer)
-		if p.Kind != "view" || !s.Mixed { // each version formats view definitions differently
+		if p.Kind != "view" || !s.MixedVersions { // each version formats view definitions differently
 			shape += "\ncode with checksum " + p.Body
 		}
 		out[object{p.Kind, p.Name}] = shape
@@ -87,7 +87,7 @@ func (t *Table) shape() string {
 		if c.Nullable {
 			null = " NULL"
 		}
-		lines = append(lines, strings.TrimSpace("column "+c.Name+" "+unpadded(strings.ToLower(c.Type))+" "+strings.Replace(c.Collation, "utf8_", "utf8mb3_", 1)+null))
+		lines = append(lines, strings.TrimSpace("column "+c.Name+" "+withoutDisplayWidth(strings.ToLower(c.Type))+" "+strings.Replace(c.Collation, "utf8_", "utf8mb3_", 1)+null))
 	}
 	indexes := make([]string, len(t.Indexes))
 	for i, x := range t.Indexes {
@@ -95,13 +95,13 @@ func (t *Table) shape() string {
 		if x.Unique {
 			unique = "unique "
 		}
-		indexes[i] = unique + "index " + x.Name + " (" + plain(x) + ")"
+		indexes[i] = unique + "index " + x.Name + " (" + columnList(x) + ")"
 	}
 	slices.Sort(indexes)
 	return strings.Join(append(lines, indexes...), "\n")
 }
 
-func compared(s *sight, all []Copy, o object, shapes []string) *fault {
+func compared(s *indexedScope, all []Copy, o object, shapes []string) *fault {
 	usual := shapes[0]
 	for _, shape := range shapes {
 		if count(shapes, shape) > count(shapes, usual) {
@@ -115,12 +115,12 @@ func compared(s *sight, all []Copy, o object, shapes []string) *fault {
 			continue
 		}
 		odd = append(odd, all[i].Node)
-		f.Proof = append(f.Proof, check.Fact(all[i].Node, o.String(), difference(shape, usual)))
+		f.Evidence = append(f.Evidence, check.Fact(all[i].Node, o.String(), difference(shape, usual)))
 	}
 	if len(odd) == 0 {
 		return nil
 	}
-	subject := strings.ToUpper(o.kind[:1]) + o.kind[1:] + " " + s.full(o.name)
+	subject := strings.ToUpper(o.kind[:1]) + o.kind[1:] + " " + s.qualified(o.name)
 	f.Object, f.Title = o.name, fmt.Sprintf("%s is different on %s", subject, phrase.And(odd))
 	if len(shapes) == 2 {
 		f.Title = fmt.Sprintf("%s differs between %s and %s", subject, all[0].Node, all[1].Node)

@@ -32,7 +32,7 @@ var foreignChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "cascades", Name: "Foreign keys that cascade", Level: model.LevelNotice, Group: true,
+			ID: "cascades", Name: "Foreign keys that cascade", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "Deleting or changing one parent can change any number of children on every node. All of these lock rows, conflict with writes on other nodes, " +
 				"and are not in the binary log for replicas to see.",
 		},
@@ -41,8 +41,8 @@ var foreignChecks = []scan{
 }
 
 // perKey applies a check to each foreign key.
-func perKey(look func(*sight, *Table, *ForeignKey) *fault) func(*sight) []fault {
-	return perTable(func(s *sight, t *Table) []fault {
+func perKey(look func(*indexedScope, *Table, *ForeignKey) *fault) func(*indexedScope) []fault {
+	return perTable(func(s *indexedScope, t *Table) []fault {
 		var out []fault
 		for _, k := range t.Foreign {
 			if f := look(s, t, k); f != nil {
@@ -55,7 +55,7 @@ func perKey(look func(*sight, *Table, *ForeignKey) *fault) func(*sight) []fault 
 }
 
 // parent returns the referenced table, or nil if it is missing or in another schema.
-func (s *sight) parent(k *ForeignKey) *Table {
+func (s *indexedScope) parent(k *ForeignKey) *Table {
 	if !strings.EqualFold(k.Schema, s.Name) {
 		return nil
 	}
@@ -67,28 +67,28 @@ func (k *ForeignKey) String() string {
 	return strings.Join(k.Columns, ", ") + " -> " + k.Parent + " (" + strings.Join(k.Referred, ", ") + ")"
 }
 
-func parentMissing(s *sight, t *Table, k *ForeignKey) *fault {
+func parentMissing(s *indexedScope, t *Table, k *ForeignKey) *fault {
 	if s.Hidden || !strings.EqualFold(k.Schema, s.Name) || s.table(k.Parent) != nil {
 		return nil
 	}
 	return &fault{
-		Title: s.full(t.Name) + " refers to " + k.Parent + ", which does not exist",
-		Proof: []model.Evidence{check.Fact(s.Node, k.Name, k.String())},
-		Do:    []string{"Create the parent again, or drop the foreign key."},
-		SQL:   s.alter(t, "DROP FOREIGN KEY "+quoted(k.Name)), Cost: "It is quick.",
+		Title:    s.qualified(t.Name) + " refers to " + k.Parent + ", which does not exist",
+		Evidence: []model.Evidence{check.Fact(s.Node, k.Name, k.String())},
+		Do:       []string{"Create the parent again, or drop the foreign key."},
+		SQL:      s.alter(t, "DROP FOREIGN KEY "+quoted(k.Name)), Cost: "It is quick.",
 	}
 }
 
-func parentNotUnique(s *sight, t *Table, k *ForeignKey) *fault {
+func parentNotUnique(s *indexedScope, t *Table, k *ForeignKey) *fault {
 	p := s.parent(k)
 	if p == nil || slices.ContainsFunc(p.Indexes, func(x *Index) bool { return x.Unique && x.covers(k.Referred, true) }) {
 		return nil
 	}
 	return &fault{
-		Title: s.full(t.Name) + " refers to " + p.Name + " through columns that are not unique",
-		Proof: []model.Evidence{check.Fact(s.Node, k.Name, k.String())},
-		Do:    []string{"Make them unique in " + p.Name + ", or refer to its primary key."},
-		SQL:   s.alter(p, "ADD UNIQUE ("+quotedAll(k.Referred)+")"), Cost: "It reads the whole table, and fails if there are duplicates.",
+		Title:    s.qualified(t.Name) + " refers to " + p.Name + " through columns that are not unique",
+		Evidence: []model.Evidence{check.Fact(s.Node, k.Name, k.String())},
+		Do:       []string{"Make them unique in " + p.Name + ", or refer to its primary key."},
+		SQL:      s.alter(p, "ADD UNIQUE ("+quotedAll(k.Referred)+")"), Cost: "It reads the whole table, and fails if there are duplicates.",
 	}
 }
 
@@ -105,7 +105,7 @@ func (x *Index) covers(columns []string, whole bool) bool {
 	return true
 }
 
-func keyTypes(s *sight, t *Table, k *ForeignKey) *fault {
+func keyTypes(s *indexedScope, t *Table, k *ForeignKey) *fault {
 	p := s.parent(k)
 	if p == nil {
 		return nil
@@ -115,30 +115,30 @@ func keyTypes(s *sight, t *Table, k *ForeignKey) *fault {
 			return nil
 		}
 		child, parent := t.column(name), p.column(k.Referred[i])
-		if child == nil || parent == nil || bare(child) == bare(parent) {
+		if child == nil || parent == nil || comparableType(child) == comparableType(parent) {
 			continue
 		}
 		return &fault{
-			Title: s.full(t.Name) + "." + child.Name + " and " + p.Name + "." + parent.Name + " have different types",
-			Proof: []model.Evidence{check.Fact(s.Node, t.Name+"."+child.Name, bare(child)), check.Fact(s.Node, p.Name+"."+parent.Name, bare(parent))},
-			Do:    []string{"Give both the same type and collation: drop the foreign key, change the smaller column, and add the key again."},
+			Title:    s.qualified(t.Name) + "." + child.Name + " and " + p.Name + "." + parent.Name + " have different types",
+			Evidence: []model.Evidence{check.Fact(s.Node, t.Name+"."+child.Name, comparableType(child)), check.Fact(s.Node, p.Name+"."+parent.Name, comparableType(parent))},
+			Do:       []string{"Give both the same type and collation: drop the foreign key, change the smaller column, and add the key again."},
 		}
 	}
 	return nil
 }
 
 // comparableType returns a column's type and collation without display width or string length.
-func bare(c *Column) string {
+func comparableType(c *Column) string {
 	kind := strings.ToLower(c.Type)
 	if c.Collation != "" {
 		kind, _, _ = strings.Cut(kind, "(")
 		return kind + " " + c.Collation
 	}
-	return unpadded(kind)
+	return withoutDisplayWidth(kind)
 }
 
 // withoutDisplayWidth strips the display width of integer types, which newer MySQL versions omit.
-func unpadded(kind string) string {
+func withoutDisplayWidth(kind string) string {
 	if open, rest, cut := strings.Cut(kind, "("); cut && (strings.HasSuffix(open, "int") || open == "year") {
 		_, after, _ := strings.Cut(rest, ")")
 		return open + after
@@ -151,13 +151,13 @@ func cascading(rule string) bool {
 	return strings.EqualFold(rule, "CASCADE") || strings.EqualFold(rule, "SET NULL")
 }
 
-func cascades(s *sight, t *Table, k *ForeignKey) *fault {
+func cascades(s *indexedScope, t *Table, k *ForeignKey) *fault {
 	if !cascading(k.OnDelete) && !cascading(k.OnUpdate) {
 		return nil
 	}
 	return &fault{
-		Title: "Changes of " + k.Parent + " cascade to " + s.full(t.Name),
-		Proof: []model.Evidence{check.Fact(s.Node, k.Name, k.String()), check.Fact(s.Node, "on delete", k.OnDelete), check.Fact(s.Node, "on update", k.OnUpdate)},
-		Do:    []string{"Where one parent can have many children, delete those first, in small transactions."},
+		Title:    "Changes of " + k.Parent + " cascade to " + s.qualified(t.Name),
+		Evidence: []model.Evidence{check.Fact(s.Node, k.Name, k.String()), check.Fact(s.Node, "on delete", k.OnDelete), check.Fact(s.Node, "on update", k.OnUpdate)},
+		Do:       []string{"Where one parent can have many children, delete those first, in small transactions."},
 	}
 }

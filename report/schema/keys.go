@@ -29,22 +29,22 @@ var keyChecks = []scan{
 	},
 }
 
-func noPrimaryKey(s *sight, t *Table) []fault {
+func noPrimaryKey(s *indexedScope, t *Table) []fault {
 	if t.primaryKey() != nil || !replicated(t.Engine) {
 		return nil
 	}
 	f := fault{
-		Object: t.Name, Title: s.full(t.Name) + " has no primary key",
-		Proof: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Word())}, Cost: s.rebuilding(t),
+		Object: t.Name, Title: s.qualified(t.Name) + " has no primary key",
+		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text())}, Cost: s.rebuildCost(t),
 	}
 	if x := t.uniqueKey(); x != nil {
 		f.Level = model.LevelNotice // appliers use it to find rows
-		f.Proof = append(f.Proof, check.Fact(s.Node, "unique index without NULLs", x.Name))
+		f.Evidence = append(f.Evidence, check.Fact(s.Node, "unique index without NULLs", x.Name))
 		f.Do = []string{"Make its unique index " + x.Name + " the primary key."}
 		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+x.list()+"), DROP INDEX "+quoted(x.Name))
 		return []fault{f}
 	}
-	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Counts }); i >= 0 && len(t.Partitions) == 0 {
+	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.AutoIncrement }); i >= 0 && len(t.Partitions) == 0 {
 		f.Do = []string{"Make " + t.Columns[i].Name + " the primary key: it is AUTO_INCREMENT already. Duplicate values would be rejected."}
 		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+quoted(t.Columns[i].Name)+")")
 		return []fault{f}
@@ -87,7 +87,7 @@ func (x *Index) list() string {
 	return strings.Join(parts, ", ")
 }
 
-var largest = map[string]float64{
+var maxSigned = map[string]float64{
 	"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "mediumint": 1<<23 - 1, "int": math.MaxInt32, "bigint": math.MaxInt64,
 }
 
@@ -99,12 +99,12 @@ const (
 
 // counter returns the AUTO_INCREMENT column with its next and maximum value, or nil.
 func (t *Table) counter() (c *Column, used, most float64) {
-	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Counts })
+	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.AutoIncrement })
 	if i < 0 || !t.NextID.Known {
 		return nil, 0, 0
 	}
 	c = &t.Columns[i]
-	most, known := largest[c.kind()]
+	most, known := maxSigned[c.kind()]
 	if !known {
 		return nil, 0, 0
 	}
@@ -122,23 +122,23 @@ func (c *Column) kind() string {
 }
 
 // NearlyExhausted returns the AUTO_INCREMENT column if its IDs are nearly used up, otherwise nil.
-func (t *Table) RunsOut() *Column {
+func (t *Table) NearlyExhausted() *Column {
 	if c, used, most := t.counter(); c != nil && used >= manyIDs*most {
 		return c
 	}
 	return nil
 }
 
-func idsRunOut(s *sight, t *Table) []fault {
+func idsRunOut(s *indexedScope, t *Table) []fault {
 	c, used, most := t.counter()
-	if t.RunsOut() == nil {
+	if t.NearlyExhausted() == nil {
 		return nil
 	}
 	stride := max(s.Stride, 1)
 	f := fault{
-		Object: t.Name, Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left", phrase.Percent(min(used/most, 1)), s.full(t.Name), rounded(max(most-used, 0)/float64(stride))),
-		Proof: []model.Evidence{
-			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Word()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", phrase.Int(stride)),
+		Object: t.Name, Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left", phrase.Percent(min(used/most, 1)), s.qualified(t.Name), rounded(max(most-used, 0)/float64(stride))),
+		Evidence: []model.Evidence{
+			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", phrase.Int(stride)),
 		},
 		Do: []string{"Enlarge the column in time, and every column that refers to it. Foreign keys have to be dropped first, and added again."},
 	}
@@ -151,8 +151,8 @@ func idsRunOut(s *sight, t *Table) []fault {
 	case used >= fewLeft*most:
 		f.Level = model.LevelCritical
 	}
-	if definition := c.enlarged(); definition != "" && !s.referred(t, c) {
-		f.SQL, f.Cost = s.alter(t, "MODIFY "+quoted(c.Name)+" "+definition), s.rebuilding(t)
+	if definition := c.enlarged(); definition != "" && !s.inForeignKey(t, c) {
+		f.SQL, f.Cost = s.alter(t, "MODIFY "+quoted(c.Name)+" "+definition), s.rebuildCost(t)
 	}
 	return []fault{f}
 }
@@ -172,7 +172,7 @@ func (c *Column) enlarged() string {
 }
 
 // inForeignKey reports whether the column is on either side of a foreign key. Servers refuse to modify such columns.
-func (s *sight) referred(t *Table, c *Column) bool {
+func (s *indexedScope) inForeignKey(t *Table, c *Column) bool {
 	same := func(name string) bool { return strings.EqualFold(name, c.Name) }
 	return slices.ContainsFunc(s.Tables, func(o *Table) bool {
 		return slices.ContainsFunc(o.Foreign, func(k *ForeignKey) bool {

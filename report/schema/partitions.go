@@ -20,13 +20,13 @@ var partitionChecks = []scan{{
 }}
 
 // partitionWarning is how long before the last bound the check fires.
-const soon = 14 * 24 * time.Hour
+const partitionWarning = 14 * 24 * time.Hour
 
 // archived is how long after its last bound a table is assumed to be an archive: failing inserts would have been
 // noticed.
 const archived = 60 * 24 * time.Hour
 
-func partitionsEnd(s *sight, t *Table) []fault {
+func partitionsEnd(s *indexedScope, t *Table) []fault {
 	n := len(t.Partitions)
 	if n == 0 || !strings.HasPrefix(t.Partitions[0].Method, "RANGE") {
 		return nil
@@ -39,14 +39,14 @@ func partitionsEnd(s *sight, t *Table) []fault {
 		last = &t.Partitions[n-2]
 	}
 	end, known := last.day()
-	if !known || end.Sub(s.Now) > soon {
+	if !known || end.Sub(s.Now) > partitionWarning {
 		return nil
 	}
 	when := "on " + end.Format(time.DateOnly)
 	f := fault{
-		Object: t.Name, Title: fmt.Sprintf("The last partition of %s ends %s: later rows will be rejected", s.full(t.Name), when),
-		Proof: []model.Evidence{check.Fact(s.Node, last.Name, last.Expression+" < "+last.Bound)},
-		Do:    []string{"Add partitions for the next months, and a job that keeps adding them."},
+		Object: t.Name, Title: fmt.Sprintf("The last partition of %s ends %s: later rows will be rejected", s.qualified(t.Name), when),
+		Evidence: []model.Evidence{check.Fact(s.Node, last.Name, last.Expression+" < "+last.Bound)},
+		Do:       []string{"Add partitions for the next months, and a job that keeps adding them."},
 	}
 	switch {
 	case open:
@@ -55,11 +55,11 @@ func partitionsEnd(s *sight, t *Table) []fault {
 			ends = "ended"
 		}
 		f.Level = model.LevelNotice
-		f.Title = fmt.Sprintf("The last dated partition of %s %s %s: later rows all go to %s", s.full(t.Name), ends, when, t.Partitions[n-1].Name)
+		f.Title = fmt.Sprintf("The last dated partition of %s %s %s: later rows all go to %s", s.qualified(t.Name), ends, when, t.Partitions[n-1].Name)
 		f.Do = []string{"Split " + t.Partitions[n-1].Name + " with REORGANIZE PARTITION while it is small."}
 	case !end.After(s.Now):
 		f.Level = model.LevelCritical
-		f.Title = fmt.Sprintf("The last partition of %s ended %s ago: newer rows are rejected", s.full(t.Name), phrase.Roughly(s.Now.Sub(end)))
+		f.Title = fmt.Sprintf("The last partition of %s ended %s ago: newer rows are rejected", s.qualified(t.Name), phrase.Roughly(s.Now.Sub(end)))
 		if s.Now.Sub(end) > archived {
 			f.Level = model.LevelNotice
 			f.Do = []string{"If nothing is written to it any more, nothing is wrong. Otherwise add partitions, and a job that keeps adding them."}

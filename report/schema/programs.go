@@ -18,33 +18,33 @@ var programChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "event-twice", Name: "Events that run on several nodes", Level: model.LevelWarning, Group: true,
+			ID: "event-twice", Name: "Events that run on several nodes", Level: model.LevelWarning, ClusterOnly: true,
 			Why: "Each node runs them on its own schedule: the work is done twice, and the nodes conflict over the same rows.",
 		},
 		Find: eventTwice,
 	},
 }
 
-func definerGone(s *sight) []fault {
+func definerGone(s *indexedScope) []fault {
 	if s.Accounts == nil {
 		return nil
 	}
 	var out []fault
 	for i := range s.Programs {
 		p := &s.Programs[i]
-		if p.AsCaller || p.Definer == "" || s.Accounts[p.Definer] {
+		if p.Invoker || p.Definer == "" || s.Accounts[p.Definer] {
 			continue
 		}
 		out = append(out, fault{
-			Object: p.Name, Title: "The definer of " + p.Kind + " " + s.full(p.Name) + " does not exist",
-			Proof: []model.Evidence{check.Fact(s.Node, "DEFINER", s.account(p.Definer))},
-			Do:    []string{"Create it again with an existing definer, or create the missing account, locked and with the privileges that it needs."},
+			Object: p.Name, Title: "The definer of " + p.Kind + " " + s.qualified(p.Name) + " does not exist",
+			Evidence: []model.Evidence{check.Fact(s.Node, "DEFINER", s.account(p.Definer))},
+			Do:       []string{"Create it again with an existing definer, or create the missing account, locked and with the privileges that it needs."},
 		})
 	}
 	return out
 }
 
-func (s *sight) account(definer string) string {
+func (s *indexedScope) account(definer string) string {
 	at := strings.LastIndexByte(definer, '@')
 	if s.Account == nil || at < 0 {
 		return definer
@@ -62,7 +62,7 @@ func (s *Schema) program(kind, name string) *Program {
 	return nil
 }
 
-func eventTwice(s *sight) []fault {
+func eventTwice(s *indexedScope) []fault {
 	var out []fault
 	for i := range s.Programs {
 		p := &s.Programs[i]
@@ -82,9 +82,9 @@ func eventTwice(s *sight) []fault {
 			continue
 		}
 		out = append(out, fault{
-			Object: p.Name, Title: "Event " + s.full(p.Name) + " runs on " + phrase.And(on),
-			Proof: []model.Evidence{check.Fact("", "enabled on", phrase.And(on))},
-			Do:    []string{"Run it on one node only: set event_scheduler=OFF on the others, in their option files too."},
+			Object: p.Name, Title: "Event " + s.qualified(p.Name) + " runs on " + phrase.And(on),
+			Evidence: []model.Evidence{check.Fact("", "enabled on", phrase.And(on))},
+			Do:       []string{"Run it on one node only: set event_scheduler=OFF on the others, in their option files too."},
 		})
 	}
 	return out

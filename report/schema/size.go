@@ -19,18 +19,18 @@ const (
 func (t *Table) bytes() int64 { return t.Data.Or(0) + t.Secondary.Or(0) }
 
 // RebuildTime estimates how long it takes to copy the table.
-func (t *Table) Rebuild() time.Duration {
+func (t *Table) RebuildTime() time.Duration {
 	return time.Duration(max(float64(t.Rows.Or(0))/copiedRows, float64(t.bytes())/copiedBytes) * float64(time.Second))
 }
 
 // rebuildCost describes the impact of a statement that copies the table.
-func (s *sight) rebuilding(t *Table) string {
+func (s *indexedScope) rebuildCost(t *Table) string {
 	size := "It rebuilds the table, " + phrase.Bytes(t.bytes())
-	took := t.Rebuild()
+	took := t.RebuildTime()
 	switch {
 	case took < 2*time.Second:
 		return size + "."
-	case !s.Replicas:
+	case !s.Cluster:
 		return fmt.Sprintf("%s: about %s.", size, phrase.Roughly(took))
 	}
 	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; an online schema change tool avoids that.", size, phrase.Roughly(took))
@@ -46,7 +46,7 @@ const (
 var sizeChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: "long-alter", Name: "Tables whose ALTER stops the cluster for a long time", Level: model.LevelNotice, Group: true,
+			ID: "long-alter", Name: "Tables whose ALTER stops the cluster for a long time", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "By default a schema change runs on all nodes at once, and none of them commits anything until it is done. All writers wait.",
 		},
 		Find: perTable(longAlters),
@@ -60,25 +60,25 @@ var sizeChecks = []scan{
 	},
 }
 
-func longAlters(s *sight, t *Table) []fault {
-	took := t.Rebuild()
+func longAlters(s *indexedScope, t *Table) []fault {
+	took := t.RebuildTime()
 	if took < longAlter {
 		return nil
 	}
 	return []fault{{
-		Object: t.Name, Title: fmt.Sprintf("An ALTER that rebuilds %s stops all writes for about %s", s.full(t.Name), phrase.Roughly(took)),
-		Proof: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Word()), check.Fact(s.Node, "size", phrase.Bytes(t.bytes()))},
-		Do:    []string{"Change it with an online schema change tool, or prefer changes that the server makes in place (ALGORITHM=INSTANT)."},
+		Object: t.Name, Title: fmt.Sprintf("An ALTER that rebuilds %s stops all writes for about %s", s.qualified(t.Name), phrase.Roughly(took)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "size", phrase.Bytes(t.bytes()))},
+		Do:       []string{"Change it with an online schema change tool, or prefer changes that the server makes in place (ALGORITHM=INSTANT)."},
 	}}
 }
 
-func longRows(s *sight, t *Table) []fault {
+func longRows(s *indexedScope, t *Table) []fault {
 	if t.Rows.Or(0) < 100 || t.Data.Or(0)/t.Rows.V < longRow {
 		return nil
 	}
 	return []fault{{
-		Object: t.Name, Title: fmt.Sprintf("Rows of %s take %s on average", s.full(t.Name), phrase.Bytes(t.Data.V/t.Rows.V)),
-		Proof: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Word()), check.Fact(s.Node, "data", phrase.Bytes(t.Data.V))},
-		Do:    []string{"Keep files outside the database, or write and delete such rows in small transactions."},
+		Object: t.Name, Title: fmt.Sprintf("Rows of %s take %s on average", s.qualified(t.Name), phrase.Bytes(t.Data.V/t.Rows.V)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "data", phrase.Bytes(t.Data.V))},
+		Do:       []string{"Keep files outside the database, or write and delete such rows in small transactions."},
 	}}
 }

@@ -28,7 +28,7 @@ var textChecks = []scan{
 }
 
 // mixedCollations compares indexed string columns that have the same name in several tables: they are likely join keys.
-func mixedCollations(s *sight) []fault {
+func mixedCollations(s *indexedScope) []fault {
 	type use struct {
 		table  *Table
 		column *Column
@@ -58,9 +58,9 @@ func mixedCollations(s *sight) []fault {
 			Do: []string{"Convert the smaller tables to the collation of the largest."},
 		}
 		for collation, tables := range by {
-			f.Proof = append(f.Proof, check.Fact(s.Node, collation, phrase.Some(tables)))
+			f.Evidence = append(f.Evidence, check.Fact(s.Node, collation, phrase.Some(tables)))
 		}
-		slices.SortFunc(f.Proof, func(a, b model.Evidence) int { return cmp.Compare(a.Variable, b.Variable) })
+		slices.SortFunc(f.Evidence, func(a, b model.Evidence) int { return cmp.Compare(a.Variable, b.Variable) })
 		out = append(out, f)
 	}
 	slices.SortFunc(out, func(a, b fault) int { return cmp.Compare(a.Object, b.Object) })
@@ -70,7 +70,7 @@ func mixedCollations(s *sight) []fault {
 // narrow lists character sets that lack most of Unicode. ascii is left out: it is a deliberate choice, for codes.
 var narrow = []string{"utf8", "utf8mb3", "latin1", "latin2", "cp1250", "cp1251", "cp1252", "koi8r", "greek", "hebrew", "sjis", "gbk", "big5", "ucs2"}
 
-func narrowText(s *sight, t *Table) []fault {
+func narrowText(s *indexedScope, t *Table) []fault {
 	var columns, sets []string
 	for i := range t.Columns {
 		if c := &t.Columns[i]; slices.Contains(narrow, c.Charset) {
@@ -84,21 +84,21 @@ func narrowText(s *sight, t *Table) []fault {
 		return nil
 	}
 	f := fault{
-		Object: t.Name, Title: s.full(t.Name) + " stores text as " + phrase.And(sets),
-		Proof: []model.Evidence{check.Fact(s.Node, "columns", phrase.Some(columns))},
-		Do:    []string{"Convert it together with the tables that it is joined with. If text was stored in a different character set than the column's, repair it first."},
+		Object: t.Name, Title: s.qualified(t.Name) + " stores text as " + phrase.And(sets),
+		Evidence: []model.Evidence{check.Fact(s.Node, "columns", phrase.Some(columns))},
+		Do:       []string{"Convert it together with the tables that it is joined with. If text was stored in a different character set than the column's, repair it first."},
 	}
-	if t.exact() {
+	if t.caseSensitive() {
 		f.Do = append(f.Do, "Change the columns one by one, keeping a case-sensitive collation: CONVERT TO CHARACTER SET would make all of them case-insensitive.")
 		return []fault{f}
 	}
-	f.SQL, f.Cost = s.alter(t, "CONVERT TO CHARACTER SET utf8mb4 COLLATE "+s.collation()), s.rebuilding(t)
+	f.SQL, f.Cost = s.alter(t, "CONVERT TO CHARACTER SET utf8mb4 COLLATE "+s.collation()), s.rebuildCost(t)
 	return []fault{f}
 }
 
 // collation returns the schema's most common case-insensitive utf8mb4 collation. A conversion must name it: otherwise
 // MariaDB 11.8 uses the session's default on one node and the appliers' default on the others.
-func (s *sight) collation() string {
+func (s *indexedScope) collation() string {
 	most, count := "utf8mb4_unicode_ci", map[string]int{}
 	for i := range s.Tables {
 		for _, c := range s.Tables[i].Columns {
@@ -114,7 +114,7 @@ func (s *sight) collation() string {
 }
 
 // caseSensitive reports whether any column has a case-sensitive collation, as for tokens, codes or file names.
-func (t *Table) exact() bool {
+func (t *Table) caseSensitive() bool {
 	return slices.ContainsFunc(t.Columns, func(c Column) bool {
 		return strings.HasSuffix(c.Collation, "_bin") || strings.HasSuffix(c.Collation, "_cs")
 	})

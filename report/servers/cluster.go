@@ -13,14 +13,14 @@ import (
 var clusterChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: "few-appliers", Name: "Nodes that pause the writers and could apply more in parallel", Level: model.LevelNotice, Group: true,
+			ID: "few-appliers", Name: "Nodes that pause the writers and could apply more in parallel", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "The cluster writes only as fast as its slowest node applies.",
 		},
 		Find: fewAppliers,
 	},
 	{
 		Kind: check.Kind{
-			ID: "hot-rows", Name: "Nodes with frequent certification conflicts", Level: model.LevelNotice, Group: true,
+			ID: "hot-rows", Name: "Nodes with frequent certification conflicts", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "Row locks do not reach across nodes. Of two that change a row at once, one gets error 1213 and has to retry.",
 		},
 		Find: hotRows,
@@ -39,8 +39,8 @@ func fewAppliers(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s has %s for write-sets of which %.0f could be applied at once", s.Node, phrase.Count(int(has.V), "applier"), could),
-		Proof: []model.Evidence{check.Fact(s.Node, "writers paused", phrase.Percent(paused)), check.Fact(s.Node, "wsrep_flow_control_sent", s.Status["wsrep_flow_control_sent"])},
-		Do:    []string{"If its host has idle cores, double wsrep_slave_threads (MySQL: wsrep_applier_threads), and watch the flow control."},
+		Evidence: []model.Evidence{check.Fact(s.Node, "writers paused", phrase.Percent(paused)), check.Fact(s.Node, "wsrep_flow_control_sent", s.Status["wsrep_flow_control_sent"])},
+		Do:       []string{"If its host has idle cores, double wsrep_slave_threads (MySQL: wsrep_applier_threads), and watch the flow control."},
 	}}
 }
 
@@ -52,7 +52,7 @@ func hotRows(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s had %d conflicts with other nodes in %d commits", s.Node, lost, commits),
-		Proof: s.proof("wsrep_local_cert_failures", "wsrep_log_conflicts"),
+		Evidence: s.evidence("wsrep_local_cert_failures", "wsrep_log_conflicts"),
 		Do: []string{
 			"Look among the statements that often fail; wsrep_log_conflicts=ON writes the rows to the error log.",
 			"Send the writes to such rows through one node, or spread a counter over several rows.",

@@ -22,22 +22,22 @@ type Server struct {
 	Accounts  []Account                      // nil: not read
 	Account   func(user, host string) string // formats an account name; nil leaves it unchanged
 	Host      *host.Capacity                 // nil: not read
-	Settled   time.Duration                  // before averages are used; 0 means an hour
+	MinUptime time.Duration                  // before averages are used; 0 means an hour
 }
 
 // Checks lists all server checks.
-var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, hostChecks, trustChecks)
+var Checks = slices.Concat(limitChecks, cacheChecks, clusterChecks, hostChecks, securityChecks)
 
 type (
 	scan  = check.Check[*Server]
 	fault = check.Fault
 )
 
-// Judge runs all checks over a server.
-func Judge(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s, cluster, "") }
+// Run runs all checks over a server.
+func Run(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s, cluster, "") }
 
 // settled reports whether the server has run long enough for its averages to mean something.
-func (s *Server) settled() bool { return s.up() >= cmp.Or(s.Settled, time.Hour) }
+func (s *Server) settled() bool { return s.uptime() >= cmp.Or(s.MinUptime, time.Hour) }
 
 // TooEarly returns the IDs of the checks that need a longer uptime.
 func (s *Server) TooEarly() []string {
@@ -50,7 +50,7 @@ func (s *Server) TooEarly() []string {
 func (s *Server) status(name string) model.Num   { return model.ParseNum(s.Status[name]) }
 func (s *Server) variable(name string) model.Num { return model.ParseNum(s.Variables[name]) }
 
-func (s *Server) up() time.Duration { return time.Duration(s.status("uptime").Or(0)) * time.Second }
+func (s *Server) uptime() time.Duration { return time.Duration(s.status("uptime").Or(0)) * time.Second }
 
 // rate returns a counter's average per second since startup. It is unknown before MinUptime.
 func (s *Server) rate(name string) model.Real {
@@ -58,15 +58,15 @@ func (s *Server) rate(name string) model.Real {
 	if !n.Known || !s.settled() {
 		return model.Real{}
 	}
-	return model.R(float64(n.V) / s.up().Seconds())
+	return model.R(float64(n.V) / s.uptime().Seconds())
 }
 
-func (s *Server) proof(status, variable string) []model.Evidence {
+func (s *Server) evidence(status, variable string) []model.Evidence {
 	return []model.Evidence{check.Fact(s.Node, status, s.Status[strings.ToLower(status)]), check.Fact(s.Node, variable, s.Variables[variable])}
 }
 
 // nearLimit is the fraction of a limit that raises a finding.
-const nearly = 0.85
+const nearLimit = 0.85
 
 // limitChecks cover limits at which clients get errors.
 var limitChecks = []scan{
@@ -90,12 +90,12 @@ var limitChecks = []scan{
 func limit(status, variable, what, do string) func(*Server) []fault {
 	return func(s *Server) []fault {
 		used, most := s.status(strings.ToLower(status)), s.variable(variable)
-		if !used.Known || !most.Known || most.V <= 0 || float64(used.V) < nearly*float64(most.V) {
+		if !used.Known || !most.Known || most.V <= 0 || float64(used.V) < nearLimit*float64(most.V) {
 			return nil
 		}
 		return []fault{{
 			Object: s.Node, Title: fmt.Sprintf("%s had up to %d of %d %s", s.Node, used.V, most.V, what),
-			Proof: s.proof(status, variable), Do: []string{do},
+			Evidence: s.evidence(status, variable), Do: []string{do},
 		}}
 	}
 }
@@ -144,8 +144,8 @@ func redoLog(s *Server) []fault {
 	holds := time.Duration(float64(size) / rate.V * float64(time.Second))
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("The redo log of %s holds %s of writes", s.Node, phrase.Roughly(holds)),
-		Proof: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "average written per hour", phrase.Bytes(int64(rate.V*3600)))},
-		Do:    []string{"Make it " + phrase.Bytes(int64(rate.V*3600*1.5)) + " in the option files of all nodes (innodb_log_file_size; innodb_redo_log_capacity on MySQL 8)."},
+		Evidence: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "average written per hour", phrase.Bytes(int64(rate.V*3600)))},
+		Do:       []string{"Make it " + phrase.Bytes(int64(rate.V*3600*1.5)) + " in the option files of all nodes (innodb_log_file_size; innodb_redo_log_capacity on MySQL 8)."},
 	}}
 }
 
@@ -157,7 +157,7 @@ func bufferPool(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s reads %.0f pages a second from disk", s.Node, reads.V),
-		Proof: []model.Evidence{
+		Evidence: []model.Evidence{
 			check.Fact(s.Node, "of all pages that were read", phrase.Percent(reads.V/requests.V)),
 			check.Fact(s.Node, "innodb_buffer_pool_size", phrase.Bytes(s.variable("innodb_buffer_pool_size").Or(0))),
 		},
@@ -172,7 +172,7 @@ func tableCache(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s opens %.0f tables a second: its cache is full", s.Node, opened.V),
-		Proof: s.proof("Open_tables", "table_open_cache"), Do: []string{"Raise table_open_cache, and open_files_limit with it."},
+		Evidence: s.evidence("Open_tables", "table_open_cache"), Do: []string{"Raise table_open_cache, and open_files_limit with it."},
 	}}
 }
 
@@ -183,7 +183,7 @@ func diskTables(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s writes %.0f temporary tables a second to disk", s.Node, disk.V),
-		Proof: s.proof("Created_tmp_disk_tables", "tmp_table_size"),
-		Do:    []string{"Look for statements that sort or group long text columns. Raise tmp_table_size and max_heap_table_size only if memory allows it for every connection."},
+		Evidence: s.evidence("Created_tmp_disk_tables", "tmp_table_size"),
+		Do:       []string{"Look for statements that sort or group long text columns. Raise tmp_table_size and max_heap_table_size only if memory allows it for every connection."},
 	}}
 }

@@ -43,7 +43,7 @@ func TestServersThatAreTooSmallOrTooOpenAreFound(t *testing.T) {
 			s.Variables[c.key] = c.value
 		}
 		var got []string
-		for _, f := range Judge(s, true) {
+		for _, f := range Run(s, true) {
 			got = append(got, f.Rule)
 		}
 		if strings.Join(got, ", ") != c.want {
@@ -53,9 +53,9 @@ func TestServersThatAreTooSmallOrTooOpenAreFound(t *testing.T) {
 }
 
 func TestAccountsThatLetAnybodyInAreNamed(t *testing.T) {
-	s := &Server{Node: "db1", Accounts: []Account{{User: "app", Host: "10.0.%"}, {User: "", Host: "localhost", Open: true}, {User: "root", Host: "%", All: true}, {User: "root", Host: "localhost", All: true}}}
+	s := &Server{Node: "db1", Accounts: []Account{{User: "app", Host: "10.0.%"}, {User: "", Host: "localhost", NoPassword: true}, {User: "root", Host: "%", AllPrivileges: true}, {User: "root", Host: "localhost", AllPrivileges: true}}}
 	var got []string
-	for _, f := range Judge(s, true) {
+	for _, f := range Run(s, true) {
 		got = append(got, f.Rule+" "+f.About)
 	}
 	if want := []string{"no-password @localhost", "all-from-anywhere root@%"}; !slices.Equal(got, want) {
@@ -65,7 +65,7 @@ func TestAccountsThatLetAnybodyInAreNamed(t *testing.T) {
 
 func TestTheCostliestStatementsHaveTheirShareOfAll(t *testing.T) {
 	all := []Query{{Text: "a", Total: time.Minute}, {Text: "b", Total: 3 * time.Minute}, {Text: "c"}}
-	if got := Costly(all, 1); len(got) != 1 || got[0].Text != "b" || got[0].Share != 0.75 {
+	if got := Costliest(all, 1); len(got) != 1 || got[0].Text != "b" || got[0].Share != 0.75 {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -93,10 +93,10 @@ func TestEachSSTMethodHasItsOwnWayToEncrypt(t *testing.T) {
 		is, known bool
 	}{
 		{"rsync", host.SSTEncryption{}, false, true},
-		{"rsync", host.SSTEncryption{Keyed: true}, true, true},
-		{"rsync", host.SSTEncryption{Keyed: true, Mode: "DISABLED"}, false, true},
-		{"mariabackup", host.SSTEncryption{Keyed: true}, false, true},
-		{"mariabackup", host.SSTEncryption{Keyed: true, Mode: "VERIFY_CA"}, true, true},
+		{"rsync", host.SSTEncryption{HasCert: true}, true, true},
+		{"rsync", host.SSTEncryption{HasCert: true, Mode: "DISABLED"}, false, true},
+		{"mariabackup", host.SSTEncryption{HasCert: true}, false, true},
+		{"mariabackup", host.SSTEncryption{HasCert: true, Mode: "VERIFY_CA"}, true, true},
 		{"xtrabackup-v2", host.SSTEncryption{Encrypt: true}, true, true},
 		{"clone", host.SSTEncryption{}, false, false},
 	} {

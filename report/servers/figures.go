@@ -17,7 +17,7 @@ func Figures(s *Server) (out []model.Evidence) {
 		}
 	}
 	peak, most := s.status("max_used_connections"), s.variable("max_connections")
-	add(peak.Known, "connections at the peak", peak.Word()+" of "+most.Word())
+	add(peak.Known, "connections at the peak", peak.Text()+" of "+most.Text())
 	add(s.buffers(peak).Known, "memory for buffers at that peak, about", phrase.Bytes(s.buffers(peak).V))
 	add(s.buffers(most).Known, "memory for buffers with all connections, about", phrase.Bytes(s.buffers(most).V))
 	if h := s.Host; h != nil {
@@ -25,15 +25,15 @@ func Figures(s *Server) (out []model.Evidence) {
 		add(h.Disk.Known(), "free disk space", phrase.Bytes(h.Disk.Value.Free)+" of "+phrase.Bytes(h.Disk.Value.Size))
 	}
 	locks := sum(s.status, "com_backup", "com_lock_instance", "com_lock_tables_for_backup")
-	add(locks.Known, "statements that lock for a backup", locks.Word())
+	add(locks.Known, "statements that lock for a backup", locks.Text())
 	add(true, "innodb_flush_log_at_trx_commit", s.Variables["innodb_flush_log_at_trx_commit"])
 
 	paused := s.status("wsrep_flow_control_paused_ns")
 	if !paused.Known {
 		return out
 	}
-	add(true, "writers paused by flow control", phrase.Span(time.Duration(paused.V))+" of "+phrase.Span(s.up()))
-	add(true, "appliers", fmt.Sprintf("%s; the load allows %.0f", s.appliers().Word(), model.ParseReal(s.Status["wsrep_cert_deps_distance"]).V))
+	add(true, "writers paused by flow control", phrase.Span(time.Duration(paused.V))+" of "+phrase.Span(s.uptime()))
+	add(true, "appliers", fmt.Sprintf("%s; the load allows %.0f", s.appliers().Text(), model.ParseReal(s.Status["wsrep_cert_deps_distance"]).V))
 	sent, limit := s.status("wsrep_replicated").V, s.variable("wsrep_max_ws_size")
 	add(sent > 0 && limit.Known, "average write-set", phrase.Bytes(s.status("wsrep_replicated_bytes").V/max(sent, 1))+"; limit "+phrase.Bytes(limit.V))
 	first, rate := s.status("wsrep_local_cached_downto").V, s.rate("wsrep_replicated").V+s.rate("wsrep_received").V

@@ -25,7 +25,7 @@ var hostChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: SSTInClear, Name: "State transfers without encryption", Level: model.LevelNotice, Group: true,
+			ID: SSTInClear, Name: "State transfers without encryption", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "An SST sends all data over the network, password hashes included. Encrypting the group traffic does not cover it.",
 		},
 		Find: sstInClear,
@@ -47,8 +47,8 @@ func memoryShort(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("The buffers of %s can take %s; its host has %s", s.Node, phrase.Bytes(needs.V), phrase.Bytes(s.Host.Memory.Value)),
-		Proof: s.proof("Max_used_connections", "innodb_buffer_pool_size"),
-		Do:    []string{"Lower innodb_buffer_pool_size or the per-connection buffers (sort, join, read), or add memory."},
+		Evidence: s.evidence("Max_used_connections", "innodb_buffer_pool_size"),
+		Do:       []string{"Lower innodb_buffer_pool_size or the per-connection buffers (sort, join, read), or add memory."},
 	}}
 }
 
@@ -64,7 +64,7 @@ func (s *Server) SSTEncrypted() (is, known bool) {
 	required := e.Mode != "" && e.Mode != "DISABLED"
 	switch {
 	case strings.HasPrefix(method, "rsync"):
-		return required || e.Mode == "" && (e.Keyed || s.Variables["ssl_cert"] != ""), true
+		return required || e.Mode == "" && (e.HasCert || s.Variables["ssl_cert"] != ""), true
 	case method == "mariabackup":
 		return required || e.Encrypt, true
 	case strings.HasPrefix(method, "xtrabackup"):
@@ -79,7 +79,7 @@ func sstInClear(s *Server) []fault {
 	}
 	return []fault{{
 		Object: s.Node, Title: "An SST to or from " + s.Node + " is not encrypted",
-		Proof: []model.Evidence{check.Fact(s.Node, "wsrep_sst_method", s.Variables["wsrep_sst_method"])},
+		Evidence: []model.Evidence{check.Fact(s.Node, "wsrep_sst_method", s.Variables["wsrep_sst_method"])},
 		Do: []string{
 			"Under [sst], set ssl-ca, ssl-cert, ssl-key and ssl-mode=VERIFY_CA (xtrabackup: encrypt=4); rsync also needs stunnel.",
 			"Change all nodes before the next SST: it fails if donor and joiner disagree.",

@@ -32,7 +32,7 @@ type Query struct {
 func (q *Query) Average() time.Duration { return q.Total / time.Duration(max(q.Calls, 1)) }
 
 // Costliest returns up to most statements by descending total time, with Share set.
-func Costly(all []Query, most int) []Query {
+func Costliest(all []Query, most int) []Query {
 	total := time.Duration(0)
 	for i := range all {
 		total += all[i].Total
@@ -82,7 +82,7 @@ var QueryChecks = []check.Check[[]Query]{
 	},
 	{
 		Kind: check.Kind{
-			ID: "large-writes", Name: "Statements that change very many rows at once", Level: model.LevelNotice, Group: true,
+			ID: "large-writes", Name: "Statements that change very many rows at once", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "A transaction is one write-set. While the others apply it, later commits wait; above wsrep_max_ws_size it is rolled back.",
 		},
 		Find: perQuery(func(q *Query) *fault {
@@ -123,7 +123,7 @@ func perQuery(look func(*Query) *fault) func([]Query) []fault {
 			q := &all[i]
 			if f := look(q); f != nil {
 				f.Object = q.Schema + ": " + q.Text
-				f.Proof = []model.Evidence{
+				f.Evidence = []model.Evidence{
 					check.Fact("", "statement", q.Text), check.Fact("", "calls", phrase.Int(q.Calls)), check.Fact("", "average", q.Average().Round(time.Millisecond/10).String()),
 				}
 				out = append(out, *f)

@@ -14,13 +14,13 @@ import (
 
 // Account is an account that clients can log in with.
 type Account struct {
-	User, Host string
-	Open       bool // can log in without one
-	All        bool // has SUPER and GRANT OPTION
+	User, Host    string
+	NoPassword    bool // can log in without one
+	AllPrivileges bool // has SUPER and GRANT OPTION
 }
 
 // securityChecks cover accounts and encryption.
-var trustChecks = []scan{
+var securityChecks = []scan{
 	{
 		Kind: check.Kind{
 			ID: "certificate-ends", Name: "Certificates that expire soon", Level: model.LevelWarning,
@@ -33,14 +33,14 @@ var trustChecks = []scan{
 			ID: "no-password", Name: "Accounts without a password", Level: model.LevelWarning,
 			Why: "Anyone who can reach the port can log in, on every node: accounts are replicated.",
 		},
-		Find: accounts(func(a *Account) bool { return a.Open }, "needs no password", "Give it a password, or lock it."),
+		Find: accounts(func(a *Account) bool { return a.NoPassword }, "needs no password", "Give it a password, or lock it."),
 	},
 	{
 		Kind: check.Kind{
 			ID: "all-from-anywhere", Name: "All-powerful accounts that can log in from anywhere", Level: model.LevelNotice,
 			Why: "Anyone who learns the password can do anything to the cluster, from any machine.",
 		},
-		Find: accounts(func(a *Account) bool { return a.All && strings.Contains(a.Host, "%") && !local(a.Host) }, "has all privileges from any host",
+		Find: accounts(func(a *Account) bool { return a.AllPrivileges && strings.Contains(a.Host, "%") && !local(a.Host) }, "has all privileges from any host",
 			"Restrict it to the hosts that administrators use."),
 	},
 	{
@@ -52,7 +52,7 @@ var trustChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "group-in-clear", Name: "Group traffic without encryption", Level: model.LevelNotice, Group: true,
+			ID: "group-in-clear", Name: "Group traffic without encryption", Level: model.LevelNotice, ClusterOnly: true,
 			Why: "Everything that is written can be read on the network between the nodes. Anyone who can reach port 4567 can join the group.",
 		},
 		Find: groupInClear,
@@ -74,8 +74,8 @@ func certificateEnds(s *Server) []fault {
 	}
 	f := fault{
 		Object: s.Node, Title: fmt.Sprintf("The certificate of %s expires in %s", s.Node, phrase.Roughly(end.Sub(s.Now))),
-		Proof: []model.Evidence{check.Fact(s.Node, "Ssl_server_not_after", text)},
-		Do:    []string{"Replace it on every node, then run FLUSH SSL there (MySQL: ALTER INSTANCE RELOAD TLS)."},
+		Evidence: []model.Evidence{check.Fact(s.Node, "Ssl_server_not_after", text)},
+		Do:       []string{"Replace it on every node, then run FLUSH SSL there (MySQL: ALTER INSTANCE RELOAD TLS)."},
 	}
 	if end.Sub(s.Now) < now {
 		f.Level = model.LevelCritical
@@ -114,7 +114,7 @@ func noTLS(s *Server) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: s.Node, Title: s.Node + " offers no encryption to clients", Proof: []model.Evidence{check.Fact(s.Node, "have_ssl", s.Variables["have_ssl"])},
+		Object: s.Node, Title: s.Node + " offers no encryption to clients", Evidence: []model.Evidence{check.Fact(s.Node, "have_ssl", s.Variables["have_ssl"])},
 		Do: []string{"Set ssl_cert, ssl_key and ssl_ca in the option files of all nodes."},
 	}}
 }
@@ -126,7 +126,7 @@ func groupInClear(s *Server) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: s.Node, Title: "The group traffic of " + s.Node + " is not encrypted", Proof: []model.Evidence{check.Fact(s.Node, "socket.ssl", cmp.Or(value, "not set"))},
+		Object: s.Node, Title: "The group traffic of " + s.Node + " is not encrypted", Evidence: []model.Evidence{check.Fact(s.Node, "socket.ssl", cmp.Or(value, "not set"))},
 		Do: []string{"Set socket.ssl_key, socket.ssl_cert and socket.ssl_ca, one node at a time: with socket.dynamic=true, Galera 4 accepts both kinds meanwhile."},
 	}}
 }

@@ -26,10 +26,10 @@ func TestTheGraphsOfAYoungConsoleShowWhatThereIsLarger(t *testing.T) {
 	s := &model.Snapshot{Interval: time.Second, Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}}}
 	e := &Env{Snap: s, Memory: Memory{Hist: metrics.NewHistory(1000)}}
 	for _, at := range [][2]int{{10, 2}, {100, 4}, {400, 8}} {
-		for e.Remembered() < at[0] {
+		for e.HistoryLen() < at[0] {
 			e.Hist.Add(s)
 		}
-		if ticks := e.Column(40); ticks != at[1] {
+		if ticks := e.TicksPerColumn(40); ticks != at[1] {
 			t.Errorf("after %d ticks a column stands for %d", at[0], ticks)
 		}
 	}

@@ -63,7 +63,7 @@ func (e *Env) Quantity(name, text string, v model.Real, warn, crit float64) draw
 }
 
 // DurationStyle returns the style for a statement's running time.
-func (e *Env) Patience(d time.Duration) draw.Style {
+func (e *Env) DurationStyle(d time.Duration) draw.Style {
 	switch {
 	case d >= veryLongQuery:
 		return e.St.Crit

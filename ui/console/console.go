@@ -27,25 +27,25 @@ type Console struct {
 	Mode     Mode   // nil: keys go to the pane
 	Explain  func() // opens the explanation of the verdict
 
-	Interval time.Duration
-	Latest   *model.Snapshot
-	Arrived  time.Time // when Snap arrived, by the local clock; a recording has its own
-	Newest   time.Time // when Latest arrived
-	Paused   bool
-	Rewound  bool // the screen shows the past
-	Ended    bool
-	Said     string
-	Runner   PlanRunner // nil: nothing can be changed
-	Runs     []*Running // the newest last
-	Desk     HostReadings
+	Interval  time.Duration
+	Latest    *model.Snapshot
+	Arrived   time.Time // when Snap arrived, by the local clock; a recording has its own
+	Newest    time.Time // when Latest arrived
+	Paused    bool
+	Rewound   bool // the screen shows the past
+	Ended     bool
+	Message   string
+	Runner    PlanRunner // nil: nothing can be changed
+	Runs      []*Running // the newest last
+	HostCache HostReadings
 
 	Width, Height int
-	Doing         string // named in the error after a panic
+	Activity      string // named in the error after a panic
 }
 
 // Refresh updates the visible pane.
 func (s *Console) Refresh() {
-	s.Doing = "pane " + strings.ToLower(s.Names[s.Current])
+	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
 	s.Pane().Refresh()
 }
 
@@ -63,7 +63,7 @@ func (s *Console) Show(i int) {
 
 // OpenNode goes to the Nodes pane for one node; Esc comes back.
 func (s *Console) OpenNode(id string) {
-	if s.meets(id) {
+	if s.askToAccept(id) {
 		return
 	}
 	for i, p := range s.Panes {
@@ -76,18 +76,18 @@ func (s *Console) OpenNode(id string) {
 }
 
 // Notify shows a message in the footer until the next key press.
-func (s *Console) Say(text string) { s.Said = text }
+func (s *Console) Notify(text string) { s.Message = text }
 
 // LiveDataAge is like StaleFor, but returns "" while paused.
-func (s *Console) Late() string {
+func (s *Console) LiveDataAge() string {
 	if s.Paused {
 		return ""
 	}
-	return s.Silence()
+	return s.StaleFor()
 }
 
 // StaleFor returns the age of the latest snapshot if the next one is overdue, or "".
-func (s *Console) Silence() string {
+func (s *Console) StaleFor() string {
 	if s.Newest.IsZero() {
 		return ""
 	}
@@ -104,7 +104,7 @@ func (s *Console) PressAction(k tea.KeyPressMsg, among []Action) (cmd tea.Cmd, f
 			continue
 		}
 		if why := a.Reason(); why != "" {
-			s.Say(a.Binding.Help().Key + ": " + why)
+			s.Notify(a.Binding.Help().Key + ": " + why)
 			return nil, true
 		}
 		return a.Run(s), true
@@ -113,10 +113,10 @@ func (s *Console) PressAction(k tea.KeyPressMsg, among []Action) (cmd tea.Cmd, f
 }
 
 // TogglePrivacy turns privacy mode on or off.
-func (s *Console) Hide() {
+func (s *Console) TogglePrivacy() {
 	s.Privacy = !s.Privacy
 	if s.Snap.Private {
-		s.Say("recorded with privacy on: there is nothing to reveal")
+		s.Notify("recorded with privacy on: there is nothing to reveal")
 	}
 	s.Refresh()
 }
@@ -125,7 +125,7 @@ func (s *Console) Hide() {
 const ShowsPast = "the screen shows the past, z returns to the present"
 
 // WhyReadOnly returns why this console cannot change anything, or "" if it can.
-func (s *Console) Powerless() string {
+func (s *Console) WhyReadOnly() string {
 	switch {
 	case s.Opt.ReadOnly:
 		return "read-only mode"

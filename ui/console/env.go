@@ -24,45 +24,45 @@ type Env struct {
 	// Behind is how many ticks of Hist are newer than Snap while the display is paused.
 	Behind int
 	// PastHist is the history up to Snap if Hist does not go back that far, otherwise nil.
-	Then *metrics.History
+	PastHist *metrics.History
 	// PastTop returns the statement costs just before Snap. It is nil unless rewound.
-	TopThen func() *topsql.Top
+	PastTop func() *topsql.Top
 	Privacy bool
 	private *privacy.Redactor // nil before the first snapshot
 	learned *model.Snapshot   // the last snapshot the redactor saw
 	// Files holds the option files last read from each node's host. WhyNoFiles is set if they cannot be read.
-	Files  map[string]*actions.Written
-	Unread string
+	Files      map[string]*actions.NodeOptions
+	WhyNoFiles string
 	// Health lists the checks that can be started here.
 	Health []*HealthCheck
 	// Prefs holds the user's table preferences by list name.
-	Looks  map[string]*table.Look
+	Prefs  map[string]*table.Prefs
 	points []model.Real // scratch
 }
 
 // past returns the history that contains Snap, and how many of its ticks are newer.
 func (e *Env) past() (h *metrics.History, behind int) {
-	if e.Then != nil {
-		return e.Then, 0
+	if e.PastHist != nil {
+		return e.PastHist, 0
 	}
 	return e.Hist, e.Behind
 }
 
 // HistoryLen returns how many ticks of history there are up to Snap.
-func (e *Env) Remembered() int {
+func (e *Env) HistoryLen() int {
 	h, behind := e.past()
 	return max(0, h.Len()-behind)
 }
 
 // PrefsFor returns the preferences for a list, creating them if needed.
-func (e *Env) Look(list string) *table.Look {
-	if e.Looks == nil {
-		e.Looks = make(map[string]*table.Look)
+func (e *Env) PrefsFor(list string) *table.Prefs {
+	if e.Prefs == nil {
+		e.Prefs = make(map[string]*table.Prefs)
 	}
-	if e.Looks[list] == nil {
-		e.Looks[list] = &table.Look{}
+	if e.Prefs[list] == nil {
+		e.Prefs[list] = &table.Prefs{}
 	}
-	return e.Looks[list]
+	return e.Prefs[list]
 }
 
 // History returns the last n points of a metric up to Snap, or fewer. The slice is valid until the next call.
@@ -77,19 +77,19 @@ func (e *Env) History(node string, m metrics.Metric, n int) []model.Real {
 }
 
 // LongHistory returns at most columns points of a node's metric over Span, and the time each covers.
-func (e *Env) Long(node string, m metrics.Metric, columns int) ([]model.Real, time.Duration) {
+func (e *Env) LongHistory(node string, m metrics.Metric, columns int) ([]model.Real, time.Duration) {
 	each := max(1, int((e.Span/time.Minute+time.Duration(columns)-1)/time.Duration(max(1, columns))))
 	points := make([]model.Real, min(columns, int(e.Span/time.Minute)/each))
 	return e.Day.Columns(node, m, e.Snap.At, each, points), time.Duration(each) * time.Minute
 }
 
 // SpanLabel formats Span in hours.
-func (e *Env) SpanWord() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
+func (e *Env) SpanLabel() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
 
 // LongBars sums LongHistory over all nodes, or takes the maximum if most is set.
 func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Real) {
 	for _, n := range e.Snap.Nodes {
-		points, _ := e.Long(n.ID, m, columns)
+		points, _ := e.LongHistory(n.ID, m, columns)
 		if out == nil {
 			out = make([]model.Real, len(points))
 		}
@@ -111,11 +111,11 @@ const graphSpan = 5 * time.Minute
 
 // TicksPerColumn returns the scale of the short-term graphs. With little history it zooms in; the scale doubles so that
 // it rarely changes.
-func (e *Env) Column(columns int) int {
+func (e *Env) TicksPerColumn(columns int) int {
 	all := int(graphSpan / max(e.Snap.Interval, time.Second))
 	full := max(1, (all+columns-1)/max(1, columns))
 	ticks := min(2, full)
-	for ticks < full && ticks*columns < e.Remembered() {
+	for ticks < full && ticks*columns < e.HistoryLen() {
 		ticks = min(2*ticks, full)
 	}
 	return ticks
@@ -132,7 +132,7 @@ func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most 
 	first := max((now-1)/ticks-columns+1, 0)
 	out, counted := make([]model.Real, (now-1)/ticks-first+1), make([]int, (now-1)/ticks-first+1)
 	// The console can rewind further than the graph history reaches.
-	span := max(min(now-first*ticks, e.Remembered()), 0)
+	span := max(min(now-first*ticks, e.HistoryLen()), 0)
 	sums := make([]model.Real, span)
 	for _, n := range of {
 		points := e.History(n.ID, m, span)

@@ -5,7 +5,7 @@ import "github.com/galeratop/galeratop/ui/draw"
 // Hint is a footer entry: keys and what they do, or why they are disabled.
 type Hint struct {
 	Keys, Word string
-	Dead       bool
+	Disabled   bool
 	Rank       int
 }
 
@@ -28,7 +28,7 @@ func Hints(l *draw.Line, k draw.Kit, all []Hint) {
 			continue
 		}
 		st := k.St.Key
-		if all[i].Dead {
+		if all[i].Disabled {
 			st = k.St.Dim
 		}
 		l.To(l.At+1).Put(st, all[i].Keys).Put(k.St.Dim, " "+all[i].Word).To(l.At + 1)

@@ -11,42 +11,42 @@ import (
 
 // HostReadings caches, by node, the host and audit log readings that host operations are planned from.
 type HostReadings struct {
-	news   map[string]*HostNews
-	asking map[string]bool
-	now    time.Time // the console's clock at the last read
+	byNode  map[string]*HostReading
+	pending map[string]bool
+	now     time.Time // the console's clock at the last read
 }
 
 // HostReading is what was read for operations on one node's host.
-type HostNews struct {
+type HostReading struct {
 	Order actions.HostOrder
 	Err   error
 	all   bool // includes the hosts of all nodes
 	at    time.Time
-	place place
+	state nodeState
 }
 
 // nodeState invalidates a host reading when it changes.
-type place struct {
+type nodeState struct {
 	link   model.Link
 	state  model.State
 	status string
 }
 
-func placeOf(n *model.Node) place {
+func stateOf(n *model.Node) nodeState {
 	if n == nil {
-		return place{}
+		return nodeState{}
 	}
-	return place{n.Link, n.Status().State(), n.Status().ClusterStatus}
+	return nodeState{n.Link, n.Status().State(), n.Status().ClusterStatus}
 }
 
 type hostMsg struct {
 	node string
-	HostNews
+	HostReading
 }
 
 // Of returns the cached reading for a node, or nil. If all is set, the reading must cover every host.
-func (d *HostReadings) Of(node string, all bool) *HostNews {
-	if n := d.news[node]; n != nil && (n.all || !all) {
+func (d *HostReadings) Of(node string, all bool) *HostReading {
+	if n := d.byNode[node]; n != nil && (n.all || !all) {
 		return n
 	}
 	return nil
@@ -54,8 +54,8 @@ func (d *HostReadings) Of(node string, all bool) *HostNews {
 
 // Fresh reports whether a reading is younger than oldest and the node is still in the
 // same state.
-func (d *HostReadings) Fresh(n *HostNews, node *model.Node, oldest time.Duration) bool {
-	return d.now.Sub(n.at) < oldest && n.place == placeOf(node)
+func (d *HostReadings) Fresh(n *HostReading, node *model.Node, oldest time.Duration) bool {
+	return d.now.Sub(n.at) < oldest && n.state == stateOf(node)
 }
 
 // Read reads a node's host if the last reading is older than the given age and none
@@ -64,43 +64,43 @@ func (d *HostReadings) Read(s *Console, node string, all bool, oldest time.Durat
 	d.now = s.Now()
 	known := d.Of(node, all)
 	now := s.Present().Node(node)
-	if s.Runner == nil || !s.Runner.Hosts().Known() || d.asking[node] || known != nil && d.Fresh(known, now, oldest) {
+	if s.Runner == nil || !s.Runner.Hosts().Known() || d.pending[node] || known != nil && d.Fresh(known, now, oldest) {
 		return nil
 	}
-	if d.asking == nil {
-		d.news, d.asking = map[string]*HostNews{}, map[string]bool{}
+	if d.pending == nil {
+		d.byNode, d.pending = map[string]*HostReading{}, map[string]bool{}
 	}
-	d.asking[node] = true
-	all = all || d.news[node] != nil && d.news[node].all
-	r, ctx, at := s.Runner, s.Ctx, placeOf(now)
+	d.pending[node] = true
+	all = all || d.byNode[node] != nil && d.byNode[node].all
+	r, ctx, at := s.Runner, s.Ctx, stateOf(now)
 	return func() tea.Msg {
 		order, err := r.Order(ctx, node, all)
-		return hostMsg{node, HostNews{Order: order, Err: err, all: all, place: at}}
+		return hostMsg{node, HostReading{Order: order, Err: err, all: all, state: at}}
 	}
 }
 
 // Apply caches the reading.
-func (msg hostMsg) Reach(s *Console) bool {
-	s.Desk.now = s.Now()
-	news := msg.HostNews
-	news.at = s.Desk.now
-	s.Desk.news[msg.node] = &news
-	delete(s.Desk.asking, msg.node)
-	if m, ok := s.Mode.(Taker); ok {
-		m.Take(s)
+func (msg hostMsg) Apply(s *Console) bool {
+	s.HostCache.now = s.Now()
+	news := msg.HostReading
+	news.at = s.HostCache.now
+	s.HostCache.byNode[msg.node] = &news
+	delete(s.HostCache.pending, msg.node)
+	if m, ok := s.Mode.(SnapshotListener); ok {
+		m.OnSnapshot(s)
 	}
 	return true
 }
 
 // Forget invalidates a node's reading, after a command has changed its host.
-func (d *HostReadings) Forget(node string) { delete(d.news, node) }
+func (d *HostReadings) Forget(node string) { delete(d.byNode, node) }
 
 // HostChoices returns the operations on a node's host, based on the cached reading.
 func (s *Console) HostChoices(node string) []actions.NodeChoice {
 	if s.Runner == nil {
 		return nil
 	}
-	news := s.Desk.Of(node, false)
+	news := s.HostCache.Of(node, false)
 	order := actions.HostOrder{Node: node, Hosts: s.Runner.Hosts()}
 	if news != nil {
 		order = news.Order
@@ -110,11 +110,11 @@ func (s *Console) HostChoices(node string) []actions.NodeChoice {
 		switch c := &all[i]; {
 		case !s.Runner.Hosts().Known() || s.Opt.ReadOnly:
 		case news == nil:
-			c.Refused = s.Desk.Reading(s.Present(), node, false)
+			c.Refused = s.HostCache.Reading(s.Present(), node, false)
 		case news.Err != nil:
 			c.Refused = news.Err.Error()
-		case c.Everywhere && !news.all:
-			c.Refused = c.Seen // the rest depends on the other hosts; the plan reads them
+		case c.AllHosts && !news.all:
+			c.Refused = c.CertainRefusal // the rest depends on the other hosts; the plan reads them
 		}
 	}
 	return all

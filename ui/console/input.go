@@ -23,14 +23,14 @@ type Paster interface{ takesPaste() }
 func (*Input) takesPaste() {}
 
 // maxInput limits the line length, pasted text included.
-const mostTyped = 1000
+const maxInput = 1000
 
 func (i *Input) cursor() int { return max(0, len(i.Text)-i.after) }
 
 // Press edits the text or moves the cursor; it reports whether the text has changed.
 func (i *Input) Press(k tea.KeyPressMsg) bool {
 	editor := textinput.New()
-	editor.CharLimit = mostTyped
+	editor.CharLimit = maxInput
 	editor.SetVirtualCursor(false)
 	editor.Focus()
 	editor.SetValue(string(i.Text))
@@ -59,16 +59,16 @@ func (i *Input) Draw(k draw.Kit, l *draw.Line) *draw.Line {
 }
 
 // WithCursor returns the text with mark inserted at the cursor, for callers that wrap it.
-func (i *Input) Marked(mark string) string {
+func (i *Input) WithCursor(mark string) string {
 	return string(i.Text[:i.cursor()]) + mark + string(i.Text[i.cursor():])
 }
 
 // StartFooter starts the footer of a type-to-filter list with the typed text or the pending message. It reports whether
 // there is room for more.
-func (i *Input) Typed(s *Console, l *draw.Line) (room bool) {
+func (i *Input) StartFooter(s *Console, l *draw.Line) (room bool) {
 	l.To(1)
-	if s.Said != "" {
-		l.Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.Put(s.St.Notice, s.Message)
 		return false
 	}
 	if len(i.Text) > 0 {

@@ -11,9 +11,9 @@ type Action struct {
 	Binding key.Binding
 	Run     func(*Console) tea.Cmd
 	// WhyDisabled returns why the key is disabled, or "".
-	Dead func() string
-	Foot string // empty: not shown in the footer
-	Rank int    // priority in the footer: lower ranks get their space first
+	WhyDisabled func() string
+	FooterLabel string // empty: not shown in the footer
+	Rank        int    // priority in the footer: lower ranks get their space first
 }
 
 // Act makes an action. keys[0] is how help names it.
@@ -34,23 +34,23 @@ const (
 )
 
 // InFooter shows the action in the footer with the given label.
-func (a Action) Footed(word string) Action { a.Foot, a.Rank = word, RankUsual; return a }
+func (a Action) InFooter(word string) Action { a.FooterLabel, a.Rank = word, RankUsual; return a }
 
 // InFooterIfRoom is like InFooter, with the lowest priority.
-func (a Action) Spare(word string) Action { a.Foot, a.Rank = word, RankSpare; return a }
+func (a Action) InFooterIfRoom(word string) Action { a.FooterLabel, a.Rank = word, RankSpare; return a }
 
 // AlwaysInFooter is like InFooter, with the highest priority.
-func (a Action) Always(word string) Action { a.Foot = word; return a }
+func (a Action) AlwaysInFooter(word string) Action { a.FooterLabel = word; return a }
 
 // Unless disables the action whenever the function returns a reason.
-func (a Action) Unless(dead func() string) Action { a.Dead = dead; return a }
+func (a Action) Unless(dead func() string) Action { a.WhyDisabled = dead; return a }
 
 // Reason returns why the action is disabled, or "".
 func (a *Action) Reason() string {
-	if a.Dead == nil {
+	if a.WhyDisabled == nil {
 		return ""
 	}
-	return a.Dead()
+	return a.WhyDisabled()
 }
 
 var keyNames = map[string]string{

@@ -47,13 +47,13 @@ func (p *Listing[T]) Filtered() *table.Filter { return p.List.Filter }
 func (p *Listing[T]) Back() bool { return p.List.Leave() }
 
 // Columns returns the list and its name.
-func (p *Listing[T]) Columns() (of string, list Columned) { return p.Of, p.List }
+func (p *Listing[T]) Columns() (of string, list ColumnList) { return p.Of, p.List }
 
 // Describe explains the columns.
 func (p *Listing[T]) Describe() [][2]string { return p.List.Describe() }
 
 // WhyNoRow returns a reason for Action.Unless if no row is selected, otherwise "".
-func (p *Listing[T]) Unselected() string {
+func (p *Listing[T]) WhyNoRow() string {
 	if p.List.Current() == nil {
 		return "no row selected"
 	}
@@ -63,7 +63,7 @@ func (p *Listing[T]) Unselected() string {
 // Count describes how many rows match the filter. Without a filter it returns all.
 func (p *Listing[T]) Count(e *Env, all string) string {
 	if f := p.List.Filter; f != nil {
-		return fmt.Sprintf("%d of %d match /%s/", len(p.List.Rows), len(p.List.All), e.Typed(f))
+		return fmt.Sprintf("%d of %d match /%s/", len(p.List.Rows), len(p.List.All), e.FilterText(f))
 	}
 	return all
 }

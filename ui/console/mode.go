@@ -19,11 +19,11 @@ type Mode interface {
 
 // Reply is the result of background work. Apply stores it and reports whether to redraw.
 type Reply interface {
-	Reach(s *Console) bool
+	Apply(s *Console) bool
 }
 
 // SnapshotListener is a mode that follows the latest snapshot even while the display is paused.
-type Taker interface{ Take(*Console) }
+type SnapshotListener interface{ OnSnapshot(*Console) }
 
 // HasAll reports whether text contains all words, ignoring case. The words must be lower case.
 func HasAll(text string, words []string) bool {

@@ -24,15 +24,15 @@ func (c Condition) String() string { return c.Symbol + " " + c.Word }
 func (e *Env) Condition(n *model.Node) Condition {
 	level := e.conditionOf
 	if n.Link != model.LinkUp {
-		return e.unheard(n)
+		return e.unreachable(n)
 	}
 	switch {
-	case n.Sample == nil, e.Snap.Unplaced(n):
+	case n.Sample == nil, e.Snap.RolePending(n):
 		return level(model.LevelNotice, e.G.Connecting, "connecting")
 	case n.WithoutGalera():
 		if c, ok := e.plainCondition(n); ok {
-			if f := e.trouble(n); f != nil && c.Level == model.LevelOK && f.Level >= model.LevelWarning {
-				return level(f.Level, e.G.Level[f.Level], cmp.Or(troubles[f.Rule], "in trouble"))
+			if f := e.worstFinding(n); f != nil && c.Level == model.LevelOK && f.Level >= model.LevelWarning {
+				return level(f.Level, e.G.Level[f.Level], cmp.Or(ruleLabels[f.Rule], "in trouble"))
 			}
 			return c
 		}
@@ -63,8 +63,8 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	case s.State() == model.StateDonor && e.transferFrom(n.ID) != nil:
 		return level(model.LevelWarning, symbol, TransferWord("Donor", e.transferFrom(n.ID)))
 	}
-	if f := e.trouble(n); f != nil && f.Level >= model.LevelWarning && troubles[f.Rule] != "" {
-		return level(f.Level, symbol, troubles[f.Rule])
+	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning && ruleLabels[f.Rule] != "" {
+		return level(f.Level, symbol, ruleLabels[f.Rule])
 	}
 	return level(model.LevelWarning, symbol, s.State().String())
 }
@@ -80,27 +80,27 @@ func (e *Env) synced(n *model.Node) Condition {
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "split-brain" && slices.Contains(f.Nodes, n.ID) }) {
 		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "split brain")
 	}
-	if f := e.trouble(n); f != nil && f.Level >= model.LevelWarning {
-		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(troubles[f.Rule], "in trouble"))
+	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
+		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(ruleLabels[f.Rule], "in trouble"))
 	}
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }
 
 // refusalLabels maps the rules that detect a node refusing clients to the label for its row.
-var refusals = map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing", "maintenance": "maintenance"}
+var refusalLabels = map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing", "maintenance": "maintenance"}
 
 // refusal returns a label if the node refuses some or all clients, otherwise "".
 func (e *Env) refusal(n *model.Node) string {
 	for i := range e.Snap.Findings {
-		if f := &e.Snap.Findings[i]; f.About == n.ID && refusals[f.Rule] != "" {
-			return refusals[f.Rule]
+		if f := &e.Snap.Findings[i]; f.About == n.ID && refusalLabels[f.Rule] != "" {
+			return refusalLabels[f.Rule]
 		}
 	}
 	return ""
 }
 
 // ruleLabels maps rule IDs to the label for the affected node's row.
-var troubles = map[string]string{
+var ruleLabels = map[string]string{
 	"flow-control": "applies slowly", "flow-control-standstill": "applies slowly", "read-lock": "read lock",
 	"certification-hung": "hangs", "zombie": "applies nothing", "disk-full": "disk full", "slow-answer": "slow to answer",
 	"idle-transaction": "idle in trx", "huge-transaction": "huge trx", "ddl-stall": "schema change", "no-writes": "stops writes", "connections": "connections",
@@ -116,7 +116,7 @@ var troubles = map[string]string{
 }
 
 // worstFinding returns the worst finding about this particular node, or nil.
-func (e *Env) trouble(n *model.Node) (worst *model.Finding) {
+func (e *Env) worstFinding(n *model.Node) (worst *model.Finding) {
 	for i := range e.Snap.Findings {
 		f := &e.Snap.Findings[i]
 		// A finding about a thread lists that thread's node first.
@@ -133,13 +133,13 @@ func (e *Env) conditionOf(l model.Level, symbol, word string) Condition {
 }
 
 // unreachable returns the condition of a node that is not responding.
-func (e *Env) unheard(n *model.Node) Condition {
+func (e *Env) unreachable(n *model.Node) Condition {
 	switch t := e.TransferTo(n.ID); {
 	case n.Sample == nil && n.Origin: // its replica may still reach it
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "source")
-	case n.Found() && n.Failure != nil && n.Failure.Kind == model.FailStranger:
+	case n.RegisteredOnly() && n.Failure != nil && n.Failure.Kind == model.FailNotAccepted:
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "not accepted")
-	case n.Found(): // likewise
+	case n.RegisteredOnly(): // likewise
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "replica")
 	case n.Link == model.LinkConnecting:
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "connecting")
@@ -184,7 +184,7 @@ const NoCluster = "these servers run without Galera"
 func (e *Env) plainCondition(n *model.Node) (c Condition, ok bool) {
 	links := n.Links()
 	switch {
-	case len(links) > 0 && (e.Snap.Replica(n) || e.Snap.PlainOnly()):
+	case len(links) > 0 && (e.Snap.IsReplica(n) || e.Snap.PlainOnly()):
 		worst := e.LinkCondition(&links[0])
 		for i := range links[1:] {
 			if c := e.LinkCondition(&links[i+1]); c.Level > worst.Level {
@@ -192,12 +192,12 @@ func (e *Env) plainCondition(n *model.Node) (c Condition, ok bool) {
 			}
 		}
 		return worst, true
-	case e.Snap.Replica(n):
+	case e.Snap.IsReplica(n):
 		return e.conditionOf(model.LevelOK, e.G.Replica, "replica"), true
-	case e.Snap.Origin(n):
+	case e.Snap.IsExternalSource(n):
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "source"), true
-	case n.GroupPlace() != nil:
-		return e.placeCondition(n.GroupPlace()), true
+	case n.GroupMembership() != nil:
+		return e.groupCondition(n.GroupMembership()), true
 	case e.Snap.PlainOnly():
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "running"), true
 	}
@@ -205,7 +205,7 @@ func (e *Env) plainCondition(n *model.Node) (c Condition, ok bool) {
 }
 
 // groupCondition returns the state of a MySQL Group Replication member.
-func (e *Env) placeCondition(m *model.GroupMember) Condition {
+func (e *Env) groupCondition(m *model.GroupMember) Condition {
 	if m.Online() {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], strings.ToLower(m.Role))
 	}

@@ -49,20 +49,20 @@ type Options struct {
 	// Bundle writes the snapshots to a post-mortem archive and returns a message for the user. Optional.
 	Bundle func(ctx context.Context, past iter.Seq[*model.Snapshot]) (string, error)
 	// Prefs holds the saved table preferences for this cluster. SavePrefs, if set, saves them.
-	Looks     map[string]table.Look
-	KeepLooks func(now func() map[string]table.Look) error
+	Prefs     map[string]table.Prefs
+	SavePrefs func(now func() map[string]table.Prefs) error
 	// Commands are user-defined. HostOf maps an address to the value of their {host} placeholder.
-	Commands []OwnCommand
+	Commands []UserCommand
 	HostOf   func(address string) string
 	// Runner runs plans; nil without a live cluster.
 	Runner     *actions.Runner
 	FakeRunner PlanRunner // replaces Runner in tests
 	// Recovery and Rolling guide recoveries and rolling restarts; nil without a live cluster.
-	Recovery steps.Guide
-	Rolling  Roller
-	Hasty    bool // for tests: drain and settle for one second each
+	Recovery   steps.Guide
+	Rolling    Roller
+	ShortWaits bool // for tests: drain and settle for one second each
 	// ConfirmDelay is how long a prompt is shown before it accepts an answer; 0: the default.
-	Readable time.Duration
+	ConfirmDelay time.Duration
 	// Input and Output replace the terminal, for tests; nil is the terminal.
 	Input  io.Reader
 	Output io.Writer
@@ -75,7 +75,7 @@ var intervals = []time.Duration{
 }
 
 // NextInterval returns the next longer (by > 0) or shorter refresh interval.
-func Step(now time.Duration, by int) time.Duration {
+func NextInterval(now time.Duration, by int) time.Duration {
 	if by > 0 {
 		for _, d := range intervals {
 			if d > now {
@@ -101,7 +101,7 @@ type Acks interface {
 // Files reads the option files on the nodes' hosts; actions.Hosts implements it. It runs remote commands and can take a
 // few seconds.
 type Files interface {
-	Files(ctx context.Context, nodes []*model.Node) []actions.Written
+	Files(ctx context.Context, nodes []*model.Node) []actions.NodeOptions
 }
 
 // Preflight says what starting or restarting a node would do. It queries the
@@ -122,6 +122,6 @@ type Inspector interface {
 type Roller interface {
 	steps.Guide
 	steps.Pauser
-	Want(rolling.Order)
+	Request(rolling.Order)
 	Unfinished() (*actions.Procedure, error)
 }

@@ -18,7 +18,7 @@ func TestIntervalsGoInSteps(t *testing.T) {
 		{time.Minute, 1, time.Minute},
 		{time.Millisecond, -1, 200 * time.Millisecond},
 	} {
-		if got := Step(c.now, c.by); got != c.want {
+		if got := NextInterval(c.now, c.by); got != c.want {
 			t.Errorf("from %v by %d: %v, not %v", c.now, c.by, got, c.want)
 		}
 	}

@@ -37,18 +37,18 @@ func (e *Env) Outside() []Outsider {
 	}
 	var out []Outsider
 	for _, n := range e.Snap.Nodes {
-		if in[n.ID] || n.Sample == nil && n.Origin || n.Found() { // shown as a replication arrow instead
+		if in[n.ID] || n.Sample == nil && n.Origin || n.RegisteredOnly() { // shown as a replication arrow instead
 			continue
 		}
 		c := e.Condition(n)
-		out = append(out, Outsider{c.Symbol, n.Name, e.why(n, c), c.St})
+		out = append(out, Outsider{c.Symbol, n.Name, e.whyOutside(n, c), c.St})
 	}
 	return out
 }
 
 // whyOutside explains why a node is in no component. An unreachable member that the group still lists is not gone: it
 // may be hung, unreachable only from here, or receiving an SST, during which its SQL port is closed.
-func (e *Env) why(n *model.Node, c Condition) string {
+func (e *Env) whyOutside(n *model.Node, c Condition) string {
 	why := e.Absence(n)
 	if why == "" || n.Link == model.LinkStale {
 		why = c.Word
@@ -96,7 +96,7 @@ func (e *Env) OutsideBelow(out []Outsider, width, maxRows int) []string {
 	var lines []string
 	var l *draw.Line
 	for i := range out {
-		if l != nil && l.Left() < out[i].width()+Between {
+		if l != nil && l.Left() < out[i].width()+BoxGap {
 			lines, l = append(lines, l.String()), nil
 		}
 		if l == nil {
@@ -106,7 +106,7 @@ func (e *Env) OutsideBelow(out []Outsider, width, maxRows int) []string {
 			}
 			l = e.Line(width).Fill("", " ", 2)
 		} else {
-			l.Fill("", " ", Between)
+			l.Fill("", " ", BoxGap)
 		}
 		out[i].put(l, e)
 	}
@@ -121,7 +121,7 @@ func (e *Env) fits(out []Outsider, width int) bool {
 	sum := 2
 	for i := range out {
 		if i > 0 {
-			sum += Between
+			sum += BoxGap
 		}
 		sum += out[i].width()
 	}
@@ -129,7 +129,7 @@ func (e *Env) fits(out []Outsider, width int) bool {
 }
 
 // BoxGap is the space between the items in a box.
-const Between = 3
+const BoxGap = 3
 
 // BoxTitle returns a component's kind and size, plus its crash tolerance at detail 0.
 func (e *Env) BoxTitle(c *model.Component, detail int) string {
@@ -156,7 +156,7 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 
 // ClusterOf returns a component's cluster name if several clusters are monitored, otherwise "".
 func (e *Env) ClusterOf(c *model.Component) string {
-	abroad := e.Snap.Abroad()
+	abroad := e.Snap.LinkedClusters()
 	if abroad == nil {
 		return ""
 	}
@@ -175,4 +175,4 @@ func crashes(n int) string {
 
 // DetailLevels is the number of box layouts. From longest to shortest: crash tolerance and every member's state;
 // without the tolerance; states only if not Synced; Synced members as a count.
-const Details = 4
+const DetailLevels = 4

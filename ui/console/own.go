@@ -1,7 +1,7 @@
 package console
 
 // UserCommand is a user-defined command bound to a key.
-type OwnCommand struct {
+type UserCommand struct {
 	Key, Name string
 	On        string   // cluster, node or thread
 	Argv      []string // with placeholders

@@ -19,7 +19,7 @@ type Pane interface {
 	SetFilter(*table.Filter) (shown, all int)
 	Filtered() *table.Filter
 	// Columns returns the focused list, or else the main one, and its name.
-	Columns() (of string, list Columned)
+	Columns() (of string, list ColumnList)
 	// Click handles a click in the pane. If that sorts a list, it describes the new order.
 	Click(x, y int) (order string)
 	// Back goes back one step within the pane and reports whether it could.
@@ -27,7 +27,7 @@ type Pane interface {
 }
 
 // ColumnList is a list whose columns can be toggled and sorted.
-type Columned interface {
+type ColumnList interface {
 	Heads() []table.Head
 	// SortOn and Reverse return a description of the new order.
 	SortOn(title string) string

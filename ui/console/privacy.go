@@ -36,7 +36,7 @@ func (e *Env) Host(address string) string {
 }
 
 // Redact masks statements and clients in the text of a finding or event, in privacy mode.
-func (e *Env) Told(text string) string {
+func (e *Env) Redact(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
 	}
@@ -45,10 +45,10 @@ func (e *Env) Told(text string) string {
 
 // RedactPlan is Redact for the text of an action, which may contain accounts and server messages but no client
 // statements. Numbers are kept.
-func (e *Env) Planned(text string) string { return e.Failed(text) }
+func (e *Env) RedactPlan(text string) string { return e.RedactError(text) }
 
 // RedactError is Redact for a server message, which may quote an account.
-func (e *Env) Failed(text string) string {
+func (e *Env) RedactError(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
 	}
@@ -64,7 +64,7 @@ func (e *Env) Setting(name, value string) string {
 }
 
 // RedactRow masks a row of settings in place, in privacy mode.
-func (e *Env) Conceal(r *configuration.Row) {
+func (e *Env) RedactRow(r *configuration.Row) {
 	if !e.Privacy {
 		return
 	}
@@ -81,7 +81,7 @@ func (e *Env) State(text string) string { return e.Query(text) }
 func (e *Env) Object(name string) string { return e.Query(name) }
 
 // FilterText returns a filter's text. Privacy mode hides it, since it may name people.
-func (e *Env) Typed(f *table.Filter) string {
+func (e *Env) FilterText(f *table.Filter) string {
 	if e.Privacy {
 		return e.G.Ellipsis
 	}
@@ -90,7 +90,7 @@ func (e *Env) Typed(f *table.Filter) string {
 
 // LearnClients registers a snapshot's clients with the redactor. It runs even with privacy off: text about clients that
 // are long gone may be on screen when P is pressed.
-func (e *Env) Meet(s *model.Snapshot) {
+func (e *Env) LearnClients(s *model.Snapshot) {
 	if e.private == nil {
 		e.private = privacy.NewRedactor()
 	}
@@ -102,6 +102,6 @@ func (e *Env) Meet(s *model.Snapshot) {
 
 // redactor returns a redactor that knows all clients seen so far.
 func (e *Env) redactor() *privacy.Redactor {
-	e.Meet(e.Snap)
+	e.LearnClients(e.Snap)
 	return e.private
 }

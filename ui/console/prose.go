@@ -8,13 +8,13 @@ import (
 )
 
 // RoomyHeight is the minimum height at which sections are separated by blank lines.
-const Roomy = 30
+const RoomyHeight = 30
 
-const measure = 96
+const maxProseWidth = 96
 
 // Prose wraps text, capping the width for readability.
 func Prose(text string, width int) []string {
-	lines := draw.Wrap(strings.TrimSpace(text), min(width, measure), 0)
+	lines := draw.Wrap(strings.TrimSpace(text), min(width, maxProseWidth), 0)
 	for i := range lines {
 		lines[i] = strings.TrimSpace(lines[i])
 	}
@@ -22,10 +22,10 @@ func Prose(text string, width int) []string {
 }
 
 // MinColumnWidth is the width each side needs to show evidence next to the explanation.
-const Aside = 65
+const MinColumnWidth = 65
 
 // Heading renders a section heading, after a blank line if spaced is set.
-func (e *Env) Part(title string, width int, spaced bool) []string {
+func (e *Env) Heading(title string, width int, spaced bool) []string {
 	var lines []string
 	if spaced {
 		lines = append(lines, e.Line(width).String())
@@ -38,19 +38,19 @@ func (e *Env) Meaning(f *model.Finding, width int, spaced bool) []string {
 	if f.Why == "" {
 		return nil
 	}
-	lines := e.Part("What it means", width, spaced)
-	for _, line := range Prose(e.Told(f.Why), width-3) {
+	lines := e.Heading("What it means", width, spaced)
+	for _, line := range Prose(e.Redact(f.Why), width-3) {
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, line).String())
 	}
 	return lines
 }
 
 // Evidence renders a finding's evidence as a table.
-func (e *Env) Proof(f *model.Finding, width int, spaced bool) []string {
+func (e *Env) Evidence(f *model.Finding, width int, spaced bool) []string {
 	if len(f.Evidence) == 0 {
 		return nil
 	}
-	lines := e.Part("Evidence", width, spaced)
+	lines := e.Heading("Evidence", width, spaced)
 	node, variable := draw.Cells("node"), draw.Cells("variable")
 	for i := range f.Evidence {
 		node = max(node, draw.Cells(f.Evidence[i].Node))
@@ -69,7 +69,7 @@ func (e *Env) Proof(f *model.Finding, width int, spaced bool) []string {
 			name = "" // one node's facts read as one block
 		}
 		before = v.Node
-		for n, part := range Prose(e.Told(v.Value), width-value) {
+		for n, part := range Prose(e.Redact(v.Value), width-value) {
 			l := e.Line(width).To(3)
 			if n == 0 {
 				l.Field(e.St.Accent, name, node, false).Fill("", " ", 2).Field(e.St.Dim, v.Variable, variable, false)
@@ -101,18 +101,18 @@ func Beside(e *Env, a, b []string, left, width int) []string {
 }
 
 // BulletSection renders a titled bullet list, or nothing if texts is empty.
-func (e *Env) Dots(title string, texts []string, width int, spaced bool) []string {
+func (e *Env) BulletSection(title string, texts []string, width int, spaced bool) []string {
 	if len(texts) == 0 {
 		return nil
 	}
-	return append(e.Part(title, width, spaced), e.Dotted(texts, width, e.St.Text)...)
+	return append(e.Heading(title, width, spaced), e.Bullets(texts, width, e.St.Text)...)
 }
 
 // Bullets renders plan texts as a bullet list.
-func (e *Env) Dotted(texts []string, width int, st draw.Style) []string {
+func (e *Env) Bullets(texts []string, width int, st draw.Style) []string {
 	var lines []string
 	for _, text := range texts {
-		for n, part := range Prose(e.Planned(text), width-3) {
+		for n, part := range Prose(e.RedactPlan(text), width-3) {
 			l := e.Line(width).To(1)
 			if n == 0 {
 				l.Put(e.St.Dim, e.G.Dot)
@@ -125,11 +125,11 @@ func (e *Env) Dotted(texts []string, width int, st draw.Style) []string {
 
 // Output renders the tail of the server output.
 func (e *Env) Output(said []string, width, height int) []string {
-	lines := e.Part("Output", width, false)
+	lines := e.Heading("Output", width, false)
 	said = said[max(0, len(said)-height):]
 	all := make([]string, 0, len(said))
 	for _, text := range said {
-		all = append(all, draw.Wrap(e.Planned(text), width-1, 0)...)
+		all = append(all, draw.Wrap(e.RedactPlan(text), width-1, 0)...)
 	}
 	for _, part := range all[max(0, len(all)-max(1, height-len(lines))):] {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, part).String())

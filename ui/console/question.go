@@ -4,7 +4,7 @@ import "time"
 
 // ConfirmDelay is how long a prompt is shown before a key counts as an answer. Type-ahead and pasted text were meant
 // for something else.
-const Readable = 500 * time.Millisecond
+const ConfirmDelay = 500 * time.Millisecond
 
 // Question guards a prompt against type-ahead.
 type Question struct {
@@ -16,8 +16,8 @@ type Question struct {
 func (q *Question) Ask(now time.Time) { *q = Question{asked: now} }
 
 // TooSoon reports whether a key arrives too early to be an answer.
-func (q *Question) Unread(s *Console) bool {
-	q.Early = s.Now().Sub(q.asked) < s.Opt.Readable
+func (q *Question) TooSoon(s *Console) bool {
+	q.Early = s.Now().Sub(q.asked) < s.Opt.ConfirmDelay
 	return q.Early
 }
 

@@ -42,7 +42,7 @@ type Running struct {
 	Plan      *actions.Plan
 	Job       Job
 	Steps     []actions.Progress // latest progress of each step
-	Whole     actions.Progress   // latest progress of the run itself
+	Overall   actions.Progress   // latest progress of the run itself
 	Began     time.Time
 	Took      time.Duration // once it is over
 	Until     time.Time     // time of the latest snapshot when it ended
@@ -50,17 +50,17 @@ type Running struct {
 	Cancelled bool
 	Seen      bool // its result has been shown
 	// KeepOutput enables collecting step output in Output.
-	Talks bool
-	Said  []string
+	KeepOutput bool
+	Output     []string
 	// OnEnd, if set, runs when the run ends.
-	Ended tea.Cmd
+	OnEnd tea.Cmd
 }
 
 // ProgressMsg reports the progress or the end of a run.
 type ProgressMsg struct {
-	of   *Running
-	news actions.Progress
-	over bool
+	run      *Running
+	progress actions.Progress
+	over     bool
 }
 
 // Launch runs a plan without showing it.
@@ -82,25 +82,25 @@ func (s *Console) Listen(r *Running) tea.Cmd {
 }
 
 // HandleProgress records a run's progress and waits for more.
-func (s *Console) Progressed(msg ProgressMsg) tea.Cmd {
-	r := msg.of
-	r.update(msg.news)
+func (s *Console) HandleProgress(msg ProgressMsg) tea.Cmd {
+	r := msg.run
+	r.update(msg.progress)
 	switch {
 	case msg.over:
 		r.Over, r.Took, r.Until = true, s.Now().Sub(r.Began), s.Present().At
-		return r.Ended
-	case msg.news.Step >= 0 && msg.news.Step < len(r.Steps):
-		r.Steps[msg.news.Step] = msg.news
+		return r.OnEnd
+	case msg.progress.Step >= 0 && msg.progress.Step < len(r.Steps):
+		r.Steps[msg.progress.Step] = msg.progress
 	default:
-		r.Whole = msg.news
+		r.Overall = msg.progress
 	}
 	return s.Listen(r)
 }
 
 // update keeps the output of a step; its progress is shown beside the step.
 func (r *Running) update(news actions.Progress) {
-	if n := len(r.Said); r.Talks && news.Step >= 0 && news.Stage == actions.Running && news.Text != "" {
-		r.Said = append(r.Said[max(0, n-KeepLines):], news.Text)
+	if n := len(r.Output); r.KeepOutput && news.Step >= 0 && news.Stage == actions.Running && news.Text != "" {
+		r.Output = append(r.Output[max(0, n-KeepLines):], news.Text)
 	}
 }
 
@@ -114,7 +114,7 @@ func (r *Running) First() *actions.Progress {
 }
 
 // DismissRuns marks finished runs as seen, after a key press, and drops all of them but the last.
-func (s *Console) Settled() {
+func (s *Console) DismissRuns() {
 	kept := s.Runs[:0]
 	for i, r := range s.Runs {
 		r.Seen = r.Seen || r.Over
@@ -150,7 +150,7 @@ func (r *Running) Tally() string {
 
 // Stage returns the worst outcome so far, or Running.
 func (r *Running) Stage() actions.Stage {
-	worst := r.Whole.Stage
+	worst := r.Overall.Stage
 	if worst < actions.Done {
 		worst = actions.Waiting
 	}
@@ -171,8 +171,8 @@ func (r *Running) Summary() string {
 	if len(r.Steps) == 1 && r.Steps[0].Text != "" {
 		text = r.Plan.Title + ": " + StageWords[r.Steps[0].Stage] + ", " + r.Steps[0].Text
 	}
-	if r.Whole.Text != "" && r.Over && r.Whole.Text != r.First().Text {
-		text += "; " + r.Whole.Text
+	if r.Overall.Text != "" && r.Over && r.Overall.Text != r.First().Text {
+		text += "; " + r.Overall.Text
 	}
 	return text
 }
@@ -191,24 +191,24 @@ func (e *Env) StageStyle(stage actions.Stage) draw.Style {
 }
 
 // PlanRunner returns the configured runner, or nil.
-func (o *Options) Runs() PlanRunner {
+func (o *Options) PlanRunner() PlanRunner {
 	switch {
 	case o.FakeRunner != nil:
 		return o.FakeRunner
 	case o.Runner != nil:
-		return live{o.Runner}
+		return liveRunner{o.Runner}
 	}
 	return nil
 }
 
 // liveRunner adapts actions.Runner to PlanRunner.
-type live struct{ *actions.Runner }
+type liveRunner struct{ *actions.Runner }
 
 // Start runs a plan.
-func (l live) Start(ctx context.Context, p *actions.Plan) Job { return l.Runner.Start(ctx, p) }
+func (l liveRunner) Start(ctx context.Context, p *actions.Plan) Job { return l.Runner.Start(ctx, p) }
 
 // Watch prepares the audit log entries of a watch rule.
-func (l live) Watch(p *actions.Plan, w *kill.Watch) WatchLog { return l.LogWatch(p, w.Preview()) }
+func (l liveRunner) Watch(p *actions.Plan, w *kill.Watch) WatchLog { return l.LogWatch(p, w.Preview()) }
 
 // KeepLines is how many lines of server output are kept.
 const KeepLines = 500

@@ -35,7 +35,7 @@ func (m *Scroller) Press(s *Console, k tea.KeyPressMsg) {
 	case "esc", "q", "enter", "?":
 		s.Mode = nil
 	case "P":
-		s.Hide()
+		s.TogglePrivacy()
 	}
 	m.Top = max(0, min(m.Top+by, m.Lines-m.Height))
 }
@@ -48,7 +48,7 @@ func (m *Scroller) Window(lines []string, height int) []string {
 }
 
 // WindowWithMore is like Window, but uses the last line to show how many lines follow.
-func (m *Scroller) Below(e *Env, lines []string, width, height int) []string {
+func (m *Scroller) WindowWithMore(e *Env, lines []string, width, height int) []string {
 	visible := m.Window(lines, height)
 	if more := len(lines) - m.Top - height; more > 0 && height > 2 {
 		text := fmt.Sprintf("%s %d more lines, PgDn", e.G.More, more+1)

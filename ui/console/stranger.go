@@ -12,43 +12,43 @@ import (
 type accepter interface{ Accept(id string) }
 
 // acceptMode asks whether the password may be sent to such a server.
-type strangerMode struct {
+type acceptMode struct {
 	Question
 	node  *model.Node
 	under Mode
 }
 
 // askToAccept prompts for a node that needs approval, and reports whether it needs it.
-func (s *Console) meets(id string) bool {
+func (s *Console) askToAccept(id string) bool {
 	n := s.Snap.Node(id)
-	if _, can := s.Feed.(accepter); !can || n == nil || n.Failure == nil || n.Failure.Kind != model.FailStranger {
+	if _, can := s.Feed.(accepter); !can || n == nil || n.Failure == nil || n.Failure.Kind != model.FailNotAccepted {
 		return false
 	}
 	if s.Opt.ReadOnly {
-		s.Say("read-only mode: accept " + n.Address + " in another console, or with galeratop accept")
+		s.Notify("read-only mode: accept " + n.Address + " in another console, or with galeratop accept")
 		return true
 	}
-	m := &strangerMode{node: n, under: s.Mode}
+	m := &acceptMode{node: n, under: s.Mode}
 	m.Ask(s.Now())
 	s.Mode = m
 	return true
 }
 
-func (m *strangerMode) Press(s *Console, k tea.KeyPressMsg) tea.Cmd {
-	if k.String() != "esc" && m.Unread(s) {
+func (m *acceptMode) Press(s *Console, k tea.KeyPressMsg) tea.Cmd {
+	if k.String() != "esc" && m.TooSoon(s) {
 		return nil
 	}
 	s.Mode = m.under
 	if k.String() != "y" {
-		s.Say("nothing was sent to " + m.node.Address)
+		s.Notify("nothing was sent to " + m.node.Address)
 		return nil
 	}
 	s.Feed.(accepter).Accept(m.node.ID)
-	s.Say("connecting to " + m.node.Address + "; it is remembered once it answers")
+	s.Notify("connecting to " + m.node.Address + "; it is remembered once it answers")
 	return nil
 }
 
-func (m *strangerMode) Body(s *Console, width, height int) []string {
+func (m *acceptMode) Body(s *Console, width, height int) []string {
 	e := &s.Env
 	title, why := "Unknown member", []string{
 		"The group lists it as a member, but nothing else does: neither the addresses you gave nor wsrep_cluster_address on a trusted server.",
@@ -61,7 +61,7 @@ func (m *strangerMode) Body(s *Console, width, height int) []string {
 		}
 	}
 	lines := []string{e.Rule(width, title, "", "", e.St.Warn)}
-	for _, text := range append([]string{"Connect to " + e.Told(m.node.Address) + "?"}, why...) {
+	for _, text := range append([]string{"Connect to " + e.Redact(m.node.Address) + "?"}, why...) {
 		for _, part := range Prose(text, width-2) {
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Text, part).String())
 		}
@@ -74,6 +74,6 @@ func (m *strangerMode) Body(s *Console, width, height int) []string {
 	return e.Fit(lines, width, height)
 }
 
-func (m *strangerMode) Footer(s *Console, l *draw.Line) {
+func (m *acceptMode) Footer(s *Console, l *draw.Line) {
 	l.To(1).Put(s.St.Key, "y").Put(s.St.Dim, " connect").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }

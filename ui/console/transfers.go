@@ -34,11 +34,11 @@ func TransferWord(word string, t *model.Transfer) string {
 }
 
 // maxTransfers is how many transfers the topology shows.
-const mostTransfers = 3
+const maxTransfers = 3
 
 // TransferLines renders a donor-to-joiner arrow for each transfer.
 func (e *Env) TransferLines(width int) []string {
-	shown := e.Snap.Transfers[:min(len(e.Snap.Transfers), mostTransfers)]
+	shown := e.Snap.Transfers[:min(len(e.Snap.Transfers), maxTransfers)]
 	lines := make([]string, 0, len(shown))
 	for i := range shown {
 		t := &shown[i]

@@ -13,7 +13,7 @@ import (
 )
 
 // actionPrompt prompts for the value of a node action, typed or picked from a list.
-type askMode struct {
+type actionPrompt struct {
 	Prompt
 	node, id string
 	question *nodes.Question
@@ -21,16 +21,16 @@ type askMode struct {
 	refused  string // why the action is currently refused
 }
 
-func newAsk(s *console.Console, node, id string) *askMode {
-	m := &askMode{node: node, id: id, Prompt: Prompt{Under: s.Mode}}
-	m.Take(s)
+func newActionPrompt(s *console.Console, node, id string) *actionPrompt {
+	m := &actionPrompt{node: node, id: id, Prompt: Prompt{Under: s.Mode}}
+	m.OnSnapshot(s)
 	return m
 }
 
-func (m *askMode) Demand() model.Subject { return ActionDemand }
+func (m *actionPrompt) Demand() model.Subject { return ActionDemand }
 
-// Take refreshes the current value. It keeps the last one if the node is gone.
-func (m *askMode) Take(s *console.Console) {
+// OnSnapshot refreshes the current value. It keeps the last one if the node is gone.
+func (m *actionPrompt) OnSnapshot(s *console.Console) {
 	if q := nodes.QuestionOf(s.Present(), s.Session(), m.node, m.id); q != nil {
 		m.question = q
 	}
@@ -39,17 +39,17 @@ func (m *askMode) Take(s *console.Console) {
 	}
 }
 
-func (m *askMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+func (m *actionPrompt) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "up", "down":
-		m.choose(k.String())
+		m.moveChoice(k.String())
 	default:
 		m.Edit(s, k, m.submit)
 	}
 	return nil
 }
 
-func (m *askMode) submit(s *console.Console) error {
+func (m *actionPrompt) submit(s *console.Console) error {
 	if s.Present().Node(m.node) == nil {
 		return errors.New("this node no longer exists")
 	}
@@ -57,18 +57,18 @@ func (m *askMode) submit(s *console.Console) error {
 	if err != nil {
 		return err
 	}
-	Propose(s, &Changing{Node: m.node, id: m.id, value: value, Session: s.Session()})
+	Propose(s, &ChangeProposal{Node: m.node, id: m.id, value: value, Session: s.Session()})
 	return nil
 }
 
 // choiceIndex returns the index of the choice that equals the input, or -1.
-func (m *askMode) chosen() int {
+func (m *actionPrompt) choiceIndex() int {
 	return slices.IndexFunc(m.question.Choices, func(c nodes.Choice) bool { return c.Value == string(m.Text) })
 }
 
 // moveChoice replaces the input with the previous or next choice.
-func (m *askMode) choose(k string) {
-	all, at := m.question.Choices, m.chosen()
+func (m *actionPrompt) moveChoice(k string) {
+	all, at := m.question.Choices, m.choiceIndex()
 	if at < 0 && k == "up" {
 		at = len(all)
 	}
@@ -77,15 +77,15 @@ func (m *askMode) choose(k string) {
 	}
 }
 
-func (m *askMode) Body(s *console.Console, width, height int) []string {
+func (m *actionPrompt) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	name := m.node
 	if n := s.Present().Node(m.node); n != nil {
 		name = n.Name
 	}
 	note := "current value unknown"
-	if m.question.Present != "" {
-		note = "now " + m.question.Present
+	if m.question.Current != "" {
+		note = "now " + m.question.Current
 	}
 	lines := []string{e.Rule(width, nodes.NameOf(m.id)+" of "+name, "", note, e.St.Accent)}
 	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
@@ -93,18 +93,18 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 	lines = append(lines, e.Line(width).String())
 	put(e.St.Text, m.question.Text)
 	if m.refused != "" {
-		put(e.St.Warn, "Refused now: "+e.Planned(m.refused))
+		put(e.St.Warn, "Refused now: "+e.RedactPlan(m.refused))
 	}
-	room := MenuName
+	room := MenuNameWidth
 	for i := range m.question.Choices {
 		room = max(room, min(len([]rune(m.question.Choices[i].Value)), width/2))
 	}
 	for i := range m.question.Choices {
-		lines = append(lines, m.choice(e, &m.question.Choices[i], width, room))
+		lines = append(lines, m.choiceLine(e, &m.question.Choices[i], width, room))
 	}
 	lines = append(lines, e.Line(width).String())
-	if i := m.chosen(); i >= 0 && m.question.Choices[i].Refused != "" {
-		put(e.St.Warn, "Refused now: "+e.Planned(m.question.Choices[i].Refused))
+	if i := m.choiceIndex(); i >= 0 && m.question.Choices[i].Refused != "" {
+		put(e.St.Warn, "Refused now: "+e.RedactPlan(m.question.Choices[i].Refused))
 	}
 	prompt := "New value"
 	if about := m.question.About; about != "" {
@@ -114,7 +114,7 @@ func (m *askMode) Body(s *console.Console, width, height int) []string {
 }
 
 // choiceLine renders one choice, dimmed and with the reason if it is refused. room is the width of its name.
-func (m *askMode) choice(e *console.Env, c *nodes.Choice, width, room int) string {
+func (m *actionPrompt) choiceLine(e *console.Env, c *nodes.Choice, width, room int) string {
 	l, st := e.Line(width), e.St.Text
 	if c.Refused != "" {
 		st = e.St.Dim
@@ -124,12 +124,12 @@ func (m *askMode) choice(e *console.Env, c *nodes.Choice, width, room int) strin
 	}
 	l.Fill("", " ", 3).Field(st, c.Value, room, false).Fill("", " ", 1)
 	if c.Refused != "" {
-		l.Put(st, e.G.Level[3]+" "+e.Planned(c.Refused))
+		l.Put(st, e.G.Level[3]+" "+e.RedactPlan(c.Refused))
 	}
 	return l.Done("")
 }
 
-func (m *askMode) Footer(s *console.Console, l *draw.Line) {
+func (m *actionPrompt) Footer(s *console.Console, l *draw.Line) {
 	if len(m.question.Choices) > 0 {
 		l.To(1).Put(s.St.Key, "Up Down").Put(s.St.Dim, " choose").Put("", "  ")
 	}

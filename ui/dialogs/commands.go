@@ -25,19 +25,19 @@ func NodeCommands(s *console.Console, words []string) []console.Action {
 				continue
 			}
 			out = append(out, console.Action{
-				Binding: key.NewBinding(key.WithHelp("", desc+": "+a.About)),
-				Run:     func(s *console.Console) tea.Cmd { command(s, n.ID, a.ID); return nil },
-				Dead:    s.Powerless,
+				Binding:     key.NewBinding(key.WithHelp("", desc+": "+a.About)),
+				Run:         func(s *console.Console) tea.Cmd { startActionByID(s, n.ID, a.ID); return nil },
+				WhyDisabled: s.WhyReadOnly,
 			})
 		}
 	}
 	return out
 }
 
-func command(s *console.Console, node, id string) {
+func startActionByID(s *console.Console, node, id string) {
 	if c := choiceOf(s, node, id); c != nil {
-		begin(s, node, c)
+		startAction(s, node, c)
 	} else {
-		s.Say("this node's server does not support " + id)
+		s.Notify("this node's server does not support " + id)
 	}
 }

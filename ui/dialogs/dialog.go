@@ -19,7 +19,7 @@ type proposal interface {
 }
 
 // hostReader is a proposal that must read hosts before it has a plan.
-type reader interface {
+type hostReader interface {
 	proposal
 	// Pending describes what the plan is waiting for, or returns "" once it is ready.
 	Pending() string
@@ -37,46 +37,46 @@ type titler interface{ Title(*console.Env) string }
 type DialogMode struct {
 	console.Scroller
 	console.Question
-	Of      proposal
-	under   console.Mode // the mode to return to
-	Plan    *actions.Plan
-	changes []string
-	Opened  int // number of steps when the dialog opened
+	Proposal     proposal
+	under        console.Mode // the mode to return to
+	Plan         *actions.Plan
+	changes      []string
+	InitialSteps int // number of steps when the dialog opened
 	// The confirmation level never drops while the dialog is open, or a y in a half-typed word would confirm.
-	level actions.Level
-	word  string
-	typed console.Input
-	wrong string // what was typed instead of the word
-	all   bool   // every statement is listed
-	late  string // how long the feed has been silent
-	waits string // what the plan is waiting for; empty once it is ready
+	level    actions.Level
+	word     string
+	typed    console.Input
+	mistyped string // what was typed instead of the word
+	listAll  bool   // every statement is listed
+	staleFor string // how long the feed has been silent
+	pending  string // what the plan is waiting for; empty once it is ready
 }
 
 var (
-	_ console.Taker    = (*DialogMode)(nil)
-	_ console.Demander = (*DialogMode)(nil)
-	_ console.Fetcher  = (*DialogMode)(nil)
+	_ console.SnapshotListener = (*DialogMode)(nil)
+	_ console.Demander         = (*DialogMode)(nil)
+	_ console.Fetcher          = (*DialogMode)(nil)
 )
 
 // Propose opens the dialog for an action.
 func Propose(s *console.Console, of proposal) {
-	m := &DialogMode{Of: of, under: s.Mode}
+	m := &DialogMode{Proposal: of, under: s.Mode}
 	m.Ask(s.Now())
-	m.Take(s)
-	m.Opened = len(m.Plan.Steps)
+	m.OnSnapshot(s)
+	m.InitialSteps = len(m.Plan.Steps)
 	s.Mode = m
 }
 
-// Take rebuilds the plan, even while the display is paused: actions always use the newest data.
-func (m *DialogMode) Take(s *console.Console) {
-	m.Plan, m.changes = m.Of.Plan(s.Present())
-	if m.waits != "" {
-		m.Opened = len(m.Plan.Steps)
+// OnSnapshot rebuilds the plan, even while the display is paused: actions always use the newest data.
+func (m *DialogMode) OnSnapshot(s *console.Console) {
+	m.Plan, m.changes = m.Proposal.Plan(s.Present())
+	if m.pending != "" {
+		m.InitialSteps = len(m.Plan.Steps)
 		m.Ask(s.Now()) // the user has not seen the plan yet
 	}
-	m.waits = ""
-	if p, ok := m.Of.(reader); ok {
-		m.waits = p.Pending()
+	m.pending = ""
+	if p, ok := m.Proposal.(hostReader); ok {
+		m.pending = p.Pending()
 	}
 	if m.Plan.Level >= m.level {
 		m.level, m.word = m.Plan.Level, m.Plan.Word
@@ -87,23 +87,23 @@ func (m *DialogMode) Take(s *console.Console) {
 }
 
 // Demand returns the data to poll while this is shown.
-func (m *DialogMode) Demand() model.Subject { return m.Of.Demand() }
+func (m *DialogMode) Demand() model.Subject { return m.Proposal.Demand() }
 
 // Next reads what the plan still needs.
 func (m *DialogMode) Next(s *console.Console) tea.Cmd {
-	if p, ok := m.Of.(reader); ok {
+	if p, ok := m.Proposal.(hostReader); ok {
 		return p.Next(s)
 	}
 	return nil
 }
 
 // refusal returns why the plan cannot run now, or "".
-func (m *DialogMode) refused() string {
-	switch why := m.Plan.Refuse(); {
+func (m *DialogMode) refusal() string {
+	switch why := m.Plan.Refusal(); {
 	case why != "":
 		return why
-	case m.late != "":
-		return "no data from the cluster for " + m.late + ": this may be outdated"
+	case m.staleFor != "":
+		return "no data from the cluster for " + m.staleFor + ": this may be outdated"
 	case len(m.Plan.Steps) == 0:
 		return "nothing left to do"
 	case m.level > actions.LevelYes && m.word == "":
@@ -114,30 +114,30 @@ func (m *DialogMode) refused() string {
 
 // Press handles a key press.
 func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	m.late = s.Silence()
+	m.staleFor = s.StaleFor()
 	switch k.String() {
 	case "up", "down", "pgup", "pgdown", "home", "end":
 		m.Scroller.Press(s, k)
 		return nil
 	case "tab":
-		m.all = !m.all
+		m.listAll = !m.listAll
 		return nil
 	}
-	if k.String() != "esc" && m.Unread(s) && !m.isTyping(k) {
+	if k.String() != "esc" && m.TooSoon(s) && !m.isTyping(k) {
 		return nil
 	}
-	switch why := m.refused(); {
-	case m.waits != "" && k.String() != "esc":
-	case m.waits != "":
+	switch why := m.refusal(); {
+	case m.pending != "" && k.String() != "esc":
+	case m.pending != "":
 		m.Leave(s, "nothing was done")
 	case why != "" && m.waiver() != nil && k.String() != "esc":
-		m.waive(s, k)
+		m.typeWaiver(s, k)
 	case why != "":
-		m.Leave(s, "not run: "+s.Planned(why))
+		m.Leave(s, "not run: "+s.RedactPlan(why))
 	case k.String() == "esc":
 		m.Leave(s, "nothing was done")
 	case m.level > actions.LevelYes:
-		return m.typeInto(s, k)
+		return m.typeConfirmation(s, k)
 	case k.String() == "y":
 		return m.Run(s)
 	default:
@@ -149,17 +149,17 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // isTyping reports whether k edits the confirmation word. Such keys are harmless, so they are accepted at once and a
 // fast typist loses no letters.
 func (m *DialogMode) isTyping(k tea.KeyPressMsg) bool {
-	return m.level > actions.LevelYes && m.waits == "" && k.String() != "enter" && m.refused() == ""
+	return m.level > actions.LevelYes && m.pending == "" && k.String() != "enter" && m.refusal() == ""
 }
 
-func (m *DialogMode) typeInto(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+func (m *DialogMode) typeConfirmation(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	if k.String() != "enter" {
-		m.wrong = ""
+		m.mistyped = ""
 		m.typed.Press(k)
 		return nil
 	}
 	if text := string(m.typed.Text); text != m.word {
-		m.wrong, m.typed.Text = text, nil
+		m.mistyped, m.typed.Text = text, nil
 		return nil
 	}
 	return m.Run(s)
@@ -168,11 +168,11 @@ func (m *DialogMode) typeInto(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // Run closes the dialog and runs the confirmed plan.
 func (m *DialogMode) Run(s *console.Console) tea.Cmd {
 	s.Mode = m.under
-	return m.Of.Run(s, m.Plan)
+	return m.Proposal.Run(s, m.Plan)
 }
 
 // Leave closes the dialog and shows a message in the footer.
 func (m *DialogMode) Leave(s *console.Console, say string) {
 	s.Mode = m.under
-	s.Say(say)
+	s.Notify(say)
 }

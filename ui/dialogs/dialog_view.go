@@ -19,20 +19,20 @@ var verdictWords = map[actions.Verdict]string{
 
 // How many entries of a long list are shown until it is expanded.
 const (
-	fewSteps   = 8 // a third of this on small screens
-	fewLeftOut = 8
-	fewChanges = 3
+	maxSteps    = 8 // a third of this on small screens
+	maxExcluded = 8
+	maxChanges  = 3
 )
 
 // Body draws the plan, with the question pinned to the bottom.
 func (m *DialogMode) Body(s *console.Console, width, height int) []string {
-	m.late = s.Silence()
+	m.staleFor = s.StaleFor()
 	e := &s.Env
 	word, note := "Confirm", ""
 	switch {
-	case m.waits != "":
+	case m.pending != "":
 		word = "Reading"
-	case m.refused() != "":
+	case m.refusal() != "":
 		word = "Refused"
 	}
 	if s.Opt.Production {
@@ -42,46 +42,46 @@ func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 	for _, part := range console.Prose(m.Title(e), width-2) {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Title, part).String())
 	}
-	if a, ok := m.Of.(Annotator); ok {
+	if a, ok := m.Proposal.(Annotator); ok {
 		for _, text := range a.About(e) {
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, text).String())
 		}
 	}
-	question := m.asking(s, width)
+	question := m.promptLines(s, width)
 	room := max(1, height-len(lines)-len(question))
-	text := m.Text(e, width, height >= console.Roomy)
-	return append(append(lines, e.Fit(m.Below(e, text, width, room), width, room)...), question...)
+	text := m.Text(e, width, height >= console.RoomyHeight)
+	return append(append(lines, e.Fit(m.WindowWithMore(e, text, width, room), width, room)...), question...)
 }
 
 // Title returns the title of the plan, redacted in privacy mode.
 func (m *DialogMode) Title(e *console.Env) string {
-	if a, ok := m.Of.(titler); ok {
+	if a, ok := m.Proposal.(titler); ok {
 		return a.Title(e)
 	}
-	return e.Planned(m.Plan.Title)
+	return e.RedactPlan(m.Plan.Title)
 }
 
 // Text renders the whole plan, in two columns on a wide screen. On a narrow one the preconditions come first only if
 // the plan is refused, since they would push the steps out of view.
 func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
-	if width >= 2*console.Aside {
+	if width >= 2*console.MinColumnWidth {
 		left := width/2 - draw.ColumnGap
-		about := slices.Concat(m.must(e, left, spaced), m.does(e, left, spaced), m.words(e, left, spaced))
-		return console.Beside(e, about, m.runs(e, width-left-draw.ColumnGap, spaced), left, width)
+		about := slices.Concat(m.checkLines(e, left, spaced), m.effectLines(e, left, spaced), m.noteLines(e, left, spaced))
+		return console.Beside(e, about, m.stepLines(e, width-left-draw.ColumnGap, spaced), left, width)
 	}
-	must, runs := m.must(e, width, spaced), slices.Concat(m.runs(e, width, spaced), m.does(e, width, spaced))
-	if m.refused() == "" {
+	must, runs := m.checkLines(e, width, spaced), slices.Concat(m.stepLines(e, width, spaced), m.effectLines(e, width, spaced))
+	if m.refusal() == "" {
 		must, runs = runs, must
 	}
-	return slices.Concat(must, runs, m.words(e, width, spaced))
+	return slices.Concat(must, runs, m.noteLines(e, width, spaced))
 }
 
 // checkLines renders the preconditions with their evidence.
-func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
+func (m *DialogMode) checkLines(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Checks) == 0 {
 		return nil
 	}
-	lines := e.Part("Preconditions", width, spaced)
+	lines := e.Heading("Preconditions", width, spaced)
 	for i := range m.Plan.Checks {
 		c := &m.Plan.Checks[i]
 		sign, st := e.G.Level[0], e.St.Ok
@@ -95,7 +95,7 @@ func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
 		}
 		const column = 11
 		text := c.Summary()
-		for n, part := range console.Prose(e.Planned(text), width-column) {
+		for n, part := range console.Prose(e.RedactPlan(text), width-column) {
 			l := e.Line(width).To(1)
 			if n == 0 {
 				l.Put(st, sign+" "+verdictWords[c.Verdict])
@@ -107,19 +107,19 @@ func (m *DialogMode) must(e *console.Env, width int, spaced bool) []string {
 }
 
 // stepLines renders the steps and the exclusions.
-func (m *DialogMode) runs(e *console.Env, width int, spaced bool) []string {
-	count := phrase.Count(len(m.Plan.Steps), unitOf(m.Plan))
+func (m *DialogMode) stepLines(e *console.Env, width int, spaced bool) []string {
+	count := phrase.Count(len(m.Plan.Steps), stepNoun(m.Plan))
 	note, st := count, e.St.Dim
-	if len(m.Plan.Steps) != m.Opened {
-		note, st = fmt.Sprintf("%s, %d when this opened", count, m.Opened), e.St.Warn
+	if len(m.Plan.Steps) != m.InitialSteps {
+		note, st = fmt.Sprintf("%s, %d when this opened", count, m.InitialSteps), e.St.Warn
 	}
 	var lines []string
 	if spaced {
 		lines = append(lines, e.Line(width).String())
 	}
 	lines = append(lines, e.Rule(width, "What runs", "", note, st))
-	if m.Plan.Over != "" {
-		for _, part := range console.Prose("on "+e.Planned(m.Plan.Over), width-2) {
+	if m.Plan.Route != "" {
+		for _, part := range console.Prose("on "+e.RedactPlan(m.Plan.Route), width-2) {
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, part).String())
 		}
 	}
@@ -129,16 +129,16 @@ func (m *DialogMode) runs(e *console.Env, width int, spaced bool) []string {
 	}
 	node = min(node, width/4)
 	for i := range m.Plan.Steps {
-		if rest := len(m.Plan.Steps) - i; i >= m.few(spaced) && rest > 1 && !m.all {
+		if rest := len(m.Plan.Steps) - i; i >= m.stepLimit(spaced) && rest > 1 && !m.listAll {
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest)).String())
 			break
 		}
 		lines = append(lines, m.step(e, i, node, width)...)
 	}
-	return append(lines, m.leftOut(e, width, spaced)...)
+	return append(lines, m.excludedLines(e, width, spaced)...)
 }
 
-func unitOf(p *actions.Plan) string {
+func stepNoun(p *actions.Plan) string {
 	if p.OnHost() {
 		return "command"
 	}
@@ -146,11 +146,11 @@ func unitOf(p *actions.Plan) string {
 }
 
 // stepLimit returns how many steps are shown at first, so that the effects stay on the screen.
-func (m *DialogMode) few(spaced bool) int {
+func (m *DialogMode) stepLimit(spaced bool) int {
 	if spaced {
-		return fewSteps
+		return maxSteps
 	}
-	return max(1, fewSteps/3)
+	return max(1, maxSteps/3)
 }
 
 // step renders one step and its purpose. The statement is our own, so privacy mode shows it verbatim.
@@ -167,22 +167,22 @@ func (m *DialogMode) step(e *console.Env, i, node, width int) []string {
 	if p.About == "" {
 		return lines
 	}
-	about := e.Planned(p.About)
+	about := e.RedactPlan(p.About)
 	// One line is enough to recognise a statement.
 	return append(lines, e.Line(width).To(node+5).Put(e.St.Dim, about).String())
 }
 
 // excludedLines renders what was selected but will not be touched.
-func (m *DialogMode) leftOut(e *console.Env, width int, spaced bool) []string {
+func (m *DialogMode) excludedLines(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Excluded) == 0 {
 		return nil
 	}
-	lines := e.Part("Left out: "+strconv.Itoa(len(m.Plan.Excluded)), width, spaced)
+	lines := e.Heading("Left out: "+strconv.Itoa(len(m.Plan.Excluded)), width, spaced)
 	for i, x := range m.Plan.Excluded {
-		if rest := len(m.Plan.Excluded) - i; i >= fewLeftOut && rest > 1 && !m.all {
+		if rest := len(m.Plan.Excluded) - i; i >= maxExcluded && rest > 1 && !m.listAll {
 			return append(lines, e.Line(width).To(1).Put(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest)).String())
 		}
-		for n, part := range console.Prose(e.Planned(x.What+": "+x.Reason), width-3) {
+		for n, part := range console.Prose(e.RedactPlan(x.What+": "+x.Reason), width-3) {
 			l := e.Line(width).To(1)
 			if n == 0 {
 				l.Put(e.St.Warn, e.G.Dot)
@@ -193,26 +193,26 @@ func (m *DialogMode) leftOut(e *console.Env, width int, spaced bool) []string {
 	return lines
 }
 
-func (m *DialogMode) does(e *console.Env, width int, spaced bool) []string {
+func (m *DialogMode) effectLines(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Steps) == 0 {
 		return nil
 	}
-	return e.Dots("What it does", m.Plan.Effects, width, spaced)
+	return e.BulletSection("What it does", m.Plan.Effects, width, spaced)
 }
 
 // noteLines renders the unknowns, the verification and how to undo the plan.
-func (m *DialogMode) words(e *console.Env, width int, spaced bool) []string {
+func (m *DialogMode) noteLines(e *console.Env, width int, spaced bool) []string {
 	if len(m.Plan.Steps) == 0 {
 		return nil
 	}
 	return slices.Concat(
-		e.Dots("What is unknown", m.Plan.Unknowns, width, spaced),
-		e.Dots("How it is verified", filled(m.Plan.Verify), width, spaced),
-		e.Dots("How it is undone", []string{cmp.Or(m.Plan.Undo, "It cannot be undone.")}, width, spaced),
+		e.BulletSection("What is unknown", m.Plan.Unknowns, width, spaced),
+		e.BulletSection("How it is verified", nonEmpty(m.Plan.Verify), width, spaced),
+		e.BulletSection("How it is undone", []string{cmp.Or(m.Plan.Undo, "It cannot be undone.")}, width, spaced),
 	)
 }
 
-func filled(text string) []string {
+func nonEmpty(text string) []string {
 	if text == "" {
 		return nil
 	}
@@ -220,25 +220,25 @@ func filled(text string) []string {
 }
 
 // promptLines renders what has changed since the dialog opened, then the prompt or the refusal.
-func (m *DialogMode) asking(s *console.Console, width int) []string {
+func (m *DialogMode) promptLines(s *console.Console, width int) []string {
 	e := &s.Env
 	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
-	if m.waits != "" {
-		return append(lines, e.Line(width).To(1).Put(e.St.Notice, m.waits).String())
+	if m.pending != "" {
+		return append(lines, e.Line(width).To(1).Put(e.St.Notice, m.pending).String())
 	}
 	if m.Early {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, console.TooEarly).String())
 	}
-	why := m.refused()
+	why := m.refusal()
 	for i, change := range m.changes {
 		if strings.Contains(why, change) {
 			continue
 		}
-		if rest := len(m.changes) - i; i >= fewChanges-1 && rest > 1 {
+		if rest := len(m.changes) - i; i >= maxChanges-1 && rest > 1 {
 			change = fmt.Sprintf("and %d more changes like this", rest)
 		}
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Warn, e.G.Level[2]+" "+e.Planned(change)).String())
-		if i == fewChanges-1 {
+		lines = append(lines, e.Line(width).To(1).Put(e.St.Warn, e.G.Level[2]+" "+e.RedactPlan(change)).String())
+		if i == maxChanges-1 {
 			break
 		}
 	}
@@ -246,16 +246,16 @@ func (m *DialogMode) asking(s *console.Console, width int) []string {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, "the display is paused; this uses the newest snapshot").String())
 	}
 	if why != "" {
-		for _, part := range console.Prose("REFUSED: "+e.Planned(why), width-4) {
+		for _, part := range console.Prose("REFUSED: "+e.RedactPlan(why), width-4) {
 			lines = append(lines, e.Line(width).Put(e.St.Alarm, " "+part).Done(e.St.Alarm))
 		}
-		return append(lines, m.waiving(e, width)...)
+		return append(lines, m.waiverLines(e, width)...)
 	}
 	if m.level <= actions.LevelYes {
 		return append(lines, e.Line(width).Put(e.St.Alert, " Run this?  y runs it, any other key cancels ").String())
 	}
-	if m.wrong != "" {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was run", m.wrong, m.word)).String())
+	if m.mistyped != "" {
+		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was run", m.mistyped, m.word)).String())
 	}
 	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, m.word).Put(e.St.Alert, " and Enter to run this: ")
 	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
@@ -265,18 +265,18 @@ func (m *DialogMode) asking(s *console.Console, width int) []string {
 func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
 	switch {
-	case m.waits != "":
+	case m.pending != "":
 		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	case m.refused() != "" && m.waiver() != nil:
+	case m.refusal() != "" && m.waiver() != nil:
 		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " declare it").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
-	case m.refused() != "":
+	case m.refusal() != "":
 		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
 	case m.level <= actions.LevelYes:
 		l.Put(s.St.Key, "y").Put(s.St.Dim, " run").Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")
 	default:
 		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " run").Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")
 	}
-	if len(m.Plan.Steps) > m.few(s.Height >= console.Roomy)+1 || len(m.Plan.Excluded) > fewLeftOut+1 {
+	if len(m.Plan.Steps) > m.stepLimit(s.Height >= console.RoomyHeight)+1 || len(m.Plan.Excluded) > maxExcluded+1 {
 		l.Put(s.St.Key, "  Tab").Put(s.St.Dim, " list all")
 	}
 	if m.Lines > m.Height {

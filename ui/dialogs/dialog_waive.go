@@ -16,7 +16,7 @@ type declarer interface {
 }
 
 // Declare overrides the precondition that the typed words belong to.
-func (c *Changing) Declare(now *model.Snapshot, words string) error {
+func (c *ChangeProposal) Declare(now *model.Snapshot, words string) error {
 	p, err := actions.Declare(now, c.Session, c.last, words)
 	if err == nil {
 		c.First = p
@@ -26,46 +26,46 @@ func (c *Changing) Declare(now *model.Snapshot, words string) error {
 
 // waiver returns the next override to be typed, or nil if the refusal cannot be overridden.
 func (m *DialogMode) waiver() *actions.Waiver {
-	_, may := m.Of.(declarer)
-	if all := m.Plan.Waivers(); may && len(all) > 0 && m.late == "" && len(m.Plan.Steps) > 0 {
+	_, may := m.Proposal.(declarer)
+	if all := m.Plan.Waivers(); may && len(all) > 0 && m.staleFor == "" && len(m.Plan.Steps) > 0 {
 		return &all[0]
 	}
 	return nil
 }
 
 // typeWaiver handles a key while an override is typed. An override runs nothing: the plan still needs confirmation.
-func (m *DialogMode) waive(s *console.Console, k tea.KeyPressMsg) {
+func (m *DialogMode) typeWaiver(s *console.Console, k tea.KeyPressMsg) {
 	if k.String() != "enter" {
-		m.wrong = ""
+		m.mistyped = ""
 		m.typed.Press(k)
 		return
 	}
 	text := string(m.typed.Text)
 	m.typed.Text = nil
-	if err := m.Of.(declarer).Declare(s.Present(), text); err != nil {
-		m.wrong = text
+	if err := m.Proposal.(declarer).Declare(s.Present(), text); err != nil {
+		m.mistyped = text
 		return
 	}
-	m.Take(s)
+	m.OnSnapshot(s)
 }
 
 // waiverLines renders the risk of an override and the prompt for it.
-func (m *DialogMode) waiving(e *console.Env, width int) []string {
+func (m *DialogMode) waiverLines(e *console.Env, width int) []string {
 	w := m.waiver()
 	if w == nil {
 		return nil
 	}
 	var lines []string
 	text := "Only you can know this. If it is not true: " + w.Risk
-	if w.Meant {
+	if w.Deliberate {
 		text = "If you override this: " + w.Risk
 	}
 	if rest := len(m.Plan.Waivers()) - 1; rest > 0 {
 		text += fmt.Sprintf(" (%d more to declare after this)", rest)
 	}
-	lines = e.AppendProse(lines, e.St.Warn, e.Planned(text), width)
-	if m.wrong != "" {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was declared", m.wrong, w.Words)).String())
+	lines = e.AppendProse(lines, e.St.Warn, e.RedactPlan(text), width)
+	if m.mistyped != "" {
+		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was declared", m.mistyped, w.Words)).String())
 	}
 	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, w.Words).Put(e.St.Alert, " and Enter to declare it: ")
 	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())

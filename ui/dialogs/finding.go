@@ -11,7 +11,7 @@ import (
 )
 
 // killActions lists the remedies that kill a thread, by action ID.
-var killNames = map[string]struct {
+var killActions = map[string]struct {
 	kind kill.Kind
 	name string
 }{
@@ -20,8 +20,8 @@ var killNames = map[string]struct {
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
-func Remedied(s *console.Console, f *model.Finding) *model.Node {
-	_, kills := killNames[f.Action]
+func RemedyNode(s *console.Console, f *model.Finding) *model.Node {
+	_, kills := killActions[f.Action]
 	if nodes.NameOf(f.Action) == "" && (!kills || f.Thread == 0) {
 		return nil
 	}
@@ -36,11 +36,11 @@ func Remedied(s *console.Console, f *model.Finding) *model.Node {
 
 // RemedyName describes a finding's action, such as "resync db2". It returns "" if there is none.
 func RemedyName(s *console.Console, f *model.Finding) string {
-	n := Remedied(s, f)
+	n := RemedyNode(s, f)
 	if n == nil {
 		return ""
 	}
-	if kill, ok := killNames[f.Action]; ok {
+	if kill, ok := killActions[f.Action]; ok {
 		return fmt.Sprintf("%s thread %d on %s", kill.name, f.Thread, n.Name)
 	}
 	return f.Action + " " + n.Name
@@ -48,18 +48,18 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 
 // Remedy asks whether to run the action of a finding.
 func Remedy(s *console.Console, f *model.Finding) {
-	n := Remedied(s, f)
-	why := s.Powerless()
-	kill, kills := killNames[f.Action]
+	n := RemedyNode(s, f)
+	why := s.WhyReadOnly()
+	kill, kills := killActions[f.Action]
 	switch {
 	case n == nil:
-		s.Say("galeratop has no action for this")
+		s.Notify("galeratop has no action for this")
 	case why != "":
-		s.Say(RemedyName(s, f) + ": " + why)
+		s.Notify(RemedyName(s, f) + ": " + why)
 	case kills:
 		killThread(s, n, f.Thread, kill.kind)
 	default:
-		command(s, n.ID, f.Action)
+		startActionByID(s, n.ID, f.Action)
 	}
 }
 
@@ -71,5 +71,5 @@ func killThread(s *console.Console, n *model.Node, id uint64, kind kill.Kind) {
 			return
 		}
 	}
-	s.Say(fmt.Sprintf("thread %d on %s has already ended", id, n.Name))
+	s.Notify(fmt.Sprintf("thread %d on %s has already ended", id, n.Name))
 }

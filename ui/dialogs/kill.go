@@ -12,19 +12,19 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// Chooser is a pane or a mode in which threads can be selected: the row under the
+// ThreadSelector is a pane or a mode in which threads can be selected: the row under the
 // cursor, or the tagged ones.
-type Chooser interface{ Chosen() []threads.Thread }
+type ThreadSelector interface{ SelectedThreads() []threads.Thread }
 
 // KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
 type KillSuggester interface {
-	Chooser
+	ThreadSelector
 	Longest() []threads.Thread // at most one
 }
 
 // defaultTarget returns the thread that x kills when nothing is selected.
-func offered(s *console.Console) []threads.Thread {
-	if o, ok := chooser(s).(KillSuggester); ok && len(o.Chosen()) == 0 && s.Powerless() == "" {
+func defaultTarget(s *console.Console) []threads.Thread {
+	if o, ok := activeSelector(s).(KillSuggester); ok && len(o.SelectedThreads()) == 0 && s.WhyReadOnly() == "" {
 		return o.Longest()
 	}
 	return nil
@@ -33,52 +33,52 @@ func offered(s *console.Console) []threads.Thread {
 // ThreadMatcher is a pane in which all threads that match the filter can be killed at once.
 type ThreadMatcher interface {
 	console.Pane
-	Chooser
+	ThreadSelector
 	Matching() []threads.Thread
 }
 
 // KillKeys returns the kill bindings, or nil if threads cannot be selected here.
 func KillKeys(s *console.Console) []console.Action {
-	if chooser(s) == nil {
+	if activeSelector(s) == nil {
 		return nil
 	}
-	one := console.Do("kill the query of the selected thread; asks first", func(s *console.Console) { Kill(s, chooser(s).Chosen(), kill.Query) }, "x").
-		Unless(func() string { return unchosen(s) })
-	if longest := offered(s); len(longest) > 0 {
+	one := console.Do("kill the query of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Query) }, "x").
+		Unless(func() string { return whyNoKill(s) })
+	if longest := defaultTarget(s); len(longest) > 0 {
 		one = console.Do("kill the query that has run longest; shows it and asks first", func(s *console.Console) { Kill(s, longest, kill.Query) }, "x")
 	}
 	keys := []console.Action{
 		one,
-		console.Do("kill the connection of the selected thread; asks first", func(s *console.Console) { Kill(s, chooser(s).Chosen(), kill.Connection) }, "X").
-			Unless(func() string { return unchosen(s) }),
+		console.Do("kill the connection of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Connection) }, "X").
+			Unless(func() string { return whyNoKill(s) }),
 	}
-	if m, ok := s.Pane().(ThreadMatcher); ok && chooser(s) == Chooser(m) {
+	if m, ok := s.Pane().(ThreadMatcher); ok && activeSelector(s) == ThreadSelector(m) {
 		keys = append(
 			keys,
 			console.Do("kill the queries of all threads matching the filter; asks first", func(s *console.Console) { Kill(s, m.Matching(), kill.Query) }, "ctrl+k").
-				Unless(func() string { return unmatched(s, m) }),
+				Unless(func() string { return whyNoBulkKill(s, m) }),
 			console.Do("kill the connections of all threads matching the filter; asks first", func(s *console.Console) { Kill(s, m.Matching(), kill.Connection) }, "ctrl+x").
-				Unless(func() string { return unmatched(s, m) }),
+				Unless(func() string { return whyNoBulkKill(s, m) }),
 		)
 	}
 	return keys
 }
 
 // activeSelector returns the mode or pane that owns the thread selection, or nil.
-func chooser(s *console.Console) Chooser {
-	if c, ok := s.Mode.(Chooser); ok {
+func activeSelector(s *console.Console) ThreadSelector {
+	if c, ok := s.Mode.(ThreadSelector); ok {
 		return c
 	}
-	c, _ := s.Pane().(Chooser)
+	c, _ := s.Pane().(ThreadSelector)
 	return c
 }
 
 // whyNoKill returns why the selection cannot be killed, or "".
-func unchosen(s *console.Console) string {
-	if why := s.Powerless(); why != "" {
+func whyNoKill(s *console.Console) string {
+	if why := s.WhyReadOnly(); why != "" {
 		return why
 	}
-	chosen := chooser(s).Chosen()
+	chosen := activeSelector(s).SelectedThreads()
 	switch len(chosen) {
 	case 0:
 		return "no thread selected"
@@ -91,24 +91,24 @@ func unchosen(s *console.Console) string {
 // KillHints returns the footer hints for the kill keys. Disabled keys get a short reason; pressing one shows the full
 // reason.
 func KillHints(s *console.Console) []console.Hint {
-	if chooser(s) == nil {
+	if activeSelector(s) == nil {
 		return nil
 	}
 	dead := func(why string) []console.Hint {
-		return []console.Hint{{Keys: "x X", Word: "kill: " + why, Dead: true}}
+		return []console.Hint{{Keys: "x X", Word: "kill: " + why, Disabled: true}}
 	}
 	switch {
 	case s.Opt.ReadOnly:
 		return dead("read-only mode")
 	case s.Rewound:
 		return dead("not in the past")
-	case s.Powerless() != "":
+	case s.WhyReadOnly() != "":
 		return dead("no cluster")
 	}
-	chosen := len(chooser(s).Chosen())
+	chosen := len(activeSelector(s).SelectedThreads())
 	switch {
-	case len(offered(s)) > 0:
-		t := offered(s)[0] // not always the first row: backups are skipped
+	case len(defaultTarget(s)) > 0:
+		t := defaultTarget(s)[0] // not always the first row: backups are skipped
 		return append([]console.Hint{{Keys: "x", Word: "kill " + model.Printable(s.User(t.User), 12) + " on " + t.Node.Name}}, matchHints(s)...)
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
@@ -116,7 +116,7 @@ func KillHints(s *console.Console) []console.Hint {
 		hint := dead("select a thread")
 		hint[0].Rank = console.RankSpare
 		return append(hint, matchHints(s)...)
-	case unchosen(s) != "":
+	case whyNoKill(s) != "":
 		return dead("protected thread")
 	case chosen > 1:
 		return append([]console.Hint{
@@ -128,15 +128,15 @@ func KillHints(s *console.Console) []console.Hint {
 
 // matchHints returns the hint for killing everything that matches the filter.
 func matchHints(s *console.Console) []console.Hint {
-	m, ok := chooser(s).(ThreadMatcher)
-	if !ok || unmatched(s, m) != "" {
+	m, ok := activeSelector(s).(ThreadMatcher)
+	if !ok || whyNoBulkKill(s, m) != "" {
 		return nil
 	}
 	return []console.Hint{{Keys: "Ctrl-K Ctrl-X", Word: fmt.Sprintf("kill all %d", len(m.Matching())), Rank: console.RankUsual}}
 }
 
-func unmatched(s *console.Console, m ThreadMatcher) string {
-	switch why := s.Powerless(); {
+func whyNoBulkKill(s *console.Console, m ThreadMatcher) string {
+	switch why := s.WhyReadOnly(); {
 	case why != "":
 		return why
 	case m.Filtered() == nil:
@@ -160,11 +160,11 @@ func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
 		}
 	}
 	if len(keys) == 0 {
-		s.Say("already finished: nothing to kill")
+		s.Notify("already finished: nothing to kill")
 		return
 	}
-	k := &killing{session: s.Session()}
-	if len(keys) <= fewShown {
+	k := &killProposal{session: s.Session()}
+	if len(keys) <= maxStatementsShown {
 		k.shown = slices.Clone(chosen)
 	}
 	k.first = kill.Plan(s.Snap, k.session, keys, kind)
@@ -172,26 +172,26 @@ func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
 }
 
 // The dialog shows the statements if at most this many threads are selected.
-const fewShown = 2
+const maxStatementsShown = 2
 
 // killProposal is a kill awaiting confirmation. The selection is fixed: no thread is added later, and a thread's next
 // statement is not the one the user meant to kill.
-type killing struct {
+type killProposal struct {
 	first   *actions.Plan // built from the snapshot of the selection
 	session actions.Session
 	shown   []threads.Thread
 }
 
-var _ Annotator = (*killing)(nil)
+var _ Annotator = (*killProposal)(nil)
 
 // Demand requests full statements, and what each transaction would have to roll back.
-func (k *killing) Demand() model.Subject {
+func (k *killProposal) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions
 }
 
-func (k *killing) Run(s *console.Console, p *actions.Plan) tea.Cmd { return Start(s, p) }
+func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd { return Start(s, p) }
 
-func (k *killing) Plan(now *model.Snapshot) (*actions.Plan, []string) {
+func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	p := actions.Replan(now, k.session, k.first)
 	if len(p.Steps) == 0 {
 		p.Title = k.first.Title
@@ -207,7 +207,7 @@ func (k *killing) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 }
 
 // About returns the statements of the selected threads, if there are only a few.
-func (k *killing) About(e *console.Env) []string {
+func (k *killProposal) About(e *console.Env) []string {
 	var out []string
 	for i := range k.shown {
 		if t := &k.shown[i]; t.Query != "" {

@@ -9,7 +9,7 @@ import (
 )
 
 // persistText returns the lines that make settings persistent, ready to paste.
-func lastingText(all []variables.LastingLines) string {
+func persistText(all []variables.ConfigLines) string {
 	parts := make([]string, len(all))
 	for i := range all {
 		parts[i] = all[i].Text()
@@ -18,12 +18,12 @@ func lastingText(all []variables.LastingLines) string {
 }
 
 // PersistLines renders the lines that make settings persistent. galeratop never edits the files itself.
-func LastingLines(e *console.Env, all []variables.LastingLines, width int) []string {
+func PersistLines(e *console.Env, all []variables.ConfigLines, width int) []string {
 	if len(all) == 0 {
 		return nil
 	}
 	lines := []string{e.Line(width).String(), e.Rule(width, "To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
-	for text := range strings.Lines(lastingText(all)) {
+	for text := range strings.Lines(persistText(all)) {
 		text = strings.TrimRight(text, "\n")
 		st := e.St.Text
 		if strings.HasPrefix(text, "#") {
@@ -35,11 +35,11 @@ func LastingLines(e *console.Env, all []variables.LastingLines, width int) []str
 }
 
 // CopyPersistLines copies the lines that make settings persistent to the clipboard.
-func CopyLasting(s *console.Console, all []variables.LastingLines) tea.Cmd {
+func CopyPersistLines(s *console.Console, all []variables.ConfigLines) tea.Cmd {
 	if len(all) == 0 {
-		s.Say("y: there is nothing to copy")
+		s.Notify("y: there is nothing to copy")
 		return nil
 	}
-	s.Say("copied the lines for the option file, Hiera and Ansible")
-	return tea.SetClipboard(lastingText(all))
+	s.Notify("copied the lines for the option file, Hiera and Ansible")
+	return tea.SetClipboard(persistText(all))
 }

@@ -17,23 +17,23 @@ import (
 // menuMode lists the actions on one node. Typing filters the list; the cursor stays on its action.
 type menuMode struct {
 	console.Chooser
-	node    string // ID
-	under   console.Mode
-	choices []actions.NodeChoice
-	held    bool // the user has moved the cursor
+	node      string // ID
+	under     console.Mode
+	choices   []actions.NodeChoice
+	userMoved bool // the user has moved the cursor
 }
 
 var (
-	_ console.Taker    = (*menuMode)(nil)
-	_ console.Demander = (*menuMode)(nil)
-	_ console.Fetcher  = (*menuMode)(nil)
-	_ stacked          = (*menuMode)(nil)
+	_ console.SnapshotListener = (*menuMode)(nil)
+	_ console.Demander         = (*menuMode)(nil)
+	_ console.Fetcher          = (*menuMode)(nil)
+	_ stacked                  = (*menuMode)(nil)
 )
 
 // openActions shows the actions on a node.
 func openActions(s *console.Console, node string) {
 	m := &menuMode{node: node, under: s.Mode}
-	m.Take(s)
+	m.OnSnapshot(s)
 	s.Mode = m
 }
 
@@ -41,41 +41,41 @@ func (m *menuMode) Below() console.Mode { return m.under }
 
 // Next polls the node's host.
 func (m *menuMode) Next(s *console.Console) tea.Cmd {
-	if s.Powerless() != "" {
+	if s.WhyReadOnly() != "" {
 		return nil
 	}
-	return s.Desk.Read(s, m.node, false, MenuReadings)
+	return s.HostCache.Read(s, m.node, false, MenuPollInterval)
 }
 
 func (m *menuMode) Demand() model.Subject { return ActionDemand }
 
-// Take updates the list of actions.
-func (m *menuMode) Take(s *console.Console) {
+// OnSnapshot updates the list of actions.
+func (m *menuMode) OnSnapshot(s *console.Console) {
 	m.choices = append(nodes.Choices(s.Present(), s.Session(), m.node), s.HostChoices(m.node)...)
-	if why := s.Powerless(); why != "" {
+	if why := s.WhyReadOnly(); why != "" {
 		for i := range m.choices {
 			m.choices[i].Refused = why
 		}
 	}
-	m.keep()
+	m.placeCursor()
 }
 
 // placeCursor keeps the cursor on a listed action. For a stopped server it preselects Start, which is far down the
 // list, unless the user has moved or typed. No other action is preselected.
-func (m *menuMode) keep() {
-	found := m.found()
-	if !m.held && len(m.Text) == 0 {
+func (m *menuMode) placeCursor() {
+	found := m.matches()
+	if !m.userMoved && len(m.Text) == 0 {
 		if i := slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == service.Start && c.Refused == "" }); i >= 0 {
 			m.At = found[i].ID
 		}
 	}
-	if m.place(found) < 0 && len(found) > 0 {
+	if m.cursorIndex(found) < 0 && len(found) > 0 {
 		m.At = found[0].ID
 	}
 }
 
 // matches returns the actions that match all typed words.
-func (m *menuMode) found() []actions.NodeChoice {
+func (m *menuMode) matches() []actions.NodeChoice {
 	words := strings.Fields(strings.ToLower(string(m.Text)))
 	var out []actions.NodeChoice
 	for i := range m.choices {
@@ -87,49 +87,49 @@ func (m *menuMode) found() []actions.NodeChoice {
 	return out
 }
 
-func (m *menuMode) place(found []actions.NodeChoice) int {
+func (m *menuMode) cursorIndex(found []actions.NodeChoice) int {
 	return slices.IndexFunc(found, func(c actions.NodeChoice) bool { return c.ID == m.At })
 }
 
 func (m *menuMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	found := m.found()
-	at := m.place(found)
+	found := m.matches()
+	at := m.cursorIndex(found)
 	switch k.String() {
 	case "esc":
 		if len(m.Text) > 0 {
 			m.Text = nil
-			m.keep()
+			m.placeCursor()
 			return nil
 		}
 		s.Mode = m.under
 	case "up", "down", "pgup", "pgdown", "home", "end":
 		if to, ok := console.MoveIndex(k.String(), at, len(found)); ok {
-			m.At, m.held = found[to].ID, true
+			m.At, m.userMoved = found[to].ID, true
 		}
 	case "enter":
 		if at < 0 {
-			s.Say("no action selected")
+			s.Notify("no action selected")
 			return nil
 		}
-		begin(s, m.node, &found[at])
+		startAction(s, m.node, &found[at])
 	default:
 		if m.Input.Press(k) {
-			if !m.held {
+			if !m.userMoved {
 				m.At = ""
 			}
-			m.keep()
+			m.placeCursor()
 		}
 	}
 	return nil
 }
 
 // MenuPollInterval is how often an open menu reads its node's host.
-const MenuReadings = 15 * time.Second
+const MenuPollInterval = 15 * time.Second
 
 // chosenAction returns the action under the cursor, or nil if nothing matches.
 func (m *menuMode) chosenAction() *actions.NodeChoice {
-	found := m.found()
-	if at := m.place(found); at >= 0 {
+	found := m.matches()
+	if at := m.cursorIndex(found); at >= 0 {
 		return &found[at]
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-const menuDetail = 3
+const minDetailLines = 3
 
 // Body draws the actions in their sections, and below them the details of the one
 // under the cursor.
@@ -35,8 +35,8 @@ func (m *menuMode) Body(s *console.Console, width, height int) []string {
 // detailRule renders the heading of the details, with the number of lines scrolled out of view.
 func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 	c, note, more := m.chosenAction(), "", ""
-	if c.Now != "" {
-		note = "now " + c.Now
+	if c.Current != "" {
+		note = "now " + c.Current
 	}
 	switch below := hidden - m.Top; {
 	case hidden <= 0:
@@ -52,7 +52,7 @@ func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 
 // note returns the read-only or production warning, if any.
 func (m *menuMode) note(s *console.Console) string {
-	switch why := s.Powerless(); {
+	switch why := s.WhyReadOnly(); {
 	case why != "":
 		return why + ": nothing can be changed here"
 	case s.Opt.Production:
@@ -65,7 +65,7 @@ func (m *menuMode) note(s *console.Console) string {
 func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) {
 	e, section := &s.Env, ""
 	at = -1
-	for _, c := range m.found() {
+	for _, c := range m.matches() {
 		if c.Section != section {
 			section = c.Section
 			lines = append(lines, e.Line(width).To(1).Put(e.St.Title, section).String())
@@ -83,8 +83,8 @@ func (m *menuMode) list(s *console.Console, width int) (lines []string, at int) 
 
 // Column widths of the menu. The rest of the line holds the description or the refusal.
 const (
-	MenuName = 25
-	menuNow  = 12
+	MenuNameWidth  = 25
+	menuValueWidth = 12
 )
 
 // row renders one action, dimmed and with the reason if it is refused.
@@ -94,13 +94,13 @@ func (m *menuMode) row(e *console.Env, c *actions.NodeChoice, width int) string 
 	words := c.About
 	if c.Refused != "" {
 		name, now, text = e.St.Dim, e.St.Dim, e.St.Dim
-		words = e.G.Level[3] + " " + e.Planned(c.Refused)
+		words = e.G.Level[3] + " " + e.RedactPlan(c.Refused)
 	}
 	if c.ID == m.At {
 		l.Over = e.St.Selection
 	}
-	l.Fill("", " ", 3).Field(name, c.Name, MenuName, false).Fill("", " ", 1)
-	l.Field(now, c.Now, menuNow, false).Fill("", " ", 1)
+	l.Fill("", " ", 3).Field(name, c.Name, MenuNameWidth, false).Fill("", " ", 1)
+	l.Field(now, c.Current, menuValueWidth, false).Fill("", " ", 1)
 	return l.Put(text, words).Done("")
 }
 
@@ -116,26 +116,26 @@ func (m *menuMode) detail(s *console.Console, n *model.Node, width, height int) 
 	put(e.St.Text, c.About)
 	switch {
 	case c.Refused != "":
-		put(e.St.Warn, "Refused now: "+e.Planned(c.Refused))
-	case c.Asks:
+		put(e.St.Warn, "Refused now: "+e.RedactPlan(c.Refused))
+	case c.NeedsValue:
 		put(e.St.Dim, "Asks for a value, then shows the plan; "+confirmation(c.Level, n.Name, s.Session().Cluster))
 	default:
 		put(e.St.Dim, "Shows the plan; "+confirmation(c.Level, n.Name, s.Session().Cluster))
 	}
-	if most := max(menuDetail, height/2); len(lines) > most {
+	if most := max(minDetailLines, height/2); len(lines) > most {
 		lines = lines[:most]
 	}
-	return e.Fit(lines, width, max(len(lines), menuDetail))
+	return e.Fit(lines, width, max(len(lines), minDetailLines))
 }
 
 func (m *menuMode) Footer(s *console.Console, l *draw.Line) {
-	if !m.Typed(s, l) {
+	if !m.StartFooter(s, l) {
 		return
 	}
 	word := " plan"
 	switch c := m.chosenAction(); {
 	case c == nil:
-	case c.Asks:
+	case c.NeedsValue:
 		word = " value"
 	case c.Refused != "":
 		word = " why not"

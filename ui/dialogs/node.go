@@ -31,7 +31,7 @@ func NodeKeys(s *console.Console) []console.Action {
 				return
 			}
 			openPick(s)
-		}, "a").Footed("actions").Unless(func() string {
+		}, "a").InFooter("actions").Unless(func() string {
 			if len(s.Snap.Nodes) == 0 {
 				return "no nodes known yet"
 			}
@@ -43,7 +43,7 @@ func NodeKeys(s *console.Console) []console.Action {
 			if s.Snap.Node(p.PickedNode()) == nil {
 				return "no node selected"
 			}
-			return unasked(s)
+			return whyNoPreflight(s)
 		}),
 	}
 }
@@ -53,16 +53,16 @@ const ActionDemand = model.SubjectVariables | model.SubjectMembers
 
 // startAction prompts for the action's value or opens its plan. A refused plan opens too: it shows the reason and may
 // become runnable.
-func begin(s *console.Console, node string, choice *actions.NodeChoice) {
-	switch why := s.Powerless(); {
+func startAction(s *console.Console, node string, choice *actions.NodeChoice) {
+	switch why := s.WhyReadOnly(); {
 	case why != "":
-		s.Say(choice.Name + ": " + why)
+		s.Notify(choice.Name + ": " + why)
 	case choice.OnHost:
-		Propose(s, &hosting{desk: &s.Desk, hosts: s.Runner.Hosts(), node: node, id: choice.ID, all: choice.Everywhere, session: s.Session()})
-	case choice.Asks:
-		s.Mode = newAsk(s, node, choice.ID)
+		Propose(s, &hostProposal{cache: &s.HostCache, hosts: s.Runner.Hosts(), node: node, id: choice.ID, allHosts: choice.AllHosts, session: s.Session()})
+	case choice.NeedsValue:
+		s.Mode = newActionPrompt(s, node, choice.ID)
 	default:
-		Propose(s, &Changing{Node: node, id: choice.ID, Session: s.Session()})
+		Propose(s, &ChangeProposal{Node: node, id: choice.ID, Session: s.Session()})
 	}
 }
 
@@ -75,8 +75,8 @@ func choiceOf(s *console.Console, node, id string) *actions.NodeChoice {
 	return nil
 }
 
-// Changing is an action on a node awaiting confirmation.
-type Changing struct {
+// ChangeProposal is an action on a node awaiting confirmation.
+type ChangeProposal struct {
 	Node, id, value string
 	Session         actions.Session
 	// First is the plan to confirm; the values it changes must stay as they were when it was built. While it is
@@ -84,61 +84,61 @@ type Changing struct {
 	First *actions.Plan
 	last  *actions.Plan
 	// initialChecks are the preconditions at the time the dialog opened.
-	shown []actions.Check
+	initialChecks []actions.Check
 	// changedAt is the snapshot time at which this console last changed the plan's target; zero if never.
-	since time.Time
-	Also  model.Subject // in addition to ActionDemand
+	changedAt   time.Time
+	ExtraDemand model.Subject // in addition to ActionDemand
 }
 
-var _ declarer = (*Changing)(nil)
+var _ declarer = (*ChangeProposal)(nil)
 
 // Demand returns the data the plan needs.
-func (c *Changing) Demand() model.Subject { return ActionDemand | c.Also }
+func (c *ChangeProposal) Demand() model.Subject { return ActionDemand | c.ExtraDemand }
 
 // Plan rebuilds the plan from a snapshot.
-func (c *Changing) Plan(now *model.Snapshot) (*actions.Plan, []string) {
-	p, changes := c.work(now)
+func (c *ChangeProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
+	p, changes := c.build(now)
 	c.last = p
 	return p, changes
 }
 
-func (c *Changing) work(now *model.Snapshot) (*actions.Plan, []string) {
+func (c *ChangeProposal) build(now *model.Snapshot) (*actions.Plan, []string) {
 	var p *actions.Plan
 	switch {
 	case c.First == nil:
 		p = nodes.Plan(now, c.Session, c.Node, c.id, c.value)
-	case c.First.Refuse() != "" && len(c.First.Declared) == 0:
-		p = actions.Anew(now, c.Session, c.First)
+	case c.First.Refusal() != "" && len(c.First.Declared) == 0:
+		p = actions.PlanAfresh(now, c.Session, c.First)
 	default:
-		return c.again(now)
+		return c.replan(now)
 	}
 	c.First = p
-	if n := now.Node(c.Node); n != nil && n.Up() && p.Refuse() != "" && c.outdated(n) {
+	if n := now.Node(c.Node); n != nil && n.Up() && p.Refusal() != "" && c.settingsStale(n) {
 		p.Refused = "the settings of " + n.Name + " have changed and are being reread; this takes a few seconds"
 		return p, nil
 	}
-	if c.shown == nil {
-		c.shown = p.Checks
+	if c.initialChecks == nil {
+		c.initialChecks = p.Checks
 	}
-	return p, Turned(c.shown, p.Checks)
+	return p, ChangedChecks(c.initialChecks, p.Checks)
 }
 
-// outdated reports whether the settings of a node were read before this console
+// settingsStale reports whether the settings of a node were read before this console
 // changed them.
-func (c *Changing) outdated(n *model.Node) bool {
+func (c *ChangeProposal) settingsStale(n *model.Node) bool {
 	read := n.Sample.Slow.Variables
-	return !c.since.IsZero() && (read == nil || !read.At.After(c.since))
+	return !c.changedAt.IsZero() && (read == nil || !read.At.After(c.changedAt))
 }
 
-// again rebuilds a plan that was runnable before.
-func (c *Changing) again(now *model.Snapshot) (*actions.Plan, []string) {
+// replan rebuilds a plan that was runnable before.
+func (c *ChangeProposal) replan(now *model.Snapshot) (*actions.Plan, []string) {
 	p := actions.Replan(now, c.Session, c.First)
 	p.Title = c.First.Title
-	return p, Turned(c.shown, p.Checks)
+	return p, ChangedChecks(c.initialChecks, p.Checks)
 }
 
-// Turned lists the preconditions whose result has changed.
-func Turned(before, now []actions.Check) []string {
+// ChangedChecks lists the preconditions whose result has changed.
+func ChangedChecks(before, now []actions.Check) []string {
 	var out []string
 	for i := range now {
 		c := &now[i]
@@ -155,8 +155,8 @@ func Turned(before, now []actions.Check) []string {
 }
 
 // Run starts the plan and returns to where the menu was opened.
-func (c *Changing) Run(s *console.Console, p *actions.Plan) tea.Cmd {
-	s.Mode = surface(s.Mode)
+func (c *ChangeProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
+	s.Mode = baseMode(s.Mode)
 	return Start(s, p)
 }
 
@@ -164,7 +164,7 @@ func (c *Changing) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 type stacked interface{ Below() console.Mode }
 
 // baseMode returns the mode beneath a stack of menus and prompts.
-func surface(m console.Mode) console.Mode {
+func baseMode(m console.Mode) console.Mode {
 	for {
 		u, ok := m.(stacked)
 		if !ok {

@@ -18,14 +18,14 @@ type PickMode struct {
 	Under console.Mode
 	// Title, Hint and OnPick are optional; by default the node's action menu opens.
 	Title, Hint string
-	Then        func(s *console.Console, node string)
+	OnPick      func(s *console.Console, node string)
 }
 
 // openPick opens the picker. The cursor is tied to a node from the start, so it follows that node if the components
 // change.
 func openPick(s *console.Console) {
 	m := &PickMode{Under: s.Mode}
-	if found := m.found(&s.Env); len(found) > 0 {
+	if found := m.matches(&s.Env); len(found) > 0 {
 		m.At = found[0].node.ID
 	}
 	s.Mode = m
@@ -38,14 +38,14 @@ func (m *PickMode) Below() console.Mode { return m.Under }
 func (m *PickMode) Demand() model.Subject { return ActionDemand }
 
 // pickRow is a node and the heading it is listed under.
-type picked struct {
+type pickRow struct {
 	node *model.Node
 	head string
 }
 
 // matches returns the nodes whose name contains the input, Primary Components first.
-func (m *PickMode) found(e *console.Env) []picked {
-	var out []picked
+func (m *PickMode) matches(e *console.Env) []pickRow {
+	var out []pickRow
 	seen := make(map[string]bool)
 	add := func(head string, ids []string) {
 		for _, id := range ids {
@@ -55,14 +55,14 @@ func (m *PickMode) found(e *console.Env) []picked {
 			}
 			seen[id] = true
 			if strings.Contains(strings.ToLower(n.Name), strings.ToLower(string(m.Text))) {
-				out = append(out, picked{n, head})
+				out = append(out, pickRow{n, head})
 			}
 		}
 	}
 	for _, primary := range []bool{true, false} {
 		for i := range e.Snap.Components {
 			if c := &e.Snap.Components[i]; c.Primary == primary {
-				add(e.BoxTitle(c, console.Details-1), slices.Concat(c.Nodes, c.Silent))
+				add(e.BoxTitle(c, console.DetailLevels-1), slices.Concat(c.Nodes, c.Silent))
 			}
 		}
 	}
@@ -74,27 +74,27 @@ func (m *PickMode) found(e *console.Env) []picked {
 	return out
 }
 
-func (m *PickMode) place(found []picked) int {
-	return max(0, slices.IndexFunc(found, func(p picked) bool { return p.node.ID == m.At }))
+func (m *PickMode) cursorIndex(found []pickRow) int {
+	return max(0, slices.IndexFunc(found, func(p pickRow) bool { return p.node.ID == m.At }))
 }
 
 // Press handles a key press.
 func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	found := m.found(&s.Env)
+	found := m.matches(&s.Env)
 	switch k.String() {
 	case "esc":
 		s.Mode = m.Under
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		if to, ok := console.MoveIndex(k.String(), m.place(found), len(found)); ok {
+		if to, ok := console.MoveIndex(k.String(), m.cursorIndex(found), len(found)); ok {
 			m.At = found[to].node.ID
 		}
 	case "enter":
 		if len(found) == 0 {
-			s.Say("no match")
+			s.Notify("no match")
 			return nil
 		}
-		if id := found[m.place(found)].node.ID; m.Then != nil {
-			m.Then(s, id)
+		if id := found[m.cursorIndex(found)].node.ID; m.OnPick != nil {
+			m.OnPick(s, id)
 		} else {
 			openActions(s, id)
 		}
@@ -107,7 +107,7 @@ func (m *PickMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // Body renders the screen in place of the pane.
 func (m *PickMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
-	found := m.found(e)
+	found := m.matches(e)
 	var list []string
 	at, head := 0, ""
 	for i, p := range found {
@@ -116,10 +116,10 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 			list = append(list, e.Line(width).To(1).Put(e.St.Title, head).String())
 		}
 		l, c := e.Line(width), e.Condition(p.node)
-		if i == m.place(found) {
+		if i == m.cursorIndex(found) {
 			at, l.Over = len(list), e.St.Selection
 		}
-		l.Fill("", " ", 3).Field(e.St.Accent, p.node.Name, MenuName, false).Fill("", " ", 1)
+		l.Fill("", " ", 3).Field(e.St.Accent, p.node.Name, MenuNameWidth, false).Fill("", " ", 1)
 		list = append(list, l.Put(c.St, c.String()).Done(""))
 	}
 	if len(found) == 0 {
@@ -131,7 +131,7 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 
 // Footer renders the key hints.
 func (m *PickMode) Footer(s *console.Console, l *draw.Line) {
-	if !m.Typed(s, l) {
+	if !m.StartFooter(s, l) {
 		return
 	}
 	l.Put(s.St.Key, "Up Down").Put(s.St.Dim, " select").Put(s.St.Key, "  Enter").Put(s.St.Dim, " "+cmp.Or(m.Hint, "its actions"))

@@ -23,7 +23,7 @@ type preflightMsg struct {
 	verdict *preflight.Verdict
 }
 
-func (m preflightMsg) Reach(s *console.Console) bool {
+func (m preflightMsg) Apply(s *console.Console) bool {
 	m.mode.verdict = m.verdict
 	return s.Mode == m.mode
 }
@@ -40,9 +40,9 @@ func openPreflight(s *console.Console, n *model.Node) tea.Cmd {
 }
 
 // whyNoPreflight returns why the check is unavailable, or "".
-func unasked(s *console.Console) string {
+func whyNoPreflight(s *console.Console) string {
 	if s.Opt.Preflight == nil {
-		return s.Unread
+		return s.WhyNoFiles
 	}
 	return ""
 }
@@ -70,10 +70,10 @@ func (m *preflightMode) Body(s *console.Console, width, height int) []string {
 	for i, do := range v.Do {
 		put(e.St.Text, fmt.Sprintf("%d. %s", i+1, do))
 	}
-	if len(v.Unasked) > 0 {
+	if len(v.Unchecked) > 0 {
 		lines = append(lines, e.Rule(width, "Not checked", "", "", ""))
 	}
-	for _, what := range v.Unasked {
+	for _, what := range v.Unchecked {
 		put(e.St.Warn, what)
 	}
 	sec := draw.Section{Title: "Evidence"}

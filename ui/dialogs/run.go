@@ -15,7 +15,7 @@ import (
 // RunMode shows the progress of a run, step by step, and its result.
 type RunMode struct {
 	console.Scroller
-	Of    *console.Running
+	Run   *console.Running
 	Under console.Mode // the mode to return to
 }
 
@@ -24,11 +24,11 @@ type Holder interface{ Hold() }
 
 // Reopen shows the newest run again.
 func Reopen(s *console.Console) {
-	s.Mode = &RunMode{Of: s.Runs[len(s.Runs)-1], Under: s.Mode}
+	s.Mode = &RunMode{Run: s.Runs[len(s.Runs)-1], Under: s.Mode}
 }
 
 // WhyNoRun returns why there is no run to show, or "".
-func NothingRan(s *console.Console) string {
+func WhyNoRun(s *console.Console) string {
 	if len(s.Runs) == 0 {
 		return "nothing has been run yet"
 	}
@@ -48,66 +48,66 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return nil
 	}
 	switch {
-	case m.Of.Over && k.String() == "u" && lasting(s, m.Of) == "":
-		m.Of.Seen = true
+	case m.Run.Over && k.String() == "u" && whyNoUndo(s, m.Run) == "":
+		m.Run.Seen = true
 		s.Mode = m.Under
-		undo(s, m.Of)
-	case k.String() == "y" && len(m.lasting(s)) > 0:
-		return CopyLasting(s, m.lasting(s))
-	case m.Of.Over:
-		m.Of.Seen = true
+		undo(s, m.Run)
+	case k.String() == "y" && len(m.persistLines(s)) > 0:
+		return CopyPersistLines(s, m.persistLines(s))
+	case m.Run.Over:
+		m.Run.Seen = true
 		s.Mode = m.Under
 	case k.String() == "esc":
 		s.Mode = m.Under
 		if w, ok := m.Under.(Holder); ok {
 			w.Hold()
 		}
-	case k.String() == "c" && !m.Of.Cancelled:
-		m.Of.Cancelled = true
-		m.Of.Job.Cancel()
+	case k.String() == "c" && !m.Run.Cancelled:
+		m.Run.Cancelled = true
+		m.Run.Job.Cancel()
 	}
 	return nil
 }
 
 // Body renders the screen in place of the pane.
 func (m *RunMode) Body(s *console.Console, width, height int) []string {
-	e, r := &s.Env, m.Of
+	e, r := &s.Env, m.Run
 	word, st := "Running", e.St.Notice
 	took := draw.Duration(s.Now().Sub(r.Began))
 	if r.Over {
 		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
 	}
 	lines := []string{e.Rule(width, word, r.Tally(), took, e.St.Dim)}
-	lines = e.AppendProse(lines, e.St.Title, e.Planned(r.Plan.Title), width)
+	lines = e.AppendProse(lines, e.St.Title, e.RedactPlan(r.Plan.Title), width)
 	lines = append(lines, e.Line(width).String())
 	end := m.outcome(e, st, width)
-	text := append(m.Steps(e, width), LastingLines(e, m.lasting(s), width)...)
+	text := append(m.StepLines(e, width), PersistLines(e, m.persistLines(s), width)...)
 	room := max(1, height-len(lines)-len(end))
-	if free := room - len(text) - 1; len(r.Said) > 0 && free > 2 {
-		text = append(append(text, e.Line(width).String()), e.Output(r.Said, width, free)...)
+	if free := room - len(text) - 1; len(r.Output) > 0 && free > 2 {
+		text = append(append(text, e.Line(width).String()), e.Output(r.Output, width, free)...)
 	}
 	return append(append(lines, m.Window(text, room)...), end...)
 }
 
 // StepLines renders each step with its progress.
-func (m *RunMode) Steps(e *console.Env, width int) []string {
+func (m *RunMode) StepLines(e *console.Env, width int) []string {
 	node := 0
-	for i := range m.Of.Plan.Steps {
-		node = max(node, draw.Cells(m.Of.Plan.Steps[i].Name))
+	for i := range m.Run.Plan.Steps {
+		node = max(node, draw.Cells(m.Run.Plan.Steps[i].Name))
 	}
 	node = min(node, width/4)
 	const stage = 10
 	var lines []string
 	for _, i := range m.order() {
-		step, news := &m.Of.Plan.Steps[i], &m.Of.Steps[i]
+		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
 		l := e.Line(width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage, false).Fill("", " ", 1)
 		l.Field(e.St.Accent, step.Name, node, false).Fill("", " ", 2)
 		lines = append(lines, l.Put(e.St.Text, step.Text).String())
 		if news.Text == "" {
 			continue
 		}
-		for _, part := range console.Prose(e.Planned(news.Text), width-stage-4) {
-			lines = append(lines, e.Line(width).To(stage+4).Put(newsStyle(e, news.Stage), part).String())
+		for _, part := range console.Prose(e.RedactPlan(news.Text), width-stage-4) {
+			lines = append(lines, e.Line(width).To(stage+4).Put(progressStyle(e, news.Stage), part).String())
 		}
 	}
 	return lines
@@ -115,18 +115,18 @@ func (m *RunMode) Steps(e *console.Env, width int) []string {
 
 // order returns the step indexes in run order or, once the run is over, failures first.
 func (m *RunMode) order() []int {
-	order := make([]int, len(m.Of.Steps))
+	order := make([]int, len(m.Run.Steps))
 	for i := range order {
 		order[i] = i
 	}
-	if m.Of.Over {
-		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(m.Of.Steps[b].Stage, m.Of.Steps[a].Stage) })
+	if m.Run.Over {
+		slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(m.Run.Steps[b].Stage, m.Run.Steps[a].Stage) })
 	}
 	return order
 }
 
 // progressStyle highlights a progress message only if the step went wrong.
-func newsStyle(e *console.Env, stage actions.Stage) draw.Style {
+func progressStyle(e *console.Env, stage actions.Stage) draw.Style {
 	if stage > actions.Done {
 		return e.StageStyle(stage)
 	}
@@ -135,40 +135,40 @@ func newsStyle(e *console.Env, stage actions.Stage) draw.Style {
 
 // outcome renders the result or, until then, how it will be verified.
 func (m *RunMode) outcome(e *console.Env, st draw.Style, width int) []string {
-	r := m.Of
+	r := m.Run
 	lines := []string{e.Line(width).String()}
 	text := "Verification: " + r.Plan.Verify
 	switch {
 	case r.Over:
-		text = cmp.Or(r.Whole.Text, "Finished: "+r.Tally())
+		text = cmp.Or(r.Overall.Text, "Finished: "+r.Tally())
 	case r.Cancelled:
 		text = "Cancelled: steps not yet started are skipped; what was already sent to a server cannot be recalled."
-	case r.Whole.Text != "":
-		text = r.Whole.Text
+	case r.Overall.Text != "":
+		text = r.Overall.Text
 	case r.Plan.Verify == "":
 		return lines
 	}
-	return e.AppendProse(lines, st, e.Planned(text), width)
+	return e.AppendProse(lines, st, e.RedactPlan(text), width)
 }
 
 // Footer renders the key hints.
 func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
-	if s.Said != "" {
-		l.Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.Put(s.St.Notice, s.Message)
 		return
 	}
-	if m.Of.Over {
-		if lasting(s, m.Of) == "" {
+	if m.Run.Over {
+		if whyNoUndo(s, m.Run) == "" {
 			l.Put(s.St.Key, "u").Put(s.St.Dim, " undo  ")
 		}
-		if len(m.lasting(s)) > 0 {
+		if len(m.persistLines(s)) > 0 {
 			l.Put(s.St.Key, "y").Put(s.St.Dim, " copy the lines  ")
 		}
 		l.Put(s.St.Key, "Any key").Put(s.St.Dim, " goes back")
 	} else {
 		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " leaves it running in the background")
-		if !m.Of.Cancelled {
+		if !m.Run.Cancelled {
 			l.Put(s.St.Key, "  c").Put(s.St.Dim, " cancel remaining steps")
 		}
 	}
@@ -178,17 +178,17 @@ func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 }
 
 // persistLines returns the lines that persist the settings a finished run has changed, if any.
-func (m *RunMode) lasting(s *console.Console) []variables.LastingLines {
-	if !m.Of.Over {
+func (m *RunMode) persistLines(s *console.Console) []variables.ConfigLines {
+	if !m.Run.Over {
 		return nil
 	}
-	return variables.LastingOf(s.Present(), m.Of.Plan, s.Files)
+	return variables.PersistPlan(s.Present(), m.Run.Plan, s.Files)
 }
 
 // Start runs a confirmed plan and shows its progress.
 func Start(s *console.Console, p *actions.Plan) tea.Cmd {
 	r, cmd := s.Launch(p)
 	s.Runs = append(s.Runs, r)
-	s.Mode = &RunMode{Of: r, Under: s.Mode}
+	s.Mode = &RunMode{Run: r, Under: s.Mode}
 	return cmd
 }

@@ -9,11 +9,11 @@ import (
 )
 
 // whyNoUndo returns why a run cannot be undone, or "".
-func lasting(s *console.Console, r *console.Running) string {
-	switch why := s.Powerless(); {
+func whyNoUndo(s *console.Console, r *console.Running) string {
+	switch why := s.WhyReadOnly(); {
 	case why != "":
 		return why
-	case r.Talks && r.Ended != nil:
+	case r.KeepOutput && r.OnEnd != nil:
 		return "the recovery continues from here: R"
 	case !r.Over:
 		return "still running"
@@ -27,8 +27,8 @@ func lasting(s *console.Console, r *console.Running) string {
 
 // undo asks whether to undo what a run did.
 func undo(s *console.Console, r *console.Running) {
-	Propose(s, &Changing{
-		Node: r.Plan.Steps[0].Node, Session: s.Session(), since: r.Until, Also: model.SubjectSettings,
+	Propose(s, &ChangeProposal{
+		Node: r.Plan.Steps[0].Node, Session: s.Session(), changedAt: r.Until, ExtraDemand: model.SubjectSettings,
 		First: actions.Undo(s.Present(), s.Session(), r.Plan),
 	})
 }

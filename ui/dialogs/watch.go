@@ -14,12 +14,12 @@ import (
 )
 
 // WatchState holds a watch rule's preview and, once armed, its kills. It does not outlive the console.
-type Watching struct {
+type WatchState struct {
 	*kill.Watch
-	Kills   []RuleKill       // the last killsKept since arming, oldest first
-	Ordered int              // kills attempted since arming
-	ended   int              // successful kills whose runs have been released
-	log     console.WatchLog // nil unless armed
+	Kills    []RuleKill       // the last killsKept since arming, oldest first
+	Attempts int              // kills attempted since arming
+	verified int              // successful kills whose runs have been released
+	log      console.WatchLog // nil unless armed
 }
 
 const killsKept = 200
@@ -27,7 +27,7 @@ const killsKept = 200
 // WatchMsg is the result of writing the arming of a rule to the audit log. Without a rule, it reports a failure to log
 // a disarming.
 type WatchMsg struct {
-	of  *Watching
+	of  *WatchState
 	log console.WatchLog
 	err error
 }
@@ -56,8 +56,8 @@ func (k *RuleKill) state() (string, actions.Stage) {
 }
 
 // killed returns the number of verified kills.
-func (w *Watching) killed() int {
-	n := w.ended
+func (w *WatchState) killed() int {
+	n := w.verified
 	for i := range w.Kills {
 		if r := w.Kills[i].run; r != nil && r.Over && r.Stage() == actions.Done {
 			n++
@@ -67,11 +67,11 @@ func (w *Watching) killed() int {
 }
 
 // releaseFinished keeps only the result of each finished kill, since its run holds on to a snapshot.
-func (w *Watching) settle() {
+func (w *WatchState) releaseFinished() {
 	for i := range w.Kills {
 		if k := &w.Kills[i]; k.run != nil && k.run.Over {
 			if k.run.Stage() == actions.Done {
-				w.ended++
+				w.verified++
 			}
 			k.end, k.run = k.run.First(), nil
 		}
@@ -79,9 +79,9 @@ func (w *Watching) settle() {
 }
 
 // record adds a kill and drops the oldest beyond killsKept.
-func (w *Watching) keep(k RuleKill) {
-	w.Ordered++
-	w.settle()
+func (w *WatchState) record(k RuleKill) {
+	w.Attempts++
+	w.releaseFinished()
 	if w.Kills = append(w.Kills, k); len(w.Kills) > killsKept {
 		w.Kills = slices.Clone(w.Kills[1:])
 	}
@@ -91,23 +91,23 @@ func (w *Watching) keep(k RuleKill) {
 const WatchDemand = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 
 // Watcher holds the console's watch rule, if there is one.
-type Guard struct{ Rule *Watching }
+type Watcher struct{ Rule *WatchState }
 
 // Open shows the watch rule, or asks for one.
-func (o *Guard) Open(s *console.Console) {
+func (o *Watcher) Open(s *console.Console) {
 	if o.Rule == nil {
 		s.Mode = NewWatchPrompt(o, kill.ExampleRule)
 		return
 	}
-	s.Mode = &WatchMode{Of: o}
+	s.Mode = &WatchMode{Watcher: o}
 }
 
 // holdReason returns why an armed rule is suspended, or "".
-func held(s *console.Console) string {
+func holdReason(s *console.Console) string {
 	switch {
 	case s.Paused:
 		return "paused"
-	case s.Late() != "":
+	case s.LiveDataAge() != "":
 		return "no data"
 	}
 	return ""
@@ -115,13 +115,13 @@ func held(s *console.Console) string {
 
 // Enforce applies the rule to a snapshot and, if armed, kills what matches. Nothing is killed while the display is
 // paused, since the user would not see it.
-func (o *Guard) Patrol(s *console.Console, snap *model.Snapshot) tea.Cmd {
+func (o *Watcher) Enforce(s *console.Console, snap *model.Snapshot) tea.Cmd {
 	w := o.Rule
 	if w == nil || s.Paused || s.Runner == nil {
 		return nil
 	}
 	armed := w.Armed
-	due := w.Look(snap)
+	due := w.Observe(snap)
 	if !armed {
 		return nil
 	}
@@ -129,7 +129,7 @@ func (o *Guard) Patrol(s *console.Console, snap *model.Snapshot) tea.Cmd {
 	for i := range due {
 		k := RuleKill{Hit: due[i].Bare()}
 		p := kill.Plan(snap, s.Session(), []threads.ThreadKey{due[i].Key()}, w.Rule.Kind)
-		if k.Why = p.Refuse(); k.Why == "" && len(p.Steps) == 0 {
+		if k.Why = p.Refusal(); k.Why == "" && len(p.Steps) == 0 {
 			k.Why = "nothing left to do"
 			if len(p.Excluded) > 0 {
 				k.Why = p.Excluded[0].Reason
@@ -143,69 +143,69 @@ func (o *Guard) Patrol(s *console.Console, snap *model.Snapshot) tea.Cmd {
 			k.run = r
 			cmds = append(cmds, cmd)
 		}
-		w.keep(k)
+		w.record(k)
 	}
-	if w.Over != "" {
-		s.Say("watch rule " + w.Over)
-		cmds = append(cmds, w.disarm(w.Over))
+	if w.DisarmReason != "" {
+		s.Notify("watch rule " + w.DisarmReason)
+		cmds = append(cmds, w.disarm(w.DisarmReason))
 	}
 	return tea.Batch(cmds...)
 }
 
 // armProposal is the arming of a rule, awaiting confirmation.
-type arming struct {
-	watch   *Watching
+type armProposal struct {
+	watch   *WatchState
 	session actions.Session
 }
 
-var _ titler = (*arming)(nil)
+var _ titler = (*armProposal)(nil)
 
-func (a *arming) Demand() model.Subject { return WatchDemand }
+func (a *armProposal) Demand() model.Subject { return WatchDemand }
 
-func (a *arming) Plan(now *model.Snapshot) (*actions.Plan, []string) {
+func (a *armProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	return kill.PlanWatch(now, a.session, a.watch.Watch), nil
 }
 
 // Title redacts the rule as the watch screen does.
-func (a *arming) Title(e *console.Env) string {
+func (a *armProposal) Title(e *console.Env) string {
 	return "Arm the watch rule: " + ruleText(e, a.watch.Rule)
 }
 
 // Run writes the audit log first. If that fails, the rule is not armed.
-func (a *arming) Run(s *console.Console, p *actions.Plan) tea.Cmd {
+func (a *armProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	w, log := a.watch, s.Runner.Watch(p, a.watch.Watch)
-	s.Say("arming the watch rule")
+	s.Notify("arming the watch rule")
 	return func() tea.Msg { return WatchMsg{w, log, log.Armed()} }
 }
 
 // HandleAudit arms a rule once that has been logged, unless the rule has since been replaced.
-func (o *Guard) Logged(s *console.Console, msg WatchMsg) tea.Cmd {
+func (o *Watcher) HandleAudit(s *console.Console, msg WatchMsg) tea.Cmd {
 	w := msg.of
 	switch {
 	case w == nil:
-		s.Say("the watch rule is disarmed, but the audit log write failed: " + msg.err.Error())
+		s.Notify("the watch rule is disarmed, but the audit log write failed: " + msg.err.Error())
 		return nil
 	case msg.err != nil:
-		s.Say("watch rule not armed: cannot write the audit log: " + msg.err.Error())
+		s.Notify("watch rule not armed: cannot write the audit log: " + msg.err.Error())
 		return nil
 	case o.Rule != w || w.Armed:
-		return disarmed(msg.log, "it was dropped before it was armed", 0)
+		return logDisarm(msg.log, "it was dropped before it was armed", 0)
 	}
-	w.Kills, w.Ordered, w.ended, w.log = nil, 0, 0, msg.log
+	w.Kills, w.Attempts, w.verified, w.log = nil, 0, 0, msg.log
 	w.Arm()
-	s.Say("watch rule armed; W, then d disarms it")
+	s.Notify("watch rule armed; W, then d disarms it")
 	return nil
 }
 
 // disarm stops the rule and logs that.
-func (w *Watching) disarm(why string) tea.Cmd {
+func (w *WatchState) disarm(why string) tea.Cmd {
 	w.Disarm()
 	log := w.log
 	w.log = nil
-	return disarmed(log, why, w.Ordered)
+	return logDisarm(log, why, w.Attempts)
 }
 
-func disarmed(log console.WatchLog, why string, ordered int) tea.Cmd {
+func logDisarm(log console.WatchLog, why string, ordered int) tea.Cmd {
 	if log == nil {
 		return nil
 	}
@@ -218,12 +218,12 @@ func disarmed(log console.WatchLog, why string, ordered int) tea.Cmd {
 }
 
 // Close logs the disarming of a rule that is still armed when the console exits.
-func (o *Guard) End() error {
+func (o *Watcher) Close() error {
 	w := o.Rule
 	if w == nil || w.log == nil {
 		return nil
 	}
-	if err := w.log.Disarmed("the console ended", w.Ordered); err != nil {
+	if err := w.log.Disarmed("the console ended", w.Attempts); err != nil {
 		return fmt.Errorf("cannot write the end of the watch rule to the audit log: %w", err)
 	}
 	return nil
@@ -232,24 +232,24 @@ func (o *Guard) End() error {
 // ruleText returns the rule for display. Privacy mode omits its terms, which may name users.
 func ruleText(e *console.Env, r *kill.Rule) string {
 	if e.Privacy {
-		return r.Bare()
+		return r.Redacted()
 	}
 	return r.Text
 }
 
 // Bar renders the header line for the watch rule, or nil if there is no rule.
-func (o *Guard) Bar(s *console.Console) []string {
+func (o *Watcher) Bar(s *console.Console) []string {
 	w := o.Rule
 	if w == nil {
 		return nil
 	}
 	st, word, count := s.St.Bar, "preview", fmt.Sprintf("would kill %d", w.Total)
 	switch {
-	case w.Over != "":
+	case w.DisarmReason != "":
 		st, word, count = s.St.Alert, "DISARMED ITSELF", fmt.Sprintf("%d killed", w.killed())
 	case w.Armed:
 		st, word, count = s.St.Alert, "armed", fmt.Sprintf("%d killed", w.killed())
-		if why := held(s); why != "" {
+		if why := holdReason(s); why != "" {
 			word = "armed, held: " + why
 		}
 	case len(w.Kills) > 0:

@@ -10,14 +10,14 @@ import (
 
 // WatchPrompt is the editor for a watch rule.
 type WatchPrompt struct {
-	of *Guard
+	watcher *Watcher
 	console.Input
 	err error
 }
 
 // NewWatchPrompt returns a prompt prefilled with text.
-func NewWatchPrompt(of *Guard, text string) *WatchPrompt {
-	return &WatchPrompt{of: of, Input: console.Input{Text: []rune(text)}}
+func NewWatchPrompt(of *Watcher, text string) *WatchPrompt {
+	return &WatchPrompt{watcher: of, Input: console.Input{Text: []rune(text)}}
 }
 
 // Press handles a key press.
@@ -29,8 +29,8 @@ func (m *WatchPrompt) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case "enter":
 		r, err := kill.ParseRule(string(m.Text))
 		if m.err = err; err == nil {
-			m.of.Rule = &Watching{Watch: kill.NewWatch(r)}
-			s.Mode = &WatchMode{Of: m.of}
+			m.watcher.Rule = &WatchState{Watch: kill.NewWatch(r)}
+			s.Mode = &WatchMode{Watcher: m.watcher}
 		}
 		return nil
 	}
@@ -61,7 +61,7 @@ func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
 		lines = append(lines, e.Line(width).String())
 	}
 	lines = append(lines, e.Rule(width, "The rule", "Enter starts the preview, Ctrl-U clears, Esc cancels", "", ""))
-	lines = e.AppendWrapped(lines, e.St.Accent, m.Marked(e.G.Cursor), width)
+	lines = e.AppendWrapped(lines, e.St.Accent, m.WithCursor(e.G.Cursor), width)
 	if m.err != nil {
 		lines = e.AppendProse(lines, e.St.Crit, m.err.Error(), width)
 	}

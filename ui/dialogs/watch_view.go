@@ -15,7 +15,7 @@ import (
 // WatchMode shows what the watch rule would kill, or what it killed.
 type WatchMode struct {
 	console.Scroller
-	Of *Guard
+	Watcher *Watcher
 }
 
 // Demand returns the data to poll while this is shown.
@@ -23,7 +23,7 @@ func (m *WatchMode) Demand() model.Subject { return WatchDemand }
 
 // commands returns the bindings other than scrolling.
 func (m *WatchMode) commands() []console.Action {
-	w := m.Of.Rule
+	w := m.Watcher.Rule
 	armed := func() string {
 		if w.Armed {
 			return "armed: press d to disarm it first"
@@ -31,14 +31,14 @@ func (m *WatchMode) commands() []console.Action {
 		return ""
 	}
 	return []console.Action{
-		console.Do("arm", func(s *console.Console) { Propose(s, &arming{w, s.Session()}) }, "a").Unless(func() string {
+		console.Do("arm", func(s *console.Console) { Propose(s, &armProposal{w, s.Session()}) }, "a").Unless(func() string {
 			if why := armed(); why != "" {
 				return why
 			}
-			return w.Early()
+			return w.PreviewPending()
 		}),
 		console.Act("disarm", func(s *console.Console) tea.Cmd {
-			s.Say("watch rule disarmed")
+			s.Notify("watch rule disarmed")
 			return w.disarm("by hand")
 		}, "d", "W").Unless(func() string {
 			if !w.Armed {
@@ -46,15 +46,15 @@ func (m *WatchMode) commands() []console.Action {
 			}
 			return ""
 		}),
-		console.Do("edit", func(s *console.Console) { s.Mode = NewWatchPrompt(m.Of, w.Rule.Text) }, "e").Unless(armed),
-		console.Do("restart preview", func(*console.Console) { m.Of.Rule = &Watching{Watch: kill.NewWatch(w.Rule)} }, "r").Unless(armed),
-		console.Do("drop the rule", func(s *console.Console) { m.Of.Rule, s.Mode = nil, nil }, "D").Unless(armed),
+		console.Do("edit", func(s *console.Console) { s.Mode = NewWatchPrompt(m.Watcher, w.Rule.Text) }, "e").Unless(armed),
+		console.Do("restart preview", func(*console.Console) { m.Watcher.Rule = &WatchState{Watch: kill.NewWatch(w.Rule)} }, "r").Unless(armed),
+		console.Do("drop the rule", func(s *console.Console) { m.Watcher.Rule, s.Mode = nil, nil }, "D").Unless(armed),
 	}
 }
 
 // Press handles a key press.
 func (m *WatchMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	if m.Of.Rule == nil {
+	if m.Watcher.Rule == nil {
 		s.Mode = nil
 		return nil
 	}
@@ -67,26 +67,26 @@ func (m *WatchMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // Body renders the screen in place of the pane.
 func (m *WatchMode) Body(s *console.Console, width, height int) []string {
-	w, e := m.Of.Rule, &s.Env
+	w, e := m.Watcher.Rule, &s.Env
 	if w == nil {
 		return nil
 	}
 	title, st := "Watch rule: preview, kills nothing", e.St.Notice
 	switch {
-	case w.Over != "":
-		title, st = "Watch rule: "+w.Over, e.St.Crit
+	case w.DisarmReason != "":
+		title, st = "Watch rule: "+w.DisarmReason, e.St.Crit
 	case w.Armed:
 		title, st = "Watch rule: ARMED, kills without asking", e.St.Warn
 	case len(w.Kills) > 0:
 		title = "Watch rule: disarmed"
 	}
 	note := "watching for " + draw.Duration(w.Watched())
-	if why := held(s); why != "" {
+	if why := holdReason(s); why != "" {
 		note, st = "on hold: "+why, e.St.Warn
 	}
 	lines := []string{e.Rule(width, title, "", note, st)}
 	lines = e.AppendWrapped(lines, e.St.Accent, ruleText(e, w.Rule), width)
-	lines = append(lines, e.Line(width).To(1).Put(e.St.Text, m.story(w)).String())
+	lines = append(lines, e.Line(width).To(1).Put(e.St.Text, m.status(w)).String())
 	lines = append(lines, e.Line(width).String())
 	var text []string
 	if w.Armed || len(w.Kills) > 0 {
@@ -97,19 +97,19 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	return append(lines, m.Window(text, max(1, height-len(lines)))...)
 }
 
-func (m *WatchMode) story(w *Watching) string {
+func (m *WatchMode) status(w *WatchState) string {
 	if w.Armed || len(w.Kills) > 0 {
-		return fmt.Sprintf("%d killed of %d matches; at most %d per minute", w.killed(), w.Ordered, kill.MostPerMinute)
+		return fmt.Sprintf("%d killed of %d matches; at most %d per minute", w.killed(), w.Attempts, kill.MaxPerMinute)
 	}
 	would := fmt.Sprintf("it would have killed %d", w.Total)
-	if early := w.Early(); early != "" {
+	if early := w.PreviewPending(); early != "" {
 		return would + "; too early to arm: " + early
 	}
-	return would + fmt.Sprintf(" in %s, %d refreshes; a arms it", draw.Duration(w.Watched()), w.Looks)
+	return would + fmt.Sprintf(" in %s, %d refreshes; a arms it", draw.Duration(w.Watched()), w.Snapshots)
 }
 
 // hits renders the matches of the preview, newest first.
-func (m *WatchMode) hits(e *console.Env, w *Watching, width int) []string {
+func (m *WatchMode) hits(e *console.Env, w *WatchState, width int) []string {
 	lines := []string{e.Rule(width, "What it would have killed", "newest first", strconv.Itoa(w.Total), e.St.Dim)}
 	if len(w.Hits) == 0 {
 		return append(lines, e.Line(width).To(1).Put(e.St.Dim, "Nothing so far.").String())
@@ -123,8 +123,8 @@ func (m *WatchMode) hits(e *console.Env, w *Watching, width int) []string {
 }
 
 // kills renders the kills of an armed rule, newest first.
-func (m *WatchMode) kills(e *console.Env, w *Watching, width int) []string {
-	lines := []string{e.Rule(width, "What it did", "newest first", strconv.Itoa(w.Ordered), e.St.Dim)}
+func (m *WatchMode) kills(e *console.Env, w *WatchState, width int) []string {
+	lines := []string{e.Rule(width, "What it did", "newest first", strconv.Itoa(w.Attempts), e.St.Dim)}
 	if len(w.Kills) == 0 {
 		return append(lines, e.Line(width).To(1).Put(e.St.Dim, "Nothing so far.").String())
 	}
@@ -132,7 +132,7 @@ func (m *WatchMode) kills(e *console.Env, w *Watching, width int) []string {
 		k := &w.Kills[i]
 		text, stage := k.state()
 		lines = append(lines, m.thread(e, e.Line(width).To(1), &k.Hit).String())
-		lines = append(lines, e.Line(width).To(4).Put(e.StageStyle(stage), e.Planned(text)).String())
+		lines = append(lines, e.Line(width).To(4).Put(e.StageStyle(stage), e.RedactPlan(text)).String())
 	}
 	return lines
 }
@@ -142,7 +142,7 @@ func (m *WatchMode) thread(e *console.Env, l *draw.Line, t *threads.Thread) *dra
 	l.Field(e.St.Accent, t.Node.Name, 10, false).Fill("", " ", 1)
 	l.Field(e.St.Dim, strconv.FormatUint(t.ID, 10), 8, true).Fill("", " ", 2)
 	l.Field(e.St.Text, e.User(t.User), 14, false).Fill("", " ", 1)
-	l.Field(e.Patience(t.Time), draw.Duration(t.Time), 6, true).Fill("", " ", 2)
+	l.Field(e.DurationStyle(t.Time), draw.Duration(t.Time), 6, true).Fill("", " ", 2)
 	if t.Query == "" {
 		return l.Put(e.St.Dim, t.Command)
 	}
@@ -152,12 +152,12 @@ func (m *WatchMode) thread(e *console.Env, l *draw.Line, t *threads.Thread) *dra
 // Footer renders the key hints.
 func (m *WatchMode) Footer(s *console.Console, l *draw.Line) {
 	l.To(1)
-	if s.Said != "" {
-		l.Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.Put(s.St.Notice, s.Message)
 		return
 	}
 	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if m.Of.Rule == nil {
+	if m.Watcher.Rule == nil {
 		return
 	}
 	for _, a := range m.commands() {

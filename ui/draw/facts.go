@@ -6,7 +6,7 @@ import "strings"
 type Fact struct {
 	Name, Value string
 	St          Style
-	Whole       bool // exempt from wrapLimit
+	NoTruncate  bool // exempt from wrapLimit
 }
 
 // Section is a titled block of facts. Narrow sections are laid out side by side.
@@ -21,8 +21,8 @@ type Section struct {
 
 // Width limits of the name column.
 const (
-	leastName = 20
-	mostName  = 32
+	minNameWidth = 20
+	maxNameWidth = 32
 )
 
 // wrapLimit is how many lines a long value may take.
@@ -34,14 +34,14 @@ func (s *Section) Lines(k Kit, width int) []string {
 	if s.Wide != nil {
 		return append(lines, s.Wide(width)...)
 	}
-	name := leastName
+	name := minNameWidth
 	for _, f := range s.Facts {
 		name = max(name, Cells(f.Name))
 	}
-	name = min(name, mostName, width/2)
+	name = min(name, maxNameWidth, width/2)
 	for _, f := range s.Facts {
 		limit := wrapLimit
-		if f.Whole {
+		if f.NoTruncate {
 			limit = 0
 		}
 		for i, part := range Wrap(f.Value, width-name-2, limit) {
@@ -75,7 +75,7 @@ func Wrap(text string, width, limit int) []string {
 			}
 			cut, at = cut+size, at+w
 		}
-		if blank > cut/2 || blank > 0 && !Wider(word(text[blank:]), width) {
+		if blank > cut/2 || blank > 0 && !Wider(firstWord(text[blank:]), width) {
 			cut = blank
 		}
 		cut = max(cut, 1)
@@ -85,7 +85,7 @@ func Wrap(text string, width, limit int) []string {
 	return append(lines, text)
 }
 
-func word(text string) string {
+func firstWord(text string) string {
 	if end := strings.IndexAny(text, " ,;"); end >= 0 {
 		return text[:end]
 	}

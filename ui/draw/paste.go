@@ -18,12 +18,12 @@ var clientCommands = regexp.MustCompile(`(?is)(?:^|;)(?:\s|/\*.*?\*/|(?:--|#)[^\
 
 // After a delimiter or a command, any line may start another command.
 var (
-	anEnd       = regexp.MustCompile(`(?is);|^(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*(?:help|use)\b`)
-	lineCommand = regexp.MustCompile(`(?im)^\s*` + fileCommands)
+	statementEnd = regexp.MustCompile(`(?is);|^(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*(?:help|use)\b`)
+	lineCommand  = regexp.MustCompile(`(?im)^\s*` + fileCommands)
 )
 
 // sqlEscapes are the characters that have a meaning after a backslash in SQL. Any other stands for itself.
-const harmless = `0'"bnrtZ\%_`
+const sqlEscapes = `0'"bnrtZ\%_`
 
 // Pasteable removes the backslashes that the client would treat as commands, without changing what the statement means
 // to the server. If a client command remains, its name is returned too.
@@ -32,7 +32,7 @@ func Pasteable(text string) (same, command string) {
 	escaped := false
 	for _, r := range text {
 		switch {
-		case escaped && !strings.ContainsRune(harmless, r):
+		case escaped && !strings.ContainsRune(sqlEscapes, r):
 			b.WriteRune(r)
 		case escaped:
 			b.WriteByte('\\')
@@ -44,7 +44,7 @@ func Pasteable(text string) (same, command string) {
 	}
 	same = b.String()
 	m := clientCommands.FindStringSubmatch(same)
-	if m == nil && anEnd.MatchString(same) {
+	if m == nil && statementEnd.MatchString(same) {
 		m = lineCommand.FindStringSubmatch(same)
 	}
 	if m != nil {

@@ -29,7 +29,7 @@ type sqlLine struct {
 }
 
 // maxSQLBytes limits how much of a statement is formatted, to keep rendering fast.
-const shownSQL = 32 << 10
+const maxSQLBytes = 32 << 10
 
 // layoutSQL puts each clause on its own line. Text that does not round-trip through the lexer is left as is.
 func layoutSQL(text string) []sqlLine {
@@ -41,7 +41,7 @@ func layoutSQL(text string) []sqlLine {
 		if token.Type == sqllexer.ERROR || read > len(text) {
 			return plainSQL(text)
 		}
-		l.take(token)
+		l.addToken(token)
 	}
 	if read != len(text) {
 		return plainSQL(text)
@@ -83,7 +83,7 @@ var joined = map[string]string{
 }
 
 // extraKeywords are keywords that the lexer treats as identifiers.
-var words = map[string]bool{
+var extraKeywords = map[string]bool{
 	"FOR": true, "BETWEEN": true, "ASC": true, "DESC": true, "OUTER": true, "INNER": true, "CROSS": true, "STRAIGHT_JOIN": true,
 	"NATURAL": true, "INTERVAL": true, "CASE": true, "WHEN": true, "THEN": true, "ELSE": true, "END": true, "EXISTS": true,
 	"LIKE": true, "REGEXP": true, "DUPLICATE": true, "KEY": true, "IGNORE": true, "OFFSET": true, "OVER": true,
@@ -93,7 +93,7 @@ var words = map[string]bool{
 	"BEGIN": true, "CALL": true, "REPLACE": true, "ALTER": true, "TABLE": true, "ADD": true, "COLUMN": true, "SHOW": true,
 }
 
-func (l *sqlLayout) take(token *sqllexer.Token) {
+func (l *sqlLayout) addToken(token *sqllexer.Token) {
 	value := token.Value
 	switch token.Type {
 	case sqllexer.SPACE:
@@ -116,7 +116,7 @@ func (l *sqlLayout) take(token *sqllexer.Token) {
 	}
 	word := strings.ToUpper(value)
 	keyword := token.Type == sqllexer.COMMAND || token.Type == sqllexer.KEYWORD || token.Type == sqllexer.CTE_INDICATOR ||
-		token.Type == sqllexer.ALIAS_INDICATOR || words[word]
+		token.Type == sqllexer.ALIAS_INDICATOR || extraKeywords[word]
 	_, clause := clauses[word]
 	switch {
 	case clause:

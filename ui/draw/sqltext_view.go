@@ -21,8 +21,8 @@ func (v *SQLView) Of(k Kit, text string, width int) []string {
 	}
 	*v = SQLView{text: text, width: width, key: k.St.Keyword}
 	shown, rest := text, 0
-	if len(shown) > shownSQL {
-		cut := shownSQL
+	if len(shown) > maxSQLBytes {
+		cut := maxSQLBytes
 		for cut > 0 && !utf8.RuneStart(shown[cut]) {
 			cut--
 		}

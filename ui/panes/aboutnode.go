@@ -14,17 +14,17 @@ import (
 )
 
 // nodeSections returns a node's detail sections, ordered by relevance in an incident.
-func aboutNode(e *console.Env, n *nodeRow) []draw.Section {
+func nodeSections(e *console.Env, n *nodeRow) []draw.Section {
 	if n.Sample == nil {
-		return []draw.Section{linkSection(e, n)}
+		return []draw.Section{connectionSection(e, n)}
 	}
-	first, last := append([]draw.Section{linkSection(e, n)}, linkSections(e, n)...), []draw.Section{
+	first, last := append([]draw.Section{connectionSection(e, n)}, linkSections(e, n)...), []draw.Section{
 		historySection(e, n), transactionSection(e, n), digestSection(e, n), identitySection(e, n), variableSection(e, n),
 	}
 	if n.WithoutGalera() {
 		return append(append(first, serverSection(e, n)), last...)
 	}
-	first = append(first, flowSection(e, n), groupSection(e, n), workSection(e, n), windowSection(e, n))
+	first = append(first, flowSection(e, n), groupSection(e, n), workSection(e, n), positionSection(e, n))
 	return append(append(first, last...), memberSection(e, n))
 }
 
@@ -39,7 +39,7 @@ func serverSection(e *console.Env, n *nodeRow) draw.Section {
 	}}
 }
 
-func linkSection(e *console.Env, n *nodeRow) draw.Section {
+func connectionSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: n.Name, Detail: n.Address}
 	s.Facts = append(s.Facts, draw.Fact{Name: "now", Value: n.cond.String(), St: n.cond.St})
 	link := string(n.Link)
@@ -48,7 +48,7 @@ func linkSection(e *console.Env, n *nodeRow) draw.Section {
 	}
 	s.Facts = append(s.Facts, e.Plain("our connection", link))
 	if n.Failure != nil {
-		s.Facts = append(s.Facts, draw.Fact{Name: "failure", Value: string(n.Failure.Kind) + ": " + e.Failed(n.Failure.Text), St: e.St.Crit})
+		s.Facts = append(s.Facts, draw.Fact{Name: "failure", Value: string(n.Failure.Kind) + ": " + e.RedactError(n.Failure.Text), St: e.St.Crit})
 	}
 	if !n.Up() {
 		listed := "no"
@@ -85,7 +85,7 @@ func identitySection(e *console.Env, n *nodeRow) draw.Section {
 		host += ":" + draw.Count(v.Port)
 	}
 	s := draw.Section{Title: "Identity", Facts: []draw.Fact{
-		e.Plain("server", v.Flavour.Word()+" "+v.Version),
+		e.Plain("server", v.Flavour.Name()+" "+v.Version),
 		e.Plain("", v.Comment),
 		e.Plain("provider", strings.TrimSpace(n.Status().ProviderVersion+"  "+v.Provider)),
 		e.Plain("hostname", host),
@@ -189,7 +189,7 @@ func workSection(e *console.Env, n *nodeRow) draw.Section {
 }
 
 // positionSection shows the node's seqno and what it could donate by IST.
-func windowSection(e *console.Env, n *nodeRow) draw.Section {
+func positionSection(e *console.Env, n *nodeRow) draw.Section {
 	s := n.Status()
 	from := draw.Seqno(s.CachedDownto)
 	window := "empty or unknown: a joiner would need an SST"
@@ -224,15 +224,15 @@ func afterStop(e *console.Env, n *nodeRow) string {
 	if !n.Synced() || len(e.Snap.Nodes) < 2 {
 		return ""
 	}
-	if address, _ := n.Running("wsrep_cluster_address"); address != "" && settings.FoundsAlone(address) {
+	if address, _ := n.Running("wsrep_cluster_address"); address != "" && settings.IsBootstrapAddress(address) {
 		return "it may bootstrap a second cluster: check its wsrep_cluster_address first"
 	}
-	if e.Snap.Members().Sole() == nil || len(e.Snap.Partings) > 0 {
+	if e.Snap.Members().SolePrimary() == nil || len(e.Snap.Partings) > 0 {
 		return "the cluster is split: a node may change sides by SST only"
 	}
 	for _, w := range galera.Windows(e.Snap, writeRate(e, n)) {
 		if w.Node == n.ID {
-			return w.Words() + ", from " + e.Snap.Node(w.Donor).Name
+			return w.Describe() + ", from " + e.Snap.Node(w.Donor).Name
 		}
 	}
 	return "no other node could serve an IST: it would need an SST"

@@ -14,7 +14,7 @@ import (
 )
 
 // maxAppliersListed limits the appliers listed per link. MySQL assigns work to the lowest-numbered ones first.
-const mostAppliers = 8
+const maxAppliersListed = 8
 
 // applierSections lists a server's parallel appliers individually if it reports them, and otherwise counts them by
 // state.
@@ -38,9 +38,9 @@ func applierSections(e *console.Env, n *nodeRow) []draw.Section {
 
 func eachApplier(e *console.Env, all []model.Worker) []draw.Fact {
 	all = slices.SortedFunc(slices.Values(all), func(a, b model.Worker) int { return cmp.Compare(a.ID, b.ID) })
-	facts := make([]draw.Fact, 0, mostAppliers+1)
+	facts := make([]draw.Fact, 0, maxAppliersListed+1)
 	for i, w := range all {
-		if i == mostAppliers {
+		if i == maxAppliersListed {
 			facts = append(facts, e.Plain("others", phrase.Int(int64(len(all)-i))+", the busiest "+draw.Percent(busiest(all[i:]))+" busy"))
 			break
 		}

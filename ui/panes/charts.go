@@ -11,23 +11,23 @@ import (
 
 // chart is a graph of the cluster over the last minutes.
 type chart struct {
-	name   string
-	metric metrics.Metric
-	most   bool    // plot the maximum over nodes instead of the sum
-	top    float64 // fixed top of the scale; 0 scales to the peak
-	least  float64 // lower bound when scaling to the peak
-	word   func(model.Real) string
-	group  bool
-	linked bool // shown only for replication without a cluster
+	name        string
+	metric      metrics.Metric
+	useMax      bool    // plot the maximum over nodes instead of the sum
+	top         float64 // fixed top of the scale; 0 scales to the peak
+	minTop      float64 // lower bound when scaling to the peak
+	format      func(model.Real) string
+	galeraOnly  bool
+	replicaOnly bool // shown only for replication without a cluster
 }
 
 // charts are drawn left to right; narrow screens drop the last ones.
 var charts = []chart{
-	{name: "writes/s", metric: metrics.Replicated, least: 10, word: draw.Rate, group: true},
-	{name: "paused", metric: metrics.Paused, most: true, top: 1, word: draw.Percent, group: true},
-	{name: "behind", metric: metrics.Late, most: true, least: 10, word: span, linked: true},
-	{name: "running", metric: metrics.Running, least: 10, word: draw.Rate},
-	{name: "queries/s", metric: metrics.Questions, least: 100, word: draw.Rate},
+	{name: "writes/s", metric: metrics.Replicated, minTop: 10, format: draw.Rate, galeraOnly: true},
+	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, format: draw.Percent, galeraOnly: true},
+	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, format: formatSeconds, replicaOnly: true},
+	{name: "running", metric: metrics.Running, minTop: 10, format: draw.Rate},
+	{name: "queries/s", metric: metrics.Questions, minTop: 100, format: draw.Rate},
 }
 
 const (
@@ -42,7 +42,7 @@ func chartLines(e *console.Env, width, rows int) []string {
 	}
 	list := make([]*chart, 0, len(charts))
 	for i := range charts {
-		if plain := e.Snap.PlainOnly(); plain && charts[i].group || charts[i].linked && (!plain || !replicates(e.Snap)) {
+		if plain := e.Snap.PlainOnly(); plain && charts[i].galeraOnly || charts[i].replicaOnly && (!plain || !replicates(e.Snap)) {
 			continue
 		}
 		list = append(list, &charts[i])
@@ -66,25 +66,25 @@ func chartLines(e *console.Env, width, rows int) []string {
 }
 
 func (c *chart) lines(e *console.Env, width, rows int) []string {
-	ticks := e.Column(width)
-	points := e.Bars(e.Snap.Nodes, c.metric, width, ticks, c.most)
+	ticks := e.TicksPerColumn(width)
+	points := e.Bars(e.Snap.Nodes, c.metric, width, ticks, c.useMax)
 	span := "last " + draw.Coarse(time.Duration(ticks*width)*e.Snap.Interval)
 	if e.Span > 0 {
-		points, span = e.LongBars(c.metric, width, c.most), "last "+e.SpanWord()
+		points, span = e.LongBars(c.metric, width, c.useMax), "last "+e.SpanLabel()
 	}
 	top := c.top
 	if top == 0 {
-		top = draw.RoundTop(draw.Peak(points, c.least))
+		top = draw.RoundTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
-	lines = append(lines, e.Rule(width, c.name+" "+c.word(c.now(e)), span, "", ""))
+	lines = append(lines, e.Rule(width, c.name+" "+c.format(c.now(e)), span, "", ""))
 	for row := range rows {
 		l := e.Line(width).To(width - len(points))
 		block := draw.Graph(e.G, points, top, row, rows)
 		for i := 0; i < len(points); {
-			st := c.look(e, points[i])
+			st := c.style(e, points[i])
 			l.Begin(st)
-			for ; i < len(points) && c.look(e, points[i]) == st; i++ {
+			for ; i < len(points) && c.style(e, points[i]) == st; i++ {
 				l.Buf = append(l.Buf, block(i)...)
 				l.At++
 			}
@@ -96,16 +96,16 @@ func (c *chart) lines(e *console.Env, width, rows int) []string {
 }
 
 // style returns the colour of a bar. Paused writers stand out.
-func (c *chart) look(e *console.Env, v model.Real) draw.Style {
+func (c *chart) style(e *console.Env, v model.Real) draw.Style {
 	if c.metric == metrics.Paused {
-		return pausedInk(e, v)
+		return pausedGraphStyle(e, v)
 	}
 	return e.St.Graph
 }
 
 // now returns the current value.
 func (c *chart) now(e *console.Env) model.Real {
-	points := e.Bars(e.Snap.Nodes, c.metric, 1, 1, c.most)
+	points := e.Bars(e.Snap.Nodes, c.metric, 1, 1, c.useMax)
 	if len(points) == 0 {
 		return model.Real{}
 	}

@@ -11,17 +11,17 @@ import (
 )
 
 // searchText returns the text that the filter matches against.
-func (r *configRow) searched() string {
+func (r *configRow) searchText() string {
 	parts := make([]string, 0, 3+2*len(r.Cells))
 	parts = append(parts, r.Name, r.Class.String(), r.Wrong)
 	for i := range r.Cells {
-		parts = append(parts, r.Cells[i].Value, settings.Written(r.Name, r.Cells[i].Value), string(r.Cells[i].Origin))
+		parts = append(parts, r.Cells[i].Value, settings.FormatSize(r.Name, r.Cells[i].Value), string(r.Cells[i].Origin))
 	}
 	return strings.Join(parts, " ")
 }
 
-// head rebuilds the columns when the nodes have changed.
-func (p *Configuration) head() {
+// updateColumns rebuilds the columns when the nodes have changed.
+func (p *Configuration) updateColumns() {
 	names := make([]string, len(p.matrix.Nodes))
 	for i, n := range p.matrix.Nodes {
 		names[i] = n.Name
@@ -37,8 +37,8 @@ func (p *Configuration) head() {
 
 // Width limits for a value; the detail view shows it in full.
 const (
-	leastValue = 11
-	mostValue  = 34
+	minValueWidth = 11
+	maxValueWidth = 34
 )
 
 func (p *Configuration) configColumns(names []string) []table.Column[configRow] {
@@ -62,7 +62,7 @@ func (p *Configuration) configColumns(names []string) []table.Column[configRow] 
 	)
 	for i, name := range names {
 		out = append(out, table.Column[configRow]{
-			Title: name, About: configCellAbout(i), Min: leastValue, Max: mostValue, Priority: i + 1,
+			Title: name, About: configCellAbout(i), Min: minValueWidth, Max: maxValueWidth, Priority: i + 1,
 			Cell: func(r *configRow) (string, draw.Style) { return configValue(e, r, i) },
 		})
 	}
@@ -94,13 +94,13 @@ func configSign(e *console.Env, r *configRow) (string, draw.Style) {
 func configVerdict(e *console.Env, r *configRow) (string, draw.Style) {
 	_, st := configSign(e, r)
 	switch {
-	case r.Wrong != "" && r.Class == settings.ConfigOwn:
+	case r.Wrong != "" && r.Class == settings.ConfigUnique:
 		return "must differ", st
 	case r.Wrong != "":
 		return "must be equal", st
 	case len(r.Findings) > 0:
 		return "dangerous", st
-	case len(r.ahead) > 0:
+	case len(r.pending) > 0:
 		return "danger in file", st
 	case r.drift() > settings.DriftNone:
 		return configDrifts[r.drift()], e.St.Notice
@@ -124,9 +124,9 @@ func (r *configRow) drift() settings.Drift {
 }
 
 // displayValue formats node i's value. Lists that differ are reduced to the differing entries.
-func (r *configRow) written(i int) string {
+func (r *configRow) displayValue(i int) string {
 	if !r.Differs {
-		return settings.Written(r.Name, r.Cells[i].Value)
+		return settings.FormatSize(r.Name, r.Cells[i].Value)
 	}
 	var values []string
 	at := 0
@@ -138,7 +138,7 @@ func (r *configRow) written(i int) string {
 			values = append(values, r.Cells[n].Value)
 		}
 	}
-	return settings.Written(r.Name, settings.Apart(r.Name, values)[at])
+	return settings.FormatSize(r.Name, settings.TrimCommon(r.Name, values)[at])
 }
 
 // configValue returns the cell for node i.
@@ -147,7 +147,7 @@ func configValue(e *console.Env, r *configRow, i int) (string, draw.Style) {
 		return "?", e.St.Dim
 	}
 	c := &r.Cells[i]
-	text := strings.ReplaceAll(r.written(i), "…", e.G.Ellipsis)
+	text := strings.ReplaceAll(r.displayValue(i), "…", e.G.Ellipsis)
 	if text == "" {
 		text = "(empty)"
 	}

@@ -30,7 +30,7 @@ func (m *configDetail) Demand() model.Subject { return m.p.Demand() }
 
 func (m *configDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	if k.String() == "y" {
-		return dialogs.CopyLasting(s, m.lasting(&s.Env))
+		return dialogs.CopyPersistLines(s, m.persistLines(&s.Env))
 	}
 	if cmd, found := s.PressAction(k, SettingKeys(s)); found {
 		return cmd
@@ -40,21 +40,21 @@ func (m *configDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *configDetail) Footer(s *console.Console, l *draw.Line) {
-	if s.Said != "" {
-		l.To(1).Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.To(1).Put(s.St.Notice, s.Message)
 		return
 	}
 	all := []console.Hint{{Keys: "Esc", Word: "back"}}
-	if why := unchangeable(s, m.p); why != "" {
-		all = append(all, console.Hint{Keys: "c C", Word: "change: " + model.Printable(why, 60), Dead: true})
+	if why := whyUnchangeable(s, m.p); why != "" {
+		all = append(all, console.Hint{Keys: "c C", Word: "change: " + model.Printable(why, 60), Disabled: true})
 	} else {
 		for _, a := range SettingKeys(s) {
-			if a.Foot != "" {
-				all = append(all, console.Hint{Keys: a.Binding.Help().Key, Word: a.Foot, Rank: a.Rank})
+			if a.FooterLabel != "" {
+				all = append(all, console.Hint{Keys: a.Binding.Help().Key, Word: a.FooterLabel, Rank: a.Rank})
 			}
 		}
 	}
-	if len(m.lasting(&s.Env)) > 0 {
+	if len(m.persistLines(&s.Env)) > 0 {
 		all = append(all, console.Hint{Keys: "y", Word: "copy the lines", Rank: console.RankUsual})
 	}
 	if m.Lines > m.Height {
@@ -83,16 +83,16 @@ func (m *configDetail) Body(s *console.Console, width, height int) []string {
 			put(e.St.Text, fmt.Sprintf("%d. %s", i+1, step))
 		}
 	}
-	for i := range r.ahead {
+	for i := range r.pending {
 		_, st := configSign(e, r)
-		put(st, r.ahead[i].String())
+		put(st, r.pending[i].String())
 	}
 	for i, n := range m.p.matrix.Nodes {
 		if i < len(r.Cells) {
 			lines = append(lines, m.node(e, n, i, width)...)
 		}
 	}
-	return m.Window(append(lines, dialogs.LastingLines(e, m.lasting(e), width)...), height)
+	return m.Window(append(lines, dialogs.PersistLines(e, m.persistLines(e), width)...), height)
 }
 
 // node renders the setting on one node.
@@ -110,14 +110,14 @@ func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []strin
 	}
 	value, st := configValue(e, &configRow{Row: m.row.Row, drifts: make([]settings.Drift, len(m.row.Cells))}, i)
 	if c.Value != "" { // show the full raw value
-		if value = c.Value; settings.Written(m.row.Name, value) != value {
-			value = settings.Written(m.row.Name, value) + " (" + value + ")"
+		if value = c.Value; settings.FormatSize(m.row.Name, value) != value {
+			value = settings.FormatSize(m.row.Name, value) + " (" + value + ")"
 		}
 	}
 	add("value", value, st)
 	add("source", origin(&c.Assignment), e.St.Text)
-	if c.Default != "" && !settings.SameMeaning(m.row.Name, c.Default, c.Value) {
-		add("default value", settings.Written(m.row.Name, c.Default), e.St.Dim)
+	if c.Default != "" && !settings.Equivalent(m.row.Name, c.Default, c.Value) {
+		add("default value", settings.FormatSize(m.row.Name, c.Default), e.St.Dim)
 	}
 	if file := e.Files[n.ID].Setting(m.row.Name); file.Set {
 		add("option files say", e.Setting(m.row.Name, file.Value), e.St.Text)
@@ -157,7 +157,7 @@ func origin(a *model.Assignment) string {
 }
 
 // Preview renders what is wrong with the selected setting.
-func (p *Configuration) About(width, height int) []string {
+func (p *Configuration) Preview(width, height int) []string {
 	r := p.List.Current()
 	if r == nil || height < 14 {
 		return nil
@@ -171,8 +171,8 @@ func (p *Configuration) About(width, height int) []string {
 		text = append(text, r.Findings[0].Title+". "+r.Findings[0].Why)
 	case r.Wrong != "":
 		text = append(text, r.Wrong)
-	case len(r.ahead) > 0:
-		text = append(text, r.ahead[0].String())
+	case len(r.pending) > 0:
+		text = append(text, r.pending[0].String())
 	case r.drift() > settings.DriftNone:
 		text = append(text, "Drift: "+r.drift().String()+".")
 	}

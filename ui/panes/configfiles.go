@@ -12,10 +12,10 @@ import (
 )
 
 // filesMsg carries the contents of the option files.
-type filesMsg []actions.Written
+type filesMsg []actions.NodeOptions
 
 // WhyNoFiles returns why the option files cannot be read, or "".
-func NoFiles(o *console.Options) string {
+func WhyNoFiles(o *console.Options) string {
 	switch {
 	case o.Files != nil:
 		return ""
@@ -28,25 +28,25 @@ func NoFiles(o *console.Options) string {
 // readFiles reads the option files on all hosts.
 func readFiles(s *console.Console) tea.Cmd {
 	ctx, files, nodes := s.Ctx, s.Opt.Files, s.Snap.Nodes
-	s.Say("reading the option files on the hosts")
+	s.Notify("reading the option files on the hosts")
 	return func() tea.Msg { return filesMsg(files.Files(ctx, nodes)) }
 }
 
-// Reach stores the result. A failed read replaces earlier contents, so stale values are never shown as current.
-func (read filesMsg) Reach(s *console.Console) bool {
+// Apply stores the result. A failed read replaces earlier contents, so stale values are never shown as current.
+func (read filesMsg) Apply(s *console.Console) bool {
 	if s.Files == nil {
-		s.Files = make(map[string]*actions.Written, len(read))
+		s.Files = make(map[string]*actions.NodeOptions, len(read))
 	}
 	var failed []string
 	for i := range read {
 		r := &read[i]
 		s.Files[r.Node] = r
-		if n := s.Snap.Node(r.Node); n != nil && !r.Written.Known() {
-			failed = append(failed, n.Name+": "+r.Written.Unknown)
+		if n := s.Snap.Node(r.Node); n != nil && !r.Options.Known() {
+			failed = append(failed, n.Name+": "+r.Options.Unknown)
 		}
 	}
-	if s.Said = "compared with the option files of " + phrase.Count(len(read)-len(failed), "node"); len(failed) > 0 {
-		s.Said += "; not read: " + model.Printable(strings.Join(failed, "; "), 300)
+	if s.Message = "compared with the option files of " + phrase.Count(len(read)-len(failed), "node"); len(failed) > 0 {
+		s.Message += "; not read: " + model.Printable(strings.Join(failed, "; "), 300)
 	}
 	s.Pane().Refresh()
 	return true

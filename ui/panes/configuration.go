@@ -18,12 +18,12 @@ import (
 // Configuration is the seventh pane: the settings of all nodes side by side.
 type Configuration struct {
 	console.Listing[configRow]
-	e       *console.Env
-	matrix  configuration.Matrix
-	view    int    // index into configViews
-	kept    bool   // the user chose the view
-	columns string // the node names the columns were built for
-	number  map[string]uint64
+	e          *console.Env
+	matrix     configuration.Matrix
+	view       int    // index into configViews
+	viewPinned bool   // the user chose the view
+	columns    string // the node names the columns were built for
+	number     map[string]uint64
 }
 
 var (
@@ -35,26 +35,26 @@ var (
 // configRow is one setting on the screen.
 type configRow struct {
 	*configuration.Row
-	number uint64 // stable row key for the life of the console
-	drifts []settings.Drift
-	ahead  []ahead
+	number  uint64 // stable row key for the life of the console
+	drifts  []settings.Drift
+	pending []pendingDanger
 }
 
 // pendingDanger is a dangerous value in a node's option files that takes effect at its next start.
-type ahead struct {
+type pendingDanger struct {
 	node, value string
 	finding     model.Finding
 }
 
-func (a *ahead) String() string {
+func (a *pendingDanger) String() string {
 	return fmt.Sprintf("The option files of %s say %s, effective at its next start. Then: %s. %s", a.node, a.value, a.finding.Title, a.finding.Why)
 }
 
 // Level returns the row's severity, including what a restart would cause.
 func (r *configRow) Level() model.Level {
 	level := r.Row.Level()
-	for i := range r.ahead {
-		level = max(level, r.ahead[i].finding.Level)
+	for i := range r.pending {
+		level = max(level, r.pending[i].finding.Level)
 	}
 	return level
 }
@@ -64,13 +64,13 @@ var configViews = []struct {
 	name  string
 	shows func(*configRow) bool
 }{
-	{"what differs or is dangerous", (*configRow).remarkable},
-	{"non-default settings", func(r *configRow) bool { return !r.Usual || r.remarkable() }},
+	{"what differs or is dangerous", (*configRow).needsAttention},
+	{"non-default settings", func(r *configRow) bool { return !r.AllDefault || r.needsAttention() }},
 	{"everything", func(*configRow) bool { return true }},
 }
 
 // needsAttention reports whether the row is shown in every view.
-func (r *configRow) remarkable() bool {
+func (r *configRow) needsAttention() bool {
 	return r.Notable() || slices.ContainsFunc(r.drifts, func(d settings.Drift) bool { return d > settings.DriftNone })
 }
 
@@ -78,10 +78,10 @@ func (r *configRow) remarkable() bool {
 func NewConfiguration(e *console.Env) *Configuration {
 	p := &Configuration{e: e, number: make(map[string]uint64)}
 	p.Of, p.List = "settings", &table.Table[configRow]{
-		Look:   e.Look("configuration"),
+		Prefs:  e.PrefsFor("configuration"),
 		Key:    func(r *configRow) table.RowKey { return table.RowKey{Thread: r.number} },
 		Tie:    func(a, b *configRow) int { return int(a.number) - int(b.number) },
-		Text:   (*configRow).searched,
+		Text:   (*configRow).searchText,
 		Hide:   func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
 		Frozen: 3, Tight: true,
 	}
@@ -101,12 +101,12 @@ func (p *Configuration) Refresh() {
 		r := &rows[i]
 		r.Row, r.number = &p.matrix.Rows[i], p.numberOf(p.matrix.Rows[i].Name)
 		p.compare(r)
-		p.e.Conceal(r.Row)
+		p.e.RedactRow(r.Row)
 	}
 	slices.SortStableFunc(rows, func(a, b configRow) int { return cmp.Compare(b.Level(), a.Level()) })
-	p.head()
-	if !p.kept && p.List.Current() == nil { // if nothing is wrong, show the non-default settings
-		if p.view = 0; !slices.ContainsFunc(rows, func(r configRow) bool { return r.remarkable() }) {
+	p.updateColumns()
+	if !p.viewPinned && p.List.Current() == nil { // if nothing is wrong, show the non-default settings
+		if p.view = 0; !slices.ContainsFunc(rows, func(r configRow) bool { return r.needsAttention() }) {
 			p.view = 1
 		}
 	}
@@ -127,7 +127,7 @@ func (p *Configuration) compare(r *configRow) {
 			continue
 		}
 		for _, f := range configuration.Dangers(n, r.Name, file.Value) {
-			r.ahead = append(r.ahead, ahead{n.Name, p.e.Setting(r.Name, file.Value), f})
+			r.pending = append(r.pending, pendingDanger{n.Name, p.e.Setting(r.Name, file.Value), f})
 		}
 	}
 }
@@ -144,13 +144,13 @@ func (p *Configuration) numberOf(name string) uint64 {
 // Keys returns the pane's key bindings.
 func (p *Configuration) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("setting details: the source of each value, what it means", p.open, "enter").Footed("open").Unless(p.Unselected),
+		console.Do("setting details: the source of each value, what it means", p.open, "enter").InFooter("open").Unless(p.WhyNoRow),
 		console.Do("show: what differs, non-default settings, everything", func(s *console.Console) {
-			p.view, p.kept = (p.view+1)%len(configViews), true
+			p.view, p.viewPinned = (p.view+1)%len(configViews), true
 			p.List.Arrange()
-			s.Say("showing " + configViews[p.view].name)
-		}, "d").Footed("defaults"),
-		console.Act("compare with the option files: reads them on the nodes' hosts", readFiles, "f").Footed("files").Unless(func() string { return p.e.Unread }),
+			s.Notify("showing " + configViews[p.view].name)
+		}, "d").InFooter("defaults"),
+		console.Act("compare with the option files: reads them on the nodes' hosts", readFiles, "f").InFooter("files").Unless(func() string { return p.e.WhyNoFiles }),
 		console.Do("scroll the columns right", func(s *console.Console) { p.scroll(s, 1) }, "right", "l"),
 		console.Do("scroll the columns left", func(s *console.Console) { p.scroll(s, -1) }, "left", "h"),
 	}, console.Moves(p))
@@ -158,7 +158,7 @@ func (p *Configuration) Keys() []console.Action {
 
 func (p *Configuration) scroll(s *console.Console, by int) {
 	if !p.List.Scroll(by) {
-		s.Say("no more columns")
+		s.Notify("no more columns")
 	}
 }
 
@@ -170,23 +170,23 @@ func (p *Configuration) View(width, height int) []string {
 		return nil
 	}
 	lines := []string{p.rule(width)}
-	if text := p.empty(); text != "" {
+	if text := p.emptyText(); text != "" {
 		for _, part := range draw.Wrap(text, width-2, 4) {
 			lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, part).String())
 		}
 		return p.e.Fit(lines, width, height)
 	}
-	if p.view > 0 && !p.kept && p.List.Filter == nil {
-		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.well()).String())
+	if p.view > 0 && !p.viewPinned && p.List.Filter == nil {
+		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.allClearText()).String())
 	}
-	about := p.About(width, height)
+	about := p.Preview(width, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
 	lines[0] = p.rule(width) // again, now that the layout is known
 	return p.e.Fit(append(lines, about...), width, height)
 }
 
 // emptyText explains an empty list; it returns "" if there are rows.
-func (p *Configuration) empty() string {
+func (p *Configuration) emptyText() string {
 	switch {
 	case len(p.List.All) == 0:
 		return "No settings read yet. They are read every 10 seconds while this pane is open."
@@ -195,14 +195,14 @@ func (p *Configuration) empty() string {
 	case p.List.Filter != nil:
 		return "No setting matches."
 	}
-	return p.well() + " d shows them."
+	return p.allClearText() + " d shows them."
 }
 
-func (p *Configuration) well() string {
-	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Count(p.answering(), "node"))
+func (p *Configuration) allClearText() string {
+	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Count(p.reachableNodes(), "node"))
 }
 
-func (p *Configuration) answering() int {
+func (p *Configuration) reachableNodes() int {
 	n := 0
 	for _, node := range p.matrix.Nodes {
 		if node.Up() {

@@ -14,25 +14,25 @@ import (
 )
 
 // A queue that would take longer than this to drain counts as never draining.
-const never = 7 * 24 * time.Hour
+const maxDrainTime = 7 * 24 * time.Hour
 
 // maxCulprits is how many nodes are explained; the rest are only named.
-const mostCulprits = 2
+const maxCulprits = 2
 
 // culprits says which node pauses the group and what it is doing.
 func (p *flowControl) culprits(width, height int) []string {
 	e := p.e
-	if len(p.brakes) > 0 {
-		note := e.G.Sends + " " + strings.Join(rowNames(p.brakes), ", ")
-		return append([]string{e.Rule(width, "Who pauses the group", "", note, e.St.Crit)}, explained(e, p.brakes, width, height)...)
+	if len(p.pausing) > 0 {
+		note := e.G.Sends + " " + strings.Join(rowNames(p.pausing), ", ")
+		return append([]string{e.Rule(width, "Who pauses the group", "", note, e.St.Crit)}, culpritLines(e, p.pausing, width, height)...)
 	}
-	lines := p.nobody(width)
-	if len(p.behind) == 0 {
+	lines := p.noCulpritLines(width)
+	if len(p.lagging) == 0 {
 		return lines
 	}
-	note := strings.Join(rowNames(p.behind), ", ")
+	note := strings.Join(rowNames(p.lagging), ", ")
 	lines = append(lines, e.Rule(width, "Who falls behind", "without pausing the group", note, e.St.Warn))
-	return append(lines, explained(e, p.behind, width, height)...)
+	return append(lines, culpritLines(e, p.lagging, width, height)...)
 }
 
 func rowNames(rows []flowRow) []string {
@@ -43,10 +43,10 @@ func rowNames(rows []flowRow) []string {
 	return names
 }
 
-func explained(e *console.Env, rows []flowRow, width, height int) []string {
+func culpritLines(e *console.Env, rows []flowRow, width, height int) []string {
 	var lines []string
-	for i := range rows[:min(len(rows), mostCulprits)] {
-		if i > 0 && height >= console.Roomy {
+	for i := range rows[:min(len(rows), maxCulprits)] {
+		if i > 0 && height >= console.RoomyHeight {
 			lines = append(lines, e.Line(width).String())
 		}
 		lines = append(lines, culprit(e, &rows[i], width)...)
@@ -55,7 +55,7 @@ func explained(e *console.Env, rows []flowRow, width, height int) []string {
 }
 
 // noCulpritLines renders the section when no node is known to pause the group.
-func (p *flowControl) nobody(width int) []string {
+func (p *flowControl) noCulpritLines(width int) []string {
 	e, share := p.e, p.paused()
 	text, st := "Nobody: no node is asking for a pause now.", e.St.Ok
 	switch {
@@ -63,7 +63,7 @@ func (p *flowControl) nobody(width int) []string {
 		text, st = "Unknown: no reachable node reports whether writers are paused.", e.St.Warn
 	case share.V >= pausedWarn:
 		text, st = "Writers are paused, but no reachable node is asking for it.", e.St.Crit
-		if silent := silentMembers(e); len(silent) > 0 {
+		if silent := unreachableMembers(e); len(silent) > 0 {
 			text += " " + strings.Join(silent, ", ") + " is a member but does not answer: look there first."
 		} else {
 			text += " A member not visible from here may be asking, or one that asked is stuck."
@@ -75,7 +75,7 @@ func (p *flowControl) nobody(width int) []string {
 }
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
-func silentMembers(e *console.Env) []string {
+func unreachableMembers(e *console.Env) []string {
 	var names []string
 	for _, n := range e.Snap.Nodes {
 		if n.Listed && !n.Up() {
@@ -131,7 +131,7 @@ func describePause(n *flowRow) string {
 	case f.Queue.V == 0:
 	case f.Reason == model.BecauseLock:
 		text += "The queue shrinks once the lock is released."
-	case t.Empty.Known && t.Empty.V < never.Seconds():
+	case t.Empty.Known && t.Empty.V < maxDrainTime.Seconds():
 		text += "The queue will be empty in " + draw.Duration(draw.Seconds(t.Empty.V)) + " at these rates."
 	case t.Hovers:
 		text += "The queue neither grows nor shrinks."
@@ -178,7 +178,7 @@ func threadLines(e *console.Env, role string, n *flowRow, id uint64, width int) 
 	}
 	indent := min(draw.Cells(n.Name), width/3) + 4
 	l := e.Line(width).To(indent).Put(e.St.Dim, role+" ").Put(e.St.Text, "thread "+strconv.FormatUint(id, 10))
-	l.Put(e.St.Dim, ", ").Put(e.Patience(p.Time), draw.Duration(p.Time)).Put(e.St.Dim, ", ").Put(e.St.Text, client(e, p))
+	l.Put(e.St.Dim, ", ").Put(e.DurationStyle(p.Time), draw.Duration(p.Time)).Put(e.St.Dim, ", ").Put(e.St.Text, client(e, p))
 	if state := statements.Stage(e, &threads.Thread{Node: n.Node, Process: p}); state != "" {
 		l.Put(e.St.Dim, ", "+state)
 	}

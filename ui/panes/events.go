@@ -34,11 +34,11 @@ func NewEvents(e *console.Env) console.Pane {
 	p.Of, p.List = "events", &table.Table[eventRow]{
 		Columns: p.columns(),
 		Hide:    p.hidden,
-		Look:    e.Look("events"),
+		Prefs:   e.PrefsFor("events"),
 		Ordered: true,
 		Key:     eventKey,
 		Text: func(v *eventRow) string {
-			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.Told(v.Text)}, " ")
+			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.Redact(v.Text)}, " ")
 		},
 	}
 	return p
@@ -48,7 +48,7 @@ func (p *events) Demand() model.Subject { return 0 }
 
 func (p *events) Refresh() {
 	all := p.e.Timeline(console.EventsKept)
-	rows, selected := outline(all, p.e.Snap), p.List.Current()
+	rows, selected := groupIncidents(all, p.e.Snap), p.List.Current()
 	p.count = len(all)
 	if p.List.Selected { // do not fold rows that the user is reading
 		shown := make(map[table.RowKey]bool, p.List.Height)
@@ -57,7 +57,7 @@ func (p *events) Refresh() {
 		}
 		for i := range rows {
 			if v := &rows[i]; p.hidden(v) && shown[eventKey(v)] {
-				p.unfolded[v.within.UnixNano()] = true
+				p.unfolded[v.incidentStart.UnixNano()] = true
 			}
 		}
 	}
@@ -66,7 +66,7 @@ func (p *events) Refresh() {
 		p.List.Arrange()
 		p.List.Pick(slices.IndexFunc(p.List.Rows, func(v *eventRow) bool { return !v.At.Before(selected.At) }))
 	}
-	p.bottom()
+	p.scrollToNewest()
 }
 
 // eventKey identifies a row by its number or, for rows the console adds, by its time.
@@ -76,12 +76,12 @@ func eventKey(v *eventRow) table.RowKey {
 
 // hidden reports whether a row is folded away. A filter searches inside the folds too.
 func (p *events) hidden(v *eventRow) bool {
-	return v.Kind != model.EventIncident && p.List.Filter == nil && !v.within.IsZero() && !p.unfolded[v.within.UnixNano()]
+	return v.Kind != model.EventIncident && p.List.Filter == nil && !v.incidentStart.IsZero() && !p.unfolded[v.incidentStart.UnixNano()]
 }
 
 // fold folds or unfolds the incident of the selected row.
 func (p *events) fold(*console.Console) {
-	began := p.List.Current().within
+	began := p.List.Current().incidentStart
 	p.unfolded[began.UnixNano()] = !p.unfolded[began.UnixNano()]
 	p.List.Arrange()
 	p.List.Find(eventKey(&eventRow{Event: model.Event{Kind: model.EventIncident, At: began}}))
@@ -90,7 +90,7 @@ func (p *events) fold(*console.Console) {
 }
 
 // scrollToNewest follows the newest row unless one is selected.
-func (p *events) bottom() {
+func (p *events) scrollToNewest() {
 	if !p.List.Selected {
 		p.List.At, p.List.Top = max(0, len(p.List.Rows)-1), len(p.List.Rows)
 		p.List.Clamp()
@@ -101,26 +101,26 @@ func (p *events) Keys() []console.Action {
 	const desc = "fold or unfold the incident"
 	v := p.List.Current()
 	if v != nil && v.Kind == model.EventIncident && p.List.Filter == nil {
-		return append([]console.Action{console.Do(desc, p.fold, "enter", "space").Footed("fold/unfold")}, console.Moves(p)...)
+		return append([]console.Action{console.Do(desc, p.fold, "enter", "space").InFooter("fold/unfold")}, console.Moves(p)...)
 	}
 	return slices.Concat([]console.Action{
 		console.Do(desc, p.fold, "space").Unless(func() string {
-			if v == nil || v.within.IsZero() || p.List.Filter != nil {
+			if v == nil || v.incidentStart.IsZero() || p.List.Filter != nil {
 				return "no incident selected"
 			}
 			return ""
 		}),
-		console.Do("open the event's node", p.open, "enter").Footed("open").Unless(func() string {
-			if v := p.List.Current(); v != nil && p.About(v) == "" {
+		console.Do("open the event's node", p.open, "enter").InFooter("open").Unless(func() string {
+			if v := p.List.Current(); v != nil && p.knownNode(v) == "" {
 				return "the event has no known node"
 			}
-			return p.Unselected()
+			return p.WhyNoRow()
 		}),
 	}, console.Moves(p))
 }
 
 // knownNode returns the first of an event's nodes that is in the snapshot, or "".
-func (p *events) About(v *eventRow) string {
+func (p *events) knownNode(v *eventRow) string {
 	for _, id := range v.Nodes {
 		if p.e.Snap.Node(id) != nil {
 			return id
@@ -129,7 +129,7 @@ func (p *events) About(v *eventRow) string {
 	return ""
 }
 
-func (p *events) open(s *console.Console) { s.OpenNode(p.About(p.List.Current())) }
+func (p *events) open(s *console.Console) { s.OpenNode(p.knownNode(p.List.Current())) }
 
 // Move moves the cursor; below the newest row it goes back to following.
 func (p *events) Move(by int) {
@@ -153,12 +153,12 @@ func (p *events) End(last bool) {
 
 func (p *events) follow() {
 	p.List.Unselect()
-	p.bottom()
+	p.scrollToNewest()
 }
 
 func (p *events) SetFilter(f *table.Filter) (shown, all int) {
 	shown, all = p.Listing.SetFilter(f)
-	p.bottom()
+	p.scrollToNewest()
 	return shown, all
 }
 
@@ -174,8 +174,8 @@ func (p *events) View(width, height int) []string {
 	if height <= 0 {
 		return nil
 	}
-	p.List.Height = max(0, height-2-len(p.full(width, height)))
-	p.bottom()
+	p.List.Height = max(0, height-2-len(p.preview(width, height)))
+	p.scrollToNewest()
 	lines := []string{p.rule(width)}
 	if len(p.List.Rows) == 0 {
 		text := "No events since the console started."
@@ -185,18 +185,18 @@ func (p *events) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String())
 		return p.e.Fit(lines, width, height)
 	}
-	full := p.full(width, height)
+	full := p.preview(width, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-1-len(full))
 	return p.e.Fit(append(lines, full...), width, height)
 }
 
 // preview renders the selected event's full text if it may not fit its row.
-func (p *events) full(width, height int) []string {
+func (p *events) preview(width, height int) []string {
 	v := p.List.Current()
 	if v == nil || height < 12 {
 		return nil
 	}
-	text := console.Prose(p.e.Told(v.Text), width-3)
+	text := console.Prose(p.e.Redact(v.Text), width-3)
 	if len(text) < 2 && draw.Cells(v.Text) < width/2 {
 		return nil
 	}
@@ -245,11 +245,11 @@ func eventNodes(e *console.Env, v *model.Event) string {
 // mark returns the fold marker of a row that belongs to an incident.
 func (p *events) mark(v *eventRow) string {
 	switch {
-	case v.within.IsZero() || p.List.Filter != nil:
+	case v.incidentStart.IsZero() || p.List.Filter != nil:
 		return ""
 	case v.Kind != model.EventIncident:
 		return p.e.G.Box[5] + " "
-	case p.unfolded[v.within.UnixNano()]:
+	case p.unfolded[v.incidentStart.UnixNano()]:
 		return p.e.G.More + " "
 	}
 	return p.e.G.To + " "
@@ -263,7 +263,7 @@ func (p *events) columns() []table.Column[eventRow] {
 			Cell: func(v *eventRow) (string, draw.Style) { return eventTime(e, &v.Event), e.St.Dim },
 		},
 		{
-			Title: " ", About: "severity: " + levels(e), Min: 1, Max: 1,
+			Title: " ", About: "severity: " + levelLegend(e), Min: 1, Max: 1,
 			Cell: func(v *eventRow) (string, draw.Style) { return e.G.Level[min(int(v.Level), 3)], e.St.Level(v.Level) },
 		},
 		{
@@ -281,7 +281,7 @@ func (p *events) columns() []table.Column[eventRow] {
 				if v.Level >= model.LevelCritical && v.Kind != model.EventIncident {
 					st = e.St.Crit
 				}
-				return p.mark(v) + e.Told(v.Text), st
+				return p.mark(v) + e.Redact(v.Text), st
 			},
 		},
 		{
@@ -296,7 +296,7 @@ func (p *events) columns() []table.Column[eventRow] {
 	}
 }
 
-func levels(e *console.Env) string {
+func levelLegend(e *console.Env) string {
 	words := make([]string, len(e.G.Level))
 	for i, symbol := range e.G.Level {
 		words[i] = symbol + " " + model.Level(i).String()

@@ -15,10 +15,10 @@ import (
 // when it will be over.
 type flowControl struct {
 	console.Listing[flowRow]
-	e      *console.Env
-	brakes []flowRow // the nodes that pause the group
-	behind []flowRow // those that fall behind without pausing it
-	scale  int       // width of the labels to the right of the timeline
+	e       *console.Env
+	pausing []flowRow // the nodes that pause the group
+	lagging []flowRow // those that fall behind without pausing it
+	scale   int       // width of the labels to the right of the timeline
 }
 
 var (
@@ -41,13 +41,13 @@ func (p *flowControl) Demand() model.Subject {
 func (p *flowControl) Refresh() {
 	members := p.e.Snap.Members() // sources and replicas take no part in flow control
 	rows := slices.DeleteFunc(flowRows(p.e), func(r flowRow) bool { return members.Node(r.ID) == nil && !r.InGroup() })
-	p.brakes, p.behind = p.brakes[:0], p.behind[:0]
+	p.pausing, p.lagging = p.pausing[:0], p.lagging[:0]
 	for i := range rows {
 		switch {
 		case rows[i].flow.Brake != "":
-			p.brakes = append(p.brakes, rows[i])
+			p.pausing = append(p.pausing, rows[i])
 		case rows[i].lags():
-			p.behind = append(p.behind, rows[i])
+			p.lagging = append(p.lagging, rows[i])
 		}
 	}
 	if len(rows) > manyNodes {
@@ -58,7 +58,7 @@ func (p *flowControl) Refresh() {
 
 func (p *flowControl) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("open the node", func(s *console.Console) { s.OpenNode(p.List.Current().ID) }, "enter").Footed("open").Unless(p.Unselected),
+		console.Do("open the node", func(s *console.Console) { s.OpenNode(p.List.Current().ID) }, "enter").InFooter("open").Unless(p.WhyNoRow),
 	}, console.Moves(p))
 }
 
@@ -75,7 +75,7 @@ func (p *flowControl) View(width, height int) []string {
 	senders := p.senders(width, max(1, rows/2))
 	rows = max(1, rows-len(senders))
 	lines = append(lines, p.line(width))
-	lines = append(lines, p.timeLine(width, rows, senders)...)
+	lines = append(lines, p.timeline(width, rows, senders)...)
 	lines = append(lines, p.nodeRule(width, nodes-1))
 	lines = p.List.Append(lines, p.e.Kit, width, nodes)
 	lines = append(lines, words...)
@@ -125,10 +125,10 @@ const (
 	pausedCrit = 0.3
 )
 
-// timeLine renders the paused share over time, a line per sender, and the time axis.
-func (p *flowControl) timeLine(width, rows int, senders []sender) []string {
+// timeline renders the paused share over time, a line per sender, and the time axis.
+func (p *flowControl) timeline(width, rows int, senders []sender) []string {
 	e := p.e
-	room := p.room(width)
+	room := p.graphWidth(width)
 	points := p.history(room)
 	lines := make([]string, 0, rows+len(senders)+1)
 	for row := range rows {
@@ -145,15 +145,15 @@ func (p *flowControl) timeLine(width, rows int, senders []sender) []string {
 	for i := range senders {
 		lines = append(lines, p.senderLine(&senders[i], width, room))
 	}
-	return append(lines, p.times(width, room, len(points)))
+	return append(lines, p.timeAxis(width, room, len(points)))
 }
 
 // strip draws points, emitting one style change per run of the same colour.
 func (p *flowControl) strip(l *draw.Line, points []model.Real, block func(int) string) {
 	for i := 0; i < len(points) && l.Left() > 0; {
-		st := pausedInk(p.e, points[i])
+		st := pausedGraphStyle(p.e, points[i])
 		l.Begin(st)
-		for i < len(points) && l.Left() > 0 && pausedInk(p.e, points[i]) == st {
+		for i < len(points) && l.Left() > 0 && pausedGraphStyle(p.e, points[i]) == st {
 			l.Buf = append(l.Buf, block(i)...)
 			l.At++
 			i++
@@ -162,7 +162,7 @@ func (p *flowControl) strip(l *draw.Line, points []model.Real, block func(int) s
 	}
 }
 
-func pausedInk(e *console.Env, v model.Real) draw.Style {
+func pausedGraphStyle(e *console.Env, v model.Real) draw.Style {
 	switch {
 	case v.V >= pausedCrit:
 		return e.St.GraphCrit
@@ -172,11 +172,11 @@ func pausedInk(e *console.Env, v model.Real) draw.Style {
 	return e.St.Graph
 }
 
-func (p *flowControl) times(width, room, points int) string {
+func (p *flowControl) timeAxis(width, room, points int) string {
 	l := p.e.Line(width)
 	back := ""
-	if span := p.e.Snap.Interval * time.Duration(p.e.Column(room)*max(0, points-1)); p.e.Span > 0 {
-		back = p.e.SpanWord() + " ago"
+	if span := p.e.Snap.Interval * time.Duration(p.e.TicksPerColumn(room)*max(0, points-1)); p.e.Span > 0 {
+		back = p.e.SpanLabel() + " ago"
 	} else if span > 0 {
 		back = draw.Coarse(span) + " ago"
 	}
@@ -193,7 +193,7 @@ func (p *flowControl) history(width int) []model.Real {
 	if p.e.Span > 0 {
 		return p.e.LongBars(metrics.Paused, width, true)
 	}
-	return p.e.Bars(p.e.Snap.Nodes, metrics.Paused, width, p.e.Column(width), true)
+	return p.e.Bars(p.e.Snap.Nodes, metrics.Paused, width, p.e.TicksPerColumn(width), true)
 }
 
 func (p *flowControl) nodeRule(width, shown int) string {
@@ -215,7 +215,7 @@ func (p *flowControl) episodes(width, height int) []string {
 		}
 		l := p.e.Line(width).To(1).Field(p.e.St.Dim, eventTime(p.e, v), 12, false).Fill("", " ", 1)
 		l.Put(p.e.St.Level(v.Level), p.e.G.Level[min(int(v.Level), 3)]).Fill("", " ", 1)
-		lines = append(lines, l.Put(p.e.St.Text, p.e.Told(v.Text)).String())
+		lines = append(lines, l.Put(p.e.St.Text, p.e.Redact(v.Text)).String())
 	}
 	if lines == nil {
 		return nil

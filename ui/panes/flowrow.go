@@ -53,7 +53,7 @@ func flowOf(e *console.Env, n *model.Node) model.FlowNode {
 func newFlowTable(e *console.Env) *table.Table[flowRow] {
 	return &table.Table[flowRow]{
 		Columns: flowColumns(e),
-		Look:    e.Look("flow control"),
+		Prefs:   e.PrefsFor("flow control"),
 		Sort:    "node",
 		Key:     func(n *flowRow) table.RowKey { return table.RowKey{Node: n.ID} },
 		Tie:     func(a, b *flowRow) int { return nodeOrder(&a.nodeRow, &b.nodeRow) },
@@ -64,15 +64,15 @@ func newFlowTable(e *console.Env) *table.Table[flowRow] {
 			if n.Link == model.LinkStale && n.Sample != nil {
 				return "", ""
 			}
-			return story(e, n.Node), e.St.Dim
+			return downNote(e, n.Node), e.St.Dim
 		},
 	}
 }
 
 // asFlowColumn adapts a node column to flow rows.
-func ofNodes(c table.Column[nodeRow], priority int) table.Column[flowRow] {
+func asFlowColumn(c table.Column[nodeRow], priority int) table.Column[flowRow] {
 	out := table.Column[flowRow]{
-		Title: c.Title, About: c.About, Min: c.Min, Max: c.Max, Right: c.Right, Priority: priority, Falling: c.Falling,
+		Title: c.Title, About: c.About, Min: c.Min, Max: c.Max, Right: c.Right, Priority: priority, Descending: c.Descending,
 		Cell: func(n *flowRow) (string, draw.Style) { return c.Cell(&n.nodeRow) },
 	}
 	if c.Draw != nil {
@@ -86,7 +86,7 @@ func ofNodes(c table.Column[nodeRow], priority int) table.Column[flowRow] {
 
 func realColumn(title, about string, width, priority int, cell func(*flowRow) (string, draw.Style), of func(*flowRow) model.Real) table.Column[flowRow] {
 	return table.Column[flowRow]{
-		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority, Falling: true,
+		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority, Descending: true,
 		Cell: cell, Compare: console.ByReal(of),
 	}
 }
@@ -96,7 +96,7 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 	queue := sparkColumn(e, "recent queue", "receive queue, newest at the right", 0, metrics.RecvQueue, 8)
 	queue.Min, queue.Max = 16, 60
 	return []table.Column[flowRow]{
-		ofNodes(node[0], 0), ofNodes(node[1], 0), ofNodes(pausedColumn(e), 0), ofNodes(senderColumn(e), 0),
+		asFlowColumn(node[0], 0), asFlowColumn(node[1], 0), asFlowColumn(pausedColumn(e), 0), asFlowColumn(senderColumn(e), 0),
 		realColumn("queue", "write-sets waiting to be applied", 6, 0, func(n *flowRow) (string, draw.Style) {
 			warn, crit := 16.0, 100.0
 			if n.flow.Limit.Known {
@@ -119,7 +119,7 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 		realColumn("empty in", "time until the queue is empty at these rates", 8, 3, func(n *flowRow) (string, draw.Style) {
 			return emptyIn(e, n)
 		}, func(n *flowRow) model.Real { return n.flow.Trend.Empty }),
-		ofNodes(queue, 5),
+		asFlowColumn(queue, 5),
 	}
 }
 
@@ -149,8 +149,8 @@ func emptyIn(e *console.Env, n *flowRow) (string, draw.Style) {
 	switch {
 	case n.flow.Queue.Known && n.flow.Queue.V == 0:
 		return "empty", e.St.Dim
-	case t.Empty.Known && t.Empty.V < never.Seconds():
-		return draw.Duration(draw.Seconds(t.Empty.V)), cmp.Or(e.Patience(draw.Seconds(t.Empty.V)), e.St.Text)
+	case t.Empty.Known && t.Empty.V < maxDrainTime.Seconds():
+		return draw.Duration(draw.Seconds(t.Empty.V)), cmp.Or(e.DurationStyle(draw.Seconds(t.Empty.V)), e.St.Text)
 	case t.Hovers:
 		return "steady", e.St.Warn
 	case t.Growth.Known:

@@ -18,18 +18,18 @@ type sender struct {
 
 // Width limits for the scale and sender names to the right of the timeline.
 const (
-	scaleLeast = 6
-	scaleMost  = 16
+	minScaleWidth = 6
+	maxScaleWidth = 16
 )
 
-func (p *flowControl) room(width int) int { return max(width-p.scale-1, 1) }
+func (p *flowControl) graphWidth(width int) int { return max(width-p.scale-1, 1) }
 
 // senders returns up to most nodes that paused the group during the period shown, worst first.
 func (p *flowControl) senders(width, most int) []sender {
-	p.scale = scaleLeast
+	p.scale = minScaleWidth
 	var all []sender
 	for _, n := range p.e.Snap.Nodes {
-		x := sender{name: n.Name, points: p.columns(n, p.room(width))}
+		x := sender{name: n.Name, points: p.senderPoints(n, p.graphWidth(width))}
 		for _, v := range x.points {
 			x.sum += v.V
 		}
@@ -40,18 +40,18 @@ func (p *flowControl) senders(width, most int) []sender {
 	slices.SortStableFunc(all, func(a, b sender) int { return cmp.Compare(b.sum, a.sum) })
 	all = all[:min(len(all), most)]
 	for i := range all {
-		p.scale = min(max(p.scale, draw.Cells(all[i].name)+4), scaleMost)
+		p.scale = min(max(p.scale, draw.Cells(all[i].name)+4), maxScaleWidth)
 	}
 	return all
 }
 
 // senderPoints returns a node's pauses over the period of the timeline.
-func (p *flowControl) columns(n *model.Node, room int) []model.Real {
+func (p *flowControl) senderPoints(n *model.Node, room int) []model.Real {
 	if p.e.Span > 0 {
-		points, _ := p.e.Long(n.ID, metrics.Brake, room)
+		points, _ := p.e.LongHistory(n.ID, metrics.PauseCaused, room)
 		return slices.Clone(points)
 	}
-	return p.e.Bars([]*model.Node{n}, metrics.Brake, room, p.e.Column(room), true)
+	return p.e.Bars([]*model.Node{n}, metrics.PauseCaused, room, p.e.TicksPerColumn(room), true)
 }
 
 // senderLine renders one node's pauses, aligned with the timeline.

@@ -34,7 +34,7 @@ var (
 // healthRow is a finding and its source: the name of a check, or sourceLive.
 type healthRow struct {
 	model.Finding
-	of     string
+	source string
 	values bool // the evidence contains row data
 }
 
@@ -42,29 +42,29 @@ type healthRow struct {
 func NewHealth(e *console.Env) console.Pane {
 	p := &health{e: e}
 	p.Of, p.List = "findings", &table.Table[healthRow]{
-		Look: e.Look("health"),
+		Prefs: e.PrefsFor("health"),
 		Key: func(r *healthRow) table.RowKey {
-			return table.RowKey{Node: r.of + " " + r.Cluster + " " + report.Key(&r.Finding)}
+			return table.RowKey{Node: r.source + " " + r.Cluster + " " + report.Key(&r.Finding)}
 		},
 		Text: func(r *healthRow) string {
-			return r.Level.String() + " " + r.of + " " + report.NameOf(r.Rule) + " " + e.Told(r.Title)
+			return r.Level.String() + " " + r.source + " " + report.NameOf(r.Rule) + " " + e.Redact(r.Title)
 		},
 		Columns: []table.Column[healthRow]{
 			{
-				Title: " ", About: "severity: " + levels(e), Min: 1, Max: 1,
+				Title: " ", About: "severity: " + levelLegend(e), Min: 1, Max: 1,
 				Cell: func(r *healthRow) (string, draw.Style) { return e.G.Level[min(int(r.Level), 3)], e.St.Level(r.Level) },
 			},
 			{
 				Title: "finding", About: "the selected one is explained below", Min: 40,
-				Cell: func(r *healthRow) (string, draw.Style) { return e.Told(r.Title), e.St.Text },
+				Cell: func(r *healthRow) (string, draw.Style) { return e.Redact(r.Title), e.St.Text },
 			},
 			{
 				Title: "about", About: "the cluster as it is now, or the check that found it", Min: 7, Max: 10, Priority: 1,
 				Cell: func(r *healthRow) (string, draw.Style) {
-					if r.of == now {
-						return r.of, e.St.Notice
+					if r.source == sourceLive {
+						return r.source, e.St.Notice
 					}
-					return r.of, e.St.Dim
+					return r.source, e.St.Dim
 				},
 			},
 		},
@@ -72,14 +72,14 @@ func NewHealth(e *console.Env) console.Pane {
 	return p
 }
 
-const now = "now"
+const sourceLive = "now"
 
 func (p *health) Demand() model.Subject { return 0 }
 
 func (p *health) Refresh() {
 	all := make([]healthRow, 0, len(p.e.Snap.Findings))
 	for _, f := range p.e.Snap.Findings {
-		all = append(all, healthRow{Finding: f, of: now})
+		all = append(all, healthRow{Finding: f, source: sourceLive})
 	}
 	for _, c := range p.e.Health {
 		if c.Last.Found != nil {
@@ -90,15 +90,15 @@ func (p *health) Refresh() {
 	}
 	slices.SortStableFunc(all, func(a, b healthRow) int { return cmp.Compare(b.Level, a.Level) })
 	for i := range all {
-		p.add(&all[i])
+		p.registerAccounts(&all[i])
 	}
 	p.List.Set(all)
-	p.choose()
+	p.selectWorst()
 }
 
 // registerAccounts tells the redactor about accounts that a check found, which may never appear in a process list.
-func (p *health) add(r *healthRow) {
-	if !p.e.Privacy || r.of == now {
+func (p *health) registerAccounts(r *healthRow) {
+	if !p.e.Privacy || r.source == sourceLive {
 		return
 	}
 	names := []string{r.About}
@@ -118,7 +118,7 @@ func (p *health) add(r *healthRow) {
 }
 
 // selectWorst selects the first finding if none is selected.
-func (p *health) choose() {
+func (p *health) selectWorst() {
 	if !p.List.Selected {
 		p.List.Pick(0)
 	}
@@ -127,10 +127,10 @@ func (p *health) choose() {
 func (p *health) Keys() []console.Action {
 	keys := make([]console.Action, 0, 10)
 	for _, c := range p.e.Health {
-		keys = append(keys, console.Act(c.Desc, func(s *console.Console) tea.Cmd { return check(s, c) }, c.Key).Footed("check "+c.Word))
+		keys = append(keys, console.Act(c.Desc, func(s *console.Console) tea.Cmd { return toggleCheck(s, c) }, c.Key).InFooter("check "+c.Word))
 	}
 	if f := p.List.Current(); f != nil && f.SQL != "" { // otherwise y copies the row, as in other panes
-		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").Footed("copy SQL"))
+		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").InFooter("copy SQL"))
 	}
 	return append(keys, console.Moves(p)...)
 }
@@ -143,11 +143,11 @@ type checkedMsg struct {
 }
 
 // toggleCheck starts a check in the background, or cancels it if it is running.
-func check(s *console.Console, c *console.HealthCheck) tea.Cmd {
+func toggleCheck(s *console.Console, c *console.HealthCheck) tea.Cmd {
 	run := &c.Last
 	if run.Stop != nil {
 		run.Stop()
-		s.Say("stopping the check: what was read so far is kept")
+		s.Notify("stopping the check: what was read so far is kept")
 		return nil
 	}
 	ctx, stop := context.WithCancel(s.Ctx)
@@ -160,8 +160,8 @@ func check(s *console.Console, c *console.HealthCheck) tea.Cmd {
 	}
 }
 
-// Reach stores the result and adds an event.
-func (m checkedMsg) Reach(s *console.Console) bool {
+// Apply stores the result and adds an event.
+func (m checkedMsg) Apply(s *console.Console) bool {
 	run := &m.of.Last
 	run.Stop()
 	run.Stop = nil
@@ -185,13 +185,13 @@ func (m checkedMsg) Reach(s *console.Console) bool {
 }
 
 func (p *health) copy(s *console.Console) tea.Cmd {
-	s.Say("copied the statement; read its cost before you run it")
+	s.Notify("copied the statement; read its cost before you run it")
 	return tea.SetClipboard(p.List.Current().SQL)
 }
 
 func (p *health) SetFilter(f *table.Filter) (shown, all int) {
 	shown, all = p.Listing.SetFilter(f)
-	p.choose()
+	p.selectWorst()
 	return shown, all
 }
 
@@ -203,7 +203,7 @@ func (p *health) View(width, height int) []string {
 		return nil
 	}
 	lines := append([]string{p.rule(width)}, p.checks(width)...)
-	full := p.full(width, max(height/2, height-len(lines)-1-len(p.List.Rows)))
+	full := p.preview(width, max(height/2, height-len(lines)-1-len(p.List.Rows)))
 	p.List.Height = max(0, height-len(lines)-1-len(full))
 	p.List.Clamp()
 	if len(p.List.Rows) == 0 {
@@ -230,9 +230,9 @@ func (p *health) checks(width int) []string {
 		switch {
 		case run.Stop != nil:
 			reads, _ := run.Reads.Load().(string)
-			l.Put(p.e.St.Notice, p.e.Told(reads))
+			l.Put(p.e.St.Notice, p.e.Redact(reads))
 		case run.Failed != "":
-			l.Put(p.e.St.Warn, p.e.Failed(run.Failed))
+			l.Put(p.e.St.Warn, p.e.RedactError(run.Failed))
 		case run.Found == nil:
 			l.Put(p.e.St.Dim, "not checked yet")
 		default:
@@ -244,7 +244,7 @@ func (p *health) checks(width int) []string {
 }
 
 // preview renders the selected finding with its advice and evidence.
-func (p *health) full(width, height int) []string {
+func (p *health) preview(width, height int) []string {
 	f := p.List.Current()
 	if f == nil || height < 4 {
 		return nil
@@ -256,9 +256,9 @@ func (p *health) full(width, height int) []string {
 			lines = append(lines, e.Line(width).To(3).Put(st, part).String())
 		}
 	}
-	put(e.St.Text, e.Told(f.Title)+". "+e.Told(f.Why))
+	put(e.St.Text, e.Redact(f.Title)+". "+e.Redact(f.Why))
 	for _, do := range f.Do {
-		put(e.St.Accent, e.G.Dot+" "+e.Told(do))
+		put(e.St.Accent, e.G.Dot+" "+e.Redact(do))
 	}
 	if f.SQL != "" {
 		put(e.St.Key, f.SQL)
@@ -269,7 +269,7 @@ func (p *health) full(width, height int) []string {
 		f = &healthRow{}
 	}
 	for _, v := range f.Evidence {
-		put(e.St.Dim, strings.TrimSpace(v.Node+" "+v.Variable)+": "+e.Told(v.Value))
+		put(e.St.Dim, strings.TrimSpace(v.Node+" "+v.Variable)+": "+e.Redact(v.Value))
 	}
 	if more := len(lines) - height + 1; more > 1 {
 		lines = append(lines[:height-1], e.Line(width).To(3).Put(e.St.Notice, fmt.Sprintf("%d more lines need a larger screen", more)).String())

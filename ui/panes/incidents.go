@@ -11,10 +11,10 @@ import (
 )
 
 // incidentGap is the margin before and after an incident. Causes and after-effects within it belong to the incident.
-const quiet = 10 * time.Second
+const incidentGap = 10 * time.Second
 
 // A non-critical finding that lasts longer than this is background, not an incident.
-const lingering = 10 * time.Minute
+const backgroundAfter = 10 * time.Minute
 
 // incident is a period with findings, all of which have cleared.
 type incident struct{ from, to time.Time }
@@ -23,10 +23,10 @@ type incident struct{ from, to time.Time }
 func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 	for i := range all {
 		v := &all[i]
-		if v.Kind != model.EventCleared || v.Peak < model.LevelCritical && v.Lasted > lingering {
+		if v.Kind != model.EventCleared || v.Peak < model.LevelCritical && v.Lasted > backgroundAfter {
 			continue
 		}
-		x := incident{v.At.Add(-v.Lasted - quiet), v.At.Add(quiet)}
+		x := incident{v.At.Add(-v.Lasted - incidentGap), v.At.Add(incidentGap)}
 		for ; len(out) > 0 && !out[len(out)-1].to.Before(x.from); out = out[:len(out)-1] {
 			if before := out[len(out)-1].from; before.Before(x.from) {
 				x.from = before
@@ -44,11 +44,11 @@ func incidents(all []model.Event, s *model.Snapshot) (out []incident) {
 // eventRow is an event or the summary row of an incident.
 type eventRow struct {
 	model.Event
-	within time.Time // zero if the row is never folded
+	incidentStart time.Time // zero if the row is never folded
 }
 
 // groupIncidents inserts a summary row before the events of each incident.
-func outline(all []model.Event, s *model.Snapshot) []eventRow {
+func groupIncidents(all []model.Event, s *model.Snapshot) []eventRow {
 	rest := make([]eventRow, len(all))
 	for i := range all {
 		rest[i].Event = all[i]
@@ -72,7 +72,7 @@ func (x incident) fold(rows []eventRow) []eventRow {
 	var worst model.Event
 	ended := map[string]time.Time{} // by rule
 	for i := range rows {
-		if v := &rows[i].Event; x.holds(v) {
+		if v := &rows[i].Event; x.contains(v) {
 			ended[v.Rule] = v.At
 			if cmp.Or(cmp.Compare(v.Peak, worst.Peak), cmp.Compare(v.Lasted, worst.Lasted)) > 0 {
 				worst = *v
@@ -91,7 +91,7 @@ func (x incident) fold(rows []eventRow) []eventRow {
 	began := rows[0].At
 	lasted := hidden[len(hidden)-1].At.Sub(began)
 	for _, v := range hidden {
-		v.within = began
+		v.incidentStart = began
 	}
 	return append([]eventRow{{model.Event{
 		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: lasted,
@@ -100,7 +100,7 @@ func (x incident) fold(rows []eventRow) []eventRow {
 }
 
 // contains reports whether v clears a finding that began during the incident.
-func (x incident) holds(v *model.Event) bool {
+func (x incident) contains(v *model.Event) bool {
 	return v.Kind == model.EventCleared && !v.At.Add(-v.Lasted).Before(x.from)
 }
 
@@ -113,7 +113,7 @@ func (x incident) hides(v, worst *model.Event, ended map[string]time.Time) bool 
 	case model.EventFinding:
 		return !ended[v.Rule].Before(v.At)
 	case model.EventCleared:
-		return x.holds(v) && (v.Peak < model.LevelCritical || v.Rule == worst.Rule)
+		return x.contains(v) && (v.Peak < model.LevelCritical || v.Rule == worst.Rule)
 	}
 	return true
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestAWarningThatStoodAllNightSwallowsNothingCritical(t *testing.T) {
+func TestALongLivedWarningHidesNoCriticalEvent(t *testing.T) {
 	var all []model.Event
 	at := func(second int) time.Time { return time.Unix(int64(1e9+second), 0) }
 	stood := func(rule string, level model.Level, from, to int) {
@@ -22,8 +22,8 @@ func TestAWarningThatStoodAllNightSwallowsNothingCritical(t *testing.T) {
 	stood("split", model.LevelCritical, 5010, 5020)
 	slices.SortStableFunc(all, func(a, b model.Event) int { return a.At.Compare(b.At) })
 	var shown []string
-	for _, v := range outline(all, &model.Snapshot{At: at(9999)}) {
-		if v.within.IsZero() || v.Kind == model.EventIncident {
+	for _, v := range groupIncidents(all, &model.Snapshot{At: at(9999)}) {
+		if v.incidentStart.IsZero() || v.Kind == model.EventIncident {
 			shown = append(shown, v.Text)
 		}
 	}

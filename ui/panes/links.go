@@ -36,12 +36,12 @@ func arrows(e *console.Env) []arrow {
 		}
 	}
 	for _, n := range e.Snap.Nodes {
-		if from := e.Snap.Node(n.FedBy); n.Found() && from != nil {
+		if from := e.Snap.Node(n.FedBy); n.RegisteredOnly() && from != nil {
 			out = append(out, arrow{from.Name, n, &model.Source{}, e.Condition(n)})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b arrow) int {
-		if found := a.to.Found(); found != b.to.Found() { // polled replicas before merely discovered ones
+		if found := a.to.RegisteredOnly(); found != b.to.RegisteredOnly() { // polled replicas before merely discovered ones
 			if found {
 				return 1
 			}
@@ -86,21 +86,21 @@ func linkLines(e *console.Env, width, most int) []string {
 
 // linkState summarises a link, including the lag of a stopped one if known.
 func linkState(e *console.Env, l *model.Source) string {
-	state := linkWork(e, l)
+	state := linkActivity(e, l)
 	if !l.Running() && l.Lag().Or(0) > 0 {
-		state = lateWord(l) + " behind; " + state
+		state = lagText(l) + " behind; " + state
 	}
 	return state
 }
 
-func linkWork(e *console.Env, l *model.Source) string {
+func linkActivity(e *console.Env, l *model.Source) string {
 	switch {
 	case l.Running() && l.Delay.Or(0) > 0:
-		return ageWord(l.Age()) + " behind, delayed by " + ageWord(l.Delay) + " on purpose"
+		return secondsText(l.Age()) + " behind, delayed by " + secondsText(l.Delay) + " on purpose"
 	case l.Running():
-		return lateWord(l) + " behind"
+		return lagText(l) + " behind"
 	case l.Error().Code != 0:
-		return "error " + phrase.Int(l.Error().Code) + ": " + e.Failed(l.Error().Text)
+		return "error " + phrase.Int(l.Error().Code) + ": " + e.RedactError(l.Error().Text)
 	case l.Receives == model.On:
 		return "receives, but applies nothing"
 	case l.Applies == model.On && l.Receives == model.Off:
@@ -112,14 +112,14 @@ func linkWork(e *console.Env, l *model.Source) string {
 }
 
 // lagText formats a link's lag beyond its configured delay.
-func lateWord(l *model.Source) string {
+func lagText(l *model.Source) string {
 	if l.LateBy == model.ByPosition {
-		return "at least " + ageWord(l.Lag())
+		return "at least " + secondsText(l.Lag())
 	}
-	return ageWord(l.Lag())
+	return secondsText(l.Lag())
 }
 
-func ageWord(n model.Num) string {
+func secondsText(n model.Num) string {
 	if !n.Known {
 		return draw.Unknown
 	}
@@ -135,7 +135,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 		c := e.LinkCondition(l)
 		behind := "NULL, since the applier is stopped"
 		if l.Behind.Known {
-			behind = ageWord(l.Behind) + " behind (age of the event being applied)"
+			behind = secondsText(l.Behind) + " behind (age of the event being applied)"
 		}
 		s := draw.Section{Title: "Replicates from " + e.Snap.SourceName(l), Detail: l.Connection, Facts: []draw.Fact{
 			{Name: "now", Value: c.String(), St: c.St},
@@ -153,14 +153,14 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
 		}
 		if l.Late.Known {
-			s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", lateWord(l)+", by "+l.LateBy.String()))
+			s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", lagText(l)+", by "+l.LateBy.String()))
 		}
 		for _, f := range []struct {
 			name string
 			err  model.ReplicationError
 		}{{"receive error", l.IOError}, {"apply error", l.SQLError}} {
 			if f.err.Code != 0 {
-				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.Failed(f.err.Text), St: e.St.Crit, Whole: true})
+				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.RedactError(f.err.Text), St: e.St.Crit, NoTruncate: true})
 			}
 		}
 		s.Facts = append(s.Facts, linkPosition(e, l)...)
@@ -180,7 +180,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 		s.Facts = append(s.Facts, keptLogs(e, n.Sample))
 		out = append(out, s)
 	}
-	if n.GroupPlace() != nil {
+	if n.GroupMembership() != nil {
 		s := draw.Section{Title: "Group Replication", Detail: "as the server sees it"}
 		for _, m := range n.Sample.Slow.Replication.Group {
 			s.Facts = append(s.Facts, e.Plain(m.Name(), m.State+" "+m.Role))
@@ -214,7 +214,7 @@ func keptLogs(e *console.Env, s *model.Sample) draw.Fact {
 		return e.Plain("binary logs", draw.Unknown)
 	}
 	logs := s.Slow.BinaryLogs
-	note, st, ok := reading(e, s.Slow.Reading(model.SubjectBinaryLogs))
+	note, st, ok := readingNote(e, s.Slow.Reading(model.SubjectBinaryLogs))
 	if !ok {
 		return draw.Fact{Name: "binary logs", Value: note, St: st}
 	}
@@ -223,7 +223,7 @@ func keptLogs(e *console.Env, s *model.Sample) draw.Fact {
 
 // unwatchedSection lists the replicas known only through their source.
 func unwatchedSection(e *console.Env, n *model.Node) draw.Section {
-	s, unmet := draw.Section{Title: "Other replicas"}, e.Snap.Unmet(n)
+	s, unmet := draw.Section{Title: "Other replicas"}, e.Snap.UnseenReplicas(n)
 	for _, r := range unmet {
 		c := e.Condition(r)
 		s.Facts = append(s.Facts, draw.Fact{Name: r.Name, Value: c.String(), St: c.St})
@@ -248,7 +248,9 @@ func flagWord(f model.Flag, otherwise string) string {
 }
 
 // sourcesOf lists a node's replication sources.
-func sourcesOf(e *console.Env, n *model.Node) string { return strings.Join(e.Snap.Follows(n), ", ") }
+func sourcesOf(e *console.Env, n *model.Node) string {
+	return strings.Join(e.Snap.SourceNames(n), ", ")
+}
 
 // replicates reports whether there is any asynchronous replication.
 func replicates(s *model.Snapshot) bool {
@@ -278,10 +280,10 @@ func linkColumns(e *console.Env) []table.Column[nodeRow] {
 					return draw.Unknown, e.St.Warn
 				default:
 					_, st := e.Number("", console.Real64(v), 60, 600)
-					return ageWord(v), st
+					return secondsText(v), st
 				}
 			},
-			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(late(n)) }), Falling: true,
+			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(late(n)) }), Descending: true,
 		},
 		{
 			Title: "source", About: "its replication source", Min: 6, Max: 20, Priority: 3, When: func() bool { return e.Snap.PlainOnly() && replicates() },

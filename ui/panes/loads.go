@@ -15,10 +15,10 @@ import (
 // loads estimates recent load by statement. It samples the process lists, which are polled anyway; digests cost the
 // servers more and have their own pane.
 type loads struct {
-	of   map[string]float64 // decaying sample count per digest
-	tick uint64
-	past bool   // an older snapshot is shown
-	list []load // largest first; rebuilt only every loadTicks, to stay readable
+	weights map[string]float64 // decaying sample count per digest
+	tick    uint64
+	past    bool   // an older snapshot is shown
+	list    []load // largest first; rebuilt only every loadTicks, to stay readable
 }
 
 type load struct {
@@ -27,33 +27,33 @@ type load struct {
 }
 
 const (
-	fades     = 1 - 1.0/30
-	mostLooks = 100
-	loadTicks = 15
+	decayPerTick      = 1 - 1.0/30
+	maxSamplesPerTick = 100
+	loadTicks         = 15
 )
 
 // sample counts the statements running now.
-func (c *loads) learn(e *console.Env, rows []statements.BusyRow) {
+func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	if c.past = e.Snap.Tick < c.tick || e.Snap.Tick > c.tick && e.Behind > 0; c.past || e.Snap.Tick == c.tick {
 		return
 	}
 	// Ticks are missed while another pane is open.
 	missed := e.Snap.Tick - c.tick
-	if c.of == nil {
-		c.of = make(map[string]float64)
+	if c.weights == nil {
+		c.weights = make(map[string]float64)
 	}
 	c.tick = e.Snap.Tick
-	fade := math.Pow(fades, float64(missed))
-	for text, v := range c.of {
-		if c.of[text] = v * fade; v*fade < 0.05 {
-			delete(c.of, text)
+	fade := math.Pow(decayPerTick, float64(missed))
+	for text, v := range c.weights {
+		if c.weights[text] = v * fade; v*fade < 0.05 {
+			delete(c.weights, text)
 		}
 	}
-	step := max(1, len(rows)/mostLooks)
+	step := max(1, len(rows)/maxSamplesPerTick)
 	for i := 0; i < len(rows); i += step {
 		// Skip lock waiters: the holder causes the load.
 		if q := rows[i].Query; q != "" && rows[i].Wait == nil {
-			c.of[e.Top.Form(q)] += float64(step)
+			c.weights[e.Top.Form(q)] += float64(step)
 		}
 	}
 	if c.list == nil || missed > 1 || c.tick%loadTicks == 0 || c.tick == loadTicks/3 {
@@ -64,7 +64,7 @@ func (c *loads) learn(e *console.Env, rows []statements.BusyRow) {
 func (c *loads) sum() {
 	all := 0.0
 	c.list = c.list[:0]
-	for text, v := range c.of {
+	for text, v := range c.weights {
 		all += v
 		c.list = append(c.list, load{text, v})
 	}
@@ -76,7 +76,7 @@ func (c *loads) sum() {
 
 // appendIdleHolders adds the idle threads that findings name, since a client idle in a transaction may be blocking the
 // rest of the list.
-func holders(s *model.Snapshot, out []statements.BusyRow) []statements.BusyRow {
+func appendIdleHolders(s *model.Snapshot, out []statements.BusyRow) []statements.BusyRow {
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		id := f.About

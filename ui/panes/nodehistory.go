@@ -12,27 +12,27 @@ import (
 
 // track describes the graph of one metric.
 type track struct {
-	metric metrics.Metric
-	name   string
-	write  func(model.Real) string
-	least  float64 // the top of the scale is at least this
-	group  bool
-	linked bool
+	metric      metrics.Metric
+	name        string
+	format      func(model.Real) string
+	minTop      float64 // the top of the scale is at least this
+	galeraOnly  bool
+	replicaOnly bool
 }
 
 var tracks = []track{
-	{metric: metrics.Paused, name: "writers paused", write: draw.Percent, least: 1, group: true},
-	{metric: metrics.RecvQueue, name: "receive queue", write: draw.Rate, least: 10, group: true},
-	{metric: metrics.SendQueue, name: "send queue", write: draw.Rate, least: 10, group: true},
-	{metric: metrics.Replicated, name: "write-sets out/s", write: draw.Rate, least: 10, group: true},
-	{metric: metrics.Received, name: "write-sets in/s", write: draw.Rate, least: 10, group: true},
-	{metric: metrics.Questions, name: "queries/s", write: draw.Rate, least: 10},
-	{metric: metrics.Running, name: "threads running", write: draw.Rate, least: 10},
-	{metric: metrics.Conflicts, name: "conflicts/s", write: draw.Rate, least: 1, group: true},
-	{metric: metrics.Late, name: "behind its source", write: span, least: 10, linked: true},
+	{metric: metrics.Paused, name: "writers paused", format: draw.Percent, minTop: 1, galeraOnly: true},
+	{metric: metrics.RecvQueue, name: "receive queue", format: draw.Rate, minTop: 10, galeraOnly: true},
+	{metric: metrics.SendQueue, name: "send queue", format: draw.Rate, minTop: 10, galeraOnly: true},
+	{metric: metrics.Replicated, name: "write-sets out/s", format: draw.Rate, minTop: 10, galeraOnly: true},
+	{metric: metrics.Received, name: "write-sets in/s", format: draw.Rate, minTop: 10, galeraOnly: true},
+	{metric: metrics.Questions, name: "queries/s", format: draw.Rate, minTop: 10},
+	{metric: metrics.Running, name: "threads running", format: draw.Rate, minTop: 10},
+	{metric: metrics.Conflicts, name: "conflicts/s", format: draw.Rate, minTop: 1, galeraOnly: true},
+	{metric: metrics.ReplicaLag, name: "behind its source", format: formatSeconds, minTop: 10, replicaOnly: true},
 }
 
-func span(v model.Real) string {
+func formatSeconds(v model.Real) string {
 	if !v.Known {
 		return draw.Unknown
 	}
@@ -42,21 +42,21 @@ func span(v model.Real) string {
 // tracksOf returns the tracks that apply to a node.
 func tracksOf(n *model.Node) []track {
 	return slices.DeleteFunc(slices.Clone(tracks), func(t track) bool {
-		return t.group && n.WithoutGalera() || t.linked && len(n.Links()) == 0
+		return t.galeraOnly && n.WithoutGalera() || t.replicaOnly && len(n.Links()) == 0
 	})
 }
 
-// graphNames is the space left of a graph for its name and current value.
-const graphNames = 25
+// graphLabelWidth is the space left of a graph for its name and current value.
+const graphLabelWidth = 25
 
 // historySection draws the history of the node: name, current value, graph, scale.
 func historySection(e *console.Env, n *nodeRow) draw.Section {
 	detail := "nothing yet"
-	if ticks := e.Remembered(); ticks > 1 {
+	if ticks := e.HistoryLen(); ticks > 1 {
 		detail = "newest at the right, up to " + draw.Duration(e.Snap.Interval*time.Duration(ticks)) + " back"
 	}
 	if e.Span > 0 {
-		detail = "newest at the right, up to " + e.SpanWord() + " back"
+		detail = "newest at the right, up to " + e.SpanLabel() + " back"
 	}
 	return draw.Section{Title: "History", Detail: detail, Wide: func(width int) []string {
 		cols, rows := 1, 1
@@ -82,7 +82,7 @@ func historySection(e *console.Env, n *nodeRow) draw.Section {
 
 // graph draws one row of a track. The bottom row carries the name and value, the top row the scale.
 func graph(e *console.Env, l *draw.Line, n *model.Node, t *track, width, row, rows int) {
-	from, space := l.At, width-graphNames-7
+	from, space := l.At, width-graphLabelWidth-7
 	if space < 4 {
 		return
 	}
@@ -92,15 +92,15 @@ func graph(e *console.Env, l *draw.Line, n *model.Node, t *track, width, row, ro
 	}
 	var points []model.Real
 	if e.Span > 0 {
-		points, _ = e.Long(n.ID, t.metric, space)
+		points, _ = e.LongHistory(n.ID, t.metric, space)
 	} else {
 		points = e.History(n.ID, t.metric, space)
 	}
-	top := draw.RoundTop(draw.Peak(points, t.least))
+	top := draw.RoundTop(draw.Peak(points, t.minTop))
 	if row == rows-1 {
-		l.To(l.At+1).Field(e.St.Dim, t.name, graphNames-8, false).Field(e.St.Accent, t.write(now), 6, true)
+		l.To(l.At+1).Field(e.St.Dim, t.name, graphLabelWidth-8, false).Field(e.St.Accent, t.format(now), 6, true)
 	}
-	l.To(from + graphNames + space - len(points))
+	l.To(from + graphLabelWidth + space - len(points))
 	block := draw.Graph(e.G, points, top, row, rows)
 	l.Begin(e.St.Graph)
 	for i := range points {
@@ -109,7 +109,7 @@ func graph(e *console.Env, l *draw.Line, n *model.Node, t *track, width, row, ro
 	l.End(e.St.Graph)
 	l.At += len(points)
 	if row == 0 {
-		l.To(l.At+1).Field(e.St.Dim, e.G.Top+t.write(model.R(top)), 6, false)
+		l.To(l.At+1).Field(e.St.Dim, e.G.Top+t.format(model.R(top)), 6, false)
 	}
 	l.To(from + width)
 }

@@ -17,8 +17,8 @@ type nodes struct {
 	e      *console.Env
 	scroll int
 	// pageSize and maxScroll describe the details as last drawn.
-	pageSize, most int
-	inDetail       bool
+	pageSize, maxScroll int
+	inDetail            bool
 }
 
 var (
@@ -34,7 +34,7 @@ func NewNodes(e *console.Env) console.Pane {
 	all := nodeColumns(e)
 	return &nodes{e: e, Listing: console.Listing[nodeRow]{Of: "nodes", List: &table.Table[nodeRow]{
 		Columns: all[:2],
-		Look:    e.Look("nodes"),
+		Prefs:   e.PrefsFor("nodes"),
 		Sort:    "node",
 		Key:     func(n *nodeRow) table.RowKey { return table.RowKey{Node: n.ID} },
 		Tie:     nodeOrder,
@@ -48,11 +48,11 @@ func (p *nodes) Demand() model.Subject {
 
 func (p *nodes) Refresh() {
 	p.List.Set(nodeRows(p.e))
-	p.keepOne()
+	p.ensureSelection()
 }
 
 // ensureSelection keeps a node selected, initially that of the worst finding.
-func (p *nodes) keepOne() {
+func (p *nodes) ensureSelection() {
 	if f := p.e.Snap.Findings; !p.List.Selected && len(f) > 0 {
 		for _, id := range append([]string{f[0].About}, f[0].Nodes...) {
 			if p.List.Find(table.RowKey{Node: id}) {
@@ -76,7 +76,7 @@ func (p *nodes) Choose(id string) {
 
 func (p *nodes) SetFilter(f *table.Filter) (shown, all int) {
 	shown, all = p.Listing.SetFilter(f)
-	p.keepOne()
+	p.ensureSelection()
 	return shown, all
 }
 
@@ -90,7 +90,7 @@ func (p *nodes) Back() bool {
 
 func (p *nodes) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("focus the details to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").Footed("details").Unless(func() string {
+		console.Do("focus the details to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").InFooter("details").Unless(func() string {
 			if p.inDetail {
 				return "already there"
 			}
@@ -124,7 +124,7 @@ func (p *nodes) Page(by int) {
 func (p *nodes) End(last bool) {
 	switch {
 	case p.inDetail && last:
-		p.scrollTo(p.most)
+		p.scrollTo(p.maxScroll)
 	case p.inDetail:
 		p.scrollTo(0)
 	default:
@@ -133,7 +133,7 @@ func (p *nodes) End(last bool) {
 	}
 }
 
-func (p *nodes) scrollTo(line int) { p.scroll = max(0, min(line, p.most)) }
+func (p *nodes) scrollTo(line int) { p.scroll = max(0, min(line, p.maxScroll)) }
 
 // View draws the list at the left and the details beside it; on a narrow screen
 // the list is above, in one line.
@@ -149,7 +149,7 @@ func (p *nodes) View(width, height int) []string {
 	detail := p.detail(width-listWidth-3, height)
 	lines := make([]string, height)
 	for i := range lines {
-		lines[i] = list[i] + " " + string(p.divider()) + p.e.G.Box[5] + closing(p.divider()) + " " + detail[i]
+		lines[i] = list[i] + " " + string(p.divider()) + p.e.G.Box[5] + resetFor(p.divider()) + " " + detail[i]
 	}
 	return lines
 }
@@ -163,7 +163,7 @@ func (p *nodes) divider() draw.Style {
 }
 
 // resetFor returns the escape sequence that ends st.
-func closing(st draw.Style) string {
+func resetFor(st draw.Style) string {
 	if st == "" {
 		return ""
 	}
@@ -188,11 +188,11 @@ func (p *nodes) detail(width, height int) []string {
 		l := p.e.Line(width).Put(p.e.St.Dim, "no node matches")
 		return p.e.Fit([]string{l.String()}, width, height)
 	}
-	all := p.e.Arrange(aboutNode(p.e, n), width, height)
-	p.pageSize, p.most = height, max(0, len(all)-height)
-	p.scroll = min(p.scroll, p.most)
+	all := p.e.Arrange(nodeSections(p.e, n), width, height)
+	p.pageSize, p.maxScroll = height, max(0, len(all)-height)
+	p.scroll = min(p.scroll, p.maxScroll)
 	visible := all[p.scroll:min(len(all), p.scroll+height)]
-	if p.scroll < p.most && height > 1 {
+	if p.scroll < p.maxScroll && height > 1 {
 		l := p.e.Line(width)
 		more := fmt.Sprintf("%s %d more lines, PgDn", p.e.G.More, len(all)-p.scroll-height+1)
 		visible = append(append([]string{}, visible[:height-1]...), l.Put(p.e.St.Notice, more).String())

@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// reading says how old a slow reading is, or why it is missing; ok is false when
+// readingNote says how old a slow reading is, or why it is missing; ok is false when
 // there is nothing to show.
-func reading(e *console.Env, r *model.Reading) (note string, st draw.Style, ok bool) {
+func readingNote(e *console.Env, r *model.Reading) (note string, st draw.Style, ok bool) {
 	switch {
 	case r == nil:
 		return "not read yet", e.St.Dim, false
@@ -28,10 +28,10 @@ func reading(e *console.Env, r *model.Reading) (note string, st draw.Style, ok b
 }
 
 // missingBody returns a section body that explains why there is no data.
-func absent(e *console.Env, r *model.Reading) func(int) []string {
+func missingBody(e *console.Env, r *model.Reading) func(int) []string {
 	text := "waiting for the node's answer"
 	if r != nil {
-		text = e.Failed(r.Error)
+		text = e.RedactError(r.Error)
 		if r.Grant != "" {
 			text = "The account lacks " + r.Grant + ". " + text
 		}
@@ -41,20 +41,20 @@ func absent(e *console.Env, r *model.Reading) func(int) []string {
 	}
 }
 
-// listed is the maximum number of rows of a list in the Nodes pane.
-const listed = 10
+// maxListed is the maximum number of rows of a list in the Nodes pane.
+const maxListed = 10
 
 func transactionSection(e *console.Env, n *nodeRow) draw.Section {
 	t := n.Sample.Slow.Transactions
 	s := draw.Section{Title: "Open transactions", Detail: "oldest first"}
 	if t == nil {
-		s.Note, s.NoteStyle, _ = reading(e, nil)
-		s.Wide = absent(e, nil)
+		s.Note, s.NoteStyle, _ = readingNote(e, nil)
+		s.Wide = missingBody(e, nil)
 		return s
 	}
 	var ok bool
-	if s.Note, s.NoteStyle, ok = reading(e, &t.Reading); !ok {
-		s.Wide = absent(e, &t.Reading)
+	if s.Note, s.NoteStyle, ok = readingNote(e, &t.Reading); !ok {
+		s.Wide = missingBody(e, &t.Reading)
 		return s
 	}
 	s.Detail = fmt.Sprintf("%d, oldest first", len(t.Rows)+t.Left)
@@ -64,24 +64,24 @@ func transactionSection(e *console.Env, n *nodeRow) draw.Section {
 		queries[p.ID] = p
 	}
 	s.Wide = func(width int) []string {
-		lines := make([]string, 0, listed+2)
+		lines := make([]string, 0, maxListed+2)
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Title,
 			fmt.Sprintf("%8s %7s %9s %9s  %-12s %s", "thread", "age", "changed", "locked", "state", "user and query")).String())
-		for i := range min(len(t.Rows), listed) {
+		for i := range min(len(t.Rows), maxListed) {
 			r := &t.Rows[i]
 			l := e.Line(width).To(1)
-			l.Put(e.St.Dim, fmt.Sprintf("%8d ", r.Thread)).Put(e.Patience(r.Age), fmt.Sprintf("%7s ", draw.Duration(r.Age)))
+			l.Put(e.St.Dim, fmt.Sprintf("%8d ", r.Thread)).Put(e.DurationStyle(r.Age), fmt.Sprintf("%7s ", draw.Duration(r.Age)))
 			l.Put("", fmt.Sprintf("%9s %9s  ", draw.ShortCount(model.N(r.Modified)), draw.ShortCount(model.N(r.Locked))))
-			l.Field("", r.State, 12, false).Put("", " ").Put("", who(e, queries[r.Thread]))
+			l.Field("", r.State, 12, false).Put("", " ").Put("", threadSummary(e, queries[r.Thread]))
 			lines = append(lines, l.String())
 		}
-		return rest(e, lines, len(t.Rows)-listed+t.Left, width)
+		return appendOverflow(e, lines, len(t.Rows)-maxListed+t.Left, width)
 	}
 	return s
 }
 
 // threadSummary describes a thread, pointing out one that is idle in its transaction.
-func who(e *console.Env, p *model.Process) string {
+func threadSummary(e *console.Env, p *model.Process) string {
 	switch {
 	case p == nil:
 		return "thread not in the process list"
@@ -94,7 +94,7 @@ func who(e *console.Env, p *model.Process) string {
 }
 
 // appendOverflow appends the number of omitted rows, or replaces an empty list with "none".
-func rest(e *console.Env, lines []string, n, width int) []string {
+func appendOverflow(e *console.Env, lines []string, n, width int) []string {
 	switch {
 	case n > 0:
 		return append(lines, e.Line(width).To(1).Put(e.St.Dim, fmt.Sprintf("and %d more", n)).String())
@@ -108,37 +108,37 @@ func digestSection(e *console.Env, n *nodeRow) draw.Section {
 	d := n.Sample.Slow.Digests
 	s := draw.Section{Title: "Top statements", Detail: "since server start, by total time"}
 	if n.Sample.Server.PerfSchema == model.Off {
-		s.Wide = absent(e, &model.Reading{Error: "performance_schema is off on this node: no statement digests"})
+		s.Wide = missingBody(e, &model.Reading{Error: "performance_schema is off on this node: no statement digests"})
 		return s
 	}
 	if d == nil {
-		s.Note, s.NoteStyle, _ = reading(e, nil)
-		s.Wide = absent(e, nil)
+		s.Note, s.NoteStyle, _ = readingNote(e, nil)
+		s.Wide = missingBody(e, nil)
 		return s
 	}
 	var ok bool
-	if s.Note, s.NoteStyle, ok = reading(e, &d.Reading); !ok {
-		s.Wide = absent(e, &d.Reading)
+	if s.Note, s.NoteStyle, ok = readingNote(e, &d.Reading); !ok {
+		s.Wide = missingBody(e, &d.Reading)
 		return s
 	}
 	s.Wide = func(width int) []string {
-		lines := make([]string, 0, listed+2)
+		lines := make([]string, 0, maxListed+2)
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Title,
 			fmt.Sprintf("%7s %7s %7s %7s %9s  %s", "calls", "total", "mean", "max", "rows read", "statement")).String())
-		for i := range min(len(d.Rows), listed) {
+		for i := range min(len(d.Rows), maxListed) {
 			r := &d.Rows[i]
 			mean := r.Total / time.Duration(max(r.Calls, 1))
 			lines = append(lines, e.Line(width).To(1).Put("", fmt.Sprintf("%7s %7s %7s %7s %9s  ",
 				draw.ShortCount(model.N(r.Calls)), draw.Roughly(r.Total), draw.Roughly(mean), draw.Roughly(r.Max), draw.ShortCount(model.N(r.Examined)))).
 				Put("", e.Query(r.Text)).String())
 		}
-		return rest(e, lines, len(d.Rows)-listed, width)
+		return appendOverflow(e, lines, len(d.Rows)-maxListed, width)
 	}
 	return s
 }
 
-// chosenVariables are the variables worth checking in an incident.
-var chosenVariables = []string{
+// keyVariables are the variables worth checking in an incident.
+var keyVariables = []string{
 	"wsrep_on", "wsrep_cluster_address", "wsrep_node_address", "wsrep_sst_method", "wsrep_sst_donor",
 	"wsrep_slave_threads", "wsrep_applier_threads", "wsrep_sync_wait", "wsrep_desync", "wsrep_reject_queries",
 	"wsrep_osu_method", "wsrep_trx_fragment_size", "wsrep_max_ws_size", "wsrep_retry_autocommit", "pxc_strict_mode",
@@ -147,7 +147,7 @@ var chosenVariables = []string{
 }
 
 // keyOptions are the wsrep_provider_options worth checking in an incident.
-var chosenOptions = []string{
+var keyOptions = []string{
 	"gcs.fc_limit", "gcs.fc_factor", "gcs.fc_master_slave", "gcs.fc_single_primary", "gcache.size", "gcache.recover",
 	"pc.weight", "evs.suspect_timeout", "evs.inactive_timeout",
 }
@@ -156,21 +156,21 @@ func variableSection(e *console.Env, n *nodeRow) draw.Section {
 	v := n.Sample.Slow.Variables
 	s := draw.Section{Title: "Variables", Detail: "the most important"}
 	if v == nil {
-		s.Note, s.NoteStyle, _ = reading(e, nil)
+		s.Note, s.NoteStyle, _ = readingNote(e, nil)
 		return s
 	}
 	var ok bool
-	if s.Note, s.NoteStyle, ok = reading(e, &v.Reading); !ok {
-		s.Facts = []draw.Fact{{Name: "", Value: e.Failed(v.Error), St: e.St.Dim}}
+	if s.Note, s.NoteStyle, ok = readingNote(e, &v.Reading); !ok {
+		s.Facts = []draw.Fact{{Name: "", Value: e.RedactError(v.Error), St: e.St.Dim}}
 		return s
 	}
-	for _, name := range chosenVariables {
+	for _, name := range keyVariables {
 		if value, ok := v.Values[name]; ok {
 			s.Facts = append(s.Facts, e.Plain(name, value))
 		}
 	}
 	options := model.ProviderOptions(v.Values["wsrep_provider_options"])
-	for _, name := range chosenOptions {
+	for _, name := range keyOptions {
 		if value, ok := options[name]; ok {
 			s.Facts = append(s.Facts, e.Plain(name, value))
 		}
@@ -202,7 +202,7 @@ func memberSection(e *console.Env, n *nodeRow) draw.Section {
 		s.Facts = append(s.Facts, e.Plain("without an address", strconv.Itoa(empty)))
 	}
 	if m := n.Sample.Slow.Members; m != nil {
-		s.Note, s.NoteStyle, _ = reading(e, &m.Reading)
+		s.Note, s.NoteStyle, _ = readingNote(e, &m.Reading)
 	}
 	return s
 }

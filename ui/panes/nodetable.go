@@ -57,7 +57,7 @@ func nodeOrder(a, b *nodeRow) int { return phrase.CompareNatural(a.Name, b.Name)
 func newNodeTable(e *console.Env) *table.Table[nodeRow] {
 	return &table.Table[nodeRow]{
 		Columns: nodeColumns(e),
-		Look:    e.Look("overview"),
+		Prefs:   e.PrefsFor("overview"),
 		Sort:    "node",
 		Key:     func(n *nodeRow) table.RowKey { return table.RowKey{Node: n.ID} },
 		Tie:     nodeOrder,
@@ -68,18 +68,18 @@ func newNodeTable(e *console.Env) *table.Table[nodeRow] {
 			if n.Link == model.LinkStale && n.Sample != nil {
 				return "", ""
 			}
-			return story(e, n.Node), e.St.Dim
+			return downNote(e, n.Node), e.St.Dim
 		},
 	}
 }
 
 // downNote summarises what is known about a node without a current sample.
-func story(e *console.Env, n *model.Node) string {
+func downNote(e *console.Env, n *model.Node) string {
 	if n.Up() {
 		return ""
 	}
-	if n.Failure != nil && n.Failure.Kind == model.FailStranger {
-		return "Enter asks whether it is yours " + e.G.Dot + " " + e.Failed(n.Failure.Text)
+	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
+		return "Enter asks whether it is yours " + e.G.Dot + " " + e.RedactError(n.Failure.Text)
 	}
 	parts := []string{e.Absence(n)}
 	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
@@ -92,7 +92,7 @@ func story(e *console.Env, n *model.Node) string {
 		parts = append(parts, "the group still lists it")
 	}
 	if n.Failure != nil { // last, since it can be long
-		parts = append(parts, e.Failed(n.Failure.Text))
+		parts = append(parts, e.RedactError(n.Failure.Text))
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), " "+e.G.Dot+" ")
 }
@@ -102,7 +102,7 @@ func rateColumn(e *console.Env, title, about string, priority int, warn float64,
 	return table.Column[nodeRow]{
 		Title: title, About: about, Min: max(5, len(title)), Max: max(5, len(title)), Right: true, Priority: priority,
 		Cell:    func(n *nodeRow) (string, draw.Style) { v := of(n); return e.Number(draw.Rate(v), v, warn, 0) },
-		Compare: console.ByReal(of), Falling: true,
+		Compare: console.ByReal(of), Descending: true,
 	}
 }
 
@@ -113,7 +113,7 @@ func countColumn(e *console.Env, title, about string, priority int, warn, crit f
 			v := of(n)
 			return e.Number(draw.ShortCount(v), console.Real64(v), warn, crit)
 		},
-		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(of(n)) }), Falling: true,
+		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(of(n)) }), Descending: true,
 	}
 }
 
@@ -122,9 +122,9 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 	return table.Column[nodeRow]{
 		Title: title, About: about, Min: 12, Max: 20, Priority: priority,
 		Draw: func(l *draw.Line, n *nodeRow, width int) {
-			points := e.Bars([]*model.Node{n.Node}, m, width, e.Column(width), m == metrics.Paused)
+			points := e.Bars([]*model.Node{n.Node}, m, width, e.TicksPerColumn(width), m == metrics.Paused)
 			if e.Span > 0 {
-				points, _ = e.Long(n.ID, m, width)
+				points, _ = e.LongHistory(n.ID, m, width)
 			}
 			st := e.St.Graph
 			if !n.Up() {
@@ -145,7 +145,7 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 		{
 			Title: "state", About: "whether it answers, then wsrep_local_state", Min: 8, Max: 16,
 			Cell:    func(n *nodeRow) (string, draw.Style) { return n.cond.String(), n.cond.St },
-			Compare: func(a, b *nodeRow) int { return cmp.Compare(a.cond.Level, b.cond.Level) }, Falling: true,
+			Compare: func(a, b *nodeRow) int { return cmp.Compare(a.cond.Level, b.cond.Level) }, Descending: true,
 		},
 		{
 			Title: "seqno", About: "wsrep_last_committed", Min: 6, Max: 19, Right: true, Priority: 8,
@@ -190,7 +190,7 @@ func pausedColumn(e *console.Env) table.Column[nodeRow] {
 	return table.Column[nodeRow]{
 		Title: "paused", About: "share of the last interval writers were paused by flow control", Min: 6, Max: 6, Right: true, Priority: 1,
 		Cell:    func(n *nodeRow) (string, draw.Style) { return e.PercentCell(n.Rates.Paused) },
-		Compare: console.ByReal(of), Falling: true,
+		Compare: console.ByReal(of), Descending: true,
 	}
 }
 
@@ -215,7 +215,7 @@ func senderColumn(e *console.Env) table.Column[nodeRow] {
 				return model.R(1e12)
 			}
 			return n.Rates.FCSent
-		}), Falling: true,
+		}), Descending: true,
 	}
 }
 
@@ -238,15 +238,15 @@ func connectionsColumn(e *console.Env) table.Column[nodeRow] {
 			_, st := e.Number("", model.R(float64(open.V)/float64(most.V)), 0.85, 0.95)
 			return draw.ShortCount(open) + "/" + draw.ShortCount(most), st
 		},
-		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(n.Status().ThreadsConnected) }), Falling: true,
+		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(n.Status().ThreadsConnected) }), Descending: true,
 	}
 }
 
 // meanWrites returns a node's mean write-sets per second over the console's history.
 func meanWrites(e *console.Env, n *nodeRow) (perSecond model.Real) {
 	for _, m := range []metrics.Metric{metrics.Replicated, metrics.Received} {
-		if points := e.Bars([]*model.Node{n.Node}, m, 1, max(1, e.Remembered()), false); len(points) > 0 {
-			add(&perSecond, points[len(points)-1])
+		if points := e.Bars([]*model.Node{n.Node}, m, 1, max(1, e.HistoryLen()), false); len(points) > 0 {
+			addKnown(&perSecond, points[len(points)-1])
 		}
 	}
 	return perSecond
@@ -270,7 +270,7 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 			}
 			return draw.Coarse(draw.Seconds(window.V / perSecond.V)), e.St.Text
 		},
-		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(istWindow(n.Status())) }), Falling: true,
+		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(istWindow(n.Status())) }), Descending: true,
 	}
 }
 

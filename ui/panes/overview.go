@@ -32,7 +32,7 @@ var (
 	_ console.Describer      = (*Overview)(nil)
 	_ console.ThreadFilterer = (*Overview)(nil)
 	_ dialogs.NodePicker     = (*Overview)(nil)
-	_ dialogs.Chooser        = (*Overview)(nil)
+	_ dialogs.ThreadSelector = (*Overview)(nil)
 	_ dialogs.ThreadMatcher  = (*Overview)(nil)
 	_ dialogs.KillSuggester  = (*Overview)(nil)
 )
@@ -44,7 +44,7 @@ func NewOverview(e *console.Env) *Overview {
 	o := &Overview{e: e, nodes: newNodeTable(e), queries: statements.NewBusyTable(e)}
 	// Other rows are only counted, unless selected or filtered for.
 	o.queries.Hide = func(b *statements.BusyRow) bool {
-		return !b.Worth() && o.queries.Filter == nil && !o.queries.On(b)
+		return !b.Notable() && o.queries.Filter == nil && !o.queries.IsSelected(b)
 	}
 	return o
 }
@@ -61,14 +61,14 @@ func (o *Overview) Refresh() {
 	}
 	o.nodes.Set(nodeRows(o.e))
 	o.busy = statements.NewBusy(o.e.Snap)
-	o.loads.learn(o.e, o.busy.Rows)
-	o.queries.Set(holders(o.e.Snap, o.busy.Rows))
+	o.loads.sample(o.e, o.busy.Rows)
+	o.queries.Set(appendIdleHolders(o.e.Snap, o.busy.Rows))
 }
 
 // Keys returns the pane's key bindings.
 func (o *Overview) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("open the row; with none selected, explain the verdict", o.open, "enter").Footed("open").Unless(func() string {
+		console.Do("open the row; with none selected, explain the verdict", o.open, "enter").InFooter("open").Unless(func() string {
 			if o.nodes.Current() == nil && o.queries.Current() == nil && len(o.e.Snap.Findings) == 0 {
 				return "no row selected"
 			}
@@ -89,7 +89,7 @@ func (o *Overview) open(s *console.Console) {
 }
 
 // Columns returns the node table if the cursor is in it, and otherwise the query table.
-func (o *Overview) Columns() (of string, list console.Columned) {
+func (o *Overview) Columns() (of string, list console.ColumnList) {
 	if o.nodes.Selected {
 		return "nodes", o.nodes
 	}
@@ -173,12 +173,12 @@ const queryLines = 5
 // topology takes the place of the charts.
 func (o *Overview) View(width, height int) []string {
 	var lines []string
-	if whole := o.whole(); whole && height >= 18 {
+	if whole := o.intact(); whole && height >= 18 {
 		lines = chartLines(o.e, width, min(max(height/7, 3), 7))
 	} else if !whole && slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up) { // with no node up, the table says it all
 		lines = topology(o.e, width, min(1+height/16, 5))
 	}
-	if height >= 40 && !o.whole() { // there is room for both
+	if height >= 40 && !o.intact() { // there is room for both
 		lines = append(lines, chartLines(o.e, width, 4)...)
 	}
 	left := height - len(lines)
@@ -192,21 +192,21 @@ func (o *Overview) View(width, height int) []string {
 	lines = o.nodes.Append(lines, o.e.Kit, width, nodes)
 	lines = append(lines, o.queryRule(width))
 	queries := height - len(lines)
-	if rest := queries - o.room() - 1; rest >= leastBelow {
+	if rest := queries - o.reservedRows() - 1; rest >= minBottomHeight {
 		queries -= rest
 	}
-	if o.room() > 0 && len(o.queries.Rows) > 0 {
+	if o.reservedRows() > 0 && len(o.queries.Rows) > 0 {
 		lines = o.queries.Append(lines, o.e.Kit, width, queries)
-	} else if o.room() > 0 { // keep the space reserved for a while
+	} else if o.reservedRows() > 0 { // keep the space reserved for a while
 		lines = append(lines, o.e.Fit(nil, width, queries)...)
 	}
-	lines = append(lines, o.below(width, height-len(lines))...)
+	lines = append(lines, o.bottomLines(width, height-len(lines))...)
 	return o.e.Fit(lines, width, height)
 }
 
 // reservedRows returns the number of rows for queries. It grows at once but shrinks only after a delay, and never while
 // a query is selected, so the sections below rarely move.
-func (o *Overview) room() int {
+func (o *Overview) reservedRows() int {
 	const late = 15 * time.Second
 	now := o.e.Snap.At
 	if n := len(o.queries.Rows); n >= o.rows || !o.queries.Selected && now.Sub(o.since).Abs() > late {
@@ -216,7 +216,7 @@ func (o *Overview) room() int {
 }
 
 // intact reports whether all servers are in one Primary Component and the topology would add nothing.
-func (o *Overview) whole() bool {
+func (o *Overview) intact() bool {
 	s := o.e.Snap
 	if s.PlainOnly() {
 		return len(s.Nodes) == 1
@@ -241,7 +241,7 @@ func (o *Overview) nodeRule(width int) string {
 		note, st = note+o.e.G.Sends+" writers paused by "+strings.Join(brakes, ", "), o.e.St.Crit
 	}
 	var detail []string
-	if o.whole() && !o.e.Snap.PlainOnly() {
+	if o.intact() && !o.e.Snap.PlainOnly() {
 		detail = append(detail, o.e.BoxTitle(&o.e.Snap.Components[0], 0))
 	}
 	if v := o.conflicts(); v.V >= 1 {
@@ -254,14 +254,14 @@ func (o *Overview) nodeRule(width int) string {
 func (o *Overview) conflicts() (sum model.Real) {
 	for _, n := range o.e.Snap.Nodes {
 		if n.Up() {
-			add(&sum, n.Rates.CertFailures)
-			add(&sum, n.Rates.BFAborts)
+			addKnown(&sum, n.Rates.CertFailures)
+			addKnown(&sum, n.Rates.BFAborts)
 		}
 	}
 	return sum
 }
 
-func add(sum *model.Real, v model.Real) {
+func addKnown(sum *model.Real, v model.Real) {
 	if v.Known {
 		sum.V, sum.Known = sum.V+v.V, true
 	}
@@ -269,11 +269,11 @@ func add(sum *model.Real, v model.Real) {
 
 func (o *Overview) queryRule(width int) string {
 	title := fmt.Sprintf("Running for 1s or longer: %d", len(o.queries.Rows))
-	if o.e.Snap.Blind() {
+	if o.e.Snap.AllUnreachable() {
 		title = "Running: unknown"
 	}
 	if f := o.queries.Filter; f != nil {
-		title = fmt.Sprintf("Running: %d of %d match /%s/", len(o.queries.Rows), len(o.queries.All), o.e.Typed(f))
+		title = fmt.Sprintf("Running: %d of %d match /%s/", len(o.queries.Rows), len(o.queries.All), o.e.FilterText(f))
 	}
 	note, st := "", o.e.St.Dim
 	if len(o.busy.Own) > 0 {
@@ -283,7 +283,7 @@ func (o *Overview) queryRule(width int) string {
 		}
 	}
 	if len(o.busy.Failed) > 0 {
-		note, st = "no list from "+o.e.Failed(strings.Join(o.busy.Failed, ", ")), o.e.St.Warn
+		note, st = "no list from "+o.e.RedactError(strings.Join(o.busy.Failed, ", ")), o.e.St.Warn
 	}
 	return o.e.Rule(width, title, o.hidden(), note, st)
 }

@@ -11,20 +11,20 @@ import (
 
 // Layout of the section below the queries.
 const (
-	leastBelow = 4
-	besideFrom = 120 // minimum width for showing both lists
+	minBottomHeight = 4
+	sideBySideWidth = 120 // minimum width for showing both lists
 )
 
 // bottomLines renders the top load and the recent events.
-func (o *Overview) below(width, height int) []string {
+func (o *Overview) bottomLines(width, height int) []string {
 	switch {
-	case height < leastBelow:
+	case height < minBottomHeight:
 		return nil
-	case width < besideFrom || !slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up): // no node up, no load
-		return o.newest(width, height)
+	case width < sideBySideWidth || !slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up): // no node up, no load
+		return o.recentEvents(width, height)
 	}
 	left := width/2 - draw.ColumnGap
-	return console.Beside(o.e, o.costliest(left, height), o.newest(width-left-draw.ColumnGap, height), left, width)
+	return console.Beside(o.e, o.costliest(left, height), o.recentEvents(width-left-draw.ColumnGap, height), left, width)
 }
 
 // costliest renders the statements that clients spend the most time in.
@@ -41,15 +41,15 @@ func (o *Overview) costliest(width, height int) []string {
 	return o.e.Fit(lines, width, height)
 }
 
-func (o *Overview) newest(width, height int) []string {
+func (o *Overview) recentEvents(width, height int) []string {
 	lines := []string{o.e.Rule(width, "Events", "newest first", "", "")}
 	const enough = 200 // covers several incidents
-	all := slices.DeleteFunc(outline(o.e.Timeline(enough), o.e.Snap), func(v eventRow) bool { return !v.within.IsZero() && v.Kind != model.EventIncident })
+	all := slices.DeleteFunc(groupIncidents(o.e.Timeline(enough), o.e.Snap), func(v eventRow) bool { return !v.incidentStart.IsZero() && v.Kind != model.EventIncident })
 	for i := len(all) - 1; i >= 0 && len(lines) < height; i-- {
 		v := &all[i]
 		l := o.e.Line(width).To(1).Put(o.e.St.Dim, eventTime(o.e, &v.Event)).Fill("", " ", 2)
 		l.Put(o.e.St.Level(v.Level), o.e.G.Level[min(int(v.Level), 3)]).Fill("", " ", 2)
-		lines = append(lines, l.Put(o.e.St.Text, o.e.Told(v.Text)).String())
+		lines = append(lines, l.Put(o.e.St.Text, o.e.Redact(v.Text)).String())
 	}
 	if len(all) == 0 {
 		lines = append(lines, o.e.Line(width).To(1).Put(o.e.St.Dim, "none since the console started").String())

@@ -8,7 +8,7 @@ import (
 )
 
 // SelectedThreads returns the query under the cursor.
-func (o *Overview) Chosen() []threads.Thread {
+func (o *Overview) SelectedThreads() []threads.Thread {
 	b := o.queries.Current()
 	if b == nil {
 		return nil
@@ -26,7 +26,7 @@ func (o *Overview) Longest() []threads.Thread {
 		if on != nil && on.ID != b.Node.ID {
 			continue
 		}
-		if b.Behind > 0 && (b.Idle() || threads.Dumps(b.Process)) {
+		if b.Waiters > 0 && (b.Idle() || threads.Dumps(b.Process)) {
 			holder = max(holder, b.Time)
 		}
 		if b.Idle() || b.Phase() != threads.PhaseNone || b.Time < time.Second || (longest != nil && b.Time <= longest.Time) {

@@ -25,9 +25,9 @@ func SettingKeys(s *console.Console) []console.Action {
 	}
 	return []console.Action{
 		console.Do("change the setting on one node; shows the plan, asks first", func(s *console.Console) { changeOne(s, p.chosen(s)) }, "c").
-			Footed("change").Unless(func() string { return unchangeable(s, p) }),
-		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingAsk(s, p.chosen(s), "") }, "C").
-			Footed("on all").Unless(func() string { return unchangeable(s, p) }),
+			InFooter("change").Unless(func() string { return whyUnchangeable(s, p) }),
+		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingPrompt(s, p.chosen(s), "") }, "C").
+			InFooter("on all").Unless(func() string { return whyUnchangeable(s, p) }),
 		console.Do("settings changed since the console started", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "t"),
 	}
 }
@@ -41,9 +41,9 @@ func (p *Configuration) chosen(s *console.Console) *configRow {
 }
 
 // whyUnchangeable returns why the selected setting cannot be changed, or "".
-func unchangeable(s *console.Console, p *Configuration) string {
+func whyUnchangeable(s *console.Console, p *Configuration) string {
 	r := p.chosen(s)
-	switch why := s.Powerless(); {
+	switch why := s.WhyReadOnly(); {
 	case why != "":
 		return why
 	case r == nil:
@@ -55,47 +55,47 @@ func unchangeable(s *console.Console, p *Configuration) string {
 // changeOne asks for the node, if there are several, and then for the value.
 func changeOne(s *console.Console, r *configRow) {
 	if all := s.Present().Nodes; len(all) == 1 {
-		s.Mode = newSettingAsk(s, r, all[0].ID)
+		s.Mode = newSettingPrompt(s, r, all[0].ID)
 		return
 	}
-	s.Mode = &dialogs.PickMode{Under: s.Mode, Title: r.Name + ": on which node?", Hint: "change it there", Then: func(s *console.Console, node string) {
-		s.Mode = newSettingAsk(s, r, node)
+	s.Mode = &dialogs.PickMode{Under: s.Mode, Title: r.Name + ": on which node?", Hint: "change it there", OnPick: func(s *console.Console, node string) {
+		s.Mode = newSettingPrompt(s, r, node)
 	}}
 }
 
 // settingPrompt prompts for the new value of a setting.
-type settingAsk struct {
+type settingPrompt struct {
 	dialogs.Prompt
 	name string
 	node string // ID; empty means all nodes
 }
 
-func newSettingAsk(s *console.Console, r *configRow, node string) *settingAsk {
-	return &settingAsk{name: r.Name, node: node, Prompt: dialogs.Prompt{Under: s.Mode}}
+func newSettingPrompt(s *console.Console, r *configRow, node string) *settingPrompt {
+	return &settingPrompt{name: r.Name, node: node, Prompt: dialogs.Prompt{Under: s.Mode}}
 }
 
-func (m *settingAsk) Demand() model.Subject { return settingDemand }
+func (m *settingPrompt) Demand() model.Subject { return settingDemand }
 
-func (m *settingAsk) order() variables.Order {
+func (m *settingPrompt) order() variables.Order {
 	return variables.Order{Name: m.name, Value: string(m.Text), Node: m.node}
 }
 
-func (m *settingAsk) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+func (m *settingPrompt) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	m.Edit(s, k, m.submit)
 	return nil
 }
 
-func (m *settingAsk) submit(s *console.Console) error {
+func (m *settingPrompt) submit(s *console.Console) error {
 	if err := variables.Check(s.Present(), m.order()); err != nil {
 		return err
 	}
-	c := &dialogs.Changing{Node: m.node, Session: s.Session(), Also: settingDemand}
+	c := &dialogs.ChangeProposal{Node: m.node, Session: s.Session(), ExtraDemand: settingDemand}
 	c.First = variables.Plan(s.Present(), c.Session, m.order())
 	dialogs.Propose(s, c)
 	return nil
 }
 
-func (m *settingAsk) Body(s *console.Console, width, height int) []string {
+func (m *settingPrompt) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	where := "all nodes"
 	if n := s.Present().Node(m.node); n != nil {
@@ -112,7 +112,7 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 			put(e.St.Dim, phrase.Count(len(s.Present().Nodes)-i, "more node"))
 			break
 		}
-		lines = append(lines, m.now(s, n, width))
+		lines = append(lines, m.valueLine(s, n, width))
 	}
 	lines = append(lines, e.Line(width).String())
 	return e.Fit(append(lines, m.InputLines(e, "New value", width)...), width, height)
@@ -121,17 +121,17 @@ func (m *settingAsk) Body(s *console.Console, width, height int) []string {
 // classWords complete the sentence "The values ...".
 var classWords = map[settings.ConfigClass]string{
 	settings.ConfigFree: "of the nodes may differ", settings.ConfigEqual: "must be equal on all nodes",
-	settings.ConfigOwn: "must differ from node to node", settings.ConfigLocal: "are specific to each node",
+	settings.ConfigUnique: "must differ from node to node", settings.ConfigLocal: "are specific to each node",
 }
 
 // valueLine renders the current value on a node.
-func (m *settingAsk) now(s *console.Console, n *model.Node, width int) string {
+func (m *settingPrompt) valueLine(s *console.Console, n *model.Node, width int) string {
 	e := &s.Env
 	l, st := e.Line(width).To(1), e.St.Dim
 	if m.node == "" || n.ID == m.node {
 		st = e.St.Text
 	}
-	l.Field(e.St.Accent, n.Name, dialogs.MenuName, false).Fill("", " ", 1)
+	l.Field(e.St.Accent, n.Name, dialogs.MenuNameWidth, false).Fill("", " ", 1)
 	a, _, ok := settings.AssignmentOf(n, m.name)
 	switch {
 	case !ok:

@@ -39,7 +39,7 @@ func (m *changesMode) Body(s *console.Console, width, height int) []string {
 		if v.Kind != model.EventConfig {
 			continue
 		}
-		for n, part := range console.Prose(e.Told(v.Text), width-22) {
+		for n, part := range console.Prose(e.Redact(v.Text), width-22) {
 			l := e.Line(width).To(1)
 			if n == 0 {
 				l.Field(e.St.Dim, v.At.Local().Format(time.TimeOnly), 8, false).Fill("", " ", 1).Field(e.St.Accent, eventNodes(e, v), 10, false)

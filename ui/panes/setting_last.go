@@ -8,7 +8,7 @@ import (
 )
 
 // persistLines returns the lines that persist the running value on nodes where a restart would lose it.
-func (m *configDetail) lasting(e *console.Env) []variables.LastingLines {
+func (m *configDetail) persistLines(e *console.Env) []variables.ConfigLines {
 	if e.Privacy && privacy.PrivateSetting(m.row.Name) {
 		return nil
 	}
@@ -24,5 +24,5 @@ func (m *configDetail) lasting(e *console.Env) []variables.LastingLines {
 	if len(nodes) == 0 {
 		return nil
 	}
-	return variables.Lasting(nodes, m.row.Name, e.Files)
+	return variables.PersistCurrent(nodes, m.row.Name, e.Files)
 }

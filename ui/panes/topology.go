@@ -51,17 +51,17 @@ type box struct {
 }
 
 // wrapPieces wraps pieces into lines of at most width cells.
-func flow(pieces []piece, width int) [][]piece {
+func wrapPieces(pieces []piece, width int) [][]piece {
 	var rows [][]piece
 	at := 0
 	for _, p := range pieces {
 		w := p.width()
-		if len(rows) == 0 || p.first || at+console.Between+w > width {
-			rows, at = append(rows, nil), -console.Between
+		if len(rows) == 0 || p.first || at+console.BoxGap+w > width {
+			rows, at = append(rows, nil), -console.BoxGap
 		}
 		last := len(rows) - 1
 		rows[last] = append(rows[last], p)
-		at += console.Between + w
+		at += console.BoxGap + w
 	}
 	return rows
 }
@@ -69,18 +69,18 @@ func flow(pieces []piece, width int) [][]piece {
 // fit finds the narrowest box that holds the pieces in at most rows lines. If that exceeds limit, it uses limit and
 // returns false.
 func (b *box) fit(rows, limit int) bool {
-	inner, sum := draw.Cells(b.title)+2, -console.Between
+	inner, sum := draw.Cells(b.title)+2, -console.BoxGap
 	for i := range b.pieces {
 		w := b.pieces[i].width()
-		inner, sum = max(inner, w), sum+w+console.Between
+		inner, sum = max(inner, w), sum+w+console.BoxGap
 	}
 	for inner = max(inner, sum/rows); inner+4 < limit; inner++ {
-		if b.rows = flow(b.pieces, inner); len(b.rows) <= rows {
+		if b.rows = wrapPieces(b.pieces, inner); len(b.rows) <= rows {
 			b.width = inner + 4
 			return true
 		}
 	}
-	b.rows, b.width = flow(b.pieces, max(limit-4, 1)), limit
+	b.rows, b.width = wrapPieces(b.pieces, max(limit-4, 1)), limit
 	return len(b.rows) <= rows
 }
 
@@ -140,14 +140,14 @@ func boxes(e *console.Env, width, maxRows int, outside bool) ([]box, int) {
 	if outside && width >= 100 {
 		spare = width - 34
 	}
-	for detail := range console.Details {
+	for detail := range console.DetailLevels {
 		for rows := 1; rows <= maxRows; rows++ {
 			if boxes, tallest := boxesIn(e, detail, rows, spare); boxes != nil {
 				return boxes, tallest
 			}
 		}
 	}
-	return squeezed(e, maxRows, width), maxRows
+	return truncatedBoxes(e, maxRows, width), maxRows
 }
 
 // boxesIn builds the boxes at one level of detail, or returns nil if they do not fit.
@@ -169,15 +169,15 @@ func boxesIn(e *console.Env, detail, rows, room int) (boxes []box, tallest int) 
 
 func boxOf(e *console.Env, c *model.Component, detail, rows int) box {
 	b := box{title: e.BoxTitle(c, detail), cluster: e.ClusterOf(c), st: e.St.Border, pieces: members(e, c, detail, rows)}
-	if !c.Primary || split(e, b.cluster) {
+	if !c.Primary || isSplitBrain(e, b.cluster) {
 		b.st = e.St.Crit
 	}
 	return b
 }
 
-// split reports whether a cluster has more than one Primary Component: then none
+// isSplitBrain reports whether a cluster has more than one Primary Component: then none
 // of them is healthy.
-func split(e *console.Env, cluster string) bool {
+func isSplitBrain(e *console.Env, cluster string) bool {
 	primaries := 0
 	for i := range e.Snap.Components {
 		if c := &e.Snap.Components[i]; c.Primary && e.ClusterOf(c) == cluster {
@@ -187,14 +187,14 @@ func split(e *console.Env, cluster string) bool {
 	return primaries > 1
 }
 
-// squeezed makes boxes of equal width when there are too many; what does not
+// truncatedBoxes makes boxes of equal width when there are too many; what does not
 // fit is cut off.
-func squeezed(e *console.Env, rows, width int) []box {
+func truncatedBoxes(e *console.Env, rows, width int) []box {
 	n := max(1, min(len(e.Snap.Components), width/16))
 	each := max((width-cutWidth*(n-1))/n, 1)
 	boxes := make([]box, n)
 	for i := range boxes {
-		boxes[i] = boxOf(e, &e.Snap.Components[i], console.Details-1, rows)
+		boxes[i] = boxOf(e, &e.Snap.Components[i], console.DetailLevels-1, rows)
 		boxes[i].fit(rows, each)
 		boxes[i].width = each
 	}
@@ -244,7 +244,7 @@ func memberPieces(e *console.Env, nodes []*model.Node, detail int) []piece {
 		c := e.Condition(n)
 		p := piece{symbol: c.Symbol, name: n.Name, word: c.Word, st: c.St}
 		if !n.Up() {
-			p = silentPiece(e, n, c, detail)
+			p = unreachablePiece(e, n, c, detail)
 		} else if c.Level == model.LevelOK {
 			if synced++; detail == 3 {
 				continue
@@ -264,7 +264,7 @@ func memberPieces(e *console.Env, nodes []*model.Node, detail int) []piece {
 
 // unreachablePiece describes a member that its component lists but that does not answer. It need not be dead: it may be
 // hung, unreachable only from here, or receiving an SST with its port closed.
-func silentPiece(e *console.Env, n *model.Node, c console.Condition, detail int) piece {
+func unreachablePiece(e *console.Env, n *model.Node, c console.Condition, detail int) piece {
 	p := piece{symbol: "?", name: n.Name, word: c.Word, st: c.St}
 	switch {
 	case e.TransferTo(n.ID) != nil:
@@ -292,7 +292,7 @@ func (b *box) line(l *draw.Line, e *console.Env, row, rows int) {
 		if row-1 < len(b.rows) {
 			for i := range b.rows[row-1] {
 				if i > 0 {
-					inner.Fill("", " ", console.Between)
+					inner.Fill("", " ", console.BoxGap)
 				}
 				b.rows[row-1][i].put(inner, e)
 			}

@@ -16,11 +16,11 @@ func NewRecovery(g steps.Guide) *Recovery {
 	if g == nil {
 		return nil
 	}
-	return &Recovery{Walkthrough{guide: g, word: "Recovery", leave: "leave: R returns here", back: "R returns to the recovery"}}
+	return &Recovery{Walkthrough{guide: g, title: "Recovery", escHint: "leave: R returns here", returnHint: "R returns to the recovery"}}
 }
 
 // WhyUnavailable returns why recovery cannot be opened, or "".
-func (r *Recovery) Unguided(s *console.Console) string {
+func (r *Recovery) WhyUnavailable(s *console.Console) string {
 	switch {
 	case r == nil:
 		return "not connected to a live cluster"
@@ -34,9 +34,9 @@ func (r *Recovery) Unguided(s *console.Console) string {
 
 // Keys returns the recovery binding. It appears in the footer when a finding calls for recovery.
 func (r *Recovery) Keys(s *console.Console) []console.Action {
-	a := console.Do("recovery: step by step out of crashes, quorum loss and split brain", r.Show, "R").Unless(func() string { return r.Unguided(s) })
+	a := console.Do("recovery: step by step out of crashes, quorum loss and split brain", r.Show, "R").Unless(func() string { return r.WhyUnavailable(s) })
 	if slices.ContainsFunc(s.Snap.Findings, Recoverable) {
-		a = a.Always("recovery")
+		a = a.AlwaysInFooter("recovery")
 	}
 	return []console.Action{a}
 }

@@ -10,8 +10,8 @@ import (
 // Rolling restarts servers one after the other.
 type Rolling struct {
 	Walkthrough
-	roller console.Roller
-	usual  rolling.Order // timeouts for clients and joiners
+	roller   console.Roller
+	defaults rolling.Order // timeouts for clients and joiners
 }
 
 // NewRolling returns the rolling restart screen, or nil if r is nil.
@@ -19,20 +19,20 @@ func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 	if r == nil {
 		return nil
 	}
-	return &Rolling{Walkthrough{guide: r, word: "Rolling restart", leave: "leave", back: `":rolling restart" returns to it`}, r, usual}
+	return &Rolling{Walkthrough{guide: r, title: "Rolling restart", escHint: "leave", returnHint: `":rolling restart" returns to it`}, r, usual}
 }
 
 // Keys returns the palette commands.
 func (r *Rolling) Keys(s *console.Console) []console.Action {
 	command := func(desc string, upgrade bool) console.Action {
 		run := func(s *console.Console) tea.Cmd {
-			o := r.usual
+			o := r.defaults
 			o.Upgrade = upgrade
-			r.roller.Want(o)
+			r.roller.Request(o)
 			r.show(s)
 			return nil
 		}
-		return console.Action{Binding: key.NewBinding(key.WithHelp("", desc)), Run: run}.Unless(func() string { return r.impossible(s) })
+		return console.Action{Binding: key.NewBinding(key.WithHelp("", desc)), Run: run}.Unless(func() string { return r.whyUnavailable(s) })
 	}
 	return []console.Action{
 		command("rolling restart: all servers, one after the other", false),
@@ -41,7 +41,7 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 }
 
 // whyUnavailable returns why a rolling restart cannot be opened, or "".
-func (r *Rolling) impossible(s *console.Console) string {
+func (r *Rolling) whyUnavailable(s *console.Console) string {
 	switch {
 	case r == nil:
 		return "not connected to a live cluster"
@@ -58,16 +58,16 @@ func (r *Rolling) impossible(s *console.Console) string {
 // UnfinishedMsg reports an unfinished rolling restart.
 type UnfinishedMsg struct{}
 
-// Reach shows the reminder unless the footer already has a message.
-func (UnfinishedMsg) Reach(s *console.Console) bool {
-	if s.Said == "" {
-		s.Say(`a rolling restart is unfinished: the command ":rolling restart" shows it`)
+// Apply shows the reminder unless the footer already has a message.
+func (UnfinishedMsg) Apply(s *console.Console) bool {
+	if s.Message == "" {
+		s.Notify(`a rolling restart is unfinished: the command ":rolling restart" shows it`)
 	}
 	return true
 }
 
 // CheckUnfinished looks for an unfinished rolling restart at startup.
-func (r *Rolling) Offer() tea.Cmd {
+func (r *Rolling) CheckUnfinished() tea.Cmd {
 	if r == nil {
 		return nil
 	}

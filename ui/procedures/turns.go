@@ -14,13 +14,13 @@ import (
 )
 
 // progress returns the name of the situation, or how many nodes are done.
-func (w *Walkthrough) stage(m *steps.Move) string {
-	if len(m.Turns) == 0 || m.Name != w.word {
+func (w *Walkthrough) progress(m *steps.Move) string {
+	if len(m.Turns) == 0 || m.Name != w.title {
 		return m.Name
 	}
 	over, begun := 0, false
 	for _, t := range m.Turns {
-		if begun = begun || t.State != steps.Later; t.State == steps.Over || t.State == steps.Dearly {
+		if begun = begun || t.State != steps.Pending; t.State == steps.Finished || t.State == steps.FinishedAtCost {
 			over++
 		}
 	}
@@ -30,7 +30,7 @@ func (w *Walkthrough) stage(m *steps.Move) string {
 	return fmt.Sprintf("%d of %d done", over, len(m.Turns))
 }
 
-const turnState = 18
+const stateWidth = 18
 
 type turnColumn struct {
 	name  string
@@ -40,27 +40,27 @@ type turnColumn struct {
 
 // Extra columns: load for running nodes, position for nodes that may be down.
 var (
-	turnLoad = []turnColumn{{"write-sets", 11, func(_ *steps.Turn, n *model.Node) string { return writesOf(n) }}, {"clients", 8, func(_ *steps.Turn, n *model.Node) string { return clientsOf(n) }}}
-	turnData = []turnColumn{{"position", 19, func(t *steps.Turn, _ *model.Node) string { return t.Position }}}
+	loadColumns     = []turnColumn{{"write-sets", 11, func(_ *steps.Turn, n *model.Node) string { return writesOf(n) }}, {"clients", 8, func(_ *steps.Turn, n *model.Node) string { return clientsOf(n) }}}
+	positionColumns = []turnColumn{{"position", 19, func(t *steps.Turn, _ *model.Node) string { return t.Position }}}
 )
 
 func turnStyle(e *console.Env, state steps.TurnState) draw.Style {
-	return map[steps.TurnState]draw.Style{steps.Later: e.St.Dim, steps.Now: e.St.Accent, steps.Over: e.St.Ok, steps.Dearly: e.St.Warn}[state]
+	return map[steps.TurnState]draw.Style{steps.Pending: e.St.Dim, steps.Current: e.St.Accent, steps.Finished: e.St.Ok, steps.FinishedAtCost: e.St.Warn}[state]
 }
 
 // turnTable renders the nodes in the order they are handled.
-func turns(s *console.Console, all []steps.Turn, width int) []string {
+func turnTable(s *console.Console, all []steps.Turn, width int) []string {
 	if len(all) == 0 {
 		return nil
 	}
-	e, name, columns := &s.Env, 4, turnLoad
+	e, name, columns := &s.Env, 4, loadColumns
 	for i := range all {
 		if name = max(name, draw.Cells(all[i].Name)); all[i].Position != "" {
-			columns = turnData
+			columns = positionColumns
 		}
 	}
 	name = min(name, width/4)
-	head := e.Line(width).To(4).Field(e.St.Dim, "node", name, false).Fill("", " ", 2).Field(e.St.Dim, "state", turnState, false)
+	head := e.Line(width).To(4).Field(e.St.Dim, "node", name, false).Fill("", " ", 2).Field(e.St.Dim, "state", stateWidth, false)
 	for _, c := range columns {
 		head.Field(e.St.Dim, c.name, c.width, true)
 	}
@@ -73,11 +73,11 @@ func turns(s *console.Console, all []steps.Turn, width int) []string {
 			c := e.Condition(nodes[at])
 			n, state, st = nodes[at], c.String(), c.St
 		}
-		l.Field(st, state, turnState, false)
+		l.Field(st, state, stateWidth, false)
 		for _, c := range columns {
 			l.Field(e.St.Text, c.cell(t, n), c.width, true)
 		}
-		lines = append(lines, l.Fill("", " ", 2).Put(turnStyle(e, t.State), e.Planned(t.Text)).String())
+		lines = append(lines, l.Fill("", " ", 2).Put(turnStyle(e, t.State), e.RedactPlan(t.Text)).String())
 	}
 	return lines
 }
@@ -97,24 +97,24 @@ func clientsOf(n *model.Node) string {
 }
 
 // runLines renders the running step and its output.
-func (w *Walkthrough) running(e *console.Env, width, height int, spaced bool) []string {
-	lines := append(e.Part("Now", width, spaced), e.Line(width).To(1).Put(e.St.Title, e.Planned(w.run.Plan.Title)).String())
-	lines = append(lines, (&dialogs.RunMode{Of: w.run}).Steps(e, width)...)
-	if free := height - len(lines) - 1; len(w.run.Said) > 1 && free > 2 {
-		lines = append(append(lines, e.Line(width).String()), e.Output(w.run.Said, width, free)...)
+func (w *Walkthrough) runLines(e *console.Env, width, height int, spaced bool) []string {
+	lines := append(e.Heading("Now", width, spaced), e.Line(width).To(1).Put(e.St.Title, e.RedactPlan(w.run.Plan.Title)).String())
+	lines = append(lines, (&dialogs.RunMode{Run: w.run}).StepLines(e, width)...)
+	if free := height - len(lines) - 1; len(w.run.Output) > 1 && free > 2 {
+		lines = append(append(lines, e.Line(width).String()), e.Output(w.run.Output, width, free)...)
 	}
 	return lines
 }
 
 // BackgroundStatus describes a procedure that is running, or has stopped, while its screen is closed. Otherwise it
 // returns "".
-func (w *Walkthrough) Behind(e *console.Env) string {
+func (w *Walkthrough) BackgroundStatus(e *console.Env) string {
 	if w.open || w.move == nil || !w.unattended() && !w.unseen {
 		return ""
 	}
-	text := w.word + ": " + w.stage(w.move) + "; " + w.move.Title
-	if w.runs() {
-		text = w.word + ": " + w.stage(w.move) + "; " + w.run.Summary()
+	text := w.title + ": " + w.progress(w.move) + "; " + w.move.Title
+	if w.stepRunning() {
+		text = w.title + ": " + w.progress(w.move) + "; " + w.run.Summary()
 	}
-	return e.Planned(text) + "  (" + w.back + ")"
+	return e.RedactPlan(text) + "  (" + w.returnHint + ")"
 }

@@ -17,70 +17,70 @@ func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 	e, m := &s.Env, w.shown()
 	detail, note := "", ""
 	if m != nil {
-		detail = w.stage(m)
+		detail = w.progress(m)
 	}
 	if s.Opt.Production {
 		note = "PRODUCTION: one level stricter"
 	}
-	head := []string{e.Rule(width, w.word, detail, note, e.St.Crit)}
+	head := []string{e.Rule(width, w.title, detail, note, e.St.Crit)}
 	bottom := w.bottom(s, width, height)
 	room := max(1, height-len(head)-len(bottom))
-	text := w.behind(e, width, height >= console.Roomy)
+	text := w.doneLines(e, width, height >= console.RoomyHeight)
 	switch {
-	case m != nil && m.Unattended && w.runs():
-		text = append(turns(s, m.Turns, width), w.running(e, width, room-len(m.Turns)-1, height >= console.Roomy)...)
+	case m != nil && m.Unattended && w.stepRunning():
+		text = append(turnTable(s, m.Turns, width), w.runLines(e, width, room-len(m.Turns)-1, height >= console.RoomyHeight)...)
 	case m != nil:
-		text = append(turns(s, m.Turns, width), w.text(e, m, width, height >= console.Roomy)...)
+		text = append(turnTable(s, m.Turns, width), w.text(e, m, width, height >= console.RoomyHeight)...)
 	}
-	if w.busy != "" && len(w.prints) > 0 {
-		text = e.Output(w.prints, width, room)
+	if w.busy != "" && len(w.output) > 0 {
+		text = e.Output(w.output, width, room)
 	}
-	w.toMarked(text, room)
-	return slices.Concat(head, e.Fit(w.Below(e, text, width, room), width, room), bottom)
+	w.scrollToMarked(text, room)
+	return slices.Concat(head, e.Fit(w.WindowWithMore(e, text, width, room), width, room), bottom)
 }
 
-func (w *Walkthrough) toMarked(text []string, room int) {
-	if !w.reach {
+func (w *Walkthrough) scrollToMarked(text []string, room int) {
+	if !w.scrollPending {
 		return
 	}
-	w.reach = false
-	if w.line < w.Top || w.line+2 >= w.Top+room {
-		w.Top = max(0, min(w.line-room/3, len(text)-room))
+	w.scrollPending = false
+	if w.markedLine < w.Top || w.markedLine+2 >= w.Top+room {
+		w.Top = max(0, min(w.markedLine-room/3, len(text)-room))
 	}
 }
 
 // text renders the whole step. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
 func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := sidesOf(e, m, width, spaced)
-	if width < 2*console.Aside || len(m.Found) == 0 {
-		lines = append(lines, meansOf(e, m, width, spaced)...)
-		lines = append(lines, w.byHand(e, m, len(lines), width, spaced)...)
+	if width < 2*console.MinColumnWidth || len(m.Found) == 0 {
+		lines = append(lines, consequenceLines(e, m, width, spaced)...)
+		lines = append(lines, w.manualLines(e, m, len(lines), width, spaced)...)
 		lines = append(lines, evidenceOf(e, m, width, spaced)...)
-		return append(lines, w.behind(e, width, spaced)...)
+		return append(lines, w.doneLines(e, width, spaced)...)
 	}
 	left := width/2 - draw.ColumnGap
-	lines = append(lines, console.Beside(e, meansOf(e, m, left, spaced), evidenceOf(e, m, width-left-draw.ColumnGap, spaced), left, width)...)
-	lines = append(lines, w.byHand(e, m, len(lines), width, spaced)...)
-	return append(lines, w.behind(e, width, spaced)...)
+	lines = append(lines, console.Beside(e, consequenceLines(e, m, left, spaced), evidenceOf(e, m, width-left-draw.ColumnGap, spaced), left, width)...)
+	lines = append(lines, w.manualLines(e, m, len(lines), width, spaced)...)
+	return append(lines, w.doneLines(e, width, spaced)...)
 }
 
-func (w *Walkthrough) behind(e *console.Env, width int, spaced bool) []string {
+func (w *Walkthrough) doneLines(e *console.Env, width int, spaced bool) []string {
 	if len(w.done) == 0 {
 		return nil
 	}
 	texts := make([]string, len(w.done))
 	for i, text := range w.done {
-		texts[i] = e.Planned(text)
+		texts[i] = e.RedactPlan(text)
 	}
-	return append(e.Part("Done so far", width, spaced), e.Dotted(texts, width, e.St.Dim)...)
+	return append(e.Heading("Done so far", width, spaced), e.Bullets(texts, width, e.St.Dim)...)
 }
 
 func evidenceOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
-	return e.Proof(&model.Finding{Evidence: m.Found}, width, spaced)
+	return e.Evidence(&model.Finding{Evidence: m.Found}, width, spaced)
 }
 
-// meansOf draws what the evidence means, what will happen, and what is lost.
-func meansOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
+// consequenceLines draws what the evidence means, what will happen, and what is lost.
+func consequenceLines(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	lines := e.Meaning(&model.Finding{Why: m.Means}, width, spaced)
 	for _, p := range []struct {
 		title string
@@ -88,19 +88,19 @@ func meansOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 		st    draw.Style
 	}{
 		{"What will happen", m.Will, e.St.Text},
-		{"What is lost", lostOf(m), e.St.Warn},
+		{"What is lost", losses(m), e.St.Warn},
 	} {
 		if len(p.texts) == 0 {
 			continue
 		}
-		lines = append(lines, e.Part(p.title, width, spaced)...)
-		lines = append(lines, e.Dotted(p.texts, width, p.st)...)
+		lines = append(lines, e.Heading(p.title, width, spaced)...)
+		lines = append(lines, e.Bullets(p.texts, width, p.st)...)
 	}
 	return lines
 }
 
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
-func lostOf(m *steps.Move) []string {
+func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
 		return []string{"writes made only on the side you give up, except for any copies you make"}
 	}
@@ -117,10 +117,10 @@ type sideRow struct {
 func sideRows(e *console.Env) []sideRow {
 	return []sideRow{
 		{"nodes", e.St.Accent, func(s *steps.Side) string { return s.Names }},
-		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.Own }},
-		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Word() }},
+		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.OwnWrites }},
+		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Text() }},
 		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},
-		{"clients", e.St.Text, func(s *steps.Side) string { return s.Clients.Word() }},
+		{"clients", e.St.Text, func(s *steps.Side) string { return s.Clients.Text() }},
 		{"history", e.St.Text, func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
 	}
 }
@@ -130,14 +130,14 @@ func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
 	if len(m.Sides) == 0 {
 		return nil
 	}
-	lines := e.Part("The sides", width, spaced)
+	lines := e.Heading("The sides", width, spaced)
 	const label = 12
 	each := (width - label - 3) / len(m.Sides)
 	for _, row := range sideRows(e) {
 		cellsOf, high := make([][]string, len(m.Sides)), 0
 		for i := range m.Sides {
 			if text := row.of(&m.Sides[i]); text != "" {
-				cellsOf[i] = console.Prose(e.Planned(text), max(each-2, 1))
+				cellsOf[i] = console.Prose(e.RedactPlan(text), max(each-2, 1))
 			}
 			high = max(high, len(cellsOf[i]))
 		}
@@ -165,22 +165,22 @@ func perSecond(r model.Real) string {
 }
 
 // manualLines renders the commands to run by hand; y copies the marked one.
-func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, spaced bool) []string {
+func (w *Walkthrough) manualLines(e *console.Env, m *steps.Move, above, width int, spaced bool) []string {
 	if len(m.ByHand) == 0 {
 		return nil
 	}
-	lines := e.Part("By hand, in this order", width, spaced)
+	lines := e.Heading("By hand, in this order", width, spaced)
 	for i, c := range m.ByHand {
 		l := e.Line(width).To(1)
 		if i == w.marked%len(m.ByHand) {
-			w.line = above + len(lines)
+			w.markedLine = above + len(lines)
 			l.Put(e.St.Key, e.G.To)
 		}
 		lines = append(lines, l.To(3).Put(e.St.Accent, "on "+c.Node).String())
 		for _, part := range draw.Wrap(c.Line, width-5, 0) {
 			lines = append(lines, e.Line(width).To(5).Put(e.St.Text, part).String())
 		}
-		for _, part := range console.Prose(e.Planned(c.Why), width-5) {
+		for _, part := range console.Prose(e.RedactPlan(c.Why), width-5) {
 			lines = append(lines, e.Line(width).To(5).Put(e.St.Dim, part).String())
 		}
 	}
@@ -188,11 +188,11 @@ func (w *Walkthrough) byHand(e *console.Env, m *steps.Move, above, width int, sp
 }
 
 // maxSummaryLines limits each message above the prompt.
-const fewLost = 2
+const maxSummaryLines = 2
 
 // bottom renders the step's title, its losses and the prompt.
 func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
-	e, m, t := &s.Env, w.shown(), w.duty(s)
+	e, m, t := &s.Env, w.shown(), w.interaction(s)
 	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
 	put := func(st draw.Style, text string, limit int) {
 		parts := console.Prose(text, width-2)
@@ -204,29 +204,29 @@ func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 		}
 	}
 	if w.changed != "" && w.busy == "" {
-		put(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+e.Planned(w.changed), fewLost)
+		put(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+e.RedactPlan(w.changed), maxSummaryLines)
 	}
 	if m != nil {
-		title := e.Planned(m.Title)
+		title := e.RedactPlan(m.Title)
 		if !strings.HasPrefix(title, kindNames[m.Kind]) {
 			title = kindNames[m.Kind] + ": " + title
 		}
-		put(kindStyle(e, m.Kind), title, fewLost)
-		if m.Kind == steps.Refused && height < console.Roomy {
-			put(e.St.Text, e.Planned(m.Means), fewLost+1)
+		put(kindStyle(e, m.Kind), title, maxSummaryLines)
+		if m.Kind == steps.Refused && height < console.RoomyHeight {
+			put(e.St.Text, e.RedactPlan(m.Means), maxSummaryLines+1)
 		}
-		if lost := lostOf(m); len(lost) > 0 && height < console.Roomy {
-			put(e.St.Warn, "Lost: "+e.Planned(lost[0]), fewLost)
+		if lost := losses(m); len(lost) > 0 && height < console.RoomyHeight {
+			put(e.St.Warn, "Lost: "+e.RedactPlan(lost[0]), maxSummaryLines)
 		}
 	}
-	if w.wrong != "" {
-		put(e.St.Crit, e.Planned(w.wrong), fewLost)
+	if w.errText != "" {
+		put(e.St.Crit, e.RedactPlan(w.errText), maxSummaryLines)
 	}
-	return append(lines, prompted(e, t.prompt, t.quiet, t.types, &w.typed, width)...)
+	return append(lines, promptLines(e, t.prompt, t.passive, t.takesText, &w.typed, width)...)
 }
 
 // promptLines renders the prompt, highlighted unless the user only has to wait. The input is always visible.
-func prompted(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
+func promptLines(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
 	var lines []string
 	for _, part := range console.Prose(prompt, width-2) {
 		l := e.Line(width)
@@ -261,18 +261,18 @@ func kindStyle(e *console.Env, k steps.Kind) draw.Style {
 
 // Footer renders the key hints.
 func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
-	if s.Said != "" {
-		l.To(1).Put(s.St.Notice, s.Said)
+	if s.Message != "" {
+		l.To(1).Put(s.St.Notice, s.Message)
 		return
 	}
-	esc := w.leave
+	esc := w.escHint
 	switch {
 	case w.instead:
 		esc = "back to waiting"
 	case w.unattended():
 		esc = "leave it running"
 	}
-	all := append(slices.Clone(w.duty(s).hints), console.Hint{Keys: "Esc", Word: esc})
+	all := append(slices.Clone(w.interaction(s).hints), console.Hint{Keys: "Esc", Word: esc})
 	if w.Lines > w.Height {
 		all = append(all, console.Hint{Keys: "PgUp PgDn", Word: "scroll"})
 	}

@@ -12,34 +12,34 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func (w *Walkthrough) begin(s *console.Console, what string) {
-	w.busy, w.began, w.prints, w.changed = what, s.Now(), nil, ""
+func (w *Walkthrough) setBusy(s *console.Console, what string) {
+	w.busy, w.began, w.output, w.changed = what, s.Now(), nil, ""
 }
 
 // advanceAfter runs work in the background, then shows the next step.
-func (w *Walkthrough) next(work func() error) tea.Cmd {
+func (w *Walkthrough) advanceAfter(work func() error) tea.Cmd {
 	g := w.guide
 	return func() tea.Msg {
 		if err := work(); err != nil {
-			return Then(func(*console.Console) tea.Cmd {
-				w.busy, w.typed.Text, w.wrong = "", nil, model.Printable(err.Error(), 300)
+			return Continuation(func(*console.Console) tea.Cmd {
+				w.busy, w.typed.Text, w.errText = "", nil, model.Printable(err.Error(), 300)
 				return nil
 			})
 		}
 		m := g.Next()
-		return Then(func(s *console.Console) tea.Cmd {
+		return Continuation(func(s *console.Console) tea.Cmd {
 			w.typed.Text = nil
-			return w.goOn(s, m)
+			return w.advance(s, m)
 		})
 	}
 }
 
 // readHosts reads hosts or recovers their positions, as q asks.
-func (w *Walkthrough) look(s *console.Console, q *steps.Question, what string) tea.Cmd {
-	w.begin(s, what)
+func (w *Walkthrough) readHosts(s *console.Console, q *steps.Question, what string) tea.Cmd {
+	w.setBusy(s, what)
 	w.read = append(w.read, q.Nodes...)
 	g, ctx, lines := w.guide, s.Ctx, make(chan string)
-	return tea.Batch(w.next(func() error {
+	return tea.Batch(w.advanceAfter(func() error {
 		g.Read(ctx, q, func(node, text string) {
 			select {
 			case lines <- node + ": " + model.Printable(text, 500):
@@ -58,9 +58,9 @@ func (w *Walkthrough) follow(lines <-chan string) tea.Cmd {
 		if !ok {
 			return nil
 		}
-		return Then(func(*console.Console) tea.Cmd {
-			if w.prints = append(w.prints, text); len(w.prints) > console.KeepLines {
-				w.prints = w.prints[len(w.prints)-console.KeepLines:]
+		return Continuation(func(*console.Console) tea.Cmd {
+			if w.output = append(w.output, text); len(w.output) > console.KeepLines {
+				w.output = w.output[len(w.output)-console.KeepLines:]
 			}
 			return w.follow(lines)
 		})
@@ -71,24 +71,24 @@ func (w *Walkthrough) follow(lines <-chan string) tea.Cmd {
 func (w *Walkthrough) answer(s *console.Console) tea.Cmd {
 	text, m, g := strings.TrimSpace(string(w.typed.Text)), w.shown(), w.guide
 	if text == "" {
-		return w.lookAgain(s)
+		return w.recheck(s)
 	}
-	w.begin(s, "processing the answer")
-	return w.next(func() error { return g.Answer(m, text) })
+	w.setBusy(s, "processing the answer")
+	return w.advanceAfter(func() error { return g.Answer(m, text) })
 }
 
-// lookAgain reads the hosts again.
-func (w *Walkthrough) lookAgain(s *console.Console) tea.Cmd {
+// recheck reads the hosts again.
+func (w *Walkthrough) recheck(s *console.Console) tea.Cmd {
 	g, ctx := w.guide, s.Ctx
-	g.Again(w.shown())
-	w.begin(s, "looking again")
+	g.Invalidate(w.shown())
+	w.setBusy(s, "looking again")
 	return func() tea.Msg {
-		g.Freshen(ctx)
+		g.Refresh(ctx)
 		m := g.Next()
-		return Then(func(s *console.Console) tea.Cmd {
-			cmd := w.goOn(s, m)
+		return Continuation(func(s *console.Console) tea.Cmd {
+			cmd := w.advance(s, m)
 			if now := w.shown(); now.Kind == steps.Ask && now.Question.Need == steps.NeedRead {
-				return w.look(s, now.Question, "reading hosts")
+				return w.readHosts(s, now.Question, "reading hosts")
 			}
 			return cmd
 		})
@@ -97,24 +97,24 @@ func (w *Walkthrough) lookAgain(s *console.Console) tea.Cmd {
 
 // pause lets the running step finish and starts no further one.
 func (w *Walkthrough) pause(s *console.Console) tea.Cmd {
-	w.begin(s, "pausing")
-	return w.next(w.guide.(steps.Pauser).Pause)
+	w.setBusy(s, "pausing")
+	return w.advanceAfter(w.guide.(steps.Pauser).Pause)
 }
 
 // startStep runs the confirmed step with the plan that was shown.
-func (w *Walkthrough) step(s *console.Console, plan *actions.Plan) tea.Cmd {
+func (w *Walkthrough) startStep(s *console.Console, plan *actions.Plan) tea.Cmd {
 	m := *w.shown()
 	m.Plan = plan
 	w.held = w.held && len(m.Covers) == 0
-	w.begin(s, "checking again before the start")
+	w.setBusy(s, "checking again before the start")
 	g, ctx := w.guide, s.Ctx
 	return func() tea.Msg {
 		run, instead := g.Start(ctx, &m)
-		return Then(func(s *console.Console) tea.Cmd {
+		return Continuation(func(s *console.Console) tea.Cmd {
 			if w.busy = ""; run != nil {
 				return w.started(s, &m, run)
 			}
-			w.Take(s, instead, false)
+			w.SetMove(s, instead, false)
 			w.changed = m.Title + " (nothing was run)"
 			return nil
 		})
@@ -127,33 +127,33 @@ func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) 
 		run.Cancel()
 	}
 	g := w.guide
-	r := &console.Running{Plan: m.Plan, Job: run, Began: s.Now(), Steps: make([]actions.Progress, len(m.Plan.Steps)), Talks: true}
-	r.Ended = func() tea.Msg {
+	r := &console.Running{Plan: m.Plan, Job: run, Began: s.Now(), Steps: make([]actions.Progress, len(m.Plan.Steps)), KeepOutput: true}
+	r.OnEnd = func() tea.Msg {
 		g.Ended(m, run.Result(), run.Readings())
-		return Then(w.closed)
+		return Continuation(w.finished)
 	}
 	s.Runs, w.run = append(s.Runs, r), r
 	switch {
 	case m.Unattended:
 		r.Seen = true // the procedure's status line covers it
 	case s.Mode == console.Mode(w):
-		s.Mode = &dialogs.RunMode{Of: r, Under: w}
+		s.Mode = &dialogs.RunMode{Run: r, Under: w}
 	}
 	return s.Listen(r)
 }
 
 // finished records the result of a run and waits for the next snapshot.
-func (w *Walkthrough) closed(s *console.Console) tea.Cmd {
+func (w *Walkthrough) finished(s *console.Console) tea.Cmd {
 	if !w.unattended() { // otherwise the node table shows it
 		w.done = append(w.done, w.run.Summary())
 	}
-	if m, ok := s.Mode.(*dialogs.RunMode); ok && m.Of == w.run && m.Under == console.Mode(w) && w.run.Stage() == actions.Done {
+	if m, ok := s.Mode.(*dialogs.RunMode); ok && m.Run == w.run && m.Under == console.Mode(w) && w.run.Stage() == actions.Done {
 		w.run.Seen, s.Mode = true, w
 	}
 	if w.run = nil; w.unattended() {
-		w.asked = nil // poll at once: no user needs to read the result
+		w.polledSnap = nil // poll at once: no user needs to read the result
 		return nil
 	}
-	w.move, w.asked, w.changed, w.instead = nil, s.Latest, "", false
+	w.move, w.polledSnap, w.changed, w.instead = nil, s.Latest, "", false
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 // previewHeight returns the height of the preview under a list: 0 on small screens or without a selection. It does not
 // depend on the row, so the list does not jump.
-func below(selected bool, height int) int {
+func previewHeight(selected bool, height int) int {
 	if !selected || height < 24 {
 		return 0
 	}
@@ -16,7 +16,7 @@ func below(selected bool, height int) int {
 }
 
 // fitPreview truncates or pads a preview to height.
-func under(e *console.Env, lines []string, width, height int) []string {
+func fitPreview(e *console.Env, lines []string, width, height int) []string {
 	if height == 0 {
 		return nil
 	}
@@ -27,20 +27,20 @@ func under(e *console.Env, lines []string, width, height int) []string {
 }
 
 // threadPreview renders the selected thread's statement, state and blocker.
-func threadBelow(e *console.Env, t *threads.Thread, width, height int) []string {
+func threadPreview(e *console.Env, t *threads.Thread, width, height int) []string {
 	if height == 0 || t == nil {
 		return nil
 	}
 	d := &detail{key: t.Key(), node: t.Node, process: *t.Process, trx: t.Trx, wait: t.Wait, blocks: t.Blocks}
-	return under(e, append(d.textLines(e, width), d.head(e, width)...), width, height)
+	return fitPreview(e, append(d.textLines(e, width), d.head(e, width)...), width, height)
 }
 
 // digestPreview renders the selected digest's text and statistics.
-func (p *top) digestBelow(r *topRow, width, height int) []string {
+func (p *top) digestPreview(r *topRow, width, height int) []string {
 	if height == 0 || r == nil {
 		return nil
 	}
 	m := &topDetail{p: p, row: *r}
 	lines := p.e.AppendWrapped([]string{p.e.Rule(width, "Digest", m.heading(), "", "")}, p.e.St.Text, p.Title(r), width)
-	return under(p.e, append(lines, p.e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...), width, height)
+	return fitPreview(p.e, append(lines, p.e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...), width, height)
 }

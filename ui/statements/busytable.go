@@ -19,14 +19,14 @@ import (
 // BusyRow is a running client statement, or an idle client that blocks others.
 type BusyRow struct {
 	threads.Thread
-	Behind int  // threads it has blocked for a second or more, directly or indirectly
-	Folded bool // it waits for another row, which counts it, or for flow control
+	Waiters int  // threads it has blocked for a second or more, directly or indirectly
+	Folded  bool // it waits for another row, which counts it, or for flow control
 }
 
 // Notable reports whether the row is listed by default. Sub-second statements are noise, and a long queue behind one
 // thread would hide everything else.
-func (b *BusyRow) Worth() bool {
-	return b.Behind > 0 || !b.Folded && b.Time >= time.Second
+func (b *BusyRow) Notable() bool {
+	return b.Waiters > 0 || !b.Folded && b.Time >= time.Second
 }
 
 // Busy holds the statements that the Overview lists and counts of those it omits.
@@ -85,7 +85,7 @@ func (b *Busy) add(n *model.Node, place int) {
 	b.foldCommits(b.Rows[from:])
 	if waiting != nil {
 		b.Folded += fold(b.Rows[from:], threads.Queues(waiting))
-		b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Behind == 0 })
+		b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Waiters == 0 })
 	}
 }
 
@@ -125,7 +125,7 @@ func fold(rows []BusyRow, queues map[threads.ThreadKey]threads.ThreadKey) (folde
 		r := &rows[i]
 		if by, waits := queues[r.Key()]; waits && at[by] != nil && r.Time >= time.Second && !r.Folded {
 			r.Folded = true
-			at[by].Behind++
+			at[by].Waiters++
 			folded++
 		}
 	}
@@ -136,14 +136,14 @@ func fold(rows []BusyRow, queues map[threads.ThreadKey]threads.ThreadKey) (folde
 func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 	t := &table.Table[BusyRow]{
 		Columns: busyColumns(e),
-		Look:    e.Look("running"),
+		Prefs:   e.PrefsFor("running"),
 		Sort:    "time",
 		Key:     func(b *BusyRow) table.RowKey { return table.RowKey{Node: b.Node.ID, Thread: b.ID} },
 		Tie:     func(a, b *BusyRow) int { return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.ID, b.ID)) },
 	}
 	lens := &terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	t.Match = func(f *table.Filter, b *BusyRow) bool {
-		return passThread(e, f, &b.Thread, lens)
+		return matchThread(e, f, &b.Thread, lens)
 	}
 	return t
 }
@@ -174,22 +174,22 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 		},
 		{
 			Title: "time", About: "how long it has been running", Min: 6, Max: 6, Right: true,
-			Cell: func(b *BusyRow) (string, draw.Style) { return draw.Duration(b.Time), e.Patience(b.Time) },
+			Cell: func(b *BusyRow) (string, draw.Style) { return draw.Duration(b.Time), e.DurationStyle(b.Time) },
 			// Blockers sort first. Times are compared in whole seconds so that short statements do not swap places on
 			// every tick.
 			Compare: func(a, b *BusyRow) int {
-				return cmp.Or(cmp.Compare(a.holds(), b.holds()), cmp.Compare(a.Time/time.Second, b.Time/time.Second))
-			}, Falling: true,
+				return cmp.Or(cmp.Compare(a.blockerRank(), b.blockerRank()), cmp.Compare(a.Time/time.Second, b.Time/time.Second))
+			}, Descending: true,
 		},
 		textColumn(e, "state", "what the server is doing", 22, 3, func(b *BusyRow) string { return Stage(e, &b.Thread) }),
 		{
 			Title: "query", About: "start of the statement; Enter shows all details", Min: 30,
 			Cell: func(b *BusyRow) (string, draw.Style) {
 				switch {
-				case b.Behind > 0 && b.Idle():
-					return "blocks " + phrase.Count(b.Behind, "thread") + ", idle in a transaction", e.St.Crit
-				case b.Behind > 0:
-					return "blocks " + phrase.Count(b.Behind, "thread") + ": " + e.Query(b.Query), e.St.Crit
+				case b.Waiters > 0 && b.Idle():
+					return "blocks " + phrase.Count(b.Waiters, "thread") + ", idle in a transaction", e.St.Crit
+				case b.Waiters > 0:
+					return "blocks " + phrase.Count(b.Waiters, "thread") + ": " + e.Query(b.Query), e.St.Crit
 				case b.Idle():
 					return "idle in a transaction: others may wait for its locks", e.St.Warn
 				case b.Query == "":
@@ -202,8 +202,8 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 }
 
 // blockerRank returns 1 for a thread that blocks others or might, and 0 otherwise.
-func (b *BusyRow) holds() int {
-	if b.Behind > 0 || b.Idle() {
+func (b *BusyRow) blockerRank() int {
+	if b.Waiters > 0 || b.Idle() {
 		return 1
 	}
 	return 0

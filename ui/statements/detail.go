@@ -27,24 +27,24 @@ type detail struct {
 	gone    string // why it is no longer followed
 	seen    []seenStatement
 
-	found  *model.Inspection // the last successful one, or nil
-	failed string            // error of the latest inspection
-	asked  time.Time
-	asking bool
+	inspection  *model.Inspection // the last successful one, or nil
+	failed      string            // error of the latest inspection
+	inspectedAt time.Time
+	inspecting  bool
 
 	plan       *model.Explanation
 	planFailed string
 	planning   bool
 	json       bool
 
-	said  string
-	whole draw.SQLView
+	notice  string
+	sqlView draw.SQLView
 }
 
 var (
-	_ console.Demander = (*detail)(nil)
-	_ console.Fetcher  = (*detail)(nil)
-	_ dialogs.Chooser  = (*detail)(nil)
+	_ console.Demander       = (*detail)(nil)
+	_ console.Fetcher        = (*detail)(nil)
+	_ dialogs.ThreadSelector = (*detail)(nil)
 )
 
 // seenStatement is a statement observed while the view was open.
@@ -53,7 +53,7 @@ type seenStatement struct {
 	last    time.Time
 }
 
-const seenStatements = 20
+const maxSeenStatements = 20
 
 func openThread(s *console.Console, t threads.Thread) {
 	d := &detail{key: t.Key(), node: t.Node, process: *t.Process}
@@ -85,7 +85,7 @@ func (d *detail) follow(e *console.Env) {
 			return
 		}
 		d.gone, d.process, d.trx, d.wait, d.blocks = "", *t.Process, t.Trx, t.Wait, t.Blocks
-		d.note(t.Process, n.Sample.At)
+		d.recordStatement(t.Process, n.Sample.At)
 		return
 	}
 	if n.Sample.Processes.Left > 0 {
@@ -94,7 +94,7 @@ func (d *detail) follow(e *console.Env) {
 }
 
 // recordStatement adds a statement to the history, or updates its entry.
-func (d *detail) note(p *model.Process, at time.Time) {
+func (d *detail) recordStatement(p *model.Process, at time.Time) {
 	if p.Query == "" {
 		return
 	}
@@ -104,14 +104,14 @@ func (d *detail) note(p *model.Process, at time.Time) {
 		}
 		return
 	}
-	if d.seen = append(d.seen, seenStatement{*p, at}); len(d.seen) > seenStatements {
+	if d.seen = append(d.seen, seenStatement{*p, at}); len(d.seen) > maxSeenStatements {
 		d.seen = d.seen[1:]
 	}
 }
 
 // text returns the best known text of the statement: the full text if the last inspection saw the same statement.
 func (d *detail) text() string {
-	if f := d.found; f != nil && f.Text.Text != "" && f.Gone == "" && (d.process.Query == "" || d.process.Continues(&f.Process)) {
+	if f := d.inspection; f != nil && f.Text.Text != "" && f.Gone == "" && (d.process.Query == "" || d.process.Continues(&f.Process)) {
 		if f.Text.Cut && !strings.HasSuffix(f.Text.Text, "…") {
 			return f.Text.Text + "…"
 		}
@@ -124,18 +124,18 @@ func (d *detail) text() string {
 }
 
 func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	d.said = ""
+	d.notice = ""
 	switch k.String() {
 	case "e":
-		if why := uninspected(s); why != "" {
-			d.said = "e: " + why
+		if why := whyNoInspect(s); why != "" {
+			d.notice = "e: " + why
 			return nil
 		}
 		return d.explain(s)
 	case "y":
 		return d.copy(s)
 	case "P":
-		s.Hide()
+		s.TogglePrivacy()
 	default:
 		d.Scroller.Press(s, k)
 	}
@@ -143,41 +143,41 @@ func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 // safeClipboardBytes is the clipboard size that every terminal accepts.
-const surely = 70 << 10
+const safeClipboardBytes = 70 << 10
 
 // copy copies the statement to the clipboard, redacted in privacy mode.
 func (d *detail) copy(s *console.Console) tea.Cmd {
 	text := s.Query(d.text())
 	if text == "" {
-		d.said = "y: no statement known"
+		d.notice = "y: no statement known"
 		return nil
 	}
 	text, command := draw.Pasteable(text)
 	if command != "" {
-		d.said = "not copied: a mysql client would execute " + command + " in it as a client command"
+		d.notice = "not copied: a mysql client would execute " + command + " in it as a client command"
 		return nil
 	}
-	d.said = fmt.Sprintf("copied %sB", draw.Bytes(float64(len(text))))
+	d.notice = fmt.Sprintf("copied %sB", draw.Bytes(float64(len(text))))
 	switch {
 	case strings.HasSuffix(text, "…"):
-		d.said += ", start of the statement only"
-	case len(text) > surely:
-		d.said += "; some terminals may truncate it"
+		d.notice += ", start of the statement only"
+	case len(text) > safeClipboardBytes:
+		d.notice += "; some terminals may truncate it"
 	}
 	if s.Privacy {
-		d.said += ", literals hidden"
+		d.notice += ", literals hidden"
 	}
 	return tea.SetClipboard(text)
 }
 
 func (d *detail) Footer(s *console.Console, l *draw.Line) {
-	if d.said != "" {
-		l.To(1).Put(s.St.Notice, d.said)
+	if d.notice != "" {
+		l.To(1).Put(s.St.Notice, d.notice)
 		return
 	}
-	explain := console.Hint{Keys: "e", Word: "explain", Rank: console.RankUsual, Dead: uninspected(s) != ""}
+	explain := console.Hint{Keys: "e", Word: "explain", Rank: console.RankUsual, Disabled: whyNoInspect(s) != ""}
 	switch {
-	case explain.Dead:
+	case explain.Disabled:
 		explain.Word = "explain: no server"
 	case d.plan != nil && !d.json:
 		explain.Word = "explain as JSON"
@@ -193,7 +193,7 @@ func (d *detail) Footer(s *console.Console, l *draw.Line) {
 }
 
 // SelectedThreads returns the thread as long as it exists.
-func (d *detail) Chosen() []threads.Thread {
+func (d *detail) SelectedThreads() []threads.Thread {
 	if d.gone != "" {
 		return nil
 	}

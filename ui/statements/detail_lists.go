@@ -11,16 +11,16 @@ import (
 
 // lockLines lists the locks of the thread.
 func (d *detail) lockLines(e *console.Env, width int) []string {
-	if d.found == nil {
+	if d.inspection == nil {
 		return nil
 	}
 	var lines []string
 	for _, part := range []struct {
 		title string
 		Locks *model.InspectedLocks
-	}{{"Row and table locks", &d.found.Locks}, {"Metadata locks", &d.found.Metadata}} {
+	}{{"Row and table locks", &d.inspection.Locks}, {"Metadata locks", &d.inspection.Metadata}} {
 		k := part.Locks
-		why := trouble(&k.Part)
+		why := whyMissing(&k.Part)
 		if len(k.Rows) == 0 && why == "" && k.Note == "" {
 			continue
 		}
@@ -57,7 +57,7 @@ func lockLine(e *console.Env, k *model.InspectedLock, width int) string {
 func remarks(e *console.Env, why, note string, width int) []string {
 	look, text := e.St.Dim, note
 	if why != "" {
-		look, text = e.St.Warn, e.Failed(why)
+		look, text = e.St.Warn, e.RedactError(why)
 	}
 	if text == "" {
 		return nil
@@ -67,10 +67,10 @@ func remarks(e *console.Env, why, note string, width int) []string {
 
 // historyLines renders the thread's statement history from performance_schema, marking those in the open transaction.
 func (d *detail) historyLines(e *console.Env, width int) []string {
-	if d.found == nil {
+	if d.inspection == nil {
 		return nil
 	}
-	h := &d.found.History
+	h := &d.inspection.History
 	lines := []string{e.Rule(width, "Past statements", "from performance_schema", "", "")}
 	if len(h.Rows) > 0 {
 		l := e.Line(width).To(1).Field(e.St.Title, "took", 6, true).Field(e.St.Title, "rows", 7, true)
@@ -93,7 +93,7 @@ func (d *detail) historyLines(e *console.Env, width int) []string {
 		}
 		lines = append(lines, l.Put(e.St.Text, e.Query(r.Text)).String())
 	}
-	return append(lines, remarks(e, trouble(&h.Part), h.Note, width)...)
+	return append(lines, remarks(e, whyMissing(&h.Part), h.Note, width)...)
 }
 
 // seenLines renders the statements observed since the view opened, newest first.
@@ -105,7 +105,7 @@ func (d *detail) seenLines(e *console.Env, width int) []string {
 	for i := len(d.seen) - 1; i >= 0; i-- {
 		p := &d.seen[i]
 		l := e.Line(width).To(1).Field(e.St.Dim, p.last.Local().Format("15:04:05"), 8, false).Fill("", " ", 1)
-		l.Field(e.Patience(p.process.Time), draw.Duration(p.process.Time), 6, true).Fill("", " ", 2)
+		l.Field(e.DurationStyle(p.process.Time), draw.Duration(p.process.Time), 6, true).Fill("", " ", 2)
 		lines = append(lines, l.Put(e.St.Text, e.Query(p.process.Query)).String())
 	}
 	return lines

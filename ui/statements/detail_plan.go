@@ -24,14 +24,14 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	case d.planFailed != "":
 		return append([]string{e.Rule(width, title, "", "", "")}, remarks(e, d.planFailed, "", width)...)
 	case p.Refused != "":
-		lines := append([]string{e.Rule(width, title, "no plan", "", "")}, remarks(e, reply(e, p.Refused), "", width)...)
+		lines := append([]string{e.Rule(width, title, "no plan", "", "")}, remarks(e, redactReply(e, p.Refused), "", width)...)
 		if p.Grant != "" {
 			lines = append(lines, remarks(e, "", "EXPLAIN needs the statement's own privileges: GRANT "+p.Grant+" TO this account", width)...)
 		}
 		return lines
 	}
 	note, look := p.At.Local().Format("15:04:05"), e.St.Dim
-	if !alikeText(p.Statement, d.text()) {
+	if !sameStatement(p.Statement, d.text()) {
 		note, look = "for an earlier statement", e.St.Warn
 	}
 	lines := []string{e.Rule(width, title, p.Source, note, look)}
@@ -42,7 +42,7 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 }
 
 // redactReply redacts the server message at the end of text, which may quote the statement.
-func reply(e *console.Env, text string) string {
+func redactReply(e *console.Env, text string) string {
 	ours, theirs, found := strings.Cut(text, ServerSays)
 	if !found {
 		return text
@@ -54,7 +54,7 @@ func reply(e *console.Env, text string) string {
 const ServerSays = model.ServerSays
 
 // sameStatement compares two possibly truncated statements, ignoring differences in white space.
-func alikeText(a, b string) bool {
+func sameStatement(a, b string) bool {
 	a = strings.Join(strings.Fields(strings.TrimSuffix(a, "…")), " ")
 	b = strings.Join(strings.Fields(strings.TrimSuffix(b, "…")), " ")
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
@@ -80,7 +80,7 @@ var planColumns = []struct {
 	{"partitions", 16},
 }
 
-const leastExtra = 22
+const minExtraWidth = 22
 
 // planTable renders EXPLAIN output in the server's column order. Columns that do not fit are dropped, and Extra wraps.
 func planTable(e *console.Env, p *model.Explanation, width int) []string {
@@ -148,7 +148,7 @@ func planWidths(p *model.Explanation, width int) []int {
 			}
 			need = min(need, c.most)
 			if name == "Extra" {
-				extra, need = i, min(need, leastExtra)
+				extra, need = i, min(need, minExtraWidth)
 			}
 			if need+2 > left {
 				full = true
@@ -172,7 +172,7 @@ func jsonLines(e *console.Env, text string, width int) []string {
 		body := strings.TrimLeft(line, " ")
 		indent := min(len(line)-len(body), width/3)
 		key, value := JSONMember(body)
-		key, value = JSONShown(e, key, value)
+		key, value = RedactJSONLine(e, key, value)
 		l := e.Line(width).To(1+indent).Put(e.St.Keyword, key)
 		room := max(width-1-indent-2, 10)
 		for i, part := range draw.Wrap(value, max(room-draw.Cells(key), 8), 1<<20) {
@@ -192,7 +192,7 @@ func JSONMember(line string) (key, value string) {
 	if !strings.HasPrefix(line, `"`) {
 		return "", line
 	}
-	end := jsonString(line)
+	end := jsonStringEnd(line)
 	if end < len(line) && line[end] == ':' {
 		return line[:end+1], line[end+1:]
 	}
@@ -200,7 +200,7 @@ func JSONMember(line string) (key, value string) {
 }
 
 // jsonStringEnd returns the offset just past the string that text starts with.
-func jsonString(text string) int {
+func jsonStringEnd(text string) int {
 	for i := 1; i < len(text); i++ {
 		switch text[i] {
 		case '\\':
@@ -219,29 +219,29 @@ var (
 	jsonName  = regexp.MustCompile(`^"[a-z_][a-z0-9_/-]*":$`)
 	jsonPlain = regexp.MustCompile(`^\s*(?:true|false|null|-?[0-9][0-9.eE+-]*)[\s\]},]*$`)
 	// jsonNumericKey matches the keys whose numeric values MySQL quotes.
-	jsonFigure = regexp.MustCompile(`^"(?:key_length|filtered|data_read_per_join|[a-z_]*cost|[a-z_]*size)":$`)
-	jsonQuoted = regexp.MustCompile(`^\s*"[0-9][0-9.eE+-]*[KMGTP]?"[\s\]},]*$`)
+	jsonNumericKey = regexp.MustCompile(`^"(?:key_length|filtered|data_read_per_join|[a-z_]*cost|[a-z_]*size)":$`)
+	jsonQuoted     = regexp.MustCompile(`^\s*"[0-9][0-9.eE+-]*[KMGTP]?"[\s\]},]*$`)
 )
 
 // RedactJSONLine masks the literals in one line of a JSON plan in privacy mode.
-func JSONShown(e *console.Env, key, value string) (shownKey, shownValue string) {
+func RedactJSONLine(e *console.Env, key, value string) (shownKey, shownValue string) {
 	switch {
 	case !e.Privacy || jsonFrame.MatchString(key+value):
 		return key, value
 	case key != "" && !jsonName.MatchString(key):
 		return "", e.Query(key + value)
 	case key != "" && (jsonPlain.MatchString(value) || jsonFrame.MatchString(value)),
-		jsonFigure.MatchString(key) && jsonQuoted.MatchString(value):
+		jsonNumericKey.MatchString(key) && jsonQuoted.MatchString(value):
 		return key, value
 	case key == "" && value[0] != '"', !json.Valid([]byte(strings.TrimRight(value, " ,"))):
 		// Some servers do not escape quotes, so the end of the string is unknown: mask the whole value.
 		return key, " " + e.Query(strings.Trim(value, ` ",`))
 	}
-	return key, jsonTexts(e, value)
+	return key, redactJSONStrings(e, value)
 }
 
-// jsonTexts hides the literals within all strings of a value.
-func jsonTexts(e *console.Env, value string) string {
+// redactJSONStrings hides the literals within all strings of a value.
+func redactJSONStrings(e *console.Env, value string) string {
 	var b strings.Builder
 	for value != "" {
 		if value[0] != '"' {
@@ -249,7 +249,7 @@ func jsonTexts(e *console.Env, value string) string {
 			value = value[1:]
 			continue
 		}
-		end := jsonString(value)
+		end := jsonStringEnd(value)
 		inner := ""
 		if err := json.Unmarshal([]byte(value[:end]), &inner); err != nil {
 			return e.Query(value)

@@ -21,7 +21,7 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 		lines = append(lines, d.planLines(e, width)...)
 	}
 	lines = append(lines, d.textLines(e, width)...)
-	lines = append(lines, e.Arrange([]draw.Section{d.who(e), d.transaction(e)}, width, height)...)
+	lines = append(lines, e.Arrange([]draw.Section{d.clientSection(e), d.transaction(e)}, width, height)...)
 	lines = append(lines, d.lockLines(e, width)...)
 	lines = append(lines, d.historyLines(e, width)...)
 	lines = append(lines, d.seenLines(e, width)...)
@@ -33,16 +33,16 @@ func (d *detail) head(e *console.Env, width int) []string {
 	p := &d.process
 	note, look := "", e.St.Dim
 	switch {
-	case d.asking && d.found == nil:
+	case d.inspecting && d.inspection == nil:
 		note = "asking " + d.node.Name + e.G.Ellipsis
 	case d.failed != "":
-		note, look = e.Failed(d.failed), e.St.Warn
-	case d.found != nil && d.gone == "":
-		note = "read at " + d.found.At.Local().Format("15:04:05")
+		note, look = e.RedactError(d.failed), e.St.Warn
+	case d.inspection != nil && d.gone == "":
+		note = "read at " + d.inspection.At.Local().Format("15:04:05")
 	}
 	what := draw.Section{
 		Title: "Thread " + strconv.FormatUint(p.ID, 10) + " on " + d.node.Name, Note: clipped(note, width/2), NoteStyle: look,
-		Facts: []draw.Fact{d.now(e)},
+		Facts: []draw.Fact{d.activity(e)},
 	}
 	if p.State != "" || p.Progress.Known {
 		state := e.State(p.State)
@@ -63,7 +63,7 @@ func (d *detail) head(e *console.Env, width int) []string {
 	return what.Lines(e.Kit, width)
 }
 
-func (d *detail) now(e *console.Env) draw.Fact {
+func (d *detail) activity(e *console.Env) draw.Fact {
 	p := &d.process
 	switch {
 	case d.gone != "":
@@ -71,11 +71,11 @@ func (d *detail) now(e *console.Env) draw.Fact {
 	case p.System():
 		return draw.Fact{Name: "now", Value: "server thread: applier, rollbacker, replication or event scheduler", St: e.St.Text}
 	case p.Idle() && d.trx != nil:
-		return draw.Fact{Name: "now", Value: "idle for " + draw.Duration(p.Time) + " with an open transaction", St: e.Patience(p.Time)}
+		return draw.Fact{Name: "now", Value: "idle for " + draw.Duration(p.Time) + " with an open transaction", St: e.DurationStyle(p.Time)}
 	case p.Idle():
 		return draw.Fact{Name: "now", Value: "idle for " + draw.Duration(p.Time), St: e.St.Text}
 	case p.Active():
-		return draw.Fact{Name: "now", Value: "running for " + draw.Duration(p.Time), St: e.Patience(p.Time)}
+		return draw.Fact{Name: "now", Value: "running for " + draw.Duration(p.Time), St: e.DurationStyle(p.Time)}
 	}
 	return draw.Fact{Name: "now", Value: p.Command + " for " + draw.Duration(p.Time), St: e.St.Text}
 }
@@ -83,12 +83,12 @@ func (d *detail) now(e *console.Env) draw.Fact {
 // openTrx summarises the open transaction, since on small screens its section is below the statement.
 func (d *detail) openTrx(e *console.Env) draw.Fact {
 	const words = "open for %s, rows modified %s, locked %s"
-	if d.found != nil && d.found.Trx.Open {
-		t := &d.found.Trx
-		return draw.Fact{Name: "transaction", Value: fmt.Sprintf(words, draw.Duration(t.Age), draw.Count(t.RowsModified), draw.Count(t.RowsLocked)), St: e.Patience(t.Age)}
+	if d.inspection != nil && d.inspection.Trx.Open {
+		t := &d.inspection.Trx
+		return draw.Fact{Name: "transaction", Value: fmt.Sprintf(words, draw.Duration(t.Age), draw.Count(t.RowsModified), draw.Count(t.RowsLocked)), St: e.DurationStyle(t.Age)}
 	}
-	if t := d.trx; d.found == nil && t != nil {
-		return draw.Fact{Name: "transaction", Value: fmt.Sprintf(words, draw.Duration(t.Age), draw.Count(model.N(t.Modified)), draw.Count(model.N(t.Locked))), St: e.Patience(t.Age)}
+	if t := d.trx; d.inspection == nil && t != nil {
+		return draw.Fact{Name: "transaction", Value: fmt.Sprintf(words, draw.Duration(t.Age), draw.Count(model.N(t.Modified)), draw.Count(model.N(t.Locked))), St: e.DurationStyle(t.Age)}
 	}
 	return draw.Fact{}
 }
@@ -115,7 +115,7 @@ func (d *detail) blocker(e *console.Env, w *model.LockWait) string {
 	return who + ", " + text
 }
 
-func (d *detail) who(e *console.Env) draw.Section {
+func (d *detail) clientSection(e *console.Env) draw.Section {
 	p := &d.process
 	out := draw.Section{Title: "Who", Facts: []draw.Fact{
 		e.Plain("user", e.User(p.User)), e.Plain("host", e.Host(p.Host)), e.Plain("database", p.DB),
@@ -127,17 +127,17 @@ func (d *detail) who(e *console.Env) draw.Section {
 	if p.Memory.Known {
 		out.Facts = append(out.Facts, e.Plain("memory", draw.Bytes(float64(p.Memory.V))+"B"))
 	}
-	if d.found == nil {
+	if d.inspection == nil {
 		return out
 	}
-	a := &d.found.Attributes
+	a := &d.inspection.Attributes
 	for _, name := range shownAttributes {
 		if i := slices.IndexFunc(a.Rows, func(r model.Attribute) bool { return r.Name == name.key }); i >= 0 {
 			out.Facts = append(out.Facts, e.Plain(name.title, attribute(e, &a.Rows[i])))
 		}
 	}
-	if why := trouble(&a.Part); why != "" {
-		out.Facts = append(out.Facts, draw.Fact{Name: "program", Value: e.Failed(why), St: e.St.Dim})
+	if why := whyMissing(&a.Part); why != "" {
+		out.Facts = append(out.Facts, draw.Fact{Name: "program", Value: e.RedactError(why), St: e.St.Dim})
 	} else if len(a.Rows) == 0 {
 		out.Facts = append(out.Facts, draw.Fact{Name: "program", Value: "not reported by the client", St: e.St.Dim})
 	}
@@ -164,11 +164,11 @@ func attribute(e *console.Env, a *model.Attribute) string {
 // transaction describes the open transaction from the last inspection, falling back to the snapshot.
 func (d *detail) transaction(e *console.Env) draw.Section {
 	out := draw.Section{Title: "Transaction"}
-	if d.found == nil {
+	if d.inspection == nil {
 		switch t := d.trx; {
 		case t != nil:
 			out.Facts = []draw.Fact{
-				{Name: "open for", Value: draw.Duration(t.Age), St: e.Patience(t.Age)},
+				{Name: "open for", Value: draw.Duration(t.Age), St: e.DurationStyle(t.Age)},
 				e.Plain("state", t.State),
 				e.Plain("rows", fmt.Sprintf("modified %d, locked %d", t.Modified, t.Locked)),
 			}
@@ -177,17 +177,17 @@ func (d *detail) transaction(e *console.Env) draw.Section {
 		}
 		return out
 	}
-	t := &d.found.Trx
-	switch why := trouble(&t.Part); {
+	t := &d.inspection.Trx
+	switch why := whyMissing(&t.Part); {
 	case why != "":
-		out.Facts = []draw.Fact{{Name: "open", Value: e.Failed(why), St: e.St.Warn}}
+		out.Facts = []draw.Fact{{Name: "open", Value: e.RedactError(why), St: e.St.Warn}}
 		return out
 	case !t.Open:
 		out.Facts = []draw.Fact{{Name: "open", Value: "none", St: e.St.Text}}
 		return out
 	}
 	out.Facts = []draw.Fact{
-		{Name: "open for", Value: draw.Duration(t.Age), St: e.Patience(t.Age)},
+		{Name: "open for", Value: draw.Duration(t.Age), St: e.DurationStyle(t.Age)},
 		e.Plain("state", t.State),
 		e.Plain("rows", "modified "+draw.Count(t.RowsModified)+", locked "+draw.Count(t.RowsLocked)),
 		e.Plain("tables", "in use "+draw.Count(t.TablesInUse)+", locked "+draw.Count(t.TablesLocked)),
@@ -206,7 +206,7 @@ func (d *detail) transaction(e *console.Env) draw.Section {
 }
 
 // whyMissing returns the missing grant or the error for a part, or "".
-func trouble(p *model.Part) string {
+func whyMissing(p *model.Part) string {
 	if p.Grant != "" {
 		return "not readable: GRANT " + p.Grant + " TO this account"
 	}
@@ -219,7 +219,7 @@ func (d *detail) textLines(e *console.Env, width int) []string {
 	if d.process.Query == "" && d.text() != "" {
 		title = "Last statement seen"
 	}
-	if f := d.found; f != nil && f.Text.Bytes > queryShown {
+	if f := d.inspection; f != nil && f.Text.Bytes > showSizeAbove {
 		detail = draw.Bytes(float64(f.Text.Bytes)) + "B"
 	}
 	text := e.Query(d.text())
@@ -230,11 +230,11 @@ func (d *detail) textLines(e *console.Env, width int) []string {
 	if text == "" {
 		return append(lines, e.Line(width).To(1).Put(e.St.Dim, "none running").String())
 	}
-	return append(lines, d.whole.Of(e.Kit, text, width)...)
+	return append(lines, d.sqlView.Of(e.Kit, text, width)...)
 }
 
 // A statement's size is shown if it exceeds this many bytes.
-const queryShown = 1024
+const showSizeAbove = 1024
 
 // clipped truncates text to n cells.
 func clipped(text string, n int) string {

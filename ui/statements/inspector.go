@@ -27,20 +27,20 @@ type (
 	}
 )
 
-// Reach delivers the result to the view that requested it.
-func (m InspectedMsg) Reach(s *console.Console) bool {
-	m.d.Take(m)
+// Apply delivers the result to the view that requested it.
+func (m InspectedMsg) Apply(s *console.Console) bool {
+	m.d.storeInspection(m)
 	return s.Mode == m.d
 }
 
-// Reach delivers the result to the view that requested it.
-func (m ExplainedMsg) Reach(s *console.Console) bool {
-	m.d.takePlan(m)
+// Apply delivers the result to the view that requested it.
+func (m ExplainedMsg) Apply(s *console.Console) bool {
+	m.d.storePlan(m)
 	return s.Mode == m.d
 }
 
 // whyNoInspect returns why threads cannot be inspected, or "".
-func uninspected(s *console.Console) string {
+func whyNoInspect(s *console.Console) string {
 	if s.Opt.Inspector == nil {
 		return "not available: this is a recording"
 	}
@@ -49,13 +49,13 @@ func uninspected(s *console.Console) string {
 
 // Next inspects the thread again when due. At most one request is in flight.
 func (d *detail) Next(s *console.Console) tea.Cmd {
-	if uninspected(s) != "" || d.asking || d.gone != "" || s.Paused {
+	if whyNoInspect(s) != "" || d.inspecting || d.gone != "" || s.Paused {
 		return nil
 	}
-	if !d.asked.IsZero() && s.Now().Sub(d.asked) < inspectEvery {
+	if !d.inspectedAt.IsZero() && s.Now().Sub(d.inspectedAt) < inspectEvery {
 		return nil
 	}
-	d.asking, d.asked = true, s.Now()
+	d.inspecting, d.inspectedAt = true, s.Now()
 	ctx, inspector, address, server, p := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.process
 	return func() tea.Msg {
 		found, err := inspector.Inspect(ctx, address, &server, p)
@@ -63,17 +63,17 @@ func (d *detail) Next(s *console.Console) tea.Cmd {
 	}
 }
 
-func (d *detail) Take(msg InspectedMsg) {
-	d.asking, d.failed = false, ""
+func (d *detail) storeInspection(msg InspectedMsg) {
+	d.inspecting, d.failed = false, ""
 	switch {
 	case msg.err != nil:
 		d.failed = msg.err.Error()
-	case msg.found.Gone != "" && d.found != nil:
+	case msg.found.Gone != "" && d.inspection != nil:
 		d.failed = msg.found.Gone // keep the last known values
 	default:
-		d.found = msg.found
+		d.inspection = msg.found
 		if msg.found.Gone == "" {
-			d.note(&msg.found.Process, msg.found.At)
+			d.recordStatement(&msg.found.Process, msg.found.At)
 		}
 	}
 }
@@ -96,7 +96,7 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	}
 }
 
-func (d *detail) takePlan(msg ExplainedMsg) {
+func (d *detail) storePlan(msg ExplainedMsg) {
 	d.planning, d.planFailed = false, ""
 	if msg.err != nil {
 		d.plan, d.planFailed = nil, msg.err.Error()

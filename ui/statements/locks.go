@@ -20,8 +20,8 @@ type Locks struct {
 	lens  terms.Lens
 	trees []threads.Tree
 	// Numbers of waiting threads: in total, and matching the filter.
-	waiting, passing int
-	opened           map[table.RowKey]bool // queues the user has expanded
+	waiting, matching int
+	opened            map[table.RowKey]bool // queues the user has expanded
 }
 
 var (
@@ -29,7 +29,7 @@ var (
 	_ console.Mover          = (*Locks)(nil)
 	_ console.Describer      = (*Locks)(nil)
 	_ console.ThreadFilterer = (*Locks)(nil)
-	_ dialogs.Chooser        = (*Locks)(nil)
+	_ dialogs.ThreadSelector = (*Locks)(nil)
 )
 
 // lockRow is a thread in a tree.
@@ -52,15 +52,15 @@ func NewLocks(e *console.Env) *Locks {
 	p := &Locks{e: e, lens: terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
 	p.Of, p.List = "trees of locks", &table.Table[lockRow]{
 		Columns: lockColumns(e),
-		Look:    e.Look("locks"),
+		Prefs:   e.PrefsFor("locks"),
 		Sort:    "waiting for",
 		Ordered: true,
 		Tie:     func(*lockRow, *lockRow) int { return 0 }, // a tree stays in one piece
 		Key:     (*lockRow).key,
 		Keep:    2,
-		Note:    func(r *lockRow) (string, draw.Style) { return r.queueWords(), e.St.Dim },
+		Note:    func(r *lockRow) (string, draw.Style) { return r.queueSummary(), e.St.Dim },
 		// A thread is shown with its whole tree: on its own it explains nothing.
-		Match: func(f *table.Filter, r *lockRow) bool { return p.within(f, &r.tree.Root) },
+		Match: func(f *table.Filter, r *lockRow) bool { return p.treeMatches(f, &r.tree.Root) },
 	}
 	return p
 }
@@ -73,19 +73,19 @@ func (p *Locks) Demand() model.Subject {
 // ReadsTerms marks the filter as one for threads.
 func (p *Locks) ReadsTerms() {}
 
-func (p *Locks) within(f *table.Filter, b *threads.Branch) bool {
-	return passThread(p.e, f, &b.Thread, &p.lens) ||
-		slices.ContainsFunc(b.Behind, func(c threads.Branch) bool { return p.within(f, &c) })
+func (p *Locks) treeMatches(f *table.Filter, b *threads.Branch) bool {
+	return matchThread(p.e, f, &b.Thread, &p.lens) ||
+		slices.ContainsFunc(b.Behind, func(c threads.Branch) bool { return p.treeMatches(f, &c) })
 }
 
 // Refresh rebuilds the rows from the current snapshot.
 func (p *Locks) Refresh() {
 	p.trees = threads.Forest(p.e.Snap)
-	p.lay()
+	p.buildRows()
 }
 
 // buildRows flattens the trees and counts the waiting threads.
-func (p *Locks) lay() {
+func (p *Locks) buildRows() {
 	var rows []lockRow
 	p.waiting = 0
 	for i := range p.trees {
@@ -94,7 +94,7 @@ func (p *Locks) lay() {
 		if t.Root.Wait != nil {
 			p.waiting++
 		}
-		rows = p.layTree(rows, t, &t.Root, nil)
+		rows = p.appendTree(rows, t, &t.Root, nil)
 	}
 	p.List.Set(rows)
 	p.count()
@@ -102,15 +102,15 @@ func (p *Locks) lay() {
 
 // count counts the waiting threads that pass the filter.
 func (p *Locks) count() {
-	p.passing = 0
+	p.matching = 0
 	for _, r := range p.List.Rows {
-		if p.passing += len(r.queue); r.Wait != nil && r.queue == nil {
-			p.passing++
+		if p.matching += len(r.queue); r.Wait != nil && r.queue == nil {
+			p.matching++
 		}
 	}
 }
 
-func (p *Locks) layTree(rows []lockRow, t *threads.Tree, b *threads.Branch, lasts []bool) []lockRow {
+func (p *Locks) appendTree(rows []lockRow, t *threads.Tree, b *threads.Branch, lasts []bool) []lockRow {
 	rows = append(rows, lockRow{Branch: b, tree: t, lasts: lasts})
 	behind := p.fold(b)
 	for i := range behind {
@@ -118,7 +118,7 @@ func (p *Locks) layTree(rows []lockRow, t *threads.Tree, b *threads.Branch, last
 		if behind[i].queue != nil {
 			rows = append(rows, lockRow{Branch: behind[i].Branch, tree: t, lasts: level, queue: behind[i].queue, of: behind[i].of})
 		} else {
-			rows = p.layTree(rows, t, behind[i].Branch, level)
+			rows = p.appendTree(rows, t, behind[i].Branch, level)
 		}
 		rows[at].above = b.Node.Name
 	}
@@ -126,7 +126,7 @@ func (p *Locks) layTree(rows []lockRow, t *threads.Tree, b *threads.Branch, last
 }
 
 // SelectedThreads returns the thread of the selected row, if it is known.
-func (p *Locks) Chosen() []threads.Thread {
+func (p *Locks) SelectedThreads() []threads.Thread {
 	if r := p.List.Current(); r != nil && r.Known && r.queue == nil {
 		return []threads.Thread{r.Thread}
 	}
@@ -136,13 +136,13 @@ func (p *Locks) Chosen() []threads.Thread {
 // Keys returns the pane's key bindings.
 func (p *Locks) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("open the thread, or expand the queue", p.open, "enter").Footed("open").Unless(func() string {
+		console.Do("open the thread, or expand the queue", p.open, "enter").InFooter("open").Unless(func() string {
 			if r := p.List.Current(); r != nil && r.queue == nil && !r.Known {
 				return "only the ID of this thread is known"
 			}
-			return p.Unselected()
+			return p.WhyNoRow()
 		}),
-		console.Do("go to the root of the tree: who blocks them all", func(*console.Console) { p.toRoot() }, "r").Footed("root").Unless(p.Unselected),
+		console.Do("go to the root of the tree: who blocks them all", func(*console.Console) { p.toRoot() }, "r").InFooter("root").Unless(p.WhyNoRow),
 	}, console.Moves(p))
 }
 
@@ -157,7 +157,7 @@ func (p *Locks) open(s *console.Console) {
 		p.opened = make(map[table.RowKey]bool)
 	}
 	p.opened[r.key()] = true
-	p.lay()
+	p.buildRows()
 	p.List.Find(first)
 }
 
@@ -169,8 +169,8 @@ func (p *Locks) toRoot() {
 // SetFilter applies f and returns the matching and total counts.
 func (p *Locks) SetFilter(f *table.Filter) (shown, all int) {
 	p.List.Filter = f
-	p.lay() // a filter expands collapsed queues
-	return p.passing, p.waiting
+	p.buildRows() // a filter expands collapsed queues
+	return p.matching, p.waiting
 }
 
 // longWait is the threshold for highlighting a wait.

@@ -24,14 +24,14 @@ type waiter struct {
 }
 
 // lockID identifies the lock that a queue waits for.
-type lockOf struct {
+type lockID struct {
 	kind   model.LockKind
 	object string
 	node   string
 }
 
 // queueKey identifies the queue for lock l behind thread b.
-func queueKey(b *threads.Branch, l lockOf) table.RowKey {
+func queueKey(b *threads.Branch, l lockID) table.RowKey {
 	return table.RowKey{Node: strings.Join([]string{b.Node.ID, l.node, string(l.kind), l.object}, "\x00"), Thread: b.ID}
 }
 
@@ -43,7 +43,7 @@ func (r *lockRow) key() table.RowKey {
 }
 
 // queueSummary describes a collapsed queue; it returns "" for other rows.
-func (r *lockRow) queueWords() string {
+func (r *lockRow) queueSummary() string {
 	if r.queue == nil {
 		return ""
 	}
@@ -56,15 +56,15 @@ func (r *lockRow) queueWords() string {
 
 // fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.
 func (p *Locks) fold(b *threads.Branch) []waiter {
-	length := make(map[lockOf]int)
-	of := func(c *threads.Branch) lockOf { return lockOf{c.Wait.Kind, c.Wait.Object, c.Node.ID} }
+	length := make(map[lockID]int)
+	of := func(c *threads.Branch) lockID { return lockID{c.Wait.Kind, c.Wait.Object, c.Node.ID} }
 	for i := range b.Behind {
 		if c := &b.Behind[i]; len(c.Behind) == 0 {
 			length[of(c)]++
 		}
 	}
 	out := make([]waiter, 0, len(b.Behind))
-	seen, line := make(map[lockOf]int), make(map[lockOf]int)
+	seen, line := make(map[lockID]int), make(map[lockID]int)
 	for i := range b.Behind {
 		c := &b.Behind[i]
 		lock := of(c)

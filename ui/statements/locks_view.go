@@ -22,14 +22,14 @@ var lockWords = map[model.LockKind]string{
 }
 
 // maxIndent is the number of tree levels that are indented.
-const deepest = 8
+const maxIndent = 8
 
 // branches returns the row's tree lines followed by its thread ID.
 func (r *lockRow) branches(g *draw.Glyphs) string {
 	var b strings.Builder
 	for i, last := range r.lasts {
 		switch {
-		case len(r.lasts)-i > deepest:
+		case len(r.lasts)-i > maxIndent:
 		case i == len(r.lasts)-1 && last:
 			b.WriteString(g.Box[2] + g.Box[4])
 		case i == len(r.lasts)-1:
@@ -49,8 +49,8 @@ func (r *lockRow) branches(g *draw.Glyphs) string {
 	return b.String() + strconv.FormatUint(r.ID, 10)
 }
 
-// holdsUp says how many threads a root blocks.
-func (r *lockRow) holdsUp() string {
+// blockSummary says how many threads a root blocks.
+func (r *lockRow) blockSummary() string {
 	text := fmt.Sprintf("blocks %d, oldest %s", r.tree.Holds, draw.Duration(r.tree.Oldest))
 	if r.tree.Holds == 0 {
 		text = "waits for itself"
@@ -107,7 +107,7 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 			Cell: func(r *lockRow) (string, draw.Style) {
 				switch {
 				case r.root():
-					return r.holdsUp(), e.St.Crit
+					return r.blockSummary(), e.St.Crit
 				case r.Wait.Inferred:
 					return "~ " + r.waitsFor(e), e.St.Text
 				}
@@ -148,7 +148,7 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 
 // byTree sorts whole trees by a column.
 func byTree(c table.Column[lockRow], falling bool, of func(*threads.Tree) int) table.Column[lockRow] {
-	c.Compare, c.Falling = func(a, b *lockRow) int { return cmp.Compare(of(a.tree), of(b.tree)) }, falling
+	c.Compare, c.Descending = func(a, b *lockRow) int { return cmp.Compare(of(a.tree), of(b.tree)) }, falling
 	return c
 }
 
@@ -159,7 +159,7 @@ func lockTrxColumn(e *console.Env) table.Column[lockRow] {
 			if r.Trx == nil {
 				return "", ""
 			}
-			return draw.Duration(r.Trx.Age), e.Patience(r.Trx.Age)
+			return draw.Duration(r.Trx.Age), e.DurationStyle(r.Trx.Age)
 		},
 	}
 }
@@ -186,28 +186,28 @@ func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 // View draws the trees under a line that counts them, or says why there are none.
 func (p *Locks) View(width, height int) []string {
 	lines := []string{p.head(width)}
-	limits := p.limits()
+	limits := p.blindSpots()
 	if len(p.List.All) == 0 {
-		return p.e.Fit(p.calm(lines, limits, width), width, height)
+		return p.e.Fit(p.emptyView(lines, limits, width), width, height)
 	}
 	if len(limits) > 0 && height > 8 {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Warn, strings.Join(limits, "; ")).String())
 	}
-	about := p.About(width, height)
+	about := p.Preview(width, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
 	return p.e.Fit(append(lines, about...), width, height)
 }
 
 func (p *Locks) head(width int) string {
 	detail := "no lock waits"
-	if p.e.Snap.Blind() {
+	if p.e.Snap.AllUnreachable() {
 		detail = "unknown"
 	}
 	if n := len(p.trees); n > 0 {
 		detail = fmt.Sprintf("%s, %s", phrase.Number(p.waiting, "thread waits", "threads wait"), phrase.Count(n, "root"))
 	}
 	if f := p.List.Filter; f != nil {
-		detail = fmt.Sprintf("%d of %d waiting threads in trees matching /%s/", p.passing, p.waiting, p.e.Typed(f))
+		detail = fmt.Sprintf("%d of %d waiting threads in trees matching /%s/", p.matching, p.waiting, p.e.FilterText(f))
 	}
 	note := ""
 	if len(p.trees) > 0 {
@@ -217,7 +217,7 @@ func (p *Locks) head(width int) string {
 }
 
 // emptyView renders the pane when no thread waits, including its blind spots.
-func (p *Locks) calm(lines, limits []string, width int) []string {
+func (p *Locks) emptyView(lines, limits []string, width int) []string {
 	e := p.e
 	up := slices.ContainsFunc(e.Snap.Nodes, (*model.Node).Up)
 	text := "No thread is waiting for a row, metadata, table, backup or global lock, or for a schema change."
@@ -240,7 +240,7 @@ func (p *Locks) calm(lines, limits []string, width int) []string {
 }
 
 // blindSpots returns the reasons the trees may be incomplete, each with its nodes.
-func (p *Locks) limits() []string {
+func (p *Locks) blindSpots() []string {
 	var reasons []string
 	nodes := make(map[string][]string)
 	add := func(reason string, n *model.Node) {
@@ -250,7 +250,7 @@ func (p *Locks) limits() []string {
 		nodes[reason] = append(nodes[reason], n.Name)
 	}
 	for _, n := range p.e.Snap.Nodes {
-		if n.Found() { // discovered but never polled; a finding reports that
+		if n.RegisteredOnly() { // discovered but never polled; a finding reports that
 			continue
 		}
 		if !n.Up() {
@@ -265,7 +265,7 @@ func (p *Locks) limits() []string {
 		case l.Grant != "":
 			add("locks not visible: the account lacks "+l.Grant, n)
 		case l.Error != "":
-			add("locks not visible: "+p.e.Failed(l.Error), n)
+			add("locks not visible: "+p.e.RedactError(l.Error), n)
 		case l.Blind != "":
 			add(l.Blind, n)
 		}
@@ -282,7 +282,7 @@ func (p *Locks) limits() []string {
 }
 
 // Preview renders details of the selected thread, if there is room.
-func (p *Locks) About(width, height int) []string {
+func (p *Locks) Preview(width, height int) []string {
 	r := p.List.Current()
 	if r == nil || r.queue != nil || height < 14 {
 		return nil
@@ -311,7 +311,7 @@ func (p *Locks) About(width, height int) []string {
 		}
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, text).String())
 	} else {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.holdsUp()).String())
+		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.blockSummary()).String())
 	}
 	text, st := lockStatement(e, r)
 	parts := draw.Wrap(text, width-4, 0)

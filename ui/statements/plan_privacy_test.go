@@ -27,7 +27,7 @@ func TestLiteralsInAPlanAreHiddenAndItsFiguresStay(t *testing.T) {
 		`}],`:                            `}],`,
 	} {
 		key, value := JSONMember(line)
-		key, value = JSONShown(e, key, value)
+		key, value = RedactJSONLine(e, key, value)
 		if key+value != want {
 			t.Errorf("%s is shown as %s", line, key+value)
 		}

@@ -14,21 +14,21 @@ import (
 
 // Queries is the pane that lists the threads of all nodes.
 type Queries struct {
-	e      *console.Env
-	lens   terms.Lens
-	List   *table.Table[threads.Thread]
-	Groups *table.Table[group] // nil: not grouped
-	by     int                 // index into Groupings
-	adding grouper
+	e       *console.Env
+	lens    terms.Lens
+	List    *table.Table[threads.Thread]
+	Groups  *table.Table[group] // nil: not grouped
+	by      int                 // index into Groupings
+	grouper grouper
 	// openGroup is the key of the group whose threads are listed; nil lists all.
-	inside *string
+	openGroup *string
 	// saved is the view to restore after ShowDigest, or nil.
-	visited *queriesView
+	saved *queriesView
 
 	ShowIdle, ShowSystem bool
 	ShowQueues           bool
 	queued               map[threads.ThreadKey]bool // threads in a long queue behind another
-	reads                threadReads
+	counts               threadCounts
 }
 
 var (
@@ -36,7 +36,7 @@ var (
 	_ console.Mover          = (*Queries)(nil)
 	_ console.Describer      = (*Queries)(nil)
 	_ console.ThreadFilterer = (*Queries)(nil)
-	_ dialogs.Chooser        = (*Queries)(nil)
+	_ dialogs.ThreadSelector = (*Queries)(nil)
 	_ dialogs.ThreadMatcher  = (*Queries)(nil)
 	_ DigestShower           = (*Queries)(nil)
 )
@@ -46,7 +46,7 @@ func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e)}
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	q.List.Hide = q.hides
-	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return passThread(e, f, t, &q.lens) }
+	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }
 	return q
 }
 
@@ -65,14 +65,14 @@ func (q *Queries) Refresh() {
 	if n := len(q.List.All); n < old && old <= cap(q.List.All) {
 		clear(q.List.All[n:old]) // it would keep an old snapshot alive
 	}
-	q.queue()
-	q.List.Prune(q.away)
+	q.findQueues()
+	q.List.Prune(q.threadsUnknown)
 	q.List.Set(q.List.All)
 	q.tally()
 }
 
 // findQueues marks the threads in long queues, which would crowd out everything else.
-func (q *Queries) queue() {
+func (q *Queries) findQueues() {
 	length := make(map[threads.ThreadKey]int)
 	behind := threads.Queues(q.List.All)
 	for _, by := range behind {
@@ -88,67 +88,67 @@ func (q *Queries) queue() {
 
 // folded reports whether a queued thread is counted rather than listed.
 func (q *Queries) folded(t *threads.Thread) bool {
-	return !q.ShowQueues && q.List.Filter == nil && q.inside == nil && len(q.queued) > 0 && q.queued[t.Key()]
+	return !q.ShowQueues && q.List.Filter == nil && q.openGroup == nil && len(q.queued) > 0 && q.queued[t.Key()]
 }
 
 // threadsUnknown reports whether a node's process list is currently unavailable.
-func (q *Queries) away(id string) bool {
+func (q *Queries) threadsUnknown(id string) bool {
 	n := q.e.Snap.Node(id)
 	return n != nil && (!n.Up() || n.Sample.Processes.Error != "")
 }
 
 // rearrange reapplies the filter, grouping and sort order.
-func (q *Queries) sort() {
+func (q *Queries) rearrange() {
 	q.List.Arrange()
 	q.tally()
 }
 
 // tally counts and groups the threads.
 func (q *Queries) tally() {
-	q.reads = readsOf(q)
+	q.counts = countThreads(q)
 	if q.Groups == nil {
 		return
 	}
-	q.adding.begin()
+	q.grouper.reset()
 	by := &Groupings[q.by]
 	for i := range q.List.All {
 		t := &q.List.All[i]
-		if serves(t) && !q.ShowSystem || by.wide && t.Query == "" || !passThread(q.e, q.List.Filter, t, &q.lens) {
+		if isServerThread(t) && !q.ShowSystem || by.wide && t.Query == "" || !matchThread(q.e, q.List.Filter, t, &q.lens) {
 			continue
 		}
-		q.adding.add(q.groupOf(t), t)
+		q.grouper.add(q.groupOf(t), t)
 	}
-	q.Groups.Foot = &q.adding.all
-	q.Groups.Set(q.adding.rows)
+	q.Groups.Foot = &q.grouper.all
+	q.Groups.Set(q.grouper.rows)
 }
 
 // isServerThread reports whether t is an applier, replication, dump or similar thread.
-func serves(t *threads.Thread) bool { return !t.Active() && !t.Idle() }
+func isServerThread(t *threads.Thread) bool { return !t.Active() && !t.Idle() }
 
 // A client idle in a transaction for this long has probably forgotten to end it.
-const unfinished = 5 * time.Second
+const idleTrxThreshold = 5 * time.Second
 
 // harmlessIdle reports whether t is an idle client that can be hidden. One that stays idle in a transaction holds locks
 // and old row versions, so it is always listed.
-func idle(t *threads.Thread) bool {
-	return t.Idle() && t.Blocks == 0 && (t.Trx == nil || t.Time < unfinished)
+func harmlessIdle(t *threads.Thread) bool {
+	return t.Idle() && t.Blocks == 0 && (t.Trx == nil || t.Time < idleTrxThreshold)
 }
 
 // hides reports whether the list omits t.
 func (q *Queries) hides(t *threads.Thread) bool {
-	if q.inside != nil && q.groupOf(t) != *q.inside {
+	if q.openGroup != nil && q.groupOf(t) != *q.openGroup {
 		return true
 	}
-	return (q.quiet(t) || q.folded(t)) && !q.List.Tagged(t) && !q.List.On(t)
+	return (q.hiddenKind(t) || q.folded(t)) && !q.List.Tagged(t) && !q.List.IsSelected(t)
 }
 
-func (q *Queries) quiet(t *threads.Thread) bool {
-	return !q.ShowIdle && idle(t) || !q.ShowSystem && serves(t)
+func (q *Queries) hiddenKind(t *threads.Thread) bool {
+	return !q.ShowIdle && harmlessIdle(t) || !q.ShowSystem && isServerThread(t)
 }
 
 // SelectedThreads returns the tagged threads or, without tags, the one under the cursor. It returns nil while groups
 // are shown.
-func (q *Queries) Chosen() []threads.Thread {
+func (q *Queries) SelectedThreads() []threads.Thread {
 	if q.grouped() {
 		return nil
 	}
@@ -185,12 +185,12 @@ func (q *Queries) Matching() []threads.Thread {
 // SetFilter applies f and returns the matching and total counts.
 func (q *Queries) SetFilter(f *table.Filter) (shown, all int) {
 	q.List.Filter = f
-	q.sort()
-	return len(q.List.Rows), q.reads.candidates
+	q.rearrange()
+	return len(q.List.Rows), q.counts.candidates
 }
 
 // Columns returns the visible table and what it lists.
-func (q *Queries) Columns() (of string, list console.Columned) {
+func (q *Queries) Columns() (of string, list console.ColumnList) {
 	if q.grouped() {
 		return Groupings[q.by].plural, q.Groups
 	}
@@ -201,7 +201,7 @@ func (q *Queries) Columns() (of string, list console.Columned) {
 func (q *Queries) Filtered() *table.Filter { return q.List.Filter }
 
 // grouped reports whether the screen shows groups.
-func (q *Queries) grouped() bool { return q.Groups != nil && q.inside == nil }
+func (q *Queries) grouped() bool { return q.Groups != nil && q.openGroup == nil }
 
 // enter opens a thread, or the threads of a group.
 func (q *Queries) enter(s *console.Console) {
@@ -210,26 +210,26 @@ func (q *Queries) enter(s *console.Console) {
 		return
 	}
 	key := q.Groups.Current().key
-	q.inside = &key
+	q.openGroup = &key
 	q.List.Unselect()
-	q.sort()
+	q.rearrange()
 }
 
 // Back goes up one level within the pane and reports whether there was one.
 func (q *Queries) Back() bool {
 	switch {
 	case q.rows().Leave():
-	case q.visited != nil && q.List.Filter != nil:
+	case q.saved != nil && q.List.Filter != nil:
 		q.List.Filter = nil
-		q.sort()
-	case q.visited != nil:
+		q.rearrange()
+	case q.saved != nil:
 		return false // the shell then calls Leave
-	case q.inside != nil:
-		q.inside = nil
-		q.sort()
+	case q.openGroup != nil:
+		q.openGroup = nil
+		q.rearrange()
 	case q.Groups != nil:
 		q.Groups = nil
-		q.sort()
+		q.rearrange()
 	default:
 		return false
 	}
@@ -243,28 +243,28 @@ func (q *Queries) Group(s *console.Console) {
 	case q.Groups == nil:
 		q.by = 0
 	case q.by == len(Groupings)-1:
-		q.Groups, q.inside = nil, nil
-		q.sort()
-		s.Say("not grouped")
+		q.Groups, q.openGroup = nil, nil
+		q.rearrange()
+		s.Notify("not grouped")
 		return
 	default:
 		q.by++
 	}
-	q.inside = nil
+	q.openGroup = nil
 	q.Groups = NewGroupTable(q.e, &Groupings[q.by])
-	q.sort()
-	s.Say("grouped by " + Groupings[q.by].name)
+	q.rearrange()
+	s.Notify("grouped by " + Groupings[q.by].name)
 }
 
 // toggle shows or hides a class of threads.
 func (q *Queries) toggle(what *bool, name string) func(*console.Console) {
 	return func(s *console.Console) {
 		*what = !*what
-		q.sort()
+		q.rearrange()
 		if *what {
-			s.Say(name + " shown")
+			s.Notify(name + " shown")
 		} else {
-			s.Say(name + " hidden")
+			s.Notify(name + " hidden")
 		}
 	}
 }
@@ -272,14 +272,14 @@ func (q *Queries) toggle(what *bool, name string) func(*console.Console) {
 // Keys returns the pane's key bindings.
 func (q *Queries) Keys() []console.Action {
 	unselected := func() string {
-		if !q.rows().ChosenRow() {
+		if !q.rows().HasSelection() {
 			return "no row selected"
 		}
 		return ""
 	}
 	return slices.Concat([]console.Action{
-		console.Do("open the thread or the group", q.enter, "enter").Footed("open").Unless(unselected),
-		console.Do("tag or untag the row, to kill several", q.Tag, "space").Footed("tag").Unless(func() string {
+		console.Do("open the thread or the group", q.enter, "enter").InFooter("open").Unless(unselected),
+		console.Do("tag or untag the row, to kill several", q.Tag, "space").InFooter("tag").Unless(func() string {
 			if q.grouped() {
 				return "groups cannot be tagged: Enter shows their threads"
 			}
@@ -291,10 +291,10 @@ func (q *Queries) Keys() []console.Action {
 			}
 			return ""
 		}),
-		console.Do("group by user, host, database, digest, node or not", q.Group, "b").Spare("group"),
-		console.Do("show or hide idle clients", q.toggle(&q.ShowIdle, "idle clients"), "i").Spare("idle"),
-		console.Do("show or hide the servers' own threads", q.toggle(&q.ShowSystem, "system threads"), "t").Spare("system"),
-		console.Do("show or hide long queues behind one thread", q.toggle(&q.ShowQueues, "queues"), "o").Spare("waiting").Unless(func() string {
+		console.Do("group by user, host, database, digest, node or not", q.Group, "b").InFooterIfRoom("group"),
+		console.Do("show or hide idle clients", q.toggle(&q.ShowIdle, "idle clients"), "i").InFooterIfRoom("idle"),
+		console.Do("show or hide the servers' own threads", q.toggle(&q.ShowSystem, "system threads"), "t").InFooterIfRoom("system"),
+		console.Do("show or hide long queues behind one thread", q.toggle(&q.ShowQueues, "queues"), "o").InFooterIfRoom("waiting").Unless(func() string {
 			if len(q.queued) == 0 {
 				return "no long queue"
 			}
@@ -315,9 +315,9 @@ func (q *Queries) scroll(s *console.Console, by int) {
 	switch {
 	case q.rows().Scroll(by):
 	case by > 0:
-		s.Say("no more columns to the right")
+		s.Notify("no more columns to the right")
 	default:
-		s.Say("already at the first column")
+		s.Notify("already at the first column")
 	}
 }
 
@@ -327,10 +327,10 @@ type lister interface {
 	Pick(i int)
 	Unselect()
 	Scroll(by int) bool
-	console.Columned
+	console.ColumnList
 	Leave() bool
 	Click(x, y int) (selected bool, order string)
-	ChosenRow() bool
+	HasSelection() bool
 	Describe() [][2]string
 }
 
@@ -368,12 +368,12 @@ func (q *Queries) End(last bool) {
 
 // matchThread reports whether t matches f. In privacy mode the filter sees only redacted text, or literals could be
 // found by guessing.
-func passThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *terms.Lens) bool {
+func matchThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *terms.Lens) bool {
 	switch {
 	case f == nil || f.Terms == nil:
 		return true
 	case e.Privacy:
-		return f.Terms.MatchSeen(t, seen)
+		return f.Terms.MatchThrough(t, seen)
 	}
 	return f.Terms.Match(t)
 }

@@ -31,22 +31,22 @@ var byDigest = slices.IndexFunc(Groupings, func(g grouping) bool { return g.of =
 
 // ShowDigest lists only the threads that run one digest, until Leave is called.
 func (q *Queries) ShowDigest(form string) {
-	if q.visited == nil {
-		q.visited = &queriesView{q.by, q.Groups, q.inside, q.List.Filter}
+	if q.saved == nil {
+		q.saved = &queriesView{q.by, q.Groups, q.openGroup, q.List.Filter}
 	}
-	q.by, q.Groups, q.inside, q.List.Filter = byDigest, nil, &form, nil
+	q.by, q.Groups, q.openGroup, q.List.Filter = byDigest, nil, &form, nil
 	q.List.Unselect()
-	q.sort()
+	q.rearrange()
 }
 
 // Leave restores the view from before ShowDigest and reports whether there was one.
 func (q *Queries) Leave() bool {
-	v := q.visited
+	v := q.saved
 	if v == nil {
 		return false
 	}
-	q.visited, q.by, q.Groups, q.inside, q.List.Filter = nil, v.by, v.groups, v.inside, v.filter
+	q.saved, q.by, q.Groups, q.openGroup, q.List.Filter = nil, v.by, v.groups, v.inside, v.filter
 	q.List.Unselect()
-	q.sort()
+	q.rearrange()
 	return true
 }

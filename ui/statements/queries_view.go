@@ -13,7 +13,7 @@ import (
 )
 
 // threadCounts holds the figures for the heading: what is hidden and what could not be read.
-type threadReads struct {
+type threadCounts struct {
 	candidates   int // rows of the list without a filter
 	asleep       int // listed although idle: in a transaction or blocking others
 	idle, system int // hidden
@@ -25,8 +25,8 @@ type threadReads struct {
 	grant        string
 }
 
-func readsOf(q *Queries) threadReads {
-	r := threadReads{outside: len(q.List.Tags)}
+func countThreads(q *Queries) threadCounts {
+	r := threadCounts{outside: len(q.List.Tags)}
 	for i := range q.List.All {
 		t := &q.List.All[i]
 		switch {
@@ -34,8 +34,8 @@ func readsOf(q *Queries) threadReads {
 			r.candidates++
 		case q.folded(t):
 			r.queued++
-		case !q.quiet(t):
-		case serves(t):
+		case !q.hiddenKind(t):
+		case isServerThread(t):
 			r.system++
 		default:
 			r.idle++
@@ -50,13 +50,13 @@ func readsOf(q *Queries) threadReads {
 		}
 	}
 	for _, n := range q.e.Snap.Nodes {
-		r.of(n)
+		r.addNode(n)
 	}
 	return r
 }
 
-func (r *threadReads) of(n *model.Node) {
-	if n.Found() { // discovered but never polled; a finding reports that
+func (r *threadCounts) addNode(n *model.Node) {
+	if n.RegisteredOnly() { // discovered but never polled; a finding reports that
 		return
 	}
 	if !n.Up() {
@@ -85,9 +85,9 @@ func (q *Queries) View(width, height int) []string {
 	if q.grouped() {
 		lines = q.Groups.Append(lines, q.e.Kit, width, height-len(lines))
 	} else {
-		rest := below(q.List.Current() != nil, height)
+		rest := previewHeight(q.List.Current() != nil, height)
 		lines = q.List.Append(lines, q.e.Kit, width, height-len(lines)-rest)
-		lines = append(lines, threadBelow(q.e, q.List.Current(), width, rest)...)
+		lines = append(lines, threadPreview(q.e, q.List.Current(), width, rest)...)
 	}
 	lines[0] = q.head(width) // last, because it counts the columns that did not fit
 	return q.e.Fit(lines, width, height)
@@ -95,7 +95,7 @@ func (q *Queries) View(width, height int) []string {
 
 // head renders the heading with the numbers of listed, hidden and tagged threads.
 func (q *Queries) head(width int) string {
-	r := &q.reads
+	r := &q.counts
 	hidden := make([]string, 0, 4)
 	if r.unread > 0 {
 		hidden = append(hidden, fmt.Sprintf("%d more not read", r.unread))
@@ -116,7 +116,7 @@ func (q *Queries) head(width int) string {
 	if r.idle+r.system > 0 {
 		detail += " hidden"
 	}
-	note, st := q.unseen(), q.e.St.Dim
+	note, st := q.hiddenColumns(), q.e.St.Dim
 	if n := len(q.List.Tags); n > 0 {
 		note, st = fmt.Sprintf("%s %d tagged", table.TagMark, n), q.e.St.Accent
 		if r.outside > 0 {
@@ -126,8 +126,8 @@ func (q *Queries) head(width int) string {
 	return q.e.Rule(width, q.Title(), detail, note, st)
 }
 
-// unseen says how many columns do not fit.
-func (q *Queries) unseen() string {
+// hiddenColumns says how many columns do not fit.
+func (q *Queries) hiddenColumns() string {
 	n := q.List.Unseen
 	if q.grouped() {
 		n = q.Groups.Unseen
@@ -142,42 +142,42 @@ func (q *Queries) unseen() string {
 func (q *Queries) Title() string {
 	shown, what := len(q.List.Rows), "threads"
 	if !q.ShowIdle && !q.ShowSystem {
-		shown, what = shown-q.reads.asleep, "running"
+		shown, what = shown-q.counts.asleep, "running"
 	}
 	of, behind := "", ""
-	if q.inside != nil && Groupings[q.by].wide { // its name would leave no room for the numbers
-		text, _ := draw.AppendCells(nil, groupName(q.e, &Groupings[q.by], *q.inside), digestTitle, q.e.G.Ellipsis)
+	if q.openGroup != nil && Groupings[q.by].wide { // its name would leave no room for the numbers
+		text, _ := draw.AppendCells(nil, groupName(q.e, &Groupings[q.by], *q.openGroup), digestTitleWidth, q.e.G.Ellipsis)
 		behind = ", " + string(text)
-	} else if q.inside != nil {
-		of = " of " + groupName(q.e, &Groupings[q.by], *q.inside)
+	} else if q.openGroup != nil {
+		of = " of " + groupName(q.e, &Groupings[q.by], *q.openGroup)
 	}
 	switch f := q.List.Filter; {
 	case q.grouped():
 		title := fmt.Sprintf("Queries by %s: %d %s", Groupings[q.by].name, len(q.Groups.All), Groupings[q.by].plural)
 		if f != nil {
-			title += " match " + q.e.Typed(f)
+			title += " match " + q.e.FilterText(f)
 		}
 		return title
 	case f != nil:
-		return fmt.Sprintf("Queries%s: %d of %d match %s%s", of, len(q.List.Rows), q.reads.candidates, q.e.Typed(f), behind)
+		return fmt.Sprintf("Queries%s: %d of %d match %s%s", of, len(q.List.Rows), q.counts.candidates, q.e.FilterText(f), behind)
 	}
-	return fmt.Sprintf("Queries%s: %d %s on %s%s", of, shown, what, phrase.Count(q.reads.nodes, "node"), behind)
+	return fmt.Sprintf("Queries%s: %d %s on %s%s", of, shown, what, phrase.Count(q.counts.nodes, "node"), behind)
 }
 
-const digestTitle = 44
+const digestTitleWidth = 44
 
 // warning says which threads cannot be seen and why.
 func (q *Queries) warning() string {
 	var parts []string
-	if len(q.reads.own) > 0 {
-		text := "only own threads on " + strings.Join(q.reads.own, ", ")
-		if q.reads.grant != "" {
-			text += ": needs GRANT " + q.reads.grant
+	if len(q.counts.own) > 0 {
+		text := "only own threads on " + strings.Join(q.counts.own, ", ")
+		if q.counts.grant != "" {
+			text += ": needs GRANT " + q.counts.grant
 		}
 		parts = append(parts, text)
 	}
-	if len(q.reads.failed) > 0 {
-		parts = append(parts, "no process list from "+q.e.Failed(strings.Join(q.reads.failed, ", ")))
+	if len(q.counts.failed) > 0 {
+		parts = append(parts, "no process list from "+q.e.RedactError(strings.Join(q.counts.failed, ", ")))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -18,14 +18,14 @@ type threadColumn = table.Column[threads.Thread]
 func newThreadTable(e *console.Env) *table.Table[threads.Thread] {
 	return &table.Table[threads.Thread]{
 		Columns: threadColumns(e),
-		Look:    e.Look("queries"),
+		Prefs:   e.PrefsFor("queries"),
 		Sort:    "time",
 		Key:     func(t *threads.Thread) table.RowKey { return table.RowKey{Node: t.Node.ID, Thread: t.ID} },
 		Tie: func(a, b *threads.Thread) int {
 			return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.ID, b.ID))
 		},
-		Frozen: 2,
-		Sign:   func(t *threads.Thread) string { return t.User + "@" + t.Host },
+		Frozen:   2,
+		Identity: func(t *threads.Thread) string { return t.User + "@" + t.Host },
 	}
 }
 
@@ -45,20 +45,20 @@ func threadColumns(e *console.Env) []threadColumn {
 		trxColumn(e),
 		waitColumn(e),
 		{
-			Title: "blocks", About: "threads waiting for it, directly or indirectly", Min: 6, Max: 6, Right: true, Priority: 4, Seldom: true,
+			Title: "blocks", About: "threads waiting for it, directly or indirectly", Min: 6, Max: 6, Right: true, Priority: 4, Sparse: true,
 			Cell: func(t *threads.Thread) (string, draw.Style) {
 				if t.Blocks == 0 {
 					return "", ""
 				}
 				return strconv.Itoa(t.Blocks), e.St.Crit
 			},
-			Rank: func(t *threads.Thread) float64 { return float64(t.Blocks) }, Falling: true,
+			Rank: func(t *threads.Thread) float64 { return float64(t.Blocks) }, Descending: true,
 		},
-		quantity(e, "examined", "rows read by the statement; not for SELECT on MariaDB", 6, draw.ShortCount, func(t *threads.Thread) model.Num { return examined(t.Node, t.Process) }),
-		quantity(e, "sent", "rows sent to the client", 11, draw.ShortCount, func(t *threads.Thread) model.Num { return t.Sent }),
-		quantity(e, "changed", "rows changed by the open transaction: what a rollback has to undo", 5, draw.ShortCount, (*threads.Thread).Changed),
-		quantity(e, "locked", "rows locked by the open transaction, estimate", 12, draw.ShortCount, (*threads.Thread).Locked),
-		quantity(e, "memory", "memory used by the thread", 13, size, func(t *threads.Thread) model.Num { return t.Memory }),
+		numberColumn(e, "examined", "rows read by the statement; not for SELECT on MariaDB", 6, draw.ShortCount, func(t *threads.Thread) model.Num { return examined(t.Node, t.Process) }),
+		numberColumn(e, "sent", "rows sent to the client", 11, draw.ShortCount, func(t *threads.Thread) model.Num { return t.Sent }),
+		numberColumn(e, "changed", "rows changed by the open transaction: what a rollback has to undo", 5, draw.ShortCount, (*threads.Thread).Changed),
+		numberColumn(e, "locked", "rows locked by the open transaction, estimate", 12, draw.ShortCount, (*threads.Thread).Locked),
+		numberColumn(e, "memory", "memory used by the thread", 13, size, func(t *threads.Thread) model.Num { return t.Memory }),
 		stateColumn(e),
 		{
 			Title: "query", About: "start of the statement; Enter shows the details", Min: 30, Share: 36,
@@ -108,7 +108,7 @@ func wordColumn(e *console.Env, title, about string, limit, priority int, of fun
 	}
 }
 
-func quantity(e *console.Env, title, about string, priority int, write func(model.Num) string, of func(*threads.Thread) model.Num) threadColumn {
+func numberColumn(e *console.Env, title, about string, priority int, write func(model.Num) string, of func(*threads.Thread) model.Num) threadColumn {
 	width := max(5, len(title))
 	return threadColumn{
 		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority,
@@ -122,7 +122,7 @@ func quantity(e *console.Env, title, about string, priority int, write func(mode
 				return write(n), e.St.Text
 			}
 		},
-		Rank: func(t *threads.Thread) float64 { return rankOf(of(t)) }, Falling: true,
+		Rank: func(t *threads.Thread) float64 { return rankOf(of(t)) }, Descending: true,
 	}
 }
 
@@ -143,10 +143,10 @@ func timeColumn(e *console.Env) threadColumn {
 			if !t.Active() {
 				return draw.Duration(t.Time), e.St.Dim
 			}
-			return draw.Duration(t.Time), e.Patience(t.Time)
+			return draw.Duration(t.Time), e.DurationStyle(t.Time)
 		},
 		// Rank by whole seconds, as displayed, so that short statements do not swap places on every tick.
-		Rank: func(t *threads.Thread) float64 { return float64(t.Time / time.Second) }, Falling: true,
+		Rank: func(t *threads.Thread) float64 { return float64(t.Time / time.Second) }, Descending: true,
 	}
 }
 
@@ -156,7 +156,7 @@ func trxColumn(e *console.Env) threadColumn {
 		Cell: func(t *threads.Thread) (string, draw.Style) {
 			switch {
 			case t.Trx != nil:
-				return draw.Duration(t.Trx.Age), e.Patience(t.Trx.Age)
+				return draw.Duration(t.Trx.Age), e.DurationStyle(t.Trx.Age)
 			case !t.Changed().Known:
 				return draw.Unknown, e.St.Dim
 			}
@@ -167,7 +167,7 @@ func trxColumn(e *console.Env) threadColumn {
 				return -1
 			}
 			return float64(t.Trx.Age / time.Second)
-		}, Falling: true,
+		}, Descending: true,
 	}
 }
 
@@ -180,14 +180,14 @@ func waitColumn(e *console.Env) threadColumn {
 		return float64(t.Wait.Blocker)
 	}
 	return threadColumn{
-		Title: "blocked by", About: "thread on the same node that it waits for, and the type of lock; ~ is inferred", Min: 10, Max: 19, Priority: 2, Seldom: true,
+		Title: "blocked by", About: "thread on the same node that it waits for, and the type of lock; ~ is inferred", Min: 10, Max: 19, Priority: 2, Sparse: true,
 		Cell: func(t *threads.Thread) (string, draw.Style) {
 			if t.Wait == nil {
 				return "", ""
 			}
 			return blockedBy(t.Wait), e.St.Warn
 		},
-		Rank: blocker, Falling: true,
+		Rank: blocker, Descending: true,
 	}
 }
 

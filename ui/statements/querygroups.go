@@ -25,7 +25,7 @@ type grouping struct {
 // Groupings lists the groupings in the order that Queries.Group cycles through them.
 var Groupings = []grouping{
 	{name: "user", plural: "users", of: func(t *threads.Thread) string { return t.User }, show: (*console.Env).User},
-	{name: "host", plural: "hosts", of: func(t *threads.Thread) string { return machine(t.Host) }, show: (*console.Env).Host},
+	{name: "host", plural: "hosts", of: func(t *threads.Thread) string { return stripPort(t.Host) }, show: (*console.Env).Host},
 	{name: "db", plural: "databases", of: func(t *threads.Thread) string { return t.DB }, show: plainKey},
 	{
 		name: "digest", plural: "digests",
@@ -36,7 +36,7 @@ var Groupings = []grouping{
 
 func plainKey(_ *console.Env, key string) string { return key }
 
-func machine(host string) string {
+func stripPort(host string) string {
 	if i := strings.LastIndexByte(host, ':'); i > 0 && strings.Trim(host[i+1:], "0123456789") == "" {
 		return host[:i]
 	}
@@ -72,13 +72,13 @@ func (g *group) add(t *threads.Thread) {
 	}
 	g.blocks += t.Blocks
 	g.nodes[t.Place/64%2] |= 1 << (t.Place % 64)
-	plus(&g.examined, t.Examined)
-	plus(&g.sent, t.Sent)
-	plus(&g.changed, t.Changed())
-	plus(&g.memory, t.Memory)
+	addKnown(&g.examined, t.Examined)
+	addKnown(&g.sent, t.Sent)
+	addKnown(&g.changed, t.Changed())
+	addKnown(&g.memory, t.Memory)
 }
 
-func plus(sum *model.Num, n model.Num) {
+func addKnown(sum *model.Num, n model.Num) {
 	if n.Known {
 		sum.V, sum.Known = sum.V+n.V, true
 	}
@@ -91,7 +91,7 @@ type grouper struct {
 	all  group
 }
 
-func (g *grouper) begin() {
+func (g *grouper) reset() {
 	if g.at == nil {
 		g.at = make(map[string]int)
 	}
@@ -114,7 +114,7 @@ func (g *grouper) add(key string, t *threads.Thread) {
 func NewGroupTable(e *console.Env, by *grouping) *table.Table[group] {
 	return &table.Table[group]{
 		Columns: groupColumns(e, by),
-		Look:    e.Look("groups"),
+		Prefs:   e.PrefsFor("groups"),
 		Sort:    "running",
 		Key:     func(g *group) table.RowKey { return table.RowKey{Node: g.key} },
 		Tie:     func(a, b *group) int { return cmp.Compare(a.key, b.key) },
@@ -176,7 +176,7 @@ func groupNumber(e *console.Env, title, about string, priority int, get func(*gr
 				return write(n), e.St.Text
 			}
 		},
-		Rank: func(g *group) float64 { return rankOf(get(g)) }, Falling: true,
+		Rank: func(g *group) float64 { return rankOf(get(g)) }, Descending: true,
 	}
 }
 
@@ -186,11 +186,11 @@ func groupTime(e *console.Env, title, about string, priority int, get func(*grou
 		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority,
 		Cell: func(g *group) (string, draw.Style) {
 			if d := get(g); d > 0 {
-				return draw.Duration(d), e.Patience(d)
+				return draw.Duration(d), e.DurationStyle(d)
 			}
 			return "", ""
 		},
-		Rank: func(g *group) float64 { return float64(get(g) / time.Second) }, Falling: true,
+		Rank: func(g *group) float64 { return float64(get(g) / time.Second) }, Descending: true,
 	}
 }
 

@@ -15,12 +15,12 @@ import (
 // top is the fifth pane: the cost of statements by digest, cluster-wide.
 type top struct {
 	console.Listing[topRow]
-	e     *console.Env
-	sum   *topsql.Top
-	since bool // totals since counting began, rather than the last 30 seconds
-	from  []topsql.Node
-	ahead bool              // the display is paused and the numbers are newer
-	names map[string]string // node names by ID
+	e          *console.Env
+	sum        *topsql.Top
+	sinceStart bool // totals since counting began, rather than the last 30 seconds
+	from       []topsql.Node
+	ahead      bool              // the display is paused and the numbers are newer
+	names      map[string]string // node names by ID
 }
 
 var (
@@ -40,12 +40,12 @@ func NewTop(e *console.Env) console.Pane {
 	p := &top{e: e, sum: e.Top, names: make(map[string]string)}
 	p.Of, p.List = "digests", &table.Table[topRow]{
 		Columns: p.columns(),
-		Look:    e.Look("top queries"),
+		Prefs:   e.PrefsFor("top queries"),
 		Sort:    "share",
 		Key:     func(r *topRow) table.RowKey { return table.RowKey{Node: r.Key()} },
 		Tie:     func(a, b *topRow) int { return strings.Compare(a.Key(), b.Key()) },
 		Text: func(r *topRow) string {
-			return strings.Join([]string{p.Title(r), strings.Join(r.Schemas, " "), p.where(r), p.note(r)}, " ")
+			return strings.Join([]string{p.Title(r), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}, " ")
 		},
 	}
 	return p
@@ -64,11 +64,11 @@ func (p *top) Refresh() {
 }
 
 func (p *top) fill() {
-	if p.sum = p.e.Top; p.e.TopThen != nil {
-		p.sum = p.e.TopThen()
+	if p.sum = p.e.Top; p.e.PastTop != nil {
+		p.sum = p.e.PastTop()
 	}
-	p.from, p.ahead = p.sum.Sources(), p.e.Behind > 0 && p.e.TopThen == nil
-	from := p.sum.Rows(p.all())
+	p.from, p.ahead = p.sum.Sources(), p.e.Behind > 0 && p.e.PastTop == nil
+	from := p.sum.Rows(p.cumulative())
 	rows := make([]topRow, len(from))
 	for i := range from {
 		rows[i] = topRow{from[i], i + 1}
@@ -77,20 +77,20 @@ func (p *top) fill() {
 }
 
 // cumulative reports whether totals since the start are shown, on request or because there are no live numbers yet.
-func (p *top) all() bool { return p.since || !p.sum.Live() }
+func (p *top) cumulative() bool { return p.sinceStart || !p.sum.Live() }
 
 func (p *top) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("details of the digest: nodes, numbers, an example, current threads", p.open, "enter").Footed("open").Unless(p.Unselected),
-		console.Do("switch: live / since start", p.changeOrder, "t").Footed("live/start"),
+		console.Do("details of the digest: nodes, numbers, an example, current threads", p.open, "enter").InFooter("open").Unless(p.WhyNoRow),
+		console.Do("switch: live / since start", p.togglePeriod, "t").InFooter("live/start"),
 	}, console.Moves(p))
 }
 
-func (p *top) changeOrder(s *console.Console) {
-	p.since = !p.since
+func (p *top) togglePeriod(s *console.Console) {
+	p.sinceStart = !p.sinceStart
 	p.fill()
-	if !p.since && p.all() {
-		s.Say("live numbers need a second reading")
+	if !p.sinceStart && p.cumulative() {
+		s.Notify("live numbers need a second reading")
 	}
 }
 
@@ -116,21 +116,21 @@ func (p *top) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String())
 		return p.e.Fit(lines, width, height)
 	}
-	rest := below(p.List.Current() != nil, height)
+	rest := previewHeight(p.List.Current() != nil, height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-rest)
-	return p.e.Fit(append(lines, p.digestBelow(p.List.Current(), width, rest)...), width, height)
+	return p.e.Fit(append(lines, p.digestPreview(p.List.Current(), width, rest)...), width, height)
 }
 
 func (p *top) rule(width int) string {
 	detail := "live, over the last " + draw.Interval(topsql.Window) + " (t: since the start)"
 	switch {
-	case p.e.TopThen != nil:
+	case p.e.PastTop != nil:
 		detail = "over the " + draw.Interval(topsql.Window) + " before the moment shown"
-	case p.e.Snap.Blind():
+	case p.e.Snap.AllUnreachable():
 		detail = "from before the nodes stopped answering"
-	case p.since:
+	case p.sinceStart:
 		detail = "since the start (t: live)"
-	case p.all():
+	case p.cumulative():
 		detail = "since the start; live needs a second reading"
 	}
 	if p.ahead {
@@ -139,17 +139,17 @@ func (p *top) rule(width int) string {
 	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, fmt.Sprintf("%d digests", len(p.List.All))), p.e.St.Dim)
 }
 
-const mostNodes = 1
+const maxNodesNamed = 1
 
 // nodeShares lists the nodes that run the digest and their shares, or returns "all" if it is spread evenly.
-func (p *top) where(r *topRow) string {
+func (p *top) nodeShares(r *topRow) string {
 	if len(p.names) > 1 && len(r.Nodes) == len(p.names) && r.All.Load > 0 && r.Nodes[0].Load*float64(len(r.Nodes)) < 1.5*r.All.Load {
 		return "all"
 	}
 	parts := make([]string, 0, len(r.Nodes))
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
-		if left := len(r.Nodes) - i; i >= mostNodes && left > 1 {
+		if left := len(r.Nodes) - i; i >= maxNodesNamed && left > 1 {
 			parts = append(parts, fmt.Sprintf("+%d", left))
 			break
 		}

@@ -15,8 +15,8 @@ import (
 // share formats a digest's share with its error margin: 31% ±4.
 func (p *top) share(n *topsql.Numbers) string {
 	text := draw.Percent(n.Share)
-	if n.Share.Known && n.Doubt.V >= 0.005 {
-		text += " " + p.plusMinus() + strconv.Itoa(int(n.Doubt.V*100+0.5))
+	if n.Share.Known && n.Margin.V >= 0.005 {
+		text += " " + p.plusMinus() + strconv.Itoa(int(n.Margin.V*100+0.5))
 	}
 	return text
 }
@@ -41,7 +41,7 @@ func took(d time.Duration) string {
 
 func (p *top) numeric(title, about string, width, priority int, text func(*topRow) string, of func(*topRow) float64) table.Column[topRow] {
 	return table.Column[topRow]{
-		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority, Falling: true,
+		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority, Descending: true,
 		Cell: func(r *topRow) (string, draw.Style) {
 			t := text(r)
 			if t == draw.Unknown || t == "" {
@@ -73,8 +73,8 @@ func (p *top) columns() []table.Column[topRow] {
 			Cell: func(r *topRow) (string, draw.Style) { return strconv.Itoa(r.rank), p.e.St.Dim },
 		},
 		{
-			Title: "share", About: "of the total statement time in the cluster; with error margin where sampled", Min: 8, Max: 8, Right: true, Falling: true,
-			Cell:    func(r *topRow) (string, draw.Style) { return p.share(&r.All), p.weight(r) },
+			Title: "share", About: "of the total statement time in the cluster; with error margin where sampled", Min: 8, Max: 8, Right: true, Descending: true,
+			Cell:    func(r *topRow) (string, draw.Style) { return p.share(&r.All), p.shareStyle(r) },
 			Compare: func(a, b *topRow) int { return cmp.Compare(a.All.Load, b.All.Load) },
 		},
 		p.numeric("busy", "threads running it, on average", 5, 7,
@@ -102,11 +102,11 @@ func (p *top) columns() []table.Column[topRow] {
 				}
 				return p.note(r), st
 			},
-			Compare: func(a, b *topRow) int { return cmp.Compare(p.remarkable(a), p.remarkable(b)) }, Falling: true,
+			Compare: func(a, b *topRow) int { return cmp.Compare(p.noteRank(a), p.noteRank(b)) }, Descending: true,
 		},
 		{
 			Title: "nodes", About: "where it runs, with the largest share; all: about the same everywhere", Min: 8, Max: 20, Priority: 5,
-			Cell: func(r *topRow) (string, draw.Style) { return p.where(r), p.e.St.Accent },
+			Cell: func(r *topRow) (string, draw.Style) { return p.nodeShares(r), p.e.St.Accent },
 		},
 		{
 			Title: "statement", About: "without literals; Enter shows an example", Min: 30, Share: 40,
@@ -120,7 +120,7 @@ func (p *top) columns() []table.Column[topRow] {
 	}
 }
 
-func (p *top) remarkable(r *topRow) int {
+func (p *top) noteRank(r *topRow) int {
 	switch {
 	case r.New > 0:
 		return 4
@@ -135,7 +135,7 @@ func (p *top) remarkable(r *topRow) int {
 }
 
 // shareStyle highlights a digest that dominates the load.
-func (p *top) weight(r *topRow) draw.Style {
+func (p *top) shareStyle(r *topRow) draw.Style {
 	if r.All.Share.V >= 0.5 && r.All.Load >= 1 {
 		return p.e.St.Warn
 	}

@@ -44,7 +44,7 @@ func (m *topDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	i := threadsPane(s)
 	switch {
 	case k.String() == "t":
-		m.p.changeOrder(s)
+		m.p.togglePeriod(s)
 	case k.String() == "4" && i >= 0 && m.row.Kind == topsql.Statement:
 		s.Mode = nil
 		s.Previous = append(s.Previous, s.Current)
@@ -81,7 +81,7 @@ func (m *topDetail) Body(s *console.Console, width, height int) []string {
 	if m.gone {
 		lines = e.AppendWrapped(lines, e.St.Warn, "Not seen in the last "+draw.Interval(topsql.Window)+"; showing the last known numbers.", width)
 	}
-	lines = append(lines, p.onNodes(r, width)...)
+	lines = append(lines, p.nodeLines(r, width)...)
 	lines = append(lines, e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...)
 	lines = append(lines, p.threads(r, width)...)
 	lines = append(lines, p.example(r, width)...)
@@ -93,7 +93,7 @@ func (m *topDetail) Body(s *console.Console, width, height int) []string {
 }
 
 func (m *topDetail) heading() string {
-	if m.p.all() {
+	if m.p.cumulative() {
 		return "since the start"
 	}
 	return "live, over the last " + draw.Interval(topsql.Window)
@@ -113,8 +113,8 @@ func (p *top) numbers(r *topRow) draw.Section {
 		calls += ", " + p.calls(n) + " a second"
 	}
 	mean := p.mean(n)
-	if n.Mean.Known && !n.AtMost && len(r.Nodes) == 1 && r.Nodes[0].NormalIs.Known {
-		mean += ", normally " + draw.Roughly(draw.Seconds(r.Nodes[0].NormalIs.V))
+	if n.Mean.Known && !n.AtMost && len(r.Nodes) == 1 && r.Nodes[0].UsualMean.Known {
+		mean += ", normally " + draw.Roughly(draw.Seconds(r.Nodes[0].UsualMean.V))
 	}
 	return draw.Section{Title: "All nodes", Facts: []draw.Fact{
 		e.Plain("share of all time", p.share(n)),
@@ -153,7 +153,7 @@ func (p *top) About(r *topRow) draw.Section {
 }
 
 // nodeLines renders the digest's statistics per node.
-func (p *top) onNodes(r *topRow, width int) []string {
+func (p *top) nodeLines(r *topRow, width int) []string {
 	e := p.e
 	lines := append(make([]string, 0, len(r.Nodes)+2), e.Rule(width, "Nodes", "share of each node's own time", "", ""))
 	head := e.Line(width).To(1)
@@ -184,7 +184,7 @@ func (p *top) onNodes(r *topRow, width int) []string {
 	return lines
 }
 
-const mostThreads = 20
+const maxThreadsListed = 20
 
 // threads renders the threads currently running the digest.
 func (p *top) threads(r *topRow, width int) []string {
@@ -194,16 +194,16 @@ func (p *top) threads(r *topRow, width int) []string {
 	}
 	now := p.sum.Threads(e.Snap, r.Text)
 	lines := []string{e.Rule(width, "Threads running it now", strconv.Itoa(len(now)), "", "")}
-	for i := range now[:min(len(now), mostThreads)] {
+	for i := range now[:min(len(now), maxThreadsListed)] {
 		t := &now[i]
 		l := e.Line(width).To(1)
 		l.Field(e.St.Accent, t.Node.Name, 12, false).Fill("", " ", 1)
 		l.Field(e.St.Dim, strconv.FormatUint(t.ID, 10), 10, true).Fill("", " ", 1)
-		l.Field(e.Patience(t.Time), draw.Duration(t.Time), 6, true).Fill("", " ", 2)
+		l.Field(e.DurationStyle(t.Time), draw.Duration(t.Time), 6, true).Fill("", " ", 2)
 		l.Field(e.St.Text, e.User(t.User)+"@"+e.Host(t.Host), 30, false).Fill("", " ", 1)
 		lines = append(lines, l.Put(e.St.Dim, e.State(t.State)).String())
 	}
-	if left := len(now) - mostThreads; left > 0 {
+	if left := len(now) - maxThreadsListed; left > 0 {
 		lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, fmt.Sprintf("%d more", left)).String())
 	}
 	return lines

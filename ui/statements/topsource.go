@@ -9,15 +9,15 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-type said struct {
+type styledText struct {
 	text string
 	st   draw.Style
 }
 
 // sources explains where the numbers come from and how reliable they are.
-func (p *top) sources() []said {
+func (p *top) sources() []styledText {
 	var counted, nothing []string
-	var out []said
+	var out []styledText
 	sampled, nodes, looks, prepared := make(map[string][]string), p.from, int64(0), int64(0)
 	var whys []string
 	for i := range nodes {
@@ -33,62 +33,62 @@ func (p *top) sources() []said {
 			sampled[n.Why] = append(sampled[n.Why], n.Name)
 			looks += n.Samples
 		default:
-			nothing = append(nothing, n.Name+": "+p.e.Failed(n.Why))
+			nothing = append(nothing, n.Name+": "+p.e.RedactError(n.Why))
 		}
 	}
 	if len(counted) > 0 {
-		out = append(out, said{"Counted by performance_schema on " + nodeList(counted, len(nodes)) +
+		out = append(out, styledText{"Counted by performance_schema on " + nodeList(counted, len(nodes)) +
 			"; statements over 5s count while still running.", p.e.St.Text})
 	}
 	if prepared > 0 {
-		out = append(out, said{fmt.Sprintf("Prepared statements are not in these counts: they are sampled every %s, %s is two standard errors (%d samples).",
+		out = append(out, styledText{fmt.Sprintf("Prepared statements are not in these counts: they are sampled every %s, %s is two standard errors (%d samples).",
 			draw.Interval(p.e.Snap.Interval), p.plusMinus(), prepared), p.e.St.Text})
 	}
 	for _, why := range whys {
-		out = append(out, said{fmt.Sprintf("Sampled on %s: %s.", nodeList(sampled[why], len(nodes)), p.e.Failed(why)), p.e.St.Text})
+		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", nodeList(sampled[why], len(nodes)), p.e.RedactError(why)), p.e.St.Text})
 	}
 	if len(whys) > 0 {
 		every := draw.Interval(p.e.Snap.Interval)
-		out = append(out, said{fmt.Sprintf("One sample every %s: shorter statements are mostly missed; calls are a lower bound, means an upper bound, "+
+		out = append(out, styledText{fmt.Sprintf("One sample every %s: shorter statements are mostly missed; calls are a lower bound, means an upper bound, "+
 			"%s is two standard errors (%d samples).", every, p.plusMinus(), looks), p.e.St.Dim})
 	}
-	out = append(out, p.spans(nodes)...)
+	out = append(out, p.coverageNotes(nodes)...)
 	for _, n := range nothing {
-		out = append(out, said{"No data from " + n + ".", p.e.St.Warn})
+		out = append(out, styledText{"No data from " + n + ".", p.e.St.Warn})
 	}
-	return append(out, p.lacks(nodes)...)
+	return append(out, p.gapNotes(nodes)...)
 }
 
 // coverageNotes warns if counts or full statements cover only part of the period shown.
-func (p *top) spans(nodes []topsql.Node) []said {
-	var out []said
+func (p *top) coverageNotes(nodes []topsql.Node) []styledText {
+	var out []styledText
 	counted, glanced := topsql.Window, time.Duration(0)
 	for i := range nodes {
 		switch n := &nodes[i]; {
 		case n.Source == topsql.FromDigests && n.Live:
 			counted = min(counted, n.Chain)
-		case n.Source == topsql.FromSamples && n.Whole > 0 && (p.since || n.Whole < topsql.Window):
+		case n.Source == topsql.FromSamples && n.Whole > 0 && (p.sinceStart || n.Whole < topsql.Window):
 			if glanced == 0 || n.Whole < glanced {
 				glanced = n.Whole
 			}
 		}
 	}
-	if counted < topsql.Window && !p.all() {
-		out = append(out, said{"Counts only cover the last " + draw.Duration(counted) + ": digests are only read while this pane is open.", p.e.St.Dim})
+	if counted < topsql.Window && !p.cumulative() {
+		out = append(out, styledText{"Counts only cover the last " + draw.Duration(counted) + ": digests are only read while this pane is open.", p.e.St.Dim})
 	}
 	switch {
 	case glanced > time.Second:
-		out = append(out, said{"Full statements have been read for " + draw.Duration(glanced) + ", before that only their first 100 characters: " +
+		out = append(out, styledText{"Full statements have been read for " + draw.Duration(glanced) + ", before that only their first 100 characters: " +
 			"longer ones with the same start may share a digest.", p.e.St.Dim})
 	case glanced > 0:
-		out = append(out, said{"Only the first 100 characters of statements have been read: longer ones with the same start may share a digest.", p.e.St.Dim})
+		out = append(out, styledText{"Only the first 100 characters of statements have been read: longer ones with the same start may share a digest.", p.e.St.Dim})
 	}
 	return out
 }
 
 // gapNotes warns of missing privileges and overflowing digest tables.
-func (p *top) lacks(nodes []topsql.Node) []said {
-	var out []said
+func (p *top) gapNotes(nodes []topsql.Node) []styledText {
+	var out []styledText
 	without := make(map[string][]string)
 	var grants []string
 	for i := range nodes {
@@ -100,18 +100,18 @@ func (p *top) lacks(nodes []topsql.Node) []said {
 			without[n.Grant] = append(without[n.Grant], n.Name)
 		}
 		if n.Left.V >= 0.005 {
-			out = append(out, said{fmt.Sprintf("%s of the time on %s went to statements that did not fit in the digest table "+
+			out = append(out, styledText{fmt.Sprintf("%s of the time on %s went to statements that did not fit in the digest table "+
 				"(performance_schema_digests_size).", draw.Percent(n.Left), n.Name), p.e.St.Warn})
 		}
 	}
 	for _, g := range grants {
-		out = append(out, said{fmt.Sprintf("On %s the account needs GRANT %s.", nodeList(without[g], len(nodes)), onAll(g)), p.e.St.Warn})
+		out = append(out, styledText{fmt.Sprintf("On %s the account needs GRANT %s.", nodeList(without[g], len(nodes)), withScope(g)), p.e.St.Warn})
 	}
 	return out
 }
 
 // withScope appends ON *.* to a global privilege.
-func onAll(grant string) string {
+func withScope(grant string) string {
 	if strings.Contains(grant, " ON ") {
 		return grant
 	}

@@ -3,7 +3,7 @@ package table
 // drawn is where in its pane the table was last drawn.
 type drawn struct {
 	line, width, gap int
-	cols             []shown
+	cols             []shownColumn
 }
 
 // Click handles a click in pane coordinates. It selects a row, or sorts by a header and describes the new order.

@@ -23,12 +23,12 @@ func (t *Table[T]) follow(stay bool) {
 	case at >= 0:
 		t.At, t.last, t.gone = at, *t.Rows[at], false
 		if t.held, t.blank = stay, 0; stay {
-			t.hold(line)
+			t.holdLine(line)
 			return
 		}
-	case t.Selected && stay && !t.knows(t.cursor):
+	case t.Selected && stay && !t.contains(t.cursor):
 		t.held, t.gone, t.At = true, true, min(t.At, len(t.Rows))
-		t.keep(line)
+		t.scrollToLine(line)
 		return
 	default:
 		t.drop()
@@ -37,7 +37,7 @@ func (t *Table[T]) follow(stay bool) {
 }
 
 // contains reports whether a row exists, even if hidden.
-func (t *Table[T]) knows(key RowKey) bool {
+func (t *Table[T]) contains(key RowKey) bool {
 	for i := range t.All {
 		if t.Key(&t.All[i]) == key {
 			return true
@@ -48,18 +48,18 @@ func (t *Table[T]) knows(key RowKey) bool {
 
 // holdLine puts the selected row back on its line, out of order if necessary: the row the user is about to act on must
 // not move.
-func (t *Table[T]) hold(line int) {
+func (t *Table[T]) holdLine(line int) {
 	top := max(0, min(t.Top, len(t.Rows)-max(t.Height, 1)))
 	if to := min(top+line, len(t.Rows)-1); !t.Ordered && to >= 0 && to != t.At {
 		row := t.Rows[t.At]
 		t.Rows = slices.Insert(slices.Delete(t.Rows, t.At, t.At+1), to, row)
 		t.At = to
 	}
-	t.keep(line)
+	t.scrollToLine(line)
 }
 
 // scrollToLine puts the selected row on the given line, padding above if there are too few rows.
-func (t *Table[T]) keep(line int) {
+func (t *Table[T]) scrollToLine(line int) {
 	if t.Height > 0 {
 		line = min(line, t.Height-1)
 	}
@@ -71,7 +71,7 @@ func (t *Table[T]) keep(line int) {
 // Clamp keeps the cursor inside the list, and on the screen.
 func (t *Table[T]) Clamp() {
 	if t.held {
-		t.keep(t.At - t.Top + t.blank)
+		t.scrollToLine(t.At - t.Top + t.blank)
 		return
 	}
 	t.At = max(0, min(t.At, len(t.Rows)-1))
@@ -121,7 +121,7 @@ func (t *Table[T]) Find(key RowKey) bool {
 }
 
 // IsSelected reports whether row is the selected one.
-func (t *Table[T]) On(row *T) bool { return t.Selected && t.Key(row) == t.cursor }
+func (t *Table[T]) IsSelected(row *T) bool { return t.Selected && t.Key(row) == t.cursor }
 
 // Current returns the selected row, or nil.
 func (t *Table[T]) Current() *T {
@@ -143,7 +143,7 @@ func (t *Table[T]) Window() string {
 }
 
 // HasSelection reports whether a row is selected.
-func (t *Table[T]) ChosenRow() bool { return t.Current() != nil }
+func (t *Table[T]) HasSelection() bool { return t.Current() != nil }
 
 // drop clears the selection but keeps the position.
 func (t *Table[T]) drop() { t.Selected, t.place = false, place[T]{} }
@@ -162,7 +162,7 @@ func (t *Table[T]) Leave() bool {
 }
 
 // visible renders the rows on screen.
-func (t *Table[T]) visible(k draw.Kit, cols []shown, width, gap int) []string {
+func (t *Table[T]) visible(k draw.Kit, cols []shownColumn, width, gap int) []string {
 	lines := make([]string, 0, t.Height+2)
 	for i := t.Top; i <= len(t.Rows) && len(lines) < t.Height; i++ {
 		if i == t.At {
@@ -181,7 +181,7 @@ func (t *Table[T]) visible(k draw.Kit, cols []shown, width, gap int) []string {
 }
 
 // ended renders a selected row that no longer exists.
-func (t *Table[T]) ended(k draw.Kit, cols []shown, width, gap int) string {
+func (t *Table[T]) ended(k draw.Kit, cols []shownColumn, width, gap int) string {
 	const word = " ended "
 	l := k.Line(width - len(word))
 	l.Over = k.St.Dim

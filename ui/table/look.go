@@ -3,7 +3,7 @@ package table
 import "slices"
 
 // Prefs holds the user's sort order and column choices. It is saved to disk, so columns are identified by title.
-type Look struct {
+type Prefs struct {
 	Sort    string          `json:"sort,omitempty"` // "": the table's default
 	Reverse bool            `json:"reverse,omitempty"`
 	Columns map[string]bool `json:"columns,omitempty"` // true: shown whatever the width; false: hidden
@@ -13,21 +13,21 @@ type Look struct {
 type Head struct {
 	Title, About  string
 	Sorts, Sorted bool
-	Falling       bool // only meaningful if Sorted
+	Descending    bool // only meaningful if Sorted
 	Shown, Hidden bool // neither: the screen has no room for it
 	Fixed         bool // identifies the row; cannot be hidden
 }
 
 // Heads returns the titled columns that currently apply.
 func (t *Table[T]) Heads() []Head {
-	by := t.by()
+	by := t.sortColumn()
 	out := make([]Head, 0, len(t.Columns))
 	for i := range t.Columns {
 		c := &t.Columns[i]
 		if c.Title == "" || c.Title == " " || c.Absent() {
 			continue
 		}
-		h := Head{Title: c.Title, About: c.About, Sorts: c.sorts(), Sorted: i == by, Falling: t.falling(c), Fixed: t.fixed(i), Hidden: t.hidden(i)}
+		h := Head{Title: c.Title, About: c.About, Sorts: c.sorts(), Sorted: i == by, Descending: t.descending(c), Fixed: t.fixed(i), Hidden: t.hidden(i)}
 		h.Shown = slices.Contains(t.seen, i)
 		out = append(out, h)
 	}
@@ -38,24 +38,24 @@ func (t *Table[T]) Heads() []Head {
 func (t *Table[T]) fixed(i int) bool { return i < max(t.Frozen, t.Keep, 1) }
 
 func (t *Table[T]) hidden(i int) bool {
-	on, chosen := t.look().Columns[t.Columns[i].Title]
+	on, chosen := t.prefs().Columns[t.Columns[i].Title]
 	return chosen && !on && !t.fixed(i)
 }
 
 // pinned reports whether the user asked for a column; others make room for it.
-func (t *Table[T]) pinned(i int) bool { return t.look().Columns[t.Columns[i].Title] }
+func (t *Table[T]) pinned(i int) bool { return t.prefs().Columns[t.Columns[i].Title] }
 
 // prefs never returns nil.
-func (t *Table[T]) look() *Look {
-	if t.Look == nil {
-		t.Look = &Look{}
+func (t *Table[T]) prefs() *Prefs {
+	if t.Prefs == nil {
+		t.Prefs = &Prefs{}
 	}
-	return t.Look
+	return t.Prefs
 }
 
 // sortColumn returns the index of the sort column, or -1.
-func (t *Table[T]) by() int {
-	for _, title := range []string{t.look().Sort, t.Sort} {
+func (t *Table[T]) sortColumn() int {
+	for _, title := range []string{t.prefs().Sort, t.Sort} {
 		for i := range t.Columns {
 			if t.Columns[i].Title == title && t.Columns[i].sorts() {
 				return i
@@ -65,32 +65,32 @@ func (t *Table[T]) by() int {
 	return -1
 }
 
-func (t *Table[T]) falling(c *Column[T]) bool { return c.Falling != t.look().Reverse }
+func (t *Table[T]) descending(c *Column[T]) bool { return c.Descending != t.prefs().Reverse }
 
 // SortOn sorts by a column, or reverses the order if it is already the sort column.
 func (t *Table[T]) SortOn(title string) string {
-	if by := t.by(); by >= 0 && t.Columns[by].Title == title {
+	if by := t.sortColumn(); by >= 0 && t.Columns[by].Title == title {
 		return t.Reverse()
 	}
-	t.look().Sort, t.look().Reverse = title, false
+	t.prefs().Sort, t.prefs().Reverse = title, false
 	t.Arrange()
-	return t.sorting()
+	return t.describeSort()
 }
 
 // Reverse reverses the order.
 func (t *Table[T]) Reverse() string {
-	if t.by() < 0 {
+	if t.sortColumn() < 0 {
 		return "this list has a fixed order"
 	}
-	t.look().Reverse = !t.look().Reverse
+	t.prefs().Reverse = !t.prefs().Reverse
 	t.Arrange()
-	return t.sorting()
+	return t.describeSort()
 }
 
-func (t *Table[T]) sorting() string {
-	c := &t.Columns[t.by()]
+func (t *Table[T]) describeSort() string {
+	c := &t.Columns[t.sortColumn()]
 	order := "smallest first"
-	if t.falling(c) {
+	if t.descending(c) {
 		order = "largest first"
 	}
 	return "sorted by " + c.Title + ", " + order
@@ -102,10 +102,10 @@ func (t *Table[T]) Toggle(title string) {
 		if t.Columns[i].Title != title || t.fixed(i) {
 			continue
 		}
-		if t.look().Columns == nil {
-			t.look().Columns = make(map[string]bool)
+		if t.prefs().Columns == nil {
+			t.prefs().Columns = make(map[string]bool)
 		}
-		t.look().Columns[title] = !slices.Contains(t.seen, i)
+		t.prefs().Columns[title] = !slices.Contains(t.seen, i)
 		if t.hidden(i) {
 			t.seen = slices.DeleteFunc(t.seen, func(n int) bool { return n == i })
 		} else {
@@ -116,6 +116,6 @@ func (t *Table[T]) Toggle(title string) {
 
 // Reset restores the default order and columns.
 func (t *Table[T]) Reset() {
-	*t.look() = Look{}
+	*t.prefs() = Prefs{}
 	t.Arrange()
 }

@@ -26,7 +26,7 @@ type Column[T any] struct {
 	When     func() bool
 	Priority int // 0 always stays; the highest is dropped first
 	// Sparse marks a column that is usually blank. It is dropped first, unless it has shown a value.
-	Seldom bool
+	Sparse bool
 	// Cell returns a row's text and style.
 	Cell func(*T) (string, draw.Style)
 	// Draw replaces Cell for graphics such as sparklines.
@@ -37,7 +37,7 @@ type Column[T any] struct {
 	Rank    func(*T) float64
 	Word    func(*T) string
 	// Descending sorts largest first by default.
-	Falling bool
+	Descending bool
 }
 
 // Table is a windowed list of rows. It sorts and filters when rows or settings
@@ -64,10 +64,10 @@ type Table[T any] struct {
 	// by reordering.
 	Ordered bool
 	// Prefs holds the user's choices and outlives the table.
-	Look *Look
+	Prefs *Prefs
 	// Tags maps tagged rows to their Identity when tagged. A row loses its tag if that changes.
-	Tags map[RowKey]string
-	Sign func(*T) string // nil disables tagging
+	Tags     map[RowKey]string
+	Identity func(*T) string // nil disables tagging
 
 	Sort   string // default sort column; "": input order
 	Filter *Filter
@@ -86,7 +86,7 @@ type Table[T any] struct {
 	forWidth int
 	Foot     *T  // totals row
 	left     int // columns scrolled away behind the frozen ones
-	mostLeft int // the largest useful value of left
+	maxLeft  int // the largest useful value of left
 	Unseen   int // columns that did not fit when it was last drawn
 	keyed    []keyed[T]
 }
@@ -135,7 +135,7 @@ func (t *Table[T]) passes(row *T) bool {
 }
 
 func (t *Table[T]) sort() {
-	by := t.by()
+	by := t.sortColumn()
 	if by < 0 {
 		return
 	}
@@ -158,7 +158,7 @@ func (t *Table[T]) sortKeyed(c *Column[T]) {
 		}
 		t.keyed = append(t.keyed, k)
 	}
-	falling := t.falling(c)
+	falling := t.descending(c)
 	slices.SortFunc(t.keyed, func(a, b keyed[T]) int {
 		d := cmp.Compare(a.rank, b.rank)
 		if d == 0 {
@@ -197,7 +197,7 @@ func (c *Column[T]) Absent() bool { return c.When != nil && !c.When() }
 
 func (t *Table[T]) compare(c *Column[T]) func(a, b *T) int {
 	sign := 1
-	if t.falling(c) {
+	if t.descending(c) {
 		sign = -1
 	}
 	return func(a, b *T) int {
@@ -210,7 +210,7 @@ func (t *Table[T]) compare(c *Column[T]) func(a, b *T) int {
 
 // Scroll scrolls the unfrozen columns and reports whether they moved.
 func (t *Table[T]) Scroll(by int) bool {
-	to := max(0, min(t.left+by, t.mostLeft))
+	to := max(0, min(t.left+by, t.maxLeft))
 	moved := to != t.left
 	t.left = to
 	return moved
@@ -219,7 +219,7 @@ func (t *Table[T]) Scroll(by int) bool {
 // Tag toggles the tag of the selected row.
 func (t *Table[T]) Tag() {
 	row := t.Current()
-	if row == nil || t.Sign == nil {
+	if row == nil || t.Identity == nil {
 		return
 	}
 	if _, there := t.Tags[t.cursor]; there {
@@ -229,7 +229,7 @@ func (t *Table[T]) Tag() {
 	if t.Tags == nil {
 		t.Tags = make(map[RowKey]string)
 	}
-	t.Tags[t.cursor] = t.Sign(row)
+	t.Tags[t.cursor] = t.Identity(row)
 }
 
 // Tagged reports whether a row is marked.
@@ -250,7 +250,7 @@ func (t *Table[T]) Prune(away func(node string) bool) {
 	found := make(map[RowKey]bool, len(t.Tags))
 	for i := range t.All {
 		key := t.Key(&t.All[i])
-		if sign, there := t.Tags[key]; there && sign == t.Sign(&t.All[i]) {
+		if sign, there := t.Tags[key]; there && sign == t.Identity(&t.All[i]) {
 			found[key] = true
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-type shown struct {
+type shownColumn struct {
 	index, width int
 }
 
 // measuredRows is how many rows are sampled for column widths.
-const measured = 200
+const measuredRows = 200
 
 // Append renders the table in exactly height lines and appends them to above.
 func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []string {
@@ -43,8 +43,8 @@ func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []strin
 	return append(above, lines...)
 }
 
-func (t *Table[T]) head(k draw.Kit, cols []shown, width, gap int) string {
-	l, by := k.Line(width).To(t.gutter()), t.by()
+func (t *Table[T]) head(k draw.Kit, cols []shownColumn, width, gap int) string {
+	l, by := k.Line(width).To(t.gutter()), t.sortColumn()
 	for i, c := range cols {
 		if i > 0 {
 			l.To(l.At + gap)
@@ -53,7 +53,7 @@ func (t *Table[T]) head(k draw.Kit, cols []shown, width, gap int) string {
 		title, st := col.Title, k.St.Title
 		if c.index == by && col.sorts() {
 			arrow := k.G.Ascending
-			if t.falling(col) {
+			if t.descending(col) {
 				arrow = k.G.Descending
 			}
 			if draw.Cells(title) < c.width {
@@ -66,7 +66,7 @@ func (t *Table[T]) head(k draw.Kit, cols []shown, width, gap int) string {
 	return l.String()
 }
 
-func (t *Table[T]) row(k draw.Kit, cols []shown, i, width, gap int) string {
+func (t *Table[T]) row(k draw.Kit, cols []shownColumn, i, width, gap int) string {
 	l := k.Line(width)
 	if t.Selected && !t.gone && i == t.At {
 		l.Over = k.St.Selection
@@ -75,13 +75,13 @@ func (t *Table[T]) row(k draw.Kit, cols []shown, i, width, gap int) string {
 }
 
 // total renders the totals row in the header style.
-func (t *Table[T]) total(k draw.Kit, cols []shown, width, gap int) string {
+func (t *Table[T]) total(k draw.Kit, cols []shownColumn, width, gap int) string {
 	l := k.Line(width)
 	l.Over = k.St.Title
 	return t.cells(k, l, cols, t.Foot, gap)
 }
 
-func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shown, row *T, gap int) string {
+func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shownColumn, row *T, gap int) string {
 	if t.gutter() > 0 {
 		mark := " "
 		if t.Tagged(row) {
@@ -124,16 +124,16 @@ func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shown, row *T, gap int
 
 // layout picks the columns that fit and their widths. Columns grow to their widest text and never shrink, to avoid
 // jitter.
-func (t *Table[T]) layout(width, gap int) []shown {
+func (t *Table[T]) layout(width, gap int) []shownColumn {
 	if t.forWidth != width || len(t.Widths) != len(t.Columns) {
 		t.forWidth, t.Widths, t.used = width, make([]int, len(t.Columns)), make([]bool, len(t.Columns))
 	}
 	t.measure()
 	width -= t.gutter()
-	cols := make([]shown, 0, len(t.Columns))
+	cols := make([]shownColumn, 0, len(t.Columns))
 	for i := range t.Columns {
 		if !t.hidden(i) {
-			cols = append(cols, shown{i, max(t.Columns[i].Min, t.Widths[i], t.Columns[i].Share*width/100)})
+			cols = append(cols, shownColumn{i, max(t.Columns[i].Min, t.Widths[i], t.Columns[i].Share*width/100)})
 		}
 	}
 	if t.Frozen > 0 {
@@ -141,14 +141,14 @@ func (t *Table[T]) layout(width, gap int) []shown {
 			return cols
 		}
 	}
-	cols = slices.DeleteFunc(cols, func(c shown) bool { return t.Columns[c.index].Absent() })
+	cols = slices.DeleteFunc(cols, func(c shownColumn) bool { return t.Columns[c.index].Absent() })
 	every := len(cols)
 	defer func() { t.Unseen = every - len(cols) }()
 	if total(cols, gap) > width {
-		cols = slices.DeleteFunc(cols, func(c shown) bool { return t.Columns[c.index].Seldom && !t.used[c.index] && !t.pinned(c.index) })
+		cols = slices.DeleteFunc(cols, func(c shownColumn) bool { return t.Columns[c.index].Sparse && !t.used[c.index] && !t.pinned(c.index) })
 	}
 	for len(cols) > 1 && total(cols, gap) > width {
-		if last := t.leastImportant(cols); last >= 0 && (!t.Tight || t.least(cols, gap) > width) {
+		if last := t.leastImportant(cols); last >= 0 && (!t.Tight || t.minWidth(cols, gap) > width) {
 			cols = append(cols[:last], cols[last+1:]...)
 			continue
 		}
@@ -161,16 +161,16 @@ func (t *Table[T]) layout(width, gap int) []shown {
 
 // window leaves out the columns that are scrolled away and those that do not
 // fit after them; the last takes what is left.
-func (t *Table[T]) window(cols []shown, width, gap int) []shown {
+func (t *Table[T]) window(cols []shownColumn, width, gap int) []shownColumn {
 	// Scrolling further shows nothing new once all remaining columns fit.
-	t.mostLeft = 0
+	t.maxLeft = 0
 	if total(cols, gap) > width {
 		frozen := total(cols[:t.Frozen], gap)
-		for t.mostLeft < len(cols)-t.Frozen-1 && frozen+gap+total(cols[t.Frozen+t.mostLeft:], gap) > width {
-			t.mostLeft++
+		for t.maxLeft < len(cols)-t.Frozen-1 && frozen+gap+total(cols[t.Frozen+t.maxLeft:], gap) > width {
+			t.maxLeft++
 		}
 	}
-	if t.left = min(t.left, t.mostLeft); t.left == 0 {
+	if t.left = min(t.left, t.maxLeft); t.left == 0 {
 		return cols
 	}
 	cols = slices.Delete(cols, t.Frozen, t.Frozen+t.left)
@@ -188,7 +188,7 @@ const TagMark = "*"
 
 // gutter returns the width reserved for TagMark.
 func (t *Table[T]) gutter() int {
-	if t.Sign == nil {
+	if t.Identity == nil {
 		return 0
 	}
 	return 1
@@ -199,14 +199,14 @@ func (t *Table[T]) sampled() []*T {
 	if t.Frozen > 0 {
 		return t.Rows[min(t.Top, len(t.Rows)):min(t.Top+t.Height, len(t.Rows))]
 	}
-	return t.Rows[:min(len(t.Rows), measured)]
+	return t.Rows[:min(len(t.Rows), measuredRows)]
 }
 
 func (t *Table[T]) measure() {
 	rows := t.sampled()
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		if c.Seldom && !t.used[i] {
+		if c.Sparse && !t.used[i] {
 			t.used[i] = slices.ContainsFunc(rows, func(r *T) bool { text, _ := c.Cell(r); return text != "" })
 		}
 		if c.Draw != nil || c.Max == 0 || c.Max == c.Min {
@@ -219,7 +219,7 @@ func (t *Table[T]) measure() {
 	}
 }
 
-func (t *Table[T]) leastImportant(cols []shown) int {
+func (t *Table[T]) leastImportant(cols []shownColumn) int {
 	drop, worst := -1, 0
 	for i, c := range cols {
 		if p := t.Columns[c.index].Priority; p > 0 && p >= worst && !t.pinned(c.index) {
@@ -230,7 +230,7 @@ func (t *Table[T]) leastImportant(cols []shown) int {
 }
 
 // minWidth returns the total width with every column at its minimum.
-func (t *Table[T]) least(cols []shown, gap int) int {
+func (t *Table[T]) minWidth(cols []shownColumn, gap int) int {
 	sum := gap * (len(cols) - 1)
 	for _, c := range cols {
 		sum += t.Columns[c.index].Min
@@ -239,7 +239,7 @@ func (t *Table[T]) least(cols []shown, gap int) int {
 }
 
 // shrink narrows the widest columns, preferring those above their minimum.
-func (t *Table[T]) shrink(cols []shown, excess int) {
+func (t *Table[T]) shrink(cols []shownColumn, excess int) {
 	for ; excess > 0; excess-- {
 		widest, over := 0, false
 		for i := range cols {
@@ -256,7 +256,7 @@ func (t *Table[T]) shrink(cols []shown, excess int) {
 }
 
 // stretch gives spare width to the unlimited column, or else to the graphical ones.
-func (t *Table[T]) stretch(cols []shown, spare int) {
+func (t *Table[T]) stretch(cols []shownColumn, spare int) {
 	if spare <= 0 {
 		return
 	}
@@ -278,7 +278,7 @@ func (t *Table[T]) stretch(cols []shown, spare int) {
 	}
 }
 
-func total(cols []shown, gap int) int {
+func total(cols []shownColumn, gap int) int {
 	sum := gap * (len(cols) - 1)
 	for _, c := range cols {
 		sum += c.width

@@ -13,7 +13,7 @@ import (
 func Line(r *verify.Result) string {
 	var out []string
 	for _, s := range r.Servers {
-		if s.Left != "" {
+		if s.Excluded != "" {
 			out = append(out, s.Name)
 		}
 	}
@@ -24,8 +24,8 @@ func Line(r *verify.Result) string {
 	if r.Hidden {
 		text += "; the account may not see all tables"
 	}
-	if r.Taken != nil {
-		text += "; not read again: " + takenText(r.Taken)
+	if r.Resumed != nil {
+		text += "; not read again: " + resumedText(r.Resumed)
 	}
 	return model.Printable(text, 500)
 }
@@ -57,7 +57,7 @@ func Findings(r *verify.Result) []model.Finding {
 	}
 	var odd []string
 	for _, s := range r.Servers {
-		if !r.Split && slices.Contains(r.Odd, s.Name) {
+		if !r.Split && slices.Contains(r.Outliers, s.Name) {
 			odd = append(odd, s.ID)
 		}
 	}

@@ -17,7 +17,7 @@ func compared() *verify.Result {
 
 func TestTheSummaryNamesWhoWasNotCompared(t *testing.T) {
 	r := compared()
-	r.Servers[2].Left, r.Hidden = "it does not answer", true
+	r.Servers[2].Excluded, r.Hidden = "it does not answer", true
 	if got := Line(r); !strings.HasPrefix(got, "without db3: 2 tables are equal") || !strings.Contains(got, "may not see all") {
 		t.Error(got)
 	}
@@ -34,7 +34,7 @@ func TestNoCopyIsAdvisedOfAServerThatDiffers(t *testing.T) {
 		{[]string{"db2", "db3"}, "never from another one named here"},
 		{[]string{"db1", "db2", "db3"}, "Fix the tables one by one"},
 	} {
-		if r.Odd = c.odd; !strings.Contains(remedy(r), c.says) {
+		if r.Outliers = c.odd; !strings.Contains(remedy(r), c.says) {
 			t.Errorf("%v: %s", c.odd, remedy(r))
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // maxSectionLines limits each section of the text; --json has everything.
-const shownMost = 100
+const maxSectionLines = 100
 
 // Text renders the result, verdict first. state is a status name of galeratop check.
 func Text(cluster, state string, r *verify.Result) string {
@@ -26,15 +26,15 @@ func Text(cluster, state string, r *verify.Result) string {
 	}
 	var servers []string
 	for _, s := range r.Servers {
-		if s.Left != "" {
-			servers = append(servers, s.Name+": "+s.Left)
+		if s.Excluded != "" {
+			servers = append(servers, s.Name+": "+s.Excluded)
 		}
 	}
 	text := model.Printable(cluster, 200) + ": " + state + ": " + verdictText(r) + "\n" +
 		section("Definitions that differ", schema) + section("Rows that differ", rowsText(r.Tables)) +
 		section("Servers left out", servers) + section("Not compared", missing)
-	if r.Taken != nil {
-		text += "\nNot read again: " + takenText(r.Taken) + ". --fresh reads all of it.\n"
+	if r.Resumed != nil {
+		text += "\nNot read again: " + resumedText(r.Resumed) + ". --fresh reads all of it.\n"
 	}
 	if r.Interrupted && r.Rows > 0 {
 		text += "\nRun the same command again to continue.\n"
@@ -45,7 +45,7 @@ func Text(cluster, state string, r *verify.Result) string {
 	return text
 }
 
-func takenText(t *verify.Taken) string {
+func resumedText(t *verify.Resumed) string {
 	return fmt.Sprintf("%s in %s, equal when compared between %s and %s", phrase.Count(int(t.Rows), "row"), phrase.Count(t.Tables, "table"),
 		t.Began.Local().Format(time.DateTime), t.Left.Local().Format(time.DateTime))
 }
@@ -75,11 +75,11 @@ func section(title string, lines []string) string {
 	}
 	var text strings.Builder
 	text.WriteString("\n" + title + "\n")
-	for _, line := range lines[:min(len(lines), shownMost)] {
+	for _, line := range lines[:min(len(lines), maxSectionLines)] {
 		flush := strings.TrimLeft(line, " ")
 		text.WriteString("  " + line[:len(line)-len(flush)] + model.Printable(flush, 1000) + "\n")
 	}
-	if more := len(lines) - shownMost; more > 0 {
+	if more := len(lines) - maxSectionLines; more > 0 {
 		text.WriteString("  and " + phrase.Count(more, "more line") + ", see --json\n")
 	}
 	return text.String()
@@ -94,7 +94,7 @@ func verdictText(r *verify.Result) string {
 			equal++
 		case verify.Different:
 			differ++
-		case verify.Open:
+		case verify.NotCompared:
 		}
 	}
 	var parts []string
@@ -181,14 +181,14 @@ func remedy(r *verify.Result) string {
 		return "A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.\n" +
 			"galeratop recover (R in the console) shows what each side would lose, and rebuilds the one that you give up."
 	}
-	if len(r.Odd) == 0 {
+	if len(r.Outliers) == 0 {
 		return "No side has a majority: find out which one is right before you change anything."
 	}
-	if !slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Left == "" && !slices.Contains(r.Odd, s.Name) }) {
+	if !slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Excluded == "" && !slices.Contains(r.Outliers, s.Name) }) {
 		return "Each server differs from the majority somewhere: a copy of any of them would spread its differences.\nFix the tables one by one, each from a server that has the right rows."
 	}
-	text := phrase.And(r.Odd) + " " + phrase.Agree(len(r.Odd), "differs", "differ") + " from the majority. Make sure that you need nothing that exists only there;\n"
-	if len(r.Odd) == 1 {
+	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from the majority. Make sure that you need nothing that exists only there;\n"
+	if len(r.Outliers) == 1 {
 		return text + "then give it a new copy of the data: by SST if it is a member (a in the console: Force an SST), else from its source."
 	}
 	return text + "then give each a new copy of the data, one after the other, and never from another one named here:\n" +

@@ -16,7 +16,7 @@ import (
 
 // Options configures Collect.
 type Options struct {
-	Way          host.Way
+	Transport    host.Transport
 	Host         string // "" for this host
 	DefaultsFile string // --defaults-file
 	Unit         string // the server's service unit; "" for the defaults
@@ -25,14 +25,14 @@ type Options struct {
 	// Names lists a remote node's host names and addresses; nil for a local node.
 	Names []string
 	// Known lists members' SQL addresses (host:port), in addition to wsrep_cluster_address.
-	Known     []string
-	Recover   bool // recover the stopped server's position
-	Founding  bool
-	AcceptSST bool
-	Guard     bool
+	Known         []string
+	Recover       bool // recover the stopped server's position
+	Bootstrapping bool
+	AcceptSST     bool
+	Guard         bool
 	// Query, if set, queries the members over SQL, starting from the seeds. It returns a snapshot or the reason there
 	// is none.
-	Ask func(ctx context.Context, seeds []string) (s *model.Snapshot, unasked string)
+	Query func(ctx context.Context, seeds []string) (s *model.Snapshot, unasked string)
 	// Read, if set, inspects the host of a member that is down, given its group address.
 	Read func(ctx context.Context, address string, flavour model.Flavour) *host.State
 	// Dial connects to an IP address and port over TCP; nil: from this host.
@@ -41,17 +41,17 @@ type Options struct {
 
 // Collect gathers all facts.
 func Collect(ctx context.Context, o Options) *preflight.Facts {
-	f := &preflight.Facts{Founding: o.Founding, AcceptSST: o.AcceptSST, Guard: o.Guard}
+	f := &preflight.Facts{Bootstrapping: o.Bootstrapping, AcceptSST: o.AcceptSST, Guard: o.Guard}
 	facts := host.Facts{DefaultsFile: o.DefaultsFile, Unit: o.Unit, Environ: o.Environ}
-	if installed, err := host.Installed(ctx, o.Way, o.Host); err != nil {
+	if installed, err := host.Installed(ctx, o.Transport, o.Host); err != nil {
 		f.Options.Unknown = err.Error()
 	} else {
-		facts.Flavour, f.Lacks = installed.Flavour, installed.Lacks
-		facts = o.underUnit(ctx, facts)
-		f.Options = host.ReadEffective(ctx, o.Way, o.Host, facts)
+		facts.Flavour, f.MissingPackage = installed.Flavour, installed.MissingPackage
+		facts = o.withUnit(ctx, facts)
+		f.Options = host.ReadEffective(ctx, o.Transport, o.Host, facts)
 	}
 	// Each unreadable part carries its own reason.
-	f.State, _ = host.Look(ctx, o.Way, o.Host, facts)
+	f.State, _ = host.Inspect(ctx, o.Transport, o.Host, facts)
 	values := f.Options.Value.Values
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
 	o.dataDir(ctx, f)
@@ -67,13 +67,13 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 
 // withUnit adds the service unit's settings. The server reads option files as the unit's user, so it never sees
 // root-only files.
-func (o *Options) underUnit(ctx context.Context, facts host.Facts) host.Facts {
-	unit := host.ReadUnit(ctx, o.Way, o.Host, facts)
+func (o *Options) withUnit(ctx context.Context, facts host.Facts) host.Facts {
+	unit := host.ReadUnit(ctx, o.Transport, o.Host, facts)
 	if !unit.Known() {
 		return facts // State.Bootstraps will be unknown for the same reason
 	}
-	facts = facts.Under(&unit.Value)
-	if o.DefaultsFile == "" && o.Way.Local() && o.Way.Through == nil && os.Geteuid() == 0 && unit.Value.User != "root" {
+	facts = facts.WithUnit(&unit.Value)
+	if o.DefaultsFile == "" && o.Transport.Local() && o.Transport.Through == nil && os.Geteuid() == 0 && unit.Value.User != "root" {
 		facts.ReadAs = unit.Value.User
 	}
 	return facts
@@ -85,10 +85,10 @@ func (o *Options) dataDir(ctx context.Context, f *preflight.Facts) {
 		return
 	}
 	dir := f.State.DataDir.Value.Path
-	entries := host.Entries(ctx, o.Way, o.Host, dir)
+	entries := host.Entries(ctx, o.Transport, o.Host, dir)
 	f.Empty.Unknown = entries.Unknown
 	f.Empty.Value = entries.Known() && !slices.ContainsFunc(entries.Value, func(name string) bool { return name != "lost+found" })
-	f.OwnSize = host.SizeOf(ctx, o.Way, o.Host, dir)
+	f.OwnSize = host.SizeOf(ctx, o.Transport, o.Host, dir)
 }
 
 func exists(ctx context.Context, o Options, path string) (p host.Part[bool]) {
@@ -96,7 +96,7 @@ func exists(ctx context.Context, o Options, path string) (p host.Part[bool]) {
 		p.Unknown = "no provider is set"
 		return p
 	}
-	return host.Exists(ctx, o.Way, o.Host, path)
+	return host.Exists(ctx, o.Transport, o.Host, path)
 }
 
 // recover asks the stopped server for its position if grastate.dat lacks it.
@@ -105,7 +105,7 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 	if !g.Known() || g.Value == nil || g.Value.Exact() || f.State.Server.Value.Running {
 		return
 	}
-	at, err := host.Recover(ctx, o.Way, o.Host, facts, nil)
+	at, err := host.Recover(ctx, o.Transport, o.Host, facts, nil)
 	if err != nil {
 		f.NotRecovered = err.Error()
 		return
@@ -119,15 +119,15 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	_, port, _ := net.SplitHostPort(me.listener)
 	seeds := o.seeds(ctx, f, me, port)
 	switch {
-	case o.Ask == nil:
-		f.Unasked = "not requested"
+	case o.Query == nil:
+		f.NotQueried = "not requested"
 	case len(seeds) == 0:
-		f.Unasked = "no member is known"
+		f.NotQueried = "no member is known"
 	default:
-		f.Snapshot, f.Unasked = o.Ask(ctx, seeds)
+		f.Snapshot, f.NotQueried = o.Query(ctx, seeds)
 	}
 	for _, n := range nodesOf(f.Snapshot) {
-		if me.serves(ctx, n.Address) || n.Sample != nil && n.Sample.Server.NodeName == values["wsrep_node_name"] && n.Sample.Server.NodeName != "" {
+		if me.isClientAddress(ctx, n.Address) || n.Sample != nil && n.Sample.Server.NodeName == values["wsrep_node_name"] && n.Sample.Server.NodeName != "" {
 			f.Self = n.ID
 			continue
 		}
@@ -135,7 +135,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	}
 	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
-		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.serves(ctx, seed) {
+		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.isClientAddress(ctx, seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
 		}
 	}
@@ -151,7 +151,7 @@ func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *identity, p
 	address := preflight.ParseGroupAddress(values["wsrep_cluster_address"], port)
 	var seeds []string
 	for _, member := range address.Members {
-		if preflight.Everywhere(member) || me.listens(ctx, member) {
+		if preflight.IsWildcard(member) || me.isGroupAddress(ctx, member) {
 			continue
 		}
 		f.Peers = add(f.Peers, preflight.Peer{Address: member, From: preflight.FromAddress})
@@ -159,12 +159,12 @@ func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *identity, p
 		seeds = append(seeds, net.JoinHostPort(bare, me.sqlPort))
 	}
 	for _, known := range o.Known {
-		if seed := withPort(known, me.sqlPort); !slices.Contains(seeds, seed) && !me.serves(ctx, seed) {
+		if seed := withPort(known, me.sqlPort); !slices.Contains(seeds, seed) && !me.isClientAddress(ctx, seed) {
 			seeds = append(seeds, seed)
 		}
 	}
 	if f.State.Server.Known() && f.State.Server.Value.Running {
-		seeds = append(seeds, me.client(values))
+		seeds = append(seeds, me.clientAddress(values))
 	}
 	return seeds
 }
@@ -209,7 +209,7 @@ func add(peers []preflight.Peer, p preflight.Peer) []preflight.Peer {
 	return append(peers, p)
 }
 
-const probeLimit = 3 * time.Second
+const probeTimeout = 3 * time.Second
 
 // probe connects to all peers concurrently.
 func (o *Options) probe(ctx context.Context, peers []preflight.Peer) {
@@ -222,7 +222,7 @@ func (o *Options) probe(ctx context.Context, peers []preflight.Peer) {
 
 func (o *Options) dial() func(context.Context, string) error {
 	if o.Dial == nil {
-		return dialHere
+		return dialLocal
 	}
 	return o.Dial
 }

@@ -48,8 +48,8 @@ func table(address string) string {
 		"wsrep-provider-options gmcast.listen_addr=tcp://127.9.0.3:4567\n\n"
 }
 
-func (m machine) way() host.Way {
-	return host.Way{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, out, _ io.Writer) (int, error) {
+func (m machine) way() host.Transport {
+	return host.Transport{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, out, _ io.Writer) (int, error) {
 		line, found := strings.Join(argv, " "), ""
 		for words := range m {
 			if strings.HasPrefix(line, words) && len(words) > len(found) {
@@ -85,9 +85,9 @@ func answersOf(f *preflight.Facts) string {
 func TestTheOtherMembersAreAskedAndTheNodeItselfIsNot(t *testing.T) {
 	var seeds []string
 	f := Collect(t.Context(), Options{
-		Way: stoppedMachine().way(), Known: []string{"127.9.0.4:3307", "127.9.0.3:3306", "127.9.0.1:3306"},
-		Ask:  func(_ context.Context, list []string) (*model.Snapshot, string) { seeds = list; return nil, "denied" },
-		Dial: network(map[string]error{"127.9.0.1:4567": nil, "127.9.0.2:4567": context.DeadlineExceeded, "127.9.0.4:4567": &net.OpError{Err: syscall.EHOSTUNREACH}}),
+		Transport: stoppedMachine().way(), Known: []string{"127.9.0.4:3307", "127.9.0.3:3306", "127.9.0.1:3306"},
+		Query: func(_ context.Context, list []string) (*model.Snapshot, string) { seeds = list; return nil, "denied" },
+		Dial:  network(map[string]error{"127.9.0.1:4567": nil, "127.9.0.2:4567": context.DeadlineExceeded, "127.9.0.4:4567": &net.OpError{Err: syscall.EHOSTUNREACH}}),
 	})
 	if want := []string{"127.9.0.1:3306", "127.9.0.2:3306", "127.9.0.4:3307"}; !slices.Equal(seeds, want) {
 		t.Errorf("asked over SQL: %q", seeds)
@@ -95,7 +95,7 @@ func TestTheOtherMembersAreAskedAndTheNodeItselfIsNot(t *testing.T) {
 	if got := answersOf(f); got != "127.9.0.1:4567 listens, 127.9.0.2:4567 no answer, 127.9.0.4:4567 unreachable" {
 		t.Errorf("%s", got)
 	}
-	if f.Name != "db3" || f.Unasked != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value || f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900<<10 {
+	if f.Name != "db3" || f.NotQueried != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value || f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900<<10 {
 		t.Errorf("%+v %+v", f, f.State)
 	}
 	if v := preflight.Decide(f); v.Kind != preflight.Join {
@@ -106,11 +106,11 @@ func TestTheOtherMembersAreAskedAndTheNodeItselfIsNot(t *testing.T) {
 func TestAnEmptyAddressLeavesTheNamedMembersToAsk(t *testing.T) {
 	m := stoppedMachine()
 	m["mariadbd --datadir"] = table("gcomm://")
-	f := Collect(t.Context(), Options{Way: m.way(), Known: []string{"127.9.0.1"}, Dial: network(map[string]error{"127.9.0.1:4567": nil})})
+	f := Collect(t.Context(), Options{Transport: m.way(), Known: []string{"127.9.0.1"}, Dial: network(map[string]error{"127.9.0.1:4567": nil})})
 	if v := preflight.Decide(f); v.Kind != preflight.SecondCluster || v.Code != preflight.CodeHarm {
 		t.Errorf("%+v", v)
 	}
-	f = Collect(t.Context(), Options{Way: m.way(), Dial: network(nil)})
+	f = Collect(t.Context(), Options{Transport: m.way(), Dial: network(nil)})
 	if v := preflight.Decide(f); v.Kind != preflight.Unknown || len(f.Peers) != 0 {
 		t.Errorf("%+v", v)
 	}
@@ -120,8 +120,8 @@ func TestMembersThatAreSeenOverSQLAreProbedToo(t *testing.T) {
 	self := &model.Node{ID: "s", Name: "db3", Address: "127.9.0.3:3306", Link: model.LinkDown}
 	other := &model.Node{ID: "o", Name: "db9", Address: "127.9.0.9:3306", Link: model.LinkDown}
 	f := Collect(t.Context(), Options{
-		Way: stoppedMachine().way(), Dial: network(map[string]error{"127.9.0.9:4567": context.DeadlineExceeded}),
-		Ask: func(context.Context, []string) (*model.Snapshot, string) {
+		Transport: stoppedMachine().way(), Dial: network(map[string]error{"127.9.0.9:4567": context.DeadlineExceeded}),
+		Query: func(context.Context, []string) (*model.Snapshot, string) {
 			return &model.Snapshot{Nodes: []*model.Node{self, other}}, ""
 		},
 	})
@@ -145,7 +145,7 @@ func TestHostsOfMembersThatAreDownTellTheirPositions(t *testing.T) {
 		}
 		return s
 	}
-	o := Options{Way: stoppedMachine().way(), Dial: network(nil), Read: read, Founding: true}
+	o := Options{Transport: stoppedMachine().way(), Dial: network(nil), Read: read, Bootstrapping: true}
 	if v := preflight.Decide(Collect(t.Context(), o)); v.Kind != preflight.LosesWrites || !strings.Contains(v.Text, "127.9.0.2:4567 is at") {
 		t.Errorf("%+v", v)
 	}
@@ -156,7 +156,7 @@ func TestHostsOfMembersThatAreDownTellTheirPositions(t *testing.T) {
 }
 
 func TestAHostWithoutAServerIsUnknown(t *testing.T) {
-	f := Collect(t.Context(), Options{Way: machine{}.way(), Dial: network(nil)})
+	f := Collect(t.Context(), Options{Transport: machine{}.way(), Dial: network(nil)})
 	if v := preflight.Decide(f); v.Kind != preflight.Unknown || v.Code != preflight.CodeUnknown || !strings.Contains(v.Text, "does not exist") {
 		t.Errorf("%+v", v)
 	}
@@ -165,14 +165,14 @@ func TestAHostWithoutAServerIsUnknown(t *testing.T) {
 // Only a refused connection proves that nothing is listening.
 func TestAnAnswerIsSortedByWhatItProves(t *testing.T) {
 	for err, want := range map[error]preflight.Answer{
-		nil: preflight.Listens, syscall.ECONNREFUSED: preflight.Closed, syscall.EHOSTUNREACH: preflight.Nowhere, syscall.ENETUNREACH: preflight.Nowhere,
-		syscall.EPERM: preflight.Nowhere, context.DeadlineExceeded: preflight.Silent, io.ErrUnexpectedEOF: preflight.Silent, syscall.ETIMEDOUT: preflight.Silent,
+		nil: preflight.Listens, syscall.ECONNREFUSED: preflight.Closed, syscall.EHOSTUNREACH: preflight.Unreachable, syscall.ENETUNREACH: preflight.Unreachable,
+		syscall.EPERM: preflight.Unreachable, context.DeadlineExceeded: preflight.Silent, io.ErrUnexpectedEOF: preflight.Silent, syscall.ETIMEDOUT: preflight.Silent,
 	} {
 		if got, _ := answerOf(err); got != want {
 			t.Errorf("%v: %s", err, got)
 		}
 	}
-	if got, _ := probeOne(t.Context(), network(nil), "no.such.host.invalid:4567"); got != preflight.NoName && got != preflight.Silent {
+	if got, _ := probeOne(t.Context(), network(nil), "no.such.host.invalid:4567"); got != preflight.Unresolved && got != preflight.Silent {
 		t.Errorf("%s", got)
 	}
 }
@@ -182,13 +182,13 @@ func TestARealConnectionIsToldFromARefusedOne(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, text := probeOne(t.Context(), dialHere, l.Addr().String()); got != preflight.Listens {
+	if got, text := probeOne(t.Context(), dialLocal, l.Addr().String()); got != preflight.Listens {
 		t.Errorf("%s %s", got, text)
 	}
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if got, text := probeOne(t.Context(), dialHere, l.Addr().String()); got != preflight.Closed {
+	if got, text := probeOne(t.Context(), dialLocal, l.Addr().String()); got != preflight.Closed {
 		t.Errorf("%s %s", got, text)
 	}
 }

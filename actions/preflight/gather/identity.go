@@ -20,19 +20,19 @@ type identity struct {
 	names []string
 }
 
-func (me *identity) listens(ctx context.Context, member string) bool {
+func (me *identity) isGroupAddress(ctx context.Context, member string) bool {
 	bare, port, err := net.SplitHostPort(member)
 	_, own, _ := net.SplitHostPort(me.listener)
-	return err == nil && port == own && me.at(ctx, bare)
+	return err == nil && port == own && me.isHost(ctx, bare)
 }
 
-func (me *identity) serves(ctx context.Context, address string) bool {
+func (me *identity) isClientAddress(ctx context.Context, address string) bool {
 	bare, port, err := net.SplitHostPort(address)
-	return err == nil && port == me.sqlPort && me.at(ctx, bare)
+	return err == nil && port == me.sqlPort && me.isHost(ctx, bare)
 }
 
 // isHost reports whether a name resolves to an address the node listens on.
-func (me *identity) at(ctx context.Context, name string) bool {
+func (me *identity) isHost(ctx context.Context, name string) bool {
 	own, _, _ := net.SplitHostPort(me.listener)
 	if name == own || slices.Contains(me.names, name) {
 		return true
@@ -47,10 +47,10 @@ func (me *identity) at(ctx context.Context, name string) bool {
 	if me.names != nil {
 		return slices.ContainsFunc(ips, func(ip string) bool { return slices.Contains(me.names, ip) })
 	}
-	return slices.ContainsFunc(ips, host.Ours)
+	return slices.ContainsFunc(ips, host.IsLocalAddress)
 }
 
-func (me *identity) client(values map[string]string) string {
+func (me *identity) clientAddress(values map[string]string) string {
 	if bare, port, err := net.SplitHostPort(values["wsrep_node_incoming_address"]); err == nil {
 		return net.JoinHostPort(bare, cmp.Or(port, me.sqlPort))
 	}

@@ -20,8 +20,8 @@ func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model
 		bare = n.Address
 	}
 	o := Options{
-		Way: hosts.Way, Host: name, DefaultsFile: facts.DefaultsFile, Unit: facts.Unit, Names: []string{bare, name}, Dial: dialElsewhere,
-		Ask: func(context.Context, []string) (*model.Snapshot, string) { return s, "" },
+		Transport: hosts.Transport, Host: name, DefaultsFile: facts.DefaultsFile, Unit: facts.Unit, Names: []string{bare, name}, Dial: dialForRemote,
+		Query: func(context.Context, []string) (*model.Snapshot, string) { return s, "" },
 	}
 	for _, other := range s.Nodes {
 		if other.ID != n.ID {
@@ -32,8 +32,8 @@ func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model
 }
 
 // dialForRemote probes on behalf of a remote node. A refusal proves nothing, since the peer may still accept that node.
-func dialElsewhere(ctx context.Context, address string) error {
-	err := dialHere(ctx, address)
+func dialForRemote(ctx context.Context, address string) error {
+	err := dialLocal(ctx, address)
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return errors.New("it refuses this host; what it would answer the node is not known")
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // observeCluster starts a simulated cluster and returns the first snapshot with every node's variables.
-func seen(t *testing.T, scenario string) (*model.Snapshot, *actions.Hosts) {
+func observeCluster(t *testing.T, scenario string) (*model.Snapshot, *actions.Hosts) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	sim, err := demo.Start(ctx, demo.Options{Scenario: scenario})
@@ -42,9 +42,9 @@ func seen(t *testing.T, scenario string) (*model.Snapshot, *actions.Hosts) {
 		<-done
 		_ = sim.Close()
 	})
-	hosts := &actions.Hosts{Way: host.Way{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	for s := range col.Snapshots() {
-		if len(s.Nodes) == 3 && s.Node(s.Nodes[0].ID).Synced() && told(s) {
+		if len(s.Nodes) == 3 && s.Node(s.Nodes[0].ID).Synced() && hasVariables(s) {
 			return s, hosts
 		}
 	}
@@ -52,7 +52,7 @@ func seen(t *testing.T, scenario string) (*model.Snapshot, *actions.Hosts) {
 	return nil, nil
 }
 
-func told(s *model.Snapshot) bool {
+func hasVariables(s *model.Snapshot) bool {
 	for _, n := range s.Nodes {
 		if n.Up() && n.Sample.Slow.Variables == nil {
 			return false
@@ -63,7 +63,7 @@ func told(s *model.Snapshot) bool {
 
 func TestAConsoleSaysWhatAStartOfANodeElsewhereWouldDo(t *testing.T) {
 	t.Parallel()
-	s, hosts := seen(t, "calm")
+	s, hosts := observeCluster(t, "calm")
 	for _, n := range s.Nodes {
 		v := Node(t.Context(), hosts, s, n)
 		if v.Kind != preflight.JoinIST || v.Code != preflight.CodeSafe {
@@ -79,9 +79,9 @@ func TestAConsoleSaysWhatAStartOfANodeElsewhereWouldDo(t *testing.T) {
 
 func TestAnEmptyGcommIsFoundInTheOptionFilesOfANodeElsewhere(t *testing.T) {
 	t.Parallel()
-	s, hosts := seen(t, "calm")
-	through := hosts.Way.Through
-	hosts.Way.Through = rendering(through)
+	s, hosts := observeCluster(t, "calm")
+	through := hosts.Transport.Through
+	hosts.Transport.Through = withEmptyAddress(through)
 	v := Node(t.Context(), hosts, s, s.Nodes[2])
 	// A member that leaves while others stay is not safe to bootstrap, and says so.
 	if v.Kind != preflight.Refused || v.Code != preflight.CodeDown || !strings.Contains(v.Text, "empty gcomm://") {
@@ -90,7 +90,7 @@ func TestAnEmptyGcommIsFoundInTheOptionFilesOfANodeElsewhere(t *testing.T) {
 }
 
 // withEmptyAddress simulates configuration management writing an empty wsrep_cluster_address.
-func rendering(through host.Through) host.Through {
+func withEmptyAddress(through host.Through) host.Through {
 	return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		var printed bytes.Buffer
 		exit, err := through(ctx, name, argv, &printed, stderr)

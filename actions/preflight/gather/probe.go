@@ -11,7 +11,7 @@ import (
 )
 
 // dialLocal connects from this host and hangs up.
-func dialHere(ctx context.Context, address string) error {
+func dialLocal(ctx context.Context, address string) error {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return err
@@ -21,16 +21,16 @@ func dialHere(ctx context.Context, address string) error {
 
 // probeOne tries every IP address of a peer. It returns Listens if any accepts, and Closed only if all refuse.
 func probeOne(ctx context.Context, dial func(context.Context, string) error, address string) (preflight.Answer, string) {
-	ctx, cancel := context.WithTimeout(ctx, probeLimit)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	name, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return preflight.NoName, err.Error()
+		return preflight.Unresolved, err.Error()
 	}
 	ips, err := net.DefaultResolver.LookupHost(ctx, name)
 	if err != nil {
 		if dns, ok := errors.AsType[*net.DNSError](err); ok && dns.IsNotFound {
-			return preflight.NoName, model.Printable(err.Error(), 200)
+			return preflight.Unresolved, model.Printable(err.Error(), 200)
 		}
 		return preflight.Silent, model.Printable(err.Error(), 200)
 	}
@@ -71,7 +71,7 @@ func answerOf(err error) (preflight.Answer, string) {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return preflight.Closed, text
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EACCES), errors.Is(err, syscall.EPERM):
-		return preflight.Nowhere, text
+		return preflight.Unreachable, text
 	}
 	return preflight.Silent, text
 }

@@ -10,11 +10,11 @@ import (
 
 // Ports of every node. Nodes differ by address, so that the addresses look like a real cluster's.
 const (
-	sqlPort   = 13306
-	usualPort = 3306 // with WithDefaultPort
-	groupPort = 4567
-	istPort   = 4568
-	sstPort   = 4444
+	sqlPort      = 13306
+	standardPort = 3306 // with WithDefaultPort
+	groupPort    = 4567
+	istPort      = 4568
+	sstPort      = 4444
 )
 
 // A block is 127.A.B.0/24, held by a listener on its first address.

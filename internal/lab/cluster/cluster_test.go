@@ -29,7 +29,7 @@ func must(t *testing.T, err error) {
 }
 
 // TestLifecycle runs every operation on one cluster; a cluster per subtest would cost minutes.
-func TestLife(t *testing.T) {
+func TestLifecycle(t *testing.T) {
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	start := time.Now()
 	c := Start(t, 3)

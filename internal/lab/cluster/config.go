@@ -53,7 +53,7 @@ func (n *Node) writeMariaDBConfig() error {
 	if n.plain {
 		lines = slices.DeleteFunc(lines, func(s setting) bool { return strings.HasPrefix(s.key, "wsrep_") })
 		lines = append(lines, setting{"port", strconv.Itoa(sqlPort)})
-	} else if !c.settings.silent {
+	} else if !c.settings.defaultPort {
 		lines = append(lines, setting{"port", strconv.Itoa(sqlPort)}, setting{"wsrep_node_incoming_address", n.Address})
 	}
 	for _, o := range engineOptions {

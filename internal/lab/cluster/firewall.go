@@ -26,7 +26,7 @@ func (f firewall) cut(ctx context.Context, ip string, others ...string) error {
 }
 
 // DropPackets drops a percentage of the group's packets to the node; clients are not affected. It requires root.
-func (n *Node) Lose(ctx context.Context, percent int) error {
+func (n *Node) DropPackets(ctx context.Context, percent int) error {
 	return n.cluster.firewall.run(ctx, fmt.Sprintf("add table inet %[1]s\n"+
 		"add chain inet %[1]s cuts { type filter hook input priority 0; }\n"+
 		"add rule inet %[1]s cuts ip saddr { %[3]s } ip daddr %[2]s numgen random mod 100 <= %[4]d drop comment \"%[2]s\"\n",
@@ -34,7 +34,7 @@ func (n *Node) Lose(ctx context.Context, percent int) error {
 }
 
 // RestorePackets undoes DropPackets.
-func (n *Node) Mend(ctx context.Context) error { return n.cluster.firewall.heal(ctx, n.ip) }
+func (n *Node) RestorePackets(ctx context.Context) error { return n.cluster.firewall.heal(ctx, n.ip) }
 
 // heal removes the rules for an address, or all rules if ip is "".
 func (f firewall) heal(ctx context.Context, ip string) error {

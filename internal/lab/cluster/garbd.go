@@ -29,7 +29,7 @@ func (c *Cluster) Garbd(ctx context.Context) (*Garbd, error) {
 	}
 	ctx, cancel := bounded(ctx)
 	defer cancel()
-	member, size, err := c.member(ctx)
+	member, size, err := c.primaryMember(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (g *Garbd) logTail() string {
 }
 
 // primaryMember returns a node in a Primary Component, and the component's size.
-func (c *Cluster) member(ctx context.Context) (*Node, int, error) {
+func (c *Cluster) primaryMember(ctx context.Context) (*Node, int, error) {
 	for _, n := range c.Nodes() {
 		if !n.Running() {
 			continue

@@ -69,7 +69,7 @@ func (o *LoadOptions) defaults(c *Cluster) {
 // Load creates the schema shop where it is missing and keeps clients busy on it until Stop, Close, or the end of ctx.
 func (c *Cluster) Load(ctx context.Context, o LoadOptions) (*Load, error) {
 	o.defaults(c)
-	member, _, err := c.member(ctx)
+	member, _, err := c.primaryMember(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ var mysqlAccounts = []string{
 // release sid; see internal/lab/release.sh.
 func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 	tb.Helper()
-	need(tb)
+	requireLab(tb)
 	if why := os.Getenv(withoutMySQL); why != "" {
 		tb.Skip("lab: there is no MySQL here: " + why)
 	}

@@ -38,18 +38,18 @@ type Node struct {
 // newNode makes a member that is not started yet.
 func (c *Cluster) newNode(ctx context.Context) (*Node, error) {
 	c.mu.Lock()
-	n := c.place(fmt.Sprintf("db%d", len(c.nodes)+1))
+	n := c.allocateNode(fmt.Sprintf("db%d", len(c.nodes)+1))
 	c.nodes = append(c.nodes, n)
 	c.mu.Unlock()
 	return n, n.prepareHost(ctx)
 }
 
 // allocateNode returns a node with the next free address. The caller holds c.mu.
-func (c *Cluster) place(name string) *Node {
+func (c *Cluster) allocateNode(name string) *Node {
 	c.hosts++
 	ip, dir, port := c.block.ip(c.hosts), filepath.Join(c.Dir, name), sqlPort
-	if c.settings.silent {
-		port = usualPort
+	if c.settings.defaultPort {
+		port = standardPort
 	}
 	return &Node{
 		Name: name, Address: fmt.Sprintf("%s:%d", ip, port),

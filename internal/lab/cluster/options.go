@@ -23,8 +23,8 @@ type settings struct {
 	releases map[string]Release // by node
 	next     Release            // installed by Node.Upgrade
 
-	partitions bool
-	silent     bool // set neither port nor wsrep_node_incoming_address
+	partitions  bool
+	defaultPort bool // set neither port nor wsrep_node_incoming_address
 }
 
 // upgradedVariable names the nodes that run MariaDB 11.8 unless the test chooses releases itself:
@@ -94,7 +94,7 @@ func WithTLS() Option { return func(s *settings) { s.tls = true } }
 func WithPartitions() Option { return func(s *settings) { s.partitions = true } }
 
 // WithDefaultPort leaves the port unconfigured, as after an installation. MariaDB then announces port 0 to the group.
-func WithUsualPort() Option { return func(s *settings) { s.silent = true } }
+func WithDefaultPort() Option { return func(s *settings) { s.defaultPort = true } }
 
 // WithLifetime bounds the cluster: after d all servers are killed. The default is 30 minutes.
 func WithLifetime(d time.Duration) Option { return func(s *settings) { s.lifetime = d } }

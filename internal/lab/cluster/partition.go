@@ -48,7 +48,7 @@ func (c *Cluster) Partition(ctx context.Context, sides ...[]*Node) error {
 		if err != nil {
 			return err
 		}
-		if err := believe(ctx, a, side); err != nil {
+		if err := trustAuthority(ctx, a, side); err != nil {
 			return err
 		}
 	}
@@ -76,11 +76,11 @@ func (c *Cluster) Heal(ctx context.Context) error {
 	} else if locked {
 		return c.firewall.heal(ctx, "")
 	}
-	return believe(ctx, c.trust, slices.DeleteFunc(c.Nodes(), func(n *Node) bool { return !n.Running() }))
+	return trustAuthority(ctx, c.trust, slices.DeleteFunc(c.Nodes(), func(n *Node) bool { return !n.Running() }))
 }
 
 // trustAuthority switches running nodes to an authority. Existing connections stay open.
-func believe(ctx context.Context, a *authority, nodes []*Node) error {
+func trustAuthority(ctx context.Context, a *authority, nodes []*Node) error {
 	for _, n := range nodes {
 		if err := a.secure(n.groupPrefix(), n.Name, n.ip, n.cluster.software); err != nil {
 			return err

@@ -8,7 +8,7 @@ import (
 // Plain starts a server without Galera (plain1, plain2, ...) with the same accounts as the members.
 func (c *Cluster) Plain(ctx context.Context) (*Node, error) {
 	c.mu.Lock()
-	n := c.place(fmt.Sprintf("plain%d", len(c.plain)+1))
+	n := c.allocateNode(fmt.Sprintf("plain%d", len(c.plain)+1))
 	n.plain = true
 	c.plain = append(c.plain, n)
 	c.mu.Unlock()
@@ -18,11 +18,11 @@ func (c *Cluster) Plain(ctx context.Context) (*Node, error) {
 	if err := n.Launch(ctx); err != nil {
 		return nil, err
 	}
-	return n, n.waitAnswer(ctx)
+	return n, n.waitReady(ctx)
 }
 
 // waitReady waits until a server without Galera accepts queries.
-func (n *Node) waitAnswer(ctx context.Context) error {
+func (n *Node) waitReady(ctx context.Context) error {
 	return n.WaitFor(ctx, "the first answer", []string{"Uptime"}, func(got map[string]string) bool { return len(got) > 0 })
 }
 

@@ -53,7 +53,7 @@ func (r Release) find(names ...string) (string, error) {
 // GALERATOP_LAB is set, and fails it if the release is missing.
 func FindRelease(tb testing.TB, name string) Release {
 	tb.Helper()
-	need(tb)
+	requireLab(tb)
 	r, err := findRelease(name)
 	if err != nil {
 		tb.Fatalf("lab: %v, and GALERATOP_LAB is set", err)

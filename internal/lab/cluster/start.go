@@ -20,7 +20,7 @@ import (
 //	go test -exec "$PWD/internal/lab/cluster/enter.sh /var/cache/galeratop-lab/trixie"
 func Start(tb testing.TB, n int, opts ...Option) *Cluster {
 	tb.Helper()
-	need(tb)
+	requireLab(tb)
 	ctx, cancel := context.WithTimeout(tb.Context(), maxWait)
 	defer cancel()
 	c, err := New(ctx, n, opts...)
@@ -41,7 +41,7 @@ func Start(tb testing.TB, n int, opts ...Option) *Cluster {
 }
 
 // requireLab skips the test unless GALERATOP_LAB is set, and fails it if the software is missing.
-func need(tb testing.TB) {
+func requireLab(tb testing.TB) {
 	tb.Helper()
 	if os.Getenv("GALERATOP_LAB") == "" {
 		tb.Skip("lab: real servers are started with GALERATOP_LAB=1")

@@ -11,7 +11,7 @@ import (
 )
 
 // stopTimeout bounds the wait after SIGSTOP.
-const stopLimit = 10 * time.Second
+const stopTimeout = 10 * time.Second
 
 // freeze sends SIGSTOP and waits until all threads have stopped. On a busy machine they keep running for a tenth of a
 // second, during which the member still answers its group.
@@ -19,7 +19,7 @@ func (p *process) freeze() error {
 	if err := p.signal(syscall.SIGSTOP); err != nil {
 		return err
 	}
-	for limit := time.Now().Add(stopLimit); time.Now().Before(limit); time.Sleep(time.Millisecond) {
+	for limit := time.Now().Add(stopTimeout); time.Now().Before(limit); time.Sleep(time.Millisecond) {
 		if stopped, err := threadsStopped(p.cmd.Process.Pid); stopped || err != nil {
 			return err
 		}

@@ -39,7 +39,7 @@ var operations = map[host.Operation]func(context.Context, *cluster.Node) error{
 
 // Hosts gives access to the hosts of a lab cluster, all of which are this machine.
 type Hosts struct {
-	Way host.Way
+	Way host.Transport
 	Own map[host.Operation][]string // commands that the lab carries out
 	// DefaultsFile returns the option file of the server at an address.
 	DefaultsFile func(address string) string
@@ -62,7 +62,7 @@ func Of(c *cluster.Cluster) *Hosts {
 		return runOn(ctx, nodeAt(c, name), argv, stdout, stderr)
 	}
 	return &Hosts{
-		Way: host.Way{Prefix: []string{}, Through: through}, Own: own,
+		Way: host.Transport{Prefix: []string{}, Through: through}, Own: own,
 		DefaultsFile: func(address string) string {
 			ip, _, _ := strings.Cut(address, ":")
 			if n := nodeAt(c, ip); n != nil {
@@ -115,11 +115,11 @@ var kinds = []struct {
 	mark func(*cluster.Cluster, *cluster.Node) string
 }{
 	{"garbd", func(c *cluster.Cluster, _ *cluster.Node) string { return c.Name }},
-	{"wsrep_sst_", ofNode},
-	{"mariadbd", ofNode},
+	{"wsrep_sst_", nodeDir},
+	{"mariadbd", nodeDir},
 }
 
-func ofNode(_ *cluster.Cluster, n *cluster.Node) string { return filepath.Dir(n.DefaultsFile) + "/" }
+func nodeDir(_ *cluster.Cluster, n *cluster.Node) string { return filepath.Dir(n.DefaultsFile) + "/" }
 
 // onHost reports whether a line of the process table would be there on the node's
 // host: its own server and state transfers, any arbitrator of the cluster, and
