@@ -17,12 +17,12 @@ import (
 // is redacted or listed here.
 var public = []string{
 	"Snapshot.Cluster", "Snapshot.Home", "Finding.Cluster", "Node.ID", "Node.Name", "Node.Address", "Node.Link", "Node.Aliases", "Node.FedBy", "Failure.Kind",
-	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogAt.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
+	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogPosition.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",
 	"Assignment.Value", "Assignment.Default", "Assignment.Origin", "Assignment.Path",
 	"Transaction.State", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind", "Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
-	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "Former.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Source.", "Registered.", "GroupMember.",
+	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Source.", "Registered.", "GroupMember.",
 }
 
 // fillWithMarkers sets every string in v to a statement with a unique marker and records each marker's field.

@@ -24,7 +24,7 @@ func day(year, month, day int) time.Time {
 	return time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 }
 
-// bug is a serious server bug that a later release fixes.
+// A bug is a serious server defect that a later release fixes.
 type bug struct {
 	ticket  string
 	flavour model.Flavour
