@@ -58,31 +58,6 @@ func (s *Server) FillPorts(list string) string {
 
 const defaultPort = 3306
 
-// Slow holds data that is read rarely or on demand. Each part has its own timestamp and is nil until first read.
-type Slow struct {
-	Variables    *Variables    `json:"variables,omitempty"`
-	Members      *Members      `json:"members,omitempty"`
-	View         *GroupView    `json:"view,omitempty"`
-	Transactions *Transactions `json:"transactions,omitempty"`
-	Digests      *Digests      `json:"digests,omitempty"`
-	Clock        *Clock        `json:"clock,omitempty"`
-	Locks        *Locks        `json:"locks,omitempty"`
-	Settings     *Settings     `json:"settings,omitempty"`
-	Files        *Files        `json:"files,omitempty"`
-	Replication  *Replication  `json:"replication,omitempty"`
-	Registry     *Registry     `json:"registry,omitempty"`
-	Disks        *Disks        `json:"disks,omitempty"`
-	BinaryLogs   *BinaryLogs   `json:"binary_logs,omitempty"`
-}
-
-// Reading records when a slow subject was read, and any error.
-type Reading struct {
-	At    time.Time     `json:"at"`      // when the answer was complete
-	Took  time.Duration `json:"took_ns"` // network and connecting included
-	Error string        `json:"error,omitempty"`
-	Grant string        `json:"grant,omitempty"` // the privilege that was missing
-}
-
 // BinaryLogs describes the binary logs that a server still has.
 type BinaryLogs struct {
 	Reading
@@ -157,101 +132,6 @@ type Transaction struct {
 	Age      time.Duration `json:"age_ns"` // by the server's own clock
 	Modified int64         `json:"rows_modified"`
 	Locked   int64         `json:"rows_locked"`
-}
-
-// Subject identifies a part of Slow; panes declare the ones they need.
-type Subject uint16
-
-// The slow subjects; a set of them is a bit mask.
-const (
-	SubjectVariables Subject = 1 << iota
-	SubjectMembers
-	SubjectTransactions
-	SubjectDigests
-	// SubjectProcesses requests the full process list on every tick, with whole statements, milliseconds, rows and
-	// memory.
-	SubjectProcesses
-	SubjectClock
-	SubjectLocks
-	SubjectSettings
-	SubjectFiles
-	SubjectView
-	SubjectReplication
-	SubjectDisks
-	SubjectBinaryLogs
-	SubjectRegistry
-)
-
-// Reading returns a subject's read status, or nil if it has not been read.
-func (s *Slow) Reading(subject Subject) *Reading {
-	switch subject {
-	case SubjectVariables:
-		return readingOf(s.Variables, func(p *Variables) *Reading { return &p.Reading })
-	case SubjectMembers:
-		return readingOf(s.Members, func(p *Members) *Reading { return &p.Reading })
-	case SubjectView:
-		return readingOf(s.View, func(p *GroupView) *Reading { return &p.Reading })
-	case SubjectTransactions:
-		return readingOf(s.Transactions, func(p *Transactions) *Reading { return &p.Reading })
-	case SubjectDigests:
-		return readingOf(s.Digests, func(p *Digests) *Reading { return &p.Reading })
-	case SubjectClock:
-		return readingOf(s.Clock, func(p *Clock) *Reading { return &p.Reading })
-	case SubjectLocks:
-		return readingOf(s.Locks, func(p *Locks) *Reading { return &p.Reading })
-	case SubjectSettings:
-		return readingOf(s.Settings, func(p *Settings) *Reading { return &p.Reading })
-	case SubjectFiles:
-		return readingOf(s.Files, func(p *Files) *Reading { return &p.Reading })
-	case SubjectReplication:
-		return readingOf(s.Replication, func(p *Replication) *Reading { return &p.Reading })
-	case SubjectDisks:
-		return readingOf(s.Disks, func(p *Disks) *Reading { return &p.Reading })
-	case SubjectBinaryLogs:
-		return readingOf(s.BinaryLogs, func(p *BinaryLogs) *Reading { return &p.Reading })
-	case SubjectRegistry:
-		return readingOf(s.Registry, func(p *Registry) *Reading { return &p.Reading })
-	}
-	return nil
-}
-
-func readingOf[T any](part *T, of func(*T) *Reading) *Reading {
-	if part == nil {
-		return nil
-	}
-	return of(part)
-}
-
-// CopySubject copies one subject from another Slow.
-func (s *Slow) CopySubject(subject Subject, from *Slow) {
-	switch subject {
-	case SubjectVariables:
-		s.Variables = from.Variables
-	case SubjectMembers:
-		s.Members = from.Members
-	case SubjectView:
-		s.View = from.View
-	case SubjectTransactions:
-		s.Transactions = from.Transactions
-	case SubjectDigests:
-		s.Digests = from.Digests
-	case SubjectClock:
-		s.Clock = from.Clock
-	case SubjectLocks:
-		s.Locks = from.Locks
-	case SubjectSettings:
-		s.Settings = from.Settings
-	case SubjectFiles:
-		s.Files = from.Files
-	case SubjectReplication:
-		s.Replication = from.Replication
-	case SubjectDisks:
-		s.Disks = from.Disks
-	case SubjectBinaryLogs:
-		s.BinaryLogs = from.BinaryLogs
-	case SubjectRegistry:
-		s.Registry = from.Registry
-	}
 }
 
 // Build returns the version without the suffix -log, which only means that a binary, general or slow log is enabled.

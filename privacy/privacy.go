@@ -183,23 +183,19 @@ func (r *Redactor) Query(sql string) string {
 
 // slow replaces the slow readings in s with redacted copies.
 func (r *Redactor) slow(s *model.Slow) {
-	s.Variables = redacted(r, s.Variables, func(v *model.Variables) *model.Reading {
+	s.Detach(func(read *model.Reading) { read.Error = r.Error(read.Error) })
+	if v := s.Variables; v != nil {
 		v.Values = maps.Clone(v.Values)
-		return &v.Reading
-	})
-	s.Settings = redacted(r, s.Settings, func(v *model.Settings) *model.Reading {
+	}
+	if v := s.Settings; v != nil {
 		v.Rows = maps.Clone(v.Rows)
 		for name, a := range v.Rows {
 			a.By = r.User(a.By)
 			a.Value, a.Default = MaskSetting(name, a.Value), MaskSetting(name, a.Default)
 			v.Rows[name] = a
 		}
-		return &v.Reading
-	})
-	s.Disks = redacted(r, s.Disks, func(d *model.Disks) *model.Reading { return &d.Reading })
-	s.Members = redacted(r, s.Members, func(m *model.Members) *model.Reading { return &m.Reading })
-	s.View = redacted(r, s.View, func(g *model.GroupView) *model.Reading { return &g.Reading })
-	s.Replication = redacted(r, s.Replication, func(p *model.Replication) *model.Reading {
+	}
+	if p := s.Replication; p != nil {
 		p.Sources = slices.Clone(p.Sources)
 		for i := range p.Sources {
 			l := &p.Sources[i]
@@ -214,21 +210,14 @@ func (r *Redactor) slow(s *model.Slow) {
 				l.Workers[j].State = r.Query(l.Workers[j].State)
 			}
 		}
-		return &p.Reading
-	})
-	s.BinaryLogs = redacted(r, s.BinaryLogs, func(b *model.BinaryLogs) *model.Reading { return &b.Reading })
-	s.Registry = redacted(r, s.Registry, func(p *model.Registry) *model.Reading { return &p.Reading })
-	s.Clock = redacted(r, s.Clock, func(c *model.Clock) *model.Reading { return &c.Reading })
-	s.Files = redacted(r, s.Files, func(f *model.Files) *model.Reading { return &f.Reading })
-	s.Transactions = redacted(r, s.Transactions, func(t *model.Transactions) *model.Reading { return &t.Reading })
-	s.Digests = redacted(r, s.Digests, func(d *model.Digests) *model.Reading {
+	}
+	if d := s.Digests; d != nil {
 		d.Rows = slices.Clone(d.Rows)
 		for i := range d.Rows {
 			d.Rows[i].Text, d.Rows[i].Sample = sqltext.MaskLiterals(d.Rows[i].Text), sqltext.MaskLiterals(d.Rows[i].Sample)
 		}
-		return &d.Reading
-	})
-	s.Locks = redacted(r, s.Locks, func(l *model.Locks) *model.Reading {
+	}
+	if l := s.Locks; l != nil {
 		l.Waits, l.Known = slices.Clone(l.Waits), slices.Clone(l.Known)
 		for i := range l.Waits {
 			l.Waits[i].Object = sqltext.MaskLiterals(l.Waits[i].Object)
@@ -238,8 +227,7 @@ func (r *Redactor) slow(s *model.Slow) {
 			// Records are row keys. They get stable pseudonyms because waits are matched by record.
 			k.Object, k.Record = sqltext.MaskLiterals(k.Object), r.pseudonym("record", k.Record)
 		}
-		return &l.Reading
-	})
+	}
 }
 
 // PrivateSetting reports whether a setting holds a statement, like init_connect. It also matches init_file, but masking
@@ -252,17 +240,6 @@ func MaskSetting(name, value string) string {
 		return sqltext.MaskLiterals(value)
 	}
 	return value
-}
-
-// redacted returns a copy of part with change applied and its error redacted, or nil if part is nil.
-func redacted[T any](r *Redactor, part *T, change func(*T) *model.Reading) *T {
-	if part == nil {
-		return nil
-	}
-	out := *part
-	reading := change(&out)
-	reading.Error = r.Error(reading.Error)
-	return &out
 }
 
 // Finding returns a redacted copy of f.
