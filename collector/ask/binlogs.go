@@ -2,15 +2,18 @@ package ask
 
 import (
 	"strings"
+	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
 )
 
 // BinaryLogs reads which binary logs a server can still send to replicas.
 var BinaryLogs = &Statement{
 	Name: "binary logs", Subject: model.SubjectBinaryLogs, Grant: "REPLICATION CLIENT",
-	Start: func(s *model.Sample) { s.Slow.BinaryLogs = &model.BinaryLogs{} },
-	Parts: []*Statement{logList, oldestLog, newestLog, purged},
+	Cadence: Cadence{Hidden: time.Minute, Visible: time.Minute, Unless: load.ShowsStall},
+	Start:   func(s *model.Sample) { s.Slow.BinaryLogs = &model.BinaryLogs{} },
+	Parts:   []*Statement{logList, oldestLog, newestLog, purged},
 }
 
 var logList = &Statement{

@@ -3,12 +3,12 @@ package ask
 import (
 	"context"
 	"errors"
+	"net"
 	"strconv"
 	"strings"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/galeratop/galeratop/model"
+	"github.com/go-sql-driver/mysql"
 )
 
 // Dial connects to an address. If the server is out of connections, it tries the reserve port, if there is one.
@@ -99,4 +99,20 @@ func ServerError(err error) (code uint16, text string, ok bool) {
 		return e.Number, model.Printable(e.Message, 300), true
 	}
 	return 0, "", false
+}
+
+// SparePort is MariaDB's extra_port or MySQL's admin_port. It is learned from an earlier connection and tried only
+// after the regular port has run out of connections.
+type SparePort struct {
+	Number int64
+	Use    bool
+}
+
+// Address returns the address to dial.
+func (p *SparePort) Address(address string) string {
+	host, _, err := net.SplitHostPort(address)
+	if !p.Use || p.Number <= 0 || err != nil {
+		return address
+	}
+	return net.JoinHostPort(host, strconv.FormatInt(p.Number, 10))
 }

@@ -29,6 +29,7 @@ func digestsSQL(more string) string {
 // Digests reads performance_schema's statement summary.
 var Digests = &Statement{
 	Name: "digests", Subject: model.SubjectDigests, Grant: "SELECT ON performance_schema.*",
+	Cadence: Cadence{Visible: 5 * time.Second, Rows: 200},
 	Forms: []Form{
 		{
 			Flavours: MySQLFamily, Since: 80000, PerfS: true, Columns: digestColumns,

@@ -2,14 +2,17 @@ package ask
 
 import (
 	"strings"
+	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Disks reads the file systems that hold a server's files. It needs MariaDB's disks plugin.
 var Disks = &Statement{
 	Name: "disks", Subject: model.SubjectDisks, Grant: "FILE", Absent: "the plugin disks is not installed",
-	Start: startDisks, Parts: []*Statement{fileSystems}, Done: keepUsedDisks,
+	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 5 * time.Second, When: load.ShowsFullDisk},
+	Start:   startDisks, Parts: []*Statement{fileSystems}, Done: keepUsedDisks,
 }
 
 func startDisks(s *model.Sample) { s.Slow.Disks = &model.Disks{} }

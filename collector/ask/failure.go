@@ -1,10 +1,12 @@
 package ask
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -12,9 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/galeratop/galeratop/model"
+	"github.com/go-sql-driver/mysql"
 )
 
 // codeKinds classifies server error codes.
@@ -145,4 +146,54 @@ func FinishReading(sample *model.Sample, st *Statement, begin time.Time, err err
 	default:
 		reading.Error = model.Printable(err.Error(), 300)
 	}
+}
+
+// hungError is a timeout after the port accepted the connection, which points to the server rather than the network.
+type hungError struct{ error }
+
+func (e *hungError) Unwrap() error { return e.error }
+
+// markHung wraps such a timeout in a hungError.
+func (w *wire) markHung(err error) error {
+	if err != nil && w.in != nil && KindOf(err) == model.FailTimeout {
+		return &hungError{err}
+	}
+	return err
+}
+
+func isHung(err error) bool {
+	_, mute := errors.AsType[*hungError](err)
+	return mute
+}
+
+// unknownPlugin is the error for an authentication plugin that the driver does not support.
+type unknownPlugin struct{ name string }
+
+func (e *unknownPlugin) Error() string {
+	return fmt.Sprintf("the account uses the authentication plugin %s, which galeratop does not support: "+
+		"use an account with mysql_native_password, ed25519 or caching_sha2_password", e.name)
+}
+
+// pluginLogger catches the plugin's name, which the driver writes only to its log.
+type pluginLogger struct {
+	next   mysql.Logger
+	plugin string
+}
+
+// Print implements mysql.Logger.
+func (l *pluginLogger) Print(v ...any) {
+	if i := slices.Index(v, any("unknown auth plugin:")); i >= 0 && i+1 < len(v) {
+		l.plugin = fmt.Sprint(v[i+1])
+	}
+	if l.next != nil {
+		l.next.Print(v...)
+	}
+}
+
+// annotate replaces mysql.ErrUnknownPlugin with an error that names the plugin.
+func (l *pluginLogger) annotate(err error) error {
+	if !errors.Is(err, mysql.ErrUnknownPlugin) {
+		return err
+	}
+	return &unknownPlugin{cmp.Or(strings.TrimSpace(l.plugin), "requested by the server")}
 }

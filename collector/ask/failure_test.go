@@ -12,11 +12,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/galeratop/galeratop/model"
+	"github.com/go-sql-driver/mysql"
 )
 
 func TestFailuresAreClassified(t *testing.T) {
@@ -76,4 +76,21 @@ func TestTheSparePortIsTriedOnlyWhenTheOrdinaryOneIsFull(t *testing.T) {
 	if got := (&SparePort{Number: 1, Use: true}).Address("/run/mysqld/mysqld.sock"); got != "/run/mysqld/mysqld.sock" {
 		t.Errorf("a socket becomes %s", got)
 	}
+}
+
+func TestAServerThatTakesConnectionsAndSaysNothingHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client, _ := net.Pipe()
+		cfg := accountAt("db1:3306")
+		cfg.DialFunc = func(context.Context, string, string) (net.Conn, error) { return client, nil }
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		_, err := Open(ctx, cfg)
+		if f := Failure(cfg.Addr, err, time.Now()); f.Kind != model.FailTimeout || !f.Mute {
+			t.Errorf("%v: %+v", err, f)
+		}
+		if f := Failure(cfg.Addr, context.DeadlineExceeded, time.Now()); f.Mute {
+			t.Error("so does one that was never reached")
+		}
+	})
 }

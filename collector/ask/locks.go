@@ -6,18 +6,21 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
-// LockRows bounds each list of locks.
-const LockRows = 1000
+// maxLocks bounds each list of locks.
+const maxLocks = 1000
 
 // Locks reads held and requested locks, which takes several statements.
 var Locks = &Statement{
 	Name: "locks", Subject: model.SubjectLocks, Grant: "PROCESS",
-	Start: func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
-	Parts: []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks},
-	Done:  markLocksTruncated,
+	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: maxLocks, When: threads.ShowsWaits, Urgent: load.ShowsStall, Expensive: true},
+	Start:   func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
+	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks},
+	Done:    markLocksTruncated,
 }
 
 var rowLockColumns = []string{
@@ -212,7 +215,7 @@ func markLocksTruncated(s *model.Sample) {
 			metadata++
 		}
 	}
-	if rows >= LockRows || metadata >= LockRows {
+	if rows >= maxLocks || metadata >= maxLocks {
 		l.Left = 1
 	}
 }

@@ -1,13 +1,18 @@
 package ask
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // Registry lists the replicas of a source. Those whose report_host is not set have no address in
 // it.
 var Registry = &Statement{
 	Name: "replicas", Subject: model.SubjectRegistry,
-	Start: func(s *model.Sample) { s.Slow.Registry = &model.Registry{} },
-	Parts: []*Statement{registered},
+	Cadence: Cadence{Hidden: 10 * time.Second, Visible: 10 * time.Second, When: hasReplicas},
+	Start:   func(s *model.Sample) { s.Slow.Registry = &model.Registry{} },
+	Parts:   []*Statement{registered},
 }
 
 var registered = &Statement{
@@ -38,3 +43,5 @@ var registered = &Statement{
 const maxRegistered = 500
 
 func registeredColumns(id string) []string { return []string{id, "Host", "Port"} }
+
+func hasReplicas(s *model.Sample) bool { return s.Dumps() > 0 }

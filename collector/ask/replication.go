@@ -3,6 +3,7 @@ package ask
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
@@ -11,9 +12,10 @@ import (
 // Replication runs on every server, since a cluster member may also be a replica.
 var Replication = &Statement{
 	Name: "replication", Subject: model.SubjectReplication,
-	Start: func(s *model.Sample) { s.Slow.Replication = &model.Replication{} },
-	Parts: []*Statement{replicaStatus, workers, commits, slaveRunning, position, group},
-	Then:  (*Session).readTables,
+	Cadence: Cadence{Hidden: 10 * time.Second, Visible: 10 * time.Second, Volatile: isReplica},
+	Start:   func(s *model.Sample) { s.Slow.Replication = &model.Replication{} },
+	Parts:   []*Statement{replicaStatus, workers, commits, slaveRunning, position, group},
+	Then:    (*Session).readTables,
 }
 
 // slaveRunning needs no privilege. It is the fallback when replicaStatus fails.
@@ -236,4 +238,9 @@ func linkOf(r Row) model.Source {
 		GotGTID: gtids(r.Text(19, gtidLimit)), DoneGTID: gtids(r.Text(20, gtidLimit)), Waiting: r.Num(21),
 		RelayFile: r.Text(25, 256), RelayPos: r.Num(22), Encrypted: model.ParseFlag(r.Raw(23)), Filtered: len(filters) > 0, Filters: strings.Join(filters, "; "), Retried: r.Num(24),
 	}
+}
+
+// isReplica reports whether a server has a replication source or is in MySQL Group Replication.
+func isReplica(s *model.Slow) bool {
+	return s.Replication != nil && (len(s.Replication.Sources) > 0 || len(s.Replication.Group) > 0)
 }

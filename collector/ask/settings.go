@@ -10,6 +10,7 @@ import (
 // Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand.
 var Settings = &Statement{
 	Name: "settings", Subject: model.SubjectSettings,
+	Cadence: Cadence{Visible: 10 * time.Second},
 	Start: func(s *model.Sample) {
 		s.Slow.Settings = &model.Settings{Rows: make(map[string]model.Assignment, 800)}
 	},

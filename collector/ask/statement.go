@@ -2,6 +2,7 @@ package ask
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 type Statement struct {
 	Name     string        // for messages and tests
 	Subject  model.Subject // 0 if run on every tick or connection
+	Cadence  Cadence       // of a statement with a Subject
 	Grant    string        // the privilege to suggest if access is denied
 	Absent   string        // the message if the table does not exist
 	Forms    []Form        // the first that supports the server is used
@@ -98,13 +100,71 @@ var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.Fl
 
 // Statements lists all statements that the collector issues, for tests that compare servers.
 func Statements() []*Statement {
-	return append([]*Statement{identity, self, access, Status, Processes, ShowProcesses}, slowStatements...)
+	all := []*Statement{identity, self, access, Status, Processes, ShowProcesses, beatTables}
+	for _, st := range Slow {
+		if len(st.Parts) == 0 {
+			all = append(all, st)
+		}
+		all = append(all, st.Parts...)
+	}
+	return all
 }
-
-// slowStatements are asked on their own cadence or on demand.
-var slowStatements = slices.Concat([]*Statement{Variables, values, origins, sources, Members, View, Transactions, Digests, Clock, fileSystems, Files, beatTables}, Locks.Parts, Replication.Parts, BinaryLogs.Parts, Registry.Parts)
 
 // inList formats names as the list of an IN clause.
 func inList(names []string) string {
 	return "('" + strings.Join(names, "','") + "')"
+}
+
+// AskAll issues a statement, or all its parts.
+func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
+	if len(st.Parts) == 0 {
+		err := s.Ask(ctx, st, sample, rows)
+		if st.Dirty && IsServerError(err, errNotReady) {
+			err = s.askDirty(ctx, st, sample, rows)
+		}
+		if err == nil && st.Then != nil {
+			err = st.Then(s, ctx, sample)
+		}
+		return err
+	}
+	st.Start(sample)
+	for _, part := range st.Parts {
+		if part.Unless != nil && part.Unless(sample) {
+			continue
+		}
+		switch err := s.Ask(ctx, part, sample, rows); {
+		case err == nil:
+		case Broken(err):
+			return err
+		case part.Refused != nil:
+			part.Refused(sample, err)
+		case !errors.Is(err, ErrNoForm):
+			return err
+		}
+	}
+	if st.Then != nil {
+		if err := st.Then(s, ctx, sample); err != nil {
+			return err
+		}
+	}
+	if st.Done != nil {
+		st.Done(sample)
+	}
+	return nil
+}
+
+// errNotReady is ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for
+// application use".
+const errNotReady = 1047
+
+// askDirty runs one statement with wsrep_dirty_reads on.
+func (s *Session) askDirty(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
+	if err := s.Exec(ctx, "SET SESSION wsrep_dirty_reads = ON"); err != nil {
+		return err
+	}
+	asked := s.Ask(ctx, st, sample, rows)
+	if Broken(asked) {
+		return asked
+	}
+	return errors.Join(asked, s.Exec(ctx, "SET SESSION wsrep_dirty_reads = OFF"))
 }

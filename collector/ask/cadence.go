@@ -1,0 +1,78 @@
+package ask
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Slow lists the statements that run on their own cadence, in the order in which they are sent.
+var Slow = []*Statement{
+	Replication,
+	Variables,
+	Registry,
+	Settings,
+	Members,
+	View,
+	Transactions,
+	Digests,
+	Files,
+	Clock,
+	Locks,
+	Disks,
+	BinaryLogs,
+}
+
+// Cadence is how often a slow subject is read while hidden and while a pane shows it; 0 means never.
+type Cadence struct {
+	Hidden, Visible time.Duration
+	Rows            int
+	// When, if set, must hold for the subject to be read while hidden.
+	When func(*model.Sample) bool
+	// Unless, if set, skips the read when it would block on a stalled server and delay the other subjects.
+	Unless func(*model.Sample) bool
+	// Urgent, if set, selects the visible interval when the diagnosis depends on the reading.
+	Urgent func(*model.Sample) bool
+	// Volatile reports whether a reading shows something that can break at any moment, and so is repeated every second.
+	Volatile func(*model.Slow) bool
+	// Expensive marks statements that scan lock queues: the longer they take, the less often they run.
+	Expensive bool
+}
+
+// An expensive reading waits expensiveFactor times its last duration: listing the waits for one row takes InnoDB
+// quadratic time.
+const (
+	expensiveFactor      = 20
+	maxExpensiveInterval = time.Minute
+)
+
+// volatileInterval is a little less than a second, so that no tick is missed.
+const volatileInterval = 800 * time.Millisecond
+
+// LastRead describes the previous reading of a subject.
+type LastRead struct {
+	At       time.Time
+	Took     time.Duration
+	Volatile bool
+}
+
+// Due reports whether the subject should be read now.
+func (c *Cadence) Due(visible bool, sample *model.Sample, before LastRead, now time.Time) bool {
+	if c.Unless != nil && (sample == nil || c.Unless(sample)) {
+		return false
+	}
+	every := c.Visible
+	if !visible && (c.Urgent == nil || sample == nil || !c.Urgent(sample)) {
+		every = c.Hidden
+		if c.When != nil && (sample == nil || !c.When(sample)) {
+			return false
+		}
+	}
+	if before.Volatile {
+		every = min(every, volatileInterval)
+	}
+	if c.Expensive {
+		every = max(every, min(expensiveFactor*before.Took, maxExpensiveInterval))
+	}
+	return every > 0 && now.Sub(before.At) >= every
+}

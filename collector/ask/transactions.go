@@ -1,0 +1,28 @@
+package ask
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/load"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Transactions reads open InnoDB transactions. Ages use the server's clock, which may differ from ours.
+var Transactions = &Statement{
+	Name: "transactions", Subject: model.SubjectTransactions, Grant: "PROCESS",
+	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: 200, Urgent: load.ShowsStall, Expensive: true},
+	Forms: []Form{{
+		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
+ trx_rows_modified, trx_rows_locked FROM information_schema.INNODB_TRX
+ WHERE trx_mysql_thread_id <> 0 ORDER BY trx_started LIMIT %d`,
+		Columns: []string{"trx_mysql_thread_id", "trx_state", "age", "trx_rows_modified", "trx_rows_locked"},
+	}},
+	Start: func(s *model.Sample) { s.Slow.Transactions = &model.Transactions{} },
+	Row: func(s *model.Sample, r Row) {
+		t := model.Transaction{
+			Thread: thread(r, 0), State: r.Text(1, 32), Age: max(r.Duration(2, time.Second), 0),
+			Modified: r.Num(3).V, Locked: r.Num(4).V,
+		}
+		s.Slow.Transactions.Rows = append(s.Slow.Transactions.Rows, t)
+	},
+}

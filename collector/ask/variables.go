@@ -1,0 +1,68 @@
+package ask
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// shownVariables are the non-wsrep variables that Variables reads.
+var shownVariables = []string{
+	"auto_increment_increment", "auto_increment_offset", "binlog_expire_logs_auto_purge", "binlog_expire_logs_seconds", "binlog_format", "datadir",
+	"default_storage_engine", "expire_logs_days", "gtid_domain_id", "gtid_ignore_duplicates", "gtid_mode", "gtid_purged", "gtid_slave_pos", "innodb_autoinc_lock_mode",
+	"innodb_buffer_pool_size", "innodb_flush_log_at_trx_commit", "innodb_flush_neighbors", "innodb_io_capacity", "innodb_log_file_size", "log_bin",
+	"log_error", "log_output", "log_replica_updates", "log_slave_updates", "max_connections", "max_user_connections", "pxc_maint_mode",
+	"pxc_strict_mode", "read_only", "replica_parallel_workers", "replica_preserve_commit_order", "rpl_semi_sync_master_enabled",
+	"rpl_semi_sync_source_enabled", "server_id", "slave_connections_needed_for_purge",
+	"slave_parallel_mode", "slave_parallel_threads", "sql_mode", "super_read_only", "sync_binlog", "version",
+}
+
+// Variables reads the settings that the collector needs on each server.
+var Variables = &Statement{
+	Name: "variables", Subject: model.SubjectVariables,
+	Cadence: Cadence{Hidden: 15 * time.Second, Visible: 5 * time.Second},
+	Forms: []Form{{
+		SQL:     "SHOW GLOBAL VARIABLES WHERE Variable_name LIKE 'wsrep%' OR Variable_name IN " + inList(shownVariables),
+		Columns: []string{"Variable_name", "Value"},
+	}},
+	Start: func(s *model.Sample) { s.Slow.Variables = &model.Variables{Values: make(map[string]string, 80)} },
+	Row: func(s *model.Sample, r Row) {
+		s.Slow.Variables.Values[strings.ToLower(r.Text(0, 64))] = redact(r.Raw(0), r.Text(1, 8192))
+	},
+	Then: (*Session).readSemiSync,
+}
+
+var semiSync = &Statement{
+	Name: "semi-synchronous replication",
+	Forms: []Form{{
+		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_status', 'Rpl_semi_sync_source_status')",
+		Columns: []string{"Variable_name", "Value"},
+	}},
+	Row: func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
+}
+
+// readSemiSync checks whether semi-synchronous replication, if enabled, is still active.
+func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error {
+	values := sample.Slow.Variables.Values
+	if model.ParseFlag(cmp.Or(values["rpl_semi_sync_source_enabled"], values["rpl_semi_sync_master_enabled"])) != model.On {
+		return nil
+	}
+	if err := s.Ask(ctx, semiSync, sample, 0); Broken(err) {
+		return err
+	}
+	return nil
+}
+
+// redact hides credentials: wsrep_sst_auth holds a cleartext user and password on servers that still have it, and any
+// account can read report_password. Password policy settings are not secret.
+func redact(name, value string) string {
+	name = strings.ToLower(name)
+	secret := name == "wsrep_sst_auth" || strings.HasSuffix(name, "_password") && name != "disconnect_on_expired_password"
+	if secret && value != "" {
+		return "********"
+	}
+	return value
+}
