@@ -1,18 +1,17 @@
-// Package docs has only this test: the pages are for people.
+// Package docs tests the manual against the code.
 package docs
 
 import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 )
 
 // place is a file of the source, and a name in it if one follows: `ui/registry.go`, `registry`.
 var place = regexp.MustCompile("`((?:[a-z_]+/)+[a-z_]+\\.go)`(?:,\\s+`(\\w+)`)?")
 
-func TestWhereThePagesSendAReaderSomethingIs(t *testing.T) {
+func TestFilesAndNamesInThePagesExist(t *testing.T) {
 	pages, err := filepath.Glob("*.md")
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +27,7 @@ func TestWhereThePagesSendAReaderSomethingIs(t *testing.T) {
 			source, err := os.ReadFile(filepath.Join("..", m[1]))
 			if err != nil {
 				t.Errorf("%s: %v", page, err)
-			} else if !strings.Contains(string(source), m[2]) {
+			} else if m[2] != "" && !regexp.MustCompile(`(?m)^(func( \(.*?\))?|type|var) `+m[2]+`\b`).Match(source) {
 				t.Errorf("%s: there is no %s in %s", page, m[2], m[1])
 			}
 		}
