@@ -50,7 +50,7 @@ func TakeoverPosition(s *model.Snapshot, n *model.Node, l *model.Source) (positi
 		case at.Domain == live && !has:
 			return nil, "no transaction of " + name + " is in the binary log of " + n.Name + ": log_bin and log_slave_updates have to be on"
 		case at.Domain == live:
-			return nil, "the cluster writes in the GTID domain of " + name + " too: give it a gtid_domain_id of its own"
+			return nil, "the cluster writes in the GTID domain of " + name + " too: give the source a gtid_domain_id of its own"
 		case known && proven == at:
 			position = append(position, at) // nothing has been written there since it was applied
 		default:

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,17 @@ const (
 	longName        = 12 // shorter node names are never abbreviated
 	minAbbreviation = 4  // bytes left after dropping a prefix
 )
+
+// hostName matches a fully qualified name with an optional port. It needs three labels, so that schema.table stays.
+var hostName = regexp.MustCompile(`\b([A-Za-z][\w-]*)(?:\.[\w-]+){2,}(?::\d+)?`)
+
+// abbreviate shortens server names in a text that exceeds width. If dropping what nodes share is not enough, all domains go.
+func abbreviate(e *console.Env, text string, width int) string {
+	if text = abbreviateNodes(e, text, width); draw.Wider(text, width) {
+		return hostName.ReplaceAllString(text, "${1}"+e.G.Ellipsis)
+	}
+	return text
+}
 
 // abbreviateNodes shortens the long node names in a text that exceeds width, so that they do not push the rest off the
 // screen. It drops only what those names share, which keeps them distinct: first the domain or port, then the prefix.

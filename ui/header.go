@@ -119,7 +119,7 @@ func verdictLine(s *console.Console, keys string) string {
 		v.more = ""
 	}
 	left := room - l.At - draw.Cells(v.more+v.since)
-	l.Clip(text, " "+abbreviateNodes(&s.Env, v.text, left-1), left).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
+	l.Clip(text, " "+abbreviate(&s.Env, v.text, left-1), left).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
 	if age != "" {
 		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
 	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {

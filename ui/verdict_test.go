@@ -29,6 +29,7 @@ func TestTheVerdictShowsItsCauseWhateverTheServersAreCalled(t *testing.T) {
 		{broken, "127.252.30.13:13306", "127.252.30.11:13306", "…30.13 stopped replicating from …30.11: it already has a …  for 12s"},
 		{broken, "db2.shop.example.com", "db1.shop.example.com", "db2… stopped replicating from db1…: it already has a row …  for 12s"},
 		{broken, "shop-prod-node-10", "shop-prod-node-1", "…node-10 stopped replicating from …node-1: it already has…  for 12s"},
+		{broken, "db2", "shop.c9akciq32.eu-west-1.example.com:3306", "db2 stopped replicating from shop…: it already has a row"},
 		{"%s lags behind %s", "shop-prod-db2", "shop-prod-db1", "shop-prod-db2 lags behind shop-prod-db1 (+1 notice)  for 12s"},
 		{"Even a clean stop of %s would stop all writes: %s holds no weight", "db1", "db2", "Even a clean stop of db1 would stop all writes: db2"},
 	} {

@@ -42,7 +42,7 @@ func TestNothingIsSkippedOnAServerThatHasTakenOver(t *testing.T) {
 	w.On(3).Slow.Replication.Sources[0].Host = "db2"
 	w.On(2).Slow.Replication.Position = "0-2-9"
 	link(w, 2).Applies, link(w, 2).SQLError = model.Off, model.ReplicationError{Code: 1062, Text: "Duplicate entry"}
-	if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, "skip-transaction", ""); !actiontest.RefusedFor(got, "promoted") {
+	if got := Plan(w.Snapshot, actions.Session{}, w.Nodes[1].ID, "skip-transaction", ""); !actiontest.RefusedFor(got, "promoted: end replication instead") {
 		t.Errorf("%q", actiontest.RefusalText(got))
 	}
 }

@@ -61,7 +61,7 @@ var refusals = []struct {
 	}, "weights-unknown"},
 	{"reconnect", "", func(w actiontest.World) { w.Set(1, "wsrep_cluster_address", "gcomm://") }, "would-bootstrap: gcomm://"},
 	{"reconnect", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "last-primary: db1"},
-	{"reconnect", "", func(w actiontest.World) { w.SplitBrain() }, "split-brain: db2 db3; db1; SST"},
+	{"reconnect", "", func(w actiontest.World) { w.SplitBrain() }, "split-brain: db2 db3; db1; SST never IST"},
 	{"reconnect", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1", "wsrep_incoming_addresses", "db1:3306", "wsrep_last_committed", "1007")
 	}, "ahead: db2 1007 1000 SST"},

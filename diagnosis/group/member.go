@@ -175,7 +175,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST. If it died during an SST, use galeratop recover.",
 	}
 	if n.Failure != nil && n.Failure.Mute && n.Belongs() {
-		f.Why = "The group evicted it and runs on without it. If it wakes up, it rejoins on its own."
+		f.Why = "The group dropped it and runs on without it. If it wakes up, it rejoins on its own."
 		f.Do = []string{
 			"Look at its host: a frozen process or virtual machine, a disk that does not answer, memory that is swapped out.",
 			"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.",

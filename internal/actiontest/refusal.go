@@ -1,6 +1,7 @@
 package actiontest
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
@@ -24,10 +25,16 @@ func StoppedFor(r actions.Result, want string) bool {
 func Matches(code, text, want string) bool {
 	wantCode, facts, _ := strings.Cut(want, ":")
 	for fact := range strings.FieldsSeq(facts) {
-		var found bool
-		if _, text, found = strings.Cut(text, fact); !found {
+		// A number must match whole: 1 is not in db1 or 16.
+		pattern := regexp.QuoteMeta(fact)
+		if strings.Trim(fact, "0123456789") == "" {
+			pattern = `\b` + fact + `(\D|$)`
+		}
+		at := regexp.MustCompile(pattern).FindStringIndex(text)
+		if at == nil {
 			return false
 		}
+		text = text[at[0]+len(fact):]
 	}
 	return code == wantCode
 }
