@@ -1,15 +1,12 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/model"
 )
 
 // Change is a command that modifies named files of a stopped server, or copies its data.
@@ -26,6 +23,8 @@ type Change struct {
 	copies bool
 	// followsLinks means it follows symlinks, so it runs as the server's user.
 	followsLinks bool
+	// cache is the gcache it removes, if any.
+	cache string
 }
 
 const (
@@ -56,22 +55,6 @@ func (d *Data) MoveStateAside(stamp string) Change {
 // RemoveState stands in for MoveStateAside when grastate.dat is already gone.
 func (d *Data) RemoveState() Change {
 	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, grastateFile)}, dir: d.Dir, limit: changeTimeout}
-}
-
-// RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
-// own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
-// either fail to join or pass them on by IST. The change is empty if the gcache path is unsafe.
-func (d *Data) RemoveViewAndCache(providerOptions string) Change {
-	name, _ := model.ProviderOption(providerOptions, "gcache.name")
-	dir, _ := model.ProviderOption(providerOptions, "gcache.dir")
-	file := cmp.Or(name, cacheFile)
-	if !path.IsAbs(file) {
-		file = strings.TrimRight(cmp.Or(dir, d.Dir), "/") + "/" + file
-	}
-	if !dirForm.MatchString(file) || unsafeDir(path.Dir(file)) != "" {
-		return Change{}
-	}
-	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), file}, dir: d.Dir, limit: changeTimeout}
 }
 
 // RemoveEngineFiles removes the system files of InnoDB and Aria. If a partial copy or a crash damaged them, the server
@@ -180,6 +163,9 @@ func (c *Change) checkSafe(r *reader) (why string, err error) {
 		return "a state transfer script is running, as process " + server.Value.Scripts[0], nil
 	}
 	if why, err := c.checkFiles(r); why != "" || err != nil {
+		return why, err
+	}
+	if why, err := c.checkCache(r); why != "" || err != nil {
 		return why, err
 	}
 	return c.checkTarget(r)

@@ -159,24 +159,6 @@ func TestTheStateIsSetAsideOnce(t *testing.T) {
 	}
 }
 
-func TestTheGcacheIsRemovedFromItsConfiguredPath(t *testing.T) {
-	d := Data{Dir: "/var/lib/mysql"}
-	for options, want := range map[string]string{
-		"": "rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache",
-		"gcache.size = 1G; gcache.name = old.cache": "rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/old.cache",
-		"gcache.dir=/ssd/galera; gcache.size=4G":    "rm -f -- /var/lib/mysql/gvwstate.dat /ssd/galera/galera.cache",
-		"gcache.name=/ssd/galera/writes":            "rm -f -- /var/lib/mysql/gvwstate.dat /ssd/galera/writes",
-		"gcache.name=../../etc/passwd":              "",
-		"gcache.dir=/etc":                           "",
-		"gcache.name=/ssd/x y/z":                    "",
-	} {
-		c := d.RemoveViewAndCache(options)
-		if got := c.Line(); got != want {
-			t.Errorf("%s: %s", options, got)
-		}
-	}
-}
-
 func TestACopyIsLikeTheOriginal(t *testing.T) {
 	d := newDisk(t)
 	data := d.look().Data.Value
@@ -293,7 +275,7 @@ func FuzzChangesStayInTheirDirectory(f *testing.F) {
 			return
 		}
 		d := Data{Dir: dir}
-		for _, c := range []Change{d.MarkSafe(), d.MoveStateAside("s"), d.RemoveViewAndCache(""), d.Clear(leftovers)} {
+		for _, c := range []Change{d.MarkSafe(), d.MoveStateAside("s"), d.RemoveViewAndCache((&State{Data: known(d)}).CachePath("")), d.Clear(leftovers)} {
 			for _, word := range c.Argv[1:] {
 				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") || quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
 					t.Errorf("%q in %q", word, c.Argv)

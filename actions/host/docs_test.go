@@ -104,7 +104,7 @@ esac`)
 	}
 	ReadCapacity(t.Context(), way, "db1", facts)
 	data := Data{Dir: "/var/lib/mysql"}
-	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(""), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
+	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(known("/var/lib/mysql/galera.cache")), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {
 			t.Errorf("%s: %v", c.Line(), err)
 		}

@@ -22,7 +22,7 @@ var optionNames = []string{
 	"basedir", "bind_address", "datadir", "log_error", "pid_file", "port", "socket", "user",
 	"innodb_data_home_dir", "innodb_flush_log_at_trx_commit", "innodb_log_group_home_dir", "innodb_undo_directory",
 	"wsrep_cluster_address", "wsrep_cluster_name", "wsrep_new_cluster", "wsrep_node_address", "wsrep_node_name",
-	"wsrep_on", "wsrep_provider", "wsrep_sst_method",
+	"wsrep_data_home_dir", "wsrep_on", "wsrep_provider", "wsrep_provider_options", "wsrep_sst_method",
 }
 
 // optionReaders lists the commands that print the options, by flavour. The first that exists is used.
@@ -62,11 +62,26 @@ func withDefaults(argv []string, facts *Facts) []string {
 func ParseOptions(text string) map[string]string {
 	values := map[string]string{}
 	eachOption(text, func(name, value string) {
-		if slices.Contains(optionNames, name) {
+		switch {
+		case name == "wsrep_provider_options":
+			values[name] = providerPaths(value)
+		case slices.Contains(optionNames, name):
 			values[name] = model.Printable(value, lineLimit)
 		}
 	})
 	return values
+}
+
+// providerPaths reduces wsrep_provider_options to the options that locate Galera's files. The rest may be long or secret.
+func providerPaths(text string) string {
+	all := model.ProviderOptions(text)
+	var kept []string
+	for _, name := range []string{"base_dir", "gcache.dir", "gcache.name"} {
+		if value := all[name]; value != "" {
+			kept = append(kept, name+"="+model.Printable(value, lineLimit))
+		}
+	}
+	return strings.Join(kept, ";")
 }
 
 // eachOption calls keep for each option that is printed, in their order.

@@ -164,7 +164,7 @@ func removeEngineEffects(c *hostCase) []string {
 }
 
 func cacheRemoval(c *hostCase) host.Change {
-	return c.state().Data.Value.RemoveViewAndCache(c.state().Options.Value.Values["wsrep_provider_options"])
+	return c.state().Data.Value.RemoveViewAndCache(c.cachePath())
 }
 
 func cacheRemoved(c *hostCase) (actions.Stage, string) {
@@ -174,10 +174,18 @@ func cacheRemoved(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "its saved view and its cached write-sets are gone"
 }
 
+func (c *hostCase) cachePath() host.Part[string] {
+	reported, _ := c.node.Running("wsrep_provider_options")
+	return c.state().CachePath(reported)
+}
+
 func cachePathKnown(c *hostCase) actions.Check {
-	change := cacheRemoval(c)
-	return actions.Require(len(change.Argv) > 0, "the provider's write-set cache file is known",
-		cmp.Or(strings.Join(change.Argv[min(len(change.Argv), 4):], ""), "gcache.name and gcache.dir give no plain path: remove it by hand, and start the node"))
+	const text = "the provider's write-set cache file is known"
+	file := c.cachePath()
+	if !file.Known() {
+		return actions.Require(false, text, file.Unknown+": remove grastate.dat, gvwstate.dat and the gcache by hand, and start the node")
+	}
+	return actions.Require(true, text, file.Value)
 }
 
 // startBlank starts a server that has no position any more.

@@ -102,3 +102,12 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAForcedSSTRemovesTheGcacheThatTheOptionFilesName(t *testing.T) {
+	m := newMachines()
+	down(m)
+	m.state(1).Options.Value.Values = host.ParseOptions("--wsrep-provider-options=" + strings.Repeat("pc.weight=1;", 1000) + "gcache.dir=/ssd/galera\n")
+	if p := m.plan(actions.Session{}, ForceSST); p.Refusal() != "" || !strings.HasSuffix(p.Steps[1].Text, " /ssd/galera/galera.cache") {
+		t.Errorf("refused %q, steps %+v", p.Refusal(), p.Steps)
+	}
+}

@@ -163,6 +163,8 @@ func (n *Node) providerOptions() string {
 	}
 	put("gcs.fc_limit", strconv.Itoa(int(n.Engine.Profile.fcLimit)))
 	put("base_host", hostOf(n))
+	put("base_dir", "/var/lib/mysql-"+n.Name+"/")
+	put("gcache.dir", "/var/lib/mysql-"+n.Name+"/")
 	for name, value := range n.Options {
 		put(name, value)
 	}

@@ -1,0 +1,90 @@
+package host
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// CachePath returns the gcache file that the next start opens. reported is the server's last wsrep_provider_options, or
+// "". The path is unknown if it is unsafe, if the option files and the server disagree, or if Galera keeps its state
+// outside the data directory.
+func (s *State) CachePath(reported string) Part[string] {
+	if why := cmp.Or(s.Data.Unknown, s.Options.Unknown); why != "" {
+		return unknown[string](why)
+	}
+	values := s.Options.Value.Values
+	written, said := model.ProviderOptions(values["wsrep_provider_options"]), model.ProviderOptions(providerPaths(reported))
+	for _, home := range []string{cmp.Or(written["base_dir"], values["wsrep_data_home_dir"]), said["base_dir"]} {
+		if s.resolveDir(home) != s.Data.Value.Dir {
+			return unknown[string]("Galera keeps its state in " + home + ", outside the data directory")
+		}
+	}
+	file := s.cacheIn(written)
+	switch {
+	case !dirForm.MatchString(file) || unsafeDir(path.Dir(file)) != "":
+		return unknown[string]("gcache.name and gcache.dir give no plain path")
+	case said["gcache.name"] != "" && s.cacheIn(said) != file:
+		return unknown[string]("the server last said " + s.cacheIn(said) + ", its option files say " + file)
+	}
+	return known(file)
+}
+
+// cacheIn returns the gcache file that the provider options name.
+func (s *State) cacheIn(options map[string]string) string {
+	file := cmp.Or(options["gcache.name"], cacheFile)
+	if !path.IsAbs(file) {
+		file = cmp.Or(options["gcache.dir"], ".") + "/" + file
+	}
+	dir, name := path.Split(file)
+	return s.resolveDir(dir) + "/" + name
+}
+
+// resolveDir resolves a directory as the server does, which runs in its data directory. A path with ".." is left as it
+// is: where it leads depends on links.
+func (s *State) resolveDir(dir string) string {
+	switch {
+	case slices.Contains(strings.Split(dir, "/"), ".."):
+		return dir
+	case !path.IsAbs(dir):
+		return path.Join(s.Data.Value.Dir, dir)
+	case path.Clean(dir) == s.DataDir.Value.Path:
+		return s.Data.Value.Dir
+	}
+	return path.Clean(dir)
+}
+
+// RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
+// own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
+// either fail to join or pass them on by IST. cache comes from CachePath; the change is empty if it is unknown.
+func (d *Data) RemoveViewAndCache(cache Part[string]) Change {
+	if !cache.Known() {
+		return Change{}
+	}
+	return Change{
+		Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), cache.Value},
+		dir:  d.Dir, cache: cache.Value, limit: changeTimeout, followsLinks: path.Dir(cache.Value) != d.Dir,
+	}
+}
+
+// cacheHeader matches the start of a gcache file.
+var cacheHeader = regexp.MustCompile(`^Version: \d+\nGID: `)
+
+// checkCache returns a reason if gcache.name points to some other file, as it may after a slip in an option file.
+func (c *Change) checkCache(r *reader) (why string, err error) {
+	if c.cache == "" || path.Base(c.cache) == cacheFile {
+		return "", nil
+	}
+	header, err := r.asServer("head", "-c", "32", c.cache)
+	switch {
+	case err != nil && !r.absent(c.cache):
+		return "", err
+	case err == nil && !cacheHeader.MatchString(header):
+		return c.cache + " does not look like a gcache: check gcache.name", nil
+	}
+	return "", nil
+}
