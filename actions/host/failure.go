@@ -105,7 +105,7 @@ func (r *reader) failure(s *State) Part[Failure] {
 		return Part[Failure]{}
 	}
 	f, last := failureIn(s.Log.Value.Lines)
-	unit := defaultUnit(r.facts.Flavour)
+	unit := r.facts.journalUnit()
 	if unit == "" || s.Log.Value.journal {
 		return known(f)
 	}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path"
@@ -137,7 +138,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 		r.facts.DataDir = dir.Value.Path
 	}
 	if file == "" || file == "stderr" {
-		if unit := defaultUnit(r.facts.Flavour); unit != "" {
+		if unit := r.facts.journalUnit(); unit != "" {
 			return "journal", unit, nil
 		}
 		return "", "", errors.New("the server type is not known")
@@ -150,6 +151,9 @@ func (r *reader) logSource() (kind, source string, err error) {
 	}
 	return "file", file, nil
 }
+
+// journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.
+func (f *Facts) journalUnit() string { return cmp.Or(f.Unit, defaultUnit(f.Flavour)) }
 
 // errorLogOf returns log_error, adding .err as the server does if it has no extension.
 func errorLogOf(options map[string]string) string {

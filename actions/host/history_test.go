@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 const viewLines = "View:\n  id: 11111111-1111-1111-1111-111111111111:%\n  status: primary\n  own_index: 0\n  members(1):\n\t0: 00000001-1111-1111-1111-111111111111, db1\n"
@@ -52,5 +54,24 @@ func TestTheHistoryOfANodeIsReadFromItsLogsAndThoseRotatedAway(t *testing.T) {
 	}
 	if _, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: filepath.Join(dir, "none")}); err == nil {
 		t.Error("a log that is not there was read")
+	}
+}
+
+func TestTheJournalOfTheConfiguredUnitIsRead(t *testing.T) {
+	way := fakeHost(t, `case "$*" in
+"ps "*) echo 1 S init;;
+"date "*) echo +0000;;
+"tail "*) ;;
+"journalctl "*" -u mariadb@shop") printf '[ERROR] unknown option\n[ERROR] Aborting\n';;
+*) exit 1;;
+esac`)
+	facts := Facts{Flavour: model.FlavourMariaDB, Unit: "mariadb@shop"}
+	if h, err := ReadLog(t.Context(), way, "db1", facts); err != nil || h.Text == "" {
+		t.Errorf("%+v %v", h, err)
+	}
+	for _, facts.LogError = range []string{"", "/var/log/db.err"} {
+		if s, err := Inspect(t.Context(), way, "db1", facts); err != nil || s.Failed.Value.Cause != CauseOptions {
+			t.Errorf("log_error %q: %+v %v", facts.LogError, s.Failed, err)
+		}
 	}
 }

@@ -65,7 +65,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
-	source := "journal of " + defaultUnit(r.facts.Flavour)
+	source := "journal of " + r.facts.journalUnit()
 	switch {
 	case file != "" && file != "stderr":
 		if !path.IsAbs(file) {
@@ -78,10 +78,10 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 			return unknown[Log]("the name of the error log is not a path")
 		}
 		argv = []string{"tail", "-n", count, source}
-	case defaultUnit(r.facts.Flavour) == "":
+	case r.facts.journalUnit() == "":
 		return unknown[Log]("the server type is not known")
 	default:
-		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", defaultUnit(r.facts.Flavour)}
+		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", r.facts.journalUnit()}
 	}
 	l := Log{Source: source, journal: argv[0] == "journalctl"}
 	read := r.asServer
