@@ -382,14 +382,14 @@ func (r *Run) end(stopped string) {
 		result.Stage = max(result.Stage, Stopped)
 	}
 	result.Text = summary(r.Plan, steps, stopped)
-	r.mutex.Lock()
-	r.result = result
-	r.mutex.Unlock()
 	if r.audit != nil {
 		r.Runner.recordDivergence(r.Plan, result.Stage)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
 			result.Text += "; the audit log could not be completed: " + model.Printable(err.Error(), 200)
 		}
 	}
+	r.mutex.Lock()
+	r.result = result
+	r.mutex.Unlock()
 	r.Publish(Progress{Step: -1, Stage: result.Stage, Text: result.Text})
 }

@@ -151,3 +151,12 @@ func TestObserveKeepsTheNewestAndWakesWaiters(t *testing.T) {
 		t.Errorf("tick %d", got.Tick)
 	}
 }
+
+func TestTheResultReportsThatTheEndCouldNotBeLogged(t *testing.T) {
+	r := newFakeAction(t, true)
+	r.ends = Verifying
+	r.action.Verify = func(context.Context, *Run, []int) { r.runner.Options.Audit.ReadOnly = true }
+	if got := r.result(r.plan()); !strings.Contains(got.Text, ReadOnly) {
+		t.Errorf("the log's error is missing: %+v", got)
+	}
+}
