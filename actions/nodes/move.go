@@ -190,7 +190,11 @@ func sourceCheck(text string, check func(*Case, *model.Source, *model.Node, stri
 func someSource(c *Case) actions.Check {
 	const text = "there is another server to replicate from"
 	if c.value == "" {
-		return actions.Require(slices.ContainsFunc(c.Nodes, func(o *model.Node) bool { return o != c.node && o.Up() }), text, "no other server answers").RefusedAs("no-other-server")
+		up := slices.DeleteFunc(slices.Clone(c.Nodes), func(o *model.Node) bool { return o == c.node || !o.Up() })
+		if len(up) == 0 {
+			return actions.Require(false, text, "no other server answers").RefusedAs("no-other-server")
+		}
+		return actions.Require(true, text, actions.Names(up)+" "+phrase.Agree(len(up), "answers", "answer"))
 	}
 	l, to := c.move()
 	if to == nil {

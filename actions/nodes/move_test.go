@@ -223,3 +223,11 @@ func TestALinkIntoAClusterMovesToAnotherSourceOutside(t *testing.T) {
 		}
 	}
 }
+
+func TestPossibleSourcesAreNamedAsEvidence(t *testing.T) {
+	w := replicas()
+	w.Silence(1)
+	if got := someSource(CaseOf(w.Snapshot, w.Nodes[1], nil)); got.Verdict != actions.Met || !actiontest.Matches(got.Code, got.Evidence, ": db3") {
+		t.Errorf("%+v", got)
+	}
+}
