@@ -155,6 +155,12 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	return r
 }
 
+// Changed cheaply checks whether a node's process or state files have changed since a reading.
+func (h *Hosts) Changed(ctx context.Context, n *model.Node, since *Reading) bool {
+	name, facts := h.Of(n)
+	return host.Changed(ctx, h.Transport.Bundled(), name, facts, since.State)
+}
+
 // InspectAll inspects the nodes' hosts concurrently and returns the readings in node order.
 func (h *Hosts) InspectAll(ctx context.Context, nodes []*model.Node, now func() time.Time) []*Reading {
 	out := make([]*Reading, len(nodes))

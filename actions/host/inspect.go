@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 	"sync"
 	"time"
 
@@ -80,6 +81,18 @@ type Log struct {
 func Inspect(ctx context.Context, w Transport, name string, facts Facts) (*State, error) {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.inspect()
+}
+
+// Changed reports whether the server's process or Galera's state files differ from an earlier inspection. It takes about
+// three commands, so it suits frequent polls.
+func Changed(ctx context.Context, w Transport, name string, facts Facts, before *State) bool {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	now := *before
+	var both sync.WaitGroup
+	both.Go(func() { now.Server, now.Arbitrators = r.processes(before.DataDir) })
+	both.Go(func() { r.files(&now) })
+	both.Wait()
+	return !reflect.DeepEqual(&now, before)
 }
 
 // UnknownState returns a state whose parts are all unknown for the given reason.

@@ -2,8 +2,6 @@ package host
 
 import (
 	"context"
-	"errors"
-	"strings"
 )
 
 // StepResult is an executed command with its output.
@@ -48,20 +46,6 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		}
 	}
 	return done, nil
-}
-
-// Running asks the service manager for the service's state, in its own word, such
-// as active, inactive, failed or activating.
-func (s *Service) Running(ctx context.Context, w Transport, name string) (string, error) {
-	done, err := s.Do(ctx, w, name, Status, Facts{}, nil)
-	var e *Error
-	// is-active answers with its exit code too: 3 for anything but active.
-	if len(done) == 1 && done[0].Output != nil && (err == nil || errors.As(err, &e) && e.Kind == Failed) {
-		if word := strings.TrimSpace(string(done[0].Output.Stdout)); word != "" {
-			return lastLine(&Output{Stdout: []byte(word)}), nil
-		}
-	}
-	return "", err
 }
 
 // provenStopped returns nil only if no server is running on the node's data.

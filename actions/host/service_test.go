@@ -125,16 +125,6 @@ func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 	}
 }
 
-func TestTheStateOfAServiceIsAWord(t *testing.T) {
-	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
-	if word, err := s.Running(t.Context(), fakeHost(t, "echo activating; exit 3"), "db1"); word != "activating" || err != nil {
-		t.Errorf("%q %v", word, err)
-	}
-	if word, err := s.Running(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1"); word != "" || kindOf(err) != Unreachable {
-		t.Errorf("%q %v", word, err)
-	}
-}
-
 func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	shorten(t, &retryPause, 0)
 	mark := t.TempDir() + "/bootstrapped"

@@ -37,10 +37,10 @@ type Assistant struct {
 }
 
 const (
-	// readingTTL is how long the host reading of a reachable node is cached. A full reading takes about twenty
+	// readingTTL is how long a host reading is cached if nothing seems to change. A full reading takes about twenty
 	// commands, and is repeated before every action anyway.
 	readingTTL = 30 * time.Second
-	// pollInterval is how often the journal and the hosts of unreachable nodes are read.
+	// pollInterval is how often the journal is read, and the hosts of unreachable nodes are checked for changes.
 	pollInterval = 2 * time.Second
 	// Abort is the answer that ends a rolling restart where it stands.
 	Abort = "abort"
@@ -88,12 +88,12 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	defer a.readMutex.Unlock()
 	s := a.Runner.Latest()
 	a.mutex.Lock()
-	recent, told := a.view != nil && a.now().Sub(a.at) < pollInterval, a.readings
+	recent, cached := a.view != nil && a.now().Sub(a.at) < pollInterval, a.readings
 	a.mutex.Unlock()
 	if s == nil || recent {
 		return
 	}
-	v, err := a.readView(ctx, s.Members(), told)
+	v, err := a.readView(ctx, s.Members(), cached)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.at, a.viewErr = a.now(), err
@@ -105,16 +105,13 @@ func (a *Assistant) Refresh(ctx context.Context) {
 }
 
 // readView builds a new view, reusing the host readings that are still valid.
-func (a *Assistant) readView(ctx context.Context, s *model.Snapshot, told []*actions.Reading) (*View, error) {
-	now := a.now()
-	told = slices.DeleteFunc(slices.Clone(told), func(r *actions.Reading) bool {
-		n := s.Node(r.Node)
-		return n == nil || r.Err != nil || !n.Up() || !r.At.After(n.Since) || now.Sub(r.At) >= readingTTL
-	})
-	due := slices.DeleteFunc(slices.Clone(s.Nodes), func(n *model.Node) bool {
-		return slices.ContainsFunc(told, func(r *actions.Reading) bool { return r.Node == n.ID })
-	})
-	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: append(told, a.Hosts.InspectAll(ctx, due, a.now)...)}
+func (a *Assistant) readView(ctx context.Context, s *model.Snapshot, cached []*actions.Reading) (*View, error) {
+	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: make([]*actions.Reading, len(s.Nodes))}
+	var all sync.WaitGroup
+	for i, n := range s.Nodes {
+		all.Go(func() { v.Readings[i] = a.readHost(ctx, n, cached) })
+	}
+	all.Wait()
 	var err error
 	if v.History, err = a.Audit.History(a.cluster()); err != nil {
 		return nil, err
@@ -122,6 +119,19 @@ func (a *Assistant) readView(ctx context.Context, s *model.Snapshot, told []*act
 	others, err := a.Audit.Others(a.cluster(), a.now())
 	v.Others = &others
 	return v, err
+}
+
+// readHost returns a current reading of a node's host, running as few commands as it can.
+func (a *Assistant) readHost(ctx context.Context, n *model.Node, cached []*actions.Reading) *actions.Reading {
+	i := slices.IndexFunc(cached, func(r *actions.Reading) bool { return r.Node == n.ID && r.At.After(n.Since) })
+	if i < 0 {
+		return a.Hosts.Inspect(ctx, n, a.now)
+	}
+	last := cached[i]
+	if last.Err != nil || a.now().Sub(last.At) >= readingTTL || !n.Up() && a.Hosts.Changed(ctx, n, last) {
+		return a.Hosts.Poll(ctx, n, last, a.now)
+	}
+	return last
 }
 
 // decide returns the next move for the newest snapshot.
