@@ -119,10 +119,8 @@ func (c *Change) Line() string { return Line(c.Argv) }
 // without Begun, nothing has changed.
 func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Facts, line func(string)) error {
 	r := &reader{ctx: ctx, transport: w, host: name, facts: facts}
-	if why, err := c.checkSafe(r); err != nil {
+	if err := c.checkSafe(r); err != nil {
 		return err
-	} else if why != "" {
-		return &Error{Host: name, Kind: BadName, Text: why}
 	}
 	command := Command{Argv: c.Argv, Timeout: c.limit, OnLine: line}
 	if c.followsLinks {
@@ -137,63 +135,68 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 	return nil
 }
 
-// checkSafe returns why the change must not be made, or an error if that cannot be checked.
-func (c *Change) checkSafe(r *reader) (why string, err error) {
+// refuse returns the error of a failed safety check.
+func (r *reader) refuse(code, why string) error {
+	return &Error{Host: r.host, Kind: BadName, Code: code, Text: why}
+}
+
+// checkSafe fails if the change must not be made, or if that cannot be checked.
+func (c *Change) checkSafe(r *reader) error {
 	if why := unsafeDir(c.dir); why != "" {
-		return why, nil
+		return r.refuse("unsafe-dir", why)
 	}
 	dir := r.dataDir(r.options())
 	if !dir.Known() {
-		return dir.Unknown, nil
+		return r.refuse("data-unknown", dir.Unknown)
 	}
 	resolved, err := r.run("readlink", "-f", dir.Value.Path)
 	if err != nil {
-		return "", err
+		return err
 	}
 	if strings.TrimSpace(resolved) != c.dir {
-		return fmt.Sprintf("the data directory is now %s, it was %s when this was planned", strings.TrimSpace(resolved), c.dir), nil
+		return r.refuse("data-moved", fmt.Sprintf("the data directory is now %s, it was %s when this was planned", strings.TrimSpace(resolved), c.dir))
 	}
 	server, _ := r.processes(dir)
 	switch {
 	case !server.Known():
-		return "not known whether the server is stopped: " + server.Unknown, nil
+		return r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
 	case server.Value.Running:
-		return "the server is running, as process " + server.Value.PID, nil
+		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	case len(server.Value.Scripts) > 0:
-		return "a state transfer script is running, as process " + server.Value.Scripts[0], nil
+		return r.refuse("transfer-script", "a state transfer script is running, as process "+server.Value.Scripts[0])
 	}
-	if why, err := c.checkFiles(r); why != "" || err != nil {
-		return why, err
+	if err := c.checkFiles(r); err != nil {
+		return err
 	}
-	if why, err := c.checkCache(r); why != "" || err != nil {
-		return why, err
+	if err := c.checkCache(r); err != nil {
+		return err
 	}
 	return c.checkTarget(r)
 }
 
-// checkFiles returns a reason if a file is missing or must not be changed.
-func (c *Change) checkFiles(r *reader) (why string, err error) {
+// checkFiles fails if a file is missing or must not be changed.
+func (c *Change) checkFiles(r *reader) error {
 	names, err := r.listDir(c.dir)
 	if err != nil {
-		return "", err
+		return err
 	}
 	// The files to be changed do not count as proof that this is a data directory.
 	if !slices.ContainsFunc(dataMarks, func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }) {
-		return c.dir + " does not look like a server's data: it has none of " + strings.Join(dataMarks, ", "), nil
+		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+strings.Join(dataMarks, ", "))
 	}
 	for _, file := range c.files {
 		if !slices.Contains(names, file) {
-			return path.Join(c.dir, file) + " is gone", nil
+			return r.refuse("file-gone", path.Join(c.dir, file)+" is gone")
 		}
 		kind, err := r.run("stat", "-c", "%F", path.Join(c.dir, file))
 		if err != nil {
-			return "", err
+			return err
 		}
 		if kind = strings.TrimSpace(kind); kind != "regular file" && kind != "regular empty file" {
-			return path.Join(c.dir, file) + " is a " + kind + ", not a plain file", nil
+			return r.refuse("not-a-file", path.Join(c.dir, file)+" is a "+kind+", not a plain file")
 		}
 	}
-	return "", nil
+	return nil
 }
 
 // These files identify a data directory. A server killed early in an SST has only the provider's.
@@ -202,16 +205,16 @@ var (
 	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
 )
 
-// checkTarget returns a reason if the path to create already exists.
-func (c *Change) checkTarget(r *reader) (why string, err error) {
+// checkTarget fails if the path to create already exists.
+func (c *Change) checkTarget(r *reader) error {
 	if c.creates == "" {
-		return "", nil
+		return nil
 	}
 	names, err := r.listDir(path.Dir(c.creates))
 	if err == nil && slices.Contains(names, path.Base(c.creates)) {
-		return c.creates + " exists already", nil
+		return r.refuse("target-exists", c.creates+" exists already")
 	}
-	return "", err
+	return err
 }
 
 func (r *reader) listDir(dir string) ([]string, error) {
@@ -221,8 +224,8 @@ func (r *reader) listDir(dir string) ([]string, error) {
 
 // verifyCopy checks the copy's owner, mode and size against the original.
 func (c *Change) verifyCopy(r *reader) error {
-	bad := func(text string) error {
-		return &Error{Host: r.host, Kind: Failed, Command: c.Line(), Begun: true, Text: text + "; do not rely on the copy"}
+	bad := func(code, text string) error {
+		return &Error{Host: r.host, Kind: Failed, Code: code, Command: c.Line(), Begun: true, Text: text + "; do not rely on the copy"}
 	}
 	was, err := r.owner(c.dir)
 	if err != nil {
@@ -233,18 +236,18 @@ func (c *Change) verifyCopy(r *reader) error {
 		return err
 	}
 	if was != now {
-		return bad(fmt.Sprintf("%s belongs to %s, its copy to %s", c.dir, was, now))
+		return bad("copy-owner", fmt.Sprintf("%s belongs to %s, its copy to %s", c.dir, was, now))
 	}
 	whole, err := r.size(c.dir)
 	if err != nil {
-		return bad("its size cannot be compared: " + err.Error())
+		return bad("size-unknown", "its size cannot be compared: "+err.Error())
 	}
 	got, err := r.size(c.creates)
 	if err != nil {
-		return bad("its size cannot be compared: " + err.Error())
+		return bad("size-unknown", "its size cannot be compared: "+err.Error())
 	}
 	if got < whole/10*9 {
-		return bad(fmt.Sprintf("%s takes %d KiB, its copy %d", c.dir, whole>>10, got>>10))
+		return bad("copy-incomplete", fmt.Sprintf("%s takes %d KiB, its copy %d", c.dir, whole>>10, got>>10))
 	}
 	return nil
 }

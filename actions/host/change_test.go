@@ -150,11 +150,11 @@ func TestTheStateIsSetAsideOnce(t *testing.T) {
 	if d.read("grastate.dat.galeratop-now") != savedState || d.read("grastate.dat") != "" {
 		t.Error("it was not renamed")
 	}
-	if err := d.apply(data.MoveStateAside("then")); err == nil || !strings.Contains(err.Error(), "grastate.dat is gone") {
+	if err := d.apply(data.MoveStateAside("then")); !refusedFor(err, "file-gone: grastate.dat") {
 		t.Error(err)
 	}
 	d.write("grastate.dat", "another")
-	if err := d.apply(data.MoveStateAside("now")); err == nil || !strings.Contains(err.Error(), "exists already") || d.read("grastate.dat") != "another" {
+	if err := d.apply(data.MoveStateAside("now")); !refusedFor(err, "target-exists") || d.read("grastate.dat") != "another" {
 		t.Error(err)
 	}
 }
@@ -170,7 +170,7 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 	if err != nil || len(text) != 300_000 {
 		t.Errorf("%d bytes, %v", len(text), err)
 	}
-	if err := d.apply(copied); err == nil || !strings.Contains(err.Error(), "exists already") {
+	if err := d.apply(copied); !refusedFor(err, "target-exists") {
 		t.Error(err)
 	}
 	// An incomplete copy is rejected.
@@ -178,13 +178,13 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &reader{ctx: t.Context(), transport: d.way(), host: "localhost"}
-	if err := copied.verifyCopy(r); err == nil || !strings.Contains(err.Error(), "do not rely on") {
+	if err := copied.verifyCopy(r); !refusedFor(err, "copy-incomplete") {
 		t.Error(err)
 	}
 	if err := os.Chmod(data.CopyPath("now"), 0o700); err != nil { //nolint:gosec // a directory
 		t.Fatal(err)
 	}
-	if err := copied.verifyCopy(r); err == nil || !strings.Contains(err.Error(), "belongs to") {
+	if err := copied.verifyCopy(r); !refusedFor(err, "copy-owner") {
 		t.Error(err)
 	}
 }
@@ -222,33 +222,33 @@ func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
 		reason string
 	}{
 		// PIDs are looked up in the real /proc, so use one that cannot exist.
-		"a server runs on it": {func(d *disk) { d.processes += "4194305 S mariadbd\n" }, mark, "not known whether the server is stopped"},
-		"a transfer runs":     {func(d *disk) { d.processes += "4194305 S wsrep_sst_rsync\n" }, mark, "a state transfer script is running, as process 4194305"},
-		"hidden processes":    {func(d *disk) { d.processes = "4194305 S bash\n" }, mark, "the processes of other users are hidden"},
+		"a server runs on it": {func(d *disk) { d.processes += "4194305 S mariadbd\n" }, mark, "server-unknown"},
+		"a transfer runs":     {func(d *disk) { d.processes += "4194305 S wsrep_sst_rsync\n" }, mark, "transfer-script: 4194305"},
+		"hidden processes":    {func(d *disk) { d.processes = "4194305 S bash\n" }, mark, "server-unknown: hidden"},
 		"a link in its place": {func(d *disk) {
 			must(d.t, os.Rename(filepath.Join(d.dir, "grastate.dat"), filepath.Join(d.dir, "real")))
 			must(d.t, os.Symlink("real", filepath.Join(d.dir, "grastate.dat")))
-		}, mark, "grastate.dat is a symbolic link, not a plain file"},
+		}, mark, "not-a-file: symbolic link"},
 		"a directory in its place": {func(d *disk) {
 			must(d.t, os.Remove(filepath.Join(d.dir, "grastate.dat")))
 			must(d.t, os.Mkdir(filepath.Join(d.dir, "grastate.dat"), 0o700))
-		}, mark, "is a directory, not a plain file"},
+		}, mark, "not-a-file: directory"},
 		"no server's data": {func(d *disk) {
 			must(d.t, os.Remove(filepath.Join(d.dir, "ibdata1")))
 			must(d.t, os.Remove(filepath.Join(d.dir, "mysql")))
-		}, mark, "does not look like a server's data"},
-		"another directory by now": {func(d *disk) { d.datadir = "/var/tmp/elsewhere" }, mark, "the data directory is now /var/tmp/elsewhere"},
-		"a system directory":       {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib"}; return data.MarkSafe() }, "/var/lib belongs to the system"},
-		"a path with a way up":     {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib/../mysql"}; return data.MarkSafe() }, "not a plain absolute path"},
-		"a path with a blank":      {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib/my sql"}; return data.MarkSafe() }, "not a plain absolute path"},
-		"a path that is an option": {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/srv/-rf"}; return data.MarkSafe() }, "not a plain absolute path"},
-		"the root":                 {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/"}; return data.MarkSafe() }, "not a plain absolute path"},
+		}, mark, "not-data"},
+		"another directory by now": {func(d *disk) { d.datadir = "/var/tmp/elsewhere" }, mark, "data-moved: /var/tmp/elsewhere"},
+		"a system directory":       {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib"}; return data.MarkSafe() }, "unsafe-dir: /var/lib"},
+		"a path with a way up":     {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib/../mysql"}; return data.MarkSafe() }, "unsafe-dir"},
+		"a path with a blank":      {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/var/lib/my sql"}; return data.MarkSafe() }, "unsafe-dir"},
+		"a path that is an option": {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/srv/-rf"}; return data.MarkSafe() }, "unsafe-dir"},
+		"the root":                 {func(*disk) {}, func(*disk) Change { data := Data{Dir: "/"}; return data.MarkSafe() }, "unsafe-dir"},
 	} {
 		d := newDisk(t)
 		c.spoil(d)
 		err := d.apply(c.change(d))
 		e, ok := errors.AsType[*Error](err)
-		if !ok || e.Begun || !strings.Contains(err.Error(), c.reason) {
+		if !ok || e.Begun || !refusedFor(err, c.reason) {
 			t.Errorf("%s: %v, want %s", name, err, c.reason)
 		}
 		for _, line := range d.ran {
@@ -257,6 +257,13 @@ func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
 			}
 		}
 	}
+}
+
+// refusedFor compares err with want: a code, optionally followed by a colon and a fact that its text must contain.
+func refusedFor(err error, want string) bool {
+	code, fact, _ := strings.Cut(want, ": ")
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Code == code && strings.Contains(e.Text, fact)
 }
 
 func must(t *testing.T, err error) {

@@ -27,6 +27,7 @@ const (
 type Error struct {
 	Host    string
 	Kind    Kind
+	Code    string // identifies the safety check that failed, if one did: "server-running"
 	Command string // as a user would type it; may be empty
 	Exit    int    // the exit code of Failed
 	Limit   time.Duration

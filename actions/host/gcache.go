@@ -74,17 +74,17 @@ func (d *Data) RemoveViewAndCache(cache Part[string]) Change {
 // cacheHeader matches the start of a gcache file.
 var cacheHeader = regexp.MustCompile(`^Version: \d+\nGID: `)
 
-// checkCache returns a reason if gcache.name points to some other file, as it may after a slip in an option file.
-func (c *Change) checkCache(r *reader) (why string, err error) {
+// checkCache fails if gcache.name points to some other file, as it may after a slip in an option file.
+func (c *Change) checkCache(r *reader) error {
 	if c.cache == "" || path.Base(c.cache) == cacheFile {
-		return "", nil
+		return nil
 	}
 	header, err := r.asServer("head", "-c", "32", c.cache)
 	switch {
 	case err != nil && !r.absent(c.cache):
-		return "", err
+		return err
 	case err == nil && !cacheHeader.MatchString(header):
-		return c.cache + " does not look like a gcache: check gcache.name", nil
+		return r.refuse("not-a-gcache", c.cache+" does not look like a gcache: check gcache.name")
 	}
-	return "", nil
+	return nil
 }

@@ -142,7 +142,7 @@ func TestALogThatWasRotatedAwayHasNoLines(t *testing.T) {
 
 func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
 	s, err := Inspect(t.Context(), fakeHost(t, crashedHost), "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/other"})
-	if err != nil || !strings.Contains(s.DataDir.Unknown, "the server last said /other, its option files say /data") || s.Grastate.Known() {
+	if err != nil || !strings.Contains(s.DataDir.Unknown, "/other") || !strings.Contains(s.DataDir.Unknown, "/data") || s.Grastate.Known() {
 		t.Errorf("%+v %v", s.DataDir, err)
 	}
 }
@@ -181,7 +181,7 @@ func TestAnEnabledBootstrapUnitIsReported(t *testing.T) {
 	for answer, want := range map[string]bool{"echo enabled": true, "echo disabled; exit 1": false, "exit 1": false} {
 		script := strings.Replace(crashedHost, `"my_print_defaults --mysqld")`, `"systemctl is-enabled mysql@bootstrap.service") `+answer+";;\n"+`"my_print_defaults mysqld server")`, 1)
 		s, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourPXC})
-		if err != nil || !s.Bootstraps.Known() || strings.Contains(s.Bootstraps.Value, "is enabled") != want {
+		if err != nil || !s.Bootstraps.Known() || strings.Contains(s.Bootstraps.Value, bootstrapUnit) != want {
 			t.Errorf("%s: %+v %v", answer, s.Bootstraps, err)
 		}
 	}

@@ -160,10 +160,10 @@ func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
 	if s.Disk.Value.Free <= 0 || s.Disk.Value.Size < s.Disk.Value.Free || s.Log.Value.Source != n.ErrorLog || len(s.Log.Value.Lines) < 10 {
 		t.Errorf("%+v %+v", s.Disk, s.Log)
 	}
-	if _, err := Recover(t.Context(), local, ip(n), factsOf(n), nil); err == nil || !strings.Contains(err.Error(), "the server is running") {
+	if _, err := Recover(t.Context(), local, ip(n), factsOf(n), nil); !refusedFor(err, "server-running") {
 		t.Errorf("recovers a server that runs: %v", err)
 	}
-	if _, err := service.Do(t.Context(), local, ip(n), Bootstrap, factsOf(n), nil); err == nil || !strings.Contains(err.Error(), "the server is running") {
+	if _, err := service.Do(t.Context(), local, ip(n), Bootstrap, factsOf(n), nil); !refusedFor(err, "server-running") {
 		t.Errorf("bootstraps a server that runs: %v", err)
 	}
 	t.Logf("looked in %v", s.Took.Round(time.Millisecond))

@@ -55,9 +55,9 @@ func provenStopped(ctx context.Context, w Transport, name string, facts Facts) e
 	server, _ := r.processes(dir)
 	switch {
 	case !server.Known():
-		return &Error{Host: name, Kind: BadName, Text: "not known whether the server is stopped: " + server.Unknown}
+		return r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
 	case server.Value.Running:
-		return &Error{Host: name, Kind: BadName, Text: "the server is running, as process " + server.Value.PID}
+		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	}
 	return nil
 }

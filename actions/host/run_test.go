@@ -223,7 +223,7 @@ func TestALocalTransportRefusesOtherHosts(t *testing.T) {
 	for _, name := range []string{"192.0.2.1", "db9.invalid", "2001:db8::1"} {
 		_, err := local.Run(t.Context(), name, Command{Argv: []string{"true"}})
 		var e *Error
-		if !errors.As(err, &e) || e.Kind != BadName || !strings.Contains(err.Error(), "has no {host}") {
+		if !errors.As(err, &e) || e.Kind != BadName || !strings.Contains(err.Error(), "{host}") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

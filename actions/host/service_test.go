@@ -131,13 +131,13 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
 	facts := Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}
 	for name, c := range map[string]struct{ script, says string }{
-		"it runs":           {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /data;; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "the server is running, as process 77"},
-		"hidden processes":  {`case "$*" in ps*) echo "77 Ss bash";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "hidden"},
-		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "which data it uses cannot be read"},
-		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "which data it uses cannot be read"},
+		"it runs":           {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /data;; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-running: 77"},
+		"hidden processes":  {`case "$*" in ps*) echo "77 Ss bash";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-unknown: hidden"},
+		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-unknown: 77"},
+		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "server-unknown: 77"},
 	} {
 		_, err := s.Do(t.Context(), fakeHost(t, c.script), "db1", Bootstrap, facts, nil)
-		if err == nil || !strings.Contains(err.Error(), c.says) {
+		if !refusedFor(err, c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

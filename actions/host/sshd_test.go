@@ -273,7 +273,7 @@ func gone(t *testing.T, mark string) bool {
 func sshLimit(t *testing.T, s *sshd) {
 	const mark = "86411.25"
 	_, err := s.good("timeout", "-k", "2", "{limit}").Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
-	if err == nil || err.Error() != "sleep 86411.25 on 127.0.0.1 did not finish within 1s and was killed" {
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark || e.Limit != time.Second || e.MayStillRun {
 		t.Errorf("%v", err)
 	}
 	if !gone(t, mark) {
@@ -284,7 +284,7 @@ func sshLimit(t *testing.T, s *sshd) {
 func sshNoLimit(t *testing.T, s *sshd) {
 	const mark = "86412.5"
 	_, err := s.good().Run(t.Context(), loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
-	if err == nil || err.Error() != "sleep 86412.5 on 127.0.0.1 did not finish within 1s and may still be running there" {
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark || e.Limit != time.Second || !e.MayStillRun {
 		t.Errorf("%v", err)
 	}
 	if alive(t, mark) {

@@ -74,7 +74,7 @@ func TestAProgramThatMayUseAShellGetsOnlyWordsThatAreSafeInOne(t *testing.T) {
 	for _, prefix := range [][]string{{"/opt/on-node", "{host}"}, {"sudo", "-n", "on-node", "{host}"}} {
 		for _, word := range []string{"a b", "$(id)", "a;b", "", "*", "~", "x=y"} {
 			_, err := Transport{Prefix: prefix}.Argv("db1", Command{Argv: []string{"cat", word}})
-			if err == nil || !strings.Contains(err.Error(), "may pass arguments to a shell") {
+			if kindOf(err) != BadName {
 				t.Errorf("%q %q: %v", prefix, word, err)
 			}
 		}
@@ -104,7 +104,7 @@ func TestAnInvalidPrefixIsReported(t *testing.T) {
 
 func TestAMissingTransportNamesTheConfigKey(t *testing.T) {
 	_, err := Transport{}.Argv("db1", Command{Argv: []string{"true"}})
-	if err == nil || !strings.Contains(err.Error(), "set host_command") {
+	if kindOf(err) != NoTransport || !strings.Contains(err.Error(), "host_command") {
 		t.Errorf("%v", err)
 	}
 }
