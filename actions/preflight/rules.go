@@ -44,7 +44,7 @@ func badOptions(c *analysis) *Verdict {
 	}
 	faults := c.Options.Value.Faults
 	v := &Verdict{
-		Kind: Fails, Text: "the server rejects its options: " + faults[0],
+		Kind: Fails, Reason: "bad-options", Text: "the server rejects its options: " + faults[0],
 		Do: []string{"Correct the option file before the server is stopped: with this one it will not start again."},
 	}
 	for _, fault := range faults {
@@ -61,7 +61,7 @@ func unreadOptions(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Unknown, Text: "the server's options could not be read: " + c.Options.Unknown,
+		Kind: Unknown, Reason: "options-unknown", Text: "the server's options could not be read: " + c.Options.Unknown,
 		Do: []string{"Run this on the database host, where the server binary is, as a user who can read its option files."},
 	}
 }
@@ -77,7 +77,7 @@ func unclearOptions(c *analysis) *Verdict {
 		text = "what the server says about " + name + " is ambiguous: " + strings.Join(printed, ", ")
 	}
 	return &Verdict{
-		Kind: Unknown, Text: text + "; it decides whether this start joins, bootstraps a cluster or runs standalone",
+		Kind: Unknown, Reason: "option-unclear", Text: text + "; it decides whether this start joins, bootstraps a cluster or runs standalone",
 		Do:       []string{"Look at " + name + " in the option files, and run the command under \"options read with\" by hand."},
 		Evidence: []model.Evidence{{Node: c.Name, Variable: "options read with", Value: c.Options.Value.Source}},
 	}
@@ -97,7 +97,7 @@ func switchedOff(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: WithoutGalera, Text: why + ": the server would run standalone, and its writes would reach no other node",
+		Kind: WithoutGalera, Reason: "galera-off", Text: why + ": the server would run standalone, and its writes would reach no other node",
 		Do: []string{"Set wsrep_on=ON and wsrep_provider in the option files of " + c.Name + ", unless it is leaving the cluster for good."},
 	}
 }
@@ -107,7 +107,7 @@ func noProvider(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Fails, Text: "the Galera library " + c.option("wsrep_provider") + " does not exist",
+		Kind: Fails, Reason: "library-missing", Text: "the Galera library " + c.option("wsrep_provider") + " does not exist",
 		Do: []string{"Install the galera package, or correct wsrep_provider."},
 	}
 }
@@ -117,7 +117,7 @@ func lacksGalera(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Fails, Text: "the package " + c.MissingPackage + " is not installed: this server can neither bootstrap nor do a state transfer without it",
+		Kind: Fails, Reason: "package-missing", Text: "the package " + c.MissingPackage + " is not installed: this server can neither bootstrap nor do a state transfer without it",
 		Do: []string{"Install " + c.MissingPackage + ", a separate package since MariaDB 12.3."},
 	}
 }
@@ -129,18 +129,18 @@ func badAddress(c *analysis) *Verdict {
 			return nil
 		}
 		return &Verdict{
-			Kind: Fails, Text: "wsrep_cluster_address is not set: there is no member to join",
+			Kind: Fails, Reason: "no-address", Text: "wsrep_cluster_address is not set: there is no member to join",
 			Do: []string{"Put the full list of members into wsrep_cluster_address."},
 		}
 	case !strings.HasPrefix(text, scheme):
 		return &Verdict{
-			Kind: Fails, Text: "wsrep_cluster_address is " + text + ", which does not begin with gcomm://",
+			Kind: Fails, Reason: "bad-address", Text: "wsrep_cluster_address is " + text + ", which does not begin with gcomm://",
 			Do: []string{"Put the full list of members into wsrep_cluster_address."},
 		}
 	}
 	if why, _ := c.bootstraps(); why == "" && c.onlyItself() {
 		return &Verdict{
-			Kind: Fails, Text: "wsrep_cluster_address names only the node itself, so Galera gives up: No address to connect",
+			Kind: Fails, Reason: "only-itself", Text: "wsrep_cluster_address names only the node itself, so Galera gives up: No address to connect",
 			Do: []string{"Put the full list of members into wsrep_cluster_address."},
 		}
 	}
@@ -163,7 +163,7 @@ func otherName(c *analysis) *Verdict {
 			continue
 		}
 		return &Verdict{
-			Kind: Refused, Text: fmt.Sprintf("its wsrep_cluster_name is %s, but %s belongs to %s: the members will refuse it", own, n.Name, name),
+			Kind: Refused, Reason: "other-name", Text: fmt.Sprintf("its wsrep_cluster_name is %s, but %s belongs to %s: the members will refuse it", own, n.Name, name),
 			Do:       []string{"Correct wsrep_cluster_name, or wsrep_cluster_address if it leads to the wrong cluster."},
 			Evidence: []model.Evidence{{Node: n.Name, Variable: "wsrep_cluster_name", Value: name}, {Node: c.Name, Variable: "wsrep_cluster_name in the option files", Value: own}},
 		}
@@ -192,7 +192,7 @@ func split(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Unknown, Text: fmt.Sprintf("the cluster is split into %d Primary Components, and it is unclear which one the node would join", n),
+		Kind: Unknown, Reason: "split-brain", Text: fmt.Sprintf("the cluster is split into %d Primary Components, and it is unclear which one the node would join", n),
 		Do: []string{"Fix the split brain first (galeratop shows both sides), and leave this node alone until then."},
 	}
 }
@@ -203,7 +203,7 @@ func joining(c *analysis) *Verdict {
 	}
 	j, missing := c.joiner()
 	f := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
-	v := &Verdict{Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
+	v := &Verdict{Reason: "forecast", Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
 	switch f.Kind {
 	case galera.ProspectIST:
 		v.Kind, v.Do = JoinIST, []string{"Start it."}
@@ -238,7 +238,7 @@ func (c *analysis) checkSST(v *Verdict) {
 	case !c.Size.Known || !known:
 		v.Text += "; whether the copy fits on its disk is unknown"
 	case need > room:
-		v.Kind = Fails
+		v.Kind, v.Reason = Fails, "no-room"
 		v.Text = fmt.Sprintf("it needs a full copy of %s and %s for %s, but its file system has room for %s: the transfer would fail, with the node's own data already gone",
 			phrase.Bytes(c.Size.V), phrase.Bytes(need-c.Size.V), more, phrase.Bytes(room))
 		v.Do = []string{"Make room on the file system of " + c.State.DataDir.Value.Path + " before it starts."}
@@ -274,7 +274,7 @@ func noQuorum(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Waits, Text: "no member that answers is in a Primary Component (" + names(m) + "): the node would wait with them",
+		Kind: Waits, Reason: "no-primary", Text: "no member that answers is in a Primary Component (" + names(m) + "): the node would wait with them",
 		Do: []string{"Restore the group first: galeratop shows why it has no Primary Component, and how to get one."},
 	}
 }
@@ -287,7 +287,7 @@ func joiningWithoutSQL(c *analysis) *Verdict {
 	text := addresses(p) + " listens, so the node finds a member to join"
 	_, blank, missing := c.position()
 	if runs, _ := c.running(); !runs && blank != "" {
-		v := &Verdict{Text: text + ", and gets a full copy (SST): " + blank}
+		v := &Verdict{Reason: "member-listens", Text: text + ", and gets a full copy (SST): " + blank}
 		c.checkSST(v)
 		return v
 	}
@@ -295,7 +295,7 @@ func joiningWithoutSQL(c *analysis) *Verdict {
 		missing = "whether a member still has what it is missing could not be checked over SQL"
 	}
 	return &Verdict{
-		Kind: Join, Text: text + "; by IST or by SST: " + missing,
+		Kind: Join, Reason: "member-listens", Text: text + "; by IST or by SST: " + missing,
 		Do: []string{"Give an account that can log in to the members (-u, -p or an option file) for a better answer, or start it if a full copy (SST) is acceptable too; --accept-sst approves that."},
 	}
 }
@@ -306,10 +306,10 @@ func nobodyKnown(c *analysis) *Verdict {
 		return nil
 	}
 	if p == nil {
-		return &Verdict{Kind: Unknown, Text: "no other member is known", Do: []string{"Name the other members on the command line."}}
+		return &Verdict{Kind: Unknown, Reason: "no-members", Text: "no other member is known", Do: []string{"Name the other members on the command line."}}
 	}
 	return &Verdict{
-		Kind: Unknown, Text: addresses(p) + " could not be reached, and no other member is alive: unreachable does not mean down",
+		Kind: Unknown, Reason: "member-unreachable", Text: addresses(p) + " could not be reached, and no other member is alive: unreachable does not mean down",
 		Do: []string{"Check the network and the firewall between this host and those, port 4567 first: the node itself needs it too."},
 	}
 }
@@ -333,7 +333,7 @@ func savedView(c *analysis) *Verdict {
 		return judgeBootstrap(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
 	}
 	return &Verdict{
-		Kind: Waits,
+		Kind: Waits, Reason: "saved-view",
 		Text: fmt.Sprintf("no other member is alive, and its gvwstate.dat makes it wait, with its SQL port closed, until all %d members of its last view are back", len(view.Members)),
 		Do: []string{
 			"Start the other members as well: once all of them are back, the group rebuilds itself.",
@@ -345,7 +345,7 @@ func savedView(c *analysis) *Verdict {
 
 func nobodyAlive(*analysis) *Verdict {
 	return &Verdict{
-		Kind: Fails, Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
+		Kind: Fails, Reason: "all-down", Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
 		Do: []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it. With --bootstrap, this command says whether it may be this one."},
 	}
 }

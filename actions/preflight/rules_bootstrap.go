@@ -26,7 +26,7 @@ func bootstrapRefused(c *analysis) *Verdict {
 	}
 	why, byHand := c.bootstraps()
 	v := &Verdict{
-		Kind: Refused,
+		Kind: Refused, Reason: "not-safe",
 		Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: Galera refuses to bootstrap from a node that did not leave last",
 		Do:   []string{fmt.Sprintf(writeMembers, c.Name)},
 	}
@@ -45,7 +45,7 @@ func secondCluster(c *analysis) *Verdict {
 		return nil
 	}
 	v := &Verdict{
-		Kind: SecondCluster,
+		Kind: SecondCluster, Reason: "others-alive",
 		Text: why + ", while others are alive (" + alive + "): the node would bootstrap a second cluster and take writes there",
 		Do:   []string{doNotStart, fmt.Sprintf(writeMembers, c.Name)},
 	}
@@ -65,7 +65,7 @@ func bootstrapPeersUnknown(c *analysis) *Verdict {
 	if why == "" || c.allPeersDown() {
 		return nil
 	}
-	v := &Verdict{Kind: Unknown, Do: []string{doNotStart}}
+	v := &Verdict{Kind: Unknown, Reason: "members-unknown", Do: []string{doNotStart}}
 	if p := c.doubtful(); p != nil {
 		v.Text = why + ", and whether " + addresses(p) + " is alive could not be checked: if it is, this bootstraps a second cluster"
 		v.Do = append(v.Do, "Check on the hosts of those members whether their servers are running.")
@@ -93,7 +93,7 @@ func bootstrapUnknown(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: Unknown, Text: "whether something makes this start bootstrap a cluster could not be read: " + c.State.Bootstraps.Unknown,
+		Kind: Unknown, Reason: "bootstrap-unknown", Text: "whether something makes this start bootstrap a cluster could not be read: " + c.State.Bootstraps.Unknown,
 		Do: []string{"Check what the service unit passes to the server: systemctl cat, and the files named in its EnvironmentFile= lines."},
 	}
 }
@@ -106,7 +106,7 @@ func restoresBesideOthers(c *analysis) *Verdict {
 		return nil
 	}
 	v := &Verdict{
-		Kind: Unknown,
+		Kind: Unknown, Reason: "restores-primary",
 		Text: "its gvwstate.dat says that it was the only member of the Primary Component, and others are alive without it (" + alive +
 			"): they may lack some of its writes, and it makes itself Primary again if it cannot reach them",
 		Do: []string{
@@ -126,7 +126,7 @@ func restoresBesideOthers(c *analysis) *Verdict {
 func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	_, known, evidence := c.safe()
 	if !known {
-		return &Verdict{Kind: Unknown, Text: why + ", and whether it left last is unknown: " + evidence, Do: []string{doNotStart}}
+		return &Verdict{Kind: Unknown, Reason: "grastate-unknown", Text: why + ", and whether it left last is unknown: " + evidence, Do: []string{doNotStart}}
 	}
 	if runs, _ := c.running(); runs {
 		return rightBootstrap(c, why+", and it is the last running member", byHand)
@@ -134,7 +134,7 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	at, blank, missing := c.position()
 	if p := c.ahead(at.UUID, at.Seqno); p != nil && missing == "" {
 		return &Verdict{
-			Kind: LosesWrites, Text: fmt.Sprintf("%s, but %s is at %s: writes that only that one has would be lost", why, p.Address, p.Position),
+			Kind: LosesWrites, Reason: "behind", Text: fmt.Sprintf("%s, but %s is at %s: writes that only that one has would be lost", why, p.Address, p.Position),
 			Do:       []string{startMostAdvanced},
 			Evidence: []model.Evidence{{Node: p.Address, Variable: "position", Value: p.Position.String()}},
 		}
@@ -142,19 +142,19 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	switch {
 	case blank != "":
 		return &Verdict{
-			Kind: Unknown, Text: why + ", and " + blank + ": it would bootstrap a new, empty cluster, and whether the others have data is unknown",
+			Kind: Unknown, Reason: "no-data", Text: why + ", and " + blank + ": it would bootstrap a new, empty cluster, and whether the others have data is unknown",
 			Do: []string{"Check on the other hosts whether they have data: if so, bootstrap from one of those. Only a brand-new cluster starts with an empty node.", doNotStart},
 		}
 	case missing != "":
 		return &Verdict{
-			Kind: Unknown, Text: why + ", no other member is alive, but whether its data is the newest is unknown: " + missing,
+			Kind: Unknown, Reason: "position-unknown", Text: why + ", no other member is alive, but whether its data is the newest is unknown: " + missing,
 			Do: []string{"Recover its position (--recover-position), and compare it with the others'."},
 		}
 	}
 	if g := c.State.Grastate.Value; g != nil && !g.SafeToBootstrap {
 		// Only an address that skips the check comes here.
 		return &Verdict{
-			Kind: LosesWrites, Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: it did not leave last, so another node has newer data",
+			Kind: LosesWrites, Reason: "not-safe", Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: it did not leave last, so another node has newer data",
 			Do: []string{startMostAdvanced, fmt.Sprintf(writeMembers, c.Name)},
 		}
 	}
@@ -163,7 +163,7 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 
 // rightBootstrap returns the verdict for the right node.
 func rightBootstrap(c *analysis, text string, byHand bool) *Verdict {
-	v := &Verdict{Kind: Bootstrap, Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
+	v := &Verdict{Kind: Bootstrap, Reason: "left-last", Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
 	if !byHand {
 		v.Code = CodeConsent
 		v.Do = append(v.Do, "Then remove this from the option files: the next restart would bootstrap again. "+fmt.Sprintf(writeMembers, c.Name))

@@ -18,6 +18,8 @@ type Verdict struct {
 	Kind Kind   `json:"verdict"`
 	Code Code   `json:"exit_code"`
 	Text string `json:"text"` // one sentence
+	// Reason identifies what led to the verdict, whatever its wording: "others-alive".
+	Reason string `json:"-"`
 	// Harm means the start could split the cluster, lose data or keep diverged rows. A start that merely fails or waits
 	// is harmless.
 	Harm      bool             `json:"harm"`

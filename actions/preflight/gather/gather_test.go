@@ -146,7 +146,7 @@ func TestHostsOfMembersThatAreDownTellTheirPositions(t *testing.T) {
 		return s
 	}
 	o := Options{Transport: stoppedMachine().way(), Dial: network(nil), Read: read, Bootstrapping: true}
-	if v := preflight.Decide(Collect(t.Context(), o)); v.Kind != preflight.LosesWrites || !strings.Contains(v.Text, "127.9.0.2:4567 is at") {
+	if v := preflight.Decide(Collect(t.Context(), o)); v.Kind != preflight.LosesWrites || v.Reason != "behind" || !strings.Contains(v.Text, "127.9.0.2:4567") {
 		t.Errorf("%+v", v)
 	}
 	o.Read = nil
@@ -157,7 +157,7 @@ func TestHostsOfMembersThatAreDownTellTheirPositions(t *testing.T) {
 
 func TestAHostWithoutAServerIsUnknown(t *testing.T) {
 	f := Collect(t.Context(), Options{Transport: machine{}.way(), Dial: network(nil)})
-	if v := preflight.Decide(f); v.Kind != preflight.Unknown || v.Code != preflight.CodeUnknown || !strings.Contains(v.Text, "does not exist") {
+	if v := preflight.Decide(f); v.Kind != preflight.Unknown || v.Code != preflight.CodeUnknown || v.Reason != "options-unknown" {
 		t.Errorf("%+v", v)
 	}
 }

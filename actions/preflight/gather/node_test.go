@@ -84,7 +84,7 @@ func TestAnEmptyGcommIsFoundInTheOptionFilesOfANodeElsewhere(t *testing.T) {
 	hosts.Transport.Through = withEmptyAddress(through)
 	v := Node(t.Context(), hosts, s, s.Nodes[2])
 	// A member that leaves while others stay is not safe to bootstrap, and says so.
-	if v.Kind != preflight.Refused || v.Code != preflight.CodeDown || !strings.Contains(v.Text, "empty gcomm://") {
+	if v.Kind != preflight.Refused || v.Code != preflight.CodeDown || v.Reason != "not-safe" || !strings.Contains(v.Text, "gcomm://") {
 		t.Errorf("%s: %s", v.Kind, v.Text)
 	}
 }
