@@ -134,7 +134,7 @@ func TestNothingIsDoneThatCannotBeWrittenDown(t *testing.T) {
 	} {
 		r := newFakeAction(t, true)
 		r.runner.Options.Audit = audit
-		if got := r.result(r.plan()); got.Stage != Stopped || !strings.Contains(got.Text, "audit log") || r.done != nil {
+		if got := r.result(r.plan()); got.Stage != Stopped || got.Code != "no-audit" || r.done != nil {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

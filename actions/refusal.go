@@ -11,6 +11,8 @@ const (
 	CodeReadOnly       = "read-only"
 	CodeNodeGone       = "node-gone"
 	CodeUnreachable    = "unreachable"
+	CodeBusy           = "busy"
+	CodeUnknownAction  = "unknown-action"
 	CodeStale          = "stale"
 	CodeNothingToDo    = "nothing-to-do"
 	CodeChangedByOther = "changed-by-other"

@@ -13,7 +13,7 @@ import (
 
 // Result is how a run ended.
 type Result struct {
-	Code  string     // of the refusal, if rechecking the plan stopped the run
+	Code  string     // identifies why the run was refused or stopped
 	Stage Stage      // the worst stage of any step
 	Text  string     // what was and was not done
 	Steps []Progress // the last update of each step
@@ -203,15 +203,15 @@ func (r *Run) admit() string {
 	o := &r.Runner.Options
 	switch {
 	case o.Session.ReadOnly:
-		return ReadOnly
+		return r.stopAs(CodeReadOnly, ReadOnly)
 	case r.action == nil:
-		return "unknown action " + r.Plan.Action
+		return r.stopAs(CodeUnknownAction, "unknown action "+r.Plan.Action)
 	case o.Audit == nil:
-		return "there is no audit log, and nothing is changed without one"
+		return r.stopAs("no-audit", "there is no audit log, and nothing is changed without one")
 	case r.Plan.Refusal() != "":
-		return r.Plan.Refusal()
+		return r.stopAs(r.Plan.RefusalCode(), r.Plan.Refusal())
 	case len(r.Plan.Steps) == 0:
-		return "nothing to do"
+		return r.stopAs(CodeNothingToDo, "nothing to do")
 	}
 	if reason := r.replan(0); reason != "" {
 		return reason
@@ -223,13 +223,21 @@ func (r *Run) admit() string {
 	}
 	audit, err := o.Audit.begin(r)
 	if err != nil {
-		return fmt.Sprintf("cannot write the audit log, so nothing is done: %v", err)
+		return r.stopAs("no-audit", fmt.Sprintf("cannot write the audit log, so nothing is done: %v", err))
 	}
 	r.audit = audit
 	if r.action.Exclusive {
-		return o.Audit.busy(r.Plan.Cluster, audit.id)
+		return r.stopAs(CodeBusy, o.Audit.busy(r.Plan.Cluster, audit.id))
 	}
 	return ""
+}
+
+// stopAs returns reason and, unless it is empty, records its code for the result.
+func (r *Run) stopAs(code, reason string) string {
+	if reason != "" {
+		r.stopCode = code
+	}
+	return reason
 }
 
 // ReadOnly is the refusal for every plan of a read-only console.
@@ -239,15 +247,14 @@ const ReadOnly = "this console is read-only: it changes nothing"
 func (r *Run) replan(from int) string {
 	s := r.Runner.Latest()
 	if reason := r.Runner.Stale(s); reason != "" {
-		return reason
+		return r.stopAs(CodeStale, reason)
 	}
 	if r.rest == nil || r.restTick != s.Tick {
 		r.restTick, r.rest = s.Tick, r.action.Replan(s, r.Runner.Options.Session, r.Plan, from)
 		r.rest.Tick = s.Tick
 	}
 	if reason := r.rest.Refusal(); reason != "" && (!r.action.Independent || len(r.Plan.Steps) == 1) {
-		r.stopCode = r.rest.RefusalCode()
-		return reason
+		return r.stopAs(r.rest.RefusalCode(), reason)
 	}
 	return ""
 }
@@ -274,7 +281,7 @@ func (r *Run) dropReason(step int) string {
 // step runs one step and returns why the run must stop, or "".
 func (r *Run) step(ctx context.Context, i int) string {
 	if r.cancelled() {
-		return "cancelled"
+		return r.stopAs("cancelled", "cancelled")
 	}
 	if reason := r.replan(i); reason != "" {
 		return reason
@@ -291,7 +298,7 @@ func (r *Run) step(ctx context.Context, i int) string {
 	o := r.action.Execute(ctx, r, i)
 	r.stopCode = o.Code
 	if err := r.Record(i, o, time.Since(begin)); err != nil {
-		return fmt.Sprintf("the audit log can no longer be written: %v", err)
+		return r.stopAs("no-audit", fmt.Sprintf("the audit log can no longer be written: %v", err))
 	}
 	if o.Stage == Verifying && !r.action.Independent {
 		r.action.Verify(ctx, r, []int{i})
@@ -312,7 +319,7 @@ func (r *Run) haltReason(step int) string {
 		return s.Text
 	case NotYet, Wrong:
 		if step < len(r.steps)-1 {
-			return "an earlier step did not succeed: " + s.Text
+			return r.stopAs("step-failed", "an earlier step did not succeed: "+s.Text)
 		}
 	}
 	return ""

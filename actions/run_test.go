@@ -32,7 +32,7 @@ func newFakeAction(t *testing.T, independent bool) *fakeAction {
 	r.action = &Action{
 		ID: "rehearsal", Independent: independent,
 		Replan: func(s *model.Snapshot, session Session, p *Plan, from int) *Plan {
-			return &Plan{Action: p.Action, Steps: p.Steps[from:], Refused: r.refused, Session: session, Tick: s.Tick}
+			return &Plan{Action: p.Action, Steps: p.Steps[from:], Refused: r.refused, refusedCode: CodeNodeGone, Session: session, Tick: s.Tick}
 		},
 		Execute: func(_ context.Context, _ *Run, step int) Outcome {
 			r.done = append(r.done, step)
@@ -66,35 +66,38 @@ func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(r *fakeAction, p *Plan)
 		done   int // steps
-		text   string
+		code   string
+		fact   string // in the text
 	}{
-		"nothing changes":      {func(*fakeAction, *Plan) {}, 3, "3 done of 3"},
-		"read-only":            {func(r *fakeAction, _ *Plan) { r.runner.Options.Session.ReadOnly = true }, 0, "read-only"},
-		"an unknown action":    {func(_ *fakeAction, p *Plan) { p.Action = "dance" }, 0, "unknown action dance"},
-		"a refused plan":       {func(_ *fakeAction, p *Plan) { p.Refused = "not today" }, 0, "not today"},
-		"a check that failed":  {func(_ *fakeAction, p *Plan) { p.Checks = []Check{{Text: "a Primary exists", Evidence: "none answers"}} }, 0, "a Primary exists; found: none answers"},
-		"nothing to do":        {func(_ *fakeAction, p *Plan) { p.Steps = nil }, 0, "nothing to do"},
-		"a stale snapshot":     {func(r *fakeAction, _ *Plan) { r.now = noon.Add(3100 * time.Millisecond) }, 0, "stale"},
-		"no snapshot":          {func(r *fakeAction, _ *Plan) { r.runner.latest = nil }, 0, "no data from the cluster"},
-		"it would be refused":  {func(r *fakeAction, _ *Plan) { r.refused = "the node left" }, 0, "the node left"},
-		"a step that fails":    {func(r *fakeAction, _ *Plan) { r.ends = Wrong }, 1, "an earlier step did not succeed"},
-		"a step to be watched": {func(r *fakeAction, _ *Plan) { r.ends = Verifying }, 3, "3 done of 3"},
+		"nothing changes":   {func(*fakeAction, *Plan) {}, 3, "", "3"},
+		"read-only":         {func(r *fakeAction, _ *Plan) { r.runner.Options.Session.ReadOnly = true }, 0, CodeReadOnly, ""},
+		"an unknown action": {func(_ *fakeAction, p *Plan) { p.Action = "dance" }, 0, CodeUnknownAction, "dance"},
+		"a refused plan":    {func(_ *fakeAction, p *Plan) { p.Reject(NewRefusal("later", "not today")) }, 0, "later", "not today"},
+		"a check that failed": {func(_ *fakeAction, p *Plan) {
+			p.Checks = []Check{{Text: "a Primary exists", Evidence: "none answers", Code: "none"}}
+		}, 0, "none", "none answers"},
+		"nothing to do":        {func(_ *fakeAction, p *Plan) { p.Steps = nil }, 0, CodeNothingToDo, ""},
+		"a stale snapshot":     {func(r *fakeAction, _ *Plan) { r.now = noon.Add(3100 * time.Millisecond) }, 0, CodeStale, "3.1s"},
+		"no snapshot":          {func(r *fakeAction, _ *Plan) { r.runner.latest = nil }, 0, CodeStale, ""},
+		"it would be refused":  {func(r *fakeAction, _ *Plan) { r.refused = "the node left" }, 0, CodeNodeGone, "the node left"},
+		"a step that fails":    {func(r *fakeAction, _ *Plan) { r.ends = Wrong }, 1, "step-failed", "step 0"},
+		"a step to be watched": {func(r *fakeAction, _ *Plan) { r.ends = Verifying }, 3, "", "3"},
 		"the world changes after the first step": {func(r *fakeAction, _ *Plan) {
 			r.at = func(int) {
 				r.refused = "the node left"
 				r.runner.Observe(snapshotAt(time.Second))
 			}
-		}, 1, "1 done, 2 not run of 3: the node left"},
+		}, 1, CodeNodeGone, "the node left"},
 		"the snapshots stop coming": {func(r *fakeAction, _ *Plan) {
 			r.at = func(int) { r.now = noon.Add(4 * time.Second) }
-		}, 1, "1 done, 2 not run of 3: the data on screen is 4s old"},
+		}, 1, CodeStale, "4s"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newFakeAction(t, false)
 			p := r.plan()
 			c.change(r, p)
 			got := r.result(p)
-			if len(r.done) != c.done || !strings.Contains(got.Text, c.text) || (got.Stage == Done) != (c.done == 3) {
+			if len(r.done) != c.done || got.Code != c.code || !strings.Contains(got.Text, c.fact) || (got.Stage == Done) != (c.done == 3) {
 				t.Errorf("%d steps run, %+v", len(r.done), got)
 			}
 		})
@@ -112,7 +115,7 @@ func TestARunIsCancelledBetweenSteps(t *testing.T) {
 	}
 	run = r.runner.Start(context.Background(), r.plan())
 	close(started)
-	if got := run.Result(); got.Stage != Stopped || got.Text != "1 done, 2 not run of 3: cancelled" || len(r.done) != 1 {
+	if got := run.Result(); got.Stage != Stopped || got.Code != "cancelled" || got.Text != "1 done, 2 not run of 3: cancelled" || len(r.done) != 1 {
 		t.Errorf("%+v", got)
 	}
 }

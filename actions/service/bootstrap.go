@@ -84,7 +84,7 @@ func allStopped(c *hostCase) actions.Check {
 		switch {
 		case why == "":
 		case seen:
-			return actions.Require(false, text, why)
+			return actions.Require(false, text, why).RefusedAs("member-running")
 		default:
 			open = append(open, why)
 			out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: nodes.DeadWords(c.DeadName(n))})
@@ -92,6 +92,7 @@ func allStopped(c *hostCase) actions.Check {
 	}
 	if open != nil {
 		out.Verdict, out.Evidence = actions.Unknown, strings.Join(open, "; ")+"; unreachable does not mean down"
+		out.Code = "member-unreachable"
 	} else if len(c.living()) == 0 {
 		out.Evidence = "there is no other node that was not declared dead"
 	}
@@ -128,11 +129,11 @@ func noArbitrator(c *hostCase) actions.Check {
 		}
 		garbds := &r.State.Arbitrators
 		if !garbds.Known() {
-			return actions.Unproven(text, n.Name+": "+garbds.Unknown)
+			return actions.Unproven(text, n.Name+": "+garbds.Unknown).RefusedAs("arbitrator-unknown")
 		}
 		for _, a := range garbds.Value {
 			if a.Group == group || a.Group == "" || group == "" {
-				return actions.Require(false, text, "garbd is running on the host of "+n.Name+" as process "+a.PID+" and may be Primary alone: stop it")
+				return actions.Require(false, text, "garbd is running on the host of "+n.Name+" as process "+a.PID+" and may be Primary alone: stop it").RefusedAs("arbitrator-running")
 			}
 		}
 	}
@@ -161,7 +162,7 @@ const everybodyStopped = "all members are stopped"
 func allMembersKnown(c *hostCase) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	missing := func(evidence string) actions.Check {
-		out := actions.Unproven(text, evidence+": another member or an arbitrator may still be Primary")
+		out := actions.Unproven(text, evidence+": another member or an arbitrator may still be Primary").RefusedAs("member-unknown")
 		out.Waivers = []actions.Waiver{{Risk: "if a member that is not on the screen is still Primary, this causes a split brain", Words: everybodyStopped}}
 		return out
 	}
@@ -203,7 +204,7 @@ func positionsShared(c *hostCase) actions.Check {
 	const text = "all positions are known and belong to one history"
 	at := c.reading().Position()
 	if !at.Exact() {
-		return actions.Unproven(text, "the position of "+c.node.Name+" is "+at.String()+": recover it first")
+		return actions.Unproven(text, "the position of "+c.node.Name+" is "+at.String()+": recover it first").RefusedAs("position-unknown")
 	}
 	var words []string
 	for _, n := range c.compared() {
@@ -217,9 +218,9 @@ func positionsShared(c *hostCase) actions.Check {
 		case blank:
 			words = append(words, n.Name+" has none")
 		case !p.Exact():
-			return actions.Unproven(text, "the position of "+n.Name+" is "+p.String()+": recover it first")
+			return actions.Unproven(text, "the position of "+n.Name+" is "+p.String()+": recover it first").RefusedAs("position-unknown")
 		case p.UUID != at.UUID:
-			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a person has to choose", c.node.Name, at, n.Name, p))
+			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a person has to choose", c.node.Name, at, n.Name, p)).RefusedAs("other-history")
 		default:
 			words = append(words, fmt.Sprintf("%s is at %d", n.Name, p.Seqno))
 		}
@@ -239,9 +240,9 @@ func isMostAdvanced(c *hostCase) actions.Check {
 		p := r.Position()
 		switch safe := r.SafeToBootstrap(); {
 		case p.Seqno > at.Seqno:
-			return actions.Require(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: start with %s instead", c.node.Name, at.Seqno, n.Name, p.Seqno, n.Name))
+			return actions.Require(false, text, fmt.Sprintf("%s is at seqno %d, %s at %d: start with %s instead", c.node.Name, at.Seqno, n.Name, p.Seqno, n.Name)).RefusedAs("behind")
 		case p.Seqno == at.Seqno && safe && p.Exact() && !c.safe():
-			return actions.Require(false, text, fmt.Sprintf("%s is at the same position and already safe to bootstrap: start with %s instead", n.Name, n.Name))
+			return actions.Require(false, text, fmt.Sprintf("%s is at the same position and already safe to bootstrap: start with %s instead", n.Name, n.Name)).RefusedAs("other-is-safe")
 		}
 	}
 	return actions.Require(true, text, fmt.Sprintf("it is at seqno %d", at.Seqno))
@@ -254,7 +255,7 @@ func isSafe(c *hostCase) actions.Check {
 	if !c.safe() {
 		evidence += ": mark it first"
 	}
-	return actions.Require(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node"))
+	return actions.Require(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node")).RefusedAs("not-safe")
 }
 
 // bootstrapped verifies that the node is Primary with its previous history.

@@ -47,11 +47,11 @@ func TestWaitingForAHostEndsWhenTheRunIsCancelledAndNothingIsTriedAgain(t *testi
 		others, err := c.Options.Audit.Others("shop-prod", actiontest.Noon)
 		actiontest.Must(t, err)
 		o.Others = &others
-		if got := Plan(c.Latest(), c.Options.Session, o).Refusal(); !strings.Contains(got, "no other console is working on the cluster") {
+		if got := Plan(c.Latest(), c.Options.Session, o).RefusalCode(); got != actions.CodeBusy {
 			t.Errorf("a second one is planned: %q", got)
 		}
 		o.Others = nil
-		if result, _ := c.RunPlan(Plan(c.Latest(), c.Options.Session, o)); result.Stage != actions.Stopped || !strings.Contains(result.Text, "another run is in progress") {
+		if result, _ := c.RunPlan(Plan(c.Latest(), c.Options.Session, o)); !actiontest.StoppedFor(result, actions.CodeBusy) {
 			t.Errorf("a second one: %+v", result)
 		}
 		run.Cancel()

@@ -18,11 +18,11 @@ func serverStopped(c *hostCase) actions.Check {
 	server := &c.state().Server
 	switch {
 	case c.node.Up() && c.node.Age <= actions.MaxAge(c.Snapshot):
-		return actions.Require(false, text, "it answers at "+c.node.Address)
+		return actions.Require(false, text, "it answers at "+c.node.Address).RefusedAs("server-answers")
 	case !server.Known():
-		return actions.Unproven(text, server.Unknown)
+		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case server.Value.Running:
-		return actions.Require(false, text, "it is running, as process "+server.Value.PID+": it was started since, or does not answer")
+		return actions.Require(false, text, "it is running, as process "+server.Value.PID+": it was started since, or does not answer").RefusedAs("server-running")
 	}
 	return actions.Require(true, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory"))
 }
@@ -33,9 +33,9 @@ func serverRuns(c *hostCase) actions.Check {
 	server := &c.state().Server
 	switch {
 	case !server.Known():
-		return actions.Unproven(text, server.Unknown)
+		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case !server.Value.Running:
-		return actions.Require(false, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory")+": it is already stopped")
+		return actions.Require(false, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory")+": it is already stopped").RefusedAs("server-stopped")
 	}
 	return actions.Require(true, text, "as process "+server.Value.PID)
 }
@@ -46,10 +46,10 @@ func noTransferRuns(c *hostCase) actions.Check {
 	server := &c.state().Server
 	switch {
 	case !server.Known():
-		return actions.Unproven(text, server.Unknown)
+		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case len(server.Value.Scripts) > 0:
 		return actions.Unproven(text, phrase.Number(len(server.Value.Scripts), "wsrep_sst_* process", "wsrep_sst_* processes")+", perhaps for another server: "+
-			strings.Join(server.Value.Scripts, ", "))
+			strings.Join(server.Value.Scripts, ", ")).RefusedAs("transfer-script")
 	}
 	return actions.Require(true, text, "none is in its process table")
 }
@@ -60,9 +60,9 @@ func doesNotBootstrap(c *hostCase) actions.Check {
 	founds := &c.state().Bootstraps
 	switch {
 	case !founds.Known():
-		return actions.Unproven(text, founds.Unknown)
+		return actions.Unproven(text, founds.Unknown).RefusedAs("bootstrap-unknown")
 	case founds.Value != "":
-		return actions.Require(false, text, founds.Value+": correct that first")
+		return actions.Require(false, text, founds.Value+": correct that first").RefusedAs("would-bootstrap")
 	}
 	return actions.Require(true, text, "its option files and its host were checked")
 }
@@ -71,7 +71,7 @@ func doesNotBootstrap(c *hostCase) actions.Check {
 func doesNotRestorePrimary(c *hostCase) actions.Check {
 	const text = "its saved view does not make it Primary on its own"
 	if c.state().RestoresPrimary() {
-		return actions.Require(false, text, "its gvwstate.dat lists only itself: it would make itself Primary on startup (pc.recovery); clear that first")
+		return actions.Require(false, text, "its gvwstate.dat lists only itself: it would make itself Primary on startup (pc.recovery); clear that first").RefusedAs("restores-primary")
 	}
 	return actions.Require(true, text, "its gvwstate.dat is gone, or names others")
 }
@@ -82,9 +82,9 @@ func noLeftovers(c *hostCase) actions.Check {
 	left := &c.state().Leftovers
 	switch {
 	case !left.Known():
-		return actions.Unproven(text, left.Unknown)
+		return actions.Unproven(text, left.Unknown).RefusedAs("leftovers-unknown")
 	case slices.Contains(left.Value, "sst_in_progress"):
-		return actions.Require(false, text, "sst_in_progress is in its data directory: the last SST did not finish, and its data is incomplete; clear that first")
+		return actions.Require(false, text, "sst_in_progress is in its data directory: the last SST did not finish, and its data is incomplete; clear that first").RefusedAs("sst-unfinished")
 	}
 	return actions.Require(true, text, "there is no sst_in_progress in its data directory")
 }
@@ -95,7 +95,7 @@ func primaryExists(c *hostCase) actions.Check {
 	all := c.Primaries()
 	switch {
 	case len(all) == 0:
-		return actions.Require(false, text, "no node that answers is in one: the cluster needs a recovery")
+		return actions.Require(false, text, "no node that answers is in one: the cluster needs a recovery").RefusedAs("no-primary")
 	case len(all) > 1:
 		return nodes.OnePrimary(c.Case)
 	}
@@ -110,11 +110,11 @@ func donorFree(c *hostCase) actions.Check {
 		if t.JoinerID == c.node.ID && t.DonorID == "" {
 			continue
 		}
-		return actions.Require(false, text, cmp.Or(t.Donor, nodes.UnknownNode)+" is serving "+cmp.Or(t.Joiner, nodes.UnknownNode)+": wait for it to finish, or two nodes are out of service at once")
+		return actions.Require(false, text, cmp.Or(t.Donor, nodes.UnknownNode)+" is serving "+cmp.Or(t.Joiner, nodes.UnknownNode)+": wait for it to finish, or two nodes are out of service at once").RefusedAs("transfer-running")
 	}
 	free := c.Others((*model.Node).Synced)
 	if len(free) == 0 {
-		return actions.Require(false, text, "no other node is Synced")
+		return actions.Require(false, text, "no other node is Synced").RefusedAs("no-donor")
 	}
 	return actions.Require(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
 }
@@ -129,11 +129,11 @@ func notDiverged(c *hostCase) actions.Check {
 		return actions.Require(true, text, "it has no position: an SST replaces all its data")
 	}
 	if why := c.divergence(); why != "" {
-		return actions.Require(false, text, why+"; an IST would silently keep what was written there, "+cure)
+		return actions.Require(false, text, why+"; an IST would silently keep what was written there, "+cure).RefusedAs("diverged")
 	}
 	head := c.mostAdvanced()
 	if head == nil {
-		return actions.Unproven(text, "no Primary node reports its position")
+		return actions.Unproven(text, "no Primary node reports its position").RefusedAs("seqno-unknown")
 	}
 	found := "its history is that of " + head.Name + ", and it is not ahead"
 	if galera.Untraced(c.Snapshot, c.node.ID) {

@@ -183,7 +183,7 @@ func cachePathKnown(c *hostCase) actions.Check {
 	const text = "the provider's write-set cache file is known"
 	file := c.cachePath()
 	if !file.Known() {
-		return actions.Require(false, text, file.Unknown+": remove grastate.dat, gvwstate.dat and the gcache by hand, and start the node")
+		return actions.Require(false, text, file.Unknown+": remove grastate.dat, gvwstate.dat and the gcache by hand, and start the node").RefusedAs("gcache-unknown")
 	}
 	return actions.Require(true, text, file.Value)
 }
@@ -246,7 +246,7 @@ func dataKnown(c *hostCase) actions.Check {
 	const text = "its data directory is known, and its files may be changed"
 	data := &c.state().Data
 	if !data.Known() {
-		return actions.Unproven(text, data.Unknown)
+		return actions.Unproven(text, data.Unknown).RefusedAs("data-unknown")
 	}
 	return actions.Require(true, text, data.Value.Dir+", "+data.Value.Owner)
 }
@@ -255,11 +255,11 @@ func nothingOutside(c *hostCase) actions.Check {
 	const text = "all data is inside the data directory"
 	out := c.state().Data.Value.Outside
 	if len(out) > 0 {
-		return actions.Require(false, text, phrase.Some(out)+" "+phrase.Agree(len(out), "points", "point")+" outside it"+": a copy would miss that; copy it by hand")
+		return actions.Require(false, text, phrase.Some(out)+" "+phrase.Agree(len(out), "points", "point")+" outside it"+": a copy would miss that; copy it by hand").RefusedAs("data-outside")
 	}
 	for _, name := range []string{"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"} {
 		if dir := c.state().Options.Value.Values[name]; dir != "" && path.IsAbs(dir) && path.Clean(dir) != c.state().DataDir.Value.Path {
-			return actions.Require(false, text, name+" is "+dir+": a copy would miss that; copy it by hand")
+			return actions.Require(false, text, name+" is "+dir+": a copy would miss that; copy it by hand").RefusedAs("data-outside")
 		}
 	}
 	return actions.Require(true, text, "no link points outside it")
@@ -286,10 +286,10 @@ func roomForCopy(c *hostCase) actions.Check {
 	bytes, known := dataSize(c.reading())
 	data := &c.state().Data
 	if !known || !data.Known() {
-		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown)
+		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown).RefusedAs("size-unknown")
 	}
 	free := data.Value.ParentDisk.Free
-	return actions.Require(free >= withMargin(bytes), text, fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), phrase.Bytes(bytes)))
+	return actions.Require(free >= withMargin(bytes), text, fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), phrase.Bytes(bytes))).RefusedAs("no-room-for-copy")
 }
 
 func copyEffects(c *hostCase) []string {
@@ -310,16 +310,16 @@ func roomForSST(c *hostCase) actions.Check {
 	const text = "the disk has room for a donor's data"
 	disk := &c.state().Disk
 	if !disk.Known() {
-		return actions.Unproven(text, disk.Unknown)
+		return actions.Unproven(text, disk.Unknown).RefusedAs("disk-unknown")
 	}
 	own, _ := dataSize(c.reading())
 	room := disk.Value.Free + own
 	for _, n := range c.Others((*model.Node).Synced) {
 		if bytes, known := dataSize(c.subject.Reading(n.ID)); known {
-			return actions.Require(room >= withMargin(bytes), text, fmt.Sprintf("%s available, the data of %s takes at most %s", phrase.Bytes(room), n.Name, phrase.Bytes(bytes)))
+			return actions.Require(room >= withMargin(bytes), text, fmt.Sprintf("%s available, the data of %s takes at most %s", phrase.Bytes(room), n.Name, phrase.Bytes(bytes))).RefusedAs("no-room-for-sst")
 		}
 	}
-	out := actions.Unproven(text, phrase.Bytes(room)+" available; the size of a donor's data is unknown")
+	out := actions.Unproven(text, phrase.Bytes(room)+" available; the size of a donor's data is unknown").RefusedAs("donor-size-unknown")
 	out.Waivers = []actions.Waiver{{Risk: "if it is not, the SST fails and leaves the node without any data", Words: "the disk is large enough"}}
 	return out
 }
@@ -328,14 +328,14 @@ func stateKnown(c *hostCase) actions.Check {
 	const text = "its grastate.dat is readable or absent"
 	state := &c.state().Grastate
 	if !state.Known() {
-		return actions.Unproven(text, state.Unknown)
+		return actions.Unproven(text, state.Unknown).RefusedAs("grastate-unknown")
 	}
 	return actions.Require(true, text, orNone(describeGrastate(c.state())))
 }
 
 func stateAbsent(c *hostCase) actions.Check {
 	state := &c.state().Grastate
-	return actions.Require(state.Known() && state.Value == nil, "its grastate.dat is gone", orNone(describeGrastate(c.state())))
+	return actions.Require(state.Known() && state.Value == nil, "its grastate.dat is gone", orNone(describeGrastate(c.state()))).RefusedAs("grastate-present")
 }
 
 func stateMoved(c *hostCase) (actions.Stage, string) {
@@ -374,10 +374,10 @@ func hasLeftovers(c *hostCase) actions.Check {
 	const text = "there are leftovers of a state transfer"
 	left := &c.state().Leftovers
 	if !left.Known() {
-		return actions.Unproven(text, left.Unknown)
+		return actions.Unproven(text, left.Unknown).RefusedAs("leftovers-unknown")
 	}
 	names := c.state().Clearable()
-	return actions.Require(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove"))
+	return actions.Require(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove")).RefusedAs("no-leftovers")
 }
 
 // hasNoDonor requires that no donor is serving the node.
@@ -385,7 +385,7 @@ func hasNoDonor(c *hostCase) actions.Check {
 	text := "no donor is serving " + c.node.Name
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.JoinerID == c.node.ID && t.DonorID != "" {
-			return actions.Require(false, text, t.Donor+" is")
+			return actions.Require(false, text, t.Donor+" is").RefusedAs("being-served")
 		}
 	}
 	return actions.Require(true, text, "no node that answers is")
@@ -404,7 +404,7 @@ func isClear(c *hostCase) (actions.Stage, string) {
 
 func notMarkedYet(c *hostCase) actions.Check {
 	g := c.state().Grastate.Value
-	return actions.Require(g != nil && !g.SafeToBootstrap, "its safe_to_bootstrap is 0", cmp.Or(describeGrastate(c.state()), "it has no grastate.dat"))
+	return actions.Require(g != nil && !g.SafeToBootstrap, "its safe_to_bootstrap is 0", cmp.Or(describeGrastate(c.state()), "it has no grastate.dat")).RefusedAs("already-safe")
 }
 
 func isMarked(c *hostCase) (actions.Stage, string) {

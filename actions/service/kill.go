@@ -44,9 +44,9 @@ func hangs(c *hostCase) actions.Check {
 	text := c.node.Name + " has not answered for a while"
 	silent := c.silence(c.node)
 	if c.node.Up() {
-		return actions.Require(false, text, "it answers at "+c.node.Address+": stop it instead")
+		return actions.Require(false, text, "it answers at "+c.node.Address+": stop it instead").RefusedAs("server-answers")
 	}
-	return actions.Require(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent))
+	return actions.Require(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent)).RefusedAs("not-hung")
 }
 
 // silence returns how long a node has been unresponsive.

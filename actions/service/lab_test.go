@@ -57,13 +57,13 @@ func effect(c *actiontest.Console, p *actions.Plan, text string) {
 // refuses waits until an operation is refused for a reason.
 func refuses(c *actiontest.Console, node, id, reason string) {
 	c.T.Helper()
-	got := ""
+	var got *actions.Plan
 	for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(200 * time.Millisecond) {
-		if got = Plan(c.Latest(), c.Options.Session, order(c, node, id)).Refusal(); strings.Contains(got, reason) {
+		if got = Plan(c.Latest(), c.Options.Session, order(c, node, id)); actiontest.RefusedFor(got, reason) {
 			return
 		}
 	}
-	c.T.Errorf("%s of %s is refused with %q, which lacks %q", id, node, got, reason)
+	c.T.Errorf("%s of %s is refused with %q, want %q", id, node, actiontest.RefusalText(got), reason)
 }
 
 // ownServers checks the lab's isolation: other servers starting and stopping would make a node's process state unknown
@@ -79,11 +79,11 @@ func ownServers(t *testing.T, c *cluster.Cluster) {
 
 func crashedStarts(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	refuses(console, "db3", Start, "the server of db3 is stopped; found: it answers at")
+	refuses(console, "db3", Start, "server-answers: db3")
 	c.Node(3).Crash()
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (3, 3)"))
 	awaitDown(console, "db3")
-	refuses(console, "db3", Stop, "it is already stopped")
+	refuses(console, "db3", Stop, "server-stopped")
 	p := allowed(console, "db3", RecoverPosition)
 	run := console.Start(context.Background(), p)
 	result := run.Result()
@@ -104,7 +104,7 @@ func crashedStarts(t *testing.T, c *cluster.Cluster) {
 
 func killsTheHung(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	refuses(console, "db2", Kill, "stop it instead")
+	refuses(console, "db2", Kill, "server-answers")
 	actiontest.Must(t, c.Node(2).Hang())
 	console.Until("db2 is silent", func(s *model.Snapshot) bool { return !s.Node(console.NodeID("db2")).Up() })
 	mustRun(console, "db2", Kill, "is gone")
@@ -132,7 +132,7 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 	console.Until("db3 is voted out", func(s *model.Snapshot) bool {
 		return s.Node(console.NodeID("db3")).Status().State() == model.StateInconsistent
 	})
-	refuses(console, "db3", Restart, "took no writes on its own; found: it left the group as inconsistent")
+	refuses(console, "db3", Restart, "diverged: inconsistent")
 	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
 	p := mustRun(console, "db3", ForceSSTWithCopy, "")
@@ -156,7 +156,7 @@ func staleLeftovers(t *testing.T, c *cluster.Cluster) {
 	mustRun(console, "db2", Stop, "stopped")
 	awaitDown(console, "db2")
 	actiontest.Must(t, os.WriteFile(filepath.Join(c.Node(2).DataDir, "sst_in_progress"), nil, 0o600))
-	refuses(console, "db2", Start, "sst_in_progress is in its data directory")
+	refuses(console, "db2", Start, "sst-unfinished")
 	mustRun(console, "db2", ClearLeftovers, "all leftovers are gone")
 	mustRun(console, "db2", ForceSST, "")
 	if c.Node(2).Transfer() != "SST" {
@@ -171,7 +171,7 @@ func foreignChanges(t *testing.T, c *cluster.Cluster) {
 	p := allowed(console, "db3", Start)
 	actiontest.Must(t, c.Node(3).Start(t.Context()))
 	result, _ := console.RunPlan(p)
-	if result.Stage != actions.Stopped || !strings.Contains(result.Text, "the server of db3 is stopped; found: ") {
+	if !actiontest.StoppedFor(result, "server-answers") && !actiontest.StoppedFor(result, "server-running") {
 		t.Errorf("%+v", result)
 	}
 	console.Until("db3 is Synced", func(s *model.Snapshot) bool { return s.Node(console.NodeID("db3")).Synced() })
@@ -182,7 +182,7 @@ func foreignChanges(t *testing.T, c *cluster.Cluster) {
 	}
 	console.Options.Session.ReadOnly = false
 	console.Options.Clock = func() time.Time { return time.Now().Add(time.Minute) }
-	if result, _ := console.RunPlan(stale); result.Stage != actions.Stopped || !strings.Contains(result.Text, "no action is run on stale data") {
+	if result, _ := console.RunPlan(stale); !actiontest.StoppedFor(result, actions.CodeStale) {
 		t.Errorf("%+v", result)
 	}
 }
@@ -195,14 +195,14 @@ func lastOnes(t *testing.T, c *cluster.Cluster) {
 	conn := actiontest.LabClient(t, c.Node(2), "")
 	_, err := conn.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
 	actiontest.Must(t, err)
-	refuses(console, "db1", Stop, "db2 is Primary, Donor/Desynced")
+	refuses(console, "db1", Stop, "others-not-synced: db2 Donor/Desynced")
 	_, err = conn.ExecContext(t.Context(), "UNLOCK TABLES")
 	actiontest.Must(t, err)
 	mustRun(console, "db2", Stop, "stopped")
 	awaitDown(console, "db2")
-	refuses(console, "db1", Stop, "db1 is the last member")
-	refuses(console, "db1", Restart, "db1 is the last member")
-	refuses(console, "db2", Bootstrap, "db1 is Primary: a second one would be a split brain")
+	refuses(console, "db1", Stop, "last-member: db1")
+	refuses(console, "db1", Restart, "last-member: db1")
+	refuses(console, "db2", Bootstrap, "primary-exists: db1")
 	mustRun(console, "db2", Start, "Synced")
 	mustRun(console, "db3", Start, "Synced")
 }
@@ -220,7 +220,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, loser.Exec(t.Context(), fmt.Sprintf("INSERT INTO hosts.t VALUES (%d, 30)", 100+i)))
 	}
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (31, 31)", "INSERT INTO hosts.t VALUES (32, 32)"))
-	refuses(console, "db3", Restart, "SPLIT BRAIN")
+	refuses(console, "db3", Restart, "split-brain")
 	o := order(console, "db3", Stop)
 	o.Losers = []string{o.Node}
 	if result, _ := console.RunPlan(Plan(console.Latest(), console.Options.Session, o)); result.Stage != actions.Done {
@@ -228,7 +228,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 	}
 	awaitDown(console, "db3")
 	// Detecting the split takes two snapshots with both sides; the node's own last sample gives the same result.
-	refuses(console, "db3", Start, "an IST would silently keep what was written there")
+	refuses(console, "db3", Start, "diverged")
 	for _, n := range console.Latest().Nodes {
 		if got := console.Latest().GivenUp(n.ID); got != (n.Name == "db3") {
 			t.Errorf("%s is given up: %t", n.Name, got)

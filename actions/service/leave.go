@@ -62,7 +62,7 @@ func quorumKept(c *hostCase) actions.Check {
 		if c.node.Status().NoHistory() {
 			why = "its group has no history: it gets one when it is bootstrapped"
 		}
-		out := actions.Unproven(text, c.node.Name+" is the last member, and "+why)
+		out := actions.Unproven(text, c.node.Name+" is the last member, and "+why).RefusedAs("last-must-restart")
 		out.Waivers = []actions.Waiver{{Risk: "no node is Primary until the cluster is bootstrapped from " + c.node.Name + " again, which comes next", Words: "stop the last member"}}
 		return out
 	}
@@ -74,11 +74,11 @@ func quorumKept(c *hostCase) actions.Check {
 			continue
 		}
 		if p.Quorum == nil {
-			return actions.Unproven(text, "the weights of the members are not known, or do not add up")
+			return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 		}
 		gone := slices.DeleteFunc(slices.Clone(p.Silent), func(id string) bool { return id != c.node.ID && c.votes(p, id) })
 		rest := p.Quorum.Without(gone...).Total
-		out := actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("it does not answer but is still a member; weight %d of %d remains", rest, p.Quorum.Total))
+		out := actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("it does not answer but is still a member; weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
 		words := "stop without quorum"
 		if len(p.Nodes) == 1 && c.Node(p.Nodes[0]).Status().State() == model.StateDonor {
 			words = "stop the joiner"
@@ -199,7 +199,7 @@ func comesBackByIST(c *hostCase) actions.Check {
 	if f.Kind == galera.ProspectIST && short && f.Full {
 		words += "; a stop may take longer than that: wait for a quieter time, or give it a bigger gcache first"
 	}
-	return actions.Require(f.Kind == galera.ProspectIST && (!short || !f.Full), text, words)
+	return actions.Require(f.Kind == galera.ProspectIST && (!short || !f.Full), text, words).RefusedAs("sst-risk")
 }
 
 func leaveEffects(c *hostCase) []string {

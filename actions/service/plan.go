@@ -18,7 +18,9 @@ import (
 func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *actions.Plan {
 	row := hostRowOf(o.ID)
 	if row == nil {
-		return &actions.Plan{Action: o.ID, Title: o.ID, Refused: "there is no operation " + o.ID + " on a host", Session: session}
+		p := &actions.Plan{Action: o.ID, Title: o.ID, Session: session}
+		p.Reject(actions.NewRefusal(actions.CodeUnknownAction, "there is no operation "+o.ID+" on a host"))
+		return p
 	}
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*actions.Reading{},
@@ -58,13 +60,13 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	}
 	if c.node == nil {
 		p.Title = strings.ReplaceAll(row.title, "{node}", c.subject.order.Node)
-		p.Refused = actions.ErrNodeGone.Error()
+		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 		return p
 	}
 	p.Title = strings.ReplaceAll(row.title, "{node}", c.node.Name)
 	p.Route = c.route()
 	if session.ReadOnly {
-		p.Refused = actions.ReadOnly
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	}
 	if c.lost(c.node.ID) && row.id == Stop {
 		p.GivenUp = []string{c.node.Name}
@@ -109,7 +111,7 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		return false
 	}
 	if o := c.subject.order.Others; o != nil && from == 0 && !c.subject.running() {
-		p.Add(actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")))
+		p.Add(actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")).RefusedAs(actions.CodeBusy))
 	}
 	for _, check := range checks {
 		p.Add(check(c))
@@ -126,7 +128,7 @@ func (c *hostCase) steps(p, old *actions.Plan, from int) {
 		case errors.Is(err, errNoChange) && p.Refusal() != "":
 			return // the existing refusal is more specific
 		case err != nil:
-			p.Refused = cmp.Or(p.Refused, err.Error())
+			p.Reject(actions.NewRefusal("no-command", err.Error()))
 			return
 		}
 		p.Steps = append(p.Steps, actions.Step{
@@ -138,7 +140,7 @@ func (c *hostCase) steps(p, old *actions.Plan, from int) {
 	}
 	for i := range p.Steps {
 		if was := old.Steps[from+i].Text; p.Steps[i].Text != was {
-			p.Refused = cmp.Or(p.Refused, "the command is no longer the one that was shown: "+p.Steps[i].Text+" instead of "+was)
+			p.Reject(actions.NewRefusal("command-changed", "the command is no longer the one that was shown: "+p.Steps[i].Text+" instead of "+was))
 		}
 	}
 }
@@ -152,13 +154,13 @@ func hostRead(c *hostCase) actions.Check {
 	r := c.reading()
 	switch {
 	case !c.hosts.Known():
-		return actions.Require(false, text, "no command can be run on hosts: set host_command for the cluster in config.toml")
+		return actions.Require(false, text, "no command can be run on hosts: set host_command for the cluster in config.toml").RefusedAs("no-host-command")
 	case r == nil || r.State == nil:
-		return actions.Unproven(text, "it has not been read yet")
+		return actions.Unproven(text, "it has not been read yet").RefusedAs("host-unread")
 	case r.Err != nil:
-		return actions.Unproven(text, r.Err.Error())
+		return actions.Unproven(text, r.Err.Error()).RefusedAs("host-unreachable")
 	case !c.subject.running() && c.At.Sub(r.At) > actions.MaxReadingAge:
-		return actions.Unproven(text, "the last reading is "+phrase.Span(c.At.Sub(r.At))+" old: read it again")
+		return actions.Unproven(text, "the last reading is "+phrase.Span(c.At.Sub(r.At))+" old: read it again").RefusedAs("reading-stale")
 	}
 	name, _ := c.hosts.Of(c.node)
 	return actions.Require(true, text, name+" was read "+phrase.Span(max(c.At.Sub(r.At), 0))+" ago")

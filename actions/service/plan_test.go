@@ -94,7 +94,7 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 	m := newMachines()
 	m.stop(1, 990)
 	m.readings[0].At = actiontest.Noon.Add(-3 * time.Minute)
-	if got := m.plan(actions.Session{}, Start).Refusal(); !contains(got, "read it again") {
+	if got := m.plan(actions.Session{}, Start).RefusalCode(); got != "reading-stale" {
 		t.Error(got)
 	}
 	m.readings = append(m.readings, &actions.Reading{Node: "db1", At: actiontest.Noon, Flavour: model.FlavourMariaDB, State: m.state(1), Service: m.readings[0].Service})

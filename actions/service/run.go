@@ -83,13 +83,13 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	row := subject.row
 	c, err := reinspect(ctx, r, subject, row.allHosts)
 	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + err.Error()}
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: "not run: " + err.Error()}
 	}
-	if reason := c.plan(r.Runner.Options.Session, r.Plan, step).Refusal(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
+	if p := c.plan(r.Runner.Options.Session, r.Plan, step); p.Refusal() != "" {
+		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refusal()}
 	}
 	if reason := c.changedOnHost(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: " + reason}
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: "not run: " + reason}
 	}
 	name, facts := c.hosts.Of(c.node)
 	facts.Flavour = c.reading().Flavour

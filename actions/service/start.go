@@ -90,9 +90,9 @@ func noDowngrade(c *hostCase) actions.Check {
 	ran := c.node.Sample.Server
 	switch {
 	case r.Installed.Flavour != ran.Flavour && r.Installed.Flavour != model.FlavourPlain:
-		return actions.Require(false, text, fmt.Sprintf("%s is installed, it was %s", r.Installed.Flavour.Name(), ran.Flavour.Name()))
+		return actions.Require(false, text, fmt.Sprintf("%s is installed, it was %s", r.Installed.Flavour.Name(), ran.Flavour.Name())).RefusedAs("other-flavour")
 	case r.Installed.Release < ran.Release:
-		return actions.Require(false, text, fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", r.Installed.Release, ran.Release))
+		return actions.Require(false, text, fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", r.Installed.Release, ran.Release)).RefusedAs("downgrade")
 	case r.Installed.Release != ran.Release:
 		return actions.Require(true, text, fmt.Sprintf("%s is installed, %s ran: this is an upgrade", r.Installed.Release, ran.Release))
 	}
@@ -104,7 +104,7 @@ func serverComplete(c *hostCase) actions.Check {
 	const text = "the installed server is complete, as far as known"
 	r := c.reading()
 	if r.InstalledErr == nil && r.Installed.MissingPackage != "" {
-		return actions.Require(false, text, incomplete(&r.Installed))
+		return actions.Require(false, text, incomplete(&r.Installed)).RefusedAs("package-missing")
 	}
 	return actions.Require(true, text, "the installed version is "+cmp.Or(r.Installed.Text, "not known"))
 }
@@ -119,9 +119,9 @@ func protocolCompatible(c *hostCase) actions.Check {
 	found := galera.CompareBuild(c.Snapshot, c.node.ID, c.reading().Build())
 	switch {
 	case found.Kind == galera.Incompatible:
-		return actions.Require(false, text, found.Text+"; upgrade it first")
+		return actions.Require(false, text, found.Text+"; upgrade it first").RefusedAs("library-too-old")
 	case found.Kind == galera.MaybeIncompatible && c.Primary() != nil:
-		return actions.Unproven(text, found.Text) // a stopped one has nothing to lose by trying
+		return actions.Unproven(text, found.Text).RefusedAs("library-maybe-too-old") // a stopped one has nothing to lose by trying
 	}
 	return actions.Require(true, text, found.Text)
 }
@@ -224,7 +224,7 @@ func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.Pro
 // canBeServed requires that a donor can bring the node up to date.
 func canBeServed(c *hostCase) actions.Check {
 	f := c.forecast()
-	return actions.Require(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Describe(c.Snapshot))
+	return actions.Require(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Describe(c.Snapshot)).RefusedAs("cannot-join")
 }
 
 // roomIfSST applies roomForSST if an SST is forecast.
