@@ -2,8 +2,6 @@ package host
 
 import (
 	"context"
-	"errors"
-	"strings"
 )
 
 // StepResult is an executed command with its output.
@@ -50,20 +48,6 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 	return done, nil
 }
 
-// Running asks the service manager for the service's state, in its own word, such
-// as active, inactive, failed or activating.
-func (s *Service) Running(ctx context.Context, w Transport, name string) (string, error) {
-	done, err := s.Do(ctx, w, name, Status, Facts{}, nil)
-	var e *Error
-	// is-active answers with its exit code too: 3 for anything but active.
-	if len(done) == 1 && done[0].Output != nil && (err == nil || errors.As(err, &e) && e.Kind == Failed) {
-		if word := strings.TrimSpace(string(done[0].Output.Stdout)); word != "" {
-			return lastLine(&Output{Stdout: []byte(word)}), nil
-		}
-	}
-	return "", err
-}
-
 // provenStopped returns nil only if no server is running on the node's data.
 func provenStopped(ctx context.Context, w Transport, name string, facts Facts) error {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
@@ -71,9 +55,9 @@ func provenStopped(ctx context.Context, w Transport, name string, facts Facts) e
 	server, _ := r.processes(dir)
 	switch {
 	case !server.Known():
-		return &Error{Host: name, Kind: BadName, Text: "not known whether the server is stopped: " + server.Unknown}
+		return r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
 	case server.Value.Running:
-		return &Error{Host: name, Kind: BadName, Text: "the server is running, as process " + server.Value.PID}
+		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	}
 	return nil
 }

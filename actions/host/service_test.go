@@ -125,29 +125,19 @@ func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 	}
 }
 
-func TestTheStateOfAServiceIsAWord(t *testing.T) {
-	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
-	if word, err := s.Running(t.Context(), fakeHost(t, "echo activating; exit 3"), "db1"); word != "activating" || err != nil {
-		t.Errorf("%q %v", word, err)
-	}
-	if word, err := s.Running(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1"); word != "" || kindOf(err) != Unreachable {
-		t.Errorf("%q %v", word, err)
-	}
-}
-
 func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	shorten(t, &retryPause, 0)
 	mark := t.TempDir() + "/bootstrapped"
 	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
 	facts := Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}
 	for name, c := range map[string]struct{ script, says string }{
-		"it runs":           {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /data;; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "the server is running, as process 77"},
-		"hidden processes":  {`case "$*" in ps*) echo "77 Ss bash";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "hidden"},
-		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "which data it uses cannot be read"},
-		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "which data it uses cannot be read"},
+		"it runs":           {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /data;; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-running: 77"},
+		"hidden processes":  {`case "$*" in ps*) echo "77 Ss bash";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-unknown: hidden"},
+		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-unknown: 77"},
+		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "server-unknown: 77"},
 	} {
 		_, err := s.Do(t.Context(), fakeHost(t, c.script), "db1", Bootstrap, facts, nil)
-		if err == nil || !strings.Contains(err.Error(), c.says) {
+		if !refusedFor(err, c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

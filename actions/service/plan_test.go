@@ -94,11 +94,20 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 	m := newMachines()
 	m.stop(1, 990)
 	m.readings[0].At = actiontest.Noon.Add(-3 * time.Minute)
-	if got := m.plan(actions.Session{}, Start).Refusal(); !contains(got, "read it again") {
+	if got := m.plan(actions.Session{}, Start).RefusalCode(); got != "reading-stale" {
 		t.Error(got)
 	}
 	m.readings = append(m.readings, &actions.Reading{Node: "db1", At: actiontest.Noon, Flavour: model.FlavourMariaDB, State: m.state(1), Service: m.readings[0].Service})
 	if got := m.plan(actions.Session{}, Start).Refusal(); got != "" {
 		t.Error(got)
+	}
+}
+
+func TestAForcedSSTRemovesTheGcacheThatTheOptionFilesName(t *testing.T) {
+	m := newMachines()
+	down(m)
+	m.state(1).Options.Value.Values = host.ParseOptions("--wsrep-provider-options=" + strings.Repeat("pc.weight=1;", 1000) + "gcache.dir=/ssd/galera\n")
+	if p := m.plan(actions.Session{}, ForceSST); p.Refusal() != "" || !strings.HasSuffix(p.Steps[1].Text, " /ssd/galera/galera.cache") {
+		t.Errorf("refused %q, steps %+v", p.Refusal(), p.Steps)
 	}
 }
