@@ -61,6 +61,9 @@ func (s *Session) prepare(ctx context.Context) error {
 	if err := s.Ask(ctx, self, &sample, 0); err != nil {
 		return err
 	}
+	if len(sample.Processes.Rows) == 0 {
+		return errors.New("the server returned no connection ID")
+	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
 	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", serverTimeout.Milliseconds())
