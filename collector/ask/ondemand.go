@@ -62,8 +62,10 @@ func (s *Session) LogStart(ctx context.Context) (LogStart, error) {
 			switch r.Raw(0) {
 			case "Gtid_list":
 				out.After = gtid.Parse(strings.Trim(text, "[]"))
-			case "Gtid": // BEGIN GTID 0-1-7
-				for _, id := range gtid.Parse(text[strings.LastIndex(text, " ")+1:]) {
+			case "Gtid": // BEGIN GTID 0-1-7, followed by cid=12 in a group commit
+				_, text, _ = strings.Cut(text, "GTID ")
+				text, _, _ = strings.Cut(text, " ")
+				for _, id := range gtid.Parse(text) {
 					if _, known := out.First.In(id.Domain); !known {
 						out.First = append(out.First, id)
 					}
