@@ -33,7 +33,6 @@ var placeholderPattern = regexp.MustCompile(`\{[a-z_]*\}`)
 
 // checkCommands validates and normalises [[commands]]; data is the file's content.
 func (d *document) checkCommands(data []byte) error {
-	lines := tableLines(data, "commands")
 	keys := map[string]bool{}
 	for i := range d.config.Commands {
 		c := &d.config.Commands[i]
@@ -59,11 +58,19 @@ func (d *document) checkCommands(data []byte) error {
 			}
 		}
 		if what != "" {
-			return &Error{Where: at(d.path, lines[i]) + ": commands", What: what, Hint: hint}
+			return &Error{Where: d.whereCommand(data, i), What: what, Hint: hint}
 		}
 		keys[c.Key] = true
 	}
 	return nil
+}
+
+// whereCommand locates a command by its [[commands]] header, or by the key if the array is written inline.
+func (d *document) whereCommand(data []byte, i int) string {
+	if lines := tableLines(data, "commands"); i < len(lines) {
+		return at(d.path, lines[i]) + ": commands"
+	}
+	return d.where("commands")
 }
 
 // unknownPlaceholder returns the first placeholder that is not valid, or "".
