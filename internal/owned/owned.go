@@ -1,11 +1,13 @@
 package owned
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 )
 
@@ -20,20 +22,26 @@ const maxLinks = 20
 // Check returns an error if another user could change or replace the file, through its directory, an ancestor or a
 // symbolic link. A missing file passes.
 func Check(path string) error {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return err
+	if !filepath.IsAbs(path) {
+		dir, err := os.Getwd()
+		if err != nil {
+			return err
+		}
+		path = dir + "/" + path
 	}
-	err = check(path, 0, maxLinks)
+	err := check(path, 0, maxLinks)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
 }
 
-// check checks a path and its ancestors; up is the number of levels above the original file.
+// check checks a path and its ancestors; up is the number of levels above the original file. Paths must not be
+// cleaned, as filepath.Abs, Dir and Join do: after a link, ".." means the parent of its target.
 func check(path string, up, links int) error {
-	if above := filepath.Dir(path); above != path {
+	path = cmp.Or(strings.TrimRight(path, "/"), "/") // a trailing slash would make Lstat follow a link
+	above, _ := filepath.Split(path)
+	if above != path {
 		if err := check(above, up+1, links); err != nil {
 			return err
 		}
@@ -53,7 +61,7 @@ func check(path string, up, links int) error {
 		return err
 	}
 	if !filepath.IsAbs(target) {
-		target = filepath.Join(filepath.Dir(path), target)
+		target = above + target
 	}
 	return check(target, up, links-1)
 }

@@ -40,3 +40,25 @@ func TestEveryPathComponentIsChecked(t *testing.T) {
 		})
 	}
 }
+
+func TestDotDotAfterALinkLeadsToTheParentOfItsTarget(t *testing.T) {
+	top := t.TempDir()
+	file := top + "/real/file"
+	if err := errors.Join(
+		os.MkdirAll(top+"/real/dir", 0o700), os.WriteFile(file, nil, 0o600), os.Symlink("real/dir/", top+"/link"),
+		os.Symlink("../file", top+"/real/dir/up"), os.Symlink("link/../file", top+"/through"),
+	); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(top + "/link")
+	for mode, safe := range map[os.FileMode]bool{0o600: true, 0o666: false} {
+		if err := os.Chmod(file, mode); err != nil {
+			t.Fatal(err)
+		}
+		for _, path := range []string{top + "/link/up", top + "/through", top + "/link/../file", "../file"} {
+			if err := Check(path); (err == nil) != safe {
+				t.Errorf("%s with mode %o: %v", path, mode, err)
+			}
+		}
+	}
+}
