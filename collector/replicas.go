@@ -187,7 +187,7 @@ func (ns nodes) isImpostor(n *node) bool {
 // expireReplicas drops unreachable or detached replicas that no source has listed for a while. Nothing expires while
 // the source itself is unreachable.
 func (a *assembler) expireReplicas(now time.Time) {
-	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool {
+	a.nodes = slices.DeleteFunc(slices.Clone(a.nodes), func(n *node) bool { // a copy, because the callback reads a.nodes
 		by, life := a.nodes.byID(n.fedBy), unsampledReplicaTTL
 		if by != nil && by.link == model.LinkUp && (n.guessed || n.untrusted) && n.sample == nil && a.nodes.allReplicasKnown(by) {
 			n.stop()

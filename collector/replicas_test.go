@@ -291,6 +291,20 @@ func TestAKnownReplicaIsNotAddedTwice(t *testing.T) {
 	})
 }
 
+func TestAnExpiredReplicaDoesNotTakeAnotherWithIt(t *testing.T) {
+	a, by, _ := sourceWithReplicas(t)
+	by.sample.Processes.Rows = []model.Process{{Command: "Binlog Dump"}, {Command: "Binlog Dump"}}
+	now := time.Now().Add(time.Hour)
+	a.addReplica("10.0.0.2:3306", by.id) // no longer listed
+	known := answering("10.0.0.3:3306", 3306, map[string]string{"server_id": "3"})
+	known.follows("10.0.0.1", 1)
+	a.nodes = append(a.nodes, known)
+	a.addReplica("10.0.0.4:3306", by.id).fed = now
+	if a.expireReplicas(now); a.others() != "10.0.0.3:3306 10.0.0.4:3306" {
+		t.Errorf("left: %q", a.others())
+	}
+}
+
 func TestTheSimulatorShowsLagAndErrantWrites(t *testing.T) {
 	for rule, play := range map[string]struct {
 		scenario string
