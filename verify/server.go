@@ -134,7 +134,7 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	var first error
 	for i, s := range servers {
 		switch {
-		case ask.Broken(errs[i]), ask.IsServerError(errs[i], notReady):
+		case disconnected(errs[i]), ask.IsServerError(errs[i], notReady):
 			s.excluded = failure(ask.Failure(s.node.Address, errs[i], time.Now()))
 		case first == nil:
 			first = withServerName(s, errs[i])
@@ -142,6 +142,10 @@ func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.C
 	}
 	return first
 }
+
+// disconnected reports whether err means a lost connection. ask.Broken assumes so for any error that the server did not
+// send.
+func disconnected(err error) bool { return ask.Broken(err) && !errors.Is(err, errUnreadable) }
 
 // failure returns why a server is unreachable.
 func failure(f *model.Failure) string {
@@ -171,7 +175,7 @@ func retry(ctx context.Context, do func() error) error {
 	pause := 100 * time.Millisecond
 	for try := 1; ; try++ {
 		err := do()
-		again := ask.IsServerError(err, transientCodes...) && try < maxAttempts || ask.Broken(err) && try == 1 // only once: a hung server costs a full timeout
+		again := ask.IsServerError(err, transientCodes...) && try < maxAttempts || disconnected(err) && try == 1 // only once: a hung server costs a full timeout
 		if !again || !sleep(ctx, pause) {
 			return err
 		}

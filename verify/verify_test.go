@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -284,5 +285,16 @@ func TestAnUnreachableServerIsExcludedWithTheReason(t *testing.T) {
 	r.selectServers()
 	if r.servers[0].excluded != "no route" || len(remaining(r.servers)) > 0 {
 		t.Errorf("reason %q, %d servers remain", r.servers[0].excluded, len(remaining(r.servers)))
+	}
+}
+
+func TestAnOversizedRowExcludesNoServer(t *testing.T) {
+	servers, tries := three(), make([]int, 3)
+	err := new(run).each(t.Context(), servers, func(_ context.Context, i int, _ *server) error {
+		tries[i]++
+		return errUnreadable
+	})
+	if left := len(remaining(servers)); !errors.Is(err, errUnreadable) || left != 3 || slices.Max(tries) != 1 {
+		t.Errorf("%v; %d servers are left after %v tries", err, left, tries)
 	}
 }
