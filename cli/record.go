@@ -45,7 +45,7 @@ func (a *app) record() *cobra.Command {
 	refreshFlag(c.Flags(), &f)
 	c.Flags().DurationVar(&o.period, "for", 0, "stop after this time")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write a recording to this file, or append to it")
-	c.Flags().IntVar(&o.maxMB, "max-mb", 1000, "with -o: start a new file at this size, and keep the previous one as FILE.old")
+	c.Flags().IntVar(&o.maxMB, "max-mb", 1000, "with -o: start a new file at this size (0: no limit), and keep the previous one as FILE.old")
 	c.Flags().DurationVar(&o.maxAge, "max-age", 0, "with -o: also start a new file after this time, such as 24h")
 	c.Flags().BoolVar(&o.full, "full", false, "also record all settings and the digests of performance_schema, which take much more room")
 	privacyFlag(c.Flags(), &f)
@@ -109,7 +109,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 // recording is a file that is rotated by size or age.
 type recording struct {
 	path     string
-	maxBytes int64
+	maxBytes int64         // 0 for no limit
 	maxAge   time.Duration // 0 for no limit
 	*record.Writer
 }
@@ -123,7 +123,9 @@ func (r *recording) add(s *model.Snapshot) error {
 	if err := r.Add(s); err != nil {
 		return err
 	}
-	if late := r.maxAge > 0 && s.At.Sub(r.Begun()) >= r.maxAge; !late && r.Size() < r.maxBytes {
+	late := r.maxAge > 0 && s.At.Sub(r.Begun()) >= r.maxAge
+	full := r.maxBytes > 0 && r.Size() >= r.maxBytes
+	if !late && !full {
 		return nil
 	}
 	return r.Rotate()

@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -37,5 +40,18 @@ func TestRotationKeepsOneToTwoTimesTheMaxAge(t *testing.T) {
 	from, to := r.Span()
 	if kept := to.Sub(from); kept < time.Hour || kept > 2*time.Hour || !to.Equal(modeltest.Noon.Add((minutes-1)*time.Minute)) {
 		t.Errorf("from %v to %v", from, to)
+	}
+}
+
+func TestARecordingWithoutLimitsIsNotRotated(t *testing.T) {
+	file := &recording{path: filepath.Join(t.TempDir(), "shop.gtr")}
+	if err := file.open(); err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(file.add(&model.Snapshot{Version: model.SnapshotVersion, At: modeltest.Noon}), file.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(file.path + ".old"); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("it was rotated: %v", err)
 	}
 }
