@@ -1,7 +1,10 @@
 package walkthrough
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -105,6 +108,18 @@ func TestALongCommandPrintsStillRunning(t *testing.T) {
 		w.printProgress(news, func(p actions.Progress) { w.Print(p.Text) })
 		if text := out.String(); strings.Count(text, "still running") != 2 || !strings.Contains(text, "for 20s") || !strings.HasSuffix(text, "stopped\n") {
 			t.Error(text)
+		}
+	})
+}
+
+func TestQLeavesWhileTooLittleIsKnown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		w := New(nil, io.Discard, nil)
+		w.input.lines <- typedLine{text: quitWord}
+		if err := w.refused(ctx, &steps.Move{Situation: "blind", Kind: steps.Refused}); !errors.Is(err, ErrLeft) || ctx.Err() != nil {
+			t.Errorf("%v, %v", err, ctx.Err())
 		}
 	})
 }
