@@ -29,6 +29,8 @@ type verdict struct {
 // cluster.
 const exitUnknown = 3
 
+func unknownOnFlagError(_ *cobra.Command, err error) error { return &exitError{exitUnknown, err} }
+
 // exitCodeOf maps levels to check's exit codes.
 var exitCodeOf = map[model.Level]int{
 	model.LevelOK: 0, model.LevelNotice: 0, model.LevelWarning: 1, model.LevelCritical: 2,
@@ -113,9 +115,7 @@ func (a *app) check() *cobra.Command {
 		}
 		return nil
 	})
-	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
-		return &exitError{exitUnknown, err}
-	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVar(&format, "format", format, "text, json or nagios")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")

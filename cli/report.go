@@ -68,6 +68,7 @@ func (a *app) reportCommand() *cobra.Command {
 		}
 		return nil
 	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVar(&o.format, "format", "", "html, md or json (default: by the name of the file, else md)")
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")

@@ -20,3 +20,11 @@ func TestCheckWritableLeavesNoTrace(t *testing.T) {
 		t.Errorf("a new file is there: %v", err)
 	}
 }
+
+func TestAMistypedFlagIsNotACriticalVerdict(t *testing.T) {
+	for _, name := range []string{"check", "report", "verify"} {
+		if got := command(t, name, "--fromat"); got.code != exitUnknown {
+			t.Errorf("%s exits with %d", name, got.code)
+		}
+	}
+}

@@ -54,9 +54,7 @@ func (a *app) verify() *cobra.Command {
 		}
 		return nil
 	})
-	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
-		return &exitError{exitUnknown, err}
-	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringArrayVar(&o.tables, "table", nil, "compare only these: SCHEMA or SCHEMA.TABLE, with * and ?; a leading ! excludes them")
 	c.Flags().BoolVar(&o.fast, "fast", false, "run at full speed, for quiet hours")
