@@ -63,6 +63,14 @@ func TestAccountsThatLetAnybodyInAreNamed(t *testing.T) {
 	}
 }
 
+func TestASubnetOrDomainIsNotAnyHost(t *testing.T) {
+	for from, want := range map[string]int{"%": 1, "%.%.%.%": 1, "_%": 1, "10.0.%": 0, "%.example.com": 0, "127.%": 0} {
+		if got := Run(&Server{Node: "db1", Accounts: []Account{{User: "admin", Host: from, AllPrivileges: true}}}, true); len(got) != want {
+			t.Errorf("%s: %d findings", from, len(got))
+		}
+	}
+}
+
 func TestTheCostliestStatementsHaveTheirShareOfAll(t *testing.T) {
 	all := []Query{{Text: "a", Total: time.Minute}, {Text: "b", Total: 3 * time.Minute}, {Text: "c"}}
 	if got := Costliest(all, 1); len(got) != 1 || got[0].Text != "b" || got[0].Share != 0.75 {

@@ -40,7 +40,7 @@ var securityChecks = []scan{
 			ID: "all-from-anywhere", Name: "All-powerful accounts that can log in from anywhere", Level: model.LevelNotice,
 			Why: "Anyone who learns the password can do anything to the cluster, from any machine.",
 		},
-		Find: accounts(func(a *Account) bool { return a.AllPrivileges && strings.Contains(a.Host, "%") && !local(a.Host) }, "has all privileges from any host",
+		Find: accounts(func(a *Account) bool { return a.AllPrivileges && matchesAnyHost(a.Host) }, "has all privileges from any host",
 			"Restrict it to the hosts that administrators use."),
 	},
 	{
@@ -86,8 +86,9 @@ func certificateEnds(s *Server) []fault {
 	return []fault{f}
 }
 
-func local(host string) bool {
-	return strings.HasPrefix(host, "127.") || host == "localhost" || host == "::1"
+// matchesAnyHost reports whether a host pattern has only wildcards and separators, such as % or %.%.%.%.
+func matchesAnyHost(host string) bool {
+	return strings.Contains(host, "%") && strings.Trim(host, "%_.:") == ""
 }
 
 // accounts returns a check that reports every account matching is.
