@@ -37,12 +37,25 @@ func Key(f *model.Finding) string { return f.Rule + " " + f.About }
 
 // Compare sets Since to the difference from an earlier report, and adds the disk space forecast.
 func (r *Report) Compare(with *Report) {
+	was, is := commonSchemas(with.Checked.Sizes, r.Checked.Sizes)
+	r.Since = &Change{At: with.At, Growth: growth(was, is), Trends: trends(with.Checked.Queries, r.Checked.Queries)}
+	if len(r.Checked.Free) == 0 {
+		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
+			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{changeKinds[0].ID},
+		})
+	}
+	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)
+	r.compareFindings(with)
+}
+
+// compareFindings records which findings are new, worse and gone.
+func (r *Report) compareFindings(with *Report) {
 	before := map[string]model.Level{}
 	old := slices.Concat(with.Findings, with.Checked.Findings)
 	for i := range old {
 		before[Key(&old[i])] = old[i].Level
 	}
-	c := &Change{At: with.At}
+	c := r.Since
 	now := map[string]bool{}
 	all := slices.Concat(r.Findings, r.Checked.Findings)
 	for i := range all {
@@ -56,20 +69,10 @@ func (r *Report) Compare(with *Report) {
 		}
 	}
 	for i := range old {
-		if !now[Key(&old[i])] && r.rechecked(&old[i]) {
+		if !now[Key(&old[i])] && r.rechecked(&old[i], with) {
 			c.Gone = append(c.Gone, old[i])
 		}
 	}
-	was, is := commonSchemas(with.Checked.Sizes, r.Checked.Sizes)
-	c.Growth = growth(was, is)
-	c.Trends = trends(with.Checked.Queries, r.Checked.Queries)
-	r.Since = c
-	if len(r.Checked.Free) == 0 {
-		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
-			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{changeKinds[0].ID},
-		})
-	}
-	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)
 }
 
 // schemaOf returns the schema part of a qualified name.
@@ -79,7 +82,12 @@ func schemaOf(name string) string {
 }
 
 // rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
-func (r *Report) rechecked(f *model.Finding) bool {
+func (r *Report) rechecked(f *model.Finding, earlier *Report) bool {
+	if f.Rule == changeKinds[0].ID {
+		common, _ := commonSchemas(earlier.Checked.Sizes, r.Checked.Sizes)
+		return r.At.Sub(earlier.At) >= minForecastSpan && len(common) == len(earlier.Checked.Sizes) &&
+			slices.ContainsFunc(r.Checked.Free, func(free Free) bool { return free.Node == f.About })
+	}
 	if !slices.Contains(check.IDs(schema.Checks), f.Rule) {
 		return NameOf(f.Rule) == "" || r.ran(f.Rule)
 	}
@@ -107,12 +115,15 @@ var changeKinds = []check.Kind{{
 	Why: "A server without free space hangs or stops, and a hung one stops the whole cluster.",
 }}
 
-const diskForecastHorizon = 90 * 24 * time.Hour
+const (
+	diskForecastHorizon = 90 * 24 * time.Hour
+	minForecastSpan     = 24 * time.Hour // between the two reports
+)
 
 // forecastDisks finds disks that will fill up if the tables keep growing as they have since the earlier report.
 func (r *Report) forecastDisks(since time.Time, grown int64) []model.Finding {
 	span := r.At.Sub(since)
-	if span < 24*time.Hour || grown <= 0 {
+	if span < minForecastSpan || grown <= 0 {
 		return nil
 	}
 	var out []model.Finding

@@ -127,6 +127,28 @@ func TestTwoReportsForecastWhenADiskIsFull(t *testing.T) {
 	}
 }
 
+func TestADiskForecastIsMarkedNewOrGone(t *testing.T) {
+	for name, c := range map[string]struct {
+		days        int
+		table       string
+		free        Free
+		added, gone int
+	}{
+		"still filling":            {10, "shop.a", Free{Node: "db1", Bytes: 1 << 30}, 0, 0},
+		"enlarged":                 {10, "shop.a", Free{Node: "db1", Bytes: 1 << 40}, 0, 1},
+		"only another node read":   {10, "shop.a", Free{Node: "db2", Bytes: 1 << 30}, 1, 0},
+		"only another schema read": {10, "other.a", Free{Node: "db1", Bytes: 1 << 30}, 0, 0},
+		"too soon to tell":         {0, "shop.a", Free{Node: "db1", Bytes: 1 << 30}, 0, 0},
+	} {
+		before, now := reported(finding("disk-fills", "db1", model.LevelWarning)), reported()
+		before.At = now.At.AddDate(0, 0, -c.days)
+		now.Checked.Sizes, now.Checked.Free = []Size{{Table: c.table, Bytes: 10 << 30}}, []Free{c.free}
+		if now.Compare(before); len(now.Since.New) != c.added || len(now.Since.Gone) != c.gone {
+			t.Errorf("%s: new %v, gone %v", name, now.Since.New, now.Since.Gone)
+		}
+	}
+}
+
 func TestADiskThatLastsForCenturiesDoesNotFill(t *testing.T) {
 	r := reported()
 	r.Checked.Free = []Free{{Node: "db1", Bytes: 500 << 30}}
