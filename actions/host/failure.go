@@ -74,18 +74,18 @@ var (
 // is the log's final timestamp.
 func failureIn(lines []string) (f Failure, last string) {
 	var first Failure
-	for _, line := range lines {
-		if all := stampForm.FindAllString(line, -1); len(all) > 0 { // the server's timestamp follows the journal's
-			last = strings.Replace(all[len(all)-1], "T", " ", 1)
-		}
+	for i, line := range lines {
 		_, text, wrong := strings.Cut(line, "[ERROR] ")
-		switch text = labelForm.ReplaceAllString(text, ""); {
+		if wrong {
+			text = labelForm.ReplaceAllString(text, "")
+		}
+		switch {
 		case strings.Contains(line, "as process "), strings.Contains(line, "ready for connections"), strings.Contains(line, "hutdown complete"):
 			f, first = Failure{}, Failure{}
 		case !wrong:
 		case strings.HasPrefix(text, "Aborting"):
 			f, first = first, Failure{}
-			f.At = last
+			f.At = lastStamp(lines[:i+1])
 		default:
 			if c, known := causeOf(text); first.Text == "" || first.Cause == "" && known {
 				first = Failure{Text: model.Printable(sqltext.HideSecrets(strings.TrimSpace(text)), lineLimit), Cause: c}
@@ -93,9 +93,19 @@ func failureIn(lines []string) (f Failure, last string) {
 		}
 	}
 	if f.Text == "" {
-		return Failure{}, last
+		f = Failure{}
 	}
-	return f, last
+	return f, lastStamp(lines)
+}
+
+// lastStamp returns the final timestamp in a log, or "".
+func lastStamp(lines []string) string {
+	for _, line := range slices.Backward(lines) {
+		if all := stampForm.FindAllString(line, -1); len(all) > 0 { // the server's timestamp follows the journal's
+			return strings.Replace(all[len(all)-1], "T", " ", 1)
+		}
+	}
+	return ""
 }
 
 // failure reads why a stopped server did not start. The position recovery that precedes a start logs to the unit's
