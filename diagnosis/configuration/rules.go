@@ -151,6 +151,9 @@ func desyncLeft(v *rule.View) []model.Finding {
 func differing(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, e := range settings.Equal {
+		if identical(v.Nodes, e.Name) {
+			continue
+		}
 		values, order := valuesOf(v, e.Name)
 		if len(order) < 2 {
 			continue
@@ -180,6 +183,20 @@ func differing(v *rule.View) []model.Finding {
 		out = append(out, f)
 	}
 	return out
+}
+
+// identical reports whether all nodes that have a setting spell it the same. That is the usual case, and much cheaper to
+// test than valuesOf.
+func identical(nodes []*model.Node, name string) bool {
+	first := ""
+	for _, n := range nodes {
+		if value, _ := n.Running(name); first == "" {
+			first = value
+		} else if value != "" && value != first {
+			return false
+		}
+	}
+	return true
 }
 
 // valuesOf groups the Primary nodes by their value of a setting, most common first.
