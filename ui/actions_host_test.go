@@ -208,3 +208,13 @@ func TestPreflightSaysWhatItNeeds(t *testing.T) {
 		s.Tick(2).Press("p").Row(-1).Has("no node selected")
 	})
 }
+
+func TestPrivacyHidesWhatAServerQuotesInAPreflight(t *testing.T) {
+	const fault = "unknown variable 'init_conect=SET @tenant=4111'"
+	rejected := func(context.Context, *model.Snapshot, *model.Node) *preflight.Verdict {
+		return &preflight.Verdict{Kind: preflight.Fails, Code: preflight.CodeDown, Text: fault, Evidence: []model.Evidence{{Value: fault}}}
+	}
+	watch(t, cluster(3), console.Options{Preflight: rejected, Privacy: true}, 120, 30, func(s *screen) {
+		s.Tick(2).Press("2", "Down", "p").Has("unknown variable").Lacks("4111")
+	})
+}

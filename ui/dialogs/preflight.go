@@ -58,7 +58,7 @@ func (m *preflightMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	lines := []string{e.Rule(width, "What starting "+m.node+" would do", "checked on its host, read-only", "", "")}
 	put := func(st draw.Style, text string) {
-		lines = e.AppendWrapped(lines, st, model.Printable(text, 2000), width)
+		lines = e.AppendWrapped(lines, st, model.Printable(e.RedactPlan(text), 2000), width)
 	}
 	v := m.verdict
 	if v == nil {
@@ -78,7 +78,7 @@ func (m *preflightMode) Body(s *console.Console, width, height int) []string {
 	}
 	sec := draw.Section{Title: "Evidence"}
 	for _, f := range v.Evidence {
-		sec.Facts = append(sec.Facts, draw.Fact{Name: model.Printable(f.Node+" "+f.Variable, 60), Value: model.Printable(f.Value, 300), St: e.St.Text})
+		sec.Facts = append(sec.Facts, draw.Fact{Name: model.Printable(f.Node+" "+f.Variable, 60), Value: model.Printable(e.RedactError(f.Value), 300), St: e.St.Text})
 	}
 	return m.Window(append(lines, sec.Lines(e.Kit, width)...), height)
 }

@@ -30,7 +30,7 @@ func applierSections(e *console.Env, n *nodeRow) []draw.Section {
 			out = append(out, s)
 		}
 	}
-	if text := appliersByState(n.Sample); len(out) == 0 && text != "" {
+	if text := appliersByState(e, n.Sample); len(out) == 0 && text != "" {
 		out = append(out, draw.Section{Title: "Parallel appliers", Facts: []draw.Fact{e.Plain("now", text)}})
 	}
 	return out
@@ -50,7 +50,7 @@ func eachApplier(e *console.Env, all []model.Worker) []draw.Fact {
 			st = e.St.Warn
 		}
 		if !strings.HasPrefix(w.State, workerStates[0]) && w.State != "" {
-			text += "; " + w.State
+			text += "; " + e.State(w.State)
 		}
 		facts = append(facts, draw.Fact{Name: "applier " + phrase.Int(w.ID), Value: text, St: st})
 	}
@@ -70,7 +70,7 @@ func busiest(all []model.Worker) (most model.Real) {
 var workerStates = []string{"Waiting for an event from Coordinator", "Waiting for preceding transaction to commit", "Applying batch of row changes"}
 
 // appliersByState counts a server's parallel appliers by state, most common first.
-func appliersByState(s *model.Sample) string {
+func appliersByState(e *console.Env, s *model.Sample) string {
 	if s == nil {
 		return ""
 	}
@@ -85,7 +85,7 @@ func appliersByState(s *model.Sample) string {
 	}
 	states := slices.SortedFunc(maps.Keys(count), func(a, b string) int { return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b)) })
 	for i, state := range states {
-		states[i] = phrase.Int(int64(count[state])) + " " + cmp.Or(state, "working") + ", for " + draw.Duration(longest[state])
+		states[i] = phrase.Int(int64(count[state])) + " " + cmp.Or(e.State(state), "working") + ", for " + draw.Duration(longest[state])
 	}
 	return strings.Join(states, "; ")
 }

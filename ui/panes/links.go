@@ -141,10 +141,10 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			{Name: "now", Value: c.String(), St: c.St},
 			e.Plain("receives", flagWord(l.Receives, "connecting")+", up to "+l.Received.String()),
 			e.Plain("applies", flagWord(l.Applies, draw.Unknown)+", up to "+l.Executed.String()),
-			e.Plain("applier", l.State),
+			e.Plain("applier", e.State(l.State)),
 			e.Plain("server says", behind),
 			e.Plain("relay logs", draw.Bytes(float64(l.Waiting.Or(0)))+"B"),
-			e.Plain("account", l.User+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
+			e.Plain("account", e.User(l.User)+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
 		}}
 		if l.Retried.V > 0 {
 			s.Facts = append(s.Facts, e.Plain("retried", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
