@@ -210,3 +210,28 @@ func TestASchemaChangesAuthorIsHiddenAndNothingElse(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestALockNameAfterACutOrMissingStatementIsMasked(t *testing.T) {
+	r := NewRedactor()
+	for _, text := range []string{
+		"thread 5 of app, Query 3s: UPDATE t SET a = 'cut…, on GET_LOCK('+alice')",
+		"thread 5 of app, Sleep 3s, on GET_LOCK('+alice')",
+		"UPDATE t SET a = 'mysql://u: ********, on GET_LOCK('+alice')",
+	} {
+		if got := r.Sentence(text) + r.Error(text); strings.Contains(got, "alice") {
+			t.Error(got)
+		}
+	}
+}
+
+func TestNestedQuotesInAServerMessageAreMasked(t *testing.T) {
+	for _, text := range []string{
+		"Error 'Duplicate entry '+alice' for key 'PRIMARY'' on query",
+		"Error 'Lock wait timeout' on query. Query: 'INSERT INTO t VALUES ('alice')'",
+		"Error 'Lock wait timeout' on query. Query: 'DELETE FROM t WHERE a='%alice''",
+	} {
+		if got := NewRedactor().Error(text); strings.Contains(got, "alice") {
+			t.Error(got)
+		}
+	}
+}

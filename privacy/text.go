@@ -9,7 +9,7 @@ import (
 
 // statementStart matches the start of a statement embedded in a sentence.
 var statementStart = regexp.MustCompile(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|alter\s|create\s|drop\s|call\s|` +
-	`with\s+\S+\s+as|load\s+data|set\s+@?\S+\s*=|execute\s|prepare\s|grant\s|revoke\s|kill\s+(?:query\s|connection\s)?\d|do\s+\S+\(|values\s*\(|xa\s|handler\s|explain\s)|/\*`)
+	`with\s+\S+\s+as|load\s+data|set\s+@?\S+\s*=|execute\s|prepare\s|grant\s|revoke\s|kill\s+(?:query\s|connection\s)?\d|do\s+\S+\(|values\s*\(|xa\s|handler\s|explain\s|get_lock\()|/\*`)
 
 // quotedAccount matches 'user'@'host' in server messages, even for accounts not seen before.
 var quotedAccount = regexp.MustCompile("['`][^'`]*['`]@['`][^'`]*['`]")
@@ -140,7 +140,8 @@ func (r *Redactor) LogLine(text string) string {
 	return r.Sentence(text)
 }
 
-// Error redacts a server message by masking whatever it quotes, usually accounts.
+// Error redacts a server message by masking whatever it quotes, usually accounts. If it is unclear where a quote ends,
+// all the rest is masked.
 func (r *Redactor) Error(text string) string {
 	if !strings.ContainsAny(text, "'\"`") {
 		return r.replaceNames(text)
@@ -156,10 +157,19 @@ func (r *Redactor) Error(text string) string {
 		}
 		out.WriteByte('?')
 		end := strings.IndexByte(text[i+1:], c)
-		if end < 0 {
+		if end < 0 || !closesQuote(text[i+1:], end) {
 			break
 		}
 		i += end + 2
 	}
 	return r.replaceNames(out.String())
+}
+
+// closesQuote reports whether the quote at end closes the text before it. It may open another instead: servers nest
+// quotes without escaping them.
+func closesQuote(text string, end int) bool {
+	if end > 0 && strings.IndexByte(" (,=<>", text[end-1]) >= 0 || sqltext.HasCut(text[:end]) {
+		return false
+	}
+	return end+1 == len(text) || !sqltext.WordByte(text[end+1])
 }

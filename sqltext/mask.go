@@ -164,10 +164,19 @@ func (m *masker) quoted(i int) int {
 				j++
 				continue
 			}
+			if HasCut(m.sql[i:j]) {
+				return len(m.sql)
+			}
 			return j + 1
 		}
 	}
 	return len(m.sql)
+}
+
+// HasCut reports whether quoted text may have been truncated and then had more text appended. If so, the quote that
+// seems to close it opens another literal.
+func HasCut(text string) bool {
+	return strings.Contains(text, ellipsis) || strings.Contains(text, hidden)
 }
 
 // cutFrom is the length from which the server may have truncated a statement without an ellipsis.

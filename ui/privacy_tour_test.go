@@ -30,10 +30,7 @@ func (r markedInspector) Inspect(_ context.Context, _ string, _ *model.Server, p
 	}
 	i := &model.Inspection{At: noon, Thread: p.ID, Process: p}
 	if p.Query != "" {
-		text := p.Query
-		if !strings.HasSuffix(text, "…") { // nothing follows a cut, which may be inside a string
-			text += "\n" + r.statement()
-		}
+		text := p.Query + "\n" + r.statement()
 		i.Text = model.StatementText{Text: text, Bytes: int64(len(text)), Cut: r.IntN(2) == 0}
 	}
 	i.Trx = model.InspectedTrx{Open: true, State: "LOCK WAIT", Age: time.Minute, Isolation: "REPEATABLE READ", Requested: r.marker()}
