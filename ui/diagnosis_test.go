@@ -247,3 +247,17 @@ func TestAFindingThatIsCutSaysSo(t *testing.T) {
 		s.Tick(1).Press("9").Has("more lines need a larger screen")
 	})
 }
+
+func TestSeveralSilentMembersAreNamedInThePlural(t *testing.T) {
+	w := cluster(3)
+	w.diagnose = func(s *model.Snapshot) { s.Flow = nil }
+	w.with(func(_ uint64, n *model.Node) {
+		n.Rates.Paused = model.R(1)
+		if n.Name != "db1" {
+			n.Link = model.LinkStale
+		}
+	})
+	watch(t, w, console.Options{}, 160, 30, func(s *screen) {
+		s.Tick(2).Press("3").Has("db2 and db3 are members")
+	})
+}

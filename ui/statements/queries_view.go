@@ -96,23 +96,23 @@ func (q *Queries) View(width, height int) []string {
 // head renders the heading with the numbers of listed, hidden and tagged threads.
 func (q *Queries) head(width int) string {
 	r := &q.counts
-	hidden := make([]string, 0, 4)
+	parts := make([]string, 0, 5)
+	if r.queued > 0 && !q.grouped() {
+		parts = append(parts, fmt.Sprintf("%d wait behind another", r.queued))
+	}
+	if r.asleep > 0 && !q.ShowIdle && !q.grouped() {
+		parts = append(parts, fmt.Sprintf("%d in idle transactions", r.asleep))
+	}
 	if r.unread > 0 {
-		hidden = append(hidden, fmt.Sprintf("%d more not read", r.unread))
+		parts = append(parts, fmt.Sprintf("%d more not read", r.unread))
 	}
 	if r.idle > 0 {
-		hidden = append(hidden, fmt.Sprintf("%d idle", r.idle))
+		parts = append(parts, fmt.Sprintf("%d idle", r.idle))
 	}
 	if r.system > 0 {
-		hidden = append(hidden, fmt.Sprintf("%d system", r.system))
+		parts = append(parts, fmt.Sprintf("%d system", r.system))
 	}
-	detail := strings.Join(hidden, ", ")
-	if r.asleep > 0 && !q.ShowIdle && !q.grouped() {
-		detail = fmt.Sprintf("%d in idle transactions, %s", r.asleep, detail)
-	}
-	if r.queued > 0 && !q.grouped() {
-		detail = fmt.Sprintf("%d wait behind another, %s", r.queued, detail)
-	}
+	detail := strings.Join(parts, ", ")
 	if r.idle+r.system > 0 {
 		detail += " hidden"
 	}
