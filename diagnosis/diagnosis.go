@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -134,10 +135,10 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 }
 
-// covered reports whether a confirmed finding of another rule suppresses x.
+// covered reports whether a confirmed finding of another rule in the same cluster suppresses x.
 func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
-		if other.confirmed && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
+		if other.confirmed && other.Cluster == x.Cluster && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
 			return true
 		}
 	}
@@ -147,10 +148,12 @@ func (d *Diagnosis) covered(x *trackedFinding) bool {
 // clearMissing drops findings that are no longer found; confirmed ones only after Rule.Clear snapshots.
 func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapshot) {
 	now := s.At
-	for key, x := range d.seen {
-		if found[key] {
-			continue
-		}
+	missing := slices.DeleteFunc(slices.Collect(maps.Keys(d.seen)), func(id model.FindingID) bool { return found[id] })
+	slices.SortFunc(missing, func(a, b model.FindingID) int {
+		return cmp.Or(cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)), cmp.Compare(a.Cluster, b.Cluster), cmp.Compare(a.About, b.About))
+	})
+	for _, key := range missing {
+		x := d.seen[key]
 		x.missing++
 		if x.confirmed && x.missing < max(d.rule(key.Rule).Clear, 1) {
 			continue
@@ -169,10 +172,10 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 	}
 }
 
-// superseded reports whether a finding may have ended only because things got worse.
+// superseded reports whether a finding may have ended only because things got worse in its cluster.
 func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool, s *model.Snapshot) bool {
 	for id, o := range d.seen {
-		if found[id] && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
+		if found[id] && o.Cluster == x.Cluster && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
 			return true
 		}
 	}
