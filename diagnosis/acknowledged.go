@@ -80,13 +80,13 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	if known == 0 {
 		return s
 	}
-	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return ackRank(&a) - ackRank(&b) })
+	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return headlineRank(&a) - headlineRank(&b) })
 	out.Headline = verdictWithAcks(&out)
 	return &out
 }
 
-// ackRank sorts acknowledged findings after open ones and before standing ones.
-func ackRank(f *model.Finding) int {
+// headlineRank sorts acknowledged findings after open ones and before standing ones.
+func headlineRank(f *model.Finding) int {
 	switch {
 	case !f.Acknowledged.IsZero():
 		return 1
@@ -103,6 +103,9 @@ func verdictWithAcks(s *model.Snapshot) model.Headline {
 		level := s.Findings[i].Level
 		if !s.Findings[i].Acknowledged.IsZero() && level > model.LevelNotice {
 			level--
+		}
+		if s.Findings[i].Kind == model.KindStanding {
+			level = min(level, model.LevelNotice)
 		}
 		h.Level = max(h.Level, level)
 	}

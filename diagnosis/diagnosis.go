@@ -184,7 +184,8 @@ func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool
 
 func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 
-// confirmed returns the findings to report, sorted by level, kind, rule priority and age.
+// confirmed returns the findings to report, sorted by level, kind, rule priority and age. Standing ones come last
+// whatever their level, because the first finding decides the headline.
 func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
@@ -193,7 +194,8 @@ func (d *Diagnosis) confirmed() []model.Finding {
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {
-		return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(kindOrder[a.Kind], kindOrder[b.Kind]), cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)),
+		return cmp.Or(cmp.Compare(headlineRank(&a), headlineRank(&b)),
+			cmp.Compare(b.Level, a.Level), cmp.Compare(kindOrder[a.Kind], kindOrder[b.Kind]), cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)),
 			cmp.Compare(a.Cluster, b.Cluster), // home cluster first, then a stable order
 			a.Since.Compare(b.Since), cmp.Compare(a.About, b.About))
 	})
@@ -223,12 +225,30 @@ func Verdict(s *model.Snapshot) model.Headline {
 		// An unconfirmed problem is at most a warning.
 		h := headline(s)
 		h.Level = min(h.Level, model.LevelWarning)
-		if n := len(s.Findings); n > 0 {
-			h.Text += " (+" + phrase.Count(n, "notice") + ")"
+		if len(s.Findings) > 0 {
+			h.Text += " (+" + countByLevel(s.Findings) + ")"
 		}
 		return h
 	}
 	return model.Headline{Level: lead.Finding.Level, Text: lead.Text()}
+}
+
+// countByLevel counts standing findings: "1 warning and 2 notices".
+func countByLevel(all []model.Finding) string {
+	warnings := 0
+	for i := range all {
+		if all[i].Level >= model.LevelWarning {
+			warnings++
+		}
+	}
+	var parts []string
+	if warnings > 0 {
+		parts = append(parts, phrase.Count(warnings, "warning"))
+	}
+	if notices := len(all) - warnings; notices > 0 {
+		parts = append(parts, phrase.Count(notices, "notice"))
+	}
+	return phrase.And(parts)
 }
 
 // countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are

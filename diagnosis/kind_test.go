@@ -56,3 +56,19 @@ func TestEveryRuleSaysWhatKindItsFindingsAre(t *testing.T) {
 		}
 	}
 }
+
+func TestAStandingWarningIsCountedAsOneAndHidesNoFault(t *testing.T) {
+	standing, fault := faultIn("", "standing", 0, 1), faultIn("", "fault", 0, 1)
+	standing.Level, standing.Kind, fault.Level = model.LevelWarning, model.KindStanding, model.LevelNotice
+	s := diagnoseSites(standing)
+	if s.Headline.Level != model.LevelOK || s.Headline.Text != headline(s).Text+" (+1 warning)" {
+		t.Errorf("alone: %+v", s.Headline)
+	}
+	s = diagnoseSites(standing, fault)
+	if lead := LeadOf(s.Findings).Finding; lead == nil || lead.Rule != "fault" || s.Headline.Level != model.LevelNotice {
+		t.Errorf("with a fault: %+v", s.Headline)
+	}
+	if h := Acknowledged(s, []Ack{NewAck(s, findingOf(s, "fault"), s.At)}).Headline; h.Level != model.LevelNotice {
+		t.Errorf("with an acknowledged fault: %+v", h)
+	}
+}
