@@ -256,7 +256,7 @@ func (b *inspectFixture) plans(ctx context.Context) {
 		t.Errorf("of a CALL: %+v", plan)
 	}
 	query.Query = "SELECT nothing FROM nowhere"
-	if plan := b.explain(ctx, query, false); !strings.Contains(plan.Refused, "nowhere") {
+	if plan := b.explain(ctx, query, false); !strings.Contains(strings.Join(plan.ServerMessages, " "), "nowhere") {
 		t.Errorf("of a table that is not there: %+v", plan)
 	}
 }
@@ -324,7 +324,7 @@ func (b *inspectFixture) privileges(ctx context.Context) {
 		q.Query, q.DB = "SELECT * FROM shop.t", ""
 		plan, err := look.Explain(ctx, b.n.Address, nil, q, false)
 		must(b.t, err)
-		if user == "monitor" && (plan.Grant != want.grant || !strings.Contains(plan.Refused, want.refused)) {
+		if user == "monitor" && (plan.Grant != want.grant || !strings.Contains(strings.Join(plan.ServerMessages, " "), want.refused)) {
 			b.t.Errorf("%s: %+v", user, plan)
 		}
 	}

@@ -98,7 +98,8 @@ func headlineRank(f *model.Finding) int {
 
 // verdictWithAcks returns the verdict when some findings are acknowledged.
 func verdictWithAcks(s *model.Snapshot) model.Headline {
-	h := model.Headline{Text: LeadOf(s.Findings).Text()}
+	lead := LeadOf(s.Findings)
+	h := model.Headline{Text: lead.Text(), Suffix: lead.Suffix}
 	for i := range s.Findings {
 		level := s.Findings[i].Level
 		if !s.Findings[i].Acknowledged.IsZero() && level > model.LevelNotice {

@@ -41,7 +41,7 @@ func TestAcknowledgedFindingsMoveDownButStayListed(t *testing.T) {
 		for i := range got.Findings {
 			order = append(order, got.Findings[i].Rule)
 		}
-		if got.Headline != c.verdict || !slices.Equal(order, c.order) {
+		if h := got.Headline; h.Level != c.verdict.Level || h.Text != c.verdict.Text || h.Text != got.Findings[0].Title+h.Suffix || !slices.Equal(order, c.order) {
 			t.Errorf("%+v %q, not %+v %q", got.Headline, order, c.verdict, c.order)
 		}
 	}

@@ -230,7 +230,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 		}
 		return h
 	}
-	return model.Headline{Level: lead.Finding.Level, Text: lead.Text()}
+	return model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix}
 }
 
 // countByLevel counts standing findings: "1 warning and 2 notices".

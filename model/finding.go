@@ -46,6 +46,8 @@ type Evidence struct {
 type Headline struct {
 	Level Level  `json:"level"`
 	Text  string `json:"text"`
+	// Suffix is what follows the first finding's title in Text, as in " (+2 more)"; "" if Text is not made that way.
+	Suffix string `json:"suffix,omitempty"`
 }
 
 // Kind classifies a finding by its current impact on clients. It orders findings of the same level.

@@ -131,8 +131,7 @@ type Explanation struct {
 	JSON    string     `json:"json,omitempty"` // printable, with line breaks; only when asked for
 	// Refused says why there is no plan; empty when there is one.
 	Refused string `json:"refused,omitempty"`
-	Grant   string `json:"grant,omitempty"` // the privilege that was missing
+	// ServerMessages are the errors behind Refused that it does not explain. They may quote the statement.
+	ServerMessages []string `json:"server_messages,omitempty"`
+	Grant          string   `json:"grant,omitempty"` // the privilege that was missing
 }
-
-// ServerSays precedes a server's own message in Explanation.Refused. Privacy mode masks what follows it.
-const ServerSays = "the server says: "

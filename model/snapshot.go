@@ -33,7 +33,7 @@ type Snapshot struct {
 	Untraced []string  `json:"-"`
 	Founded  *Founding `json:"founded,omitempty"` // set after a recent bootstrap that lost other nodes' writes
 	Headline Headline  `json:"headline"`          // the verdict
-	Findings []Finding `json:"findings"`          // confirmed, the worst first
+	Findings []Finding `json:"findings"`          // confirmed, the worst first; standing ones last
 	Events   []Event   `json:"-"`                 // recent events, oldest first
 	// Suspected is the worst level among unconfirmed findings; a one-shot caller should poll again.
 	Suspected Level `json:"-"`

@@ -60,7 +60,7 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	for i := range s.Findings {
 		out.Findings[i] = r.Finding(&s.Findings[i])
 	}
-	out.Headline.Text = r.headline(s, out.Findings)
+	out.Headline = r.headline(s.Headline, out.Findings)
 	out.Events = make([]model.Event, len(s.Events))
 	for i := range s.Events {
 		out.Events[i] = r.Event(&s.Events[i])
@@ -292,12 +292,10 @@ func (r *Redactor) Event(e *model.Event) model.Event {
 }
 
 // headline redacts the headline so that it still starts with the worst finding's title.
-func (r *Redactor) headline(s *model.Snapshot, findings []model.Finding) string {
-	text := s.Headline.Text
-	if len(findings) > 0 {
-		if rest, ok := strings.CutPrefix(text, s.Findings[0].Title); ok {
-			return findings[0].Title + rest
-		}
+func (r *Redactor) headline(h model.Headline, findings []model.Finding) model.Headline {
+	if len(findings) == 0 || h.Suffix == "" {
+		return model.Headline{Level: h.Level, Text: r.Sentence(h.Text)}
 	}
-	return r.Sentence(text)
+	suffix := r.maskStatements(h.Suffix)
+	return model.Headline{Level: h.Level, Text: findings[0].Title + suffix, Suffix: suffix}
 }

@@ -235,3 +235,11 @@ func TestNestedQuotesInAServerMessageAreMasked(t *testing.T) {
 		}
 	}
 }
+
+func TestARedactedHeadlineKeepsItsCount(t *testing.T) {
+	const title, suffix = "db1 runs SELECT 'cut…", " (+2 more)"
+	s := NewRedactor().Snapshot(&model.Snapshot{Findings: []model.Finding{{Title: title}}, Headline: model.Headline{Text: title + suffix, Suffix: suffix}})
+	if s.Headline.Text != "db1 runs SELECT ?"+suffix {
+		t.Error(s.Headline.Text)
+	}
+}

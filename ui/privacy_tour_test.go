@@ -59,7 +59,7 @@ func (r markedInspector) Explain(_ context.Context, _ string, _ *model.Server, p
 	case 0:
 		return nil, fmt.Errorf("Access denied for user 'mon%s'@'10.%s'", r.marker(), r.marker())
 	case 1:
-		return &model.Explanation{Statement: p.Query, Refused: "the thread has ended; as for its text: " + statements.ServerSays + r.of("Unknown column '#' in 'WHERE'", "near '#' at line #")}, nil
+		return &model.Explanation{Statement: p.Query, Refused: "the thread has ended; as for its text: EXPLAIN failed", ServerMessages: []string{r.of("Unknown column '#' in 'WHERE'", "near '#' at line #")}}, nil
 	}
 	x := &model.Explanation{At: noon, Statement: p.Query, Source: "of the running statement", Live: true}
 	if json {

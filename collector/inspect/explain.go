@@ -69,7 +69,8 @@ type Explainer struct {
 	json        bool
 	Out         *model.Explanation
 	db, Text    string
-	liveFailure string // why the running statement's plan was unavailable
+	liveFailure string   // why the running statement's plan was unavailable
+	messages    []string // unfamiliar server errors
 }
 
 // liveForms read the plan of a running statement.
@@ -96,7 +97,7 @@ func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err 
 		}
 		err := x.readPlan(ctx, fmt.Sprintf(f.form.SQL, p.ID))
 		if err != nil {
-			x.liveFailure = explainFailure(err)
+			x.liveFailure = x.explainFailure(err)
 			x.Out.Columns, x.Out.Rows, x.Out.JSON = nil, nil, ""
 			if ask.Broken(err) {
 				return false, err
@@ -213,7 +214,7 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 		return err
 	}
 	if err != nil {
-		x.Refuse(x.withLiveFailure(explainFailure(err)))
+		x.Refuse(x.withLiveFailure(x.explainFailure(err)))
 		x.Out.Grant = missingGrant(err, x.db)
 	}
 	return x.s.Exec(ctx, "ROLLBACK")
@@ -273,7 +274,7 @@ func (x *Explainer) setTimeout(ctx context.Context, d time.Duration) error {
 
 // Refuse replaces the result with the reason why there is no plan.
 func (x *Explainer) Refuse(why string) {
-	*x.Out = model.Explanation{Refused: why, Statement: sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit))}
+	*x.Out = model.Explanation{Refused: why, ServerMessages: x.messages, Statement: sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit))}
 }
 
 // withLiveFailure prefixes why with liveFailure, if any.
@@ -284,8 +285,8 @@ func (x *Explainer) withLiveFailure(why string) string {
 	return x.liveFailure + "; as for its text: " + why
 }
 
-// explainFailure describes an EXPLAIN error.
-func explainFailure(err error) string {
+// explainFailure describes an EXPLAIN error. For an unfamiliar one, it keeps the server's message for Refuse.
+func (x *Explainer) explainFailure(err error) string {
 	switch {
 	case ask.IsServerError(err, errNotExplainable, errNotSupported):
 		return "the running statement has no plan right now"
@@ -303,7 +304,8 @@ func explainFailure(err error) string {
 	case ask.IsServerError(err, errSyntax):
 		return "the server cannot parse its text: a prepared statement parameter, or a statement type without a plan"
 	}
-	return model.ServerSays + sqltext.HideSecrets(model.Printable(message(err), 300))
+	x.messages = append(x.messages, sqltext.HideSecrets(model.Printable(message(err), 300)))
+	return "EXPLAIN failed"
 }
 
 var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")

@@ -24,7 +24,10 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	case d.planFailed != "":
 		return append([]string{e.Rule(width, title, "", "", "")}, remarks(e, d.planFailed, "", width)...)
 	case p.Refused != "":
-		lines := append([]string{e.Rule(width, title, "no plan", "", "")}, remarks(e, redactReply(e, p.Refused), "", width)...)
+		lines := append([]string{e.Rule(width, title, "no plan", "", "")}, remarks(e, p.Refused, "", width)...)
+		for _, message := range p.ServerMessages {
+			lines = append(lines, remarks(e, "the server says: "+e.Query(message), "", width)...)
+		}
 		if p.Grant != "" {
 			lines = append(lines, remarks(e, "", "EXPLAIN needs the statement's own privileges: GRANT "+p.Grant+" TO this account", width)...)
 		}
@@ -40,18 +43,6 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	}
 	return append(lines, planTable(e, p, width)...)
 }
-
-// redactReply redacts the server message at the end of text, which may quote the statement.
-func redactReply(e *console.Env, text string) string {
-	ours, theirs, found := strings.Cut(text, ServerSays)
-	if !found {
-		return text
-	}
-	return ours + ServerSays + e.Query(theirs)
-}
-
-// ServerSays precedes a server's own message.
-const ServerSays = model.ServerSays
 
 // sameStatement compares two possibly truncated statements, ignoring differences in white space.
 func sameStatement(a, b string) bool {
