@@ -30,8 +30,16 @@ const (
 	Waived // not met, but overridden by a typed phrase
 )
 
+// CheckID identifies a precondition within a plan.
+type CheckID struct {
+	Name   string // for one that may come and go ahead of others
+	Number int    // for the rest: its position among them, from 1
+}
+
 // Check is one precondition with what was found.
 type Check struct {
+	// ID is the same for this precondition each time its plan is rebuilt; see Plan.Add.
+	ID       CheckID
 	Text     string // the requirement: "no Primary Component exists anywhere"
 	Evidence string // what was found: "db1, db2 and db3 answer non-Primary"
 	Verdict  Verdict

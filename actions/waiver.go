@@ -58,8 +58,14 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 
 func (p *Plan) declared(words string) bool { return slices.Contains(p.Declared, words) }
 
-// Add appends a precondition, marking it Waived if all its phrases have been typed.
+// Add appends a precondition, marking it Waived if all its phrases have been typed. It numbers those without a name.
 func (p *Plan) Add(c Check) {
+	if c.ID.Name == "" {
+		c.ID.Number = 1
+		for i := range p.Checks {
+			c.ID.Number = max(c.ID.Number, p.Checks[i].ID.Number+1)
+		}
+	}
 	missing := func(w Waiver) bool { return !p.declared(w.Words) }
 	if c.Verdict != Met && len(c.Waivers) > 0 && !slices.ContainsFunc(c.Waivers, missing) {
 		c.Verdict = Waived

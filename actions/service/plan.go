@@ -109,7 +109,9 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		return false
 	}
 	if o := c.subject.order.Others; o != nil && from == 0 && !c.subject.running() {
-		p.Add(actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine")))
+		alone := actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine"))
+		alone.ID.Name = "sole-console"
+		p.Add(alone)
 	}
 	for _, check := range checks {
 		p.Add(check(c))

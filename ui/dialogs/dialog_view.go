@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/phrase"
@@ -231,9 +230,6 @@ func (m *DialogMode) promptLines(s *console.Console, width int) []string {
 	}
 	why := m.refusal()
 	for i, change := range m.changes {
-		if strings.Contains(why, change) {
-			continue
-		}
 		if rest := len(m.changes) - i; i >= maxChanges-1 && rest > 1 {
 			change = fmt.Sprintf("and %d more changes like this", rest)
 		}

@@ -197,8 +197,11 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 		p.Title = k.first.Title
 	}
 	var changes []string
-	for _, x := range p.Excluded {
-		before := func(y actions.Exclusion) bool { return y.What == x.What }
+	for i, x := range p.Excluded {
+		if i == 0 && p.Refused != "" && p.RefusalCode() == x.Code {
+			continue // the refusal names it
+		}
+		before := func(y actions.Exclusion) bool { return y.Target == x.Target }
 		if !slices.ContainsFunc(k.first.Excluded, before) {
 			changes = append(changes, x.What+": "+x.Reason)
 		}

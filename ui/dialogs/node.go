@@ -142,7 +142,7 @@ func ChangedChecks(before, now []actions.Check) []string {
 	var out []string
 	for i := range now {
 		c := &now[i]
-		at := slices.IndexFunc(before, func(b actions.Check) bool { return b.Text == c.Text })
+		at := slices.IndexFunc(before, func(b actions.Check) bool { return b.ID == c.ID })
 		switch met := c.Verdict == actions.Met; {
 		case at < 0 || (before[at].Verdict == actions.Met) == met || c.Verdict == actions.Waived:
 		case met:
