@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -107,6 +106,5 @@ func shortHelp(s *console.Console, a *console.Action, width int) string {
 	if room := l.Left() - draw.Cells(why); room >= 12 {
 		return l.Clip(s.St.Dim, desc, room).Put(s.St.Dim, why).String()
 	}
-	head, _, _ := strings.Cut(desc, ":")
-	return l.Put(s.St.Dim, head).String()
+	return l.Put(s.St.Dim, a.Name).String()
 }

@@ -80,24 +80,27 @@ func (s *shell) shellKeys() []console.Action {
 	}
 	keys = append(
 		keys,
-		console.Do("explain the verdict: meaning, evidence, what to do", plain(s.explainWorst), "v").AlwaysInFooter("why").Unless(s.whyNoExplanation),
-		console.Act("acknowledge the verdict: not the headline for 8h, 1h if critical; press again in its explanation (v) to undo", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").Unless(s.whyNoAck),
+		console.Do("explain the verdict", plain(s.explainWorst), "v").
+			Detail("meaning, evidence, what to do").AlwaysInFooter("why").Unless(s.whyNoExplanation),
+		console.Act("acknowledge the verdict", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").
+			Detail("not the headline for 8h, 1h if critical; press again in its explanation (v) to undo").Unless(s.whyNoAck),
 		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").InFooter("filter"),
 		console.Do("next finding or match; N: previous", plain(func() { s.next(1) }), "n"),
 		console.Do("previous finding or match", plain(func() { s.next(-1) }), "N"),
-		console.Do("pause: freeze the screen", plain(s.togglePause), "z").InFooterIfRoom(pause),
-		console.Do("help: all keys of this pane", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").AlwaysInFooter("help"),
+		console.Do("pause", plain(s.togglePause), "z").Detail("freeze the screen").InFooterIfRoom(pause),
+		console.Do("help", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").
+			Detail("all keys of this pane").AlwaysInFooter("help"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
 		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").InFooterIfRoom("quit"),
 		console.Do("back", plain(s.back), "esc"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
-		console.Do("watch rule: automatically kill what runs too long; previews first", s.watch.Open, "W").Unless(s.WhyReadOnly),
+		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
 		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
-		console.Do("graphs: last minutes, 1h, 6h or 24h", plain(s.nextSpan), "H"),
+		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
-		console.Do("privacy: hide literals, users and hosts", (*console.Console).TogglePrivacy, "P"),
-		console.Do("mouse: on, or off to select text", s.toggleMouse, "M"),
+		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide literals, users and hosts"),
+		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),
 		console.Do("next theme", plain(s.nextTheme), "T"),
 		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),
 		console.Do("previous pane", func(c *console.Console) { switchPane(c, (c.Current+len(c.Panes)-1)%len(c.Panes)) }, "shift+tab"),
@@ -106,7 +109,7 @@ func (s *shell) shellKeys() []console.Action {
 	keys = append(keys, s.rewindKeys()...)
 	for i := range s.Panes {
 		r := registry[i]
-		keys = append(keys, console.Do("pane "+r.name+": "+r.about, func(c *console.Console) { switchPane(c, i) }, r.key))
+		keys = append(keys, console.Do("pane "+r.name, func(c *console.Console) { switchPane(c, i) }, r.key).Detail(r.about))
 	}
 	return keys
 }

@@ -33,8 +33,8 @@ func (m *paletteMode) matches() []console.Action {
 	var out []console.Action
 	names := make([]string, len(all))
 	for i, a := range all {
-		desc := a.Binding.Help().Desc
-		if names[i], _, _ = strings.Cut(desc, ":"); console.HasAll(desc, words) {
+		names[i] = a.Name
+		if console.HasAll(a.Binding.Help().Desc, words) {
 			out = append(out, a)
 		}
 	}

@@ -42,13 +42,15 @@ func (s *shell) rewindKeys() []console.Action {
 		ahead = nowhere
 	}
 	return []console.Action{
-		console.Do("rewind: one snapshot back", plain(func() { s.step(-1) }), "[").Unless(empty),
+		console.Do("rewind", plain(func() { s.step(-1) }), "[").Detail("one snapshot back").Unless(empty),
 		console.Do("one snapshot forward, up to the present", plain(func() { s.step(1) }), "]").Unless(live),
 		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
-		console.Do("go to a time: 14:32, or 3m for three minutes ago", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").Unless(nowhere),
+		console.Do("go to a time", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").
+			Detail("14:32, or 3m for three minutes ago").Unless(nowhere),
 		console.Do("what changed from the moment shown until now", plain(s.openDiff), "Z").Unless(empty),
-		console.Act("bundle for the post-mortem: history, error logs and actions, in a file", func(*console.Console) tea.Cmd { return s.bundle() }, "w").Unless(func() string {
+		console.Act("bundle for the post-mortem", func(*console.Console) tea.Cmd { return s.bundle() }, "w").
+			Detail("history, error logs and actions, in a file").Unless(func() string {
 			if s.Opt.Bundle == nil {
 				return "not available"
 			}

@@ -40,7 +40,7 @@ func (s *shell) userKeys() []console.Action {
 			}
 			return r.launch()
 		}
-		keys = append(keys, console.Act("your command: "+c.Name, run, c.Key).Unless(func() string {
+		keys = append(keys, console.Act("your command", run, c.Key).Detail(c.Name).Unless(func() string {
 			switch {
 			case c.Dangerous && s.Opt.ReadOnly:
 				return "read-only mode"

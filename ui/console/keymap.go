@@ -9,6 +9,7 @@ import (
 // built from actions; there is no other list of keys.
 type Action struct {
 	Binding key.Binding
+	Name    string // the description without its detail
 	Run     func(*Console) tea.Cmd
 	// WhyDisabled returns why the key is disabled, or "".
 	WhyDisabled func() string
@@ -18,12 +19,23 @@ type Action struct {
 
 // Act makes an action. keys[0] is how help names it.
 func Act(desc string, run func(*Console) tea.Cmd, keys ...string) Action {
-	return Action{Binding: key.NewBinding(key.WithKeys(keys...), key.WithHelp(KeyName(keys[0]), desc)), Run: run}
+	return Action{Name: desc, Binding: key.NewBinding(key.WithKeys(keys...), key.WithHelp(KeyName(keys[0]), desc)), Run: run}
 }
 
 // Do makes an action that returns no command.
 func Do(desc string, run func(*Console), keys ...string) Action {
 	return Act(desc, func(s *Console) tea.Cmd { run(s); return nil }, keys...)
+}
+
+// Keyless makes an action that only the palette offers.
+func Keyless(name string, run func(*Console) tea.Cmd) Action {
+	return Action{Name: name, Binding: key.NewBinding(key.WithHelp("", name)), Run: run}
+}
+
+// Detail extends the description. Fuzzy search ignores the detail, and a narrow help may omit it.
+func (a Action) Detail(text string) Action {
+	a.Binding.SetHelp(a.Binding.Help().Key, a.Name+": "+text)
+	return a
 }
 
 // Footer priorities.

@@ -3,7 +3,6 @@ package dialogs
 import (
 	"slices"
 
-	"charm.land/bubbles/v2/key"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/ui/console"
@@ -24,11 +23,8 @@ func NodeCommands(s *console.Console, words []string) []console.Action {
 			if !console.HasAll(desc+" "+a.Name, words) {
 				continue
 			}
-			out = append(out, console.Action{
-				Binding:     key.NewBinding(key.WithHelp("", desc+": "+a.About)),
-				Run:         func(s *console.Console) tea.Cmd { startActionByID(s, n.ID, a.ID); return nil },
-				WhyDisabled: s.WhyReadOnly,
-			})
+			run := func(s *console.Console) tea.Cmd { startActionByID(s, n.ID, a.ID); return nil }
+			out = append(out, console.Keyless(desc, run).Detail(a.About).Unless(s.WhyReadOnly))
 		}
 	}
 	return out

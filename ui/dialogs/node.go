@@ -25,21 +25,21 @@ func NodeKeys(s *console.Console) []console.Action {
 		return nil
 	}
 	return []console.Action{
-		console.Do("actions on the selected node: desync, drain, settings, stop, start, SST; shows the plan and asks first", func(s *console.Console) {
+		console.Do("actions on the selected node", func(s *console.Console) {
 			if id := p.PickedNode(); id != "" {
 				openActions(s, id)
 				return
 			}
 			openPick(s)
-		}, "a").InFooter("actions").Unless(func() string {
+		}, "a").Detail("desync, drain, settings, stop, start, SST; shows the plan and asks first").InFooter("actions").Unless(func() string {
 			if len(s.Snap.Nodes) == 0 {
 				return "no nodes known yet"
 			}
 			return ""
 		}),
-		console.Act("preflight: what starting or restarting the selected node would do, checked on its host", func(s *console.Console) tea.Cmd {
+		console.Act("preflight", func(s *console.Console) tea.Cmd {
 			return openPreflight(s, s.Snap.Node(p.PickedNode()))
-		}, "p").Unless(func() string {
+		}, "p").Detail("what starting or restarting the selected node would do, checked on its host").Unless(func() string {
 			if s.Snap.Node(p.PickedNode()) == nil {
 				return "no node selected"
 			}

@@ -144,13 +144,15 @@ func (p *Configuration) numberOf(name string) uint64 {
 // Keys returns the pane's key bindings.
 func (p *Configuration) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("setting details: the source of each value, what it means", p.open, "enter").InFooter("open").Unless(p.WhyNoRow),
-		console.Do("show: what differs, non-default settings, everything", func(s *console.Console) {
+		console.Do("setting details", p.open, "enter").
+			Detail("the source of each value, what it means").InFooter("open").Unless(p.WhyNoRow),
+		console.Do("show", func(s *console.Console) {
 			p.view, p.viewPinned = (p.view+1)%len(configViews), true
 			p.List.Arrange()
 			s.Notify("showing " + configViews[p.view].name)
-		}, "d").InFooter("defaults"),
-		console.Act("compare with the option files: reads them on the nodes' hosts", readFiles, "f").InFooter("files").Unless(func() string { return p.e.WhyNoFiles }),
+		}, "d").Detail("what differs, non-default settings, everything").InFooter("defaults"),
+		console.Act("compare with the option files", readFiles, "f").
+			Detail("reads them on the nodes' hosts").InFooter("files").Unless(func() string { return p.e.WhyNoFiles }),
 		console.Do("scroll the columns right", func(s *console.Console) { p.scroll(s, 1) }, "right", "l"),
 		console.Do("scroll the columns left", func(s *console.Console) { p.scroll(s, -1) }, "left", "h"),
 	}, console.Moves(p))

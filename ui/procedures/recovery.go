@@ -34,7 +34,8 @@ func (r *Recovery) WhyUnavailable(s *console.Console) string {
 
 // Keys returns the recovery binding. It appears in the footer when a finding calls for recovery.
 func (r *Recovery) Keys(s *console.Console) []console.Action {
-	a := console.Do("recovery: step by step out of crashes, quorum loss and split brain", r.Show, "R").Unless(func() string { return r.WhyUnavailable(s) })
+	a := console.Do("recovery", r.Show, "R").
+		Detail("step by step out of crashes, quorum loss and split brain").Unless(func() string { return r.WhyUnavailable(s) })
 	if slices.ContainsFunc(s.Snap.Findings, Recoverable) {
 		a = a.AlwaysInFooter("recovery")
 	}

@@ -1,7 +1,6 @@
 package procedures
 
 import (
-	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/ui/console"
@@ -24,7 +23,7 @@ func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 
 // Keys returns the palette commands.
 func (r *Rolling) Keys(s *console.Console) []console.Action {
-	command := func(desc string, upgrade bool) console.Action {
+	command := func(name, detail string, upgrade bool) console.Action {
 		run := func(s *console.Console) tea.Cmd {
 			o := r.defaults
 			o.Upgrade = upgrade
@@ -32,11 +31,11 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 			r.show(s)
 			return nil
 		}
-		return console.Action{Binding: key.NewBinding(key.WithHelp("", desc)), Run: run}.Unless(func() string { return r.whyUnavailable(s) })
+		return console.Keyless(name, run).Detail(detail).Unless(func() string { return r.whyUnavailable(s) })
 	}
 	return []console.Action{
-		command("rolling restart: all servers, one after the other", false),
-		command("rolling upgrade: all servers, with the configured upgrade command while each is stopped", true),
+		command("rolling restart", "all servers, one after the other", false),
+		command("rolling upgrade", "all servers, with the configured upgrade command while each is stopped", true),
 	}
 }
 

@@ -142,7 +142,8 @@ func (p *Locks) Keys() []console.Action {
 			}
 			return p.WhyNoRow()
 		}),
-		console.Do("go to the root of the tree: who blocks them all", func(*console.Console) { p.toRoot() }, "r").InFooter("root").Unless(p.WhyNoRow),
+		console.Do("go to the root of the tree", func(*console.Console) { p.toRoot() }, "r").
+			Detail("who blocks them all").InFooter("root").Unless(p.WhyNoRow),
 	}, console.Moves(p))
 }
 

@@ -81,8 +81,9 @@ func (p *top) cumulative() bool { return p.sinceStart || !p.sum.Live() }
 
 func (p *top) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("details of the digest: nodes, numbers, an example, current threads", p.open, "enter").InFooter("open").Unless(p.WhyNoRow),
-		console.Do("switch: live / since start", p.togglePeriod, "t").InFooter("live/start"),
+		console.Do("details of the digest", p.open, "enter").
+			Detail("nodes, numbers, an example, current threads").InFooter("open").Unless(p.WhyNoRow),
+		console.Do("switch", p.togglePeriod, "t").Detail("live / since start").InFooter("live/start"),
 	}, console.Moves(p))
 }
 
