@@ -80,7 +80,11 @@ func versions(snap *model.Snapshot) string {
 	first, last := servers[0], servers[len(servers)-1]
 	text := first.Flavour.Name() + " " + first.Release.String()
 	if first.Release != last.Release || first.Flavour != last.Flavour {
-		text += " to " + strings.TrimPrefix(last.Flavour.Name()+" ", first.Flavour.Name()+" ") + last.Release.String() + " (mixed)"
+		text += " to "
+		if last.Flavour != first.Flavour {
+			text += last.Flavour.Name() + " "
+		}
+		text += last.Release.String() + " (mixed)"
 	}
 	if provider, _, _ = strings.Cut(provider, "("); provider != "" {
 		text += ", Galera " + provider

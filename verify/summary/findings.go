@@ -2,7 +2,6 @@ package summary
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -32,7 +31,7 @@ func Line(r *verify.Result) string {
 
 // Findings returns the differences as findings.
 func Findings(r *verify.Result) []model.Finding {
-	do := strings.Split(remedy(r), "\n")
+	do := remedy(r)
 	const why = "Galera does not notice it: all nodes say Synced. Queries answer differently on each, and a write to such a row can get a node expelled."
 	var out []model.Finding
 	for _, d := range r.Schema {

@@ -34,7 +34,7 @@ func TestNoCopyIsAdvisedOfAServerThatDiffers(t *testing.T) {
 		{[]string{"db2", "db3"}, "never from another one named here"},
 		{[]string{"db1", "db2", "db3"}, "Fix the tables one by one"},
 	} {
-		if r.Outliers = c.odd; !strings.Contains(remedy(r), c.says) {
+		if r.Outliers = c.odd; !strings.Contains(strings.Join(remedy(r), "\n"), c.says) {
 			t.Errorf("%v: %s", c.odd, remedy(r))
 		}
 	}

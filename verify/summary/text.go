@@ -40,7 +40,7 @@ func Text(cluster, state string, r *verify.Result) string {
 		text += "\nRun the same command again to continue.\n"
 	}
 	if r.Differs() {
-		text += "\n" + remedy(r) + "\n"
+		text += "\n" + strings.Join(remedy(r), "\n") + "\n"
 	}
 	return text
 }
@@ -176,23 +176,31 @@ func rowText(row *verify.Row, several bool) string {
 }
 
 // remedy returns advice on making the servers consistent again.
-func remedy(r *verify.Result) string {
+func remedy(r *verify.Result) []string {
 	if r.Split {
-		return "A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.\n" +
-			"galeratop recover (R in the console) shows what each side would lose, and rebuilds the one that you give up."
+		return []string{
+			"A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.",
+			"galeratop recover (R in the console) shows what each side would lose, and rebuilds the one that you give up.",
+		}
 	}
 	if len(r.Outliers) == 0 {
-		return "No side has a majority: find out which one is right before you change anything."
+		return []string{"No side has a majority: find out which one is right before you change anything."}
 	}
 	if !slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Excluded == "" && !slices.Contains(r.Outliers, s.Name) }) {
-		return "Each server differs from the majority somewhere: a copy of any of them would spread its differences.\nFix the tables one by one, each from a server that has the right rows."
+		return []string{
+			"Each server differs from the majority somewhere: a copy of any of them would spread its differences.",
+			"Fix the tables one by one, each from a server that has the right rows.",
+		}
 	}
-	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from the majority. Make sure that you need nothing that exists only there;\n"
+	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from the majority. Make sure that you need nothing that exists only there;"
 	if len(r.Outliers) == 1 {
-		return text + "then give it a new copy of the data: by SST if it is a member (a in the console: Force an SST), else from its source."
+		return []string{text, "then give it a new copy of the data: by SST if it is a member (a in the console: Force an SST), else from its source."}
 	}
-	return text + "then give each a new copy of the data, one after the other, and never from another one named here:\n" +
-		"members by SST (a in the console: Force an SST; wsrep_sst_donor names the donor), replicas from their source."
+	return []string{
+		text,
+		"then give each a new copy of the data, one after the other, and never from another one named here:",
+		"members by SST (a in the console: Force an SST; wsrep_sst_donor names the donor), replicas from their source.",
+	}
 }
 
 // Progress renders p in one line.
