@@ -26,7 +26,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
-		return w.refuse(actions.CodeReadOnly, "Refused: "+title, "this console is read-only: it cannot run a server, not even briefly", nodes)
+		return w.refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly", nodes)
 	}
 	word := "y"
 	if w.Session.Production {
@@ -86,7 +86,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		return w.askWaiver(asked[0], &m)
 	}
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
-	m.Code, m.Title = m.Plan.RefusalCode(), "Refused: "+m.Title
+	m.Code = m.Plan.RefusalCode()
 	members := w.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil

@@ -279,7 +279,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		return nil, now
 	}
 	if err := a.recordGivenUp(now); err != nil {
-		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: "Refused: " + m.Title, Means: err.Error(), Found: m.Found}
+		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: m.Title, Means: err.Error(), Found: m.Found}
 	}
 	plan := now.Plan
 	if !slices.EqualFunc(plan.Steps, m.Plan.Steps, func(a, b actions.Step) bool { return a.Text == b.Text }) {

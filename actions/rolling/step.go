@@ -14,7 +14,7 @@ import (
 
 // situations holds the situation's ID and name, by whether servers are upgraded.
 var situations = map[bool][2]string{
-	false: {"rolling-restart", "Rolling restart"},
+	false: {Name, "Rolling restart"},
 	true:  {"rolling-upgrade", "Rolling upgrade"},
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -15,7 +16,7 @@ import (
 
 // progress returns the name of the situation, or how many nodes are done.
 func (w *Walkthrough) progress(m *steps.Move) string {
-	if len(m.Turns) == 0 || m.Name != w.title {
+	if len(m.Turns) == 0 || m.Situation != rolling.Name {
 		return m.Name
 	}
 	over, begun := 0, false

@@ -208,7 +208,7 @@ func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
 	}
 	if m != nil {
 		title := e.RedactPlan(m.Title)
-		if !strings.HasPrefix(title, kindNames[m.Kind]) {
+		if m.Kind != steps.Watch { // its title already says what is going on
 			title = kindNames[m.Kind] + ": " + title
 		}
 		put(kindStyle(e, m.Kind), title, maxSummaryLines)
@@ -244,7 +244,7 @@ func promptLines(e *console.Env, prompt string, quiet, types bool, typed *consol
 }
 
 var kindNames = map[steps.Kind]string{
-	steps.Ask: "Asked", steps.Act: "Next step", steps.Watch: "Waiting", steps.Done: "Done", steps.Refused: "Refused",
+	steps.Ask: "Asked", steps.Act: "Next step", steps.Done: "Done", steps.Refused: "Refused",
 }
 
 func kindStyle(e *console.Env, k steps.Kind) draw.Style {
