@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -134,10 +135,10 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 }
 
-// covered reports whether a confirmed finding of another rule suppresses x.
+// covered reports whether a confirmed finding of another rule in the same cluster suppresses x.
 func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
-		if other.confirmed && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
+		if other.confirmed && other.Cluster == x.Cluster && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
 			return true
 		}
 	}
@@ -147,10 +148,12 @@ func (d *Diagnosis) covered(x *trackedFinding) bool {
 // clearMissing drops findings that are no longer found; confirmed ones only after Rule.Clear snapshots.
 func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapshot) {
 	now := s.At
-	for key, x := range d.seen {
-		if found[key] {
-			continue
-		}
+	missing := slices.DeleteFunc(slices.Collect(maps.Keys(d.seen)), func(id model.FindingID) bool { return found[id] })
+	slices.SortFunc(missing, func(a, b model.FindingID) int {
+		return cmp.Or(cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)), cmp.Compare(a.Cluster, b.Cluster), cmp.Compare(a.About, b.About))
+	})
+	for _, key := range missing {
+		x := d.seen[key]
 		x.missing++
 		if x.confirmed && x.missing < max(d.rule(key.Rule).Clear, 1) {
 			continue
@@ -169,10 +172,10 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 	}
 }
 
-// superseded reports whether a finding may have ended only because things got worse.
+// superseded reports whether a finding may have ended only because things got worse in its cluster.
 func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool, s *model.Snapshot) bool {
 	for id, o := range d.seen {
-		if found[id] && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
+		if found[id] && o.Cluster == x.Cluster && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
 			return true
 		}
 	}
@@ -181,7 +184,8 @@ func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool
 
 func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 
-// confirmed returns the findings to report, sorted by level, kind, rule priority and age.
+// confirmed returns the findings to report, sorted by level, kind, rule priority and age. Standing ones come last
+// whatever their level, because the first finding decides the headline.
 func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
@@ -190,7 +194,8 @@ func (d *Diagnosis) confirmed() []model.Finding {
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {
-		return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(kindOrder[a.Kind], kindOrder[b.Kind]), cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)),
+		return cmp.Or(cmp.Compare(headlineRank(&a), headlineRank(&b)),
+			cmp.Compare(b.Level, a.Level), cmp.Compare(kindOrder[a.Kind], kindOrder[b.Kind]), cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)),
 			cmp.Compare(a.Cluster, b.Cluster), // home cluster first, then a stable order
 			a.Since.Compare(b.Since), cmp.Compare(a.About, b.About))
 	})
@@ -220,12 +225,30 @@ func Verdict(s *model.Snapshot) model.Headline {
 		// An unconfirmed problem is at most a warning.
 		h := headline(s)
 		h.Level = min(h.Level, model.LevelWarning)
-		if n := len(s.Findings); n > 0 {
-			h.Text += " (+" + phrase.Count(n, "notice") + ")"
+		if len(s.Findings) > 0 {
+			h.Text += " (+" + countByLevel(s.Findings) + ")"
 		}
 		return h
 	}
-	return model.Headline{Level: lead.Finding.Level, Text: lead.Text()}
+	return model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix}
+}
+
+// countByLevel counts standing findings: "1 warning and 2 notices".
+func countByLevel(all []model.Finding) string {
+	warnings := 0
+	for i := range all {
+		if all[i].Level >= model.LevelWarning {
+			warnings++
+		}
+	}
+	var parts []string
+	if warnings > 0 {
+		parts = append(parts, phrase.Count(warnings, "warning"))
+	}
+	if notices := len(all) - warnings; notices > 0 {
+		parts = append(parts, phrase.Count(notices, "notice"))
+	}
+	return phrase.And(parts)
 }
 
 // countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are

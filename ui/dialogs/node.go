@@ -25,21 +25,21 @@ func NodeKeys(s *console.Console) []console.Action {
 		return nil
 	}
 	return []console.Action{
-		console.Do("actions on the selected node: desync, drain, settings, stop, start, SST; shows the plan and asks first", func(s *console.Console) {
+		console.Do("actions on the selected node", func(s *console.Console) {
 			if id := p.PickedNode(); id != "" {
 				openActions(s, id)
 				return
 			}
 			openPick(s)
-		}, "a").InFooter("actions").Unless(func() string {
+		}, "a").Detail("desync, drain, settings, stop, start, SST; shows the plan and asks first").InFooter("actions").Unless(func() string {
 			if len(s.Snap.Nodes) == 0 {
 				return "no nodes known yet"
 			}
 			return ""
 		}),
-		console.Act("preflight: what starting or restarting the selected node would do, checked on its host", func(s *console.Console) tea.Cmd {
+		console.Act("preflight", func(s *console.Console) tea.Cmd {
 			return openPreflight(s, s.Snap.Node(p.PickedNode()))
-		}, "p").Unless(func() string {
+		}, "p").Detail("what starting or restarting the selected node would do, checked on its host").Unless(func() string {
 			if s.Snap.Node(p.PickedNode()) == nil {
 				return "no node selected"
 			}
@@ -142,7 +142,7 @@ func ChangedChecks(before, now []actions.Check) []string {
 	var out []string
 	for i := range now {
 		c := &now[i]
-		at := slices.IndexFunc(before, func(b actions.Check) bool { return b.Text == c.Text })
+		at := slices.IndexFunc(before, func(b actions.Check) bool { return b.ID == c.ID })
 		switch met := c.Verdict == actions.Met; {
 		case at < 0 || (before[at].Verdict == actions.Met) == met || c.Verdict == actions.Waived:
 		case met:
