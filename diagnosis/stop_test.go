@@ -256,3 +256,60 @@ func TestASchemaChangeIsNamedWithoutTheRestOfItsStatement(t *testing.T) {
 		}
 	}
 }
+
+// deadlocks is pt-table-checksum under load, as seen on MariaDB 10.11: on db1 and db2 its statement waits for a row
+// that a later write-set has locked.
+func deadlocks(i int, a, b, c *model.Node) {
+	t := halted(i, a, b, c)
+	stuck(c, 3, t)
+	for _, n := range []*model.Node{a, b} {
+		applier(n, "Sending data", "REPLACE INTO percona.checksums SELECT COUNT(*) FROM orders", t)
+		applier(n, "Waiting for certification", "", t)
+		stuck(n, 3, t)
+		n.Sample.Status.RowLockWaits, n.Sample.Status.RecvQueue, n.Sample.Status.FCRequested = model.N(1), model.N(31), model.On
+		n.Rates.Paused = model.R(1)
+		n.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: n.Sample.At}, Known: []model.Lock{
+			{Thread: 1, Kind: model.LockRow, Object: "shop.orders (PRIMARY)", Record: "10:297:32", Mode: "S", Pending: true},
+			{Thread: 2, Kind: model.LockRow, Object: "shop.orders (PRIMARY)", Record: "10:297:32", Mode: "X"},
+		}}
+	}
+	client := a.Process(1)
+	client.User, client.Host, client.Command = "dba", "admin1", "Query"
+}
+
+func TestAppliersCountAsDeadlockedOnlyIfNoneOfThemCanContinue(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*model.Node)
+		want   []string
+	}{
+		"as seen": {func(*model.Node) {}, []string{"db1", "db2"}},
+		"only where it was issued": {func(n *model.Node) {
+			if n.Name == "db2" {
+				n.Sample.Processes.Rows = nil
+			}
+		}, []string{"db1"}},
+		"an ordinary client waits":         {func(n *model.Node) { n.Process(1).Query = "UPDATE orders SET paid = 1" }, []string{"db2"}},
+		"the node only obeys flow control": {change: func(n *model.Node) { n.Sample.Status.RecvQueue = model.N(0) }},
+		"a short wait":                     {change: func(n *model.Node) { n.Process(1).Time = 3 * time.Second }},
+		"a replica's SQL thread waits":     {change: func(n *model.Node) { n.Process(1).User, n.Process(1).Command = model.SystemUser, "Slave_SQL" }},
+		"the holder still applies":         {change: func(n *model.Node) { n.Process(2).State = "Write_rows_log_event::write_row()" }},
+		"another applier is busy":          {change: func(n *model.Node) { applier(n, "Commit", "", time.Minute) }},
+		"the holder is unknown":            {change: func(n *model.Node) { n.Sample.Slow.Locks.Known = n.Sample.Slow.Locks.Known[:1] }},
+	} {
+		f := findingOf(diagnosed(ownRules(), 25, func(i int, db1, db2, db3 *model.Node) {
+			deadlocks(i, db1, db2, db3)
+			c.change(db1)
+			c.change(db2)
+		}), "no-writes")
+		var got []string
+		for _, e := range f.Evidence {
+			if e.Variable == "holds the row" {
+				got = append(got, e.Node)
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: deadlocked are %q: %s", name, got, f.Title)
+		}
+		checkTexts(t, f)
+	}
+}

@@ -1,0 +1,75 @@
+package load
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// deadlockAfter is far longer than appliers normally wait for each other.
+const deadlockAfter = 10 * time.Second
+
+// applierDeadlock blames a replicated statement that waits for a row locked by a later write-set. Both have high
+// priority, so neither is aborted. Process lists do not show the order of the two, so this is only likely.
+func applierDeadlock(v *rule.View, _ *stop) *cause {
+	c := &cause{
+		why: "A replicated statement waits for a row whose holder waits for its turn to commit. If that turn is later, neither ever continues. pt-table-checksum under load can cause this.",
+	}
+	for _, n := range v.Nodes {
+		if waiter, holder := deadlocked(n); waiter != nil {
+			c.nodes = append(c.nodes, n.ID)
+			c.evidence = append(c.evidence, rule.Reported(n, "waits for a row", rule.DescribeThread(waiter)), rule.Reported(n, "holds the row", rule.DescribeThread(holder)))
+		}
+	}
+	if len(c.nodes) == 0 {
+		return nil
+	}
+	names := phrase.Some(v.Names(c.nodes))
+	c.text = "likely applier deadlock on " + names
+	c.do = []string{
+		"Stop the job that sent the statement. KILL is refused for these threads, and a desync hangs.",
+		"If the seqno stands still for a minute and the disk is idle, shut down " + names + ". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.",
+		"Then bring the stopped nodes back with galeratop recover.",
+	}
+	return c
+}
+
+// deadlocked returns such a pair of threads, if the node has write-sets to apply and no applier is working.
+func deadlocked(n *model.Node) (waiter, holder *model.Process) {
+	if !n.Up() || n.Status().RecvQueue.V <= 0 {
+		return nil, nil
+	}
+	waiting := make(map[uint64]bool)
+	for _, wait := range threads.Waits(n) {
+		w, h := n.Process(wait.Waiter), n.Process(wait.Blocker)
+		if wait.Kind != model.LockRow || w == nil || h == nil {
+			continue
+		}
+		waiting[w.ID] = true
+		if replicated(w) && min(w.Time, h.Time) >= deadlockAfter && threads.PhaseOf(h.State, h.System()) == threads.PhaseCertifying {
+			waiter, holder = w, h
+		}
+	}
+	if slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return isApplier(&p) && !waiting[p.ID] && isWorking(&p) }) {
+		return nil, nil
+	}
+	return waiter, holder
+}
+
+// replicated reports whether a thread may already have its place in the commit order. On the node where it was issued,
+// a REPLACE that is replicated as a statement runs in its client's thread.
+func replicated(p *model.Process) bool {
+	return isApplier(p) || !p.System() && p.State == "Sending data" && threads.Begins(p.Query, []string{"REPLACE "})
+}
+
+// isApplier excludes the threads of asynchronous replication, which wait for rows like any client.
+func isApplier(p *model.Process) bool { return p.User == model.SystemUser && p.Command == "Sleep" }
+
+func isWorking(applier *model.Process) bool {
+	phase := threads.PhaseOf(applier.State, true)
+	return phase == threads.PhaseApplying || phase == threads.PhaseCommitting || phase == threads.PhaseNone && applier.Query != ""
+}
