@@ -12,10 +12,13 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// UpgradeName is the situation of a rolling upgrade.
+const UpgradeName = "rolling-upgrade"
+
 // situations holds the situation's ID and name, by whether servers are upgraded.
 var situations = map[bool][2]string{
 	false: {Name, "Rolling restart"},
-	true:  {"rolling-upgrade", "Rolling upgrade"},
+	true:  {UpgradeName, "Rolling upgrade"},
 }
 
 // order returns the current order, or else the requested one.

@@ -16,7 +16,7 @@ import (
 
 // progress returns the name of the situation, or how many nodes are done.
 func (w *Walkthrough) progress(m *steps.Move) string {
-	if len(m.Turns) == 0 || m.Situation != rolling.Name {
+	if len(m.Turns) == 0 || m.Situation != rolling.Name && m.Situation != rolling.UpgradeName {
 		return m.Name
 	}
 	over, begun := 0, false
