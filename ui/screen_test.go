@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -357,8 +358,11 @@ func (s *screen) Golden(name string, styled bool) *screen {
 }
 
 func cropped(name string, lines []string) string {
-	if !strings.HasPrefix(name, "overview-") {
+	switch {
+	case !strings.HasPrefix(name, "overview-"):
 		lines = lines[header:]
+	case !strings.HasPrefix(name, "overview-calm-"): // only this scene pins the tab bar
+		lines = slices.Concat(lines[:header-1], lines[header:])
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
