@@ -13,7 +13,7 @@ type Situation struct {
 // Situations lists all recognised situations. The first match wins, so cluster-wide ones come before those of a single
 // node.
 var Situations = []Situation{
-	{"blind", "Too little is known to decide anything", blind},
+	{steps.Blind, "Too little is known to decide anything", blind},
 	{"just-stopped", "A server has just stopped", justStopped},
 	{"locked-out", "Servers run but refuse this console", lockedOut},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
@@ -52,5 +52,5 @@ func Next(e *Evidence) *steps.Move {
 			return m
 		}
 	}
-	return &steps.Move{Situation: "blind", Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not know this cluster state", Found: w.rows(w.members)}
+	return &steps.Move{Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not know this cluster state", Found: w.rows(w.members)}
 }

@@ -124,3 +124,6 @@ type Order struct {
 	Node   string // ID
 	Action string // the ID of an operation on the node's host, or of an action over SQL
 }
+
+// Blind is the situation in which too little is known. Its refusal may end with the next sample.
+const Blind = "blind"

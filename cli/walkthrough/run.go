@@ -174,7 +174,7 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 
 // refused waits for the operator to remove the cause of a refusal.
 func (w *Walkthrough) refused(ctx context.Context, m *steps.Move) error {
-	if m.Situation == "blind" {
+	if m.Situation == steps.Blind {
 		return w.watch(ctx, m) // a newer snapshot may resolve it
 	}
 	prompt := "Enter looks again, q leaves:"

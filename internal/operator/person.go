@@ -292,7 +292,7 @@ func (p *person) runManualCommands(ctx context.Context, m *steps.Move) {
 
 // refused handles a move that needs a manual fix first.
 func (p *person) refused(ctx context.Context, c *Console, m *steps.Move) {
-	if m.Situation == "blind" {
+	if m.Situation == steps.Blind {
 		c.next(ctx) // a newer snapshot resolves it
 		return
 	}
