@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ import (
 // Every host operation runs on one three-node cluster. Each subtest leaves it healthy.
 func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "wsrep_provider_options", "gcache.name=custom.cache"))
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE hosts", "CREATE TABLE hosts.t (i INT PRIMARY KEY, v INT)", "INSERT INTO hosts.t VALUES (1, 1), (2, 2)"))
 	for _, part := range []struct {
 		name string
@@ -137,6 +138,9 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 	awaitDown(console, "db3")
 	p := mustRun(console, "db3", ForceSSTWithCopy, "")
 	effect(console, p, "ALL data of db3 is replaced")
+	if !slices.ContainsFunc(p.Steps, func(s actions.Step) bool { return strings.Contains(s.Text, "/custom.cache") }) {
+		t.Errorf("no step removes the configured gcache: %+v", p.Steps)
+	}
 	if c.Node(3).Transfer() != "SST" {
 		t.Errorf("it got %q", c.Node(3).Transfer())
 	}
