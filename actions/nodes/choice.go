@@ -56,8 +56,8 @@ func (row *nodeRow) currentValue(n *model.Node) string {
 	return ""
 }
 
-// anew plans the action from scratch, against the node's current settings.
-func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
+// planAfresh plans the action from scratch, against the node's current settings.
+func planAfresh(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
 	return Plan(s, session, subject.node, subject.row.id, subject.value)
 }

@@ -128,6 +128,6 @@ type rowCase struct {
 
 func init() {
 	for _, r := range nodeRows {
-		actions.Register(&actions.Action{ID: r.id, Replan: replan, PlanAfresh: anew, Undo: undo, Execute: execute, Verify: verify})
+		actions.Register(&actions.Action{ID: r.id, Replan: replan, PlanAfresh: planAfresh, Undo: undo, Execute: execute, Verify: verify})
 	}
 }

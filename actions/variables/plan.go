@@ -35,8 +35,8 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 	return planSetting(s, session, p.Subject.(*settingSubject), p, from)
 }
 
-// anew plans the change from scratch, against the nodes' current values.
-func anew(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
+// planAfresh plans the change from scratch, against the nodes' current values.
+func planAfresh(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	of := p.Subject.(*settingSubject)
 	if of.undo {
 		return actions.Replan(s, session, p)

@@ -20,7 +20,7 @@ type Order struct {
 
 const setVariableID = "set-variable"
 
-var setVariable = &actions.Action{ID: setVariableID, Replan: replan, PlanAfresh: anew, Undo: undo, Execute: execute, Verify: verify}
+var setVariable = &actions.Action{ID: setVariableID, Replan: replan, PlanAfresh: planAfresh, Undo: undo, Execute: execute, Verify: verify}
 
 func init() { actions.Register(setVariable) }
 

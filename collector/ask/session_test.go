@@ -45,8 +45,8 @@ func TestAServerWithoutAConnectionIDIsRejected(t *testing.T) {
 		_, _ = c.Write(answer)
 	})
 	s, err := Open(t.Context(), accountAt(address))
-	defer s.Close()
 	if !Broken(err) {
+		s.Close()
 		t.Errorf("got %v", err)
 	}
 }
