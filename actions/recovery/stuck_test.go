@@ -87,3 +87,23 @@ func TestSidesThatWereGivenUpAreNotChosenAgain(t *testing.T) {
 	w.Choices.Losers = []string{"db1:3306", "db3:3306"}
 	expect(t, "the rest", w.next(), "full-crash act mark-bootstrap db2")
 }
+
+// An rsync donor holds a read lock, and so cannot process the view that its joiner has left.
+func TestALockedDonorThatMissedItsJoinersDeathIsFreed(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(fixture)
+		want   string
+	}{
+		"its script runs":         {func(fixture) {}, "outdated watch: stuck-donor (db1)"},
+		"its host is unread":      {func(w fixture) { delete(w.Readings, "db1:3306") }, "outdated ask read: (db1)"},
+		"a backup holds the lock": {func(w fixture) { w.running(1).State.Server.Value.Scripts = nil }, "outdated watch: old-view (db1)"},
+		"a joiner may be unseen":  {func(w fixture) { w.status(2, "wsrep_cluster_size", "3") }, "outdated watch: old-view (db1)"},
+	} {
+		w := oneStopped()
+		w.status(1, "wsrep_local_state", "2", "wsrep_cluster_conf_id", "6", "wsrep_cluster_size", "3", "wsrep_incoming_addresses", "db1:3306,db2:3306,db3:3306")
+		w.running(1).State.Server.Value.Scripts = []string{"812"}
+		c.change(w)
+		galera.Complete(w.Snapshot)
+		expect(t, name, Next(w.Evidence), c.want)
+	}
+}

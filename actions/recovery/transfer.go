@@ -22,6 +22,9 @@ func outdated(w *world) *steps.Move {
 	}
 	for _, n := range w.inState(inPrimary) {
 		if galera.HasOldView(w.Snapshot, n.Node) {
+			if m := w.lockedDonor(n); m != nil {
+				return m
+			}
 			return &steps.Move{
 				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
 				Means: "Its view of the group is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
@@ -29,6 +32,41 @@ func outdated(w *world) *steps.Move {
 		}
 	}
 	return nil
+}
+
+// lockedDonor handles a donor whose joiner left while the transfer held its read lock: it cannot process the new view
+// until its script ends. It returns nil unless that script runs and the current view has no possible joiner.
+func (w *world) lockedDonor(n *node) *steps.Move {
+	group := w.inState(inPrimary)
+	if n.Status().State() != model.StateDonor || !w.hasHostAccess() || slices.ContainsFunc(group, func(o *node) bool {
+		members, _ := o.Status().Members()
+		return o != n && (o.Status().State() != model.StateSynced || o.Status().ClusterSize.V != int64(len(group)) || !slices.ContainsFunc(members, n.HasAddress))
+	}) {
+		return nil
+	}
+	const means = "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends."
+	r := w.Readings[n.ID]
+	if r == nil || w.At.Sub(r.At) > readingTTL {
+		return w.askRead([]*node{n}, means+" Its host shows whether one still runs.")
+	}
+	kills := killScripts(n, r)
+	if kills == nil {
+		return nil
+	}
+	return &steps.Move{
+		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: n.Name + " is a donor without a joiner", Found: w.rows(w.members), Means: means, ByHand: kills,
+	}
+}
+
+// killScripts returns the commands that end the transfer scripts on a donor's host.
+func killScripts(n *node, r *actions.Reading) (out []steps.ManualCommand) {
+	if r.Err != nil || r.State == nil || !r.State.Server.Known() {
+		return nil
+	}
+	for _, pid := range r.State.Server.Value.Scripts {
+		out = append(out, steps.ManualCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid + "; kill the script, not the server"})
+	}
+	return out
 }
 
 // joining waits for a joiner. Nodes join one at a time: a second would take another donor out of service.
@@ -180,12 +218,7 @@ func stuckDonor(w *world) *steps.Move {
 	if r == nil || w.At.Sub(r.At) > readingTTL {
 		return w.askRead([]*node{n}, f.Why+" Its host shows whether its transfer script still runs.")
 	}
-	if r.Err == nil && r.State != nil && r.State.Server.Known() {
-		for _, pid := range r.State.Server.Value.Scripts {
-			m.ByHand = append(m.ByHand, steps.ManualCommand{Node: n.Name, Line: "kill " + pid, Why: "the transfer script, as process " + pid + "; kill the script, not the server"})
-		}
-	}
-	if m.ByHand == nil {
+	if m.ByHand = killScripts(n, r); m.ByHand == nil {
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop the server of " + n.Name + ", which is stuck as a donor", Found: f.Evidence,
 			Means:  "No transfer script runs on its host any more, and no node is joining: it has to be restarted.",
