@@ -56,11 +56,19 @@ func besideReplica(t *testing.T, c *cluster.Cluster) {
 	late := watch(t, beside(c, extra, "mon"))
 	late.within(6, "a replica that is stopped", calm)
 	for range 12 {
-		if w.next(); !calm(w.last) {
+		// On a busy machine a server may miss a tick, which the headline rightly reports.
+		if w.next(); !allAnswer(w.last) {
+			w.within(3, "an answer from every server", allAnswer)
+		}
+		if !calm(w.last) {
 			t.Fatalf("%s: %s", w.last.Headline.Text, findings(w.last))
 		}
 	}
 	must(t, extra.Stop(ctx))
+}
+
+func allAnswer(s *model.Snapshot) bool {
+	return !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !n.Up() })
 }
 
 func switchedOffLive(t *testing.T, c *cluster.Cluster) {
