@@ -19,7 +19,7 @@ import (
 // Every host operation runs on one three-node cluster. Each subtest leaves it healthy.
 func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "wsrep_provider_options", "gcache.name=custom.cache"))
+	c := cluster.Start(t, 3, cluster.WithProvider("gcache.name=custom.cache"))
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE hosts", "CREATE TABLE hosts.t (i INT PRIMARY KEY, v INT)", "INSERT INTO hosts.t VALUES (1, 1), (2, 2)"))
 	for _, part := range []struct {
 		name string
