@@ -501,3 +501,20 @@ func TestFindingsSayWhetherTheRecoveryLeadsOutOfThem(t *testing.T) {
 		}
 	}
 }
+
+func TestALonePrimaryThatMissesTicksLeavesNoGroup(t *testing.T) {
+	d := newDiagnosis(group.Rules)
+	for i := range 20 {
+		lone := modeltest.Synced("z", "z")
+		if i%2 == 1 {
+			lone.Link = model.LinkStale
+		}
+		s := &model.Snapshot{At: modeltest.Noon.Add(time.Duration(i) * time.Second), Nodes: []*model.Node{modeltest.Synced("x", "x", "y"), modeltest.Synced("y", "x", "y"), lone}}
+		modeltest.MarkListed(s)
+		galera.Complete(s)
+		d.Next(s)
+		if f := findingOf(s, "flapping"); f != nil {
+			t.Fatal(f.Title)
+		}
+	}
+}

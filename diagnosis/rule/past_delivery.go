@@ -84,6 +84,10 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 	primary := slices.ContainsFunc(s.Components, func(c model.Component) bool { return c.Primary })
 	for _, n := range s.Nodes {
 		past := p.Node(n.ID)
+		if n.Up() && n.Status().InPrimary() && n.Status().ClusterSize.V == 1 {
+			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
+			continue
+		}
 		inside := n.Listed || n.Up() && n.Status().InPrimary() && !galera.HasOldView(s, n)
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)
