@@ -18,8 +18,9 @@ func TestCommandsOfTheUserAreCheckedWithTheirLine(t *testing.T) {
 		good + "[[commands]]\nkey='a'\nname='b'\ncommand=['c', '{hots}']":     "config.toml:6: commands: {hots} is not a placeholder",
 		good + "[[commands]]\nkey='a'\nname='b'\ncommand=['c', '{thread}']\n": "config.toml:6: commands: {thread} is not a placeholder of a command on a cluster",
 		good + "[[commands]]\nkey='ctrl+c'\nname='b'\ncommand=['c']\n":        `config.toml:6: commands: key = "ctrl+c"`,
-		"\ncommands = [{key='x'}]":                                            "config.toml:2: commands: needs key, name and command",
-		good + "[[commands]]\nkye='a'":                                        "unknown key commands.kye",
+
+		"\ncommands = [{key='x'}]":     "config.toml:2: commands: needs key, name and command",
+		good + "[[commands]]\nkye='a'": "unknown key commands.kye",
 	} {
 		if _, err := parseDocument("config.toml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n%v", text, err)
