@@ -35,7 +35,9 @@ const (
 // backoff computes retry delays and connect timeouts.
 type backoff struct {
 	failures int
-	since    time.Time // of the first failure
+	// byKind keeps a long outage from lengthening the delay after a starting server's first error.
+	byKind map[model.FailureKind]int
+	since  time.Time // of the first failure
 }
 
 // next counts a failure and returns the retry delay. It doubles within the kind's range, less up to 25% jitter so that
@@ -45,11 +47,12 @@ func (b *backoff) next(kind model.FailureKind) time.Duration {
 	if !ok {
 		p = defaultRetryDelay
 	}
-	wait := min(p.first<<min(b.failures, 16), p.last)
+	wait := min(p.first<<min(b.byKind[kind], 16), p.last)
 	if b.failures == 0 {
-		b.since = time.Now()
+		b.since, b.byKind = time.Now(), map[model.FailureKind]int{}
 	}
 	b.failures++
+	b.byKind[kind]++
 	return wait - time.Duration(rand.Int64N(int64(wait)/4+1))
 }
 
@@ -64,4 +67,4 @@ func (b *backoff) connectTimeout() time.Duration {
 	return min(3*time.Second<<min(b.failures, 2), 10*time.Second)
 }
 
-func (b *backoff) reset() { b.failures = 0 }
+func (b *backoff) reset() { *b = backoff{} }

@@ -45,3 +45,24 @@ func TestConnectTimeoutGrowsWithFailures(t *testing.T) {
 		t.Errorf("after success it is %v", b.connectTimeout())
 	}
 }
+
+func TestALongOutageDoesNotLengthenTheDelayForANewKindOfFailure(t *testing.T) {
+	var b backoff
+	for range 20 {
+		b.next(model.FailRefused)
+	}
+	if d := b.next(model.FailOther); d > defaultRetryDelay.first {
+		t.Errorf("waits %v after one error of a starting server", d)
+	}
+}
+
+func TestAlternatingFailuresStillBackOff(t *testing.T) {
+	var b backoff
+	for range 10 {
+		b.next(model.FailFull)
+		b.next(model.FailRefused) // its spare port
+	}
+	if d := b.next(model.FailFull); d < retryDelays[model.FailFull].last*3/4 {
+		t.Errorf("waits only %v", d)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
@@ -30,7 +31,7 @@ var codeKinds = []struct {
 	{model.FailTLS, []uint16{3159, 2026}},
 	{model.FailNotReady, []uint16{1047}},
 	{model.FailTimeout, []uint16{1969, 3024}},
-	{model.FailLost, []uint16{1053, 1927}},
+	{model.FailLost, []uint16{1053, 1152, 1158, 1160, 1927}},
 }
 
 // Failure classifies an error and describes it in one line, with the address and a hint.
@@ -74,11 +75,21 @@ func KindOf(err error) model.FailureKind {
 		return model.FailRefused
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &neterr) && neterr.Timeout():
 		return model.FailTimeout
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, mysql.ErrInvalidConn),
-		errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE), errors.Is(err, net.ErrClosed):
+	case isLost(err):
 		return model.FailLost
 	}
 	return model.FailOther
+}
+
+// lostErrors are the ways in which a closed connection shows.
+var lostErrors = []error{
+	io.EOF, io.ErrUnexpectedEOF, io.ErrClosedPipe, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE, driver.ErrBadConn, mysql.ErrInvalidConn,
+	mysql.ErrBusyBuffer, // the server's "Connection was killed" arrived together with its previous packet
+}
+
+func isLost(err error) bool {
+	const loginNotSent = "bad connection" // the driver does not export this error
+	return err.Error() == loginNotSent || slices.ContainsFunc(lostErrors, func(lost error) bool { return errors.Is(err, lost) })
 }
 
 // isUnsafeLogin reports whether the server asked for a cleartext or weakly hashed password.

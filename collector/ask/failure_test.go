@@ -4,11 +4,13 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -41,6 +43,8 @@ func TestFailuresAreClassified(t *testing.T) {
 		{os.ErrDeadlineExceeded, model.FailTimeout, "no answer in time"},
 		{io.ErrUnexpectedEOF, model.FailLost, "connection lost"},
 		{mysql.ErrInvalidConn, model.FailLost, "connection lost"},
+		{driver.ErrBadConn, model.FailLost, "connection lost"},
+		{server(1158, "Got an error reading communication packets"), model.FailLost, "packets"},
 		{mysql.ErrCleartextPassword, model.FailAccess, "would reveal it"},
 		{mysql.ErrNoTLS, model.FailTLS, "offers no TLS"},
 		{x509.UnknownAuthorityError{}, model.FailTLS, "--ssl-ca"},
@@ -93,4 +97,41 @@ func TestAServerThatTakesConnectionsAndSaysNothingHangs(t *testing.T) {
 			t.Error("so does one that was never reached")
 		}
 	})
+}
+
+// A joiner closes all client connections when its SST ends, however far their login has got.
+func TestAConnectionKilledDuringLoginIsLost(t *testing.T) {
+	hello, killed := packet(0, greeting), packet(1, "\xff\x87\x07#70100Connection was killed")
+	for name, serve := range map[string]func(net.Conn){
+		"before the greeting": func(net.Conn) {},
+		"with the greeting": func(c net.Conn) {
+			_, _ = c.Write(slices.Concat(hello, killed))
+			_, _ = readPacket(c)
+		},
+		"after the greeting": func(c net.Conn) {
+			_, _ = c.Write(hello)
+			_, _ = readPacket(c)
+			_, _ = c.Write(killed)
+			_, _ = io.Copy(io.Discard, c)
+		},
+		"by a reset": func(c net.Conn) {
+			_, _ = c.Write(hello)
+			if tcp, ok := c.(*net.TCPConn); ok {
+				_ = tcp.SetLinger(0)
+			}
+		},
+	} {
+		for way, encryption := range map[string]*tls.Config{"plain": nil, "TLS": inProcessTLS} {
+			t.Run(name+"/"+way, func(t *testing.T) {
+				cfg := accountAt(listen(t, func(c net.Conn) {
+					serve(c)
+					_ = c.Close()
+				}))
+				cfg.TLS = encryption
+				if _, err := Open(t.Context(), cfg); err == nil || KindOf(err) != model.FailLost {
+					t.Errorf("not a lost connection: %v", err)
+				}
+			})
+		}
+	}
 }

@@ -21,22 +21,28 @@ import (
 // hostile starts a fake server that offers TLS, accepts any login and passes each statement to answer.
 func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 	t.Helper()
+	own, err := ownCertificate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return listen(t, func(c net.Conn) { serveHostile(c, own, answer) })
+}
+
+// listen passes each connection to serve, and returns the address.
+func listen(t *testing.T, serve func(net.Conn)) string {
+	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = l.Close() })
-	own, err := ownCertificate()
-	if err != nil {
-		t.Fatal(err)
-	}
 	go func() {
 		for {
 			c, err := l.Accept()
 			if err != nil {
 				return
 			}
-			go serveHostile(c, own, answer)
+			go serve(c)
 		}
 	}()
 	return l.Addr().String()
@@ -44,7 +50,7 @@ func hostile(t *testing.T, answer func(c net.Conn, sql string)) string {
 
 func serveHostile(c net.Conn, own tls.Certificate, answer func(c net.Conn, sql string)) {
 	defer func() { _ = c.Close() }()
-	_, _ = c.Write(packet(0, "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15"+strings.Repeat("\x00", 10)+"123456789012\x00mysql_native_password\x00"))
+	_, _ = c.Write(packet(0, greeting))
 	login, err := readPacket(c)
 	if err != nil {
 		return
@@ -65,6 +71,8 @@ func serveHostile(c net.Conn, own tls.Certificate, answer func(c net.Conn, sql s
 		answer(c, sql[1:])
 	}
 }
+
+var greeting = "\x0a5.5.5-10.11.6-MariaDB\x00\x01\x00\x00\x0012345678\x00\xff\xff\x21\x02\x00\xff\x00\x15" + strings.Repeat("\x00", 10) + "123456789012\x00mysql_native_password\x00"
 
 const okay = "\x00\x00\x00\x02\x00\x00\x00"
 

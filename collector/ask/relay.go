@@ -14,6 +14,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+
+	"github.com/go-sql-driver/mysql"
 )
 
 // The driver applies TLS above the connection that it dials, where limitedConn could not inspect the packets. So the
@@ -82,7 +84,7 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *limitedConn, e
 		return err
 	}
 	if size == requestTLS {
-		encrypted := tls.Client(server.Conn, encryption)
+		encrypted := tls.Client(&handshakeConn{Conn: server.Conn}, encryption)
 		if err := encrypted.HandshakeContext(ctx); err != nil {
 			return handshakeError{err}
 		}
@@ -95,6 +97,28 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *limitedConn, e
 	}()
 	_, err = io.Copy(client, server)
 	return err
+}
+
+// handshakeConn reports an error packet that arrives in place of the TLS handshake. It would otherwise look like a TLS
+// misconfiguration.
+type handshakeConn struct {
+	net.Conn
+	begun bool
+}
+
+func (c *handshakeConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	first := !c.begun
+	c.begun = true
+	// A short packet has zeros where a TLS record has its version. Then come 0xff, the code and an optional SQLSTATE.
+	if !first || n < 7 || p[1] != 0 || p[2] != 0 || p[4] != 0xff {
+		return n, err
+	}
+	message := p[7:n]
+	if len(message) > 6 && message[0] == '#' {
+		message = message[6:]
+	}
+	return 0, &mysql.MySQLError{Number: binary.LittleEndian.Uint16(p[5:]), Message: string(message)}
 }
 
 // requestTLS is the size of an SSLRequest packet. A login packet starts the same way but is longer.
