@@ -199,7 +199,7 @@ func (r *Redactor) slow(s *model.Slow) {
 		p.Sources = slices.Clone(p.Sources)
 		for i := range p.Sources {
 			l := &p.Sources[i]
-			l.User = r.User(l.User)
+			l.User, l.State = r.User(l.User), r.Query(l.State)
 			l.IOError.Text, l.SQLError.Text = r.Error(l.IOError.Text), r.Error(l.SQLError.Text)
 			l.Failed = slices.Clone(l.Failed)
 			for j := range l.Failed {
