@@ -13,6 +13,7 @@ import (
 type Waiver struct {
 	Risk  string // what happens if the phrase is untrue
 	Words string // exactly what has to be typed: "db3 is dead"
+	Dead  bool   // it declares a member dead
 	// Deliberate means the precondition is known to be false, so Risk applies regardless.
 	Deliberate bool
 }

@@ -16,6 +16,11 @@ import (
 // DeadWords returns what must be typed to declare a member dead.
 func DeadWords(name string) string { return name + " is dead" }
 
+// DeadWaiver returns the waiver that declares a member dead.
+func DeadWaiver(name, risk string) actions.Waiver {
+	return actions.Waiver{Risk: risk, Words: DeadWords(name), Dead: true}
+}
+
 // secondPrimaryRisk describes the risk of declaring a member dead.
 func secondPrimaryRisk(name string) string {
 	return name + " may be Primary somewhere, and this causes a split brain: both sides take writes, and one side's writes are lost"
@@ -63,7 +68,7 @@ func allAnswer(c *Case) actions.Check {
 	}
 	out := actions.Unproven(text, actions.Names(silent)+" "+phrase.Agree(len(silent), "does", "do")+" not answer and may still be Primary; unreachable does not mean down").RefusedAs("member-unreachable")
 	for _, n := range silent {
-		out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: DeadWords(c.DeadName(n))})
+		out.Waivers = append(out.Waivers, DeadWaiver(c.DeadName(n), c.DeadRisk(n)))
 	}
 	return out
 }
@@ -136,7 +141,7 @@ func (c *Case) arbitratorsHere() int {
 // withLost adds a waiver for each unmonitored member.
 func withLost(out actions.Check, lost []string) actions.Check {
 	for _, name := range lost {
-		out.Waivers = append(out.Waivers, actions.Waiver{Risk: secondPrimaryRisk(name), Words: DeadWords(name)})
+		out.Waivers = append(out.Waivers, DeadWaiver(name, secondPrimaryRisk(name)))
 	}
 	return out
 }

@@ -47,7 +47,7 @@ func stoppedAreBehind(c *Case) actions.Check {
 		at, lost := c.stoppedPosition(n)
 		words = append(words, n.Name+" "+at)
 		if lost != "" {
-			open = append(open, actions.Waiver{Risk: lost, Words: DeadWords(c.DeadName(n))})
+			open = append(open, DeadWaiver(c.DeadName(n), lost))
 		}
 	}
 	if len(open) > 0 {

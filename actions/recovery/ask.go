@@ -55,7 +55,7 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,
 		},
 		Lost: []string{risk}, GivesUp: []string{n.ID},
-		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Risk: risk, Text: "declare " + n.Name + " lost"},
+		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Dead: true, Risk: risk, Text: "declare " + n.Name + " lost"},
 	}
 }
 
@@ -117,7 +117,7 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refusal(),
 		Will:     []string{"if it is true, type: " + asked.Words},
 		Lost:     []string{asked.Risk},
-		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Risk: asked.Risk, Text: "declare it"},
+		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
@@ -205,7 +204,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	}
 	switch q.Need {
 	case steps.NeedWords:
-		a.choices.Words = withEntry(a.choices.Words, text, a.now())
+		a.choices.Words = withEntry(a.choices.Words, text, Declaration{At: a.now(), Dead: q.Dead})
 	case steps.NeedCopy:
 		a.choices.Copy = withEntry(a.choices.Copy, q.Nodes[0], text == "yes")
 	case steps.NeedTransfer:
@@ -361,8 +360,8 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	case slices.Contains([]string{service.Bootstrap, service.MarkAndBootstrap, opMakePrimary}, m.Order.Action):
 		// Declarations about the cluster apply to this crash only.
 		a.choices.IgnoredBootstrap = false
-		a.choices.OthersStopped = a.choices.OthersStopped || !a.choices.Words[allStoppedWords].IsZero()
-		maps.DeleteFunc(a.choices.Words, func(words string, _ time.Time) bool { return !strings.HasSuffix(words, nodes.DeadWords("")) })
+		a.choices.OthersStopped = a.choices.OthersStopped || !a.choices.Words[allStoppedWords].At.IsZero()
+		maps.DeleteFunc(a.choices.Words, func(_ string, d Declaration) bool { return !d.Dead })
 	case m.Order.Action == service.Start:
 		delete(a.choices.Way, m.Order.Node) // it applied to this outage only
 		delete(a.choices.IgnoredStop, m.Order.Node)

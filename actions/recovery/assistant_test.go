@@ -248,3 +248,18 @@ func TestYesAndNoCanBeAbbreviated(t *testing.T) {
 		t.Error("n names a side")
 	}
 }
+
+func TestOnlyADeclaredDeathOutlastsABootstrap(t *testing.T) {
+	w := allCrashed()
+	w.unreadable(3)
+	w.declare(soleOperatorWords)
+	a := newAssistant(t, w, "")
+	asked := a.Next()
+	if err := a.Answer(asked, asked.Question.Words); err != nil {
+		t.Fatal(err)
+	}
+	a.Ended(a.Next(), actions.Result{Stage: actions.Done}, nil)
+	if _, kept := a.choices.Words[asked.Question.Words]; !kept || len(a.choices.Words) != 1 {
+		t.Errorf("declarations after the bootstrap: %v", a.choices.Words)
+	}
+}

@@ -27,9 +27,9 @@ type Evidence struct {
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
 type Choices struct {
-	// Words maps typed declarations, such as "db3 is dead", to their time. They expire after an hour, or when their
+	// Words holds declarations by their phrase, such as "db3 is dead". They expire after an hour, or when their
 	// node answers.
-	Words map[string]time.Time
+	Words map[string]Declaration
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
@@ -56,18 +56,24 @@ type Choices struct {
 	Agreed map[steps.Order]time.Time
 }
 
+// Declaration is something that the operator vouched for.
+type Declaration struct {
+	At   time.Time
+	Dead bool // it declares a member dead, which outlasts a bootstrap
+}
+
 // declarationTTL is how long a declaration is valid. After that the incident has probably changed.
 const declarationTTL = time.Hour
 
 // declared reports whether the words were typed and are still valid.
 func (w *world) declared(words string) bool {
-	at, ok := w.Choices.Words[words]
-	if !ok || w.At.Sub(at) > declarationTTL {
+	d, ok := w.Choices.Words[words]
+	if !ok || w.At.Sub(d.At) > declarationTTL {
 		return false
 	}
 	for _, n := range w.Nodes {
 		// A node that has answered since was not dead, or the declaration no longer applies.
-		if (words == nodes.DeadWords(n.Name) || words == nodes.DeadWords(n.Name+" at "+n.Address)) && n.Since.After(at) {
+		if (words == nodes.DeadWords(n.Name) || words == nodes.DeadWords(n.Name+" at "+n.Address)) && n.Since.After(d.At) {
 			return false
 		}
 	}

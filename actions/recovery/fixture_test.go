@@ -199,10 +199,10 @@ func (t fixture) addFinding(rule, about string) {
 
 func (t fixture) declare(words ...string) {
 	if t.Choices.Words == nil {
-		t.Choices.Words = map[string]time.Time{}
+		t.Choices.Words = map[string]Declaration{}
 	}
 	for _, w := range words {
-		t.Choices.Words[w] = noon.Add(-time.Second)
+		t.Choices.Words[w] = Declaration{At: noon.Add(-time.Second)}
 	}
 }
 

@@ -102,7 +102,7 @@ func TestADeclarationEndsWithWhatItWasAbout(t *testing.T) {
 		change func(t fixture)
 	}{
 		{"the node has answered since", func(t fixture) { t.node(3).Since = noon.Add(-500 * time.Millisecond) }},
-		{"it was long ago", func(t fixture) { t.Choices.Words["db3 is dead"] = noon.Add(-2 * time.Hour) }},
+		{"it was long ago", func(t fixture) { t.Choices.Words["db3 is dead"] = Declaration{At: noon.Add(-2 * time.Hour)} }},
 	} {
 		w := allCrashed()
 		w.unreadable(3)

@@ -16,7 +16,7 @@ func rival(w *world) *steps.Move {
 	for _, n := range w.withIDs(w.Choices.Losers) {
 		ended, stopped := w.Choices.StoppedAt[n.ID]
 		c := w.componentOf(n.ID)
-		if !stopped || n.state != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[soleOperatorWords].After(n.Since) ||
+		if !stopped || n.state != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[soleOperatorWords].At.After(n.Since) ||
 			slices.ContainsFunc(c.Nodes, func(id string) bool { return !slices.Contains(w.Choices.Losers, id) }) {
 			continue
 		}

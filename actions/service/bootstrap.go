@@ -87,7 +87,7 @@ func allStopped(c *hostCase) actions.Check {
 			return actions.Require(false, text, why).RefusedAs("member-running")
 		default:
 			open = append(open, why)
-			out.Waivers = append(out.Waivers, actions.Waiver{Risk: c.DeadRisk(n), Words: nodes.DeadWords(c.DeadName(n))})
+			out.Waivers = append(out.Waivers, nodes.DeadWaiver(c.DeadName(n), c.DeadRisk(n)))
 		}
 	}
 	if open != nil {

@@ -105,6 +105,7 @@ type Question struct {
 	Nodes   []string // IDs of the nodes concerned
 	Words   string   // for NeedWords: the exact phrase; "" if Answers applies
 	Risk    string   // for NeedWords: what happens if the phrase is untrue
+	Dead    bool     // for NeedWords: the phrase declares a member dead
 	Answers []string // what may be typed
 }
 
