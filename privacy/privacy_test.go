@@ -244,3 +244,21 @@ func TestARedactedHeadlineKeepsItsCount(t *testing.T) {
 		t.Error(s.Headline.Text)
 	}
 }
+
+func TestRowValuesInReplicationErrorsAreMaskedWhereverTheyAreQuoted(t *testing.T) {
+	for _, message := range []string{
+		"Error 'Truncated incorrect DOUBLE value: 'alice@example.com'' on query",
+		"Error 'Lock wait timeout' on query. Query: 'INSERT INTO t VALUES (_binary'{alice}', 1)'",
+		"Worker 1 failed executing transaction 'ANONYMOUS'; Error 'Duplicate entry 'alice' for key 'u'' on query",
+		"Could not execute Write_rows_v1 event on table shop.c; Duplicate entry 'O'Brien alice' for key 'u'",
+		"Could not execute Write_rows_v1 event on table shop.c; Duplicate entry 'James' Bakery, alice' for key 'u'",
+	} {
+		r, text := NewRedactor(), "db2 stopped: "+message
+		f := r.Finding(&model.Finding{Title: text, Why: text, Evidence: []model.Evidence{{Value: text}}})
+		for _, got := range []string{f.Title, f.Why, f.Evidence[0].Value, r.Error(text), r.Event(&model.Event{Text: text}).Text} {
+			if strings.Contains(got, "alice") || !strings.HasPrefix(got, "db2 stopped: ") {
+				t.Error(got)
+			}
+		}
+	}
+}

@@ -21,18 +21,34 @@ var threadStart = regexp.MustCompile(`\bthread \d+ of (.*?), \w+ `)
 // literals, and real SQL never has this form.
 var ddlSummary = regexp.MustCompile("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
 
+// rowError matches a server message that may quote row values, up to its first quote. Values are not escaped there,
+// so no later quote can be trusted to end them.
+var rowError = regexp.MustCompile(`\b(?:(?:Could not execute|Error executing|failed executing|caused different errors)\b.*?|Error|Duplicate entry|value:|Query:) ?\B'`)
+
+// cutRowError masks such a message from its first quote on.
+func cutRowError(text string) string {
+	if found := rowError.FindStringIndex(text); found != nil {
+		return text[:found[1]-1] + "?"
+	}
+	return text
+}
+
 // Sentence redacts prose: it masks literals in embedded statements and replaces known client accounts and hosts.
 func (r *Redactor) Sentence(text string) string {
 	if text == "" {
 		return ""
 	}
-	if out, ok := r.texts[text]; ok {
-		return out
-	}
-	if parts := ddlSummary.FindStringSubmatch(text); parts != nil {
-		out := r.replaceNames(parts[1]) + parts[2] + r.replaceNames(parts[3])
+	out, ok := r.texts[text]
+	if !ok {
+		out = r.sentence(cutRowError(text))
 		r.texts[text] = out
-		return out
+	}
+	return out
+}
+
+func (r *Redactor) sentence(text string) string {
+	if parts := ddlSummary.FindStringSubmatch(text); parts != nil {
+		return r.replaceNames(parts[1]) + parts[2] + r.replaceNames(parts[3])
 	}
 	at := len(text)
 	if found := threadStart.FindStringSubmatchIndex(text); found != nil {
@@ -44,9 +60,7 @@ func (r *Redactor) Sentence(text string) string {
 	if found := statementStart.FindStringIndex(text[:at]); found != nil {
 		at = found[0]
 	}
-	out := r.replaceNames(quotedAccount.ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
-	r.texts[text] = out
-	return out
+	return r.replaceNames(quotedAccount.ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
 }
 
 // masked masks a statement's literals but keeps node addresses, because advice can look like SQL: set read_only=ON on
@@ -69,6 +83,7 @@ func (r *Redactor) masked(text string) string {
 
 // maskStatements masks statements in prose that names no client.
 func (r *Redactor) maskStatements(text string) string {
+	text = cutRowError(text)
 	if found := statementStart.FindStringIndex(text); found != nil && strings.ContainsAny(text[found[0]:], "'\"0123456789") {
 		return text[:found[0]] + sqltext.MaskLiterals(text[found[0]:])
 	}
@@ -143,6 +158,7 @@ func (r *Redactor) LogLine(text string) string {
 // Error redacts a server message by masking whatever it quotes, usually accounts. If it is unclear where a quote ends,
 // all the rest is masked.
 func (r *Redactor) Error(text string) string {
+	text = cutRowError(text)
 	if !strings.ContainsAny(text, "'\"`") {
 		return r.replaceNames(text)
 	}
