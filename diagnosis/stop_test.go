@@ -288,6 +288,17 @@ func TestAppliersCountAsDeadlockedOnlyIfNoneOfThemCanContinue(t *testing.T) {
 				n.Sample.Processes.Rows = nil
 			}
 		}, []string{"db1"}},
+		"a client's commit stalled first": {change: func(n *model.Node) {
+			rows := &n.Sample.Processes.Rows
+			*rows = append(*rows, model.Process{ID: 900, User: "app", Command: "Query", State: "Commit", Time: time.Minute})
+		}},
+		"another node asks for the pause": {change: func(n *model.Node) {
+			if n.Name == "db2" {
+				n.Sample.Processes.Rows = nil
+			} else {
+				n.Sample.Status.RecvQueue, n.Sample.Status.FCRequested = model.N(1), model.Off
+			}
+		}},
 		"an ordinary client waits":         {func(n *model.Node) { n.Process(1).Query = "UPDATE orders SET paid = 1" }, []string{"db2"}},
 		"the node only obeys flow control": {change: func(n *model.Node) { n.Sample.Status.RecvQueue = model.N(0) }},
 		"a short wait":                     {change: func(n *model.Node) { n.Process(1).Time = 3 * time.Second }},

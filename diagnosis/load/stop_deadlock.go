@@ -19,8 +19,13 @@ func applierDeadlock(v *rule.View, _ *stop) *cause {
 	c := &cause{
 		why: "A replicated statement waits for a row whose holder waits for its turn to commit. If that turn is later, neither ever continues. pt-table-checksum under load can cause this.",
 	}
+	// Commits that another node's flow control holds back look the same.
+	pausedElsewhere := slices.ContainsFunc(v.Nodes, func(n *model.Node) bool {
+		waiter, _ := deadlocked(n)
+		return waiter == nil && n.Up() && n.Status().FCRequested == model.On
+	})
 	for _, n := range v.Nodes {
-		if waiter, holder := deadlocked(n); waiter != nil {
+		if waiter, holder := deadlocked(n); waiter != nil && (!pausedElsewhere || n.Status().FCRequested == model.On) {
 			c.nodes = append(c.nodes, n.ID)
 			c.evidence = append(c.evidence, rule.Reported(n, "waits for a row", rule.DescribeThread(waiter)), rule.Reported(n, "holds the row", rule.DescribeThread(holder)))
 		}
@@ -38,7 +43,8 @@ func applierDeadlock(v *rule.View, _ *stop) *cause {
 	return c
 }
 
-// deadlocked returns such a pair of threads, if the node has write-sets to apply and no applier is working.
+// deadlocked returns such a pair of threads, if the node has write-sets to apply, no applier is working and no
+// commit stalled before them.
 func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 	if !n.Up() || n.Status().RecvQueue.V <= 0 {
 		return nil, nil
@@ -54,7 +60,10 @@ func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 			waiter, holder = w, h
 		}
 	}
-	if slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return isApplier(&p) && !waiting[p.ID] && isWorking(&p) }) {
+	if waiter == nil || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		stalledFirst := threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting && p.Time > waiter.Time+time.Second
+		return stalledFirst || isApplier(&p) && !waiting[p.ID] && isWorking(&p)
+	}) {
 		return nil, nil
 	}
 	return waiter, holder
