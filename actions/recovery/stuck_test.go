@@ -90,11 +90,21 @@ func TestSidesThatWereGivenUpAreNotChosenAgain(t *testing.T) {
 
 // An rsync donor holds a read lock, and so cannot process the view that its joiner has left.
 func TestALockedDonorThatMissedItsJoinersDeathIsFreed(t *testing.T) {
+	third := func(name, addresses string) func(fixture) {
+		return func(w fixture) {
+			w.status(1, "wsrep_gcomm_uuid", "u1")
+			w.status(2, "wsrep_cluster_size", "3", "wsrep_incoming_addresses", addresses)
+			w.node(2).Sample.Slow.Members = &model.Members{Rows: []model.Member{{UUID: "u1", Name: "db1", Address: "AUTO"}, {Name: "db2", Address: "AUTO"}, {Name: name}}}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(fixture)
 		want   string
 	}{
 		"its script runs":         {func(fixture) {}, "outdated watch: stuck-donor (db1)"},
+		"beside an arbitrator":    {third(model.ArbitratorName, "db1:3306,db2:3306,"), "outdated watch: stuck-donor (db1)"},
+		"nobody has an address":   {third(model.ArbitratorName, "AUTO,AUTO,"), "outdated watch: stuck-donor (db1)"},
+		"a joiner has no address": {third("db4", "db1:3306,db2:3306,"), "outdated watch: old-view (db1)"},
 		"its host is unread":      {func(w fixture) { delete(w.Readings, "db1:3306") }, "outdated ask read: (db1)"},
 		"a backup holds the lock": {func(w fixture) { w.running(1).State.Server.Value.Scripts = nil }, "outdated watch: old-view (db1)"},
 		"a joiner may be unseen":  {func(w fixture) { w.status(2, "wsrep_cluster_size", "3") }, "outdated watch: old-view (db1)"},

@@ -25,10 +25,15 @@ func outdated(w *world) *steps.Move {
 			if m := w.lockedDonor(n); m != nil {
 				return m
 			}
-			return &steps.Move{
+			m := &steps.Move{
 				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
 				Means: "Its view of the group is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
 			}
+			if n.Status().State() == model.StateDonor {
+				m.Means = "Its view of the group is older than that of the others. A donor that holds a read lock catches up only when its backup or transfer ends. " +
+					"If its joiner is gone, look for a leftover wsrep_sst script on its host."
+			}
+			return m
 		}
 	}
 	return nil
@@ -39,8 +44,7 @@ func outdated(w *world) *steps.Move {
 func (w *world) lockedDonor(n *node) *steps.Move {
 	group := w.inState(inPrimary)
 	if n.Status().State() != model.StateDonor || !w.hasHostAccess() || slices.ContainsFunc(group, func(o *node) bool {
-		members, _ := o.Status().Members()
-		return o != n && (o.Status().State() != model.StateSynced || o.Status().ClusterSize.V != int64(len(group)) || !slices.ContainsFunc(members, n.HasAddress))
+		return o != n && !seesNoJoiner(o, n, len(group))
 	}) {
 		return nil
 	}
@@ -56,6 +60,23 @@ func (w *world) lockedDonor(n *node) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: n.Name + " is a donor without a joiner", Found: w.rows(w.members), Means: means, ByHand: kills,
 	}
+}
+
+// seesNoJoiner reports whether a Synced peer's view holds the donor, and nothing but the servers that answer and
+// arbitrators. A joiner may lack an address too, so an arbitrator must be listed by its name.
+func seesNoJoiner(peer, donor *node, servers int) bool {
+	status := peer.Status()
+	addresses, _ := status.Members()
+	listed, explained := slices.ContainsFunc(addresses, donor.HasAddress), int64(servers)
+	if table := peer.Sample.Slow.Members; table != nil && int64(len(table.Rows)) == status.ClusterSize.V {
+		for _, m := range table.Rows {
+			listed = listed || m.UUID != "" && m.UUID == donor.Status().GcommUUID
+			if m.Name == model.ArbitratorName && m.Address == "" {
+				explained++
+			}
+		}
+	}
+	return status.State() == model.StateSynced && listed && explained == status.ClusterSize.V
 }
 
 // killScripts returns the commands that end the transfer scripts on a donor's host.
