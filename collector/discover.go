@@ -19,6 +19,18 @@ func (ns nodes) byAddress(address string) *node {
 	return nil
 }
 
+// index returns the result of byAddress for all addresses.
+func (ns nodes) index() map[string]*node {
+	out := make(map[string]*node, len(ns))
+	for _, n := range slices.Backward(ns) {
+		out[n.address], out[cmp.Or(n.ownAddress(), n.address)] = n, n
+		for _, alias := range n.aliases {
+			out[alias] = n
+		}
+	}
+	return out
+}
+
 func (a *assembler) drop(n *node) {
 	n.stop()
 	a.nodes = slices.DeleteFunc(a.nodes, func(o *node) bool { return o == n })
@@ -68,8 +80,15 @@ func withPort(address string) string {
 // discover adds the members that a node's group lists.
 func (a *assembler) discover(n *node) {
 	addresses, _ := n.sample.Status.Members()
+	known := a.nodes.index() // every node lists every other on every tick
 	for _, address := range addresses {
-		if m := a.addMember(address); m != nil {
+		m := known[address]
+		if m != nil && !strings.HasPrefix(address, "/") {
+			m.setLead(false)
+		} else {
+			m = a.addMember(address)
+		}
+		if m != nil {
 			m.member = n.sample.At
 		}
 	}

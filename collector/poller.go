@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -25,6 +26,8 @@ type poller struct {
 	// lead makes retries ever less frequent, as the node may be gone for good; retryNow cuts such a wait short.
 	lead     atomic.Bool
 	retryNow chan struct{}
+	// lastRows is the length of the previous process list, to allocate the next one at once.
+	lastRows int
 }
 
 func (p *poller) setLead(lead bool) {
@@ -127,12 +130,14 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	ask.CompleteIdentity(sample)
 	(*s).Server = sample.Server
 	list, bound := p.processList(sample, want)
+	sample.Processes.Rows = slices.Grow(sample.Processes.Rows, p.lastRows)
 	if err := (*s).Ask(ctx, list, sample, bound, want.pinned...); err != nil {
 		if ask.Broken(err) {
 			return nil, err
 		}
 		sample.Processes.Error = model.Printable(err.Error(), 300)
 	}
+	p.lastRows = len(sample.Processes.Rows)
 	sample.Processes.Arrange((*s).Thread)
 	sample.Processes.Own = ask.Own.List(sample.Server.UUID)
 	sample.Processes.Count(bound, want.pinned, &sample.Status)

@@ -128,9 +128,11 @@ func (n *Node) Process(id uint64) *Process {
 	if n == nil || n.Sample == nil || id == 0 {
 		return nil
 	}
-	i := slices.IndexFunc(n.Sample.Processes.Rows, func(p Process) bool { return p.ID == id })
-	if i < 0 {
-		return nil
+	rows := n.Sample.Processes.Rows
+	for i := range rows { // slices.IndexFunc would copy every row
+		if rows[i].ID == id {
+			return &rows[i]
+		}
 	}
-	return &n.Sample.Processes.Rows[i]
+	return nil
 }

@@ -180,6 +180,9 @@ func (s *Status) Members() (addresses []string, empty int) {
 			empty++
 			continue
 		}
+		if addresses == nil {
+			addresses = make([]string, 0, strings.Count(s.IncomingAddrs, ",")+1)
+		}
 		addresses = append(addresses, a)
 	}
 	return addresses, empty

@@ -105,7 +105,7 @@ var ShowProcesses = &Statement{
 }
 
 func startProcesses(s *model.Sample) {
-	s.Processes = model.Processes{OwnOnly: !s.Server.CanSeeAll}
+	s.Processes = model.Processes{Rows: s.Processes.Rows[:0], OwnOnly: !s.Server.CanSeeAll}
 	if s.Processes.OwnOnly {
 		s.Processes.Grant = "PROCESS"
 	}

@@ -95,7 +95,7 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *limitedConn, e
 		_, _ = io.CopyBuffer(server, client, make([]byte, 4<<10)) // small: statements are short and there are many connections
 		_ = r.server.Close()
 	}()
-	_, err = io.Copy(client, server)
+	_, err = io.CopyBuffer(client, server, make([]byte, 8<<10))
 	return err
 }
 
