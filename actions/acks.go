@@ -3,6 +3,7 @@ package actions
 import (
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/statefile"
@@ -13,6 +14,9 @@ import (
 // own file and read-only consoles may change them.
 type Acks struct {
 	File statefile.File[map[string][]diagnosis.Ack]
+
+	errand statefile.Errand
+	read   atomic.Pointer[map[string][]diagnosis.Ack] // nil until the file has answered
 }
 
 // DefaultAcks returns the store shared by all consoles of this user.
@@ -25,15 +29,19 @@ func DefaultAcks() *Acks {
 }
 
 // Of returns the cluster's acknowledgements. If the file is unreadable it returns none, so every finding is shown.
+// While the disk hangs it returns what was read last.
 func (a *Acks) Of(s *model.Snapshot) []diagnosis.Ack {
 	if a == nil {
 		return nil
 	}
-	all, err := a.File.Read()
-	if err != nil {
-		return nil
+	a.errand.Try(statefile.Patience, func() {
+		all, _ := a.File.Read() // empty after an error
+		a.read.Store(&all)
+	})
+	if all := a.read.Load(); all != nil {
+		return (*all)[groupName(s)]
 	}
-	return all[groupName(s)]
+	return nil
 }
 
 // Toggle acknowledges a finding, or revokes its acknowledgement, and returns the cluster's updated list.

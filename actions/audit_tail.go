@@ -5,16 +5,23 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // Tail follows the audit log, to show what any console of this account does to a cluster. Not for concurrent use.
 type Tail struct {
 	Path, Cluster string
 
-	file   os.FileInfo
+	seen History
+
+	errand statefile.Errand
+	file   os.FileInfo // like offset, used only by the errand
 	offset int64
-	seen   History
+	mutex  sync.Mutex
+	unseen []byte // read, but not yet added to seen
 }
 
 // These limits keep a very long log cheap to follow.
@@ -25,7 +32,7 @@ const (
 
 // Runs returns the latest runs, oldest first, or nil if nothing changed.
 func (t *Tail) Runs() []PastRun {
-	text := t.readNew()
+	text := t.takeNew()
 	changed := len(text) > 0
 	for text := range bytes.Lines(text) {
 		var line AuditLine
@@ -66,6 +73,21 @@ func (t *Tail) add(line *AuditLine) {
 		line.Event, line.Result = "end", &auditResult{Stage: Done.String()}
 	}
 	t.seen.add(line)
+}
+
+// takeNew is readNew, except that it does not wait for a disk that hangs.
+func (t *Tail) takeNew() []byte {
+	t.errand.Try(statefile.Patience, func() {
+		text := t.readNew()
+		t.mutex.Lock()
+		defer t.mutex.Unlock()
+		t.unseen = append(t.unseen, text...)
+	})
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	text := t.unseen
+	t.unseen = nil
+	return text
 }
 
 // readNew returns the lines completed since the last call.

@@ -1,8 +1,7 @@
 package apart
 
 import (
-	"errors"
-	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,12 +15,16 @@ import (
 // Store records diverged data for all clusters. Consoles share its file, which is never rotated, and check it for
 // changes with every snapshot. A Store is safe for concurrent use.
 type Store struct {
-	file statefile.File[record]
+	file     statefile.File[record]
+	errand   statefile.Errand
+	fileInfo os.FileInfo // of the file when stored was read; only the errand uses it
 
 	mutex       sync.Mutex
-	known       record
-	fileInfo    os.FileInfo // of the file when known was read
-	failed      error       // the last read or write error
+	stored      record    // the file's content
+	pending     []*change // not in the file yet
+	known       record    // stored, with pending applied
+	loaded      bool
+	failed      error // of the last exchange with the file
 	logs        map[string]*Log
 	lastPrimary primaryTimes
 }
@@ -42,7 +45,7 @@ type parting struct {
 
 // New returns the store backed by a file. With an empty path it is kept in memory only.
 func New(path string) *Store {
-	return &Store{file: statefile.File[record]{Path: path}, logs: map[string]*Log{}, lastPrimary: primaryTimes{}}
+	return &Store{file: statefile.File[record]{Path: path}, loaded: path == "", logs: map[string]*Log{}, lastPrimary: primaryTimes{}}
 }
 
 // defaultStores caches stores by path, so that callers share one in memory when there is no state directory.
@@ -58,49 +61,19 @@ func Default() *Store {
 	return b.(*Store)
 }
 
-// Err returns the error, if any, that keeps the store from being read or written.
-func (b *Store) Err() error {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	b.refresh()
-	return b.failed
-}
-
-// refresh reloads the file if another console has changed it.
-func (b *Store) refresh() {
-	if b.file.Path == "" {
-		return
-	}
-	now, err := os.Stat(b.file.Path)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && b.fileInfo != nil && os.SameFile(now, b.fileInfo) && now.ModTime().Equal(b.fileInfo.ModTime()) {
-		return
-	}
-	content, err := b.file.Read()
-	if b.failed = err; err == nil {
-		b.known, b.fileInfo = content, now
-	}
-}
-
-// write applies a change to the file's current content. If that fails, the change still applies in memory.
-func (b *Store) write(do func(*record) bool) error {
-	if b.file.Path == "" {
-		do(&b.known)
-		return nil
-	}
-	content, err := b.file.Update(do)
-	if b.failed = err; err != nil {
-		do(&b.known)
-		return err
-	}
-	b.known, b.fileInfo = content, nil
-	return nil
-}
-
-// Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis.
+// Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis. It first looks for changes by
+// other consoles, but waits only a moment for the file.
 func (b *Store) Fill(s *model.Snapshot) {
+	if b.file.Path != "" {
+		b.errand.Try(statefile.Patience, b.exchange)
+	}
+	b.FillKnown(s)
+}
+
+// FillKnown is Fill from memory alone; Refresh keeps that up to date.
+func (b *Store) FillKnown(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	b.refresh()
 	s.Partings = nil
 	for i := range b.known.Partings {
 		if p := b.known.Partings[i].resolve(s); p != nil {
@@ -149,22 +122,23 @@ func (p *parting) resolve(s *model.Snapshot) *model.Parting {
 }
 
 // Observe updates the store from a diagnosed snapshot. Concurrent Primary Components become a parting once a rule has
-// confirmed that they belong to one cluster.
+// confirmed that they belong to one cluster. It never waits: see Flush. The snapshot must not change afterwards.
 func (b *Store) Observe(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	_ = b.writeIfChanged(func(r *record) bool { return r.detectSSTs(s, b.logs) })
 	b.lastPrimary.update(s)
-	_ = b.writeIfChanged(func(r *record) bool { return r.addOutsiders(s, b.lastPrimary) })
+	logs, lastPrimary := maps.Clone(b.logs), maps.Clone(b.lastPrimary)
+	b.note(func(r *record) bool { return r.detectSSTs(s, logs) })
+	b.note(func(r *record) bool { return r.addOutsiders(s, lastPrimary) })
 	split := func(f model.Finding) bool {
 		return f.Cluster == "" && (f.Rule == "split-brain" || f.Rule == "founded-alone")
 	}
 	if i := slices.IndexFunc(s.Findings, split); i >= 0 {
-		_ = b.writeIfChanged(func(r *record) bool { return r.addSplit(s, s.Findings[i].Since) })
+		b.note(func(r *record) bool { return r.addSplit(s, s.Findings[i].Since) })
 	}
 }
 
-// AddLog records what a node's error log shows, alone and compared with the other nodes' logs.
+// AddLog records what a node's error log shows, alone and compared with the other nodes' logs. It never waits.
 func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -176,38 +150,23 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 		}
 	}
 	logs = withDonorSegments(logs)
-	_ = b.writeIfChanged(func(r *record) bool { return r.applyLogs(s, logs) })
+	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
 }
 
 // GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
-// earlier decision.
+// earlier decision. After an error, nothing has changed.
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
-	return b.update(func(r *record) bool { return r.giveUp(s, losers, now) })
+	return b.decide(func(r *record) bool { return r.giveUp(s, losers, now) })
 }
 
-// MarkEqual records that the user compared these nodes' rows and found them equal.
+// MarkEqual records that the user compared these nodes' rows and found them equal. After an error, nothing has changed.
 func (b *Store) MarkEqual(s *model.Snapshot, ids []string, now time.Time) error {
-	return b.update(func(r *record) bool { return r.markEqual(s, ids, now) })
+	return b.decide(func(r *record) bool { return r.markEqual(s, ids, now) })
 }
 
-// MarkRebuilt records that an SST replaced a node's data; donor is "" if unknown.
+// MarkRebuilt records that an SST replaced a node's data; donor is "" if unknown. After an error it is stored later.
 func (b *Store) MarkRebuilt(s *model.Snapshot, id, donor string, now time.Time) error {
-	return b.update(func(r *record) bool { return r.applySST(s, id, donor, now) })
-}
-
-func (b *Store) update(do func(*record) bool) error {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	b.refresh()
-	return b.writeIfChanged(do)
-}
-
-// writeIfChanged tries a change on a copy first, so that a no-op does not touch the file.
-func (b *Store) writeIfChanged(do func(*record) bool) error {
-	if trial := b.known.clone(); !do(&trial) {
-		return nil
-	}
-	return b.write(do)
+	return b.store(&change{func(r *record) bool { return r.applySST(s, id, donor, now) }})
 }
 
 func (r *record) clone() record {

@@ -49,6 +49,7 @@ func observe(b *Store, d *diagnosis.Diagnosis, s *model.Snapshot) {
 	b.Fill(s)
 	d.Next(s)
 	b.Observe(s)
+	_ = b.Flush(time.Minute) // the tests read the file back
 }
 
 // describePartings formats a snapshot's partings as "db1+db2|db3".

@@ -13,6 +13,7 @@ import (
 	"charm.land/fang/v2"
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 )
@@ -67,6 +68,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 		if _, ok := errors.AsType[*exitError](err); !ok {
 			a.err = &exitError{exitUsage, err}
 		}
+	}
+	if err := apart.Default().Unsaved(); err != nil {
+		a.warn("what was seen of diverged data is not stored, so later runs will not know it: " + model.Printable(err.Error(), 300))
 	}
 	if a.err == nil {
 		return exitOK

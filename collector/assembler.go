@@ -26,7 +26,8 @@ type spawner func(run func(context.Context)) (stop context.CancelFunc)
 
 type nodes []*node
 
-// assembler combines samples into snapshots. A single goroutine owns all of its state.
+// assembler combines samples into snapshots. A single goroutine owns all of its state. Nothing on it may wait: servers,
+// hosts, DNS and files are all reached from other goroutines.
 type assembler struct {
 	c             *Collector
 	spawn         spawner
@@ -56,6 +57,9 @@ type assembler struct {
 	rosterDirty  bool
 	rosterSaved  time.Time
 
+	began          time.Time
+	partingsFailed bool // an error of the record of diverged data has been reported
+
 	logs logReader
 	ssts sstTracker
 }
@@ -63,6 +67,7 @@ type assembler struct {
 func newAssembler(ctx context.Context, c *Collector) *assembler {
 	a := &assembler{
 		c:            c,
+		began:        time.Now(),
 		results:      make(chan result, 16),
 		slow:         make(chan slowResult, 16),
 		hosts:        make(map[string]lookup),
@@ -105,9 +110,13 @@ func stoppedTimer() *time.Timer {
 func (a *assembler) run(ctx context.Context) {
 	ticker := time.NewTicker(a.interval)
 	defer ticker.Stop()
+	diskLate := time.After(settleWait)
 	a.beginTick()
 	for {
 		select {
+		case <-diskLate:
+			a.rosterLoaded = true // go on without it
+			a.markSettled()
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
@@ -141,7 +150,6 @@ func (a *assembler) run(ctx context.Context) {
 
 // settle ends the tick without waiting for the remaining nodes.
 func (a *assembler) settle() {
-	a.rosterLoaded = true // do not wait for a hung disk
 	a.finishTick()
 	if a.nodes.anyUp() {
 		a.releaseAwait()
@@ -162,6 +170,7 @@ func (a *assembler) background(work func(context.Context) (take func())) {
 // beginTick polls every node that has no poll in flight.
 func (a *assembler) beginTick() {
 	a.tick++
+	a.c.options.Apart.Refresh()
 	a.drainAccepted()
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
@@ -234,6 +243,7 @@ func (a *assembler) handleResult(r result) {
 	n.setLead(false)
 	first := n.sample == nil
 	a.rosterDirty = n.recordSample(r.sample) || a.rosterDirty
+	a.dropStandIn(n)
 	a.discover(n)
 	a.admit(time.Now())
 	if first {

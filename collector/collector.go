@@ -87,7 +87,7 @@ func (c *Collector) Await(ctx context.Context) *model.Snapshot {
 }
 
 // Run collects until the context ends. When it returns, every connection is
-// closed and every goroutine has ended.
+// closed and every goroutine has ended, except one that a state file holds up.
 func (c *Collector) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	a := newAssembler(ctx, c)
@@ -95,6 +95,7 @@ func (c *Collector) Run(ctx context.Context) {
 	a.run(ctx)
 	cancel()
 	a.pollers.Wait()
+	_ = c.options.Apart.Flush(partingsFlushTimeout) // the store keeps the error for its owner
 	a.rosterWorker.wait()
 	close(c.out)
 }

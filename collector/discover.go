@@ -47,7 +47,9 @@ func (a *assembler) add(address string) *node {
 	return n
 }
 
+// startPollers gives the node new pollers. A poll that earlier ones had in flight will never be answered.
 func (a *assembler) startPollers(n *node) {
+	n.pollStarted = time.Time{}
 	n.poller = &poller{
 		address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
 		wake: make(chan request, 1), results: a.results, retryNow: make(chan struct{}, 1),
@@ -56,6 +58,7 @@ func (a *assembler) startPollers(n *node) {
 		id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
 		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}
+	n.poller.setLead(n.lead)
 	stopFast, stopSlow := a.spawn(n.poller.run), a.spawn(n.slowPoller.run)
 	n.stop = func() { stopFast(); stopSlow() }
 }
@@ -83,6 +86,9 @@ func (a *assembler) discover(n *node) {
 	known := a.nodes.index() // every node lists every other on every tick
 	for _, address := range addresses {
 		m := known[address]
+		if address == n.ownAddress() {
+			m = n // others may announce the same
+		}
 		if m != nil && !strings.HasPrefix(address, "/") {
 			m.setLead(false)
 		} else {
@@ -195,12 +201,10 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	s.Cluster = cmp.Or(s.Cluster, s.Home)
 	galera.Complete(s)
 	a.ssts.update(s)
-	a.c.options.Apart.Fill(s)
-	a.c.options.Apart.FillExits(s)
-	a.c.options.Apart.FillFounded(s)
+	a.fillPartings(s)
 	a.diagnosis.Next(s)
-	a.c.options.Apart.Observe(s)
 	a.logs.update(s)
+	a.c.options.Apart.Observe(s)
 	return s
 }
 

@@ -118,9 +118,14 @@ func (a *assembler) saveRoster(now time.Time) {
 	}
 	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now}
 	for _, n := range a.nodes {
-		if n.belongs(name) {
-			seen.Nodes = append(seen.Nodes, n.rosterEntry(now))
+		if !n.belongs(name) {
+			continue
 		}
+		entry, known := a.rosterEntry(n, now)
+		if !known {
+			return
+		}
+		seen.Nodes = append(seen.Nodes, entry)
 	}
 	if name == roster.Plain {
 		a.addSources(&seen)
@@ -149,7 +154,8 @@ func (n *node) belongs(cluster string) bool {
 func (a *assembler) addSources(seen *roster.Cluster) {
 	for _, n := range a.nodes {
 		if len(seen.Nodes) > 0 && n.fedBy == "" && n.sample != nil {
-			seen.Nodes = append(seen.Nodes, n.rosterEntry(seen.Seen))
+			entry, _ := a.rosterEntry(n, seen.Seen) // without Galera, nothing is announced
+			seen.Nodes = append(seen.Nodes, entry)
 		}
 	}
 	for i := range seen.Nodes {
@@ -157,17 +163,18 @@ func (a *assembler) addSources(seen *roster.Cluster) {
 	}
 }
 
-// rosterEntry identifies the node by the address that the group lists, since the dialled one may lead elsewhere
-// tomorrow.
-func (n *node) rosterEntry(now time.Time) roster.Node {
+// rosterEntry returns what to remember of a node; known is false while it is open which address that is.
+func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bool) {
 	view := n.view(now)
-	e := roster.Node{Address: n.address, Member: n.member, Name: n.name, Group: n.group, Replica: n.fed}
+	e = roster.Node{Address: n.address, Member: n.member, Name: n.name, Group: n.group, Replica: n.fed}
+	known = true
 	if n.sample != nil {
-		e.Accepted = now // it has the password already
-		e.Name = view.Name
-		if n.sample.Server.Incoming != "" {
-			e.Address = withPort(n.sample.Server.Incoming)
+		var accepted bool
+		e.Address, accepted, known = a.rememberedAddress(n)
+		if accepted {
+			e.Accepted = now
 		}
+		e.Name = view.Name
 		if place := view.GroupAddress(); place.Host != "" {
 			e.Group = place.String()
 		}
@@ -177,7 +184,7 @@ func (n *node) rosterEntry(now time.Time) roster.Node {
 			e.Aliases = append(e.Aliases, address)
 		}
 	}
-	return e
+	return e, known
 }
 
 // identity returns the cluster's name, state UUID and member addresses. They are empty until a node has answered.

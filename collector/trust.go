@@ -35,7 +35,12 @@ func (a *assembler) addUntrusted(address, fedBy string) *node {
 
 // admit starts polling nodes that turn out to be trusted, and drops untrusted ones that the group no longer lists.
 func (a *assembler) admit(now time.Time) {
-	for _, n := range a.nodes.untrusted() {
+	untrusted := a.nodes.untrusted()
+	if len(untrusted) > 0 && a.nodes.awaitNamed(now) {
+		a.discovering = true
+		return
+	}
+	for _, n := range untrusted {
 		switch is, known := a.trusts(n); {
 		case is:
 			a.accept(n, now)

@@ -47,7 +47,7 @@ var identityOf = map[string]func(*model.Server, string){
 	"performance_schema":          func(s *model.Server, v string) { s.PerfSchema = model.ParseFlag(v) },
 	"wsrep_node_name":             func(s *model.Server, v string) { s.NodeName = v; addToFingerprint(s, v) },
 	"wsrep_cluster_name":          func(s *model.Server, v string) { s.ClusterName = v },
-	"wsrep_node_incoming_address": func(s *model.Server, v string) { s.Incoming = v; addToFingerprint(s, v) },
+	"wsrep_node_incoming_address": func(s *model.Server, v string) { s.Incoming = v },
 	"wsrep_node_address":          addToFingerprint,
 	"wsrep_on":                    func(s *model.Server, v string) { s.WsrepOn = model.ParseFlag(v) },
 	"wsrep_provider":              func(s *model.Server, v string) { s.Provider = v },
