@@ -22,6 +22,11 @@ type auditGivenUp struct {
 	Nodes []Loser `json:"nodes"`
 }
 
+var errNoSnapshot = errors.New("no data from the cluster yet, so nothing is recorded: try again")
+
+// CodeNotRecorded ends a run whose effect on diverged data could not be stored.
+const CodeNotRecorded = "not-recorded"
+
 // GiveUp records the user's decision to discard these nodes' writes. It replaces any earlier decision and holds until
 // an SST replaces their data.
 func (r *Runner) GiveUp(ids []string) error {
@@ -30,7 +35,10 @@ func (r *Runner) GiveUp(ids []string) error {
 	}
 	s := r.Latest()
 	if s == nil {
-		return nil
+		return errNoSnapshot
+	}
+	if slices.ContainsFunc(ids, func(id string) bool { return s.Node(id) == nil }) {
+		return fmt.Errorf("cannot record which nodes are given up: %w", ErrNodeGone)
 	}
 	now := r.Options.Clock()
 	if err := r.apart.GiveUp(s, ids, now); err != nil {
@@ -50,18 +58,38 @@ func (a *Audit) givenUp(cluster string, losers []Loser, now time.Time) error {
 }
 
 // recordDivergence records that a run gave up its node's data, or replaced it by SST.
-func (r *Runner) recordDivergence(p *Plan, stage Stage) {
-	s := r.Latest()
-	if s == nil || s.Node(p.Host) == nil {
+func (r *Runner) recordDivergence(p *Plan, stage Stage) error {
+	rebuilt := p.Replaces && stage == Done
+	if !rebuilt && len(p.GivenUp) == 0 {
+		return nil
+	}
+	s, id := r.Latest(), p.Host
+	switch {
+	case s == nil:
+		return errNoSnapshot
+	case s.Node(id) == nil:
+		return ErrNodeGone
+	case rebuilt:
+		return r.apart.MarkRebuilt(s, id, "", r.Options.Clock())
+	case !s.GivenUp(id):
+		return r.apart.GiveUp(s, append(givenUp(s), id), r.Options.Clock())
+	}
+	return nil
+}
+
+// noteDivergence records a run's effect on diverged data. If that fails the run is no success: another console might
+// let a node that was given up rejoin with its own rows.
+func (r *Runner) noteDivergence(p *Plan, result *Result) {
+	err := r.recordDivergence(p, result.Stage)
+	if err == nil {
 		return
 	}
-	id := p.Host
-	switch {
-	case p.Replaces && stage == Done:
-		_ = r.apart.MarkRebuilt(s, id, "", r.Options.Clock()) // its log and files show this too
-	case len(p.GivenUp) > 0 && !s.GivenUp(id):
-		_ = r.apart.GiveUp(s, append(givenUp(s), id), r.Options.Clock())
+	what := "that its data was replaced"
+	if len(p.GivenUp) > 0 {
+		what = "that its data is given up, so let it rejoin by SST only"
 	}
+	result.Code, result.Stage = cmp.Or(result.Code, CodeNotRecorded), max(result.Stage, NotYet)
+	result.Text += "; it is not recorded " + what + ": " + model.Printable(err.Error(), 300)
 }
 
 // givenUp returns the IDs of all given-up nodes.
@@ -83,7 +111,7 @@ func (r *Runner) DeclareEqual(ids []string) error {
 	}
 	s := r.Latest()
 	if s == nil {
-		return errors.New(ReadOnly)
+		return errNoSnapshot
 	}
 	if r.Options.Audit == nil {
 		return errors.New("there is no audit log, and nothing is recorded without one")

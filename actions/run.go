@@ -390,7 +390,7 @@ func (r *Run) end(stopped string) {
 	}
 	result.Text = summary(r.Plan, steps, stopped)
 	if r.audit != nil {
-		r.Runner.recordDivergence(r.Plan, result.Stage)
+		r.Runner.noteDivergence(r.Plan, &result)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
 			result.Text += "; the audit log could not be completed: " + model.Printable(err.Error(), 200)
 		}
