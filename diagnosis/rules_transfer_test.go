@@ -160,7 +160,12 @@ func TestTransfersPairDonorsWithJoiners(t *testing.T) {
 			modeltest.Donate(a)
 			modeltest.Set(a, "wsrep_desync", "ON")
 		}, nil},
-		"a lone donor": {func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) }, []model.Transfer{{Donor: "db1", DonorID: "db1:3306"}}},
+		"a donor while every member answers": {func(_ int, a, _, _ *model.Node) { modeltest.Donate(a) }, nil},
+		"a read lock beside a transfer": {func(i int, a, b, c *model.Node) {
+			heldReadLock(i, a)
+			modeltest.Donate(b)
+			modeltest.Down(c)
+		}, []model.Transfer{{Donor: "db2", DonorID: "db2:3306", Joiner: "db3", JoinerID: "db3:3306"}}},
 		"a backup": {func(_ int, a, _, _ *model.Node) {
 			modeltest.Donate(a)
 			modeltest.AddThreads(a, model.Process{ID: 3, User: "x", Command: "Query", State: "Waiting for global read lock"})

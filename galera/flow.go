@@ -35,7 +35,7 @@ func flowOf(s *model.Snapshot) *model.Flow {
 		return nil
 	}
 	for i := range f.Nodes {
-		classifyFlow(&f.Nodes[i], s.Node(f.Nodes[i].ID), f.Paused)
+		classifyFlow(s, &f.Nodes[i], f.Paused)
 	}
 	slices.SortStableFunc(f.Nodes, func(a, b model.FlowNode) int {
 		return cmp.Or(cmp.Compare(brakeRank[a.Brake], brakeRank[b.Brake]), cmp.Compare(b.Queue.V, a.Queue.V))
@@ -51,7 +51,7 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 	for i := range s.Flow.Nodes {
 		n := &s.Flow.Nodes[i]
 		n.Trend = TrendOf(queue(n.ID))
-		classifyFlow(n, s.Node(n.ID), s.Flow.Paused)
+		classifyFlow(s, n, s.Flow.Paused)
 		// Flow control pins such a queue near its limit; the more writers, the wider it swings.
 		if n.Brake != "" && n.Trend.Empty.V > 0 && math.Abs(float64(n.Queue.V)-n.Limit.V) <= n.Limit.V/5 {
 			n.Trend.Empty, n.Trend.Hovers = model.Real{}, true
@@ -60,7 +60,8 @@ func AddTrends(s *model.Snapshot, queue func(node string) []QueuePoint) {
 }
 
 // classifyFlow records whether the node causes flow control and why it lags.
-func classifyFlow(f *model.FlowNode, n *model.Node, paused model.Real) {
+func classifyFlow(s *model.Snapshot, f *model.FlowNode, paused model.Real) {
+	n := s.Node(f.ID)
 	st := n.Status()
 	over := f.Limit.Known && f.Queue.Known && float64(f.Queue.V) >= f.Limit.V
 	throttles := st.State() == model.StateSynced || st.State() == model.StateJoined
@@ -76,31 +77,54 @@ func classifyFlow(f *model.FlowNode, n *model.Node, paused model.Real) {
 		f.Reason, f.Holder, f.Runs = "", 0, 0
 		return
 	}
-	f.Reason, f.Holder, f.Runs = reasonOf(n, f)
+	f.Reason, f.Holder, f.Runs = reasonOf(s, n, f)
 }
 
 // reasonOf returns the best-supported reason for a node's lag.
-func reasonOf(n *model.Node, f *model.FlowNode) (reason model.Reason, holder, runs uint64) {
+func reasonOf(s *model.Snapshot, n *model.Node, f *model.FlowNode) (reason model.Reason, holder, runs uint64) {
 	busy := threads.Busiest(n)
 	if busy != nil {
 		runs = busy.ID
 	}
+	blocked := threads.BlockedChange(s, n)
 	switch {
 	case threads.Held(n):
-		if h := threads.LockOwner(n); h != nil {
-			holder = h.ID
-		}
-		return model.BecauseLock, holder, runs
+		return model.BecauseLock, threadOf(threads.LockOwner(n)), runs
+	case blocked != nil:
+		return model.BecauseLock, threadOf(threads.ChangeOwner(n, blocked)), blocked.ID
 	case threads.RunningDDL(n) != nil:
 		return model.BecauseDDL, 0, threads.RunningDDL(n).ID
 	case n.Status().State() == model.StateJoined:
 		return model.BecauseJoined, 0, runs
+	case evidenceDue(n, f):
+		return model.BecauseUnknown, 0, runs
 	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0:
 		return model.BecauseHuge, 0, runs
 	case f.Appliers.Known && f.Appliers.V == 1 && f.Parallel.V >= worthParallel:
 		return model.BecauseAppliers, 0, runs
 	}
 	return model.BecauseSlow, 0, runs
+}
+
+func threadOf(h *threads.Owner) uint64 {
+	if h == nil {
+		return 0
+	}
+	return h.ID
+}
+
+// evidenceDue reports whether it is too early to say why a node lags. Only one that was seen to apply can be called
+// slow, and an applier that seeks rows may lack a key, which the next reading of transactions tells.
+func evidenceDue(n *model.Node, f *model.FlowNode) bool {
+	stands := f.Queue.V > 0 && n.Rates.Committed.V == 0
+	if stands && f.Trend.Frozen < HugeAfter {
+		return true
+	}
+	if !threads.ShowsSeeking(n.Sample) {
+		return false
+	}
+	t := n.Sample.Slow.Transactions
+	return t == nil || stands && n.Sample.At.Sub(t.At) >= f.Trend.Frozen
 }
 
 const (

@@ -16,11 +16,10 @@ type JoiningMember struct {
 	name string
 }
 
-// transfers pairs donors with joiners. A node does not count as a donor if it was desynced manually, or by a backup or
-// FLUSH TABLES WITH READ LOCK while no node is joining.
+// transfers pairs donors with joiners.
 func transfers(s *model.Snapshot) []model.Transfer {
 	joiners := Joining(s)
-	donors := Donating(s, len(joiners) > 0)
+	donors := likelyDonors(s, len(joiners))
 	var out []model.Transfer //nolint:prealloc // nil without a transfer, which JSON leaves out
 	for i := range max(len(donors), len(joiners)) {
 		t := model.Transfer{Guessed: len(donors) > 1 || len(joiners) > 1}
@@ -44,7 +43,47 @@ func transfers(s *model.Snapshot) []model.Transfer {
 	return out
 }
 
-// Donating returns the nodes that appear to be serving a state transfer.
+// likelyDonors returns the donors of that many joiners. Locks, backups and rolling schema changes put a node in the
+// same state, so there may be more only if the group has a member that is not seen.
+func likelyDonors(s *model.Snapshot, joiners int) []*model.Node {
+	donors := Donating(s, joiners > 0)
+	if others := slices.DeleteFunc(slices.Clone(donors), desyncedByClient); len(others) >= joiners {
+		donors = others
+	}
+	if joiners > 0 {
+		return donors
+	}
+	return slices.DeleteFunc(donors, func(n *model.Node) bool { return !HasUnseenMember(s, n) })
+}
+
+// desyncedByClient reports whether a client's lock or schema change accounts for a node's desync. A transfer by
+// mariabackup looks the same in its last seconds.
+func desyncedByClient(n *model.Node) bool {
+	h := threads.GlobalOwner(n)
+	return h != nil && h.Thread != nil && !h.Thread.System() || threads.RunsRSU(n) && !threads.HeldGlobally(n)
+}
+
+// HasUnseenMember reports whether a node's group may have a member that is not queried, such as a joiner with its port
+// closed. A listed node that answers as non-Primary is still waiting for a donor.
+func HasUnseenMember(s *model.Snapshot, n *model.Node) bool {
+	for i := range s.Components {
+		c := &s.Components[i]
+		if !slices.Contains(c.Nodes, n.ID) {
+			continue
+		}
+		answering := c.Arbitrators
+		for _, o := range s.Nodes {
+			if slices.Contains(c.Nodes, o.ID) || o.Up() && slices.ContainsFunc(c.Members, o.IsMember) {
+				answering++
+			}
+		}
+		return c.Size.Or(0) > int64(answering)
+	}
+	return true
+}
+
+// Donating returns the nodes that appear to be serving a state transfer. A node does not count if it was desynced
+// manually, or by a client while no node is joining.
 func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 	var out []*model.Node
 	for _, n := range s.Nodes {
@@ -53,7 +92,8 @@ func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 			continue
 		}
 		manual, known := DesyncedByHand(n)
-		if manual && st.DesyncCount.V < 2 || !joiners && (!known || threads.HeldGlobally(n) || threads.RunsRSU(n)) {
+		byHand := manual && st.DesyncCount.V < 2
+		if byHand || !joiners && (!known || threads.HeldGlobally(n) || desyncedByClient(n)) {
 			continue
 		}
 		out = append(out, n)

@@ -45,6 +45,7 @@ const (
 	BecauseLock     Reason = "lock"
 	BecauseDDL      Reason = "ddl"
 	BecauseJoined   Reason = "catching up"
+	BecauseUnknown  Reason = "not known yet" // it stands still, and the evidence is still to come
 	BecauseHuge     Reason = "huge write-set"
 	BecauseAppliers Reason = "too few appliers"
 	BecauseSlow     Reason = "slow"
@@ -69,4 +70,9 @@ type Trend struct {
 	Frozen  time.Duration `json:"frozen_ns"`     // how long nothing was applied though the queue was not empty
 	Empty   Real          `json:"empty_s"`       // seconds until the queue drains at these rates; unknown means never
 	Hovers  bool          `json:"hovers"`        // the queue is not empty and roughly steady
+}
+
+// Pending reports whether a node pauses the writers for a reason that the next seconds will tell.
+func (f *Flow) Pending() bool {
+	return slices.ContainsFunc(f.Brakes(), func(n FlowNode) bool { return n.Reason == BecauseUnknown })
 }

@@ -202,6 +202,9 @@ var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into|tables?)\\s
 // Tables returns the tables named in a thread's possibly truncated statement, in order, as schema.table.
 func Tables(p *model.Process) []string {
 	var out []string
+	if table := ddlTable(p); table != "" {
+		out = append(out, table)
+	}
 	for _, m := range tableNames.FindAllStringSubmatch(p.Query, 8) {
 		name := qualified(p.DB, m[1], m[2])
 		if !slices.Contains(out, name) {

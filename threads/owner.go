@@ -30,17 +30,25 @@ func LockOwner(n *model.Node) *Owner {
 		return 1
 	}
 	slices.SortStableFunc(waits, func(a, b model.LockWait) int { return cmp.Compare(rank(&a), rank(&b)) })
+	appliers := AppliersHeld(n)
 	for i := range waits {
-		if w := &waits[i]; w.Kind != model.LockRow && w.Kind != model.LockTOI {
+		w := &waits[i]
+		if appliers && rank(w) > 0 {
+			break // a client may wait for quite another lock
+		}
+		if w.Kind != model.LockRow && w.Kind != model.LockTOI {
 			if h := rootOf(n, waits, w); h != nil {
 				return h
 			}
 		}
 	}
-	if h := globalOwner(n); h != nil {
+	if h := GlobalOwner(n); h != nil {
 		return h
 	}
-	return tableOwner(n)
+	if !appliers {
+		return nil
+	}
+	return soleTableOwner(n)
 }
 
 // rootOf follows a wait to its root blocker. It returns nil if any link is only inferred.
@@ -62,9 +70,9 @@ func rootOf(n *model.Node, waits []model.LockWait, w *model.LockWait) *Owner {
 	return nil
 }
 
-// globalOwner returns the holder of a global lock that blocks statements or commits.
-func globalOwner(n *model.Node) *Owner {
-	if !HeldGlobally(n) && n.Status().State() != model.StateDonor {
+// GlobalOwner returns the holder of a global lock that blocks statements or commits, if the server lists one.
+func GlobalOwner(n *model.Node) *Owner {
+	if n.Sample == nil || freshLocks(n.Sample) == nil || !HeldGlobally(n) && n.Status().State() != model.StateDonor {
 		return nil
 	}
 	var best *model.Lock
@@ -84,12 +92,9 @@ func globalOwner(n *model.Node) *Owner {
 	return &Owner{ID: best.Thread, Thread: n.Process(best.Thread)}
 }
 
-// tableOwner returns the only session holding LOCK TABLES, if appliers wait without naming a table: they abort the
-// holders of any other metadata lock.
-func tableOwner(n *model.Node) *Owner {
-	if !AppliersHeld(n) {
-		return nil
-	}
+// soleTableOwner returns the only session holding LOCK TABLES. It blocks a replicated statement whose table is not
+// known, because those abort the holders of any other metadata lock.
+func soleTableOwner(n *model.Node) *Owner {
 	var only *Owner
 	known := n.Sample.Slow.Locks.Known
 	for i := range known {

@@ -58,6 +58,7 @@ func SchemaChanges(s *model.Snapshot) []SchemaChange {
 		if !n.Up() {
 			continue
 		}
+		blocked := BlockedChange(s, n)
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
 			if !ChangesSchema(p) {
@@ -68,7 +69,7 @@ func SchemaChanges(s *model.Snapshot) []SchemaChange {
 				at = len(out)
 				out = append(out, SchemaChange{What: DescribeDDL(p)})
 			}
-			out[at].add(Place{n, p})
+			out[at].add(Place{n, p}, p == blocked)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b SchemaChange) int { return cmp.Compare(b.Age, a.Age) })
@@ -95,13 +96,13 @@ func (c *SchemaChange) has(p *model.Process) bool {
 	return false
 }
 
-func (c *SchemaChange) add(at Place) {
+func (c *SchemaChange) add(at Place, blocked bool) {
 	c.Age = max(c.Age, at.Thread.Time)
 	if !at.Thread.System() {
 		c.author, c.What = at, DescribeDDL(at.Thread)
 	}
 	switch {
-	case WaitsForLock(at.Thread):
+	case blocked || WaitsForLock(at.Thread):
 		c.Blocked = append(c.Blocked, at)
 	case !WaitsForTOI(at.Thread):
 		c.Runs = append(c.Runs, at)
@@ -120,23 +121,37 @@ var indexedTable = regexp.MustCompile("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.
 
 // DescribeDDL shortens a schema change to its verb and object.
 func DescribeDDL(p *model.Process) string {
+	verb, kind, object := parseDDL(p)
+	if verb == "" {
+		return "a schema change"
+	}
+	return strings.TrimSpace(verb + " " + kind + " " + object)
+}
+
+// ddlTable returns the table of a schema change, also where no TABLE precedes it; "" if there is none.
+func ddlTable(p *model.Process) string {
+	if _, kind, object := parseDDL(p); kind == "TABLE" || kind == "INDEX ON" {
+		return object
+	}
+	return ""
+}
+
+// parseDDL splits a schema change into ALTER, TABLE and shop.orders. Parts that it cannot read are empty.
+func parseDDL(p *model.Process) (verb, kind, object string) {
 	query := uncommented(unwrapVersioned(uncommented(p.Query)))
 	m := changedObject.FindStringSubmatch(query)
 	if m == nil {
-		return "a schema change"
+		return "", "", ""
 	}
-	verb, kind, schema, table := strings.ToUpper(m[1]), strings.ToUpper(m[2]), m[3], m[4]
-	if kind == "INDEX" {
-		on := indexedTable.FindStringSubmatch(query)
-		if on == nil {
-			return verb + " INDEX"
-		}
-		kind, schema, table = "INDEX ON", on[1], on[2]
+	verb, kind = strings.ToUpper(m[1]), cmp.Or(strings.ToUpper(m[2]), "TABLE") // TRUNCATE t
+	if kind != "INDEX" {
+		return verb, kind, qualified(p.DB, m[3], m[4])
 	}
-	if kind == "" {
-		kind = "TABLE" // TRUNCATE t
+	on := indexedTable.FindStringSubmatch(query)
+	if on == nil {
+		return verb, kind, ""
 	}
-	return verb + " " + kind + " " + qualified(p.DB, schema, table)
+	return verb, "INDEX ON", qualified(p.DB, on[1], on[2])
 }
 
 // qualified returns schema.table, defaulting to the thread's schema.

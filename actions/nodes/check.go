@@ -128,6 +128,9 @@ func NotDonor(c *Case) actions.Check {
 	if value, ok := c.node.Running("wsrep_desync"); c.node.Status().State() == model.StateDonor && (!ok || equal(value, "OFF")) {
 		return actions.Require(false, text, "it is "+StateText(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
 	}
+	if c.node.Status().DesyncCount.V > 1 {
+		return actions.Require(false, text, "it is desynced more than once: a state transfer or a backup is running").RefusedAs("donor")
+	}
 	return actions.Require(true, text, "it is "+StateText(c.node))
 }
 

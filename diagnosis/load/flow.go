@@ -45,26 +45,30 @@ var FlowRules = []rule.Rule{
 	{
 		ID: "flow-control", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
 		Source: "galera#510",
-		Find: func(v *rule.View) []model.Finding {
-			return flowControl(v, func(share float64) model.Level {
-				switch {
-				case share < galera.PausedThreshold:
-					return model.LevelOK
-				case share < HeavyPauses:
-					return model.LevelNotice
-				}
-				return model.LevelWarning
-			})
-		},
+		Find:   func(v *rule.View) []model.Finding { return flowControl(v, pauseLevel) },
 	},
 	{
-		ID: "read-lock", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		ID: "read-lock", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
 		Source: "Percona blog 2013-10-08", Find: readLocked,
+	},
+	{
+		ID: "long-write-set", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
+		Source: "documentation of Galera's limitations; measured here", Find: longWriteSets,
 	},
 	{
 		ID: "lagging", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 5, Clear: 3,
 		Source: "documentation of wsrep_local_recv_queue", Find: lagging,
 	},
+}
+
+func pauseLevel(share float64) model.Level {
+	switch {
+	case share < galera.PausedThreshold:
+		return model.LevelOK
+	case share < HeavyPauses:
+		return model.LevelNotice
+	}
+	return model.LevelWarning
 }
 
 // flowControl finds flow control caused by a known node; level maps the paused share to a severity.
@@ -87,8 +91,8 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 		Do:    advice.do(b, n), Nodes: []string{n.ID}, Action: cmp.Or(advice.frees, advice.helps),
 		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, flowEvidence(b, n)...),
 	}
-	if h := threads.LockOwner(n); b.Reason == model.BecauseLock && h != nil {
-		out.Thread, out.Action = killAction(n, h)
+	if b.Reason == model.BecauseLock && b.Holder != 0 {
+		out.Thread, out.Action = killAction(n, &threads.Owner{ID: b.Holder, Thread: n.Process(b.Holder)})
 	}
 	for i := range brakes[1:] {
 		other := v.Node(brakes[i+1].ID)
@@ -115,6 +119,8 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 		return fmt.Sprintf("%s runs a schema change in thread %d (%s)", n.Name, f.Runs, queue)
 	case model.BecauseJoined:
 		return fmt.Sprintf("%s has just joined and is catching up (%s)", n.Name, queue)
+	case model.BecauseUnknown:
+		return fmt.Sprintf("%s holds them up, cause not known yet (%s)", n.Name, queue)
 	case model.BecauseHuge:
 		return fmt.Sprintf("%s has been busy with one write-set for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
 	}
@@ -191,6 +197,9 @@ var adviceFor = map[model.Reason]advice{
 			"If its queue does not shrink, raise the number of applier threads; it takes effect at once.",
 		}
 	}, "", ""},
+	model.BecauseUnknown: {"Its threads and transactions are being read.", func(_ *model.FlowNode, n *model.Node) []string {
+		return []string{"Change nothing yet: a few more seconds show what " + n.Name + " is busy with."}
+	}, "", ""},
 	model.BecauseHuge: {"A write-set is applied by a single thread, and nothing after it can commit until it is done.", func(_ *model.FlowNode, n *model.Node) []string {
 		return []string{
 			"Wait for it while its queue is short: it cannot be killed on " + n.Name + ".",
@@ -261,65 +270,6 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	return []model.Finding{out}
 }
 
-// readLocked finds nodes blocked by a backup or FLUSH TABLES WITH READ LOCK: they apply nothing and are desynced, but
-// not for a joiner.
-func readLocked(v *rule.View) []model.Finding {
-	var out []model.Finding
-	f := v.Flow
-	if f == nil {
-		return nil
-	}
-	for i := range f.Nodes {
-		b := &f.Nodes[i]
-		n := v.Node(b.ID)
-		st := n.Status()
-		if st.State() != model.StateDonor || st.DesyncCount.Or(0) < 1 || len(galera.Joining(v.Snapshot)) > 0 || threads.RunsRSU(n) {
-			continue
-		}
-		if !threads.HeldGlobally(n) && (b.Trend.Frozen < galera.HugeAfter || !desyncedByItself(v, n) && !threads.AppliersHeld(n)) {
-			continue
-		}
-		b.Reason = model.BecauseLock
-		h := threads.LockOwner(n)
-		if h != nil {
-			b.Holder = h.ID
-		}
-		lock := "a backup or global read lock"
-		if !threads.HeldGlobally(n) && threads.AppliersHeld(n) {
-			lock = "a table lock"
-		}
-		title := n.Name + " applies nothing: blocked by " + lock + " (queue " + b.Queue.Text() + ")"
-		if b.Holder != 0 {
-			title = fmt.Sprintf("%s applies nothing: blocked by %s of thread %d (queue %d)", n.Name, lock, b.Holder, b.Queue.V)
-		}
-		desync, _ := n.Running("wsrep_desync")
-		f := model.Finding{
-			About: n.ID, Title: title, Nodes: []string{n.ID},
-			Why: "The node is desynced and falls behind without slowing the others, but its readers see stale data, " +
-				"its own writers hang, and its backlog grows with every write in the group.",
-			Do: lockAdvice(b, n),
-			Evidence: append([]model.Evidence{
-				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
-				rule.Reported(n, "wsrep_desync_count", st.DesyncCount.Text()),
-				rule.Reported(n, "wsrep_desync", rule.OrNone(desync)),
-			}, flowEvidence(b, n)...),
-		}
-		if h != nil {
-			f.Thread, f.Action = killAction(n, h)
-		} else {
-			f.Evidence = append(f.Evidence, unknownHolderEvidence(n)...)
-		}
-		out = append(out, f)
-	}
-	return out
-}
-
-// desyncedByItself reports whether wsrep_desync was read as OFF after the desync began.
-func desyncedByItself(v *rule.View, n *model.Node) bool {
-	manual, known := galera.DesyncedByHand(n)
-	return known && !manual && n.Sample.Slow.Variables.At.After(v.Past.Node(n.ID).Desynced)
-}
-
 // lagQueue is the receive queue below which a node is not called lagging.
 const lagQueue = 50
 
@@ -328,13 +278,16 @@ const lagQueue = 50
 func lagging(v *rule.View) []model.Finding {
 	var out []model.Finding
 	f := v.Flow
-	if f == nil || f.Paused.V >= galera.PausedThreshold {
+	if f == nil {
 		return nil
 	}
 	for i := range f.Nodes {
 		b := &f.Nodes[i]
 		n := v.Node(b.ID)
-		if s := n.Status().State(); (s != model.StateSynced && s != model.StateJoined) || !lagged(v.Past.Node(b.ID).Queue) || b.Brake != "" {
+		if s := n.Status().State(); (s != model.StateSynced && s != model.StateJoined) || !lagged(v.Past.Node(b.ID).Queue) {
+			continue
+		}
+		if names(flowControl(v, pauseLevel), n) || explained(v, n) {
 			continue
 		}
 		advice, words := adviceFor[b.Reason], galera.DescribeTrend(b.Trend)

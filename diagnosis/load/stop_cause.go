@@ -37,19 +37,6 @@ func causesOf(v *rule.View, s *stop) []*cause {
 	return out
 }
 
-// explained reports whether a visible cause accounts for a node's stall, so that it is not hung.
-func explained(v *rule.View, n *model.Node) bool {
-	if s := currentStop(v); s != nil && len(s.causes) > 0 {
-		return true
-	}
-	if threads.Held(n) || len(spaceWaiters(n)) > 0 || applying(n).Thread != nil {
-		return true
-	}
-	return slices.ContainsFunc(rule.Once(v, changes), func(c threads.SchemaChange) bool {
-		return slices.ContainsFunc(c.Runs, func(at threads.Place) bool { return at.Node.ID == n.ID })
-	})
-}
-
 func changes(v *rule.View) []threads.SchemaChange { return threads.SchemaChanges(v.Snapshot) }
 
 func spaceWaiters(n *model.Node) []*model.Process {
@@ -99,33 +86,41 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 }
 
 func heldLock(v *rule.View, s *stop) *cause {
-	changes := rule.Once(v, changes)
 	for _, n := range v.Nodes {
-		if !n.Up() || !threads.Held(n) || !slices.Contains(s.nodes, n) && !threads.AppliersHeld(n) {
+		if !n.Up() {
 			continue
 		}
-		what := "the writes"
-		c := &cause{nodes: []string{n.ID}}
-		if len(v.Transfers) > 0 && threads.HeldGlobally(n) && n.Status().State() == model.StateDonor {
-			return lockedDonor(v, n)
+		held := threads.Held(n) && (slices.Contains(s.nodes, n) || threads.AppliersHeld(n))
+		own := threads.BlockedChange(v.Snapshot, n)
+		// A desynced node stops only its own clients.
+		ownStops := own != nil && own.Time*2 >= s.lasts && (n.Synced() || slices.Contains(s.nodes, n))
+		if !held && !ownStops {
+			continue
 		}
-		for i := range changes {
-			for _, at := range changes[i].Blocked {
-				if at.Node == n {
-					what = changes[i].What
+		if t := servesJoiner(v, n); t != nil && threads.HeldGlobally(n) {
+			return lockedDonor(t, n)
+		}
+		what, c := "the writes", &cause{nodes: []string{n.ID}}
+		for _, change := range rule.Once(v, changes) {
+			for _, at := range change.Blocked {
+				if at.Node == n && (held || at.Thread == own) {
+					what = change.What
 					c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DescribeThread(at.Thread)))
 				}
 			}
 		}
-		blameLockHolder(c, n, what)
+		if held {
+			blameLockHolder(c, n, threads.LockOwner(n), what)
+		} else {
+			blameLockHolder(c, n, threads.ChangeOwner(n, own), what)
+		}
 		return c
 	}
 	return nil
 }
 
 // lockedDonor blames the lock that an SST takes on its donor.
-func lockedDonor(v *rule.View, n *model.Node) *cause {
-	t := v.Transfers[0]
+func lockedDonor(t *model.Transfer, n *model.Node) *cause {
 	return &cause{
 		text: n.Name + " blocks writes while it sends " + t.Joiner + " its data", nodes: []string{n.ID},
 		why: "Its state transfer method locks the donor until all files are copied. Clients that write to other nodes are not affected.",

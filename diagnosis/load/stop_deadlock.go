@@ -62,7 +62,7 @@ func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 	}
 	if waiter == nil || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
 		stalledFirst := threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting && p.Time > waiter.Time+time.Second
-		return stalledFirst || isApplier(&p) && !waiting[p.ID] && isWorking(&p)
+		return stalledFirst || threads.IsApplier(&p) && !waiting[p.ID] && isWorking(&p)
 	}) {
 		return nil, nil
 	}
@@ -72,11 +72,8 @@ func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 // replicated reports whether a thread may already have its place in the commit order. On the node where it was issued,
 // a REPLACE that is replicated as a statement runs in its client's thread.
 func replicated(p *model.Process) bool {
-	return isApplier(p) || !p.System() && p.State == "Sending data" && threads.Begins(p.Query, []string{"REPLACE "})
+	return threads.IsApplier(p) || !p.System() && p.State == "Sending data" && threads.Begins(p.Query, []string{"REPLACE "})
 }
-
-// isApplier excludes the threads of asynchronous replication, which wait for rows like any client.
-func isApplier(p *model.Process) bool { return p.User == model.SystemUser && p.Command == "Sleep" }
 
 func isWorking(applier *model.Process) bool {
 	phase := threads.PhaseOf(applier.State, true)

@@ -2,9 +2,11 @@ package load
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -40,6 +42,38 @@ func committing(n *model.Node) threads.Place {
 }
 
 func largeWriteSet(v *rule.View, _ *stop) *cause {
+	return largeOn(v, v.Nodes)
+}
+
+// longWriteSets finds nodes that stand still for one write-set while the others still commit.
+func longWriteSets(v *rule.View) []model.Finding {
+	nodes := v.Select(func(n *model.Node) bool {
+		return n.Up() && applying(n).Thread != nil && heldUp(n) && !stopsAll(v, n)
+	})
+	c := largeOn(v, nodes)
+	if c == nil {
+		return nil
+	}
+	return []model.Finding{{
+		Title: fmt.Sprintf("%s %s held up: %s", v.JoinNames(rule.IDs(nodes)), phrase.Agree(len(nodes), "is", "are"), c.text),
+		Nodes: rule.IDs(nodes), Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
+	}}
+}
+
+// heldUp reports whether the standstill of a node that is applying matters: its clients wait to write, or it has lasted long.
+func heldUp(n *model.Node) bool {
+	if n.Rates.Committed.V > 0 {
+		return false
+	}
+	// The transaction's age covers the time before this console started.
+	stuck := threads.OpenTransaction(n, applying(n).Thread.ID).Age + max(n.Sample.At.Sub(n.Sample.Slow.Transactions.At), 0)
+	return stuck >= hungAfter || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		return p.Time >= stallAfter && wantsCommit(n, &p)
+	})
+}
+
+// largeOn describes the large write-set that the nodes commit or apply, or returns nil.
+func largeOn(v *rule.View, nodes []*model.Node) *cause {
 	c := &cause{
 		why: "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, and nothing behind it commits until it is done.",
 		do: []string{
@@ -50,7 +84,7 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 	}
 	var most int64
 	var query string
-	for _, n := range v.Nodes {
+	for _, n := range nodes {
 		if !n.Up() {
 			continue
 		}

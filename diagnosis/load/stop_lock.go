@@ -11,9 +11,8 @@ import (
 
 // blameLockHolder fills c with the holder of the lock that blocks what. It offers a kill only if the server lists that
 // thread's lock.
-func blameLockHolder(c *cause, n *model.Node, what string) {
+func blameLockHolder(c *cause, n *model.Node, h *threads.Owner, what string) {
 	c.why = "Appliers cannot break a lock held by LOCK TABLES, FLUSH TABLES WITH READ LOCK or a backup, so every later write-set waits."
-	h := threads.LockOwner(n)
 	if h == nil {
 		c.text = fmt.Sprintf("a lock on %s blocks %s, its holder is unknown", n.Name, what)
 		c.do = unknownHolderAdvice(n)

@@ -172,13 +172,15 @@ func ddlStall(v *rule.View) []model.Finding {
 		if !n.Up() {
 			continue
 		}
-		here, running := 0, threads.RunningDDL(n)
+		here, running, own := 0, threads.RunningDDL(n), threads.BlockedChange(v.Snapshot, n)
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
 			ddl := threads.ChangesSchema(p)
 			switch {
-			case ddl && threads.WaitsForLock(p) && (p.User == model.SystemUser || p.Time >= stallAfter):
-				blocked, place = p, n
+			case ddl && (p == own || threads.WaitsForLock(p)) && (p.User == model.SystemUser || p.Time >= stallAfter):
+				if place != n || blocked != own && !blocked.System() { // later ones only queue behind it
+					blocked, place = p, n
+				}
 			case p.Time < stallAfter || !threads.WaitsForTOI(p) && (running == nil || !wantsCommit(n, p)):
 				continue
 			}
@@ -192,7 +194,7 @@ func ddlStall(v *rule.View) []model.Finding {
 		}
 	}
 	if waiting == 0 {
-		return nil
+		return ddlBehind(v)
 	}
 	f.Why = "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done."
 	if blocked == nil {
@@ -211,7 +213,7 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 		f.Why = "The schema change runs on " + place.Name + " only (wsrep_OSU_method=RSU). That node is desynced and commits nothing until it is done; the others go on."
 		f.Do = f.Do[:len(f.Do)-1]
 	}
-	h := threads.LockOwner(place)
+	h := threads.ChangeOwner(place, blocked)
 	if h == nil {
 		f.Evidence = append(f.Evidence, unknownHolderEvidence(place)...)
 		if alone {
@@ -236,9 +238,41 @@ const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has change
 // isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
 // not manually, for a joiner or for a backup.
 func isRSU(v *rule.View, n *model.Node, ddl *model.Process) bool {
-	return threads.RunsRSU(n) && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock") &&
-		!threads.HeldGlobally(n) && len(galera.Joining(v.Snapshot)) == 0 && desyncedByItself(v, n)
+	return changesAlone(v, n) != nil && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock")
 }
+
+// ddlBehind finds a node that a schema change keeps behind the others, although no client waits for it.
+func ddlBehind(v *rule.View) []model.Finding {
+	head := galera.MostAdvanced(v.Snapshot)
+	for _, n := range v.Nodes {
+		p := threads.RunningDDL(n)
+		if !n.Up() || p == nil || threads.WaitsForLock(p) {
+			continue
+		}
+		st, alone := n.Status(), changesAlone(v, n) != nil
+		behind := st.RecvQueue.V > 0 || head != nil && head.Status().LastCommitted.V > st.LastCommitted.V+1
+		if !behind || n.Rates.Committed.V > 0 || !alone && max(p.Time, stuckFor(v.Past.Node(n.ID).Queue)) < hungAfter {
+			continue
+		}
+		f := model.Finding{
+			Title: fmt.Sprintf("%s applies nothing while it runs %s (queue %s)", n.Name, threads.DescribeDDL(p), st.RecvQueue.Text()),
+			Why:   "A node commits nothing after a schema change until that is done. " + standsStill, Nodes: []string{n.ID},
+			Do: []string{"Let it finish, and send no clients to " + n.Name + " until it has caught up."},
+			Evidence: []model.Evidence{
+				rule.Reported(n, "the schema change", rule.DescribeThread(p)),
+				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
+			},
+		}
+		if alone {
+			f.Why = outsideOrder
+		}
+		return []model.Finding{f}
+	}
+	return nil
+}
+
+const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): its node is desynced until it is done, " +
+	"then has to catch up. The others keep working."
 
 // ddlRuns completes the finding about a schema change that runs rather than waits.
 func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
@@ -250,7 +284,7 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 		if p := threads.RunningDDL(n); p != nil {
 			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name, phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
 			if threads.RunsRSU(n) {
-				f.Why = "It runs outside the total order (wsrep_OSU_method=RSU): its node is desynced until it is done, then has to catch up. The others keep working."
+				f.Why = outsideOrder
 			}
 			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DescribeThread(p))}, f.Evidence...)
 			break
@@ -298,20 +332,19 @@ func certificationHung(v *rule.View) []model.Finding {
 	const crowd = 3
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		if !n.Synced() || n.Rates.Paused.V >= galera.PausedThreshold || !undisturbed(v, n) || stuckFor(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
+		if !n.Synced() || n.Rates.Paused.V >= HeavyPauses || !undisturbed(v, n) || stuckFor(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
 			continue
 		}
 		var longest *model.Process
-		waiting, toi := 0, false
+		waiting := 0
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
-			toi = toi || threads.WaitsForTOI(p)
 			if strings.HasPrefix(p.State, "Waiting for certification") && p.Time >= 5*time.Second {
 				waiting++
 				longest = threads.Longer(longest, p)
 			}
 		}
-		if toi || waiting < crowd {
+		if waiting < crowd {
 			continue
 		}
 		out = append(out, model.Finding{

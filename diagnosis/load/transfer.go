@@ -147,13 +147,13 @@ func donorStuck(v *rule.View) []model.Finding {
 	for _, n := range galera.Donating(v.Snapshot, false) {
 		past := v.Past.Node(n.ID)
 		lasted := v.At.Sub(past.Desynced)
-		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || hasUnseenMember(v, n) {
+		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || galera.HasUnseenMember(v.Snapshot, n) {
 			continue
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, phrase.Span(lasted)),
-			Why: "The state transfer probably failed on the joiner without the donor noticing. " +
+			Why: "A state transfer failed on the joiner without the donor noticing, or a client holds a global read lock. " +
 				"Until it ends, the node stays desynced, cannot serve another joiner, and lags without slowing the group.",
 			Do: []string{
 				"Look on the host of " + n.Name + " for an SST script that is still running (wsrep_sst_...), and for a backup that desynced the node on purpose.",
@@ -172,32 +172,12 @@ func donorStuck(v *rule.View) []model.Finding {
 	return out
 }
 
-// hasUnseenMember reports whether the group may have a member that is not queried, such as a joiner with its port
-// closed. A listed node that answers as non-Primary is still waiting for a donor.
-func hasUnseenMember(v *rule.View, n *model.Node) bool {
-	for i := range v.Components {
-		c := &v.Components[i]
-		if !slices.Contains(c.Nodes, n.ID) {
-			continue
-		}
-		answering := c.Arbitrators
-		for _, o := range v.Nodes {
-			if slices.Contains(c.Nodes, o.ID) || o.Up() && slices.ContainsFunc(c.Members, o.IsMember) {
-				answering++
-			}
-		}
-		return c.Size.Or(0) > int64(answering)
-	}
-	return true
-}
-
 // joinerStuck finds nodes that wait for a donor that is not there.
 func joinerStuck(v *rule.View) []model.Finding {
-	for _, n := range v.Nodes {
-		// A node that does not answer may be the donor.
-		if n.Up() && n.Status().State() == model.StateDonor || !n.Up() && n.Listed {
-			return nil
-		}
+	served := slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.Donor != "" && t.Joiner != "" })
+	// A node that does not answer may be the donor.
+	if served || slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return !n.Up() && n.Listed }) {
+		return nil
 	}
 	var out []model.Finding
 	for _, n := range v.Nodes {
@@ -219,7 +199,7 @@ func joinerStuck(v *rule.View) []model.Finding {
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+lasted),
 				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()),
-				rule.Fact("", "donors", "every other member answers, and none is Donor/Desynced"),
+				rule.Fact("", "donors", "every other member answers, and none serves a joiner"),
 			},
 		})
 	}
