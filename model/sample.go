@@ -37,6 +37,8 @@ type Server struct {
 	// ReportHost is the host name that the server registers with its sources, if any.
 	ReportHost string `json:"report_host,omitempty"`
 	SparePort  Num    `json:"spare_port"` // extra_port or admin_port; 0 when there is none
+	// User is the account that this connection logged in with.
+	User string `json:"-"`
 	// Connected is when this connection began: only a server that lost it can have restarted.
 	Connected time.Time `json:"-"`
 }

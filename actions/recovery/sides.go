@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // conflict is a choice between sides that each have writes of their own. Only the operator can decide it; seqnos, node
@@ -157,8 +158,8 @@ func sideOf(nodes []*node) steps.Side {
 		if r := n.Rates.Committed; r.Known && (!s.Writes.Known || r.V > s.Writes.V) {
 			s.Writes = r
 		}
-		if c := n.Status().ThreadsConnected; c.Known {
-			s.Clients = model.N(s.Clients.V + c.V)
+		if clients, monitors := threads.Connections(n.Sample); clients.Known {
+			s.Clients, s.Monitors = model.N(s.Clients.V+clients.V), s.Monitors+monitors
 		}
 	}
 	return s

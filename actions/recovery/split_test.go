@@ -91,13 +91,15 @@ func TestASplitBrain(t *testing.T) {
 }
 
 func TestSidesAreShownSideBySide(t *testing.T) {
-	m := split().next()
+	w := split()
+	w.Snapshot.Node("db3:3306").Sample.Processes.Own = []uint64{7, 8} // both of its connections
+	m := w.next()
 	if len(m.Sides) != 2 {
 		t.Fatalf("%+v", m.Sides)
 	}
 	a, b := m.Sides[0], m.Sides[1]
 	if a.Names != "db1 and db2" || a.Seqno != model.N(1200) || a.Clients != model.N(24) || a.History != history ||
-		b.Names != "db3" || b.Seqno != model.N(1100) || b.Clients != model.N(2) {
+		b.Names != "db3" || b.Seqno != model.N(1100) || b.Clients != model.N(0) {
 		t.Errorf("%+v", m.Sides)
 	}
 	if !slices.Equal(m.Question.Answers, []string{"db1", "db2", "db3"}) {

@@ -1,6 +1,8 @@
 package steps
 
 import (
+	"fmt"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
 )
@@ -116,8 +118,17 @@ type Side struct {
 	History   string     `json:"history"`               // state UUID
 	Seqno     model.Num  `json:"seqno"`                 // the highest committed on this side
 	Writes    model.Real `json:"write_sets_per_second"` // of the whole side
-	Clients   model.Num  `json:"clients"`               // connections
+	Clients   model.Num  `json:"clients"`               // connections, without galeratop's own and Monitors
+	Monitors  int64      `json:"monitors,omitempty"`    // connections that look like those of another galeratop
 	OwnWrites string     `json:"own_writes"`            // what is lost if another side is kept
+}
+
+// ClientsText returns the number of clients, and of the connections that were not counted as such.
+func (s *Side) ClientsText() string {
+	if s.Monitors == 0 {
+		return s.Clients.Text()
+	}
+	return fmt.Sprintf("%s (and %d of galeratop's account)", s.Clients.Text(), s.Monitors)
 }
 
 // Order names an action and its node, before planning.

@@ -97,7 +97,7 @@ func sideText(s *steps.Side) string {
 		text += fmt.Sprintf(", %.1f write-sets a second", s.Writes.V)
 	}
 	if s.Clients.Known {
-		text += ", clients " + s.Clients.Text()
+		text += ", clients " + s.ClientsText()
 	}
 	if s.History != "" {
 		text += ", history " + s.History

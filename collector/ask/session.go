@@ -43,6 +43,7 @@ func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 		s.Close()
 		return nil, err
 	}
+	s.Server.User = cfg.User
 	return s, nil
 }
 
