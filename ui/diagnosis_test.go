@@ -201,7 +201,7 @@ func TestACopiedFindingSaysWhenItWasOver(t *testing.T) {
 	s.Snap = &model.Snapshot{Cluster: "shop", At: noon.Add(time.Minute)}
 	f := &model.Finding{Level: model.LevelCritical, Title: "Split brain", Since: noon}
 	for over, want := range map[time.Time]string{{}: ", seen at 2026-03-01 12:01:00 ", noon.Add(time.Second): ", over since 2026-03-01 12:00:01 "} {
-		if got := s.ticket(f, over); !strings.Contains(got, want) {
+		if got := s.ticket(f, over, false); !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
 		}
 	}
@@ -259,5 +259,34 @@ func TestSeveralSilentMembersAreNamedInThePlural(t *testing.T) {
 	})
 	watch(t, w, console.Options{}, 160, 30, func(s *screen) {
 		s.Tick(2).Press("3").Has("db2 and db3 are members")
+	})
+}
+
+func TestTheExplanationFollowsItsIncident(t *testing.T) {
+	fault := func(rule string) []model.Finding {
+		return []model.Finding{{Rule: rule, Level: model.LevelCritical, Kind: model.KindFault, Title: rule, Why: "why " + rule, Since: noon}}
+	}
+	w := cluster(3)
+	w.diagnose = func(s *model.Snapshot) {
+		switch {
+		case s.Tick < 10:
+			s.Findings = fault("symptom")
+		case s.Tick < 20:
+			s.Findings = fault("cause")
+		case s.Tick < 26: // the next finding is not confirmed yet
+			s.Suspected = model.LevelCritical
+		case s.Tick < 36:
+			s.Findings = fault("sequel")
+		case s.Tick > 70:
+			s.Findings = fault("unrelated")
+		}
+	}
+	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(3).Press("v").Has("why symptom")
+		s.Tick(10).Has("why cause").Lacks("OVER", "why symptom")
+		s.Tick(9).Has("why cause", "UNCERTAIN").Lacks("OVER")
+		s.Tick(8).Has("why sequel").Lacks("OVER", "UNCERTAIN")
+		s.Tick(10).Has("why sequel", "OVER")
+		s.Tick(40).Has("why sequel", "OVER")
 	})
 }

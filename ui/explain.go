@@ -14,12 +14,13 @@ import (
 	"github.com/galeratop/galeratop/ui/procedures"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 )
 
 // explainMode explains the findings: what each means, its evidence, what to do. It
-// follows the selected finding and keeps it on the screen when it is over, so that it
-// does not vanish while being read.
+// follows the selected finding, and then the one that takes over its incident. It keeps
+// the last one on the screen when it is over, so that it does not vanish while being read.
 type explainMode struct {
 	console.Scroller
 	of     *shell
@@ -27,10 +28,22 @@ type explainMode struct {
 	index  int           // position in the list
 	over   time.Time     // when it cleared; zero while active
 	opened time.Time     // when it was chosen
+
+	beside   []model.Finding // the list when it was chosen
+	replaced string          // title of the finding that it took over from
 }
 
+// handover is how long after a finding has gone another may take over. It covers the time that one needs to be confirmed.
+const handover = 15 * time.Second
+
 func newExplain(s *shell, f *model.Finding, now time.Time) *explainMode {
-	return &explainMode{of: s, chosen: *f, opened: now}
+	return &explainMode{of: s, chosen: *f, opened: now, beside: s.Snap.Findings}
+}
+
+// choose selects the finding at a position of the list.
+func (m *explainMode) choose(s *model.Snapshot, list []model.Finding, i int) {
+	m.chosen, m.index, m.Top, m.over = list[i], i, 0, time.Time{}
+	m.opened, m.beside, m.replaced = s.At, s.Findings, ""
 }
 
 // explainWorst opens the explanation of the worst finding.
@@ -71,8 +84,32 @@ func (m *explainMode) follow(e *console.Env) []model.Finding {
 	if m.over.IsZero() {
 		m.over = e.Snap.At
 	}
+	if next := m.successor(e.Snap); next != nil {
+		title := m.chosen.Title
+		m.choose(e.Snap, list, slices.IndexFunc(list, func(f model.Finding) bool { return f.ID() == next.ID() }))
+		m.replaced = title
+		return list
+	}
 	m.index = min(m.index, len(list))
 	return slices.Insert(slices.Clone(list), m.index, m.chosen)
+}
+
+// successor returns the finding that has taken over from the selected one, which is no longer listed, or nil.
+func (m *explainMode) successor(s *model.Snapshot) *model.Finding {
+	if s.At.Sub(m.over) > handover && !m.uncertain(s) {
+		return nil
+	}
+	return diagnosis.Successor(&m.chosen, m.beside, s.Findings)
+}
+
+// uncertain reports whether the incident of a finding that has gone may still last: one of its nodes has fallen silent,
+// or another finding is about to be confirmed.
+func (m *explainMode) uncertain(s *model.Snapshot) bool {
+	unread := slices.ContainsFunc(m.chosen.Nodes, func(id string) bool {
+		n := s.Node(id)
+		return n != nil && !n.Up() && n.Since.After(m.chosen.Since)
+	})
+	return !m.over.IsZero() && (unread || (s.Suspected >= model.LevelWarning && s.At.Sub(m.over) <= handover))
 }
 
 // worse returns a more severe finding that appeared after the current one was opened, or nil.
@@ -102,7 +139,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		s.Mode = nil
 	case k.String() == "y":
 		s.Notify("copied the finding with its evidence")
-		return tea.SetClipboard(s.ticket(&m.chosen, m.over))
+		return tea.SetClipboard(s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
 	case k.String() == "A" && m.over.IsZero():
 		if why := s.whyNoAck(); why != "" {
 			s.Notify("A: " + why)
@@ -113,7 +150,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case by == 0:
 		m.Scroller.Press(&s.Console, k)
 	case next >= 0 && next < len(list):
-		m.chosen, m.index, m.Top, m.over, m.opened = list[next], next, 0, time.Time{}, s.Snap.At
+		m.choose(s.Snap, list, next)
 	}
 	return nil
 }
@@ -175,11 +212,14 @@ func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 }
 
 // ticket formats a finding as Markdown, with full dates and time zones for readers elsewhere.
-func (s *shell) ticket(f *model.Finding, over time.Time) string {
+func (s *shell) ticket(f *model.Finding, over time.Time, uncertain bool) string {
 	const form = time.DateTime + " MST"
 	state, at := "seen at", s.Snap.At
 	if !over.IsZero() {
 		state, at = "over since", over
+	}
+	if uncertain {
+		state = "no longer seen since"
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "**%s: %s** (%s, since %s, %s %s)\n\n", f.Level, s.Redact(f.Title), cmp.Or(s.Snap.Cluster, s.Opt.Cluster), f.Since.Local().Format(form), state, at.Local().Format(form))
@@ -226,6 +266,9 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 		if !m.over.IsZero() {
 			age = "over"
 		}
+		if m.uncertain(e.Snap) {
+			age = "uncertain"
+		}
 	}
 	room := width - draw.Cells(age) - 2
 	l.Fill("", " ", 1).Put(st, e.G.Level[min(int(f.Level), 3)]).Fill("", " ", 1)
@@ -246,7 +289,10 @@ func (m *explainMode) text(width int, spaced bool) []string {
 	}
 	note, noteStyle := since, e.St.Dim
 	symbol := e.G.Level[min(int(f.Level), 3)]
-	if !m.over.IsZero() {
+	switch {
+	case m.uncertain(e.Snap):
+		word, note = "UNCERTAIN", "not seen since "+m.over.Local().Format("15:04:05")+", but it may last"
+	case !m.over.IsZero():
 		note, noteStyle = "over since "+m.over.Local().Format("15:04:05")+", lasted "+draw.Duration(m.over.Sub(f.Since)), e.St.Ok
 		symbol, word, st = e.G.Level[model.LevelOK], "OVER", e.St.Ok
 	}
@@ -257,6 +303,9 @@ func (m *explainMode) text(width int, spaced bool) []string {
 			l.Put(st, symbol)
 		}
 		lines = append(lines, l.To(3).Put(st, part).String())
+	}
+	if m.replaced != "" {
+		lines = append(lines, e.Line(width).To(3).Clip(e.St.Dim, "took over from: "+e.Redact(m.replaced), width-4).String())
 	}
 	if width < 2*console.MinColumnWidth {
 		parts := [][]string{e.Meaning(f, width, spaced), e.Evidence(f, width, spaced), m.remedy(width, spaced)}

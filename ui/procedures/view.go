@@ -120,7 +120,7 @@ func sideRows(e *console.Env) []sideRow {
 		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.OwnWrites }},
 		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Text() }},
 		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},
-		{"clients", e.St.Text, func(s *steps.Side) string { return s.Clients.Text() }},
+		{"clients", e.St.Text, (*steps.Side).ClientsText},
 		{"history", e.St.Text, func(s *steps.Side) string { first, _, _ := strings.Cut(s.History, "-"); return first }},
 	}
 }
