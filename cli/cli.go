@@ -69,13 +69,20 @@ func (a *app) run(ctx context.Context, args []string) int {
 			a.err = &exitError{exitUsage, err}
 		}
 	}
-	if err := apart.Default().Unsaved(); err != nil {
-		a.warn("what was seen of diverged data is not stored, so later runs will not know it: " + model.Printable(err.Error(), 300))
-	}
+	a.warnOfPartings(apart.Default())
 	if a.err == nil {
 		return exitOK
 	}
 	return a.printError()
+}
+
+// warnOfPartings tells if the record of diverged data could not be written or read during this run.
+func (a *app) warnOfPartings(store *apart.Store) {
+	if err := store.Unsaved(); err != nil {
+		a.warn("what was seen of diverged data is not stored, so later runs will not know it: " + model.Printable(err.Error(), 300))
+	} else if err := store.Trouble(); err != nil {
+		a.warn("earlier split brains are unknown to this run: " + model.Printable(err.Error(), 300))
+	}
 }
 
 // printError prints the error as one line and returns its exit code.
