@@ -92,5 +92,5 @@ func mayHold(n *model.Node, p *model.Process, l *model.Lock) bool {
 	if p.System() || OwnThread(p, n.Sample) {
 		return false
 	}
-	return lockTablesModes[l.Mode] || !strings.HasPrefix(p.State, "Waiting ")
+	return explicit(l) || !strings.HasPrefix(p.State, "Waiting ")
 }

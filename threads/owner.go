@@ -92,15 +92,15 @@ func GlobalOwner(n *model.Node) *Owner {
 	return &Owner{ID: best.Thread, Thread: n.Process(best.Thread)}
 }
 
-// soleTableOwner returns the only session holding LOCK TABLES. It blocks a replicated statement whose table is not
-// known, because those abort the holders of any other metadata lock.
+// soleTableOwner returns the only session with an explicit table lock. It blocks a replicated statement whose table is
+// not known, because those abort the holders of any other metadata lock.
 func soleTableOwner(n *model.Node) *Owner {
 	var only *Owner
 	known := n.Sample.Slow.Locks.Known
 	for i := range known {
 		l := &known[i]
 		p := n.Process(l.Thread)
-		if l.Pending || l.Kind != model.LockMetadata || !lockTablesModes[l.Mode] || p != nil && (p.System() || DefinesTables(p.Query)) {
+		if l.Pending || l.Kind != model.LockMetadata || !explicit(l) || p != nil && (p.System() || DefinesTables(p.Query)) {
 			continue
 		}
 		if only != nil && only.ID != l.Thread {
@@ -110,3 +110,6 @@ func soleTableOwner(n *model.Node) *Owner {
 	}
 	return only
 }
+
+// explicit reports whether a lock, unless a schema change holds it, is from LOCK TABLES or from FLUSH TABLES with a list.
+func explicit(l *model.Lock) bool { return lockTablesModes[l.Mode] || l.Mode == "SHARED_NO_WRITE" }
