@@ -233,10 +233,11 @@ func MostAdvanced(s *model.Snapshot) *model.Node {
 	return head
 }
 
-// Complete derives components, quorum, flow control and transfers from the snapshot's nodes. The collector calls it
-// once per tick, before publishing.
+// Complete makes the names of the snapshot's nodes unique, and derives components, quorum, flow control and transfers from
+// them. The collector calls it once per tick, before publishing.
 func Complete(s *model.Snapshot) {
 	s.Version = model.SnapshotVersion
+	tellApart(s.Nodes)
 	s.Components = Components(s.Nodes)
 	home := s
 	if abroad := s.LinkedClusters(); abroad != nil {

@@ -11,8 +11,9 @@ import (
 // Group is the set of reachable Primary nodes that a joiner would find.
 type Group struct {
 	members []*model.Node
-	head    int64 // highest committed seqno; -1 if unknown
-	lowest  int64 // lowest cached seqno; -1 if unknown
+	head    int64    // highest committed seqno; -1 if unknown
+	lowest  int64    // lowest cached seqno; -1 if unknown
+	names   []string // wsrep_node_name of the members and the joiner
 }
 
 // GroupFor returns the group that a node would join.
@@ -20,6 +21,9 @@ func GroupFor(s *model.Snapshot, without string) Group {
 	g := Group{head: -1, lowest: -1}
 	for _, n := range s.Nodes {
 		st := n.Status()
+		if n.ID == without || n.Listed || n.Up() && st.InPrimary() {
+			g.names = append(g.names, n.OwnName())
+		}
 		if n.ID == without || !n.Up() || !st.InPrimary() {
 			continue
 		}
@@ -105,7 +109,7 @@ func deepestCache(able []*model.Node) *model.Node {
 // distance ranks IST donors: named, same segment, other segment.
 func (j *Joiner) distance(n *model.Node) int {
 	switch {
-	case slices.Contains(j.donors(), n.Name):
+	case slices.Contains(j.donors(), n.OwnName()):
 		return 0
 	case !j.far(n):
 		return 1
@@ -120,13 +124,18 @@ func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
 	members := slices.SortedStableFunc(slices.Values(g.members), func(a, b *model.Node) int {
 		return int(a.Status().LocalIndex.Or(0) - b.Status().LocalIndex.Or(0))
 	})
+	unfit := "which is not available and Synced"
 	for _, name := range j.donors() {
-		if i := slices.IndexFunc(members, func(n *model.Node) bool { return n.Name == name && n.Synced() }); i >= 0 {
+		if g.ambiguous(name) {
+			unfit = "which several nodes are called: Galera tries only the first, and that may be the joiner itself"
+			continue
+		}
+		if i := slices.IndexFunc(members, func(n *model.Node) bool { return n.OwnName() == name && n.Synced() }); i >= 0 {
 			return members[i], ""
 		}
 	}
 	if list := strings.TrimSpace(j.Donors); list != "" && !strings.HasSuffix(list, ",") {
-		return nil, "wsrep_sst_donor allows only " + model.Printable(list, 200) + ", which is not available and Synced"
+		return nil, "wsrep_sst_donor allows only " + model.Printable(list, 200) + ", " + unfit
 	}
 	near := ""
 	for _, n := range members {
@@ -146,6 +155,12 @@ func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
 		return nil, "no reachable member is Synced and able to serve it"
 	}
 	return donor, ""
+}
+
+// ambiguous reports whether several nodes have a name.
+func (g *Group) ambiguous(name string) bool {
+	first := slices.Index(g.names, name)
+	return first >= 0 && slices.Contains(g.names[first+1:], name)
 }
 
 // donors returns the names in wsrep_sst_donor.

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -50,10 +51,12 @@ const (
 // Node is one server of the cluster in a snapshot.
 type Node struct {
 	ID       string `json:"id"`      // stable while the console runs
-	Name     string `json:"name"`    // wsrep_node_name, or the address until it is known
+	Name     string `json:"name"`    // wsrep_node_name; an address if that is unknown or not unique
 	Address  string `json:"address"` // host:port that is dialled
 	Expected bool   `json:"expected"`
 	Seed     bool   `json:"seed"`
+	// SharedName is what the node calls itself, if another does too. Name is then an address.
+	SharedName string `json:"shared_name,omitempty"`
 	// Listed is true while the node is in the newest view of any reachable Primary Component.
 	Listed bool `json:"listed"`
 	// Named is true while the node is in the wsrep_cluster_address of a reachable node.
@@ -79,6 +82,9 @@ type Node struct {
 	// was not read.
 	Exit *Exit `json:"exit,omitempty"`
 }
+
+// OwnName returns the name by which the group, its logs and wsrep_sst_donor know the node. Others may have it too.
+func (n *Node) OwnName() string { return cmp.Or(n.SharedName, n.Name) }
 
 // Up reports whether the node's sample is current.
 func (n *Node) Up() bool { return n.Link == LinkUp && n.Sample != nil }

@@ -1,6 +1,9 @@
 package model
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // InGroup reports whether the node is reachable and part of a component, Primary or not.
 func (n *Node) InGroup() bool {
@@ -18,6 +21,16 @@ func (n *Node) AwaitsState() bool {
 // IsMember reports whether an address from a view is the node's; a view may omit the default port.
 func (n *Node) IsMember(address string) bool {
 	return n.HasAddress(address) || (!strings.Contains(address, ":") && n.HasAddress(address+":3306"))
+}
+
+// IsRow reports whether a row of a membership table is the node. A name finds a node that has moved to another address,
+// but only if no other row and no other node has it.
+func (n *Node) IsRow(m Member, table []Member) bool {
+	if m.Address != "" && n.IsMember(m.Address) || m.UUID != "" && m.UUID == n.Status().GcommUUID {
+		return true
+	}
+	named := m.Name != "" && m.Name == n.Name && n.SharedName == ""
+	return named && !slices.ContainsFunc(table, func(o Member) bool { return o != m && o.Name == m.Name })
 }
 
 // Addresses returns all addresses by which the group may know the node.

@@ -78,14 +78,28 @@ func (n *Node) IsPeer(p Peer) bool {
 	if n.HasAddress(p.String()) {
 		return true // the list mistakenly holds client addresses
 	}
-	return n.onHost(p.Host) && (n.Setting("wsrep_provider_options") == "" || n.GroupPort() == p.Port)
+	if n.Setting("wsrep_provider_options") != "" && n.GroupPort() != p.Port {
+		return false
+	}
+	return onHost(n.Hosts(), p.Host) && !n.borrowsName(p)
 }
 
-// onHost reports whether a host name or IP address is the node's. A short name matches a qualified one, unless the node
-// is known by a different qualified name.
-func (n *Node) onHost(host string) bool {
+// borrowsName reports whether the node matches p only by its wsrep_node_name, while its cluster address lists both p and
+// the node itself. That happens if its option file was copied from p's host.
+func (n *Node) borrowsName(p Peer) bool {
+	hosts := n.machineNames()
+	if onHost(hosts, p.Host) {
+		return false
+	}
+	peers := n.Peers()
+	return slices.Contains(peers, p) && slices.ContainsFunc(peers, func(o Peer) bool { return o.Port == p.Port && onHost(hosts, o.Host) })
+}
+
+// onHost reports whether a host name or IP address is among a node's. A short name matches a qualified one, unless the
+// node is known by a different qualified name.
+func onHost(hosts []string, host string) bool {
 	shorter := false
-	for _, own := range n.Hosts() {
+	for _, own := range hosts {
 		switch {
 		case strings.EqualFold(own, host):
 			return true
@@ -93,7 +107,7 @@ func (n *Node) onHost(host string) bool {
 			shorter = true
 		}
 	}
-	return shorter && !slices.ContainsFunc(n.Hosts(), func(own string) bool {
+	return shorter && !slices.ContainsFunc(hosts, func(own string) bool {
 		return strings.Contains(own, ".") && strings.Contains(host, ".") && isShortName(firstLabel(host), own)
 	})
 }
@@ -109,8 +123,19 @@ func firstLabel(host string) string {
 	return label
 }
 
-// Hosts returns all known names and addresses of the node's host.
+// Hosts returns all known names and addresses of the node's host. That includes a wsrep_node_name of its own.
 func (n *Node) Hosts() []string {
+	out := n.machineNames()
+	if n.Sample == nil || n.SharedName != "" {
+		return out
+	}
+	if name := n.Sample.Server.NodeName; name != "" && !slices.Contains(out, name) {
+		out = append(out, name)
+	}
+	return out
+}
+
+func (n *Node) machineNames() []string {
 	var out []string
 	add := func(host string) {
 		if host != "" && !slices.Contains(out, host) {
@@ -122,7 +147,6 @@ func (n *Node) Hosts() []string {
 	}
 	if n.Sample != nil {
 		add(n.Sample.Server.Hostname)
-		add(n.Sample.Server.NodeName)
 	}
 	add(hostOf(n.Setting("wsrep_node_address")))
 	add(n.GroupAddress().Host)

@@ -22,6 +22,7 @@ var Rules = slices.Concat(
 	settingRules(),
 	[]rule.Rule{
 		durability,
+		sharedNames,
 		{
 			ID: "settings-differ", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,
 			Source: "documentation of the variables", Find: differing,

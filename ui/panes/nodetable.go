@@ -138,7 +138,7 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 	columns := []table.Column[nodeRow]{
 		{
-			Title: "node", About: "wsrep_node_name", Min: 4, Max: 20,
+			Title: "node", About: "wsrep_node_name; the address if that is not unique", Min: 4, Max: 20,
 			Cell:    func(n *nodeRow) (string, draw.Style) { return n.Name, e.St.Accent },
 			Compare: nodeOrder,
 		},
