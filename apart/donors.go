@@ -44,7 +44,7 @@ func (l *Log) fillGaps(logs []nodeLog) (held []segment, lent bool) {
 func (l *Log) beforeSST(logs []nodeLog) []segment {
 	first := l.segments[0]
 	for _, t := range logs {
-		if t.log == l || t.log.Name != l.Donor || first.view == nil {
+		if t.log == l || !t.served(l.sst()) || first.view == nil {
 			continue
 		}
 		for _, held := range t.log.versions() {
@@ -71,7 +71,7 @@ func istSegments(logs []nodeLog, to *Log, next *View, gap segment) []segment {
 			}
 			out := between(held[:at], gap.from, gap.to)
 			known := fullyTraced(out, gap.from)
-			if t.log.Name == gap.donor {
+			if t.served(gap.ist) {
 				if !known {
 					return nil // wait until the donor's own gap is filled
 				}

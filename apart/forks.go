@@ -23,11 +23,7 @@ func (r *record) applyLogs(s *model.Snapshot, logs []nodeLog) bool {
 		if t.log.Copied.IsZero() {
 			continue
 		}
-		donor := ""
-		if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Name == t.log.Donor }); i >= 0 {
-			donor = s.Nodes[i].ID
-		}
-		changed = r.applySST(s, t.node.ID, donor, t.log.Copied) || changed
+		changed = r.applySST(s, t.node.ID, donorOf(t, s, logs), t.log.Copied) || changed
 	}
 	changed = r.closeConverged(s, logs) || changed
 	for i := range next {
@@ -37,6 +33,20 @@ func (r *record) applyLogs(s *model.Snapshot, logs []nodeLog) bool {
 		}
 	}
 	return changed
+}
+
+// donorOf returns the ID of the node that served the last SST in a log, or "" if that is not known.
+func donorOf(t nodeLog, s *model.Snapshot, logs []nodeLog) string {
+	candidates := slices.Clone(logs)
+	for _, n := range s.Nodes {
+		candidates = append(candidates, nodeLog{node: n})
+	}
+	for _, o := range candidates {
+		if o.node.ID != t.node.ID && o.served(t.log.sst()) {
+			return o.node.ID
+		}
+	}
+	return ""
 }
 
 // extendSides adds nodes that hold a side's data but whose logs were read after the parting was found: one may be a
@@ -140,7 +150,7 @@ func sideOfCopy(t nodeLog, logs []nodeLog, side map[string]int, fork int64) (at 
 		return 0, false
 	}
 	i := slices.IndexFunc(logs, func(o nodeLog) bool {
-		return o.log.Name == t.log.Donor && o.log.history == t.log.history && o.log.Copied.Before(t.log.Copied)
+		return o.served(t.log.sst()) && o.log.history == t.log.history && o.log.Copied.Before(t.log.Copied)
 	})
 	if i < 0 {
 		return 0, false

@@ -34,6 +34,8 @@ type Log struct {
 	FormerSince time.Time
 	Founded     *View
 
+	uuids      map[string]bool // the gcomm UUIDs that the node has had
+	copiedBy   request         // of the last SST
 	history    string
 	since      time.Time // when the history first appears in the log
 	now        time.Time // of the entry being applied
@@ -51,7 +53,7 @@ var reasonOf = map[kind]model.ExitReason{kindReversed: model.ExitReversed, kindC
 type segment struct {
 	from, to int64
 	view     *View
-	donor    string // the IST donor
+	ist      request // by which the node received it, if it did
 }
 
 const openEnd = math.MaxInt64
@@ -59,7 +61,7 @@ const openEnd = math.MaxInt64
 // ParseLog parses an error log; zone is the host's time zone.
 func ParseLog(text string, zone *time.Location) *Log {
 	p := parse(text, zone)
-	l := &Log{Name: p.name, UID: p.uid, Started: p.initial, seqno: -1}
+	l := &Log{Name: p.name, UID: p.uid, Started: p.initial, uuids: p.uuids, seqno: -1}
 	for i := range p.entries {
 		e := &p.entries[i]
 		if l.From.IsZero() {
@@ -82,10 +84,11 @@ func (l *Log) apply(e *entry, name string) {
 		}
 	case kindIST:
 		l.truncate(Position{l.history, e.pos.Seqno})
-		l.segments = append(l.segments, segment{from: e.pos.Seqno + 1, to: openEnd, donor: e.donors[name]})
+		l.segments = append(l.segments, segment{from: e.pos.Seqno + 1, to: openEnd, ist: e.asked.of(name)})
 	case kindSST:
 		l.reset(e.pos.History)
-		l.Copied, l.Donor, l.ZeroUUIDView = e.at, e.donors[name], nil
+		l.copiedBy = e.asked.of(name)
+		l.Copied, l.Donor, l.ZeroUUIDView = e.at, l.copiedBy.donor.name, nil
 		l.seqno = e.pos.Seqno
 		if v := e.view; v != nil && v.History == l.history {
 			l.segments = append(l.segments, segment{from: v.Seqno, to: openEnd, view: v})
@@ -111,7 +114,7 @@ func (l *Log) reset(history string) {
 	}
 	l.Founded, l.since = nil, l.now
 	l.history, l.segments, l.seqno, l.inView = history, nil, -1, false
-	l.Copied, l.Donor = time.Time{}, ""
+	l.Copied, l.Donor, l.copiedBy = time.Time{}, "", request{}
 }
 
 // truncate ends the segments at a position. If that is unknown, as after a crash, the next position in the log ends

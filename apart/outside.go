@@ -95,15 +95,16 @@ func findWitness(s *model.Snapshot, group *model.Component, last []model.Member,
 }
 
 func listsNode(rows []model.Member, n *model.Node) bool {
-	return slices.ContainsFunc(rows, func(m model.Member) bool {
-		return m.Address != "" && n.HasAddress(m.Address) || m.Name != "" && m.Name == n.Name || m.UUID != "" && m.UUID == n.Status().GcommUUID
-	})
+	return slices.ContainsFunc(rows, func(m model.Member) bool { return n.IsRow(m, rows) })
 }
 
 func namesOf(rows []model.Member) string {
 	names := make([]string, len(rows))
 	for i, m := range rows {
 		names[i] = cmp.Or(m.Name, m.Address)
+		if slices.ContainsFunc(rows, func(o model.Member) bool { return o != m && o.Name == m.Name }) {
+			names[i] = cmp.Or(m.Address, m.Name)
+		}
 	}
 	slices.SortFunc(names, phrase.CompareNatural)
 	return strings.Join(names, ", ")

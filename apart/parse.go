@@ -1,7 +1,6 @@
 package apart
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -42,12 +41,12 @@ const (
 
 // entry is a logged event that concerns the node's data.
 type entry struct {
-	at     time.Time
-	kind   kind
-	pos    Position
-	view   *View
-	donors map[string]string // donor name by joiner name; for SST and IST
-	text   string            // the log line; for exits
+	at    time.Time
+	kind  kind
+	pos   Position
+	view  *View
+	asked requests // so far; for SST and IST
+	text  string   // the log line; for exits
 }
 
 // Position is a state UUID and a seqno; a negative seqno is unknown.
@@ -63,7 +62,6 @@ var (
 	prefixForm   = regexp.MustCompile(`^[^\[\]]{1,120}\[\d+\]: `) // of syslog and the journal
 	positionForm = regexp.MustCompile(`([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):(-?\d{1,19})`)
 	memberForm   = regexp.MustCompile(`^\s+\d+: ([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}), (.*)$`)
-	donorForm    = regexp.MustCompile(`Member \d+\.\d+ \((.*)\) requested state transfer from .*Selected \d+\.\d+ \((.*)\)\(`)
 )
 
 func positionIn(text string) Position {
@@ -83,18 +81,20 @@ type parser struct {
 	at      time.Time
 	entries []entry
 
-	block     *viewBlock        // the view being parsed
-	recovered *View             // the view recovered from the last SST
-	local     Position          // before a state transfer
-	donors    map[string]string // donor name by joiner name
-	initial   Position          // at the last server start
-	name      string            // the node's name in its views
-	uid       string            // of the server
+	block     *viewBlock // the view being parsed
+	recovered *View      // the view recovered from the last SST
+	local     Position   // before a state transfer
+	requests  requests
+	uuids     map[string]bool // the gcomm UUIDs that the node has had
+	initial   Position        // at the last server start
+	name      string          // the node's name in its views
+	uid       string          // of the server
 }
 
 // viewBlock is a view that is logged over several lines.
 type viewBlock struct {
 	view    View
+	ownRow  int // index of the node in view.Members, if view.Own
 	primary bool
 	fromSST bool // logged as "Recovered view from SST"
 	own     int
@@ -103,7 +103,7 @@ type viewBlock struct {
 
 // parse parses an error log; zone applies to timestamps without one.
 func parse(text string, zone *time.Location) *parser {
-	p := &parser{zone: zone, donors: map[string]string{}, local: Position{Seqno: -1}, initial: Position{Seqno: -1}}
+	p := &parser{zone: zone, uuids: map[string]bool{}, local: Position{Seqno: -1}, initial: Position{Seqno: -1}}
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
 		if cut := prefixForm.FindString(line); cut != "" && !stampForm.MatchString(line) {
@@ -163,11 +163,9 @@ func (b *viewBlock) line(line string) {
 	b.left--
 	if m := memberForm.FindStringSubmatch(line); m != nil {
 		if strings.HasPrefix(strings.TrimSpace(line), strconv.Itoa(b.own)+": ") {
-			b.view.Own = true
-			b.view.Names = append([]string{model.Printable(m[2], 64)}, b.view.Names...) // own name first, until sorted
-		} else {
-			b.view.Names = append(b.view.Names, model.Printable(m[2], 64))
+			b.view.Own, b.ownRow = true, len(b.view.Members)
 		}
+		b.view.Names = append(b.view.Names, model.Printable(m[2], 64))
 		b.view.Members = append(b.view.Members, m[1])
 		return
 	}
@@ -193,7 +191,10 @@ func (p *parser) endView() {
 	}
 	v := &b.view
 	if v.At = p.at; v.Own {
-		p.name = v.Names[0]
+		p.name, p.uuids[v.Members[b.ownRow]] = v.Names[b.ownRow], true
+		if b.primary || b.fromSST {
+			p.requests.identifyDonor(v, b.ownRow)
+		}
 	}
 	slices.Sort(v.Members)
 	slices.Sort(v.Names)
@@ -227,15 +228,12 @@ var lineParsers = []struct {
 		p.add(entry{kind: kindStart, pos: p.local})
 	}},
 	{"Local state: ", func(p *parser, line string) { p.local = positionIn(line) }},
-	{"requested state transfer from", func(p *parser, line string) {
-		if m := donorForm.FindStringSubmatch(line); m != nil {
-			p.donors[m[1]] = m[2]
-		}
-	}},
+	{"requested state transfer from", func(p *parser, line string) { p.requests.add(line) }},
+	{"Shifting PRIMARY -> JOINER", func(p *parser, line string) { p.requests.granted(line) }},
 	{"SST received: ", func(p *parser, line string) {
 		// The SST scripts also run for an IST, which leaves the position unchanged.
 		if at := positionIn(line); at.known() && at != p.local {
-			p.add(entry{kind: kindSST, pos: at, view: p.recovered, donors: maps.Clone(p.donors)})
+			p.add(entry{kind: kindSST, pos: at, view: p.recovered, asked: p.requests})
 		}
 	}},
 	{"Receiving IST: ", (*parser).ist},
@@ -256,7 +254,7 @@ func (p *parser) startup(line string) {
 	if !strings.Contains(line, "] Starting M") && !strings.Contains(line, "starting as process") {
 		return
 	}
-	p.local, p.recovered, p.donors = Position{Seqno: -1}, nil, map[string]string{}
+	p.local, p.recovered, p.requests = Position{Seqno: -1}, nil, requests{}
 	if _, rest, ok := strings.Cut(line, " server_uid "); ok {
 		p.uid, _, _ = strings.Cut(rest, " ")
 	}
@@ -267,7 +265,7 @@ func (p *parser) ist(line string) {
 	_, span, _ := strings.Cut(line, "seqnos ")
 	first, _, _ := strings.Cut(span, "-")
 	if n, err := strconv.ParseInt(first, 10, 64); err == nil && n > 0 {
-		p.add(entry{kind: kindIST, pos: Position{Seqno: n - 1}, donors: maps.Clone(p.donors)})
+		p.add(entry{kind: kindIST, pos: Position{Seqno: n - 1}, asked: p.requests})
 	}
 }
 

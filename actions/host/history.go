@@ -31,7 +31,7 @@ fi | LC_ALL=C grep -aE "$3" | tail -c 900000`
 // historyLines matches the relevant lines. Each member of a view is on its own line.
 const historyLines = `WSREP[]:]+ ={9}|View:|Recovered view from SST|^ +(id|status|own_index|members)|[[:space:]][0-9]+: [0-9a-f]{8}-[0-9a-f]{4}-|` +
 	` as process |Setting GCS initial position|Local state: |requested state transfer from|SST received: |Receiving IST: |` +
-	`Reversing history|conflicting prims|Inconsistent by consensus|inconsistent with group`
+	`Shifting PRIMARY -> JOINER|Reversing history|conflicting prims|Inconsistent by consensus|inconsistent with group`
 
 // ReadHistory reads the logs of the node's server.
 func ReadHistory(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
