@@ -39,10 +39,17 @@ type PastRun struct {
 
 // PastStep is one step of a PastRun.
 type PastStep struct {
-	Node  string // name
-	Text  string // the planned statement or command
-	Stage string // as logged; "waiting" if never started
-	Words string
+	Node    string // name, at that time
+	Address string // as dialled
+	Text    string // the planned statement or command
+	Stage   string // as logged; "waiting" if never started
+	Words   string
+}
+
+// RanOn reports whether the step was for the node with this name and address. Either may differ: another console may
+// dial another address, and a node's name changes when another node takes it too, or gives it up.
+func (s PastStep) RanOn(name, address string) bool {
+	return s.Node == name || address != "" && (s.Address == address || s.Node == address)
 }
 
 // Procedure is a sequence of runs, such as a rolling restart. The journal records its progress so that another console
@@ -78,7 +85,7 @@ func (h *History) add(line *AuditLine) {
 			r.User, r.Host, r.PID = cmp.Or(c.Sudo, c.User), c.Host, c.PID
 		}
 		for _, s := range line.Plan.Steps {
-			r.Steps = append(r.Steps, PastStep{Node: s.Node, Text: s.Text, Stage: Waiting.String()})
+			r.Steps = append(r.Steps, PastStep{Node: s.Node, Address: s.Address, Text: s.Text, Stage: Waiting.String()})
 		}
 		h.Runs = append(h.Runs, r)
 		return
@@ -181,7 +188,7 @@ func (h *History) Interrupted(now time.Time) []PastRun {
 
 func sameNode(a, b *PastRun) bool {
 	return slices.ContainsFunc(a.Steps, func(s PastStep) bool {
-		return slices.ContainsFunc(b.Steps, func(o PastStep) bool { return o.Node == s.Node })
+		return slices.ContainsFunc(b.Steps, func(o PastStep) bool { return o.RanOn(s.Node, s.Address) })
 	})
 }
 

@@ -29,6 +29,17 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 
 // nodesNotKept returns the IDs and names of all members except the named ones.
 func nodesNotKept(s *model.Snapshot, names []string) (ids, called []string, err error) {
+	for _, name := range names {
+		var namesakes []string
+		for _, n := range s.Nodes {
+			if strings.EqualFold(n.SharedName, name) && name != "" {
+				namesakes = append(namesakes, n.Name)
+			}
+		}
+		if len(namesakes) > 1 {
+			return nil, nil, sharedName(name, namesakes)
+		}
+	}
 	var kept []string
 	for _, n := range s.Members().Nodes {
 		if i := slices.IndexFunc(names, func(name string) bool { return name == n.Name || n.HasAddress(name) }); i >= 0 {

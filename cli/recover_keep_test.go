@@ -22,3 +22,16 @@ func TestWhoeverIsNotKeptIsGivenUp(t *testing.T) {
 		}
 	}
 }
+
+func TestASharedNameKeepsNobody(t *testing.T) {
+	s := &model.Snapshot{}
+	for _, host := range []string{"10.0.0.1", "10.0.0.2"} {
+		s.Nodes = append(s.Nodes, &model.Node{ID: host, Name: host, SharedName: "galera", Address: host + ":3306"})
+	}
+	if ids, _, err := nodesNotKept(s, []string{"galera"}); err == nil || !strings.Contains(err.Error(), "10.0.0.2") {
+		t.Errorf("by name: %v, %v", ids, err)
+	}
+	if ids, _, err := nodesNotKept(s, []string{"10.0.0.1"}); err != nil || strings.Join(ids, " ") != "10.0.0.2" {
+		t.Errorf("by label: %v, %v", ids, err)
+	}
+}

@@ -84,6 +84,12 @@ func (a *app) editRoster(file roster.File, edit rosterEdit, name, cluster, outco
 		return err
 	case errors.Is(why, roster.ErrAmbiguous):
 		return usage("%s is a node of %s: choose one with --cluster", name, phrase.And(in))
+	case errors.Is(why, roster.ErrSharedName):
+		addresses := make([]string, len(marked))
+		for i := range marked {
+			addresses[i] = model.Printable(marked[i].Address, 200)
+		}
+		return sharedName(name, addresses)
 	case why != nil:
 		return usage("%s: %v; galeratop forget lists the remembered nodes", name, why)
 	}
@@ -95,6 +101,11 @@ func (a *app) editRoster(file roster.File, edit rosterEdit, name, cluster, outco
 		_, _ = fmt.Fprintln(a.out, nodeLabel(&marked[i])+of+" "+outcome)
 	}
 	return nil
+}
+
+// sharedName refuses a name that several nodes have.
+func sharedName(name string, addresses []string) error {
+	return usage("%s is the name of %s: give an address instead", model.Printable(name, 80), phrase.And(addresses))
 }
 
 func nodeLabel(n *roster.Node) string {

@@ -112,7 +112,7 @@ func allKnown(c *Case) actions.Check {
 			case m.Address == "":
 				arbitrators++
 			case slices.Contains(lost, m.Address):
-			case !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.HasAddress(m.Address) || n.Name == m.Name }):
+			case !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.IsRow(m, table.rows) }):
 				lost = append(lost, m.Name+" at "+m.Address)
 			}
 		}

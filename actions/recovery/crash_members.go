@@ -132,7 +132,7 @@ func (w *world) strangers() []unknownMember {
 		}
 	}
 	for _, name := range w.unknownInLogs() {
-		add(name, "", "a member of the last Primary Component, by the error logs")
+		out = append(out, unknownMember{name, "", "a member of the last Primary Component, by the error logs"})
 	}
 	for _, n := range w.members {
 		members, _ := n.Status().Members()
@@ -154,7 +154,7 @@ func (w *world) strangers() []unknownMember {
 }
 
 // unknownInLogs returns the members of the newest logged view that match no node, such as an arbitrator. Each node
-// whose log was not read may account for one of them.
+// whose log was not read may account for one of them. A node whose name is not unique must show that it was in the view.
 func (w *world) unknownInLogs() []string {
 	v := apart.LatestView(w.Logs)
 	if v == nil {
@@ -166,25 +166,37 @@ func (w *world) unknownInLogs() []string {
 		if l == nil {
 			unnamed++
 		}
-		names = slices.DeleteFunc(names, func(name string) bool { return l != nil && l.Name == name || n.hasHost(name) })
+		i := slices.IndexFunc(names, func(name string) bool { return l != nil && l.Name == name || n.hasHost(name) })
+		if i < 0 {
+			continue
+		}
+		shared := n.SharedName != "" || slices.Contains(v.Names[slices.Index(v.Names, names[i])+1:], names[i])
+		if !shared || l != nil && l.WasIn(v) {
+			names = slices.Delete(names, i, i+1)
+		}
 	}
 	if len(names) <= unnamed {
 		return nil
 	}
-	return names
+	return slices.Compact(names)
 }
 
 // hasHost reports whether a host name or IP address belongs to the node.
 func (n *node) hasHost(bare string) bool {
-	all := append([]string{n.Address, n.Name}, n.Aliases...)
+	all, names := append([]string{n.Address, n.Name}, n.Aliases...), []string(nil)
 	if n.Sample != nil {
-		all = append(all, n.Sample.Server.Incoming, n.Sample.Server.Hostname, n.Sample.Server.NodeName)
+		all = append(all, n.Sample.Server.Incoming, n.Sample.Server.Hostname)
+		names = append(names, n.Sample.Server.NodeName)
 	}
 	if n.reading != nil && n.reading.State != nil {
 		all = append(all, n.reading.State.Host)
 		if o := &n.reading.State.Options; o.Known() {
-			all = append(all, o.Value.Values["wsrep_node_address"], o.Value.Values["wsrep_node_name"], o.Value.Values["bind_address"])
+			all = append(all, o.Value.Values["wsrep_node_address"], o.Value.Values["bind_address"])
+			names = append(names, o.Value.Values["wsrep_node_name"])
 		}
+	}
+	if n.SharedName == "" { // or else it may be another member's host name
+		all = append(all, names...)
 	}
 	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(bareHost(a), bare) })
 }

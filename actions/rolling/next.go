@@ -106,26 +106,16 @@ func (t *progress) partition() {
 		}
 		t.left = append(t.left, member.Name)
 		if len(t.left) == 1 {
-			t.member, t.node = member, t.find(member)
+			t.member, t.node = member, member.in(t.Snapshot)
 		}
 	}
-}
-
-// find returns a member's node; nil if it is not in the snapshot.
-func (t *progress) find(m Member) *model.Node {
-	for _, n := range t.Snapshot.Nodes {
-		if n.Address == m.Address || n.Name == m.Name && m.Name != "" {
-			return n
-		}
-	}
-	return nil
 }
 
 // runsOf returns a member's runs of the given actions, newest last. A console started while the server was down knows
 // it only by its address.
 func (t *progress) runsOf(m Member, ids ...string) []actions.PastRun {
 	return slices.DeleteFunc(slices.Clone(t.runs), func(r actions.PastRun) bool {
-		return !slices.Contains(ids, r.Action) || len(r.Steps) == 0 || r.Steps[0].Node != m.Name && r.Steps[0].Node != m.Address
+		return !slices.Contains(ids, r.Action) || len(r.Steps) == 0 || !r.Steps[0].RanOn(m.Name, m.Address)
 	})
 }
 
@@ -140,7 +130,7 @@ func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool
 	if len(starts) > 0 && starts[len(starts)-1].Stage == actions.Done.String() && starts[len(starts)-1].Began.After(stop.Began) {
 		return starts[len(starts)-1].Came, starts[len(starts)-1].Text, true
 	}
-	n := t.find(m)
+	n := m.in(t.Snapshot)
 	if n == nil || !n.Synced() || !t.startedAfter(n, stop.Began) || t.order.Upgrade && !t.wasUpgraded(m) {
 		return "", "", false
 	}

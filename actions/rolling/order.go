@@ -53,7 +53,25 @@ func OrderOf(p *actions.Procedure) (*Order, error) {
 	if err := json.Unmarshal(p.Details, &o); err != nil || p.Kind != Name || len(o.Nodes) == 0 {
 		return nil, fmt.Errorf("the journal does not say which nodes procedure %s is about", p.ID)
 	}
+	recorded := slices.Clone(o.Nodes)
+	for i, m := range recorded { // an older journal may have one name for several nodes
+		if slices.ContainsFunc(recorded, func(other Member) bool { return other != m && other.Name == m.Name }) {
+			o.Nodes[i].Name = m.Address
+		}
+	}
 	return &o, nil
+}
+
+// in returns the member's node; nil if it is not in the snapshot. The name finds it if it is dialled at another address.
+func (m Member) in(s *model.Snapshot) *model.Node {
+	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Address == m.Address })
+	if i < 0 {
+		i = slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return m.Name != "" && n.Name == m.Name })
+	}
+	if i < 0 {
+		return nil
+	}
+	return s.Nodes[i]
 }
 
 // RestartOrder sorts the members by write rate, so that the main writer goes last and its clients move only once. The

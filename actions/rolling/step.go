@@ -40,7 +40,7 @@ func (a *Assistant) withSituation(m *steps.Move) *steps.Move {
 // toStep converts a move into the step shown to the operator.
 func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
-	out := &steps.Move{Code: m.Code, Node: idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
+	out := &steps.Move{Code: m.Code, Node: o.idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
 	switch {
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false
@@ -77,9 +77,10 @@ func (a *Assistant) question(text string, answers ...string) *steps.Question {
 	return &steps.Question{Need: steps.NeedGo, Text: text, Answers: answers}
 }
 
-func idOf(s *model.Snapshot, name string) string {
-	for _, n := range s.Nodes {
-		if n.Name == name {
+// idOf returns the ID of the member that had a name when the order was given.
+func (o *Order) idOf(s *model.Snapshot, name string) string {
+	for _, m := range o.Nodes {
+		if n := m.in(s); n != nil && m.Name == name {
 			return n.ID
 		}
 	}

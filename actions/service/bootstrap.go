@@ -183,9 +183,11 @@ func allMembersKnown(c *hostCase) actions.Check {
 		if n.Sample == nil || n.Sample.Slow.Members == nil {
 			continue
 		}
-		for _, m := range n.Sample.Slow.Members.Rows {
-			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.HasAddress(m.Address) || n.Name == m.Name }) {
-				return missing(cmp.Or(m.Name, "a member without a name") + " was a member according to " + n.Name + " and is not on the screen")
+		table := n.Sample.Slow.Members.Rows
+		for _, m := range table {
+			if !slices.ContainsFunc(c.Nodes, func(n *model.Node) bool { return n.IsRow(m, table) }) {
+				who := strings.TrimSuffix(cmp.Or(m.Name, "a member without a name")+" at "+m.Address, " at ")
+				return missing(who + " was a member according to " + n.Name + " and is not on the screen")
 			}
 		}
 	}

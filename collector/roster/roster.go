@@ -167,8 +167,9 @@ func (c *Cluster) dropOldAddresses(seen *Cluster) {
 			continue
 		}
 		namesakes := slices.ContainsFunc(seen.Nodes, func(n Node) bool { return n.Name == at.Name && n.Address != at.Address && seen.isCurrentMember(&n) })
-		if n := c.Node(at.Address); namesakes && n != nil {
-			n.NameShared = true
+		for j := range c.Nodes { // those that are down too
+			n := &c.Nodes[j]
+			n.NameShared = n.NameShared || namesakes && n.Name == at.Name
 		}
 		c.Nodes = slices.DeleteFunc(c.Nodes, func(n Node) bool {
 			return !namesakes && !n.Has(at.Address) && n.Moved(at.Name) && !seen.isCurrentMember(&n)
@@ -262,6 +263,8 @@ func (c *Clusters) prune(now time.Time) {
 var (
 	ErrUnknown   = errors.New("no cluster watched from here has such a node")
 	ErrAmbiguous = errors.New("more than one cluster has such a node")
+	// ErrSharedName comes with the nodes that have the name, none of which is changed.
+	ErrSharedName = errors.New("several nodes have this name")
 )
 
 // Forget marks a node as gone in the named cluster or, if cluster is "", in the only one that has it. It returns the
@@ -294,9 +297,21 @@ func (c Clusters) mark(node, cluster string, does func(*Node)) (marked []Node, i
 	case len(in) > 1 && cluster == "":
 		return nil, in, ErrAmbiguous
 	}
+	if namesakes := withName(found, node); len(namesakes) > 1 {
+		return namesakes, in, ErrSharedName
+	}
 	for _, n := range found {
 		does(n)
 		marked = append(marked, *n)
 	}
 	return marked, in, nil
+}
+
+func withName(nodes []*Node, name string) (out []Node) {
+	for _, n := range nodes {
+		if strings.EqualFold(n.Name, name) {
+			out = append(out, *n)
+		}
+	}
+	return out
 }

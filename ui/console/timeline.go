@@ -42,7 +42,7 @@ func (e *Env) action(r *actions.PastRun) model.Event {
 	v := model.Event{At: r.Began, Kind: model.EventAction, Level: model.LevelNotice}
 	var names []string
 	for _, n := range e.Snap.Nodes {
-		if slices.ContainsFunc(r.Steps, func(s actions.PastStep) bool { return s.Node == n.Name }) {
+		if slices.ContainsFunc(r.Steps, func(s actions.PastStep) bool { return s.RanOn(n.Name, n.Address) }) {
 			v.Nodes, names = append(v.Nodes, n.ID), append(names, n.Name)
 		}
 	}

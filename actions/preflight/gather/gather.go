@@ -115,7 +115,6 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 
 // peers discovers and probes the other members.
 func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
-	values := f.Options.Value.Values
 	_, port, _ := net.SplitHostPort(me.listener)
 	seeds := o.seeds(ctx, f, me, port)
 	switch {
@@ -127,7 +126,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 		f.Snapshot, f.NotQueried = o.Query(ctx, seeds)
 	}
 	for _, n := range nodesOf(f.Snapshot) {
-		if me.isClientAddress(ctx, n.Address) || n.Sample != nil && n.Sample.Server.NodeName == values["wsrep_node_name"] && n.Sample.Server.NodeName != "" {
+		if me.isClientAddress(ctx, n.Address) || isConfigured(n, f, me.sqlPort) {
 			f.Self = n.ID
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,4 +60,21 @@ func (me *identity) clientAddress(values map[string]string) string {
 		own = "127.0.0.1"
 	}
 	return net.JoinHostPort(own, me.sqlPort)
+}
+
+// isConfigured reports whether a server that answers at an unfamiliar address, such as a socket or a tunnel, runs with
+// this host's options. Its name is not enough: the others may have it too.
+func isConfigured(n *model.Node, f *preflight.Facts, sqlPort string) bool {
+	values := f.Options.Value.Values
+	if n.Sample == nil || n.Sample.Server.NodeName == "" || n.Sample.Server.NodeName != values["wsrep_node_name"] {
+		return false
+	}
+	if port := n.Sample.Server.Port; port.Known && port != model.ParseNum(sqlPort) {
+		return false
+	}
+	if address := n.Setting("wsrep_node_address"); address != "" {
+		return address == values["wsrep_node_address"]
+	}
+	stopped := f.State != nil && f.State.Server.Known() && !f.State.Server.Value.Running
+	return !stopped && n.SharedName == ""
 }

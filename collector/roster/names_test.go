@@ -1,0 +1,40 @@
+package roster
+
+import (
+	"errors"
+	"testing"
+	"time"
+)
+
+func allCalled(name string, c Cluster) Cluster {
+	for i := range c.Nodes {
+		c.Nodes[i].Name = name
+	}
+	return c
+}
+
+func TestASharedNameForgetsAndAcceptsNobody(t *testing.T) {
+	var c Clusters
+	c.Merge(allCalled("galera", shop(noon, "a", "db1", "db2")))
+	_, _, forgetting := c.Forget("galera", "", noon.Add(time.Hour))
+	nodes, _, accepting := c.Accept("GALERA", "", noon)
+	if !errors.Is(forgetting, ErrSharedName) || !errors.Is(accepting, ErrSharedName) || len(nodes) != 2 {
+		t.Errorf("%v, %v, %v", forgetting, accepting, nodes)
+	}
+	if n := c[0].Node("db1:3306"); n.Gone() || !n.Accepted.IsZero() {
+		t.Errorf("%+v", n)
+	}
+	if gone, _, err := c.Forget("db2", "", noon.Add(time.Hour)); err != nil || len(gone) != 1 {
+		t.Errorf("by address: %v, %v", gone, err)
+	}
+}
+
+func TestANodeThatIsDownHasNotMovedToItsNamesake(t *testing.T) {
+	var c Clusters
+	c.Merge(allCalled("galera", shop(noon, "a", "db3")))
+	c.Merge(allCalled("galera", shop(noon.Add(time.Hour), "a", "db1", "db2")))
+	c.Merge(allCalled("galera", shop(noon.Add(2*time.Hour), "a", "db1")))
+	if len(c[0].Nodes) != 3 {
+		t.Errorf("%+v", c[0].Nodes)
+	}
+}
