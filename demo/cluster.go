@@ -33,6 +33,7 @@ type Options struct {
 	Password   string        // default: a random one
 	SST        time.Duration // duration of an SST, default 20 s or the scenario's
 	Respawn    bool          // systemd restarts killed servers after 5 s
+	NodeName   string        // wsrep_node_name of all nodes; default: each one's own
 	Ledger     bool          // record every write, for CompareRows
 	// Portless opens no sockets: clients connect through Cluster.Dial. This lets the simulation run in a
 	// testing/synctest bubble.

@@ -58,6 +58,7 @@ type Setup struct {
 	Respawn        bool              // restart killed servers
 	RestartAfter   time.Duration     // delay before any stopped server is restarted; 0: never
 	Ledger         bool              // record every write
+	NodeName       string            // wsrep_node_name of all servers; "": each one's own
 	ResetConfID    bool              // count views from 0, as in a recently re-formed group
 	Config         map[string]string // extra my.cnf settings for all nodes
 	Script         func(*Engine)     // runs before each step

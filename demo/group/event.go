@@ -18,7 +18,7 @@ type event struct {
 func eventOf(v *view) event {
 	ev := event{branch: v.branch, history: v.History, seqno: v.Seqno}
 	for _, m := range v.Members {
-		ev.members = append(ev.members, MemberRow{m.UUID, m.Name, m.Address})
+		ev.members = append(ev.members, MemberRow{m.UUID, m.wsrepName(), m.Address})
 	}
 	return ev
 }

@@ -261,7 +261,7 @@ func (n *Node) abortPending() {
 // preferredDonor returns the index of the donor named in wsrep_sst_donor, or else of an arbitrary one.
 func (n *Node) preferredDonor(donors []*Node) int {
 	for name := range strings.SplitSeq(n.variables["wsrep_sst_donor"], ",") {
-		if i := slices.IndexFunc(donors, func(d *Node) bool { return d.Name == name }); i >= 0 {
+		if i := slices.IndexFunc(donors, func(d *Node) bool { return d.wsrepName() == name }); i >= 0 {
 			return i
 		}
 	}

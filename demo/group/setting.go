@@ -17,7 +17,7 @@ var fileVariables = func() map[string]func(*Node, *Variable) string {
 	asItIs := func(n *Node, v *Variable) string { return v.Initial(n) }
 	out := map[string]func(*Node, *Variable) string{
 		"datadir":                 func(n *Node, _ *Variable) string { return n.Disk.Data },
-		"wsrep_node_name":         func(n *Node, _ *Variable) string { return n.Name },
+		"wsrep_node_name":         func(n *Node, _ *Variable) string { return n.wsrepName() },
 		"innodb_buffer_pool_size": func(*Node, *Variable) string { return "16G" },
 		"wsrep_provider_options":  func(*Node, *Variable) string { return "gcache.size=384M" },
 	}

@@ -21,7 +21,7 @@ func (j *Join) begin() {
 	for _, m := range n.View.Members {
 		if !m.Arbitrator {
 			m.Log.note("WSREP: Member %d.0 (%s) requested state transfer from '*any*'. Selected %d.0 (%s)(SYNCED) as donor.",
-				n.LocalIndex, n.Name, j.Donor.LocalIndex, j.Donor.Name)
+				n.LocalIndex, n.wsrepName(), j.Donor.LocalIndex, j.Donor.wsrepName())
 		}
 	}
 	n.Log.note("WSREP: Shifting PRIMARY -> JOINER (TO: %d)", n.View.Seqno)

@@ -350,7 +350,7 @@ var Variables = []Variable{
 	text("wsrep_node_address", "", "").from(func(n *Node) string { return "10.20.0." + strconv.Itoa(11+n.Index) }).as(GlobalOnly),
 	text("wsrep_node_incoming_address", MariaDB, "").from(func(n *Node) string { return n.Address }),
 	text("wsrep_node_incoming_address", PXC, "AUTO"),
-	text("wsrep_node_name", "", "").from(func(n *Node) string { return n.Name }).as(GlobalOnly),
+	text("wsrep_node_name", "", "").from((*Node).wsrepName).as(GlobalOnly),
 	text("wsrep_notify_cmd", "", ""),
 	toggle("wsrep_on", "", "ON").as(both),
 	text("wsrep_patch_version", MariaDB, "wsrep_26.22"),

@@ -139,7 +139,7 @@ func (n *Node) enter(v *view) {
 	}
 	n.Members = n.Members[:0:0]
 	for _, m := range v.Members {
-		n.Members = append(n.Members, MemberRow{m.UUID, m.Name, m.Address})
+		n.Members = append(n.Members, MemberRow{m.UUID, m.wsrepName(), m.Address})
 	}
 	n.LastView = viewRow{v.History, v.Conf, v.Seqno, n.Engine.Now}
 	n.saveView(v)
@@ -351,3 +351,11 @@ func OrNil(uuid string) string {
 
 // NilUUID is the state UUID of a node without a history.
 const NilUUID = "00000000-0000-0000-0000-000000000000"
+
+// wsrepName returns the name under which the group knows the node.
+func (n *Node) wsrepName() string {
+	if n.Arbitrator || n.Engine.NodeName == "" {
+		return n.Name
+	}
+	return n.Engine.NodeName
+}

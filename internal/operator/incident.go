@@ -25,6 +25,8 @@ type Traits struct {
 	HealAfter time.Duration
 	// QuitAfter is the number of answers after which the person restarts galeratop; 0: never.
 	QuitAfter int
+	// NodeName is the wsrep_node_name of all nodes; "": each has its own.
+	NodeName string
 }
 
 // Fault is one thing that goes wrong.

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"os"
@@ -33,6 +34,7 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 	}
 	sim, err := demo.Start(t.Context(), demo.Options{
 		Flavour: flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
+		NodeName: i.Traits.NodeName,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +101,7 @@ func (a *simulated) Do(ctx context.Context, d Operation, node string) {
 }
 
 func (a *simulated) Type(ctx context.Context, node, line string) {
-	_, _ = a.RunOnHost(ctx, node, strings.Fields(line), io.Discard, io.Discard)
+	_, _ = a.RunOnHost(ctx, cmp.Or(a.site.Names[node], node), strings.Fields(line), io.Discard, io.Discard)
 }
 
 func (a *simulated) Console(ctx context.Context) (*Console, error) {
