@@ -13,7 +13,8 @@ import (
 func TestADonorIsFoundAmongNodesWithOneName(t *testing.T) {
 	const stamp = "2026-03-01 12:00:52 0 [Note] WSREP: "
 	asks := func(joiner, donor int) string {
-		return stamp + fmt.Sprintf("Member %d.0 (g) requested state transfer from '*any*'. Selected %d.0 (g)(SYNCED) as donor.\n", joiner, donor)
+		const line = "Member %d.0 (g) requested state transfer from '*any*'. Selected %d.0 (g)(SYNCED) as donor.\n"
+		return stamp + fmt.Sprintf(line, joiner, donor)
 	}
 	granted := stamp + "Shifting PRIMARY -> JOINER (TO: 9)\n"
 	copied := func(seqno int) string {

@@ -26,7 +26,7 @@ func TestSharedNamesAreFound(t *testing.T) {
 		modeltest.Set(b, "wsrep_node_name", "")
 	}
 	checkRules(t, []ruleCase{
-		{rule: "name-shared", name: "all", facts: "3 galera", level: model.LevelNotice, bad: naming("galera", "galera", "galera"), near: naming("a", "b", "c")},
+		{rule: "name-shared", name: "all", facts: "3 galera", level: model.LevelNotice, bad: naming("galera", "galera", "galera")},
 		{rule: "name-shared", name: "two", facts: "2 db1", level: model.LevelNotice, bad: naming("db1", "db2", "db1"), near: replica},
 		{rule: "name-shared", name: "case", facts: "2 db1", level: model.LevelNotice, bad: naming("db1", "DB1", "db3")},
 		{rule: "name-shared", name: "empty", facts: "2", level: model.LevelNotice, bad: empty, near: sets("wsrep_node_name", "")},

@@ -11,7 +11,10 @@ import (
 
 // A rolling restart is how nodes with one name get their own, so their names change while it runs.
 func TestARestartedNodeIsKnownWhateverItIsCalled(t *testing.T) {
-	for name, ordered := range map[string][]string{"by address": {"db3", "db2", "db1"}, "in an old journal": {"galera", "galera", "galera"}} {
+	for name, ordered := range map[string][]string{
+		"by address":        {"db3", "db2", "db1"},
+		"in an old journal": {"galera", "galera", "galera"},
+	} {
 		s := newFixture()
 		for i := range s.order.Nodes {
 			s.order.Nodes[i].Name, s.Snapshot.Nodes[i].Name = ordered[i], "galera"
@@ -23,7 +26,8 @@ func TestARestartedNodeIsKnownWhateverItIsCalled(t *testing.T) {
 			s.History.Runs[i].Steps[0].Address = "db3:3306"
 		}
 		m := s.next(t)
-		if m.Kind != Act || len(m.Done) != 1 || len(m.Left) != 2 || slices.ContainsFunc(m.Plan.Steps, func(s actions.Step) bool { return s.Node != "db2" }) {
+		elsewhere := func(s actions.Step) bool { return s.Node != "db2" }
+		if m.Kind != Act || len(m.Done) != 1 || len(m.Left) != 2 || slices.ContainsFunc(m.Plan.Steps, elsewhere) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}

@@ -40,7 +40,9 @@ func (a *Assistant) withSituation(m *steps.Move) *steps.Move {
 // toStep converts a move into the step shown to the operator.
 func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
-	out := &steps.Move{Code: m.Code, Node: o.idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover}
+	out := &steps.Move{
+		Code: m.Code, Node: o.idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover,
+	}
 	switch {
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-func allCalled(name string, c Cluster) Cluster {
+func namesakes(c Cluster) Cluster {
 	for i := range c.Nodes {
-		c.Nodes[i].Name = name
+		c.Nodes[i].Name = "galera"
 	}
 	return c
 }
 
 func TestASharedNameForgetsAndAcceptsNobody(t *testing.T) {
 	var c Clusters
-	c.Merge(allCalled("galera", shop(noon, "a", "db1", "db2")))
+	c.Merge(namesakes(shop(noon, "a", "db1", "db2")))
 	_, _, forgetting := c.Forget("galera", "", noon.Add(time.Hour))
 	nodes, _, accepting := c.Accept("GALERA", "", noon)
 	if !errors.Is(forgetting, ErrSharedName) || !errors.Is(accepting, ErrSharedName) || len(nodes) != 2 {
@@ -31,9 +31,9 @@ func TestASharedNameForgetsAndAcceptsNobody(t *testing.T) {
 
 func TestANodeThatIsDownHasNotMovedToItsNamesake(t *testing.T) {
 	var c Clusters
-	c.Merge(allCalled("galera", shop(noon, "a", "db3")))
-	c.Merge(allCalled("galera", shop(noon.Add(time.Hour), "a", "db1", "db2")))
-	c.Merge(allCalled("galera", shop(noon.Add(2*time.Hour), "a", "db1")))
+	c.Merge(namesakes(shop(noon, "a", "db3")))
+	c.Merge(namesakes(shop(noon.Add(time.Hour), "a", "db1", "db2")))
+	c.Merge(namesakes(shop(noon.Add(2*time.Hour), "a", "db1")))
 	if len(c[0].Nodes) != 3 {
 		t.Errorf("%+v", c[0].Nodes)
 	}
