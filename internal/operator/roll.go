@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/model"
 )
 
 // Setback is a node failure during a rolling restart.
@@ -195,7 +194,7 @@ var repairs = map[Operation]Operation{Kill: Start, Hang: Resume, Cut: Heal}
 func (r *roller) inject(ctx context.Context, c *Console, node string) {
 	b := r.setback
 	sleep(ctx, b.After)
-	victim, lasts := r.victim(c.Runner.Latest(), node), b.For
+	victim, lasts := r.victim(c, node), b.For
 	r.markDown(victim)
 	r.testbed.Do(ctx, b.Op, victim)
 	if lasts == 0 && b.Op == Cut {
@@ -209,12 +208,13 @@ func (r *roller) inject(ctx context.Context, c *Console, node string) {
 }
 
 // victim resolves the setback's target to a node.
-func (r *roller) victim(s *model.Snapshot, node string) string {
+func (r *roller) victim(c *Console, node string) string {
 	if r.setback.Target == restarting {
 		return node
 	}
+	s := c.Runner.Latest()
 	for i := range s.Transfers {
-		if d := s.Transfers[i].Donor; r.setback.Target == donor && d != "" {
+		if d := c.name(s.Transfers[i].DonorID); r.setback.Target == donor && d != "" {
 			return d
 		}
 	}
