@@ -9,13 +9,15 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/rowcount"
 )
 
 // definition is a table as one server describes it. It is empty if the server lacks the table.
 type definition struct {
 	kind    string // BASE TABLE, VIEW, SEQUENCE, SYSTEM VERSIONED
 	engine  string
-	rows    int64     // an estimate
+	rows    int64 // an estimate, unless counted
+	counted bool
 	created string    // CREATE_TIME: the only trace of a TRUNCATE or a reverted ALTER
 	updated time.Time // UPDATE_TIME, by the server's clock; zero if unknown or not since startup
 	columns []column
@@ -46,6 +48,7 @@ func (r *run) describe(ctx context.Context, s *server, names []name) (map[string
 	}
 	err := list("TABLE_TYPE, ENGINE, TABLE_ROWS, CREATE_TIME, UNIX_TIMESTAMP(UPDATE_TIME) AS WRITTEN", "TABLES", "", 5, func(d *definition, row ask.Row) {
 		d.kind, d.engine, d.rows, d.created = row.Text(0, 64), row.Text(1, 64), row.Num(2).Or(0), row.Text(3, 64)
+		d.counted = rowcount.Exact(d.engine) && row.Num(2).Known && d.kind != "SEQUENCE"
 		if at := row.Num(4); at.Known {
 			d.updated = time.Unix(at.V, 0)
 		}

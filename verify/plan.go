@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/rowcount"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,6 +22,9 @@ type table struct {
 	key     *index        // splits the table into ranges; nil to read it at once
 	rows    int64         // an estimate
 	missing []string      // what cannot be compared
+
+	counts       []rowcount.Seen // by server, for a table whose rows can only be counted
+	countsDiffer bool            // proven
 }
 
 // plan reads the definitions from all servers, records differences, and returns the tables to compare.
@@ -54,7 +58,7 @@ func (r *run) plan(ctx context.Context) ([]*table, error) {
 		}
 	}
 	r.order(out)
-	return out, nil
+	return out, r.countRows(ctx, out)
 }
 
 // order puts small tables first, so that most are done soon; then those written in the last day, or since a split brain.
@@ -164,13 +168,14 @@ func tableOf(n name, servers []*server, defs []*definition) *table {
 		case d.kind == "SEQUENCE":
 			t.missing = []string{"a sequence: each server caches its own numbers"}
 		case !slices.Contains(transactional, strings.ToLower(d.engine)):
-			t.missing = []string{"engine " + cmp.Or(d.engine, "unknown") + ": reading it would block writers, and Galera does not replicate it"}
+			t.missing = []string{"engine " + cmp.Or(d.engine, "unknown") + ": reading its rows would block writers"}
 		}
 	}
 	if len(t.servers) < 2 {
 		t.missing = []string{"exists on " + t.servers[0].node.Name + " only"}
 	}
 	if len(t.missing) > 0 {
+		t.startCounts()
 		return t
 	}
 	if t.defs[0].kind == "SYSTEM VERSIONED" {

@@ -59,6 +59,14 @@ type Table struct {
 	Differing int   `json:"differing_rows,omitempty"`
 	More      bool  `json:"more,omitempty"`
 	Examples  []Row `json:"examples,omitempty"`
+	// Counts is set for a table whose rows can only be counted. Equal counts do not make it Equal.
+	Counts []Count `json:"rows_by_server,omitempty"`
+}
+
+// Count is how many rows one server has in a table.
+type Count struct {
+	Server string `json:"server"` // name
+	Rows   int64  `json:"rows"`
 }
 
 // Row is a row that differs.

@@ -250,8 +250,9 @@ func (w *tableRun) finish(err error) {
 			w.missed(s.node.Name + " was left out")
 		}
 	}
+	w.result.Counts = w.t.lastCounts()
 	switch {
-	case len(w.result.Examples) > 0 || w.result.Differing > 0:
+	case len(w.result.Examples) > 0 || w.result.Differing > 0 || w.t.countsDiffer:
 		w.result.Verdict = Different
 	case len(w.result.Missing) > 0:
 		w.result.Verdict = NotCompared

@@ -132,7 +132,7 @@ func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 			Grant: "GRANT " + strings.Join(lacks, ", ") + " ON *.*", Checks: []string{"definer-gone", "event-twice", schema.Differs},
 		})
 	}
-	s.IndexStatsSpan = v.indexStatsSpan(ctx, out)
+	s.IndexStatsSpan, s.Replayed = v.indexStatsSpan(ctx, out), v.replayedEngines(ctx)
 	v.common = s
 }
 
@@ -185,6 +185,7 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 		}
 	}
 	scope.Copies, scope.MixedVersions = v.copies(ctx, name, v.Servers[1:], out), v.mixedVersions()
+	v.countRows(ctx, &scope, out)
 	if scope.IndexStatsSpan > 0 {
 		if err := v.countIndexReads(ctx, name, b); err != nil {
 			scope.IndexStatsSpan = 0

@@ -21,6 +21,7 @@ type Scope struct {
 	MixedVersions  bool            // the servers run different versions
 	Invisible      bool            // invisible (ignored) indexes are supported
 	MariaDB        bool
+	Replayed       []string                       // engines besides InnoDB, in lower case, whose statements all servers replicate
 	Account        func(user, host string) string // formats an account name; nil leaves it unchanged
 }
 
@@ -51,6 +52,15 @@ type Table struct {
 	Foreign    []*ForeignKey
 	Partitions []Partition
 	Versioned  bool // WITH SYSTEM VERSIONING
+
+	Counts       []Count // where the engine keeps an exact count
+	CountsDiffer bool    // and no write in flight explains it
+}
+
+// Count is how many rows one server has in a table.
+type Count struct {
+	Node string
+	Rows int64
 }
 
 // Column is a column of a table.

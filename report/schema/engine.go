@@ -1,9 +1,11 @@
 package schema
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -24,15 +26,29 @@ func notReplicated(s *indexedScope, t *Table) []fault {
 	if t.Engine == "" || replicated(t.Engine) || strings.Contains(proxyEngines, " "+strings.ToLower(t.Engine)+" ") {
 		return nil
 	}
-	f := fault{
-		Object: t.Name, Title: s.qualified(t.Name) + " uses the engine " + t.Engine + ": its rows are not replicated",
-		Evidence: []model.Evidence{check.Fact(s.Node, "engine", t.Engine), check.Fact(s.Node, "rows", t.Rows.Text())},
+	what := "its rows are not replicated"
+	if slices.Contains(s.Replayed, strings.ToLower(t.Engine)) {
+		what = "only an experimental mode replicates it, by repeating statements"
 	}
+	f := fault{Object: t.Name, Evidence: []model.Evidence{check.Fact(s.Node, "engine", t.Engine)}}
+	var counts []string
+	for _, c := range t.Counts {
+		f.Evidence = append(f.Evidence, check.Fact(c.Node, "rows", model.N(c.Rows).Text()))
+		counts = append(counts, phrase.Int(c.Rows)+" on "+c.Node)
+	}
+	if len(counts) == 0 {
+		f.Evidence = append(f.Evidence, check.Fact(s.Node, "rows", t.Rows.Text()))
+	}
+	if t.CountsDiffer {
+		f.Level, what = model.LevelCritical, "its rows differ, "+strings.Join(counts, ", ")
+		f.Do = []string{"Save its rows from every node: an SST destroys those that only its joiner has. Once converted, empty it and load them merged."}
+	}
+	f.Title = s.qualified(t.Name) + " uses the engine " + t.Engine + ": " + what
 	if t.Versioned {
-		f.Do = []string{"Create a new InnoDB table and copy the rows: no ALTER changes the engine of a system-versioned table."}
+		f.Do = append(f.Do, "Create a new InnoDB table and copy the rows: no ALTER changes the engine of a system-versioned table.")
 		return []fault{f}
 	}
-	f.Do = []string{"Convert it to InnoDB. Compare its rows between the nodes first: the ALTER keeps whatever each node has."}
+	f.Do = append(f.Do, "Convert it to InnoDB. Compare its rows between the nodes first: the ALTER keeps whatever each node has.")
 	f.SQL, f.Cost = s.alter(t, "ENGINE=InnoDB"), s.rebuildCost(t)
 	return []fault{f}
 }

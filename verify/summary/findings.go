@@ -33,11 +33,17 @@ func Line(r *verify.Result) string {
 func Findings(r *verify.Result) []model.Finding {
 	do := remedy(r)
 	const why = "Galera does not notice it: all nodes say Synced. Queries answer differently on each, and a write to such a row can get a node expelled."
+	var odd []string
+	for _, s := range r.Servers {
+		if !r.Split && slices.Contains(r.Outliers, s.Name) {
+			odd = append(odd, s.ID)
+		}
+	}
 	var out []model.Finding
 	for _, d := range r.Schema {
 		out = append(out, model.Finding{
 			Rule: "definition-differs", About: d.Table + " " + d.What, Level: model.LevelCritical, Kind: model.KindFault, Why: why, Do: do,
-			Title: d.Table + ", " + d.What + ": " + sidesText(d.Sides),
+			Nodes: odd, Title: d.Table + ", " + d.What + ": " + sidesText(d.Sides),
 		})
 	}
 	for i := range r.Tables {
@@ -45,23 +51,25 @@ func Findings(r *verify.Result) []model.Finding {
 		if t.Verdict != verify.Different {
 			continue
 		}
-		f := model.Finding{Rule: "rows-differ", About: t.Name, Level: model.LevelCritical, Kind: model.KindFault, Why: why, Do: do, Title: "Rows of " + t.Name + " differ"}
+		f := model.Finding{
+			Rule: "rows-differ", About: t.Name, Level: model.LevelCritical, Kind: model.KindFault, Why: why, Do: do,
+			Nodes: odd, Title: "Rows of " + t.Name + " differ",
+		}
 		for j := range t.Examples {
 			f.Evidence = append(f.Evidence, model.Evidence{Variable: "row", Value: rowText(&t.Examples[j], t.Differing == 0)})
+		}
+		for _, c := range t.Counts {
+			f.Evidence = append(f.Evidence, model.Evidence{Node: c.Server, Variable: "rows", Value: phrase.Int(c.Rows)})
+		}
+		if len(t.Counts) > 0 {
+			f.Title, f.Do, f.Nodes = countText(t), countRemedy, nil
 		}
 		if t.Differing > 0 {
 			f.Title = phrase.Count(t.Differing, "row") + " of " + t.Name + " " + phrase.Agree(t.Differing, "differs", "differ")
 		}
 		out = append(out, f)
 	}
-	var odd []string
-	for _, s := range r.Servers {
-		if !r.Split && slices.Contains(r.Outliers, s.Name) {
-			odd = append(odd, s.ID)
-		}
-	}
 	for i := range out {
-		out[i].Nodes = odd
 		out[i].Title = model.Printable(out[i].Title, 300)
 		for j := range out[i].Evidence {
 			out[i].Evidence[j].Value = model.Printable(out[i].Evidence[j].Value, 500)

@@ -32,7 +32,8 @@ func Text(cluster, state string, r *verify.Result) string {
 	}
 	text := model.Printable(cluster, 200) + ": " + state + ": " + verdictText(r) + "\n" +
 		section("Definitions that differ", schema) + section("Rows that differ", rowsText(r.Tables)) +
-		section("Servers left out", servers) + section("Not compared", missing)
+		section("Servers left out", servers) + section("Not compared", missing) +
+		section("Rows only counted, which does not prove them equal", countsText(r.Tables))
 	if r.Resumed != nil {
 		text += "\nNot read again: " + resumedText(r.Resumed) + ". --fresh reads all of it.\n"
 	}
@@ -134,6 +135,10 @@ func rowsText(tables []verify.Table) (out []string) {
 		if t.Verdict != verify.Different {
 			continue
 		}
+		if len(t.Counts) > 0 {
+			out = append(out, countText(t))
+			continue
+		}
 		head := t.Name + ": " + phrase.Count(t.Differing, "row")
 		switch {
 		case t.Differing == 0:
@@ -147,6 +152,20 @@ func rowsText(tables []verify.Table) (out []string) {
 		}
 	}
 	return out
+}
+
+// countsText lists the tables that were counted without proof of a difference.
+func countsText(tables []verify.Table) (out []string) {
+	for i := range tables {
+		if t := &tables[i]; len(t.Counts) > 0 && t.Verdict != verify.Different {
+			out = append(out, countText(t))
+		}
+	}
+	return out
+}
+
+func countText(t *verify.Table) string {
+	return t.Name + ", number of rows: " + sidesText(t.CountSides())
 }
 
 // rowText renders a row's key and differences.
@@ -177,6 +196,29 @@ func rowText(row *verify.Row, several bool) string {
 
 // remedy returns advice on making the servers consistent again.
 func remedy(r *verify.Result) []string {
+	counted, compared := false, len(r.Schema) > 0
+	for i := range r.Tables {
+		if t := &r.Tables[i]; t.Verdict == verify.Different {
+			counted, compared = counted || len(t.Counts) > 0, compared || len(t.Counts) == 0
+		}
+	}
+	switch {
+	case !counted:
+		return copyRemedy(r)
+	case !compared && !r.Split:
+		return countRemedy
+	}
+	return slices.Concat(countRemedy, copyRemedy(r))
+}
+
+// countRemedy names no majority: the servers that agree are often those that lack the rows.
+var countRemedy = []string{
+	"Unless wsrep_mode says so, Galera replicates only InnoDB: rows of other engines stay on the node where they were written.",
+	"Where the number of rows differs, save them from every node first: an SST destroys those that only its joiner has.",
+	"Then convert the table to InnoDB, empty it, and load the merged rows once.",
+}
+
+func copyRemedy(r *verify.Result) []string {
 	if r.Split {
 		return []string{
 			"A split brain is on record: each side may have confirmed writes that the other lacks, whichever is larger.",

@@ -1,0 +1,99 @@
+package gather
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/rowcount"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/report"
+	"github.com/galeratop/galeratop/report/schema"
+)
+
+// Counts that differ are read this often more, so that a table that grows and shrinks is not taken for a different one.
+const (
+	recounts     = 5
+	recountPause = 200 * time.Millisecond
+)
+
+// countRows sets the rows per server of the tables whose engine keeps an exact count.
+func (v *Survey) countRows(ctx context.Context, scope *schema.Scope, out *report.Checked) {
+	tables := slices.DeleteFunc(slices.Clone(scope.Tables), func(t *schema.Table) bool { return !rowcount.Exact(t.Engine) })
+	if !v.Cluster || len(v.Servers) < 2 || len(tables) == 0 {
+		return
+	}
+	seen := make(map[string][]rowcount.Seen, len(tables))
+	for _, t := range tables {
+		seen[t.Name] = make([]rowcount.Seen, len(v.Servers))
+	}
+	what := "the row counts of schema " + model.Printable(scope.Name, 64)
+	agreed := func(t *schema.Table) bool { return !rowcount.Apart(seen[t.Name]) }
+	err := v.readCounts(ctx, scope.Name, tables, seen)
+	doubtful := slices.DeleteFunc(slices.Clone(tables), agreed)
+	caught := len(doubtful) == 0 || v.caughtUp(ctx)
+	for i := 0; i < recounts && caught && err == nil && len(doubtful) > 0; i++ {
+		time.Sleep(recountPause)
+		err = v.readCounts(ctx, scope.Name, doubtful, seen)
+		doubtful = slices.DeleteFunc(doubtful, agreed)
+	}
+	switch {
+	case err != nil:
+		out.Gaps = append(out.Gaps, gap(what, err, "GRANT SELECT ON *.*"))
+	case !caught:
+		out.Gaps = append(out.Gaps, report.Gap{What: "whether " + what + " really differ", Why: "a node is behind"})
+	}
+	for _, t := range tables {
+		t.CountsDiffer = caught && err == nil && !agreed(t)
+		for i, counts := range seen[t.Name] {
+			if len(counts) > 0 {
+				t.Counts = append(t.Counts, schema.Count{Node: v.Servers[i].Name, Rows: counts.Last()})
+			}
+		}
+		slices.SortFunc(t.Counts, func(a, b schema.Count) int { return phrase.CompareNatural(a.Node, b.Node) })
+	}
+}
+
+// readCounts adds a reading from each server to seen. It names the tables, so that no others are opened.
+func (v *Survey) readCounts(ctx context.Context, name string, tables []*schema.Table, seen map[string][]rowcount.Seen) error {
+	const batch = 500
+	for some := range slices.Chunk(tables, batch) {
+		names := make([]string, len(some))
+		for i, t := range some {
+			names[i] = literal(t.Name)
+		}
+		sql := "SELECT TABLE_NAME, ENGINE, TABLE_ROWS FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + literal(name) +
+			" AND TABLE_NAME IN (" + strings.Join(names, ", ") + ")"
+		for i, s := range v.Servers {
+			err := s.rows(ctx, sql, func(r ask.Row) {
+				if counts := seen[r.Raw(0)]; counts != nil && rowcount.Exact(r.Raw(1)) && r.Num(2).Known {
+					counts[i] = append(counts[i], r.Num(2).V)
+				}
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// replayedEngines returns the engines besides InnoDB whose writes all servers are set to replicate, in lower case.
+func (v *Survey) replayedEngines(ctx context.Context) []string {
+	engines := []string{"myisam", "aria"}
+	for _, s := range v.Servers {
+		var mode string
+		// After an error the mode stays empty, and the tables are reported as not replicated.
+		_ = s.rows(ctx, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_mode', 'wsrep_replicate_myisam')", func(r ask.Row) {
+			mode += strings.ToLower(r.Raw(1)) + ","
+			if model.ParseFlag(r.Raw(1)) == model.On {
+				mode += "replicate_myisam,"
+			}
+		})
+		engines = slices.DeleteFunc(engines, func(e string) bool { return !strings.Contains(mode, "replicate_"+e) })
+	}
+	return engines
+}
