@@ -1,21 +1,18 @@
 package cli
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
 
 // perfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.
 func perfData(s *model.Snapshot) string {
-	var queue, lag model.Num
-	for _, n := range s.Nodes {
-		links := n.Links()
-		for i := range links {
-			lag = larger(lag, links[i].Lag())
-		}
-	}
+	var queue model.Num
+	oldest, delay := replicaFigures(s)
 	var out strings.Builder
 	put := func(label, value, limits string) { out.WriteString(" " + label + "=" + value + limits) }
 	if members, synced := countMembers(s); members > 0 {
@@ -32,8 +29,17 @@ func perfData(s *model.Snapshot) string {
 	if queue.Known {
 		put("recv_queue", queue.Text(), ";;;0")
 	}
-	if lag.Known {
+	if lag := oldest.Lag(); lag.Known {
 		put("replica_lag", lag.Text(), "s;;;0")
+	}
+	if age := oldest.Age(); age.Known {
+		put("replica_age", age.Text(), "s;;;0")
+	}
+	if delay > 0 {
+		put("replica_delay", strconv.FormatInt(delay, 10), "s;;;0")
+	}
+	if oldest.Unknown > 0 || oldest.Lag().Known {
+		put("replica_lag_unknown", strconv.Itoa(oldest.Unknown), ";;;0")
 	}
 	problems := 0
 	for i := range s.Findings {
@@ -43,6 +49,23 @@ func perfData(s *model.Snapshot) string {
 	}
 	put("problems", strconv.Itoa(problems), ";;;0")
 	return out.String()
+}
+
+// replicaFigures sums up all links but those that stand by for another member's, and returns the longest delay.
+func replicaFigures(s *model.Snapshot) (oldest model.Oldest, delay int64) {
+	for _, n := range s.Nodes {
+		links := n.Links()
+		for i := range links {
+			l := &links[i]
+			runs := func(o *model.Node) bool { return o.Up() && galera.LinkTo(o, l).Running() }
+			if !n.WithoutGalera() && !runs(n) && slices.ContainsFunc(galera.Counterparts(s, n, l), runs) {
+				continue
+			}
+			oldest.Add(n, l)
+			delay = max(delay, l.Delayed())
+		}
+	}
+	return oldest, delay
 }
 
 func countMembers(s *model.Snapshot) (members, synced int) {

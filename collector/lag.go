@@ -108,6 +108,11 @@ func (ns nodes) estimateLag(n *node, r *model.Replication) {
 		l.Late, l.LateBy = e.lag(past)
 	}
 	n.lag = late
+	if replica := s.Node(n.id); replica != nil && replica.Sample != nil {
+		for i := range r.Sources {
+			r.Sources[i].Chain = chainOf(s, replica, &r.Sources[i])
+		}
+	}
 }
 
 // skewBetween returns how far the replica's clock is ahead of the source's, or 0 if unknown.

@@ -43,15 +43,7 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 		}
 		return model.R(0)
 	},
-	ReplicaLag: func(n *model.Node) model.Real {
-		links, most := n.Links(), model.Num{}
-		for i := range links {
-			if late := links[i].Lag(); late.Known && late.V >= most.V {
-				most = late
-			}
-		}
-		return float(most)
-	},
+	ReplicaLag: func(n *model.Node) model.Real { return float(n.OldestLink().Lag()) },
 }
 
 func float(n model.Num) model.Real { return model.Real{V: float64(n.V), Known: n.Known} }

@@ -113,6 +113,8 @@ type Source struct {
 	// than Behind.
 	Late   Num        `json:"late_s,omitzero"`
 	LateBy LagMeasure `json:"late_by,omitempty"`
+	// Chain counts from the origin where the source is a replica itself, or may be behind for another reason; else nil.
+	Chain *Chain `json:"chain,omitempty"`
 	// Retried counts the transactions retried after a deadlock or lock wait timeout since it started.
 	Retried Num      `json:"retried,omitzero"`
 	Workers []Worker `json:"workers,omitempty"` // parallel appliers (MySQL)
@@ -210,20 +212,29 @@ func (s *Source) Running() bool { return s.Receives == On && s.Applies == On }
 // Idle reports whether both threads are stopped.
 func (s *Source) Idle() bool { return s.Receives == Off && s.Applies == Off }
 
-// Age returns how many seconds the replica is behind, by the best available measure.
+// Age returns how many seconds the replica is behind the origin of the writes, by the best available measure.
 func (s *Source) Age() Num {
+	if s.Chain != nil {
+		return s.Chain.Age
+	}
+	return s.LinkAge()
+}
+
+// LinkAge returns how many seconds the replica is behind its own source.
+func (s *Source) LinkAge() Num {
 	if s.Late.Known {
 		return s.Late
 	}
 	return s.Behind
 }
 
-// Lag returns Age minus the configured delay.
+// Lag returns Age minus the configured delays. Behind a stalled source it is never 0, but unknown.
 func (s *Source) Lag() Num {
-	if age := s.Age(); age.Known {
-		return N(max(0, age.V-s.Delay.Or(0)))
+	age := s.Age()
+	if !age.Known || s.Stalled() && age.V <= s.Delayed() {
+		return Num{}
 	}
-	return Num{}
+	return N(max(0, age.V-s.Delayed()))
 }
 
 // Dumps returns the number of Binlog Dump threads.

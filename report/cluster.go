@@ -37,12 +37,30 @@ func topology(s *model.Snapshot) (out []string) {
 			case !n.Up():
 				state = "no answer"
 			case l.Running():
-				state = l.Lag().Text() + " s behind"
+				state = linkAge(s, &l)
 			}
 			out = append(out, n.Name+" replicates from "+s.SourceName(&l)+": "+state)
 		}
 	}
 	return out
+}
+
+// linkAge says how old the data behind a running link is, and why.
+func linkAge(s *model.Snapshot, l *model.Source) string {
+	text := l.Age().Text() + " s behind"
+	switch {
+	case !l.Age().Known:
+		text = "lag unknown"
+	case l.AtLeast():
+		text = "at least " + text
+	}
+	if l.Delayed() > 0 {
+		text += ", delayed by " + model.N(l.Delayed()).Text() + " s on purpose"
+	}
+	if hold := s.DescribeHold(l); hold != "" {
+		text += "; " + hold
+	}
+	return text
 }
 
 // Figures returns the capacity table, with a header row and one column per server.

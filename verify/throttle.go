@@ -167,9 +167,13 @@ func whyNotComparable(n *model.Node) string {
 		return "how far it has replicated is unknown: the account may lack SLAVE MONITOR or REPLICATION CLIENT"
 	}
 	for i := range links {
-		switch lag := links[i].Age(); { // includes an intentional delay
+		switch lag := links[i].Age(); {
 		case !links[i].Running():
 			return "its replication has stopped"
+		case links[i].Stalled():
+			return "a server that it replicates from " + links[i].Hold().Says()
+		case links[i].Delayed() > maxLagSeconds:
+			return fmt.Sprintf("it is delayed by %d s", links[i].Delayed())
 		case !lag.Known:
 			return "its lag is unknown"
 		case lag.V > maxLagSeconds:

@@ -40,7 +40,9 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 	if l.outsideCluster(v) {
 		f.Level = model.LevelWarning
 	}
-	if !l.feedsBack(v) && TookOver(v.Whole, l.replica, l.Source) {
+	// Below a working cluster, writes of its own are an accident, often the very one that broke the link.
+	belowCluster := l.from != nil && slices.ContainsFunc(galera.Upstream(v.Whole, l.from), (*model.Node).Synced)
+	if !belowCluster && !l.feedsBack(v) && TookOver(v.Whole, l.replica, l.Source) {
 		l.describeObsolete(f)
 	}
 	return f

@@ -29,15 +29,18 @@ func (l *link) lagLevel(v *rule.View, lag time.Duration, shrinks bool) model.Lev
 }
 
 // lagEvidence returns the lag and its measure, if there is a better one than Seconds_Behind.
-func (l *link) lagEvidence() []model.Evidence {
-	if !l.Late.Known {
-		return nil
+func (l *link) lagEvidence() (out []model.Evidence) {
+	if l.Late.Known {
+		out = append(out, rule.Reported(l.replica, "seconds behind", l.Late.Text()+", by "+l.LateBy.String()))
 	}
-	return []model.Evidence{rule.Reported(l.replica, "seconds behind", l.Late.Text()+", by "+l.LateBy.String())}
+	if l.Chain != nil && l.Age().Known {
+		out = append(out, rule.Reported(l.replica, "seconds behind the origin", l.atLeast()+l.Age().Text()))
+	}
+	return out
 }
 
 func (l *link) atLeast() string {
-	if l.LateBy == model.ByPosition {
+	if l.AtLeast() {
 		return "at least "
 	}
 	return ""
@@ -46,7 +49,7 @@ func (l *link) atLeast() string {
 // laggingLink finds a replica that lags beyond its configured delay.
 func laggingLink(v *rule.View, l *link) *model.Finding {
 	lag := time.Duration(l.Lag().Or(0)) * time.Second
-	if !l.Running() || lag < lagNotice {
+	if !l.Running() || lag < lagNotice || stalledSource(v, l) != nil {
 		return nil
 	}
 	past := v.Past.Node(l.replica.ID)
@@ -55,7 +58,10 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	if left := galera.TrendOf(past.Unapplied).Empty; trend.Growth.V > 0 && left.V > 0 {
 		trend.Empty = left
 	}
-	text := l.replica.Name + " is " + l.atLeast() + phrase.Span(lag) + " behind " + l.name
+	text := l.replica.Name + " is " + l.atLeast() + phrase.Span(lag) + " behind"
+	if l.Hold() == "" {
+		text += " " + l.name
+	}
 	shrinks := trend.Empty.Known && trend.Empty.V > 0
 	switch {
 	case shrinks:
@@ -82,7 +88,10 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	if trend.Growth.Known {
 		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "lag trend", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
 	}
-	if !l.othersLag() {
+	if l.Hold() != "" {
+		f.Title += ": " + v.Whole.DescribeHold(l.Source)
+		f.Do = []string{"Look upstream first: " + l.replica.Name + " cannot be more current than " + l.name + ".", f.Do[2]}
+	} else if !l.othersLag() {
 		l.addLagCause(f)
 	}
 	return f

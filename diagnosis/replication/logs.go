@@ -41,7 +41,7 @@ func (l *link) logsPurged(v *rule.View) bool {
 
 // purgedLogs finds links that cannot resume. Once somebody tries, link-broken reports the error instead.
 func purgedLogs(v *rule.View, l *link) *model.Finding {
-	if !l.logsPurged(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] {
+	if !l.logsPurged(v) || l.IOError.Code != 0 && !unreachable[l.IOError.Code] && brokenLink(v, l) != nil {
 		return nil
 	}
 	file, _, logs := l.resumePoint(v)
@@ -76,7 +76,7 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 	if kept == 0 {
 		return nil
 	}
-	late := l.Age()
+	late := l.LinkAge()
 	age := time.Duration(late.Or(0)) * time.Second
 	f := &model.Finding{
 		Why: l.from.Name + " deletes binary logs after " + phrase.Span(kept) + ". " + l.replica.Name + " is not receiving, and without them it would have to be rebuilt.",

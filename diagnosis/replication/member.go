@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,31 +11,37 @@ import (
 )
 
 // unreadLinks finds servers whose replica status this account cannot read, so that a broken link would go unnoticed.
-// Without a cluster the headline reports this.
+// If no link is known at all and there is no cluster, the headline reports this.
 func unreadLinks(v *rule.View) []model.Finding {
-	if v.Whole.PlainOnly() {
+	if v.Whole.PlainOnly() && !slices.ContainsFunc(v.Whole.Nodes, func(n *model.Node) bool { return len(n.Links()) > 0 }) {
 		return nil
 	}
 	var f model.Finding
 	var names, halted []string
 	grant := ""
 	for _, n := range v.Whole.Nodes {
-		if !n.Up() || n.Sample.Slow.Replication == nil || n.Sample.Slow.Replication.Grant == "" {
+		if !n.Up() || n.Sample.Slow.Replication == nil || n.Sample.Slow.Replication.Error == "" {
 			continue
 		}
 		r := n.Sample.Slow.Replication
-		grant, names, f.Nodes = r.Grant, append(names, n.Name), append(f.Nodes, n.ID)
+		grant, names, f.Nodes = cmp.Or(r.Grant, grant), append(names, n.Name), append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "replica status", r.Error))
 		if receivesOnly(n) {
 			halted = append(halted, n.Name)
 			f.Evidence = append(f.Evidence, rule.Reported(n, "process list", "a Slave_IO thread, and no Slave_SQL thread"))
 		}
 	}
-	if grant == "" {
+	if len(names) == 0 {
 		return nil
 	}
-	f.Title = "Asynchronous replication is not checked on " + phrase.Some(names) + ": the account lacks " + grant
+	f.Title = "Asynchronous replication is not checked on " + phrase.Some(names)
 	f.Why = "If one of them replicates from another server, this account cannot see whether that link has stopped, or why."
+	if grant == "" {
+		f.Title += ": its state cannot be read"
+		f.Do = []string{"Run SHOW REPLICA STATUS there, and check what keeps it from answering."}
+		return []model.Finding{f}
+	}
+	f.Title += ": the account lacks " + grant
 	f.Do = []string{"GRANT " + grant + " ON *.* to the account of galeratop, and start it again."}
 	if len(halted) > 0 {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault

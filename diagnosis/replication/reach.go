@@ -41,9 +41,6 @@ func refuses(n *model.Node) bool {
 
 // unreachedSources finds sources that cannot be queried and are known only through their replicas.
 func unreachedSources(v *rule.View) []model.Finding {
-	if !v.Whole.PlainOnly() {
-		return nil
-	}
 	var out []model.Finding
 	seen := make(map[string]bool)
 	for _, r := range v.Whole.Nodes {

@@ -21,7 +21,7 @@ var Rules = []rule.Rule{
 		Source: "SHOW REPLICA STATUS; error numbers of MySQL and MariaDB", Find: eachLink(brokenLink),
 	},
 	{
-		ID: "link-connecting", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		ID: "link-connecting", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 4, Clear: 2,
 		Source: "Slave_IO_Running: Connecting", Find: eachLink(connectingLink),
 	},
 	{
@@ -79,6 +79,14 @@ var Rules = []rule.Rule{
 	{
 		ID: "gtid-domains", Level: model.LevelWarning, Kind: model.KindStanding, Confirm: 3, Clear: 2,
 		Source: "documentation of wsrep_gtid_mode", Find: gtidDomains,
+	},
+	{
+		ID: "replica-silent", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		Source: "a replica that was killed, or hung", Find: silentReplicas,
+	},
+	{
+		ID: "source-stalled", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
+		Source: "Seconds_Behind_Master ignores what the source has not logged", Find: eachLink(stalledSource),
 	},
 	{
 		ID: "replica-lags", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 5, Clear: 5,

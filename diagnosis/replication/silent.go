@@ -8,17 +8,24 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// connectingLink finds a link stuck connecting without an error, which can last minutes if packets are dropped.
-func connectingLink(_ *rule.View, l *link) *model.Finding {
-	if l.Receives != model.Unknown || l.Applies != model.On || l.Error().Code != 0 || l.Behind.Known {
+// connectingLink finds a link stuck connecting, which can last minutes without an error if packets are dropped. It takes
+// every link that does not run and that no other rule explains.
+func connectingLink(v *rule.View, l *link) *model.Finding {
+	if l.Running() || l.standsBy(v) || brokenLink(v, l) != nil || stoppedLink(v, l) != nil || purgedLogs(v, l) != nil {
 		return nil
 	}
-	return &model.Finding{
+	f := &model.Finding{
 		Title:    l.replica.Name + " is connecting to " + l.name + " and receives nothing",
 		Why:      "Until it gets an answer, it falls behind.",
 		Do:       l.fillNames([]string{"Check that {source} is running, and the network from {replica} to it: something may be dropping packets."}),
 		Evidence: []model.Evidence{rule.Reported(l.replica, "receives", "connecting"), rule.Reported(l.replica, "read up to", l.Received.String())},
 	}
+	if l.reconnects(l.Error()) {
+		f.Level, f.Kind = model.LevelNotice, model.KindStanding
+		f.Title = l.replica.Name + " receives nothing until it reconnects to " + l.name + ", which has just started"
+		f.Do = []string{"Wait: by default it tries once a minute."}
+	}
+	return f
 }
 
 // ignoresSource finds a replica that skips its source's events because they share a server_id. The server checks on
@@ -69,8 +76,8 @@ func sameIDs(v *rule.View, l *link) *model.Finding {
 	return nil
 }
 
-// lostLink finds links into a cluster that went down with their member. If another member has a standby link, that link
-// reports it instead.
+// lostLink finds links into a cluster that went down with their member. If a member that answers has the same link,
+// that link reports it instead.
 func lostLink(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Whole.Nodes {
@@ -80,13 +87,13 @@ func lostLink(v *rule.View) []model.Finding {
 		}
 		for i := range links {
 			l := &link{Source: &links[i], replica: n, name: v.Whole.SourceName(&links[i])}
-			if !l.Running() || len(galera.Counterparts(v.Whole, n, l.Source)) > 0 {
+			if !l.Running() || slices.ContainsFunc(galera.Counterparts(v.Whole, n, l.Source), (*model.Node).Up) {
 				continue
 			}
 			out = append(out, model.Finding{
 				About: n.ID, Nodes: []string{n.ID},
 				Title: "The cluster gets no writes from " + l.name + ": " + n.Name + ", which replicates from it, is down",
-				Why:   "No other member has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name + " is back, or another member replicates from it.",
+				Why:   "No member that answers has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name + " is back, or another member replicates from it.",
 				Do: l.fillNames([]string{
 					"If {replica} comes back soon with its data, it resumes on its own. If it needs a state transfer, start it with skip_slave_start: its position may be lost.",
 					"If not, set up a link by GTID on another member and leave it stopped. Take over replication (a) finds the cluster's position, or says why it cannot.",

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// silentSource finds sources that no longer answer; replicas take a minute to notice a hung one. With a cluster, the
-// link rules report it instead.
+// silentSource finds sources that no longer answer; replicas take a minute to notice a hung one. With a cluster,
+// stalledSource reports it for each replica.
 func silentSource(v *rule.View) []model.Finding {
 	if !v.Whole.PlainOnly() {
 		return nil

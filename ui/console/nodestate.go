@@ -212,12 +212,27 @@ func (e *Env) groupCondition(m *model.GroupMember) Condition {
 	return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], strings.ToLower(m.State))
 }
 
+// DelayText formats the configured delay, which is usually a round figure: 1h, not 1h00m.
+func DelayText(l *model.Source) string {
+	text := draw.Duration(time.Duration(l.Delayed()) * time.Second)
+	if rest := len(text) - len("00m"); rest > 0 && strings.HasPrefix(text[rest:], "00") {
+		return text[:rest]
+	}
+	return text
+}
+
 // LinkCondition returns the state of an asynchronous replication link.
 func (e *Env) LinkCondition(l *model.Source) Condition {
 	late := time.Duration(l.Lag().Or(0)) * time.Second
 	switch {
+	case l.Running() && l.Hold() == model.HoldUnread && late < time.Minute:
+		return e.conditionOf(model.LevelNotice, e.G.Replica, "lag unknown")
+	case l.Running() && l.Stalled():
+		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], "held up")
 	case l.Running() && late >= time.Minute:
 		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], draw.Duration(late)+" late")
+	case l.Running() && l.Delayed() > 0:
+		return e.conditionOf(model.LevelOK, e.G.Replica, "delayed "+DelayText(l))
 	case l.Running():
 		return e.conditionOf(model.LevelOK, e.G.Replica, "replica")
 	case l.Error().Code != 0:

@@ -76,8 +76,12 @@ func linkLines(e *console.Env, width, most int) []string {
 	}
 	if rest := len(all) - len(shown); rest > 0 {
 		text := "and " + phrase.Count(rest, "more link")
-		if late := all[len(shown)].Lag(); late.Known {
-			text += ", at most " + draw.Duration(time.Duration(late.V)*time.Second) + " behind"
+		var most model.Oldest
+		for _, a := range all[len(shown):] {
+			most.Add(a.to, a.Source)
+		}
+		if most.Age().Known && !most.AtLeast() {
+			text += ", at most " + secondsText(most.Age()) + " behind"
 		}
 		lines = append(lines, e.Line(width).To(2).Put(e.St.Dim, text).String())
 	}
@@ -87,18 +91,23 @@ func linkLines(e *console.Env, width, most int) []string {
 // linkState summarises a link, including the lag of a stopped one if known.
 func linkState(e *console.Env, l *model.Source) string {
 	state := linkActivity(e, l)
-	if !l.Running() && l.Lag().Or(0) > 0 {
-		state = lagText(l) + " behind; " + state
+	if !l.Running() && l.Age().Or(0) > 0 {
+		state = ageText(l) + "; " + state
+	}
+	if hold := e.Snap.DescribeHold(l); hold != "" && l.Running() {
+		state += "; " + hold
 	}
 	return state
 }
 
 func linkActivity(e *console.Env, l *model.Source) string {
 	switch {
-	case l.Running() && l.Delay.Or(0) > 0:
-		return secondsText(l.Age()) + " behind, delayed by " + secondsText(l.Delay) + " on purpose"
+	case l.Running() && l.Delayed() > l.Delay.Or(0):
+		return ageText(l) + ", delayed " + console.DelayText(l) + " upstream"
+	case l.Running() && l.Delayed() > 0:
+		return ageText(l) + ", delayed " + console.DelayText(l) + " on purpose"
 	case l.Running():
-		return lagText(l) + " behind"
+		return ageText(l)
 	case l.Error().Code != 0:
 		return "error " + phrase.Int(l.Error().Code) + ": " + e.RedactError(l.Error().Text)
 	case l.Receives == model.On:
@@ -111,12 +120,23 @@ func linkActivity(e *console.Env, l *model.Source) string {
 	return "stopped"
 }
 
-// lagText formats a link's lag beyond its configured delay.
-func lagText(l *model.Source) string {
-	if l.LateBy == model.ByPosition {
-		return "at least " + secondsText(l.Lag())
+// ageText says how far a link is behind the origin, delays included.
+func ageText(l *model.Source) string {
+	switch {
+	case !l.Age().Known:
+		return "lag unknown"
+	case l.AtLeast():
+		return "at least " + secondsText(l.Age()) + " behind"
 	}
-	return secondsText(l.Lag())
+	return secondsText(l.Age()) + " behind"
+}
+
+// linkAgeText formats how far a link is behind its own source.
+func linkAgeText(l *model.Source) string {
+	if l.LateBy == model.ByPosition {
+		return "at least " + secondsText(l.LinkAge())
+	}
+	return secondsText(l.LinkAge())
 }
 
 func secondsText(n model.Num) string {
@@ -153,7 +173,10 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
 		}
 		if l.Late.Known {
-			s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", lagText(l)+", by "+l.LateBy.String()))
+			s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", linkAgeText(l)+", by "+l.LateBy.String()))
+		}
+		if l.Running() && (l.Chain != nil || l.Delayed() > 0) {
+			s.Facts = slices.Insert(s.Facts, 1, draw.Fact{Name: "its data", Value: linkState(e, l), St: c.St, NoTruncate: true})
 		}
 		for _, f := range []struct {
 			name string
@@ -260,30 +283,24 @@ func replicates(s *model.Snapshot) bool {
 // linkColumns returns the asynchronous replication columns, which are hidden if there is none.
 func linkColumns(e *console.Env) []table.Column[nodeRow] {
 	replicates := func() bool { return replicates(e.Snap) }
-	late := func(n *nodeRow) (most model.Num) {
-		links := n.Links()
-		for i := range links {
-			if b := links[i].Lag(); b.Known && b.V >= most.V {
-				most = b
-			}
-		}
-		return most
-	}
 	return []table.Column[nodeRow]{
 		{
-			Title: "behind", About: "how far the data lags behind the source of asynchronous replication, by the best evidence available", Min: 6, Max: 7, Right: true, Priority: 1, When: replicates,
+			Title: "behind", About: "how far the data is behind the origin of asynchronous replication, delays included; > marks a lower bound", Min: 6, Max: 7, Right: true, Priority: 1, When: replicates,
 			Cell: func(n *nodeRow) (string, draw.Style) {
-				switch v := late(n); {
+				switch most := n.OldestLink(); {
 				case len(n.Links()) == 0:
 					return "", ""
-				case !v.Known:
+				case !most.Age().Known:
 					return draw.Unknown, e.St.Warn
 				default:
-					_, st := e.Number("", console.Real64(v), 60, 600)
-					return secondsText(v), st
+					_, st := e.Number("", console.Real64(most.Lag()), 60, 600)
+					if most.AtLeast() {
+						return ">" + secondsText(most.Age()), st
+					}
+					return secondsText(most.Age()), st
 				}
 			},
-			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(late(n)) }), Descending: true,
+			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(n.OldestLink().Age()) }), Descending: true,
 		},
 		{
 			Title: "source", About: "its replication source", Min: 6, Max: 20, Priority: 3, When: func() bool { return e.Snap.PlainOnly() && replicates() },

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,5 +38,17 @@ func TestNoCopyIsAdvisedOfAServerThatDiffers(t *testing.T) {
 		if r.Outliers = c.odd; !strings.Contains(strings.Join(remedy(r), "\n"), c.says) {
 			t.Errorf("%v: %s", c.odd, remedy(r))
 		}
+	}
+}
+
+func TestCountsThatDifferBlameNoServerAndAdviseNoCopy(t *testing.T) {
+	r := compared()
+	r.Tables[0].Verdict, r.Tables[0].Counts = verify.Different, []verify.Count{{Server: "db1", Rows: 137}, {Server: "db2"}, {Server: "db3"}}
+	found := Findings(r)
+	if len(found) != 1 || len(found[0].Nodes) > 0 || len(found[0].Evidence) != 3 || !slices.Equal(remedy(r), countRemedy) {
+		t.Errorf("%+v\n%s", found, remedy(r))
+	}
+	if text := Text("shop", "critical", r); !strings.Contains(text, "137 on db1; 0 on db2 and db3") {
+		t.Error(text)
 	}
 }
