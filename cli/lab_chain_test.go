@@ -21,6 +21,7 @@ import (
 type chainLab struct {
 	origin, middle, last *cluster.Node
 	warm                 map[string]*collector.Collector // by account
+	seeds                []string
 	turn                 int
 }
 
@@ -36,8 +37,9 @@ func startChain(t *testing.T) *chainLab {
 		source = *n
 	}
 	mustExec(t, l.origin, "CREATE DATABASE chain", "CREATE TABLE chain.t (id INT AUTO_INCREMENT PRIMARY KEY)")
+	l.seeds = []string{l.origin.Address, l.middle.Address, l.last.Address}
 	for _, user := range []string{"mon", "lab"} {
-		l.warm[user] = collector.New(collector.Options{Seeds: l.addresses(), Driver: func(address string) (*mysql.Config, error) {
+		l.warm[user] = collector.New(collector.Options{Seeds: l.seeds, Driver: func(address string) (*mysql.Config, error) {
 			cfg := mysql.NewConfig()
 			cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, user, user, &mysql.NopLogger{}
 			return cfg, nil
@@ -50,10 +52,6 @@ func startChain(t *testing.T) *chainLab {
 		t.Cleanup(func() { <-done })
 	}
 	return l
-}
-
-func (l *chainLab) addresses() []string {
-	return []string{l.origin.Address, l.middle.Address, l.last.Address}
 }
 
 func (l *chainLab) write(t *testing.T) {
@@ -98,7 +96,7 @@ func (l *chainLab) expect(t *testing.T, code int, ok chainState) {
 
 func (l *chainLab) checkCold(t *testing.T, user string, code int, ok chainState) {
 	t.Helper()
-	got := command(t, append([]string{"check", "--format", "json", "-u", user, "-p" + user}, l.addresses()...)...)
+	got := command(t, append([]string{"check", "--format", "json", "-u", user, "-p" + user}, l.seeds...)...)
 	var s model.Snapshot
 	must(t, json.Unmarshal([]byte(got.out), &s))
 	if got.code != code || !l.holds(&s, ok) {
@@ -169,6 +167,7 @@ func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {
 	})
 	t.Run("the middle is down", func(t *testing.T) {
 		l.middle.Crash()
+		l.seeds = []string{l.origin.Address, l.last.Address} // a named server that has never answered counts as a lost member
 		l.expect(t, 1, func(s *model.Snapshot, last *model.Source) bool {
 			return !last.Running() && last.Age() != model.N(0) && s.Headline.Level >= model.LevelWarning
 		})

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/modeltest"
 	"github.com/galeratop/galeratop/model"
@@ -66,11 +67,11 @@ func TestWhatHoldsUpAReplicaOrHidesItsStateIsFound(t *testing.T) {
 		want, facts string // of the first finding
 	}{
 		"a stopped relay": {
-			servers{member(), plain("db2", halted), below("db2", model.HoldStopped, model.Num{})}, "warning source-stalled, notice link-stopped", "db3 db2",
+			servers{member(), plain("db5", halted), below("db5", model.HoldStopped, model.Num{})}, "warning source-stalled, notice link-stopped", "db3 db5",
 		},
 		"a relay that is long stopped": {
-			servers{member(), plain("db2", halted), below("db2", model.HoldStopped, model.N(95))},
-			"warning source-stalled, notice link-stopped", "db3 1m35s db2",
+			servers{member(), plain("db5", halted), below("db5", model.HoldStopped, model.N(95))},
+			"warning source-stalled, notice link-stopped", "db3 1m35s db5",
 		},
 		"a relay that lags": {
 			servers{member(), plain("db2", late), below("db2", model.HoldLags, model.N(95))}, "warning replica-lags, warning replica-lags", "db2",
@@ -103,5 +104,22 @@ func TestARelayThatBrokeOnItsOwnWriteHasNotTakenOverFromTheCluster(t *testing.T)
 	s := diagnoseLinks(3, modeltest.Synced("db1", "db1"), relay, plain("db3", from("db2")))
 	if i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "link-broken" }); i < 0 || s.Findings[i].Action != "" {
 		t.Errorf("%+v", s.Findings)
+	}
+}
+
+func TestASourceThatCannotBeReadIsAlwaysNamed(t *testing.T) {
+	for _, kind := range []model.FailureKind{model.FailAccess, model.FailTLS, model.FailFull, model.FailBlocked, model.FailRefused, model.FailTimeout} {
+		for _, replica := range []*model.Node{plain("db2", from("old")), linked("db2", "", from("old"))} {
+			source := failing("old", model.LinkDown, kind, time.Hour)
+			source.Origin = true
+			d, s := NewDiagnosis(), &model.Snapshot{}
+			for i := range 8 {
+				s = &model.Snapshot{At: modeltest.Noon.Add(time.Duration(i) * time.Second), Nodes: []*model.Node{source, replica}}
+				d.Next(s)
+			}
+			if !slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.About == source.ID || slices.Contains(f.Nodes, source.ID) }) {
+				t.Errorf("%s, without Galera %t: %s", kind, replica.WithoutGalera(), ids(s))
+			}
+		}
 	}
 }

@@ -39,6 +39,13 @@ func refuses(n *model.Node) bool {
 	}, n.Failure.Kind)
 }
 
+// outOfReach reports whether a source has never answered here, and shows no sign of trouble of its own. A refused login is
+// reported by the membership rules, which see a source only where there is no cluster.
+func outOfReach(v *rule.View, n *model.Node) bool {
+	refusalReported := refuses(n) && v.Node(n.ID) != nil
+	return unseenSource(n) && !n.Connecting() && !refusalReported && !hangs(v, n)
+}
+
 // unreachedSources finds sources that cannot be queried and are known only through their replicas.
 func unreachedSources(v *rule.View) []model.Finding {
 	var out []model.Finding
@@ -48,7 +55,7 @@ func unreachedSources(v *rule.View) []model.Finding {
 		for i := range links {
 			l := &links[i]
 			from := v.Whole.SourceOf(l)
-			if !r.Up() || !l.Running() || seen[l.Address()] || from != nil && (!unseenSource(from) || from.Link == model.LinkConnecting || refuses(from) || hangs(v, from)) {
+			if !r.Up() || !l.Running() || seen[l.Address()] || from != nil && !outOfReach(v, from) {
 				continue
 			}
 			seen[l.Address()] = true

@@ -45,8 +45,13 @@ func stalledSource(v *rule.View, l *link) *model.Finding {
 // replica.
 func (l *link) holdReported(v *rule.View, at *model.Node) bool {
 	about := func(f model.Finding) bool { return f.About == at.ID }
-	return at == l.from && (l.Hold() == model.HoldSilent && slices.ContainsFunc(silentSource(v), about) ||
-		l.Hold() == model.HoldUnlogged && slices.ContainsFunc(partialLog(v), about))
+	switch {
+	case at != l.from:
+		return false
+	case l.Hold() == model.HoldSilent:
+		return slices.ContainsFunc(silentSource(v), about) || slices.ContainsFunc(unreachedSources(v), about)
+	}
+	return l.Hold() == model.HoldUnlogged && slices.ContainsFunc(partialLog(v), about)
 }
 
 // silentReplicas finds replicas and relaying servers that answered before and no longer do. No membership rule misses
