@@ -26,7 +26,8 @@ func stalledSource(v *rule.View, l *link) *model.Finding {
 			"Look at " + at.Name + ". Nothing needs repair on {replica}.",
 			"Until then, keep readers that need current data away from {replica}.",
 		}),
-		Evidence: append(l.lagEvidence(), rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(at, "state", l.Hold().Says())),
+		Evidence: append(l.lagEvidence(),
+			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(at, "state", l.Hold().Says())),
 	}
 	if l.Hold() == model.HoldSilent || l.Hold() == model.HoldUnread {
 		f.Title = "The age of the data on " + l.replica.Name + " is unknown: " + v.Whole.DescribeHold(l.Source)

@@ -9,7 +9,8 @@ import (
 // stoppedLink finds a link with one or both threads stopped without an error. If the receiver is connecting, the link
 // may be starting: connectingLink reports it if that lasts.
 func stoppedLink(v *rule.View, l *link) *model.Finding {
-	if l.standsBy(v) || l.Running() || l.Error().Code != 0 || l.Receives == model.Unknown || l.Receives != model.Off && l.Applies != model.Off || purgedLogs(v, l) != nil {
+	halted := l.Receives == model.Off || (l.Receives == model.On && l.Applies == model.Off)
+	if !halted || l.standsBy(v) || l.Error().Code != 0 || purgedLogs(v, l) != nil {
 		return nil
 	}
 	what := "replication from " + l.name + " is stopped"

@@ -41,7 +41,9 @@ func notReplicated(s *indexedScope, t *Table) []fault {
 	}
 	if t.CountsDiffer {
 		f.Level, what = model.LevelCritical, "its rows differ, "+strings.Join(counts, ", ")
-		f.Do = []string{"Save its rows from every node: an SST destroys those that only its joiner has. Once converted, empty it and load them merged."}
+		f.Do = []string{
+			"Save its rows from every node: an SST destroys those that only its joiner has. Once converted, empty it and load them merged.",
+		}
 	}
 	f.Title = s.qualified(t.Name) + " uses the engine " + t.Engine + ": " + what
 	if t.Versioned {
