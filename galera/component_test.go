@@ -258,3 +258,22 @@ func mustJSON(t *testing.T, v any) []byte {
 	}
 	return b
 }
+
+func TestSidesThatAnnounceOneVirtualAddressAreToldApart(t *testing.T) {
+	member := func(name string, group ...string) *model.Node {
+		n := modeltest.Synced(name, slices.Repeat([]string{"vip"}, len(group))...)
+		n.Sample.Server.Incoming, n.Sample.Status.GcommUUID, n.Sample.Slow.Members = "vip:3306", name, &model.Members{}
+		for _, instance := range group {
+			n.Sample.Slow.Members.Rows = append(n.Sample.Slow.Members.Rows, model.Member{UUID: instance, Address: "vip:3306"})
+		}
+		return n
+	}
+	for want, nodes := range map[int][]*model.Node{
+		1: {member("a", "a", "b"), member("b", "a", "b")},
+		2: {member("a", "a", "b"), member("b", "a", "b"), member("c", "c", "d"), member("d", "c", "d")},
+	} {
+		if got := Components(nodes); len(got) != want {
+			t.Errorf("%d nodes: %+v", len(nodes), got)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package galera
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -63,7 +64,7 @@ func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node
 		primary bool
 		members string
 	}
-	known := make(map[viewKey]*reportedView)
+	known, shared := make(map[viewKey]*reportedView), sharedAddresses(nodes)
 	for _, n := range nodes {
 		if !n.InGroup() {
 			continue
@@ -75,6 +76,10 @@ func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node
 			continue
 		}
 		key := viewKey{s.InPrimary(), s.IncomingAddrs}
+		if instances := Instances(n); instances != nil && slices.ContainsFunc(members, func(a string) bool { return shared[a] }) {
+			members = append(slices.DeleteFunc(members, func(a string) bool { return shared[a] }), instances...)
+			key.members += strings.Join(instances, ",")
+		}
 		if known[key] == nil {
 			known[key] = &reportedView{primary: key.primary, tokens: members}
 			views = append(views, known[key])
@@ -82,6 +87,19 @@ func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node
 		known[key].nodes = append(known[key].nodes, n)
 	}
 	return views, homeless
+}
+
+// sharedAddresses returns those that several nodes announce, such as a virtual IP. Both sides of a split brain list such
+// an address, so their membership tables have to tell them apart.
+func sharedAddresses(nodes []*model.Node) map[string]bool {
+	shared := make(map[string]bool, len(nodes))
+	for _, n := range nodes {
+		if n.InGroup() {
+			_, seen := shared[n.Sample.Server.Incoming]
+			shared[n.Sample.Server.Incoming] = seen
+		}
+	}
+	return shared
 }
 
 // merge combines views that share a member, directly or transitively.
