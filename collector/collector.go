@@ -2,6 +2,8 @@ package collector
 
 import (
 	"context"
+	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,6 +26,8 @@ type Options struct {
 	// Driver returns the driver configuration for an address given by the user or a server: credentials, TLS, and where
 	// to dial instead (tunnels, NAT).
 	Driver func(address string) (*mysql.Config, error)
+	// Resolve looks up a host name that a server mentions; nil uses the system's resolver.
+	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.
@@ -48,6 +52,9 @@ type Collector struct {
 func New(options Options) *Collector {
 	if options.Apart == nil {
 		options.Apart = apart.New("")
+	}
+	if options.Resolve == nil {
+		options.Resolve = net.DefaultResolver.LookupNetIP
 	}
 	return &Collector{
 		options:  options,

@@ -260,7 +260,7 @@ func (a *assembler) startLookup(host string) {
 	a.background(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
+		ips, _ := a.c.options.Resolve(ctx, "ip", host)
 		found := make([]string, len(ips))
 		for i, ip := range ips {
 			found[i] = ip.Unmap().String()

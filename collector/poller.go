@@ -123,7 +123,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	defer cancel()
 	sample := &model.Sample{Server: (*s).Server}
 	begin := time.Now()
-	if err := (*s).Ask(ctx, ask.Status, sample, 0); err != nil {
+	if err := (*s).AskStatus(ctx, sample); err != nil {
 		return nil, err
 	}
 	sample.At = time.Now()

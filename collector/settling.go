@@ -10,16 +10,16 @@ import (
 
 // Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and
 // findings need confirmation.
-type Settling struct{ complete, rechecks int }
+type Settling struct{ complete int }
 
-// maxRechecks is the number of extra snapshots that any rule needs to confirm a warning.
-const maxRechecks = 6
+// maxSettling bounds the snapshots that a caller without a clock waits for a suspicion that is never decided.
+const maxSettling = 30
 
 // SettleLimit bounds Settle. It exceeds the timeout of a first connection attempt.
 const SettleLimit = 15 * time.Second
 
 // Done takes the next snapshot and reports whether to stop: three in a row had no first answer or discovery pending,
-// and no warning awaits confirmation.
+// and no suspicion is.
 func (s *Settling) Done(now *model.Snapshot) bool {
 	if s.complete++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Connecting) {
 		s.complete = 0
@@ -28,8 +28,8 @@ func (s *Settling) Done(now *model.Snapshot) bool {
 		return false
 	}
 	// The next snapshots confirm or clear what is suspected now.
-	s.rechecks++
-	return now.Suspected < model.LevelWarning || s.rechecks > maxRechecks
+	decided := !now.Pending && now.Suspected < model.LevelWarning
+	return decided || s.complete >= maxSettling
 }
 
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.

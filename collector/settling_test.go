@@ -17,7 +17,9 @@ func TestSettleEndsOnceAllAnswerAndNothingIsSuspected(t *testing.T) {
 	}{
 		"all answer":                     {&model.Snapshot{}, 3 * time.Second},
 		"one never answers":              {silent, SettleLimit},
-		"a suspicion is never confirmed": {doubtful, 9 * time.Second},
+		"a suspicion is never confirmed": {doubtful, SettleLimit},
+		"a notice is not confirmed yet":  {&model.Snapshot{Suspected: model.LevelNotice, Pending: true}, SettleLimit},
+		"a forecast takes its time":      {&model.Snapshot{Suspected: model.LevelNotice}, 3 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			col, began := &Collector{out: make(chan *model.Snapshot)}, time.Now()

@@ -172,5 +172,8 @@ func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Stateme
 		return errOtherServer
 	}
 	sample.Server = (*s).Server
+	if of != nil { // they decide which details are worth reading
+		sample.Status, sample.Counts = of.Status, of.Counts
+	}
 	return (*s).AskAll(ctx, st, sample, st.Cadence.Rows)
 }

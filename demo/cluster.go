@@ -206,6 +206,14 @@ func (c *Cluster) Narration() []group.Line {
 	return slices.Clone(c.engine.Narration)
 }
 
+// Unserved reports whether any simulated client fails or waits, or has no node to turn to.
+func (c *Cluster) Unserved() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	nodes := c.engine.Nodes
+	return slices.ContainsFunc(nodes, (*group.Node).Unserved) || !slices.ContainsFunc(nodes, (*group.Node).Serving)
+}
+
 // Now returns the elapsed simulated time.
 func (c *Cluster) Now() time.Duration {
 	c.mu.Lock()

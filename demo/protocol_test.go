@@ -134,6 +134,7 @@ func statementsOf(f model.Flavour) map[string]string {
 var mayBeEmpty = map[string]bool{
 	"transactions": true, "access": true, "row locks": true, "row waits": true, "replication sources": true, "replication threads": true, "replication workers": true,
 	"commit times": true, "oldest binary log": true, "heartbeat tables": true, "registered replicas": true,
+	"lock timeouts": true, "failed digests": true, "refused accounts": true, "account limits": true,
 }
 
 func TestEveryCollectorStatementWorksOnBothFlavours(t *testing.T) {
@@ -556,6 +557,7 @@ func ExampleScenarios() {
 	// idle-transaction
 	// conflict-storm
 	// connections
+	// unserved
 	// crash
 	// hang
 	// partition

@@ -52,4 +52,16 @@ var loadScenarios = []Scenario{
 			{65 * second, Action{Do: Calm, Node: "db1"}, "db1: the release is rolled back"},
 		},
 	},
+	{
+		Name: "unserved", About: "all nodes stay Synced while clients wait, are locked out and lose writes", Every: 150 * second,
+		RestartAfter: 20 * second,
+		Steps: []Step{
+			{6 * second, Action{Do: Stick, Node: "db2", Value: 14, Text: "Opening tables"}, "db2: its table cache hangs"},
+			{35 * second, Action{Do: Calm, Node: "db2"}, "db2: its table cache works again"},
+			{40 * second, Action{Do: LockOut, Node: "db1", Value: 5}, "db1: a worker still has last month's password"},
+			{65 * second, Action{Do: Calm, Node: "db1"}, "db1: the worker gets the new password"},
+			{70 * second, Action{Do: WriteLocal, Node: "db3", Value: 4}, "db3: an import fills a MyISAM table"},
+			{85 * second, Action{Do: Calm, Node: "db3"}, "db3: the import is done"},
+		},
+	},
 }

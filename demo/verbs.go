@@ -65,6 +65,10 @@ const (
 	ReadIdle   Verb = "read idle"   // a transaction that has read shop.orders sleeps
 	AlterRSU   Verb = "alter here"  // ALTER TABLE on this node only (wsrep_OSU_method=RSU)
 	Regain     Verb = "regain"      // undo Lose
+	LockOut    Verb = "lock out"    // Value logins a second have a wrong password
+	Fail       Verb = "fail"        // Value statements a second end in an error
+	Stick      Verb = "stick"       // Value clients stand in the state Text
+	WriteLocal Verb = "write local" // Value writes a second go to a MyISAM table
 )
 
 // Action is something that happens to a simulated cluster.
@@ -166,7 +170,11 @@ var verbs = map[Verb]verb{
 	Regain: {do: func(_ *group.Engine, n *group.Node, _ Action) {
 		n.Partition, n.HostUnreachable, n.SQLUnreachable = 0, false, false
 	}},
-	Set: {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
+	LockOut:    {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.LockedOut = a.Value }},
+	Fail:       {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Failing = a.Value }},
+	Stick:      {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Stick(int(a.Value), a.Text) }},
+	WriteLocal: {when: func(n *group.Node) bool { return running(n) && n.Primary() }, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Local = a.Value }},
+	Set:        {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
 }
 
 // act applies an action, or returns why it does not apply.

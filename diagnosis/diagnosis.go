@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -45,26 +46,39 @@ type trackedFinding struct {
 // NewDiagnosis returns a Diagnosis that runs all rules.
 func NewDiagnosis() *Diagnosis { return newDiagnosis(Rules()) }
 
+// Without returns a Diagnosis that lacks one rule, to see what the others make of a cause that none of them knows.
+func Without(id string) *Diagnosis {
+	return newDiagnosis(slices.DeleteFunc(Rules(), func(r rule.Rule) bool { return r.ID == id }))
+}
+
 func newDiagnosis(rules []rule.Rule) *Diagnosis {
 	return &Diagnosis{rules: rules, past: rule.NewPast(), linkedPast: make(map[string]*rule.Past), seen: make(map[model.FindingID]*trackedFinding)}
 }
 
-// Rules returns all rules in order of priority.
-func Rules() []rule.Rule {
-	return slices.Concat(load.StopRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules, configuration.VersionRules, replication.Rules, load.Rules)
+// ruleTables has all rules in order of priority.
+var ruleTables = [][]rule.Rule{
+	load.StopRules, symptom.OutageRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules,
+	configuration.VersionRules, replication.Rules, load.Rules, symptom.Rules,
 }
+
+// Rules returns all rules in order of priority.
+func Rules() []rule.Rule { return slices.Concat(ruleTables...) }
 
 // Next adds findings, headline and events to s, which must be complete but not yet published.
 func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
-	found := make(map[model.FindingID]bool)
-	d.runRules(&rule.View{Snapshot: s.Members(), Past: d.past, Whole: s}, found)
+	views := []*rule.View{{Snapshot: s.Members(), Past: d.past, Whole: s}}
 	for _, other := range galera.LinkedSnapshots(s) {
-		d.runRules(d.linkedView(other), found)
+		views = append(views, d.linkedView(other))
+	}
+	found := make(map[model.FindingID]bool)
+	for _, v := range views {
+		d.runRules(v, found)
 	}
 	d.clearMissing(found, s)
-	s.Findings, s.Suspected = d.confirmed(), d.suspected()
+	s.Findings = d.confirmed()
+	s.Suspected, s.Pending = d.suspected(views)
 	s.Headline = Verdict(s)
 	d.emitChanges(d.before, s)
 	s.Events = slices.Clip(d.events)
@@ -135,16 +149,6 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	}
 }
 
-// covered reports whether a confirmed finding of another rule in the same cluster suppresses x.
-func (d *Diagnosis) covered(x *trackedFinding) bool {
-	for _, other := range d.seen {
-		if other.confirmed && other.Cluster == x.Cluster && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
-			return true
-		}
-	}
-	return false
-}
-
 // clearMissing drops findings that are no longer found; confirmed ones only after Rule.Clear snapshots.
 func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapshot) {
 	now := s.At
@@ -190,7 +194,7 @@ func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
 		if x.confirmed && !d.covered(x) {
-			out = append(out, x.Finding)
+			out = append(out, d.withSymptoms(x))
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {
@@ -202,15 +206,22 @@ func (d *Diagnosis) confirmed() []model.Finding {
 	return out
 }
 
-// suspected returns the worst level among unconfirmed findings.
-func (d *Diagnosis) suspected() model.Level {
-	worst := model.LevelOK
+// quickRule is the most snapshots that a rule about the present needs to confirm a finding.
+const quickRule = 5
+
+// suspected returns the worst level among unconfirmed findings, and whether the next few snapshots will decide on one.
+func (d *Diagnosis) suspected(views []*rule.View) (worst model.Level, pending bool) {
+	for _, v := range views {
+		worst = max(worst, v.Suspected)
+	}
+	pending = worst > model.LevelOK
 	for _, x := range d.seen {
 		if !x.confirmed {
 			worst = max(worst, x.Level)
+			pending = pending || d.rule(x.Rule).Confirm <= quickRule
 		}
 	}
-	return worst
+	return worst, pending
 }
 
 // rank returns a rule's index, which is its priority.
@@ -229,6 +240,10 @@ func Verdict(s *model.Snapshot) model.Headline {
 			h.Text += " (+" + countByLevel(s.Findings) + ")"
 		}
 		return h
+	}
+	if lead.AfterState {
+		h := headline(s)
+		return model.Headline{Level: min(max(h.Level, lead.Finding.Level), model.LevelWarning), Text: h.Text + "; " + lead.Text()}
 	}
 	return model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix}
 }

@@ -15,6 +15,7 @@ import (
 // tally counts the nodes of a snapshot by role and state.
 type tally struct {
 	total, up, synced, galera, primaries, replicas, origins int
+	unchecked                                               int // of the replicas, those that were never read
 	silent                                                  []string
 	strangers                                               []string // not accepted, so never queried
 	linked                                                  []string // other clusters
@@ -24,6 +25,10 @@ func tallyOf(s *model.Snapshot) tally {
 	var t tally
 	abroad := s.LinkedClusters()
 	for _, n := range s.Nodes {
+		if abroad[n.ID] == "" { // replicas that have no address are no nodes
+			nameless := max(s.Unwatched(n)-len(s.UnseenReplicas(n)), 0)
+			t.replicas, t.unchecked = t.replicas+nameless, t.unchecked+nameless
+		}
 		switch {
 		case abroad[n.ID] != "":
 			if !slices.Contains(t.linked, abroad[n.ID]) {
@@ -32,6 +37,9 @@ func tallyOf(s *model.Snapshot) tally {
 			continue
 		case s.IsReplica(n):
 			t.replicas++
+			if n.RegisteredOnly() {
+				t.unchecked++
+			}
 		case s.IsExternalSource(n):
 			t.origins++
 		case s.RolePending(n):
@@ -112,7 +120,7 @@ func (t *tally) describe(arbitrators int) string {
 		beside = append(beside, phrase.Count(arbitrators, "arbitrator"))
 	}
 	if t.replicas > 0 {
-		beside = append(beside, phrase.Count(t.replicas, "asynchronous replica"))
+		beside = append(beside, phrase.Count(t.replicas, "asynchronous replica")+t.notChecked())
 	}
 	if t.origins > 0 {
 		beside = append(beside, phrase.Count(t.origins, "source")+" outside")
@@ -130,6 +138,16 @@ func (t *tally) describe(arbitrators int) string {
 		text += "; not accepted yet: " + strings.Join(t.strangers, ", ")
 	}
 	return text
+}
+
+func (t *tally) notChecked() string {
+	switch t.unchecked {
+	case 0:
+		return ""
+	case t.replicas:
+		return " that " + phrase.Agree(t.unchecked, "was", "were") + " not checked"
+	}
+	return fmt.Sprintf(" (%d not checked)", t.unchecked)
 }
 
 // topology summarises replication among servers without Galera.

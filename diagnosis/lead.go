@@ -12,6 +12,8 @@ type Lead struct {
 	Finding *model.Finding // the verdict starts with its title
 	Suffix  string         // follows the title, as in " (+2 more)"
 	Minor   bool           // Suffix only counts notices
+	// AfterState is true if the finding is only advice, so that the state of the nodes comes before it.
+	AfterState bool
 }
 
 // Text returns the whole verdict.
@@ -29,6 +31,7 @@ func LeadOf(all []model.Finding) Lead {
 		return Lead{}
 	}
 	l, rest := Lead{Finding: &all[0]}, countOthers(all)
+	l.AfterState = acked == 0 && l.Finding.Level == model.LevelNotice && l.Finding.Kind == model.KindForecast
 	switch until := l.Finding.Acknowledged; {
 	case !until.IsZero() && rest == "":
 		l.Suffix = " (acknowledged until " + until.Local().Format("15:04") + ")"

@@ -14,10 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
-	"github.com/galeratop/galeratop/diagnosis/group"
-	"github.com/galeratop/galeratop/diagnosis/load"
-	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 
@@ -60,7 +56,7 @@ type findingRecorder struct {
 
 func recordFindings() *findingRecorder {
 	l := &findingRecorder{found: make(map[string]string)}
-	for _, table := range [][]rule.Rule{load.StopRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules, configuration.VersionRules, replication.Rules, load.Rules} {
+	for _, table := range ruleTables {
 		for i := range table {
 			find, r := table[i].Find, &table[i]
 			table[i].Find = func(v *rule.View) []model.Finding {

@@ -37,8 +37,8 @@ func TestANodeThatNeverAnsweredIsRatedByItsMembershipEvidence(t *testing.T) {
 		"but it was seen from here":              {500 * time.Hour, func(n *model.Node) { n.Member = modeltest.Noon.Add(-501 * time.Hour) }, model.LevelCritical, "silent"},
 		"but the configuration expects it":       {500 * time.Hour, func(n *model.Node) { n.Expected = true }, model.LevelCritical, "silent"},
 		"its name is unknown":                    {5 * time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailHost }, model.LevelNotice, "unreadable"},
-		"its name is unknown, and it was seen":   {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Member = model.FailHost, modeltest.Noon }, model.LevelNotice, "unreadable"},
-		"its name is unknown and was configured": {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Expected = model.FailHost, true }, model.LevelNotice, "unreadable"},
+		"its name is unknown, and it was seen":   {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Member = model.FailHost, modeltest.Noon }, model.LevelWarning, "unreadable"},
+		"its name is unknown and was configured": {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Expected = model.FailHost, true }, model.LevelWarning, "unreadable"},
 	} {
 		s := diagnoseGroup(3, twoOfThree(c.since, c.third)...)
 		found := false

@@ -205,7 +205,7 @@ func losses() []situation {
 		{
 			"a wrong password everywhere",
 			[]*model.Node{failing("db1", model.LinkDown, model.FailAccess, 0)},
-			"warning nobody-answers, notice unreadable", "",
+			"warning nobody-answers, warning unreadable", "",
 		},
 		{
 			"a joiner alone answers", []*model.Node{joinerOf("db3", three...), failing("db1", model.LinkDown, model.FailTimeout, 0)}, "", "",
@@ -255,7 +255,7 @@ func members() []situation {
 		{"off, read-only", append(full[:3:3], quietOff), "warning unreplicated", "db4"},
 		{"left", append(full[:3:3], left), "warning disconnected", "db4"},
 		{"balancer", append(full[:2:2], balanced), "warning many-servers", "db3:3306"},
-		{"access", append(full[:2:2], failing("db3", model.LinkDown, model.FailAccess, 0)), "notice unreadable", "db3"},
+		{"access", append(full[:2:2], failing("db3", model.LinkDown, model.FailAccess, 0)), "warning unreadable", "db3"},
 		{"well", full, "", ""},
 		{
 			"last",

@@ -16,7 +16,10 @@ func Successor(lost *model.Finding, earlier, now []model.Finding) *model.Finding
 
 func successor(rules []rule.Rule, lost *model.Finding, earlier, now []model.Finding) *model.Finding {
 	covers := func(a, b *model.Finding) bool {
-		return slices.ContainsFunc(rules, func(r rule.Rule) bool { return r.ID == a.Rule && slices.Contains(r.Covers, b.Rule) })
+		return slices.ContainsFunc(rules, func(r rule.Rule) bool {
+			explains := slices.Contains(r.Causes.Local, a.Rule) || slices.Contains(r.Causes.Group, a.Rule)
+			return (r.ID == a.Rule && slices.Contains(r.Covers, b.Rule)) || (r.ID == b.Rule && explains)
+		})
 	}
 	related := func(f *model.Finding) bool { return covers(f, lost) || covers(lost, f) }
 	continues := func(f *model.Finding) bool {

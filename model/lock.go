@@ -13,7 +13,17 @@ const (
 	LockGlobal   LockKind = "read lock" // FLUSH TABLES WITH READ LOCK
 	LockBackup   LockKind = "backup"    // BACKUP STAGE, LOCK INSTANCE FOR BACKUP
 	LockTOI      LockKind = "TOI"       // a statement in total order isolation
+	LockUser     LockKind = "user"      // GET_LOCK
+	LockUnknown  LockKind = "state"     // no lock is known; the wait's Object is the thread's state
 )
+
+var lockWords = map[LockKind]string{
+	LockRow: "a row lock", LockMetadata: "a metadata lock", LockTable: "a table lock", LockGlobal: "a global read lock",
+	LockBackup: "a backup lock", LockTOI: "a schema change", LockUser: "a user lock",
+}
+
+// Words returns the kind for a sentence: "a row lock".
+func (k LockKind) Words() string { return lockWords[k] }
 
 // Locks holds a node's lock waits, longest first. They are read while on screen or while a thread is waiting.
 type Locks struct {

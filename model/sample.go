@@ -14,6 +14,8 @@ type Sample struct {
 	Status    Status        `json:"status"`
 	Processes Processes     `json:"processes"`
 	Slow      Slow          `json:"slow"`
+	// Counts is the newest reading of the counters, which several samples may share. Findings carry what matters of it.
+	Counts *Counts `json:"-"`
 }
 
 // Server identifies the server that answered. It is read once per connection.
@@ -39,6 +41,8 @@ type Server struct {
 	SparePort  Num    `json:"spare_port"` // extra_port or admin_port; 0 when there is none
 	// User is the account that this connection logged in with.
 	User string `json:"-"`
+	// MaxConnections is max_connections when this connection began: a full server refuses the one that reads variables.
+	MaxConnections Num `json:"-"`
 	// Connected is when this connection began: only a server that lost it can have restarted.
 	Connected time.Time `json:"-"`
 }

@@ -17,6 +17,7 @@ type Slow struct {
 	Registry     *Registry     `json:"registry,omitempty"`
 	Disks        *Disks        `json:"disks,omitempty"`
 	BinaryLogs   *BinaryLogs   `json:"binary_logs,omitempty"`
+	Tallies      *Tallies      `json:"-"` // findings carry what matters of them
 }
 
 // Reading records when a slow subject was read, and any error.
@@ -48,6 +49,7 @@ const (
 	SubjectDisks
 	SubjectBinaryLogs
 	SubjectRegistry
+	SubjectTallies
 )
 
 // slowFields maps each subject to its field.
@@ -65,6 +67,7 @@ var slowFields = map[Subject]slowField{
 	SubjectRegistry:     fieldAt(func(s *Slow) **Registry { return &s.Registry }),
 	SubjectDisks:        fieldAt(func(s *Slow) **Disks { return &s.Disks }),
 	SubjectBinaryLogs:   fieldAt(func(s *Slow) **BinaryLogs { return &s.BinaryLogs }),
+	SubjectTallies:      fieldAt(func(s *Slow) **Tallies { return &s.Tallies }),
 }
 
 // Reading returns a subject's read status, or nil if it has not been read.

@@ -37,6 +37,8 @@ type Snapshot struct {
 	Events   []Event   `json:"-"`                 // recent events, oldest first
 	// Suspected is the worst level among unconfirmed findings; a one-shot caller should poll again.
 	Suspected Level `json:"-"`
+	// Pending is true while the next few snapshots may confirm a finding, of whatever level.
+	Pending bool `json:"-"`
 	// Private is true if literals and client names were redacted.
 	Private bool `json:"private,omitempty"`
 

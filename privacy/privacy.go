@@ -97,6 +97,20 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 			r.User(p.User)
 			r.Host(p.Host)
 		}
+		if t := n.Sample.Slow.Tallies; t != nil {
+			r.learnRefused(t)
+		}
+	}
+}
+
+// learnRefused records the hosts and accounts whose logins fail: they are in no process list.
+func (r *Redactor) learnRefused(t *model.Tallies) {
+	for _, row := range t.Rows {
+		if row.Kind == model.TallyHost {
+			r.Host(row.Name)
+		} else if row.Kind == model.TallyAccount {
+			r.User(row.Name)
+		}
 	}
 }
 
@@ -183,6 +197,7 @@ func (r *Redactor) Query(sql string) string {
 
 // slow replaces the slow readings in s with redacted copies.
 func (r *Redactor) slow(s *model.Slow) {
+	s.Tallies = nil // only rules read them
 	s.Detach(func(read *model.Reading) { read.Error = r.Error(read.Error) })
 	if v := s.Variables; v != nil {
 		v.Values = maps.Clone(v.Values)

@@ -36,7 +36,7 @@ func LockOwner(n *model.Node) *Owner {
 		if appliers && rank(w) > 0 {
 			break // a client may wait for quite another lock
 		}
-		if w.Kind != model.LockRow && w.Kind != model.LockTOI {
+		if w.Kind != model.LockRow && w.Kind != model.LockTOI && w.Kind != model.LockUser {
 			if h := rootOf(n, waits, w); h != nil {
 				return h
 			}

@@ -15,7 +15,7 @@ func ShowsWaits(s *model.Sample) bool {
 	if s.Status.RowLockWaits.V > 0 || s.Status.State() == model.StateDonor {
 		return true
 	}
-	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return WaitKind(&p) != "" })
+	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return WaitKind(&p) != "" || p.State == userLockState })
 }
 
 // waitStates maps state prefixes to the kind of lock being waited for.
@@ -77,11 +77,28 @@ func freshLocks(s *model.Sample) *model.Locks {
 }
 
 // Waits returns one wait per blocked thread, longest first: those the server reports, and those inferred from its locks
-// and thread states.
+// and thread states. Clients that stall in any other state are included, with that state as their Object.
 func Waits(n *model.Node) []model.LockWait {
 	if n.Sample == nil {
 		return nil
 	}
+	waits := lockWaits(n)
+	for _, s := range stalls(n, waits, 0) {
+		for _, p := range s.Clients {
+			// A schema change waits for its appliers, if for anything: see forest.link.
+			if s.Lock == "" && !RunsDDL(p) {
+				waits = append(waits, model.LockWait{Waiter: p.ID, Kind: model.LockUnknown, Object: s.State, Age: p.Time, Inferred: true})
+			}
+		}
+	}
+	slices.SortFunc(waits, func(a, b model.LockWait) int {
+		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(a.Waiter, b.Waiter))
+	})
+	return waits
+}
+
+// lockWaits returns the waits for locks, in no order.
+func lockWaits(n *model.Node) []model.LockWait {
 	f := waitFinder{n: n, locks: freshLocks(n.Sample)}
 	if !ShowsWaits(n.Sample) && (f.locks == nil || len(f.locks.Waits)+len(f.locks.Known) == 0) {
 		return nil
@@ -93,9 +110,7 @@ func Waits(n *model.Node) []model.LockWait {
 	f.isolation()
 	f.commits()
 	f.transactions()
-	slices.SortFunc(f.out, func(a, b model.LockWait) int {
-		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(a.Waiter, b.Waiter))
-	})
+	f.userLocks()
 	return f.out
 }
 

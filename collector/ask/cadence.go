@@ -19,6 +19,7 @@ var Slow = []*Statement{
 	Files,
 	Clock,
 	Locks,
+	Tallies,
 	Disks,
 	BinaryLogs,
 }

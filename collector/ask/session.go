@@ -22,6 +22,8 @@ type Session struct {
 	// Refused holds the SQL of forms that the server rejected and that a later form replaced.
 	Refused map[string]bool
 	beats   heartbeats
+	counts  countsMemory
+	tallies tallyMemory
 }
 
 // serverTimeout bounds every statement on the server side, in case this client disappears.

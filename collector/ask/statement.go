@@ -100,9 +100,10 @@ var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.Fl
 
 // Statements lists all statements that the collector issues, for tests that compare servers.
 func Statements() []*Statement {
-	all := []*Statement{identity, self, access, Status, Processes, ShowProcesses, beatTables}
+	all := []*Statement{identity, self, access, Status, wideStatus, Processes, ShowProcesses, beatTables, otherEngines}
+	all = slices.Concat(all, tallyParts, tallyDetails)
 	for _, st := range Slow {
-		if len(st.Parts) == 0 {
+		if len(st.Forms) > 0 {
 			all = append(all, st)
 		}
 		all = append(all, st.Parts...)
@@ -117,7 +118,7 @@ func inList(names []string) string {
 
 // AskAll issues a statement, or all its parts.
 func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
-	if len(st.Parts) == 0 {
+	if len(st.Forms) > 0 {
 		err := s.Ask(ctx, st, sample, rows)
 		if st.Dirty && IsServerError(err, errNotReady) {
 			err = s.askDirty(ctx, st, sample, rows)

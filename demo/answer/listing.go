@@ -18,9 +18,8 @@ type listing struct {
 	data  bool // a node that is not ready refuses to read the table
 	table *table
 	items []column
-	names [][]byte // column definitions of the items
-	terms []term
-	any   bool            // terms are joined by OR
+	names [][]byte        // column definitions of the items
+	terms [][]term        // alternatives, each of terms that must all hold
 	first map[string]bool // IDs of threads that sort first
 	limit int
 	kept  []any // cached rows of a fixed table
@@ -149,40 +148,50 @@ type term struct {
 	own    bool // compares with CONNECTION_ID()
 	any    bool // IS NOT NULL
 	not    bool
+	moves  bool // on a value that changes, even in a fixed table
 }
 
-var termForm = regexp.MustCompile(`^(?:\w+\.)?(\w+) (=|<>|IN|LIKE) (.+)$`)
+var termForm = regexp.MustCompile(`^(?:\w+\.)?(\w+) (=|<>|IN|NOT IN|LIKE) (.+)$`)
 
 func (l *listing) parseWhere(where string) {
-	l.any = strings.Contains(where, " OR ")
-	for text := range strings.SplitSeq(strings.ReplaceAll(where, " OR ", " AND "), " AND ") {
-		if text == "" || strings.HasSuffix(text, "CURRENT_USER(), '@', '''@'''), '''')") { // there is only one account
-			continue
-		}
-		name, known := strings.CutSuffix(text, " IS NOT NULL")
-		if c := l.table.column(name); known && c != nil {
-			l.terms = append(l.terms, term{of: c.get, any: true})
-			continue
-		}
-		m := termForm.FindStringSubmatch(text)
-		if m == nil {
-			l.err = unsupported(where)
-			return
-		}
-		c := l.table.column(m[1])
-		if c == nil {
-			l.err = protocol.Errorf(protocol.ErrBadColumn, "Unknown column '%s' in 'where clause'", m[1])
-			return
-		}
-		t := term{of: c.get, not: m[2] == "<>", own: m[3] == "CONNECTION_ID()"}
-		if m[2] == "LIKE" {
-			pattern := strings.NewReplacer("%", ".*", `\\_`, "_").Replace(regexp.QuoteMeta(strings.Trim(m[3], "'")))
-			t.like = regexp.MustCompile("^(?i:" + pattern + ")$")
-		} else {
-			t.values = literalSet(m[3])
-		}
-		l.terms = append(l.terms, t)
+	if where == "" {
+		return
 	}
+	for alternative := range strings.SplitSeq(where, " OR ") {
+		var all []term
+		for text := range strings.SplitSeq(alternative, " AND ") {
+			if strings.HasSuffix(text, "CURRENT_USER(), '@', '''@'''), '''')") { // there is only one account
+				continue
+			}
+			all = append(all, l.parseTerm(text))
+		}
+		l.terms = append(l.terms, all)
+	}
+}
+
+func (l *listing) parseTerm(text string) term {
+	name, known := strings.CutSuffix(text, " IS NOT NULL")
+	if c := l.table.column(name); known && c != nil {
+		return term{of: c.get, any: true}
+	}
+	m := termForm.FindStringSubmatch(text)
+	if m == nil {
+		l.err = unsupported(text)
+		return term{}
+	}
+	c := l.table.column(m[1])
+	if c == nil {
+		l.err = protocol.Errorf(protocol.ErrBadColumn, "Unknown column '%s' in 'where clause'", m[1])
+		return term{}
+	}
+	t := term{of: c.get, not: m[2] == "<>" || m[2] == "NOT IN", own: m[3] == "CONNECTION_ID()", moves: m[1] == "Value"}
+	if m[2] == "LIKE" {
+		pattern := strings.NewReplacer("%", ".*", `\\_`, "_").Replace(regexp.QuoteMeta(strings.Trim(m[3], "'")))
+		t.like = regexp.MustCompile("^(?i:" + pattern + ")$")
+	} else {
+		t.values = literalSet(m[3])
+	}
+	return t
 }
 
 // literalSet returns the literals of a list in lower case, since the collations are case-insensitive.
@@ -215,20 +224,29 @@ func (t *term) matches(s *Session, row any, own string) bool {
 
 // rows returns the rows that match the terms.
 func (l *listing) rows(s *Session) []any {
-	if l.kept != nil {
-		return l.kept
+	if !l.table.fixed {
+		return l.filter(s, l.table.rows(s), true)
 	}
-	rows, own := l.table.rows(s), intValue(s.ID).s
-	if len(l.terms) > 0 {
-		rows = slices.DeleteFunc(rows, func(row any) bool {
-			is := func(t term) bool { return t.matches(s, row, own) == l.any }
-			return slices.ContainsFunc(l.terms, is) != l.any
-		})
+	if l.kept == nil {
+		l.kept = l.filter(s, l.table.rows(s), false)
 	}
-	if l.table.fixed {
-		l.kept = rows
+	moves := func(all []term) bool { return slices.ContainsFunc(all, func(t term) bool { return t.moves }) }
+	if slices.ContainsFunc(l.terms, moves) {
+		return l.filter(s, slices.Clone(l.kept), true)
 	}
-	return rows
+	return l.kept
+}
+
+// filter drops the rows that match no alternative. Unless now is true, terms on values that change count as true.
+func (l *listing) filter(s *Session, rows []any, now bool) []any {
+	if len(l.terms) == 0 {
+		return rows
+	}
+	own := intValue(s.ID).s
+	return slices.DeleteFunc(rows, func(row any) bool {
+		fails := func(t term) bool { return (now || !t.moves) && !t.matches(s, row, own) }
+		return !slices.ContainsFunc(l.terms, func(all []term) bool { return !slices.ContainsFunc(all, fails) })
+	})
 }
 
 type sortKey struct {

@@ -195,7 +195,7 @@ var statusRows = slices.Concat(
 		{"wsrep_thread_count", "", func(n *group.Node) value { return intValue(int64(n.Appliers() + 1)) }},
 	},
 	serverRows,
-	zero("Aborted_connects", "Com_kill", "Created_tmp_disk_tables", "Delayed_errors", "Prepared_stmt_count",
+	zero("Com_kill", "Created_tmp_disk_tables", "Delayed_errors", "Prepared_stmt_count",
 		"Qcache_hits", "Slave_connections", "Sort_merge_passes", "Ssl_accepts", "Table_locks_waited"),
 )
 
@@ -205,11 +205,12 @@ var serverRows = []statusRow{
 	{"Bytes_received", "", count(func(c *group.Counters) int64 { return c.Questions * 140 })},
 	{"Bytes_sent", "", count(func(c *group.Counters) int64 { return c.Questions * 1900 })},
 	{"Binlog_snapshot_file", group.MariaDB, always(textValue(""))}, // log_bin is OFF
-	{"Com_select", "", count(func(c *group.Counters) int64 { return c.Questions * 86 / 100 })},
-	{"Com_insert", "", count(func(c *group.Counters) int64 { return c.Questions * 6 / 100 })},
-	{"Com_update", "", count(func(c *group.Counters) int64 { return c.Questions * 6 / 100 })},
-	{"Com_delete", "", count(func(c *group.Counters) int64 { return c.Questions / 100 })},
-	{"Com_commit", "", count(func(c *group.Counters) int64 { return c.Commits })},
+	{"Com_select", "", count(func(c *group.Counters) int64 { return c.Questions - c.Failed - c.Local })},
+	{"Com_insert", "", count(localWrites)},
+	{"Com_update", "", count(func(c *group.Counters) int64 { return c.Received })}, // by the appliers
+	{"Key_write_requests", "", count(localWrites)},
+	{"Aborted_connects", "", count(refusedLogins)},
+	{"Access_denied_errors", group.MariaDB, count(refusedLogins)},
 	{"Connections", "", count(func(c *group.Counters) int64 { return c.Connections })},
 	{"Innodb_buffer_pool_pages_dirty", "", func(n *group.Node) value { return intValue(9_000 + int64(2_000*n.Engine.Pace/max(n.Flow.Speed, 0.01))) }},
 	{"Innodb_buffer_pool_pages_free", "", always(intValue(8192))},

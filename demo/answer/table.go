@@ -83,6 +83,13 @@ func init() {
 		"metadata_locks":     {columns: metadataColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(true) }), order: waitersLast},
 		"setup_instruments":  {columns: instrumentColumns, rows: func(*Session) []any { return list("wait/lock/metadata/sql/mdl") }},
 
+		"events_statements_summary_global_by_event_name": {columns: verbColumns, rows: oneRow},
+		"events_errors_summary_global_by_error":          {columns: errorColumns, rows: oneRow},
+		"host_cache":                                     {columns: hostColumns, rows: oneRow},
+		"table_lock_waits_summary_by_table":              {columns: tableLockColumns, rows: oneRow},
+		"user_statistics":                                {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
+		"innodb_metrics":                                 {columns: texts("NAME", "COUNT"), rows: noRows},
+
 		"show status":      {columns: statusColumns, rows: statusTableRows, fixed: true},
 		"show variables":   {columns: variableColumns, rows: variableTableRows, fixed: true},
 		"system_variables": {columns: settingColumns, rows: variableTableRows},

@@ -32,6 +32,7 @@ var relationColumns = []column{
 	}),
 	constant("CREATE_OPTIONS", textValue("")),
 	constant("WRITTEN", null),
+	constant("idle", null),
 	constant("CREATE_TIME", textValue("2026-02-03 09:41:07")),
 	{"AGE", func(s *Session, row any) value {
 		n := s.Node
@@ -119,6 +120,7 @@ var accountColumns = []column{
 	constant("Host", textValue("10.4.%")),
 	constant("ALL_RIGHTS", intValue(0)),
 	constant("NO_PASSWORD", intValue(0)),
+	constant("max_user_connections", intValue(0)),
 	constant("LOGS_IN", intValue(1)),
 }
 

@@ -219,6 +219,7 @@ var digestColumns = []column{
 	of("SCHEMA_NAME", func(d digest) value { return textValue(d.Schema) }),
 	of("DIGEST_TEXT", func(d digest) value { return textValue(d.Digest) }),
 	of("COUNT_STAR", func(d digest) value { return intValue(d.Calls) }),
+	constant("SUM_ERRORS", intValue(0)),
 	of("SUM_TIMER_WAIT", func(d digest) value { return picoseconds(d.Total) }),
 	of("MAX_TIMER_WAIT", func(d digest) value { return picoseconds(d.Longest) }),
 	of("SUM_ROWS_EXAMINED", func(d digest) value { return intValue(d.DigestRow.Examined) }),

@@ -161,7 +161,7 @@ func (l *threadList) EndIncidents() {
 			l.drop(t)
 		}
 	}
-	l.hot = false
+	l.hot, l.node.Mishaps = false, mishaps{}
 }
 
 // Leak opens idle connections up to a share of max_connections.

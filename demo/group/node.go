@@ -48,6 +48,7 @@ type Node struct {
 	Flow     flow
 	Load     workload
 	Threads  threadList
+	Mishaps  mishaps
 	Assigned map[string]time.Time // when SET GLOBAL changed a variable
 	Link     *upstream            // nil: not a replica
 
@@ -100,6 +101,7 @@ type Counters struct {
 	RecvMax, QueueSum, QueueSamples       int64
 	Questions, Slow, Connections, Aborted int64
 	RowLockWaits, RowsRead                int64
+	Refused, Failed, Local                int64 // see mishaps
 	SendMax, SendSum, maxUsed             int64
 
 	Paused       time.Duration // by flow control

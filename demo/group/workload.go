@@ -47,6 +47,7 @@ func (w *workload) step() {
 	if !n.Serving() {
 		return
 	}
+	n.Mishaps.step(n)
 	stalled, factor := w.Stalled() != "", n.Engine.Pace*w.share()*w.Noise*StepTime.Seconds()
 	slower := 1 + 0.4*max(n.Engine.Pace-1, 0)
 	if n.Threads.hot {

@@ -1,6 +1,7 @@
 package configuration
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -252,15 +253,15 @@ func cutValue(value string) string { return model.Printable(value, 60) }
 func versionsDiffer(v *rule.View) []model.Finding {
 	servers, kinds := grouped(v, func(n *model.Node) string { return n.Sample.Server.Build() })
 	providers, builds := grouped(v, func(n *model.Node) string { return n.Status().ProviderVersion })
-	what, values, order := "server version", servers, kinds
+	title, values, order := "Mixed versions: "+describeReleases(v, servers, kinds), servers, kinds
 	if len(kinds) < 2 {
-		what, values, order = "Galera library", providers, builds
+		title, values, order = "Mixed Galera libraries: "+describeValues(providers, builds), providers, builds
 	}
 	if len(order) < 2 {
 		return nil
 	}
 	f := model.Finding{
-		Title: "Mixed versions, " + what + ": " + describeValues(values, order) + oldest(servers, kinds),
+		Title: title,
 		Why: "A mixed group works, but new features stay off, and once the last old node has left, old ones may be unable to rejoin. " +
 			"Downgrading is not possible.",
 		Do: []string{
@@ -278,15 +279,13 @@ func versionsDiffer(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// oldest returns a clause naming the nodes on the oldest release, or "".
-func oldest(servers map[string][]*model.Node, kinds []string) string {
-	if len(kinds) < 2 {
-		return ""
+// describeReleases names the nodes on the oldest release: "db2 is still on 10.6.5". Builds of one release are spelled out.
+func describeReleases(v *rule.View, servers map[string][]*model.Node, builds []string) string {
+	releases, order := grouped(v, func(n *model.Node) string { return model.ParseRelease(n.Sample.Server.Version).String() })
+	if len(order) < 2 {
+		return describeValues(servers, builds)
 	}
-	low := slices.MinFunc(kinds, func(a, b string) int { return int(model.ParseRelease(a) - model.ParseRelease(b)) })
-	if r := model.ParseRelease(low); r == 0 || !slices.ContainsFunc(kinds, func(k string) bool { return model.ParseRelease(k) > r }) {
-		return ""
-	}
-	names := rule.NodeNames(servers[low])
-	return "; " + phrase.Some(names) + phrase.Agree(len(names), " is old", " are old")
+	oldest := slices.MinFunc(order, func(a, b string) int { return cmp.Compare(model.ParseRelease(a), model.ParseRelease(b)) })
+	names := rule.NodeNames(releases[oldest])
+	return phrase.Some(names) + phrase.Agree(len(names), " is", " are") + " still on " + oldest
 }

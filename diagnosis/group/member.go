@@ -37,7 +37,7 @@ var memberRules = []rule.Rule{
 		Find:   each(manyServers),
 	},
 	{
-		ID: "unreadable", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 1,
+		ID: "unreadable", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "a check that could not run never reads OK",
 		Find:   each(unreadable),
 	},
@@ -322,10 +322,10 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 	}
 	if n.Failure.Kind == model.FailNotAccepted {
 		f.Title = n.Name + " is a member known only from the group and not queried"
-		f.Level = model.LevelWarning
 		f.Why = "It is in no address given here and in no trusted server's wsrep_cluster_address. Anyone who can reach the group's port can join it, and would be sent this account's password."
 	}
 	if n.Defunct() {
+		f.Level = model.LevelNotice
 		f.Title = n.Name + " is in wsrep_cluster_address, but its host name does not resolve"
 		f.Why = "It was never seen here as a member, so it was probably decommissioned. If it is still one, problems on it would go unnoticed."
 		f.Do = append(f.Do, forgetAdvice(n))

@@ -2,8 +2,6 @@ package load
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -31,10 +29,7 @@ func findRejectedClients(v *rule.View) []model.Finding {
 
 // atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
 func atMaxConnections(n *model.Node) *model.Finding {
-	value, _ := n.Running("max_connections")
-	limit, open := model.ParseNum(value), n.Status().ThreadsConnected
-	refused := !n.Up() && n.Failure != nil && n.Failure.Kind == model.FailFull
-	if !refused && (!n.Up() || limit.V <= 0 || open.V < limit.V) {
+	if !rule.Full(n) {
 		return nil
 	}
 	f := &model.Finding{
@@ -46,13 +41,25 @@ func atMaxConnections(n *model.Node) *model.Finding {
 			"If all are needed, raise max_connections on " + n.Name + " as far as memory allows; it takes effect at once.",
 		},
 	}
-	if refused {
+	if !n.Up() {
 		f.Evidence = []model.Evidence{rule.Reported(n, "connection", string(n.Failure.Kind)+": "+n.Failure.Text)}
 		f.Do = append(f.Do, "To investigate now, let galeratop connect through extra_port or admin_port.")
 		return f
 	}
-	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit.V)
-	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", value)}
+	limit, open := rule.MaxConnections(n), n.Status().ThreadsConnected
+	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit)
+	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", phrase.Int(limit))}
+	pools := rule.Pools(n)
+	for _, pool := range pools[:min(len(pools), 3)] {
+		f.Evidence = append(f.Evidence, pool.Evidence(n))
+	}
+	switch list := &n.Sample.Processes; {
+	case len(pools) == 0 || list.OwnOnly:
+	case list.Left > 0:
+		f.Title += ", many by " + pools[0].User
+	default:
+		f.Title += fmt.Sprintf(", %d by %s", pools[0].Connections, pools[0].User)
+	}
 	return f
 }
 
@@ -78,20 +85,13 @@ func overQuota(n *model.Node) *model.Finding {
 	if limit.V <= 0 || n.Sample.Processes.OwnOnly {
 		return nil
 	}
-	count := make(map[string]int64)
-	for i := range n.Sample.Processes.Rows {
-		if p := &n.Sample.Processes.Rows[i]; !p.System() {
-			count[p.User]++
-		}
+	pools := rule.Pools(n)
+	if len(pools) == 0 || pools[0].Connections < limit.V {
+		return nil
 	}
-	for _, user := range slices.Sorted(maps.Keys(count)) {
-		if count[user] >= limit.V {
-			f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account", n.Name, user, count[user], limit.V)
-			f.Evidence = []model.Evidence{rule.Reported(n, "connections of "+user, phrase.Int(count[user])), rule.Reported(n, "max_user_connections", value)}
-			return f
-		}
-	}
-	return nil
+	f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account", n.Name, pools[0].User, pools[0].Connections, limit.V)
+	f.Evidence = []model.Evidence{pools[0].Evidence(n), rule.Reported(n, "max_user_connections", value)}
+	return f
 }
 
 // notReady finds a member that reports Synced but rejects statements.

@@ -23,7 +23,10 @@ var Rules = []rule.Rule{
 	{ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "documentation of INNODB_TRX", Find: idleTransactions},
 	{ID: "huge-transaction", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 2, Clear: 2, Source: "icingadb#941", Find: hugeTransactions},
 	{ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 10, Source: "galera#391; mysql-wsrep#140", Find: conflicts},
-	{ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients},
+	{
+		ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Covers: []string{"connections"},
+		Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients,
+	},
 	{ID: "connections", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 5, Source: "max_connections, Threads_connected", Find: perNode(connections)},
 	{ID: "send-queue", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5, Source: "documentation of wsrep_local_send_queue", Find: perNode(sendQueue)},
 	{ID: "latency", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 10, Source: "documentation of wsrep_evs_repl_latency", Find: group.Latency},
@@ -71,9 +74,8 @@ const (
 )
 
 func connections(n *model.Node) *model.Finding {
-	value, ok := n.Running("max_connections")
-	limit, open := model.ParseNum(value), n.Status().ThreadsConnected
-	if !ok || limit.V <= 0 || !open.Known || float64(open.V) < fullNotice*float64(limit.V) || open.V >= limit.V {
+	limit, open := model.N(rule.MaxConnections(n)), n.Status().ThreadsConnected
+	if limit.V <= 0 || !open.Known || float64(open.V) < fullNotice*float64(limit.V) {
 		return nil
 	}
 	level := model.LevelNotice
@@ -89,7 +91,7 @@ func connections(n *model.Node) *model.Finding {
 		},
 		Evidence: []model.Evidence{
 			rule.Reported(n, "Threads_connected", open.Text()),
-			rule.Reported(n, "max_connections", value),
+			rule.Reported(n, "max_connections", limit.Text()),
 			rule.Reported(n, "Threads_running", n.Status().ThreadsRunning.Text()),
 		},
 	}

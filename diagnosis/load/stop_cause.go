@@ -90,7 +90,9 @@ func heldLock(v *rule.View, s *stop) *cause {
 		if !n.Up() {
 			continue
 		}
-		held := threads.Held(n) && (slices.Contains(s.nodes, n) || threads.AppliersHeld(n))
+		// Commits that a backup blocks show no state of waiting for a lock.
+		locked := threads.Held(n) || readLockOwner(v, n) != nil
+		held := locked && (slices.Contains(s.nodes, n) || threads.AppliersHeld(n))
 		own := threads.BlockedChange(v.Snapshot, n)
 		// A desynced node stops only its own clients.
 		ownStops := own != nil && own.Time*2 >= s.lasts && (n.Synced() || slices.Contains(s.nodes, n))

@@ -37,6 +37,7 @@ type NodePast struct {
 	lagBy       model.LagMeasure    // how Lag was measured
 	Unapplied   []galera.QueuePoint // transactions that the replica has received and not applied
 	arrivals    map[string]arrival  // by the address of the source
+	Counted     Counted             // how its clients fared lately
 	inside      bool                // it was in a Primary Component, by its own status or the group's
 }
 
@@ -104,6 +105,7 @@ func (p *NodePast) update(n *model.Node, now time.Time) {
 		p.LastPrimary = now
 	}
 	p.updateDelivery(st.EVSReplLatency, now)
+	p.Counted.update(n.Sample)
 	p.updateLag(n)
 	p.updateArrivals(n)
 	p.ViewChanges = slices.DeleteFunc(p.ViewChanges, func(t time.Time) bool { return now.Sub(t) > FlapSpan })

@@ -13,7 +13,16 @@ type Rule struct {
 	Recover        bool // copied to its findings
 	// Covers lists less specific rules that are suppressed while this one has a finding.
 	Covers []string
+	// Causes makes the rule a symptom: what clients experience, whatever the reason. A finding of one of these rules
+	// takes the place of the symptom, and at least its level.
+	Causes Causes
 	// Source is where the rule comes from: documentation, source code, an incident.
 	Source string
 	Find   func(*View) []model.Finding
+}
+
+// Causes lists the rules that explain a symptom.
+type Causes struct {
+	Local []string // on the nodes that their finding names
+	Group []string // on all nodes
 }

@@ -19,6 +19,9 @@ type View struct {
 	// Active reports whether a rule currently has a confirmed finding.
 	Active func(rule string) bool
 
+	// Suspected is the worst level that Suspect was called with.
+	Suspected model.Level
+
 	shared []any // cache for Once
 }
 
@@ -34,6 +37,9 @@ func Once[T any](v *View, find func(*View) T) T {
 	v.shared = append(v.shared, answer)
 	return answer
 }
+
+// Suspect says that a rule has seen signs of a problem, and needs some more snapshots to tell.
+func (v *View) Suspect(level model.Level) { v.Suspected = max(v.Suspected, level) }
 
 // Names maps node IDs to names.
 func (v *View) Names(ids []string) []string {

@@ -19,6 +19,7 @@ import (
 var lockWords = map[model.LockKind]string{
 	model.LockRow: "row lock", model.LockMetadata: "metadata lock", model.LockTable: "LOCK TABLES",
 	model.LockGlobal: "global read lock", model.LockBackup: "backup lock", model.LockTOI: "schema change",
+	model.LockUser: "user lock",
 }
 
 // maxIndent is the number of tree levels that are indented.
@@ -169,6 +170,8 @@ func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 	switch {
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockTOI:
 		return "a schema change on another node", e.St.Dim
+	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockUnknown:
+		return "not known what they wait for", e.St.Dim
 	case r.ID == 0:
 		return "lock holder unknown", e.St.Dim
 	case !r.Known:

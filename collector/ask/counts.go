@@ -1,0 +1,156 @@
+package ask
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/symptom"
+	"github.com/galeratop/galeratop/model"
+)
+
+// counters maps status variables to the counters that they add to. Every Com_ variable also adds to CountCommands.
+var counters = map[string]model.Counter{
+	"Connections":                       model.CountLogins,
+	"Aborted_connects":                  model.CountFailedLogins,
+	"Aborted_connects_preauth":          model.CountProbes,
+	"Connection_errors_max_connections": model.CountFull,
+	"Connection_errors_internal":        model.CountUnaccepted,
+	"Connection_errors_tcpwrap":         model.CountUnaccepted,
+	"Threads_connected":                 model.CountConnected,
+	cutClients:                          model.CountCut,
+	"Access_denied_errors":              model.CountDenied,
+
+	"Questions":                   model.CountStatements,
+	"Qcache_hits":                 model.CountCommands,
+	"Com_insert":                  model.CountWrites,
+	"Com_insert_select":           model.CountWrites,
+	"Com_replace":                 model.CountWrites,
+	"Com_replace_select":          model.CountWrites,
+	"Com_update":                  model.CountWrites,
+	"Com_update_multi":            model.CountWrites,
+	"Com_delete":                  model.CountWrites,
+	"Com_delete_multi":            model.CountWrites,
+	"Com_load":                    model.CountWrites,
+	"Com_commit":                  model.CountAskedCommits,
+	"Com_rollback":                model.CountAskedRollbacks,
+	"Com_rollback_to_savepoint":   model.CountAskedRollbacks,
+	"Com_xa_rollback":             model.CountAskedRollbacks,
+	"Handler_rollback":            model.CountRollbacks,
+	"Com_stmt_prepare":            model.CountPrepares,
+	"Com_create_temporary_table":  model.CountTemporaries,
+	"Innodb_deadlocks":            model.CountDeadlocks,
+	"wsrep_local_cert_failures":   model.CountCertFailures,
+	"wsrep_local_bf_aborts":       model.CountAborts,
+	"wsrep_local_replays":         model.CountReplays,
+	"Max_statement_time_exceeded": model.CountExpired,
+	"Max_execution_time_exceeded": model.CountExpired,
+
+	"wsrep_local_commits":   model.CountCommits,
+	"wsrep_replicated":      model.CountSent,
+	"wsrep_last_committed":  model.CountOrdered,
+	"Binlog_commits":        model.CountLogged,
+	"Handler_write":         model.CountRows,
+	"Handler_update":        model.CountRows,
+	"Handler_delete":        model.CountRows,
+	"Innodb_os_log_written": model.CountRedo,
+	"Table_locks_immediate": model.CountTableLocks,
+	keyWrites:               model.CountKeyWrites,
+}
+
+const (
+	cutClients   = "Aborted_clients"
+	keyWrites    = "Key_write_requests"
+	openPrepared = "Prepared_stmt_count"
+	commands     = "Com_"
+)
+
+// noStatements are the commands that a prepared statement adds to its own, without being counted in Questions.
+var noStatements = []string{"Com_stmt_prepare", "Com_stmt_execute", "Com_stmt_close", "Com_stmt_reset"}
+
+// wideStatus takes the place of Status on some ticks, and adds the counters. The server builds all rows either way, so
+// this costs only bytes; counters that are still 0 are left out. It needs no second connection, which a server that
+// turns clients away would refuse.
+var wideStatus = &Statement{
+	Name:     "status with counters",
+	Prepared: true,
+	Forms: []Form{{
+		SQL: Status.Forms[0].SQL + " OR Variable_name IN " + inList(counterNames()) + " AND Value <> '0'" +
+			` OR Variable_name LIKE 'Com\_%' AND Value <> '0'`,
+		Columns: Status.Forms[0].Columns,
+	}},
+	Start: Status.Start,
+	Row:   Status.Row,
+}
+
+func counterNames() []string {
+	names := append(slices.Sorted(maps.Keys(counters)), openPrepared)
+	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, commands) })
+}
+
+// The counters are read every countsInterval, and on every tick for eagerFor after connecting or after anything
+// suspicious.
+const (
+	countsInterval = 3800 * time.Millisecond // just under four ticks
+	eagerFor       = 3 * time.Second
+)
+
+// countsMemory is a session's last reading of the counters.
+type countsMemory struct {
+	totals map[string]int64
+	last   *model.Counts
+	eager  time.Time // until then
+}
+
+// AskStatus reads the status, and the counters if they are due. The sample gets the newest counts either way.
+func (s *Session) AskStatus(ctx context.Context, sample *model.Sample) error {
+	m := &s.counts
+	if now := time.Now(); m.last != nil && now.After(m.eager) && now.Sub(m.last.At) < countsInterval {
+		sample.Counts = m.last
+		return s.Ask(ctx, Status, sample, 0)
+	}
+	totals := make(map[string]int64, len(m.totals))
+	st := *wideStatus
+	st.Row = func(sample *model.Sample, r Row) {
+		Status.Row(sample, r)
+		name := r.Raw(0)
+		if _, counted := counters[name]; counted || name == openPrepared || strings.HasPrefix(name, commands) {
+			totals[strings.Clone(name)] = r.Num(1).V
+		}
+	}
+	if err := s.Ask(ctx, &st, sample, 0); err != nil {
+		return err
+	}
+	sample.Counts = m.next(totals, time.Now())
+	if sample.Counts.Span == 0 || symptom.Suspicious(sample) {
+		m.eager = sample.Counts.At.Add(eagerFor)
+	}
+	return nil
+}
+
+// next returns what was counted since the last reading. FLUSH STATUS resets some totals; their span counts as empty.
+func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Counts {
+	c := &model.Counts{At: now, Prepared: totals[openPrepared], CutEver: totals[cutClients], WroteMyISAM: totals[keyWrites] > 0}
+	before, last := m.totals, m.last
+	m.totals, m.last = totals, c
+	if last == nil {
+		return c
+	}
+	c.Span = now.Sub(last.At)
+	for name, total := range totals {
+		grown := total - before[name]
+		counter, counted := counters[name]
+		if grown < 0 && counter != model.CountConnected {
+			continue
+		}
+		if counted {
+			c.Of[counter] += grown
+		}
+		if strings.HasPrefix(name, commands) && !slices.Contains(noStatements, name) {
+			c.Of[model.CountCommands] += grown
+		}
+	}
+	return c
+}

@@ -1,0 +1,85 @@
+package ask
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/symptom"
+	"github.com/galeratop/galeratop/model"
+)
+
+const systemSchemas = "('mysql','sys','performance_schema','information_schema')"
+
+// tableWrites counts the write locks on tables, which only engines other than InnoDB take. Unlike information_schema,
+// it needs no privilege on the tables and opens none.
+var tableWrites = &Statement{
+	Name: "written tables",
+	Forms: []Form{{
+		PerfS: true, Columns: []string{"OBJECT_SCHEMA", "OBJECT_NAME", "writes"},
+		SQL: `SELECT OBJECT_SCHEMA, OBJECT_NAME, COUNT_WRITE - COUNT_WRITE_EXTERNAL AS writes
+ FROM performance_schema.table_lock_waits_summary_by_table
+ WHERE OBJECT_SCHEMA NOT IN ` + systemSchemas + " AND COUNT_WRITE <> COUNT_WRITE_EXTERNAL LIMIT %d",
+	}},
+	Row: func(s *model.Sample, r Row) {
+		addTally(s, model.Tally{Kind: model.TallyTable, Name: tableName(r, 0), Count: r.Num(2).V})
+	},
+}
+
+// otherEngines opens every table that the account may see.
+var otherEngines = &Statement{
+	Name: "tables of other engines",
+	Forms: []Form{{
+		Flavours: []model.Flavour{model.FlavourMariaDB}, Columns: []string{"TABLE_SCHEMA", "TABLE_NAME", "ENGINE", "idle"},
+		SQL: `SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE,
+ TIMESTAMPDIFF(SECOND, UPDATE_TIME, NOW()) AS idle FROM information_schema.TABLES
+ WHERE TABLE_SCHEMA NOT IN ` + systemSchemas + " AND ENGINE IN ('MyISAM','Aria','MEMORY','CSV','ARCHIVE') ORDER BY UPDATE_TIME DESC LIMIT %d",
+	}},
+	Row: func(s *model.Sample, r Row) {
+		t := model.UnreplicatedTable{Name: tableName(r, 0), Engine: r.Text(2, 32)}
+		if idle := r.Num(3); idle.Known {
+			t.Written = time.Now().Add(-time.Duration(idle.V) * time.Second)
+		}
+		s.Slow.Tallies.Unreplicated = append(s.Slow.Tallies.Unreplicated, t)
+	},
+}
+
+// listUnreplicated adds the tables of other engines while writes seem to stay on the node. It also lists them once
+// after connecting if MyISAM was ever written, for writes that have just ended.
+func (s *Session) listUnreplicated(ctx context.Context, sample *model.Sample) error {
+	const relistAfter, most = symptom.StrayRemembered / 2, 20
+	m, out := &s.tallies, sample.Slow.Tallies
+	wroteEarlier := out.Span == 0 && sample.Counts != nil && sample.Counts.WroteMyISAM && sample.Status.Galera()
+	tooSoon := time.Since(m.listed) < relistAfter || time.Since(m.refused[otherEngines]) < askAgainAfter
+	if tooSoon || !wroteEarlier && !symptom.KeepsWrites(sample) {
+		out.Unreplicated = m.tables
+		return nil
+	}
+	err := s.askBriefly(ctx, otherEngines, sample, most)
+	if Broken(err) {
+		return err
+	}
+	if err != nil {
+		m.refuse(otherEngines, time.Now())
+	}
+	if m.tables = out.Unreplicated; !wroteEarlier {
+		m.listed = time.Now()
+	}
+	return nil
+}
+
+// askBriefly gives a statement one second on a MariaDB server.
+func (s *Session) askBriefly(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
+	const limit = "SET SESSION max_statement_time = %d"
+	if err := s.Exec(ctx, fmt.Sprintf(limit, 1)); err != nil {
+		return err
+	}
+	asked := s.Ask(ctx, st, sample, rows)
+	if Broken(asked) {
+		return asked
+	}
+	if err := s.Exec(ctx, fmt.Sprintf(limit, int(serverTimeout.Seconds()))); err != nil {
+		return err
+	}
+	return asked
+}

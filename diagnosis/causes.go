@@ -1,0 +1,58 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// covered reports whether confirmed findings of other rules take the place of x.
+func (d *Diagnosis) covered(x *trackedFinding) bool {
+	for _, other := range d.seen {
+		sameSubject := other.About == "" || x.About == "" || other.About == x.About
+		if other.confirmed && other.Cluster == x.Cluster && sameSubject && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
+			return true
+		}
+	}
+	return d.explained(x)
+}
+
+// explained reports whether x is a symptom that has a cause on each of its nodes.
+func (d *Diagnosis) explained(x *trackedFinding) bool {
+	unexplained := slices.Clone(x.Nodes)
+	for _, cause := range d.seen {
+		unexplained = slices.DeleteFunc(unexplained, func(node string) bool { return d.explains(cause, x, node) })
+	}
+	return len(x.Nodes) > 0 && len(unexplained) == 0
+}
+
+// explains reports whether a finding is a cause of a symptom on one node.
+func (d *Diagnosis) explains(cause, symptom *trackedFinding, node string) bool {
+	if !cause.confirmed || cause.Cluster != symptom.Cluster {
+		return false
+	}
+	causes := &d.rule(symptom.Rule).Causes
+	return slices.Contains(causes.Group, cause.Rule) || slices.Contains(causes.Local, cause.Rule) && slices.Contains(cause.Nodes, node)
+}
+
+// withSymptoms returns a finding with the level of the symptoms that it explains, and with their evidence: what clients
+// experience decides how bad a cause is.
+func (d *Diagnosis) withSymptoms(cause *trackedFinding) model.Finding {
+	var symptoms []*trackedFinding
+	for _, x := range d.seen {
+		if x.confirmed && slices.ContainsFunc(x.Nodes, func(node string) bool { return d.explains(cause, x, node) }) {
+			symptoms = append(symptoms, x)
+		}
+	}
+	slices.SortFunc(symptoms, func(a, b *trackedFinding) int { return cmp.Compare(d.rank(a.Rule), d.rank(b.Rule)) })
+	f := cause.Finding
+	for _, x := range symptoms {
+		f.Level = max(f.Level, x.Level)
+		if kindOrder[x.Kind] < kindOrder[f.Kind] {
+			f.Kind = x.Kind
+		}
+		f.Evidence = append(slices.Clip(f.Evidence), model.Evidence{Variable: "what clients see", Value: x.Title})
+	}
+	return f
+}

@@ -1,0 +1,182 @@
+package symptom
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Applications provoke some errors on purpose, and retry some deadlocks. These shares are beyond that.
+const (
+	failingShare = 0.1 // of the transactions, or of all statements
+	brokenShare  = 0.5 // of the statements of one kind
+)
+
+// On a quiet node most statements come from monitors, this one included, and some of theirs fail.
+const monitorStatements, monitorErrors = 15, 1.5 // a second
+
+func withoutMonitors(statements int64, span time.Duration) int64 {
+	return max(statements-int64(monitorStatements*span.Seconds()), 0)
+}
+
+var failures = slices.Concat(knownFailures, anyFailures)
+
+// knownFailures also tell the reason.
+var knownFailures = measures{
+	lostTransactions("conflicts with writes or schema changes", func(_ *model.Sample, c *model.Counts) int64 {
+		// One transaction may count as both.
+		return max(c.Of[model.CountCertFailures], c.Of[model.CountAborts]-c.Of[model.CountReplays])
+	}),
+	lostTransactions("deadlocks", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountDeadlocks] }),
+	{what: "lock wait timeouts", tallies: func(t *model.Tallies) (bad, all int64) { return sum(t, model.TallyLockTimeouts) }},
+	failedStatements("statements over their time limit", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountExpired] }),
+	{what: "max_prepared_stmt_count is reached", counts: refusedPrepares},
+	{what: "missing privileges", share: failingShare, rate: monitorErrors, counts: denied},
+	lostTransactions("writes to a read-only node", func(s *model.Sample, c *model.Counts) int64 {
+		if !readOnly(s) {
+			return 0
+		}
+		return neverRun(s, c)
+	}),
+}
+
+// anyFailures do not tell the reason. Only performance_schema counts all errors; where it is off, as it is by default on
+// MariaDB, the status variables give a lower bound.
+var anyFailures = measures{
+	failedStatements("refused before they ran", neverRun),
+	lostTransactions("rolled back by the server", rolledBack),
+	{what: "errors in most statements of a kind", share: brokenShare, tallies: brokenVerbs},
+	{what: "errors", share: failingShare, rate: monitorErrors, tallies: func(t *model.Tallies) (bad, all int64) {
+		bad, all = sum(t, model.TallyVerb)
+		return bad, withoutMonitors(all, t.Span)
+	}},
+}
+
+// lostTransactions compares with the commits. On a node that mostly reads, every twentieth statement stands in for one.
+func lostTransactions(what string, lost func(*model.Sample, *model.Counts) int64) *measure {
+	const statementsEach = 20
+	return &measure{what: what, share: failingShare, counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
+		bad = lost(s, c)
+		commits := max(c.Of[model.CountCommits], c.Of[model.CountAskedCommits])
+		if !s.Status.Galera() {
+			commits = max(commits, c.Of[model.CountWrites]-bad)
+		}
+		return bad, max(bad+commits, c.Of[model.CountStatements]/statementsEach)
+	}}
+}
+
+func failedStatements(what string, failed func(*model.Sample, *model.Counts) int64) *measure {
+	return &measure{what: what, share: failingShare, counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
+		return failed(s, c), withoutMonitors(c.Of[model.CountStatements], c.Span)
+	}}
+}
+
+func denied(s *model.Sample, c *model.Counts) (bad, all int64) {
+	return c.Of[model.CountDenied] - refused(s, c), withoutMonitors(c.Of[model.CountStatements], c.Span)
+}
+
+func readOnly(s *model.Sample) bool { return model.ParseFlag(variable(s, "read_only")) == model.On }
+
+func refusedPrepares(s *model.Sample, c *model.Counts) (bad, all int64) {
+	if limit := model.ParseNum(variable(s, "max_prepared_stmt_count")); limit.Known && c.Prepared >= limit.V {
+		return c.Of[model.CountPrepares], 0
+	}
+	return 0, 0
+}
+
+// applied returns how many write-sets came from other nodes. Each adds at least one to the writes.
+func applied(c *model.Counts) int64 { return max(c.Of[model.CountOrdered]-c.Of[model.CountSent], 0) }
+
+// writesOrRefused returns the clients' statements that were no other command than a write: a write, or none at all.
+func writesOrRefused(c *model.Counts) int64 {
+	return c.Of[model.CountStatements] - ended(c) - (c.Of[model.CountCommands] - c.Of[model.CountWrites])
+}
+
+// ownWrites returns at most how many writes the node's own clients began.
+func ownWrites(s *model.Sample, c *model.Counts) int64 {
+	if (readOnly(s) || rejects(s)) && c.Of[model.CountSent] == 0 && applied(c) > 0 {
+		return 0
+	}
+	return max(min(c.Of[model.CountWrites]-applied(c), writesOrRefused(c)), 0)
+}
+
+// neverRun counts statements that arrived but did not become a command: the node is read-only or not ready, the
+// password has expired, the account is over its quota, the syntax is wrong.
+func neverRun(s *model.Sample, c *model.Counts) int64 {
+	if !mariaDB(s) {
+		return 0
+	}
+	return writesOrRefused(c) - ownWrites(s, c)
+}
+
+// rolledBack counts the rollbacks that no client asked for. With a binary log each may count twice. Closing a connection
+// rolls back too, so where connections come and go, only writes that never committed count.
+func rolledBack(s *model.Sample, c *model.Counts) int64 {
+	if !mariaDB(s) {
+		return 0
+	}
+	each := int64(2)
+	if model.ParseFlag(variable(s, "log_bin")) == model.Off {
+		each = 1
+	}
+	unasked := c.Of[model.CountRollbacks] - each*c.Of[model.CountAskedRollbacks]
+	count := (unasked+each-1)/each - ended(c)
+	if s.Status.Galera() && c.Of[model.CountAskedCommits] == 0 {
+		count = max(count, min(unasked, ownWrites(s, c)-c.Of[model.CountCommits]))
+	}
+	return max(count, 0)
+}
+
+// brokenVerbs sums the kinds of statements that mostly fail: a thousand reads must not hide them. It leaves out what
+// monitors send, since they try what they may not do.
+func brokenVerbs(t *model.Tallies) (bad, all int64) {
+	for _, row := range t.Rows {
+		monitoring := row.Name == "select" || row.Name == "set_option" || strings.HasPrefix(row.Name, "show_")
+		if row.Kind == model.TallyVerb && !monitoring && float64(row.Failed) >= brokenShare*float64(row.Count) {
+			bad, all = bad+row.Failed, all+row.Count
+		}
+	}
+	return bad, all
+}
+
+func findFailures(v *rule.View) []model.Finding {
+	var f model.Finding
+	var rate, most float64
+	var reason, statement string
+	for _, n := range servers(v) {
+		found := failures.proven(v, n)
+		if len(found) == 0 {
+			continue
+		}
+		rate += found.rate()
+		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
+		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)
+		if digest.Name != "" {
+			f.Evidence = append(f.Evidence, rule.Reported(n, "fails most", digest.Name))
+		}
+		if found.rate() > most {
+			most, reason, statement = found.rate(), "", digest.Name
+			if slices.Contains(knownFailures, found[0].measure) {
+				reason = found[0].measure.what
+			}
+		}
+	}
+	if len(f.Nodes) == 0 {
+		return nil
+	}
+	f.Title = "Statements fail on " + names(v, f.Nodes) + ", " + perSecond(rate)
+	for _, detail := range []string{reason, model.Printable(strings.ReplaceAll(statement, "`", ""), 80)} {
+		if detail != "" {
+			f.Title += ": " + detail
+		}
+	}
+	f.Why = "The application gets errors, although the nodes are Synced. Work that it does not retry is lost."
+	f.Do = []string{
+		"Read the application's log: it has the error, which the servers only count.",
+		"Ask what changed when it began: a release, a grant, a schema change, a failover.",
+	}
+	return []model.Finding{f}
+}

@@ -1,0 +1,148 @@
+package symptom
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// refusedLogins need no share: one account can be locked out while a thousand other logins succeed.
+var refusedLogins = measures{
+	{what: "refused logins", counts: func(s *model.Sample, c *model.Counts) (bad, all int64) { return refused(s, c), 0 }},
+	{what: "refused logins in performance_schema", tallies: func(t *model.Tallies) (bad, all int64) {
+		byHost, _ := sum(t, model.TallyHost)
+		byError, _ := sum(t, model.TallyLogins)
+		return max(byHost, byError), 0
+	}},
+}
+
+// tellsProbes is the first MariaDB that counts port checks apart from failed logins.
+const tellsProbes model.Release = 100405
+
+func refused(s *model.Sample, c *model.Counts) int64 {
+	count := c.Of[model.CountFull]
+	if mariaDB(s) && s.Server.Release >= tellsProbes {
+		count = max(count, c.Of[model.CountFailedLogins]-c.Of[model.CountProbes])
+	}
+	return count + c.Of[model.CountUnaccepted]
+}
+
+// refusals has the words for each reason, and what to look at.
+var refusals = map[model.Refusal]struct{ words, do string }{
+	model.RefusalUnknown: {"", "Try the application's own login by hand, from its host: the error names the reason."},
+	model.RefusalPassword: {
+		"a wrong password, account or privilege",
+		"Compare the application's user, password, database and TLS settings with its account on each node.",
+	},
+	model.RefusalBlocked: {
+		"the host is blocked after max_connect_errors",
+		"Find what broke off connections from that host, often a check that only opens the port; then FLUSH HOSTS lets it in again.",
+	},
+	model.RefusalNoAccount:   {"no account allows that host", "Check whether the client has moved, or its address no longer resolves."},
+	model.RefusalTLS:         {"TLS is required", "Compare the client's TLS settings with the account's REQUIRE clause."},
+	model.RefusalLimit:       {"an account is at its connection limit", limitAdvice},
+	model.RefusalHourlyLimit: {"an account is over its logins per hour", "Look at the account's MAX_CONNECTIONS_PER_HOUR."},
+	model.RefusalDatabase:    {"their database is missing or denied", "Compare the database that the client asks for with the grants."},
+	model.RefusalInitConnect: {"init_connect fails", "Try the statements of init_connect as that account."},
+	model.RefusalLocked:      {"the account is locked", "Ask who locked the account, and why."},
+}
+
+const limitAdvice = "Check what the account's connections are doing; if all are needed, raise its MAX_USER_CONNECTIONS."
+
+// refusal is what is known of a node's refused logins.
+type refusal struct {
+	reason   model.Refusal
+	who      string // follows the reason
+	evidence []model.Evidence
+}
+
+func findRefusedLogins(v *rule.View) []model.Finding {
+	var f model.Finding
+	var rate, most float64
+	var main refusal
+	for _, n := range servers(v) {
+		found := refusedLogins.proven(v, n)
+		if len(found) == 0 && !rule.Full(n) {
+			continue
+		}
+		r := refusalOn(v, n)
+		if len(f.Nodes) == 0 || found.rate() > most {
+			main, most = r, found.rate()
+		}
+		rate += found.rate()
+		f.Nodes = append(f.Nodes, n.ID)
+		f.Evidence = append(append(f.Evidence, found.evidence(n)...), r.evidence...)
+	}
+	if len(f.Nodes) == 0 {
+		return nil
+	}
+	f.Title = "Logins are refused on " + names(v, f.Nodes)
+	if rate > 0 {
+		f.Title += ", " + perSecond(rate)
+	}
+	if words := refusals[main.reason].words; words != "" {
+		f.Title += ": " + words
+	}
+	f.Title += main.who
+	f.Why = "These clients cannot work at all, although the nodes are Synced and pass a health check."
+	f.Do = []string{refusals[main.reason].do, "The error log names each refused account and host if log_warnings is 2 or more."}
+	return []model.Finding{f}
+}
+
+func names(v *rule.View, ids []string) string {
+	whole := rule.View{Snapshot: v.Snapshot.Whole()}
+	return phrase.Some(whole.SortedNames(ids))
+}
+
+func refusalOn(v *rule.View, n *model.Node) refusal {
+	if rule.Full(n) {
+		return refusal{who: ": all connections are in use", evidence: []model.Evidence{rule.Reported(n, "max_connections", "reached")}}
+	}
+	past, counts := &v.Past.Node(n.ID).Counted, total(v, n)
+	host, account := mostFailed(past, model.TallyHost), mostFailed(past, model.TallyAccount)
+	r := refusal{reason: cmp.Or(host.Refusal, mostFailed(past, model.TallyLogins).Refusal)}
+	count := refused(n.Sample, counts)
+	if r.reason == model.RefusalUnknown && count > 0 && 2*counts.Of[model.CountDenied] > count {
+		r.reason = model.RefusalPassword
+	}
+	if r.reason == model.RefusalUnknown || r.reason == model.RefusalLimit {
+		r.findLimit(n)
+	}
+	if account.Failed > 0 {
+		r.who = ", account " + account.Name
+		r.evidence = append(r.evidence, rule.Reported(n, "most refused account", account.Name))
+	}
+	if host.Failed > 0 {
+		r.who += ", from " + host.Name
+		r.evidence = append(r.evidence, rule.Reported(n, "most refused host", host.Name))
+	}
+	return r
+}
+
+// findLimit names the account at its own limit. Without the right to read the limits, it names the likeliest one.
+func (r *refusal) findLimit(n *model.Node) {
+	pools := rule.Pools(n)
+	var limits map[string]int64
+	if t := n.Sample.Slow.Tallies; t != nil {
+		limits = t.Limits
+	}
+	for _, pool := range pools {
+		if limit := limits[pool.User]; limit > 0 && pool.Connections >= limit {
+			r.reason, r.who = model.RefusalLimit, fmt.Sprintf(", %s with %d of %d", pool.User, pool.Connections, limit)
+			r.evidence = append(r.evidence, pool.Evidence(n))
+			return
+		}
+	}
+	if len(pools) == 0 || limits != nil {
+		return
+	}
+	r.evidence = append(r.evidence, pools[0].Evidence(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))
+	if r.reason == model.RefusalLimit {
+		r.who = fmt.Sprintf(", probably %s with %d", pools[0].User, pools[0].Connections)
+	} else if pools[0].Connections > 1 {
+		r.who = fmt.Sprintf(", not for a password; %s holds the most connections, %d", pools[0].User, pools[0].Connections)
+	}
+}

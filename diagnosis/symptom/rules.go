@@ -1,0 +1,95 @@
+package symptom
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+)
+
+// OutageRules rank above the rules about single members: that all of them are out says more than why one is.
+var OutageRules = []rule.Rule{{
+	ID: "nobody-serves", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 1, Recover: true,
+	Source: "wsrep_cluster_status, wsrep_ready", Find: findOutage,
+	Causes: rule.Causes{Group: []string{"no-primary", "primary-unknown", "no-node-open"}},
+}}
+
+// Rules rank below all causes of their level.
+var Rules = []rule.Rule{
+	{
+		ID: "not-serving", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 4, Clear: 1,
+		Source: "wsrep_cluster_status, wsrep_ready", Find: findClosed,
+		Causes: rule.Causes{Group: outages, Local: closings},
+	},
+	{
+		ID: "writes-stay", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Source: "measured on MariaDB 10.11 and 11.8", Find: findStrayWrites,
+		Causes: rule.Causes{Local: []string{"unreplicated"}},
+	},
+	{
+		ID: "logins-refused", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Source: "Aborted_connects, performance_schema.host_cache", Find: findRefusedLogins,
+		Causes: rule.Causes{Local: []string{"turns-away"}},
+	},
+	{
+		ID: "clients-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		Source: "the process list", Find: findWaits,
+		Causes: rule.Causes{
+			Group: []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen"},
+			Local: []string{"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall"},
+		},
+	},
+	{
+		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
+		Causes: rule.Causes{
+			Group: slices.Concat(outages, []string{"no-node-writable"}),
+			Local: slices.Concat(closings, []string{"not-serving", "read-only", "conflicts", "zombie"}),
+		},
+	},
+	{
+		ID: "connections-cut", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Source: "Aborted_clients", Find: findCutConnections,
+	},
+	{
+		ID: "clients-unseen", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 1,
+		Source: "a check that could not run never reads OK", Find: findUnseen,
+		Causes: rule.Causes{Local: []string{"turns-away"}},
+	},
+}
+
+// The rules that say why no node serves, and why one does not.
+var (
+	outages  = []string{"nobody-serves", "no-primary", "primary-unknown", "no-node-open"}
+	closings = []string{"partition", "not-joined", "evicted", "disconnected", "turns-away", "rejects-queries"}
+)
+
+// Suspicious reports whether a sample's newest counts show enough trouble to be worth reading more often.
+func Suspicious(s *model.Sample) bool {
+	return refusedLogins.showIn(s) || failures.showIn(s) || KeepsWrites(s) || cutsConnections(s)
+}
+
+// servers returns the members, and in the home cluster also the sources and replicas: they have clients too.
+func servers(v *rule.View) []*model.Node {
+	if v.LinkedCluster != "" {
+		return v.Nodes
+	}
+	linked := v.Whole.LinkedClusters()
+	return slices.DeleteFunc(slices.Clone(v.Whole.Nodes), func(n *model.Node) bool { return linked[n.ID] != "" })
+}
+
+// Watched is how long the counters must have been watched before their silence means anything.
+const Watched = 1400 * time.Millisecond
+
+// tooEarly reports whether a node was connected to so recently that its counters cannot have shown anything yet.
+func tooEarly(n *model.Node) bool {
+	const talliesLate = 4 * time.Second // the second connection may hang, which must not hold up the verdict
+	s := n.Sample
+	if s.Counts == nil {
+		return false
+	}
+	watched, tallies := s.At.Sub(s.Server.Connected), s.Slow.Tallies
+	compared := tallies != nil && (tallies.Span > 0 || tallies.Error != "")
+	return watched < Watched || watched < talliesLate && !compared
+}

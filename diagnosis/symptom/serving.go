@@ -1,0 +1,111 @@
+package symptom
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+func rejects(s *model.Sample) bool {
+	value := variable(s, "wsrep_reject_queries")
+	return value != "" && !strings.EqualFold(value, "NONE")
+}
+
+// closed reports whether a Galera node answers, but refuses its clients' statements.
+func closed(n *model.Node) bool {
+	if !n.Up() || n.WithoutGalera() {
+		return false
+	}
+	return !n.Status().InPrimary() || n.Status().Ready == model.Off || rejects(n.Sample)
+}
+
+func serves(n *model.Node) bool { return n.Up() && !n.WithoutGalera() && !closed(n) }
+
+// joins reports whether a node is closed only until its state has arrived, which implies a Primary Component.
+func joins(n *model.Node) bool {
+	state := n.Status().State()
+	return n.Up() && (n.AwaitsState() || n.Status().InPrimary() && (state == model.StateJoining || state == model.StateJoined))
+}
+
+func closedEvidence(nodes []*model.Node) (out []model.Evidence) {
+	for _, n := range nodes {
+		s := n.Status()
+		text := s.ClusterStatus + ", " + cmp.Or(s.StateComment, s.State().String()) + ", wsrep_ready " + s.Ready.String()
+		if rejects(n.Sample) {
+			text += ", wsrep_reject_queries " + n.Setting("wsrep_reject_queries")
+		}
+		out = append(out, rule.Reported(n, "wsrep_cluster_status", text))
+	}
+	return out
+}
+
+func findOutage(v *rule.View) []model.Finding {
+	out := v.Select(closed)
+	unknown := v.Select(func(n *model.Node) bool { return !n.Up() && !n.Defunct() })
+	if len(out) == 0 || v.Looking || slices.ContainsFunc(v.Nodes, serves) || len(unknown) > 0 && slices.ContainsFunc(out, joins) {
+		return nil
+	}
+	who := phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " refuses", " refuse") + " all queries"
+	f := model.Finding{
+		Nodes: rule.IDs(out), Evidence: closedEvidence(out), Title: "NO NODE SERVES: " + who,
+		Why: "No node is in a Primary Component and ready, so every client gets an error, whichever node it is sent to.",
+		Do: []string{
+			"Use the guided recovery: it compares the nodes' positions and histories before it proposes a step.",
+			"Do not bootstrap or wipe a node by hand: it may lack the newest writes, or hold their only copy.",
+		},
+	}
+	if len(unknown) > 0 {
+		f.Title = "No node that answers serves: " + who + "; no answer from " + phrase.Some(rule.NodeNames(unknown))
+		f.Why = "Clients of these nodes get an error. The others may be down, or serve behind a broken network."
+	}
+	return []model.Finding{f}
+}
+
+func findClosed(v *rule.View) []model.Finding {
+	out := v.Select(func(n *model.Node) bool { return closed(n) && !joins(n) })
+	if len(out) == 0 || v.Looking { // the rest of the cluster decides what this means
+		return nil
+	}
+	return []model.Finding{{
+		Nodes: rule.IDs(out), Evidence: closedEvidence(out),
+		Title: phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " answers, but refuses", " answer, but refuse") + " queries",
+		Why:   "Clients there get error 1047, and a load balancer that checks only the port keeps sending them.",
+		Do:    []string{"Send clients to the nodes that serve.", "Read the end of the error log there."},
+	}}
+}
+
+// unseen returns why the symptoms of a node that answers cannot be judged, or "".
+func unseen(n *model.Node) string {
+	if !n.Up() {
+		return ""
+	}
+	if list := &n.Sample.Processes; list.OwnOnly {
+		return "the account lacks " + list.Grant
+	} else if list.Error != "" {
+		return list.Error
+	}
+	if settings := n.Sample.Slow.Variables; settings != nil {
+		return settings.Error
+	}
+	return ""
+}
+
+func findUnseen(v *rule.View) []model.Finding {
+	var f model.Finding
+	for _, n := range servers(v) {
+		if why := unseen(n); why != "" {
+			f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, rule.Reported(n, "not readable", why))
+		}
+	}
+	if len(f.Nodes) == 0 {
+		return nil
+	}
+	f.Title = "Not known whether clients are served on " + names(v, f.Nodes) + ": " + f.Evidence[0].Value
+	f.Why = "Without the threads and the settings of a node, its clients could wait or be refused unnoticed."
+	f.Do = []string{"Give galeratop's account the PROCESS privilege, and allow it two connections to each node."}
+	return []model.Finding{f}
+}

@@ -1,0 +1,158 @@
+package symptom
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// StrayRemembered is how long after its last write a table that is not replicated is still reported.
+const StrayRemembered = time.Minute
+
+var (
+	// Whatever a session or an engine keeps from Galera still goes into the binary log.
+	loggedOnly = &measure{what: "commits in the binary log without a write-set", share: 0.05, counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
+		replicated := c.Of[model.CountOrdered]
+		if model.ParseFlag(variable(s, "log_slave_updates")) == model.Off {
+			replicated = c.Of[model.CountSent]
+		}
+		return c.Of[model.CountLogged] - replicated, c.Of[model.CountLogged]
+	}}
+	myISAMWrites = &measure{what: "writes to MyISAM", counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
+		if c.Of[model.CountTemporaries] > 0 || replicatesOtherEngines(s) {
+			return 0, 0
+		}
+		return min(c.Of[model.CountKeyWrites], ownWrites(s, c)), 0
+	}}
+	nothingSent = &measure{what: "writes, and no write-set", counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
+		explained := c.Of[model.CountSent]+c.Of[model.CountRollbacks]+c.Of[model.CountTemporaries] > 0 || s.Status.OpenTransactions.V > 0
+		if explained {
+			return -1, 0
+		}
+		writes := min(ownWrites(s, c), c.Of[model.CountRows]-applied(c))
+		if stored := c.Of[model.CountRedo] > 0 || c.Of[model.CountTableLocks] >= writes; !stored {
+			return 0, 0
+		}
+		return max(writes, 0), 0
+	}}
+)
+
+// KeepsWrites reports whether the sample's newest counts show writes that may not have been replicated.
+func KeepsWrites(s *model.Sample) bool {
+	return mariaDB(s) && s.Status.InPrimary() && measures{loggedOnly, myISAMWrites, nothingSent}.showIn(s)
+}
+
+func replicatesOtherEngines(s *model.Sample) bool {
+	mode := strings.ToUpper(variable(s, "wsrep_mode"))
+	return strings.Contains(mode, "REPLICATE_") || model.ParseFlag(variable(s, "wsrep_replicate_myisam")) == model.On
+}
+
+// strayMeasures returns those that can be trusted on a node.
+func strayMeasures(v *rule.View, n *model.Node) measures {
+	switch {
+	case !mariaDB(n.Sample):
+		return nil
+	case changesMoreRows(v, n):
+		return measures{loggedOnly, myISAMWrites, nothingSent}
+	}
+	return measures{loggedOnly, myISAMWrites}
+}
+
+// changesMoreRows reports whether a node changes clearly more rows than the group's write-sets explain, going by another
+// member. Otherwise its own writes may just have matched no row.
+func changesMoreRows(v *rule.View, n *model.Node) bool {
+	const clearly = 1.25
+	here := total(v, n)
+	if here.Of[model.CountOrdered] == 0 {
+		return true
+	}
+	rowsEach := func(c *model.Counts) float64 {
+		return float64(c.Of[model.CountRows]) / float64(c.Of[model.CountOrdered])
+	}
+	return here.Of[model.CountSent] == 0 && slices.ContainsFunc(v.Nodes, func(other *model.Node) bool {
+		there := total(v, other)
+		return other.Synced() && there.Of[model.CountOrdered] > 0 && rowsEach(here) > clearly*rowsEach(there)
+	})
+}
+
+// strayTables returns the tables of other engines that were written on a node lately.
+func strayTables(v *rule.View, n *model.Node) []string {
+	if replicatesOtherEngines(n.Sample) {
+		return nil
+	}
+	written := maps.Clone(v.Past.Node(n.ID).Counted.Written)
+	if written == nil {
+		written = make(map[string]time.Time)
+	}
+	for _, t := range otherEngines(n) {
+		if t.Written.After(written[t.Name]) {
+			written[t.Name] = t.Written
+		}
+	}
+	maps.DeleteFunc(written, func(_ string, at time.Time) bool { return v.At.Sub(at) > StrayRemembered })
+	return slices.Sorted(maps.Keys(written))
+}
+
+func otherEngines(n *model.Node) []model.UnreplicatedTable {
+	if t := n.Sample.Slow.Tallies; t != nil {
+		return t.Unreplicated
+	}
+	return nil
+}
+
+func findStrayWrites(v *rule.View) []model.Finding {
+	var f model.Finding
+	var tables []string
+	var rate float64
+	for _, n := range v.Nodes {
+		if !n.Up() || !n.Status().InPrimary() || n.Status().ClusterSize.V < 2 {
+			continue
+		}
+		found, here := strayMeasures(v, n).proven(v, n), strayTables(v, n)
+		if len(found) == 0 && len(here) == 0 {
+			continue
+		}
+		rate, tables = rate+found.rate(), append(tables, here...)
+		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
+		f.Evidence = append(f.Evidence, tableEvidence(n, here)...)
+	}
+	if len(f.Nodes) == 0 {
+		return nil
+	}
+	f.Why = "Galera replicates only InnoDB tables, and only from sessions with wsrep_on. The nodes stay Synced while their rows differ, " +
+		"and the next SST or failover loses these writes."
+	f.Do = []string{"Compare the nodes with galeratop verify. Until they agree, send this application to one node, and rebuild none by SST."}
+	if len(tables) == 0 {
+		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate) + ": a table is not InnoDB, or a session has wsrep_on=OFF"
+		f.Do = append(f.Do, "Look in the query list for the sessions that write, and in galeratop report for tables of other engines.")
+		return []model.Finding{f}
+	}
+	slices.Sort(tables)
+	tables = slices.Compact(tables)
+	f.Title = "Writes to " + phrase.Some(tables) + " on " + names(v, f.Nodes) + " reach no other node: not InnoDB"
+	f.Do = append(f.Do, "Plan to move the rows into an InnoDB table. Converting the table alone leaves each node with its own rows.")
+	return []model.Finding{f}
+}
+
+// tableEvidence names the written tables, or else those that come into question.
+func tableEvidence(n *model.Node, written []string) []model.Evidence {
+	if len(written) > 0 {
+		return []model.Evidence{rule.Reported(n, "written, and not InnoDB", phrase.Some(written))}
+	}
+	var others []string
+	for _, t := range otherEngines(n) {
+		others = append(others, t.Name+" ("+t.Engine+")")
+	}
+	switch {
+	case len(others) > 0:
+		return []model.Evidence{rule.Reported(n, "tables of other engines", phrase.Some(others))}
+	case n.Sample.Server.PerfSchema != model.On:
+		return []model.Evidence{rule.Reported(n, "tables", "to name them takes performance_schema, or a privilege on them")}
+	}
+	return nil
+}

@@ -1,0 +1,85 @@
+package symptom
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// lookAhead is how soon a wait must become a finding for a one-shot check to stay for it.
+const lookAhead = 4 * time.Second
+
+func findWaits(v *rule.View) []model.Finding {
+	var f model.Finding
+	var main threads.Stall
+	clients := 0
+	for _, n := range servers(v) {
+		if !n.Up() {
+			continue
+		}
+		stalls := threads.Stalls(n, 0)
+		if len(stalls) == 0 {
+			if len(threads.Stalls(n, lookAhead)) > 0 {
+				v.Suspect(model.LevelWarning)
+			}
+			continue
+		}
+		f.Nodes = append(f.Nodes, n.ID)
+		for _, s := range stalls {
+			clients += len(s.Clients)
+			f.Evidence = append(f.Evidence, stallEvidence(n, &s)...)
+			if len(s.Clients) > len(main.Clients) {
+				main = s
+			}
+		}
+	}
+	if clients == 0 {
+		return nil
+	}
+	f.Since, f.Timed = v.At.Add(-main.Longest), true
+	f.Title = fmt.Sprintf("%s on %s %s waited %s", phrase.Count(clients, "client"), names(v, f.Nodes),
+		phrase.Agree(clients, "has", "have"), phrase.Span(main.Longest))
+	if len(main.Clients) < clients {
+		f.Title += fmt.Sprintf(", %d of them", len(main.Clients))
+	}
+	f.Title += " " + waitsFor(&main)
+	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
+	f.Do = []string{
+		"Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known.",
+		"Find out what they wait for before you end anything: the waiting clients are the victims, and new ones would take their place.",
+	}
+	return []model.Finding{f}
+}
+
+func waitsFor(s *threads.Stall) string {
+	if s.Lock == "" {
+		return fmt.Sprintf("in state %q", s.State)
+	}
+	text := "for " + s.Lock.Words()
+	if s.Object != "" && s.Lock != model.LockUser { // its name is a literal
+		text += " on " + s.Object
+	}
+	if s.Holder != 0 && !s.Inferred {
+		text += fmt.Sprintf(" that thread %d holds", s.Holder)
+	}
+	return text
+}
+
+func stallEvidence(n *model.Node, s *threads.Stall) []model.Evidence {
+	out := []model.Evidence{
+		rule.Reported(n, "waiting", phrase.Count(len(s.Clients), "client")+" "+waitsFor(s)),
+		rule.Reported(n, "longest wait", rule.DescribeThread(s.Clients[0])),
+	}
+	holder := n.Process(s.Holder)
+	switch {
+	case holder == nil:
+		return out
+	case s.Inferred:
+		return append(out, rule.Reported(n, "may hold the lock", rule.DescribeThread(holder)))
+	}
+	return append(out, rule.Reported(n, "holds the lock", rule.DescribeThread(holder)))
+}
