@@ -106,16 +106,16 @@ func (l *chainLab) checkCold(t *testing.T, user string, code int, ok chainState)
 }
 
 func describeChain(s *model.Snapshot) string {
-	text := s.Headline.Text + " |" + perfData(s)
+	lines := []string{s.Headline.Text + " |" + perfData(s)}
 	for i := range s.Findings {
-		text += "\n" + s.Findings[i].Rule + ": " + s.Findings[i].Title
+		lines = append(lines, s.Findings[i].Rule+": "+s.Findings[i].Title)
 	}
 	for _, n := range s.Nodes {
 		for _, l := range n.Links() {
-			text += fmt.Sprintf("\n%s: behind %v, late %v, %+v", n.Name, l.Behind, l.Late, l.Chain)
+			lines = append(lines, fmt.Sprintf("%s: behind %v, late %v, %+v", n.Name, l.Behind, l.Late, l.Chain))
 		}
 	}
-	return text
+	return strings.Join(lines, "\n")
 }
 
 func chainCurrent(s *model.Snapshot, l *model.Source) bool {

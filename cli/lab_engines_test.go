@@ -71,7 +71,7 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 			keepInserting(t, one, "apart.busy")
 			holder, err := one.DB().Conn(t.Context())
 			must(t, err)
-			defer holder.Close()
+			defer func() { _ = holder.Close() }()
 			_, err = holder.ExecContext(t.Context(), "LOCK TABLES apart.MyISAM WRITE")
 			must(t, err)
 			tables, findings := countedBy(t, c, user, "apart", 2)

@@ -47,14 +47,19 @@ func (v *Survey) countRows(ctx context.Context, scope *schema.Scope, out *report
 		out.Gaps = append(out.Gaps, report.Gap{What: "whether " + what + " really differ", Why: "a node is behind"})
 	}
 	for _, t := range tables {
-		t.CountsDiffer = caught && err == nil && !agreed(t)
-		for i, counts := range seen[t.Name] {
-			if len(counts) > 0 {
-				t.Counts = append(t.Counts, schema.Count{Node: v.Servers[i].Name, Rows: counts.Last()})
-			}
-		}
-		slices.SortFunc(t.Counts, func(a, b schema.Count) int { return phrase.CompareNatural(a.Node, b.Node) })
+		t.Counts, t.CountsDiffer = v.lastCounts(seen[t.Name]), caught && err == nil && !agreed(t)
 	}
+}
+
+// lastCounts returns the newest count of each server, by name.
+func (v *Survey) lastCounts(seen []rowcount.Seen) (out []schema.Count) {
+	for i, counts := range seen {
+		if len(counts) > 0 {
+			out = append(out, schema.Count{Node: v.Servers[i].Name, Rows: counts.Last()})
+		}
+	}
+	slices.SortFunc(out, func(a, b schema.Count) int { return phrase.CompareNatural(a.Node, b.Node) })
+	return out
 }
 
 // readCounts adds a reading from each server to seen. It names the tables, so that no others are opened.
