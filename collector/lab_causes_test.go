@@ -25,10 +25,10 @@ var heldCases = []heldCase{
 	{locks: []string{"FLUSH /*!40101 LOCAL */ TABLES", "FLUSH TABLES WITH READ LOCK"}, node: 2}, // mysqldump --lock-all-tables
 	{locks: []string{"BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"}, node: 3},
 	{locks: []string{"SET GLOBAL wsrep_desync = ON", "FLUSH TABLES WITH READ LOCK"}},
-	{locks: []string{"FLUSH TABLES shop.orders FOR EXPORT"}},
+	{locks: []string{"FLUSH TABLES shop.orders FOR EXPORT"}, node: 2},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "ALTER TABLE m ADD COLUMN x INT", node: 2},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "CREATE INDEX i ON m (v)", node: 1},
-	{locks: []string{"LOCK TABLES m READ"}, change: "TRUNCATE m", node: 3},
+	{locks: []string{"LOCK TABLES m READ"}, change: "TRUNCATE m"},
 	{locks: []string{"LOCK TABLES m READ"}, change: "ALTER TABLE m ADD COLUMN x INT"},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "OPTIMIZE TABLE m"},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "DROP TABLE m"},
@@ -58,6 +58,17 @@ func TestCausesOnARealCluster(t *testing.T) {
 	}
 	t.Run("a rolling schema change", func(t *testing.T) { rollingChange(t, c) })
 	t.Run("a desync by hand", func(t *testing.T) { desyncByHand(t, c) })
+	if long {
+		t.Run("an update without a key", func(t *testing.T) { keylessChange(t, c, "", "UPDATE k SET a = a + 1 WHERE a > 12500") })
+		t.Run("a key that is not unique", func(t *testing.T) { keylessChange(t, c, ", KEY (b)", "UPDATE k SET a = a + 1 WHERE a > 13500") })
+		t.Run("all rows without a key", func(t *testing.T) { keylessChange(t, c, "", "DELETE FROM k") })
+	}
+	t.Run("a delete without a key", func(t *testing.T) {
+		keylessChange(t, c, "", "DELETE FROM k WHERE a > 6000")
+		for _, n := range c.Nodes() { // the writers would wait a minute for its end
+			n.Crash()
+		}
+	})
 }
 
 // causeWatch is a calm cluster with light writes on one node, and a console for each account.
@@ -78,7 +89,7 @@ func watchForCause(ctx context.Context, t *testing.T, c *cluster.Cluster, writer
 	}
 	cw := &causeWatch{t: t, c: c}
 	for _, account := range causeAccounts {
-		cw.warm = append(cw.warm, cw.start(account))
+		cw.warm = append(cw.warm, cw.start(account)) //nolint:contextcheck // it ends with the test
 	}
 	for _, w := range cw.warm {
 		w.within(60, "three nodes", synced(3))
@@ -110,7 +121,7 @@ func (cw *causeWatch) expect(ctx context.Context, right, wrong func(*model.Snaps
 	}
 	answers := make(chan *model.Snapshot, len(causeAccounts))
 	for _, account := range causeAccounts {
-		w := cw.start(account)
+		w := cw.start(account) //nolint:contextcheck // it ends with the test
 		go func() { answers <- w.Settle(ctx, w.last) }()
 	}
 	for range causeAccounts {
@@ -151,7 +162,8 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 	cw.expect(ctx, func(s *model.Snapshot, f *model.Finding) bool {
 		id := named(s, n.Name).ID
 		locked := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.ID == id && b.Reason == model.BecauseLock })
-		return locked && f.Level >= model.LevelWarning && len(f.Nodes) > 0 && f.Nodes[0] == id && f.Thread == want && (f.Action != "") == (want != 0)
+		blamed := f.Thread == want && (f.Action != "") == (want != 0)
+		return locked && blamed && f.Level >= model.LevelWarning && len(f.Nodes) > 0 && f.Nodes[0] == id
 	}, func(_ *model.Snapshot, f *model.Finding) bool {
 		waitItOut := slices.ContainsFunc(f.Do, func(do string) bool { return strings.HasPrefix(do, "Let ") })
 		return f.Action == "desync" || f.Thread != 0 && f.Thread != want || f.Kind == model.KindFault && waitItOut
@@ -161,7 +173,8 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 // rollingChange desyncs a node and pauses its appliers just as a read lock does.
 func rollingChange(t *testing.T, c *cluster.Cluster) {
 	ctx, n := timeoutContext(t, 2*time.Minute), c.Node(2)
-	cw := watchForCause(ctx, t, c, c.Node(1), "CREATE OR REPLACE TABLE m (id INT PRIMARY KEY)", "INSERT INTO m SELECT seq FROM seq_1_to_9000")
+	cw := watchForCause(ctx, t, c, c.Node(1),
+		"CREATE OR REPLACE TABLE m (id INT PRIMARY KEY)", "INSERT INTO m SELECT seq FROM seq_1_to_9000")
 	client := connectTo(ctx, t, n, "SET wsrep_OSU_method = RSU")
 	defer endClient(ctx, t, n, client)
 	defer func() { must(t, n.Exec(ctx, fmt.Sprint("KILL QUERY ", client.id))) }()
@@ -178,4 +191,20 @@ func desyncByHand(t *testing.T, c *cluster.Cluster) {
 	cw.expect(ctx,
 		func(s *model.Snapshot, _ *model.Finding) bool { return finding(s, "desync-left") != nil },
 		func(_ *model.Snapshot, f *model.Finding) bool { return f.Rule == "read-lock" })
+}
+
+func keylessChange(t *testing.T, c *cluster.Cluster, key, change string) {
+	ctx := timeoutContext(t, 10*time.Minute)
+	for _, n := range c.Nodes() { // a causal read gives up after 30 s
+		for n.Exec(ctx, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM shop.items") != nil {
+			must(t, ctx.Err())
+		}
+	}
+	cw := watchForCause(ctx, t, c, c.Node(1),
+		"CREATE OR REPLACE TABLE k (a INT, b INT"+key+")", "INSERT INTO k SELECT seq, seq % 2 FROM seq_1_to_15000")
+	must(t, c.Node(1).Exec(ctx, "USE app", change))
+	cw.expect(ctx, func(s *model.Snapshot, f *model.Finding) bool {
+		named := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.Reason == model.BecauseKeyless })
+		return named && f.Level >= model.LevelWarning && strings.Contains(f.Title, "app.k")
+	}, func(_ *model.Snapshot, f *model.Finding) bool { return f.Action == "desync" })
 }

@@ -66,7 +66,7 @@ func ownChange(n *model.Node, state, query string, listed bool) {
 	sleeper(n, 43)
 	applier(n, "Waiting for certification", "", 9*time.Second)
 	modeltest.AddThreads(n,
-		model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: state, Query: query, Time: 20 * time.Second},
+		model.Process{ID: 18, User: "migrator", DB: "shop", Command: "Query", State: state, Query: query, Time: 20 * time.Second},
 		model.Process{
 			ID: 19, User: "app", Host: "web1", DB: "shop", Command: "Query", State: "Waiting for table metadata lock",
 			Query: "SELECT * FROM items", Time: 30 * time.Second,
@@ -93,7 +93,8 @@ func TestASchemaChangeThatWaitsOnItsOwnNodeIsBlamedOnTheLock(t *testing.T) {
 						ownChange(b, state, query, holder != 0)
 					})
 					f := findingOf(s, rule)
-					if f == nil || f.Thread != holder || f.Action != action || f.Nodes[0] != "db2:3306" || s.Flow.Nodes[0].Reason != model.BecauseLock {
+					if f == nil || f.Thread != holder || f.Action != action || f.Nodes[0] != "db2:3306" ||
+						s.Flow.Nodes[0].Reason != model.BecauseLock {
 						t.Errorf("%s, %s, %s, holder %d: %+v", rule, state, query, holder, s.Findings)
 					}
 				}
@@ -121,7 +122,8 @@ func TestALockedNodeIsNotBlamedForAnotherDonorsTransfer(t *testing.T) {
 	s := diagnosed(ownRules(), 15, func(i int, a, b, c *model.Node) {
 		heldReadLock(i, b)
 		modeltest.AddThreads(b, model.Process{
-			ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)", Time: halted(i, a, b, c),
+			ID: 7, User: "app", Command: "Query", State: "Waiting for backup lock", Query: "INSERT INTO t VALUES (1)",
+			Time: halted(i, a, b, c),
 		})
 		modeltest.Donate(a)
 		modeltest.Down(c)
@@ -177,5 +179,44 @@ func TestANodeThatStandsStillHasAFinding(t *testing.T) {
 			continue
 		}
 		checkTexts(t, &s.Findings[0])
+	}
+}
+
+func TestATableWithoutAKeyIsNamedWhateverItHoldsUp(t *testing.T) {
+	for rule, around := range map[string]change{
+		"long-write-set":          func(int, *model.Node, *model.Node, *model.Node) {},
+		"flow-control-standstill": func(_ int, a, b, c *model.Node) { modeltest.Throttle(1, 30, a, b, c) },
+		"no-writes":               func(i int, a, b, c *model.Node) { stuck(a, 3, halted(i, a, b, c)) },
+	} {
+		s := diagnosed(ownRules(), 15, func(i int, a, b, c *model.Node) {
+			around(i, a, b, c)
+			standing(c, 30)
+			applier(c, "Delete_rows_log_event::find_row()", "DELETE FROM log WHERE day < 7", 0)
+			c.Sample.Slow.Transactions = &model.Transactions{
+				Reading: model.Reading{At: c.Sample.At}, Keyless: []string{"shop.log"},
+				Rows: []model.Transaction{{Thread: 1, Modified: 189, Locked: 17_000}},
+			}
+		})
+		if len(s.Findings) != 1 || s.Findings[0].Rule != rule || s.Findings[0].Action != "" ||
+			s.Flow.Nodes[0].Reason != model.BecauseKeyless {
+			t.Errorf("%s: %+v", rule, s.Findings)
+			continue
+		}
+		checkTitle(t, "no key", &s.Findings[0], "shop.log db3")
+		checkTexts(t, &s.Findings[0])
+	}
+}
+
+// An applier that waits for its table shows no schema, so its lock is told by its kind.
+func TestTheHolderOfAnExportLockIsNamed(t *testing.T) {
+	s := diagnosed(ownRules(), 5, func(_ int, _, _, n *model.Node) {
+		standing(n, 9)
+		applier(n, "Waiting for table metadata lock", "INSERT INTO orders VALUES (1)", time.Minute)
+		n.Process(1).DB = ""
+		sleeper(n, 42)
+		holdLock(n, "SHARED_NO_WRITE", "shop.orders")
+	})
+	if f := findingOf(s, "read-lock"); f == nil || f.Thread != 42 {
+		t.Errorf("%+v", s.Findings)
 	}
 }

@@ -87,6 +87,7 @@ func reasonOf(s *model.Snapshot, n *model.Node, f *model.FlowNode) (reason model
 		runs = busy.ID
 	}
 	blocked := threads.BlockedChange(s, n)
+	_, scanning := threads.KeylessTable(n)
 	switch {
 	case threads.Held(n):
 		return model.BecauseLock, threadOf(threads.LockOwner(n)), runs
@@ -94,6 +95,8 @@ func reasonOf(s *model.Snapshot, n *model.Node, f *model.FlowNode) (reason model
 		return model.BecauseLock, threadOf(threads.ChangeOwner(n, blocked)), blocked.ID
 	case threads.RunningDDL(n) != nil:
 		return model.BecauseDDL, 0, threads.RunningDDL(n).ID
+	case scanning != nil:
+		return model.BecauseKeyless, 0, scanning.ID
 	case n.Status().State() == model.StateJoined:
 		return model.BecauseJoined, 0, runs
 	case evidenceDue(n, f):

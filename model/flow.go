@@ -45,6 +45,7 @@ const (
 	BecauseLock     Reason = "lock"
 	BecauseDDL      Reason = "ddl"
 	BecauseJoined   Reason = "catching up"
+	BecauseKeyless  Reason = "table without a key"
 	BecauseUnknown  Reason = "not known yet" // it stands still, and the evidence is still to come
 	BecauseHuge     Reason = "huge write-set"
 	BecauseAppliers Reason = "too few appliers"

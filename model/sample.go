@@ -129,6 +129,8 @@ type Transactions struct {
 	Reading
 	Rows []Transaction `json:"rows"`
 	Left int           `json:"left_out"`
+	// Keyless lists tables without a primary or unique key in which appliers are seeking rows.
+	Keyless []string `json:"keyless,omitempty"`
 }
 
 // Transaction is one open InnoDB transaction.

@@ -38,3 +38,20 @@ func SeeksRows(p *model.Process) bool {
 func ShowsSeeking(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return SeeksRows(&p) })
 }
+
+// KeylessTable returns the table without a key that one of the node's appliers is changing, and that applier.
+func KeylessTable(n *model.Node) (table string, applier *model.Process) {
+	if n.Sample == nil || n.Sample.Slow.Transactions == nil || len(n.Sample.Slow.Transactions.Keyless) == 0 {
+		return "", nil
+	}
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		if !SeeksRows(p) {
+			continue
+		}
+		if table := first(Tables(p)); slices.Contains(n.Sample.Slow.Transactions.Keyless, table) {
+			return table, p
+		}
+	}
+	return "", nil
+}

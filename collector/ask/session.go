@@ -24,6 +24,7 @@ type Session struct {
 	beats   heartbeats
 	counts  countsMemory
 	tallies tallyMemory
+	keys    map[string]tableKeys // by schema.table
 }
 
 // serverTimeout bounds every statement on the server side, in case this client disappears.

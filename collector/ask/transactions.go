@@ -5,12 +5,13 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // Transactions reads open InnoDB transactions. Ages use the server's clock, which may differ from ours.
 var Transactions = &Statement{
 	Name: "transactions", Subject: model.SubjectTransactions, Grant: "PROCESS",
-	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: 200, Urgent: load.ShowsStall, Expensive: true},
+	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: 200, Urgent: holdsUp, Expensive: true},
 	Forms: []Form{{
 		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
  trx_rows_modified, trx_rows_locked FROM information_schema.INNODB_TRX
@@ -25,4 +26,10 @@ var Transactions = &Statement{
 		}
 		s.Slow.Transactions.Rows = append(s.Slow.Transactions.Rows, t)
 	},
+	Then: (*Session).readAppliedKeys,
+}
+
+// holdsUp reports whether a transaction may be what clients or queued write-sets wait for.
+func holdsUp(s *model.Sample) bool {
+	return load.ShowsStall(s) || s.Status.RecvQueue.V > 0 && threads.ShowsSeeking(s)
 }

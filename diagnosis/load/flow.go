@@ -119,6 +119,9 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 		return fmt.Sprintf("%s runs a schema change in thread %d (%s)", n.Name, f.Runs, queue)
 	case model.BecauseJoined:
 		return fmt.Sprintf("%s has just joined and is catching up (%s)", n.Name, queue)
+	case model.BecauseKeyless:
+		table, _ := threads.KeylessTable(n)
+		return fmt.Sprintf("%s (%s)", keylessText(table, []string{n.Name}), queue)
 	case model.BecauseUnknown:
 		return fmt.Sprintf("%s holds them up, cause not known yet (%s)", n.Name, queue)
 	case model.BecauseHuge:
@@ -196,6 +199,10 @@ var adviceFor = map[model.Reason]advice{
 			"Send no clients to " + n.Name + " until it is Synced.",
 			"If its queue does not shrink, raise the number of applier threads; it takes effect at once.",
 		}
+	}, "", ""},
+	model.BecauseKeyless: {keylessWhy, func(_ *model.FlowNode, n *model.Node) []string {
+		table, _ := threads.KeylessTable(n)
+		return keylessAdvice(table)
 	}, "", ""},
 	model.BecauseUnknown: {"Its threads and transactions are being read.", func(_ *model.FlowNode, n *model.Node) []string {
 		return []string{"Change nothing yet: a few more seconds show what " + n.Name + " is busy with."}

@@ -24,7 +24,7 @@ type cause struct {
 
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
-	fullDisk, heldLock, runningChange, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
+	fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -48,9 +49,9 @@ func largeWriteSet(v *rule.View, _ *stop) *cause {
 // longWriteSets finds nodes that stand still for one write-set while the others still commit.
 func longWriteSets(v *rule.View) []model.Finding {
 	nodes := v.Select(func(n *model.Node) bool {
-		return n.Up() && applying(n).Thread != nil && heldUp(n) && !stopsAll(v, n)
+		return n.Up() && heldUp(n) && !stopsAll(v, n)
 	})
-	c := largeOn(v, nodes)
+	c := cmp.Or(keylessOn(nodes), largeOn(v, nodes))
 	if c == nil {
 		return nil
 	}
@@ -60,13 +61,21 @@ func longWriteSets(v *rule.View) []model.Finding {
 	}}
 }
 
-// heldUp reports whether the standstill of a node that is applying matters: its clients wait to write, or it has lasted long.
+// heldUp reports whether a node stands still for a write-set in a way that matters: a key is missing, its clients wait
+// to write, or it has lasted long.
 func heldUp(n *model.Node) bool {
 	if n.Rates.Committed.V > 0 {
 		return false
 	}
+	if table, _ := threads.KeylessTable(n); table != "" {
+		return true
+	}
+	applier := applying(n).Thread
+	if applier == nil {
+		return false
+	}
 	// The transaction's age covers the time before this console started.
-	stuck := threads.OpenTransaction(n, applying(n).Thread.ID).Age + max(n.Sample.At.Sub(n.Sample.Slow.Transactions.At), 0)
+	stuck := threads.OpenTransaction(n, applier.ID).Age + max(n.Sample.At.Sub(n.Sample.Slow.Transactions.At), 0)
 	return stuck >= hungAfter || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
 		return p.Time >= stallAfter && wantsCommit(n, &p)
 	})

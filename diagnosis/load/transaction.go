@@ -332,7 +332,10 @@ func certificationHung(v *rule.View) []model.Finding {
 	const crowd = 3
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		if !n.Synced() || n.Rates.Paused.V >= HeavyPauses || !undisturbed(v, n) || stuckFor(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
+		if !n.Synced() || n.Rates.Paused.V >= HeavyPauses || !undisturbed(v, n) {
+			continue
+		}
+		if stuckFor(v.Past.Node(n.ID).Queue) < hungAfter || explained(v, n) {
 			continue
 		}
 		var longest *model.Process

@@ -154,6 +154,8 @@ func reason(n *flowRow) string {
 		return text
 	case model.BecauseDDL:
 		return "A schema change is running there and blocks every write-set behind it"
+	case model.BecauseKeyless:
+		return "It searches a table without a primary key for each changed row"
 	case model.BecauseUnknown:
 		return "The cause is not known yet"
 	case model.BecauseHuge:

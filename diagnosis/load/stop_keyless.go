@@ -1,0 +1,53 @@
+package load
+
+import (
+	"fmt"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
+)
+
+const keylessWhy = "A write-set holds rows, not the statement. Without a primary key, the other nodes search the table for each row, " +
+	"and nothing behind it commits until they are done."
+
+func keylessTable(v *rule.View, _ *stop) *cause { return keylessOn(v.Select((*model.Node).Up)) }
+
+// keylessOn describes the table without a key that the nodes are changing, or returns nil.
+func keylessOn(nodes []*model.Node) *cause {
+	c := &cause{why: keylessWhy}
+	var table string
+	var searching []string
+	for _, n := range nodes {
+		here, applier := threads.KeylessTable(n)
+		if applier == nil || table != "" && here != table {
+			continue
+		}
+		does := rule.DescribeThread(applier)
+		if t := threads.OpenTransaction(n, applier.ID); t != nil {
+			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, phrase.Span(t.Age), does)
+		}
+		table, searching, c.nodes = here, append(searching, n.Name), append(c.nodes, n.ID)
+		c.evidence = append(c.evidence, rule.Reported(n, "applies", does))
+	}
+	if table == "" {
+		return nil
+	}
+	c.text, c.do = keylessText(table, searching), keylessAdvice(table)
+	c.evidence = append(c.evidence, rule.Fact("", "primary or unique key", "none on "+table))
+	return c
+}
+
+func keylessText(table string, nodes []string) string {
+	search := phrase.Agree(len(nodes), "searches", "search")
+	return fmt.Sprintf("%s has no primary key, %s %s it for each row", table, phrase.Some(nodes), search)
+}
+
+func keylessAdvice(table string) []string {
+	return []string{
+		"Wait: what was committed can no longer be killed, and a restarted node would begin it again.",
+		"Stop the job that changes " + table + " before it sends more.",
+		"Afterwards, off-peak, give " + table + " a primary key.",
+	}
+}
