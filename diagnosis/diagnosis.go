@@ -79,6 +79,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.clearMissing(found, s)
 	s.Findings = d.confirmed()
 	s.Suspected, s.Pending = d.suspected(views)
+	s.Pending = s.Pending || s.Flow.Pending()
 	s.Headline = Verdict(s)
 	d.emitChanges(d.before, s)
 	s.Events = slices.Clip(d.events)

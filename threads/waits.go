@@ -274,9 +274,19 @@ func (f *waitFinder) isolation() {
 		if running != nil {
 			w.Blocker = running.ID
 			w.Object = first(Tables(running))
+		} else if holder := f.changeHolder(p); holder != nil {
+			w.Kind, w.Blocker, w.Object = model.LockTable, holder.ID, holder.Object
 		}
 		f.add(w)
 	}
+}
+
+// changeHolder returns whose LOCK TABLES a client's schema change waits for: MariaDB shows that as waiting for its turn.
+func (f *waitFinder) changeHolder(p *model.Process) *Owner {
+	if !RunsDDL(p) {
+		return nil
+	}
+	return ChangeOwner(f.n, p)
 }
 
 // commits finds commits blocked by a global lock, which show as "Waiting for certification".

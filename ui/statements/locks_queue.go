@@ -51,7 +51,11 @@ func (r *lockRow) queueSummary() string {
 	for i := range r.queue {
 		least, most = min(least, r.queue[i].Wait.Age), max(most, r.queue[i].Wait.Age)
 	}
-	return fmt.Sprintf("on the same lock, %s to %s (Enter lists them)", draw.Duration(least), draw.Duration(most))
+	where := "on the same lock"
+	if r.queue[0].Wait.Kind == model.LockUnknown {
+		where = "in the same state"
+	}
+	return fmt.Sprintf("%s, %s to %s (Enter lists them)", where, draw.Duration(least), draw.Duration(most))
 }
 
 // fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.
