@@ -156,7 +156,7 @@ type topology struct {
 	follows                   []string // sources of the first replica
 	ring                      []string // servers in a replication ring
 	delayed                   int      // replicas with a configured delay
-	late                      model.Num
+	late                      model.Oldest
 	unwatched                 int    // replicas known only from their sources
 	denied, grant             string // a server whose links cannot be read, and the missing privilege
 }
@@ -195,10 +195,8 @@ func (c *topology) addReplica(s *model.Snapshot, n *model.Node) {
 		l := &links[i]
 		from := s.SourceOf(l)
 		ring = ring || from != nil && slices.Contains(galera.Upstream(s, from), n)
-		delayed = delayed || l.Delay.V > 0
-		if lag := l.Lag(); n.Up() && lag.Known {
-			c.late = model.N(max(c.late.V, lag.V))
-		}
+		delayed = delayed || l.Delayed() > 0
+		c.late.Add(n, l)
 	}
 	if ring {
 		c.ring = append(c.ring, n.Name)
@@ -235,12 +233,7 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 	case len(c.sources) == 0:
 		text = c.describeRootless()
 	}
-	switch {
-	case c.late.Known && c.late.V == 0:
-		text += ", no lag"
-	case c.late.Known:
-		text += ", at most " + phrase.Span(time.Duration(c.late.V)*time.Second) + " behind"
-	}
+	text += describeLag(c.late)
 	if c.delayed > 0 {
 		text += ", " + phrase.Int(int64(c.delayed)) + " delayed on purpose"
 	}
@@ -252,6 +245,21 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 		return model.Headline{Level: model.LevelWarning, Text: text + "; no answer from " + phrase.Some(c.silent)}
 	}
 	return model.Headline{Level: model.LevelOK, Text: text}
+}
+
+func describeLag(late model.Oldest) string {
+	lag := time.Duration(late.Lag().V) * time.Second
+	switch {
+	case !late.Lag().Known && late.Unknown > 0:
+		return ", lag unknown"
+	case !late.Lag().Known:
+		return ""
+	case late.AtLeast():
+		return ", at least " + phrase.Span(lag) + " behind"
+	case lag == 0:
+		return ", no lag"
+	}
+	return ", at most " + phrase.Span(lag) + " behind"
 }
 
 // groupReplication describes members of MySQL Group Replication, as the first of them sees the group.
