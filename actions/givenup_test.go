@@ -13,7 +13,10 @@ import (
 )
 
 func twoNodes() *model.Snapshot {
-	return &model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "a:1", Name: "db1", Address: "a:1"}, {ID: "b:1", Name: "db2", Address: "b:1"}}}
+	return &model.Snapshot{At: time.Now(), Nodes: []*model.Node{
+		{ID: "a:1", Name: "db1", Address: "a:1"},
+		{ID: "b:1", Name: "db2", Address: "b:1"},
+	}}
 }
 
 func TestNothingIsGivenUpThatIsNotOnScreen(t *testing.T) {

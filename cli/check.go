@@ -53,7 +53,7 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	if s.Looking && v.code == exitOK {
 		v.code = exitUnknown
 	}
-	if s.Suspected >= model.LevelWarning && v.code == exitOK {
+	if s.Pending && s.Suspected >= model.LevelWarning && v.code == exitOK {
 		v.code, v.text = exitUnknown, "signs of trouble come and go, watch it in the console; "+v.text
 	}
 	// Unreachable means unknown, never dead.

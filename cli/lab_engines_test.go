@@ -80,7 +80,8 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 			want := []verify.Count{{Server: "db1", Rows: 137}, {Server: "db2"}, {Server: "db3"}}
 			for _, e := range engines {
 				f := findings["apart."+e]
-				if !slices.Equal(tables["apart."+e].Counts, want) || !slices.Contains(f.Evidence, model.Evidence{Node: "db1", Variable: "rows", Value: "137"}) ||
+				if !slices.Equal(tables["apart."+e].Counts, want) ||
+					!slices.Contains(f.Evidence, model.Evidence{Node: "db1", Variable: "rows", Value: "137"}) ||
 					!slices.Contains(f.Evidence, model.Evidence{Node: "db3", Variable: "rows", Value: "0"}) {
 					t.Errorf("%+v\n%+v", tables["apart."+e], f)
 				}
@@ -90,7 +91,8 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 					t.Errorf("%+v\n%+v", tables[name], findings[name])
 				}
 			}
-			if alike := tables["apart.alike"]; alike.Verdict != verify.NotCompared || len(alike.Counts) != 3 || findings[alike.Name].Level != model.LevelWarning {
+			if alike := tables["apart.alike"]; alike.Verdict != verify.NotCompared || len(alike.Counts) != 3 ||
+				findings[alike.Name].Level != model.LevelWarning {
 				t.Errorf("equal counts: %+v", alike)
 			}
 		})

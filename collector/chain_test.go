@@ -45,13 +45,17 @@ func TestTheAgeOfAReplicaIsCountedFromTheOrigin(t *testing.T) {
 		want  *model.Chain
 		lag   model.Num
 	}{
-		"from the cluster":   {from("db1"), nil, nil, model.N(0)},
-		"all is well":        {from("mid"), servers{mid()}, &model.Chain{Age: model.N(0)}, model.N(0)},
-		"stopped, age known": {from("mid"), servers{mid(stopped, late(70, model.ByCommit))}, &model.Chain{Age: model.N(70), Hold: model.HoldStopped, HeldAt: "mid:3306"}, model.N(70)},
-		"stopped":            {from("mid"), servers{mid(stopped)}, held(model.HoldStopped), model.Num{}},
-		"broken":             {from("mid"), servers{mid(broken)}, held(model.HoldBroken), model.Num{}},
-		"down":               {from("mid"), servers{edit(mid(), down)}, held(model.HoldSilent), model.Num{}},
-		"no log":             {from("mid"), servers{modeltest.With(mid(), "log_slave_updates", "OFF")}, held(model.HoldUnlogged), model.Num{}},
+		"from the cluster": {from("db1"), nil, nil, model.N(0)},
+		"all is well":      {from("mid"), servers{mid()}, &model.Chain{Age: model.N(0)}, model.N(0)},
+		"stopped, age known": {
+			from("mid"),
+			servers{mid(stopped, late(70, model.ByCommit))},
+			&model.Chain{Age: model.N(70), Hold: model.HoldStopped, HeldAt: "mid:3306"}, model.N(70),
+		},
+		"stopped": {from("mid"), servers{mid(stopped)}, held(model.HoldStopped), model.Num{}},
+		"broken":  {from("mid"), servers{mid(broken)}, held(model.HoldBroken), model.Num{}},
+		"down":    {from("mid"), servers{edit(mid(), down)}, held(model.HoldSilent), model.Num{}},
+		"no log":  {from("mid"), servers{modeltest.With(mid(), "log_slave_updates", "OFF")}, held(model.HoldUnlogged), model.Num{}},
 		"unread": {
 			from("mid"), servers{edit(mid(), func(n *model.Node) { n.Sample.Slow.Replication = nil })}, held(model.HoldUnread), model.Num{},
 		},
@@ -84,7 +88,9 @@ func TestTheAgeOfAReplicaIsCountedFromTheOrigin(t *testing.T) {
 			from("mid"), servers{relayNode("mid", from("top", stopped)), relayNode("top", from("last"))}, held(model.HoldStopped), model.Num{},
 		},
 		"the active one of two": {
-			from("mid"), servers{relayNode("mid", from("top", stopped)), modeltest.With(relayNode("top", from("mid")), "read_only", "ON")}, nil, model.N(0),
+			from("mid"),
+			servers{relayNode("mid", from("top", stopped)), modeltest.With(relayNode("top", from("mid")), "read_only", "ON")},
+			nil, model.N(0),
 		},
 		"a source that has taken over": {
 			from("mid"),

@@ -72,7 +72,8 @@ type alarmWatcher struct {
 }
 
 // outageRules may fire while a server is down, and just after.
-const outageRules = " silent link-lost replica-silent source-stalled source-silent link-broken link-connecting replica-unreached source-unreached no-answer "
+const outageRules = " silent link-lost replica-silent source-stalled source-silent " +
+	"link-broken link-connecting replica-unreached source-unreached no-answer "
 
 // during checks the snapshots after a disruption until the servers have recovered.
 func (c *alarmWatcher) during(what string, err error) {

@@ -108,8 +108,9 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 	time.Sleep(2 * time.Second)
 	must(t, c.Node(1).Exec(ctx, "UPDATE big.log SET b = b + 1"))
 	f := w.expect(incident{
-		rule: "no-writes", level: model.LevelCritical, within: 12, title: "No writes for ", names: "big.log has no primary key", verdict: "No writes for ",
-		proof: rows("", "clients waiting to write", " on db"),
+		rule: "no-writes", level: model.LevelCritical, within: 12, title: "No writes for ", names: "big.log has no primary key",
+		verdict: "No writes for ",
+		proof:   rows("", "clients waiting to write", " on db"),
 	})
 	if !slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool {
 		return e.Variable == "applies" && e.Node != "db1" && strings.Contains(e.Value, "UPDATE big.log")

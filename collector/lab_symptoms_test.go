@@ -100,7 +100,8 @@ var symptomCases = []symptomCase{
 	}},
 	{"deadlocks", 3, "statements-fail", "deadlocks", func(a *application) {
 		for _, ids := range [][2]string{{"1", "2"}, {"2", "1"}} {
-			a.keep(a.hold(appUser), "BEGIN", "UPDATE t SET v = v + 1 WHERE id = "+ids[0], "DO SLEEP(0.3)", "UPDATE t SET v = v + 1 WHERE id = "+ids[1], "COMMIT")
+			a.keep(a.hold(appUser), "BEGIN", "UPDATE t SET v = v + 1 WHERE id = "+ids[0], "DO SLEEP(0.3)",
+				"UPDATE t SET v = v + 1 WHERE id = "+ids[1], "COMMIT")
 		}
 	}},
 	{"duplicate keys", 1, "statements-fail", "", func(a *application) { a.keep(a.hold(appUser), "INSERT INTO t VALUES (1, 1)") }},
@@ -136,7 +137,10 @@ func TestSymptomsOnARealCluster(t *testing.T) {
 	t.Run("all connections in use", func(t *testing.T) { allConnectionsInUse(t, c) })
 	t.Run("a MyISAM table", func(t *testing.T) {
 		must(t, c.Node(2).Exec(t.Context(), "CREATE TABLE app.m (id INT AUTO_INCREMENT PRIMARY KEY) ENGINE = MyISAM"))
-		myISAM := symptomCase{rule: "writes-stay", fact: "app.m", stage: func(a *application) { a.keep(a.hold(appUser), "INSERT INTO m VALUES ()") }}
+		myISAM := symptomCase{
+			rule: "writes-stay", fact: "app.m",
+			stage: func(a *application) { a.keep(a.hold(appUser), "INSERT INTO m VALUES ()") },
+		}
 		myISAM.run(t, c, c.Node(2))
 	})
 	t.Run("all nodes leave", func(t *testing.T) { allNodesLeave(t, c) })

@@ -28,8 +28,7 @@ func (s *Settling) Done(now *model.Snapshot) bool {
 		return false
 	}
 	// The next snapshots confirm or clear what is suspected now.
-	decided := !now.Pending && now.Suspected < model.LevelWarning
-	return decided || s.complete >= maxSettling
+	return !now.Pending || s.complete >= maxSettling
 }
 
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.

@@ -10,7 +10,7 @@ import (
 
 func TestSettleEndsOnceAllAnswerAndNothingIsSuspected(t *testing.T) {
 	silent := &model.Snapshot{Nodes: []*model.Node{{Link: model.LinkConnecting}}}
-	doubtful := &model.Snapshot{Suspected: model.LevelCritical}
+	doubtful := &model.Snapshot{Suspected: model.LevelCritical, Pending: true}
 	for name, c := range map[string]struct {
 		then  *model.Snapshot
 		after time.Duration
@@ -19,7 +19,7 @@ func TestSettleEndsOnceAllAnswerAndNothingIsSuspected(t *testing.T) {
 		"one never answers":              {silent, SettleLimit},
 		"a suspicion is never confirmed": {doubtful, SettleLimit},
 		"a notice is not confirmed yet":  {&model.Snapshot{Suspected: model.LevelNotice, Pending: true}, SettleLimit},
-		"a forecast takes its time":      {&model.Snapshot{Suspected: model.LevelNotice}, 3 * time.Second},
+		"a forecast takes its time":      {&model.Snapshot{Suspected: model.LevelWarning}, 3 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			col, began := &Collector{out: make(chan *model.Snapshot)}, time.Now()

@@ -88,6 +88,7 @@ type verb struct {
 }
 
 func running(n *group.Node) bool         { return n.Life == group.LifeRunning && !n.Hung }
+func member(n *group.Node) bool          { return running(n) && n.Primary() }
 func receiving(n *group.Node) bool       { return n.Join != nil && n.Join.Donor != nil }
 func linked(n *group.Node) bool          { return running(n) && n.Link != nil }
 func stopped(n *group.Node) bool         { return n.Life == group.LifeStopped }
@@ -173,7 +174,7 @@ var verbs = map[Verb]verb{
 	LockOut:    {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.LockedOut = a.Value }},
 	Fail:       {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Failing = a.Value }},
 	Stick:      {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.Stick(int(a.Value), a.Text) }},
-	WriteLocal: {when: func(n *group.Node) bool { return running(n) && n.Primary() }, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Local = a.Value }},
+	WriteLocal: {when: member, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Local = a.Value }},
 	Set:        {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
 }
 

@@ -68,8 +68,9 @@ func Rules() []rule.Rule { return slices.Concat(ruleTables...) }
 func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
-	views := []*rule.View{{Snapshot: s.Members(), Past: d.past, Whole: s}}
-	for _, other := range galera.LinkedSnapshots(s) {
+	linked := galera.LinkedSnapshots(s)
+	views := append(make([]*rule.View, 0, 1+len(linked)), &rule.View{Snapshot: s.Members(), Past: d.past, Whole: s})
+	for _, other := range linked {
 		views = append(views, d.linkedView(other))
 	}
 	found := make(map[model.FindingID]bool)

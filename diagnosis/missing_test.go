@@ -30,15 +30,27 @@ func TestANodeThatNeverAnsweredIsRatedByItsMembershipEvidence(t *testing.T) {
 		level model.Level
 		rule  string
 	}{
-		"it just crashed":                        {5 * time.Second, func(*model.Node) {}, model.LevelWarning, "silent"},
-		"it crashed minutes ago":                 {5 * time.Minute, func(*model.Node) {}, model.LevelCritical, "silent"},
-		"the servers do not tell since when":     {0, func(n *model.Node) { n.Since = modeltest.Noon.Add(-time.Hour) }, model.LevelWarning, "silent"},
-		"nobody has left for weeks":              {500 * time.Hour, func(*model.Node) {}, model.LevelWarning, "silent"},
-		"but it was seen from here":              {500 * time.Hour, func(n *model.Node) { n.Member = modeltest.Noon.Add(-501 * time.Hour) }, model.LevelCritical, "silent"},
-		"but the configuration expects it":       {500 * time.Hour, func(n *model.Node) { n.Expected = true }, model.LevelCritical, "silent"},
-		"its name is unknown":                    {5 * time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailHost }, model.LevelNotice, "unreadable"},
-		"its name is unknown, and it was seen":   {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Member = model.FailHost, modeltest.Noon }, model.LevelWarning, "unreadable"},
-		"its name is unknown and was configured": {5 * time.Minute, func(n *model.Node) { n.Failure.Kind, n.Expected = model.FailHost, true }, model.LevelWarning, "unreadable"},
+		"it just crashed":                    {5 * time.Second, func(*model.Node) {}, model.LevelWarning, "silent"},
+		"it crashed minutes ago":             {5 * time.Minute, func(*model.Node) {}, model.LevelCritical, "silent"},
+		"the servers do not tell since when": {0, func(n *model.Node) { n.Since = modeltest.Noon.Add(-time.Hour) }, model.LevelWarning, "silent"},
+		"nobody has left for weeks":          {500 * time.Hour, func(*model.Node) {}, model.LevelWarning, "silent"},
+		"but it was seen from here": {
+			500 * time.Hour, func(n *model.Node) { n.Member = modeltest.Noon.Add(-501 * time.Hour) },
+			model.LevelCritical, "silent",
+		},
+		"but the configuration expects it": {500 * time.Hour, func(n *model.Node) { n.Expected = true }, model.LevelCritical, "silent"},
+		"its name is unknown": {
+			5 * time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailHost },
+			model.LevelNotice, "unreadable",
+		},
+		"its name is unknown, and it was seen": {
+			5 * time.Minute,
+			func(n *model.Node) { n.Failure.Kind, n.Member = model.FailHost, modeltest.Noon }, model.LevelWarning, "unreadable",
+		},
+		"its name is unknown and was configured": {
+			5 * time.Minute,
+			func(n *model.Node) { n.Failure.Kind, n.Expected = model.FailHost, true }, model.LevelWarning, "unreadable",
+		},
 	} {
 		s := diagnoseGroup(3, twoOfThree(c.since, c.third)...)
 		found := false

@@ -107,8 +107,14 @@ func TestSettingsThatDifferAreFound(t *testing.T) {
 			},
 		},
 		{rule: "settings-differ", name: "provider option", facts: "gcs.fc_limit db1 db3 16 db2 200", level: model.LevelNotice, bad: sets("wsrep_provider_options", "gcs.fc_limit = 200; gcs.fc_single_primary = NO"), near: sets("wsrep_slave_threads", "8")},
-		{rule: "versions-differ", name: "one older", facts: "db2 10.6.5", level: model.LevelNotice, bad: upgrade("10.6.5-MariaDB", "4.9"), near: upgrade("10.11.19-MariaDB-log", "4.23")},
-		{rule: "versions-differ", name: "one newer", facts: "db1 db3 10.11.19", level: model.LevelNotice, bad: upgrade("11.4.2-MariaDB", "4.23"), near: upgrade("10.11.19-MariaDB", "4.23")},
+		{
+			rule: "versions-differ", name: "one older", facts: "db2 10.6.5", level: model.LevelNotice, bad: upgrade("10.6.5-MariaDB", "4.9"),
+			near: upgrade("10.11.19-MariaDB-log", "4.23"),
+		},
+		{
+			rule: "versions-differ", name: "one newer", facts: "db1 db3 10.11.19", level: model.LevelNotice,
+			bad: upgrade("11.4.2-MariaDB", "4.23"), near: upgrade("10.11.19-MariaDB", "4.23"),
+		},
 		{rule: "versions-differ", name: "library only", facts: "db1 db3 4.23 db2 4.16", level: model.LevelNotice, bad: upgrade("10.11.19-MariaDB-log", "4.16")},
 	})
 }

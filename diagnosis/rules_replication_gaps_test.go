@@ -67,7 +67,8 @@ func TestWhatHoldsUpAReplicaOrHidesItsStateIsFound(t *testing.T) {
 		want, facts string // of the first finding
 	}{
 		"a stopped relay": {
-			servers{member(), plain("db5", halted), below("db5", model.HoldStopped, model.Num{})}, "warning source-stalled, notice link-stopped", "db3 db5",
+			servers{member(), plain("db5", halted), below("db5", model.HoldStopped, model.Num{})},
+			"warning source-stalled, notice link-stopped", "db3 db5",
 		},
 		"a relay that is long stopped": {
 			servers{member(), plain("db5", halted), below("db5", model.HoldStopped, model.N(95))},
@@ -80,7 +81,10 @@ func TestWhatHoldsUpAReplicaOrHidesItsStateIsFound(t *testing.T) {
 			servers{member(), gone(plain("db2", from("db1"))), below("db2", model.HoldSilent, model.Num{})},
 			"warning replica-silent, warning source-stalled", "db2",
 		},
-		"an origin that hangs":                  {servers{gone(plain("db1")), below("db1", model.HoldSilent, model.Num{})}, "critical source-silent", "db1"},
+		"an origin that hangs": {
+			servers{gone(plain("db1")), below("db1", model.HoldSilent, model.Num{})},
+			"critical source-silent", "db1",
+		},
 		"a member whose source is out of sight": {servers{linked("db2", "", from("old"))}, "notice source-unreached", "old db2"},
 		"one of several cannot be read": {
 			servers{plain("db1"), plain("db2", from("db1")), unread(replicationDenied().Reading)}, "notice links-unread", "db4",
@@ -108,7 +112,10 @@ func TestARelayThatBrokeOnItsOwnWriteHasNotTakenOverFromTheCluster(t *testing.T)
 }
 
 func TestASourceThatCannotBeReadIsAlwaysNamed(t *testing.T) {
-	for _, kind := range []model.FailureKind{model.FailAccess, model.FailTLS, model.FailFull, model.FailBlocked, model.FailRefused, model.FailTimeout} {
+	for _, kind := range []model.FailureKind{
+		model.FailAccess, model.FailTLS, model.FailFull, model.FailBlocked, model.FailRefused,
+		model.FailTimeout,
+	} {
 		for _, replica := range []*model.Node{plain("db2", from("old")), linked("db2", "", from("old"))} {
 			source := failing("old", model.LinkDown, kind, time.Hour)
 			source.Origin = true

@@ -172,7 +172,10 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 		"a member that died with its link": {
 			[]*model.Node{longDead(linked("db2", "7-1-5", from("old"))), modeltest.Synced("db3", "db3"), writing("7-1-9")}, "link-lost", "db2", model.LevelCritical,
 		},
-		"a source that is back":                              {[]*model.Node{restarted, plain("db2", cannotConnect(2003, "Can't connect"))}, "link-connecting", "db2 db1", model.LevelNotice},
+		"a source that is back": {[]*model.Node{
+			restarted,
+			plain("db2", cannotConnect(2003, "Can't connect")),
+		}, "link-connecting", "db2 db1", model.LevelNotice},
 		"into a cluster":                                     {[]*model.Node{member(broken(1062, "Duplicate entry")), plain("db1")}, "link-broken", "db2 db1", model.LevelCritical},
 		"a replica beside a cluster":                         {[]*model.Node{modeltest.Synced("db1", "db1"), plain("db2", broken(1062, "Duplicate entry"))}, "link-broken", "db2", model.LevelWarning},
 		"stopped by somebody":                                {[]*model.Node{plain("db1"), plain("db2", with(from("db1"), func(l *model.Source) { l.Receives, l.Applies = model.Off, model.Off }))}, "link-stopped", "", model.LevelWarning},
@@ -197,8 +200,11 @@ func TestALinkThatDoesNotWorkIsNamedWithItsCause(t *testing.T) {
 		"members with an id each, of which one is stopped": {
 			[]*model.Node{linked("db2", "0-11-500,7-1-5", stopped("7-1-5")), writing("7-1-9")}, "link-stopped", "db2", model.LevelWarning,
 		},
-		"two members with a part each": {[]*model.Node{linked("db2", "7-1-5", filteredSource()), linked("db3", "7-1-5", filteredSource()), plain("old")}, "", "", 0},
-		"two that follow each other":   {[]*model.Node{circular("db1", "db2"), circular("db2", "db1")}, "", "", 0},
+		"two members with a part each": {[]*model.Node{
+			linked("db2", "7-1-5", filteredSource()), linked("db3", "7-1-5", filteredSource()),
+			plain("old"),
+		}, "", "", 0},
+		"two that follow each other": {[]*model.Node{circular("db1", "db2"), circular("db2", "db1")}, "", "", 0},
 		"a member that logs its own writes only": {
 			[]*model.Node{modeltest.With(modeltest.Synced("db1", "db1", "db3"), "log_slave_updates", "OFF"), plain("db2", from("db1"))}, "partial-log", "db2", model.LevelWarning,
 		},

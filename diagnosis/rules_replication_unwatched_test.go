@@ -70,7 +70,8 @@ func TestReplicasKnownOnlyFromTheirSourceRaiseNoAlarm(t *testing.T) {
 func TestAReplicaThatOnlyAMemberNamesIsNoMember(t *testing.T) {
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: feeding(modeltest.Synced("db1", "db1"), registeredReplica("db2", model.FailNotAccepted))}
 	galera.Complete(s)
-	if h := headline(s); h.Text != "1 of 1 node Synced, Primary, with 1 asynchronous replica that was not checked" || h.Level != model.LevelOK || len(s.Members().Nodes) != 1 {
+	if h := headline(s); h.Text != "1 of 1 node Synced, Primary, with 1 asynchronous replica that was not checked" ||
+		h.Level != model.LevelOK || len(s.Members().Nodes) != 1 {
 		t.Errorf("%+v, %d members", h, len(s.Members().Nodes))
 	}
 }

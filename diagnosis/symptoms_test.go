@@ -73,7 +73,10 @@ var (
 	fiveRefused   = counted{model.CountLogins: 5, model.CountFailedLogins: 5}
 	neverRun      = counted{model.CountStatements: 40}
 	// db2's own writes, all of which stay there.
-	nothingSent = counted{model.CountSent: -30, model.CountCommits: -30, model.CountOrdered: -30, model.CountLogged: -90, model.CountRedo: 4096}
+	nothingSent = counted{
+		model.CountSent: -30, model.CountCommits: -30, model.CountOrdered: -30, model.CountLogged: -90,
+		model.CountRedo: 4096,
+	}
 )
 
 func loginCases() []ruleCase {
@@ -97,7 +100,10 @@ func loginCases() []ruleCase {
 			rule: "logins-refused", name: "blocked host", facts: "db2 3 10.0.0.9",
 			bad: tallying(model.Tally{Kind: model.TallyHost, Name: "10.0.0.9", Refusal: model.RefusalBlocked, Count: 3, Failed: 3}),
 		},
-		{rule: "connections-cut", name: "suddenly", facts: "db2 6", bad: counting(1, cut), near: counting(1, counted{model.CountLogins: 60, model.CountCut: 6})},
+		{
+			rule: "connections-cut", name: "suddenly", facts: "db2 6", bad: counting(1, cut),
+			near: counting(1, counted{model.CountLogins: 60, model.CountCut: 6}),
+		},
 		{rule: "connections-cut", name: "always", facts: "db2 6", level: model.LevelNotice, bad: together(counting(1, cut), always)},
 	}
 }
@@ -106,9 +112,18 @@ func waitCases() []ruleCase {
 	const s = time.Second
 	userLock := func(_ int, _, b, _ *model.Node) { holdLock(b, "SHARED_NO_WRITE", "GET_LOCK('job')") }
 	return []ruleCase{
-		{rule: "clients-wait", name: "unknown state", facts: "14 db2 20s Pondering", bad: clientsIn(14, "Pondering", 20*s), near: clientsIn(14, "Pondering", 2*s)},
-		{rule: "clients-wait", name: "one", facts: "1 db2 6s", bad: clientsIn(1, "Waiting for query cache lock", 6*s), near: clientsIn(1, "Sending data", 600*s)},
-		{rule: "clients-wait", name: "a pile at work", facts: "12 db2 15s", bad: clientsIn(12, "Sending data", 15*s), near: clientsIn(12, "User sleep", 15*s)},
+		{
+			rule: "clients-wait", name: "unknown state", facts: "14 db2 20s Pondering", bad: clientsIn(14, "Pondering", 20*s),
+			near: clientsIn(14, "Pondering", 2*s),
+		},
+		{
+			rule: "clients-wait", name: "one", facts: "1 db2 6s", bad: clientsIn(1, "Waiting for query cache lock", 6*s),
+			near: clientsIn(1, "Sending data", 600*s),
+		},
+		{
+			rule: "clients-wait", name: "a pile at work", facts: "12 db2 15s", bad: clientsIn(12, "Sending data", 15*s),
+			near: clientsIn(12, "User sleep", 15*s),
+		},
 		{
 			rule: "clients-wait", name: "user lock", facts: "4 db2 9s",
 			bad: together(clientsIn(4, "User lock", 9*s), userLock), near: clientsIn(1, "User lock", 900*s),
@@ -140,7 +155,10 @@ func failureCases() []ruleCase {
 			rule: "statements-fail", name: "never run", facts: "db2 40", bad: counting(1, neverRun),
 			near: counting(1, counted{model.CountStatements: 40, model.CountLogins: 40}), // goodbyes
 		},
-		{rule: "statements-fail", name: "rolled back", facts: "db2 10", bad: counting(1, counted{model.CountRollbacks: 20}), near: counting(1, reconnecting)},
+		{
+			rule: "statements-fail", name: "rolled back", facts: "db2 10", bad: counting(1, counted{model.CountRollbacks: 20}),
+			near: counting(1, reconnecting),
+		},
 		{
 			rule: "statements-fail", name: "one kind among many reads", facts: "db2 4 INSERT",
 			bad: tallying(verb("select", 9000, 0), verb("insert", 4, 4), digest), near: tallying(verb("select", 9000, 40), verb("insert", 40, 4)),
@@ -162,7 +180,10 @@ func otherSymptomCases() []ruleCase {
 			rule: "writes-stay", name: "MyISAM", facts: "db2 5", bad: counting(1, counted{model.CountKeyWrites: 5}),
 			near: counting(1, counted{model.CountKeyWrites: 5, model.CountTemporaries: 1}),
 		},
-		{rule: "writes-stay", name: "session", facts: "db2 30", bad: counting(1, nothingSent), near: together(counting(1, nothingSent), openTransaction)},
+		{
+			rule: "writes-stay", name: "session", facts: "db2 30", bad: counting(1, nothingSent),
+			near: together(counting(1, nothingSent), openTransaction),
+		},
 		{rule: "writes-stay", name: "session beside others", facts: "db2 30", bad: counting(1, nothingSent), near: counting(1, noOpWrites)},
 		{
 			rule: "nobody-serves", facts: "db1 db2 db3", level: model.LevelCritical,
@@ -207,7 +228,10 @@ func TestABusyHealthyClusterIsDecidedAndOK(t *testing.T) {
 }
 
 func TestASymptomIsPendingUntilItIsConfirmed(t *testing.T) {
-	for name, do := range map[string]change{"logins": counting(1, wrongPassword), "a wait": clientsIn(1, "Waiting for table flush", 2*time.Second)} {
+	for name, do := range map[string]change{
+		"logins": counting(1, wrongPassword),
+		"a wait": clientsIn(1, "Waiting for table flush", 2*time.Second),
+	} {
 		if s := diagnosed(Rules(), 2, do); !s.Pending || s.Suspected != model.LevelWarning || len(s.Findings) > 0 {
 			t.Errorf("%s: pending %t, suspected %v, %s", name, s.Pending, s.Suspected, ids(s))
 		}
@@ -265,7 +289,8 @@ func rulesWithout(id string) []rule.Rule {
 
 func TestAdviceComesAfterTheStateOfTheNodes(t *testing.T) {
 	s := diagnosed(Rules(), 12, func(_ int, _, b, _ *model.Node) { b.Sample.Server.Version = "11.8.9-MariaDB" })
-	if want := headline(s).Text + "; " + findingOf(s, "versions-differ").Title; s.Headline != (model.Headline{Level: model.LevelNotice, Text: want}) {
+	if want := headline(s).Text + "; " + findingOf(s,
+		"versions-differ").Title; s.Headline != (model.Headline{Level: model.LevelNotice, Text: want}) {
 		t.Errorf("%+v", s.Headline)
 	}
 }

@@ -106,9 +106,10 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 // learnRefused records the hosts and accounts whose logins fail: they are in no process list.
 func (r *Redactor) learnRefused(t *model.Tallies) {
 	for _, row := range t.Rows {
-		if row.Kind == model.TallyHost {
+		switch row.Kind {
+		case model.TallyHost:
 			r.Host(row.Name)
-		} else if row.Kind == model.TallyAccount {
+		case model.TallyAccount:
 			r.User(row.Name)
 		}
 	}

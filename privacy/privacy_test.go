@@ -21,7 +21,8 @@ var public = []string{
 	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogPosition.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",
 	"Assignment.Value", "Assignment.Default", "Assignment.Origin", "Assignment.Path",
-	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind", "Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
+	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind",
+	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",
@@ -262,5 +263,18 @@ func TestRowValuesInReplicationErrorsAreMaskedWhereverTheyAreQuoted(t *testing.T
 				t.Error(got)
 			}
 		}
+	}
+}
+
+func TestRefusedHostsAndAccountsAreMaskedThoughTheyHaveNoThread(t *testing.T) {
+	s := clients(0)
+	s.Nodes[0].Sample.Slow.Tallies = &model.Tallies{Rows: []model.Tally{
+		{Kind: model.TallyHost, Name: "10.9.8.7"}, {Kind: model.TallyAccount, Name: "payroll"},
+	}}
+	s.Findings = []model.Finding{{Title: "Logins are refused on db1, account payroll, from 10.9.8.7"}}
+	private := NewRedactor().Snapshot(s)
+	title := private.Findings[0].Title
+	if strings.Contains(title, "payroll") || strings.Contains(title, "10.9.8.7") || private.Nodes[0].Sample.Slow.Tallies != nil {
+		t.Error(title)
 	}
 }

@@ -43,11 +43,14 @@ type tallyKey struct {
 	refusal model.Refusal
 }
 
+// tallyTotals has the rows of each part that was read.
+type tallyTotals map[*Statement]map[tallyKey]model.Tally
+
 // tallyMemory is a session's last reading of the tallies.
 type tallyMemory struct {
 	at      time.Time
-	alarmed time.Time                               // when something was last suspicious
-	totals  map[*Statement]map[tallyKey]model.Tally // of the parts that were read
+	alarmed time.Time // when something was last suspicious
+	totals  tallyTotals
 	refused map[*Statement]time.Time
 	listed  time.Time
 	tables  []model.UnreplicatedTable
@@ -59,7 +62,7 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 	if !m.at.IsZero() {
 		out.Span = now.Sub(m.at)
 	}
-	m.at, m.totals = now, make(map[*Statement]map[tallyKey]model.Tally)
+	m.at, m.totals = now, make(tallyTotals)
 	if err := s.askGrowth(ctx, tallyParts, before, sample); err != nil {
 		return err
 	}
@@ -77,7 +80,7 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 }
 
 // askGrowth reads parts, and keeps of their rows what has grown.
-func (s *Session) askGrowth(ctx context.Context, parts []*Statement, before map[*Statement]map[tallyKey]model.Tally, sample *model.Sample) error {
+func (s *Session) askGrowth(ctx context.Context, parts []*Statement, before tallyTotals, sample *model.Sample) error {
 	m, out := &s.tallies, sample.Slow.Tallies
 	for _, part := range parts {
 		if m.at.Sub(m.refused[part]) < askAgainAfter {

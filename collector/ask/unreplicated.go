@@ -33,7 +33,8 @@ var otherEngines = &Statement{
 		Flavours: []model.Flavour{model.FlavourMariaDB}, Columns: []string{"TABLE_SCHEMA", "TABLE_NAME", "ENGINE", "idle"},
 		SQL: `SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE,
  TIMESTAMPDIFF(SECOND, UPDATE_TIME, NOW()) AS idle FROM information_schema.TABLES
- WHERE TABLE_SCHEMA NOT IN ` + systemSchemas + " AND ENGINE IN ('MyISAM','Aria','MEMORY','CSV','ARCHIVE') ORDER BY UPDATE_TIME DESC LIMIT %d",
+ WHERE TABLE_SCHEMA NOT IN ` + systemSchemas + `
+ AND ENGINE IN ('MyISAM','Aria','MEMORY','CSV','ARCHIVE') ORDER BY UPDATE_TIME DESC LIMIT %d`,
 	}},
 	Row: func(s *model.Sample, r Row) {
 		t := model.UnreplicatedTable{Name: tableName(r, 0), Engine: r.Text(2, 32)}

@@ -21,18 +21,20 @@ var verbColumns = []column{
 
 var errorColumns = []column{constant("ERROR_NAME", textValue("ER_ACCESS_DENIED_ERROR")), counted("SUM_ERROR_RAISED", refusedLogins)}
 
-var hostColumns = func() []column {
-	out := []column{
-		constant("IP", textValue("10.4.1.77")), constant("LAST_ERROR_SEEN", textValue("2026-02-03 09:41:07")),
-		counted("COUNT_AUTHENTICATION_ERRORS", refusedLogins),
-	}
-	for _, kind := range []string{
-		"HOST_BLOCKED", "HOST_ACL", "SSL", "MAX_USER_CONNECTIONS", "MAX_USER_CONNECTIONS_PER_HOUR", "DEFAULT_DATABASE", "INIT_CONNECT",
-	} {
-		out = append(out, constant("COUNT_"+kind+"_ERRORS", intValue(0)))
+var hostColumns = append([]column{
+	constant("IP", textValue("10.4.1.77")), constant("LAST_ERROR_SEEN", textValue("2026-02-03 09:41:07")),
+	counted("COUNT_AUTHENTICATION_ERRORS", refusedLogins),
+}, noErrors(
+	"HOST_BLOCKED", "HOST_ACL", "SSL", "MAX_USER_CONNECTIONS", "MAX_USER_CONNECTIONS_PER_HOUR", "DEFAULT_DATABASE", "INIT_CONNECT",
+)...)
+
+func noErrors(kinds ...string) []column {
+	out := make([]column, len(kinds))
+	for i, kind := range kinds {
+		out[i] = constant("COUNT_"+kind+"_ERRORS", intValue(0))
 	}
 	return out
-}()
+}
 
 func localWrites(c *group.Counters) int64 { return c.Local }
 

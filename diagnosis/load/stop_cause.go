@@ -102,23 +102,27 @@ func heldLock(v *rule.View, s *stop) *cause {
 		if t := servesJoiner(v, n); t != nil && threads.HeldGlobally(n) {
 			return lockedDonor(t, n)
 		}
-		what, c := "the writes", &cause{nodes: []string{n.ID}}
-		for _, change := range rule.Once(v, changes) {
-			for _, at := range change.Blocked {
-				if at.Node == n && (held || at.Thread == own) {
-					what = change.What
-					c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DescribeThread(at.Thread)))
-				}
-			}
-		}
 		if held {
-			blameLockHolder(c, n, threads.LockOwner(n), what)
-		} else {
-			blameLockHolder(c, n, threads.ChangeOwner(n, own), what)
+			return lockCause(v, n, threads.LockOwner(n), nil)
 		}
-		return c
+		return lockCause(v, n, threads.ChangeOwner(n, own), own)
 	}
 	return nil
+}
+
+// lockCause blames a lock on a node, and names the schema changes that wait there: all, or only the given one.
+func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.Process) *cause {
+	what, c := "the writes", &cause{nodes: []string{n.ID}}
+	for _, change := range rule.Once(v, changes) {
+		for _, at := range change.Blocked {
+			if at.Node == n && (only == nil || at.Thread == only) {
+				what = change.What
+				c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DescribeThread(at.Thread)))
+			}
+		}
+	}
+	blameLockHolder(c, n, holder, what)
+	return c
 }
 
 // lockedDonor blames the lock that an SST takes on its donor.

@@ -172,19 +172,9 @@ func ddlStall(v *rule.View) []model.Finding {
 		if !n.Up() {
 			continue
 		}
-		here, running, own := 0, threads.RunningDDL(n), threads.BlockedChange(v.Snapshot, n)
-		for i := range n.Sample.Processes.Rows {
-			p := &n.Sample.Processes.Rows[i]
-			ddl := threads.ChangesSchema(p)
-			switch {
-			case ddl && (p == own || threads.WaitsForLock(p)) && (p.User == model.SystemUser || p.Time >= stallAfter):
-				if place != n || blocked != own && !blocked.System() { // later ones only queue behind it
-					blocked, place = p, n
-				}
-			case p.Time < stallAfter || !threads.WaitsForTOI(p) && (running == nil || !wantsCommit(n, p)):
-				continue
-			}
-			here++
+		here, change := ddlWaiters(v, n)
+		if change != nil {
+			blocked, place = change, n
 		}
 		if here > 0 {
 			nodes++
@@ -201,6 +191,26 @@ func ddlStall(v *rule.View) []model.Finding {
 		return []model.Finding{ddlRuns(v, f, waiting, nodes)}
 	}
 	return []model.Finding{ddlWaits(v, f, place, blocked)}
+}
+
+// ddlWaiters counts a node's threads that wait in or for a schema change, and returns the change that waits for a lock.
+func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process) {
+	running, own := threads.RunningDDL(n), threads.BlockedChange(v.Snapshot, n)
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		locked := threads.ChangesSchema(p) && (p == own || threads.WaitsForLock(p))
+		behind := threads.WaitsForTOI(p) || (running != nil && wantsCommit(n, p))
+		switch {
+		case locked && (p.User == model.SystemUser || p.Time >= stallAfter):
+			if blocked == nil || (blocked != own && !blocked.System()) { // later ones only queue behind it
+				blocked = p
+			}
+			count++
+		case behind && p.Time >= stallAfter:
+			count++
+		}
+	}
+	return count, blocked
 }
 
 // ddlWaits completes the finding about a schema change that waits for a lock.

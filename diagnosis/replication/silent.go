@@ -93,7 +93,8 @@ func lostLink(v *rule.View) []model.Finding {
 			out = append(out, model.Finding{
 				About: n.ID, Nodes: []string{n.ID},
 				Title: "The cluster gets no writes from " + l.name + ": " + n.Name + ", which replicates from it, is down",
-				Why:   "No member that answers has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name + " is back, or another member replicates from it.",
+				Why: "No member that answers has a link to " + l.name + ". Its writes are missing in the cluster until " + n.Name +
+					" is back, or another member replicates from it.",
 				Do: l.fillNames([]string{
 					"If {replica} comes back soon with its data, it resumes on its own. If it needs a state transfer, start it with skip_slave_start: its position may be lost.",
 					"If not, set up a link by GTID on another member and leave it stopped. Take over replication (a) finds the cluster's position, or says why it cannot.",

@@ -15,32 +15,38 @@ import (
 const StrayRemembered = time.Minute
 
 var (
-	// Whatever a session or an engine keeps from Galera still goes into the binary log.
-	loggedOnly = &measure{what: "commits in the binary log without a write-set", share: 0.05, counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
-		replicated := c.Of[model.CountOrdered]
-		if model.ParseFlag(variable(s, "log_slave_updates")) == model.Off {
-			replicated = c.Of[model.CountSent]
-		}
-		return c.Of[model.CountLogged] - replicated, c.Of[model.CountLogged]
-	}}
-	myISAMWrites = &measure{what: "writes to MyISAM", counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
-		if c.Of[model.CountTemporaries] > 0 || replicatesOtherEngines(s) {
-			return 0, 0
-		}
-		return min(c.Of[model.CountKeyWrites], ownWrites(s, c)), 0
-	}}
-	nothingSent = &measure{what: "writes, and no write-set", counts: func(s *model.Sample, c *model.Counts) (bad, all int64) {
-		explained := c.Of[model.CountSent]+c.Of[model.CountRollbacks]+c.Of[model.CountTemporaries] > 0 || s.Status.OpenTransactions.V > 0
-		if explained {
-			return -1, 0
-		}
-		writes := min(ownWrites(s, c), c.Of[model.CountRows]-applied(c))
-		if stored := c.Of[model.CountRedo] > 0 || c.Of[model.CountTableLocks] >= writes; !stored {
-			return 0, 0
-		}
-		return max(writes, 0), 0
-	}}
+	loggedOnly   = &measure{what: "commits in the binary log without a write-set", share: 0.05, counts: countLoggedOnly}
+	myISAMWrites = &measure{what: "writes to MyISAM", counts: countMyISAM}
+	nothingSent  = &measure{what: "writes, and no write-set", counts: countUnsent}
 )
+
+// countLoggedOnly uses that whatever a session or an engine keeps from Galera still goes into the binary log.
+func countLoggedOnly(s *model.Sample, c *model.Counts) (bad, all int64) {
+	replicated := c.Of[model.CountOrdered]
+	if model.ParseFlag(variable(s, "log_slave_updates")) == model.Off {
+		replicated = c.Of[model.CountSent]
+	}
+	return c.Of[model.CountLogged] - replicated, c.Of[model.CountLogged]
+}
+
+func countMyISAM(s *model.Sample, c *model.Counts) (bad, all int64) {
+	if c.Of[model.CountTemporaries] > 0 || replicatesOtherEngines(s) {
+		return 0, 0
+	}
+	return min(c.Of[model.CountKeyWrites], ownWrites(s, c)), 0
+}
+
+// countUnsent counts the writes of a node that sends no write-set at all. Whatever else explains that ends the trend.
+func countUnsent(s *model.Sample, c *model.Counts) (bad, all int64) {
+	if c.Of[model.CountSent]+c.Of[model.CountRollbacks]+c.Of[model.CountTemporaries] > 0 || s.Status.OpenTransactions.V > 0 {
+		return -1, 0
+	}
+	writes := min(ownWrites(s, c), c.Of[model.CountRows]-applied(c))
+	if stored := c.Of[model.CountRedo] > 0 || c.Of[model.CountTableLocks] >= writes; !stored {
+		return 0, 0
+	}
+	return max(writes, 0), 0
+}
 
 // KeepsWrites reports whether the sample's newest counts show writes that may not have been replicated.
 func KeepsWrites(s *model.Sample) bool {
@@ -128,7 +134,8 @@ func findStrayWrites(v *rule.View) []model.Finding {
 		"and the next SST or failover loses these writes."
 	f.Do = []string{"Compare the nodes with galeratop verify. Until they agree, send this application to one node, and rebuild none by SST."}
 	if len(tables) == 0 {
-		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate) + ": a table is not InnoDB, or a session has wsrep_on=OFF"
+		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate) +
+			": a table is not InnoDB, or a session has wsrep_on=OFF"
 		f.Do = append(f.Do, "Look in the query list for the sessions that write, and in galeratop report for tables of other engines.")
 		return []model.Finding{f}
 	}

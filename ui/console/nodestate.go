@@ -114,7 +114,8 @@ var ruleLabels = map[string]string{
 	"logs-expire": "needs old logs", "logs-purged": "logs purged", "errant-writes": "errant writes", "semi-sync-off": "no semi-sync",
 	"link-parallel": "wrong setting", "links-unread": "link stopped", "long-write-set": "applies slowly",
 	"nobody-serves": "refuses queries", "not-serving": "refuses queries", "logins-refused": "refuses logins", "clients-wait": "clients wait",
-	"statements-fail": "statements fail", "connections-cut": "cuts clients", "writes-stay": "not replicated", "clients-unseen": "partly unread",
+	"statements-fail": "statements fail", "connections-cut": "cuts clients", "writes-stay": "not replicated",
+	"clients-unseen": "partly unread",
 }
 
 // worstFinding returns the worst finding about this particular node, or nil.

@@ -146,48 +146,55 @@ func secondsText(n model.Num) string {
 	return draw.Duration(time.Duration(n.V) * time.Second)
 }
 
+// sourceSection describes one link to a source.
+func sourceSection(e *console.Env, l *model.Source) draw.Section {
+	c := e.LinkCondition(l)
+	behind := "NULL, since the applier is stopped"
+	if l.Behind.Known {
+		behind = secondsText(l.Behind) + " behind (age of the event being applied)"
+	}
+	s := draw.Section{Title: "Replicates from " + e.Snap.SourceName(l), Detail: l.Connection, Facts: []draw.Fact{
+		{Name: "now", Value: c.String(), St: c.St},
+		e.Plain("receives", flagWord(l.Receives, "connecting")+", up to "+l.Received.String()),
+		e.Plain("applies", flagWord(l.Applies, draw.Unknown)+", up to "+l.Executed.String()),
+		e.Plain("applier", e.State(l.State)),
+		e.Plain("server says", behind),
+		e.Plain("relay logs", draw.Bytes(float64(l.Waiting.Or(0)))+"B"),
+		e.Plain("account", e.User(l.User)+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
+	}}
+	if l.Retried.V > 0 {
+		s.Facts = append(s.Facts, e.Plain("retried", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
+	}
+	if l.Filtered {
+		s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
+	}
+	if l.Late.Known {
+		s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", linkAgeText(l)+", by "+l.LateBy.String()))
+	}
+	if l.Running() && (l.Chain != nil || l.Delayed() > 0) {
+		s.Facts = slices.Insert(s.Facts, 1, draw.Fact{Name: "its data", Value: linkState(e, l), St: c.St, NoTruncate: true})
+	}
+	for _, f := range []struct {
+		name string
+		err  model.ReplicationError
+	}{{"receive error", l.IOError}, {"apply error", l.SQLError}} {
+		if f.err.Code != 0 {
+			s.Facts = append(s.Facts, draw.Fact{
+				Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.RedactError(f.err.Text),
+				St: e.St.Crit, NoTruncate: true,
+			})
+		}
+	}
+	s.Facts = append(s.Facts, linkPosition(e, l)...)
+	return s
+}
+
 // linkSections describes a server's replication sources and replicas.
 func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 	var out []draw.Section
 	links := n.Links()
 	for i := range links {
-		l := &links[i]
-		c := e.LinkCondition(l)
-		behind := "NULL, since the applier is stopped"
-		if l.Behind.Known {
-			behind = secondsText(l.Behind) + " behind (age of the event being applied)"
-		}
-		s := draw.Section{Title: "Replicates from " + e.Snap.SourceName(l), Detail: l.Connection, Facts: []draw.Fact{
-			{Name: "now", Value: c.String(), St: c.St},
-			e.Plain("receives", flagWord(l.Receives, "connecting")+", up to "+l.Received.String()),
-			e.Plain("applies", flagWord(l.Applies, draw.Unknown)+", up to "+l.Executed.String()),
-			e.Plain("applier", e.State(l.State)),
-			e.Plain("server says", behind),
-			e.Plain("relay logs", draw.Bytes(float64(l.Waiting.Or(0)))+"B"),
-			e.Plain("account", e.User(l.User)+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
-		}}
-		if l.Retried.V > 0 {
-			s.Facts = append(s.Facts, e.Plain("retried", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
-		}
-		if l.Filtered {
-			s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
-		}
-		if l.Late.Known {
-			s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", linkAgeText(l)+", by "+l.LateBy.String()))
-		}
-		if l.Running() && (l.Chain != nil || l.Delayed() > 0) {
-			s.Facts = slices.Insert(s.Facts, 1, draw.Fact{Name: "its data", Value: linkState(e, l), St: c.St, NoTruncate: true})
-		}
-		for _, f := range []struct {
-			name string
-			err  model.ReplicationError
-		}{{"receive error", l.IOError}, {"apply error", l.SQLError}} {
-			if f.err.Code != 0 {
-				s.Facts = append(s.Facts, draw.Fact{Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.RedactError(f.err.Text), St: e.St.Crit, NoTruncate: true})
-			}
-		}
-		s.Facts = append(s.Facts, linkPosition(e, l)...)
-		out = append(out, s)
+		out = append(out, sourceSection(e, &links[i]))
 	}
 	out = append(out, applierSections(e, n)...)
 	if replicas := e.Snap.Replicas(n.Node); len(replicas) > 0 {
@@ -285,7 +292,8 @@ func linkColumns(e *console.Env) []table.Column[nodeRow] {
 	replicates := func() bool { return replicates(e.Snap) }
 	return []table.Column[nodeRow]{
 		{
-			Title: "behind", About: "how far the data is behind the origin of asynchronous replication, delays included; > marks a lower bound", Min: 6, Max: 7, Right: true, Priority: 1, When: replicates,
+			Title: "behind", About: "age of the data, from the origin and with delays; > marks a lower bound", Min: 6, Max: 7, Right: true,
+			Priority: 1, When: replicates,
 			Cell: func(n *nodeRow) (string, draw.Style) {
 				switch most := n.OldestLink(); {
 				case len(n.Links()) == 0:
