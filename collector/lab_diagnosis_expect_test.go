@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,7 +49,7 @@ func (w *watcher) expect(i incident) *model.Finding {
 		return at >= 0
 	})
 	w.t.Logf("after %d of at most %d refreshes: %s", w.last.Tick-from, i.within, w.last.Headline.Text)
-	if f.Level != i.level || !strings.HasPrefix(w.last.Headline.Text, i.opening(f.Title)) || w.last.Headline.Level < i.level {
+	if f.Level != i.level || !strings.HasPrefix(afterState(w.last), i.opening(f.Title)) || w.last.Headline.Level < i.level {
 		w.t.Errorf("%s is of level %v, verdict %+v", f.Rule, f.Level, w.last.Headline)
 	}
 	if f.Why == "" || len(f.Do) == 0 || len(f.Nodes) == 0 {
@@ -110,7 +111,7 @@ func (w *watcher) findIncident(s *model.Snapshot, i incident) *model.Finding {
 		f.Title = named.Replace(f.Title)
 		return i.matches(s, &f)
 	})
-	if at < 0 || !strings.HasPrefix(named.Replace(s.Headline.Text), i.opening(named.Replace(s.Findings[at].Title))) {
+	if at < 0 || !strings.HasPrefix(named.Replace(afterState(s)), i.opening(named.Replace(s.Findings[at].Title))) {
 		return nil
 	}
 	return &s.Findings[at]
@@ -149,6 +150,14 @@ func (i *incident) opening(title string) string {
 		return title
 	}
 	return cmp.Or(i.verdict, i.title)
+}
+
+// afterState returns the verdict without the state of the nodes, which comes before mere advice.
+func afterState(s *model.Snapshot) string {
+	if lead := diagnosis.LeadOf(s.Findings); lead.AfterState && strings.HasSuffix(s.Headline.Text, lead.Text()) {
+		return lead.Text()
+	}
+	return s.Headline.Text
 }
 
 // sameHistory requires that two Primary nodes differ only in their member lists.

@@ -272,7 +272,7 @@ func runAllStatements(t *testing.T, address string, flavour model.Flavour) {
 	defer s.Close()
 	for _, st := range ask.Statements() {
 		sample := model.Sample{Server: s.Server}
-		for _, whole := range []*ask.Statement{ask.Locks, ask.Settings, ask.Replication, ask.Registry, ask.BinaryLogs} {
+		for _, whole := range []*ask.Statement{ask.Locks, ask.Settings, ask.Replication, ask.Registry, ask.BinaryLogs, ask.Tallies} {
 			whole.Start(&sample) // what its parts add to
 		}
 		form, ok := st.Form(&s.Server)

@@ -51,7 +51,9 @@ func besideReplica(t *testing.T, c *cluster.Cluster) {
 			!slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level > model.LevelNotice })
 	}
 	w.within(14, "a replica", calm)
-	low.within(14, "a replica, without privileges", calm)
+	low.within(14, "a replica, and clients that cannot be seen without privileges", func(s *model.Snapshot) bool {
+		return finding(s, "no-member") == nil && len(s.Findings) > 0 && s.Findings[0].Rule == "clients-unseen"
+	})
 	must(t, extra.Exec(ctx, "STOP SLAVE"))
 	late := watch(t, beside(c, extra, "mon"))
 	late.within(6, "a replica that is stopped", calm)

@@ -146,7 +146,16 @@ func failureCases() []ruleCase {
 	}
 	digest := model.Tally{Kind: model.TallyDigest, Name: "INSERT INTO `t` VALUES (?)", Count: 4, Failed: 4}
 	reconnecting := counted{model.CountRollbacks: 40, model.CountLogins: 40, model.CountStatements: 40, model.CountAskedCommits: 30}
+	// Ten short connections, each with one more write and a rollback, and none with a commit.
+	short := counted{
+		model.CountRollbacks: 10, model.CountLogins: 10, model.CountStatements: 20, model.CountCommands: 10,
+		model.CountWrites: 10,
+	}
 	return []ruleCase{
+		{
+			rule: "statements-fail", name: "in short connections", facts: "db2 10", near: counting(1, short),
+			bad: together(counting(1, short), func(_ int, _, b, _ *model.Node) { b.Sample.Counts.Of[model.CountRows] += 10 }),
+		},
 		{
 			rule: "statements-fail", name: "deadlocks", facts: "db2 8",
 			bad: counting(1, counted{model.CountDeadlocks: 8}), near: counting(1, counted{model.CountDeadlocks: 2}),

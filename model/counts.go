@@ -19,6 +19,7 @@ const (
 	CountStatements     // sent by clients; a goodbye counts as one
 	CountCommands       // begun by clients, routines and appliers
 	CountWrites         // of the commands, those that change rows
+	CountAskedBegins    // BEGIN statements
 	CountAskedCommits   // COMMIT statements
 	CountAskedRollbacks // ROLLBACK statements
 	CountRollbacks      // of statements and transactions, once for each engine involved

@@ -34,6 +34,7 @@ var counters = map[string]model.Counter{
 	"Com_delete":                  model.CountWrites,
 	"Com_delete_multi":            model.CountWrites,
 	"Com_load":                    model.CountWrites,
+	"Com_begin":                   model.CountAskedBegins,
 	"Com_commit":                  model.CountAskedCommits,
 	"Com_rollback":                model.CountAskedRollbacks,
 	"Com_rollback_to_savepoint":   model.CountAskedRollbacks,

@@ -113,7 +113,7 @@ func neverRun(s *model.Sample, c *model.Counts) int64 {
 }
 
 // rolledBack counts the rollbacks that no client asked for. With a binary log each may count twice. Closing a connection
-// rolls back too, so where connections come and go, only writes that never committed count.
+// rolls back too, so where connections come and go, only writes that touched a row and never committed count.
 func rolledBack(s *model.Sample, c *model.Counts) int64 {
 	if !mariaDB(s) {
 		return 0
@@ -124,8 +124,9 @@ func rolledBack(s *model.Sample, c *model.Counts) int64 {
 	}
 	unasked := c.Of[model.CountRollbacks] - each*c.Of[model.CountAskedRollbacks]
 	count := (unasked+each-1)/each - ended(c)
-	if s.Status.Galera() && c.Of[model.CountAskedCommits] == 0 {
-		count = max(count, min(unasked, ownWrites(s, c)-c.Of[model.CountCommits]))
+	if autocommit := c.Of[model.CountAskedBegins]+c.Of[model.CountAskedCommits] == 0; autocommit && s.Status.Galera() {
+		tried := min(ownWrites(s, c), c.Of[model.CountRows]-applied(c)) // a write that matches no row commits nothing either
+		count = max(count, min(unasked, tried-c.Of[model.CountCommits]))
 	}
 	return max(count, 0)
 }
