@@ -140,6 +140,12 @@ func waitCases() []ruleCase {
 	}
 }
 
+func prepared(open int64) change {
+	return together(counting(1, nil), setting("max_prepared_stmt_count", "16382"), func(_ int, _, b, _ *model.Node) {
+		b.Sample.Counts.Prepared = open
+	})
+}
+
 func failureCases() []ruleCase {
 	verb := func(name string, count, failed int64) model.Tally {
 		return model.Tally{Kind: model.TallyVerb, Name: name, Count: count, Failed: failed}
@@ -155,6 +161,10 @@ func failureCases() []ruleCase {
 		{
 			rule: "statements-fail", name: "in short connections", facts: "db2 10", near: counting(1, short),
 			bad: together(counting(1, short), func(_ int, _, b, _ *model.Node) { b.Sample.Counts.Of[model.CountRows] += 10 }),
+		},
+		{
+			rule: "statements-fail", name: "prepared statements", facts: "db2 max_prepared_stmt_count",
+			bad: prepared(16382), near: prepared(16000),
 		},
 		{
 			rule: "statements-fail", name: "deadlocks", facts: "db2 8",

@@ -23,7 +23,6 @@ const (
 	CountAskedCommits   // COMMIT statements
 	CountAskedRollbacks // ROLLBACK statements
 	CountRollbacks      // of statements and transactions, once for each engine involved
-	CountPrepares       // attempts to prepare a statement
 	CountTemporaries    // CREATE TEMPORARY TABLE (MariaDB)
 	CountDeadlocks      // MariaDB
 	CountCertFailures

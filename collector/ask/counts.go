@@ -40,7 +40,6 @@ var counters = map[string]model.Counter{
 	"Com_rollback_to_savepoint":   model.CountAskedRollbacks,
 	"Com_xa_rollback":             model.CountAskedRollbacks,
 	"Handler_rollback":            model.CountRollbacks,
-	"Com_stmt_prepare":            model.CountPrepares,
 	"Com_create_temporary_table":  model.CountTemporaries,
 	"Innodb_deadlocks":            model.CountDeadlocks,
 	"wsrep_local_cert_failures":   model.CountCertFailures,
@@ -71,14 +70,14 @@ const (
 // noStatements are the commands that a prepared statement adds to its own, without being counted in Questions.
 var noStatements = []string{"Com_stmt_prepare", "Com_stmt_execute", "Com_stmt_close", "Com_stmt_reset"}
 
-// wideStatus takes the place of Status on some ticks, and adds the counters. The server builds all rows either way, so
-// this costs only bytes; counters that are still 0 are left out. It needs no second connection, which a server that
+// wideStatus takes the place of Status on some ticks, and adds the counters. That costs the server half of what a statement of
+// their own would; commands that were never used are left out. It needs no second connection, which a server that
 // turns clients away would refuse.
 var wideStatus = &Statement{
 	Name:     "status with counters",
 	Prepared: true,
 	Forms: []Form{{
-		SQL: Status.Forms[0].SQL + " OR Variable_name IN " + inList(counterNames()) + " AND Value <> '0'" +
+		SQL: "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(wideNames()) +
 			` OR Variable_name LIKE 'Com\_%' AND Value <> '0'`,
 		Columns: Status.Forms[0].Columns,
 	}},
@@ -86,15 +85,16 @@ var wideStatus = &Statement{
 	Row:   Status.Row,
 }
 
-func counterNames() []string {
-	names := append(slices.Sorted(maps.Keys(counters)), openPrepared)
-	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, commands) })
+func wideNames() []string {
+	names := slices.Concat(statusNames(), slices.Collect(maps.Keys(counters)), []string{openPrepared})
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return strings.HasPrefix(name, commands) })
 }
 
 // The counters are read every countsInterval, and on every tick for eagerFor after connecting or after anything
 // suspicious.
 const (
-	countsInterval = 3800 * time.Millisecond // just under four ticks
+	countsInterval = 5800 * time.Millisecond // just under six ticks
 	eagerFor       = 3 * time.Second
 )
 

@@ -34,10 +34,11 @@ func (l *threadList) Stick(clients int, state string) {
 	}
 }
 
-// Unserved reports whether the node's clients fail or wait, as they know it themselves. A joiner has none yet.
+// Unserved reports whether the node's clients fail or wait, as they know it themselves. A joiner has none yet, and a
+// node that became a replica has none any more.
 func (n *Node) Unserved() bool {
 	const long, storm = 5 * time.Second, 0.1
-	if n.Arbitrator || !n.Listening() || n.Join != nil {
+	if n.Arbitrator || !n.Listening() || n.Join != nil || n.Disk.options["wsrep_on"] == "OFF" {
 		return false
 	}
 	waits := func(t *Thread) bool {

@@ -1,6 +1,7 @@
 package symptom
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -33,7 +34,6 @@ var knownFailures = measures{
 	lostTransactions("deadlocks", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountDeadlocks] }),
 	{what: "lock wait timeouts", tallies: func(t *model.Tallies) (bad, all int64) { return sum(t, model.TallyLockTimeouts) }},
 	failedStatements("statements over their time limit", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountExpired] }),
-	{what: "max_prepared_stmt_count is reached", counts: refusedPrepares},
 	{what: "missing privileges", share: failingShare, rate: monitorErrors, counts: denied},
 	lostTransactions("writes to a read-only node", func(s *model.Sample, c *model.Counts) int64 {
 		if !readOnly(s) {
@@ -80,11 +80,11 @@ func denied(s *model.Sample, c *model.Counts) (bad, all int64) {
 
 func readOnly(s *model.Sample) bool { return model.ParseFlag(variable(s, "read_only")) == model.On }
 
-func refusedPrepares(s *model.Sample, c *model.Counts) (bad, all int64) {
-	if limit := model.ParseNum(variable(s, "max_prepared_stmt_count")); limit.Known && c.Prepared >= limit.V {
-		return c.Of[model.CountPrepares], 0
-	}
-	return 0, 0
+// preparesNoMore reports whether a node is at its limit of prepared statements. It does not count those that it refuses.
+func preparesNoMore(n *model.Node) bool {
+	value, _ := n.Running("max_prepared_stmt_count")
+	limit := model.ParseNum(value).V
+	return limit > 0 && n.Sample.Counts != nil && n.Sample.Counts.Prepared >= limit
 }
 
 // applied returns how many write-sets came from other nodes. Each adds at least one to the writes.
@@ -148,15 +148,22 @@ func findFailures(v *rule.View) []model.Finding {
 	var rate, most float64
 	var reason, statement string
 	for _, n := range servers(v) {
-		found := failures.proven(v, n)
-		if len(found) == 0 {
+		found, full := failures.proven(v, n), preparesNoMore(n)
+		if len(found) == 0 && !full {
 			continue
 		}
 		rate += found.rate()
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)
+		if digest.Failed < leastSpans { // a stray error, perhaps of a monitor: aborted statements have no digest
+			digest.Name = ""
+		}
 		if digest.Name != "" {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "fails most", digest.Name))
+		}
+		if full {
+			most, reason, statement = math.Inf(1), "max_prepared_stmt_count is reached", ""
+			f.Evidence = append(f.Evidence, rule.Reported(n, "Prepared_stmt_count", model.N(n.Sample.Counts.Prepared).Text()))
 		}
 		if found.rate() > most {
 			most, reason, statement = found.rate(), "", digest.Name
@@ -168,7 +175,10 @@ func findFailures(v *rule.View) []model.Finding {
 	if len(f.Nodes) == 0 {
 		return nil
 	}
-	f.Title = "Statements fail on " + names(v, f.Nodes) + ", " + perSecond(rate)
+	f.Title = "Statements fail on " + names(v, f.Nodes)
+	if rate > 0 {
+		f.Title += ", " + perSecond(rate)
+	}
 	for _, detail := range []string{reason, model.Printable(strings.ReplaceAll(statement, "`", ""), 80)} {
 		if detail != "" {
 			f.Title += ": " + detail

@@ -106,6 +106,7 @@ func (m *measure) showsIn(s *model.Sample) bool {
 		newest.Tallies = []*model.Tallies{t}
 	}
 	t := m.over(s, &newest)
+	t.span = min(t.span, leastLength) // it may have begun just before the reading
 	return t.suspicious()
 }
 

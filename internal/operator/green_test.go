@@ -24,8 +24,9 @@ var symptoms = []string{
 	"silent", "nobody-answers",
 }
 
-// grace is how long clients may suffer before the verdict has to show it.
-const grace = 12 * time.Second
+// grace is how long clients may suffer before the verdict has to show it: a calm console reads performance_schema every
+// 15 s, the first of these spans may show too little, and a symptom takes some seconds to confirm.
+const grace = 25 * time.Second
 
 // moment is a snapshot, and how long the simulated clients had suffered by then.
 type moment struct {
@@ -77,10 +78,10 @@ func randomMishap(random *rand.Rand) demo.Action {
 	return a
 }
 
-// watchScenario returns the snapshots of a scenario's first minute. The mishap comes in its last third.
+// watchScenario returns the snapshots of a scenario's first 70 seconds. The mishap comes late, if all is well by then.
 func watchScenario(t *testing.T, options demo.Options, mishap demo.Action) (moments []moment) {
 	t.Helper()
-	const length, mishapAt = 60 * time.Second, 42 * time.Second
+	const length, mishapAt = 70 * time.Second, 38 * time.Second
 	ctx, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
 	c, err := demo.Start(ctx, options)
@@ -88,7 +89,11 @@ func watchScenario(t *testing.T, options demo.Options, mishap demo.Action) (mome
 		t.Fatal(err)
 	}
 	defer func() { _ = c.Close() }()
-	defer time.AfterFunc(mishapAt, func() { _ = c.Do(mishap) }).Stop() // its node may be down
+	defer time.AfterFunc(mishapAt, func() {
+		if !c.Unserved() { // or else it would begin to show only when the scenario's trouble ends
+			_ = c.Do(mishap) // its node may be down
+		}
+	}).Stop()
 	noSuchHost := func(context.Context, string, string) ([]netip.Addr, error) { return nil, os.ErrNotExist }
 	col := collector.New(collector.Options{Seeds: c.Addresses(), Driver: c.Driver, Resolve: noSuchHost})
 	go col.Run(ctx)
