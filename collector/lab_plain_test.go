@@ -54,6 +54,11 @@ func besideReplica(t *testing.T, c *cluster.Cluster) {
 	low.within(14, "a replica, and clients that cannot be seen without privileges", func(s *model.Snapshot) bool {
 		return finding(s, "no-member") == nil && len(s.Findings) > 0 && s.Findings[0].Rule == "clients-unseen"
 	})
+	for _, account := range []string{"mon", "lab"} {
+		checkLate(t, []*watcher{watchFirst(t, c, account)}, func(s *model.Snapshot) bool {
+			return finding(s, "replicas-unwatched") != nil && strings.Contains(s.Headline.Text, "not checked")
+		})
+	}
 	must(t, extra.Exec(ctx, "STOP SLAVE"))
 	late := watch(t, beside(c, extra, "mon"))
 	late.within(6, "a replica that is stopped", calm)

@@ -23,8 +23,16 @@ func TestNewerServersAreNoFault(t *testing.T) {
 	t.Run("one", func(t *testing.T) {
 		t.Parallel()
 		c := cluster.Start(t, 3, cluster.WithRelease(newer, "db1"), durable)
-		runSteps(t, c, labStep{"no finding and no difference", nothingWrong})
+		runSteps(t, c, labStep{"no finding and no difference", nothingWrong}, labStep{"the state before the versions", stateFirst})
 	})
+}
+
+func stateFirst(t *testing.T, c *cluster.Cluster) {
+	for _, account := range []string{"mon", "lab"} {
+		checkLate(t, []*watcher{watchFirst(t, c, account)}, func(s *model.Snapshot) bool {
+			return finding(s, "versions-differ") != nil && strings.HasPrefix(s.Headline.Text, "3 of 3 nodes Synced")
+		})
+	}
 }
 
 func nothingWrong(t *testing.T, c *cluster.Cluster) {

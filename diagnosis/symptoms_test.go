@@ -167,6 +167,10 @@ func failureCases() []ruleCase {
 			bad: prepared(16382), near: prepared(16000),
 		},
 		{
+			rule: "statements-fail", name: "denied", facts: "db2 9", near: counting(1, counted{model.CountDenied: 90}),
+			bad: counting(1, counted{model.CountDenied: 9, model.CountWrites: 9, model.CountCommands: 9, model.CountStatements: 9}),
+		},
+		{
 			rule: "statements-fail", name: "deadlocks", facts: "db2 8",
 			bad: counting(1, counted{model.CountDeadlocks: 8}), near: counting(1, counted{model.CountDeadlocks: 2}),
 		},

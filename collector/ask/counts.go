@@ -94,7 +94,7 @@ func wideNames() []string {
 // The counters are read every countsInterval, and on every tick for eagerFor after connecting or after anything
 // suspicious.
 const (
-	countsInterval = 5800 * time.Millisecond // just under six ticks
+	countsInterval = 9800 * time.Millisecond // just under ten ticks
 	eagerFor       = 3 * time.Second
 )
 

@@ -16,7 +16,7 @@ import (
 var Tallies = &Statement{
 	Name: "tallies", Subject: model.SubjectTallies,
 	Cadence: Cadence{
-		Hidden: 15 * time.Second, Visible: volatileInterval, Expensive: true,
+		Hidden: 20 * time.Second, Visible: volatileInterval, Expensive: true,
 		Urgent:   symptom.Suspicious,
 		Volatile: func(s *model.Slow) bool { return s.Tallies.Eager },
 	},

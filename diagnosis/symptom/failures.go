@@ -34,7 +34,7 @@ var knownFailures = measures{
 	lostTransactions("deadlocks", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountDeadlocks] }),
 	{what: "lock wait timeouts", tallies: func(t *model.Tallies) (bad, all int64) { return sum(t, model.TallyLockTimeouts) }},
 	failedStatements("statements over their time limit", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountExpired] }),
-	{what: "missing privileges", share: failingShare, rate: monitorErrors, counts: denied},
+	lostTransactions("missing privileges", deniedWrites),
 	lostTransactions("writes to a read-only node", func(s *model.Sample, c *model.Counts) int64 {
 		if !readOnly(s) {
 			return 0
@@ -74,8 +74,11 @@ func failedStatements(what string, failed func(*model.Sample, *model.Counts) int
 	}}
 }
 
-func denied(s *model.Sample, c *model.Counts) (bad, all int64) {
-	return c.Of[model.CountDenied] - refused(s, c), withoutMonitors(c.Of[model.CountStatements], c.Span)
+// deniedWrites counts denials only as far as writes touched no row: the server also counts one for what it merely hides
+// in information_schema.
+func deniedWrites(s *model.Sample, c *model.Counts) int64 {
+	idle := ownWrites(s, c) - max(c.Of[model.CountRows]-applied(c), 0)
+	return max(min(c.Of[model.CountDenied]-refused(s, c), idle), 0)
 }
 
 func readOnly(s *model.Sample) bool { return model.ParseFlag(variable(s, "read_only")) == model.On }

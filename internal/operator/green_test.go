@@ -25,8 +25,8 @@ var symptoms = []string{
 }
 
 // grace is how long clients may suffer before the verdict has to show it: a calm console reads performance_schema every
-// 15 s, the first of these spans may show too little, and a symptom takes some seconds to confirm.
-const grace = 25 * time.Second
+// 20 s, the first of these spans may show too little, and a symptom takes some seconds to confirm.
+const grace = 30 * time.Second
 
 // moment is a snapshot, and how long the simulated clients had suffered by then.
 type moment struct {
@@ -78,10 +78,10 @@ func randomMishap(random *rand.Rand) demo.Action {
 	return a
 }
 
-// watchScenario returns the snapshots of a scenario's first 70 seconds. The mishap comes late, if all is well by then.
+// watchScenario returns the snapshots of a scenario's first 72 seconds. The mishap comes late, if all is well by then.
 func watchScenario(t *testing.T, options demo.Options, mishap demo.Action) (moments []moment) {
 	t.Helper()
-	const length, mishapAt = 70 * time.Second, 38 * time.Second
+	const length, mishapAt = 72 * time.Second, 38 * time.Second
 	ctx, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
 	c, err := demo.Start(ctx, options)
