@@ -43,6 +43,8 @@ linters:
       ignore-comments: true
     gocyclo:
       min-complexity: 16
+    lll: # for new and changed lines only: see .ci/run
+      line-length: 140
     nolintlint:
       require-explanation: true
       require-specific: true
