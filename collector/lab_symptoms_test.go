@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"database/sql"
+	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -238,4 +239,30 @@ func allNodesLeave(t *testing.T, c *cluster.Cluster) {
 		w.within(60, "no node serves", right)
 	}
 	checkLate(t, consoles(t, c), right)
+}
+
+// TestSymptomsOnAMySQLServer stands in for Percona XtraDB Cluster too: both tell only through performance_schema.
+func TestSymptomsOnAMySQLServer(t *testing.T) {
+	t.Parallel()
+	n := cluster.StartMySQL(t, 1)[0]
+	must(t, n.Exec(t.Context(), "CREATE DATABASE app"))
+	for rule, stage := range map[string]func(*application){
+		"logins-refused":  func(a *application) { a.repeat(func() { _, _ = a.login("lab:old") }) },
+		"statements-fail": func(a *application) { a.keep(a.hold(rootUser), "SELECT * FROM missing") },
+		"": func(a *application) { // a check of the port
+			a.repeat(func() {
+				if c, err := net.Dial("tcp", n.Address); err == nil {
+					_ = c.Close()
+				}
+			})
+		},
+	} {
+		t.Run(rule, func(t *testing.T) {
+			stage(startApplication(t, n))
+			w := watch(t, Options{Seeds: []string{n.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})
+			checkLate(t, []*watcher{w}, func(s *model.Snapshot) bool {
+				return (rule == "" && s.Headline.Level < model.LevelWarning) || finding(s, rule) != nil
+			})
+		})
+	}
 }

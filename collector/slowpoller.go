@@ -28,6 +28,9 @@ type slowPoller struct {
 	refresh chan model.Subject
 	results chan<- slowResult
 	failed  map[string]failedTransaction // by link, position and error
+	// refusal is why the server last refused this connection, and refused is when.
+	refusal error
+	refused time.Time
 }
 
 // slowResult is the outcome of reading one subject.
@@ -78,7 +81,9 @@ func (p *slowPoller) run(ctx context.Context) {
 			if !ok {
 				break
 			}
-			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: st.Cadence.Volatile != nil && st.Cadence.Volatile(slow)}
+			unread := s == nil // it is due again as soon as there is a connection
+			volatile := unread || (st.Cadence.Volatile != nil && st.Cadence.Volatile(slow))
+			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: volatile}
 		}
 	}
 }
@@ -158,11 +163,7 @@ var errOtherServer = errors.New("a different server answers at this address")
 
 func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Statement, sample, of *model.Sample) error {
 	if *s == nil {
-		cfg, err := p.config(p.address)
-		if err != nil {
-			return err
-		}
-		opened, err := ask.Open(ctx, cfg)
+		opened, err := p.connect(ctx)
 		if err != nil {
 			return err
 		}
@@ -176,4 +177,23 @@ func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Stateme
 		sample.Status, sample.Counts = of.Status, of.Counts
 	}
 	return (*s).AskAll(ctx, st, sample, st.Cadence.Rows)
+}
+
+// refusedFor is how long a refusal stands for all subjects. A login for each would itself look like clients that cannot
+// get in.
+const refusedFor = 4 * time.Second
+
+func (p *slowPoller) connect(ctx context.Context) (*ask.Session, error) {
+	if time.Since(p.refused) < refusedFor {
+		return nil, p.refusal
+	}
+	cfg, err := p.config(p.address)
+	if err != nil {
+		return nil, err
+	}
+	s, err := ask.Open(ctx, cfg)
+	if err != nil && !ask.Broken(err) {
+		p.refusal, p.refused = err, time.Now()
+	}
+	return s, err
 }
