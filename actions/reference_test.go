@@ -1,0 +1,40 @@
+package actions_test
+
+import (
+	"cmp"
+	"flag"
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	_ "github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/service"
+	_ "github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/docpage"
+)
+
+var update = flag.Bool("update", false, "write the list of actions in the manual anew")
+
+func TestReferenceOfActions(t *testing.T) {
+	// Actions that are in no menu have no name in the code.
+	names := map[string]string{
+		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
+	}
+	onHost := map[string]string{}
+	for _, a := range service.Actions() {
+		onHost[a.ID] = a.Name
+	}
+	text := docpage.Head("id", "in the console", "runs")
+	for _, id := range slices.Sorted(slices.Values(actions.RegisteredIDs())) {
+		name, runs := cmp.Or(nodes.NameOf(id), names[id]), "over SQL"
+		if onHost[id] != "" {
+			name, runs = onHost[id], "on the host"
+		}
+		if name == "" {
+			t.Errorf("the action %s has no name", id)
+		}
+		text += docpage.Row(docpage.Code(id), name, runs)
+	}
+	docpage.Keep(t, "../docs/actions.md", "actions", text, *update)
+}

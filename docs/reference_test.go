@@ -1,0 +1,106 @@
+package docs
+
+import (
+	"encoding/json"
+	"flag"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/themes"
+)
+
+var update = flag.Bool("update", false, "write the generated parts of the pages anew")
+
+func TestReferenceOfFindings(t *testing.T) {
+	var examples []model.Finding
+	if err := json.Unmarshal([]byte(read(t, "../testdata/findings.json")), &examples); err != nil {
+		t.Fatal(err)
+	}
+	usual := map[string]model.Level{}
+	for _, r := range diagnosis.Rules() {
+		usual[r.ID] = r.Level
+	}
+	if len(examples) != len(usual) {
+		t.Fatalf("%d rules have %d examples; run: go test ./diagnosis -update", len(usual), len(examples))
+	}
+	text := docpage.Head("id", "level", "example", "meaning")
+	for _, f := range examples {
+		level := f.Level.String()
+		if l := usual[f.Rule]; l != model.LevelOK && l != f.Level {
+			level = min(l, f.Level).String() + " to " + max(l, f.Level).String()
+		}
+		text += docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title), docpage.Plain(f.Why))
+	}
+	docpage.Keep(t, "findings.md", "findings", text, *update)
+}
+
+func TestReferenceOfThemes(t *testing.T) {
+	var listed []string
+	for _, cells := range tableRows(section(t, "display.md", "## Themes")) {
+		listed = append(listed, strings.Trim(cells[0], "`"))
+	}
+	sameNames(t, "the themes in display.md", listed, append(themes.Names(), "auto"))
+}
+
+func TestReferenceOfJSONFields(t *testing.T) {
+	var listed []string
+	for _, cells := range tableRows(section(t, "preflight.md", "## JSON")) {
+		listed = append(listed, strings.Trim(cells[0], "`"))
+	}
+	sameNames(t, "the fields in preflight.md", listed, jsonFields[preflight.Verdict]())
+
+	audit := read(t, "audit.md")
+	for _, name := range jsonFields[actions.AuditLine]() {
+		if !strings.Contains(audit, "`"+name+"`") && !strings.Contains(audit, "`"+name+".") {
+			t.Errorf("audit.md does not describe the field %s", name)
+		}
+	}
+}
+
+func jsonFields[T any]() (names []string) {
+	for field := range reflect.TypeFor[T]().Fields() {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" && name != "-" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func sameNames(t *testing.T, what string, got, want []string) {
+	t.Helper()
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("%s are\n%q, want\n%q", what, got, want)
+	}
+}
+
+// section returns the text from a heading to the next one.
+func section(t *testing.T, page, heading string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(read(t, page), "\n"+heading+"\n")
+	if !found {
+		t.Fatalf("%s has no heading %q", page, heading)
+	}
+	text, _, _ := strings.Cut(rest, "\n#")
+	return text
+}
+
+// tableRows returns the cells of the first table in text, without its head.
+func tableRows(text string) (rows [][]string) {
+	_, body, _ := strings.Cut(text, "---|\n")
+	for line := range strings.Lines(body) {
+		if !strings.HasPrefix(line, "| ") {
+			break
+		}
+		rows = append(rows, strings.Split(strings.Trim(line, "| \n"), " | "))
+	}
+	return rows
+}

@@ -1,0 +1,59 @@
+// Package docpage keeps the generated parts of the manual equal to the code. A page marks such a part with the lines
+// "<!-- generated: NAME -->" and "<!-- end -->".
+package docpage
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// Command rewrites all generated parts.
+const Command = "go test ./docs ./actions ./cli ./ui -run Reference -update"
+
+// Keep fails the test unless the named part of the page is text. With update, it writes the part instead.
+func Keep(t testing.TB, path, name, text string, update bool) {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	begin, end := "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
+	before, rest, begun := strings.Cut(string(page), begin)
+	old, after, ended := strings.Cut(rest, end)
+	if !begun || !ended {
+		t.Fatalf("%s lacks the lines %q and %q", path, begin, end)
+	}
+	text = "\n" + strings.TrimSpace(text) + "\n\n"
+	switch {
+	case old == text:
+	case update:
+		if err := os.WriteFile(path, []byte(before+begin+text+end+after), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		t.Errorf("%s: the %s are not those of the code; run: %s", path, name, Command)
+	}
+}
+
+// Head returns the first two lines of a table.
+func Head(titles ...string) string {
+	return Row(titles...) + strings.Repeat("|---", len(titles)) + "|\n"
+}
+
+// Row returns a line of a table.
+func Row(cells ...string) string {
+	line := "|"
+	for _, cell := range cells {
+		line += " " + strings.ReplaceAll(cell, "|", `\|`) + " |"
+	}
+	return line + "\n"
+}
+
+// Code sets text as code.
+func Code(text string) string { return "`" + text + "`" }
+
+// Plain escapes what Markdown would take for markup in a sentence.
+func Plain(text string) string { return plain.Replace(text) }
+
+var plain = strings.NewReplacer("<", `\<`, "*", `\*`, "~", `\~`, "\n", " ")

@@ -1,0 +1,60 @@
+package ui
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+func TestReferenceOfKeys(t *testing.T) {
+	s := staticShell(t, settledCluster(), console.Options{}, 3)
+	rows := make([][]string, len(s.Panes))
+	panesWith := map[string]int{}
+	for i := range s.Panes {
+		s.Show(i)
+		for _, a := range s.actions() {
+			if row := keyRow(&a); row != "" && !slices.Contains(rows[i], row) {
+				rows[i] = append(rows[i], row)
+				panesWith[row]++
+			}
+		}
+	}
+	section := func(title string, rows []string, shared bool) string {
+		rows = slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return (panesWith[row] == len(s.Panes)) != shared })
+		if len(rows) == 0 {
+			return ""
+		}
+		return "## " + title + "\n\n" + docpage.Head("key", "does") + strings.Join(rows, "") + "\n"
+	}
+	text := section("In every pane", rows[0], true)
+	for i := range rows {
+		text += section(registry[i].key+" "+registry[i].name, rows[i], false)
+	}
+	text += "## Function keys\n\n" + docpage.Head("as in htop", "is")
+	for _, name := range slices.SortedFunc(maps.Keys(functionKeys), func(a, b string) int {
+		return cmp.Or(len(a)-len(b), strings.Compare(a, b))
+	}) {
+		text += docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name])))
+	}
+	docpage.Keep(t, "../docs/keys.md", "keys", text, *update)
+}
+
+// keyRow returns "" for what only the palette offers.
+func keyRow(a *console.Action) string {
+	names := make([]string, len(a.Binding.Keys()))
+	for i, k := range a.Binding.Keys() {
+		if letter, ok := strings.CutPrefix(k, "ctrl+"); ok {
+			k = "Ctrl-" + strings.ToUpper(letter)
+		}
+		names[i] = docpage.Code(console.KeyName(k))
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return docpage.Row(strings.Join(names, " "), docpage.Plain(a.Binding.Help().Desc))
+}
