@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -25,7 +26,8 @@ func TestReferenceOfActions(t *testing.T) {
 	for _, a := range service.Actions() {
 		onHost[a.ID] = a.Name
 	}
-	text := docpage.Head("id", "in the console", "runs")
+	var text strings.Builder
+	text.WriteString(docpage.Head("id", "in the console", "runs"))
 	for _, id := range slices.Sorted(slices.Values(actions.RegisteredIDs())) {
 		name, runs := cmp.Or(nodes.NameOf(id), names[id]), "over SQL"
 		if onHost[id] != "" {
@@ -34,7 +36,7 @@ func TestReferenceOfActions(t *testing.T) {
 		if name == "" {
 			t.Errorf("the action %s has no name", id)
 		}
-		text += docpage.Row(docpage.Code(id), name, runs)
+		text.WriteString(docpage.Row(docpage.Code(id), name, runs))
 	}
-	docpage.Keep(t, "../docs/actions.md", "actions", text, *update)
+	docpage.Keep(t, "../docs/actions.md", "actions", text.String(), *update)
 }

@@ -30,15 +30,16 @@ func TestReferenceOfFindings(t *testing.T) {
 	if len(examples) != len(usual) {
 		t.Fatalf("%d rules have %d examples; run: go test ./diagnosis -update", len(usual), len(examples))
 	}
-	text := docpage.Head("id", "level", "example", "meaning")
+	var text strings.Builder
+	text.WriteString(docpage.Head("id", "level", "example", "meaning"))
 	for _, f := range examples {
 		level := f.Level.String()
 		if l := usual[f.Rule]; l != model.LevelOK && l != f.Level {
 			level = min(l, f.Level).String() + " to " + max(l, f.Level).String()
 		}
-		text += docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title), docpage.Plain(f.Why))
+		text.WriteString(docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title), docpage.Plain(f.Why)))
 	}
-	docpage.Keep(t, "findings.md", "findings", text, *update)
+	docpage.Keep(t, "findings.md", "findings", text.String(), *update)
 }
 
 func TestReferenceOfThemes(t *testing.T) {

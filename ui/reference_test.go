@@ -31,17 +31,18 @@ func TestReferenceOfKeys(t *testing.T) {
 		}
 		return "## " + title + "\n\n" + docpage.Head("key", "does") + strings.Join(rows, "") + "\n"
 	}
-	text := section("In every pane", rows[0], true)
+	var text strings.Builder
+	text.WriteString(section("In every pane", rows[0], true))
 	for i := range rows {
-		text += section(registry[i].key+" "+registry[i].name, rows[i], false)
+		text.WriteString(section(registry[i].key+" "+registry[i].name, rows[i], false))
 	}
-	text += "## Function keys\n\n" + docpage.Head("as in htop", "is")
+	text.WriteString("## Function keys\n\n" + docpage.Head("as in htop", "is"))
 	for _, name := range slices.SortedFunc(maps.Keys(functionKeys), func(a, b string) int {
 		return cmp.Or(len(a)-len(b), strings.Compare(a, b))
 	}) {
-		text += docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name])))
+		text.WriteString(docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name]))))
 	}
-	docpage.Keep(t, "../docs/keys.md", "keys", text, *update)
+	docpage.Keep(t, "../docs/keys.md", "keys", text.String(), *update)
 }
 
 // keyRow returns "" for what only the palette offers.

@@ -43,11 +43,11 @@ func Head(titles ...string) string {
 
 // Row returns a line of a table.
 func Row(cells ...string) string {
-	line := "|"
-	for _, cell := range cells {
-		line += " " + strings.ReplaceAll(cell, "|", `\|`) + " |"
+	escaped := make([]string, len(cells))
+	for i, cell := range cells {
+		escaped[i] = strings.ReplaceAll(cell, "|", `\|`)
 	}
-	return line + "\n"
+	return "| " + strings.Join(escaped, " | ") + " |\n"
 }
 
 // Code sets text as code.
