@@ -35,11 +35,12 @@ var errTruncated = errors.New("its last part is incomplete")
 
 type partRef struct {
 	head
-	at   int64
-	file *os.File
+	at    int64
+	file  *os.File
+	plain bool // not compressed
 }
 
-// Open opens a recording.
+// Open opens a recording, or a file with one JSON snapshot per line.
 func Open(path string) (*Reader, error) {
 	r := &Reader{}
 	var err error
@@ -67,12 +68,12 @@ func (r *Reader) open(path string) error {
 		return err
 	}
 	r.files = append(r.files, file)
-	parts, _, cut := scan(file)
+	parts, cut := index(file)
 	r.Damage = cut
 	// Right after a rotation, only the old file has parts.
 	if before, err := os.Open(OldPath(path)); err == nil {
 		r.files = append(r.files, before)
-		old, _, cut := scan(before)
+		old, cut := index(before)
 		if n := len(old); n > 0 && (len(parts) == 0 || !old[n-1].To.After(parts[0].From)) {
 			parts, r.Damage = append(old, parts...), cmp.Or(r.Damage, cut)
 		}
@@ -95,7 +96,7 @@ func scan(file *os.File) (parts []partRef, end int64, cut error) {
 			err = errTruncated
 		}
 		if err == nil {
-			parts, end, next, searched = append(parts, partRef{h, at, file}), at+h.Size, at+h.Size, at
+			parts, end, next, searched = append(parts, partRef{head: h, at: at, file: file}), at+h.Size, at+h.Size, at
 			continue
 		}
 		// Search from inside the previous part: its size field may be what is corrupt.
@@ -183,6 +184,9 @@ func (r *Reader) text(p *partRef) ([]byte, error) {
 	packed := make([]byte, p.Size)
 	if _, err := p.file.ReadAt(packed, p.at); err != nil {
 		return nil, err
+	}
+	if p.plain {
+		return packed, nil
 	}
 	text, err := r.unzip.DecodeAll(packed, nil)
 	if err != nil {
