@@ -34,6 +34,7 @@ func New(address string) (*Server, error) {
 	user := u.User
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
 	s := &Server{address: strings.TrimSuffix(u.String(), "/"), name: u.Host}
+	s.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // see post
 	if user != nil {
 		password, _ := user.Password()
 		s.login = func(r *http.Request) { r.SetBasicAuth(user.Username(), password) }
@@ -88,15 +89,8 @@ func (s *Server) queryRange(ctx context.Context, query string, until time.Time, 
 		"query": {query}, "step": {strconv.Itoa(60 * minutes)},
 		"start": {strconv.FormatInt(until.Add(-metrics.DaySpan).Unix(), 10)}, "end": {strconv.FormatInt(until.Unix(), 10)},
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, s.address+"/api/v1/query_range", strings.NewReader(form.Encode()))
-	if err != nil {
-		return nil, err
-	}
-	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	if s.login != nil {
-		s.login(r)
-	}
-	res, err := s.client.Do(r)
+	address := s.address + "/api/v1/query_range"
+	res, err := s.post(ctx, address, form)
 	if err != nil {
 		if failed, ok := errors.AsType[*url.Error](err); ok {
 			err = failed.Err // drop the URL
@@ -112,6 +106,8 @@ func (s *Server) queryRange(ctx context.Context, query string, until time.Time, 
 	switch {
 	case a.Error != "":
 		return nil, errors.New(model.Printable(a.Error, 200))
+	case res.Request.URL.String() != address && (err != nil || res.StatusCode != http.StatusOK):
+		return nil, fmt.Errorf("%w, which does not answer like Prometheus (%s)", &redirectError{res.Request.URL}, res.Status)
 	case res.StatusCode != http.StatusOK:
 		return nil, fmt.Errorf("it answers %s", res.Status)
 	case err != nil:
