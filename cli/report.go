@@ -57,12 +57,14 @@ func (a *app) reportCommand() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		level, err := a.runReport(ctx, f, o, schemas)
+		r, err := a.runReport(ctx, f, o, schemas)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
-		case exitCodeOf[level] != exitOK:
-			return &exitError{exitCodeOf[level], errSilent}
+		case r.Unknown():
+			return &exitError{exitUnknown, fmt.Errorf("unknown, because tables were not read: %s", r.Checked.Unread().Remedy())}
+		case exitCodeOf[r.Worst()] != exitOK:
+			return &exitError{exitCodeOf[r.Worst()], errSilent}
 		case ctx.Err() != nil: // the report is incomplete
 			return &exitError{exitUnknown, errSilent}
 		}
@@ -79,35 +81,35 @@ func (a *app) reportCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, schemas []string) (model.Level, error) {
+func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, schemas []string) (*report.Report, error) {
 	format := cmp.Or(o.format, strings.TrimPrefix(filepath.Ext(o.output), "."), "md")
 	write := reportFormats[format]
 	if write == nil {
-		return 0, usage("--format %s: use html, md or json", format)
+		return nil, usage("--format %s: use html, md or json", format)
 	}
 	if _, err := path.Match(strings.Join(schemas, ""), ""); err != nil {
-		return 0, usage("--schema %s: %v", strings.Join(schemas, ","), err)
+		return nil, usage("--schema %s: %v", strings.Join(schemas, ","), err)
 	}
 	earlier, err := readReport(o.since)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err := checkWritable(o.output); err != nil {
-		return 0, usage("-o: %v", err)
+		return nil, usage("-o: %v", err)
 	}
 	t, err := a.target(ctx, f)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	r, err := a.gatherReport(ctx, t, o, schemas)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	if earlier != nil {
 		r.Compare(earlier)
 		addIncidents(ctx, t, r)
 	}
-	return r.Worst(), a.writeReport(r, write, o.output)
+	return r, a.writeReport(r, write, o.output)
 }
 
 // gatherReport keeps polling the cluster while it reads the schemas: some findings take time to confirm.

@@ -53,7 +53,7 @@ func (r *Report) HTML(out io.Writer) error {
 func (r *Report) htmlVerdict() g.Node {
 	return g.Group{
 		h.P(h.Class("verdict "+r.Headline.Level.String()), g.Text(r.Headline.Text)),
-		h.P(h.Class("verdict "+r.Worst().String()), g.Text(r.Summary())),
+		h.P(h.Class("verdict "+r.shownLevel().String()), g.Text(r.Summary())),
 		table("Nodes", "", g.Group{heads("", "node", "version", "state"), heads("number", "up")}, g.Map(r.Nodes, func(n Node) g.Node {
 			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(phrase.Roughly(n.Uptime)))))
 		})),
@@ -140,4 +140,12 @@ func (r *Report) htmlSince() g.Node {
 
 func htmlGap(gap Gap) g.Node {
 	return h.Li(g.Text(gap.What+": "+gap.Why), g.If(gap.Grant != "", g.Group{g.Text(". It needs "), literal(gap.Grant)}))
+}
+
+// shownLevel is the level that colours the summary: unknown must not look healthy.
+func (r *Report) shownLevel() model.Level {
+	if r.Unknown() {
+		return model.LevelWarning
+	}
+	return r.Worst()
 }

@@ -77,6 +77,31 @@ type Gap struct {
 	Grant string `json:"grant,omitempty"` // what the account needs
 	// Checks are the IDs of the checks that could not run as a result.
 	Checks []string `json:"checks,omitempty"`
+	// Tables is true if tables that were asked for may be missing from the report.
+	Tables bool `json:"tables,omitempty"`
+}
+
+// Unread returns the first gap that keeps tables out of the report, or nil.
+func (c *Checked) Unread() *Gap {
+	if i := slices.IndexFunc(c.Gaps, func(g Gap) bool { return g.Tables }); i >= 0 {
+		return &c.Gaps[i]
+	}
+	return nil
+}
+
+// Unknown reports whether too little was read for the worst finding to be the verdict: tables are missing and nothing is
+// wrong with the rest, or no table was read and nothing is critical.
+func (r *Report) Unknown() bool {
+	worst := r.Worst()
+	return r.Checked.Unread() != nil && (worst < model.LevelWarning || (worst < model.LevelCritical && r.Checked.Tables == 0))
+}
+
+// Remedy returns the grant that closes the gap or, if there is none, its cause.
+func (g *Gap) Remedy() string {
+	if g.Grant != "" {
+		return "the account needs " + g.Grant
+	}
+	return g.Why
 }
 
 // Of returns the report for a snapshot. The caller fills in Checked.
@@ -141,6 +166,9 @@ func (r *Report) Summary() string {
 	text += fmt.Sprintf("%d critical, %s, %s", counts[model.LevelCritical], phrase.Count(counts[model.LevelWarning], "warning"), phrase.Count(counts[model.LevelNotice], "notice"))
 	if n := len(r.Checked.Gaps); n > 0 {
 		text += "; " + phrase.Number(n, "thing was", "things were") + " not checked"
+	}
+	if g := r.Checked.Unread(); g != nil {
+		text = "Tables unknown (" + g.Remedy() + "). Read " + text
 	}
 	return text
 }

@@ -56,6 +56,9 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		v.Done = map[string]*report.Checked{}
 	}
 	v.readCommonScope(ctx, out)
+	if v.Wanted != nil && len(names) == 0 && !v.common.Hidden {
+		out.Gaps = append(out.Gaps, report.Gap{What: "the schemas that were asked for", Why: "no schema has such a name", Tables: true})
+	}
 	v.servers(ctx, out)
 	v.queries(ctx, out)
 	for i, name := range names {
@@ -77,7 +80,19 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		}
 		out.Add(one)
 	}
+	if v.common.Hidden {
+		// An account may be limited on purpose to the schemas that it asks for.
+		out.Gaps = slices.Insert(out.Gaps, 0, hiddenTables(v.Wanted == nil || out.Tables == 0))
+	}
 	return out, nil
+}
+
+// hiddenTables is the gap of an account without SELECT on everything; asked is whether it hides tables that were asked for.
+func hiddenTables(asked bool) report.Gap {
+	return report.Gap{
+		What: "schemas and tables that the account may not see, and whether the parents of foreign keys exist",
+		Why:  "it lacks SELECT on all tables", Grant: "GRANT SELECT ON *.*", Checks: []string{"parent-missing"}, Tables: asked,
+	}
 }
 
 // names returns the wanted schemas that exist on any server.
@@ -120,13 +135,14 @@ func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 		s.Accounts = accounts
 	}
 	// information_schema silently omits what the account may not read.
-	has := map[string]bool{}
+	has := ask.Privileges{}
 	err = lead.rows(ctx, `SELECT PRIVILEGE_TYPE FROM information_schema.USER_PRIVILEGES
  WHERE GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')`, func(r ask.Row) { has[r.Text(0, 64)] = true })
-	if s.Hidden = err != nil || !has["SELECT"]; s.Hidden {
-		out.Gaps = append(out.Gaps, report.Gap{What: "schemas and tables that the account may not see, and whether the parents of foreign keys exist", Why: "it lacks SELECT on all tables", Grant: "GRANT SELECT ON *.*", Checks: []string{"parent-missing"}})
+	if err != nil || !has.Has("SELECT") {
+		err = lead.rows(ctx, "SHOW GRANTS", has.AddGrant) // it may come from a role
 	}
-	if lacks := slices.DeleteFunc([]string{"SHOW VIEW", "TRIGGER", "EVENT"}, func(p string) bool { return has[p] }); len(lacks) > 0 {
+	s.Hidden = err != nil || !has.Has("SELECT")
+	if lacks := slices.DeleteFunc([]string{"SHOW VIEW", "TRIGGER", "EVENT"}, has.Has); len(lacks) > 0 {
 		out.Gaps = append(out.Gaps, report.Gap{
 			What: "views, triggers and events that the account may not see", Why: "it lacks " + phrase.And(lacks),
 			Grant: "GRANT " + strings.Join(lacks, ", ") + " ON *.*", Checks: []string{"definer-gone", "event-twice", schema.Differs},
@@ -174,7 +190,9 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	label := "schema " + model.Printable(name, 64)
 	b := &builder{server: v.Servers[0], name: name, full: true}
 	if err := b.read(ctx); err != nil {
-		out.Gaps = append(out.Gaps, gap(label, err, "GRANT SELECT ON *.*"))
+		unread := gap(label, err, "GRANT SELECT ON *.*")
+		unread.Tables = true
+		out.Gaps = append(out.Gaps, unread)
 		return
 	}
 	out.Gaps = append(out.Gaps, b.gaps...)
