@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -100,7 +101,7 @@ func (a *app) check() *cobra.Command {
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		if watch {
 			if err := a.runWatch(ctx, f, format); err != nil {
-				return &exitError{exitUnknown, err}
+				return a.noVerdict(format, err)
 			}
 			return nil
 		}
@@ -112,13 +113,14 @@ func (a *app) check() *cobra.Command {
 		v, err := a.runCheck(ctx, f, format)
 		switch {
 		case err != nil:
-			return &exitError{exitUnknown, cmp.Or(context.Cause(ctx), err)}
+			return a.noVerdict(format, cmp.Or(context.Cause(ctx), err))
 		case v.code != exitOK:
 			return &exitError{v.code, errSilent}
 		}
 		return nil
 	})
-	c.SetFlagErrorFunc(unknownOnFlagError)
+	// Parsing stops at a bad flag, which may stand before --format.
+	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return a.noVerdict(cmp.Or(formatIn(os.Args), format), err) })
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVar(&format, "format", format, "text, json or nagios")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
