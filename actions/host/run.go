@@ -52,6 +52,14 @@ type Output struct {
 // password. On timeout or cancellation the local process gets SIGTERM, then SIGKILL five seconds later; a remote
 // process keeps running unless the prefix uses {limit}. The error is an *Error or the context's.
 func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, error) {
+	out, err := w.runOnce(ctx, name, c)
+	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Denied && !e.Begun && w.OnDenied != nil {
+		w.OnDenied(c)
+	}
+	return out, err
+}
+
+func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output, error) {
 	argv, err := w.Argv(name, c)
 	if err != nil {
 		return nil, err

@@ -30,7 +30,9 @@ type Transport struct {
 	Prefix []string
 	// Through, if set, runs commands instead of a child process.
 	Through Through
-	bundle  *bundle // if nil, each command logs in separately
+	// OnDenied, if set, is told of each command that the host would not start. Calls may be concurrent.
+	OnDenied func(Command)
+	bundle   *bundle // if nil, each command logs in separately
 }
 
 // Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/themes"
+)
+
+// addCompletions teaches the shell the cluster names and flag values of a command and of those below it.
+func addCompletions(c *cobra.Command) {
+	if strings.Contains(c.Use, "CLUSTER") {
+		c.ValidArgsFunction = completeCluster
+	}
+	for flag, complete := range map[string]cobra.CompletionFunc{
+		"format": completeFormat, "scenario": completeScenario, "theme": completeTheme,
+	} {
+		if c.Flags().Lookup(flag) != nil {
+			_ = c.RegisterFlagCompletionFunc(flag, complete) // fails only for a flag that is unknown or has one
+		}
+	}
+	for _, below := range c.Commands() {
+		addCompletions(below)
+	}
+}
+
+// completeCluster offers the configured clusters. It connects to nothing and runs no password_command.
+func completeCluster(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	file, _ := c.Flags().GetString("config")
+	var names []string
+	if r, err := config.Check(config.OSEnv(), file); err == nil && len(args) == 0 {
+		for _, cluster := range r.Clusters {
+			names = append(names, cluster.Name)
+		}
+	}
+	return startingWith(typed, names), cobra.ShellCompDirectiveNoFileComp
+}
+
+func completeFormat(c *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+	formats := []string{"json", "text"}
+	switch watch, _ := c.Flags().GetBool("watch"); {
+	case c.Name() == "report":
+		formats = slices.Sorted(maps.Keys(reportFormats))
+	case c.Name() == "check" && !watch:
+		formats = slices.Sorted(maps.Keys(checkFormats))
+	}
+	return startingWith(typed, formats), cobra.ShellCompDirectiveNoFileComp
+}
+
+func completeScenario(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+	var names []string
+	for _, s := range demo.Scenarios() {
+		names = append(names, cobra.CompletionWithDesc(s.Name, s.About))
+	}
+	return startingWith(typed, names), cobra.ShellCompDirectiveNoFileComp
+}
+
+// completeTheme leaves it to the shell to offer files if no name fits.
+func completeTheme(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+	names := slices.Compact(slices.Sorted(slices.Values(append(themes.Names(), "auto"))))
+	return startingWith(typed, names), cobra.ShellCompDirectiveDefault
+}
+
+func startingWith(prefix string, words []string) []string {
+	return slices.DeleteFunc(words, func(word string) bool { return !strings.HasPrefix(word, prefix) })
+}

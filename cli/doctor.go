@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/doctor"
+	"github.com/galeratop/galeratop/model"
+)
+
+const doctorHelp = `doctor says, node by node, what works and what is missing: login, TLS, privileges, plugins, performance_schema, host
+access and sudoers. For each gap it says what cannot be seen without it, and prints the statements or lines that close it.
+It changes nothing.
+
+It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something could not be examined.`
+
+var doctorFormats = map[string]func(io.Writer, []doctor.Node) error{
+	"text": doctor.WriteText,
+	"json": func(w io.Writer, nodes []doctor.Node) error {
+		return json.NewEncoder(w).Encode(map[string][]doctor.Node{"nodes": nodes})
+	},
+}
+
+func (a *app) doctor() *cobra.Command {
+	var f config.Flags
+	var format string
+	c := &cobra.Command{
+		Use:     "doctor [flags] [HOST[:PORT]... | CLUSTER]",
+		Short:   "Say what galeratop lacks on each node, and how to add it; exit 0 ok, 1 missing, 3 unknown",
+		Long:    doctorHelp,
+		Example: "galeratop doctor shop-prod\ngaleratop doctor -u galeratop -p db1.shop",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		nodes, err := a.runDoctor(ctx, f, format)
+		switch {
+		case err != nil:
+			return &exitError{exitUnknown, err}
+		case doctor.Count(nodes, doctor.Unknown) > 0:
+			return &exitError{exitUnknown, errSilent}
+		case doctor.Count(nodes, doctor.Missing) > 0:
+			return &exitError{exitFailed, errSilent}
+		}
+		return nil
+	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
+	connectFlags(c.Flags(), &f)
+	c.Flags().StringVar(&format, "format", "text", "text or json")
+	return c
+}
+
+func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]doctor.Node, error) {
+	write, ok := doctorFormats[format]
+	if !ok {
+		return nil, usage("--format %s: use text or json", format)
+	}
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	s := discover(ctx, t)
+	// A refused login is a result. A host that does not exist is a mistake, which may have a better explanation.
+	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Failure == nil || n.Failure.Kind != model.FailHost }) {
+		if err := startupError(s, t, true); err != nil {
+			return nil, err
+		}
+	}
+	verifying := t.SSLMode == config.SSLVerifyCA || t.SSLMode == config.SSLVerifyIdentity
+	d := doctor.Doctor{Driver: t.Driver, Hosts: hostsOf(t), Verifying: verifying}
+	nodes := d.Examine(ctx, s)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return nodes, write(a.out, nodes)
+}
+
+// discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
+func discover(ctx context.Context, t *config.Target) *model.Snapshot {
+	t.Refresh = 500 * time.Millisecond
+	col := collectorOf(t, hostsOf(t))
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { col.Run(ctx) })
+	defer running.Wait()
+	defer cancel()
+	waiting, enough := context.WithTimeout(ctx, startTimeout)
+	defer enough()
+	s := col.Await(waiting)
+	if s == nil || !slices.ContainsFunc(s.Nodes, (*model.Node).Up) {
+		return s // more attempts with a wrong password could lock the account
+	}
+	return col.Settle(ctx, s)
+}

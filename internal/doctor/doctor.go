@@ -1,0 +1,145 @@
+package doctor
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Status is the outcome of a check.
+type Status string
+
+// The outcomes. Only Missing and Unknown affect the exit code.
+const (
+	OK       Status = "ok"
+	Optional Status = "optional" // absent, and watching does not need it
+	Missing  Status = "missing"
+	Unknown  Status = "unknown"
+)
+
+// Check is one thing that galeratop uses on a node. Its text is printable.
+type Check struct {
+	ID      string   `json:"id"`
+	Status  Status   `json:"status"`
+	Text    string   `json:"text"`
+	Without []string `json:"without,omitempty"` // what the gap hides or prevents
+	Fix     Fix      `json:"fix,omitzero"`
+}
+
+// Fix closes a gap.
+type Fix struct {
+	SQL     []string `json:"sql,omitempty"`     // for an administrator to run
+	Options []string `json:"options,omitempty"` // for the server's option file
+	Sudoers []string `json:"sudoers,omitempty"`
+	Advice  string   `json:"advice,omitempty"`
+}
+
+// Node is the result for one server.
+type Node struct {
+	Name    string  `json:"name"`
+	Address string  `json:"address"`
+	Checks  []Check `json:"checks"`
+}
+
+// Count returns how many checks have a status.
+func Count(nodes []Node, status Status) (count int) {
+	for _, n := range nodes {
+		for _, c := range n.Checks {
+			if c.Status == status {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// Doctor examines nodes.
+type Doctor struct {
+	Driver    func(address string) (*mysql.Config, error)
+	Hosts     actions.Hosts
+	Verifying bool // the TLS mode verifies the server's certificate
+}
+
+// serverLimit bounds all statements on one server together.
+const serverLimit = 20 * time.Second
+
+// Examine checks the nodes of a snapshot. It logs in only where the collector has, so the password goes nowhere else.
+func (d *Doctor) Examine(ctx context.Context, s *model.Snapshot) []Node {
+	nodes := make([]Node, len(s.Nodes))
+	var all sync.WaitGroup
+	for i, n := range s.Nodes {
+		all.Go(func() {
+			checks := slices.Concat(d.server(ctx, n), d.host(ctx, n))
+			nodes[i] = Node{Name: model.Printable(n.Name, 256), Address: model.Printable(n.Address, 256), Checks: checks}
+		})
+	}
+	all.Wait()
+	return nodes
+}
+
+func (d *Doctor) server(ctx context.Context, n *model.Node) []Check {
+	if !n.Up() {
+		return []Check{noLogin(n.Failure)}
+	}
+	ctx, cancel := context.WithTimeout(ctx, serverLimit)
+	defer cancel()
+	session, err := ask.Dial(ctx, d.Driver, n.Address, n.Sample.Server.SparePort)
+	if err != nil {
+		return []Check{noLogin(ask.Failure(n.Address, err, time.Now()))}
+	}
+	defer session.Close()
+	s := &server{Session: session, global: ask.Privileges{}}
+	user, err := s.value(ctx, "SELECT CURRENT_USER()", 0)
+	if err == nil {
+		err = s.Each(ctx, "SHOW GRANTS", 1, s.global.AddGrant)
+	}
+	if err != nil {
+		return []Check{unknown("login", "the account's privileges", err)}
+	}
+	s.account = quoteAccount(user)
+	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
+	return slices.Concat([]Check{login, d.encryption(ctx, s, n.Address)}, s.features(ctx), s.privileges(ctx))
+}
+
+func noLogin(f *model.Failure) Check {
+	c := Check{ID: "login", Status: Unknown, Text: "login: no answer yet", Without: []string{"everything that this server tells"}}
+	if f == nil {
+		return c
+	}
+	c.Text = "login: " + model.Printable(f.Text, 500)
+	switch f.Kind { //nolint:exhaustive // the text of the others has their advice
+	case model.FailAccess:
+		c.Fix.Advice = "if there is no account yet, docs/privileges.md has the statements that create one"
+	case model.FailTLS:
+		c.ID = "tls"
+	}
+	return c
+}
+
+func unknown(id, what string, err error) Check {
+	return Check{ID: id, Status: Unknown, Text: what + ": " + model.Printable(err.Error(), 300)}
+}
+
+// quoteAccount turns CURRENT_USER() into a name for GRANT. Backticks mean the same under every sql_mode, unlike a
+// backslash in a string. A name that cannot be printed as it is gets a placeholder that no server accepts.
+func quoteAccount(current string) string {
+	at := strings.LastIndexByte(current, '@')
+	if at < 0 || model.Printable(current, 1000) != current {
+		return "<the account>"
+	}
+	quote := func(name string) string {
+		if name == "" {
+			return "''"
+		}
+		return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+	}
+	return quote(current[:at]) + "@" + quote(current[at+1:])
+}

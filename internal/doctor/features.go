@@ -1,0 +1,117 @@
+package doctor
+
+import (
+	"context"
+	"strings"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/model"
+)
+
+// server is a session, and the account that it runs under.
+type server struct {
+	*ask.Session
+	account string // quoted
+	global  ask.Privileges
+}
+
+func (s *server) mariaDB() bool { return s.Server.Flavour == model.FlavourMariaDB }
+
+// value returns a column of the last row, or "" if there is none.
+func (s *server) value(ctx context.Context, sql string, column int) (text string, err error) {
+	err = s.Each(ctx, sql, column+1, func(r ask.Row) { text = strings.Clone(r.Raw(column)) })
+	return text, err
+}
+
+func (d *Doctor) encryption(ctx context.Context, s *server, address string) Check {
+	version, err := s.value(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'", 1)
+	version = model.Printable(version, 32)
+	c := Check{ID: "tls", Status: OK}
+	switch {
+	case err != nil:
+		return unknown(c.ID, "TLS", err)
+	case strings.HasPrefix(address, "/"):
+		c.Text = "TLS is not needed on a Unix socket"
+	case version == "":
+		c.Status, c.Text, c.Without = Optional, "TLS", []string{"privacy: statements and their values cross the network in the clear"}
+		c.Fix.Options = []string{"ssl_ca = /path/to/ca.pem", "ssl_cert = /path/to/server-cert.pem", "ssl_key = /path/to/server-key.pem"}
+		c.Fix.Advice = "connect with --ssl-mode=VERIFY_IDENTITY --ssl-ca=FILE"
+	case !d.Verifying:
+		c.Status, c.Text = Optional, "a verified certificate; the connection is encrypted with "+version
+		c.Without = []string{"proof that it is this server that answers"}
+		c.Fix.Advice = "connect with --ssl-mode=VERIFY_IDENTITY --ssl-ca=FILE"
+	default:
+		c.Text = version + " with a verified certificate"
+	}
+	return c
+}
+
+// features checks the server's settings and plugins.
+func (s *server) features(ctx context.Context) []Check {
+	checks := []Check{s.performanceSchema(), s.metadataLocks(ctx)}
+	if !s.mariaDB() {
+		return checks
+	}
+	userstat := Check{
+		ID: "userstat", Status: Optional, Text: "userstat", Without: []string{"which account is refused; the likeliest one is named"},
+		Fix: Fix{SQL: []string{"SET GLOBAL userstat = ON;"}, Options: []string{"userstat = ON"}},
+	}
+	disks := Check{
+		ID: "disks", Status: Optional, Text: "the plugin disks", Without: []string{"which disk is full"},
+		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
+	}
+	return append(checks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS")))
+}
+
+func pluginSQL(name string) string {
+	return "SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE' AND PLUGIN_NAME = '" + name + "'"
+}
+
+// expect returns gap, unless the statement yields 1.
+func (s *server) expect(ctx context.Context, gap Check, sql string) Check {
+	switch got, err := s.value(ctx, sql, 0); {
+	case err != nil:
+		return unknown(gap.ID, gap.Text, err)
+	case got == "1":
+		return Check{ID: gap.ID, Status: OK, Text: gap.Text}
+	}
+	return gap
+}
+
+func (s *server) performanceSchema() Check {
+	c := Check{ID: "performance-schema", Status: OK, Text: "performance_schema"}
+	if s.Server.PerfSchema == model.On {
+		return c
+	}
+	c.Status, c.Fix.Options = Missing, []string{"performance_schema = ON"}
+	c.Fix.Advice = "it takes a restart: one node at a time"
+	c.Without = []string{
+		"errors that leave no other trace: a missing table, a denied read, an unsupported statement, one answered with ROLLBACK",
+		"which statement fails",
+		"logins from a blocked or unknown host, and which host is refused (these also need skip_name_resolve off)",
+		"which table is not replicated, other than MyISAM tables that the account has a privilege on",
+		"writes to Aria or MEMORY on a node that also replicates writes, unless log_bin is on",
+		"the server's own totals of top statements, a thread's earlier statements, and unused indexes",
+	}
+	if !s.mariaDB() {
+		c.Without = append(c.Without, "refused logins, other than at max_connections")
+	}
+	return c
+}
+
+// metadataLocks accepts either source of the console: MariaDB's plugin, or the instrument of performance_schema.
+func (s *server) metadataLocks(ctx context.Context) Check {
+	const instrument = "performance_schema.setup_instruments"
+	const named = " WHERE NAME = 'wait/lock/metadata/sql/mdl'"
+	gap := Check{ID: "metadata-locks", Status: Missing, Text: "metadata locks", Without: []string{"who holds the lock that DDL waits for"}}
+	gap.Fix.Options = []string{"performance_schema_instrument = 'wait/lock/metadata/sql/mdl=ON'"}
+	if s.Server.PerfSchema == model.On {
+		gap.Fix.SQL = []string{"UPDATE " + instrument + " SET ENABLED = 'YES'" + named + ";"}
+	}
+	c := s.expect(ctx, gap, "SELECT ENABLED = 'YES' FROM "+instrument+named)
+	if c.Status == OK || !s.mariaDB() {
+		return c
+	}
+	gap.Fix = Fix{SQL: []string{"INSTALL SONAME 'metadata_lock_info';"}}
+	return s.expect(ctx, gap, pluginSQL("METADATA_LOCK_INFO"))
+}
