@@ -1,8 +1,11 @@
 # The commands that one needs. CONTRIBUTING.md has the others.
-.PHONY: build demo test lab ci
+.PHONY: build release demo test lab ci
 
 build: ## one static binary
-	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w" -o galeratop .
+	packaging/build galeratop
+
+release: ## archives, packages and checksums in dist/; TARGETS and FORMATS restrict them, see docs/install.md
+	packaging/release
 
 demo: ## a simulated split brain
 	go run . demo --scenario split-brain

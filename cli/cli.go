@@ -26,9 +26,6 @@ const (
 	exitNoAnswer = 3 // no server could be reached
 )
 
-// version is set by the linker for releases.
-var version = ""
-
 // Main runs the command line of this process and returns its exit code.
 func Main() int {
 	args := takeArgs(os.Args)
@@ -58,7 +55,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)
 	err := fang.Execute(ctx, root,
-		fang.WithVersion(version),
+		fang.WithVersion(ownVersion()),
 		fang.WithErrorHandler(func(io.Writer, fang.Styles, error) {}),
 		fang.WithNotifySignal(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP))
 	// Only command line syntax errors arrive here. A command's own error is stored in the app to bypass fang, which
