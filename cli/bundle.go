@@ -105,9 +105,11 @@ func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundle
 		return nil, usage("--from %s --to %s: use times of day, as 03:10, or how long before the end, as 1h", o.from, o.to)
 	}
 	s.Since = from
-	s.Past = r.Between(from, to, func(err error) {
-		a.warn(o.recording + ": " + model.Printable(err.Error(), 500))
-	})
+	skipped := func(err error) { a.warn(o.recording + ": " + model.Printable(err.Error(), 500)) }
+	if r.Damage != nil {
+		skipped(r.Damage)
+	}
+	s.Past = r.Between(from, to, skipped)
 	return r.Close, nil
 }
 

@@ -25,3 +25,20 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 		}
 	})
 }
+
+func TestABundleSaysWhatItSkippedOfARecording(t *testing.T) {
+	text, err := os.ReadFile("../testdata/stored/snapshots-v1.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, cut := range map[string]int{"whole.jsonl": 0, "cut.jsonl": 100} {
+		path := filepath.Join(t.TempDir(), name)
+		if err := os.WriteFile(path, text[:len(text)-cut], 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got := commandWithDialer(t, refuse, "bundle", "--recording", path, "-o", path+".tar.gz", "nosuchhost.invalid")
+		if warned := strings.Contains(got.err, path); got.code != 0 || warned != (cut > 0) {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
