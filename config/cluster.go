@@ -35,10 +35,13 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 			return &Error{Where: where("history_url"), What: err.Error()}
 		}
 	}
-	for key, list := range map[string][]string{"seeds": c.Seeds, "nodes": c.Nodes} {
-		if err := checkAddresses(where(key), list); err != nil {
-			return err
+	for _, seed := range c.Seeds {
+		if _, err := parsePasted(seed); err != nil {
+			return &Error{Where: where("seeds"), What: err.Error()}
 		}
+	}
+	if err := checkAddresses(where("nodes"), c.Nodes); err != nil {
+		return err
 	}
 	for _, from := range slices.Sorted(maps.Keys(c.AddressMap)) {
 		if err := checkAddresses(d.where("clusters", name, "address_map", from), []string{from, c.AddressMap[from]}); err != nil {

@@ -16,8 +16,10 @@ type Flags struct {
 	Password    string // used if non-empty or PasswordSet
 	PasswordSet bool   // a password was given, perhaps an empty one
 	PasswordAsk bool   // -p without a value
-	Socket      string
-	Protocol    string // TCP or SOCKET
+	// AfterPassword is the word that follows a -p without a value. It is one of Args, but may be meant as the password.
+	AfterPassword string
+	Socket        string
+	Protocol      string // TCP or SOCKET
 
 	DefaultsFile      string // read only this option file
 	DefaultsExtraFile string // read this one too, before ~/.my.cnf
@@ -27,6 +29,7 @@ type Flags struct {
 
 	SSLMode, SSLCA, SSLCert, SSLKey   string
 	SSL, SkipSSL, SSLVerifyServerCert bool // as in the mariadb client
+	SkipSSLVerifyServerCert           bool
 
 	ConfigFile string // instead of the usual config.toml
 
@@ -56,6 +59,7 @@ func (f *Flags) layer() layer {
 		put(name, "1", given)
 	}
 	put("ssl", "0", f.SkipSSL)
+	put("ssl-verify-server-cert", "0", f.SkipSSLVerifyServerCert)
 	put("port", strconv.Itoa(f.Port), f.Port != 0)
 	put("refresh", f.Refresh.String(), f.Refresh != 0)
 	put("password", f.Password, f.PasswordSet || f.Password != "")
@@ -77,6 +81,9 @@ func (f *Flags) choose(d *document) (cluster string, hosts []string, err error) 
 	}
 	for _, arg := range f.Args {
 		if slices.Contains(names, arg) {
+			if arg != f.AfterPassword && f.AfterPassword != "" {
+				return "", nil, SpaceAfterPassword("the word after it is taken for a host, but a cluster must be the only argument")
+			}
 			return "", nil, &Error{Where: arg, What: "is a cluster in " + d.path, Hint: "use it as the only argument"}
 		}
 	}

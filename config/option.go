@@ -74,10 +74,10 @@ type setting struct {
 // layer holds the options that one source sets, by canonical name.
 type layer map[string]setting
 
-// findOption looks up an option file key. It is case-sensitive, treats _ as - and ignores loose-. For a prefixed flag
-// (skip-ssl), forced is the implied value.
+// findOption looks up an option file key. Like the mariadb client, it ignores case, treats _ as - and ignores loose-.
+// For a prefixed flag (skip-ssl), forced is the implied value.
 func findOption(key string) (o *option, forced string) {
-	name := strings.TrimPrefix(strings.ReplaceAll(key, "_", "-"), "loose-")
+	name := strings.TrimPrefix(canonicalKey(key), "loose-")
 	if o := optionNamed(name); o != nil {
 		return o, ""
 	}
@@ -90,6 +90,8 @@ func findOption(key string) (o *option, forced string) {
 	}
 	return nil, ""
 }
+
+func canonicalKey(key string) string { return strings.ToLower(strings.ReplaceAll(key, "_", "-")) }
 
 func optionNamed(name string) *option {
 	i := slices.IndexFunc(options, func(o option) bool { return o.name == name || slices.Contains(o.aliases, name) })

@@ -2,6 +2,7 @@ package config
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"io/fs"
@@ -20,6 +21,9 @@ import (
 
 // maxInclude is the depth of nested includes after which the client skips them.
 const maxInclude = 10
+
+// maxOptionFile, in bytes, ends the reading of a device or a dump that was named by mistake.
+const maxOptionFile = 16 << 20
 
 // line is one option as written in a file.
 type line struct {
@@ -82,7 +86,18 @@ func (r *fileReader) read(path string, depth int) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read from
-	return r.parse(path, f, depth)
+	data, err := io.ReadAll(io.LimitReader(f, maxOptionFile+1))
+	if err != nil {
+		return &Error{Where: path, What: "cannot read the option file", Err: err}
+	}
+	if len(data) > maxOptionFile {
+		return &Error{Where: path, What: "is too large for an option file"}
+	}
+	data, err = plainText(path, data)
+	if err != nil {
+		return err
+	}
+	return r.parse(path, bytes.NewReader(data), depth)
 }
 
 // parse reads the lines of one file; what it includes is read in place.
@@ -104,7 +119,7 @@ func (r *fileReader) parse(path string, in io.Reader, depth int) error {
 			l.file, l.num, l.group = path, num, group
 			if group == "" {
 				err = &Error{
-					Where: at(path, num), What: "option " + l.key + " comes before any group",
+					Where: at(path, num), What: "option " + shown(l.key) + " comes before any group",
 					Hint: "add a line such as [client] above it",
 				}
 			}
@@ -193,9 +208,6 @@ func unescape(s string) string {
 	return b.String()
 }
 
-// isSpace is C's isspace, which the client uses.
-func isSpace(r rune) bool { return r == ' ' || r >= '\t' && r <= '\r' }
-
 // directive handles !include and !includedir. Like the client, it skips other directives and files that cannot be
 // opened. An included file starts without a group and does not affect the including file's.
 func (r *fileReader) directive(path string, num int, text string, depth int) error {
@@ -263,13 +275,16 @@ func (r *fileReader) apply(l layer, ln line) error {
 			return nil
 		}
 		return &Error{
-			Where: at(ln.file, ln.num), What: "unknown key " + ln.key + " in [" + ln.group + "]",
-			Hint: phrase.Hint(strings.ReplaceAll(ln.key, "_", "-"), optionNames()),
+			Where: at(ln.file, ln.num), What: "unknown key " + shown(ln.key) + " in [" + ln.group + "]",
+			Hint: phrase.Hint(canonicalKey(ln.key), optionNames()),
 		}
 	}
 	if o.unsupported != "" {
 		r.warnings = append(r.warnings, at(ln.file, ln.num)+": "+o.name+" has no effect here: "+o.unsupported)
 		return nil
+	}
+	if strings.IndexFunc(ln.value, isTypographicQuote) == 0 {
+		r.warnings = append(r.warnings, at(ln.file, ln.num)+": "+o.name+" begins with a typographic quote, which counts as part of the value")
 	}
 	s := setting{value: ln.value, bare: ln.bare, where: at(ln.file, ln.num)}
 	if forced != "" {
@@ -281,7 +296,7 @@ func (r *fileReader) apply(l layer, ln line) error {
 
 // isLoose reports whether a key asks to be skipped if unknown.
 func isLoose(key string) bool {
-	return strings.HasPrefix(strings.ReplaceAll(key, "_", "-"), "loose-")
+	return strings.HasPrefix(canonicalKey(key), "loose-")
 }
 
 // withSuffix returns the groups and their variants with a suffix; names are compared in lower case.

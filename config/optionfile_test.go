@@ -43,7 +43,6 @@ var syntaxCases = map[string]string{
 	"error: open group":   "[client]\n[mysql\n",
 	"error: no file":      "[client]\n!include\n",
 	"error: no directory": "[client]\n!includedir /does/not/exist\n",
-	"error: bom":          "\xef\xbb\xbf[client]\na=1\n",
 }
 
 func TestOptionFileSyntaxIsThatOfMyPrintDefaults(t *testing.T) {
@@ -217,7 +216,7 @@ func TestOptionFilesInTheOrderOfTheClient(t *testing.T) {
 func TestSpellingsOfAnOption(t *testing.T) {
 	for key, want := range map[string]string{
 		"ssl_ca": "ssl-ca", "loose-ssl-ca": "ssl-ca", "loose_ssl_ca": "ssl-ca", "skip-ssl": "ssl", "disable_ssl": "ssl",
-		"enable-ssl": "ssl", "pass": "password", "enable-cleartext-plugin": "enable-cleartext-plugin",
+		"enable-ssl": "ssl", "pass": "password", "HOST": "host", "enable-cleartext-plugin": "enable-cleartext-plugin",
 	} {
 		o, _ := findOption(key)
 		if o == nil {
@@ -226,7 +225,7 @@ func TestSpellingsOfAnOption(t *testing.T) {
 		}
 		equal(t, key, o.name, want)
 	}
-	for _, key := range []string{"HOST", "skip-host", "skip-", "", "hos"} {
+	for _, key := range []string{"skip-host", "skip-", "", "hos"} {
 		if o, _ := findOption(key); o != nil {
 			t.Errorf("%q is taken for %s", key, o.name)
 		}

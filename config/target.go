@@ -127,14 +127,16 @@ type passwordSource func(where string, argv []string) (string, error)
 
 // resolver carries what the steps of resolve share.
 type resolver struct {
-	flags   *Flags
-	env     Env
-	doc     *document
-	cluster *clusterConfig // never nil; empty when none is chosen
-	name    string
-	layers  []layer // by precedence; see Resolve
-	merged  layer
-	target  *Target
+	flags     *Flags
+	env       Env
+	doc       *document
+	cluster   *clusterConfig // never nil; empty when none is chosen
+	name      string
+	layers    []layer // by precedence; see Resolve
+	merged    layer
+	seeds     []address
+	inAddress layer // the options that came with the seeds
+	target    *Target
 }
 
 // resolve runs password commands through ask, or skips them if it is nil.
@@ -151,9 +153,10 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 		return nil, err
 	}
 	for _, step := range []func() error{
-		r.merged.validate,
+		func() error { return r.readSeeds(hosts) },
+		func() error { return r.merged.validate() },
 		func() error { r.fill(); return nil },
-		func() error { return r.addresses(hosts) },
+		r.addresses,
 		r.encryption,
 		func() error { return r.credentials(ask) },
 		func() error { return r.explainer(ask) },
@@ -266,17 +269,15 @@ func (r *resolver) fill() {
 }
 
 // addresses fills in where to connect to.
-func (r *resolver) addresses(hosts []string) error {
+func (r *resolver) addresses() error {
 	t := r.target
 	t.port = DefaultPort
 	if n, err := strconv.Atoi(r.merged["port"].value); err == nil && n != 0 {
 		t.port = n
 	}
-	raw, where := r.rawSeeds(hosts)
-	for _, h := range raw {
-		a, err := parseAddress(h)
-		if err != nil {
-			return &Error{Where: where, What: err.Error()}
+	for _, a := range r.seeds {
+		if hint := a.bracketHint(t.port); hint != "" {
+			t.Warnings = append(t.Warnings, hint)
 		}
 		if seed := r.seed(a); !slices.Contains(t.Seeds, seed) {
 			t.Seeds = append(t.Seeds, seed)
@@ -297,25 +298,26 @@ func (r *resolver) addresses(hosts []string) error {
 	return nil
 }
 
-// rawSeeds returns the addresses as they were written, and where.
-func (r *resolver) rawSeeds(hosts []string) (list []string, where string) {
+// rawSeeds returns the addresses as they were written, where, and the index of that source among the layers.
+func (r *resolver) rawSeeds(hosts []string) (list []string, where string, source int) {
+	const commandLine, cluster = 0, 1
 	key := func(k string) string { return r.doc.where("clusters", r.name, k) }
 	switch {
 	case len(hosts) > 0:
-		return hosts, ""
+		return joinLists(hosts), "", commandLine
 	case r.flags.Socket != "":
-		return []string{r.env.expand(r.flags.Socket, "")}, "--socket"
+		return []string{r.env.expand(r.flags.Socket, "")}, "--socket", commandLine
 	case len(r.cluster.Seeds) > 0:
-		return r.cluster.Seeds, key("seeds")
+		return r.cluster.Seeds, key("seeds"), cluster
 	case len(r.cluster.Nodes) > 0:
-		return r.cluster.Nodes, key("nodes")
+		return r.cluster.Nodes, key("nodes"), cluster
 	case deref(r.cluster.Socket) != "":
-		return []string{r.merged["socket"].value}, key("socket")
+		return []string{r.merged["socket"].value}, key("socket"), cluster
 	}
 	if s := r.merged["host"]; s.value != "" {
-		return []string{s.value}, s.where
+		return []string{s.value}, s.where, slices.IndexFunc(r.layers, func(l layer) bool { return l["host"] == s })
 	}
-	return []string{"localhost"}, ""
+	return []string{"localhost"}, "", commandLine
 }
 
 // seed completes one address. The host localhost means the socket, unless a port or the protocol says otherwise.
@@ -340,9 +342,7 @@ func (r *resolver) seed(a address) string {
 // portIsExplicit reports whether the port comes from the command line or the cluster's section, the only sources
 // specific to this connection.
 func (r *resolver) portIsExplicit() bool {
-	_, flag := r.layers[0]["port"]
-	_, cluster := r.layers[1]["port"]
-	return flag || cluster
+	return r.flags.Port != 0 || r.cluster.Port != nil
 }
 
 func (r *resolver) encryption() error {
@@ -356,6 +356,10 @@ func (r *resolver) encryption() error {
 		t.Warnings = append(t.Warnings, ca.where+": ssl-ca is not used: ssl-mode "+t.SSLMode+
 			" verifies nothing; choose VERIFY_CA or VERIFY_IDENTITY")
 	}
+	if verify, _ := r.merged.flag("ssl-verify-server-cert"); verify && t.SSLMode != SSLVerifyIdentity {
+		t.Warnings = append(t.Warnings, r.merged["ssl-verify-server-cert"].where+
+			": ssl-verify-server-cert is not used: another option chooses ssl-mode "+t.SSLMode)
+	}
 	return nil
 }
 
@@ -367,7 +371,15 @@ func (r *resolver) credentials(ask passwordSource) error {
 		t.Warnings = append(t.Warnings, "--password: a password on the command line stays in the shell history, and was visible in the process list; "+
 			"use -p without a value, or ~/.my.cnf or a login path")
 	}
-	for key, value := range map[string]bool{"password": r.cluster.Password != nil, "history_url": t.History != nil && t.History.HasCredentials()} {
+	if given, ok := r.inAddress["password"]; ok && given.where == onCommandLine {
+		fromFlags = true
+		t.Warnings = append(t.Warnings, "a password in an address stays in the shell history, and was visible in the process list; "+
+			"leave it out and use -p")
+	}
+	for key, value := range map[string]bool{
+		"password": r.cluster.Password != nil, "seeds": slices.ContainsFunc(r.cluster.Seeds, MayHoldPassword),
+		"history_url": t.History != nil && t.History.HasCredentials(),
+	} {
 		if r.doc.readable && value {
 			t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, key)+" can be read by others; chmod 600 "+r.doc.path)
 		}

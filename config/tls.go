@@ -29,20 +29,25 @@ type tlsSettings struct {
 
 // sslMode derives the mode from the layers, in order of precedence. An explicit ssl-mode wins. Otherwise ssl-ca implies
 // VERIFY_CA, as in the mysql client, and the mariadb client's ssl and ssl-verify-server-cert imply REQUIRED and
-// VERIFY_IDENTITY.
+// VERIFY_IDENTITY. An ssl-mode of a lower layer cannot undo ssl.
 func sslMode(layers []layer) string {
-	implied := ""
+	implied, required := "", false
+	verify, _ := merge(layers...).flag("ssl-verify-server-cert")
 	for _, l := range layers {
-		if s := l["ssl-mode"]; s.value != "" {
-			return strings.ToUpper(s.value)
+		if mode := strings.ToUpper(l["ssl-mode"].value); mode != "" {
+			if required && (mode == SSLDisabled || mode == SSLPreferred) {
+				return implied
+			}
+			return mode
 		}
 		on, set := l.flag("ssl")
 		if set && !on && implied == "" {
 			return SSLDisabled
 		}
-		if verify, _ := l.flag("ssl-verify-server-cert"); verify {
+		if _, here := l["ssl-verify-server-cert"]; here && verify {
 			return SSLVerifyIdentity
 		}
+		required = required || on
 		switch {
 		case l["ssl-ca"].value != "":
 			implied = SSLVerifyCA
@@ -71,10 +76,37 @@ func loadTLS(env Env, mode string, merged layer) (*tlsSettings, error) {
 	}
 	if t.verifies() && t.roots == nil {
 		// The system CAs prove little: they issue certificates to anyone who owns a domain.
-		where := cmp.Or(merged["ssl-mode"].where, merged["ssl-verify-server-cert"].where)
-		return nil, &Error{Where: where, What: "ssl-mode " + mode + " requires ssl-ca, the CA of your servers", Hint: "without a CA, use REQUIRED: it encrypts but verifies nothing"}
+		return nil, missingCA(mode, merged)
 	}
 	return t, t.loadPair(env, merged["ssl-cert"], merged["ssl-key"])
+}
+
+// missingCA is the error for a verifying mode without a CA.
+func missingCA(mode string, merged layer) error {
+	if s := merged["ssl-mode"]; strings.EqualFold(s.value, mode) {
+		return &Error{
+			Where: s.where, What: "ssl-mode " + mode + " requires ssl-ca, the CA of your servers",
+			Hint: "without a CA, use REQUIRED: it encrypts but verifies nothing",
+		}
+	}
+	return &Error{
+		Where: merged["ssl-verify-server-cert"].where,
+		What:  "ssl-verify-server-cert requires ssl-ca: galeratop cannot verify a certificate by the password, as clients of MariaDB 11.4 do",
+		Hint:  "give --ssl-ca with the CA of the servers' ssl_cert, or use --ssl --skip-ssl-verify-server-cert: it encrypts but verifies nothing",
+	}
+}
+
+// unverifiedSuites adds RSA key exchange to the usual cipher suites: stock MySQL 5.7 has no other in common with Go. It
+// lacks forward secrecy, so it comes last (crypto/tls sets the order) and the verifying modes do without.
+func unverifiedSuites() []uint16 {
+	ids := []uint16{
+		tls.TLS_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_RSA_WITH_AES_256_GCM_SHA384,
+		tls.TLS_RSA_WITH_AES_128_CBC_SHA, tls.TLS_RSA_WITH_AES_256_CBC_SHA,
+	}
+	for _, suite := range tls.CipherSuites() {
+		ids = append(ids, suite.ID)
+	}
+	return ids
 }
 
 // loadPair reads the client's own certificate.
@@ -104,9 +136,9 @@ func (t *tlsSettings) config(host string) *tls.Config {
 	case SSLPreferred:
 		// Old servers support only TLS 1.0 and 1.1, which still beat the plaintext that this mode allows.
 		c.MinVersion = tls.VersionTLS10
-		c.InsecureSkipVerify = true
+		c.InsecureSkipVerify, c.CipherSuites = true, unverifiedSuites()
 	case SSLRequired:
-		c.InsecureSkipVerify = true
+		c.InsecureSkipVerify, c.CipherSuites = true, unverifiedSuites()
 	case SSLVerifyCA:
 		c.InsecureSkipVerify = true // crypto/tls would also check the name; verifyChain checks the rest
 		c.VerifyConnection = t.verifyChain

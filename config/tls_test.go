@@ -4,6 +4,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -141,6 +142,8 @@ func TestImpliedSSLMode(t *testing.T) {
 		{"ssl-ca=" + ca, Flags{SSLMode: "REQUIRED"}, SSLRequired},
 		{"ssl-mode=VERIFY_IDENTITY", Flags{SSLCA: ca}, SSLVerifyIdentity},
 		{"skip-ssl", Flags{}, SSLDisabled},
+		{"ssl-mode=DISABLED", Flags{SSL: true}, SSLRequired},
+		{"ssl-verify-server-cert", Flags{SSL: true, SkipSSLVerifyServerCert: true}, SSLRequired},
 		{"ssl=0", Flags{SSLCA: ca}, SSLVerifyCA},
 		{"ssl=off", Flags{SSL: true}, SSLRequired},
 		{"ssl", Flags{}, SSLRequired},
@@ -192,4 +195,43 @@ func TestUnusableCertificatesAreErrors(t *testing.T) {
 	w.refuses(Flags{}, "config.toml:3: clusters.c.ssl_ca", filepath.Join(w.Home, ".config/galeratop/ca.pem"))
 	w.config("[clusters.c]\nseeds = ['x']\nssl_cert = '~/c.pem'\nssl_key = '~/k.pem'\n")
 	equal(t, "client certificates", len(w.resolve(Flags{}).tls.cert), 1)
+}
+
+func TestOnlyTheUnverifiedModesAcceptRSAKeyExchange(t *testing.T) {
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ca := newAuthority(t)
+	about := &x509.Certificate{SerialNumber: big.NewInt(2), DNSNames: []string{"db1"}, NotAfter: time.Now().Add(time.Hour)}
+	der, err := x509.CreateCertificate(rand.Reader, about, ca.cert, key.Public(), ca.key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := newTestEnv(t)
+	for _, suite := range []uint16{tls.TLS_RSA_WITH_AES_256_CBC_SHA, tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256} {
+		for _, mode := range sslModes[1:] {
+			target := w.resolve(Flags{SSLMode: mode, SSLCA: w.file("ca.pem", ca.pem)})
+			here, there := net.Pipe()
+			go func() {
+				_ = tls.Server(there, &tls.Config{
+					Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}},
+					MaxVersion:   tls.VersionTLS12, CipherSuites: []uint16{suite},
+				}).Handshake()
+				_ = there.Close()
+			}()
+			err := tls.Client(here, target.tls.config("db1")).HandshakeContext(t.Context())
+			_ = here.Close()
+			refused := target.tls.verifies() && suite == tls.TLS_RSA_WITH_AES_256_CBC_SHA
+			equal(t, mode+" refuses "+tls.CipherSuiteName(suite), err != nil, refused)
+		}
+	}
+}
+
+func TestVerificationIsNeverDroppedSilently(t *testing.T) {
+	w := newTestEnv(t)
+	w.file(".my.cnf", "[client]\nssl-mode=REQUIRED\n")
+	w.refuses(Flags{SSLVerifyServerCert: true}, "--ssl-verify-server-cert:", "--ssl-ca", "--skip-ssl-verify-server-cert")
+	w.file(".my.cnf", "[client]\nskip-ssl\nssl-verify-server-cert\n")
+	contains(t, strings.Join(w.resolve(Flags{}).Warnings, " "), ".my.cnf:3", SSLDisabled)
 }

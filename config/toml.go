@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/internal/owned"
 	"github.com/galeratop/galeratop/phrase"
@@ -95,7 +96,11 @@ const keySep = "\x00"
 
 // where returns a key's location: "config.toml:12: clusters.shop.port".
 func (d *document) where(key ...string) string {
-	return at(d.path, d.lines[strings.Join(key, keySep)]) + ": " + strings.Join(key, ".")
+	name := strings.Join(key, ".")
+	if MayHoldPassword(name) { // some keys are addresses
+		name = shown(name)
+	}
+	return at(d.path, d.lines[strings.Join(key, keySep)]) + ": " + name
 }
 
 // clusterNames returns the configured clusters in alphabetical order.
@@ -134,6 +139,10 @@ func loadDocument(env Env, named string) (*document, error) {
 
 // parseDocument decodes config.toml strictly and validates all values, even for unused clusters.
 func parseDocument(path string, data []byte) (*document, error) {
+	data, err := plainText(path, data)
+	if err != nil {
+		return nil, err
+	}
 	d := &document{path: path}
 	decoder := toml.NewDecoder(bytes.NewReader(data)).DisallowUnknownFields()
 	if err := decoder.Decode(&d.config); err != nil {
@@ -164,7 +173,14 @@ func decodeError(path string, data []byte, err error) error {
 	if !errors.As(err, &e) {
 		return &Error{Where: path, What: strings.TrimPrefix(err.Error(), "toml: ")}
 	}
-	row, _ := e.Position()
+	row, column := e.Position()
+	text := lineOf(data, row)
+	if odd := lookalike(text[min(max(column-1, 0), len(text)):]); odd != "" {
+		return &Error{Where: at(path, row), What: "the line has " + odd, Hint: "type a plain one in its place"}
+	}
+	if !utf8.ValidString(text) {
+		return &Error{Where: at(path, row), What: "the line is not UTF-8", Hint: "save the file as UTF-8"}
+	}
 	key := e.Key()
 	if len(key) == 0 {
 		key = keyAt(data, row)
@@ -173,16 +189,19 @@ func decodeError(path string, data []byte, err error) error {
 		return &Error{Where: at(path, row), What: strings.Join(key, ".") + " must be " + want}
 	}
 	what := strings.TrimPrefix(e.Error(), "toml: ")
-	if mentionsSecret(data, row) {
+	if strings.Contains(strings.ToLower(text), "password") || MayHoldPassword(text) {
 		what = "the value of the password is not valid TOML" // the decoder's message would quote part of it
 	}
 	return &Error{Where: at(path, row), What: what}
 }
 
-// mentionsSecret reports whether a line may hold a password.
-func mentionsSecret(data []byte, row int) bool {
-	lines := bytes.Split(data, []byte("\n"))
-	return row > 0 && row <= len(lines) && bytes.Contains(lines[row-1], []byte("password"))
+// lineOf returns a line by its number, or "".
+func lineOf(data []byte, row int) string {
+	lines := strings.Split(string(data), "\n")
+	if row < 1 || row > len(lines) {
+		return ""
+	}
+	return lines[row-1]
 }
 
 // firstUnknown finds the unknown key in the document itself: the decoder's report of one in an inline table leaves parts
@@ -222,12 +241,25 @@ func unknownKey(path string, row int, key []string) error {
 		if next == nil {
 			return &Error{
 				Where: at(path, row), What: "unknown key " + strings.Join(key[:i+1], "."),
-				Hint: phrase.Hint(part, valid),
+				Hint: keyHint(strings.ToLower(part), valid),
 			}
 		}
 		t = next
 	}
 	return &Error{Where: at(path, row), What: "unknown key " + strings.Join(key, ".")}
+}
+
+// keysMeant maps the words of other programs to ours, where spelling would suggest the wrong key or none.
+var keysMeant = map[string]string{
+	"host": "seeds", "hosts": "seeds", "hostname": "seeds", "address": "seeds", "addresses": "seeds", "server": "seeds",
+	"servers": "seeds", "url": "seeds", "dsn": "seeds", "username": "user", "pass": "password", "ssl": "ssl_mode", "tls": "ssl_mode",
+}
+
+func keyHint(key string, valid []string) string {
+	if meant := keysMeant[key]; slices.Contains(valid, meant) {
+		key = meant
+	}
+	return phrase.Hint(key, valid)
 }
 
 // schemaStep goes one key down in the schema. It returns nil and the valid keys when there is no such key.
@@ -241,7 +273,7 @@ func schemaStep(t reflect.Type, key string) (next reflect.Type, valid []string) 
 	case reflect.Struct:
 		for f := range t.Fields() {
 			tag := f.Tag.Get("toml")
-			if tag == key {
+			if strings.EqualFold(tag, key) { // as the decoder does
 				return f.Type, nil
 			}
 			valid = append(valid, tag)
