@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unsafe"
+
+	"github.com/galeratop/galeratop/config"
 )
 
 // takeArgs returns a copy of the arguments after the program name and overwrites passwords in the originals, which are
@@ -14,11 +16,11 @@ func takeArgs(argv []string) []string {
 		args = append(args, strings.Clone(a))
 	}
 	for i, a := range args {
-		if a == "--" {
-			break
-		}
-		if at := passwordOffset(a); at > 0 {
+		isFlag := !slices.Contains(args[:i], "--")
+		if at := passwordOffset(a); at > 0 && isFlag {
 			overwrite(argv[i+1][at:])
+		} else if config.MayHoldPassword(a) {
+			overwrite(argv[i+1])
 		}
 	}
 	return args
@@ -48,7 +50,7 @@ func overwrite(s string) {
 }
 
 // expandPasswordFlag rewrites -pPASSWORD as --password=PASSWORD: pflag supports attached optional values only on long
-// names.
+// names. A bare -p gets a copy of the word after it, which may be meant as the password; see finishFlags.
 func expandPasswordFlag(args []string) []string {
 	out := slices.Clone(args)
 	for i, a := range out {
@@ -57,6 +59,10 @@ func expandPasswordFlag(args []string) []string {
 		}
 		if strings.HasPrefix(a, "-p") && len(a) > 2 {
 			out[i] = "--password=" + a[2:]
+		}
+		bare := a == "-p" || a == "--password"
+		if bare && i+1 < len(out) && !strings.HasPrefix(out[i+1], "-") {
+			out[i] = "--password=" + askPassword + out[i+1]
 		}
 	}
 	return out

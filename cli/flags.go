@@ -1,6 +1,10 @@
 package cli
 
 import (
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -18,7 +22,7 @@ func connectFlags(fs *pflag.FlagSet, f *config.Flags) { connectFlagsWith(fs, f, 
 // connectFlagsWith is connectFlags with --defaults-file renamed, for commands where that flag means the server's file.
 func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs.SortFlags = false
-	fs.StringVarP(&f.Host, "host", "h", "", "connect to this host; more may follow as arguments")
+	fs.StringVarP(&f.Host, "host", "h", "", "connect to this host, list or URL; more may follow as arguments")
 	fs.IntVarP(&f.Port, "port", "P", 0, "port (default 3306)")
 	fs.StringVarP(&f.User, "user", "u", "", "account (default: option files, then the login name)")
 	fs.StringVarP(&f.Password, "password", "p", "", "password; prompts if no value is given")
@@ -31,11 +35,44 @@ func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs.BoolVar(&f.NoDefaults, "no-defaults", false, "read no option files")
 	fs.StringVar(&f.LoginPath, "login-path", "", "read this group of ~/.mylogin.cnf")
 	fs.StringVar(&f.SSLMode, "ssl-mode", "", "encryption: DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY")
+	switchFlags(fs, "ssl", &f.SSL, &f.SkipSSL, "same as --ssl-mode=REQUIRED", "same as --ssl-mode=DISABLED")
+	switchFlags(fs, "ssl-verify-server-cert", &f.SSLVerifyServerCert, &f.SkipSSLVerifyServerCert,
+		"same as --ssl-mode=VERIFY_IDENTITY", "undo ssl-verify-server-cert of an option file")
 	fs.StringVar(&f.SSLCA, "ssl-ca", "", "trusted certificate authorities, a PEM file")
 	fs.StringVar(&f.SSLCert, "ssl-cert", "", "client certificate, a PEM file")
 	fs.StringVar(&f.SSLKey, "ssl-key", "", "key of the client certificate, a PEM file")
 	fs.StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
 }
+
+// switchFlags adds a switch as the mariadb client spells it: --NAME, --NAME=0, --skip-NAME, --disable-NAME. The last wins.
+func switchFlags(fs *pflag.FlagSet, name string, on, off *bool, onHelp, offHelp string) {
+	add := func(flag, help string, set, unset *bool) {
+		fs.VarPF(switchValue{set, unset}, flag, "", help).NoOptDefVal = "true"
+	}
+	add(name, onHelp, on, off)
+	add("skip-"+name, offHelp, off, on)
+	add("disable-"+name, offHelp, off, on)
+	fs.Lookup("disable-" + name).Hidden = true
+}
+
+// switchValue is a boolean flag that also clears its opposite.
+type switchValue struct{ value, opposite *bool }
+
+// Set implements pflag.Value.
+func (v switchValue) Set(text string) error {
+	on, err := strconv.ParseBool(strings.NewReplacer("on", "1", "off", "0").Replace(strings.ToLower(text)))
+	if err != nil {
+		return errors.New("use 1, 0, on, off, true or false")
+	}
+	*v.value, *v.opposite = on, !on
+	return nil
+}
+
+// String implements pflag.Value.
+func (v switchValue) String() string { return strconv.FormatBool(*v.value) }
+
+// Type implements pflag.Value.
+func (v switchValue) Type() string { return "bool" }
 
 // screenFlags adds the console's display flags.
 func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
@@ -62,7 +99,11 @@ func privacyFlag(fs *pflag.FlagSet, f *config.Flags) {
 func finishFlags(fs *pflag.FlagSet, f *config.Flags, args []string) {
 	f.Args = args
 	if fs.Changed("password") {
-		f.PasswordAsk = f.Password == askPassword
+		next, bare := strings.CutPrefix(f.Password, askPassword)
+		if bare && slices.Contains(args, next) {
+			f.AfterPassword = next
+		}
+		f.PasswordAsk = bare
 		f.PasswordSet = !f.PasswordAsk
 		if f.PasswordAsk {
 			f.Password = ""

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -58,6 +60,9 @@ func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *
 		file := roster.Default()
 		if len(names) == 0 {
 			return a.listRemembered(file, cluster)
+		}
+		if slices.ContainsFunc(names, config.MayHoldPassword) {
+			return usage("give a node's name or HOST:PORT, not a URL")
 		}
 		for _, name := range names {
 			if err := a.editRoster(file, edit, name, cluster, outcome); err != nil {

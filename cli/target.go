@@ -28,8 +28,14 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 		a.warn("warning: " + model.Printable(w, 500))
 	}
 	if t.NeedsPassword() {
+		if mayBePassword(&f, t) && terminalOf(a.in) != nil {
+			a.warn("the word after -p is taken for a host; -pPASSWORD takes no space")
+		}
 		password, err := a.askPassword()
 		if err != nil {
+			return nil, err
+		}
+		if err := spaceAfterPassword(&f, t, password); err != nil {
 			return nil, err
 		}
 		t.SetPassword(password)
@@ -37,10 +43,28 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 	return t, nil
 }
 
+// mayBePassword reports whether the command line reads like "-p secret host". It could be "-p db1 db2" too, and asking a
+// name server would give the word away.
+func mayBePassword(f *config.Flags, t *config.Target) bool {
+	otherHosts := len(f.Args) > 1 || f.Host != ""
+	return f.AfterPassword != "" && t.Cluster == "" && otherHosts && !strings.ContainsAny(f.AfterPassword, ".:/,")
+}
+
+// spaceAfterPassword tells by the answer to the prompt that the word after -p was the password, before it is resolved.
+func spaceAfterPassword(f *config.Flags, t *config.Target, typed string) error {
+	switch {
+	case typed != "" && typed == f.AfterPassword && t.Cluster == "":
+		return config.SpaceAfterPassword("the word after it is the password, and would be taken for a host")
+	case typed == "" && mayBePassword(f, t):
+		return config.SpaceAfterPassword("no password was typed, so the word after it may be one")
+	}
+	return nil
+}
+
 func (a *app) askPassword() (string, error) {
 	in := terminalOf(a.in)
 	if in == nil {
-		return "", usage("-p needs a terminal to ask for the password; use an option file, MYSQL_PWD or --password=...")
+		return "", usage("-p needs a terminal to ask for the password; use an option file, MYSQL_PWD or -pPASSWORD without a space")
 	}
 	defer disableEcho(in.Fd())()
 	_, _ = fmt.Fprint(a.streams.err, "Enter password: ")

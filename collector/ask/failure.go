@@ -37,7 +37,7 @@ var codeKinds = []struct {
 // Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	reason := model.Printable(failureText(kind, err), 300)
+	reason := model.Printable(cmp.Or(wrongPort(address, kind, err), failureText(kind, err)), 300)
 	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isHung(err)}
 }
 
@@ -103,6 +103,21 @@ var advice = map[model.FailureKind]string{
 	model.FailTimeout: "no answer in time: the server hangs or the network drops packets",
 	model.FailLost:    "connection lost: the server stopped or closed the connection",
 	model.FailHost:    "unknown host name",
+}
+
+// wrongPort explains the failure of a port that is not for SQL, or returns "". The group port sends a greeting of its own
+// or, with TLS, waits in silence.
+func wrongPort(address string, kind model.FailureKind, err error) string {
+	_, speaksSQL := errors.AsType[*mysql.MySQLError](err)
+	connected := kind == model.FailOther || kind == model.FailLost || isHung(err)
+	garbled := errors.Is(err, mysql.ErrPktSync)
+	switch {
+	case strings.HasSuffix(address, ":4567") && connected && !speaksSQL:
+		return "4567 is Galera's group port: give the SQL port, usually 3306"
+	case garbled:
+		return "the answer is not in the MySQL protocol: is this the SQL port, and not Galera's group port?"
+	}
+	return ""
 }
 
 func failureText(kind model.FailureKind, err error) string {

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// hostLookup is net.Resolver's LookupHost.
+type hostLookup func(ctx context.Context, host string) ([]string, error)
+
+// suggestCommands makes root refuse a first argument that resembles a command and is neither a cluster nor a host.
+func suggestCommands(root *cobra.Command, f *config.Flags, lookup hostLookup) {
+	root.Args = func(c *cobra.Command, args []string) error { return mistypedCommand(c, f, args, lookup) }
+	// The flags of the command that was meant are unknown to root.
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		if c != root {
+			return err
+		}
+		if mistyped := mistypedCommand(c, f, c.Flags().Args(), lookup); mistyped != nil {
+			return mistyped
+		}
+		return err
+	})
+}
+
+func mistypedCommand(root *cobra.Command, f *config.Flags, args []string, lookup hostLookup) error {
+	if len(args) == 0 || strings.ContainsAny(args[0], ".:/,@") || f.Password == askPassword+args[0] {
+		return nil
+	}
+	word := args[0]
+	names := []string{"version"}
+	for _, c := range root.Commands() {
+		if !c.Hidden {
+			names = append(names, c.Name())
+		}
+	}
+	meant := phrase.Nearest(strings.ToLower(word), names)
+	if meant == "" || resemblesCluster(word, f.ConfigFile) || !isUnknownHost(root.Context(), word, lookup) {
+		return nil
+	}
+	if meant == "version" {
+		meant = "--version"
+	}
+	return usage("%s is not a command, a cluster or a known host; did you mean galeratop %s?", word, meant)
+}
+
+// resemblesCluster is also true if the configuration cannot be read: that error comes first.
+func resemblesCluster(word, configFile string) bool {
+	report, err := config.Check(config.OSEnv(), configFile)
+	return err != nil || slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool {
+		return phrase.Nearest(word, []string{c.Name}) != ""
+	})
+}
+
+func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	_, err := lookup(ctx, host)
+	dns, failed := errors.AsType[*net.DNSError](err)
+	return failed && !dns.IsTimeout
+}
