@@ -112,12 +112,12 @@ func TestNoPartOfAnyPasswordIsPrintable(t *testing.T) {
 	parts := strings.Split("QQ QQ QQ @ : / ? & = , ; ( ) % # [ ] 1 ://", " ")
 	w := newTestEnv(t)
 	for range 1000 {
-		secret := ""
+		var secret strings.Builder
 		for range 1 + random.IntN(7) {
-			secret += parts[random.IntN(len(parts))]
+			secret.WriteString(parts[random.IntN(len(parts))])
 		}
 		for _, form := range []string{"mysql://u:%s@a:1/db", "u:%s@tcp(a:1)/db", "jdbc:mariadb://a,b/db?user=u&password=%s", "u:%s@a"} {
-			text := fmt.Sprintf(form, secret)
+			text := fmt.Sprintf(form, secret.String())
 			if got := printable(w, Flags{Host: text}); strings.Contains(got, "QQ") {
 				t.Fatalf("%s: %s", text, got)
 			}

@@ -99,14 +99,14 @@ func missingCA(mode string, merged layer) error {
 // unverifiedSuites adds RSA key exchange to the usual cipher suites: stock MySQL 5.7 has no other in common with Go. It
 // lacks forward secrecy, so it comes last (crypto/tls sets the order) and the verifying modes do without.
 func unverifiedSuites() []uint16 {
-	ids := []uint16{
-		tls.TLS_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_RSA_WITH_AES_256_GCM_SHA384,
-		tls.TLS_RSA_WITH_AES_128_CBC_SHA, tls.TLS_RSA_WITH_AES_256_CBC_SHA,
-	}
-	for _, suite := range tls.CipherSuites() {
+	usual := tls.CipherSuites()
+	ids := make([]uint16, 0, len(usual))
+	for _, suite := range usual {
 		ids = append(ids, suite.ID)
 	}
-	return ids
+	return append(ids,
+		tls.TLS_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_RSA_WITH_AES_256_GCM_SHA384,
+		tls.TLS_RSA_WITH_AES_128_CBC_SHA, tls.TLS_RSA_WITH_AES_256_CBC_SHA)
 }
 
 // loadPair reads the client's own certificate.
