@@ -1,0 +1,34 @@
+//go:build linux
+
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
+	toml := file(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
+	address := closedPort(t)
+	for _, c := range []struct {
+		line, typed string
+		connects    bool
+	}{
+		{"-p hunter2 " + address, "hunter2", false},
+		{"-p hunter2 " + address, "", false},
+		{"-p hunter2", "hunter2", false},
+		{"-p " + address, "", true},
+		{"-P 1 -p localhost " + address, "hunter2", true},
+		{"-p shop", "shop", true},
+	} {
+		term := inTerminal(t, append([]string{"check", "--no-defaults", "--config", toml}, strings.Fields(c.line)...)...)
+		term.shows("Enter password")
+		if _, err := term.screen.WriteString(c.typed + "\n"); err != nil {
+			t.Fatal(err)
+		}
+		term.waitExit()
+		if got := term.text(); strings.Contains(got, "hunter2") || strings.Contains(got, "refused") != c.connects {
+			t.Errorf("%s: %q", c.line, got)
+		}
+	}
+}
