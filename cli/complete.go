@@ -53,8 +53,9 @@ func completeFormat(c *cobra.Command, _ []string, typed string) ([]string, cobra
 }
 
 func completeScenario(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
-	var names []string
-	for _, s := range demo.Scenarios() {
+	scenarios := demo.Scenarios()
+	names := make([]string, 0, len(scenarios))
+	for _, s := range scenarios {
 		names = append(names, cobra.CompletionWithDesc(s.Name, s.About))
 	}
 	return startingWith(typed, names), cobra.ShellCompDirectiveNoFileComp

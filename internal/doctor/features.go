@@ -48,9 +48,9 @@ func (d *Doctor) encryption(ctx context.Context, s *server, address string) Chec
 
 // features checks the server's settings and plugins.
 func (s *server) features(ctx context.Context) []Check {
-	checks := []Check{s.performanceSchema(), s.metadataLocks(ctx)}
+	schema, locks := s.performanceSchema(), s.metadataLocks(ctx)
 	if !s.mariaDB() {
-		return checks
+		return []Check{schema, locks}
 	}
 	userstat := Check{
 		ID: "userstat", Status: Optional, Text: "userstat", Without: []string{"which account is refused; the likeliest one is named"},
@@ -60,7 +60,7 @@ func (s *server) features(ctx context.Context) []Check {
 		ID: "disks", Status: Optional, Text: "the plugin disks", Without: []string{"which disk is full"},
 		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
 	}
-	return append(checks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS")))
+	return []Check{schema, locks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS"))}
 }
 
 func pluginSQL(name string) string {
