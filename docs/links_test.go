@@ -1,0 +1,96 @@
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	fenced  = regexp.MustCompile("(?ms)^```.*?^```")
+	heading = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	anchor  = regexp.MustCompile(`<a id="([^"]+)">`)
+	noSlug  = regexp.MustCompile(`[^\pL\pN _-]`)
+)
+
+func glob(t *testing.T, pattern string) []string {
+	t.Helper()
+	paths, err := filepath.Glob(pattern)
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("%s: %v, %v", pattern, paths, err)
+	}
+	return paths
+}
+
+func prose(t *testing.T, page string) string {
+	t.Helper()
+	return fenced.ReplaceAllString(read(t, page), "")
+}
+
+// anchors returns what may follow # in a link to the page, as GitHub derives it from the headings.
+func anchors(t *testing.T, page string) (ids []string) {
+	t.Helper()
+	text := prose(t, page)
+	for _, m := range heading.FindAllStringSubmatch(text, -1) {
+		ids = append(ids, strings.ReplaceAll(noSlug.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
+	}
+	for _, m := range anchor.FindAllStringSubmatch(text, -1) {
+		ids = append(ids, m[1])
+	}
+	return ids
+}
+
+func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
+	linked := map[string]bool{}
+	for _, page := range append(glob(t, "../docs/*.md"), glob(t, "../*.md")...) {
+		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
+			if strings.Contains(m[1], "://") {
+				continue
+			}
+			file, id, _ := strings.Cut(m[1], "#")
+			target := page
+			if file != "" {
+				target = filepath.Join(filepath.Dir(page), file)
+			}
+			linked[target] = true
+			if _, err := os.Stat(target); err != nil {
+				t.Errorf("%s links to %s: %v", page, m[1], err)
+			} else if id != "" && !slices.Contains(anchors(t, target), id) {
+				t.Errorf("%s links to %s, but there is no such heading", page, m[1])
+			}
+		}
+	}
+	for _, picture := range append(glob(t, "../docs/*.svg"), glob(t, "../docs/*.png")...) {
+		if !linked[filepath.Clean(picture)] {
+			t.Errorf("no page shows %s", picture)
+		}
+	}
+}
+
+func TestTheReadmeListsEveryPage(t *testing.T) {
+	var listed []string
+	for _, cells := range tableRows(section(t, "../README.md", "## The manual")) {
+		for _, m := range link.FindAllStringSubmatch(cells[0], -1) {
+			listed = append(listed, strings.TrimPrefix(m[1], "docs/"))
+		}
+	}
+	sameNames(t, "the pages in the README's table", listed, glob(t, "*.md"))
+}
+
+func TestTheReadmeIsShortAndStartsWithWhatANewUserNeeds(t *testing.T) {
+	const screen, most = 40, 130
+	lines := slices.Collect(strings.Lines(read(t, "../README.md")))
+	if len(lines) > most {
+		t.Errorf("the README has %d lines, want at most %d", len(lines), most)
+	}
+	first := strings.Join(lines[:min(screen, len(lines))], "")
+	for _, command := range []string{"make build", "make release", "GRANT PROCESS", "galeratop doctor", "go run . demo", "go test ./..."} {
+		if !strings.Contains(first, command) {
+			t.Errorf("the first %d lines lack %q", screen, command)
+		}
+	}
+}
