@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
@@ -37,6 +38,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
 	root.AddCommand(a.doctor())
 	addCompletions(root)
+	suggestCommands(root, &f, net.DefaultResolver.LookupHost)
 	return root
 }
 
