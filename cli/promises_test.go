@@ -104,7 +104,7 @@ func TestPromisedExitCodes(t *testing.T) {
 		today = append(today, fmt.Sprintf("preflight with verdict %v: %d", k.Kind, k.Code))
 	}
 	for _, c := range commandsFrom((&app{}).root()) {
-		args := append(strings.Fields(c.CommandPath())[1:], "--no-such-flag")
+		args := strings.Fields(c.CommandPath() + " --no-such-flag")[1:]
 		code := run(t.Context(), args, streams{strings.NewReader(""), io.Discard, io.Discard})
 		today = append(today, fmt.Sprintf("%s with a wrong flag: %d", c.CommandPath(), code))
 	}
