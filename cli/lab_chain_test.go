@@ -39,15 +39,16 @@ func startChain(t *testing.T) *chainLab {
 	mustExec(t, l.origin, "CREATE DATABASE chain", "CREATE TABLE chain.t (id INT AUTO_INCREMENT PRIMARY KEY)")
 	l.seeds = []string{l.origin.Address, l.middle.Address, l.last.Address}
 	for _, user := range []string{"mon", "lab"} {
-		l.warm[user] = collector.New(collector.Options{Seeds: l.seeds, Driver: func(address string) (*mysql.Config, error) {
+		c := collector.New(collector.Options{Seeds: l.seeds, Driver: func(address string) (*mysql.Config, error) {
 			cfg := mysql.NewConfig()
 			cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, user, user, &mysql.NopLogger{}
 			return cfg, nil
 		}})
+		l.warm[user] = c
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			l.warm[user].Run(t.Context())
+			c.Run(t.Context())
 		}()
 		t.Cleanup(func() { <-done })
 	}
