@@ -307,3 +307,12 @@ func (b *box) titleStyle(e *console.Env) draw.Style {
 	}
 	return e.St.Accent
 }
+
+// topologyLines draws the topology in at most maxHeight lines.
+func topologyLines(e *console.Env, width, maxHeight int) []string {
+	if maxHeight == 1 && len(e.Snap.Components) > 0 {
+		return []string{e.Line(width).To(1).Put(e.St.Accent, e.BoxTitle(&e.Snap.Components[0], 0)).String()}
+	}
+	lines := topology(e, width, max(maxHeight-2, 1))
+	return lines[:min(len(lines), max(maxHeight, 0))]
+}
