@@ -15,6 +15,7 @@ type Glyphs struct {
 	Level                       [4]string
 	Ascending, Descending, More string
 	Cursor, Top, Tee            string
+	meterFull, meterEmpty       string
 }
 
 // Unicode is the default set.
@@ -30,6 +31,7 @@ var Unicode = &Glyphs{
 	Down: "✗", Stale: "◌", Connecting: "◌", Arbitrator: "◇", Replica: "◈", Sends: "◀", To: "▶",
 	Level:     [4]string{"●", "■", "▲", "✗"},
 	Ascending: "▲", Descending: "▼", More: "▼", Cursor: "▏", Top: "╴", Tee: "├",
+	meterFull: "█", meterEmpty: "░",
 }
 
 // ASCII is the set for terminals and fonts without Unicode.
@@ -45,4 +47,5 @@ var ASCII = &Glyphs{
 	Down: "X", Stale: "?", Connecting: ".", Arbitrator: "g", Replica: "r", Sends: "<", To: ">",
 	Level:     [4]string{"*", "i", "!", "X"},
 	Ascending: "^", Descending: "v", More: "v", Cursor: "_", Top: "^", Tee: "|",
+	meterFull: "|", meterEmpty: ".",
 }

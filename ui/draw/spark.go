@@ -86,3 +86,16 @@ func RoundTop(v float64) float64 {
 	}
 	return 10 * unit
 }
+
+// Meter appends a bar that is filled to a share between 0 and 1. Any share above 0 shows, and only 1 fills the bar.
+func (l *Line) Meter(full, empty Style, share float64, width int) *Line {
+	width = min(width, l.Left())
+	filled := 0
+	switch {
+	case share >= 1:
+		filled = width
+	case share > 0:
+		filled = min(max(int(math.Round(share*float64(width))), 1), width-1)
+	}
+	return l.Fill(full, l.g.meterFull, filled).Fill(empty, l.g.meterEmpty, width-max(filled, 0))
+}

@@ -1,8 +1,11 @@
 package draw
 
 import (
+	"image/color"
+	"strings"
+
+	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/colorprofile"
-	"github.com/charmbracelet/x/ansi"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/themes"
@@ -24,62 +27,83 @@ type Styles struct {
 	Production, Alarm, Alert      Style
 	Selection                     Style
 	Keyword, literal, comment     Style
+
+	theme   *themes.Theme
+	profile colorprofile.Profile
+	blocks  *blockCache
 }
 
-// NewStyles turns a theme's roles into escape sequences that the terminal's
-// colour profile knows. Without colours, what must stand out is bold or
-// reversed: a symbol or a word carries the meaning anyway.
+// NewStyles turns a theme's roles into escape sequences that the terminal's colour profile knows.
 func NewStyles(t *themes.Theme, profile colorprofile.Profile) *Styles {
-	of := func(r themes.Role) Style { return sequence(t.Style(r), profile) }
-	// Graph columns use the role's distinctive colour, which may be its background.
-	ink := func(r themes.Role) Style {
-		s := t.Style(r)
-		if s.Background != nil && !s.Reverse {
-			s.Foreground = s.Background
-		}
-		return sequence(themes.Style{Foreground: s.Foreground}, profile)
+	s := &Styles{theme: t, profile: profile, blocks: &blockCache{inks: map[Style]lipgloss.Style{}}}
+	of := func(r themes.Role) Style {
+		look := s.Lipgloss(r)
+		st := prefix(look)
+		s.blocks.inks[st] = ink(look)
+		return st
 	}
-	s := &Styles{
-		GraphWarn: ink(themes.Warn), GraphCrit: ink(themes.Crit),
-		Text: of(themes.Text), Dim: of(themes.Dim), Accent: of(themes.Accent), Title: of(themes.Title),
-		Key: of(themes.Key), Ok: of(themes.OK), Notice: of(themes.Notice), Warn: of(themes.Warn),
-		Crit: of(themes.Crit), Border: of(themes.Border), Graph: of(themes.Graph), Bar: of(themes.Bar),
-		BarStrong: of(themes.BarStrong), BarDim: of(themes.BarDim), Production: of(themes.Production),
-		Alarm: of(themes.Alarm), Alert: of(themes.Alert), Selection: of(themes.Selection),
-		Keyword: of(themes.Keyword), literal: of(themes.Literal), comment: of(themes.Comment),
-	}
-	if profile <= colorprofile.ASCII {
-		const bold, faint, reverse = "\x1b[1m", "\x1b[2m", "\x1b[7m"
-		s.Dim, s.Border, s.comment, s.Keyword = faint, faint, faint, bold
-		s.Alarm, s.Alert, s.Production, s.Selection = bold+reverse, bold, reverse, reverse
-	}
+	s.Text, s.Dim, s.Accent, s.Title, s.Key = of(themes.Text), of(themes.Dim), of(themes.Accent), of(themes.Title), of(themes.Key)
+	s.Ok, s.Notice, s.Warn, s.Crit = of(themes.OK), of(themes.Notice), of(themes.Warn), of(themes.Crit)
+	s.Border, s.Graph = of(themes.Border), of(themes.Graph)
+	s.GraphWarn, s.GraphCrit = prefix(ink(s.Lipgloss(themes.Warn))), prefix(ink(s.Lipgloss(themes.Crit)))
+	s.Bar, s.BarStrong, s.BarDim = of(themes.Bar), of(themes.BarStrong), of(themes.BarDim)
+	s.Production, s.Alarm, s.Alert, s.Selection = of(themes.Production), of(themes.Alarm), of(themes.Alert), of(themes.Selection)
+	s.Keyword, s.literal, s.comment = of(themes.Keyword), of(themes.Literal), of(themes.Comment)
 	return s
 }
 
-func sequence(s themes.Style, profile colorprofile.Profile) Style {
-	var a ansi.Style
-	if s.Foreground != nil && profile > colorprofile.ASCII {
-		a = a.ForegroundColor(profile.Convert(s.Foreground))
+// Lipgloss returns a role's style in colours that the terminal has. Lip Gloss passes escape sequences through: give it,
+// and the Bubbles components that use it, only text that went through Clean.
+func (s *Styles) Lipgloss(r themes.Role) lipgloss.Style {
+	if s.theme == nil {
+		return lipgloss.NewStyle()
 	}
-	if s.Background != nil && profile > colorprofile.ASCII {
-		a = a.BackgroundColor(profile.Convert(s.Background))
+	look := s.theme.Lipgloss(r)
+	if s.profile <= colorprofile.ASCII {
+		return colourless(r, look)
 	}
-	if s.Bold {
-		a = a.Bold()
+	if c := look.GetForeground(); isColour(c) {
+		look = look.Foreground(s.profile.Convert(c))
 	}
-	if s.Dim {
-		a = a.Faint()
+	if c := look.GetBackground(); isColour(c) {
+		look = look.Background(s.profile.Convert(c))
 	}
-	if s.Underline {
-		a = a.Underline(true)
+	return look
+}
+
+// colourless makes what must stand out bold or reversed. A symbol or a word carries the meaning anyway.
+func colourless(r themes.Role, look lipgloss.Style) lipgloss.Style {
+	plain := lipgloss.NewStyle()
+	switch r {
+	case themes.Dim, themes.Border, themes.Comment:
+		return plain.Faint(true)
+	case themes.Keyword, themes.Alert:
+		return plain.Bold(true)
+	case themes.Alarm:
+		return plain.Bold(true).Reverse(true)
+	case themes.Production, themes.Selection:
+		return plain.Reverse(true)
+	default:
+		return look.UnsetForeground().UnsetBackground()
 	}
-	if s.Reverse {
-		a = a.Reverse(true)
+}
+
+// ink returns a style's distinctive colour, which may be its background, for drawing graphs and borders.
+func ink(look lipgloss.Style) lipgloss.Style {
+	colour := look.GetForeground()
+	if isColour(look.GetBackground()) && !look.GetReverse() {
+		colour = look.GetBackground()
 	}
-	if len(a) == 0 {
-		return ""
-	}
-	return Style(a.String())
+	return lipgloss.NewStyle().Foreground(colour).BorderForeground(colour)
+}
+
+func isColour(c color.Color) bool { return c != lipgloss.NoColor{} }
+
+// prefix returns the escape sequence with which Lip Gloss starts a style.
+func prefix(look lipgloss.Style) Style {
+	const sample = "x" // in no SGR sequence
+	start, _, _ := strings.Cut(look.Render(sample), sample)
+	return Style(start)
 }
 
 // Level returns the style for a severity level.
