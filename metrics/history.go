@@ -115,3 +115,11 @@ func (h *History) Last(node string, m Metric, dst []model.Real) []model.Real {
 	}
 	return dst[:n]
 }
+
+// Time returns when the tick was taken that lies back ticks before the newest; zero if that is not known.
+func (h *History) Time(back int) time.Time {
+	if back < 0 || back >= h.Len() {
+		return time.Time{}
+	}
+	return h.times[(h.ticks-1-uint64(back))%uint64(h.depth)]
+}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -22,15 +23,58 @@ func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {
 	}
 }
 
-func TestTheGraphsOfAYoungConsoleShowWhatThereIsLarger(t *testing.T) {
-	s := &model.Snapshot{Interval: time.Second, Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}}}
-	e := &Env{Snap: s, Memory: Memory{Hist: metrics.NewHistory(1000)}}
-	for _, at := range [][2]int{{10, 2}, {100, 4}, {400, 8}} {
-		for e.HistoryLen() < at[0] {
-			e.Hist.Add(s)
+// rising returns a console whose only node answers one more query a second with every tick that add adds.
+func rising() (e *Env, add func(step time.Duration)) {
+	n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}
+	s := &model.Snapshot{At: time.Unix(1e9, 0), Nodes: []*model.Node{n}}
+	e = &Env{Snap: s, Memory: Memory{Hist: metrics.NewHistory(600), Day: metrics.NewDay()}}
+	return e, func(step time.Duration) {
+		s.At, s.Interval, n.Rates.Questions = s.At.Add(step), step, model.R(n.Rates.Questions.V+1)
+		e.Hist.Add(s)
+		e.Day.Add(s)
+	}
+}
+
+func TestAGraphIsNeverMostlyBlankAndItsSpanIsTrue(t *testing.T) {
+	e, add := rising()
+	add(time.Second)
+	for tick := 2; tick < 700; tick++ {
+		add(time.Second)
+		span := int(e.PlotSpan() / time.Second)
+		for _, columns := range []int{12, 20, 37, 150, 400} {
+			points := e.Plot(e.Snap.Nodes, metrics.Questions, columns, true)
+			blank := slices.IndexFunc(points, func(v model.Real) bool { return v.Known })
+			if len(points) != columns || blank > columns/2 || slices.Contains(points[blank:], model.Real{}) {
+				t.Fatalf("tick %d, %d columns: %v", tick, columns, points)
+			}
+			oldest, slack := max(1, tick-span+1), 2*span/columns+1
+			if got := int(points[blank].V); got < oldest || got > oldest+slack || int(points[columns-1].V) != tick {
+				t.Fatalf("tick %d, %d columns over %d s: %v", tick, columns, span, points)
+			}
 		}
-		if ticks := e.TicksPerColumn(40); ticks != at[1] {
-			t.Errorf("after %d ticks a column stands for %d", at[0], ticks)
-		}
+	}
+}
+
+func TestTheSpanOfAGraphStaysTrueWhenTheIntervalChanges(t *testing.T) {
+	e, add := rising()
+	for range 270 {
+		add(time.Second)
+	}
+	for range 30 {
+		add(5 * time.Second)
+	}
+	if got := e.PlotSpan(); (got - 7*time.Minute).Abs() > 5*time.Second {
+		t.Errorf("the span is %s", got)
+	}
+}
+
+func TestAnHourFillsAWideGraph(t *testing.T) {
+	e, add := rising()
+	for range 61 {
+		add(time.Minute)
+	}
+	e.Span = time.Hour
+	if points := e.Plot(e.Snap.Nodes, metrics.Questions, 150, false); points[0].V != 2 || points[149].V != 61 {
+		t.Errorf("%v", points)
 	}
 }

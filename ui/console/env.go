@@ -18,7 +18,7 @@ type Env struct {
 	draw.Kit
 	Memory
 	Snap    *model.Snapshot   // never nil
-	Span    time.Duration     // graph time range; 0: as many ticks as fit
+	Span    time.Duration     // graph time range; 0: the last minutes
 	Audited []actions.PastRun // actions run from this machine
 	Checked []model.Event     // the results of health checks
 	// Earlier is what the error logs tell of the time before the console started. Recorded is what it has loaded of that time.
@@ -100,35 +100,19 @@ func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Re
 			out = make([]model.Real, len(points))
 		}
 		for i, v := range points {
-			switch {
-			case !v.Known:
-			case most:
-				out[i] = model.R(max(out[i].V, v.V))
-			default:
-				out[i] = model.R(out[i].V + v.V)
-			}
+			combine(&out[i], v, most)
 		}
 	}
 	return out
 }
 
-// graphSpan is the time range of the Overview graphs.
-const graphSpan = 5 * time.Minute
-
-// TicksPerColumn returns the scale of the short-term graphs. With little history it zooms in; the scale doubles so that
-// it rarely changes.
+// TicksPerColumn returns how many whole ticks a column needs for Bars to cover the span of a Plot.
 func (e *Env) TicksPerColumn(columns int) int {
-	all := int(graphSpan / max(e.Snap.Interval, time.Second))
-	full := max(1, (all+columns-1)/max(1, columns))
-	ticks := min(2, full)
-	for ticks < full && ticks*columns < e.HistoryLen() {
-		ticks = min(2*ticks, full)
-	}
-	return ticks
+	return max(1, (e.plotTicks()+columns-1)/max(1, columns))
 }
 
-// Bars returns the latest columns of a graph over some nodes. Each is the mean of their sum over ticks ticks, or the
-// maximum if most is set. Columns start at fixed ticks, so the graph scrolls only when one is full.
+// Bars returns the latest columns of a graph over some nodes, at a fixed scale. Each is the mean of their sum over
+// ticks ticks, or the maximum if most is set. Graphs use Plot, which chooses the scale.
 func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most bool) []model.Real {
 	h, behind := e.past()
 	now := int(h.Ticks()) - behind //nolint:gosec // a console does not run for billions of years
@@ -136,37 +120,11 @@ func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most 
 		return nil
 	}
 	first := max((now-1)/ticks-columns+1, 0)
-	out, counted := make([]model.Real, (now-1)/ticks-first+1), make([]int, (now-1)/ticks-first+1)
-	// The console can rewind further than the graph history reaches.
-	span := max(min(now-first*ticks, e.HistoryLen()), 0)
-	sums := make([]model.Real, span)
-	for _, n := range of {
-		points := e.History(n.ID, m, span)
-		for i, v := range points {
-			at := &sums[len(sums)-len(points)+i]
-			switch {
-			case !v.Known:
-			case most:
-				*at = model.R(max(at.V, v.V))
-			default:
-				*at = model.R(at.V + v.V)
-			}
-		}
-	}
-	for i, v := range sums {
-		if c := (now-len(sums)+i)/ticks - first; v.Known && c >= 0 {
-			counted[c]++
-			if out[c].Known = true; most {
-				out[c].V = max(out[c].V, v.V)
-			} else {
-				out[c].V += v.V
-			}
-		}
-	}
+	out := make([]model.Real, (now-1)/ticks-first+1)
+	values := e.combined(of, m, now-first*ticks, most) // the console can rewind further than the history reaches
 	for i := range out {
-		if !most && counted[i] > 1 {
-			out[i].V /= float64(counted[i])
-		}
+		from := (first+i)*ticks - (now - len(values))
+		out[i] = summary(values[max(0, from):min(max(0, from+ticks), len(values))], most)
 	}
 	return out
 }

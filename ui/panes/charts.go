@@ -1,15 +1,13 @@
 package panes
 
 import (
-	"time"
-
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// chart is a graph of the cluster over the last minutes.
+// chart is a graph of one metric over the last minutes, for one node or several.
 type chart struct {
 	name        string
 	metric      metrics.Metric
@@ -48,11 +46,16 @@ func chartLines(e *console.Env, width, rows int) []string {
 		list = append(list, &charts[i])
 	}
 	list = list[:max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))]
+	return chartRow(e, list, e.Snap.Nodes, width, rows)
+}
+
+// chartRow renders charts of some nodes side by side, in equal widths, each rows high plus a title.
+func chartRow(e *console.Env, list []*chart, of []*model.Node, width, rows int) []string {
 	room := width - chartGap*(len(list)-1)
-	each, odd := room/len(list), room%len(list) // equal widths, so all cover the same period
+	each, odd := room/len(list), room%len(list)
 	lines := make([]string, rows+1)
 	for i, c := range list {
-		for row, part := range c.lines(e, each, rows) {
+		for row, part := range c.lines(e, of, each, rows) {
 			switch {
 			case i > 0 && i <= odd:
 				lines[row] += e.Line(chartGap + 1).String()
@@ -65,21 +68,20 @@ func chartLines(e *console.Env, width, rows int) []string {
 	return lines
 }
 
-func (c *chart) lines(e *console.Env, width, rows int) []string {
-	ticks := e.TicksPerColumn(width)
-	points := e.Bars(e.Snap.Nodes, c.metric, width, ticks, c.useMax)
-	span := "last " + draw.Coarse(time.Duration(ticks*width)*e.Snap.Interval)
-	if e.Span > 0 {
-		points, span = e.LongBars(c.metric, width, c.useMax), "last "+e.SpanLabel()
-	}
+// scaleWidth is the space right of a chart for the top of its scale.
+const scaleWidth = 5
+
+// lines renders the chart of some nodes: a title with the current value and the span, and rows of bars beside the scale.
+func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []string {
+	points := e.Plot(of, c.metric, width-scaleWidth, c.useMax)
 	top := c.top
 	if top == 0 {
 		top = draw.RoundTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
-	lines = append(lines, e.Rule(width, c.name+" "+c.format(c.now(e)), span, "", ""))
+	lines = append(lines, e.Rule(width, c.name+" "+c.format(c.now(e, of)), "last "+e.PlotSpanLabel(), "", ""))
 	for row := range rows {
-		l := e.Line(width).To(width - len(points))
+		l := e.Line(width)
 		block := draw.Graph(e.G, points, top, row, rows)
 		for i := 0; i < len(points); {
 			st := c.style(e, points[i])
@@ -90,9 +92,21 @@ func (c *chart) lines(e *console.Env, width, rows int) []string {
 			}
 			l.End(st)
 		}
+		if row == 0 {
+			l.Put(e.St.Dim, e.G.Top+c.scale(top))
+		}
 		lines = append(lines, l.String())
 	}
 	return lines
+}
+
+// scale formats the top of the scale to fit beside the graph.
+func (c *chart) scale(top float64) string {
+	text := c.format(model.R(top))
+	if c.metric == metrics.ReplicaLag && draw.Cells(text) >= scaleWidth {
+		return draw.Coarse(draw.Seconds(top))
+	}
+	return text
 }
 
 // style returns the colour of a bar. Paused writers stand out.
@@ -104,8 +118,8 @@ func (c *chart) style(e *console.Env, v model.Real) draw.Style {
 }
 
 // now returns the current value.
-func (c *chart) now(e *console.Env) model.Real {
-	points := e.Bars(e.Snap.Nodes, c.metric, 1, 1, c.useMax)
+func (c *chart) now(e *console.Env, of []*model.Node) model.Real {
+	points := e.Bars(of, c.metric, 1, 1, c.useMax)
 	if len(points) == 0 {
 		return model.Real{}
 	}

@@ -122,10 +122,7 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 	return table.Column[nodeRow]{
 		Title: title, About: about, Min: 12, Max: 20, Priority: priority,
 		Draw: func(l *draw.Line, n *nodeRow, width int) {
-			points := e.Bars([]*model.Node{n.Node}, m, width, e.TicksPerColumn(width), m == metrics.Paused)
-			if e.Span > 0 {
-				points, _ = e.LongHistory(n.ID, m, width)
-			}
+			points := e.Plot([]*model.Node{n.Node}, m, width, m == metrics.Paused)
 			st := e.St.Graph
 			if !n.Up() {
 				st = e.St.Dim
