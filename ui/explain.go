@@ -191,24 +191,13 @@ func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 		l.To(1).Put(s.St.Key, "v").Put(s.St.Crit, " new and worse: "+s.Redact(f.Title))
 		return
 	}
-	l.To(1).Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if len(m.follow(&s.Env)) > 1 {
-		l.Put(s.St.Key, "  Up Down").Put(s.St.Dim, " select a finding")
+	remedy, active, ack := dialogs.RemedyName(&s.Console, &m.chosen), m.over.IsZero(), "acknowledge for "+ackSpan(&m.chosen)
+	if !m.chosen.Acknowledged.IsZero() {
+		ack = "unacknowledge"
 	}
-	if name := dialogs.RemedyName(&s.Console, &m.chosen); name != "" && m.over.IsZero() {
-		l.Put(s.St.Key, "  a").Put(s.St.Dim, " "+name)
-	}
-	if m.over.IsZero() && s.whyNoAck() == "" {
-		word := " acknowledge for " + ackSpan(&m.chosen)
-		if !m.chosen.Acknowledged.IsZero() {
-			word = " unacknowledge"
-		}
-		l.Put(s.St.Key, "  A").Put(s.St.Dim, word)
-	}
-	l.Put(s.St.Key, "  y").Put(s.St.Dim, " copy")
-	if m.Lines > m.Height {
-		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
-	}
+	s.KeyHelp(l, console.Key("Esc", "back"), console.KeyIf(len(m.follow(&s.Env)) > 1, "Up Down", "select a finding"),
+		console.KeyIf(active && remedy != "", "a", remedy), console.KeyIf(active && s.whyNoAck() == "", "A", ack),
+		console.Key("y", "copy"), m.ScrollKey())
 }
 
 // ticket formats a finding as Markdown, with full dates and time zones for readers elsewhere.
@@ -296,58 +285,39 @@ func (m *explainMode) text(width int, spaced bool) []string {
 		note, noteStyle = "over since "+m.over.Local().Format("15:04:05")+", lasted "+draw.Duration(m.over.Sub(f.Since)), e.St.Ok
 		symbol, word, st = e.G.Level[model.LevelOK], "OVER", e.St.Ok
 	}
-	lines := []string{e.Rule(width, word, "", note, noteStyle)}
-	for i, part := range console.Prose(e.Redact(f.Title), width-3) {
-		l := e.Line(width).To(1)
-		if i == 0 {
-			l.Put(st, symbol)
-		}
-		lines = append(lines, l.To(3).Put(st, part).String())
-	}
+	p := e.FindingPage(width, spaced).Add(e.Rule(width, word, "", note, noteStyle)).Item(e.Mark(st, symbol), st, f.Title)
 	if m.replaced != "" {
-		lines = append(lines, e.Line(width).To(3).Clip(e.St.Dim, "took over from: "+e.Redact(m.replaced), width-4).String())
+		p.Note(e.St.Dim, "  took over from: "+e.Redact(m.replaced))
 	}
-	if width < 2*console.MinColumnWidth {
-		parts := [][]string{e.Meaning(f, width, spaced), e.Evidence(f, width, spaced), m.remedy(width, spaced)}
-		if !spaced {
-			// On a small screen the evidence must not push what to do off the screen.
-			parts[1], parts[2] = parts[2], parts[1]
-		}
-		return append(lines, slices.Concat(parts...)...)
+	if spaced && !p.Wide() {
+		return m.remedy(p.Meaning(f.Why).Evidence(f.Evidence)).Lines()
 	}
-	left := width/2 - draw.ColumnGap
-	words := append(e.Meaning(f, left, spaced), m.remedy(left, spaced)...)
-	return append(lines, console.Beside(e, words, e.Evidence(f, width-left-draw.ColumnGap, spaced), left, width)...)
+	// On a small screen the evidence must not push what to do off the screen.
+	return p.Columns(func(p *console.Page) { m.remedy(p.Meaning(f.Why)) }, func(p *console.Page) { p.Evidence(f.Evidence) }).Lines()
 }
 
-// remedy renders the "What to do" steps and the keys that perform them.
-func (m *explainMode) remedy(width int, spaced bool) []string {
+// remedy adds the "What to do" steps and the keys that perform them.
+func (m *explainMode) remedy(p *console.Page) *console.Page {
 	s, f := m.of, &m.chosen
-	e := &s.Env
 	if len(f.Do) == 0 {
-		return nil
+		return p
 	}
-	lines := e.Heading("What to do", width, spaced)
+	label := func(text string) *draw.Line { return s.Line(4+max(2, len(text))).To(3).Put(s.St.Key, text) }
+	p.Heading("What to do")
 	for i, step := range f.Do {
-		number := strconv.Itoa(i+1) + "."
-		indent := 3 + draw.Cells(number) + 1
-		for n, part := range console.Prose(e.Redact(step), width-indent) {
-			l := e.Line(width).To(3)
-			if n == 0 {
-				l.Put(e.St.Key, number)
-			}
-			lines = append(lines, l.To(indent).Put(e.St.Text, part).String())
-		}
+		p.Item(label(strconv.Itoa(i+1)+"."), s.St.Text, step)
 	}
-	if procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "" && m.over.IsZero() {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Key, "R").To(6).Put(e.St.Notice, "recovery: guided, one confirmed step at a time").String())
+	if !m.over.IsZero() {
+		return p
 	}
-	if name := dialogs.RemedyName(&s.Console, f); name != "" && m.over.IsZero() {
-		l := e.Line(width).To(3).Put(e.St.Key, "a").To(6)
-		if why := s.WhyReadOnly(); why != "" {
-			return append(lines, l.Put(e.St.Dim, name+" ("+why+")").String())
-		}
-		lines = append(lines, l.Put(e.St.Notice, name+": shows the plan and asks first").String())
+	if procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "" {
+		p.Verbatim(label("R"), s.St.Notice, "recovery: guided, one confirmed step at a time")
 	}
-	return lines
+	switch name, why := dialogs.RemedyName(&s.Console, f), s.WhyReadOnly(); {
+	case name != "" && why != "":
+		p.Verbatim(label("a"), s.St.Dim, name+" ("+why+")")
+	case name != "":
+		p.Verbatim(label("a"), s.St.Notice, name+": shows the plan and asks first")
+	}
+	return p
 }

@@ -2,11 +2,13 @@ package console
 
 import (
 	"slices"
+	"unicode/utf8"
 
 	"charm.land/bubbles/v2/key"
 	"charm.land/bubbles/v2/textinput"
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -27,14 +29,21 @@ const maxInput = 1000
 
 func (i *Input) cursor() int { return max(0, len(i.Text)-i.after) }
 
+// newEditor returns a focused editor that shows about width cells of text; 0: all. Its cursor does not blink.
+func newEditor(text string, cursor, width int, styles textinput.Styles) textinput.Model {
+	editor := textinput.New()
+	editor.Prompt, editor.CharLimit = "", maxInput
+	editor.SetStyles(styles)
+	editor.SetWidth(width)
+	editor.Focus()
+	editor.SetValue(text)
+	editor.SetCursor(cursor)
+	return editor
+}
+
 // Press edits the text or moves the cursor; it reports whether the text has changed.
 func (i *Input) Press(k tea.KeyPressMsg) bool {
-	editor := textinput.New()
-	editor.CharLimit = maxInput
-	editor.SetVirtualCursor(false)
-	editor.Focus()
-	editor.SetValue(string(i.Text))
-	editor.SetCursor(i.cursor())
+	editor := newEditor(string(i.Text), i.cursor(), 0, textinput.Styles{})
 	if i.cursor() == len(i.Text)-1 && key.Matches(k, editor.KeyMap.DeleteWordForward) {
 		k = tea.KeyPressMsg{Code: tea.KeyDelete} // the editor would index past the end
 	}
@@ -47,15 +56,13 @@ func (i *Input) Press(k tea.KeyPressMsg) bool {
 
 // Draw appends the text to a line, scrolled to keep the cursor visible.
 func (i *Input) Draw(k draw.Kit, l *draw.Line) *draw.Line {
-	before, after := i.Text[:i.cursor()], i.Text[i.cursor():]
-	for len(before) > 0 && draw.Wider(string(before), l.Left()-3) {
-		before = before[1:]
+	const spare = 3 // the cursor, and a wide character at the edge
+	before, after, width := draw.Clean(string(i.Text[:i.cursor()])), draw.Clean(string(i.Text[i.cursor():])), 0
+	if draw.Wider(before+after, l.Left()-spare) {
+		width = max(1, l.Left()-spare)
 	}
-	l.Put(k.St.Text, string(before))
-	if len(after) == 0 {
-		return l.Put(k.St.Accent, k.G.Cursor)
-	}
-	return l.Put(k.St.Selection, string(after[0])).Put(k.St.Text, string(after[1:]))
+	styles := textinput.Styles{Focused: textinput.StyleState{Text: k.St.Lipgloss(themes.Text)}}
+	return putView(k, l, newEditor(before+after, utf8.RuneCountInString(before), width, styles).View())
 }
 
 // WithCursor returns the text with mark inserted at the cursor, for callers that wrap it.

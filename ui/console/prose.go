@@ -10,6 +10,9 @@ import (
 // RoomyHeight is the minimum height at which sections are separated by blank lines.
 const RoomyHeight = 30
 
+// MinColumnWidth is the width each side needs to show evidence next to the explanation.
+const MinColumnWidth = 65
+
 const maxProseWidth = 96
 
 // Prose wraps text, capping the width for readability.
@@ -21,118 +24,61 @@ func Prose(text string, width int) []string {
 	return lines
 }
 
-// MinColumnWidth is the width each side needs to show evidence next to the explanation.
-const MinColumnWidth = 65
+// sentence lays out a sentence of the page's finding or plan. All of them are redacted and wrapped here.
+func (p *Page) sentence(st draw.Style, text string, width int) draw.Block {
+	return p.e.Text(st, p.redact(text), min(width, maxProseWidth))
+}
+
+// Beside puts two blocks of lines side by side; the left one is as wide as given.
+func Beside(e *Env, a, b []string, left, width int) []string {
+	first := e.Place(left, max(1, len(a)), draw.Drawn(a...))
+	return e.Fit(e.Place(width, 0, e.Row(draw.ColumnGap, first, draw.Drawn(b...))).Lines(), width, max(len(a), len(b)))
+}
 
 // Heading renders a section heading, after a blank line if spaced is set.
 func (e *Env) Heading(title string, width int, spaced bool) []string {
-	var lines []string
-	if spaced {
-		lines = append(lines, e.Line(width).String())
-	}
-	return append(lines, e.Rule(width, title, "", "", ""))
+	return e.PlanPage(width, spaced).Heading(title).Lines()
 }
 
 // Meaning renders a finding's "What it means" section.
 func (e *Env) Meaning(f *model.Finding, width int, spaced bool) []string {
-	if f.Why == "" {
-		return nil
-	}
-	lines := e.Heading("What it means", width, spaced)
-	for _, line := range Prose(e.Redact(f.Why), width-3) {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, line).String())
-	}
-	return lines
+	return e.FindingPage(width, spaced).Meaning(f.Why).Lines()
 }
 
 // Evidence renders a finding's evidence as a table.
 func (e *Env) Evidence(f *model.Finding, width int, spaced bool) []string {
-	if len(f.Evidence) == 0 {
-		return nil
-	}
-	lines := e.Heading("Evidence", width, spaced)
-	node, variable := draw.Cells("node"), draw.Cells("variable")
-	for i := range f.Evidence {
-		node = max(node, draw.Cells(f.Evidence[i].Node))
-		variable = max(variable, draw.Cells(f.Evidence[i].Variable))
-	}
-	node = min(node, width/4)
-	variable = min(variable, max(width/2, 1))
-	value := 3 + node + 2 + variable + 2
-	head := e.Line(width).To(3).Field(e.St.Title, "node", node, false).Fill("", " ", 2)
-	lines = append(lines, head.Field(e.St.Title, "variable", variable, false).Fill("", " ", 2).Put(e.St.Title, "value").String())
-	before := ""
-	for i := range f.Evidence {
-		v := &f.Evidence[i]
-		name := v.Node
-		if i > 0 && name == before {
-			name = "" // one node's facts read as one block
-		}
-		before = v.Node
-		for n, part := range Prose(e.Redact(v.Value), width-value) {
-			l := e.Line(width).To(3)
-			if n == 0 {
-				l.Field(e.St.Accent, name, node, false).Fill("", " ", 2).Field(e.St.Dim, v.Variable, variable, false)
-			}
-			lines = append(lines, l.To(value).Put(e.St.Text, part).String())
-		}
-	}
-	return lines
-}
-
-// Beside puts two blocks of lines side by side; the left one is as wide as
-// given.
-func Beside(e *Env, a, b []string, left, width int) []string {
-	lines := make([]string, max(len(a), len(b)))
-	for i := range lines {
-		l := e.Line(width)
-		if i < len(a) {
-			l.Buf = append(l.Buf, a[i]...)
-			l.At = left
-		}
-		if i < len(b) {
-			l.To(left + draw.ColumnGap)
-			l.Buf = append(l.Buf, b[i]...)
-			l.At = width
-		}
-		lines[i] = l.String()
-	}
-	return lines
+	return e.FindingPage(width, spaced).Evidence(f.Evidence).Lines()
 }
 
 // BulletSection renders a titled bullet list, or nothing if texts is empty.
 func (e *Env) BulletSection(title string, texts []string, width int, spaced bool) []string {
-	if len(texts) == 0 {
-		return nil
-	}
-	return append(e.Heading(title, width, spaced), e.Bullets(texts, width, e.St.Text)...)
+	return e.PlanPage(width, spaced).List(title, e.St.Text, texts...).Lines()
 }
 
 // Bullets renders plan texts as a bullet list.
 func (e *Env) Bullets(texts []string, width int, st draw.Style) []string {
-	var lines []string
-	for _, text := range texts {
-		for n, part := range Prose(e.RedactPlan(text), width-3) {
-			l := e.Line(width).To(1)
-			if n == 0 {
-				l.Put(e.St.Dim, e.G.Dot)
-			}
-			lines = append(lines, l.To(3).Put(st, part).String())
-		}
+	return e.PlanPage(width, false).Bullets(st, texts...).Lines()
+}
+
+// AppendProse wraps text as Prose does and appends it to lines, with a margin of one cell.
+func (e *Env) AppendProse(lines []string, st draw.Style, text string, width int) []string {
+	if strings.TrimSpace(text) == "" {
+		return append(lines, e.Line(width).String())
 	}
-	return lines
+	return append(lines, e.PlanPage(width, false).Words(st, text).Lines()...)
+}
+
+// AppendWrapped is like AppendProse but uses the full width and keeps white space.
+func (e *Env) AppendWrapped(lines []string, st draw.Style, text string, width int) []string {
+	return append(lines, e.PlanPage(width, false).Verbatim(e.Line(1), st, text).Lines()...)
 }
 
 // Output renders the tail of the server output.
 func (e *Env) Output(said []string, width, height int) []string {
-	lines := e.Heading("Output", width, false)
-	said = said[max(0, len(said)-height):]
-	all := make([]string, 0, len(said))
-	for _, text := range said {
-		all = append(all, draw.Wrap(e.RedactPlan(text), width-1, 0)...)
+	p := e.PlanPage(width, false)
+	for _, text := range said[max(0, len(said)-height):] {
+		p.Verbatim(e.Line(1), e.St.Dim, e.RedactPlan(text))
 	}
-	for _, part := range all[max(0, len(all)-max(1, height-len(lines))):] {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, part).String())
-	}
-	return lines
+	all := p.Lines()
+	return append(e.Heading("Output", width, false), all[max(0, len(all)-max(1, height-1)):]...)
 }

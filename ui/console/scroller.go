@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/ui/draw"
 
+	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 )
 
@@ -57,10 +58,8 @@ func (m *Scroller) WindowWithMore(e *Env, lines []string, width, height int) []s
 	return visible
 }
 
+// ScrollKey returns the hint for scrolling, enabled if there is more than fits.
+func (m *Scroller) ScrollKey() key.Binding { return KeyIf(m.Lines > m.Height, "PgUp PgDn", "scroll") }
+
 // Footer renders the key hints.
-func (m *Scroller) Footer(s *Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if m.Lines > m.Height {
-		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
-	}
-}
+func (m *Scroller) Footer(s *Console, l *draw.Line) { s.KeyHelp(l, Key("Esc", "back"), m.ScrollKey()) }

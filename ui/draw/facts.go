@@ -143,21 +143,9 @@ func (k Kit) Columns(sections []Section, width int) []string {
 		}
 		cols[shortest] = append(cols[shortest], sections[i].Lines(k, each)...)
 	}
-	height := 0
-	for _, c := range cols {
-		height = max(height, len(c))
+	blocks := make([]Block, n)
+	for c := range cols {
+		blocks[c] = Drawn(cols[c]...)
 	}
-	lines := make([]string, height)
-	for i := range lines {
-		l := k.Line(width)
-		for c := range cols {
-			l.To(c * (each + ColumnGap))
-			if i < len(cols[c]) {
-				l.Buf = append(l.Buf, cols[c][i]...)
-				l.At += each
-			}
-		}
-		lines[i] = l.String()
-	}
-	return lines
+	return k.Place(width, 0, k.Row(ColumnGap, blocks...)).Lines()
 }
