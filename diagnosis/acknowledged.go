@@ -110,5 +110,5 @@ func verdictWithAcks(s *model.Snapshot) model.Headline {
 		}
 		h.Level = max(h.Level, level)
 	}
-	return h
+	return atLeastTheState(s, h)
 }

@@ -247,7 +247,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 		h := headline(s)
 		return model.Headline{Level: min(max(h.Level, lead.Finding.Level), model.LevelWarning), Text: h.Text + "; " + lead.Text()}
 	}
-	return model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix}
+	return atLeastTheState(s, model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix})
 }
 
 // countByLevel counts standing findings: "1 warning and 2 notices".

@@ -159,7 +159,7 @@ func headline(s *console.Console) verdictParts {
 		return verdictParts{text: s.Snap.Headline.Text}
 	}
 	lead := diagnosis.LeadOf(s.Snap.Findings)
-	if lead.Finding == nil || lead.AfterState {
+	if lead.Finding == nil || lead.AfterState || lead.Milder(s.Snap.Headline) {
 		return verdictParts{text: s.Redact(s.Snap.Headline.Text)}
 	}
 	v := verdictParts{text: s.Redact(lead.Finding.Title), more: lead.Suffix, minor: lead.Minor}

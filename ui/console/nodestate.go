@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -61,12 +62,24 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	case s.State() == model.StateJoined:
 		return level(model.LevelNotice, symbol, "Joined")
 	case s.State() == model.StateDonor && e.transferFrom(n.ID) != nil:
-		return level(model.LevelWarning, symbol, TransferWord("Donor", e.transferFrom(n.ID)))
+		return level(e.plannedLevel(n), symbol, TransferWord("Donor", e.transferFrom(n.ID)))
 	}
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning && ruleLabels[f.Rule] != "" {
 		return level(f.Level, symbol, ruleLabels[f.Rule])
 	}
+	if s.State() == model.StateDonor {
+		return level(e.plannedLevel(n), symbol, s.State().String())
+	}
 	return level(model.LevelWarning, symbol, s.State().String())
+}
+
+// plannedLevel returns the level of a donor or a desynced node. Both are part of restarts and backups, so they are a
+// warning only if a finding says so.
+func (e *Env) plannedLevel(n *model.Node) model.Level {
+	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
+		return model.LevelWarning
+	}
+	return model.LevelNotice
 }
 
 // synced returns the condition of a Synced node, which may still be failing its clients.
@@ -146,11 +159,13 @@ func (e *Env) unreachable(n *model.Node) Condition {
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "replica")
 	case n.Link == model.LinkConnecting:
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "connecting")
+	case n.Defunct(): // a leftover in wsrep_cluster_address
+		return e.conditionOf(model.LevelNotice, e.G.Down, "no answer")
 	case n.Link == model.LinkStale:
 		return e.conditionOf(model.LevelWarning, e.G.Stale, "stale "+draw.Duration(n.Age))
 	case e.refusal(n) != "":
 		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], e.refusal(n))
-	case t != nil:
+	case diagnosis.AwaitsData(e.Snap, n):
 		// It has no SQL port while it receives an SST.
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateJoining], TransferWord("Joining", t))
 	}
