@@ -3,6 +3,8 @@ package actions
 import (
 	"errors"
 	"slices"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // ErrNodeGone refuses plans for a node that the snapshot no longer has.
@@ -114,6 +116,8 @@ type Plan struct {
 	GivenUp []string
 	// Refused says why the plan may not be run; "" when it may.
 	Refused string
+	// Marks has, by their text, the sentences in which all that comes from clients and servers is marked; see Split.
+	Marks map[string][]model.Mark
 
 	Subject any // what the action works on; the type depends on the action
 	// Host is the ID of the node whose host the plan works on. Replaces means an SST will replace its data.

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -32,7 +33,7 @@ type Diagnosis struct {
 	episodes episodes
 }
 
-// trackedFinding follows a finding from suspected through confirmed to cleared.
+// trackedFinding follows a finding from suspected through confirmed to cleared. Its sentences are drafts; see package mark.
 type trackedFinding struct {
 	model.Finding
 	shown     int // snapshots in a row that showed it
@@ -78,7 +79,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 		d.runRules(v, found)
 	}
 	d.clearMissing(found, s)
-	s.Findings = d.confirmed()
+	s.Findings, s.Marked = d.confirmed(), true
 	s.Suspected, s.Pending = d.suspected(views)
 	s.Pending = s.Pending || s.Flow.Pending()
 	s.Headline = Verdict(s)
@@ -196,7 +197,7 @@ func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
 		if x.confirmed && !d.covered(x) {
-			out = append(out, d.withSymptoms(x))
+			out = append(out, mark.Finding(d.withSymptoms(x)))
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -20,6 +21,7 @@ const eventsKept = 300
 func (d *Diagnosis) emit(e model.Event) {
 	d.number++
 	e.Number = d.number
+	e.Marks = mark.Split(&e.Text)
 	if len(d.events) >= 2*eventsKept {
 		d.events = append([]model.Event(nil), d.events[len(d.events)-eventsKept:]...)
 	}

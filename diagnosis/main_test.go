@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 
 	cmdline "flag"
 )
@@ -30,7 +31,7 @@ func TestMain(m *testing.M) {
 	recorder := recordFindings()
 	code := m.Run()
 	if code == 0 && allRan() {
-		if err := errors.Join(recorder.check(), checkTitles()); err != nil {
+		if err := errors.Join(recorder.check(), checkTitles(), forgottenMarks()); err != nil {
 			fmt.Println(err)
 			code = 1
 		}
@@ -62,7 +63,8 @@ func recordFindings() *findingRecorder {
 			table[i].Find = func(v *rule.View) []model.Finding {
 				out := find(v)
 				for _, f := range out {
-					l.add(r, f)
+					l.add(r, mark.Finding(f))
+					checkMarks(r.ID, v, f)
 				}
 				return out
 			}

@@ -15,6 +15,7 @@ type Event struct {
 	Lasted time.Duration `json:"lasted_ns,omitempty"` // duration of whatever ended
 	Rule   string        `json:"rule,omitempty"`      // of a finding that appeared or was cleared
 	Peak   Level         `json:"peak,omitempty"`      // the worst level of a finding that was cleared
+	Marks  []Mark        `json:"marks,omitzero"`      // the parts of Text that come from clients and servers
 }
 
 // EventKind groups events, for filters.

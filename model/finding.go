@@ -27,6 +27,8 @@ type Finding struct {
 	Timed   bool      `json:"timed,omitempty"` // the title includes a duration
 	// Acknowledged is when its acknowledgement on this machine expires; zero if there is none.
 	Acknowledged time.Time `json:"acknowledged_until,omitzero"`
+	// Marks are the parts of Texts that come from clients and servers. Whoever changes a text must set it to nil.
+	Marks []Mark `json:"marks,omitzero"`
 }
 
 // FindingID identifies a finding across snapshots.

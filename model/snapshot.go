@@ -46,6 +46,8 @@ type Snapshot struct {
 	Pending bool `json:"-"`
 	// Private is true if literals and client names were redacted.
 	Private bool `json:"private,omitempty"`
+	// Marked is true if the sentences quote clients and servers only where the marks of findings and events say so.
+	Marked bool `json:"marked,omitempty"`
 
 	whole *Snapshot // the original, if this is a result of Only
 }

@@ -10,9 +10,6 @@ func (r *Redactor) outages(all []model.Outage) []model.Outage {
 	out := slices.Clone(all)
 	for i := range out {
 		o := &out[i]
-		for _, text := range []*string{&o.Node, (*string)(&o.State), &o.Cause, &o.Meaning, &o.Cure, &o.Witness, &o.Donor, &o.File} {
-			*text = r.Sentence(*text)
-		}
 		o.Line, o.Unread = r.LogLine(o.Line), slices.Clone(o.Unread)
 		for j := range o.Unread {
 			o.Unread[j] = r.Error(o.Unread[j])
@@ -21,10 +18,23 @@ func (r *Redactor) outages(all []model.Outage) []model.Outage {
 	return out
 }
 
-func (r *Redactor) fullDisks(all []model.FullDisk) []model.FullDisk {
-	out := slices.Clone(all)
-	for i := range out {
-		out[i].Node = r.Sentence(out[i].Node)
+// searchOwnWords redacts the texts of an unmarked snapshot that quote nobody in a marked one. s.Outages is a copy already.
+func (r *Redactor) searchOwnWords(s *model.Snapshot) {
+	s.Partings, s.FullDisks = slices.Clone(s.Partings), slices.Clone(s.FullDisks)
+	for i := range s.Partings {
+		proof := slices.Clone(s.Partings[i].Proof)
+		for j := range proof {
+			proof[j].Value = r.unmarked(proof[j].Value)
+		}
+		s.Partings[i].Proof = proof
 	}
-	return out
+	for i := range s.Outages {
+		o := &s.Outages[i]
+		for _, text := range []*string{&o.Node, (*string)(&o.State), &o.Cause, &o.Meaning, &o.Cure, &o.Witness, &o.Donor, &o.File} {
+			*text = r.unmarked(*text)
+		}
+	}
+	for i := range s.FullDisks {
+		s.FullDisks[i].Node = r.unmarked(s.FullDisks[i].Node)
+	}
 }

@@ -12,7 +12,7 @@ import (
 // Redactor removes statement literals, client accounts and client hosts from snapshots. It keeps node, schema and table
 // names and all counters, so problems can still be diagnosed.
 //
-// It remembers the names it has seen, to replace them in prose too, and caches the samples of the latest snapshot. It
+// It remembers the names it has seen, to replace them in messages and unmarked prose too, and caches the samples of the latest snapshot. It
 // is not safe for concurrent use.
 type Redactor struct {
 	key            string            // the cluster's name
@@ -21,7 +21,8 @@ type Redactor struct {
 	hosts          map[string]string
 	issued         map[string]bool   // pseudonyms, which must not be replaced again
 	nodeNames      map[string]bool   // node names and addresses, which are kept
-	texts          map[string]string // cache of redacted sentences
+	texts          map[string]string // cache of redacted sentences without marks
+	sentences      sentences
 	samples        map[*model.Sample]*model.Sample
 	// Two-generation cache of masked statements: entries unused for a whole generation are evicted.
 	young, old map[string]string
@@ -52,16 +53,15 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 		out.Nodes[i] = r.node(n, samples)
 	}
 	r.samples = samples
-	out.Partings = slices.Clone(s.Partings)
-	for i := range out.Partings {
-		out.Partings[i].Proof = r.evidence(out.Partings[i].Proof)
+	out.Outages = r.outages(s.Outages)
+	if !s.Marked {
+		r.searchOwnWords(&out)
 	}
-	out.Outages, out.FullDisks = r.outages(s.Outages), r.fullDisks(s.FullDisks)
 	out.Findings = make([]model.Finding, len(s.Findings))
 	for i := range s.Findings {
 		out.Findings[i] = r.Finding(&s.Findings[i])
 	}
-	out.Headline = r.headline(s.Headline, out.Findings)
+	out.Headline = r.headline(s, out.Findings)
 	out.Events = make([]model.Event, len(s.Events))
 	for i := range s.Events {
 		out.Events[i] = r.Event(&s.Events[i])
@@ -261,39 +261,4 @@ func MaskSetting(name, value string) string {
 		return sqltext.MaskLiterals(value)
 	}
 	return value
-}
-
-// Finding returns a redacted copy of f.
-func (r *Redactor) Finding(f *model.Finding) model.Finding {
-	out := *f
-	out.Title, out.Why = r.Sentence(f.Title), r.maskStatements(f.Why)
-	out.Evidence, out.Do = r.evidence(f.Evidence), slices.Clone(f.Do)
-	for i := range out.Do {
-		out.Do[i] = r.Sentence(out.Do[i])
-	}
-	return out
-}
-
-func (r *Redactor) evidence(rows []model.Evidence) []model.Evidence {
-	out := slices.Clone(rows)
-	for i := range out {
-		out[i].Value = r.Sentence(out[i].Value)
-	}
-	return out
-}
-
-// Event returns a redacted copy of e.
-func (r *Redactor) Event(e *model.Event) model.Event {
-	out := *e
-	out.Text = r.Sentence(e.Text)
-	return out
-}
-
-// headline redacts the headline so that it still starts with the worst finding's title.
-func (r *Redactor) headline(h model.Headline, findings []model.Finding) model.Headline {
-	if len(findings) == 0 || h.Suffix == "" {
-		return model.Headline{Level: h.Level, Text: r.Sentence(h.Text)}
-	}
-	suffix := r.maskStatements(h.Suffix)
-	return model.Headline{Level: h.Level, Text: findings[0].Title + suffix, Suffix: suffix}
 }

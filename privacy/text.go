@@ -34,8 +34,9 @@ func cutRowError(text string) string {
 	return text
 }
 
-// Sentence redacts prose: it masks literals in embedded statements and replaces known client accounts and hosts.
-func (r *Redactor) Sentence(text string) string {
+// unmarked redacts prose without marks, as in old recordings: it masks literals in what looks like a statement, and
+// replaces known client accounts and hosts.
+func (r *Redactor) unmarked(text string) string {
 	if text == "" {
 		return ""
 	}
@@ -100,9 +101,18 @@ const separators = " @,;()'\"`="
 
 // replaceNames replaces known accounts and hosts. Node names are kept, since most sentences are about nodes.
 func (r *Redactor) replaceNames(text string) string {
+	return replaceWords(r.replaceLongNames(text), r.replaceWord)
+}
+
+// replaceLongNames replaces the known accounts whose names are more than a word.
+func (r *Redactor) replaceLongNames(text string) string {
 	for _, name := range r.multiWordUsers {
 		text = strings.ReplaceAll(text, name, r.users[name])
 	}
+	return text
+}
+
+func replaceWords(text string, replace func(word string) string) string {
 	var out strings.Builder
 	for len(text) > 0 {
 		end := strings.IndexAny(text, separators)
@@ -115,7 +125,7 @@ func (r *Redactor) replaceNames(text string) string {
 			end = len(text)
 		}
 		word := strings.TrimRight(text[:end], ".:")
-		out.WriteString(r.replaceWord(word))
+		out.WriteString(replace(word))
 		text = text[len(word):]
 		out.WriteString(text[:end-len(word)])
 		text = text[end-len(word):]
@@ -158,7 +168,7 @@ func (r *Redactor) LogLine(text string) string {
 	case from >= 0:
 		text = text[:from] + "?"
 	}
-	return r.Sentence(text)
+	return r.unmarked(text)
 }
 
 // Error redacts a server message by masking whatever it quotes, usually accounts. If it is unclear where a quote ends,

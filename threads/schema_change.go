@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 )
 
 // SchemaChange is one DDL statement across the cluster: a client thread on its own node, appliers elsewhere.
@@ -38,11 +39,14 @@ func (c *SchemaChange) Progress() model.Real {
 }
 
 // Summary names the change, its user and its node.
-func (c *SchemaChange) Summary() string {
+func (c *SchemaChange) Summary() string { return mark.Plain(c.Draft()) }
+
+// Draft is Summary with the user marked.
+func (c *SchemaChange) Draft() string {
 	if c.author.Thread == nil {
 		return c.What
 	}
-	return c.What + " by " + c.author.Thread.User + " on " + c.author.Node.Name
+	return c.What + " by " + mark.User(c.author.Thread.User) + " on " + c.author.Node.Name
 }
 
 // RunsRSU reports whether a client runs DDL on a desynced node, as with wsrep_OSU_method=RSU.

@@ -73,7 +73,7 @@ func (m *bigMode) Body(s *console.Console, width, height int) []string {
 		center(st, line)
 	}
 	lines = append(lines, s.Line(width).String())
-	for _, part := range console.Prose(s.RedactPlan(text), width-4) {
+	for _, part := range console.Prose(text, width-4) {
 		center(s.St.Text, part)
 	}
 	lines = append(lines, s.Line(width).String())

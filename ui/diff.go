@@ -189,7 +189,7 @@ func (m *diffMode) nodes(a, b *console.Env, width int) (lines []string) {
 			lines = append(lines, m.row(width, now.Name, s.St.Warn, "restarted at "+now.Restart.Local().Format(time.TimeOnly))...)
 		}
 		if _, text := configuration.Changed(then, now); text != "" {
-			lines = append(lines, m.row(width, now.Name, s.St.Text, s.Redact(text))...)
+			lines = append(lines, m.row(width, now.Name, s.St.Text, text)...)
 		}
 	}
 	for _, then := range a.Snap.Nodes {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -61,8 +62,6 @@ type killTarget struct {
 // label names the target for display.
 func (t *killTarget) label() string { return fmt.Sprintf("thread %d on %s", t.key.Thread, t.node) }
 
-func client(p *model.Process) string { return p.User + "@" + p.Host }
-
 // sameConnection reports whether a row shows the connection that was seen earlier. No server reuses an ID that is in
 // use, and MariaDB and MySQL reuse one only after their 32-bit counter wraps. So it is the same connection if its
 // current command started before it was seen, or if account and port match. Both tests are needed: inside a SQL
@@ -92,11 +91,11 @@ func sameStatement(now, seen *model.Process, read, at time.Time) bool {
 	return now.Time+time.Second >= read.Sub(at) && now.Continues(seen)
 }
 
-// mismatch returns why a row no longer shows what was selected, or nil.
+// mismatch returns why a row no longer shows what was selected, or nil. The text is a draft; see package mark.
 func (t *killTarget) mismatch(kind Kind, now *model.Process, read time.Time) *actions.Refusal {
 	switch {
 	case !sameConnection(now, t.seen, read, t.at):
-		return actions.NewRefusal("other-session", fmt.Sprintf("the id belongs to another session now: %s, not %s", client(now), client(t.seen)))
+		return actions.NewRefusal("other-session", "the id belongs to another session now: "+mark.Client(now)+", not "+mark.Client(t.seen))
 	case kind == Connection:
 		return nil
 	case !now.Active():

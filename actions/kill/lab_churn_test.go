@@ -49,7 +49,7 @@ type victim struct {
 	chosen atomic.Int64 // the round in which it was chosen
 }
 
-func mark(node string, i int) string { return fmt.Sprintf("victim %s %d", node, i) }
+func markerOf(node string, i int) string { return fmt.Sprintf("victim %s %d", node, i) }
 
 func startChurn(t *testing.T, c *cluster.Cluster) *churn {
 	ctx, cancel := context.WithCancel(t.Context())
@@ -57,8 +57,8 @@ func startChurn(t *testing.T, c *cluster.Cluster) *churn {
 	for _, n := range c.Nodes() {
 		for i := range victims {
 			v := &victim{}
-			ch.victims[mark(n.Name, i)] = v
-			ch.group.Go(func() { ch.runSleeper(n.Address, mark(n.Name, i), v) })
+			ch.victims[markerOf(n.Name, i)] = v
+			ch.group.Go(func() { ch.runSleeper(n.Address, markerOf(n.Name, i), v) })
 		}
 		for i := range bystanders {
 			ch.group.Go(func() { ch.runSleeper(n.Address, fmt.Sprintf("bystander %d", i), nil) })
@@ -178,7 +178,7 @@ func (ch *churn) choose(s *model.Snapshot, most int) (keys []threads.ThreadKey) 
 		if n, _ := fmt.Sscanf(t.Query, "SELECT SLEEP(3600) /* victim %s %d round %d */", &node, &i, &round); n < 3 {
 			continue
 		}
-		v := ch.victims[mark(node, i)]
+		v := ch.victims[markerOf(node, i)]
 		if len(keys) < most && v.round.Load() == round && v.chosen.Load() != round {
 			v.chosen.Store(round)
 			keys = append(keys, t.Key())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -121,7 +122,7 @@ func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 	t := k.subject.targets[target]
 	what := t.label()
 	if t.seen != nil {
-		what += " (" + client(t.seen) + ")"
+		what += " (" + mark.Client(t.seen) + ")"
 	}
 	k.plan.Excluded = append(k.plan.Excluded, actions.Exclusion{What: what, Code: reason.Code, Reason: reason.Text, Target: target})
 }
@@ -210,12 +211,12 @@ func killStatement(kind Kind, n *model.Node, p *model.Process) string {
 }
 
 // describeThread returns a thread's client and activity. It omits the statement text, which may contain customer data
-// and passwords.
+// and passwords. It is a draft; see package mark.
 func describeThread(p *model.Process) string {
 	if !p.Active() {
-		return fmt.Sprintf("%s, idle for %s", client(p), span(p.Time))
+		return fmt.Sprintf("%s, idle for %s", mark.Client(p), span(p.Time))
 	}
-	return fmt.Sprintf("%s, %s for %s", client(p), verb(p), span(p.Time))
+	return fmt.Sprintf("%s, %s for %s", mark.Client(p), verb(p), span(p.Time))
 }
 
 // verb returns the first word of a thread's statement; the rest may be data.

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -107,7 +108,7 @@ func (k *killer) recheck(ctx context.Context) (actions.Outcome, bool) {
 		if len(k.ran) > 0 && k.kind == Query {
 			return k.outcome(actions.Done, "its statement ended on its own"), false
 		}
-		return k.outcome(actions.Stopped, "not killed: "+reason.Text), false
+		return k.outcome(actions.Stopped, "not killed: "+mark.Plain(reason.Text)), false
 	}
 	// Use this console's current connections, not those of the last sample.
 	sample := *k.node.Sample

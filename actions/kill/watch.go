@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -184,7 +185,8 @@ func (w *Watch) Preview() *actions.WatchReport {
 	for i := max(0, len(w.Hits)-hitsLogged); i < len(w.Hits); i++ {
 		h := &w.Hits[i]
 		out.Would = append(out.Would, actions.WatchHit{
-			At: h.At, Node: h.Thread.Node.Name, Thread: h.Thread.ID, About: describeThread(h.Thread.Process), Time: h.Thread.Time,
+			At: h.At, Node: h.Thread.Node.Name, Thread: h.Thread.ID, Time: h.Thread.Time,
+			About: mark.Plain(describeThread(h.Thread.Process)),
 		})
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -57,7 +58,7 @@ var moveRows = []*nodeRow{
 				out = append(out, text)
 			}
 			if e := l.SQLError; e.Code != 0 {
-				out = append(out, fmt.Sprintf("the event that stopped it recurs: error %d, %s", e.Code, e.Text))
+				out = append(out, fmt.Sprintf("the event that stopped it recurs: error %d, %s", e.Code, mark.Message(e.Text)))
 			}
 			return out
 		},

@@ -147,6 +147,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		p.Effects = row.effects(c.Case)
 	}
 	p.Undo = c.undoText(subject)
+	p.Split()
 	return p
 }
 

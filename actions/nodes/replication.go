@@ -39,7 +39,7 @@ var replicationRows = []*nodeRow{
 			out := []string{c.node.Name + " resumes where it stopped: " + linkPositions(c)}
 			for _, l := range c.node.Links() {
 				if e := l.SQLError; e.Code != 0 {
-					out = append(out, fmt.Sprintf("the event that stopped it is applied again. Unless its cause is removed, it stops there again: error %d, %s", e.Code, e.Text))
+					out = append(out, stopsAgain(e))
 				}
 			}
 			return out

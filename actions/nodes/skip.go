@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -24,12 +25,12 @@ var skipRows = []*nodeRow{{
 			return nil
 		}
 		out := []string{
-			fmt.Sprintf("it stopped with error %d: %s", l.SQLError.Code, l.SQLError.Text),
+			fmt.Sprintf("it stopped with error %d: %s", l.SQLError.Code, mark.Message(l.SQLError.Text)),
 			"skipped for good: " + eventOf(l) + ", with all rows that it changes, not only the one in the error",
 			c.node.Name + " then differs from " + c.SourceName(l) + ": later changes of these rows can stop it again, or go wrong unnoticed",
 		}
 		for _, does := range l.Failed {
-			out = append(out, "skipped with it: "+sqltext.MaskLiterals(does)) // plans are logged, and shown with privacy on
+			out = append(out, "skipped with it: "+mark.Statement(sqltext.MaskLiterals(does))) // plans are logged
 		}
 		if !c.node.WithoutGalera() {
 			out = append(out, "all members of the cluster lack these changes, not only "+c.node.Name)

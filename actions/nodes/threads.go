@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -48,7 +49,7 @@ var threadRows = []*nodeRow{
 				out = append(out, "it receives nothing new until receiving is started too")
 			}
 			if e := p.link.SQLError; e.Code != 0 {
-				out = append(out, fmt.Sprintf("the event that stopped it is applied again. Unless its cause is removed, it stops there again: error %d, %s", e.Code, e.Text))
+				out = append(out, stopsAgain(e))
 			}
 			return out
 		},
@@ -243,4 +244,9 @@ func verifyPartStopped(c *Case) (actions.Stage, string) {
 		return actions.Verifying, linkState(p.link)
 	}
 	return actions.Done, linkState(p.link) + "; stopped at " + linkPosition(p.link)
+}
+
+func stopsAgain(e model.ReplicationError) string {
+	return fmt.Sprintf("the event that stopped it is applied again. Unless its cause is removed, it stops there again: error %d, %s",
+		e.Code, mark.Message(e.Text))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -113,6 +114,9 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	}
 	c.setConfirmation(p, dangers)
 	c.predict(p, dangers)
+	if !privacy.PrivateSetting(subject.name) { // its value is a statement, and in every sentence
+		p.Split()
+	}
 	return p
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -82,7 +83,7 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	if n.Exit == nil {
 		return f
 	}
-	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", n.Exit.Line))
+	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
 	switch {
 	case n.Exit.Reason != model.ExitOutvoted:
 		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
@@ -262,7 +263,7 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Finding {
 	exit := n.Exit != nil && n.Exit.Reason != model.ExitOutvoted
 	if exit {
-		f.Evidence = append(f.Evidence, rule.Reported(n, "error log", n.Exit.Line))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
 		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
 	}
 	if exit || v.Divergence(n.ID) != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -73,7 +74,7 @@ func outageTitle(n *model.Node, o *model.Outage) string {
 	default:
 		witness = o.Witness
 	}
-	quote := model.LogQuote + model.Printable(o.Line, 160)
+	quote := model.LogQuote + mark.LogLine(model.Printable(o.Line, 160))
 	switch {
 	case o.Cause == "":
 		return title + witness + " " + quote
@@ -93,9 +94,9 @@ func outageEvidence(n *model.Node, o *model.Outage) (rows []model.Evidence) {
 	}
 	switch {
 	case o.Line != "" && at == "":
-		rows = append(rows, rule.Fact(o.Witness, o.File, o.Line))
+		rows = append(rows, rule.Fact(o.Witness, o.File, mark.LogLine(o.Line)))
 	case o.Line != "":
-		rows = append(rows, rule.Fact(o.Witness, o.File, at+model.LogQuote+o.Line))
+		rows = append(rows, rule.Fact(o.Witness, o.File, at+model.LogQuote+mark.LogLine(o.Line)))
 	case o.Cause != "":
 		rows = append(rows, rule.Fact(o.Witness, o.File, at+"is the time of its last event"))
 	case o.State == model.OutageRunning:
@@ -107,7 +108,7 @@ func outageEvidence(n *model.Node, o *model.Outage) (rows []model.Evidence) {
 		rows = append(rows, rule.Reported(n, "failed starts in a row", strconv.Itoa(o.Failures)))
 	}
 	for _, what := range o.Unread {
-		rows = append(rows, rule.Reported(n, "not read", what))
+		rows = append(rows, rule.Reported(n, "not read", mark.Message(what)))
 	}
 	return rows
 }

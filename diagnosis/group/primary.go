@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -272,7 +273,7 @@ func connectionEvidence(v *rule.View, ids []string) []model.Evidence {
 func connectionText(n *model.Node, v *rule.View) string {
 	text := string(n.Link)
 	if n.Failure != nil {
-		text = cmp.Or(strings.TrimSpace(n.Failure.Text), string(n.Failure.Kind))
+		text = cmp.Or(mark.Message(strings.TrimSpace(n.Failure.Text)), string(n.Failure.Kind))
 	}
 	if lasted := v.At.Sub(n.Since); !n.Since.IsZero() && lasted > 0 {
 		text += ", for " + phrase.Span(lasted)

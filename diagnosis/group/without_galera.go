@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -149,7 +150,7 @@ func wsrepEvidence(n *model.Node) []model.Evidence {
 	server := &n.Sample.Server
 	replicates := n.Replicates().String()
 	if r := n.Sample.Slow.Replication; r != nil && r.Error != "" && n.Replicates() == model.Unknown {
-		replicates = r.Error
+		replicates = mark.Message(r.Error)
 	}
 	return []model.Evidence{
 		rule.Reported(n, "wsrep_on", server.WsrepOn.String()), rule.Reported(n, "wsrep_provider", rule.OrNone(server.Provider)),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -30,7 +31,7 @@ func diskEvidence(n *model.Node) []model.Evidence {
 	case d == nil:
 		return nil
 	case d.Error != "":
-		return []model.Evidence{rule.Reported(n, "free space", "unknown: "+d.Error)}
+		return []model.Evidence{rule.Reported(n, "free space", "unknown: "+mark.Message(d.Error))}
 	}
 	var out []model.Evidence
 	for _, row := range d.Rows {

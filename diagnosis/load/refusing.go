@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -42,7 +43,7 @@ func atMaxConnections(n *model.Node) *model.Finding {
 		},
 	}
 	if !n.Up() {
-		f.Evidence = []model.Evidence{rule.Reported(n, "connection", string(n.Failure.Kind)+": "+n.Failure.Text)}
+		f.Evidence = []model.Evidence{rule.Reported(n, "connection", string(n.Failure.Kind)+": "+mark.Message(n.Failure.Text))}
 		f.Do = append(f.Do, "To investigate now, let galeratop connect through extra_port or admin_port.")
 		return f
 	}
@@ -56,9 +57,9 @@ func atMaxConnections(n *model.Node) *model.Finding {
 	switch list := &n.Sample.Processes; {
 	case len(pools) == 0 || list.OwnOnly:
 	case list.Left > 0:
-		f.Title += ", many by " + pools[0].User
+		f.Title += ", many by " + mark.User(pools[0].User)
 	default:
-		f.Title += fmt.Sprintf(", %d by %s", pools[0].Connections, pools[0].User)
+		f.Title += fmt.Sprintf(", %d by %s", pools[0].Connections, mark.User(pools[0].User))
 	}
 	return f
 }
@@ -77,7 +78,7 @@ func overQuota(n *model.Node) *model.Finding {
 			return nil
 		}
 		f.Title = n.Name + " rejects galeratop's account: it has reached its connection limit"
-		f.Evidence = []model.Evidence{rule.Reported(n, "connection", n.Failure.Text)}
+		f.Evidence = []model.Evidence{rule.Reported(n, "connection", mark.Message(n.Failure.Text))}
 		return f
 	}
 	value, _ := n.Running("max_user_connections")
@@ -89,7 +90,8 @@ func overQuota(n *model.Node) *model.Finding {
 	if len(pools) == 0 || pools[0].Connections < limit.V {
 		return nil
 	}
-	f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account", n.Name, pools[0].User, pools[0].Connections, limit.V)
+	f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account",
+		n.Name, mark.User(pools[0].User), pools[0].Connections, limit.V)
 	f.Evidence = []model.Evidence{pools[0].Evidence(n), rule.Reported(n, "max_user_connections", value)}
 	return f
 }

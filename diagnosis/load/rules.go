@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -219,7 +220,7 @@ func countWriters(n *model.Node, where map[string]int) {
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		if table := threads.ChangedTable(p.Query); p.Active() && table != "" {
-			where[table+" by "+p.User]++
+			where[table+" by "+mark.User(p.User)]++
 		}
 	}
 }

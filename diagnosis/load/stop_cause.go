@@ -144,7 +144,7 @@ func runningChange(v *rule.View, s *stop) *cause {
 			continue
 		}
 		out := &cause{
-			text: c.Summary(),
+			text: c.Draft(),
 			why:  "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done.",
 			do: []string{
 				"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -118,8 +119,8 @@ func largeOn(v *rule.View, nodes []*model.Node) *cause {
 	}
 	by := ""
 	if w := v.Past.Large.Origin(query); w != nil {
-		most, by = max(most, w.Rows), " by "+w.User+" from "+w.Node
-		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", fmt.Sprintf("thread %d of %s, %d rows", w.Thread, w.User, w.Rows)))
+		most, by = max(most, w.Rows), " by "+mark.User(w.User)+" from "+w.Node
+		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", fmt.Sprintf("thread %d of %s, %d rows", w.Thread, mark.User(w.User), w.Rows)))
 	}
 	c.text = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -31,7 +32,7 @@ func describeOwner(h *threads.Owner) string {
 		text = rule.DescribeThread(h.Thread)
 	}
 	if h.Object != "" {
-		text += ", on " + h.Object
+		text += ", on " + mark.Label(h.Object)
 	}
 	return text
 }
@@ -47,7 +48,7 @@ func killAction(n *model.Node, h *threads.Owner) (thread uint64, action string) 
 func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	who := ""
 	if h.Thread != nil {
-		who = fmt.Sprintf(" (%s@%s)", h.Thread.User, h.Thread.Host)
+		who = " (" + mark.Client(h.Thread) + ")"
 	}
 	return []string{
 		fmt.Sprintf("Have the owner of thread %d on %s%s commit, unlock its tables or end its backup.", h.ID, n.Name, who),
@@ -67,7 +68,7 @@ func unknownHolderAdvice(n *model.Node) []string {
 // unknownHolderEvidence explains why the holder cannot be identified.
 func unknownHolderEvidence(n *model.Node) []model.Evidence {
 	if l := n.Sample.Slow.Locks; l != nil {
-		if why := cmp.Or(l.Blind, l.Error); why != "" {
+		if why := cmp.Or(l.Blind, mark.Message(l.Error)); why != "" {
 			return []model.Evidence{rule.Reported(n, "locks", why)}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -104,7 +105,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 				Why: "Its client forgot to commit or is stuck. Others that need the same rows on this node wait for it, old row versions pile up, " +
 					"and schema changes to its tables cannot start.",
 				Do: []string{
-					fmt.Sprintf("Find the application behind %s@%s and have it commit or roll back.", t.p.User, t.p.Host),
+					fmt.Sprintf("Find the application behind %s and have it commit or roll back.", mark.Client(t.p)),
 					fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, rollbackClause(t.Modified)),
 				},
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -21,7 +22,10 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 	f := &model.Finding{
 		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.replica.Name, l.name, fault.what),
 		Why:   fault.why, Do: l.fillNames(l.adaptAdvice(v, fault.do)),
-		Evidence: []model.Evidence{rule.Reported(l.replica, "error "+phrase.Int(e.Code), e.Text), rule.Reported(l.replica, "read up to", l.Received.String()), rule.Reported(l.replica, "applied up to", l.Executed.String())},
+		Evidence: []model.Evidence{
+			rule.Reported(l.replica, "error "+phrase.Int(e.Code), mark.Message(e.Text)),
+			rule.Reported(l.replica, "read up to", l.Received.String()), rule.Reported(l.replica, "applied up to", l.Executed.String()),
+		},
 	}
 	f.Evidence = append(f.Evidence, l.lagEvidence()...)
 	if l.Applies == model.On {
@@ -53,7 +57,7 @@ func (l *link) addErrorDetails(f *model.Finding, e model.ReplicationError) {
 		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID)))
 	}
 	if io := l.IOError; io.Code != 0 && io != e && !unreachable[io.Code] {
-		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "also, error "+phrase.Int(io.Code), io.Text))
+		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "also, error "+phrase.Int(io.Code), mark.Message(io.Text)))
 		f.Why += " It cannot receive either: " + faultOf(io).what + "."
 	}
 	if l.intoCluster() {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 )
 
 // replicationFault explains a replication error and how to fix it.
@@ -160,7 +161,7 @@ func faultOf(e model.ReplicationError) replicationFault {
 		}
 	}
 	return replicationFault{
-		what: model.Printable(e.Text, 100), why: "Replication stopped at this event and resumes once the cause is removed.",
+		what: mark.Message(model.Printable(e.Text, 100)), why: "Replication stopped at this event and resumes once the cause is removed.",
 		do: []string{"Read the full error, and remove its cause on {replica}.", stepStart, stepAvoidSkip},
 	}
 }

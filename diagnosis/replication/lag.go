@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -78,7 +79,8 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 			"Take {replica} out of the load balancer until it has caught up.",
 		}),
 		Evidence: append(l.lagEvidence(),
-			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(l.replica, "SQL_Delay", l.Delay.Text()), rule.Reported(l.replica, "applier", rule.OrNone(l.State)),
+			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(l.replica, "SQL_Delay", l.Delay.Text()),
+			rule.Reported(l.replica, "applier", rule.OrNone(mark.Label(l.State))),
 			rule.Reported(l.replica, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
 	}
 	if l.replica.InGroup() {

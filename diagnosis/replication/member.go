@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -25,7 +26,7 @@ func unreadLinks(v *rule.View) []model.Finding {
 		}
 		r := n.Sample.Slow.Replication
 		grant, names, f.Nodes = cmp.Or(r.Grant, grant), append(names, n.Name), append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Reported(n, "replica status", r.Error))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "replica status", mark.Message(r.Error)))
 		if receivesOnly(n) {
 			halted = append(halted, n.Name)
 			f.Evidence = append(f.Evidence, rule.Reported(n, "process list", "a Slave_IO thread, and no Slave_SQL thread"))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -62,7 +63,8 @@ func unreachedSources(v *rule.View) []model.Finding {
 			name, about := v.Whole.SourceName(l), l.Address()
 			how, evidence := "is not watched from here", rule.Reported(r, "replicates from", about)
 			if from != nil && from.Failure != nil {
-				about, how, evidence = from.ID, "cannot be read from here: "+string(from.Failure.Kind), rule.Reported(from, "connection", from.Failure.Text)
+				about, how = from.ID, "cannot be read from here: "+string(from.Failure.Kind)
+				evidence = rule.Reported(from, "connection", mark.Message(from.Failure.Text))
 			}
 			out = append(out, model.Finding{
 				About: about, Nodes: []string{r.ID}, Title: name + ", the source of " + r.Name + ", " + how,

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -32,7 +33,7 @@ func silentSource(v *rule.View) []model.Finding {
 			f.Level = model.LevelWarning
 		}
 		if n.Failure != nil {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", n.Failure.Text))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", mark.Message(n.Failure.Text)))
 		}
 		for _, r := range replicas {
 			if l := v.Whole.LinkFrom(n, r); r.Up() && l != nil {

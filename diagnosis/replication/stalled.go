@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -70,7 +71,7 @@ func silentReplicas(v *rule.View) []model.Finding {
 			Evidence: []model.Evidence{rule.Reported(n, "last answer", phrase.Span(v.At.Sub(n.Sample.At))+" ago")},
 		}
 		if n.Failure != nil {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", n.Failure.Text))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", mark.Message(n.Failure.Text)))
 		}
 		out = append(out, f)
 	}

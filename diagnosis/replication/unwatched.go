@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -79,9 +80,11 @@ func unreachedReplicas(v *rule.View) []model.Finding {
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Title: n.Name + ", a replica of " + by.Name + ", cannot be read from here: " + string(n.Failure.Kind),
-			Why:      "It replicates, according to its source, but lag and errors on it go unnoticed.",
-			Do:       []string{"Check the network from this machine to it, and its account for galeratop."},
-			Evidence: []model.Evidence{rule.Reported(n, "connection", n.Failure.Text), rule.Reported(by, "lists as its replica", n.Address)},
+			Why: "It replicates, according to its source, but lag and errors on it go unnoticed.",
+			Do:  []string{"Check the network from this machine to it, and its account for galeratop."},
+			Evidence: []model.Evidence{
+				rule.Reported(n, "connection", mark.Message(n.Failure.Text)), rule.Reported(by, "lists as its replica", n.Address),
+			},
 		})
 	}
 	return out

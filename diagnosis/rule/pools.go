@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -60,7 +61,7 @@ func Pools(n *model.Node) []Pool {
 
 // Evidence describes the pool. The account is in the value, where privacy mode looks for it.
 func (p Pool) Evidence(n *model.Node) model.Evidence {
-	text := fmt.Sprintf("%s has %d, %d of them idle", p.User, p.Connections, p.Idle)
+	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
 	if list := &n.Sample.Processes; list.Left > 0 {
 		text += fmt.Sprintf(", among the %d threads that were read", len(list.Rows))
 	}

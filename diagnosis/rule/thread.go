@@ -4,20 +4,21 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 // HugeRows is how many rows a transaction may have changed before it counts as huge.
 const HugeRows = 100_000
 
-// DescribeThread returns a one-line summary of a thread, ending with its statement.
+// DescribeThread returns a one-line summary of a thread, ending with its statement. It is a draft; see package mark.
 func DescribeThread(p *model.Process) string {
-	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, p.User, p.Command, phrase.Span(p.Time))
+	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, mark.User(p.User), p.Command, phrase.Span(p.Time))
 	if p.State != "" {
-		text += ", " + p.State
+		text += ", " + mark.Label(p.State)
 	}
 	if p.Query != "" {
-		text += ": " + model.Printable(p.Query, 200)
+		text += ": " + mark.Statement(model.Printable(p.Query, 200))
 	}
 	return text
 }

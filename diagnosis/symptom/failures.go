@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 )
 
 // Applications provoke some errors on purpose, and retry some deadlocks. These shares are beyond that.
@@ -162,7 +163,7 @@ func findFailures(v *rule.View) []model.Finding {
 			digest.Name = ""
 		}
 		if digest.Name != "" {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "fails most", digest.Name))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "fails most", mark.Statement(digest.Name)))
 		}
 		if full {
 			most, reason, statement = math.Inf(1), "max_prepared_stmt_count is reached", ""
@@ -182,7 +183,7 @@ func findFailures(v *rule.View) []model.Finding {
 	if rate > 0 {
 		f.Title += ", " + perSecond(rate)
 	}
-	for _, detail := range []string{reason, model.Printable(strings.ReplaceAll(statement, "`", ""), 80)} {
+	for _, detail := range []string{reason, mark.Statement(model.Printable(strings.ReplaceAll(statement, "`", ""), 80))} {
 		if detail != "" {
 			f.Title += ": " + detail
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -112,12 +113,12 @@ func refusalOn(v *rule.View, n *model.Node) refusal {
 		r.findLimit(n)
 	}
 	if account.Failed > 0 {
-		r.who = ", account " + account.Name
-		r.evidence = append(r.evidence, rule.Reported(n, "most refused account", account.Name))
+		r.who = ", account " + mark.User(account.Name)
+		r.evidence = append(r.evidence, rule.Reported(n, "most refused account", mark.User(account.Name)))
 	}
 	if host.Failed > 0 {
-		r.who += ", from " + host.Name
-		r.evidence = append(r.evidence, rule.Reported(n, "most refused host", host.Name))
+		r.who += ", from " + mark.Host(host.Name)
+		r.evidence = append(r.evidence, rule.Reported(n, "most refused host", mark.Host(host.Name)))
 	}
 	return r
 }
@@ -131,7 +132,7 @@ func (r *refusal) findLimit(n *model.Node) {
 	}
 	for _, pool := range pools {
 		if limit := limits[pool.User]; limit > 0 && pool.Connections >= limit {
-			r.reason, r.who = model.RefusalLimit, fmt.Sprintf(", %s with %d of %d", pool.User, pool.Connections, limit)
+			r.reason, r.who = model.RefusalLimit, fmt.Sprintf(", %s with %d of %d", mark.User(pool.User), pool.Connections, limit)
 			r.evidence = append(r.evidence, pool.Evidence(n))
 			return
 		}
@@ -141,8 +142,8 @@ func (r *refusal) findLimit(n *model.Node) {
 	}
 	r.evidence = append(r.evidence, pools[0].Evidence(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))
 	if r.reason == model.RefusalLimit {
-		r.who = fmt.Sprintf(", probably %s with %d", pools[0].User, pools[0].Connections)
+		r.who = fmt.Sprintf(", probably %s with %d", mark.User(pools[0].User), pools[0].Connections)
 	} else if pools[0].Connections > 1 {
-		r.who = fmt.Sprintf(", not for a password; %s holds the most connections, %d", pools[0].User, pools[0].Connections)
+		r.who = fmt.Sprintf(", not for a password; %s holds the most connections, %d", mark.User(pools[0].User), pools[0].Connections)
 	}
 }

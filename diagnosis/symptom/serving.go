@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -86,10 +87,10 @@ func unseen(n *model.Node) string {
 	if list := &n.Sample.Processes; list.OwnOnly {
 		return "the account lacks " + list.Grant
 	} else if list.Error != "" {
-		return list.Error
+		return mark.Message(list.Error)
 	}
 	if settings := n.Sample.Slow.Variables; settings != nil {
-		return settings.Error
+		return mark.Message(settings.Error)
 	}
 	return ""
 }

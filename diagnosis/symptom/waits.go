@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -57,11 +58,11 @@ func findWaits(v *rule.View) []model.Finding {
 
 func waitsFor(s *threads.Stall) string {
 	if s.Lock == "" {
-		return fmt.Sprintf("in state %q", s.State)
+		return `in state "` + mark.Label(s.State) + `"`
 	}
 	text := "for " + s.Lock.Words()
 	if s.Object != "" && s.Lock != model.LockUser { // its name is a literal
-		text += " on " + s.Object
+		text += " on " + mark.Label(s.Object)
 	}
 	if s.Holder != 0 && !s.Inferred {
 		text += fmt.Sprintf(" that thread %d holds", s.Holder)

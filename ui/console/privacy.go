@@ -1,8 +1,12 @@
 package console
 
 import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -40,12 +44,66 @@ func (e *Env) Redact(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
 	}
-	return e.redactor().Sentence(text)
+	text, _ = e.redactor().Mask(text, e.marksOf(text))
+	return text
+}
+
+// marksOf returns the marks of a sentence of a recent finding, an event or a health check, or nil.
+func (e *Env) marksOf(text string) []model.Mark {
+	r := e.redactor()
+	if marks := r.Marks(text); marks != nil {
+		return marks
+	}
+	for i := len(e.Log.All) - 1; i >= 0; i-- {
+		if v := &e.Log.All[i]; v.Text == text {
+			r.Remember(v.Marks, &v.Text)
+			return v.Marks
+		}
+	}
+	for _, check := range e.Health {
+		if found := check.Last.Found; found != nil {
+			if marks := marksIn(found.Findings, text); marks != nil {
+				r.Remember(marks, &text)
+				return marks
+			}
+		}
+	}
+	return nil
+}
+
+func marksIn(findings []model.Finding, text string) []model.Mark {
+	for i := range findings {
+		f := &findings[i]
+		if in := slices.IndexFunc(f.Texts(), func(own *string) bool { return *own == text }); in >= 0 {
+			return mark.Shift(mark.Of(f.Marks, in), 0)
+		}
+	}
+	return nil
+}
+
+// RedactEvent is Redact for the text of any event.
+func (e *Env) RedactEvent(v *model.Event) string {
+	if !e.Privacy || e.Snap.Private {
+		return v.Text
+	}
+	return e.redactor().Event(v).Text
+}
+
+// LearnPlan lets RedactPlan know the marks of a plan's sentences. Without them it masks whatever they have in quotes.
+func (e *Env) LearnPlan(p *actions.Plan) {
+	for text, marks := range p.Marks {
+		e.redactor().Remember(marks, &text)
+	}
 }
 
 // RedactPlan is Redact for the text of an action, which may contain accounts and server messages but no client
 // statements. Numbers are kept.
-func (e *Env) RedactPlan(text string) string { return e.RedactError(text) }
+func (e *Env) RedactPlan(text string) string {
+	if !e.Privacy || e.Snap.Private {
+		return text
+	}
+	return e.redactor().Action(text)
+}
 
 // RedactError is Redact for a server message, which may quote an account.
 func (e *Env) RedactError(text string) string {
@@ -96,15 +154,19 @@ func (e *Env) FilterText(f *table.Filter) string {
 	return f.String()
 }
 
-// LearnClients registers a snapshot's clients with the redactor. It runs even with privacy off: text about clients that
+// LearnClients registers a snapshot's clients and sentences with the redactor. It runs even with privacy off: text about clients that
 // are long gone may be on screen when P is pressed.
 func (e *Env) LearnClients(s *model.Snapshot) {
 	if e.private == nil {
 		e.private = privacy.NewRedactor()
 	}
-	if e.learned != s && !s.Private {
+	if e.learned == s || s == nil {
+		return
+	}
+	e.learned = s
+	e.private.RememberAll(s)
+	if !s.Private {
 		e.private.Learn(s)
-		e.learned = s
 	}
 }
 

@@ -65,6 +65,7 @@ type ProgressMsg struct {
 
 // Launch runs a plan without showing it.
 func (s *Console) Launch(p *actions.Plan) (*Running, tea.Cmd) {
+	s.LearnPlan(p)
 	r := &Running{Plan: p, Job: s.Runner.Start(s.Ctx, p), Began: s.Now(), Steps: make([]actions.Progress, len(p.Steps))}
 	return r, s.Listen(r)
 }

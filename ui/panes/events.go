@@ -38,7 +38,7 @@ func NewEvents(e *console.Env) console.Pane {
 		Ordered: true,
 		Key:     eventKey,
 		Text: func(v *eventRow) string {
-			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.Redact(v.Text)}, " ")
+			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.RedactEvent(&v.Event)}, " ")
 		},
 	}
 	return p
@@ -208,7 +208,7 @@ func (p *events) preview(width, height int) []string {
 	if v == nil || height < 12 {
 		return nil
 	}
-	text := console.Prose(p.e.Redact(v.Text), width-3)
+	text := console.Prose(p.e.RedactEvent(&v.Event), width-3)
 	if len(text) < 2 && draw.Cells(v.Text) < width/2 {
 		return nil
 	}
@@ -294,7 +294,7 @@ func (p *events) columns() []table.Column[eventRow] {
 				if v.Level >= model.LevelCritical && v.Kind != model.EventIncident {
 					st = e.St.Crit
 				}
-				return p.mark(v) + e.Redact(v.Text), st
+				return p.mark(v) + e.RedactEvent(&v.Event), st
 			},
 		},
 		{

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -93,9 +94,10 @@ func (x incident) fold(rows []eventRow) []eventRow {
 	for _, v := range hidden {
 		v.incidentStart = began
 	}
+	lead := phrase.Count(len(hidden), "event") + " in " + phrase.Span(lasted) + "; "
 	return append([]eventRow{{model.Event{
 		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: lasted,
-		Text: phrase.Count(len(hidden), "event") + " in " + phrase.Span(lasted) + "; " + worst.Text,
+		Text: lead + worst.Text, Marks: mark.Shift(worst.Marks, len(lead)),
 	}, began}}, rows...)
 }
 
