@@ -1,9 +1,8 @@
 package ui
 
 import (
-	"strings"
-
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
 
 	tea "charm.land/bubbletea/v2"
 )
@@ -21,29 +20,17 @@ func (m *helpMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 func (m *helpMode) Body(_ *console.Console, width, height int) []string {
 	s := m.of
-	lines := s.keyGroups(width)
+	p := s.PlanPage(width, true).Put(s.keyGroups(width))
 	if d, ok := s.Pane().(console.Describer); ok {
-		lines = append(lines, s.Line(width).String(), s.Rule(width, "Columns", "", "", ""))
+		p.Heading("Columns")
 		for _, c := range d.Describe() {
-			l := s.Line(width).To(2).Field(s.St.Title, c[0], 16, false)
-			lines = append(lines, l.Put("", c[1]).String())
+			p.Add(helpRow(s.Line(width), s.St.Title, c[0], "", c[1]))
 		}
 	}
-	lines = append(lines, s.Line(width).String(), s.Rule(width, "Symbols", "", "", ""))
-	lines = append(lines, legend(&s.Console, width)...)
-	return m.WindowWithMore(&s.Env, lines, width, height)
+	return m.WindowWithMore(&s.Env, p.Heading("Symbols").Add(legend(&s.Console, width)...).Lines(), width, height)
 }
 
-func helpLine(s *shell, a *console.Action, width int) string {
-	l := s.Line(width).To(2)
-	keys := make([]string, 0, len(a.Binding.Keys()))
-	for _, k := range a.Binding.Keys() {
-		keys = append(keys, console.KeyName(k))
-	}
-	names := strings.Join(keys, " ")
-	desc := a.Binding.Help().Desc
-	if why := a.Reason(); why != "" {
-		return l.Field(s.St.Dim, names, 16, false).Put(s.St.Dim, desc+" ("+why+")").String()
-	}
-	return l.Field(s.St.Key, names, 16, false).Put("", desc).String()
+// helpRow fills a line with a term and what it stands for.
+func helpRow(l *draw.Line, termStyle draw.Style, term string, st draw.Style, text string) string {
+	return l.Fill("", " ", 2).Field(termStyle, term, 16, false).Put(st, text).String()
 }

@@ -52,30 +52,27 @@ func (s *shell) groups() []keyGroup {
 const twoColumns = 76
 
 // keyGroups draws the keys, in two columns of about the same height if there is room.
-func (s *shell) keyGroups(width int) []string {
-	each := width
-	if width >= twoColumns {
-		each = (width - draw.ColumnGap) / 2
+func (s *shell) keyGroups(width int) draw.Block {
+	groups, each := s.groups(), (width-draw.ColumnGap)/2
+	if width < twoColumns {
+		return drawKeys(&s.Console, groups, width)
 	}
-	groups, all := s.groups(), 0
+	split, left, all := 0, 0, 0
 	for _, g := range groups {
 		all += g.height()
 	}
-	if each == width {
-		return drawKeys(&s.Console, groups, width)
-	}
-	split, left := 0, 0
 	for split < len(groups)-1 && left+groups[split].height()/2 < all/2 {
 		left += groups[split].height()
 		split++
 	}
-	return console.Beside(&s.Env, drawKeys(&s.Console, groups[:split], each), drawKeys(&s.Console, groups[split:], width-each-draw.ColumnGap), each, width)
+	return s.Row(draw.ColumnGap, drawKeys(&s.Console, groups[:split], each), drawKeys(&s.Console, groups[split:], width-each-draw.ColumnGap))
 }
 
 func (g *keyGroup) height() int { return 1 + len(g.keys) + len(g.more) }
 
 // drawKeys draws groups one below the other.
-func drawKeys(s *console.Console, groups []keyGroup, width int) (lines []string) {
+func drawKeys(s *console.Console, groups []keyGroup, width int) draw.Block {
+	var lines []string
 	for _, g := range groups {
 		lines = append(lines, s.Rule(width, g.title, "", "", ""))
 		for i := range g.keys {
@@ -85,7 +82,7 @@ func drawKeys(s *console.Console, groups []keyGroup, width int) (lines []string)
 			lines = append(lines, s.Line(width).To(1).Field(s.St.Key, m[0], keyWidth, false).Put("", m[1]).String())
 		}
 	}
-	return lines
+	return draw.Drawn(lines...)
 }
 
 // keyWidth is the width of the key column.

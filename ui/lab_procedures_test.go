@@ -75,7 +75,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 		}
 		at[n.Name], most = p.Seqno, max(most, p.Seqno)
 	}
-	s.shows("No answer from", "R recovery").Press("R").shows("Full crash: no node is in a group", "Enter: read the hosts of")
+	s.shows("No answer from", "R recovery").Press("R").shows("Full crash: no node is in a group", "Enter: read now")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "crash.t")
@@ -166,7 +166,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 	h := service.Of(c)
 	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", ShortWaits: true}).shows("3 of 3 nodes Synced")
-	s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Type galera_lab")
+	s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "Type galera_lab")
 	s.Press("lab", "Enter").shows(`"lab" is not "galera_lab`, "nothing was started")
 	// On a busy machine the snapshot may be stale at confirmation. Nothing starts then, so confirm again.
 	for s.confirm().awaitGone(wanted); strings.Contains(s.text(), "the last sample is"); s.confirm().awaitGone(wanted) {

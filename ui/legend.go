@@ -9,7 +9,7 @@ import (
 // legend explains the symbols.
 func legend(s *console.Console, width int) []string {
 	sign := func(st draw.Style, symbol, text string) string {
-		return s.Line(width).To(2).Field(st, symbol, 16, false).Put("", text).String()
+		return helpRow(s.Line(width), st, symbol, "", text)
 	}
 	state := func(st draw.Style, w model.State, text string) string {
 		return sign(st, s.G.State[w], w.String()+": "+text)

@@ -86,18 +86,24 @@ func (m *paletteMode) Body(_ *console.Console, width, height int) []string {
 	lines := []string{s.Rule(width, "Commands", "", "", "")}
 	first := max(0, m.at-height+2)
 	for i := first; i < min(len(found), first+height); i++ {
-		if i != m.at {
-			lines = append(lines, helpLine(s, &found[i], width))
-			continue
+		a, l, keys, st := &found[i], s.Line(width), s.St.Key, draw.Style("")
+		var names []string
+		for _, k := range a.Binding.Keys() {
+			names = append(names, console.KeyName(k))
 		}
-		l, h := s.Line(width), found[i].Binding.Help()
-		l.Over = s.St.Selection
-		lines = append(lines, l.Fill("", " ", 2).Field("", h.Key, 16, false).Put("", h.Desc).String())
+		desc := a.Binding.Help().Desc
+		if why := a.Reason(); why != "" {
+			desc, keys, st = desc+" ("+why+")", s.St.Dim, s.St.Dim
+		}
+		if i == m.at {
+			l.Over = s.St.Selection
+		}
+		lines = append(lines, helpRow(l, keys, strings.Join(names, " "), st, desc))
 	}
-	return s.Fit(lines, width, height)
+	return lines
 }
 
 func (m *paletteMode) Footer(s *console.Console, l *draw.Line) {
-	m.Draw(s.Kit, l.To(1).Put(s.St.Key, ":"))
-	l.To(l.At+2).Put(s.St.Dim, "type to search, Up Down select, Enter runs, Esc cancels")
+	m.Draw(s.Kit, l.To(1).Put(s.St.Key, ":")).To(l.At + 2)
+	s.KeyHelp(l, console.Key("letters", "search"), console.Key("Up Down", "select"), console.Key("Enter", "run"), console.Key("Esc", "cancel"))
 }

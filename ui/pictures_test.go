@@ -150,7 +150,7 @@ func TestPicturesShowEveryPane(t *testing.T) {
 		{"pane-7-configuration", "drift", 40 * time.Second, []string{"7", "Down"}, "pc.ignore_sb"},
 		{"pane-8-events", "partition", 50 * time.Second, []string{"8"}, "PARTITION"},
 		{"pane-9-health", "drift", 40 * time.Second, []string{"9"}, "Selected"},
-		{"recovery", "full-crash", 50 * time.Second, []string{"R", "Enter", "", "y"}, "Next step"},
+		{"recovery", "full-crash", 50 * time.Second, []string{"R", "Enter", "", "y"}, "show the plan"},
 	} {
 		shoot(t, p.name, p.scenario, 130, 34, func(s *filmed) {
 			time.Sleep(p.after)

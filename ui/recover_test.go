@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -175,6 +176,7 @@ func actMove() *steps.Move {
 		Means: "db2 is the most advanced: it has every write that any of the others has.",
 		Will:  []string{"its service is started as the first node of the cluster", "the others are started one by one after that"},
 		Lost:  []string{"nothing that any of the nodes that were read has committed"}, Order: &steps.Order{Node: "db2", Action: service.Bootstrap},
+		Then: []string{"Bring db1 back", "Bring db3 back"},
 		Plan: &actions.Plan{
 			Action: service.Bootstrap, Title: "Bootstrap the cluster from db2", Cluster: "shop-prod", Level: actions.LevelCluster, Word: "shop-prod",
 			Checks: []actions.Check{
@@ -291,7 +293,7 @@ func TestThePromptIsAlwaysInSight(t *testing.T) {
 		move *steps.Move
 		says string
 	}{
-		"read": {readMove(), "Enter: read the hosts"}, "position": {positionMove(), "y: recover the positions"}, "words": {wordsMove(), "Type db3 is dead and Enter:"},
+		"read": {readMove(), "Enter: read now"}, "position": {positionMove(), "y runs it"}, "words": {wordsMove(), "Type db3 is dead and Enter:"},
 		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "Enter: show the plan"}, "watch": {watchMove(), "Watching for "},
 		"done": {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"}, "hand": {handMove(), "y: copy the command for db1"},
 	} {
@@ -319,11 +321,32 @@ func TestHostsAreReadByEnterAndPositionsRecoveredByYOnly(t *testing.T) {
 		g.wants(t)
 		s.Press("Enter").Has("reading hosts, for").Press("Enter", "y")
 		g.wants(t, "read read [db1 db2 db3]")
-		s.Tick(3).Has("y: recover the positions of db1, db2 and db3").Press("Enter", "n", "Y", "x")
+		s.Tick(3).Has("Recover the positions of db1, db2 and db3", "y runs it").Press("Enter", "n", "Y", "x")
 		g.wants(t, "read read [db1 db2 db3]")
 		g.then, g.prints = actMove(), []string{"InnoDB: log sequence number 51966", "WSREP: Recovered position: 4a9c:48210"}
-		s.Press("y").Has("recovering positions, for", "── Output", "db1: WSREP: Recovered position: 4a9c:48210").Tick(4).Has("Next step: Bootstrap the cluster from db2")
+		s.Press("y").Has("recovering positions, for", "── Output", "db1: WSREP: Recovered position: 4a9c:48210").Tick(4).Has("Bootstrap the cluster from db2")
 		g.wants(t, "read read [db1 db2 db3]", "read position [db1 db2 db3]")
+	})
+}
+
+func TestStepsAreCountedAndTheQuestionStandsBetweenThem(t *testing.T) {
+	for _, size := range sizes {
+		withRecovery(t, readMove(), console.Options{}, size[0], size[1], func(s *screen, g *fakeGuide) {
+			g.then = positionMove()
+			s.Has("Step 1 ").Press("Enter")
+			g.then = actMove()
+			s.Press("y").Has("Step 3 of 5").Golden(fmt.Sprintf("recover-steps-%dx%d", size[0], size[1]), false)
+			s.Press("Enter").Has("step 3 of 5").Press("shop-prod", "Enter").Has("Running", "step 3 of 5")
+		})
+	}
+}
+
+func TestAPlanThatTheScreenCannotShowIsNotRun(t *testing.T) {
+	m := actMove()
+	m.Plan.Title = strings.Repeat("Bootstrap the cluster from db2 ", 5)
+	withRecovery(t, m, console.Options{}, 40, 10, func(s *screen, g *fakeGuide) {
+		s.Press("Enter").Has("REFUSED").Press("shop-prod")
+		g.wants(t)
 	})
 }
 
@@ -331,7 +354,7 @@ func TestPositionsInProductionAreRecoveredByTheClustersNameOnly(t *testing.T) {
 	m := positionMove()
 	m.Question.Answers = []string{"shop-prod"}
 	withRecovery(t, m, console.Options{Production: true}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("To recover the positions of db1, db2 and db3, type shop-prod and Enter:").Press("y", "Enter").Has(`"y" is not "shop-prod": nothing was run`)
+		s.Has("Type shop-prod and Enter to run this:").Press("y", "Enter").Has(`"y" is not "shop-prod": nothing was run`)
 		s.Press("Enter").Press("shop", "Enter").Has(`"shop" is not "shop-prod"`)
 		g.wants(t, "again")
 		s.Press("shop-prod", "Enter").Has("Done: The cluster is whole")
@@ -343,7 +366,7 @@ func TestAnswersAreTypedAndWrongOnesAskedForAgain(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = actMove()
 		s.Press("db3 is Dead", "Enter").Has("that is not a valid answer here", "Type db3 is dead").Lacks("db3 is Dead")
-		s.Press("db3 is dead").Tick(2).Has("> db3 is dead").Press("Enter").Has("Next step: Bootstrap the cluster from db2")
+		s.Press("db3 is dead").Tick(2).Has("Enter:  db3 is dead").Press("Enter").Has("Bootstrap the cluster from db2")
 		g.wants(t, "answer db3 is Dead", "answer db3 is dead")
 	})
 	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
@@ -366,7 +389,7 @@ func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").Has("Running")
 		g.run.news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "Primary and Synced"}
 		close(g.run.news)
-		s.settle().Has("checking the cluster", "Done so far", "Bootstrap the cluster from db2: done, Primary and Synced").Tick(1).Has("Done: The cluster is whole", "Done so far")
+		s.settle().Has("checking the cluster", "1  Bootstrap the cluster from db2: done, Primary and Synced").Tick(1).Has("Done: The cluster is whole", "1  Bootstrap")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
 }
@@ -375,7 +398,7 @@ func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("Next step: Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it").Tick(3).Has("Running", "galera_new_cluster")
+		s.Has("Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it").Tick(3).Has("Running", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
@@ -403,7 +426,7 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		s.Press("Enter", "shop-pro")
 		g.set(positionMove())
 		s.Tick(1).Lacks("Type shop-prod").Has("The next step has changed. Before: Bootstrap the cluster from db2", "Enter: go on with this step")
-		s.Press("d", "y", "y").Has("Enter: go on with this step").Press("Enter").Has("y: recover the positions").Lacks("The next step has changed")
+		s.Press("d", "y", "y").Has("Enter: go on with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
 		g.wants(t)
 	})
 	// The same key copies a command here, and runs servers there.
@@ -426,7 +449,7 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is de")
 		g.set(sideMove())
-		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?").Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("> db3").Press("Enter")
+		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?").Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("db3 is de").Press("Enter")
 		g.wants(t, "again")
 	})
 }
@@ -444,16 +467,16 @@ func TestHostsAreReadAgainBehindAnOpenPlanWhenTheirReadingsAreTooOld(t *testing.
 func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is d", "Esc").Row(-1).Has("leaving changed nothing; R returns to the recovery")
-		s.Tick(1).Press("R").Has("Type db3 is dead").Lacks("> db3").Press("Esc")
+		s.Tick(1).Press("R").Has("Type db3 is dead").Lacks("Enter:  db3").Press("Esc")
 		g.set(actMove())
-		s.Tick(1).Press("R").Has("Next step: Bootstrap the cluster from db2").Lacks("The next step has changed")
+		s.Tick(1).Press("R").Has("Bootstrap the cluster from db2").Lacks("The next step has changed")
 		g.wants(t)
 	})
 	// Work in progress continues.
 	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.slow, g.then = 5*time.Second, actMove()
 		s.Press("Enter", "Esc").Row(-1).Has("reading hosts continues; R returns to the recovery")
-		s.Press("R").Has("reading hosts, for").Tick(6).Has("Next step: Bootstrap")
+		s.Press("R").Has("reading hosts, for").Tick(6).Has("Bootstrap the cluster")
 	})
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod", "Enter", "Esc", "Esc").Row(-1).Has("the running step continues")
@@ -469,7 +492,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		next := watchMove()
 		next.Title = "Waiting for db1, which receives its data from db2 by SST, 97 % done, for 9 min"
 		g.set(next)
-		s.Tick(1).Has("97 % done", "Watching for ").Press("i").Has("Next step: Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
+		s.Tick(1).Has("97 % done", "Watching for ").Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
 		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
 		s.Tick(1).Has("The next step has changed", "Done: The cluster is whole")

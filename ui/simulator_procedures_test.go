@@ -55,11 +55,11 @@ var prompts = []struct {
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
 	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
-	{regexp.MustCompile(`Enter: (read the host|show the plan|go on with this step)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
-	{regexp.MustCompile(`y: recover the position`), func(*rescuer, []string) []string { return []string{"y"} }},
+	{regexp.MustCompile(`Enter: (read now|show the plan|go on with this step)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
+	{regexp.MustCompile(`y runs it, Esc leaves`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
 	{regexp.MustCompile(`Say how db\d comes back`), func(*rescuer, []string) []string { return []string{"sst", "Enter"} }},
-	{regexp.MustCompile(`Keep a copy of the data of`), func(r *rescuer, _ []string) []string { return []string{r.copy, "Enter"} }},
+	{regexp.MustCompile(`Type yes or no and Enter`), func(r *rescuer, _ []string) []string { return []string{r.copy, "Enter"} }},
 	{regexp.MustCompile(`Type (.+ is dead) and Enter:`), func(r *rescuer, m []string) []string {
 		if !slices.Contains(r.words, m[1]) {
 			return nil
@@ -115,7 +115,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
-		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R").shows("Full crash: no node is in a group", "unreachable means", "Enter: read the hosts of db1, db2 and db3")
+		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R").shows("Full crash: no node is in a group", "unreachable means", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
@@ -182,7 +182,7 @@ func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onIncident(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
-		s.shows("R recovery").Press("R").shows("Enter: read the hosts").Press("Enter").shows("Recover the positions of", "this console is read-only")
+		s.shows("R recovery").Press("R").shows("Enter: read now").Press("Enter").shows("Recover the positions of", "this console is read-only")
 		s.Press("y").shows("this console is read-only").Press("Esc").shows("R returns to the recovery")
 		if _, err := os.Stat(s.audit); err == nil {
 			t.Error("something was written down")
@@ -212,7 +212,7 @@ func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{ShortWaits: true})
-		s.Press(":", "rolling restart", "Enter").shows("3 servers, one after the other", "Drain db", "Type shop-prod and Enter")
+		s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "Drain db", "Type shop-prod and Enter")
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done", "done, by IST").close()
 		well := func(string, []string) error { return nil }
 		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), shortWaits())

@@ -52,8 +52,10 @@ func Next(e *Evidence) *steps.Move {
 	for i := range Situations {
 		if m := Situations[i].next(w); m != nil {
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
+			m.Then = w.ahead(m)
 			if m.Instead != nil {
 				m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
+				m.Instead.Then = w.ahead(m.Instead)
 			}
 			return m
 		}

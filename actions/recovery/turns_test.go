@@ -23,3 +23,12 @@ func TestTheNodeWithMostDataComesFirstAndThenWhoIsBack(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestEveryNodeThatIsOutHasOneStepAhead(t *testing.T) {
+	if got, want := allCrashed().next().Then, []string{"Bring db1 back", "Bring db3 back"}; !slices.Equal(got, want) {
+		t.Errorf("after the bootstrap: %q, not %q", got, want)
+	}
+	if m := oneStopped().next(); m.Kind != steps.Act || len(m.Then) > 0 {
+		t.Errorf("after the last start (%s): %q", m.Kind, m.Then)
+	}
+}

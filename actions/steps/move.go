@@ -50,6 +50,8 @@ type Move struct {
 	Instead *Move
 	// Turns lists the nodes in processing order, if the procedure has one.
 	Turns []Turn
+	// Then lists the steps that are expected after this one, for display. What is found on the way may change them.
+	Then []string
 	// Unattended means the procedure continues in the background until paused.
 	Unattended bool
 	// Recover means a recovery would remove the obstacle.

@@ -60,20 +60,16 @@ func (m *acceptMode) Body(s *Console, width, height int) []string {
 			"Any account that may replicate can register there under any address. If this server is not yours, it gets your account's password.",
 		}
 	}
-	lines := []string{e.Rule(width, title, "", "", e.St.Warn)}
-	for _, text := range append([]string{"Connect to " + e.Redact(m.node.Address) + "?"}, why...) {
-		for _, part := range Prose(text, width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(e.St.Text, part).String())
+	p := e.PlanPage(width, false).Rule(title, "", "", "").Words(e.St.Title, "Connect to "+e.Redact(m.node.Address)+"?")
+	p.Gap().Words(e.St.Text, why[0]).Gap().Words(e.St.Text, why[1])
+	return p.Ask("", e.St.Warn, height, func(p *Page) {
+		if m.Early {
+			p.Note(e.St.Notice, TooEarly)
 		}
-		lines = append(lines, e.Line(width).String())
-	}
-	if m.Early {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, TooEarly).String())
-	}
-	lines = append(lines, e.Line(width).Put(e.St.Alert, " Is it yours?  y connects, any other key cancels ").String())
-	return e.Fit(lines, width, height)
+		p.Banner(e.St.Alert, "Is it yours?  y connects, any other key cancels")
+	}).Lines()
 }
 
 func (m *acceptMode) Footer(s *Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "y").Put(s.St.Dim, " connect").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	s.KeyHelp(l, Key("y", "connect"), Key("Esc", "back"))
 }

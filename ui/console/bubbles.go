@@ -38,7 +38,7 @@ func (e *Env) KeyHelp(l *draw.Line, hints ...key.Binding) {
 		ShortSeparator: "  ", Ellipsis: e.G.Ellipsis,
 		Styles: help.Styles{ShortKey: e.St.Lipgloss(themes.Key), ShortDesc: dim, Ellipsis: dim},
 	}
-	view.SetWidth(l.To(l.At + 1).Left())
+	view.SetWidth(l.To(1).Left())
 	putView(e.Kit, l, view.ShortHelpView(hints))
 }
 

@@ -77,7 +77,7 @@ func (m *actionPrompt) moveChoice(k string) {
 	}
 }
 
-func (m *actionPrompt) Body(s *console.Console, width, height int) []string {
+func (m *actionPrompt) Body(s *console.Console, width, _ int) []string {
 	e := &s.Env
 	name := m.node
 	if n := s.Present().Node(m.node); n != nil {
@@ -87,30 +87,27 @@ func (m *actionPrompt) Body(s *console.Console, width, height int) []string {
 	if m.question.Current != "" {
 		note = "now " + m.question.Current
 	}
-	lines := []string{e.Rule(width, nodes.NameOf(m.id)+" of "+name, "", note, e.St.Accent)}
-	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
-	put(e.St.Text, m.about)
-	lines = append(lines, e.Line(width).String())
-	put(e.St.Text, m.question.Text)
+	p := e.PlanPage(width, false).Rule(nodes.NameOf(m.id)+" of "+name, "", note, e.St.Accent)
+	p.Words(e.St.Text, m.about).Gap().Words(e.St.Text, m.question.Text)
 	if m.refused != "" {
-		put(e.St.Warn, "Refused now: "+e.RedactPlan(m.refused))
+		p.Say(e.St.Warn, "Refused now: "+m.refused)
 	}
 	room := MenuNameWidth
 	for i := range m.question.Choices {
 		room = max(room, min(len([]rune(m.question.Choices[i].Value)), width/2))
 	}
 	for i := range m.question.Choices {
-		lines = append(lines, m.choiceLine(e, &m.question.Choices[i], width, room))
+		p.Add(m.choiceLine(e, &m.question.Choices[i], width, room))
 	}
-	lines = append(lines, e.Line(width).String())
+	p.Gap()
 	if i := m.choiceIndex(); i >= 0 && m.question.Choices[i].Refused != "" {
-		put(e.St.Warn, "Refused now: "+e.RedactPlan(m.question.Choices[i].Refused))
+		p.Say(e.St.Warn, "Refused now: "+m.question.Choices[i].Refused)
 	}
 	prompt := "New value"
 	if about := m.question.About; about != "" {
 		prompt = strings.ToUpper(about[:1]) + about[1:]
 	}
-	return e.Fit(append(lines, m.InputLines(e, prompt, width)...), width, height)
+	return p.Add(m.InputLines(e, prompt, width)...).Lines()
 }
 
 // choiceLine renders one choice, dimmed and with the reason if it is refused. room is the width of its name.
@@ -131,7 +128,8 @@ func (m *actionPrompt) choiceLine(e *console.Env, c *nodes.Choice, width, room i
 
 func (m *actionPrompt) Footer(s *console.Console, l *draw.Line) {
 	if len(m.question.Choices) > 0 {
-		l.To(1).Put(s.St.Key, "Up Down").Put(s.St.Dim, " choose").Put("", "  ")
+		s.KeyHelp(l, console.Key("Up Down", "choose"))
+		l.To(l.At + 2)
 	}
 	m.Prompt.Footer(s, l)
 }

@@ -30,6 +30,16 @@ type hostReader interface {
 // Annotator is a proposal that adds lines below the title of its plan.
 type Annotator interface{ About(*console.Env) []string }
 
+// Placer is a mode that knows where it stands in a series of steps, as in "step 4 of 7". Its plans and runs say so too.
+type Placer interface{ Place() string }
+
+func placeOf(under console.Mode) string {
+	if p, ok := under.(Placer); ok {
+		return p.Place()
+	}
+	return ""
+}
+
 // titler is a proposal that redacts its own title.
 type titler interface{ Title(*console.Env) string }
 
@@ -48,6 +58,7 @@ type DialogMode struct {
 	typed    console.Input
 	mistyped string // what was typed instead of the word
 	listAll  bool   // every statement is listed
+	cramped  bool   // the screen has no room for the title, the question and a line of the plan
 	staleFor string // how long the feed has been silent
 	pending  string // what the plan is waiting for; empty once it is ready
 }
@@ -108,6 +119,8 @@ func (m *DialogMode) refusal() string {
 		return "nothing left to do"
 	case m.level > actions.LevelYes && m.word == "":
 		return "there is no name to confirm with"
+	case m.cramped:
+		return "the screen is too small to show this plan"
 	}
 	return ""
 }

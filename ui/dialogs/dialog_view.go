@@ -23,33 +23,43 @@ const (
 	maxChanges  = 3
 )
 
-// Body draws the plan, with the question pinned to the bottom.
+// ProductionNote returns the note for the heading of a screen that changes a production cluster, or "".
+func ProductionNote(s *console.Console) string {
+	if s.Opt.Production {
+		return "PRODUCTION: one level stricter"
+	}
+	return ""
+}
+
+// Body draws the plan and, right below it, the question. Only the plan scrolls.
 func (m *DialogMode) Body(s *console.Console, width, height int) []string {
-	m.staleFor = s.StaleFor()
-	e := &s.Env
-	word, note := "Confirm", ""
+	m.staleFor, m.cramped = s.StaleFor(), false
+	head, question := m.frame(s, width, height)
+	if m.refusal() == "" && len(head)+len(question) >= height {
+		m.cramped = true
+		head, question = m.frame(s, width, height)
+	}
+	head = head[:min(len(head), max(1, height-len(question)))]
+	text := m.Text(&s.Env, width, height >= console.RoomyHeight)
+	return slices.Concat(head, m.WindowWithMore(&s.Env, text, width, max(0, height-len(head)-len(question))), question)
+}
+
+// frame renders what stands above and below the plan.
+func (m *DialogMode) frame(s *console.Console, width, height int) (head, question []string) {
+	e, word, st := &s.Env, "Confirm", s.St.Title
 	switch {
 	case m.pending != "":
-		word = "Reading"
+		word, st = "Reading", e.St.Notice
 	case m.refusal() != "":
-		word = "Refused"
+		word, st = "Refused", e.St.Crit
 	}
-	if s.Opt.Production {
-		note = "PRODUCTION: one level stricter"
-	}
-	lines := []string{e.Rule(width, word, "", note, e.St.Crit)}
-	for _, part := range console.Prose(m.Title(e), width-2) {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Title, part).String())
-	}
+	p := e.PlanPage(width, false).Rule(word, placeOf(m.under), ProductionNote(s), e.St.Crit).Words(e.St.Title, m.Title(e))
 	if a, ok := m.Proposal.(Annotator); ok {
 		for _, text := range a.About(e) {
-			lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, text).String())
+			p.Note(e.St.Accent, text)
 		}
 	}
-	question := m.promptLines(s, width)
-	room := max(1, height-len(lines)-len(question))
-	text := m.Text(e, width, height >= console.RoomyHeight)
-	return append(append(lines, e.Fit(m.WindowWithMore(e, text, width, room), width, room)...), question...)
+	return p.Lines(), p.Part(width).Ask("", st, height, func(p *console.Page) { m.question(s, p) }).Lines()
 }
 
 // Title returns the title of the plan, redacted in privacy mode.
@@ -63,26 +73,24 @@ func (m *DialogMode) Title(e *console.Env) string {
 // Text renders the whole plan, in two columns on a wide screen. On a narrow one the preconditions come first only if
 // the plan is refused, since they would push the steps out of view.
 func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
-	if width >= 2*console.MinColumnWidth {
-		left := width/2 - draw.ColumnGap
-		about := slices.Concat(m.checkLines(e, left, spaced), m.effectLines(e, left, spaced), m.noteLines(e, left, spaced))
-		return console.Beside(e, about, m.stepLines(e, width-left-draw.ColumnGap, spaced), left, width)
+	p := e.PlanPage(width, spaced)
+	switch {
+	case p.Wide():
+		p.Columns(func(p *console.Page) { m.notes(e, m.effects(e, m.checks(e, p))) }, func(p *console.Page) { m.steps(e, p) })
+	case m.refusal() == "":
+		m.notes(e, m.checks(e, m.effects(e, m.steps(e, p))))
+	default:
+		m.notes(e, m.effects(e, m.steps(e, m.checks(e, p))))
 	}
-	must, runs := m.checkLines(e, width, spaced), slices.Concat(m.stepLines(e, width, spaced), m.effectLines(e, width, spaced))
-	if m.refusal() == "" {
-		must, runs = runs, must
-	}
-	return slices.Concat(must, runs, m.noteLines(e, width, spaced))
+	return p.Lines()
 }
 
-// checkLines renders the preconditions with their evidence.
-func (m *DialogMode) checkLines(e *console.Env, width int, spaced bool) []string {
-	if len(m.Plan.Checks) == 0 {
-		return nil
+// checks adds the preconditions with their evidence.
+func (m *DialogMode) checks(e *console.Env, p *console.Page) *console.Page {
+	if len(m.Plan.Checks) > 0 {
+		p.Heading("Preconditions")
 	}
-	lines := e.Heading("Preconditions", width, spaced)
-	for i := range m.Plan.Checks {
-		c := &m.Plan.Checks[i]
+	for _, c := range m.Plan.Checks {
 		sign, st := e.G.Level[0], e.St.Ok
 		switch c.Verdict {
 		case actions.Failed:
@@ -92,49 +100,55 @@ func (m *DialogMode) checkLines(e *console.Env, width int, spaced bool) []string
 		case actions.Waived:
 			sign, st = e.G.Level[2], e.St.Warn
 		}
-		const column = 11
-		text := c.Summary()
-		for n, part := range console.Prose(e.RedactPlan(text), width-column) {
-			l := e.Line(width).To(1)
-			if n == 0 {
-				l.Put(st, sign+" "+verdictWords[c.Verdict])
-			}
-			lines = append(lines, l.To(column).Put(e.St.Text, part).String())
-		}
+		p.Item(e.Line(11).To(1).Put(st, sign+" "+verdictWords[c.Verdict]), e.St.Text, c.Summary())
 	}
-	return lines
+	return p
 }
 
-// stepLines renders the steps and the exclusions.
-func (m *DialogMode) stepLines(e *console.Env, width int, spaced bool) []string {
-	count := phrase.Count(len(m.Plan.Steps), stepNoun(m.Plan))
-	note, st := count, e.St.Dim
+// nodeWidth returns the width of the column that names the node of each step.
+func nodeWidth(plan *actions.Plan, width int) (cells int) {
+	for i := range plan.Steps {
+		cells = max(cells, draw.Cells(plan.Steps[i].Name))
+	}
+	return min(cells, width/4)
+}
+
+// steps adds the steps and the exclusions. A statement is our own, so privacy mode shows it verbatim.
+func (m *DialogMode) steps(e *console.Env, p *console.Page) *console.Page {
+	note, st := phrase.Count(len(m.Plan.Steps), stepNoun(m.Plan)), e.St.Dim
 	if len(m.Plan.Steps) != m.InitialSteps {
-		note, st = fmt.Sprintf("%s, %d when this opened", count, m.InitialSteps), e.St.Warn
+		note, st = fmt.Sprintf("%s, %d when this opened", note, m.InitialSteps), e.St.Warn
 	}
-	var lines []string
-	if spaced {
-		lines = append(lines, e.Line(width).String())
-	}
-	lines = append(lines, e.Rule(width, "What runs", "", note, st))
+	p.Rule("What runs", "", note, st)
 	if m.Plan.Route != "" {
-		for _, part := range console.Prose("on "+e.RedactPlan(m.Plan.Route), width-2) {
-			lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, part).String())
+		p.Say(e.St.Dim, "on "+m.Plan.Route)
+	}
+	node := nodeWidth(m.Plan, p.Width)
+	m.list(e, p, len(m.Plan.Steps), m.stepLimit(p.Spaced), func(i int) {
+		step := &m.Plan.Steps[i]
+		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Name, node, false), e.St.Text, step.Text)
+		if step.About != "" { // one line is enough to recognise a statement
+			p.Add(e.Line(p.Width).To(node+5).Put(e.St.Dim, e.RedactPlan(step.About)).String())
 		}
+	})
+	if len(m.Plan.Excluded) > 0 {
+		p.Heading("Left out: " + strconv.Itoa(len(m.Plan.Excluded)))
 	}
-	node := 0
-	for i := range m.Plan.Steps {
-		node = max(node, draw.Cells(m.Plan.Steps[i].Name))
-	}
-	node = min(node, width/4)
-	for i := range m.Plan.Steps {
-		if rest := len(m.Plan.Steps) - i; i >= m.stepLimit(spaced) && rest > 1 && !m.listAll {
-			lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest)).String())
-			break
+	m.list(e, p, len(m.Plan.Excluded), maxExcluded, func(i int) {
+		p.Item(e.Mark(e.St.Warn, e.G.Dot), e.St.Text, m.Plan.Excluded[i].What+": "+m.Plan.Excluded[i].Reason)
+	})
+	return p
+}
+
+// list adds the entries of a list or, until it is expanded, the first of them and the number of the others.
+func (m *DialogMode) list(e *console.Env, p *console.Page, entries, limit int, add func(int)) {
+	for i := range entries {
+		if rest := entries - i; i >= limit && rest > 1 && !m.listAll {
+			p.Note(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest))
+			return
 		}
-		lines = append(lines, m.step(e, i, node, width)...)
+		add(i)
 	}
-	return append(lines, m.excludedLines(e, width, spaced)...)
 }
 
 func stepNoun(p *actions.Plan) string {
@@ -152,130 +166,66 @@ func (m *DialogMode) stepLimit(spaced bool) int {
 	return max(1, maxSteps/3)
 }
 
-// step renders one step and its purpose. The statement is our own, so privacy mode shows it verbatim.
-func (m *DialogMode) step(e *console.Env, i, node, width int) []string {
-	p := &m.Plan.Steps[i]
-	var lines []string
-	for n, part := range draw.Wrap(p.Text, width-node-3, 0) {
-		l := e.Line(width).To(1)
-		if n == 0 {
-			l.Field(e.St.Accent, p.Name, node, false)
-		}
-		lines = append(lines, l.To(node+3).Put(e.St.Text, part).String())
-	}
-	if p.About == "" {
-		return lines
-	}
-	about := e.RedactPlan(p.About)
-	// One line is enough to recognise a statement.
-	return append(lines, e.Line(width).To(node+5).Put(e.St.Dim, about).String())
-}
-
-// excludedLines renders what was selected but will not be touched.
-func (m *DialogMode) excludedLines(e *console.Env, width int, spaced bool) []string {
-	if len(m.Plan.Excluded) == 0 {
-		return nil
-	}
-	lines := e.Heading("Left out: "+strconv.Itoa(len(m.Plan.Excluded)), width, spaced)
-	for i, x := range m.Plan.Excluded {
-		if rest := len(m.Plan.Excluded) - i; i >= maxExcluded && rest > 1 && !m.listAll {
-			return append(lines, e.Line(width).To(1).Put(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest)).String())
-		}
-		for n, part := range console.Prose(e.RedactPlan(x.What+": "+x.Reason), width-3) {
-			l := e.Line(width).To(1)
-			if n == 0 {
-				l.Put(e.St.Warn, e.G.Dot)
-			}
-			lines = append(lines, l.To(3).Put(e.St.Text, part).String())
-		}
-	}
-	return lines
-}
-
-func (m *DialogMode) effectLines(e *console.Env, width int, spaced bool) []string {
+func (m *DialogMode) effects(e *console.Env, p *console.Page) *console.Page {
 	if len(m.Plan.Steps) == 0 {
-		return nil
+		return p
 	}
-	return e.BulletSection("What it does", m.Plan.Effects, width, spaced)
+	return p.List("What it does", e.St.Text, m.Plan.Effects...)
 }
 
-// noteLines renders the unknowns, the verification and how to undo the plan.
-func (m *DialogMode) noteLines(e *console.Env, width int, spaced bool) []string {
-	if len(m.Plan.Steps) == 0 {
-		return nil
+// notes adds the unknowns, the verification and how to undo the plan.
+func (m *DialogMode) notes(e *console.Env, p *console.Page) {
+	if len(m.Plan.Steps) > 0 {
+		p.List("What is unknown", e.St.Text, m.Plan.Unknowns...).List("How it is verified", e.St.Text, m.Plan.Verify)
+		p.List("How it is undone", e.St.Text, cmp.Or(m.Plan.Undo, "It cannot be undone."))
 	}
-	return slices.Concat(
-		e.BulletSection("What is unknown", m.Plan.Unknowns, width, spaced),
-		e.BulletSection("How it is verified", nonEmpty(m.Plan.Verify), width, spaced),
-		e.BulletSection("How it is undone", []string{cmp.Or(m.Plan.Undo, "It cannot be undone.")}, width, spaced),
-	)
 }
 
-func nonEmpty(text string) []string {
-	if text == "" {
-		return nil
-	}
-	return []string{text}
-}
-
-// promptLines renders what has changed since the dialog opened, then the prompt or the refusal.
-func (m *DialogMode) promptLines(s *console.Console, width int) []string {
-	e := &s.Env
-	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
+// question adds what has changed since the dialog opened, then the prompt or the refusal.
+func (m *DialogMode) question(s *console.Console, p *console.Page) {
 	if m.pending != "" {
-		return append(lines, e.Line(width).To(1).Put(e.St.Notice, m.pending).String())
+		p.Words(s.St.Notice, m.pending)
+		return
 	}
 	if m.Early {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, console.TooEarly).String())
+		p.Note(s.St.Notice, console.TooEarly)
 	}
-	why := m.refusal()
-	for i, change := range m.changes {
-		if rest := len(m.changes) - i; i >= maxChanges-1 && rest > 1 {
+	for i, change := range m.changes[:min(len(m.changes), maxChanges)] {
+		if rest := len(m.changes) - i; i == maxChanges-1 && rest > 1 {
 			change = fmt.Sprintf("and %d more changes like this", rest)
 		}
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Warn, e.G.Level[2]+" "+e.RedactPlan(change)).String())
-		if i == maxChanges-1 {
-			break
-		}
+		p.Note(s.St.Warn, s.G.Level[2]+" "+s.RedactPlan(change))
 	}
 	if s.Paused {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Notice, "the display is paused; this uses the newest snapshot").String())
+		p.Note(s.St.Notice, "the display is paused; this uses the newest snapshot")
 	}
-	if why != "" {
-		for _, part := range console.Prose("REFUSED: "+e.RedactPlan(why), width-4) {
-			lines = append(lines, e.Line(width).Put(e.St.Alarm, " "+part).Done(e.St.Alarm))
-		}
-		return append(lines, m.waiverLines(e, width)...)
+	switch why := m.refusal(); {
+	case why != "":
+		m.askWaiver(&s.Env, p.Banner(s.St.Alarm, "REFUSED: "+s.RedactPlan(why)))
+	case m.level <= actions.LevelYes:
+		p.Banner(s.St.Alert, "Run this?  y runs it, any other key cancels")
+	default:
+		m.askWord(&s.Env, p, m.word, "run this", "run")
 	}
-	if m.level <= actions.LevelYes {
-		return append(lines, e.Line(width).Put(e.St.Alert, " Run this?  y runs it, any other key cancels ").String())
-	}
+}
+
+// askWord adds the prompt for a word, after the word that was typed instead.
+func (m *DialogMode) askWord(e *console.Env, p *console.Page, word, to, done string) {
 	if m.mistyped != "" {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was run", m.mistyped, m.word)).String())
+		p.Note(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was %s", m.mistyped, word, done))
 	}
-	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, m.word).Put(e.St.Alert, " and Enter to run this: ")
-	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
+	p.Prompt("Type "+word+" and Enter to "+to+":", &m.typed)
 }
 
 // Footer renders the key hints.
 func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1)
-	switch {
-	case m.pending != "":
-		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	case m.refusal() != "" && m.waiver() != nil:
-		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " declare it").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
-	case m.refusal() != "":
-		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	case m.level <= actions.LevelYes:
-		l.Put(s.St.Key, "y").Put(s.St.Dim, " run").Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")
-	default:
-		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " run").Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")
+	ready, refused, esc := m.pending == "", m.refusal() != "", "back"
+	asks := ready && !refused
+	if asks {
+		esc = "cancel"
 	}
-	if len(m.Plan.Steps) > m.stepLimit(s.Height >= console.RoomyHeight)+1 || len(m.Plan.Excluded) > maxExcluded+1 {
-		l.Put(s.St.Key, "  Tab").Put(s.St.Dim, " list all")
-	}
-	if m.Lines > m.Height {
-		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
-	}
+	folded := len(m.Plan.Steps) > m.stepLimit(s.Height >= console.RoomyHeight)+1 || len(m.Plan.Excluded) > maxExcluded+1
+	s.KeyHelp(l, console.KeyIf(ready && refused && m.waiver() != nil, "Enter", "declare it"),
+		console.KeyIf(asks && m.level <= actions.LevelYes, "y", "run"), console.KeyIf(asks && m.level > actions.LevelYes, "Enter", "run"),
+		console.Key("Esc", esc), console.KeyIf(folded, "Tab", "list all"), m.ScrollKey())
 }

@@ -49,13 +49,12 @@ func (m *DialogMode) typeWaiver(s *console.Console, k tea.KeyPressMsg) {
 	m.OnSnapshot(s)
 }
 
-// waiverLines renders the risk of an override and the prompt for it.
-func (m *DialogMode) waiverLines(e *console.Env, width int) []string {
+// askWaiver adds the risk of an override and the prompt for it.
+func (m *DialogMode) askWaiver(e *console.Env, p *console.Page) {
 	w := m.waiver()
 	if w == nil {
-		return nil
+		return
 	}
-	var lines []string
 	text := "Only you can know this. If it is not true: " + w.Risk
 	if w.Deliberate {
 		text = "If you override this: " + w.Risk
@@ -63,10 +62,5 @@ func (m *DialogMode) waiverLines(e *console.Env, width int) []string {
 	if rest := len(m.Plan.Waivers()) - 1; rest > 0 {
 		text += fmt.Sprintf(" (%d more to declare after this)", rest)
 	}
-	lines = e.AppendProse(lines, e.St.Warn, e.RedactPlan(text), width)
-	if m.mistyped != "" {
-		lines = append(lines, e.Line(width).To(1).Put(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was declared", m.mistyped, w.Words)).String())
-	}
-	l := e.Line(width).Put(e.St.Alert, " Type ").Put(e.St.Alert, w.Words).Put(e.St.Alert, " and Enter to declare it: ")
-	return append(lines, m.typed.Draw(e.Kit, l.Put("", " ")).String())
+	m.askWord(e, p.Say(e.St.Warn, text), w.Words, "declare it", "declared")
 }

@@ -2,6 +2,7 @@ package dialogs
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
@@ -17,19 +18,17 @@ func (m *menuMode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
 	n := s.Present().Node(m.node)
 	if n == nil {
-		l := e.Line(width).To(1).Put(e.St.Warn, "this node no longer exists")
-		return e.Fit([]string{e.Rule(width, "Actions", "", "", ""), l.String()}, width, height)
+		return e.PlanPage(width, false).Heading("Actions").Note(e.St.Warn, "this node no longer exists").Lines()
 	}
 	c := e.Condition(n)
 	lines := []string{e.Rule(width, "Actions on "+n.Name, c.String(), m.note(s), e.St.Warn)}
 	list, at := m.list(s, width)
 	detail := m.detail(s, n, width, height)
 	room := max(1, height-len(lines)-len(detail))
-	lines = append(lines, e.Fit(m.Window(list, at, room), width, room)...)
 	if len(detail) > 0 {
 		detail[0] = m.detailRule(e, len(list)-room, width)
 	}
-	return append(lines, detail...)
+	return slices.Concat(lines, m.Window(list, at, room), detail)
 }
 
 // detailRule renders the heading of the details, with the number of lines scrolled out of view.
@@ -52,13 +51,10 @@ func (m *menuMode) detailRule(e *console.Env, hidden, width int) string {
 
 // note returns the read-only or production warning, if any.
 func (m *menuMode) note(s *console.Console) string {
-	switch why := s.WhyReadOnly(); {
-	case why != "":
+	if why := s.WhyReadOnly(); why != "" {
 		return why + ": nothing can be changed here"
-	case s.Opt.Production:
-		return "PRODUCTION: one level stricter"
 	}
-	return ""
+	return ProductionNote(s)
 }
 
 // list renders the whole menu and returns the line of the cursor.
@@ -111,39 +107,33 @@ func (m *menuMode) detail(s *console.Console, n *model.Node, width, height int) 
 	if c == nil {
 		return nil
 	}
-	lines := []string{""} // placeholder for the heading, which depends on the scroll position
-	put := func(st draw.Style, text string) { lines = e.AppendProse(lines, st, text, width) }
-	put(e.St.Text, c.About)
-	switch {
+	p := e.PlanPage(width, false).Gap().Words(e.St.Text, c.About) // the gap is for the heading, which depends on the scroll position
+	switch how := confirmation(c.Level, n.Name, s.Session().Cluster); {
 	case c.Refused != "":
-		put(e.St.Warn, "Refused now: "+e.RedactPlan(c.Refused))
+		p.Say(e.St.Warn, "Refused now: "+c.Refused)
 	case c.NeedsValue:
-		put(e.St.Dim, "Asks for a value, then shows the plan; "+confirmation(c.Level, n.Name, s.Session().Cluster))
+		p.Words(e.St.Dim, "Asks for a value, then shows the plan; "+how)
 	default:
-		put(e.St.Dim, "Shows the plan; "+confirmation(c.Level, n.Name, s.Session().Cluster))
+		p.Words(e.St.Dim, "Shows the plan; "+how)
 	}
-	if most := max(minDetailLines, height/2); len(lines) > most {
-		lines = lines[:most]
-	}
-	return e.Fit(lines, width, max(len(lines), minDetailLines))
+	return e.Fit(p.Lines(), width, max(minDetailLines, min(p.Height(), height/2)))
 }
 
 func (m *menuMode) Footer(s *console.Console, l *draw.Line) {
 	if !m.StartFooter(s, l) {
 		return
 	}
-	word := " plan"
+	enter, esc := "plan", "back"
 	switch c := m.chosenAction(); {
 	case c == nil:
 	case c.NeedsValue:
-		word = " value"
+		enter = "value"
 	case c.Refused != "":
-		word = " why not"
+		enter = "why not"
 	}
-	l.Put(s.St.Key, "Up Down").Put(s.St.Dim, " select").Put(s.St.Key, "  Enter").Put(s.St.Dim, word)
 	if len(m.Text) > 0 {
-		l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " all actions")
-		return
+		esc = "all actions"
 	}
-	l.Put(s.St.Key, "  letters").Put(s.St.Dim, " filter the list").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	s.KeyHelp(l, console.Key("Up Down", "select"), console.Key("Enter", enter),
+		console.KeyIf(len(m.Text) == 0, "letters", "filter the list"), console.Key("Esc", esc))
 }

@@ -22,16 +22,16 @@ func PersistLines(e *console.Env, all []variables.ConfigLines, width int) []stri
 	if len(all) == 0 {
 		return nil
 	}
-	lines := []string{e.Line(width).String(), e.Rule(width, "To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)}
+	p := e.PlanPage(width, true).Rule("To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)
 	for text := range strings.Lines(persistText(all)) {
 		text = strings.TrimRight(text, "\n")
 		st := e.St.Text
 		if strings.HasPrefix(text, "#") {
 			st = e.St.Dim
 		}
-		lines = e.AppendWrapped(lines, st, text, width)
+		p.Verbatim(e.Line(1), st, text)
 	}
-	return lines
+	return p.Lines()
 }
 
 // CopyPersistLines copies the lines that make settings persistent to the clipboard.

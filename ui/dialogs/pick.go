@@ -131,9 +131,8 @@ func (m *PickMode) Body(s *console.Console, width, height int) []string {
 
 // Footer renders the key hints.
 func (m *PickMode) Footer(s *console.Console, l *draw.Line) {
-	if !m.StartFooter(s, l) {
-		return
+	if m.StartFooter(s, l) {
+		s.KeyHelp(l, console.Key("Up Down", "select"), console.Key("Enter", cmp.Or(m.Hint, "its actions")),
+			console.Key("letters", "filter"), console.Key("Esc", "back"))
 	}
-	l.Put(s.St.Key, "Up Down").Put(s.St.Dim, " select").Put(s.St.Key, "  Enter").Put(s.St.Dim, " "+cmp.Or(m.Hint, "its actions"))
-	l.Put(s.St.Key, "  letters").Put(s.St.Dim, " filter").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
 }

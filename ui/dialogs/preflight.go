@@ -55,32 +55,16 @@ func (m *preflightMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 func (m *preflightMode) Footer(s *console.Console, l *draw.Line) { m.Scroller.Footer(s, l) }
 
 func (m *preflightMode) Body(s *console.Console, width, height int) []string {
-	e := &s.Env
-	lines := []string{e.Rule(width, "What starting "+m.node+" would do", "checked on its host, read-only", "", "")}
-	put := func(st draw.Style, text string) {
-		lines = e.AppendWrapped(lines, st, model.Printable(e.RedactPlan(text), 2000), width)
-	}
-	v := m.verdict
+	e, v := &s.Env, m.verdict
+	p := e.PlanPage(width, false).Rule("What starting "+m.node+" would do", "checked on its host, read-only", "", "")
 	if v == nil {
-		put(e.St.Dim, "Checking its option files, its data directory and the other nodes.")
-		return m.Window(lines, height)
+		return p.Words(e.St.Dim, "Checking its option files, its data directory and the other nodes.").Lines()
 	}
-	put(preflightStyle(e, v), fmt.Sprintf("%s: %s", v.Kind, preflightWords[v.Code]))
-	put(e.St.Text, v.Text)
+	p.Words(preflightStyle(e, v), fmt.Sprintf("%s: %s", v.Kind, preflightWords[v.Code])).Say(e.St.Text, v.Text)
 	for i, do := range v.Do {
-		put(e.St.Text, fmt.Sprintf("%d. %s", i+1, do))
+		p.Item(e.Mark(e.St.Key, fmt.Sprintf("%d.", i+1)), e.St.Text, do)
 	}
-	if len(v.Unchecked) > 0 {
-		lines = append(lines, e.Rule(width, "Not checked", "", "", ""))
-	}
-	for _, what := range v.Unchecked {
-		put(e.St.Warn, what)
-	}
-	sec := draw.Section{Title: "Evidence"}
-	for _, f := range v.Evidence {
-		sec.Facts = append(sec.Facts, draw.Fact{Name: model.Printable(f.Node+" "+f.Variable, 60), Value: model.Printable(e.RedactError(f.Value), 300), St: e.St.Text})
-	}
-	return m.Window(append(lines, sec.Lines(e.Kit, width)...), height)
+	return m.WindowWithMore(e, p.List("Not checked", e.St.Warn, v.Unchecked...).Evidence(v.Evidence).Lines(), width, height)
 }
 
 var preflightWords = map[preflight.Code]string{

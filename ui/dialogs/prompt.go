@@ -37,14 +37,11 @@ func (p *Prompt) Edit(s *console.Console, k tea.KeyPressMsg, submit func(*consol
 
 // InputLines renders the label, the input and any error.
 func (p *Prompt) InputLines(e *console.Env, label string, width int) []string {
-	l := e.Line(width).Put(e.St.Alert, " "+label+": ").Put("", " ")
-	lines := []string{p.Draw(e.Kit, l).String()}
-	lines = e.AppendProse(lines, e.St.Dim, "Nothing changes yet: Enter shows the plan, which you then confirm.", width)
-	return e.AppendProse(lines, e.St.Crit, p.invalid, width)
+	const note = "Nothing changes yet: Enter shows the plan, which you then confirm."
+	return e.PlanPage(width, false).Prompt(label+":", &p.Input).Words(e.St.Dim, note).Words(e.St.Crit, p.invalid).Lines()
 }
 
 // Footer renders the key hints.
 func (p *Prompt) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " plan").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	s.KeyHelp(l, console.Key("Enter", "plan"), console.Key("Ctrl-U", "clear"), console.Key("Esc", "back"))
 }

@@ -77,40 +77,48 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	if r.Over {
 		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
 	}
-	lines := []string{e.Rule(width, word, r.Tally(), took, e.St.Dim)}
-	lines = e.AppendProse(lines, e.St.Title, e.RedactPlan(r.Plan.Title), width)
-	lines = append(lines, e.Line(width).String())
-	end := m.outcome(e, st, width)
-	text := append(m.StepLines(e, width), PersistLines(e, m.persistLines(s), width)...)
-	room := max(1, height-len(lines)-len(end))
-	if free := room - len(text) - 1; len(r.Output) > 0 && free > 2 {
-		text = append(append(text, e.Line(width).String()), e.Output(r.Output, width, free)...)
+	if place := placeOf(m.Under); place != "" && !r.Over {
+		took = place + ", " + took
 	}
-	return append(append(lines, m.Window(text, room)...), end...)
+	head := e.PlanPage(width, false).Rule(word, r.Tally(), took, e.St.Dim).Say(e.St.Title, r.Plan.Title).Gap()
+	end := head.Part(width).Gap().Say(st, m.outcome())
+	room := max(1, height-head.Height()-end.Height())
+	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
+	m.output(e, p, room)
+	return slices.Concat(head.Lines(), m.Window(p.Lines(), room), end.Lines())
+}
+
+// Progress adds the steps of a run and as much of its output as fits in a page of some height.
+func Progress(e *console.Env, p *console.Page, r *console.Running, height int) {
+	m := &RunMode{Run: r}
+	if m.steps(e, p); len(r.Output) > 1 {
+		m.output(e, p, height)
+	}
+}
+
+func (m *RunMode) output(e *console.Env, p *console.Page, height int) {
+	if free := height - p.Height() - 1; len(m.Run.Output) > 0 && free > 2 {
+		p.Gap().Add(e.Output(m.Run.Output, p.Width, free)...)
+	}
 }
 
 // StepLines renders each step with its progress.
 func (m *RunMode) StepLines(e *console.Env, width int) []string {
-	node := 0
-	for i := range m.Run.Plan.Steps {
-		node = max(node, draw.Cells(m.Run.Plan.Steps[i].Name))
-	}
-	node = min(node, width/4)
+	return m.steps(e, e.PlanPage(width, false)).Lines()
+}
+
+func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 	const stage = 10
-	var lines []string
+	node := nodeWidth(m.Run.Plan, p.Width)
 	for _, i := range m.order() {
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
-		l := e.Line(width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage, false).Fill("", " ", 1)
-		l.Field(e.St.Accent, step.Name, node, false).Fill("", " ", 2)
-		lines = append(lines, l.Put(e.St.Text, step.Text).String())
-		if news.Text == "" {
-			continue
-		}
-		for _, part := range console.Prose(e.RedactPlan(news.Text), width-stage-4) {
-			lines = append(lines, e.Line(width).To(stage+4).Put(progressStyle(e, news.Stage), part).String())
+		l := e.Line(p.Width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage+1, false)
+		p.Add(l.Field(e.St.Accent, step.Name, node, false).Fill("", " ", 2).Put(e.St.Text, step.Text).String())
+		if news.Text != "" {
+			p.Item(e.Line(stage+4), progressStyle(e, news.Stage), news.Text)
 		}
 	}
-	return lines
+	return p
 }
 
 // order returns the step indexes in run order or, once the run is over, failures first.
@@ -133,47 +141,30 @@ func progressStyle(e *console.Env, stage actions.Stage) draw.Style {
 	return e.St.Dim
 }
 
-// outcome renders the result or, until then, how it will be verified.
-func (m *RunMode) outcome(e *console.Env, st draw.Style, width int) []string {
-	r := m.Run
-	lines := []string{e.Line(width).String()}
-	text := "Verification: " + r.Plan.Verify
-	switch {
+// outcome returns the result or, until then, how it will be verified.
+func (m *RunMode) outcome() string {
+	switch r := m.Run; {
 	case r.Over:
-		text = cmp.Or(r.Overall.Text, "Finished: "+r.Tally())
+		return cmp.Or(r.Overall.Text, "Finished: "+r.Tally())
 	case r.Cancelled:
-		text = "Cancelled: steps not yet started are skipped; what was already sent to a server cannot be recalled."
-	case r.Overall.Text != "":
-		text = r.Overall.Text
-	case r.Plan.Verify == "":
-		return lines
+		return "Cancelled: steps not yet started are skipped; what was already sent to a server cannot be recalled."
+	case r.Overall.Text != "" || r.Plan.Verify == "":
+		return r.Overall.Text
 	}
-	return e.AppendProse(lines, st, e.RedactPlan(text), width)
+	return "Verification: " + m.Run.Plan.Verify
 }
 
 // Footer renders the key hints.
 func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1)
-	if s.Message != "" {
-		l.Put(s.St.Notice, s.Message)
-		return
-	}
-	if m.Run.Over {
-		if whyNoUndo(s, m.Run) == "" {
-			l.Put(s.St.Key, "u").Put(s.St.Dim, " undo  ")
-		}
-		if len(m.persistLines(s)) > 0 {
-			l.Put(s.St.Key, "y").Put(s.St.Dim, " copy the lines  ")
-		}
-		l.Put(s.St.Key, "Any key").Put(s.St.Dim, " goes back")
-	} else {
-		l.Put(s.St.Key, "Esc").Put(s.St.Dim, " leaves it running in the background")
-		if !m.Run.Cancelled {
-			l.Put(s.St.Key, "  c").Put(s.St.Dim, " cancel remaining steps")
-		}
-	}
-	if m.Lines > m.Height {
-		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
+	switch {
+	case s.Message != "":
+		l.To(1).Put(s.St.Notice, s.Message)
+	case m.Run.Over:
+		s.KeyHelp(l, console.KeyIf(whyNoUndo(s, m.Run) == "", "u", "undo"), console.KeyIf(len(m.persistLines(s)) > 0, "y", "copy the lines"),
+			console.Key("Any key", "goes back"), m.ScrollKey())
+	default:
+		s.KeyHelp(l, console.Key("Esc", "leaves it running in the background"),
+			console.KeyIf(!m.Run.Cancelled, "c", "cancel remaining steps"), m.ScrollKey())
 	}
 }
 

@@ -49,27 +49,19 @@ var watchHelp = []string{
 }
 
 // Body renders the screen in place of the pane.
-func (m *WatchPrompt) Body(s *console.Console, width, height int) []string {
-	e := &s.Env
-	lines := []string{e.Rule(width, "Watch rule", "nothing is armed", "", "")}
-	for i, text := range watchHelp {
-		st := e.St.Text
-		if i == 1 {
-			st = e.St.Key
-		}
-		lines = e.AppendProse(lines, st, text, width)
-		lines = append(lines, e.Line(width).String())
+func (m *WatchPrompt) Body(s *console.Console, width, _ int) []string {
+	p := s.PlanPage(width, false).Rule("Watch rule", "nothing is armed", "", "")
+	for i, st := range []draw.Style{s.St.Text, s.St.Key, s.St.Text, s.St.Text} {
+		p.Words(st, watchHelp[i]).Gap()
 	}
-	lines = append(lines, e.Rule(width, "The rule", "Enter starts the preview, Ctrl-U clears, Esc cancels", "", ""))
-	lines = e.AppendWrapped(lines, e.St.Accent, m.WithCursor(e.G.Cursor), width)
+	p.Heading("The rule").Verbatim(s.Line(1), s.St.Accent, m.WithCursor(s.G.Cursor))
 	if m.err != nil {
-		lines = e.AppendProse(lines, e.St.Crit, m.err.Error(), width)
+		p.Words(s.St.Crit, m.err.Error())
 	}
-	return e.Fit(lines, width, height)
+	return p.Lines()
 }
 
 // Footer renders the key hints.
 func (m *WatchPrompt) Footer(s *console.Console, l *draw.Line) {
-	l.To(1).Put(s.St.Key, "Enter").Put(s.St.Dim, " preview").Put(s.St.Key, "  Ctrl-U").Put(s.St.Dim, " clear")
-	l.Put(s.St.Key, "  Esc").Put(s.St.Dim, " cancel")
+	s.KeyHelp(l, console.Key("Enter", "preview"), console.Key("Ctrl-U", "clear"), console.Key("Esc", "cancel"))
 }

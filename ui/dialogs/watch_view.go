@@ -2,8 +2,10 @@ package dialogs
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
+	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
@@ -84,17 +86,9 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	if why := holdReason(s); why != "" {
 		note, st = "on hold: "+why, e.St.Warn
 	}
-	lines := []string{e.Rule(width, title, "", note, st)}
-	lines = e.AppendWrapped(lines, e.St.Accent, ruleText(e, w.Rule), width)
-	lines = append(lines, e.Line(width).To(1).Put(e.St.Text, m.status(w)).String())
-	lines = append(lines, e.Line(width).String())
-	var text []string
-	if w.Armed || len(w.Kills) > 0 {
-		text = m.kills(e, w, width)
-	} else {
-		text = m.hits(e, w, width)
-	}
-	return append(lines, m.Window(text, max(1, height-len(lines)))...)
+	head := e.PlanPage(width, false).Rule(title, "", note, st).Verbatim(e.Line(1), e.St.Accent, ruleText(e, w.Rule))
+	head.Note(e.St.Text, m.status(w)).Gap()
+	return append(head.Lines(), m.Window(m.list(e, w, width), max(1, height-head.Height()))...)
 }
 
 func (m *WatchMode) status(w *WatchState) string {
@@ -108,33 +102,26 @@ func (m *WatchMode) status(w *WatchState) string {
 	return would + fmt.Sprintf(" in %s, %d refreshes; a arms it", draw.Duration(w.Watched()), w.Snapshots)
 }
 
-// hits renders the matches of the preview, newest first.
-func (m *WatchMode) hits(e *console.Env, w *WatchState, width int) []string {
-	lines := []string{e.Rule(width, "What it would have killed", "newest first", strconv.Itoa(w.Total), e.St.Dim)}
-	if len(w.Hits) == 0 {
-		return append(lines, e.Line(width).To(1).Put(e.St.Dim, "Nothing so far.").String())
+// list renders the kills of an armed rule or the matches of the preview, newest first.
+func (m *WatchMode) list(e *console.Env, w *WatchState, width int) []string {
+	title, count := "What it would have killed", w.Total
+	var rows []string
+	if w.Armed || len(w.Kills) > 0 {
+		title, count = "What it did", w.Attempts
+		for i := range slices.Backward(w.Kills) {
+			text, stage := w.Kills[i].state()
+			rows = append(rows, m.thread(e, e.Line(width).To(1), &w.Kills[i].Hit).String(),
+				e.Line(width).To(4).Put(e.StageStyle(stage), e.RedactPlan(text)).String())
+		}
+	} else {
+		for _, h := range slices.Backward(w.Hits) {
+			rows = append(rows, m.thread(e, e.Line(width).To(1).Put(e.St.Dim, h.At.Local().Format("15:04:05")+"  "), &h.Thread).String())
+		}
 	}
-	for i := len(w.Hits) - 1; i >= 0; i-- {
-		h := &w.Hits[i]
-		l := e.Line(width).To(1).Put(e.St.Dim, h.At.Local().Format("15:04:05")+"  ")
-		lines = append(lines, m.thread(e, l, &h.Thread).String())
+	if rows == nil {
+		rows = e.AppendProse(nil, e.St.Dim, "Nothing so far.", width)
 	}
-	return lines
-}
-
-// kills renders the kills of an armed rule, newest first.
-func (m *WatchMode) kills(e *console.Env, w *WatchState, width int) []string {
-	lines := []string{e.Rule(width, "What it did", "newest first", strconv.Itoa(w.Attempts), e.St.Dim)}
-	if len(w.Kills) == 0 {
-		return append(lines, e.Line(width).To(1).Put(e.St.Dim, "Nothing so far.").String())
-	}
-	for i := len(w.Kills) - 1; i >= 0; i-- {
-		k := &w.Kills[i]
-		text, stage := k.state()
-		lines = append(lines, m.thread(e, e.Line(width).To(1), &k.Hit).String())
-		lines = append(lines, e.Line(width).To(4).Put(e.StageStyle(stage), e.RedactPlan(text)).String())
-	}
-	return lines
+	return append([]string{e.Rule(width, title, "newest first", strconv.Itoa(count), e.St.Dim)}, rows...)
 }
 
 // thread appends a thread's identity and statement to l.
@@ -151,19 +138,13 @@ func (m *WatchMode) thread(e *console.Env, l *draw.Line, t *threads.Thread) *dra
 
 // Footer renders the key hints.
 func (m *WatchMode) Footer(s *console.Console, l *draw.Line) {
-	l.To(1)
-	if s.Message != "" {
-		l.Put(s.St.Notice, s.Message)
+	if s.Message != "" || m.Watcher.Rule == nil {
+		l.To(1).Put(s.St.Notice, s.Message)
 		return
 	}
-	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if m.Watcher.Rule == nil {
-		return
-	}
+	hints := []key.Binding{console.Key("Esc", "back")}
 	for _, a := range m.commands() {
-		if a.Reason() == "" {
-			h := a.Binding.Help()
-			l.Put(s.St.Key, "  "+h.Key).Put(s.St.Dim, " "+h.Desc)
-		}
+		hints = append(hints, console.KeyIf(a.Reason() == "", a.Binding.Help().Key, a.Name))
 	}
+	s.KeyHelp(l, hints...)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 
+	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 )
 
@@ -18,7 +19,7 @@ type interaction struct {
 	prompt    string
 	passive   bool // there is nothing to do but wait
 	takesText bool // the prompt has a text input
-	hints     []console.Hint
+	hints     []key.Binding
 	keys      map[string]func(*Walkthrough, *console.Console) tea.Cmd // by key name
 }
 
@@ -26,27 +27,43 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 	m := w.shown()
 	switch {
 	case w.busy != "":
-		return interaction{prompt: w.busy + ", for " + draw.Duration(s.Now().Sub(w.began)), passive: true}
+		took := s.Now().Sub(w.began)
+		return interaction{prompt: s.Spinner(took) + " " + w.busy + ", for " + draw.Duration(took), passive: true}
 	case w.unattended():
 		return forUnattended(w)
 	case w.stepRunning():
-		return interaction{prompt: "A step is running. Enter shows it", hints: []console.Hint{{Keys: "Enter", Word: "show it"}}, keys: onKey("enter", (*Walkthrough).showRun)}
+		return byEnter("A step is running. Enter shows it", "show it", (*Walkthrough).showRun)
 	case m == nil:
 		return interaction{prompt: "checking the cluster", passive: true}
 	case w.changed != "":
-		return interaction{prompt: "Enter: go on with this step", hints: []console.Hint{{Keys: "Enter", Word: "go on"}}, keys: onKey("enter", (*Walkthrough).accept)}
+		return byEnter("Enter: go on with this step", "go on", (*Walkthrough).accept)
 	}
 	return interactions[m.Kind](s, w, m)
 }
 
 func forUnattended(w *Walkthrough) interaction {
-	t := interaction{prompt: "Running unattended", passive: true, hints: []console.Hint{{Keys: "p", Word: "pause before the next step"}}, keys: onKey("p", (*Walkthrough).pause)}
+	t := interaction{prompt: "Running unattended", passive: true, hints: hint("p", "pause before the next step")}
+	t.keys = onKey("p", (*Walkthrough).pause)
 	if w.stepRunning() {
 		t.prompt = "A step is running. The next starts automatically"
-		t.hints = append(t.hints, console.Hint{Keys: "Enter", Word: "details"})
+		t.hints = append(t.hints, console.Key("Enter", "details"))
 		t.keys["enter"] = (*Walkthrough).showRun
 	}
 	return t
+}
+
+func hint(keys, does string) []key.Binding { return []key.Binding{console.Key(keys, does)} }
+
+// byEnter returns an interaction whose only key is Enter.
+func byEnter(prompt, word string, does func(*Walkthrough, *console.Console) tea.Cmd) interaction {
+	return interaction{prompt: prompt, hints: hint("Enter", word), keys: onKey("enter", does)}
+}
+
+func capital(text string) string {
+	if text == "" {
+		return ""
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
 }
 
 func onKey(key string, does func(*Walkthrough, *console.Console) tea.Cmd) map[string]func(*Walkthrough, *console.Console) tea.Cmd {
@@ -66,9 +83,9 @@ var interactions = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Mo
 func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	q := m.Question
 	if q.Need == steps.NeedRead {
-		return interaction{prompt: "Enter: " + q.Text, hints: []console.Hint{{Keys: "Enter", Word: "read"}}, keys: onKey("enter", func(w *Walkthrough, s *console.Console) tea.Cmd {
+		return byEnter("Enter: read now", "read", func(w *Walkthrough, s *console.Console) tea.Cmd {
 			return w.readHosts(s, q, "reading hosts")
-		})}
+		})
 	}
 	if s.Opt.ReadOnly {
 		return forReadOnly()
@@ -82,13 +99,12 @@ func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction 
 // forPositions asks for permission to run the servers to recover their positions: y or, in production, a typed word.
 func forPositions(q *steps.Question) interaction {
 	if slices.Contains(q.Answers, "y") {
-		return interaction{prompt: "y: " + q.Text, hints: []console.Hint{{Keys: "y", Word: "recover"}}, keys: onKey("y", func(w *Walkthrough, s *console.Console) tea.Cmd {
-			return w.readHosts(s, q, "recovering positions")
-		})}
+		run := func(w *Walkthrough, s *console.Console) tea.Cmd { return w.readHosts(s, q, "recovering positions") }
+		return interaction{prompt: "Run this?  y runs it, Esc leaves", hints: hint("y", "run"), keys: onKey("y", run)}
 	}
 	return interaction{
-		prompt: "To " + q.Text + ", type " + strings.Join(q.Answers, " or ") + " and Enter:", takesText: true,
-		hints: []console.Hint{{Keys: "Enter", Word: "recover; if empty: look again"}},
+		prompt: "Type " + strings.Join(q.Answers, " or ") + " and Enter to run this:", takesText: true,
+		hints: hint("Enter", "run; if empty: look again"),
 		keys: onKey("enter", func(w *Walkthrough, s *console.Console) tea.Cmd {
 			text := strings.TrimSpace(string(w.typed.Text))
 			if w.typed.Text = nil; text == "" {
@@ -105,7 +121,7 @@ func forPositions(q *steps.Question) interaction {
 
 // forReadOnly replaces a question that a read-only console may not answer.
 func forReadOnly() interaction {
-	return interaction{prompt: "Refused: read-only mode: no decisions or changes from here. Enter looks again", hints: []console.Hint{{Keys: "Enter", Word: "look again"}}, keys: onKey("enter", (*Walkthrough).recheck)}
+	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "look again", (*Walkthrough).recheck)
 }
 
 func forTypedAnswer(q *steps.Question) interaction {
@@ -113,13 +129,14 @@ func forTypedAnswer(q *steps.Question) interaction {
 	switch {
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
+	case q.Need == steps.NeedCopy: // the title asks the question
+		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter:"
 	case q.Words == "":
-		prompt = q.Text + ": " + strings.Join(q.Answers, " or ") + ", and Enter:"
-		prompt = strings.ToUpper(prompt[:1]) + prompt[1:]
+		prompt = capital(q.Text) + ": " + strings.Join(q.Answers, " or ") + ", and Enter:"
 	}
 	return interaction{
 		prompt: prompt, takesText: true,
-		hints: []console.Hint{{Keys: "Enter", Word: "answer; if empty: look again"}}, keys: onKey("enter", (*Walkthrough).answer),
+		hints: hint("Enter", "answer; if empty: look again"), keys: onKey("enter", (*Walkthrough).answer),
 	}
 }
 
@@ -127,7 +144,7 @@ func forAction(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	if m.Agreed {
 		return interaction{prompt: "Confirmed with an earlier step, starts automatically. Esc stops it", passive: true}
 	}
-	return interaction{prompt: "Enter: show the plan. Nothing runs until you confirm", hints: []console.Hint{{Keys: "Enter", Word: "plan"}}, keys: onKey("enter", (*Walkthrough).confirm)}
+	return byEnter("Enter: show the plan. Nothing runs until you confirm", "plan", (*Walkthrough).confirm)
 }
 
 func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
@@ -136,16 +153,16 @@ func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	if len(m.ByHand) > 0 {
 		c := m.ByHand[w.marked%len(m.ByHand)]
 		t.prompt, t.passive = "y: copy the command for "+c.Node+". Its effect is detected automatically", false
-		t.hints = append(t.hints, console.Hint{Keys: "y", Word: "copy"})
+		t.hints = append(t.hints, console.Key("y", "copy"))
 		t.keys["y"] = (*Walkthrough).copy
 		if len(m.ByHand) > 1 {
-			t.hints = append(t.hints, console.Hint{Keys: "Tab", Word: "next command"})
+			t.hints = append(t.hints, console.Key("Tab", "next command"))
 			t.keys["tab"], t.keys["shift+tab"] = (*Walkthrough).nextCommand, (*Walkthrough).previousCommand
 		}
 	}
 	if m.Instead != nil {
 		t.prompt += ". If nothing happens, i: " + m.Instead.Title
-		t.hints = append(t.hints, console.Hint{Keys: "i", Word: "instead"})
+		t.hints = append(t.hints, console.Key("i", "instead"))
 		t.keys["i"] = (*Walkthrough).showAlternative
 	}
 	return t
@@ -159,7 +176,7 @@ func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	case m.Question != nil:
 		return forTypedAnswer(m.Question)
 	}
-	return interaction{prompt: "Nothing can be done from here now. Enter looks again", hints: []console.Hint{{Keys: "Enter", Word: "look again"}}, keys: onKey("enter", (*Walkthrough).recheck)}
+	return byEnter("Nothing can be done from here now. Enter looks again", "look again", (*Walkthrough).recheck)
 }
 
 func (w *Walkthrough) accept(*console.Console) tea.Cmd {

@@ -5,18 +5,16 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // progress returns the name of the situation, or how many nodes are done.
 func (w *Walkthrough) progress(m *steps.Move) string {
-	if len(m.Turns) == 0 || m.Situation != rolling.Name && m.Situation != rolling.UpgradeName {
+	if len(m.Turns) == 0 || !byTurns(m) {
 		return m.Name
 	}
 	over, begun := 0, false
@@ -26,7 +24,7 @@ func (w *Walkthrough) progress(m *steps.Move) string {
 		}
 	}
 	if !begun {
-		return phrase.Count(len(m.Turns), "server") + ", one after the other"
+		return phrase.Count(len(m.Turns), "server")
 	}
 	return fmt.Sprintf("%d of %d done", over, len(m.Turns))
 }
@@ -95,16 +93,6 @@ func clientsOf(n *model.Node) string {
 		return strconv.FormatInt(c.V, 10)
 	}
 	return "?"
-}
-
-// runLines renders the running step and its output.
-func (w *Walkthrough) runLines(e *console.Env, width, height int, spaced bool) []string {
-	lines := append(e.Heading("Now", width, spaced), e.Line(width).To(1).Put(e.St.Title, e.RedactPlan(w.run.Plan.Title)).String())
-	lines = append(lines, (&dialogs.RunMode{Run: w.run}).StepLines(e, width)...)
-	if free := height - len(lines) - 1; len(w.run.Output) > 1 && free > 2 {
-		lines = append(append(lines, e.Line(width).String()), e.Output(w.run.Output, width, free)...)
-	}
-	return lines
 }
 
 // BackgroundStatus describes a procedure that is running, or has stopped, while its screen is closed. Otherwise it

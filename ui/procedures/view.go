@@ -2,101 +2,86 @@ package procedures
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// Body draws the step with its reasons; what to do next is pinned to the
-// bottom.
+// Body draws the question between the steps that are done and those to come. Its reasons follow, and only they scroll.
 func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
-	e, m := &s.Env, w.shown()
-	detail, note := "", ""
+	e, m, detail := &s.Env, w.shown(), ""
 	if m != nil {
 		detail = w.progress(m)
 	}
-	if s.Opt.Production {
-		note = "PRODUCTION: one level stricter"
+	head := e.PlanPage(width, false).Rule(w.title, detail, dialogs.ProductionNote(s), e.St.Crit)
+	listed := max(0, height-10) / 6 // lines for each of the two lists
+	first := w.firstListed(e, head, listed)
+	w.doneSteps(e, head, first, len(w.done))
+	lostIsCut := false
+	head.Ask(capital(w.Place()), borderStyle(e, m), height, func(p *console.Page) { lostIsCut = w.question(s, p, max(2, height/6)) })
+	if m != nil {
+		w.nextSteps(e, head, m, listed)
 	}
-	head := []string{e.Rule(width, w.title, detail, note, e.St.Crit)}
-	bottom := w.bottom(s, width, height)
-	room := max(1, height-len(head)-len(bottom))
-	text := w.doneLines(e, width, height >= console.RoomyHeight)
-	switch {
-	case m != nil && m.Unattended && w.stepRunning():
-		text = append(turnTable(s, m.Turns, width), w.runLines(e, width, room-len(m.Turns)-1, height >= console.RoomyHeight)...)
-	case m != nil:
-		text = append(turnTable(s, m.Turns, width), w.text(e, m, width, height >= console.RoomyHeight)...)
+	room := height - head.Height()
+	if room <= 0 {
+		return head.Lines()[-room:] // the prompt is the last to go
 	}
 	if w.busy != "" && len(w.output) > 0 {
-		text = e.Output(w.output, width, room)
+		return append(head.Lines(), e.Output(w.output, width, room)...)
 	}
-	w.scrollToMarked(text, room)
-	return slices.Concat(head, e.Fit(w.WindowWithMore(e, text, width, room), width, room), bottom)
+	p := e.PlanPage(width, height >= console.RoomyHeight)
+	if lostIsCut {
+		p.List("What is lost", e.St.Warn, losses(m)...)
+	}
+	if m != nil {
+		w.reasons(s, p, m, room)
+	}
+	if first > 0 {
+		w.doneSteps(e, p.Heading("Done before"), 0, first)
+	}
+	w.scrollToMarked(p.Height(), room)
+	return append(head.Lines(), w.WindowWithMore(e, p.Lines(), width, room)...)
 }
 
-func (w *Walkthrough) scrollToMarked(text []string, room int) {
+func (w *Walkthrough) scrollToMarked(lines, room int) {
 	if !w.scrollPending {
 		return
 	}
 	w.scrollPending = false
 	if w.markedLine < w.Top || w.markedLine+2 >= w.Top+room {
-		w.Top = max(0, min(w.markedLine-room/3, len(text)-room))
+		w.Top = max(0, min(w.markedLine-room/3, lines-room))
 	}
 }
 
-// text renders the whole step. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
-func (w *Walkthrough) text(e *console.Env, m *steps.Move, width int, spaced bool) []string {
-	lines := sidesOf(e, m, width, spaced)
-	if width < 2*console.MinColumnWidth || len(m.Found) == 0 {
-		lines = append(lines, consequenceLines(e, m, width, spaced)...)
-		lines = append(lines, w.manualLines(e, m, len(lines), width, spaced)...)
-		lines = append(lines, evidenceOf(e, m, width, spaced)...)
-		return append(lines, w.doneLines(e, width, spaced)...)
+// reasons adds what the step rests on. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
+func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move, height int) {
+	e := &s.Env
+	if byTurns(m) {
+		p.Add(turnTable(s, m.Turns, p.Width)...)
 	}
-	left := width/2 - draw.ColumnGap
-	lines = append(lines, console.Beside(e, consequenceLines(e, m, left, spaced), evidenceOf(e, m, width-left-draw.ColumnGap, spaced), left, width)...)
-	lines = append(lines, w.manualLines(e, m, len(lines), width, spaced)...)
-	return append(lines, w.doneLines(e, width, spaced)...)
-}
-
-func (w *Walkthrough) doneLines(e *console.Env, width int, spaced bool) []string {
-	if len(w.done) == 0 {
-		return nil
+	if m.Unattended && w.stepRunning() {
+		dialogs.Progress(e, p.Heading("Now").Say(e.St.Title, w.run.Plan.Title), w.run, height)
+		return
 	}
-	texts := make([]string, len(w.done))
-	for i, text := range w.done {
-		texts[i] = e.RedactPlan(text)
-	}
-	return append(e.Heading("Done so far", width, spaced), e.Bullets(texts, width, e.St.Dim)...)
-}
-
-func evidenceOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
-	return e.Evidence(&model.Finding{Evidence: m.Found}, width, spaced)
-}
-
-// consequenceLines draws what the evidence means, what will happen, and what is lost.
-func consequenceLines(e *console.Env, m *steps.Move, width int, spaced bool) []string {
-	lines := e.Meaning(&model.Finding{Why: m.Means}, width, spaced)
-	for _, p := range []struct {
-		title string
-		texts []string
-		st    draw.Style
-	}{
-		{"What will happen", m.Will, e.St.Text},
-		{"What is lost", losses(m), e.St.Warn},
-	} {
-		if len(p.texts) == 0 {
-			continue
+	sides(e, p, m.Sides)
+	p.Columns(func(words *console.Page) {
+		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block()).List("What will happen", e.St.Text, m.Will...)
+		if !p.Wide() {
+			w.byHand(e, p, m.ByHand)
 		}
-		lines = append(lines, e.Heading(p.title, width, spaced)...)
-		lines = append(lines, e.Bullets(p.texts, width, p.st)...)
+	}, func(facts *console.Page) {
+		if !byTurns(m) && len(m.Turns) > 0 {
+			facts.Heading("Nodes").Add(turnTable(s, m.Turns, facts.Width)...)
+		}
+		facts.Put(e.FindingPage(facts.Width, facts.Spaced).Evidence(m.Found).Block())
+	})
+	if p.Wide() {
+		w.byHand(e, p, m.ByHand) // commands get the full width
 	}
-	return lines
 }
 
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
@@ -125,36 +110,23 @@ func sideRows(e *console.Env) []sideRow {
 	}
 }
 
-// sidesOf renders the sides of a split brain as a table.
-func sidesOf(e *console.Env, m *steps.Move, width int, spaced bool) []string {
-	if len(m.Sides) == 0 {
-		return nil
+// sides adds the sides of a split brain as a table.
+func sides(e *console.Env, p *console.Page, all []steps.Side) {
+	if len(all) == 0 {
+		return
 	}
-	lines := e.Heading("The sides", width, spaced)
-	const label = 12
-	each := (width - label - 3) / len(m.Sides)
+	const label = 14
+	p.Heading("The sides")
 	for _, row := range sideRows(e) {
-		cellsOf, high := make([][]string, len(m.Sides)), 0
-		for i := range m.Sides {
-			if text := row.of(&m.Sides[i]); text != "" {
-				cellsOf[i] = console.Prose(e.RedactPlan(text), max(each-2, 1))
-			}
-			high = max(high, len(cellsOf[i]))
+		cells, high := []draw.Block{draw.Drawn(e.Line(label).To(3).Put(e.St.Dim, row.name).String())}, 0
+		for i := range all {
+			cell := p.Part((p.Width-label)/len(all)).Say(row.st, row.of(&all[i]))
+			cells, high = append(cells, e.Place(cell.Width, max(1, cell.Height()), cell.Block())), max(high, cell.Height())
 		}
-		for n := range high {
-			l := e.Line(width).To(3)
-			if n == 0 {
-				l.Put(e.St.Dim, row.name)
-			}
-			for i, parts := range cellsOf {
-				if n < len(parts) {
-					l.To(3+label+i*each).Clip(row.st, parts[n], each-2)
-				}
-			}
-			lines = append(lines, l.String())
+		if high > 0 {
+			p.Put(e.Row(0, cells...))
 		}
 	}
-	return lines
 }
 
 func perSecond(r model.Real) string {
@@ -164,87 +136,59 @@ func perSecond(r model.Real) string {
 	return fmt.Sprintf("%.1f a second", r.V)
 }
 
-// manualLines renders the commands to run by hand; y copies the marked one.
-func (w *Walkthrough) manualLines(e *console.Env, m *steps.Move, above, width int, spaced bool) []string {
-	if len(m.ByHand) == 0 {
-		return nil
+// byHand adds the commands to run by hand; y copies the marked one.
+func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.ManualCommand) {
+	if len(commands) > 0 {
+		p.Heading("By hand, in this order")
 	}
-	lines := e.Heading("By hand, in this order", width, spaced)
-	for i, c := range m.ByHand {
-		l := e.Line(width).To(1)
-		if i == w.marked%len(m.ByHand) {
-			w.markedLine = above + len(lines)
-			l.Put(e.St.Key, e.G.To)
+	for i, c := range commands {
+		mark := " "
+		if i == w.marked%len(commands) {
+			w.markedLine, mark = p.Height(), e.G.To
 		}
-		lines = append(lines, l.To(3).Put(e.St.Accent, "on "+c.Node).String())
-		for _, part := range draw.Wrap(c.Line, width-5, 0) {
-			lines = append(lines, e.Line(width).To(5).Put(e.St.Text, part).String())
-		}
-		for _, part := range console.Prose(e.RedactPlan(c.Why), width-5) {
-			lines = append(lines, e.Line(width).To(5).Put(e.St.Dim, part).String())
-		}
+		p.Verbatim(e.Mark(e.St.Key, mark), e.St.Accent, "on "+c.Node).Verbatim(e.Line(5), e.St.Text, c.Line).Item(e.Line(5), e.St.Dim, c.Why)
 	}
-	return lines
 }
 
-// maxSummaryLines limits each message above the prompt.
-const maxSummaryLines = 2
-
-// bottom renders the step's title, its losses and the prompt.
-func (w *Walkthrough) bottom(s *console.Console, width, height int) []string {
+// question adds the step's title, its losses and the prompt, each message in about limit lines. It reports whether the
+// losses had to be cut.
+func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (lostIsCut bool) {
 	e, m, t := &s.Env, w.shown(), w.interaction(s)
-	lines := []string{e.Line(width).Fill(e.St.Border, e.G.Rule, width).String()}
-	put := func(st draw.Style, text string, limit int) {
-		parts := console.Prose(text, width-2)
-		if len(parts) > limit {
-			parts = append(parts[:limit-1:limit-1], parts[limit-1]+" "+e.G.Ellipsis)
+	brief := func(st draw.Style, text string) (cut bool) {
+		lines := p.Part(p.Width).Say(st, text).Lines()
+		cut = len(lines) > limit+1
+		if cut {
+			lines = append(lines[:limit], e.Line(p.Width).To(1).Put(st, e.G.Ellipsis).String())
 		}
-		for _, part := range parts {
-			lines = append(lines, e.Line(width).To(1).Put(st, part).String())
-		}
+		p.Add(lines...)
+		return cut
 	}
 	if w.changed != "" && w.busy == "" {
-		put(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+e.RedactPlan(w.changed), maxSummaryLines)
+		brief(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+w.changed)
 	}
 	if m != nil {
-		title := e.RedactPlan(m.Title)
-		if m.Kind != steps.Watch { // its title already says what is going on
-			title = kindNames[m.Kind] + ": " + title
-		}
-		put(kindStyle(e, m.Kind), title, maxSummaryLines)
-		if m.Kind == steps.Refused && height < console.RoomyHeight {
-			put(e.St.Text, e.RedactPlan(m.Means), maxSummaryLines+1)
-		}
-		if lost := losses(m); len(lost) > 0 && height < console.RoomyHeight {
-			put(e.St.Warn, "Lost: "+e.RedactPlan(lost[0]), maxSummaryLines)
-		}
+		brief(kindStyle(e, m.Kind), kindNames[m.Kind]+m.Title)
+		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, "Lost: "+strings.Join(losses(m), "; "))
 	}
-	if w.errText != "" {
-		put(e.St.Crit, e.RedactPlan(w.errText), maxSummaryLines)
+	brief(e.St.Crit, w.errText)
+	switch {
+	case t.takesText:
+		p.Prompt(t.prompt, &w.typed)
+	case t.passive:
+		p.Words(e.St.Notice, t.prompt)
+	default:
+		p.Banner(e.St.Alert, t.prompt)
 	}
-	return append(lines, promptLines(e, t.prompt, t.passive, t.takesText, &w.typed, width)...)
+	return lostIsCut
 }
 
-// promptLines renders the prompt, highlighted unless the user only has to wait. The input is always visible.
-func promptLines(e *console.Env, prompt string, quiet, types bool, typed *console.Input, width int) []string {
-	var lines []string
-	for _, part := range console.Prose(prompt, width-2) {
-		l := e.Line(width)
-		if quiet {
-			l.To(1).Put(e.St.Notice, part)
-		} else {
-			l.Put(e.St.Alert, " "+part+" ")
-		}
-		lines = append(lines, l.String())
-	}
-	if !types {
-		return lines
-	}
-	return append(lines, typed.Draw(e.Kit, e.Line(width).To(1).Put(e.St.Key, ">").To(3)).String())
-}
+var kindNames = map[steps.Kind]string{steps.Done: "Done: ", steps.Refused: "Refused: "}
 
-var kindNames = map[steps.Kind]string{
-	steps.Ask: "Asked", steps.Act: "Next step", steps.Done: "Done", steps.Refused: "Refused",
+func borderStyle(e *console.Env, m *steps.Move) draw.Style {
+	if m == nil {
+		return e.St.Border
+	}
+	return kindStyle(e, m.Kind)
 }
 
 func kindStyle(e *console.Env, k steps.Kind) draw.Style {
@@ -272,9 +216,5 @@ func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	case w.unattended():
 		esc = "leave it running"
 	}
-	all := append(slices.Clone(w.interaction(s).hints), console.Hint{Keys: "Esc", Word: esc})
-	if w.Lines > w.Height {
-		all = append(all, console.Hint{Keys: "PgUp PgDn", Word: "scroll"})
-	}
-	console.Hints(l, s.Kit, all)
+	s.KeyHelp(l, append(w.interaction(s).hints, console.Key("Esc", esc), w.ScrollKey())...)
 }

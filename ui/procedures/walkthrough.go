@@ -35,17 +35,18 @@ type Walkthrough struct {
 	run           *console.Running // the running step, or nil
 	typed         console.Input
 	errText       string
-	held          bool     // Esc was pressed: nothing starts automatically until the next confirmation
-	done          []string // the steps that were run, with their results
-	marked        int      // index of the manual command to copy
-	markedLine    int      // its line in the body
-	scrollPending bool     // scroll it into view
-	unseen        bool     // it stopped while the screen was closed
+	held          bool // Esc was pressed: nothing starts automatically until the next confirmation
+	done          []doneStep
+	marked        int  // index of the manual command to copy
+	markedLine    int  // its line in the body
+	scrollPending bool // scroll it into view
+	unseen        bool // it stopped while the screen was closed
 }
 
 var (
 	_ console.Demander = (*Walkthrough)(nil)
 	_ dialogs.Holder   = (*Walkthrough)(nil)
+	_ dialogs.Placer   = (*Walkthrough)(nil)
 )
 
 // Continuation is a message that applies the result of background work on the UI goroutine.
@@ -55,6 +56,9 @@ func (w *Walkthrough) show(s *console.Console) {
 	w.open, w.polledSnap, w.Top, w.unseen = true, nil, 0, false
 	if w.busy == "" && !w.unattended() {
 		w.move, w.changed = nil, ""
+	}
+	if last := len(w.done) - 1; last >= 0 && !w.stepRunning() && s.Now().Sub(w.done[last].at) > staleSteps {
+		w.done = nil
 	}
 	s.Mode = w
 }

@@ -16,8 +16,8 @@ func (w *Walkthrough) setBusy(s *console.Console, what string) {
 	w.busy, w.began, w.output, w.changed = what, s.Now(), nil, ""
 }
 
-// advanceAfter runs work in the background, then shows the next step.
-func (w *Walkthrough) advanceAfter(work func() error) tea.Cmd {
+// advanceAfter runs work in the background, then lists it as done under a title, if it has one, and shows the next step.
+func (w *Walkthrough) advanceAfter(title string, work func() error) tea.Cmd {
 	g := w.guide
 	return func() tea.Msg {
 		if err := work(); err != nil {
@@ -29,6 +29,7 @@ func (w *Walkthrough) advanceAfter(work func() error) tea.Cmd {
 		m := g.Next()
 		return Continuation(func(s *console.Console) tea.Cmd {
 			w.typed.Text = nil
+			w.record(s, title, actions.Done)
 			return w.advance(s, m)
 		})
 	}
@@ -39,7 +40,7 @@ func (w *Walkthrough) readHosts(s *console.Console, q *steps.Question, what stri
 	w.setBusy(s, what)
 	w.read = append(w.read, q.Nodes...)
 	g, ctx, lines := w.guide, s.Ctx, make(chan string)
-	return tea.Batch(w.advanceAfter(func() error {
+	return tea.Batch(w.advanceAfter(capital(q.Text), func() error {
 		g.Read(ctx, q, func(node, text string) {
 			select {
 			case lines <- node + ": " + model.Printable(text, 500):
@@ -74,7 +75,7 @@ func (w *Walkthrough) answer(s *console.Console) tea.Cmd {
 		return w.recheck(s)
 	}
 	w.setBusy(s, "processing the answer")
-	return w.advanceAfter(func() error { return g.Answer(m, text) })
+	return w.advanceAfter(m.Title+" ("+text+")", func() error { return g.Answer(m, text) })
 }
 
 // recheck reads the hosts again.
@@ -98,7 +99,7 @@ func (w *Walkthrough) recheck(s *console.Console) tea.Cmd {
 // pause lets the running step finish and starts no further one.
 func (w *Walkthrough) pause(s *console.Console) tea.Cmd {
 	w.setBusy(s, "pausing")
-	return w.advanceAfter(w.guide.(steps.Pauser).Pause)
+	return w.advanceAfter("", w.guide.(steps.Pauser).Pause)
 }
 
 // startStep runs the confirmed step with the plan that was shown.
@@ -144,9 +145,7 @@ func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) 
 
 // finished records the result of a run and waits for the next snapshot.
 func (w *Walkthrough) finished(s *console.Console) tea.Cmd {
-	if !w.unattended() { // otherwise the node table shows it
-		w.done = append(w.done, w.run.Summary())
-	}
+	w.record(s, w.run.Summary(), w.run.Stage())
 	if m, ok := s.Mode.(*dialogs.RunMode); ok && m.Run == w.run && m.Under == console.Mode(w) && w.run.Stage() == actions.Done {
 		w.run.Seen, s.Mode = true, w
 	}

@@ -1,0 +1,52 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+)
+
+// returns lists the actions after which a node is in the group.
+var returns = []string{
+	service.Start, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew, service.Bootstrap, service.MarkAndBootstrap,
+	opMakePrimary, opReconnect,
+}
+
+// ahead forecasts the steps after m. It decides nothing: each step is derived anew when its time comes.
+func (w *world) ahead(m *steps.Move) []string {
+	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind {
+		return nil
+	}
+	if m.Question != nil && m.Question.Need == steps.NeedSide {
+		return []string{"Stop the servers that are given up", "Bring them back by SST"}
+	}
+	does := func(n *node, actions ...string) bool {
+		return m.Order != nil && m.Order.Node == n.ID && slices.Contains(actions, m.Order.Action)
+	}
+	var stops, starts []string
+	losers := w.losers()
+	for _, n := range w.members {
+		givenUp := n.state == inPrimary && len(w.primaries) > 1 && slices.Contains(losers, n.ID)
+		stopsNow := does(n, service.Stop, service.Kill, opStopSQL)
+		stopsLater := givenUp && !stopsNow || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
+		if stopsLater {
+			stops = append(stops, "Stop the server of "+n.Name)
+		}
+		// Without a Primary Component, those that still have a group follow the one that is made Primary.
+		comesByItself := n.state == inPrimary || n.state == isJoining || n.state == nonPrimary && len(w.primaries) == 0
+		if (stopsNow || stopsLater || !comesByItself) && !n.dead && !does(n, returns...) {
+			starts = append(starts, "Bring "+n.Name+" back")
+		}
+	}
+	founds := m.Order != nil && (bootstraps(*m.Order) || m.Order.Action == opMakePrimary)
+	if len(w.primaries) > 0 || founds {
+		return append(stops, starts...)
+	}
+	if len(w.inState(nonPrimary)) > 0 {
+		return slices.Concat(stops, []string{"Make the most advanced nodes Primary"}, starts)
+	}
+	// Which node comes first is not known yet.
+	others := slices.Repeat([]string{"Bring the next node back"}, max(0, len(starts)-1))
+	return slices.Concat(stops, []string{"Bootstrap the cluster from the most advanced node"}, others)
+}

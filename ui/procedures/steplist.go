@@ -1,0 +1,102 @@
+package procedures
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
+)
+
+// doneStep is a step that was read, answered or run.
+type doneStep struct {
+	text  string
+	stage actions.Stage
+	at    time.Time
+}
+
+// staleSteps is how long after the last step a procedure that is opened counts as a new one.
+const staleSteps = time.Hour
+
+// byTurns reports whether the table of nodes is the list of steps.
+func byTurns(m *steps.Move) bool {
+	return m != nil && (m.Situation == rolling.Name || m.Situation == rolling.UpgradeName)
+}
+
+// record adds the shown step to those that are done. One that is repeated counts once.
+func (w *Walkthrough) record(s *console.Console, text string, stage actions.Stage) {
+	if last := len(w.done) - 1; text == "" || byTurns(w.shown()) || last >= 0 && w.done[last].text == text {
+		return
+	}
+	w.done = append(w.done, doneStep{text, stage, s.Now()})
+}
+
+// Place says where the procedure stands, as in "step 4 of 7"; "" if no step is due.
+func (w *Walkthrough) Place() string {
+	m := w.shown()
+	if m == nil || m.Kind == steps.Done || m.Kind == steps.Refused {
+		return ""
+	}
+	if byTurns(m) {
+		if at := slices.IndexFunc(m.Turns, func(t steps.Turn) bool { return t.State == steps.Current }); at >= 0 {
+			return fmt.Sprintf("server %d of %d", at+1, len(m.Turns))
+		}
+		return ""
+	}
+	next, all := len(w.done)+1, len(w.done)+len(m.Then)
+	switch {
+	case m.Kind == steps.Act:
+		return fmt.Sprintf("step %d of %d", next, all+1)
+	case m.Kind == steps.Ask && len(m.Then) == 0:
+		return fmt.Sprintf("step %d", next)
+	case m.Kind == steps.Ask: // what is found or answered may add steps, or save some
+		return fmt.Sprintf("step %d of about %d", next, all+1)
+	case len(m.Then) > 0:
+		return fmt.Sprintf("before step %d of about %d", next, all)
+	}
+	return ""
+}
+
+func stepLabel(e *console.Env, st draw.Style, symbol string, number int) *draw.Line {
+	return e.Line(7).To(1).Put(st, symbol).Put(e.St.Dim, fmt.Sprintf("%3d", number))
+}
+
+// doneSteps adds the steps from one index up to another.
+func (w *Walkthrough) doneSteps(e *console.Env, p *console.Page, from, to int) {
+	for i := from; i < to; i++ {
+		d, symbol := w.done[i], e.G.Level[0]
+		if d.stage != actions.Done {
+			symbol = e.G.Level[2]
+		}
+		p.Item(stepLabel(e, e.StageStyle(d.stage), symbol, i+1), e.St.Dim, d.text)
+	}
+}
+
+// firstListed returns the index of the first done step that fits in some lines above the question.
+func (w *Walkthrough) firstListed(e *console.Env, p *console.Page, lines int) int {
+	first, trial := len(w.done), p.Part(p.Width)
+	for ; first > 0; first-- {
+		if w.doneSteps(e, trial, first-1, first); trial.Height() > lines {
+			break
+		}
+	}
+	return first
+}
+
+// nextSteps adds at most some of the steps to come.
+func (w *Walkthrough) nextSteps(e *console.Env, p *console.Page, m *steps.Move, most int) {
+	number := len(w.done) + 1
+	if m.Kind != steps.Watch { // waiting is no step
+		number++
+	}
+	for i, text := range m.Then[:min(most, len(m.Then))] {
+		if rest := len(m.Then) - most; i == most-1 && rest > 0 {
+			text += fmt.Sprintf(", and %d more", rest)
+		}
+		p.Item(stepLabel(e, e.St.Dim, e.G.Dot, number+i), e.St.Dim, text)
+	}
+}
