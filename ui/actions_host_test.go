@@ -193,7 +193,7 @@ func secondClusterVerdict(_ context.Context, _ *model.Snapshot, n *model.Node) *
 func TestTheConsoleTellsWhatAStartOfTheChosenNodeWouldDo(t *testing.T) {
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
 		watch(t, cluster(3), console.Options{Preflight: secondClusterVerdict, NoColor: true}, size[0], size[1], func(s *screen) {
-			s.Tick(2).Press("2", "Down", "p").Has("BOOTSTRAP A SECOND CLUSTER", "do not start it", "10.0.0.9:4567: no answer")
+			s.Tick(2).Press("2", "Right", "p").Has("BOOTSTRAP A SECOND CLUSTER", "do not start it", "10.0.0.9:4567: no answer")
 			s.Golden(map[int]string{160: "preflight-160x50", 80: "preflight-80x24"}[size[0]], false)
 			s.Press("Esc").Lacks("BOOTSTRAP A SECOND CLUSTER")
 		})
@@ -215,6 +215,6 @@ func TestPrivacyHidesWhatAServerQuotesInAPreflight(t *testing.T) {
 		return &preflight.Verdict{Kind: preflight.Fails, Code: preflight.CodeDown, Text: fault, Evidence: []model.Evidence{{Value: fault}}}
 	}
 	watch(t, cluster(3), console.Options{Preflight: rejected, Privacy: true}, 120, 30, func(s *screen) {
-		s.Tick(2).Press("2", "Down", "p").Has("unknown variable").Lacks("4111")
+		s.Tick(2).Press("2", "Right", "p").Has("unknown variable").Lacks("4111")
 	})
 }

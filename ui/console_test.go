@@ -37,13 +37,14 @@ func TestTheHeaderSaysHowTheConsoleIsSet(t *testing.T) {
 
 func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Has("Running for 1s").Press("2").Lacks("Running for 1s").Has("── Flow control")
+		s.Tick(1).Has("Running for 1s").Press("2").Lacks("Running for 1s").Has("▼ Flow control")
 		s.Press("Tab").Has("── Writers paused").Press("Tab").Has("── Queries: 15 running on 3 nodes")
 		s.Press("Tab").Has("── Top queries").Press("Tab").Has("── Locks").Press("Tab").Has("── Configuration").Press("Tab").Has("── Events")
-		s.Press("Tab").Has("── Health").Press("Tab").Has("Running for 1s").Press("Shift-Tab").Has("── Health").Press("2").Has("── Flow control").Press("1").Has("Running for 1s")
+		s.Press("Tab").Has("── Health").Press("Tab").Has("Running for 1s").Press("Shift-Tab").Has("── Health")
+		s.Press("2").Has("▼ Flow control").Press("1").Has("Running for 1s")
 		s.Press("0").Row(-1).Has("there is no pane 0", "7 Configuration").Has("Running for 1s")
 		const settings = model.SubjectSettings | model.SubjectVariables
-		want := []model.Subject{model.SubjectMembers, 15, 23, 84, 28, 84, settings, 0, model.SubjectMembers, 0, 15, model.SubjectMembers}
+		want := []model.Subject{model.SubjectMembers, 3, 23, 84, 28, 84, settings, 0, model.SubjectMembers, 0, 3, model.SubjectMembers}
 		for _, w := range want {
 			select {
 			case got := <-s.feed.demands:
@@ -178,10 +179,10 @@ func TestHelpListsEveryKeyAndWhyOneIsDisabled(t *testing.T) {
 
 func TestThePaletteRunsACommandByItsWords(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(1).Press(":", "e", "v", "e", "r", "y").Has("pane Nodes").Lacks("filter").Press("Enter").Has("── Flow control")
+		s.Tick(1).Press(":", "side by").Has("pane Nodes").Lacks("filter").Press("Enter").Has("▼ Flow control")
 		s.Press(":", "zzz", "Enter").Row(-1).Has("no such command")
 		s.Press(":", "pause", "Enter").Row(1).Has("PAUSED")
-		s.Press(":", "Esc").Has("── Flow control")
+		s.Press(":", "Esc").Has("▼ Flow control")
 	})
 }
 
@@ -213,7 +214,7 @@ func TestMissingPrivilegesAndUnreadListsAreNamed(t *testing.T) {
 	})
 	watch(t, w, console.Options{}, 120, 60, func(s *screen) {
 		s.Tick(1).Line("Running").Has("only own threads on db1: needs PROCESS", "7 more not read")
-		s.Press("2").Has("The account lacks PROCESS", "performance_schema is off")
+		s.Press("2", "Enter").Has("The account lacks PROCESS", "performance_schema is off")
 	})
 }
 
@@ -226,7 +227,7 @@ func TestANodeThatNeverAnsweredHasNoValues(t *testing.T) {
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(9).Line("? db2").Has("? db2 timeout for 9s")
 		s.Line("i/o timeout").Has("db2", "no answer")
-		s.Press("2", "j").Has("never answered", "in the group's view").Lacks("── Flow control")
+		s.Press("2", "End", "Enter").Has("never answered", "in the group's view").Lacks("── Flow control")
 	})
 }
 
@@ -283,7 +284,8 @@ func TestWhoPausesTheGroupIsSaidInWords(t *testing.T) {
 	watch(t, incident(), console.Options{}, 120, 40, func(s *screen) {
 		s.Past(22).Tick(3).Line("── Nodes").Has("writers paused by db1")
 		s.Line("db1   ●").Has("◀ NOW").Line("db4   ◌").Has("stale 8s")
-		s.Has("╱╱", "non-Primary · 1 member").Press("2").Has("IS PAUSING THE GROUP").Press("j").Has("is paused by another node")
+		s.Has("╱╱", "non-Primary · 1 member").Press("2").Line("  pauses the group").Has("◀ YES")
+		s.Press("Right", "Enter").Has("is paused by another node")
 	})
 }
 

@@ -58,7 +58,7 @@ func (s *screen) sent(kind string) (out []string) {
 func TestAClickSelectsTheRowUnderItAndSortsByAHead(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(2)
-		for _, c := range [][2]string{{"1", "db2  "}, {"1", "report"}, {"1", "db3  "}, {"2", "db3  "}, {"4", "report"}} {
+		for _, c := range [][2]string{{"1", "db2  "}, {"1", "report"}, {"1", "db3  "}, {"4", "report"}} {
 			if got := s.Press(c[0]).click(c[1]).Selected(); !strings.Contains(got, c[1]) {
 				t.Errorf("pane %s, %q: %q is selected", c[0], c[1], got)
 			}

@@ -36,7 +36,8 @@ func TestActionsOnRealNodesAreDoneFromTheKeyboard(t *testing.T) {
 }
 
 func desyncsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
-	s.Press("2", "Home", "Down", "a").shows("Actions on db2").Press("Enter").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
+	s.Press("2", "Home", "Right", "a").shows("Actions on db2")
+	s.Press("Enter").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
 	s.Press("db3", "Enter").shows(`"db3" is not "db2": nothing was run`)
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
 	s.Press("db2", "Enter").shows("Finished", "1 done", "desynced: it no longer takes part in flow control")
@@ -63,7 +64,7 @@ func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 }
 
 func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
-	s.Press("2", "Home", "Down", "a", "weight", "Enter").shows("pc.weight on db2: a whole number from 0 to 255, now 1").Press("3", "Enter")
+	s.Press("2", "Home", "Right", "a", "weight", "Enter").shows("pc.weight on db2: a whole number from 0 to 255, now 1").Press("3", "Enter")
 	s.shows("then: total weight 5", "pc.weight=3", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight 5")
 	if options := labSetting(t, c.Node(2), "wsrep_provider_options"); !strings.Contains(options, "pc.weight = 3") {
 		t.Errorf("the server has %s", options)
@@ -113,7 +114,7 @@ func TestOperationsOnRealHostsAreDoneFromTheKeyboard(t *testing.T) {
 
 func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 	c.Node(2).Crash()
-	s.Press("2", "Home", "Down").shows("db2 is down")
+	s.Press("2", "Home", "Right").shows("db2 is down")
 	execOn(t, c.Node(1), "INSERT INTO back.t VALUES (2)")
 	// A crashed node's seqno is unknown until its position is recovered.
 	s.Press("a").shows("Actions on db2", "On its host: data").Press("recover position").shows("Shows the plan").Press("Enter")
@@ -144,7 +145,7 @@ func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
 	if err := c.Node(2).Hang(); err != nil {
 		t.Fatal(err)
 	}
-	s.Press("2", "Home", "Down").shows("still listed").Press("a", "evict", "Enter").shows("Evict db2")
+	s.Press("2", "Home", "Right").shows("still listed").Press("a", "evict", "Enter").shows("Evict db2")
 	s.confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	if err := c.Node(2).Resume(); err != nil {
 		t.Fatal(err)

@@ -105,7 +105,7 @@ func TestTheLogIsShownWithItsMarks(t *testing.T) {
 func TestTheLogIsFollowedOnlyWhileItIsShown(t *testing.T) {
 	h := &loggingHost{text: logUntilView + logFromView}
 	watch(t, cluster(3), h.options(), 80, 24, func(s *screen) {
-		s.Tick(1).Press("2", "Down", "L").Has("log of db2").Press("Tab").Has("log of db3")
+		s.Tick(1).Press("2", "Right", "L").Has("log of db2").Press("Tab").Has("log of db3")
 		h.log("2026-03-01 12:00:01 0 [Note] fresh \x1b]0;title\a\x1b[2J\u202e end\n")
 		if text := s.sleep(5 * time.Second).Has("fresh").styled(); strings.ContainsAny(text, "\a\u202e") || strings.Contains(text, "[2J") {
 			t.Errorf("the log controls the terminal: %q", text)

@@ -17,7 +17,7 @@ type entry struct {
 // registry is all panes, in the order of the tab bar.
 var registry = []entry{
 	{"1", "Overview", "Over", "the cluster, its nodes, its busiest queries", func(e *console.Env) console.Pane { return panes.NewOverview(e) }},
-	{"2", "Nodes", "Node", "everything about one node", panes.NewNodes},
+	{"2", "Nodes", "Node", "the nodes side by side: which one differs", panes.NewNodes},
 	{"3", "Flow control", "Flow", "who pauses writers, why, for how long", panes.NewFlowControl},
 	{"4", "Queries", "Query", "all threads on all nodes, who waits for whom", func(e *console.Env) console.Pane { return statements.NewQueries(e) }},
 	{"5", "Top queries", "Top", "the cost of statements by digest, cluster-wide", statements.NewTop},

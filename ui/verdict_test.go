@@ -75,7 +75,7 @@ func TestTheBigVerdictNeverShowsAStaleLevel(t *testing.T) {
 		s.Tick(2).Press("B").Has(big, "3 of 3 nodes Synced")
 		time.Sleep(20 * time.Second)
 		s.settle().Lacks(big).Has("before that: ")
-		s.Press("2").Has("members")
+		s.Press("2").Has("receive queue")
 	})
 }
 

@@ -1,8 +1,9 @@
 package panes
 
 import (
-	"fmt"
-	"slices"
+	"cmp"
+	"strconv"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -11,14 +12,16 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// nodes is the second pane: the node list and the details of the selected node.
+// nodes is the second pane: all nodes side by side with their outliers marked, or the details of the selected one.
 type nodes struct {
-	console.Listing[nodeRow]
-	e      *console.Env
-	scroll int
-	// pageSize and maxScroll describe the details as last drawn.
-	pageSize, maxScroll int
-	inDetail            bool
+	console.Listing[nodeRow] // orders, filters and selects the nodes; it is not drawn
+	e                        *console.Env
+	sections                 []factSection
+	outliers                 outliers
+	matrix                   nodeMatrix
+	scroll                   console.Scroller // of the details
+	inDetail                 bool
+	visiting                 bool // another pane opened the details, and Esc returns there
 }
 
 var (
@@ -31,24 +34,60 @@ var (
 
 // NewNodes returns the Nodes pane.
 func NewNodes(e *console.Env) console.Pane {
-	all := nodeColumns(e)
-	return &nodes{e: e, Listing: console.Listing[nodeRow]{Of: "nodes", List: &table.Table[nodeRow]{
-		Columns: all[:2],
+	p := &nodes{e: e, sections: factSections()}
+	differs := table.Column[nodeRow]{
+		Title: "differs", About: "in how many rows the node is marked", Descending: true,
+		Cell:    func(n *nodeRow) (string, draw.Style) { return strconv.Itoa(p.outliers.nodes[n.ID]), "" },
+		Compare: func(a, b *nodeRow) int { return cmp.Compare(p.outliers.nodes[a.ID], p.outliers.nodes[b.ID]) },
+	}
+	columns := append(nodeColumns(e)[:2:2], differs)
+	columns[0].Compare = membersFirst
+	p.Of, p.List = "nodes", &table.Table[nodeRow]{
+		Columns: columns,
+		Keep:    3,
 		Prefs:   e.PrefsFor("nodes"),
 		Sort:    "node",
+		Ordered: true,
 		Key:     func(n *nodeRow) table.RowKey { return table.RowKey{Node: n.ID} },
 		Tie:     nodeOrder,
 		Text:    func(n *nodeRow) string { return n.Name + " " + n.Address + " " + n.cond.Word },
-	}}}
+	}
+	p.matrix = newNodeMatrix(p)
+	return p
+}
+
+// membersFirst orders nodes by name, with sources and replicas after the members, so that peers stand together.
+func membersFirst(a, b *nodeRow) int {
+	rank := func(n *nodeRow) int {
+		if outsideGroup(n) {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), nodeOrder(a, b))
+}
+
+// outsideGroup reports whether a node is a plain server, or known only as a source or replica.
+func outsideGroup(n *nodeRow) bool {
+	if n.Sample == nil {
+		return n.Origin || n.RegisteredOnly()
+	}
+	return n.WithoutGalera()
 }
 
 func (p *nodes) Demand() model.Subject {
-	return model.SubjectTransactions | model.SubjectDigests | model.SubjectVariables | model.SubjectMembers
+	if p.showsDetails() {
+		return model.SubjectTransactions | model.SubjectDigests | model.SubjectVariables | model.SubjectMembers
+	}
+	return model.SubjectVariables | model.SubjectMembers
 }
 
 func (p *nodes) Refresh() {
-	p.List.Set(nodeRows(p.e))
+	rows := nodeRows(p.e)
+	p.outliers.update(p.e, p.sections, rows)
+	p.List.Set(rows)
 	p.ensureSelection()
+	p.matrix.refresh()
 }
 
 // ensureSelection keeps a node selected, initially that of the worst finding.
@@ -65,139 +104,185 @@ func (p *nodes) ensureSelection() {
 	}
 }
 
-// Choose selects a node.
+// showsDetails reports whether one node fills the pane. A lone server has nothing to be compared with.
+func (p *nodes) showsDetails() bool { return p.inDetail || len(p.List.All) == 1 }
+
+// Choose opens the details of a node.
 func (p *nodes) Choose(id string) {
-	if p.List.Filter != nil {
+	if p.Filtered() != nil {
 		p.SetFilter(nil)
 	}
 	p.List.Find(table.RowKey{Node: id})
-	p.scroll = 0
+	p.inDetail, p.visiting, p.scroll.Top = true, true, 0
 }
 
+// SetFilter filters the nodes or, if none of them matches, the rows.
 func (p *nodes) SetFilter(f *table.Filter) (shown, all int) {
-	shown, all = p.Listing.SetFilter(f)
+	selected := p.PickedNode()
+	p.matrix.filter(nil)
+	if shown, all = p.Listing.SetFilter(f); shown == 0 {
+		if rows, of := p.matrix.filter(f); rows > 0 {
+			p.Listing.SetFilter(nil)
+			shown, all, p.inDetail = rows, of, false
+		} else {
+			p.matrix.filter(nil)
+		}
+	}
+	p.List.Find(table.RowKey{Node: selected})
 	p.ensureSelection()
 	return shown, all
 }
 
+func (p *nodes) Filtered() *table.Filter { return cmp.Or(p.List.Filter, p.matrix.rows.Filter) }
+
 func (p *nodes) Back() bool {
-	if p.inDetail {
-		p.inDetail = false
-		return true
+	if !p.inDetail {
+		return p.matrix.leave()
 	}
-	return false
+	p.inDetail = false
+	return !p.visiting
 }
 
 func (p *nodes) Keys() []console.Action {
-	return slices.Concat([]console.Action{
-		console.Do("focus the details to scroll them", func(*console.Console) { p.inDetail = true }, "right", "l", "enter").InFooter("details").Unless(func() string {
-			if p.inDetail {
-				return "already there"
-			}
-			return ""
-		}),
-		console.Do("back to the list of nodes", func(*console.Console) { p.inDetail = false }, "left", "h").Unless(func() string {
-			if !p.inDetail {
-				return "already there"
-			}
-			return ""
-		}),
-	}, console.Moves(p))
+	sideBySide := func() string {
+		if p.showsDetails() {
+			return "only while the nodes are side by side"
+		}
+		return p.WhyNoRow()
+	}
+	open := func(*console.Console) { p.inDetail, p.visiting, p.scroll.Top = true, false, 0 }
+	keys := []console.Action{
+		console.Do("details of the node", open, "enter").Unless(sideBySide),
+		console.Do("next node", func(*console.Console) { p.List.Move(1) }, "right", "l"),
+		console.Do("previous node", func(*console.Console) { p.List.Move(-1) }, "left", "h"),
+		console.Do("next node that differs or does not answer", p.nextOutlier, "d"),
+		console.Do("fold or unfold the section", func(*console.Console) { p.matrix.fold() }, "space").Unless(sideBySide),
+		console.Do("one row down", func(*console.Console) { p.moveDown(1) }, "down", "j"),
+		console.Do("one row up", func(*console.Console) { p.moveDown(-1) }, "up", "k"),
+		console.Do("one page down", func(*console.Console) { p.Page(1) }, "pgdown", "ctrl+f", "ctrl+d"),
+		console.Do("one page up", func(*console.Console) { p.Page(-1) }, "pgup", "ctrl+b", "ctrl+u"),
+		console.Do("first node; in the details, the top", func(*console.Console) { p.End(false) }, "home", "g"),
+		console.Do("last node; in the details, the end", func(*console.Console) { p.End(true) }, "end", "G"),
+	}
+	keys[1] = keys[1].InFooter("next node")
+	if !p.showsDetails() {
+		keys[0], keys[3], keys[4] = keys[0].InFooter("details"), keys[3].InFooterIfRoom("next that differs"), keys[4].InFooter("fold")
+	}
+	return keys
 }
 
+// standsOut reports whether a node is worth a look.
+func (p *nodes) standsOut(n *nodeRow) bool {
+	return p.outliers.nodes[n.ID] > 0 || n.cond.Level >= model.LevelWarning
+}
+
+func (p *nodes) nextOutlier(s *console.Console) {
+	for i := range p.List.Rows {
+		if at := (p.List.At + 1 + i) % len(p.List.Rows); p.standsOut(p.List.Rows[at]) {
+			p.List.Pick(at)
+			return
+		}
+	}
+	s.Notify("no node differs")
+}
+
+// differingLabels lists the facts in which a node is marked.
+func (p *nodes) differingLabels(n *nodeRow) string {
+	var labels []string
+	for _, s := range p.sections {
+		for i := range s.facts {
+			if p.outliers.marked(&s.facts[i], n.ID) {
+				labels = append(labels, s.facts[i].label)
+			}
+		}
+	}
+	return strings.Join(labels, ", ")
+}
+
+// Move goes to another match of the filter.
 func (p *nodes) Move(by int) {
-	if p.inDetail {
-		p.scrollTo(p.scroll + by)
+	if p.List.Filter != nil {
+		p.List.Move(by)
 		return
 	}
-	if p.List.Move(by) {
-		p.scroll = 0
-	}
+	p.moveDown(by)
 }
 
-// Page always scrolls the details: the list usually has room for all nodes of a
-// cluster.
+func (p *nodes) moveDown(by int) {
+	if p.showsDetails() {
+		p.scroll.Top = max(0, min(p.scroll.Top+by, p.scroll.Lines-p.scroll.Height))
+		return
+	}
+	p.matrix.move(by)
+}
+
 func (p *nodes) Page(by int) {
-	p.scrollTo(p.scroll + by*max(1, p.pageSize-1))
+	if p.showsDetails() {
+		p.moveDown(by * max(1, p.scroll.Height-2))
+		return
+	}
+	p.matrix.page(by)
 }
 
 func (p *nodes) End(last bool) {
 	switch {
-	case p.inDetail && last:
-		p.scrollTo(p.maxScroll)
-	case p.inDetail:
-		p.scrollTo(0)
-	default:
+	case !p.showsDetails():
 		p.Listing.End(last)
-		p.scroll = 0
+	case last:
+		p.moveDown(p.scroll.Lines)
+	default:
+		p.scroll.Top = 0
 	}
 }
 
-func (p *nodes) scrollTo(line int) { p.scroll = max(0, min(line, p.maxScroll)) }
+func (p *nodes) Click(x, y int) (order string) {
+	if !p.showsDetails() {
+		p.matrix.click(x, y)
+	}
+	return ""
+}
 
-// View draws the list at the left and the details beside it; on a narrow screen
-// the list is above, in one line.
 func (p *nodes) View(width, height int) []string {
-	listWidth := 30
-	switch {
-	case width < 60:
-		return p.List.Append(p.narrow(width, height), p.e.Kit, 0, 0) // no row can be clicked
-	case width < 110:
-		listWidth = 22
+	switch n := p.List.Current(); {
+	case n == nil:
+		return p.e.Fit([]string{p.e.Line(width).To(1).Put(p.e.St.Dim, "no node and no row matches").String()}, width, height)
+	case p.showsDetails():
+		return p.detailView(n, width, height)
 	}
-	list := p.List.Append(nil, p.e.Kit, listWidth, height)
-	detail := p.detail(width-listWidth-3, height)
-	lines := make([]string, height)
-	for i := range lines {
-		lines[i] = list[i] + " " + string(p.divider()) + p.e.G.Box[5] + resetFor(p.divider()) + " " + detail[i]
-	}
-	return lines
+	return p.e.Fit(p.matrix.view(width, height), width, height)
 }
 
-// divider returns the style of the divider, highlighted while the details have focus.
-func (p *nodes) divider() draw.Style {
-	if p.inDetail {
-		return p.e.St.Accent
+// Describe explains the marks.
+func (p *nodes) Describe() [][2]string {
+	return [][2]string{
+		{differsMark(p.e), "differs from most of its peers; a number, if it is three times theirs or a third, and more than noise"},
+		{"peers", "the members of one cluster, or the replicas; a node that does not answer is dimmed and not compared"},
+		{"/", "filters the nodes or, if none matches, the rows"},
 	}
-	return p.e.St.Border
 }
 
-// resetFor returns the escape sequence that ends st.
-func resetFor(st draw.Style) string {
-	if st == "" {
-		return ""
-	}
-	return draw.Reset
+func (p *nodes) Columns() (of string, list console.ColumnList) { return p.Of, copiedNodes{p.List, p} }
+
+// copiedNodes is the list of nodes with every fact in its cells.
+type copiedNodes struct {
+	*table.Table[nodeRow]
+	pane *nodes
 }
 
-func (p *nodes) narrow(width, height int) []string {
-	n := p.List.Current()
-	if n == nil || height < 2 {
-		return p.e.Fit(nil, width, height)
+// Cells returns the selected node as one row, or all nodes as they stand on the screen: a column each.
+func (c copiedNodes) Cells(all bool) [][]string {
+	if all {
+		return c.pane.matrix.cells(c.Rows)
 	}
-	l := p.e.Line(width)
-	l.Put(p.e.St.Dim, fmt.Sprintf("%d/%d ", p.List.At+1, len(p.List.Rows)))
-	l.Put(p.e.St.Accent, n.Name).Put("", " ").Put(n.cond.St, n.cond.String())
-	return append([]string{l.String()}, p.detail(width, height-1)...)
-}
-
-// detail renders the visible part of the selected node's details.
-func (p *nodes) detail(width, height int) []string {
-	n := p.List.Current()
+	n := c.Current()
 	if n == nil {
-		l := p.e.Line(width).Put(p.e.St.Dim, "no node matches")
-		return p.e.Fit([]string{l.String()}, width, height)
+		return nil
 	}
-	all := p.e.Arrange(nodeSections(p.e, n), width, height)
-	p.pageSize, p.maxScroll = height, max(0, len(all)-height)
-	p.scroll = min(p.scroll, p.maxScroll)
-	visible := all[p.scroll:min(len(all), p.scroll+height)]
-	if p.scroll < p.maxScroll && height > 1 {
-		l := p.e.Line(width)
-		more := fmt.Sprintf("%s %d more lines, PgDn", p.e.G.More, len(all)-p.scroll-height+1)
-		visible = append(append([]string{}, visible[:height-1]...), l.Put(p.e.St.Notice, more).String())
+	out := make([][]string, 2)
+	for _, row := range c.pane.matrix.cells([]*nodeRow{n}) {
+		out[0], out[1] = append(out[0], row[0]), append(out[1], row[1])
 	}
-	return p.e.Fit(visible, width, height)
+	return out
 }
 
 func (p *nodes) PickedNode() string {

@@ -2,212 +2,256 @@ package panes
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// nodeSections returns a node's detail sections, ordered by relevance in an incident.
-func nodeSections(e *console.Env, n *nodeRow) []draw.Section {
-	if n.Sample == nil {
-		return []draw.Section{connectionSection(e, n)}
+// factSections returns all that the Nodes pane tells of a node, ordered by relevance in an incident.
+func factSections() []factSection {
+	return []factSection{
+		{title: "Flow control", facts: flowFacts(), covers: runsGalera},
+		{title: "Replication", facts: replicaFacts(), covers: func(n inspected) bool { return len(n.Links()) > 0 }},
+		{title: "Work", facts: workFacts()},
+		{title: "Group", facts: groupFacts(), covers: runsGalera},
+		{title: "Position", facts: positionFacts(), covers: runsGalera},
+		{title: "Server", facts: serverFacts(), belowGraphs: true},
+		{title: "Variables", facts: variableFacts(), belowGraphs: true, reading: func(n inspected) *model.Reading {
+			return n.Sample.Slow.Reading(model.SubjectVariables)
+		}},
 	}
-	first, last := append([]draw.Section{connectionSection(e, n)}, linkSections(e, n)...), []draw.Section{
-		historySection(e, n), transactionSection(e, n), digestSection(e, n), identitySection(e, n), variableSection(e, n),
-	}
-	if n.WithoutGalera() {
-		return append(append(first, serverSection(e, n)), last...)
-	}
-	first = append(first, flowSection(e, n), groupSection(e, n), workSection(e, n), positionSection(e, n))
-	return append(append(first, last...), memberSection(e, n))
 }
 
-// serverSection shows the workload of a server without Galera.
-func serverSection(e *console.Env, n *nodeRow) draw.Section {
-	s, r := n.Status(), &n.Rates
-	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
-		e.Plain("queries", draw.Rate(r.Questions)+", slow "+draw.Rate(r.SlowQueries)),
-		e.Plain("threads", draw.Count(s.ThreadsRunning)+" running of "+draw.Count(s.ThreadsConnected)+" connected"),
-		e.Quantity("row lock waits", draw.Count(s.RowLockWaits)+" now", console.Real64(s.RowLockWaits), 1, 0),
-		e.Quantity("history list", draw.ShortCount(s.HistoryLength)+" undo logs to purge", console.Real64(s.HistoryLength), 1e5, 1e6),
-	}}
+func runsGalera(n inspected) bool { return !n.WithoutGalera() }
+
+func flowFacts() []nodeFact {
+	return []nodeFact{
+		pausingFact(),
+		measuredFact("writers paused", draw.Percent, 0.2, func(n inspected) model.Real { return n.Rates.Paused }).
+			limits(pausedWarn, pausedCrit).graphed(metrics.Paused, 1).unit("of the time"),
+		rateFact("pauses sent/s", 0.5, func(r *model.Rates) model.Real { return r.FCSent }).limits(0.01, 0),
+		gaugeFact("receive queue", 8, func(s *model.Status) model.Num { return s.RecvQueue }).
+			limits(16, 100).graphed(metrics.RecvQueue, 10).unit("write-sets"),
+		gaugeFact("send queue", 16, func(s *model.Status) model.Num { return s.SendQueue }).
+			limits(16, 100).graphed(metrics.SendQueue, 10).unit("write-sets"),
+		countFact("appliers", func(s *model.Status) model.Num { return s.ApplierThreads }).
+			followedBy(func(n inspected) string { return " of " + draw.Count(n.Status().WsrepThreads) + " wsrep threads" }),
+		equalFact("queue limits", func(n inspected) string { return n.Status().FCInterval }),
+		textFact("parallelism", func(n inspected) string { return "up to " + draw.Rate(n.Status().CertDepsDist) }).
+			where(func(n inspected) bool { return n.Status().CertDepsDist.Known }).unit("appliers would help, mean since start").inDetails(),
+	}
 }
 
-func connectionSection(e *console.Env, n *nodeRow) draw.Section {
-	s := draw.Section{Title: n.Name, Detail: n.Address}
-	s.Facts = append(s.Facts, draw.Fact{Name: "now", Value: n.cond.String(), St: n.cond.St})
-	link := string(n.Link)
-	if ago := e.Ago(n.Since); ago != "" {
-		link += " for " + ago
-	}
-	s.Facts = append(s.Facts, e.Plain("our connection", link))
-	if n.Failure != nil {
-		s.Facts = append(s.Facts, draw.Fact{Name: "failure", Value: string(n.Failure.Kind) + ": " + e.RedactError(n.Failure.Text), St: e.St.Crit})
-	}
-	if !n.Up() {
-		listed := "no"
-		if !slices.ContainsFunc(e.Snap.Components, func(c model.Component) bool { return c.Primary }) {
-			listed = "unknown: no Primary node answers"
+func pausingFact() nodeFact {
+	// A node asks and stops asking many times a second, so the last interval counts too.
+	pauses := func(n inspected) bool { return n.Pauses() || n.Rates.FCSent.V > 0 }
+	f := textFact("pauses the group", func(n inspected) string {
+		switch {
+		case !n.Up():
+			return draw.Unknown
+		case pauses(n):
+			return n.e.G.Sends + " YES"
 		}
-		if n.Listed {
-			listed = "yes, still listed: it may be hung, unreachable from here, or receiving an SST"
+		return "no"
+	})
+	return f.equalIn(func(n inspected) string { return strconv.FormatBool(pauses(n)) }).styled(func(n inspected) draw.Style {
+		if pauses(n) {
+			return n.e.St.Crit
 		}
-		s.Facts = append(s.Facts, e.Plain("in the group's view", listed))
-	}
-	if n.Sample == nil {
-		s.Facts = append(s.Facts, e.Plain("last seen", "never answered"))
-		return s
-	}
-	if !n.Up() {
-		s.Facts = append(s.Facts, draw.Fact{Name: "age of data below", Value: draw.Duration(n.Age), St: e.St.Warn})
-	} else {
-		s.Facts = append(s.Facts, e.Plain("answered in", draw.Roughly(n.Sample.Took)))
-	}
-	if !n.Restart.IsZero() {
-		s.Facts = append(s.Facts, draw.Fact{Name: "counters reset", Value: e.Ago(n.Restart) + " ago", St: e.St.Warn})
-	}
-	if n.Elsewhere > 0 {
-		s.Facts = append(s.Facts, draw.Fact{Name: "another server", Value: "answered here " + strconv.Itoa(n.Elsewhere) + " times: a load balancer?", St: e.St.Warn})
-	}
-	return s
+		return n.e.St.Dim
+	}).followedBy(func(n inspected) string {
+		if !pauses(n) && n.Status().FCActive == model.On {
+			return ", it is paused by another node"
+		}
+		return ""
+	})
 }
 
-func identitySection(e *console.Env, n *nodeRow) draw.Section {
-	v := &n.Sample.Server
-	host := v.Hostname
-	if v.Port.Known {
-		host += ":" + draw.Count(v.Port)
+func replicaFacts() []nodeFact {
+	return []nodeFact{
+		textFact("source", func(n inspected) string { return sourcesOf(n.e, n.Node) }),
+		measuredFact("behind its source", formatSeconds, 10, func(n inspected) model.Real { return console.Real64(n.OldestLink().Lag()) }).
+			limits(60, 600).graphed(metrics.ReplicaLag, 10),
 	}
-	s := draw.Section{Title: "Identity", Facts: []draw.Fact{
-		e.Plain("server", v.Flavour.Name()+" "+v.Version),
-		e.Plain("", v.Comment),
-		e.Plain("provider", strings.TrimSpace(n.Status().ProviderVersion+"  "+v.Provider)),
-		e.Plain("hostname", host),
-		e.Plain("known to the group as", v.Incoming),
-		e.Plain("server uuid", v.UUID),
-		e.Plain("gcomm uuid", n.Status().GcommUUID),
-		e.Plain("cluster name", v.ClusterName),
-		e.Plain("up for", draw.Uptime(n.Status().Uptime)),
-	}}
-	if v.Comment == "" {
-		s.Facts = append(s.Facts[:1], s.Facts[2:]...)
-	}
-	if !v.CanSeeAll {
-		s.Facts = append(s.Facts, draw.Fact{Name: "sees", Value: "only its own threads: PROCESS is missing", St: e.St.Warn})
-	}
-	if len(n.Aliases) > 0 {
-		s.Facts = append(s.Facts, e.Plain("also reached at", strings.Join(n.Aliases, ", ")))
-	}
-	return s
 }
 
-// groupSection shows the node's own view of its membership.
-func groupSection(e *console.Env, n *nodeRow) draw.Section {
-	s := n.Status()
-	st := e.St.Text
-	if !s.InPrimary() {
-		st = e.St.Crit
+func formatSeconds(v model.Real) string {
+	if !v.Known {
+		return draw.Unknown
 	}
-	evs := e.St.Text
-	if s.EVSState != "" && !strings.EqualFold(s.EVSState, "OPERATIONAL") {
-		evs = e.St.Warn
-	}
-	history := draw.Fact{Name: "history", Value: s.LocalStateUUID, St: e.St.Text}
-	if s.ClusterStateUUID != s.LocalStateUUID {
-		history = draw.Fact{Name: "history", Value: "node " + s.LocalStateUUID + ", group " + s.ClusterStateUUID, St: e.St.Crit}
-	}
-	state, was := n.cond.St, ""
-	switch {
-	case !n.Up():
-		st, state, was = e.St.Dim, e.St.Dim, "was "
-	case s.State() == model.StateSynced && s.Ready == model.On:
-		state = e.St.Ok // other problems are shown above
-	}
-	facts := []draw.Fact{
-		{Name: "component", Value: was + cmp.Or(s.ClusterStatus, draw.Unknown), St: st},
-		{Name: "state", Value: was + e.G.State[s.State()] + " " + s.State().String() + ", ready " + s.Ready.String(), St: state},
-		e.Plain("members", draw.Count(s.ClusterSize)+", weight "+draw.Count(s.ClusterWeight)),
-		e.Plain("view", "conf_id "+draw.Seqno(s.ConfID)+", index "+draw.Seqno(s.LocalIndex)+", segment "+draw.Count(s.Segment)),
-		{Name: "evs state", Value: cmp.Or(s.EVSState, draw.Unknown), St: evs},
-		history,
-	}
-	if s.EVSDelayed != "" {
-		facts = append(facts, draw.Fact{Name: "delayed members", Value: s.EVSDelayed, St: e.St.Warn})
-	}
-	if s.DesyncCount.V > 0 {
-		facts = append(facts, draw.Fact{Name: "desync count", Value: draw.Count(s.DesyncCount), St: e.St.Warn})
-	}
-	if s.ISTStatus != "" {
-		facts = append(facts, draw.Fact{Name: "IST", Value: s.ISTStatus, St: e.St.Notice})
-	}
-	return draw.Section{Title: "Group", Detail: "as the node sees it", Facts: facts}
+	return draw.Duration(draw.Seconds(v.V))
 }
 
-func flowSection(e *console.Env, n *nodeRow) draw.Section {
-	s, r := n.Status(), &n.Rates
-	facts := []draw.Fact{
-		e.Quantity("writers paused", draw.Percent(r.Paused)+" now", r.Paused, 0.05, 0.3),
-		e.Quantity("pauses sent", draw.Rate(r.FCSent)+"/s", r.FCSent, 0.01, 0),
-		e.Quantity("receive queue", draw.Count(s.RecvQueue)+" write-sets", console.Real64(s.RecvQueue), 16, 100),
-		e.Quantity("send queue", draw.Count(s.SendQueue)+" write-sets", console.Real64(s.SendQueue), 16, 100),
-		e.Plain("appliers", draw.Count(s.ApplierThreads)+" of "+draw.Count(s.WsrepThreads)+" wsrep threads"),
+func workFacts() []nodeFact {
+	conflicts := func(r *model.Rates) (sum model.Real) {
+		addKnown(&sum, r.CertFailures)
+		addKnown(&sum, r.BFAborts)
+		return sum
 	}
-	if n.Pauses() {
-		facts = append([]draw.Fact{{Name: "this node", Value: e.G.Sends + " IS PAUSING THE GROUP", St: e.St.Crit}}, facts...)
-	} else if n.Up() && s.FCActive == model.On {
-		facts = append([]draw.Fact{{Name: "the group", Value: "is paused by another node", St: e.St.Warn}}, facts...)
+	return []nodeFact{
+		rateFact("queries/s", 20, func(r *model.Rates) model.Real { return r.Questions }).graphed(metrics.Questions, 10),
+		rateFact("write-sets out/s", 10, func(r *model.Rates) model.Real { return r.Replicated }).
+			graphed(metrics.Replicated, 10).where(runsGalera).followedBy(func(n inspected) string {
+			return ", " + draw.BytesPerSecond(n.Rates.ReplicatedBps) + ", " + draw.Rate(n.Rates.LocalCommits) + " local commits"
+		}),
+		rateFact("write-sets in/s", 10, func(r *model.Rates) model.Real { return r.Received }).
+			graphed(metrics.Received, 10).where(runsGalera).
+			followedBy(func(n inspected) string { return ", " + draw.BytesPerSecond(n.Rates.ReceivedBps) }),
+		rateFact("conflicts/s", 3, conflicts).limits(1, 0).graphed(metrics.Conflicts, 5).where(runsGalera).followedBy(func(n inspected) string {
+			return ": " + draw.Rate(n.Rates.CertFailures) + " certification failures, " + draw.Rate(n.Rates.BFAborts) + " brute-force aborts"
+		}),
+		gaugeFact("threads running", 10, func(s *model.Status) model.Num { return s.ThreadsRunning }).graphed(metrics.Running, 10),
+		gaugeFact("threads connected", 20, func(s *model.Status) model.Num { return s.ThreadsConnected }),
+		rateFact("slow queries/s", 2, func(r *model.Rates) model.Real { return r.SlowQueries }),
+		gaugeFact("row lock waits", 3, func(s *model.Status) model.Num { return s.RowLockWaits }).limits(1, 0).unit("now"),
+		gaugeFact("history list", 1e4, func(s *model.Status) model.Num { return s.HistoryLength }).limits(1e5, 1e6).unit("undo logs to purge"),
+		gaugeFact("open transactions", 10, func(s *model.Status) model.Num { return s.OpenTransactions }).
+			where(runsGalera).unit("with writes in the provider"),
 	}
-	if s.FCInterval != "" {
-		facts = append(facts, e.Plain("queue limits", s.FCInterval))
-	}
-	if s.CertDepsDist.Known {
-		facts = append(facts, e.Plain("parallelism", "up to "+draw.Short(s.CertDepsDist.V)+" appliers would help, mean since start"))
-	}
-	return draw.Section{Title: "Flow control", Facts: facts}
 }
 
-func workSection(e *console.Env, n *nodeRow) draw.Section {
-	s, r := n.Status(), &n.Rates
-	return draw.Section{Title: "Work", Detail: "per second", Facts: []draw.Fact{
-		e.Plain("write-sets out", draw.Rate(r.Replicated)+", "+draw.BytesPerSecond(r.ReplicatedBps)),
-		e.Plain("write-sets in", draw.Rate(r.Received)+", "+draw.BytesPerSecond(r.ReceivedBps)),
-		e.Plain("local commits", draw.Rate(r.LocalCommits)),
-		e.Quantity("certification fails", draw.Rate(r.CertFailures), r.CertFailures, 1, 0),
-		e.Quantity("brute-force aborts", draw.Rate(r.BFAborts), r.BFAborts, 1, 0),
-		e.Plain("queries", draw.Rate(r.Questions)+", slow "+draw.Rate(r.SlowQueries)),
-		e.Plain("threads", draw.Count(s.ThreadsRunning)+" running of "+draw.Count(s.ThreadsConnected)+" connected"),
-		e.Quantity("row lock waits", draw.Count(s.RowLockWaits)+" now", console.Real64(s.RowLockWaits), 1, 0),
-		e.Quantity("history list", draw.ShortCount(s.HistoryLength)+" undo logs to purge", console.Real64(s.HistoryLength), 1e5, 1e6),
-		e.Plain("open transactions", draw.Count(s.OpenTransactions)+" with writes in the provider"),
-	}}
-}
-
-// positionSection shows the node's seqno and what it could donate by IST.
-func positionSection(e *console.Env, n *nodeRow) draw.Section {
-	s := n.Status()
-	from := draw.Seqno(s.CachedDownto)
-	window := "empty or unknown: a joiner would need an SST"
-	if w := istWindow(s); w.Known {
-		window = draw.ShortCount(w) + " write-sets"
-		if per := writeRate(e, n); per.Known && per.V > 0.1 {
-			window += ", " + draw.Duration(draw.Seconds(float64(w.V)/per.V)) + " at this rate"
+// groupFacts are the node's own view of its membership.
+func groupFacts() []nodeFact {
+	critUnless := func(fine func(*model.Status) bool) func(inspected) draw.Style {
+		return func(n inspected) draw.Style {
+			if fine(n.Status()) {
+				return n.e.St.Text
+			}
+			return n.e.St.Crit
 		}
 	}
-	return draw.Section{Title: "Position", Facts: []draw.Fact{
-		e.Plain("last committed", draw.Seqno(s.LastCommitted)),
-		e.Plain("lag", draw.ShortCount(n.lag)+" write-sets behind its component"),
-		e.Plain("gcache from", from),
-		e.Plain("IST window", window),
-		e.Plain("if stopped", afterStop(e, n)),
-		e.Plain("replication latency", Latency(s.EVSReplLatency)),
-		e.Plain("protocol", draw.Count(s.ProtocolVersion)),
-	}}
+	past := func(n inspected, text string) string {
+		if n.Up() {
+			return text
+		}
+		return "was " + text
+	}
+	oneHistory := func(s *model.Status) bool { return s.ClusterStateUUID == s.LocalStateUUID }
+	return []nodeFact{
+		equalFact("component", func(n inspected) string { return past(n, cmp.Or(n.Status().ClusterStatus, draw.Unknown)) }).
+			styled(critUnless((*model.Status).InPrimary)),
+		equalFact("state", func(n inspected) string { return past(n, n.Status().State().String()) }),
+		equalFact("ready", func(n inspected) string { return past(n, n.Status().Ready.String()) }).
+			styled(critUnless(func(s *model.Status) bool { return s.Ready != model.Off })),
+		countFact("members", func(s *model.Status) model.Num { return s.ClusterSize }).
+			followedBy(func(n inspected) string { return ", weight " + draw.Count(n.Status().ClusterWeight) }),
+		countFact("view", func(s *model.Status) model.Num { return s.ConfID }).
+			followedBy(func(n inspected) string { return " (conf_id), index " + draw.Seqno(n.Status().LocalIndex) }),
+		textFact("segment", func(n inspected) string { return draw.Count(n.Status().Segment) }),
+		equalFact("evs state", func(n inspected) string { return n.Status().EVSState }),
+		equalFact("history", func(n inspected) string { return n.Status().LocalStateUUID }).styled(critUnless(oneHistory)),
+		textFact("group's history", func(n inspected) string { return n.Status().ClusterStateUUID }).
+			styled(critUnless(oneHistory)).where(func(n inspected) bool { return !oneHistory(n.Status()) }),
+		textFact("delayed members", func(n inspected) string { return n.Status().EVSDelayed }).warns(),
+		countFact("desync count", func(s *model.Status) model.Num { return s.DesyncCount }).
+			warns().where(func(n inspected) bool { return n.Status().DesyncCount.V > 0 }),
+		textFact("IST", func(n inspected) string { return n.Status().ISTStatus }),
+	}
+}
+
+// positionFacts are the node's seqno and what it could donate by IST.
+func positionFacts() []nodeFact {
+	return []nodeFact{
+		textFact("last committed", func(n inspected) string { return draw.Seqno(n.Status().LastCommitted) }),
+		measuredFact("lag", draw.Rate, 50, func(n inspected) model.Real { return console.Real64(n.lag) }).
+			comparedAs(certainLag).unit("write-sets behind its component"),
+		textFact("gcache from", func(n inspected) string { return draw.Seqno(n.Status().CachedDownto) }).inDetails(),
+		gaugeFact("IST window", 1000, istWindow).followedBy(func(n inspected) string {
+			if per := writeRate(n.e, n.nodeRow); per.Known && per.V > 0.1 {
+				return " write-sets, " + draw.Duration(draw.Seconds(float64(istWindow(n.Status()).V)/per.V)) + " at this rate"
+			}
+			return " write-sets"
+		}),
+		textFact("gcache", func(inspected) string { return "empty or unknown: a joiner would need an SST" }).
+			where(func(n inspected) bool { return !istWindow(n.Status()).Known }).inDetails(),
+		textFact("if stopped", func(n inspected) string { return afterStop(n.e, n.nodeRow) }).inDetails(),
+		textFact("replication latency", func(n inspected) string { return Latency(n.Status().EVSReplLatency) }).inDetails(),
+	}
+}
+
+// certainLag leaves out of a node's lag what the group writes in an interval: nodes are not polled at the same instant.
+func certainLag(n inspected) model.Real {
+	return model.Real{V: max(0, float64(n.lag.V)-n.Rates.Committed.V*n.e.Snap.Interval.Seconds()), Known: n.lag.Known}
+}
+
+func serverFacts() []nodeFact {
+	uptime := func(n inspected) model.Real { return console.Real64(n.Status().Uptime) }
+	return []nodeFact{
+		textFact("version", func(n inspected) string { return n.Sample.Server.Version }).
+			equalIn(func(n inspected) string { return n.Sample.Server.Build() }).followedBy(func(n inspected) string {
+			return strings.TrimSuffix(", "+n.Sample.Server.Flavour.Name()+", "+n.Sample.Server.Comment, ", ")
+		}),
+		equalFact("provider", func(n inspected) string { return n.Status().ProviderVersion }).
+			followedBy(func(n inspected) string { return "  " + n.Sample.Server.Provider }),
+		countFact("protocol", func(s *model.Status) model.Num { return s.ProtocolVersion }).where(runsGalera),
+		measuredFact("up for", formatSeconds, 600, uptime).comparedAs(func(n inspected) model.Real {
+			return model.Real{V: min(uptime(n).V, time.Hour.Seconds()), Known: uptime(n).Known} // only a recent start is news
+		}),
+		textFact("address", func(n inspected) string { return n.Address }),
+		textFact("also reached at", func(n inspected) string { return strings.Join(n.Aliases, ", ") }).inDetails(),
+		textFact("hostname", func(n inspected) string { return n.Sample.Server.Hostname }).
+			followedBy(func(n inspected) string { return ", port " + draw.Count(n.Sample.Server.Port) }),
+		textFact("known to the group as", func(n inspected) string { return n.Sample.Server.Incoming }).inDetails(),
+		textFact("server uuid", func(n inspected) string { return n.Sample.Server.UUID }).inDetails(),
+		textFact("gcomm uuid", func(n inspected) string { return n.Status().GcommUUID }).inDetails(),
+		equalFact("cluster name", func(n inspected) string { return n.Sample.Server.ClusterName }).where(runsGalera),
+		textFact("sees", func(inspected) string { return "only its own threads: PROCESS is missing" }).
+			where(func(n inspected) bool { return !n.Sample.Server.CanSeeAll }).warns(),
+	}
+}
+
+// keyVariables are the variables and provider options worth checking in an incident.
+var keyVariables = []string{
+	"wsrep_on", "wsrep_cluster_address", "wsrep_node_address", "wsrep_sst_method", "wsrep_sst_donor",
+	"wsrep_slave_threads", "wsrep_applier_threads", "wsrep_sync_wait", "wsrep_desync", "wsrep_reject_queries",
+	"wsrep_osu_method", "wsrep_trx_fragment_size", "wsrep_max_ws_size", "wsrep_retry_autocommit", "pxc_strict_mode",
+	"read_only", "innodb_flush_log_at_trx_commit", "innodb_buffer_pool_size", "innodb_autoinc_lock_mode",
+	"binlog_format", "max_connections", "auto_increment_increment", "auto_increment_offset", "long_query_time",
+	"gcs.fc_limit", "gcs.fc_factor", "gcs.fc_master_slave", "gcs.fc_single_primary", "gcache.size", "gcache.recover",
+	"pc.weight", "evs.suspect_timeout", "evs.inactive_timeout",
+}
+
+func variableFacts() []nodeFact {
+	facts := make([]nodeFact, len(keyVariables))
+	for i, name := range keyVariables {
+		facts[i] = variableFact(name)
+	}
+	return facts
+}
+
+// variableFact returns a setting, compared by its meaning: 64M is 67108864.
+func variableFact(name string) nodeFact {
+	read := (*model.Node).Variable
+	if strings.Contains(name, ".") {
+		read = (*model.Node).ProviderOption
+	}
+	f := textFact(name, func(n inspected) string {
+		value, ok := read(n.Node, name)
+		if !ok || n.WithoutGalera() && strings.HasPrefix(name, "wsrep_") && name != "wsrep_on" {
+			return ""
+		}
+		return cmp.Or(n.e.Setting(name, value), "(empty)")
+	})
+	if class, _ := settings.ClassOf(name); class == settings.ConfigLocal || class == settings.ConfigUnique {
+		return f
+	}
+	return f.equalIn(func(n inspected) string {
+		switch value, ok := n.Running(name); {
+		case !ok:
+			return ""
+		case name == "wsrep_cluster_address": // each node may list the others only
+			return strconv.FormatBool(settings.IsBootstrapAddress(value))
+		default:
+			return "=" + settings.Normalize(name, value)
+		}
+	})
 }
 
 // writeRate returns the higher of the current and the mean write rate, so that a stall does not inflate the IST window.

@@ -137,47 +137,6 @@ func digestSection(e *console.Env, n *nodeRow) draw.Section {
 	return s
 }
 
-// keyVariables are the variables worth checking in an incident.
-var keyVariables = []string{
-	"wsrep_on", "wsrep_cluster_address", "wsrep_node_address", "wsrep_sst_method", "wsrep_sst_donor",
-	"wsrep_slave_threads", "wsrep_applier_threads", "wsrep_sync_wait", "wsrep_desync", "wsrep_reject_queries",
-	"wsrep_osu_method", "wsrep_trx_fragment_size", "wsrep_max_ws_size", "wsrep_retry_autocommit", "pxc_strict_mode",
-	"read_only", "innodb_flush_log_at_trx_commit", "innodb_buffer_pool_size", "innodb_autoinc_lock_mode",
-	"binlog_format", "max_connections", "auto_increment_increment", "auto_increment_offset", "long_query_time",
-}
-
-// keyOptions are the wsrep_provider_options worth checking in an incident.
-var keyOptions = []string{
-	"gcs.fc_limit", "gcs.fc_factor", "gcs.fc_master_slave", "gcs.fc_single_primary", "gcache.size", "gcache.recover",
-	"pc.weight", "evs.suspect_timeout", "evs.inactive_timeout",
-}
-
-func variableSection(e *console.Env, n *nodeRow) draw.Section {
-	v := n.Sample.Slow.Variables
-	s := draw.Section{Title: "Variables", Detail: "the most important"}
-	if v == nil {
-		s.Note, s.NoteStyle, _ = readingNote(e, nil)
-		return s
-	}
-	var ok bool
-	if s.Note, s.NoteStyle, ok = readingNote(e, &v.Reading); !ok {
-		s.Facts = []draw.Fact{{Name: "", Value: e.RedactError(v.Error), St: e.St.Dim}}
-		return s
-	}
-	for _, name := range keyVariables {
-		if value, ok := v.Values[name]; ok {
-			s.Facts = append(s.Facts, e.Plain(name, value))
-		}
-	}
-	options := model.ProviderOptions(v.Values["wsrep_provider_options"])
-	for _, name := range keyOptions {
-		if value, ok := options[name]; ok {
-			s.Facts = append(s.Facts, e.Plain(name, value))
-		}
-	}
-	return s
-}
-
 // memberSection shows the group membership as this node sees it.
 func memberSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: "Members", Detail: "as seen by this node"}
