@@ -100,6 +100,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
 		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
 		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),
+		topologyKey(&s.Console),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
 		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide literals, users and hosts"),
 		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),
@@ -118,8 +119,35 @@ func (s *shell) shellKeys() []console.Action {
 
 // switchPane shows a pane and clears the Esc history.
 func switchPane(s *console.Console, i int) {
-	s.Previous = nil
+	s.Previous, s.Zoom = nil, nil
 	s.Show(i)
+}
+
+// topologyKey works in every pane. The footer offers it where the topology is in view.
+func topologyKey(s *console.Console) console.Action {
+	a := console.Do("topology", toggleTopology, "O").Detail("on the full screen, with selectable nodes")
+	switch {
+	case s.Zoomed():
+		return a.InFooter("back")
+	case s.Current == 0:
+		return a.InFooterIfRoom("topology")
+	}
+	return a
+}
+
+// toggleTopology shows the topology in place of the Overview, with the same node selected, or goes back.
+func toggleTopology(s *console.Console) {
+	if s.Zoomed() {
+		s.Zoom = nil
+		previousPane(s)
+		return
+	}
+	node := ""
+	if p, ok := s.Pane().(dialogs.NodePicker); ok {
+		node = p.PickedNode()
+	}
+	s.Previous, s.Zoom = append(s.Previous, s.Current), panes.NewTopology(&s.Env, node)
+	s.Show(0)
 }
 
 // togglePause freezes the screen or returns to live data.
@@ -138,6 +166,8 @@ func (s *shell) back() {
 		previousPane(&s.Console)
 	case s.Pane().Filtered() != nil:
 		s.Pane().SetFilter(nil)
+	case s.Zoomed():
+		toggleTopology(&s.Console)
 	default:
 		previousPane(&s.Console)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/docpage"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 func TestReferenceOfKeys(t *testing.T) {
@@ -36,6 +37,12 @@ func TestReferenceOfKeys(t *testing.T) {
 	for i := range rows {
 		text.WriteString(section(registry[i].key+" "+registry[i].name, rows[i], false))
 	}
+	toggleTopology(&s.Console)
+	var own []string
+	for _, a := range slices.Concat(s.Pane().Keys(), dialogs.NodeKeys(&s.Console)) {
+		own = append(own, keyRow(&a))
+	}
+	text.WriteString("## O Topology\n\n" + docpage.Head("key", "does") + strings.Join(own, "") + "\n")
 	text.WriteString("## Function keys\n\n" + docpage.Head("as in htop", "is"))
 	for _, name := range slices.SortedFunc(maps.Keys(functionKeys), func(a, b string) int {
 		return cmp.Or(len(a)-len(b), strings.Compare(a, b))

@@ -26,6 +26,8 @@ type Console struct {
 	Previous []int  // panes to go back to
 	Mode     Mode   // nil: keys go to the pane
 	Explain  func() // opens the explanation of the verdict
+	// Zoom is a part of the first pane that is shown in its place; nil if there is none.
+	Zoom Pane
 
 	Interval  time.Duration
 	Latest    *model.Snapshot
@@ -50,7 +52,15 @@ func (s *Console) Refresh() {
 }
 
 // Pane returns the visible pane.
-func (s *Console) Pane() Pane { return s.Panes[s.Current] }
+func (s *Console) Pane() Pane {
+	if s.Zoomed() {
+		return s.Zoom
+	}
+	return s.Panes[s.Current]
+}
+
+// Zoomed reports whether Zoom is visible.
+func (s *Console) Zoomed() bool { return s.Zoom != nil && s.Current == 0 }
 
 // Show makes a pane visible.
 func (s *Console) Show(i int) {
