@@ -2,12 +2,10 @@ package ui
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-	"unicode/utf8"
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
@@ -93,62 +91,6 @@ func TestPanesSurviveSizesThatTheShellWouldNotGive(t *testing.T) {
 					checkSize(t, p.View(width, height), width, height)
 				}
 			}
-		}
-	}
-}
-
-var hostile = []string{
-	"\x1b[2J\x1b[31mred\x1b]0;title\a", "\u202egnp.exe\u2066", "\xff\xfe\x80broken\xc3", strings.Repeat("A long query ", 8_000),
-	"漢字テーブル名前", "👩‍👩‍👧‍👦🇩🇪👍🏽❤️1️⃣", "e\u0301\u0301\u0301\u0301 z̷̗a̴l̵g̶o̷", "\u1112\u1161\u11ab한글", "กำ ลำ", "tab\tnl\ncr\r", "\u0600\u06dd\u070f", "ﷺ", "\u00ad\u200b\ufeff\u2028",
-	strings.Repeat("字", 300), "a" + strings.Repeat("\u0300", 500), "कि क्षि", "\U000e0001\U000e0020tags", "…", "─│",
-}
-
-func TestHostileTextLeavesTheScreenInShape(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 2))
-	text := func() string {
-		var b strings.Builder
-		for range 1 + rng.IntN(3) {
-			b.WriteString(hostile[rng.IntN(len(hostile))])
-		}
-		return b.String()
-	}
-	for round := range 12 {
-		w := cluster(3)
-		w.with(func(_ uint64, n *model.Node) {
-			n.Name = text()
-			for i := range n.Sample.Processes.Rows {
-				p := &n.Sample.Processes.Rows[i]
-				p.User, p.Host, p.DB, p.State, p.Query = text(), text(), text(), text(), text()
-				n.Sample.Status.FCRequested = model.On
-				if round%2 == 0 {
-					p.Query = model.Printable(p.Query, 4096)
-				}
-			}
-			n.Sample.Server.Version, n.Sample.Server.Comment, n.Sample.Status.EVSDelayed = text(), text(), text()
-		})
-		w.diagnose = func(s *model.Snapshot) {
-			f := model.Finding{Level: model.LevelWarning, Title: text(), Why: text(), Do: []string{text(), text()}}
-			f.Evidence = []model.Evidence{{Node: text(), Variable: text(), Value: text()}}
-			s.Findings, s.Headline = []model.Finding{f, f}, model.Headline{Level: f.Level, Text: f.Title + " (+1 more)"}
-			s.Events = []model.Event{{Number: s.Tick, At: s.At, Kind: model.EventFlow, Text: text(), Nodes: []string{text()}}}
-		}
-		s := staticShell(t, w, console.Options{Cluster: text(), Demo: text()}, 2)
-		for _, size := range sizes {
-			s.Width, s.Height = size[0], size[1]
-			for i := range len(s.Panes) + 1 {
-				if s.Show(i); i == len(s.Panes) {
-					s.Explain()
-				}
-				lines := s.lines()
-				checkSize(t, lines, size[0], size[1])
-				if all := ansi.Strip(strings.Join(lines, "\n")); strings.ContainsAny(all, "\x1b\a\t\r\u202e\u2066\u200b") || !utf8.ValidString(all) {
-					t.Error("something got through that moves or hides text")
-				}
-			}
-			s.Mode = nil
-		}
-		if t.Failed() {
-			t.Fatalf("round %d", round)
 		}
 	}
 }

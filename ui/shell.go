@@ -322,6 +322,7 @@ func (s *shell) useTheme(name string) {
 	}
 	s.theme = t
 	s.restyle()
+	s.Refresh() // rows keep their styles, and a paused screen gets no new rows
 }
 
 // View returns the screen that Update rendered.

@@ -122,6 +122,7 @@ func selectionValues(s *console.Console, what string, values map[string]string) 
 // confirmUserMode confirms a dangerous user command.
 type confirmUserMode struct {
 	console.Question
+	console.Scroller
 	name string
 	run  *userRun
 }
@@ -131,6 +132,8 @@ func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.String() == "esc" || k.String() == "n":
 		s.Mode = nil
+	case slices.Contains([]string{"up", "down", "pgup", "pgdown", "home", "end"}, k.String()):
+		m.Scroller.Press(s, k)
 	case m.TooSoon(s):
 	case k.String() == "y":
 		s.Mode = nil
@@ -145,14 +148,11 @@ func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // Body shows exactly what is run.
 func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
-	lines := make([]string, 0, 1+len(m.run.shown))
-	lines = append(lines, s.Rule(width, "Run "+m.name+"?", "on this machine, without a shell", "", ""))
+	p := s.PlanPage(width, false).Rule("Run "+m.name+"?", "on this machine, without a shell", "", "")
 	for _, word := range m.run.shown {
-		for _, part := range console.Prose(model.Printable(word, 500), width-3) {
-			lines = append(lines, s.Line(width).To(3).Put(s.St.Text, part).String())
-		}
+		p.Verbatim(s.Line(3), s.St.Text, word)
 	}
-	return s.Fit(lines, width, height)
+	return m.WindowWithMore(&s.Env, p.Lines(), width, height)
 }
 
 // Footer renders the key hints.
@@ -161,7 +161,7 @@ func (m *confirmUserMode) Footer(s *console.Console, l *draw.Line) {
 		l.To(1).Put(s.St.Warn, console.TooEarly)
 		return
 	}
-	l.To(1).Put(s.St.Key, "y").Put(s.St.Dim, " run it").Put(s.St.Key, "  Esc").Put(s.St.Dim, " back")
+	s.KeyHelp(l, console.Key("y", "run it"), console.Key("Esc", "back"), m.ScrollKey())
 }
 
 // stillRunning reports whether the thread is still listed for the same client.

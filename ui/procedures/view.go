@@ -64,7 +64,7 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 		p.Add(turnTable(s, m.Turns, p.Width)...)
 	}
 	if m.Unattended && w.stepRunning() {
-		dialogs.Progress(e, p.Heading("Now").Say(e.St.Title, w.run.Plan.Title), w.run, height)
+		dialogs.Progress(e, p.Heading("What runs"), w.run, height)
 		return
 	}
 	sides(e, p, m.Sides)
