@@ -36,7 +36,7 @@ type consoleSetup struct {
 	inspector                                           console.Inspector                           // nil for recordings
 	hosts                                               actions.Hosts
 	apart                                               *apart.Store // known data divergence
-	past                                                func(context.Context) iter.Seq[*model.Snapshot]
+	past, pastMetrics                                   func(context.Context) iter.Seq[*model.Snapshot]
 	history                                             *history.Server        // may be nil
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
@@ -47,7 +47,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 		Acks:    s.acks(),
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
-		Input: a.in, Output: a.out,
+		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,
 	}
 	if s.history != nil {
 		opt.History = func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {

@@ -25,7 +25,7 @@ type recordedMsg struct {
 // loadRecorded runs in the background so that it does not delay the first screen.
 func (s *shell) loadRecorded() tea.Msg {
 	if s.Opt.Past == nil {
-		return nil
+		return s.loadPastMetrics()
 	}
 	m := recordedMsg{hist: metrics.NewHistory(historyTicks), day: metrics.NewDay()}
 	for snap := range s.Opt.Past(s.Ctx) {
@@ -44,6 +44,34 @@ func (s *shell) loadRecorded() tea.Msg {
 		return nil
 	}
 	return m
+}
+
+// loadPastMetrics is loadRecorded for a past of which only the graphs are known.
+func (s *shell) loadPastMetrics() tea.Msg {
+	if s.Opt.PastMetrics == nil {
+		return nil
+	}
+	m := pastMetricsMsg{of: s, hist: metrics.NewHistory(historyTicks), day: metrics.NewDay()}
+	for snap := range s.Opt.PastMetrics(s.Ctx) {
+		m.hist.Add(snap)
+		m.day.Add(snap)
+	}
+	return m
+}
+
+// pastMetricsMsg carries the graphs of the time right before the console started.
+type pastMetricsMsg struct {
+	of   *shell
+	hist *metrics.History
+	day  *metrics.Day
+}
+
+// Apply prepends them to the console's own.
+func (m pastMetricsMsg) Apply(*console.Console) bool {
+	m.hist.Append(m.of.Hist)
+	m.of.Hist = m.hist
+	m.of.Day.Merge(m.day)
+	return true
 }
 
 // cover notes that the time up to a snapshot was recorded, unless several are missing before it.

@@ -61,6 +61,7 @@ type Setup struct {
 	NodeName       string            // wsrep_node_name of all servers; "": each one's own
 	ResetConfID    bool              // count views from 0, as in a recently re-formed group
 	Config         map[string]string // extra my.cnf settings for all nodes
+	Earlier        time.Duration     // how long before the usual start the traffic begins
 	Script         func(*Engine)     // runs before each step
 }
 

@@ -20,7 +20,7 @@ type workload struct {
 
 // traffic returns the shop's relative load, around 1: a cycle of a few minutes, with ripples.
 func (e *Engine) traffic() float64 {
-	t := e.Now.Seconds()
+	t := (e.Now - e.Earlier).Seconds()
 	return 1 + 0.3*math.Sin(t/41) + 0.08*math.Sin(t/7.3) + 0.05*math.Sin(t/2.9)
 }
 

@@ -47,6 +47,8 @@ type Options struct {
 	Health []*HealthCheck
 	// Past yields snapshots recorded before the console started, each with only its new events. Optional.
 	Past func(ctx context.Context) iter.Seq[*model.Snapshot]
+	// PastMetrics is like Past, but its snapshots hold only what graphs need, and cannot be rewound to. Optional.
+	PastMetrics func(ctx context.Context) iter.Seq[*model.Snapshot]
 	// History fetches the nodes' metrics for the 24 hours before until. Optional.
 	History func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error)
 	// Bundle writes the snapshots to a post-mortem archive and returns a message for the user. Optional.
