@@ -143,8 +143,8 @@ func TestFlowControlWorksFromRatesAlone(t *testing.T) {
 
 func TestTheTopologyShowsSilentMembersAndTransfers(t *testing.T) {
 	watch(t, joining(), console.Options{}, 160, 40, func(s *screen) {
-		s.Past(27).Tick(3).Has("◆ db3 ── SST ──▶ ◔ db4  for 28s  the gap", "◆ db6 ── IST ──▶ ◔ db9  41%", "segment 1:", "✗ db8 refused for 30s")
-		s.Line("db4   ").Has("Joining SST").Line("db9   ").Has("Joining IST").Line("db3   ").Has("Donor SST")
+		s.Past(27).Tick(3).Has("◆ db3 ── SST ──▶ ◔ db4  for 28s  the gap", "◆ db6 ── IST ──▶ ◔ db9  41%", "segment 1")
+		s.Line("db8   ").Has("refused for 30s").Line("db4   ").Has("Joining SST").Line("db9   ").Has("Joining IST").Line("db3   ").Has("Donor SST")
 	})
 	watch(t, incident(), console.Options{}, 160, 40, func(s *screen) {
 		s.Past(27).Tick(3).Line("│").Has("? db4 stale 13s").Has("✗ db5 refused for 27s")
@@ -163,7 +163,8 @@ func TestAVictimOfFlowControlIsNotShownAsItsCause(t *testing.T) {
 func TestTwoPrimaryComponentsLookWrong(t *testing.T) {
 	s := staticShell(t, splitBrain(), console.Options{}, 30)
 	s.Width, s.Height = 120, 30
-	if line := s.lines()[3]; strings.Count(line, string(s.St.Crit)+s.G.Box[0]) != 2 {
+	colour := strings.TrimPrefix(string(s.St.Crit), "\x1b[1;") // borders are not bold
+	if line := s.lines()[3]; strings.Count(line, colour+s.G.Box[0]) != 2 {
 		t.Errorf("both boxes should be in the colour of danger: %q", line)
 	}
 }

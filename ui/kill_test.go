@@ -67,12 +67,31 @@ func TestTheChosenQueryIsKilledAfterAYes(t *testing.T) {
 	})
 }
 
-func TestNoBackupIsOfferedAsTheLongestStatement(t *testing.T) {
-	w := steady().on("db1", 0, func(n *model.Node) {
-		put(n, client(701, 9000, "Sending data", "SELECT /*!40001 SQL_NO_CACHE */ * FROM `orders`"), client(702, 800, "Sending data", "SELECT COUNT(*) FROM carts"))
+func TestNoPaneOffersAKillWhileNothingIsSelected(t *testing.T) {
+	for _, w := range []*world{steady(), metadataPileUp()} {
+		watch(t, w, console.Options{FakeRunner: &fakeRunner{}}, 160, 50, func(s *screen) {
+			for _, pane := range registry {
+				s.Press(pane.key).Tick(2).Row(-1).Lacks("x kill", "X kill connection")
+				s.Press("x").Lacks("Run this?").Press("X").Lacks("Run this?")
+			}
+		})
+	}
+}
+
+func TestAGroupOfShortStatementsIsNotKilledButOpened(t *testing.T) {
+	w := cluster(2).with(func(_ uint64, n *model.Node) {
+		n.Sample.Processes.Rows = []model.Process{client(71, 0, "Updating", "DELETE FROM carts WHERE id = 7"), client(72, 0, "", "SELECT 2")}
 	})
-	onKill(t, w, console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
-		s.Press("x").Has("Kill the query of thread 702 on db1", "SELECT COUNT(*) FROM carts")
+	r := &fakeRunner{}
+	watch(t, w, console.Options{FakeRunner: r}, 160, 50, func(s *screen) {
+		s.Tick(2).Press("End", "Down")
+		for _, key := range []string{"x", "X", "\x0b", "\x18"} {
+			s.Press(key).Lacks("Run this?")
+		}
+		s.Press("Enter").Has("DELETE FROM carts WHERE id = 7").Lacks("SELECT 2").Press("Esc").Has("grouped by statement")
+		if len(r.plans) > 0 {
+			t.Errorf("ran %v", r.ran())
+		}
 	})
 }
 

@@ -73,25 +73,42 @@ func TestClientsHeldByFlowControlAreCountedNotListed(t *testing.T) {
 	})
 }
 
-func TestOldStatementsDropOutOfRecentCosts(t *testing.T) {
-	w := cluster(1).with(func(tick uint64, n *model.Node) {
-		query := "SELECT 1 FROM before"
-		if tick > 100 {
-			query = "SELECT 1 FROM now"
+// running returns a cluster whose nodes run the short statements that a function names for each tick.
+func running(nodes int, queries func(tick uint64) []string) *world {
+	return cluster(nodes).with(func(tick uint64, n *model.Node) {
+		n.Sample.Processes.Rows = nil
+		for i, query := range queries(tick) {
+			n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, client(uint64(70+i), 0, "", query))
 		}
-		n.Sample.Processes.Rows = []model.Process{{ID: 7, User: "app", Command: "Query", Time: time.Minute, Query: query}}
 	})
-	s := staticShell(t, w, console.Options{}, 100)
-	if costs := s.drawnLines("100%  select"); len(costs) != 1 || !strings.Contains(costs[0], "before") {
-		t.Errorf("%q of\n%s", costs, strings.Join(s.drawnLines(""), "\n"))
-	}
-	s.Show(1) // nothing is learned there
-	w.tick += 600
-	s.addSnapshot(w.Next())
-	s.Show(0)
-	s.addSnapshot(w.Next())
-	if costs := s.drawnLines("100%  select"); len(costs) != 1 || !strings.Contains(costs[0], "now") {
-		t.Errorf("%q of\n%s", costs, strings.Join(s.drawnLines(""), "\n"))
+}
+
+func TestShortStatementsAreCountedInGroupsThatStayForAWhile(t *testing.T) {
+	w := running(2, func(tick uint64) []string {
+		if tick > 3 {
+			return []string{"SELECT 1 FROM later"}
+		}
+		return []string{"SELECT 1 FROM early", "SELECT 2 FROM early"}
+	})
+	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
+		s.Tick(2).Line("from early").Has("    4 ", "100%", "2 nodes")
+		s.Tick(10).Line("from early").Has("    0 ")
+		s.Line("from later").Has("    2 ")
+		s.Tick(30).Lacks("from early")
+		s.Press("@", "Home").Has("from early").Lacks("from later").Press("z").Has("from later").Lacks("from early")
+	})
+}
+
+func TestGroupsOfSimilarWeightKeepTheirOrder(t *testing.T) {
+	w := running(1, func(tick uint64) []string {
+		return []string{"SELECT 1 FROM a", "SELECT 1 FROM b", []string{"SELECT 2 FROM a", "SELECT 2 FROM b"}[tick/4%2]}
+	})
+	s := staticShell(t, w, console.Options{}, 1)
+	for range 100 {
+		s.addSnapshot(w.Next())
+		if rows := s.drawnLines("select ? from"); len(rows) != 2 || !strings.Contains(rows[0], "from a") {
+			t.Fatalf("tick %d: %q", s.Snap.Tick, rows)
+		}
 	}
 }
 

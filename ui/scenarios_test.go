@@ -34,10 +34,11 @@ func TestTheFirstScreenNamesTheNodeThatStallsTheWriters(t *testing.T) {
 	}
 }
 
-func TestARunawayReportIsEndedWithTwoKeysFromTheFirstScreen(t *testing.T) {
+func TestARunawayReportIsChosenAndEndedOnTheFirstScreen(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {160, 50}} {
 		task(t, "runaway", size[0], size[1], func(s *labScreen, _ *demo.Cluster) {
-			s.showsWithin(time.Minute, "report", " 30s", "x kill report on").Press("x").shows("Kill the query of thread", "SELECT c.email, COUNT(*) AS n")
+			s.showsWithin(time.Minute, "report", " 30s").Press("/", "c.email, COUNT", "Enter", "End")
+			s.shows("x kill query").Press("x").shows("Kill the query of thread", "SELECT c.email, COUNT(*) AS n")
 			s.Press("y").shows("Finished", "1 done")
 		})
 	}

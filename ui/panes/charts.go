@@ -1,6 +1,8 @@
 package panes
 
 import (
+	"math"
+
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -19,34 +21,55 @@ type chart struct {
 	replicaOnly bool // shown only for replication without a cluster
 }
 
-// charts are drawn left to right; narrow screens drop the last ones.
+// charts are those of the Overview, the most important first.
 var charts = []chart{
 	{name: "writes/s", metric: metrics.Replicated, minTop: 10, format: draw.Rate, galeraOnly: true},
 	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, format: draw.Percent, galeraOnly: true},
 	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, format: formatSeconds, replicaOnly: true},
 	{name: "running", metric: metrics.Running, minTop: 10, format: draw.Rate},
 	{name: "queries/s", metric: metrics.Questions, minTop: 100, format: draw.Rate},
+	{name: "conflicts/s", metric: metrics.Conflicts, minTop: 1, format: draw.Rate, galeraOnly: true},
+	{name: "receive queue", metric: metrics.RecvQueue, useMax: true, minTop: 10, format: draw.Rate, galeraOnly: true},
 }
 
 const (
-	chartWidth = 36
-	chartGap   = 2
+	chartWidth   = 36
+	chartGap     = 2
+	minChart     = 3 // rows of bars
+	maxChart     = 12
+	twoTiersFrom = 12 // lines
 )
 
-// chartLines renders as many charts as fit side by side, each rows high plus a title.
-func chartLines(e *console.Env, width, rows int) []string {
-	if rows <= 0 {
-		return nil
-	}
+// chartsFor returns the charts that apply to the servers.
+func chartsFor(e *console.Env) []*chart {
+	plain := e.Snap.PlainOnly()
 	list := make([]*chart, 0, len(charts))
 	for i := range charts {
-		if plain := e.Snap.PlainOnly(); plain && charts[i].galeraOnly || charts[i].replicaOnly && (!plain || !replicates(e.Snap)) {
+		c := &charts[i]
+		if (c.galeraOnly && plain) || (c.replicaOnly && (!plain || !replicates(e.Snap))) {
 			continue
 		}
-		list = append(list, &charts[i])
+		list = append(list, c)
 	}
-	list = list[:max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))]
-	return chartRow(e, list, e.Snap.Nodes, width, rows)
+	return list
+}
+
+// chartLines renders as many of the cluster's charts as fit, in one tier or two, and in at most height lines.
+func chartLines(e *console.Env, width, height int) (lines []string) {
+	list, tiers := chartsFor(e), 1
+	across := max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))
+	if height >= twoTiersFrom && across < len(list) {
+		tiers, across = 2, min(across, (len(list)+1)/2)
+	}
+	for ; tiers > 0; tiers-- {
+		rows := min((height-len(lines))/tiers-1, maxChart)
+		if rows < minChart {
+			break
+		}
+		tier := list[:min(across, len(list))]
+		lines, list = append(lines, chartRow(e, tier, e.Snap.Nodes, width, rows)...), list[len(tier):]
+	}
+	return lines
 }
 
 // chartRow renders charts of some nodes side by side, in equal widths, each rows high plus a title.
@@ -76,7 +99,7 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 	points := e.Plot(of, c.metric, width-scaleWidth, c.useMax)
 	top := c.top
 	if top == 0 {
-		top = draw.RoundTop(draw.Peak(points, c.minTop))
+		top = closeTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
 	lines = append(lines, e.Rule(width, c.name+" "+c.format(c.now(e, of)), "last "+e.PlotSpanLabel(), "", ""))
@@ -98,6 +121,19 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 		lines = append(lines, l.String())
 	}
 	return lines
+}
+
+// closeTop returns a round top for a scale of which the peak takes at least two thirds, unless the numbers are small.
+func closeTop(peak float64) float64 {
+	top := draw.RoundTop(peak)
+	if unit := math.Pow(10, math.Floor(math.Log10(peak))); unit >= 10 {
+		for _, times := range []float64{1.5, 3, 4, 7} {
+			if peak <= times*unit {
+				return min(top, times*unit)
+			}
+		}
+	}
+	return top
 }
 
 // scale formats the top of the scale to fit beside the graph.

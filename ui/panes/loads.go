@@ -1,97 +1,144 @@
 package panes
 
 import (
-	"cmp"
-	"math"
+	"maps"
 	"slices"
-	"strings"
 
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// loads estimates recent load by statement. It samples the process lists, which are polled anyway; digests cost the
-// servers more and have their own pane.
+// loads groups the statements that run for less than a second. It samples the process lists, which are polled anyway;
+// digests cost the servers more and have their own pane.
 type loads struct {
-	weights map[string]float64 // decaying sample count per digest
-	tick    uint64
-	past    bool   // an older snapshot is shown
-	list    []load // largest first; rebuilt only every loadTicks, to stay readable
+	byForm map[string]*load
+	list   []*load // heaviest first, as far as that keeps the order calm
+	tick   uint64
+	weighs uint64 // the tick at which shares and order are due again
+	taken  int    // snapshots sampled
+	rough  bool   // only some of the threads were looked at
 }
 
+// load is a group of short statements. It is no thread, and has nothing that a kill could use.
 type load struct {
-	text  string
-	share float64
+	form         string
+	now          int     // threads that run it
+	weight       float64 // decaying count of the threads seen
+	share        float64 // of all weights
+	seen         uint64  // tick
+	nodes, users sightings
 }
+
+// sightings holds the tick at which each name was last seen.
+type sightings map[string]uint64
 
 const (
 	decayPerTick      = 1 - 1.0/30
 	maxSamplesPerTick = 100
-	loadTicks         = 15
+	maxLoads          = 200
+	stayTicks         = 30  // how long a group is listed after it was last seen
+	weighTicks        = 10  // how often shares and order change
+	overtakes         = 1.5 // how much heavier than the group above it one must be to move up
 )
 
-// sample counts the statements running now.
+// at returns the groups for the displayed snapshot. Those of the past come from that snapshot alone.
+func (c *loads) at(e *console.Env, rows []statements.BusyRow, keep string) *loads {
+	switch {
+	case c.byForm != nil && e.Snap.Tick == c.tick:
+		return c
+	case e.Behind > 0:
+		c = &loads{}
+	case e.Snap.Tick < c.tick: // a replay has jumped back
+		*c = loads{}
+	}
+	c.age(e.Snap.Tick, keep)
+	c.sample(e, rows)
+	if c.taken++; c.tick >= c.weighs || c.taken <= weighTicks/2 { // the first few say little
+		c.weighs = c.tick + weighTicks
+		c.weigh()
+	}
+	return c
+}
+
+// age fades the groups, and drops those that were not seen for long, except the one to keep.
+func (c *loads) age(tick uint64, keep string) {
+	if c.byForm == nil {
+		c.byForm = make(map[string]*load)
+	}
+	fade := 1.0
+	for range min(tick-c.tick, 10*stayTicks) { // ticks are missed while another pane is open
+		fade *= decayPerTick
+	}
+	c.tick = tick
+	old := func(_ string, seen uint64) bool { return tick-seen > stayTicks }
+	c.list = slices.DeleteFunc(c.list, func(g *load) bool {
+		g.now, g.weight = 0, g.weight*fade
+		maps.DeleteFunc(g.nodes, old)
+		maps.DeleteFunc(g.users, old)
+		gone := old("", g.seen) && g.form != keep
+		if gone {
+			delete(c.byForm, g.form)
+		}
+		return gone
+	})
+}
+
+// sample counts the short statements that run now. New groups come last.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
-	if c.past = e.Snap.Tick < c.tick || e.Snap.Tick > c.tick && e.Behind > 0; c.past || e.Snap.Tick == c.tick {
-		return
+	short := func(b *statements.BusyRow) bool {
+		return b.Short() && b.Query != "" && !threads.OwnThread(b.Process, b.Node.Sample)
 	}
-	// Ticks are missed while another pane is open.
-	missed := e.Snap.Tick - c.tick
-	if c.weights == nil {
-		c.weights = make(map[string]float64)
-	}
-	c.tick = e.Snap.Tick
-	fade := math.Pow(decayPerTick, float64(missed))
-	for text, v := range c.weights {
-		if c.weights[text] = v * fade; v*fade < 0.05 {
-			delete(c.weights, text)
+	all := 0
+	for i := range rows {
+		if rows[i].Short() {
+			all++
 		}
 	}
-	step := max(1, len(rows)/maxSamplesPerTick)
-	for i := 0; i < len(rows); i += step {
-		// Skip lock waiters: the holder causes the load.
-		if q := rows[i].Query; q != "" && rows[i].Wait == nil {
-			c.weights[e.Top.Form(q)] += float64(step)
-		}
-	}
-	if c.list == nil || missed > 1 || c.tick%loadTicks == 0 || c.tick == loadTicks/3 {
-		c.sum()
-	}
-}
-
-func (c *loads) sum() {
-	all := 0.0
-	c.list = c.list[:0]
-	for text, v := range c.weights {
-		all += v
-		c.list = append(c.list, load{text, v})
-	}
-	slices.SortFunc(c.list, func(a, b load) int { return cmp.Or(cmp.Compare(b.share, a.share), strings.Compare(a.text, b.text)) })
-	for i := range c.list {
-		c.list[i].share /= all
-	}
-}
-
-// appendIdleHolders adds the idle threads that findings name, since a client idle in a transaction may be blocking the
-// rest of the list.
-func appendIdleHolders(s *model.Snapshot, out []statements.BusyRow) []statements.BusyRow {
-	for i := range s.Findings {
-		f := &s.Findings[i]
-		id := f.About
-		if s.Node(id) == nil && len(f.Nodes) > 0 {
-			id = f.Nodes[0] // thread IDs are unique only per node
-		}
-		place := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.ID == id })
-		if f.Thread == 0 || place < 0 {
+	step, n := max(1, (all+maxSamplesPerTick-1)/maxSamplesPerTick), 0
+	c.rough = step > 1
+	for i := range rows {
+		b := &rows[i]
+		if !short(b) {
 			continue
 		}
-		n := s.Nodes[place]
-		known := slices.ContainsFunc(out, func(b statements.BusyRow) bool { return b.Node == n && b.ID == f.Thread })
-		if p := n.Process(f.Thread); p != nil && p.Idle() && !known {
-			out = append(out, statements.BusyRow{Thread: threads.Thread{Node: n, Place: place, Process: p}})
+		if n++; (n-1)%step != 0 {
+			continue
 		}
+		g := c.group(e.Top.Form(b.Query))
+		g.now, g.weight, g.seen = g.now+step, g.weight+float64(step), c.tick
+		g.nodes[b.Node.Name], g.users[b.User] = c.tick, c.tick
+	}
+}
+
+func (c *loads) group(form string) *load {
+	g := c.byForm[form]
+	if g == nil {
+		g = &load{form: form, nodes: sightings{}, users: sightings{}}
+		c.byForm[form], c.list = g, append(c.list, g)
+	}
+	return g
+}
+
+// weigh renews the shares, and moves a group up only past those that are clearly lighter.
+func (c *loads) weigh() {
+	all := 0.0
+	for i, g := range c.list {
+		all += g.weight
+		for ; i > 0 && g.weight > overtakes*c.list[i-1].weight; i-- {
+			c.list[i], c.list[i-1] = c.list[i-1], g
+		}
+	}
+	for _, g := range c.list {
+		g.share = g.weight / all
+	}
+}
+
+// rows returns copies of the first groups.
+func (c *loads) rows() []load {
+	out := make([]load, min(len(c.list), maxLoads))
+	for i := range out {
+		out[i] = *c.list[i]
 	}
 	return out
 }

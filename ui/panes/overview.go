@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -14,16 +13,18 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// Overview is the first pane: cluster topology, flow control and long-running statements.
+// Overview is the first pane: topology, charts, nodes and running statements.
 type Overview struct {
 	e       *console.Env
 	nodes   *table.Table[nodeRow]
 	queries *table.Table[statements.BusyRow]
+	groups  *table.Table[load]
 	busy    statements.Busy
 	loads   loads
-	rows    int       // rows reserved for queries
-	since   time.Time // when they were last needed
-	many    bool      // the node count has exceeded manyNodes
+	rough   bool // the counts of the groups are estimates
+
+	longRoom, shortRoom reserve
+	many                bool // the node count has exceeded manyNodes
 }
 
 var (
@@ -34,7 +35,6 @@ var (
 	_ dialogs.NodePicker     = (*Overview)(nil)
 	_ dialogs.ThreadSelector = (*Overview)(nil)
 	_ dialogs.ThreadMatcher  = (*Overview)(nil)
-	_ dialogs.KillSuggester  = (*Overview)(nil)
 )
 
 const manyNodes = 16
@@ -42,6 +42,8 @@ const manyNodes = 16
 // NewOverview returns the Overview pane.
 func NewOverview(e *console.Env) *Overview {
 	o := &Overview{e: e, nodes: newNodeTable(e), queries: statements.NewBusyTable(e)}
+	o.groups = newShortTable(e, func() bool { return o.rough })
+	o.groups.Hide = func(*load) bool { return o.queries.Filter != nil } // a filter lists threads one by one
 	// Other rows are only counted, unless selected or filtered for.
 	o.queries.Hide = func(b *statements.BusyRow) bool {
 		return !b.Notable() && o.queries.Filter == nil && !o.queries.IsSelected(b)
@@ -61,7 +63,13 @@ func (o *Overview) Refresh() {
 	}
 	o.nodes.Set(nodeRows(o.e))
 	o.busy = statements.NewBusy(o.e.Snap)
-	o.loads.sample(o.e, o.busy.Rows)
+	selected := ""
+	if g := o.groups.Current(); g != nil {
+		selected = g.form
+	}
+	groups := o.loads.at(o.e, o.busy.Rows, selected)
+	o.rough = groups.rough
+	o.groups.Set(groups.rows())
 	o.queries.Set(appendIdleHolders(o.e.Snap, o.busy.Rows))
 }
 
@@ -69,7 +77,7 @@ func (o *Overview) Refresh() {
 func (o *Overview) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("open the row; with none selected, explain the verdict", o.open, "enter").InFooter("open").Unless(func() string {
-			if o.nodes.Current() == nil && o.queries.Current() == nil && len(o.e.Snap.Findings) == 0 {
+			if o.nodes.Current() == nil && o.queries.Current() == nil && o.groups.Current() == nil && len(o.e.Snap.Findings) == 0 {
 				return "no row selected"
 			}
 			return ""
@@ -83,6 +91,8 @@ func (o *Overview) open(s *console.Console) {
 		s.OpenNode(n.ID)
 	} else if q := o.queries.Current(); q != nil {
 		statements.OpenBusy(s, q)
+	} else if g := o.groups.Current(); g != nil {
+		statements.OpenDigest(s, g.form)
 	} else {
 		s.Explain()
 	}
@@ -100,132 +110,103 @@ func (o *Overview) Columns() (of string, list console.ColumnList) {
 func (o *Overview) SetFilter(f *table.Filter) (shown, all int) {
 	o.queries.Filter = f
 	o.queries.Arrange()
+	o.groups.Arrange()
 	return len(o.queries.Rows), len(o.queries.All)
 }
 
 // Filtered returns the active filter, or nil.
 func (o *Overview) Filtered() *table.Filter { return o.queries.Filter }
 
+// part is one of the Overview's tables, as the cursor sees it.
+type part struct {
+	partCursor
+	selected bool
+}
+
+type partCursor interface {
+	Move(by int) bool
+	Pick(i int)
+	Unselect()
+	Extent() (rows, height int)
+	Click(x, y int) (row bool, order string)
+}
+
+// parts returns the tables that have rows or the cursor, from top to bottom, and the index of the one with the cursor or -1.
+func (o *Overview) parts() (parts []part, at int) {
+	parts = []part{{o.nodes, o.nodes.Selected}, {o.queries, o.queries.Selected}, {o.groups, o.groups.Selected}}
+	parts = slices.DeleteFunc(parts, func(p part) bool { rows, _ := p.Extent(); return rows == 0 && !p.selected })
+	return parts, slices.IndexFunc(parts, func(p part) bool { return p.selected })
+}
+
+// enter moves the cursor to the first or the last row of a table.
+func (o *Overview) enter(p part, last bool) {
+	o.Back()
+	if rows, _ := p.Extent(); last {
+		p.Pick(rows - 1)
+	} else {
+		p.Pick(0)
+	}
+}
+
 // Back clears the selection.
 func (o *Overview) Back() bool {
-	nodes, queries := o.nodes.Leave(), o.queries.Leave()
-	return nodes || queries
+	nodes, queries, groups := o.nodes.Leave(), o.queries.Leave(), o.groups.Leave()
+	return nodes || queries || groups
 }
 
-// Move moves the cursor across both tables.
+// Move moves the cursor across all tables.
 func (o *Overview) Move(by int) {
-	switch {
-	case o.queries.Selected:
-		if !o.queries.Move(by) && by < 0 && len(o.nodes.Rows) > 0 {
-			o.queries.Unselect()
-			o.nodes.Pick(len(o.nodes.Rows) - 1)
-		}
-	case o.nodes.Selected:
-		if !o.nodes.Move(by) && by > 0 && len(o.queries.Rows) > 0 {
-			o.nodes.Unselect()
-			o.queries.Pick(0)
-		}
-	case !o.nodes.Move(by):
-		o.nodes.Pick(0)
+	switch parts, at := o.parts(); {
+	case at < 0:
+		o.End(false)
+	case parts[at].Move(by):
+	case by < 0 && at > 0:
+		o.enter(parts[at-1], true)
+	case by > 0 && at < len(parts)-1:
+		o.enter(parts[at+1], false)
 	}
 }
 
-// Click selects a row or sorts by a column in either table.
+// Click selects a row or sorts by a column in any table.
 func (o *Overview) Click(x, y int) (order string) {
-	node, ofNodes := o.nodes.Click(x, y)
-	query, ofQueries := o.queries.Click(x, y)
-	switch {
-	case node:
-		o.queries.Unselect()
-	case query:
-		o.nodes.Unselect()
+	all := []partCursor{o.nodes, o.queries, o.groups}
+	for _, p := range all {
+		row, sorted := p.Click(x, y)
+		order += sorted
+		for _, other := range all {
+			if row && other != p {
+				other.Unselect()
+			}
+		}
 	}
-	return ofNodes + ofQueries
+	return order
 }
 
 // Page moves the cursor by a screen.
 func (o *Overview) Page(by int) {
 	height := o.nodes.Height
-	if o.queries.Selected {
-		height = o.queries.Height
+	if parts, at := o.parts(); at >= 0 {
+		_, height = parts[at].Extent()
 	}
 	o.Move(by * max(1, height-1))
 }
 
-// End moves the cursor to the first or the last row.
+// End moves the cursor to the first or the last row. From above the groups, that is the last one that can be acted on.
 func (o *Overview) End(last bool) {
+	parts, _ := o.parts()
+	if len(parts) > 1 && len(o.groups.Rows) > 0 && !o.groups.Selected {
+		parts = parts[:len(parts)-1]
+	}
 	switch {
-	case last && len(o.queries.Rows) > 0:
-		o.nodes.Unselect()
-		o.queries.Pick(len(o.queries.Rows) - 1)
+	case len(parts) == 0:
 	case last:
-		o.nodes.Pick(len(o.nodes.Rows) - 1)
+		o.enter(parts[len(parts)-1], true)
 	default:
-		o.queries.Unselect()
-		o.nodes.Pick(0)
+		o.enter(parts[0], false)
 	}
 }
 
-// queryLines is the minimum height of the query section: its headings and three rows.
-const queryLines = 5
-
-// View renders charts, nodes, long-running statements, top load and recent events. If the cluster is not intact, the
-// topology takes the place of the charts.
-func (o *Overview) View(width, height int) []string {
-	var lines []string
-	if whole := o.intact(); whole && height >= 18 {
-		lines = chartLines(o.e, width, min(max(height/7, 3), 7))
-	} else if !whole && slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up) { // with no node up, the table says it all
-		lines = topology(o.e, width, min(1+height/16, 5))
-	}
-	if height >= 40 && !o.intact() { // there is room for both
-		lines = append(lines, chartLines(o.e, width, 4)...)
-	}
-	left := height - len(lines)
-	// Up to 16 nodes are all shown as long as some queries still fit.
-	most := max(4, left*3/5, min(left-queryLines, 17))
-	nodes := min(len(o.nodes.Rows)+1, most)
-	if left-nodes > 2*queryLines || nodes <= len(o.nodes.Rows) {
-		o.nodes.Height = nodes - 1
-		lines = append(lines, o.nodeRule(width))
-	}
-	lines = o.nodes.Append(lines, o.e.Kit, width, nodes)
-	lines = append(lines, o.queryRule(width))
-	queries := height - len(lines)
-	if rest := queries - o.reservedRows() - 1; rest >= minBottomHeight {
-		queries -= rest
-	}
-	if o.reservedRows() > 0 && len(o.queries.Rows) > 0 {
-		lines = o.queries.Append(lines, o.e.Kit, width, queries)
-	} else if o.reservedRows() > 0 { // keep the space reserved for a while
-		lines = append(lines, o.e.Fit(nil, width, queries)...)
-	}
-	lines = append(lines, o.bottomLines(width, height-len(lines))...)
-	return o.e.Fit(lines, width, height)
-}
-
-// reservedRows returns the number of rows for queries. It grows at once but shrinks only after a delay, and never while
-// a query is selected, so the sections below rarely move.
-func (o *Overview) reservedRows() int {
-	const late = 15 * time.Second
-	now := o.e.Snap.At
-	if n := len(o.queries.Rows); n >= o.rows || !o.queries.Selected && now.Sub(o.since).Abs() > late {
-		o.rows, o.since = n, now
-	}
-	return o.rows
-}
-
-// intact reports whether all servers are in one Primary Component and the topology would add nothing.
-func (o *Overview) intact() bool {
-	s := o.e.Snap
-	if s.PlainOnly() {
-		return len(s.Nodes) == 1
-	}
-	return len(s.Components) == 1 && s.Components[0].Primary && len(s.Components[0].Nodes) == len(s.Nodes) && len(s.Transfers) == 0 &&
-		s.Components[0].Arbitrators == 0 && len(linkLines(o.e, 200, 1)) == 0 && len(o.e.Outside()) == 0
-}
-
-// nodeRule renders the heading of the node table: group state, who pauses the group, and scroll position.
+// nodeRule renders the heading of the node table: conflicts, who pauses the group, and scroll position.
 func (o *Overview) nodeRule(width int) string {
 	var brakes []string
 	for _, n := range o.e.Snap.Nodes {
@@ -240,14 +221,11 @@ func (o *Overview) nodeRule(width int) string {
 		}
 		note, st = note+o.e.G.Sends+" writers paused by "+strings.Join(brakes, ", "), o.e.St.Crit
 	}
-	var detail []string
-	if o.intact() && !o.e.Snap.PlainOnly() {
-		detail = append(detail, o.e.BoxTitle(&o.e.Snap.Components[0], 0))
-	}
+	detail := ""
 	if v := o.conflicts(); v.V >= 1 {
-		detail = append(detail, "conflicts "+draw.Rate(v)+"/s")
+		detail = "conflicts " + draw.Rate(v) + "/s"
 	}
-	return o.e.Rule(width, "Nodes", strings.Join(detail, " "+o.e.G.Dot+" "), note, st)
+	return o.e.Rule(width, "Nodes", detail, note, st)
 }
 
 // conflicts returns the cluster's certification failures and brute-force aborts per second.
@@ -309,9 +287,9 @@ func (o *Overview) hidden() string {
 	return strings.Join(parts, ", ")
 }
 
-// Describe explains the columns of both lists.
+// Describe explains the columns of all lists.
 func (o *Overview) Describe() [][2]string {
-	return append(o.nodes.Describe(), o.queries.Describe()...)
+	return slices.Concat(o.nodes.Describe(), o.queries.Describe(), o.groups.Describe())
 }
 
 // PickedNode returns the selected node, or the node of the selected query.

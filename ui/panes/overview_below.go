@@ -4,47 +4,29 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// Layout of the section below the queries.
-const (
-	minBottomHeight = 4
-	sideBySideWidth = 120 // minimum width for showing both lists
-)
-
-// bottomLines renders the top load and the recent events.
-func (o *Overview) bottomLines(width, height int) []string {
-	switch {
-	case height < minBottomHeight:
-		return nil
-	case width < sideBySideWidth || !slices.ContainsFunc(o.e.Snap.Nodes, (*model.Node).Up): // no node up, no load
-		return o.recentEvents(width, height)
+// eventsHeight returns how many of the lines that are left the groups of short statements leave to the events.
+func eventsHeight(events, left int) int {
+	if events == 0 || left < 2*shortLines {
+		return 0
 	}
-	left := width/2 - draw.ColumnGap
-	return console.Beside(o.e, o.costliest(left, height), o.recentEvents(width-left-draw.ColumnGap, height), left, width)
+	return min(events+1, max(3, left/4))
 }
 
-// costliest renders the statements that clients spend the most time in.
-func (o *Overview) costliest(width, height int) []string {
-	lines := []string{o.e.Rule(width, "Top load", "recent share of running threads", "", "")}
-	if o.loads.past {
-		lines = append(lines, o.e.Line(width).To(1).Put(o.e.St.Dim, "no history").String())
-		return o.e.Fit(lines, width, height)
-	}
-	for _, c := range o.loads.list[:min(len(o.loads.list), height-1)] {
-		l := o.e.Line(width).Field(o.e.St.Accent, draw.Percent(model.R(c.share)), 5, true).Fill("", " ", 2)
-		lines = append(lines, l.Put(o.e.St.Text, statements.DigestText(o.e, c.text)).String())
-	}
-	return o.e.Fit(lines, width, height)
-}
-
-func (o *Overview) recentEvents(width, height int) []string {
-	lines := []string{o.e.Rule(width, "Events", "newest first", "", "")}
+// recentEvents returns the latest events, oldest first, with each incident as one.
+func (o *Overview) recentEvents() []eventRow {
 	const enough = 200 // covers several incidents
-	all := slices.DeleteFunc(groupIncidents(o.e.Timeline(enough), o.e.Snap), func(v eventRow) bool { return !v.incidentStart.IsZero() && v.Kind != model.EventIncident })
+	inside := func(v eventRow) bool { return !v.incidentStart.IsZero() && v.Kind != model.EventIncident }
+	return slices.DeleteFunc(groupIncidents(o.e.Timeline(enough), o.e.Snap), inside)
+}
+
+// eventLines renders the events, if there is room for one.
+func (o *Overview) eventLines(all []eventRow, width, height int) []string {
+	if height < 2 {
+		return nil
+	}
+	lines := []string{o.e.Rule(width, "Events", "newest first", "", "")}
 	for i := len(all) - 1; i >= 0 && len(lines) < height; i-- {
 		v := &all[i]
 		l := o.e.Line(width).To(1).Put(o.e.St.Dim, eventTime(o.e, &v.Event)).Fill("", " ", 2)

@@ -1,13 +1,14 @@
 package panes
 
 import (
-	"time"
+	"slices"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
-// SelectedThreads returns the query under the cursor.
+// SelectedThreads returns the thread under the cursor. A group of short statements is none.
 func (o *Overview) SelectedThreads() []threads.Thread {
 	b := o.queries.Current()
 	if b == nil {
@@ -16,31 +17,9 @@ func (o *Overview) SelectedThreads() []threads.Thread {
 	return []threads.Thread{b.Thread}
 }
 
-// Longest returns the longest-running killable statement of at least a second, on the selected node if there is one. It
-// skips backups, and threads that wait for the group: those are victims, and killing them does not help.
-func (o *Overview) Longest() []threads.Thread {
-	var longest *statements.BusyRow
-	var holder time.Duration // age of the oldest skipped blocker
-	on := o.nodes.Current()
-	for _, b := range o.queries.Rows {
-		if on != nil && on.ID != b.Node.ID {
-			continue
-		}
-		if b.Waiters > 0 && (b.Idle() || threads.Dumps(b.Process)) {
-			holder = max(holder, b.Time)
-		}
-		if b.Idle() || b.Phase() != threads.PhaseNone || b.Time < time.Second || (longest != nil && b.Time <= longest.Time) {
-			continue
-		}
-		if !threads.Dumps(b.Process) && threads.Protected(b.Process, b.Node.Sample) == "" {
-			longest = b
-		}
-	}
-	if longest == nil || longest.Time < holder { // the user would mean the blocker, not a bystander
-		return nil
-	}
-	return []threads.Thread{longest.Thread}
-}
+// Longest returns nothing: a statement is not to be killed just because it has run longest. A thread that the verdict
+// names is offered with its explanation.
+func (o *Overview) Longest() []threads.Thread { return nil }
 
 // Matching returns the queries that match the filter.
 func (o *Overview) Matching() []threads.Thread {
@@ -53,3 +32,25 @@ func (o *Overview) Matching() []threads.Thread {
 
 // ReadsTerms marks the Overview's filter as one for threads.
 func (o *Overview) ReadsTerms() {}
+
+// appendIdleHolders adds the idle threads that findings name, since a client idle in a transaction may be blocking the
+// rest of the list.
+func appendIdleHolders(s *model.Snapshot, out []statements.BusyRow) []statements.BusyRow {
+	for i := range s.Findings {
+		f := &s.Findings[i]
+		id := f.About
+		if s.Node(id) == nil && len(f.Nodes) > 0 {
+			id = f.Nodes[0] // thread IDs are unique only per node
+		}
+		place := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.ID == id })
+		if f.Thread == 0 || place < 0 {
+			continue
+		}
+		n := s.Nodes[place]
+		known := slices.ContainsFunc(out, func(b statements.BusyRow) bool { return b.Node == n && b.ID == f.Thread })
+		if p := n.Process(f.Thread); p != nil && p.Idle() && !known {
+			out = append(out, statements.BusyRow{Thread: threads.Thread{Node: n, Place: place, Process: p}})
+		}
+	}
+	return out
+}

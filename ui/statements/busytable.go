@@ -29,6 +29,9 @@ func (b *BusyRow) Notable() bool {
 	return b.Waiters > 0 || !b.Folded && b.Time >= time.Second
 }
 
+// Short reports whether the row is a statement of less than a second that blocks nobody.
+func (b *BusyRow) Short() bool { return !b.Notable() && !b.Folded }
+
 // Busy holds the statements that the Overview lists and counts of those it omits.
 type Busy struct {
 	Rows                 []BusyRow
@@ -215,4 +218,13 @@ func Stage(e *console.Env, t *threads.Thread) string { return threadState(e, t, 
 // OpenBusy opens the detail view of a row's thread.
 func OpenBusy(s *console.Console, b *BusyRow) {
 	openThread(s, b.Thread)
+}
+
+// OpenDigest lists the threads that run a normalised statement, until the user goes back.
+func OpenDigest(s *console.Console, form string) {
+	if i := threadsPane(s); i >= 0 {
+		s.Previous = append(s.Previous, s.Current)
+		s.Panes[i].(DigestShower).ShowDigest(form)
+		s.Show(i)
+	}
 }

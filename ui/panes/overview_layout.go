@@ -1,0 +1,122 @@
+package panes
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Heights, in lines.
+const (
+	cardsFrom   = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
+	cardLines   = 6
+	queryLines  = 5 // the least for the lists of statements: headings and three rows
+	listLines   = 9 // charts leave them at least this
+	shortLines  = 3 // the least in which groups of short statements are worth listing
+	maxNodeRows = manyNodes + 1
+)
+
+// View renders the topology, charts, nodes, running statements and events. The charts give way when the topology grows,
+// so that the rows below stay in place.
+func (o *Overview) View(width, height int) []string {
+	var lines []string
+	if !o.simple() {
+		lines = slices.Clone(topologyLines(o.e, width, o.topologyHeight(height)))
+	}
+	nodes := min(len(o.nodes.Rows), manyNodes) + 2
+	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
+	lists := max(listLines, height/3)
+	if long > lists {
+		lists = max(lists, height/2)
+	}
+	if slices.ContainsFunc(o.e.Snap.Nodes, func(n *model.Node) bool { return n.Sample != nil }) {
+		lines = append(lines, chartLines(o.e, width, min(height-len(lines)-nodes-lists, 1+max(height/7, minChart)))...)
+	}
+	lines = o.appendNodes(lines, width, height)
+	lines = o.appendLong(lines, long, width, height)
+	events := o.recentEvents()
+	lines = o.appendShort(lines, width, height-eventsHeight(len(events), height-len(lines)))
+	lines = append(lines, o.eventLines(events, width, height-len(lines))...)
+	return o.e.Fit(lines, width, height)
+}
+
+// topologyHeight returns the most lines that the topology may take.
+func (o *Overview) topologyHeight(height int) int {
+	switch {
+	case !o.simple():
+		return max(1, height/3)
+	case height >= cardsFrom:
+		return max(cardLines, height/4)
+	}
+	return 1
+}
+
+// simple reports whether one line can say what the topology is: all servers are in one Primary Component, and nothing is
+// transferred or replicated.
+func (o *Overview) simple() bool {
+	s := o.e.Snap
+	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return len(n.Links()) > 0 || s.Unwatched(n) > 0 }) {
+		return false
+	}
+	if s.PlainOnly() {
+		return len(s.Nodes) == 1
+	}
+	whole := len(s.Components) == 1 && s.Components[0].Primary && len(s.Components[0].Nodes) == len(s.Nodes)
+	return whole && len(s.Transfers) == 0 && len(o.e.Outside()) == 0
+}
+
+// appendNodes adds the node table. Up to 16 nodes are all shown as long as some statements still fit.
+func (o *Overview) appendNodes(lines []string, width, height int) []string {
+	left := height - len(lines)
+	nodes := min(len(o.nodes.Rows)+1, max(4, left*3/5, min(left-queryLines, maxNodeRows)))
+	if left-nodes >= listLines || nodes <= len(o.nodes.Rows) {
+		o.nodes.Height = nodes - 1
+		lines = append(lines, o.nodeRule(width))
+	}
+	return o.nodes.Append(lines, o.e.Kit, width, nodes)
+}
+
+// appendLong adds the threads that are listed one by one. They may take all that is left.
+func (o *Overview) appendLong(lines []string, rows, width, height int) []string {
+	room := height - len(lines) - 1
+	if o.groups.Selected {
+		room -= shortLines
+	}
+	if rows > 0 {
+		rows = min(rows+1, room)
+	}
+	return o.queries.Append(append(lines, o.queryRule(width)), o.e.Kit, width, rows)
+}
+
+// appendShort adds the groups of short statements.
+func (o *Overview) appendShort(lines []string, width, height int) []string {
+	room, rows := height-len(lines), len(o.groups.Rows)
+	if rows > 0 {
+		rows = o.shortRoom.rows(rows, o.e.Snap.At, o.groups.Selected)
+	}
+	if rows == 0 || room < shortLines {
+		return o.groups.Append(lines, o.e.Kit, width, 0)
+	}
+	if room > queryLines {
+		room--
+		o.groups.Height = min(rows, room-1)
+		lines = append(lines, o.e.Rule(width, "Shorter", "grouped by statement", o.groups.Window(), o.e.St.Dim))
+	}
+	return o.groups.Append(lines, o.e.Kit, width, min(rows+1, room))
+}
+
+// reserve is the number of rows kept for a list. It grows at once but shrinks only after a delay, and never while it is
+// held, so the sections below rarely move.
+type reserve struct {
+	kept  int
+	since time.Time // when they were last needed
+}
+
+func (r *reserve) rows(needed int, now time.Time, held bool) int {
+	const late = 15 * time.Second
+	if needed >= r.kept || !held && now.Sub(r.since).Abs() > late {
+		r.kept, r.since = needed, now
+	}
+	return r.kept
+}
