@@ -84,7 +84,7 @@ func (d *painter) onEdge(edge string, width int, st draw.Style, note string) str
 
 // write puts text over a part of a finished line.
 func (d *painter) write(line string, x int, t text) string {
-	return draw.Overlay(line, x, t.line(d.Kit, min(t.width(), d.width-x)))
+	return t.put(d.Line(d.width-x)).Overlay(line, x)
 }
 
 // paused says for how much of the time a group's writers are paused by one of its members, or returns "".

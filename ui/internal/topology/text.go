@@ -25,6 +25,3 @@ func (t text) put(l *draw.Line) *draw.Line {
 	}
 	return l
 }
-
-// line draws the text in exactly width cells.
-func (t text) line(k draw.Kit, width int) string { return t.put(k.Line(width)).String() }

@@ -275,7 +275,7 @@ func (d *painter) wired(boxes Drawing, most int) Drawing {
 
 // plug marks where a wire meets the bottom edge of a box, unless there are words on it.
 func (d *painter) plug(edge string, x int, st draw.Style, glyph string) string {
-	if x == loose || draw.CellAt(edge, x) != d.G.Box[4] {
+	if x == loose || !draw.HasAt(edge, x, d.G.Box[4]) {
 		return edge
 	}
 	return d.write(edge, x, text{{st, glyph}})
