@@ -114,11 +114,12 @@ func (c *carder) describeAbsent(card *Card, n *model.Node) {
 	if c.inComponent[n.ID] {
 		card.Condition.Symbol = "?"
 	}
-	if n.Link == model.LinkStale {
+	switch why := c.e.Absence(n); {
+	case n.Link == model.LinkStale:
 		card.State = "stale"
-	} else if why := c.e.Absence(n); why != "" && card.Condition.Level == model.LevelCritical {
+	case why != "" && card.Condition.Level == model.LevelCritical:
 		card.Condition.Word = why
-	} else if why != "" {
+	case why != "":
 		card.Notes = append(card.Notes, why)
 	}
 	if n.Listed {

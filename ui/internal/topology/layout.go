@@ -11,8 +11,9 @@ import (
 type painter struct {
 	*console.Env
 	*Picture
-	width int
 	View
+	width     int
+	narrowest int // the least width of a card
 }
 
 // View is how a person looks at the whole picture.
@@ -49,7 +50,7 @@ func (p *Picture) Fit(e *console.Env, width, height int) []string {
 	if height <= 0 || width <= 0 || len(p.Groups)+len(p.Links) == 0 {
 		return nil
 	}
-	d := &painter{Env: e, Picture: p, width: width}
+	d := newPainter(e, p, width, View{})
 	frame := frameLines(p.Groups)
 	// Cards give up meters for two wires; more wires get only what is spare.
 	wires := min(d.wireCount(), max(height-frame-1-len(gauges), 2), mostWires)
@@ -85,7 +86,7 @@ func (d *painter) grids(height int) (grids []grid) {
 
 // depth returns the number of meters that a card of this picture can have.
 func (d *painter) depth() (meters int) {
-	plain := !slices.ContainsFunc(d.Groups, func(g Group) bool { return g.Kind != Plain })
+	plain := !slices.ContainsFunc(d.Groups, func(g Group) bool { return g.Kind != Plain && g.Kind != Scattered })
 	for _, g := range gauges {
 		if !plain || !g.galeraOnly {
 			meters++
@@ -96,7 +97,7 @@ func (d *painter) depth() (meters int) {
 
 // Whole draws every node. It drops meters to stay within height, and is higher if that is not enough.
 func (p *Picture) Whole(e *console.Env, width, height int, v View) Drawing {
-	d := &painter{Env: e, Picture: p, width: width, View: v}
+	d := newPainter(e, p, width, v)
 	var all Drawing
 	for _, g := range []grid{{depth: d.depth(), between: 1}, {depth: d.depth()}, {}} {
 		if all = d.wired(d.shelves(g), 2*d.wireCount()); all.Height() <= height {
@@ -123,7 +124,7 @@ func (d *painter) shelves(g grid) Drawing {
 		var segments []Drawing
 		inner := d.width - draw.BoxCells
 		for _, s := range group.Segments {
-			columns := max((inner-draw.BoxCells+cardGap)/(d.cardWidth()+cardGap), 1)
+			columns := max((inner-draw.BoxCells+cardGap)/(d.narrowest+cardGap), 1)
 			g.rows = (len(s.Cards) + columns - 1) / columns
 			segments = append(segments, d.segment(s, g, columns, (inner-draw.BoxCells+cardGap)/columns-cardGap, inner))
 		}
@@ -154,15 +155,20 @@ func frameLines(groups []Group) int {
 	return draw.BoxLines
 }
 
-// cardWidth returns the least width of a card.
-func (d *painter) cardWidth() int {
+func newPainter(e *console.Env, p *Picture, width int, v View) *painter {
 	name := 0
-	for _, n := range d.Snap.Nodes {
-		if !n.RegisteredOnly() {
-			name = max(name, draw.Cells(n.Name))
+	for i := range p.Groups {
+		if p.Groups[i].Kind == Plain && len(p.Groups) > 1 { // a source's state is short, so its name has room
+			continue
+		}
+		for _, c := range p.Groups[i].Cards() {
+			if c.ID != "" {
+				name = max(name, draw.Cells(c.Name))
+			}
 		}
 	}
-	return min(stateCells+min(name, longestName), d.width-2*draw.BoxCells)
+	narrowest := min(stateCells+min(name, longestName), width-2*draw.BoxCells)
+	return &painter{Env: e, Picture: p, View: v, width: width, narrowest: narrowest}
 }
 
 // gapBefore returns the cells between a group and the one on its left.
@@ -188,8 +194,8 @@ func (d *painter) columns(groups []Group, g grid) (columns []int, cardWidth int)
 			columns, wanted, used = append(columns, least), append(wanted, (len(s.Cards)+g.rows-1)/g.rows), used+least
 		}
 	}
-	most := room / max(d.cardWidth()+cardGap, 1)
-	if used > most || d.cardWidth() <= 0 {
+	most := room / max(d.narrowest+cardGap, 1)
+	if used > most || d.narrowest <= 0 {
 		return nil, 0
 	}
 	for grew := true; grew; {

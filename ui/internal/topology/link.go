@@ -13,9 +13,9 @@ import (
 
 // Link is asynchronous replication from one server to another.
 type Link struct {
-	From      string // the source's name
-	FromID    string // "" if the source is no node of the snapshot
-	To        *model.Node
+	From      string      // the source's name
+	FromID    string      // "" if the source is no node of the snapshot
+	To        *model.Node // without an ID if it stands for replicas that are only counted
 	Source    *model.Source
 	Condition console.Condition
 	State     string // the age of the data, or why none arrive
@@ -30,6 +30,7 @@ func links(e *console.Env) []Link {
 		for i := range sources {
 			out = append(out, linkOf(e, n, &sources[i]))
 		}
+		out = append(out, unwatched(e, n)...)
 		if !n.RegisteredOnly() {
 			continue
 		}
@@ -48,6 +49,20 @@ func links(e *console.Env) []Link {
 		return cmp.Or(cmp.Compare(b.Condition.Level, a.Condition.Level), cmp.Compare(b.Source.Lag().Or(0), a.Source.Lag().Or(0)))
 	})
 	return out
+}
+
+// unwatched returns one link for all replicas of a node of which only the number is known, if there are any.
+func unwatched(e *console.Env, n *model.Node) []Link {
+	count := e.Snap.Unwatched(n)
+	if count > 0 {
+		count -= len(e.Snap.UnseenReplicas(n))
+	}
+	if count <= 0 {
+		return nil
+	}
+	cond := console.Condition{Symbol: e.G.Connecting, Word: "not watched here", St: e.St.Notice, Level: model.LevelNotice}
+	to := &model.Node{Name: phrase.Count(count, "replica"), FedBy: n.ID}
+	return []Link{{From: n.Name, FromID: n.ID, To: to, Source: &model.Source{}, Condition: cond, State: cond.Word}}
 }
 
 func linkOf(e *console.Env, n *model.Node, s *model.Source) Link {

@@ -84,6 +84,8 @@ func Of(e *console.Env) *Picture {
 			p.endAt(n.ID)
 		}
 	}
+	slices.SortStableFunc(plain, byName)
+	slices.SortStableFunc(outside, byName)
 	if len(plain) > 0 {
 		p.Groups = append(p.Groups, Group{Kind: Plain, Segments: []Segment{{Cards: plain}}})
 	}
@@ -190,6 +192,7 @@ func gathered(groups []Group) (out []Group) {
 		card.Meters = slices.DeleteFunc(card.Meters, func(m Meter) bool { return m.Level == model.LevelOK })
 		card.Notes = append(card.Notes, "seqno "+draw.Seqno(g.Position.Seqno))
 		all.Cards = append(all.Cards, card)
+		slices.SortStableFunc(all.Cards, byName)
 	}
 	return out
 }
@@ -206,7 +209,7 @@ func (c *carder) segments(of *model.Component) []Segment {
 	}
 	segments := make([]Segment, 0, len(cards)+1)
 	for _, number := range slices.Sorted(maps.Keys(cards)) {
-		slices.SortStableFunc(cards[number], func(a, b Card) int { return phrase.CompareNatural(a.Name, b.Name) })
+		slices.SortStableFunc(cards[number], byName)
 		segments = append(segments, Segment{number, cards[number]})
 	}
 	rest := c.unpolled(of)
@@ -217,6 +220,8 @@ func (c *carder) segments(of *model.Component) []Segment {
 	}
 	return segments
 }
+
+func byName(a, b Card) int { return phrase.CompareNatural(a.Name, b.Name) }
 
 // UnknownSegment is the number of the members that cannot be asked for theirs.
 const UnknownSegment = -1

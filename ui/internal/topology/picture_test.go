@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -118,5 +119,14 @@ func TestTheWorstLinkComesFirst(t *testing.T) {
 	}
 	if want := []string{"backup", "report2", "db1", "report1"}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+func TestReplicasThatAreOnlyCountedHaveALink(t *testing.T) {
+	s := healthy(3)()
+	modeltest.AddThreads(s.Nodes[1], model.Process{ID: 1, Command: "Binlog Dump"}, model.Process{ID: 2, Command: "Binlog Dump"})
+	links := Of(envOf(s)).Links
+	if len(links) != 1 || links[0].FromID != s.Nodes[1].ID || links[0].To.ID != "" || oldest(links) != "" {
+		t.Errorf("%+v", links)
 	}
 }
