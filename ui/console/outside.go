@@ -60,6 +60,8 @@ func (e *Env) whyOutside(n *model.Node, c Condition) string {
 }
 
 // OutsideWidth returns the width of the widest entry.
+//
+// Deprecated: the console draws its topology without it.
 func OutsideWidth(out []Outsider) int {
 	w := 0
 	for i := range out {
@@ -69,6 +71,8 @@ func OutsideWidth(out []Outsider) int {
 }
 
 // OutsideLine renders one row of the list, which is centred vertically in rows.
+//
+// Deprecated: the console draws its topology without it.
 func OutsideLine(l *draw.Line, e *Env, out []Outsider, row, rows int) {
 	first := max(0, (rows-len(out))/2)
 	i := row - first
@@ -92,6 +96,8 @@ func outsideNames(out []Outsider) string {
 
 // OutsideBelow draws the list under the boxes, several nodes to a line when
 // there are many.
+//
+// Deprecated: the console draws its topology without it.
 func (e *Env) OutsideBelow(out []Outsider, width, maxRows int) []string {
 	var lines []string
 	var l *draw.Line

@@ -37,6 +37,8 @@ func TransferWord(word string, t *model.Transfer) string {
 const maxTransfers = 3
 
 // TransferLines renders a donor-to-joiner arrow for each transfer.
+//
+// Deprecated: the console draws its topology without it.
 func (e *Env) TransferLines(width int) []string {
 	shown := e.Snap.Transfers[:min(len(e.Snap.Transfers), maxTransfers)]
 	lines := make([]string, 0, len(shown))

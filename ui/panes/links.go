@@ -1,7 +1,6 @@
 package panes
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -11,139 +10,16 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
 )
-
-// arrow is a replication link in the topology.
-type arrow struct {
-	from string
-	to   *model.Node
-	*model.Source
-	cond console.Condition
-}
-
-// arrows returns all replication links, worst first.
-func arrows(e *console.Env) []arrow {
-	var out []arrow
-	for _, n := range e.Snap.Nodes {
-		links := n.Links()
-		for i := range links {
-			cond := e.LinkCondition(&links[i])
-			if !n.Up() {
-				cond = e.Condition(n) // its last sample is stale
-			}
-			out = append(out, arrow{e.Snap.SourceName(&links[i]), n, &links[i], cond})
-		}
-	}
-	for _, n := range e.Snap.Nodes {
-		if from := e.Snap.Node(n.FedBy); n.RegisteredOnly() && from != nil {
-			out = append(out, arrow{from.Name, n, &model.Source{}, e.Condition(n)})
-		}
-	}
-	slices.SortStableFunc(out, func(a, b arrow) int {
-		if found := a.to.RegisteredOnly(); found != b.to.RegisteredOnly() { // polled replicas before merely discovered ones
-			if found {
-				return 1
-			}
-			return -1
-		}
-		return cmp.Or(cmp.Compare(b.cond.Level, a.cond.Level), cmp.Compare(b.Lag().Or(0), a.Lag().Or(0)))
-	})
-	return out
-}
-
-// linkLines renders the replication links in up to most lines.
-func linkLines(e *console.Env, width, most int) []string {
-	all := arrows(e)
-	shown := all
-	if len(all) > most {
-		shown = all[:most-1]
-	}
-	lines := make([]string, 0, most)
-	for i := range shown {
-		a := &shown[i]
-		l := e.Line(width).To(2).Put(e.St.Accent, a.from).Fill("", " ", 1)
-		l.Fill(a.cond.St, e.G.Rule, 2).Put(a.cond.St, e.G.To).Fill("", " ", 1).Put(e.St.Accent, a.to.Name)
-		if a.Connection != "" {
-			l.Put(e.St.Dim, " ("+a.Connection+")")
-		}
-		state := linkState(e, a.Source)
-		if !a.to.Up() {
-			state = a.cond.Word
-		}
-		l.Fill("", " ", 2).Put(a.cond.St, state)
-		lines = append(lines, l.String())
-	}
-	if rest := len(all) - len(shown); rest > 0 {
-		text := "and " + phrase.Count(rest, "more link")
-		var most model.Oldest
-		for _, a := range all[len(shown):] {
-			most.Add(a.to, a.Source)
-		}
-		if most.Age().Known && !most.AtLeast() {
-			text += ", at most " + secondsText(most.Age()) + " behind"
-		}
-		lines = append(lines, e.Line(width).To(2).Put(e.St.Dim, text).String())
-	}
-	return lines
-}
-
-// linkState summarises a link, including the lag of a stopped one if known.
-func linkState(e *console.Env, l *model.Source) string {
-	state := linkActivity(e, l)
-	if !l.Running() && l.Age().Or(0) > 0 {
-		state = ageText(l) + "; " + state
-	}
-	if hold := e.Snap.DescribeHold(l); hold != "" && l.Running() {
-		state += "; " + hold
-	}
-	return state
-}
-
-func linkActivity(e *console.Env, l *model.Source) string {
-	switch {
-	case l.Running() && l.Delayed() > l.Delay.Or(0):
-		return ageText(l) + ", delayed " + console.DelayText(l) + " upstream"
-	case l.Running() && l.Delayed() > 0:
-		return ageText(l) + ", delayed " + console.DelayText(l) + " on purpose"
-	case l.Running():
-		return ageText(l)
-	case l.Error().Code != 0:
-		return "error " + phrase.Int(l.Error().Code) + ": " + e.RedactError(l.Error().Text)
-	case l.Receives == model.On:
-		return "receives, but applies nothing"
-	case l.Applies == model.On && l.Receives == model.Off:
-		return "receives nothing"
-	case l.Receives == model.Unknown:
-		return "connecting"
-	}
-	return "stopped"
-}
-
-// ageText says how far a link is behind the origin, delays included.
-func ageText(l *model.Source) string {
-	switch {
-	case !l.Age().Known:
-		return "lag unknown"
-	case l.AtLeast():
-		return "at least " + secondsText(l.Age()) + " behind"
-	}
-	return secondsText(l.Age()) + " behind"
-}
 
 // linkAgeText formats how far a link is behind its own source.
 func linkAgeText(l *model.Source) string {
 	if l.LateBy == model.ByPosition {
-		return "at least " + secondsText(l.LinkAge())
+		return "at least " + topology.Seconds(l.LinkAge())
 	}
-	return secondsText(l.LinkAge())
-}
-
-func secondsText(n model.Num) string {
-	if !n.Known {
-		return draw.Unknown
-	}
-	return draw.Duration(time.Duration(n.V) * time.Second)
+	return topology.Seconds(l.LinkAge())
 }
 
 // sourceSection describes one link to a source.
@@ -151,7 +27,7 @@ func sourceSection(e *console.Env, l *model.Source) draw.Section {
 	c := e.LinkCondition(l)
 	behind := "NULL, since the applier is stopped"
 	if l.Behind.Known {
-		behind = secondsText(l.Behind) + " behind (age of the event being applied)"
+		behind = topology.Seconds(l.Behind) + " behind (age of the event being applied)"
 	}
 	s := draw.Section{Title: "Replicates from " + e.Snap.SourceName(l), Detail: l.Connection, Facts: []draw.Fact{
 		{Name: "now", Value: c.String(), St: c.St},
@@ -172,7 +48,7 @@ func sourceSection(e *console.Env, l *model.Source) draw.Section {
 		s.Facts = slices.Insert(s.Facts, 1, e.Plain("behind", linkAgeText(l)+", by "+l.LateBy.String()))
 	}
 	if l.Running() && (l.Chain != nil || l.Delayed() > 0) {
-		s.Facts = slices.Insert(s.Facts, 1, draw.Fact{Name: "its data", Value: linkState(e, l), St: c.St, NoTruncate: true})
+		s.Facts = slices.Insert(s.Facts, 1, draw.Fact{Name: "its data", Value: topology.LinkState(e, l), St: c.St, NoTruncate: true})
 	}
 	for _, f := range []struct {
 		name string
@@ -203,7 +79,7 @@ func linkSections(e *console.Env, n *nodeRow) []draw.Section {
 			for i := range r.Links() {
 				if l := &r.Links()[i]; e.Snap.SourceOf(l) == n.Node {
 					c := e.LinkCondition(l)
-					s.Facts = append(s.Facts, draw.Fact{Name: r.Name, Value: c.Symbol + " " + linkState(e, l), St: c.St})
+					s.Facts = append(s.Facts, draw.Fact{Name: r.Name, Value: c.Symbol + " " + topology.LinkState(e, l), St: c.St})
 				}
 			}
 		}
@@ -303,9 +179,9 @@ func linkColumns(e *console.Env) []table.Column[nodeRow] {
 				default:
 					_, st := e.Number("", console.Real64(most.Lag()), 60, 600)
 					if most.AtLeast() {
-						return ">" + secondsText(most.Age()), st
+						return ">" + topology.Seconds(most.Age()), st
 					}
-					return secondsText(most.Age()), st
+					return topology.Seconds(most.Age()), st
 				}
 			},
 			Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(n.OldestLink().Age()) }), Descending: true,

@@ -6,23 +6,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
-	topo "github.com/galeratop/galeratop/ui/internal/topology"
+	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
 // topologyLines draws the topology in at most maxHeight lines.
 func topologyLines(e *console.Env, width, maxHeight int) []string {
-	return topo.Of(e).Fit(e, width, maxHeight)
+	return topology.Of(e).Fit(e, width, maxHeight)
 }
 
 // topologyPane is the topology on the full screen. What is selected is a node, never a place: the layout may change
 // between a look and a key.
 type topologyPane struct {
 	e        *console.Env
-	picture  *topo.Picture
+	picture  *topology.Picture
 	selected string                // ID; it stays while the snapshot has no such node
 	nodes    *table.Table[nodeRow] // not drawn: it filters and copies
-	drawn    topo.Drawing          // what is on the screen
+	drawn    topology.Drawing          // what is on the screen
 	top      int                   // the line of drawn that is the first of the pane
 	from, to int                   // the lines of the pane that show drawn
 }
@@ -45,7 +45,7 @@ func (t *topologyPane) Demand() model.Subject { return model.SubjectMembers }
 
 // Refresh rebuilds the picture from the current snapshot.
 func (t *topologyPane) Refresh() {
-	t.picture = topo.Of(t.e)
+	t.picture = topology.Of(t.e)
 	t.nodes.Set(nodeRows(t.e))
 	if t.selected == "" {
 		t.selected = t.picture.Unusual()
@@ -156,13 +156,13 @@ func (unsorted) Heads() []table.Head { return nil }
 func (unsorted) Reverse() string { return "keep their places in the topology" }
 
 // Describe explains the meters.
-func (t *topologyPane) Describe() [][2]string { return topo.Meters() }
+func (t *topologyPane) Describe() [][2]string { return topology.Meters() }
 
 // View draws the picture, and the selected node's details in what is left. A picture that is too high scrolls below
 // a line that sums it up.
 func (t *topologyPane) View(width, height int) []string {
 	e := t.e
-	view := topo.View{Selected: t.selected, Faded: func(id string) bool { return !t.matches(id) }}
+	view := topology.View{Selected: t.selected, Faded: func(id string) bool { return !t.matches(id) }}
 	t.drawn = t.picture.Whole(e, width, height, view)
 	lines := t.drawn.Lines()
 	if len(lines) <= height {

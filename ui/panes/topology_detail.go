@@ -55,7 +55,8 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 			weight += ", taking 1 where it is not read"
 		}
 		crash := draw.Fact{Name: "if it crashes", Value: "its component is Primary no longer", St: e.St.Warn}
-		if c.Quorum.AfterCrash(append([]string{n.ID}, slices.DeleteFunc(slices.Clone(c.Silent), func(id string) bool { return id == n.ID })...)...) {
+		silent := slices.DeleteFunc(slices.Clone(c.Silent), func(id string) bool { return id == n.ID })
+		if c.Quorum.AfterCrash(append(silent, n.ID)...) {
 			crash = e.Plain(crash.Name, "the others stay Primary")
 		} else if c.Quorum.AfterCrash(n.ID) {
 			crash.Value = "the others stay Primary only if those that do not answer are alive"

@@ -70,9 +70,10 @@ func TestEverySizeIsKeptAndEveryNodeCanBeSelected(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(scenes)) {
 		for round := range 9 {
 			e, width, height := coloured(t, scenes[name]()), 40+random.IntN(170), 1+random.IntN(16)
-			if round%3 == 1 {
+			switch round % 3 {
+			case 1:
 				hostile(e.Snap)
-			} else if round%3 == 2 {
+			case 2:
 				e.G = draw.ASCII
 			}
 			where := fmt.Sprintf("%s, round %d, %dx%d", name, round, width, height)
@@ -109,7 +110,7 @@ func checkLines(t *testing.T, where string, lines []string, width int, ascii boo
 func TestTheHeightStaysAsNodesBeginToPause(t *testing.T) {
 	for _, size := range []int{3, 9, 30} {
 		for height := 1; height <= 14; height++ {
-			nodes, heights := component(names(1, size)), map[int]bool{}
+			nodes, heights := component(names(size)), map[int]bool{}
 			for i := range min(size, 9) {
 				e := envOf(snapshot(nodes))
 				heights[len(Of(e).Fit(e, 120, height))] = true

@@ -12,9 +12,9 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-func names(from, to int) (all []string) {
-	for i := from; i <= to; i++ {
-		all = append(all, fmt.Sprintf("db%d", i))
+func names(count int) (all []string) {
+	for i := range count {
+		all = append(all, fmt.Sprintf("db%d", i+1))
 	}
 	return all
 }
@@ -80,19 +80,19 @@ func envOf(snaps ...*model.Snapshot) *console.Env {
 }
 
 func healthy(n int) func() *model.Snapshot {
-	return func() *model.Snapshot { return snapshot(component(names(1, n))) }
+	return func() *model.Snapshot { return snapshot(component(names(n))) }
 }
 
 var scenes = map[string]func() *model.Snapshot{
 	"calm": healthy(3), "nine": healthy(9), "thirty": healthy(30),
 	"hundred in trouble": func() *model.Snapshot {
-		nodes := component(names(1, 98), "db99")
+		nodes := component(names(98), "db99")
 		pausing(nodes[56])
 		nodes[70].Sample.Status.ThreadsConnected = model.N(199)
 		return snapshot(nodes, []*model.Node{refused("db99"), refused("db100")})
 	},
 	"pausing": func() *model.Snapshot {
-		nodes := component(names(1, 4), "")
+		nodes := component(names(4), "")
 		pausing(nodes[2])
 		return snapshot(nodes)
 	},
@@ -103,24 +103,25 @@ var scenes = map[string]func() *model.Snapshot{
 	},
 	"split brain": func() *model.Snapshot {
 		other := component([]string{"db3"})
-		nodes := component(names(1, 2))
+		nodes := component(names(2))
 		for _, n := range nodes {
 			n.Sample.Status.ClusterStateUUID = "3fa2b1c4-0000"
 		}
 		other[0].Sample.Status.ClusterStateUUID, other[0].Sample.Status.LastCommitted = "9d04e7aa-0000", model.N(12)
 		s := snapshot(nodes, other)
-		s.Partings = []model.Parting{{Fork: model.N(4800), Sides: []model.PartedSide{{Nodes: s.Components[0].Nodes}, {Nodes: []string{other[0].ID}}}}}
+		sides := []model.PartedSide{{Nodes: s.Components[0].Nodes}, {Nodes: []string{other[0].ID}}}
+		s.Partings = []model.Parting{{Fork: model.N(4800), Sides: sides}}
 		return s
 	},
 	"scattered": func() *model.Snapshot {
 		var nodes []*model.Node
-		for _, name := range names(1, 9) {
+		for _, name := range names(9) {
 			nodes = append(nodes, cutOff(name))
 		}
 		return snapshot(nodes)
 	},
 	"transfer": func() *model.Snapshot {
-		nodes := component(names(1, 2), "db3")
+		nodes := component(names(2), "db3")
 		nodes[0].Sample.Status.LocalState = model.N(int64(model.StateDonor))
 		s := snapshot(nodes, []*model.Node{refused("db3")})
 		s.Transfers = []model.Transfer{{
@@ -130,21 +131,21 @@ var scenes = map[string]func() *model.Snapshot{
 		return s
 	},
 	"segments": func() *model.Snapshot {
-		nodes := component(names(1, 6), "")
+		nodes := component(names(6), "")
 		for i, n := range nodes {
 			n.Sample.Status.Segment = model.N(int64(i / 3))
 		}
 		return snapshot(nodes)
 	},
 	"links": func() *model.Snapshot {
-		nodes := component(names(1, 3))
+		nodes := component(names(3))
 		fed(nodes[0], "old", 2)
 		broken := fed(server("backup"), "db3", 0)
 		broken.Links()[0].Applies, broken.Links()[0].SQLError = model.Off, model.ReplicationError{Code: 1062, Text: "Duplicate entry"}
 		return snapshot(nodes, []*model.Node{server("old"), fed(server("report1"), "db2", 0), fed(server("report2"), "db2", 4), broken})
 	},
 	"two clusters": func() *model.Snapshot {
-		east, west := component(names(1, 2)), component([]string{"west1", "west2"})
+		east, west := component(names(2)), component([]string{"west1", "west2"})
 		for i := range east {
 			modeltest.Set(east[i], "wsrep_cluster_name", "shop")
 			modeltest.Set(west[i], "wsrep_cluster_name", "west")
