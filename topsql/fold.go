@@ -36,7 +36,6 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample) {
 	if s.Processes.Glance {
 		n.glanced = t.now
 	}
-	clear(g.seen)
 	for i := range s.Processes.Rows {
 		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" {
 			t.addThread(n, p, &g)
@@ -46,6 +45,7 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample) {
 		n.finishScan(&g)
 	}
 	n.running, n.spare = g.seen, n.running
+	clear(n.spare) // it points into the previous sample
 }
 
 // finishScan accounts for the time since the previous scan.

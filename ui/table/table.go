@@ -113,6 +113,7 @@ func (t *Table[T]) Arrange() {
 }
 
 func (t *Table[T]) arrange() {
+	clear(t.Rows[:cap(t.Rows)]) // each row left behind the end of a shorter list would keep an old snapshot alive
 	t.Rows = t.Rows[:0]
 	for i := range t.All {
 		if row := &t.All[i]; t.passes(row) {
