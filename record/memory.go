@@ -1,14 +1,9 @@
 package record
 
 import (
-	"bytes"
-	"encoding/json"
-	"io"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/klauspost/compress/flate"
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -27,7 +22,7 @@ type Memory struct {
 	last   map[string]*model.Sample // by node, for sharing slow readings
 }
 
-// Threads holds the compressed process list of each node in a snapshot.
+// Threads holds the compressed process list and transactions of each node in a snapshot.
 type Threads [][]byte
 
 // threadsPerTick is the average compression budget. Clusters with more threads keep fewer snapshots.
@@ -46,9 +41,10 @@ func Pack(s *model.Snapshot) Threads {
 		return nil
 	}
 	out := make(Threads, len(s.Nodes))
+	var p packer
 	for i, n := range s.Nodes {
 		if n.Sample != nil {
-			out[i] = pack(n.Sample.Processes.Rows)
+			out[i] = p.pack(n.Sample)
 		}
 	}
 	return out
@@ -82,7 +78,7 @@ func (m *Memory) Add(s *model.Snapshot, threads Threads, arrived time.Time) {
 		if n.Sample != nil {
 			sample := *n.Sample
 			f.size += len(threads[i]) + share(&sample, m.last[n.ID])
-			sample.Processes.Rows = nil
+			strip(&sample)
 			node.Sample, kept[n.ID] = &sample, &sample
 		}
 		f.snap.Nodes[i] = &node
@@ -109,13 +105,21 @@ func (m *Memory) limit() int {
 const (
 	nodeSize    = 4 << 10
 	findingSize = 2 << 10
+	memberSize  = 64
 	settingSize = 120 // a setting with its name
 )
 
-// share reuses the previous sample's slow readings where they are equal, and drops digests, whose pane keeps its own
-// totals. It returns the size of what is not shared.
+// strip takes from a copy of a sample what Pack has kept of it, and the digests, whose pane keeps its own totals.
+func strip(s *model.Sample) {
+	s.Processes.Rows, s.Slow.Digests = nil, nil
+	if t := s.Slow.Transactions; t != nil {
+		t = new(*t)
+		t.Rows, s.Slow.Transactions = nil, t
+	}
+}
+
+// share reuses the previous sample's slow readings where they are equal. It returns the size of what is not shared.
 func share(s, before *model.Sample) (size int) {
-	s.Slow.Digests = nil
 	if before == nil {
 		before = &model.Sample{}
 	}
@@ -133,33 +137,17 @@ func share(s, before *model.Sample) (size int) {
 			size += 2 * settingSize * len(v.Rows)
 		}
 	}
-	if t := s.Slow.Transactions; t != nil && t != before.Slow.Transactions {
-		size += 200 * len(t.Rows)
+	if m, old := s.Slow.Members, before.Slow.Members; m != nil && m != old {
+		if old != nil && slices.Equal(m.Rows, old.Rows) {
+			s.Slow.Members = &model.Members{Reading: m.Reading, Rows: old.Rows}
+		} else {
+			size += memberSize * len(m.Rows)
+		}
 	}
 	if l := s.Slow.Locks; l != nil && l != before.Slow.Locks {
 		size += 300 * (len(l.Waits) + len(l.Known))
 	}
 	return size
-}
-
-// pack uses a stateless compressor: a regular one takes over a megabyte, even for a few rows.
-func pack(rows []model.Process) []byte {
-	if len(rows) == 0 {
-		return nil
-	}
-	var out bytes.Buffer
-	w := flate.NewStatelessWriter(&out)
-	if json.NewEncoder(w).Encode(rows) != nil || w.Close() != nil {
-		return nil
-	}
-	return bytes.Clone(out.Bytes())
-}
-
-func unpack(packed []byte) (rows []model.Process) {
-	if packed != nil {
-		_ = json.NewDecoder(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), 64<<20)).Decode(&rows)
-	}
-	return rows
 }
 
 // thin drops every other snapshot of the older half.
@@ -198,7 +186,7 @@ func (m *Memory) At(i int) Past {
 		node := *n
 		if n.Sample != nil {
 			sample := *n.Sample
-			sample.Processes.Rows = unpack(f.threads[i])
+			unpack(f.threads[i], &sample)
 			node.Sample = &sample
 		}
 		s.Nodes[i] = &node
