@@ -35,6 +35,7 @@ type assembler struct {
 	results       chan result
 	slow          chan slowResult
 	nodes         nodes
+	known         map[string]*node // room for the index that discover makes
 	diagnosis     *diagnosis.Diagnosis
 	interval      time.Duration
 	tick          uint64
@@ -72,6 +73,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		began:        time.Now(),
 		results:      make(chan result, 16),
 		slow:         make(chan slowResult, 16),
+		known:        make(map[string]*node),
 		hosts:        make(map[string]lookup),
 		certificates: make(map[string]*certificateState),
 		callbacks:    make(chan func(), 16),

@@ -19,16 +19,15 @@ func (ns nodes) byAddress(address string) *node {
 	return nil
 }
 
-// index returns the result of byAddress for all addresses.
-func (ns nodes) index() map[string]*node {
-	out := make(map[string]*node, len(ns))
+// index fills out with the result of byAddress for all addresses.
+func (ns nodes) index(out map[string]*node) {
+	clear(out)
 	for _, n := range slices.Backward(ns) {
 		out[n.address], out[cmp.Or(n.ownAddress(), n.address)] = n, n
 		for _, alias := range n.aliases {
 			out[alias] = n
 		}
 	}
-	return out
 }
 
 func (a *assembler) drop(n *node) {
@@ -82,10 +81,9 @@ func withPort(address string) string {
 
 // discover adds the members that a node's group lists.
 func (a *assembler) discover(n *node) {
-	addresses, _ := n.sample.Status.Members()
-	known := a.nodes.index() // every node lists every other on every tick
-	for _, address := range addresses {
-		m := known[address]
+	a.nodes.index(a.known) // every node lists every other on every tick
+	for address := range n.sample.Status.EachMember {
+		m := a.known[address]
 		if address == n.ownAddress() {
 			m = n // others may announce the same
 		}
@@ -228,8 +226,7 @@ func isListed(n *model.Node, nodes []*model.Node) bool {
 		if !o.Up() || !o.Sample.Status.InPrimary() {
 			continue
 		}
-		members, _ := o.Sample.Status.Members()
-		if slices.ContainsFunc(members, n.HasAddress) {
+		if o.Sample.Status.HasMember(n.HasAddress) {
 			return true
 		}
 	}

@@ -193,7 +193,8 @@ func (ns nodes) identity() (name, history string, addresses []string) {
 		if n.sample == nil || n.lead || !n.sample.Status.Galera() {
 			continue
 		}
-		if members, _ := n.sample.Status.Members(); name == "" || history == "" {
+		if name == "" || history == "" {
+			members, _ := n.sample.Status.Members()
 			name, history, addresses = n.sample.Server.ClusterName, n.sample.Status.ClusterStateUUID, members
 		}
 		addresses = append(addresses, n.address)

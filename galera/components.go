@@ -65,22 +65,27 @@ func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node
 		members string
 	}
 	known, shared := make(map[viewKey]*reportedView), sharedAddresses(nodes)
+	isShared := func(address string) bool { return shared[address] }
 	for _, n := range nodes {
 		if !n.InGroup() {
 			continue
 		}
 		s := n.Status()
-		members, _ := s.Members()
-		if len(members) == 0 || n.AwaitsState() {
+		if !s.HasMember(func(string) bool { return true }) || n.AwaitsState() {
 			homeless = append(homeless, n)
 			continue
 		}
 		key := viewKey{s.InPrimary(), s.IncomingAddrs}
-		if instances := Instances(n); instances != nil && slices.ContainsFunc(members, func(a string) bool { return shared[a] }) {
-			members = append(slices.DeleteFunc(members, func(a string) bool { return shared[a] }), instances...)
+		var instances []string
+		if s.HasMember(isShared) {
+			instances = Instances(n)
 			key.members += strings.Join(instances, ",")
 		}
 		if known[key] == nil {
+			members, _ := s.Members()
+			if instances != nil {
+				members = append(slices.DeleteFunc(members, isShared), instances...)
+			}
 			known[key] = &reportedView{primary: key.primary, tokens: members}
 			views = append(views, known[key])
 		}

@@ -18,7 +18,7 @@ type Group struct {
 
 // GroupFor returns the group that a node would join.
 func GroupFor(s *model.Snapshot, without string) Group {
-	g := Group{head: -1, lowest: -1}
+	g := Group{head: -1, lowest: -1, members: make([]*model.Node, 0, len(s.Nodes)), names: make([]string, 0, len(s.Nodes))}
 	for _, n := range s.Nodes {
 		st := n.Status()
 		if n.ID == without || n.Listed || n.Up() && st.InPrimary() {
@@ -58,8 +58,9 @@ func (g *Group) Holders(position int64) []*model.Node {
 		return nil
 	}
 	var able []*model.Node
-	for _, n := range g.members {
+	for i, n := range g.members {
 		if c, ok := lowestCached(n); ok && c <= position+1 {
+			able = slices.Grow(able, len(g.members)-i)
 			able = append(able, n)
 		}
 	}

@@ -112,7 +112,10 @@ func (n *Node) Status() *Status {
 }
 
 // HasAddress reports whether address is one of the node's.
-func (n *Node) HasAddress(address string) bool { return slices.Contains(n.Addresses(), address) }
+func (n *Node) HasAddress(address string) bool {
+	announced := n.Sample != nil && address != "" && address == n.Sample.Server.Incoming
+	return announced || address == n.Address || slices.Contains(n.Aliases, address)
+}
 
 // Exit describes an unplanned departure from the group.
 type Exit struct {

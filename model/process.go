@@ -118,9 +118,13 @@ func (p *Processes) Arrange(without uint64) {
 		}
 		return 1
 	}
-	slices.SortStableFunc(p.Rows, func(a, b Process) int {
-		return cmp.Or(cmp.Compare(rank(&a), rank(&b)), cmp.Compare(b.Time, a.Time))
-	})
+	order := func(a, b *Process) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Time, a.Time)) }
+	for i := 1; i < len(p.Rows); i++ { // most lists arrive in order, and sorting copies two rows for each comparison
+		if order(&p.Rows[i-1], &p.Rows[i]) > 0 {
+			slices.SortStableFunc(p.Rows, func(a, b Process) int { return order(&a, &b) })
+			return
+		}
+	}
 }
 
 // Process returns the thread with the given ID, or nil.

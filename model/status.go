@@ -174,18 +174,35 @@ func (s *Status) Members() (addresses []string, empty int) {
 	if s.IncomingAddrs == "" {
 		return nil, 0
 	}
-	for a := range strings.SplitSeq(s.IncomingAddrs, ",") {
-		a = strings.TrimSpace(a)
-		if a == "" || strings.EqualFold(a, "unspecified") || strings.EqualFold(a, "AUTO") {
-			empty++
-			continue
-		}
+	entries := strings.Count(s.IncomingAddrs, ",") + 1
+	for a := range s.EachMember {
 		if addresses == nil {
-			addresses = make([]string, 0, strings.Count(s.IncomingAddrs, ",")+1)
+			addresses = make([]string, 0, entries)
 		}
 		addresses = append(addresses, a)
 	}
-	return addresses, empty
+	return addresses, entries - len(addresses)
+}
+
+// EachMember yields the addresses that Members returns. It is for what runs for every node on every tick.
+func (s *Status) EachMember(yield func(address string) bool) {
+	for a := range strings.SplitSeq(s.IncomingAddrs, ",") {
+		a = strings.TrimSpace(a)
+		usable := a != "" && !strings.EqualFold(a, "unspecified") && !strings.EqualFold(a, "AUTO")
+		if usable && !yield(a) {
+			return
+		}
+	}
+}
+
+// HasMember reports whether one of the Members matches.
+func (s *Status) HasMember(matches func(address string) bool) bool {
+	for a := range s.EachMember {
+		if matches(a) {
+			return true
+		}
+	}
+	return false
 }
 
 func text(field func(*Status) *string) func(*Status, string) {

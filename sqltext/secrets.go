@@ -34,15 +34,28 @@ var secretWords = byFirst(
 	"privatekey", "encryptionkey", "_encrypt", "_decrypt", "connection", "://",
 )
 
-// byFirst indexes lower-case words by their first letter, in both cases.
-func byFirst(words ...string) (table [256][]string) {
+// wordIndex finds words by their first letter, in both cases.
+type wordIndex struct {
+	first  [256][]string
+	second [256]uint32 // the letterBit of each second letter, which rules out most places in a text without a branch per word
+}
+
+// letterBit is the same for both cases of a letter. Other characters share it.
+func letterBit(c byte) uint32 { return 1 << (c % 32) }
+
+// byFirst indexes lower-case words of at least two letters.
+func byFirst(words ...string) (index wordIndex) {
+	add := func(first byte, word string) {
+		index.first[first] = append(index.first[first], word)
+		index.second[first] |= letterBit(word[1])
+	}
 	for _, w := range words {
-		table[w[0]] = append(table[w[0]], w)
+		add(w[0], w)
 		if upper := strings.ToUpper(w[:1])[0]; upper != w[0] {
-			table[upper] = append(table[upper], w)
+			add(upper, w)
 		}
 	}
-	return table
+	return index
 }
 
 // HideSecrets truncates a statement at its first password, key or credential. The collector applies it to every
@@ -72,9 +85,12 @@ func HideSecrets(sql string) string {
 }
 
 // mentions reports whether text contains one of the words, ignoring case.
-func mentions(text string, words *[256][]string) bool {
-	for i := range len(text) {
-		for _, w := range words[text[i]] {
+func mentions(text string, words *wordIndex) bool {
+	for i := range len(text) - 1 {
+		if words.second[text[i]]&letterBit(text[i+1]) == 0 {
+			continue
+		}
+		for _, w := range words.first[text[i]] {
 			if beginsWithFold(text[i:], w) && mayAnnounce(w, text[i+len(w):]) {
 				return true
 			}

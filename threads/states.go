@@ -162,7 +162,10 @@ func Begins(query string, words []string) bool {
 		}
 		q = strings.TrimSpace(rest)
 	}
-	return slices.ContainsFunc(words, func(w string) bool { return len(q) >= len(w) && strings.EqualFold(q[:len(w)], w) })
+	const caseBit = 0x20 // the first letter rules out nearly all words at little cost
+	return slices.ContainsFunc(words, func(w string) bool {
+		return w == "" || (len(q) >= len(w) && q[0]|caseBit == w[0]|caseBit && strings.EqualFold(q[:len(w)], w))
+	})
 }
 
 // busyAfter is how long a statement must run before it is blamed for load.

@@ -93,11 +93,11 @@ func CompleteIdentity(s *model.Sample) {
 // ownEntry returns the node's entry in wsrep_incoming_addresses, or "". The variable may be AUTO or lack the port.
 // wsrep_local_index is the last resort: while a node joins or leaves, index and list briefly belong to different views.
 func ownEntry(variable string, s *model.Status) string {
-	entries, _ := s.Members()
-	if slices.Contains(entries, variable) {
+	if s.HasMember(func(entry string) bool { return entry == variable }) {
 		return variable
 	}
-	at := slices.DeleteFunc(slices.Clone(entries), func(e string) bool {
+	entries, _ := s.Members()
+	at := slices.DeleteFunc(entries, func(e string) bool {
 		host, _, err := net.SplitHostPort(e)
 		return err != nil || host != strings.Trim(variable, "[]")
 	})

@@ -22,7 +22,7 @@ var Members = &Statement{
 	},
 	Start: func(s *model.Sample) { s.Slow.Members = &model.Members{} },
 	Row: func(s *model.Sample, r Row) {
-		m := model.Member{UUID: r.Text(0, 64), Name: r.Text(1, 64), Address: s.Server.FillPorts(r.Text(2, 256))}
+		m := model.Member{UUID: r.Word(0, 64), Name: r.Word(1, 64), Address: s.Server.FillPorts(r.Word(2, 256))}
 		s.Slow.Members.Rows = append(s.Slow.Members.Rows, m)
 	},
 }

@@ -86,12 +86,12 @@ var ShowProcesses = &Statement{
 	Row: func(s *model.Sample, r Row) {
 		p := model.Process{
 			ID:      thread(r, 0),
-			User:    r.Text(1, 128),
+			User:    r.Word(1, 128),
 			Host:    r.Text(2, 256),
-			DB:      r.Text(3, 64),
-			Command: r.Text(4, 32),
+			DB:      r.Word(3, 64),
+			Command: r.Word(4, 32),
 			Time:    max(r.Duration(5, time.Second), 0),
-			State:   r.Text(6, 128),
+			State:   r.Word(6, 128),
 			Query:   sqltext.HideSecrets(r.Text(7, QueryLimit)),
 		}
 		if len(r.Raw(7)) >= showTextLimit {
@@ -135,12 +135,12 @@ func readProcess(s *model.Sample, r Row) {
 	s.Processes.Rows = append(s.Processes.Rows, model.Process{
 		ID:       thread(r, 0),
 		QueryID:  r.Num(1),
-		User:     r.Text(2, 128),
+		User:     r.Word(2, 128),
 		Host:     r.Text(3, 256),
-		DB:       r.Text(4, 64),
-		Command:  r.Text(5, 32),
+		DB:       r.Word(4, 64),
+		Command:  r.Word(5, 32),
 		Time:     max(r.Duration(6, time.Millisecond), 0),
-		State:    r.Text(7, 128),
+		State:    r.Word(7, 128),
 		Query:    sqltext.HideSecrets(r.Text(8, QueryLimit)),
 		Progress: r.Real(9),
 		Examined: r.Num(10),

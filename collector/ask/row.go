@@ -2,6 +2,7 @@ package ask
 
 import (
 	"database/sql/driver"
+	"math"
 	"strconv"
 	"time"
 	"unsafe"
@@ -36,6 +37,9 @@ func (r Row) Text(i, limit int) string {
 	return model.Printable(string([]byte(r.Raw(i))), limit)
 }
 
+// Word is Text for values that recur, such as names and states. Equal ones share their memory.
+func (r Row) Word(i, limit int) string { return shared(model.Printable(r.Raw(i), limit)) }
+
 // Num returns the value as an integer; NULL is unknown.
 func (r Row) Num(i int) model.Num {
 	switch v := r[i].(type) {
@@ -43,6 +47,10 @@ func (r Row) Num(i int) model.Num {
 		return model.Num{}
 	case int64:
 		return model.N(v)
+	case uint64:
+		if v <= math.MaxInt64 {
+			return model.N(int64(v))
+		}
 	}
 	return model.ParseNum(r.Raw(i))
 }
@@ -50,6 +58,10 @@ func (r Row) Num(i int) model.Num {
 // Real returns the value as a float; NULL is unknown.
 func (r Row) Real(i int) model.Real {
 	switch v := r[i].(type) {
+	case nil:
+		return model.Real{}
+	case int64:
+		return model.R(float64(v))
 	case float64:
 		return model.R(v)
 	case float32:

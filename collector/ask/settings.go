@@ -22,7 +22,7 @@ var values = &Statement{
 	Name:  "settings' values",
 	Forms: []Form{{SQL: "SHOW GLOBAL VARIABLES", Columns: []string{"Variable_name", "Value"}}},
 	Row: func(s *model.Sample, r Row) {
-		name := strings.ToLower(r.Text(0, 64))
+		name := strings.ToLower(r.Word(0, 64))
 		s.Slow.Settings.Rows[name] = model.Assignment{Value: redact(name, r.Text(1, 8192))}
 	},
 }

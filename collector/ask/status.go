@@ -1,6 +1,10 @@
 package ask
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // Status is the first of a tick's two round trips. Naming the variables keeps
 // the answer at a third of SHOW STATUS LIKE 'wsrep%' and adds the few others
@@ -14,12 +18,20 @@ var Status = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Status = model.Status{} },
 	Row: func(s *model.Sample, r Row) {
-		name, value := r.Raw(0), r.Text(1, 4096)
+		name, value := r.Raw(0), model.Printable(r.Raw(1), 4096)
 		if name == "wsrep_incoming_addresses" {
 			value = s.Server.FillPorts(value)
 		}
-		s.Status.Set(name, value)
+		if isNumber(value) { // it changes with every tick, and would only displace what recurs
+			s.Status.Set(name, strings.Clone(value))
+		} else {
+			s.Status.Set(name, shared(value))
+		}
 	},
+}
+
+func isNumber(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
 }
 
 func statusNames() []string {

@@ -21,7 +21,7 @@ var Transactions = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Transactions = &model.Transactions{} },
 	Row: func(s *model.Sample, r Row) {
 		t := model.Transaction{
-			Thread: thread(r, 0), State: r.Text(1, 32), Age: max(r.Duration(2, time.Second), 0),
+			Thread: thread(r, 0), State: r.Word(1, 32), Age: max(r.Duration(2, time.Second), 0),
 			Modified: r.Num(3).V, Locked: r.Num(4).V,
 		}
 		s.Slow.Transactions.Rows = append(s.Slow.Transactions.Rows, t)

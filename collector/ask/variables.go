@@ -31,7 +31,7 @@ var Variables = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Slow.Variables = &model.Variables{Values: make(map[string]string, 80)} },
 	Row: func(s *model.Sample, r Row) {
-		s.Slow.Variables.Values[strings.ToLower(r.Text(0, 64))] = redact(r.Raw(0), r.Text(1, 8192))
+		s.Slow.Variables.Values[strings.ToLower(r.Word(0, 64))] = shared(redact(r.Raw(0), model.Printable(r.Raw(1), 8192)))
 	},
 	Then: (*Session).readSemiSync,
 }
