@@ -3,14 +3,14 @@ package main
 
 import (
 	"os"
-	"runtime/debug"
 
 	"github.com/galeratop/galeratop/cli"
+	"github.com/galeratop/galeratop/internal/heap"
 )
 
 func main() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(50) // on a database host, memory is worth more than a little CPU time
+		heap.Pace()
 	}
 	os.Exit(cli.Main())
 }
