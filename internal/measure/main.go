@@ -35,6 +35,7 @@ var measurements = []measurement{
 // bench is what the measurements share.
 type bench struct {
 	binary  string
+	before  string // another binary to compare with, or ""
 	seconds int
 	cluster *cluster.Cluster
 	kind    string // of load: shop or sysbench
@@ -45,9 +46,10 @@ func main() {
 	seconds := flag.Int("seconds", 30, "length of a measurement")
 	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many")
 	load := flag.String("load", "shop", "what keeps the nodes busy: shop, or sysbench where it is installed")
+	before := flag.String("before", "", "another galeratop to measure beside this one, in first, console and many")
 	flag.Parse()
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := measure(ctx, *seconds, *only, *load)
+	err := measure(ctx, &bench{seconds: *seconds, kind: *load, before: *before}, *only)
 	cancel()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "measure:", err)
@@ -55,7 +57,12 @@ func main() {
 	}
 }
 
-func measure(ctx context.Context, seconds int, only, load string) error {
+func measure(ctx context.Context, b *bench, only string) error {
+	if b.before != "" {
+		if _, err := exec.LookPath(b.before); err != nil {
+			return fmt.Errorf("-before needs a galeratop binary: %w", err)
+		}
+	}
 	dir, err := os.MkdirTemp("", "measure")
 	if err != nil {
 		return err
@@ -64,7 +71,7 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 	if err := os.Setenv("XDG_STATE_HOME", dir); err != nil { // state saved for other clusters must not affect the results
 		return err
 	}
-	b := &bench{binary: filepath.Join(dir, "galeratop"), seconds: seconds, kind: load}
+	b.binary = filepath.Join(dir, "galeratop")
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
 	if out, err := build.CombinedOutput(); err != nil {
@@ -84,7 +91,7 @@ func measure(ctx context.Context, seconds int, only, load string) error {
 		}
 		defer func() { _ = b.cluster.Close() }()
 	}
-	fmt.Printf("%-44s %12s %12s %8s\n", "what", "measured", "budget", "ratio")
+	b.printHead()
 	for _, m := range chosen {
 		if err := b.setLoad(ctx, m.load); err != nil {
 			return err
@@ -120,9 +127,35 @@ func (b *bench) setLoad(ctx context.Context, on bool) error {
 	return nil
 }
 
+func (b *bench) printHead() {
+	fmt.Printf("%-44s %12s %12s %7s", "what", "measured", "budget", "ratio")
+	if b.before != "" {
+		fmt.Printf(" %12s", "before")
+	}
+	fmt.Println()
+}
+
 // row prints one figure beside its budget.
-func row(what string, got, budget float64, unit string) {
-	fmt.Printf("%-44s %9.2f %-2s %9.2f %-2s %7.2f\n", what, got, unit, budget, unit, got/budget)
+func row(what string, got, budget float64, unit string) { compared(what, []float64{got}, budget, unit) }
+
+// compared prints a figure for each of the binaries. A budget of 0 means that there is none.
+func compared(what string, got []float64, budget float64, unit string) {
+	line := fmt.Sprintf("%-44s %9.2f %-2s", what, got[0], unit)
+	if budget > 0 {
+		line += fmt.Sprintf(" %9.2f %-2s %7.2f", budget, unit, got[0]/budget)
+	}
+	for _, before := range got[1:] {
+		line = fmt.Sprintf("%-78s %9.2f %-2s", line, before, unit)
+	}
+	fmt.Println(line)
+}
+
+// binaries returns what is compared, this checkout's first.
+func (b *bench) binaries() []string {
+	if b.before == "" {
+		return []string{b.binary}
+	}
+	return []string{b.binary, b.before}
 }
 
 func (b *bench) seed() []string {

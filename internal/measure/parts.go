@@ -10,51 +10,91 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/record"
 )
 
 // firstFrame measures the time from start to the first screen with all nodes.
 func firstFrame(ctx context.Context, b *bench) error {
-	var times []float64
+	times := make([][]float64, len(b.binaries()))
 	for range 10 {
-		begin := time.Now()
-		t, err := open(ctx, "3 of 3 nodes", b.binary, b.seed()...)
-		if err != nil {
-			return err
+		for i, binary := range b.binaries() {
+			begin := time.Now()
+			t, err := open(ctx, "3 of 3 nodes", binary, b.seed()...)
+			if err != nil {
+				return err
+			}
+			at, err := t.awaitText()
+			t.quit()
+			if err != nil {
+				return err
+			}
+			times[i] = append(times[i], float64(at.Sub(begin).Milliseconds()))
 		}
-		at, err := t.awaitText()
-		t.quit()
-		if err != nil {
-			return err
-		}
-		times = append(times, float64(at.Sub(begin).Milliseconds()))
 	}
-	slices.Sort(times)
-	row("first useful frame, median of 10", times[len(times)/2], 200, "ms")
+	medians := make([]float64, len(times))
+	for i, of := range times {
+		slices.Sort(of)
+		medians[i] = of[len(of)/2]
+	}
+	compared("first useful frame, median of 10", medians, 200, "ms")
 	return nil
 }
 
 // console measures the console's output, CPU and memory.
 func console(ctx context.Context, b *bench) error {
-	t, err := open(ctx, "3 of 3 nodes", b.binary, b.seed()...)
+	u, err := b.consoles(ctx, "3 of 3 nodes", b.seed()...)
 	if err != nil {
 		return err
 	}
-	defer t.quit()
-	if _, err := t.awaitText(); err != nil {
-		return err
+	compared("bytes to the terminal a second", u.kbPerSecond, 1.5, "KB")
+	compared("CPU of the console, of a core", u.cpuPercent, 1, "%")
+	compared("peak RSS", u.peakMB, 32, "MB")
+	return nil
+}
+
+// usages holds the usage of each binary.
+type usages struct{ kbPerSecond, cpuPercent, peakMB []float64 }
+
+// consoles runs the consoles of all binaries at the same time, so that they meet the same cluster and the same noise.
+// Each starts half a second after the one before, or they would compete for the machine on every tick.
+func (b *bench) consoles(ctx context.Context, await string, args ...string) (all usages, err error) {
+	var terminals []*terminal
+	defer func() {
+		for _, t := range terminals {
+			t.quit()
+		}
+	}()
+	begin := time.Now()
+	for i, binary := range b.binaries() {
+		if i > 0 {
+			time.Sleep(time.Second - (time.Since(begin)+time.Second/2)%time.Second)
+		}
+		t, err := open(ctx, await, binary, args...)
+		if err != nil {
+			return all, err
+		}
+		terminals = append(terminals, t)
+		if _, err := t.awaitText(); err != nil {
+			return all, err
+		}
 	}
 	time.Sleep(5 * time.Second) // past the first full screens
-	u, err := t.usage(ctx, b.seconds)
-	if err != nil {
-		return err
+	used, errs := make([]usage, len(terminals)), make([]error, len(terminals))
+	var running sync.WaitGroup
+	for i, t := range terminals {
+		running.Go(func() { used[i], errs[i] = t.usage(ctx, b.seconds) })
 	}
-	row("bytes to the terminal a second", u.bytesPerSecond/1000, 1.5, "KB")
-	row("CPU of the console, of a core", u.cpuPercent, 1, "%")
-	row("peak RSS", u.peakMB, 32, "MB")
-	return nil
+	running.Wait()
+	for _, u := range used {
+		all.kbPerSecond = append(all.kbPerSecond, u.bytesPerSecond/1000)
+		all.cpuPercent = append(all.cpuPercent, u.cpuPercent)
+		all.peakMB = append(all.peakMB, u.peakMB)
+	}
+	return all, errors.Join(errs...)
 }
 
 // server measures what the console costs a server. The server is otherwise idle, so its counters are all due to the
@@ -199,21 +239,12 @@ func many(ctx context.Context, b *bench) error {
 	}
 	words := strings.Fields(line) // MYSQL_PWD=... galeratop -u USER ADDRESS
 	password := strings.TrimPrefix(words[0], "MYSQL_PWD=")
-	t, err := open(ctx, "of 100 nodes", b.binary, words[2], words[3], "--password="+password, words[4])
+	u, err := b.consoles(ctx, "of 100 nodes", words[2], words[3], "--password="+password, words[4])
 	if err != nil {
 		return err
 	}
-	defer t.quit()
-	if _, err := t.awaitText(); err != nil {
-		return err
-	}
-	time.Sleep(5 * time.Second)
-	u, err := t.usage(ctx, b.seconds)
-	if err != nil {
-		return err
-	}
-	row("100 nodes: CPU of the console, of a core", u.cpuPercent, 10, "%")
-	row("100 nodes: peak RSS", u.peakMB, 100, "MB")
-	fmt.Printf("%-44s %9.2f KB\n", "100 nodes: bytes to the terminal a second", u.bytesPerSecond/1000)
+	compared("100 nodes: CPU of the console, of a core", u.cpuPercent, 10, "%")
+	compared("100 nodes: peak RSS, with the past", u.peakMB, 100+record.Limit>>20, "MB")
+	compared("100 nodes: bytes to the terminal a second", u.kbPerSecond, 0, "KB")
 	return nil
 }

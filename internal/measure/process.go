@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -23,7 +24,9 @@ type terminal struct {
 
 func open(ctx context.Context, await, binary string, args ...string) (*terminal, error) {
 	cmd := exec.CommandContext(ctx, binary, args...)
-	cmd.Env = append(os.Environ(), "TERM=xterm-256color")
+	// Binaries that are compared must not learn of nodes from each other.
+	state := filepath.Join(os.Getenv("XDG_STATE_HOME"), "state", strings.ReplaceAll(binary, "/", "_"))
+	cmd.Env = append(os.Environ(), "TERM=xterm-256color", "XDG_STATE_HOME="+state)
 	screen, err := pty.StartWithSize(cmd, &pty.Winsize{Cols: 160, Rows: 50})
 	if err != nil {
 		return nil, err
