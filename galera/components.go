@@ -2,6 +2,7 @@ package galera
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -77,7 +78,7 @@ func viewsOf(nodes []*model.Node) (views []*reportedView, homeless []*model.Node
 		}
 		key := viewKey{s.InPrimary(), s.IncomingAddrs}
 		var instances []string
-		if s.HasMember(isShared) {
+		if len(shared) > 0 && s.HasMember(isShared) {
 			instances = Instances(n)
 			key.members += strings.Join(instances, ",")
 		}
@@ -104,6 +105,7 @@ func sharedAddresses(nodes []*model.Node) map[string]bool {
 			shared[n.Sample.Server.Incoming] = seen
 		}
 	}
+	maps.DeleteFunc(shared, func(_ string, is bool) bool { return !is })
 	return shared
 }
 

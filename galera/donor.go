@@ -92,9 +92,10 @@ func (g *Group) AllReported(s *model.Snapshot, without string) bool {
 // else any. Ties go to the one that caches least, then to the last in the view (gcs_group.cpp,
 // group_find_ist_donor_by_state).
 func (j *Joiner) preferred(able []*model.Node) *model.Node {
+	named := j.donors()
 	return slices.MinFunc(able, func(a, b *model.Node) int {
 		return cmp.Or(
-			cmp.Compare(j.distance(a), j.distance(b)),
+			cmp.Compare(j.distance(a, named), j.distance(b, named)),
 			cmp.Compare(b.Status().CachedDownto.V, a.Status().CachedDownto.V),
 			cmp.Compare(b.Status().LocalIndex.V, a.Status().LocalIndex.V))
 	})
@@ -108,9 +109,9 @@ func deepestCache(able []*model.Node) *model.Node {
 }
 
 // distance ranks IST donors: named, same segment, other segment.
-func (j *Joiner) distance(n *model.Node) int {
+func (j *Joiner) distance(n *model.Node, named []string) int {
 	switch {
-	case slices.Contains(j.donors(), n.OwnName()):
+	case slices.Contains(named, n.OwnName()):
 		return 0
 	case !j.far(n):
 		return 1

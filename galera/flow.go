@@ -18,7 +18,7 @@ const PausedThreshold = 0.05
 
 // flowOf derives flow control from one snapshot; it returns nil without a Primary node.
 func flowOf(s *model.Snapshot) *model.Flow {
-	f := &model.Flow{}
+	f := &model.Flow{Nodes: make([]model.FlowNode, 0, len(s.Nodes))} // no spare room: the console remembers it
 	for _, n := range s.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
 			continue
@@ -31,7 +31,7 @@ func flowOf(s *model.Snapshot) *model.Flow {
 			Appliers: appliers(n), Parallel: n.Status().CertDepsDist,
 		})
 	}
-	if f.Nodes == nil {
+	if len(f.Nodes) == 0 {
 		return nil
 	}
 	for i := range f.Nodes {

@@ -16,12 +16,12 @@ func BlockedChange(s *model.Snapshot, n *model.Node) *model.Process {
 	}
 	var oldest *model.Process
 	for i := range n.Sample.Processes.Rows {
-		if p := &n.Sample.Processes.Rows[i]; !p.System() && ChangesSchema(p) {
+		if p := &n.Sample.Processes.Rows[i]; p.Time >= time.Second && !p.System() && ChangesSchema(p) {
 			oldest = Longer(oldest, p)
 		}
 	}
 	switch {
-	case oldest == nil || oldest.Time < time.Second:
+	case oldest == nil:
 		return nil
 	case WaitsForLock(oldest):
 		return oldest

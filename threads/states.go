@@ -145,7 +145,7 @@ func RunningDDL(n *model.Node) *model.Process {
 	}
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if ChangesSchema(p) && p.Time >= time.Second && !inState(p, toiStates) {
+		if p.Time >= time.Second && ChangesSchema(p) && !inState(p, toiStates) {
 			found = Longer(found, p)
 		}
 	}

@@ -194,6 +194,6 @@ func IsServerError(err error, codes ...uint16) bool {
 
 // Broken reports whether err leaves the connection unusable: any error but ErrNoForm that the server did not send.
 func Broken(err error) bool {
-	var e *mysql.MySQLError
-	return err != nil && !errors.As(err, &e) && !errors.Is(err, ErrNoForm)
+	_, sent := errors.AsType[*mysql.MySQLError](err)
+	return err != nil && !sent && !errors.Is(err, ErrNoForm)
 }

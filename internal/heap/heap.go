@@ -13,7 +13,7 @@ const (
 	// leastPercent bounds how often the collector runs, whatever the heap holds.
 	leastPercent = 10
 	// leastScanned stands for the fixed cost of a collection, so that a small heap keeps the usual pace.
-	leastScanned = 16 << 20
+	leastScanned = 32 << 20
 )
 
 // Pace sets the collector's pace for the rest of the process. Go lets the heap grow by a share of all that is live, but

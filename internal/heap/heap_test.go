@@ -39,7 +39,7 @@ func TestThePaceFollowsTheHeap(t *testing.T) {
 		t.Fatalf("%d %%, want %d", read[0].Value.Uint64(), want)
 	}
 	Pace()
-	past := make([]byte, 100<<20)
+	past := make([]byte, 200<<20)
 	await(leastPercent)
 	runtime.KeepAlive(past)
 	await(usualPercent)
