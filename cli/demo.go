@@ -135,7 +135,8 @@ func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, loo
 		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
 		readOnly: look.ReadOnly, privacy: look.Privacy, demo: d.scenario, inspector: inspector, driver: sim.Driver,
 		pastMetrics: func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) },
-		hosts:       hosts, apart: book, health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
+		hosts:       hosts, apart: book,
+		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
 	})
 }
 

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -172,7 +173,7 @@ func (o *Overview) Click(x, y int) (order string) {
 	all := []partCursor{o.nodes, o.queries, o.groups}
 	for _, p := range all {
 		row, sorted := p.Click(x, y)
-		order += sorted
+		order = cmp.Or(order, sorted)
 		for _, other := range all {
 			if row && other != p {
 				other.Unselect()

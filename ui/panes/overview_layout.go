@@ -27,8 +27,8 @@ func (o *Overview) View(width, height int) []string {
 	nodes := min(len(o.nodes.Rows), manyNodes) + 2
 	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lists := max(listLines, height/3)
-	if long > lists {
-		lists = max(lists, height/2)
+	if long > lists && lists > listLines { // on a small screen the charts would be gone
+		lists = height / 2
 	}
 	if slices.ContainsFunc(o.e.Snap.Nodes, func(n *model.Node) bool { return n.Sample != nil }) {
 		lines = append(lines, chartLines(o.e, width, min(height-len(lines)-nodes-lists, 1+max(height/7, minChart)))...)
@@ -106,17 +106,20 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 	return o.groups.Append(lines, o.e.Kit, width, min(rows+1, room))
 }
 
-// reserve is the number of rows kept for a list. It grows at once but shrinks only after a delay, and never while it is
-// held, so the sections below rarely move.
+// reserve is the number of rows kept for a list. It grows at once, but a few spare rows are given up only after a delay,
+// and none while it is held, so the sections below rarely move.
 type reserve struct {
 	kept  int
 	since time.Time // when they were last needed
 }
 
 func (r *reserve) rows(needed int, now time.Time, held bool) int {
-	const late = 15 * time.Second
-	if needed >= r.kept || !held && now.Sub(r.since).Abs() > late {
+	const late, spare = 15 * time.Second, 2
+	switch {
+	case needed >= r.kept, !held && now.Sub(r.since).Abs() > late:
 		r.kept, r.since = needed, now
+	case !held:
+		r.kept = min(r.kept, needed+spare)
 	}
 	return r.kept
 }
