@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 )
 
 // Kind is one kind of fault.
@@ -31,6 +32,8 @@ type Fault struct {
 	Do       []string
 	SQL      string
 	Cost     string
+	// Accounts are those, as user@host, that Title and Evidence may name.
+	Accounts []string
 }
 
 // Fact returns a piece of evidence.
@@ -47,13 +50,31 @@ func Run[T any](checks []Check[T], of T, cluster bool, within string) []model.Fi
 			continue
 		}
 		for _, f := range c.Find(of) {
-			out = append(out, printable(model.Finding{
+			found := printable(model.Finding{
 				Rule: c.ID, About: within + f.Object, Level: cmp.Or(f.Level, c.Level), Kind: model.KindStanding,
 				Title: f.Title, Evidence: f.Evidence, Why: c.Why, Do: f.Do, SQL: f.SQL, Cost: f.Cost,
-			}))
+			})
+			out = append(out, marked(found, f.Accounts))
 		}
 	}
 	return out
+}
+
+// marked marks the accounts in a finding. They are found by their text because names are verbatim until printable, and
+// could otherwise forge a mark. Definitions and normalised statements are public.
+func marked(f model.Finding, accounts []string) model.Finding {
+	pairs := make([]string, 0, 2*len(accounts))
+	for _, account := range accounts {
+		account = model.Printable(account, 0)
+		if at := strings.LastIndexByte(account, '@'); at >= 0 {
+			pairs = append(pairs, account, mark.User(account[:at])+"@"+mark.Host(account[at+1:]))
+		}
+	}
+	drafts := strings.NewReplacer(pairs...)
+	for _, text := range f.Texts() {
+		*text = drafts.Replace(*text)
+	}
+	return mark.Finding(f)
 }
 
 // Kinds returns the kind of each check.

@@ -53,10 +53,23 @@ func differ(s *indexedScope) []fault {
 	var out []fault
 	for _, name := range order {
 		if f := compared(s, all, name, shapes[name]); f != nil {
+			f.Accounts = definers(all, name)
 			out = append(out, *f)
 		}
 	}
 	return out
+}
+
+// definers returns the definer of a stored program on each server.
+func definers(all []Copy, o object) (accounts []string) {
+	for _, c := range all {
+		for i := range c.Programs {
+			if p := &c.Programs[i]; o == (object{p.Kind, p.Name}) {
+				accounts = append(accounts, p.Definer)
+			}
+		}
+	}
+	return accounts
 }
 
 // shapes returns the definition of every object.

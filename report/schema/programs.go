@@ -38,6 +38,7 @@ func definerGone(s *indexedScope) []fault {
 		out = append(out, fault{
 			Object: p.Name, Title: "The definer of " + p.Kind + " " + s.qualified(p.Name) + " does not exist",
 			Evidence: []model.Evidence{check.Fact(s.Node, "DEFINER", s.account(p.Definer))},
+			Accounts: []string{p.Definer},
 			Do:       []string{"Create it again with an existing definer, or create the missing account, locked and with the privileges that it needs."},
 		})
 	}

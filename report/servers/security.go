@@ -100,11 +100,12 @@ func accounts(is func(*Account) bool, what, do string) func(*Server) []fault {
 			if !is(a) {
 				continue
 			}
-			name := a.User + "@" + a.Host
+			account := a.User + "@" + a.Host
+			name := account
 			if s.Account != nil {
 				name = s.Account(a.User, a.Host)
 			}
-			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{do}})
+			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{do}, Accounts: []string{account}})
 		}
 		return out
 	}
