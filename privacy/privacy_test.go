@@ -278,3 +278,11 @@ func TestRefusedHostsAndAccountsAreMaskedThoughTheyHaveNoThread(t *testing.T) {
 		t.Error(title)
 	}
 }
+
+func TestALogLineThatIsCutInsideAQuoteIsMaskedToItsEnd(t *testing.T) {
+	for _, line := range []string{"denied for 'mon'@'alice…", "denied for 'mon'@'+alice…", "denied for 'mon'@'alice"} {
+		if got := NewRedactor().LogLine(line); got != "denied for ?" {
+			t.Error(got)
+		}
+	}
+}

@@ -146,8 +146,10 @@ func (r *Redactor) replaceWord(word string) string {
 	return word
 }
 
+var opensQuote = regexp.MustCompile("\\B['\"`]")
+
 // LogLine redacts an error log message. Logs nest quotes without escaping them, so everything from the first quote to
-// the last is masked.
+// the last is masked; to the end, if the last may have been cut off.
 func (r *Redactor) LogLine(text string) string {
 	const quotes = "'\"`"
 	from, to := -1, -1
@@ -163,7 +165,7 @@ func (r *Redactor) LogLine(text string) string {
 		}
 	}
 	switch {
-	case to > 0:
+	case to > 0 && !sqltext.HasCut(text[to:]) && !opensQuote.MatchString(text[to+1:]):
 		text = text[:from] + "?" + text[to+1:]
 	case from >= 0:
 		text = text[:from] + "?"

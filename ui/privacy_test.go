@@ -179,7 +179,8 @@ var tours = [][]string{
 	{"v", "Down", "Down", "Esc", "?", "Esc", ":", "Esc", "/", "7", "Esc", "z", "P", "P"},
 }
 
-func TestWithPrivacyNoLiteralAndNoClientIsOnAnyScreen(t *testing.T) {
+// The findings and events of markedCluster have no marks, like those of an old recording.
+func TestWithPrivacyNoLiteralAndNoClientOfUnmarkedSnapshotsIsOnAnyScreen(t *testing.T) {
 	for seed := range uint64(2) {
 		r := newMarkerSource(seed)
 		shown := false

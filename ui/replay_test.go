@@ -137,14 +137,9 @@ func renderFrames(t *testing.T, snaps []*model.Snapshot) (frames [][]string) {
 	return frames
 }
 
-// checkReplay expects a recording of the snapshots to render exactly like the originals.
-func checkReplay(t *testing.T, live []*model.Snapshot) {
+// replayed writes snapshots to a recording and reads them again.
+func replayed(t *testing.T, live []*model.Snapshot) (again []*model.Snapshot) {
 	t.Helper()
-	if !slices.ContainsFunc(live, func(s *model.Snapshot) bool {
-		return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level == model.LevelCritical })
-	}) {
-		t.Errorf("nothing critical in %d snapshots: the last says %s", len(live), live[len(live)-1].Headline.Text)
-	}
 	path := filepath.Join(t.TempDir(), "shop.gtr")
 	w, err := record.Append(path)
 	if err != nil {
@@ -164,11 +159,21 @@ func checkReplay(t *testing.T, live []*model.Snapshot) {
 	}
 	defer r.Close()
 	from, to := r.Span()
-	var again []*model.Snapshot
 	for s := range r.Between(from, to, func(err error) { t.Error(err) }) {
 		again = append(again, s)
 	}
-	want, got := renderFrames(t, live), renderFrames(t, again)
+	return again
+}
+
+// checkReplay expects a recording of the snapshots to render exactly like the originals.
+func checkReplay(t *testing.T, live []*model.Snapshot) {
+	t.Helper()
+	if !slices.ContainsFunc(live, func(s *model.Snapshot) bool {
+		return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Level == model.LevelCritical })
+	}) {
+		t.Errorf("nothing critical in %d snapshots: the last says %s", len(live), live[len(live)-1].Headline.Text)
+	}
+	want, got := renderFrames(t, live), renderFrames(t, replayed(t, live))
 	if len(got) != len(want) || len(got) < 50 {
 		t.Fatalf("%d frames and %d", len(want), len(got))
 	}
