@@ -261,7 +261,8 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 	}
 	room := width - draw.Cells(age) - 2
 	l.Fill("", " ", 1).Put(st, e.G.Level[min(int(f.Level), 3)]).Fill("", " ", 1)
-	l.Clip(e.St.Text, e.Redact(f.Title), room-l.At-1)
+	title := e.Redact(f.Title)
+	l.Spans(e.St.Text, title, e.Spans(title), room-l.At-1)
 	return l.Fill("", " ", room+1-l.At).Put(e.St.Dim, age).Done("")
 }
 

@@ -44,7 +44,8 @@ func (e *Env) Redact(text string) string {
 	if !e.Privacy || e.Snap.Private {
 		return text
 	}
-	text, _ = e.redactor().Mask(text, e.marksOf(text))
+	text, marks := e.redactor().Mask(text, e.marksOf(text))
+	e.private.Remember(marks, &text) // for Spans
 	return text
 }
 
@@ -52,6 +53,9 @@ func (e *Env) Redact(text string) string {
 func (e *Env) marksOf(text string) []model.Mark {
 	r := e.redactor()
 	if marks := r.Marks(text); marks != nil {
+		return marks
+	}
+	if marks := marksIn(e.Snap.Findings, text); marks != nil {
 		return marks
 	}
 	for i := len(e.Log.All) - 1; i >= 0; i-- {
@@ -74,7 +78,7 @@ func (e *Env) marksOf(text string) []model.Mark {
 func marksIn(findings []model.Finding, text string) []model.Mark {
 	for i := range findings {
 		f := &findings[i]
-		if in := slices.IndexFunc(f.Texts(), func(own *string) bool { return *own == text }); in >= 0 {
+		if in := slices.IndexFunc(f.Texts(), func(own *string) bool { return *own == text }); in >= 0 && mark.Fit(f.Marks, f.Texts()...) {
 			return mark.Shift(mark.Of(f.Marks, in), 0)
 		}
 	}
@@ -82,11 +86,13 @@ func marksIn(findings []model.Finding, text string) []model.Mark {
 }
 
 // RedactEvent is Redact for the text of any event.
-func (e *Env) RedactEvent(v *model.Event) string {
+func (e *Env) RedactEvent(v *model.Event) string { return e.event(v).Text }
+
+func (e *Env) event(v *model.Event) model.Event {
 	if !e.Privacy || e.Snap.Private {
-		return v.Text
+		return *v
 	}
-	return e.redactor().Event(v).Text
+	return e.redactor().Event(v)
 }
 
 // LearnPlan lets RedactPlan know the marks of a plan's sentences. Without them it masks whatever they have in quotes.

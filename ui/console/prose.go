@@ -24,9 +24,10 @@ func Prose(text string, width int) []string {
 	return lines
 }
 
-// sentence lays out a sentence of the page's finding or plan. All of them are redacted and wrapped here.
+// sentence lays out a sentence of the page's finding or plan. All of them are redacted, coloured and wrapped here.
 func (p *Page) sentence(st draw.Style, text string, width int) draw.Block {
-	return p.e.Text(st, p.redact(text), min(width, maxProseWidth))
+	text = p.redact(text)
+	return p.e.Sentence(st, text, p.e.Spans(text), min(width, maxProseWidth))
 }
 
 // Beside puts two blocks of lines side by side; the left one is as wide as given.
@@ -77,7 +78,7 @@ func (e *Env) AppendWrapped(lines []string, st draw.Style, text string, width in
 func (e *Env) Output(said []string, width, height int) []string {
 	p := e.PlanPage(width, false)
 	for _, text := range said[max(0, len(said)-height):] {
-		p.Verbatim(e.Line(1), e.St.Dim, e.RedactPlan(text))
+		p.Verbatim(e.Line(1), e.St.Dim, e.RedactError(text))
 	}
 	all := p.Lines()
 	return append(e.Heading("Output", width, false), all[max(0, len(all)-max(1, height-1)):]...)

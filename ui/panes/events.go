@@ -289,13 +289,7 @@ func (p *events) columns() []table.Column[eventRow] {
 		},
 		{
 			Title: "what happened", About: "the selected row is shown in full below", Min: 52,
-			Cell: func(v *eventRow) (string, draw.Style) {
-				st := e.St.Text
-				if v.Level >= model.LevelCritical && v.Kind != model.EventIncident {
-					st = e.St.Crit
-				}
-				return p.mark(v) + e.RedactEvent(&v.Event), st
-			},
+			Cell: p.happened, Draw: p.drawHappened,
 		},
 		{
 			Title: "lasted", About: "for events that end something: how long it lasted", Min: 7, Max: 7, Right: true, Priority: 4,
@@ -315,4 +309,18 @@ func levelLegend(e *console.Env) string {
 		words[i] = symbol + " " + model.Level(i).String()
 	}
 	return strings.Join(words, ", ")
+}
+
+func (p *events) happened(v *eventRow) (string, draw.Style) {
+	st := p.e.St.Text
+	if v.Level >= model.LevelCritical && v.Kind != model.EventIncident {
+		st = p.e.St.Crit
+	}
+	return p.mark(v) + p.e.RedactEvent(&v.Event), st
+}
+
+func (p *events) drawHappened(l *draw.Line, v *eventRow, width int) {
+	text, st := p.happened(v)
+	end := l.At + width
+	l.Spans(st, text, p.e.EventSpans(len(p.mark(v)), &v.Event), width).To(end)
 }

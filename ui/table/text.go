@@ -15,7 +15,8 @@ func (t *Table[T]) Cells(all bool) [][]string {
 	out := make([][]string, 1+len(rows))
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		if c.Draw != nil || c.Absent() || t.hidden(i) {
+		isText := c.Draw == nil || (c.Cell != nil && c.Max == 0) // the widest column may draw its text in colours
+		if !isText || c.Absent() || t.hidden(i) {
 			continue
 		}
 		out[0] = append(out[0], strings.TrimSpace(c.Title))
