@@ -106,6 +106,9 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 			r.learnRefused(t)
 		}
 	}
+	if !s.Marked {
+		r.learnEvidence(s.Findings)
+	}
 }
 
 // learnRefused records the hosts and accounts whose logins fail: they are in no process list.
@@ -116,6 +119,20 @@ func (r *Redactor) learnRefused(t *model.Tallies) {
 			r.Host(row.Name)
 		case model.TallyAccount:
 			r.User(row.Name)
+		}
+	}
+}
+
+// learnEvidence is learnRefused for a recording without marks, which has these names only in its findings.
+func (r *Redactor) learnEvidence(findings []model.Finding) {
+	for i := range findings {
+		for _, e := range findings[i].Evidence {
+			switch e.Variable {
+			case "most refused host":
+				r.Host(e.Value)
+			case "most refused account":
+				r.User(e.Value)
+			}
 		}
 	}
 }

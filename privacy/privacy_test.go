@@ -286,3 +286,16 @@ func TestALogLineThatIsCutInsideAQuoteIsMaskedToItsEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusedHostsAndAccountsAreMaskedInARecordingWithoutMarks(t *testing.T) {
+	s := clients(0)
+	s.Events = []model.Event{{Text: "over after 9s: Logins are refused on db1, 3 a second, account payroll, from 10.9.8.7"}}
+	s.Findings = []model.Finding{{Evidence: []model.Evidence{
+		{Variable: "most refused account", Value: "audit"}, {Variable: "most refused host", Value: "10.9.8.6"},
+	}}}
+	private := NewRedactor().Snapshot(s)
+	left := private.Events[0].Text + asJSON(t, private.Findings)
+	if strings.Contains(left, "payroll") || strings.Contains(left, "audit") || strings.Contains(left, "10.9.8.") {
+		t.Error(left)
+	}
+}

@@ -53,7 +53,14 @@ func (r *Redactor) unmarked(text string) string {
 	return out
 }
 
+// refusedLogins matches the title of that finding, and captures an account and a host that no recording has elsewhere.
+var refusedLogins = regexp.MustCompile(`Logins are refused on .*?(?:, account (.+?))?(?:, from (\S+))?(?: \(.*\))?$`)
+
 func (r *Redactor) sentence(text string) string {
+	if who := refusedLogins.FindStringSubmatch(text); who != nil {
+		r.User(who[1])
+		r.Host(who[2])
+	}
 	if parts := ddlSummary.FindStringSubmatch(text); parts != nil {
 		return r.replaceNames(parts[1]) + parts[2] + r.replaceNames(parts[3])
 	}
