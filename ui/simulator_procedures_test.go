@@ -118,6 +118,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R").shows("Full crash: no node is in a group", "unreachable means", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
+		s.shows("3  Mark db", "5  Start the server")
 		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {

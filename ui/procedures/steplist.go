@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -48,12 +49,13 @@ func (w *Walkthrough) Place() string {
 		return ""
 	}
 	next, all := len(w.done)+1, len(w.done)+len(m.Then)
+	stops := m.Order != nil && (m.Order.Action == service.Stop || m.Order.Action == service.Kill)
 	switch {
-	case m.Kind == steps.Act:
+	case m.Kind == steps.Act && !stops:
 		return fmt.Sprintf("step %d of %d", next, all+1)
-	case m.Kind == steps.Ask && len(m.Then) == 0:
+	case m.Kind != steps.Watch && len(m.Then) == 0:
 		return fmt.Sprintf("step %d", next)
-	case m.Kind == steps.Ask: // what is found or answered may add steps, or save some
+	case m.Kind != steps.Watch: // an answer, or what is found on a stopped server, may add steps or save some
 		return fmt.Sprintf("step %d of about %d", next, all+1)
 	case len(m.Then) > 0:
 		return fmt.Sprintf("before step %d of about %d", next, all)
