@@ -324,7 +324,8 @@ func TestHostsAreReadByEnterAndPositionsRecoveredByYOnly(t *testing.T) {
 		s.Tick(3).Has("Recover the positions of db1, db2 and db3", "y runs it").Press("Enter", "n", "Y", "x")
 		g.wants(t, "read read [db1 db2 db3]")
 		g.then, g.prints = actMove(), []string{"InnoDB: log sequence number 51966", "WSREP: Recovered position: 4a9c:48210"}
-		s.Press("y").Has("recovering positions, for", "── Output", "db1: WSREP: Recovered position: 4a9c:48210").Tick(4).Has("Bootstrap the cluster from db2")
+		s.Press("y").Has("recovering positions, for", "── Output", "db1: WSREP: Recovered position: 4a9c:48210")
+		s.Tick(4).Has("Bootstrap the cluster from db2")
 		g.wants(t, "read read [db1 db2 db3]", "read position [db1 db2 db3]")
 	})
 }
@@ -389,7 +390,8 @@ func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").Has("Running")
 		g.run.news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "Primary and Synced"}
 		close(g.run.news)
-		s.settle().Has("checking the cluster", "1  Bootstrap the cluster from db2: done, Primary and Synced").Tick(1).Has("Done: The cluster is whole", "1  Bootstrap")
+		s.settle().Has("checking the cluster", "1  Bootstrap the cluster from db2: done, Primary and Synced")
+		s.Tick(1).Has("Done: The cluster is whole", "1  Bootstrap")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
 }
@@ -398,7 +400,8 @@ func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it").Tick(3).Has("Running", "galera_new_cluster")
+		s.Has("Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it")
+		s.Tick(3).Has("Running", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
@@ -449,7 +452,8 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is de")
 		g.set(sideMove())
-		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?").Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("db3 is de").Press("Enter")
+		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?")
+		s.Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("db3 is de").Press("Enter")
 		g.wants(t, "again")
 	})
 }
@@ -492,7 +496,8 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		next := watchMove()
 		next.Title = "Waiting for db1, which receives its data from db2 by SST, 97 % done, for 9 min"
 		g.set(next)
-		s.Tick(1).Has("97 % done", "Watching for ").Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
+		s.Tick(1).Has("97 % done", "Watching for ")
+		s.Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
 		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
 		s.Tick(1).Has("The next step has changed", "Done: The cluster is whole")
