@@ -120,7 +120,8 @@ func largeOn(v *rule.View, nodes []*model.Node) *cause {
 	by := ""
 	if w := v.Past.Large.Origin(query); w != nil {
 		most, by = max(most, w.Rows), " by "+mark.User(w.User)+" from "+w.Node
-		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", fmt.Sprintf("thread %d of %s, %d rows", w.Thread, mark.User(w.User), w.Rows)))
+		author := fmt.Sprintf("thread %d of %s, %d rows", w.Thread, mark.User(w.User), w.Rows)
+		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", author))
 	}
 	c.text = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {
