@@ -19,8 +19,8 @@ func fill(t *testing.T, v reflect.Value, rng *rand.Rand) {
 		if v.FieldByName("Known").IsValid() && rng.IntN(3) == 0 {
 			return // unknown
 		}
-		for i := range v.NumField() {
-			fill(t, v.Field(i), rng)
+		for _, field := range v.Fields() {
+			fill(t, field, rng)
 		}
 	case reflect.String:
 		v.SetString([]string{"", "app", "SELECT 'größe…'", "\x00\xff"}[rng.IntN(4)])
