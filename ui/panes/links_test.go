@@ -26,7 +26,8 @@ func TestPrivacyHidesTheReplicationAccountAndApplierStates(t *testing.T) {
 		set(n.Sample, &n.Links()[0])
 		for _, private := range []bool{false, true} {
 			e := &console.Env{Kit: draw.Kit{St: &draw.Styles{}, G: &draw.Glyphs{}}, Privacy: private, Snap: &model.Snapshot{Nodes: []*model.Node{n}}}
-			if text := fmt.Sprint(linkSections(e, &nodeRow{Node: n})); strings.Contains(text, "alice") == private {
+			text := fmt.Sprint(e.Arrange(linkSections(e, &nodeRow{Node: n}), 160, 50))
+			if strings.Contains(text, "alice") == private {
 				t.Errorf("%s, privacy %t: %s", name, private, text)
 			}
 		}
