@@ -3,7 +3,6 @@ package statements
 import (
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // previewHeight returns the height of the preview under a list: 0 on small screens or without a selection. It does not
@@ -33,14 +32,4 @@ func threadPreview(e *console.Env, t *threads.Thread, width, height int) []strin
 	}
 	d := &detail{key: t.Key(), node: t.Node, process: *t.Process, trx: t.Trx, wait: t.Wait, blocks: t.Blocks}
 	return fitPreview(e, append(d.textLines(e, width), d.head(e, width)...), width, height)
-}
-
-// digestPreview renders the selected digest's text and statistics.
-func (p *top) digestPreview(r *topRow, width, height int) []string {
-	if height == 0 || r == nil {
-		return nil
-	}
-	m := &topDetail{p: p, row: *r}
-	lines := p.e.AppendWrapped([]string{p.e.Rule(width, "Digest", m.heading(), "", "")}, p.e.St.Text, p.Title(r), width)
-	return fitPreview(p.e, append(lines, p.e.Columns([]draw.Section{p.numbers(r), p.About(r)}, width)...), width, height)
 }

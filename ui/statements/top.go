@@ -21,6 +21,7 @@ type top struct {
 	from       []topsql.Node
 	ahead      bool              // the display is paused and the numbers are newer
 	names      map[string]string // node names by ID
+	sql        draw.SQLView      // of the preview
 }
 
 var (
@@ -117,9 +118,9 @@ func (p *top) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String())
 		return p.e.Fit(lines, width, height)
 	}
-	rest := previewHeight(p.List.Current() != nil, height)
+	rest := p.previewLines(height-len(lines), height)
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-rest)
-	return p.e.Fit(append(lines, p.digestPreview(p.List.Current(), width, rest)...), width, height)
+	return p.e.Fit(append(lines, p.preview(width, rest)...), width, height)
 }
 
 func (p *top) rule(width int) string {
