@@ -2,7 +2,6 @@ package panes
 
 import (
 	"slices"
-	"time"
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -18,6 +17,7 @@ type flowControl struct {
 	e       *console.Env
 	pausing []flowRow // the nodes that pause the group
 	lagging []flowRow // those that fall behind without pausing it
+	suspect string    // ID of the node that did either last
 	scale   int       // width of the labels to the right of the timeline
 }
 
@@ -54,6 +54,7 @@ func (p *flowControl) Refresh() {
 		p.List.Sort = "state" // as in the Overview: the worst must not be below the fold
 	}
 	p.List.Set(rows)
+	p.follow()
 }
 
 func (p *flowControl) Keys() []console.Action {
@@ -79,7 +80,7 @@ func (p *flowControl) View(width, height int) []string {
 	lines = append(lines, p.nodeRule(width, nodes-1))
 	lines = p.List.Append(lines, p.e.Kit, width, nodes)
 	lines = append(lines, words...)
-	lines = append(lines, p.episodes(width, height-len(lines))...)
+	lines = append(lines, p.insight(width, height-len(lines))...)
 	return p.e.Fit(lines, width, height)
 }
 
@@ -129,10 +130,10 @@ const (
 func (p *flowControl) timeline(width, rows int, senders []sender) []string {
 	e := p.e
 	room := p.graphWidth(width)
-	points := p.history(room)
+	points := e.Plot(e.Snap.Nodes, metrics.Paused, room, true)
 	lines := make([]string, 0, rows+len(senders)+1)
 	for row := range rows {
-		l := e.Line(width).To(1 + room - len(points))
+		l := e.Line(width).To(1)
 		p.strip(l, points, draw.Graph(e.G, points, 1, row, rows))
 		switch {
 		case row == 0:
@@ -145,7 +146,7 @@ func (p *flowControl) timeline(width, rows int, senders []sender) []string {
 	for i := range senders {
 		lines = append(lines, p.senderLine(&senders[i], width, room))
 	}
-	return append(lines, p.timeAxis(width, room, len(points)))
+	return append(lines, p.timeAxis(width, room))
 }
 
 // strip draws points, emitting one style change per run of the same colour.
@@ -172,28 +173,13 @@ func pausedGraphStyle(e *console.Env, v model.Real) draw.Style {
 	return e.St.Graph
 }
 
-func (p *flowControl) timeAxis(width, room, points int) string {
-	l := p.e.Line(width)
-	back := ""
-	if span := p.e.Snap.Interval * time.Duration(p.e.TicksPerColumn(room)*max(0, points-1)); p.e.Span > 0 {
-		back = p.e.SpanLabel() + " ago"
-	} else if span > 0 {
-		back = draw.Coarse(span) + " ago"
-	}
-	if start := 1 + room - points; start+draw.Cells(back)+8 < room {
-		l.To(start).Put(p.e.St.Dim, back)
-	} else if draw.Cells(back)+8 < room {
-		l.To(1).Put(p.e.St.Dim, back)
+// timeAxis labels the two ends of the timeline.
+func (p *flowControl) timeAxis(width, room int) string {
+	l := p.e.Line(width).To(1)
+	if back := p.e.PlotSpanLabel() + " ago"; draw.Cells(back)+8 < room {
+		l.Put(p.e.St.Dim, back)
 	}
 	return l.To(max(1+room-3, l.At)).Put(p.e.St.Dim, "now").String()
-}
-
-// history returns the paused share over time, as the maximum over all nodes.
-func (p *flowControl) history(width int) []model.Real {
-	if p.e.Span > 0 {
-		return p.e.LongBars(metrics.Paused, width, true)
-	}
-	return p.e.Bars(p.e.Snap.Nodes, metrics.Paused, width, p.e.TicksPerColumn(width), true)
 }
 
 func (p *flowControl) nodeRule(width, shown int) string {

@@ -11,9 +11,8 @@ import (
 
 // sender is a node that paused the group during the period shown.
 type sender struct {
-	name   string
-	points []model.Real // the paused share of the ticks in which it asked for a pause
-	sum    float64
+	*model.Node
+	sum float64
 }
 
 // Width limits for the scale and sender names to the right of the timeline.
@@ -29,8 +28,8 @@ func (p *flowControl) senders(width, most int) []sender {
 	p.scale = minScaleWidth
 	var all []sender
 	for _, n := range p.e.Snap.Nodes {
-		x := sender{name: n.Name, points: p.senderPoints(n, p.graphWidth(width))}
-		for _, v := range x.points {
+		x := sender{Node: n}
+		for _, v := range p.senderPoints(n, p.graphWidth(width)) {
 			x.sum += v.V
 		}
 		if x.sum > 0 {
@@ -40,29 +39,25 @@ func (p *flowControl) senders(width, most int) []sender {
 	slices.SortStableFunc(all, func(a, b sender) int { return cmp.Compare(b.sum, a.sum) })
 	all = all[:min(len(all), most)]
 	for i := range all {
-		p.scale = min(max(p.scale, draw.Cells(all[i].name)+4), maxScaleWidth)
+		p.scale = min(max(p.scale, draw.Cells(all[i].Name)+4), maxScaleWidth)
 	}
 	return all
 }
 
-// senderPoints returns a node's pauses over the period of the timeline.
+// senderPoints returns the paused share of the ticks in which a node asked for a pause, over the period of the timeline.
 func (p *flowControl) senderPoints(n *model.Node, room int) []model.Real {
-	if p.e.Span > 0 {
-		points, _ := p.e.LongHistory(n.ID, metrics.PauseCaused, room)
-		return slices.Clone(points)
-	}
-	return p.e.Bars([]*model.Node{n}, metrics.PauseCaused, room, p.e.TicksPerColumn(room), true)
+	return p.e.Plot([]*model.Node{n}, metrics.PauseCaused, room, true)
 }
 
 // senderLine renders one node's pauses, aligned with the timeline.
 func (p *flowControl) senderLine(x *sender, width, room int) string {
-	points := x.points[max(0, len(x.points)-room):]
-	l := p.e.Line(width).To(1 + room - len(points))
+	points := p.senderPoints(x.Node, room)
+	l := p.e.Line(width).To(1)
 	p.strip(l, points, func(i int) string {
 		if !points[i].Known || points[i].V <= 0 {
 			return " "
 		}
 		return p.e.G.Bar(points[i], 1, 0)
 	})
-	return l.To(2+room).Put(p.e.St.Accent, p.e.G.Sends+" "+x.name).String()
+	return l.To(2+room).Put(p.e.St.Accent, p.e.G.Sends+" "+x.Name).String()
 }
