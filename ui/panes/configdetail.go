@@ -69,7 +69,17 @@ func (m *configDetail) Body(s *console.Console, width, height int) []string {
 			m.row = *r
 		}
 	}
-	e, r := &s.Env, &m.row
+	e := &s.Env
+	lines := m.problems(e, width)
+	for _, section := range m.nodes(e) {
+		lines = append(lines, section.Lines(e.Kit, width)...)
+	}
+	return m.Window(append(lines, dialogs.PersistLines(e, m.persistLines(e), width)...), height)
+}
+
+// problems renders the setting's name and what is wrong with it.
+func (m *configDetail) problems(e *console.Env, width int) []string {
+	r := &m.row
 	lines := []string{e.Rule(width, r.Name, r.Class.String(), "", "")}
 	put := func(st draw.Style, text string) { lines = e.AppendWrapped(lines, st, text, width) }
 	if r.Wrong != "" && len(r.Findings) == 0 {
@@ -87,16 +97,20 @@ func (m *configDetail) Body(s *console.Console, width, height int) []string {
 		_, st := configSign(e, r)
 		put(st, r.pending[i].String())
 	}
-	for i, n := range m.p.matrix.Nodes {
-		if i < len(r.Cells) {
-			lines = append(lines, m.node(e, n, i, width)...)
-		}
-	}
-	return m.Window(append(lines, dialogs.PersistLines(e, m.persistLines(e), width)...), height)
+	return lines
 }
 
-// node renders the setting on one node.
-func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []string {
+func (m *configDetail) nodes(e *console.Env) (nodes []draw.Section) {
+	for i, n := range m.p.matrix.Nodes {
+		if i < len(m.row.Cells) {
+			nodes = append(nodes, m.node(e, n, i))
+		}
+	}
+	return nodes
+}
+
+// node describes the setting on one node.
+func (m *configDetail) node(e *console.Env, n *model.Node, i int) draw.Section {
 	c := &m.row.Cells[i]
 	sec := draw.Section{Title: n.Name}
 	add := func(name, value string, st draw.Style) {
@@ -106,7 +120,7 @@ func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []strin
 	}
 	if !c.Known {
 		add("value", "unknown: the node has not reported its settings since it started", e.St.Dim)
-		return sec.Lines(e.Kit, width)
+		return sec
 	}
 	value, st := configValue(e, &configRow{Row: m.row.Row, drifts: make([]settings.Drift, len(m.row.Cells))}, i)
 	if c.Value != "" { // show the full raw value
@@ -128,7 +142,7 @@ func (m *configDetail) node(e *console.Env, n *model.Node, i, width int) []strin
 	if c.Fixed {
 		add("to change it", "needs a restart", e.St.Dim)
 	}
-	return sec.Lines(e.Kit, width)
+	return sec
 }
 
 // origin describes where a value comes from.
@@ -154,6 +168,21 @@ func origin(a *model.Assignment) string {
 		b.WriteString(" by " + a.By)
 	}
 	return b.String()
+}
+
+// inFull renders the details of the selected setting, or else the first, in exactly height lines; nil if these are too few.
+func (p *Configuration) inFull(width, height int) []string {
+	const fewest = 8
+	r := p.List.CurrentOrFirst()
+	if r == nil || height < fewest {
+		return nil
+	}
+	detail := newConfigDetail(p, r)
+	lines := append(detail.problems(p.e, width), p.e.Columns(detail.nodes(p.e), width)...)
+	if len(lines) > height {
+		lines[height-1] = p.e.Line(width).To(1).Put(p.e.St.Dim, p.e.G.Ellipsis+" more in the details of the setting (Enter)").String()
+	}
+	return p.e.Fit(lines, width, height)
 }
 
 // Preview renders what is wrong with the selected setting.

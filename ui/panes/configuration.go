@@ -181,7 +181,10 @@ func (p *Configuration) View(width, height int) []string {
 	if p.view > 0 && !p.viewPinned && p.List.Filter == nil {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.allClearText()).String())
 	}
-	about := p.Preview(width, height)
+	about := p.inFull(width, p.List.Spare(height-len(lines)))
+	if about == nil {
+		about = p.Preview(width, height)
+	}
 	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
 	lines[0] = p.rule(width) // again, now that the layout is known
 	return p.e.Fit(append(lines, about...), width, height)

@@ -197,7 +197,7 @@ func (p *Locks) View(width, height int) []string {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Warn, strings.Join(limits, "; ")).String())
 	}
 	about := p.Preview(width, height)
-	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-len(about))
+	lines = p.List.Append(lines, p.e.Kit, width, height-len(lines)-max(len(about), p.List.Spare(height-len(lines))))
 	return p.e.Fit(append(lines, about...), width, height)
 }
 
@@ -284,10 +284,11 @@ func (p *Locks) blindSpots() []string {
 	return reasons
 }
 
-// Preview renders details of the selected thread, if there is room.
+// Preview renders details of the selected thread, or else the first, if there is room.
 func (p *Locks) Preview(width, height int) []string {
-	r := p.List.Current()
-	if r == nil || r.queue != nil || height < 14 {
+	r := p.List.CurrentOrFirst()
+	crowded := !p.List.Selected && p.List.Spare(height) < height/3
+	if r == nil || r.queue != nil || height < 14 || crowded {
 		return nil
 	}
 	e := p.e
@@ -318,7 +319,7 @@ func (p *Locks) Preview(width, height int) []string {
 	}
 	text, st := lockStatement(e, r)
 	parts := draw.Wrap(text, width-4, 0)
-	for _, part := range parts[:min(2, len(parts))] {
+	for _, part := range parts[:min(max(2, p.List.Spare(height)/2), len(parts))] {
 		lines = append(lines, e.Line(width).To(3).Put(st, part).String())
 	}
 	return lines

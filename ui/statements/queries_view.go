@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -85,12 +87,23 @@ func (q *Queries) View(width, height int) []string {
 	if q.grouped() {
 		lines = q.Groups.Append(lines, q.e.Kit, width, height-len(lines))
 	} else {
-		rest := previewHeight(q.List.Current() != nil, height)
+		shown := q.previewed(height - len(lines))
+		rest := previewHeight(shown != nil, height)
 		lines = q.List.Append(lines, q.e.Kit, width, height-len(lines)-rest)
-		lines = append(lines, threadPreview(q.e, q.List.Current(), width, rest)...)
+		lines = append(lines, threadPreview(q.e, shown, width, rest)...)
 	}
 	lines[0] = q.head(width) // last, because it counts the columns that did not fit
 	return q.e.Fit(lines, width, height)
+}
+
+// previewed returns the selected thread. Without one it returns the first, if the list leaves room and that thread has
+// run long enough to be read.
+func (q *Queries) previewed(height int) *threads.Thread {
+	t := q.List.CurrentOrFirst()
+	if t == nil || q.List.Selected || t.Time >= 2*time.Second && q.List.Spare(height) >= height/3 {
+		return t
+	}
+	return nil
 }
 
 // head renders the heading with the numbers of listed, hidden and tagged threads.
