@@ -31,10 +31,9 @@ func applierSections(e *console.Env, n *nodeRow) []draw.Section {
 		}
 	}
 	if text := appliersByState(e, n.Sample); len(out) == 0 && text != "" {
-		column := draw.Section{Title: "Parallel appliers", Facts: []draw.Fact{e.Plain("now", text)}}
-		wide := column // the states are whole sentences
-		wide.Wide = func(width int) []string { return column.Lines(e.Kit, width)[1:] }
-		out = append(out, wide)
+		out = append(out, draw.Section{Title: "Parallel appliers", Wide: func(width int) []string {
+			return e.AppendWrapped(nil, e.St.Text, text, width)
+		}})
 	}
 	return out
 }

@@ -172,7 +172,8 @@ func (m *nodeMatrix) click(x, y int) {
 
 // cells returns the facts of some nodes as text, folded or not, under a row with their names.
 func (m *nodeMatrix) cells(of []*nodeRow) [][]string {
-	names, states := []string{"node"}, []string{"now"}
+	begin := func(label string) []string { return append(make([]string, 0, 1+len(of)), label) }
+	names, states := begin("node"), begin("now")
 	for _, n := range of {
 		state := n.cond.String()
 		if !n.Up() && n.Sample != nil {
@@ -180,9 +181,9 @@ func (m *nodeMatrix) cells(of []*nodeRow) [][]string {
 		}
 		names, states = append(names, n.Name), append(states, state)
 	}
-	out := [][]string{names, states}
+	out := append(make([][]string, 0, 2+len(m.rows.Rows)), names, states)
 	for _, l := range m.rows.Rows {
-		row := []string{l.fact.label}
+		row := begin(l.fact.label)
 		for _, n := range of {
 			text := ""
 			if in, covered := l.section.inspect(m.p.e, n); covered {

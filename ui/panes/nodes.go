@@ -2,6 +2,7 @@ package panes
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,7 +41,7 @@ func NewNodes(e *console.Env) console.Pane {
 		Cell:    func(n *nodeRow) (string, draw.Style) { return strconv.Itoa(p.outliers.nodes[n.ID]), "" },
 		Compare: func(a, b *nodeRow) int { return cmp.Compare(p.outliers.nodes[a.ID], p.outliers.nodes[b.ID]) },
 	}
-	columns := append(nodeColumns(e)[:2:2], differs)
+	columns := slices.Concat(nodeColumns(e)[:2], []table.Column[nodeRow]{differs})
 	columns[0].Compare = membersFirst
 	p.Of, p.List = "nodes", &table.Table[nodeRow]{
 		Columns: columns,
