@@ -252,7 +252,10 @@ func (c *crawler) crawl(pane int, rewound bool) {
 	c.resize([2]int{120, 30})
 	prepare()
 	c.resize([2]int{80, 24}, [2]int{120, 30}, [2]int{160, 50})
-	for i := 0; i < len(c.actions()); i++ {
+	for i := 0; ; i++ {
+		if i >= len(c.actions()) { // an action may change the list
+			return
+		}
 		a, own := c.actions()[i], i < len(c.userKeys())+len(c.Pane().Keys())
 		c.way = a.Name
 		if own {

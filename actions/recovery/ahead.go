@@ -21,24 +21,7 @@ func (w *world) ahead(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
 		return []string{"Stop the servers that are given up", "Bring them back by SST"}
 	}
-	does := func(n *node, actions ...string) bool {
-		return m.Order != nil && m.Order.Node == n.ID && slices.Contains(actions, m.Order.Action)
-	}
-	var stops, starts []string
-	losers := w.losers()
-	for _, n := range w.members {
-		givenUp := n.state == inPrimary && len(w.primaries) > 1 && slices.Contains(losers, n.ID)
-		stopsNow := does(n, service.Stop, service.Kill, opStopSQL)
-		stopsLater := givenUp && !stopsNow || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
-		if stopsLater {
-			stops = append(stops, "Stop the server of "+n.Name)
-		}
-		// Without a Primary Component, those that still have a group follow the one that is made Primary.
-		comesByItself := n.state == inPrimary || n.state == isJoining || n.state == nonPrimary && len(w.primaries) == 0
-		if (stopsNow || stopsLater || !comesByItself) && !n.dead && !does(n, returns...) {
-			starts = append(starts, "Bring "+n.Name+" back")
-		}
-	}
+	stops, starts := w.nodesAhead(m)
 	founds := m.Order != nil && (bootstraps(*m.Order) || m.Order.Action == opMakePrimary)
 	if len(w.primaries) > 0 || founds {
 		return append(stops, starts...)
@@ -49,4 +32,32 @@ func (w *world) ahead(m *steps.Move) []string {
 	// Which node comes first is not known yet.
 	others := slices.Repeat([]string{"Bring the next node back"}, max(0, len(starts)-1))
 	return slices.Concat(stops, []string{"Bootstrap the cluster from the most advanced node"}, others)
+}
+
+// nodesAhead forecasts the stops and the starts of single nodes after m.
+func (w *world) nodesAhead(m *steps.Move) (stops, starts []string) {
+	losers := w.losers()
+	for _, n := range w.members {
+		givenUp := n.state == inPrimary && len(w.primaries) > 1 && slices.Contains(losers, n.ID)
+		stopsNow := orders(m, n, service.Stop, service.Kill, opStopSQL)
+		stopsLater := (givenUp && !stopsNow) || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
+		if stopsLater {
+			stops = append(stops, "Stop the server of "+n.Name)
+		}
+		out := stopsNow || stopsLater || !w.needsNoStart(n)
+		if out && !n.dead && !orders(m, n, returns...) {
+			starts = append(starts, "Bring "+n.Name+" back")
+		}
+	}
+	return stops, starts
+}
+
+// orders reports whether m does one of some actions to a node.
+func orders(m *steps.Move, n *node, actions ...string) bool {
+	return m.Order != nil && m.Order.Node == n.ID && slices.Contains(actions, m.Order.Action)
+}
+
+// needsNoStart reports whether a node is in the group or comes by itself, as non-Primary nodes do once one is made Primary.
+func (w *world) needsNoStart(n *node) bool {
+	return n.state == inPrimary || n.state == isJoining || (n.state == nonPrimary && len(w.primaries) == 0)
 }
