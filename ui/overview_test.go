@@ -1,14 +1,19 @@
 package ui
 
 import (
+	"context"
 	"fmt"
+	"iter"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -109,6 +114,39 @@ func TestGroupsOfSimilarWeightKeepTheirOrder(t *testing.T) {
 		if rows := s.drawnLines("select ? from"); len(rows) != 2 || !strings.Contains(rows[0], "from a") {
 			t.Fatalf("tick %d: %q", s.Snap.Tick, rows)
 		}
+	}
+}
+
+func TestTheDemoFillsTheScreenAtOnceAndStaysCalm(t *testing.T) {
+	const width, height = 160, 50
+	var s *shell
+	var before []string
+	ticks, changed := 0, 0
+	played(t, demo.Options{Scenario: "calm"}, time.Minute, func(sim *demo.Cluster, snap *model.Snapshot) {
+		if s == nil {
+			past := func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, time.Second) }
+			s = staticShell(t, nil, console.Options{PastMetrics: past}, 0)
+			s.handle(s.loadRecorded())
+		}
+		s.addSnapshot(snap)
+		if sim.Now() < 3*time.Second {
+			return
+		}
+		now := s.drawnLines("")
+		used := slices.DeleteFunc(slices.Clone(now), func(line string) bool { return strings.TrimSpace(line) == "" })
+		if writes := s.Plot(snap.Nodes, metrics.Replicated, 40, false); len(used) < 45 || writes[0].V == 0 || s.PlotSpan() != 5*time.Minute {
+			t.Fatalf("after %v, %d lines are used:\n%s", sim.Now(), len(used), strings.Join(now, "\n"))
+		}
+		for y := range before {
+			changed += differing([]rune(before[y]), []rune(now[y]))
+		}
+		before = now
+		ticks++
+	})
+	if share := float64(changed) / float64(ticks*width*height); ticks < 50 || share > 0.1 {
+		t.Errorf("in %d ticks, %.0f %% of the cells change each second", ticks, share*100)
+	} else {
+		t.Logf("%.1f %%", share*100)
 	}
 }
 

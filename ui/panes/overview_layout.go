@@ -20,10 +20,7 @@ const (
 // View renders the topology, charts, nodes, running statements and events. The charts give way when the topology grows,
 // so that the rows below stay in place.
 func (o *Overview) View(width, height int) []string {
-	var lines []string
-	if !o.simple() {
-		lines = slices.Clone(topologyLines(o.e, width, o.topologyHeight(height)))
-	}
+	lines := slices.Clone(topologyLines(o.e, width, o.topologyHeight(height)))
 	nodes := min(len(o.nodes.Rows), manyNodes) + 2
 	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lists := max(listLines, height/3)
@@ -31,7 +28,7 @@ func (o *Overview) View(width, height int) []string {
 		lists = height / 2
 	}
 	if slices.ContainsFunc(o.e.Snap.Nodes, func(n *model.Node) bool { return n.Sample != nil }) {
-		lines = append(lines, chartLines(o.e, width, min(height-len(lines)-nodes-lists, 1+max(height/7, minChart)))...)
+		lines = append(lines, chartLines(o.e, width, height-len(lines)-nodes-lists)...)
 	}
 	lines = o.appendNodes(lines, width, height)
 	lines = o.appendLong(lines, long, width, height)
