@@ -1,9 +1,7 @@
 package rule
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
@@ -14,7 +12,7 @@ import (
 // Past is what a diagnosis remembers from snapshot to snapshot.
 type Past struct {
 	steady int                  // snapshots in a row with the same membership
-	shape  string               // the membership, as text
+	shape  []seat               // the membership
 	nodes  map[string]*NodePast // by ID
 
 	Arbitration Arbitration
@@ -63,7 +61,7 @@ func (p *Past) Node(id string) *NodePast {
 // Add records a snapshot.
 func (p *Past) Add(s *model.Snapshot) {
 	shape := membership(s)
-	if shape == p.shape {
+	if slices.Equal(shape, p.shape) {
 		p.steady++
 	} else {
 		p.steady, p.shape = 1, shape
@@ -127,13 +125,20 @@ func (p *NodePast) updateDelivery(latency string, now time.Time) {
 const viewSettles = 3 * time.Second
 
 // membership returns a fingerprint of all nodes' views.
-func membership(s *model.Snapshot) string {
-	var b strings.Builder
-	for _, n := range s.Nodes {
+func membership(s *model.Snapshot) []seat {
+	seats := make([]seat, len(s.Nodes))
+	for i, n := range s.Nodes {
 		st := n.Status()
-		fmt.Fprintf(&b, "%s %t %s %d %d %s %s;", n.ID, n.Up(), st.ClusterStatus, st.ConfID.V, st.ClusterSize.V, st.IncomingAddrs, st.EVSState)
+		seats[i] = seat{n.ID, st.ClusterStatus, st.IncomingAddrs, st.EVSState, st.ConfID.V, st.ClusterSize.V, n.Up()}
 	}
-	return b.String()
+	return seats
+}
+
+// seat is what one node says of the membership.
+type seat struct {
+	node, status, members, evs string
+	view, size                 int64
+	up                         bool
 }
 
 // updateLag tracks the lag of the node's first link.

@@ -41,7 +41,7 @@ func (p *flowControl) Demand() model.Subject {
 func (p *flowControl) Refresh() {
 	members := p.e.Snap.Members() // sources and replicas take no part in flow control
 	rows := slices.DeleteFunc(flowRows(p.e), func(r flowRow) bool { return members.Node(r.ID) == nil && !r.InGroup() })
-	p.pausing, p.lagging = p.pausing[:0], p.lagging[:0]
+	p.pausing, p.lagging = nil, nil // the old arrays would keep their snapshots alive
 	for i := range rows {
 		switch {
 		case rows[i].flow.Brake != "":

@@ -45,7 +45,13 @@ type Busy struct {
 
 // NewBusy collects the running statements of all nodes that answer.
 func NewBusy(s *model.Snapshot) Busy {
-	var b Busy
+	listed := 0
+	for _, n := range s.Nodes {
+		if n.Up() {
+			listed += len(n.Sample.Processes.Rows)
+		}
+	}
+	b := Busy{Rows: make([]BusyRow, 0, listed)} // growing it would make four times the garbage
 	for place, n := range s.Nodes {
 		if !n.Up() {
 			continue
