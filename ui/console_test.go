@@ -130,9 +130,8 @@ func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 		s.Tick(1).Press("s").Has("Columns of the running statements").Press("Down", "Enter").Row(-1).Has("running statements sorted by state, smallest first")
 		s.Press("S").Row(-1).Has("running statements sorted by state, largest first")
 		s.Press("Down", "S").Row(-1).Has("nodes sorted by node, largest first")
-		s.Line("● Synced").Has("db3")
-		if first := s.Row(9).text; !strings.Contains(first, "db3") {
-			t.Errorf("the first node is in %q", first)
+		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], "db3") {
+			t.Errorf("the nodes are %q", rows)
 		}
 	})
 }

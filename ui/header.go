@@ -123,7 +123,12 @@ func verdictLine(s *console.Console, keys string) string {
 		v.more = ""
 	}
 	left := room - l.At - draw.Cells(v.more+v.since)
-	l.Clip(text, " "+abbreviate(&s.Env, v.text, left-1), left).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
+	shown := abbreviate(&s.Env, v.text, left-1)
+	var spans []draw.Span
+	if back == "" { // they have no background
+		spans = s.Spans(shown)
+	}
+	l.Clip(text, " ", left).Spans(text, shown, spans, left-1).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
 	if age != "" {
 		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
 	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {

@@ -81,6 +81,7 @@ func Propose(s *console.Console, of proposal) {
 // OnSnapshot rebuilds the plan, even while the display is paused: actions always use the newest data.
 func (m *DialogMode) OnSnapshot(s *console.Console) {
 	m.Plan, m.changes = m.Proposal.Plan(s.Present())
+	s.LearnPlan(m.Plan)
 	if m.pending != "" {
 		m.InitialSteps = len(m.Plan.Steps)
 		m.Ask(s.Now()) // the user has not seen the plan yet

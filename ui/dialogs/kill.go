@@ -22,14 +22,6 @@ type KillSuggester interface {
 	Longest() []threads.Thread // at most one
 }
 
-// defaultTarget returns the thread that x kills when nothing is selected.
-func defaultTarget(s *console.Console) []threads.Thread {
-	if o, ok := activeSelector(s).(KillSuggester); ok && len(o.SelectedThreads()) == 0 && s.WhyReadOnly() == "" {
-		return o.Longest()
-	}
-	return nil
-}
-
 // ThreadMatcher is a pane in which all threads that match the filter can be killed at once.
 type ThreadMatcher interface {
 	console.Pane
@@ -44,9 +36,6 @@ func KillKeys(s *console.Console) []console.Action {
 	}
 	one := console.Do("kill the query of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Query) }, "x").
 		Unless(func() string { return whyNoKill(s) })
-	if longest := defaultTarget(s); len(longest) > 0 {
-		one = console.Do("kill the query that has run longest; shows it and asks first", func(s *console.Console) { Kill(s, longest, kill.Query) }, "x")
-	}
 	keys := []console.Action{
 		one,
 		console.Do("kill the connection of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Connection) }, "X").
@@ -107,9 +96,6 @@ func KillHints(s *console.Console) []console.Hint {
 	}
 	chosen := len(activeSelector(s).SelectedThreads())
 	switch {
-	case len(defaultTarget(s)) > 0:
-		t := defaultTarget(s)[0] // not always the first row: backups are skipped
-		return append([]console.Hint{{Keys: "x", Word: "kill " + model.Printable(s.User(t.User), 12) + " on " + t.Node.Name}}, matchHints(s)...)
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
 	case chosen == 0:
