@@ -55,6 +55,23 @@ func TestAGraphIsNeverMostlyBlankAndItsSpanIsTrue(t *testing.T) {
 	}
 }
 
+func TestAYoungGraphScrollsOnlyEveryFewTicks(t *testing.T) {
+	e, add := rising()
+	var before []model.Real
+	scrolls := 0
+	for tick := 1; tick <= 60; tick++ {
+		add(time.Second)
+		points := e.Plot(e.Snap.Nodes, metrics.Questions, 48, true)
+		if tick > 10 && !slices.Equal(points[:32], before[:32]) {
+			scrolls++
+		}
+		before = points
+	}
+	if scrolls != 10 {
+		t.Errorf("it scrolled %d times in 50 ticks", scrolls)
+	}
+}
+
 func TestTheSpanOfAGraphStaysTrueWhenTheIntervalChanges(t *testing.T) {
 	e, add := rising()
 	for range 270 {

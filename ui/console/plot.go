@@ -64,7 +64,7 @@ func (e *Env) Plot(of []*model.Node, m metrics.Metric, columns int, most bool) [
 		return out
 	}
 	// Columns start at fixed ticks, so the graph scrolls only when one is full.
-	last := (now*columns - 1) / span
+	last := (scrolledTo(now, span, columns)*columns - 1) / span
 	start := func(column int) int { return column * span / columns }
 	values := e.combined(of, m, now-start(max(0, last-columns+1)), most)
 	first := now - len(values)
@@ -72,11 +72,26 @@ func (e *Env) Plot(of []*model.Node, m metrics.Metric, columns int, most bool) [
 		column := last - columns + 1 + i
 		from := start(column)
 		to := min(max(start(column+1), from+1), now) // a tick takes several columns while the span is short
-		if column >= 0 && to > first {
+		switch {
+		case from >= now: // the newest bar is wider until the graph scrolls
+			out[i] = out[i-1]
+		case column >= 0 && to > first:
 			out[i] = summary(values[max(0, from-first):to-first], most)
 		}
 	}
 	return out
+}
+
+// scrolledTo returns the tick at the right end of a graph. Scrolling redraws all of it, so a young graph, whose columns are
+// short, scrolls by several at once: it leaves room for the next few ticks.
+func scrolledTo(now, span, columns int) int {
+	const longestStep = 5
+	step := min(span/4, longestStep)
+	young := now < span
+	if !young || step <= 1 || step*columns <= span || columns < longestStep {
+		return now
+	}
+	return (now + step - 1) / step * step
 }
 
 // plotLong spreads the minutes of Span over out.
