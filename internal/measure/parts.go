@@ -46,6 +46,11 @@ func firstFrame(ctx context.Context, b *bench) error {
 
 // console measures the console's output, CPU and memory.
 func console(ctx context.Context, b *bench) error {
+	for _, binary := range b.binaries() {
+		if err := uncache(ctx, binary); err != nil {
+			return err
+		}
+	}
 	u, err := b.consoles(ctx, "3 of 3 nodes", b.seed()...)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/creack/pty"
@@ -84,6 +85,17 @@ func ticks(pid int) (int64, error) {
 	}
 	system, err := strconv.ParseInt(fields[12], 10, 64)
 	return user + system, err
+}
+
+// uncache drops a binary from the page cache. Most of the RSS is the mapped binary, and Linux maps over a MB more of one
+// that the linker has just written than of the same one read from disk.
+func uncache(ctx context.Context, binary string) error {
+	syscall.Sync() // pages that are not written yet would stay
+	dd := exec.CommandContext(ctx, "dd", "if="+binary, "iflag=nocache", "count=0")
+	if out, err := dd.CombinedOutput(); err != nil {
+		return fmt.Errorf("drop %s from the page cache: %w: %s", binary, err, out)
+	}
+	return nil
 }
 
 // peakMB returns a process's peak RSS in MB.
