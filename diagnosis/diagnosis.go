@@ -70,7 +70,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	d.past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
 	linked := galera.LinkedSnapshots(s)
-	views := append(make([]*rule.View, 0, 1+len(linked)), &rule.View{Snapshot: s.Members(), Past: d.past, Whole: s})
+	views := append(make([]*rule.View, 0, 1+len(linked)), &rule.View{Snapshot: s.Members(), Past: d.past, Whole: s, Drafts: true})
 	for _, other := range linked {
 		views = append(views, d.linkedView(other))
 	}
@@ -124,7 +124,7 @@ func (d *Diagnosis) linkedView(s *model.Snapshot) *rule.View {
 	}
 	past.Add(s)
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return past.Node(node).Queue })
-	return &rule.View{Snapshot: s, Past: past, Whole: &model.Snapshot{At: s.At}, LinkedCluster: s.Cluster}
+	return &rule.View{Snapshot: s, Past: past, Whole: &model.Snapshot{At: s.At}, LinkedCluster: s.Cluster, Drafts: true}
 }
 
 // track records that the current snapshot shows f.

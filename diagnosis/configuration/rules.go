@@ -14,7 +14,7 @@ import (
 )
 
 // Rules are about settings, the dangerous before the merely different.
-var Rules = slices.Concat(
+var Rules = rule.Table(
 	[]rule.Rule{{
 		ID: "desync-left", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of wsrep_desync", Find: desyncLeft,

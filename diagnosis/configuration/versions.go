@@ -10,7 +10,7 @@ import (
 )
 
 // VersionRules cover known bugs and the end of life of the running releases.
-var VersionRules = []rule.Rule{
+var VersionRules = rule.Table([]rule.Rule{
 	{
 		ID: "known-bug", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
 		Source: "release notes of the releases that fix them", Find: knownBugs,
@@ -19,7 +19,7 @@ var VersionRules = []rule.Rule{
 		ID: "end-of-life", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
 		Source: "vendor announcements", Find: findEndOfLife,
 	},
-}
+})
 
 // Series drops the patch number of a release: 1011 is 10.11.
 func Series(r model.Release) model.Release { return r / 100 }

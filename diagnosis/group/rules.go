@@ -1,9 +1,9 @@
 package group
 
-import "slices"
+import "github.com/galeratop/galeratop/diagnosis/rule"
 
 // Rules are the membership rules, most serious first.
-var Rules = slices.Concat(
+var Rules = rule.Table(
 	splitRules, apartRules, foundedRules, noHistoryRules, joinRules, primaryRules, survivorRules, plainRules, memberRules, diskRules,
 	quorumRules, linkRules,
 )

@@ -24,7 +24,7 @@ const (
 )
 
 // FlowRules cover nodes that cannot keep up and the flow control they cause.
-var FlowRules = []rule.Rule{
+var FlowRules = rule.Table([]rule.Rule{
 	{
 		ID: "flow-control-standstill", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 3,
 		Covers: []string{"flow-control"},
@@ -59,7 +59,7 @@ var FlowRules = []rule.Rule{
 		ID: "lagging", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 5, Clear: 3,
 		Source: "documentation of wsrep_local_recv_queue", Find: lagging,
 	},
-}
+})
 
 func pauseLevel(share float64) model.Level {
 	switch {
@@ -163,10 +163,10 @@ func flowEvidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 		add("received", formatByteRate(n.Rates.ReceivedBps))
 	}
 	if p := n.Process(f.Holder); p != nil {
-		add("holds the lock", rule.DescribeThread(p))
+		add("holds the lock", rule.DraftThread(p))
 	}
 	if p := n.Process(f.Runs); p != nil && f.Runs != f.Holder {
-		add("runs", rule.DescribeThread(p))
+		add("runs", rule.DraftThread(p))
 	}
 	return out
 }

@@ -52,7 +52,7 @@ func atMaxConnections(n *model.Node) *model.Finding {
 	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", phrase.Int(limit))}
 	pools := rule.Pools(n)
 	for _, pool := range pools[:min(len(pools), 3)] {
-		f.Evidence = append(f.Evidence, pool.Evidence(n))
+		f.Evidence = append(f.Evidence, pool.Draft(n))
 	}
 	switch list := &n.Sample.Processes; {
 	case len(pools) == 0 || list.OwnOnly:
@@ -92,7 +92,7 @@ func overQuota(n *model.Node) *model.Finding {
 	}
 	f.Title = fmt.Sprintf("%s rejects %s: %d of %d connections allowed per account",
 		n.Name, mark.User(pools[0].User), pools[0].Connections, limit.V)
-	f.Evidence = []model.Evidence{pools[0].Evidence(n), rule.Reported(n, "max_user_connections", value)}
+	f.Evidence = []model.Evidence{pools[0].Draft(n), rule.Reported(n, "max_user_connections", value)}
 	return f
 }
 

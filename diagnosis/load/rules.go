@@ -17,7 +17,7 @@ import (
 )
 
 // Rules are about transactions, clients and hosts: the worst first.
-var Rules = []rule.Rule{
+var Rules = rule.Table([]rule.Rule{
 	{ID: "certification-hung", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3, Source: "galera#476", Find: certificationHung},
 	{ID: "zombie", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3, Source: "resource-agents#770", Find: zombies},
 	{ID: "ddl-stall", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2, Source: "PXC-3418", Find: ddlStall},
@@ -35,7 +35,7 @@ var Rules = []rule.Rule{
 	{ID: "history-list", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 5, Clear: 5, Source: "Innodb_history_list_length", Find: perNode(historyList)},
 	{ID: "slow-answer", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5, Source: "measured here", Find: unexplained(slowAnswer)},
 	{ID: "clock-skew", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2, Source: "documentation of NOW()", Find: clockSkew},
-}
+})
 
 // perNode turns a check of one reachable node into a rule's Find function.
 func perNode(look func(*model.Node) *model.Finding) func(*rule.View) []model.Finding {

@@ -76,7 +76,7 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 		},
 	}
 	for _, p := range threads[:min(len(threads), 3)] {
-		c.evidence = append(c.evidence, rule.Reported(n, "waiting for space", rule.DescribeThread(p)))
+		c.evidence = append(c.evidence, rule.Reported(n, "waiting for space", rule.DraftThread(p)))
 	}
 	c.evidence = append(c.evidence, diskEvidence(n)...)
 	if d := fullest(n); d != nil {
@@ -117,7 +117,7 @@ func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.P
 		for _, at := range change.Blocked {
 			if at.Node == n && (only == nil || at.Thread == only) {
 				what = change.What
-				c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DescribeThread(at.Thread)))
+				c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DraftThread(at.Thread)))
 			}
 		}
 	}
@@ -156,7 +156,7 @@ func runningChange(v *rule.View, s *stop) *cause {
 			out.text += fmt.Sprintf(", %.0f%%", done.V)
 		}
 		for _, at := range c.Runs {
-			value := rule.DescribeThread(at.Thread)
+			value := rule.DraftThread(at.Thread)
 			if at.Thread.Progress.V > 0 {
 				value = fmt.Sprintf("%.0f%% done, %s", at.Thread.Progress.V, value)
 			}

@@ -24,7 +24,7 @@ func keylessOn(nodes []*model.Node) *cause {
 		if applier == nil || table != "" && here != table {
 			continue
 		}
-		does := rule.DescribeThread(applier)
+		does := rule.DraftThread(applier)
 		if t := threads.OpenTransaction(n, applier.ID); t != nil {
 			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, phrase.Span(t.Age), does)
 		}

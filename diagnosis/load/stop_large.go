@@ -111,7 +111,7 @@ func largeOn(v *rule.View, nodes []*model.Node) *cause {
 				query = at.Thread.Query
 			}
 			c.nodes = append(c.nodes, n.ID)
-			c.evidence = append(c.evidence, rule.Reported(n, role, fmt.Sprintf("%d rows so far, %s", t.Modified, rule.DescribeThread(at.Thread))))
+			c.evidence = append(c.evidence, rule.Reported(n, role, fmt.Sprintf("%d rows so far, %s", t.Modified, rule.DraftThread(at.Thread))))
 		}
 	}
 	if most == 0 {

@@ -29,7 +29,7 @@ func blameLockHolder(c *cause, n *model.Node, h *threads.Owner, what string) {
 func describeOwner(h *threads.Owner) string {
 	text := fmt.Sprintf("thread %d", h.ID)
 	if h.Thread != nil {
-		text = rule.DescribeThread(h.Thread)
+		text = rule.DraftThread(h.Thread)
 	}
 	if h.Object != "" {
 		text += ", on " + mark.Label(h.Object)

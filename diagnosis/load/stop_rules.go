@@ -12,13 +12,13 @@ import (
 )
 
 // StopRules cover blocked writers and rank above all other rules.
-var StopRules = []rule.Rule{
+var StopRules = rule.Table([]rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
 		Covers: []string{"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall"},
 	},
 	{ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "mysys/errors.c: EE_DISK_FULL", Find: diskFull},
-}
+})
 
 func noWrites(v *rule.View) []model.Finding {
 	s := currentStop(v)
@@ -29,7 +29,7 @@ func noWrites(v *rule.View) []model.Finding {
 	f.Nodes = rule.IDs(s.nodes)
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.waiting, phrase.Some(v.Names(f.Nodes))))}
 	if s.longest.Thread != nil {
-		f.Evidence = append(f.Evidence, rule.Reported(s.longest.Node, "longest wait", rule.DescribeThread(s.longest.Thread)))
+		f.Evidence = append(f.Evidence, rule.Reported(s.longest.Node, "longest wait", rule.DraftThread(s.longest.Thread)))
 	}
 	if len(s.causes) == 0 {
 		return []model.Finding{withUnknownCause(v, f)}

@@ -67,7 +67,7 @@ func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe 
 				f := describe(n, t)
 				f.About, f.Nodes = n.ID, []string{n.ID}
 				f.Evidence = append([]model.Evidence{
-					rule.Reported(n, "thread", rule.DescribeThread(t.p)),
+					rule.Reported(n, "thread", rule.DraftThread(t.p)),
 					rule.Reported(n, "transaction", fmt.Sprintf("open for %s, %s changed, %d locked", phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), t.Locked)),
 				}, f.Evidence...)
 				first = &f
@@ -217,7 +217,7 @@ func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process)
 // ddlWaits completes the finding about a schema change that waits for a lock.
 func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
 	f.Title = "A schema change waits for a lock on " + place.Name
-	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DescribeThread(blocked))}, f.Evidence...)
+	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DraftThread(blocked))}, f.Evidence...)
 	f.Do = unknownHolderAdvice(place)
 	alone := isRSU(v, place, blocked)
 	if alone {
@@ -270,7 +270,7 @@ func ddlBehind(v *rule.View) []model.Finding {
 			Why:   "A node commits nothing after a schema change until that is done. " + standsStill, Nodes: []string{n.ID},
 			Do: []string{"Let it finish, and send no clients to " + n.Name + " until it has caught up."},
 			Evidence: []model.Evidence{
-				rule.Reported(n, "the schema change", rule.DescribeThread(p)),
+				rule.Reported(n, "the schema change", rule.DraftThread(p)),
 				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
 			},
 		}
@@ -297,7 +297,7 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 			if threads.RunsRSU(n) {
 				f.Why = outsideOrder
 			}
-			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DescribeThread(p))}, f.Evidence...)
+			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DraftThread(p))}, f.Evidence...)
 			break
 		}
 	}
@@ -372,7 +372,7 @@ func certificationHung(v *rule.View) []model.Finding {
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
-				rule.Reported(n, "longest wait", rule.DescribeThread(longest)),
+				rule.Reported(n, "longest wait", rule.DraftThread(longest)),
 			},
 		})
 	}

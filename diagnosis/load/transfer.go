@@ -24,7 +24,7 @@ const (
 )
 
 // TransferRules cover running, stuck and predicted state transfers.
-var TransferRules = []rule.Rule{
+var TransferRules = rule.Table([]rule.Rule{
 	{
 		ID: "donor-stuck", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
 		Source: "PXC-3388; galera#133", Find: donorStuck,
@@ -45,7 +45,7 @@ var TransferRules = []rule.Rule{
 		ID: "transfer", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "documentation of state transfers", Find: transferring,
 	},
-}
+})
 
 // transferring reports state transfers under way.
 func transferring(v *rule.View) []model.Finding {

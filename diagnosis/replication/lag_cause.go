@@ -31,7 +31,7 @@ func (l *link) addLagCause(f *model.Finding) {
 		do = fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.", at.Owner.ID)
 		f.Action, f.Thread = "kill-connection", at.Owner.ID
 		if at.Owner.Thread != nil {
-			f.Evidence = append(f.Evidence, rule.Reported(l.replica, "holds the lock", rule.DescribeThread(at.Owner.Thread)))
+			f.Evidence = append(f.Evidence, rule.Reported(l.replica, "holds the lock", rule.DraftThread(at.Owner.Thread)))
 		}
 	case threads.WaitsForLock(at.By):
 		why = "it is waiting for a lock that a client there holds"
@@ -53,5 +53,5 @@ func (l *link) addLagCause(f *model.Finding) {
 	}
 	f.Title += ": " + why
 	f.Do = append(l.fillNames([]string{do}), f.Do[len(f.Do)-1])
-	f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applies", rule.DescribeThread(at.By)))
+	f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applies", rule.DraftThread(at.By)))
 }

@@ -11,7 +11,7 @@ import (
 
 // Rules are about asynchronous replication: into a cluster, out of it, and
 // between servers that have nothing to do with Galera.
-var Rules = []rule.Rule{
+var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "source-silent", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 2,
 		Source: "a source that was killed, or hung", Find: silentSource,
@@ -124,7 +124,7 @@ var Rules = []rule.Rule{
 		ID: "link-ends-with-restart", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
 		Source: "documentation of wsrep_restart_slave", Find: eachLink(nonRestartingLink),
 	},
-}
+})
 
 // link is one server that replicates from another.
 type link struct {

@@ -59,8 +59,15 @@ func Pools(n *model.Node) []Pool {
 	return out
 }
 
-// Evidence describes the pool. The account is in the value, where privacy mode looks for it.
+// Evidence describes the pool.
 func (p Pool) Evidence(n *model.Node) model.Evidence {
+	e := p.Draft(n)
+	e.Value = mark.Plain(e.Value)
+	return e
+}
+
+// Draft is Evidence for a finding; see package mark.
+func (p Pool) Draft(n *model.Node) model.Evidence {
 	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
 	if list := &n.Sample.Processes; list.Left > 0 {
 		text += fmt.Sprintf(", among the %d threads that were read", len(list.Rows))

@@ -1,6 +1,11 @@
 package rule
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+)
 
 // Rule detects one kind of problem. Rules are table entries whose Find depends only on the View.
 type Rule struct {
@@ -19,6 +24,26 @@ type Rule struct {
 	// Source is where the rule comes from: documentation, source code, an incident.
 	Source string
 	Find   func(*View) []model.Finding
+}
+
+// Table joins lists of rules for export. Their Find returns plain text with its marks, unless the view asks for drafts.
+func Table(lists ...[]Rule) []Rule {
+	rules := slices.Concat(lists...)
+	for i := range rules {
+		draft := rules[i].Find
+		rules[i].Find = func(v *View) []model.Finding {
+			found := draft(v)
+			if v.Drafts {
+				return found
+			}
+			plain := slices.Clone(found) // rules share what they find
+			for i := range plain {
+				plain[i] = mark.Finding(plain[i])
+			}
+			return plain
+		}
+	}
+	return rules
 }
 
 // Causes lists the rules that explain a symptom.

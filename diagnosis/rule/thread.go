@@ -11,8 +11,11 @@ import (
 // HugeRows is how many rows a transaction may have changed before it counts as huge.
 const HugeRows = 100_000
 
-// DescribeThread returns a one-line summary of a thread, ending with its statement. It is a draft; see package mark.
-func DescribeThread(p *model.Process) string {
+// DescribeThread returns a one-line summary of a thread, ending with its statement.
+func DescribeThread(p *model.Process) string { return mark.Plain(DraftThread(p)) }
+
+// DraftThread is DescribeThread for a finding; see package mark.
+func DraftThread(p *model.Process) string {
 	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, mark.User(p.User), p.Command, phrase.Span(p.Time))
 	if p.State != "" {
 		text += ", " + mark.Label(p.State)

@@ -19,6 +19,8 @@ type View struct {
 	// Active reports whether a rule currently has a confirmed finding.
 	Active func(rule string) bool
 
+	// Drafts asks for findings whose sentences are still drafts, so that they can be joined; see package mark.
+	Drafts bool
 	// Suspected is the worst level that Suspect was called with.
 	Suspected model.Level
 

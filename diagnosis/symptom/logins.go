@@ -133,14 +133,14 @@ func (r *refusal) findLimit(n *model.Node) {
 	for _, pool := range pools {
 		if limit := limits[pool.User]; limit > 0 && pool.Connections >= limit {
 			r.reason, r.who = model.RefusalLimit, fmt.Sprintf(", %s with %d of %d", mark.User(pool.User), pool.Connections, limit)
-			r.evidence = append(r.evidence, pool.Evidence(n))
+			r.evidence = append(r.evidence, pool.Draft(n))
 			return
 		}
 	}
 	if len(pools) == 0 || limits != nil {
 		return
 	}
-	r.evidence = append(r.evidence, pools[0].Evidence(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))
+	r.evidence = append(r.evidence, pools[0].Draft(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))
 	if r.reason == model.RefusalLimit {
 		r.who = fmt.Sprintf(", probably %s with %d", mark.User(pools[0].User), pools[0].Connections)
 	} else if pools[0].Connections > 1 {

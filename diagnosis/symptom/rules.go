@@ -9,14 +9,14 @@ import (
 )
 
 // OutageRules rank above the rules about single members: that all of them are out says more than why one is.
-var OutageRules = []rule.Rule{{
+var OutageRules = rule.Table([]rule.Rule{{
 	ID: "nobody-serves", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 1, Recover: true,
 	Source: "wsrep_cluster_status, wsrep_ready", Find: findOutage,
 	Causes: rule.Causes{Group: []string{"no-primary", "primary-unknown", "no-node-open"}},
-}}
+}})
 
 // Rules rank below all causes of their level.
-var Rules = []rule.Rule{
+var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "not-serving", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 4, Clear: 1,
 		Source: "wsrep_cluster_status, wsrep_ready", Find: findClosed,
@@ -57,7 +57,7 @@ var Rules = []rule.Rule{
 		Source: "a check that could not run never reads OK", Find: findUnseen,
 		Causes: rule.Causes{Local: []string{"turns-away"}},
 	},
-}
+})
 
 // The rules that say why no node serves, and why one does not.
 var (

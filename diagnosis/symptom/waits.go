@@ -73,14 +73,14 @@ func waitsFor(s *threads.Stall) string {
 func stallEvidence(n *model.Node, s *threads.Stall) []model.Evidence {
 	out := []model.Evidence{
 		rule.Reported(n, "waiting", phrase.Count(len(s.Clients), "client")+" "+waitsFor(s)),
-		rule.Reported(n, "longest wait", rule.DescribeThread(s.Clients[0])),
+		rule.Reported(n, "longest wait", rule.DraftThread(s.Clients[0])),
 	}
 	holder := n.Process(s.Holder)
 	switch {
 	case holder == nil:
 		return out
 	case s.Inferred:
-		return append(out, rule.Reported(n, "may hold the lock", rule.DescribeThread(holder)))
+		return append(out, rule.Reported(n, "may hold the lock", rule.DraftThread(holder)))
 	}
-	return append(out, rule.Reported(n, "holds the lock", rule.DescribeThread(holder)))
+	return append(out, rule.Reported(n, "holds the lock", rule.DraftThread(holder)))
 }
