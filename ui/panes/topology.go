@@ -22,7 +22,7 @@ type topologyPane struct {
 	picture  *topology.Picture
 	selected string                // ID; it stays while the snapshot has no such node
 	nodes    *table.Table[nodeRow] // not drawn: it filters and copies
-	drawn    topology.Drawing          // what is on the screen
+	drawn    topology.Drawing      // what is on the screen
 	top      int                   // the line of drawn that is the first of the pane
 	from, to int                   // the lines of the pane that show drawn
 }
