@@ -27,7 +27,8 @@ func applierDeadlock(v *rule.View, _ *stop) *cause {
 	for _, n := range v.Nodes {
 		if waiter, holder := deadlocked(n); waiter != nil && (!pausedElsewhere || n.Status().FCRequested == model.On) {
 			c.nodes = append(c.nodes, n.ID)
-			c.evidence = append(c.evidence, rule.Reported(n, "waits for a row", rule.DraftThread(waiter)), rule.Reported(n, "holds the row", rule.DraftThread(holder)))
+			c.evidence = append(c.evidence, rule.Reported(n, "waits for a row", rule.DraftThread(waiter)),
+				rule.Reported(n, "holds the row", rule.DraftThread(holder)))
 		}
 	}
 	if len(c.nodes) == 0 {

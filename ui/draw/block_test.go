@@ -22,7 +22,9 @@ func themedKit(tb testing.TB) Kit {
 }
 
 func FuzzBlocksAreRectanglesWithoutForeignSequences(f *testing.F) {
-	for _, text := range []string{"\x1b[2J\x1b]0;title\a\u009b31m", "a\x00b\nc\r\td", "漢字テーブル名前 漢字", "👩‍👩‍👧‍👦🇩🇪", "\xff\xfe", "", "plain words"} {
+	for _, text := range []string{
+		"\x1b[2J\x1b]0;title\a\u009b31m", "a\x00b\nc\r\td", "漢字テーブル名前 漢字", "👩‍👩‍👧‍👦🇩🇪", "\xff\xfe", "", "plain words",
+	} {
 		for _, width := range []uint8{0, 1, 5, 6, 9, 14, 40} {
 			f.Add(text, width, width/3)
 		}

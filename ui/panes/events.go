@@ -38,7 +38,8 @@ func NewEvents(e *console.Env) console.Pane {
 		Ordered: true,
 		Key:     eventKey,
 		Text: func(v *eventRow) string {
-			return strings.Join([]string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.RedactEvent(&v.Event)}, " ")
+			words := []string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.RedactEvent(&v.Event)}
+			return strings.Join(words, " ")
 		},
 	}
 	return p
