@@ -53,6 +53,15 @@ func (e *Env) PlotSpanLabel() string {
 // Plot returns a metric of some nodes over PlotSpan, as exactly columns points with the newest last. A point is the
 // mean of the nodes' sum, or their maximum if most is set. The span starts short and widens as history grows.
 func (e *Env) Plot(of []*model.Node, m metrics.Metric, columns int, most bool) []model.Real {
+	return e.plot(of, m, columns, most, scrolledTo)
+}
+
+// PlotToScale is Plot for a graph with a time axis: it scrolls on every tick, so its newest bar is never wider than its time.
+func (e *Env) PlotToScale(of []*model.Node, m metrics.Metric, columns int, most bool) []model.Real {
+	return e.plot(of, m, columns, most, func(now, _, _ int) int { return now })
+}
+
+func (e *Env) plot(of []*model.Node, m metrics.Metric, columns int, most bool, end func(now, span, columns int) int) []model.Real {
 	out := make([]model.Real, max(0, columns))
 	if e.Span > 0 {
 		e.plotLong(out, of, m, most)
@@ -64,7 +73,7 @@ func (e *Env) Plot(of []*model.Node, m metrics.Metric, columns int, most bool) [
 		return out
 	}
 	// Columns start at fixed ticks, so the graph scrolls only when one is full.
-	last := (scrolledTo(now, span, columns)*columns - 1) / span
+	last := (end(now, span, columns)*columns - 1) / span
 	start := func(column int) int { return column * span / columns }
 	values := e.combined(of, m, now-start(max(0, last-columns+1)), most)
 	first := now - len(values)

@@ -130,7 +130,7 @@ const (
 func (p *flowControl) timeline(width, rows int, senders []sender) []string {
 	e := p.e
 	room := p.graphWidth(width)
-	points := e.Plot(e.Snap.Nodes, metrics.Paused, room, true)
+	points := e.PlotToScale(e.Snap.Nodes, metrics.Paused, room, true)
 	lines := make([]string, 0, rows+len(senders)+1)
 	for row := range rows {
 		l := e.Line(width).To(1)

@@ -46,7 +46,7 @@ func (p *flowControl) senders(width, most int) []sender {
 
 // senderPoints returns the paused share of the ticks in which a node asked for a pause, over the period of the timeline.
 func (p *flowControl) senderPoints(n *model.Node, room int) []model.Real {
-	return p.e.Plot([]*model.Node{n}, metrics.PauseCaused, room, true)
+	return p.e.PlotToScale([]*model.Node{n}, metrics.PauseCaused, room, true)
 }
 
 // senderLine renders one node's pauses, aligned with the timeline.
