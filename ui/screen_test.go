@@ -352,9 +352,29 @@ func (s *screen) Golden(name string, styled bool) *screen {
 	s.t.Helper()
 	golden(s.t, name, cropped(name, s.Text()))
 	if styled {
-		golden(s.t, name+" in colour", cropped(name, strings.Split(strings.ReplaceAll(s.cells().Render(), "\r\n", "\n"), "\n")))
+		cells := withSteadyBlanks(s.cells())
+		golden(s.t, name+" in colour", cropped(name, strings.Split(strings.ReplaceAll(cells.Render(), "\r\n", "\n"), "\n")))
 	}
 	return s
+}
+
+// withSteadyBlanks gives each blank the colour of the text before it. The renderer erases a blank or overwrites it,
+// depending on the frame before, and nobody can see which.
+func withSteadyBlanks(cells uv.ScreenBuffer) uv.ScreenBuffer {
+	for y := range cells.Height() {
+		var pen uv.Style
+		for x := range cells.Width() {
+			switch c := cells.CellAt(x, y); {
+			case c.Style.Bg != nil || c.Style.Attrs&uv.AttrReverse != 0 || c.Style.Underline != uv.UnderlineNone:
+				pen = uv.Style{} // here a blank shows
+			case c.Content == " ":
+				c.Style = pen
+			default:
+				pen = c.Style
+			}
+		}
+	}
+	return cells
 }
 
 func cropped(name string, lines []string) string {
