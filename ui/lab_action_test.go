@@ -75,7 +75,7 @@ func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 
 func refusesBootstrap(_ *testing.T, _ *lab.Cluster, s *labScreen) {
 	s.Press("a", "primary", "Enter").shows("Refused", "no Primary Component exists: db1 and db3 are Primary", "REFUSED: requires that db2 is connected and non-Primary; found: it is Primary already")
-	s.Press("Esc", "Esc", "Esc").shows("── Flow control")
+	s.Press("Esc", "Esc", "Esc").shows("▼ Flow control")
 }
 
 func stopsOne(t *testing.T, c *lab.Cluster, s *labScreen) {
@@ -150,7 +150,8 @@ func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
 	if err := c.Node(2).Resume(); err != nil {
 		t.Fatal(err)
 	}
-	s.showsWithin(time.Minute, "db2 is not connected to any group").Press(":", "restart db2", "Enter").shows("Restart the server of db2").confirm()
+	s.showsWithin(time.Minute, "db2 cannot join: the group evicted it")
+	s.Press(":", "restart db2", "Enter").shows("Restart the server of db2").confirm()
 	s.showsWithin(time.Minute, "Finished", "1 done", "Synced").Press("Esc")
 	checkWhole(t, c, "back.t")
 }
