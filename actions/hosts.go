@@ -28,6 +28,8 @@ type Hosts struct {
 	DefaultsFile func(address string) string
 	// User is the OS user the servers run as; mysql if empty.
 	User string
+	// Manager tells who manages a node, where the configuration or Kubernetes knows that. It may be nil, or return nil.
+	Manager func(ctx context.Context, n *model.Node) *model.Manager
 }
 
 // Known reports whether commands can be run on hosts at all.
@@ -80,6 +82,8 @@ type Reading struct {
 	// Installed is the version the next start runs, unless InstalledErr is set.
 	Installed    host.Version
 	InstalledErr error
+	// Manager is who manages the server at the time of the reading; nil if that is unknown.
+	Manager *model.Manager
 }
 
 // IncompleteSST reports whether a state transfer to the node never finished, leaving its data unusable.
@@ -152,6 +156,9 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 		all.Go(part)
 	}
 	all.Wait()
+	if h.Manager != nil {
+		r.Manager = h.Manager(ctx, n)
+	}
 	r.At = now()
 	return r
 }

@@ -87,6 +87,10 @@ type Node struct {
 	Host *HostUsage `json:"host,omitempty"`
 	// Aborts is what its error log tells of brute-force aborts; nil if that was never read for them.
 	Aborts *Aborts `json:"aborts,omitempty"`
+	// Manager is who starts and stops its server; nil if that is unknown.
+	Manager *Manager `json:"manager,omitempty"`
+	// Pod is nil unless the node was found through Kubernetes.
+	Pod *Pod `json:"pod,omitempty"`
 }
 
 // OwnName returns the name by which the group, its logs and wsrep_sst_donor know the node. Others may have it too.

@@ -1,0 +1,55 @@
+package model
+
+// ManagerKind is what starts and stops a server. The values are also those of manager in config.toml.
+type ManagerKind string
+
+// The kinds of manager.
+const (
+	ManagerSystemd         ManagerKind = "systemd"
+	ManagerContainer       ManagerKind = "container" // docker, podman, or a StatefulSet that no known chart or operator made
+	ManagerPacemaker       ManagerKind = "pacemaker"
+	ManagerMariaDBOperator ManagerKind = "mariadb-operator"
+	ManagerPerconaOperator ManagerKind = "percona-operator"
+	ManagerBitnami         ManagerKind = "bitnami"
+)
+
+// ManagerKinds lists them all.
+var ManagerKinds = []ManagerKind{
+	ManagerSystemd, ManagerContainer, ManagerPacemaker, ManagerMariaDBOperator, ManagerPerconaOperator, ManagerBitnami,
+}
+
+var managerNames = map[ManagerKind]string{
+	ManagerContainer: "a container runtime", ManagerPacemaker: "Pacemaker",
+	ManagerPerconaOperator: "Percona's operator", ManagerBitnami: "Bitnami's chart",
+}
+
+// Name returns the manager as a sentence calls it.
+func (k ManagerKind) Name() string {
+	if name, ok := managerNames[k]; ok {
+		return name
+	}
+	return string(k)
+}
+
+// Recovers reports whether such a manager decides by itself which server starts or bootstraps.
+func (k ManagerKind) Recovers() bool {
+	return k == ManagerPacemaker || k == ManagerMariaDBOperator || k == ManagerPerconaOperator || k == ManagerBitnami
+}
+
+// Manager is who starts and stops a node's server.
+type Manager struct {
+	Kind     ManagerKind `json:"kind"`
+	Evidence string      `json:"evidence"` // how it is known, in one line
+	// Resource is its name for the cluster or the server: a Pacemaker resource, a resource or StatefulSet of Kubernetes,
+	// a unit or a container. Member is its name for the node: a Pacemaker node or a pod. Each is "" if unknown.
+	Resource string `json:"resource,omitempty"`
+	Member   string `json:"member,omitempty"`
+	// Namespace and Context say where Resource is in Kubernetes.
+	Namespace string `json:"namespace,omitempty"`
+	Context   string `json:"context,omitempty"`
+	// Suspended is true only if the manager itself says that it leaves the server alone.
+	Suspended bool `json:"suspended,omitempty"`
+}
+
+// InCharge reports whether the manager may start, stop or bootstrap the server at any moment. m may be nil.
+func (m *Manager) InCharge() bool { return m != nil && m.Kind.Recovers() && !m.Suspended }

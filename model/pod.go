@@ -1,0 +1,37 @@
+package model
+
+import "time"
+
+// Pod is what Kubernetes says of the pod of a node, and of the server's container in it.
+type Pod struct {
+	Name     string    `json:"name"`
+	Gone     bool      `json:"gone,omitempty"`    // it was deleted, and no other has taken its place yet
+	Started  time.Time `json:"started,omitzero"`  // of the running container; zero if none runs
+	Waiting  string    `json:"waiting,omitempty"` // why none runs, such as CrashLoopBackOff or Unschedulable
+	Restarts int       `json:"restarts,omitempty"`
+	LastEnd  *PodEnd   `json:"last_end,omitempty"`
+
+	MemoryLimit Num `json:"memory_limit_bytes,omitzero"`
+	// Probe is the one that kills a container whose server does not come up, and ProbeLimit is after how long. They are
+	// zero if there is none, or if it passes during an SST.
+	Probe      Probe         `json:"probe,omitempty"`
+	ProbeLimit time.Duration `json:"probe_limit_ns,omitempty"`
+}
+
+// Probe is a kind of check by the kubelet.
+type Probe string
+
+// The probes that kill a container.
+const (
+	ProbeStartup  Probe = "startup"
+	ProbeLiveness Probe = "liveness"
+)
+
+// PodEnd is how the container before the present one ended.
+type PodEnd struct {
+	Started   time.Time `json:"started"`
+	At        time.Time `json:"at"`
+	ExitCode  int       `json:"exit_code"`
+	OOMKilled bool      `json:"oom_killed,omitempty"`
+	KilledBy  Probe     `json:"killed_by,omitempty"` // from the pod's events, which are kept for an hour
+}
