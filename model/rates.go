@@ -46,6 +46,12 @@ var rates = []rate{
 	{counter: func(s *Status) Num { return s.PausedNS }, target: func(r *Rates) *Real { return &r.Paused }, scale: 1e-9},
 }
 
+// The precision of rates.
+const (
+	rateDigits   = 4
+	intervalStep = 100 * time.Microsecond
+)
+
 // RatesBetween computes the rates between two samples of a node. A counter that decreased or is missing yields no rate.
 // After a restart none does, since counters may already have passed their old values.
 func RatesBetween(older, newer *Sample) Rates {
@@ -58,10 +64,12 @@ func RatesBetween(older, newer *Sample) Rates {
 		return r
 	}
 	seconds := r.Interval.Seconds()
+	// Further digits are noise, and would take a tenth of a recording.
+	r.Interval = max(r.Interval.Round(intervalStep), intervalStep)
 	for _, c := range rates {
 		before, after := c.counter(&older.Status), c.counter(&newer.Status)
 		if before.Known && after.Known && after.V >= before.V {
-			*c.target(&r) = Measured(float64(after.V-before.V) / seconds * c.scale)
+			*c.target(&r) = R(float64(after.V-before.V) / seconds * c.scale).Rounded(rateDigits)
 		}
 	}
 	// The server's clock and ours differ slightly, but a pause cannot exceed the interval.

@@ -109,7 +109,7 @@ func TestRatesAddUpToTheCounter(t *testing.T) {
 			last = next
 		}
 		want := float64(last.Status.Received.V - first.Status.Received.V)
-		if math.Abs(sum-want) > want*1e-5 {
+		if rounding := 0.5 * math.Pow10(1-rateDigits); math.Abs(sum-want) > want*rounding {
 			t.Fatalf("rates add up to %v, the counter to %v", sum, want)
 		}
 	}
