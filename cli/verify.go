@@ -107,14 +107,19 @@ func verifyCode(r *verify.Result) int {
 
 // compare runs the comparison alongside a collector. It also returns the latest snapshot.
 func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*verify.Result, *model.Snapshot, error) {
-	col := collectorOf(t, hostsOf(t))
+	hosts := hostsOf(t)
+	col := collectorOf(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer stop()
 	col.SetInterval(config.MinRefresh) // settling counts snapshots
-	col.Settle(ctx, s)
+	if hosts.Known() {
+		col.Settle(ctx, s) // a split brain that only the error logs tell of must be on record before the comparison begins
+	} else {
+		col.Discover(ctx, s)
+	}
 	col.SetInterval(t.Refresh)
 	progress := a.progress()
 	kept := verify.StoreOf(clusterName(t, s), o.tables)

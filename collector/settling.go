@@ -21,21 +21,34 @@ const SettleLimit = 15 * time.Second
 // Done takes the next snapshot and reports whether to stop: three in a row had no first answer or discovery pending,
 // and no suspicion is.
 func (s *Settling) Done(now *model.Snapshot) bool {
+	// The next snapshots confirm or clear what is suspected now.
+	return s.foundAll(now) && (!now.Pending || s.complete >= maxSettling)
+}
+
+func (s *Settling) foundAll(now *model.Snapshot) bool {
 	if s.complete++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Connecting) {
 		s.complete = 0
 	}
-	if s.complete < 3 {
-		return false
-	}
-	// The next snapshots confirm or clear what is suspected now.
-	return !now.Pending || s.complete >= maxSettling
+	return s.complete >= 3
 }
 
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.
 func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapshot {
+	return c.readUntil(ctx, s, new(Settling).Done)
+}
+
+// Discover is Settle for a caller that needs all servers, but no verdict.
+func (c *Collector) Discover(ctx context.Context, s *model.Snapshot) *model.Snapshot {
+	look := new(Settling)
+	return c.readUntil(ctx, s, func(now *model.Snapshot) bool {
+		return look.foundAll(now) && !slices.ContainsFunc(now.Nodes, now.RolePending)
+	})
+}
+
+func (c *Collector) readUntil(ctx context.Context, s *model.Snapshot, done func(*model.Snapshot) bool) *model.Snapshot {
 	ctx, enough := context.WithTimeout(ctx, SettleLimit)
 	defer enough()
-	for look := new(Settling); !look.Done(s); {
+	for !done(s) {
 		select {
 		case next := <-c.Snapshots():
 			if next == nil {

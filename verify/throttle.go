@@ -27,8 +27,8 @@ type throttle struct {
 
 func newThrottle(r *run) *throttle { return &throttle{run: r, ease: 1, size: 1000} }
 
-// loadedPause is how many times its own work the comparison rests under full load: it takes 3% of one CPU per server.
-const loadedPause = 32
+// loadedPause is how many times its own work the comparison rests under full load: it takes 2% of one CPU per server.
+const loadedPause = 49
 
 // owed returns the pause that is due for the work since the last one. It grows with the square of the load, so that a
 // light one hardly slows the comparison. Strain adds at most 5 s.
