@@ -41,10 +41,11 @@ func (t *table) serialised(columns []string) string {
 }
 
 // sums checksums a span on all servers concurrently. Row hashes are added, not XORed: in a table without a key,
-// duplicate rows would cancel out.
+// duplicate rows would cancel out. CRC32 only turns a hash into a number, which CONV does for half as much again as the
+// whole statement costs.
 func (r *run) sums(ctx context.Context, t *table, s span) ([]sum, error) {
 	out := make([]sum, len(t.servers))
-	sql := "SELECT COUNT(*), IFNULL(SUM(IFNULL(CAST(CONV(LEFT(" + t.hash() + ",16),16,10) AS UNSIGNED)," + poison + ")),0)" + t.from()
+	sql := "SELECT COUNT(*), IFNULL(SUM(IFNULL(CRC32(" + t.hash() + ")," + poison + ")),0)" + t.from()
 	begin := time.Now()
 	err := r.each(ctx, t.servers, func(ctx context.Context, i int, server *server) error {
 		err := r.query(ctx, server, sql+t.within(i, s), 2, func(row ask.Row) { out[i] = sum{row.Num(0).V, row.Text(1, 80)} })
