@@ -49,6 +49,16 @@ type Manager struct {
 	Context   string `json:"context,omitempty"`
 	// Suspended is true only if the manager itself says that it leaves the server alone.
 	Suspended bool `json:"suspended,omitempty"`
+	// Record is what it has noted of the node in order to choose the one that starts first; nil if nothing, or unknown.
+	Record *ManagerRecord `json:"record,omitempty"`
+}
+
+// ManagerRecord is a stopped node's position as its manager has found it, from grastate.dat or by recovering it.
+type ManagerRecord struct {
+	History string `json:"history,omitempty"` // state UUID; "" if the manager keeps none
+	Seqno   Num    `json:"seqno,omitzero"`
+	Safe    bool   `json:"safe_to_bootstrap,omitempty"`
+	Chosen  bool   `json:"chosen,omitempty"` // the manager has decided, or was told, to bootstrap this node
 }
 
 // InCharge reports whether the manager may start, stop or bootstrap the server at any moment. m may be nil.
