@@ -156,9 +156,10 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 		all.Go(part)
 	}
 	all.Wait()
-	if h.Manager != nil {
-		r.Manager = h.Manager(ctx, n)
+	if host.IsUnreachable(r.Err) {
+		way = host.Transport{} // do not wait for it again
 	}
+	r.Manager = h.manager(ctx, way, n, func() *host.Service { return r.Service })
 	r.At = now()
 	return r
 }

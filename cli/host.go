@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 
@@ -35,7 +36,17 @@ func customCommands(t *config.Target) []console.UserCommand {
 func hostsOf(t *config.Target) actions.Hosts {
 	return actions.Hosts{
 		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
-		DefaultsFile: func(string) string { return t.ServerDefaults },
+		DefaultsFile: func(string) string { return t.ServerDefaults }, Manager: configuredManager(t),
+	}
+}
+
+// configuredManager returns the hook for manager in config.toml, or nil if that is not set.
+func configuredManager(t *config.Target) func(context.Context, *model.Node) *model.Manager {
+	if t.Manager == "" {
+		return nil
+	}
+	return func(context.Context, *model.Node) *model.Manager {
+		return &model.Manager{Kind: t.Manager, Evidence: "config.toml says so"}
 	}
 }
 

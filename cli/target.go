@@ -98,6 +98,9 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 		o.Log, o.Size = hosts.Log, hosts.Size
 		o.Presented = hosts.Presented
 	}
+	if hosts.Known() || hosts.Manager != nil {
+		o.Manager = hosts.ManagerOf
+	}
 	return o
 }
 

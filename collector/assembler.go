@@ -67,6 +67,7 @@ type assembler struct {
 	certificates map[string]*certificateState // by node
 	hostWatches  map[string]*hostWatch        // by node
 	abortWatches map[string]*abortWatch       // by node
+	managers     map[string]*managerState     // by node
 }
 
 func newAssembler(ctx context.Context, c *Collector) *assembler {
@@ -80,6 +81,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		certificates: make(map[string]*certificateState),
 		hostWatches:  make(map[string]*hostWatch),
 		abortWatches: make(map[string]*abortWatch),
+		managers:     make(map[string]*managerState),
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",

@@ -41,6 +41,8 @@ type Options struct {
 	Resources func(ctx context.Context, n *model.Node) (HostReader, error)
 	// FollowLog finds a node's error log, for the statements of its conflicts; nil without host access, or if nobody looks at them.
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
+	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
+	Manager func(ctx context.Context, n *model.Node) *model.Manager
 }
 
 // Collector produces snapshots of one cluster. Create it with New and start it with Run.

@@ -200,6 +200,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	galera.Complete(s)
 	a.ssts.update(s)
 	a.fillCertificates(s)
+	a.fillManagers(s)
 	a.fillPartings(s)
 	a.fillHosts(s)
 	a.fillAborts(s)

@@ -30,6 +30,9 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if err := d.checkHost(name, c); err != nil {
 		return err
 	}
+	if err := d.checkManager(name, c); err != nil {
+		return err
+	}
 	if c.HistoryURL != nil {
 		if _, err := history.New(*c.HistoryURL); err != nil {
 			return &Error{Where: where("history_url"), What: err.Error()}

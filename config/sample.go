@@ -78,6 +78,8 @@ read_only = false
 #host_command = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", "{host}", "sudo", "-n"]
 # {host} of a node, if it is not the host in its address.
 #host_names = { "10.0.0.11:3306" = "db1.shop" }
+# Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.
+#manager = "pacemaker"
 
 # Override the default commands for the server's flavour. Words are split at blanks outside quotes; no shell is involved.
 # One that names {host} itself, such as "docker start {host}", runs here and not through host_command.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/history"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -41,6 +42,8 @@ type Target struct {
 	Service map[string][]string
 	// ServerDefaults is the servers' non-standard option file, and ServerUser the OS user they run as. Both may be "".
 	ServerDefaults, ServerUser string
+	// Manager is who starts and stops the servers; "" leaves that to detection.
+	Manager model.ManagerKind `json:",omitempty"`
 
 	Commands  []Command // user-defined key bindings
 	OnFinding []string  // argv that check --watch runs for findings, or nil
@@ -251,6 +254,7 @@ func (r *resolver) fill() {
 	}
 	t.HostCommand = slices.Clone(r.cluster.HostCommand)
 	t.HostNames = maps.Clone(r.cluster.HostNames)
+	t.Manager = model.ManagerKind(deref(r.cluster.Manager))
 	t.Service = r.cluster.Service.words()
 	t.Recording = r.env.expand(deref(r.cluster.Recording), filepath.Dir(r.doc.path))
 	if address := r.cluster.HistoryURL; address != nil {

@@ -56,6 +56,7 @@ type clusterConfig struct {
 	AddressMap      map[string]string `toml:"address_map"`
 	HostCommand     []string          `toml:"host_command"`
 	HostNames       map[string]string `toml:"host_names"`
+	Manager         *string           `toml:"manager"`
 	Service         service           `toml:"service"`
 	Recording       *string           `toml:"recording"`
 	HistoryURL      *string           `toml:"history_url"`

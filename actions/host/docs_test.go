@@ -82,7 +82,9 @@ du*) printf '2048\t/var/lib/mysql\n';;
 df*) printf 'x\n/dev/sda1 4096 1024 3072 25%% /\n';;
 "mariadbd --version") echo 'mariadbd  Ver 10.11.19-MariaDB for Linux';;
 "systemctl show "*Environment*) printf '`+shownByMariaDB+`';;
-"ls -1 /run") echo mariadb-wsrep-new-cluster;;
+"ls -1 /run") printf 'mariadb-wsrep-new-cluster\nresource-agents\n';;
+crm_mon*--as-xml) if [ -e `+log+`.run ]; then echo '<resources/>'; fi;;
+crm_mon*) exit 64;;
 galera_recovery) echo --wsrep_start_position=6d0a2a1e-e792-11f1-a0f5-824a4f6df442:1;;
 esac`)
 	way.Prefix = append(way.Prefix, "sudo", "-n")
@@ -104,6 +106,7 @@ esac`)
 	}
 	ReadCapacity(t.Context(), way, "db1", facts)
 	ReadTransfer(t.Context(), way, "db1", facts)
+	_, _ = ReadPacemaker(t.Context(), way, "db1")
 	ReadNetwork(t.Context(), way, "db1")
 	ReadCertificates(t.Context(), way, "db1", facts, "/etc/mysql/ssl/server-cert.pem")
 	_, _ = Presented(t.Context(), way, "db1", facts, "10.0.0.11:4567")
@@ -119,6 +122,7 @@ esac`)
 	}
 	for _, file := range []string{"/var/log/mysql/error.log", ""} {
 		facts.LogError = file
+		_, _ = ReadPacemaker(t.Context(), way, "db1")
 		if _, err := Inspect(t.Context(), way, "db1", facts); err != nil {
 			t.Error(err)
 		}

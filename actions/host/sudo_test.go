@@ -60,7 +60,7 @@ func allowed(t *testing.T, commands []string) map[string]bool {
 func withFullPath(command string) string {
 	as, rest, _ := strings.Cut(command, " ")
 	dir := "/usr/bin/"
-	if strings.HasPrefix(rest, "mariadbd ") {
+	if strings.HasPrefix(rest, "mariadbd ") || strings.HasPrefix(rest, "crm_") {
 		dir = "/usr/sbin/"
 	}
 	return as + " " + dir + rest

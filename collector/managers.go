@@ -1,0 +1,70 @@
+package collector
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Who manages a server hardly ever changes, but one that recovers it can be suspended at any time.
+const (
+	managerInterval   = 10 * time.Minute
+	recovererInterval = 30 * time.Second
+	managerPause      = 5 * time.Second // between looks, however often the membership changes
+	managerTimeout    = 8 * time.Second
+)
+
+// managerState is what is known of who starts one node's server.
+type managerState struct {
+	found      *model.Manager
+	membership string    // the node's membershipKey when it was last asked about
+	asked      time.Time // zero before the first look
+	busy       bool
+	answered   bool
+}
+
+// fillManagers adds the nodes' managers to a snapshot, and starts the looks that are due.
+func (a *assembler) fillManagers(s *model.Snapshot) {
+	maps.DeleteFunc(a.managers, func(id string, _ *managerState) bool { return s.Node(id) == nil })
+	for _, n := range s.Nodes {
+		if a.c.options.Manager == nil {
+			n.Manager = galera.RevealedManager(n)
+			continue
+		}
+		m := a.managers[n.ID]
+		if m == nil {
+			m = &managerState{}
+			a.managers[n.ID] = m
+		}
+		n.Manager = m.found
+		s.Looking = s.Looking || m.busy && !m.answered
+		if !m.due(n, s.At) {
+			continue
+		}
+		m.busy, m.asked, m.membership = true, s.At, membershipKey(n)
+		s.Looking = s.Looking || !m.answered
+		node := *n // the snapshot is still being written
+		a.background(func(ctx context.Context) func() {
+			ctx, cancel := context.WithTimeout(ctx, managerTimeout)
+			defer cancel()
+			found := a.c.options.Manager(ctx, &node)
+			return func() { m.found, m.busy, m.answered = found, false, true }
+		})
+	}
+}
+
+func (m *managerState) due(n *model.Node, now time.Time) bool {
+	wait := managerInterval
+	switch {
+	case m.busy || n.Connecting():
+		return false
+	case m.membership != membershipKey(n):
+		wait = managerPause
+	case m.found != nil && m.found.Kind.Recovers():
+		wait = recovererInterval
+	}
+	return now.Sub(m.asked) >= wait
+}
