@@ -139,6 +139,16 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			near: func(i int, _, b, _ *model.Node) { b.Sample.Status.SendQueue = model.N(200 * int64(i%2)) },
 		},
 		{
+			rule: "send-queue", name: "unless flow control holds it back", facts: "db2 12", level: model.LevelNotice,
+			bad: func(_ int, _, b, _ *model.Node) {
+				b.Sample.Status.SendQueue, b.Sample.Status.EVSReplLatency = model.N(12), "0/0/0/0/0"
+			},
+			near: func(_ int, a, b, c *model.Node) {
+				b.Sample.Status.SendQueue, c.Rates.FCSent = model.N(12), model.R(3)
+				allOf(func(n *model.Node) { n.Rates.Paused = model.R(0.6) }, a, b, c)
+			},
+		},
+		{
 			rule: "latency", facts: "db2 400", level: model.LevelNotice,
 			bad: func(i int, _, b, _ *model.Node) {
 				b.Sample.Status.EVSReplLatency = fmt.Sprintf("0.1/0.4/2/0.5/%d", 100+10*i)
