@@ -27,6 +27,7 @@ type Options struct {
 	Arbitrator bool          // add a garbd
 	Scenario   string        // one of Scenarios; empty: nothing happens by itself
 	Flavour    model.Flavour // model.FlavourMariaDB (default) or model.FlavourPXC
+	Release    model.Release // of PXC, default 8.0.42; only the differences that galeratop depends on are simulated
 	Seed       uint64
 	Threads    int           // client threads per node, default 40
 	Speed      float64       // simulated seconds per second, default 1; or Manual
@@ -86,7 +87,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	c := &Cluster{
 		speed: o.Speed, portless: o.Portless, done: make(chan struct{}),
-		protocol: protocol.Server{Version: group.Profiles[o.Flavour].Greeting, User: User, Password: o.Password},
+		protocol: protocol.Server{Version: group.ProfileOf(o.Flavour, o.Release).Greeting, User: User, Password: o.Password},
 	}
 	var failed error
 	c.mu.Lock()

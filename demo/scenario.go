@@ -68,7 +68,7 @@ func (s *Scenario) minNodes() int {
 func (o *Options) simulate(birth time.Time, address func(*group.Node) string) *group.Engine {
 	made := group.Setup{
 		Nodes: o.Nodes, Threads: o.Threads, Arbitrator: o.Arbitrator, Flavour: o.Flavour, Seed: o.Seed, Speed: o.Speed,
-		SST: o.SST, Respawn: o.Respawn, Ledger: o.Ledger, NodeName: o.NodeName,
+		SST: o.SST, Respawn: o.Respawn, Ledger: o.Ledger, NodeName: o.NodeName, Release: o.Release,
 	}
 	if s := findScenario(o.Scenario); s != nil {
 		made.SST = cmp.Or(o.SST, s.SST)

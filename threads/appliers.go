@@ -8,8 +8,23 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// IsApplier excludes the threads of asynchronous replication, which wait like any client.
+// IsApplier excludes the threads of asynchronous replication, which wait like any client. It misses the working
+// appliers of PXC; see Applies.
 func IsApplier(p *model.Process) bool { return p.User == model.SystemUser && p.Command == "Sleep" }
+
+// Applies reports whether a thread of a sample is an applier. Those of MySQL's descendants show the command Query while
+// they work, like the workers of an asynchronous link: where there is such a link, only their own states tell them apart.
+func Applies(on *model.Sample, p *model.Process) bool {
+	if p.User != model.SystemUser || p.Command != "Query" {
+		return IsApplier(p)
+	}
+	if f := on.Server.Flavour; f != model.FlavourPXC && f != model.FlavourMySQL {
+		return false
+	}
+	return strings.HasPrefix(p.State, "wsrep: appl") || !slices.ContainsFunc(on.Processes.Rows, func(o model.Process) bool {
+		return o.User == model.SystemUser && o.Command == "Connect" // a link's receiver, or an idle worker
+	})
+}
 
 // AppliersIdle reports whether the node's appliers are visible and none has worked for a second. With write-sets queued,
 // that means that the provider is paused.
@@ -17,7 +32,7 @@ func AppliersIdle(n *model.Node) bool {
 	idle := false
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if !IsApplier(p) || p.State == "" {
+		if !Applies(n.Sample, p) || p.State == "" {
 			continue
 		}
 		if phase := PhaseOf(p.State, true); phase != PhaseStandby && (phase != PhaseApplied || p.Time < time.Second) {

@@ -49,7 +49,7 @@ func ordered(s *model.Snapshot, n *model.Node, change *model.Process) bool {
 func workAhead(n *model.Node, change *model.Process) bool {
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
 		phase := PhaseOf(p.State, p.System())
-		if IsApplier(&p) {
+		if Applies(n.Sample, &p) {
 			return p.State != "" && phase != PhaseCertifying && phase != PhaseApplied && phase != PhaseStandby
 		}
 		return p.Active() && p.Time >= change.Time && (phase == PhaseCommitting || phase == PhaseReplaying)

@@ -49,13 +49,14 @@ var phases = []struct {
 	{text: "waiting for toi", phase: PhaseTOI},
 	{text: "waiting to execute in isolation", phase: PhaseIsolation},
 	{text: "wsrep: initiating toi", phase: PhaseIsolation},
-	{text: "wsrep: toi", phase: PhaseIsolation},
+	{text: "wsrep: preparing for to isolation", phase: PhaseIsolation},
 	{text: "waiting for certification", phase: PhaseCertifying},
 	{text: "replicating and certifying write set", phase: PhaseCertifying},
 	{text: "wsrep: in pre-commit stage", phase: PhaseCertifying},
 	{text: "wsrep: initiating pre-commit", phase: PhaseReplicating},
 	{text: "replicating commit", phase: PhaseReplicating},
 	{text: "pre-commit/certification passed", phase: PhaseCommitting},
+	{text: "replicated and certified", phase: PhaseCommitting},
 	{text: "wsrep: preparing for commit", phase: PhaseCommitting},
 	{text: "waiting for handler commit", phase: PhaseCommitting},
 	{text: "waiting for prior transaction to commit", phase: PhaseCommitting},
@@ -64,11 +65,20 @@ var phases = []struct {
 	{text: "rollbacker idle", phase: PhaseStandby, system: true},
 	{text: "aborter idle", phase: PhaseStandby, system: true},
 	{text: "applier idle", phase: PhaseStandby, system: true},
+	{text: "innobase_commit_low (-1)", phase: PhaseStandby, system: true}, // PXC: it has had no write-set yet
+	{text: "aborter active", phase: PhaseRollingBack, system: true},
 	{text: "rolling back", phase: PhaseRollingBack},
 	{text: "rollback", phase: PhaseRollingBack},
 	{text: "applier committed", phase: PhaseApplied, system: true},
 	{text: "committed write set", phase: PhaseApplied, system: true},
 	{text: "applied write set", phase: PhaseApplied, system: true},
+	{text: "wsrep: applied", phase: PhaseApplied, system: true},
+	{text: "wsrep: rolled back", phase: PhaseApplied, system: true},
+	{text: "wsrep: applying", phase: PhaseApplying, system: true},
+	{text: "wsrep: writing rows", phase: PhaseApplying, system: true},
+	{text: "wsrep: updating rows", phase: PhaseApplying, system: true},
+	{text: "wsrep: deleting rows", phase: PhaseApplying, system: true},
+	{text: "applying batch of row changes", phase: PhaseApplying, system: true},
 	{text: "applying write", phase: PhaseApplying, system: true},
 	{text: "_rows_log_event::", phase: PhaseApplying, system: true},
 	{text: "for write-set (", phase: PhaseApplying, system: true}, // PXC: updating row for write-set (12)
@@ -96,6 +106,9 @@ func (t *Thread) Phase() Phase {
 	}
 	return p
 }
+
+// Certifies reports whether a thread's commit waits for the provider: for flow control, its verdict or its turn.
+func Certifies(p *model.Process) bool { return PhaseOf(p.State, p.System()) == PhaseCertifying }
 
 // longestState is the width of the process list's state column. It bounds the cost of a hostile server's answer.
 const longestState = 64

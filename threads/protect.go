@@ -96,5 +96,13 @@ func unwrapVersioned(query string) string {
 // order isolation. wsrep_OSU_method and wsrep_on can be set per session, which
 // cannot be seen from outside; a change of the schema counts as replicated.
 func inTOI(p *model.Process, on *model.Sample) bool {
-	return inState(p, []string{"Waiting to execute in isolation"}) || (on.Server.WsrepOn == model.On && RunsDDL(p))
+	return inState(p, turnStates) || replicates(&on.Server) && RunsDDL(p)
+}
+
+// replicates reports whether a server's sessions start with wsrep_on. PXC has no global value: it is on with a provider.
+func replicates(s *model.Server) bool {
+	if s.WsrepOn == model.On || s.WsrepOn == model.Off {
+		return s.WsrepOn == model.On
+	}
+	return (s.Flavour == model.FlavourPXC || s.Flavour == model.FlavourMySQL) && !strings.EqualFold(s.Provider, "none")
 }

@@ -53,7 +53,7 @@ func appliesLink(p *model.Process) bool {
 	if p.User != model.SystemUser || p.Command == "Slave_IO" || strings.HasSuffix(p.State, "to send event") || PhaseOf(p.State, true) == PhaseStandby {
 		return false
 	}
-	return p.Query != "" || inState(p, commitOrderStates) || WaitsForLock(p) || PhaseOf(p.State, true) == PhaseApplying || strings.HasPrefix(p.State, "Applying batch of row changes")
+	return p.Query != "" || inState(p, commitOrderStates) || WaitsForLock(p) || PhaseOf(p.State, true) == PhaseApplying
 }
 
 // ownerFor returns the client that blocks a thread, directly or indirectly.

@@ -37,7 +37,7 @@ func WaitsForLock(p *model.Process) bool { return inState(p, lockStates) || appl
 
 // WaitsForTOI reports whether a client waits for a schema change elsewhere or for
 // its own to begin.
-func WaitsForTOI(p *model.Process) bool { return inState(p, toiStates) && !WaitsForLock(p) }
+func WaitsForTOI(p *model.Process) bool { return inTOIWait(p) && !WaitsForLock(p) }
 
 func inState(p *model.Process, states []string) bool {
 	return slices.ContainsFunc(states, func(s string) bool { return strings.HasPrefix(p.State, s) })
@@ -133,11 +133,24 @@ func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 // ddlVerbs begin statements that Galera runs in total order isolation.
 var ddlVerbs = []string{"ALTER ", "CREATE ", "DROP ", "TRUNCATE", "RENAME ", "OPTIMIZE ", "REPAIR ", "ANALYZE TABLE"}
 
-// toiStates are those in which a client waits for a schema change elsewhere or
-// for its own turn.
-var toiStates = []string{"Waiting for TOI DDL", Isolated}
+// turnStates are those in which a client's schema change waits for its turn: MariaDB's, then PXC's.
+var turnStates = []string{Isolated, "wsrep: preparing for TO isolation", "wsrep: initiating TOI"}
 
-// RunningDDL returns the node's longest-running schema change of a second or more, or nil.
+// waitsForChange is the state in which a client of MariaDB waits for another's schema change.
+const waitsForChange = "Waiting for TOI DDL"
+
+func inTOIWait(p *model.Process) bool {
+	return strings.HasPrefix(p.State, waitsForChange) || inState(p, turnStates)
+}
+
+// nonBlocking reports whether a schema change runs with PXC's wsrep_OSU_method=NBO. That is a session's setting, and shows
+// only in that the node goes on committing.
+func nonBlocking(n *model.Node, p *model.Process) bool {
+	return n.Sample.Server.Flavour == model.FlavourPXC && n.Rates.Committed.V > 0 && p.Time > n.Rates.Interval+time.Second
+}
+
+// RunningDDL returns the node's longest-running schema change of a second or more that keeps it from
+// committing, or nil.
 func RunningDDL(n *model.Node) *model.Process {
 	var found *model.Process
 	if n.Sample == nil {
@@ -145,7 +158,7 @@ func RunningDDL(n *model.Node) *model.Process {
 	}
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if p.Time >= time.Second && ChangesSchema(p) && !inState(p, toiStates) {
+		if p.Time >= time.Second && ChangesSchema(p) && !inTOIWait(p) && !nonBlocking(n, p) {
 			found = Longer(found, p)
 		}
 	}

@@ -31,8 +31,6 @@ var waitStates = []struct {
 	{"Waiting for table level lock", model.LockTable},
 	{"Waiting for tables lock", model.LockTable},
 	{"Waiting for table flush", model.LockTable},
-	{"Waiting for TOI DDL", model.LockTOI},
-	{Isolated, model.LockTOI},
 	{"Waiting for schema metadata lock", model.LockMetadata},
 	{"Waiting for stored function metadata lock", model.LockMetadata},
 	{"Waiting for stored procedure metadata lock", model.LockMetadata},
@@ -42,11 +40,13 @@ var waitStates = []struct {
 
 // WaitKind returns the kind of lock that a thread waits for, or "". For appliers, see Isolated.
 func WaitKind(p *model.Process) model.LockKind {
-	if !strings.HasPrefix(p.State, "Waiting ") {
+	switch {
+	case !strings.HasPrefix(p.State, "Waiting ") && !strings.HasPrefix(p.State, "wsrep: "):
 		return ""
-	}
-	if appliesIsolated(p) {
+	case appliesIsolated(p):
 		return model.LockMetadata
+	case inTOIWait(p):
+		return model.LockTOI
 	}
 	for i := range waitStates {
 		if strings.HasPrefix(p.State, waitStates[i].begin) {

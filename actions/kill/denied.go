@@ -1,19 +1,39 @@
 package kill
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 )
 
 // explainDenied explains errors 1095 and 1979. Servers use them both for a missing privilege and for protected threads;
-// only the message tells which.
-func explainDenied(s *model.Server, code uint16, text string) string {
-	if lower := strings.ToLower(text); strings.Contains(lower, "not owner") {
+// PXC even uses the same message for both, so the account's privileges decide.
+func explainDenied(s *model.Server, has ask.Privileges, code uint16, text string) string {
+	mayKill := s.Flavour != model.FlavourMariaDB && (has.Has("SUPER") || has.Has("CONNECTION_ADMIN"))
+	switch {
+	case !strings.Contains(strings.ToLower(text), "not owner"):
+	case !mayKill:
 		return fmt.Sprintf("not killed: the account may not kill other accounts' threads: it lacks %s (error %d)", killGrant(s), code)
+	case s.Release >= 80000 && !has.Has("SYSTEM_USER"):
+		return fmt.Sprintf("not killed: either the thread has high priority, as a schema change does, or its account has SYSTEM_USER "+
+			"and this one does not (error %d)", code)
+	default:
+		text = "it has high priority, as a schema change does"
 	}
 	return fmt.Sprintf("not killed: the server protects this thread: %s (error %d)", text, code)
+}
+
+// privileges returns the account's global privileges; none if they cannot be read.
+func (k *killer) privileges(ctx context.Context) ask.Privileges {
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
+	defer cancel()
+	has := ask.Privileges{}
+	_ = k.link.DropIfBroken(k.link.Session.Each(ctx, "SHOW GRANTS", 1, has.AddGrant))
+	return has
 }
 
 // killGrant returns the privilege needed to kill other accounts' threads.

@@ -80,7 +80,7 @@ func (k *killer) kill(ctx context.Context) actions.Outcome {
 		case code == errNoQuery:
 			continue
 		}
-		return k.refused(code, text)
+		return k.refused(ctx, code, text)
 	}
 	return k.outcome(actions.Wrong, "not killed")
 }
@@ -130,12 +130,12 @@ func (k *killer) gone() actions.Outcome {
 }
 
 // refused returns the outcome of a KILL that the server rejected.
-func (k *killer) refused(code uint16, text string) actions.Outcome {
+func (k *killer) refused(ctx context.Context, code uint16, text string) actions.Outcome {
 	switch code {
 	case errNoThread:
 		return k.gone()
 	case errKillDenied, errQueryDenied:
-		return k.outcome(actions.Wrong, explainDenied(&k.node.Sample.Server, code, text))
+		return k.outcome(actions.Wrong, explainDenied(&k.node.Sample.Server, k.privileges(ctx), code, text))
 	case errInterrupted:
 		return k.outcome(actions.Wrong, "not killed: somebody killed this console's own statement (error 1317)")
 	case errUnready:

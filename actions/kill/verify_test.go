@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -95,8 +96,19 @@ func TestARefusedKillNamesTheGrantOrTheProtection(t *testing.T) {
 			"the server protects this thread: This is a high priority",
 		},
 	} {
-		if got := explainDenied(&c.server, errKillDenied, c.text); !strings.Contains(got, c.want) {
+		if got := explainDenied(&c.server, nil, errKillDenied, c.text); !strings.Contains(got, c.want) {
 			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestARefusedKillIsNotBlamedOnAPrivilegeThatTheAccountHas(t *testing.T) {
+	for release, has := range map[model.Release]ask.Privileges{
+		50744: {"SUPER": true}, 80022: {"CONNECTION_ADMIN": true}, 80407: {"CONNECTION_ADMIN": true, "SYSTEM_USER": true},
+	} {
+		got := explainDenied(&model.Server{Flavour: model.FlavourPXC, Release: release}, has, errKillDenied, "You are not owner of thread 7")
+		if strings.Contains(got, "GRANT") || strings.Contains(got, "SYSTEM_USER") != (release == 80022) {
+			t.Errorf("%s: %s", release, got)
 		}
 	}
 }

@@ -33,13 +33,13 @@ var Processes = &Statement{
 	Forms: []Form{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, Since: 110300, SQL: mariadbProcesses("SENT_ROWS"), Columns: processColumns},
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: mariadbProcesses("NULL AS SENT_ROWS"), Columns: processColumns},
-		{ // Percona's servers count milliseconds and rows
-			Flavours: []model.Flavour{model.FlavourPXC}, Since: 80022, PerfS: true,
+		{ // Percona's servers count milliseconds and rows. Before 8.0.35 this table lacks the appliers (PXC-4179).
+			Flavours: []model.Flavour{model.FlavourPXC}, Since: 80035, PerfS: true,
 			SQL:     processesOf("performance_schema.processlist", perconaFigures, "TIME_MS"),
 			Columns: processColumns,
 		},
 		{ // performance_schema.processlist takes no global mutex (8.0.22)
-			Flavours: MySQLFamily, Since: 80022, PerfS: true,
+			Flavours: []model.Flavour{model.FlavourMySQL, model.FlavourPlain}, Since: 80022, PerfS: true,
 			SQL:     processesOf("performance_schema.processlist", plainFigures, "TIME"),
 			Columns: processColumns,
 		},

@@ -31,7 +31,11 @@ var ThreadForms = []ask.Form{
 		Columns: inspectedColumns,
 	},
 	{
-		Flavours: ask.MySQLFamily, Since: 80022, PerfS: true,
+		Flavours: []model.Flavour{model.FlavourMySQL, model.FlavourPlain}, Since: 80022, PerfS: true,
+		SQL: inspectedOf("performance_schema.processlist"), Columns: inspectedColumns,
+	},
+	{ // older ones leave out the appliers, which would seem to be gone
+		Flavours: []model.Flavour{model.FlavourPXC}, Since: 80035, PerfS: true,
 		SQL: inspectedOf("performance_schema.processlist"), Columns: inspectedColumns,
 	},
 	{SQL: inspectedOf("information_schema.PROCESSLIST"), Columns: inspectedColumns},

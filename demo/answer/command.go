@@ -42,6 +42,9 @@ const maxListings = 100
 // Answer runs one statement. The caller holds the cluster's lock.
 func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	s.Node.Count.Questions++
+	if s.Node.Engine.Profile.PXCSince(80400) && hasRemovedWords(sql) {
+		return nil, protocol.Errorf(protocol.ErrSyntax, "You have an error in your SQL syntax near '%s'", clip(sql, 80))
+	}
 	if l := s.listings[sql]; l != nil && l.err == nil {
 		return l.answer(s)
 	}
@@ -148,6 +151,8 @@ func (s *Session) set(words []string) error {
 		return protocol.Errorf(protocol.ErrReadOnly, "Variable '%s' is a read only variable", name)
 	case v.Access == group.GlobalOnly && words[0] != "GLOBAL":
 		return protocol.Errorf(protocol.ErrGlobalOnly, "Variable '%s' is a GLOBAL variable and should be set with SET GLOBAL", name)
+	case v.Access == group.SessionOnly && words[0] == "GLOBAL":
+		return protocol.Errorf(errSessionOnly, "Variable '%s' is a SESSION variable and can't be used with SET GLOBAL", name)
 	case !ok:
 		return protocol.Errorf(protocol.ErrWrongValue, "Variable '%s' can't be set to the value of '%s'", name, words[2])
 	case words[0] == "GLOBAL":
@@ -169,7 +174,8 @@ func notReady() *protocol.Error {
 
 // kill answers KILL [CONNECTION|QUERY [ID]] n.
 func (s *Session) kill(words []string) error {
-	maria, query, byQuery := s.Node.Engine.Profile.Flavour == group.MariaDB, words[0] == "QUERY ", words[1] != ""
+	f := s.Node.Engine.Profile
+	maria, query, byQuery := f.Flavour == group.MariaDB, words[0] == "QUERY ", words[1] != ""
 	id, _ := strconv.ParseUint(words[2], 10, 64)
 	if !s.Node.ServesData(s.dirtyReads) {
 		return notReady()
@@ -183,7 +189,9 @@ func (s *Session) kill(words []string) error {
 	case victim.System && maria:
 		return protocol.Errorf(protocol.ErrKillDenied, "This is a high priority thread/query and cannot be killed without compromising "+
 			"the consistency of the cluster")
-	case victim.System:
+	case victim.Role == group.RoleDDL && f.PXCSince(80023):
+		return protocol.Errorf(protocol.ErrKillDenied, "The query is in TOI/NBO and cannot be killed")
+	case victim.System, victim.Role == group.RoleDDL && !maria:
 		return protocol.Errorf(protocol.ErrKillDenied, "You are not owner of thread %d", id)
 	case victim.Role == group.RoleDump: // the replica connects anew
 	case victim == s.Thread && !query:
@@ -197,4 +205,13 @@ func (s *Session) kill(words []string) error {
 		victim.Kill(query)
 	}
 	return nil
+}
+
+// errSessionOnly is ER_LOCAL_VARIABLE.
+const errSessionOnly = 1228
+
+// hasRemovedWords reports whether a statement is one of those that MySQL 8.4 has renamed.
+func hasRemovedWords(sql string) bool {
+	removed := []string{"SHOW SLAVE ", "SHOW MASTER ", "START SLAVE", "STOP SLAVE", "RESET SLAVE", "RESET MASTER", "CHANGE MASTER "}
+	return slices.ContainsFunc(removed, func(words string) bool { return strings.HasPrefix(sql, words) })
 }

@@ -56,6 +56,9 @@ func parse(f *group.Profile, sql string) *listing {
 		from, _, _ = strings.Cut(from, " ")
 		schema, name, _ := strings.Cut(from, ".")
 		l.data, from = name != "" && !strings.HasSuffix(schema, "_schema"), name
+		if schema == "performance_schema" && name == "processlist" && f.PXCBefore(80035) { // PXC-4179
+			from = clientsOnly
+		}
 	}
 	if m := summaryName.FindStringSubmatch(list); m != nil { // its rows come filtered and grouped
 		from, where = from+" "+m[1], ""

@@ -69,6 +69,7 @@ func init() {
 		"show processlist":      {columns: shownProcesses(100), rows: threadRows},
 		"show full processlist": {columns: shownProcesses(1 << 30), rows: threadRows},
 		"processlist":           {columns: processColumns, rows: threadRows, order: byLoad},
+		clientsOnly:             {columns: processColumns, rows: clientRows, order: byLoad},
 		"threads":               {columns: threadColumns, rows: threadRows},
 
 		"innodb_trx":                          {columns: transactionColumns, rows: openTransactions, order: byAge},

@@ -24,7 +24,7 @@ func statusTableRows(s *Session) []any {
 func variableTableRows(s *Session) []any {
 	out := make([]any, 0, len(group.Variables))
 	for i := range group.Variables {
-		if v := &group.Variables[i]; s.Node.Engine.Profile.Is(v.Flavour) {
+		if v := &group.Variables[i]; s.Node.Engine.Profile.Is(v.Flavour) && v.Access != group.SessionOnly {
 			out = append(out, v)
 		}
 	}

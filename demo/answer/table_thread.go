@@ -13,6 +13,13 @@ func threads(n *group.Node) []*group.Thread {
 
 func threadRows(s *Session) []any { return list(threads(s.Node)...) }
 
+// clientsOnly is the process list without the appliers and the rollbacker.
+const clientsOnly = "processlist of clients"
+
+func clientRows(s *Session) []any {
+	return list(slices.DeleteFunc(threads(s.Node), func(t *group.Thread) bool { return t.System })...)
+}
+
 // processColumns covers the process lists of both flavours.
 var processColumns = []column{
 	of("ID", func(t *group.Thread) value { return intValue(t.ID) }),

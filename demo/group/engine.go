@@ -52,6 +52,7 @@ type Setup struct {
 	Nodes, Threads int // Threads: client threads per node
 	Arbitrator     bool
 	Flavour        model.Flavour
+	Release        model.Release // 0: that of the flavour's profile
 	Seed           uint64
 	Speed          float64           // simulated seconds per second; negative: manual clock
 	SST            time.Duration     // duration of an SST; 0: default
@@ -69,7 +70,7 @@ type Setup struct {
 func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 	fillTemplates()
 	e := &Engine{
-		Setup: o, Profile: Profiles[o.Flavour], rng: newRNG(o.Seed), epoch: birth,
+		Setup: o, Profile: ProfileOf(o.Flavour, o.Release), rng: newRNG(o.Seed), epoch: birth,
 		LoadFactor: 1, Pace: 1, serving: o.Nodes, address: address,
 		known: make(map[string]vote), ancestors: make(map[uint64]lineage), Ledger: newLedger(o.Ledger),
 	}

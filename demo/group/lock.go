@@ -12,7 +12,7 @@ import (
 type ddl struct {
 	origin *Node
 	client *Thread
-	left   map[*Node]time.Duration // remaining work of the members that are not done
+	left   map[*Node]time.Duration // remaining work of the members that are not done; nil until it is sent
 }
 
 // Statements and thread states of lock incidents.
@@ -63,12 +63,26 @@ func (e *Engine) Alter(n *Node) {
 	}
 	t := n.Threads.pin(RoleDDL, "shop_admin")
 	t.Run("shop", alterText, "")
-	e.DDL = &ddl{origin: n, client: t, left: make(map[*Node]time.Duration)}
-	n.View.Seqno++
-	for _, m := range n.View.Members {
+	e.DDL = &ddl{origin: n, client: t}
+	e.DDL.send()
+}
+
+// send gives the DDL its place in the order, unless flow control holds it back like any other write.
+func (d *ddl) send() {
+	v := d.origin.View
+	if v != nil && v.PausedBy() != nil {
+		d.client.State = d.origin.Engine.Profile.States[waitTurn]
+		return
+	}
+	d.left = make(map[*Node]time.Duration)
+	if !d.origin.Primary() {
+		return
+	}
+	v.Seqno++
+	for _, m := range v.Members {
 		if !m.Arbitrator {
 			m.Flow.Queue++
-			e.DDL.left[m] = AlterTime
+			d.left[m] = AlterTime
 		}
 	}
 }
@@ -80,6 +94,10 @@ func (d *ddl) blocks(n *Node) bool { return d != nil && d.left[n] > 0 }
 func (e *Engine) advanceDDL() {
 	d := e.DDL
 	if d == nil {
+		return
+	}
+	if d.left == nil {
+		d.send()
 		return
 	}
 	for _, n := range e.Nodes {

@@ -1,6 +1,10 @@
 package group
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // The flavours that can be simulated.
 const (
@@ -23,6 +27,7 @@ type Profile struct {
 	// Applier states; %d stands for the seqno.
 	applierBusy, ApplierIdle string
 	applierCommits           string
+	rollbackerIdle           string
 }
 
 // The keys of Profile.States.
@@ -31,6 +36,7 @@ const (
 	WaitCertify = "certification"
 	waitRow     = "row lock"
 	waitCommit  = "commit"
+	waitTurn    = "its turn in total order isolation"
 	WaitTOI     = "DDL in total order isolation"
 	WaitLock    = "global read lock"
 )
@@ -48,11 +54,11 @@ var Profiles = map[model.Flavour]*Profile{
 		// it.
 		States: map[string]string{
 			WaitFlow: "Waiting for certification", WaitCertify: "Waiting for certification",
-			waitRow: "Updating", waitCommit: "Commit",
+			waitRow: "Updating", waitCommit: "Commit", waitTurn: "Waiting to execute in isolation",
 			WaitTOI: "Waiting for TOI DDL", WaitLock: "Waiting for backup lock",
 		},
 		applierBusy: "Update_rows_log_event::ha_update_row(%d)", ApplierIdle: "wsrep applier committed",
-		applierCommits: "Waiting for certification",
+		applierCommits: "Waiting for certification", rollbackerIdle: "wsrep aborter idle",
 	},
 	PXC: {
 		Flavour: PXC, Version: "8.0.42-33.1", Greeting: "8.0.42-33.1",
@@ -60,14 +66,37 @@ var Profiles = map[model.Flavour]*Profile{
 		banner:  "/usr/sbin/mysqld (mysqld 8.0.42-33.1)", Program: "/usr/sbin/mysqld",
 		Provider: "4.22(e5dd7cd)", fcLimit: 100, appliers: 4,
 		States: map[string]string{
-			WaitFlow: "wsrep: initiating replication for write set (-1)", WaitCertify: "wsrep: replicating and certifying write set(-1)",
-			waitRow: "updating", waitCommit: "waiting for handler commit",
+			WaitFlow: "wsrep: replicating and certifying write set", WaitCertify: "wsrep: replicating and certifying write set",
+			waitRow: "updating", waitCommit: "waiting for handler commit", waitTurn: "wsrep: preparing for TO isolation",
 			WaitTOI: "Waiting for table metadata lock", WaitLock: "Waiting for global read lock",
 		},
-		applierBusy: "wsrep: applying write-set (%d)", ApplierIdle: "wsrep: committed write set (%d)",
-		applierCommits: "wsrep: committing write set (%d)",
+		applierBusy: "wsrep: updating rows", ApplierIdle: "wsrep: committed write set",
+		applierCommits: "wsrep: committing write set", rollbackerIdle: "wsrep: aborter idle",
 	},
 }
 
 // Is reports whether the profile is of the given flavour; "" matches all.
 func (f *Profile) Is(flavour model.Flavour) bool { return flavour == "" || f.Flavour == flavour }
+
+// ProfileOf returns a flavour's profile, as another release if one is given.
+func ProfileOf(flavour model.Flavour, release model.Release) *Profile {
+	if release == 0 {
+		return Profiles[flavour]
+	}
+	f := *Profiles[flavour]
+	renumber := strings.NewReplacer(f.release().String(), release.String())
+	f.Version, f.Greeting, f.banner = renumber.Replace(f.Version), renumber.Replace(f.Greeting), renumber.Replace(f.banner)
+	return &f
+}
+
+func (f *Profile) release() model.Release { return model.ParseRelease(f.Version) }
+
+// PXCBefore reports whether the profile is of PXC, and older than a release.
+func (f *Profile) PXCBefore(release model.Release) bool {
+	return f.Flavour == PXC && f.release() < release
+}
+
+// PXCSince reports whether the profile is of PXC, and no older than a release.
+func (f *Profile) PXCSince(release model.Release) bool {
+	return f.Flavour == PXC && f.release() >= release
+}

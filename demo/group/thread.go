@@ -191,8 +191,10 @@ func (t *Thread) Command() string {
 		return "Killed"
 	case t.Role == RoleDump:
 		return "Binlog Dump"
-	case t.Running && !t.System: // appliers always show Sleep
+	case t.Running && !t.System:
 		return "Query"
+	case t.System && t.Node.Engine.Profile.Flavour == PXC && (t.Running || t.StateNow() == t.Node.Engine.Profile.applierBusy):
+		return "Query" // MariaDB's appliers always show Sleep, PXC's only while they commit or rest
 	}
 	return "Sleep"
 }

@@ -61,7 +61,7 @@ func (l *threadList) startSystem() {
 	for i := range l.node.Appliers() + 1 {
 		t := &Thread{Node: l.node, ID: uint64(i + 1), User: "system user", System: true, Since: l.node.Started, Opened: NoTransaction, Memory: 71064}
 		if i == 1 {
-			t.idleState = "wsrep aborter idle"
+			t.idleState = l.node.Engine.Profile.rollbackerIdle
 		}
 		l.System = append(l.System, t)
 	}

@@ -22,9 +22,10 @@ type access uint8
 
 // What SET may do to a variable.
 const (
-	ReadOnly   access = iota
-	GlobalOnly        // SET GLOBAL only
-	both              // SET GLOBAL and SET SESSION
+	ReadOnly    access = iota
+	GlobalOnly         // SET GLOBAL only
+	both               // SET GLOBAL and SET SESSION
+	SessionOnly        // it has no global value
 )
 
 // Variable is one system variable.
@@ -152,8 +153,6 @@ func setDesync(n *Node, _ *Thread, value string) error {
 		return protocol.Errorf(protocol.ErrFailed, "Operation 'desync' failed for set global wsrep_desync=%s", value)
 	case !n.Ready():
 		return protocol.Errorf(protocol.ErrWrongValue, "Variable 'wsrep_desync' can't be set to the value of '%s'", value)
-	case on == n.desynced && n.Engine.Profile.Flavour == PXC:
-		return protocol.Errorf(protocol.ErrWrongValue, "Variable 'wsrep_desync' can't be set to the value of '%s'", value)
 	}
 	n.SetDesync(on)
 	return nil
@@ -278,6 +277,7 @@ var Variables = []Variable{
 	number("port", "", "").from(port),
 	text("pxc_encrypt_cluster_traffic", PXC, "ON"),
 	text("pxc_maint_mode", PXC, "DISABLED").onSet(oneOf("DISABLED", "MAINTENANCE"), nil),
+	number("pxc_maint_transition_period", PXC, "10").as(GlobalOnly),
 	text("pxc_strict_mode", PXC, "ENFORCING").onSet(oneOf("DISABLED", "PERMISSIVE", "ENFORCING", "MASTER"), nil),
 	toggle("read_only", "", "OFF").as(GlobalOnly),
 	number("server_id", "", "").as(both).from(func(n *Node) string { return strconv.Itoa(n.Index + 1) }),
@@ -352,7 +352,8 @@ var Variables = []Variable{
 	text("wsrep_node_incoming_address", PXC, "AUTO"),
 	text("wsrep_node_name", "", "").from((*Node).wsrepName).as(GlobalOnly),
 	text("wsrep_notify_cmd", "", ""),
-	toggle("wsrep_on", "", "ON").as(both),
+	toggle("wsrep_on", MariaDB, "ON").as(both),
+	toggle("wsrep_on", PXC, "ON").as(SessionOnly),
 	text("wsrep_patch_version", MariaDB, "wsrep_26.22"),
 	text("wsrep_provider", MariaDB, "/usr/lib/galera/libgalera_smm.so"),
 	text("wsrep_provider", PXC, "/usr/lib/galera4/libgalera_smm.so"),

@@ -69,7 +69,7 @@ func lookAt(n *model.Node) look {
 	l := look{at: n.Sample.At, took: n.Sample.Took, applied: n.Rates.Committed}
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		whose, busy := workOf(p)
+		whose, busy := workOf(n.Sample, p)
 		if !busy {
 			continue
 		}
@@ -88,7 +88,7 @@ func lookAt(n *model.Node) look {
 }
 
 // workOf returns whose work a thread does. It is not busy while it idles or waits for a lock.
-func workOf(p *model.Process) (whose kind, busy bool) {
+func workOf(on *model.Sample, p *model.Process) (whose kind, busy bool) {
 	switch {
 	case p.Active():
 		return ofClients, commits(p) || threads.Works(p.State)
@@ -98,7 +98,7 @@ func workOf(p *model.Process) (whose kind, busy bool) {
 		return ofAppliers, false
 	}
 	phase := threads.PhaseOf(p.State, true)
-	return ofAppliers, phase != threads.PhaseStandby && phase != threads.PhaseApplied && (threads.IsApplier(p) || phase != threads.PhaseNone)
+	return ofAppliers, phase != threads.PhaseStandby && phase != threads.PhaseApplied && (threads.Applies(on, p) || phase != threads.PhaseNone)
 }
 
 // syncStates are those in which MariaDB's threads were seen to wait for the redo log.
@@ -110,8 +110,14 @@ func commits(p *model.Process) bool {
 	return phase >= threads.PhaseReplicating && phase <= threads.PhaseCommitting || slices.Contains(syncStates, p.State)
 }
 
+// seekStates are parts of the states in which an applier looks for rows to change: MariaDB's, then MySQL's and PXC's.
+var seekStates = []string{
+	"update_rows_log_event", "delete_rows_log_event", "row changes (update)", "row changes (delete)",
+	"wsrep: updating row", "wsrep: deleting row",
+}
+
 func seeks(p *model.Process) bool {
-	return phrase.ContainsFold(p.State, "update_rows_log_event") || phrase.ContainsFold(p.State, "delete_rows_log_event")
+	return slices.ContainsFunc(seekStates, func(part string) bool { return phrase.ContainsFold(p.State, part) })
 }
 
 // mean is unknown unless one of the values is known.

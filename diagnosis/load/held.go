@@ -38,7 +38,7 @@ func readLocked(v *rule.View) []model.Finding {
 func tableLocked(v *rule.View, n *model.Node) bool {
 	stuck := stuckFor(v.Past.Node(n.ID).Queue)
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
-		return threads.IsApplier(&p) && threads.WaitsForLock(&p) && max(stuck, p.Time) >= stallAfter
+		return threads.Applies(n.Sample, &p) && threads.WaitsForLock(&p) && max(stuck, p.Time) >= stallAfter
 	})
 }
 

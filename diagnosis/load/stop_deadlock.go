@@ -57,13 +57,13 @@ func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 			continue
 		}
 		waiting[w.ID] = true
-		if replicated(w) && min(w.Time, h.Time) >= deadlockAfter && threads.PhaseOf(h.State, h.System()) == threads.PhaseCertifying {
+		if replicated(n, w) && min(w.Time, h.Time) >= deadlockAfter && threads.PhaseOf(h.State, h.System()) == threads.PhaseCertifying {
 			waiter, holder = w, h
 		}
 	}
 	if waiter == nil || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
 		stalledFirst := threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting && p.Time > waiter.Time+time.Second
-		return stalledFirst || threads.IsApplier(&p) && !waiting[p.ID] && isWorking(&p)
+		return stalledFirst || threads.Applies(n.Sample, &p) && !waiting[p.ID] && isWorking(&p)
 	}) {
 		return nil, nil
 	}
@@ -72,8 +72,8 @@ func deadlocked(n *model.Node) (waiter, holder *model.Process) {
 
 // replicated reports whether a thread may already have its place in the commit order. On the node where it was issued,
 // a REPLACE that is replicated as a statement runs in its client's thread.
-func replicated(p *model.Process) bool {
-	return threads.IsApplier(p) || !p.System() && p.State == "Sending data" && threads.Begins(p.Query, []string{"REPLACE "})
+func replicated(n *model.Node, p *model.Process) bool {
+	return threads.Applies(n.Sample, p) || !p.System() && p.State == "Sending data" && threads.Begins(p.Query, []string{"REPLACE "})
 }
 
 func isWorking(applier *model.Process) bool {

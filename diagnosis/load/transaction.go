@@ -375,7 +375,7 @@ func certificationHung(v *rule.View) []model.Finding {
 		waiting := 0
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
-			if strings.HasPrefix(p.State, "Waiting for certification") && p.Time >= 5*time.Second {
+			if threads.Certifies(p) && p.Time >= 5*time.Second {
 				waiting++
 				longest = threads.Longer(longest, p)
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // Thresholds for state transfers and IST windows.
@@ -320,6 +321,6 @@ func blockedCommits(v *rule.View, n *model.Node) (clients int, longest time.Dura
 		return 0, 0
 	}
 	return galera.Waiting(n, func(p *model.Process) bool {
-		return strings.HasPrefix(p.State, "Waiting for certification") && p.Time >= galera.ISTLimit
+		return threads.Certifies(p) && p.Time >= galera.ISTLimit
 	})
 }

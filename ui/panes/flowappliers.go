@@ -65,7 +65,7 @@ func (p *flowControl) insight(width, height int) []string {
 func appliersOf(n *model.Node) (all []threads.Thread) {
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if threads.IsApplier(p) && !threads.IsRollbacker(p) {
+		if threads.Applies(n.Sample, p) && !threads.IsRollbacker(p) {
 			all = append(all, threads.Thread{Node: n, Process: p})
 		}
 	}
