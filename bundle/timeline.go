@@ -52,6 +52,10 @@ func (b *bundle) timeline() string {
 			fmt.Fprintf(&out, "%s- **%s**, since %s: %s. %s\n", begun, f.Level, f.Since.Local().Format(time.TimeOnly), escapeMarkdown(f.Title), escapeMarkdown(f.Why))
 			begun = ""
 		}
+		if f := &b.last.Findings[i]; f.Lowered != nil {
+			fmt.Fprintf(&out, "%s- %s (%s)\n", begun, escapeMarkdown(f.Title), escapeMarkdown(f.WhyLowered()))
+			begun = ""
+		}
 	}
 	fmt.Fprintf(&out, "\n## Timeline\n\nTimes are %s. Error log lines use their host's clock.\n\n| time | source | what |\n|---|---|---|\n",
 		b.To.Local().Format("UTC-07:00"))

@@ -45,7 +45,7 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	if v.cluster == "" {
 		v.cluster = strings.Join(t.Seeds, ",")
 	}
-	if len(s.Findings) > 0 && s.Findings[0].Kind != model.KindStanding {
+	if len(s.Findings) > 0 && s.Findings[0].Kind != model.KindStanding && !s.Findings[0].Silenced() {
 		v.about = s.Findings[0].ID()
 	}
 	if i := slices.IndexFunc(s.Nodes, (*model.Node).Connecting); i >= 0 && v.code == exitOK {
@@ -70,15 +70,28 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 }
 
 var checkFormats = map[string]func(*app, verdict, *model.Snapshot) error{
-	"text": func(a *app, v verdict, _ *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n", v.cluster, statusNames[v.code], v.text)
+	"text": func(a *app, v verdict, s *model.Snapshot) error {
+		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n%s", v.cluster, statusNames[v.code], v.text, loweredLines(s))
 		return err
 	},
 	"nagios": func(a *app, v verdict, s *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n", strings.ToUpper(statusNames[v.code]), v.cluster, strings.ReplaceAll(v.text, "|", "/"), perfData(s))
+		noBar := strings.NewReplacer("|", "/").Replace // a bar would start performance data
+		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n%s",
+			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.text), perfData(s), noBar(loweredLines(s)))
 		return err
 	},
 	"json": func(a *app, _ verdict, s *model.Snapshot) error { return json.NewEncoder(a.out).Encode(s) },
+}
+
+// loweredLines has a line for each finding that config.toml lowers or silences, to follow the verdict.
+func loweredLines(s *model.Snapshot) string {
+	var lines strings.Builder
+	for i := range s.Findings {
+		if f := &s.Findings[i]; f.Lowered != nil {
+			fmt.Fprintf(&lines, "  %s: %s (%s)\n", f.Rule, f.Title, f.WhyLowered())
+		}
+	}
+	return lines.String()
 }
 
 const checkHelp = `check prints the state of the cluster and exits: 0 ok, 1 warning, 2 critical, 3 unknown.

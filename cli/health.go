@@ -24,6 +24,7 @@ func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.
 				if err != nil {
 					return nil, err
 				}
+				col.Limits().ApplyAll(found.Findings)
 				text := phrase.Count(found.Tables, "table")
 				if n := len(found.Gaps); n > 0 {
 					text += fmt.Sprintf(", %d not checked: galeratop report lists them", n)

@@ -55,6 +55,9 @@ func (c *findingHook) compare(s *model.Snapshot, cluster string) {
 	now := make(map[model.FindingID]model.Finding, len(s.Findings))
 	for i := range s.Findings {
 		f := &s.Findings[i]
+		if f.Silenced() {
+			continue
+		}
 		now[f.ID()] = *f
 		switch before, old := c.known[f.ID()]; {
 		case !old:

@@ -92,7 +92,7 @@ func watcherOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(),
+		Roster: roster.Default(), Apart: apart.Default(), Limits: t.Limits,
 	}
 	if hosts.Known() {
 		o.Log, o.Size = hosts.Log, hosts.Size

@@ -85,7 +85,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",
-		diagnosis:    diagnosis.NewDiagnosis(),
+		diagnosis:    diagnosis.NewDiagnosis().Limited(c.options.Limits),
 		interval:     c.options.Interval,
 		settling:     stoppedTimer(),
 		stale:        stoppedTimer(),

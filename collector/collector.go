@@ -29,6 +29,8 @@ type Options struct {
 	Driver func(address string) (*mysql.Config, error)
 	// Resolve looks up a host name that a server mentions; nil uses the system's resolver.
 	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
+	// Limits are the rules to lower or silence.
+	Limits model.Limits
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.
@@ -76,6 +78,9 @@ func New(options Options) *Collector {
 
 // Snapshots delivers one snapshot per tick. A slow reader skips to the newest. The channel is closed when Run returns.
 func (c *Collector) Snapshots() <-chan *model.Snapshot { return c.out }
+
+// Limits returns the rules that are lowered or silenced, for checks beside the diagnosis.
+func (c *Collector) Limits() model.Limits { return c.options.Limits }
 
 // Demand sets the slow subjects that are on screen.
 func (c *Collector) Demand(subjects model.Subject) { c.demand.Store(uint32(subjects)) }

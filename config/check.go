@@ -61,6 +61,9 @@ func (t *Target) summary() string {
 	if n := len(t.Expected); n > 0 {
 		parts = append(parts, phrase.Count(n, "member")+" expected")
 	}
+	if n := len(t.Limits); n > 0 {
+		parts = append(parts, phrase.Count(n, "rule")+" lowered")
+	}
 	for _, mark := range []struct {
 		on   bool
 		word string

@@ -33,6 +33,9 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if err := d.checkManager(name, c); err != nil {
 		return err
 	}
+	if err := d.checkRules(name, c.Rules); err != nil {
+		return err
+	}
 	if c.HistoryURL != nil {
 		if _, err := history.New(*c.HistoryURL); err != nil {
 			return &Error{Where: where("history_url"), What: err.Error()}

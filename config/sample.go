@@ -81,6 +81,10 @@ read_only = false
 # Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.
 #manager = "pacemaker"
 
+# Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
+#[clusters.shop-prod.rules]
+#durability = { level = "silenced", reason = "the nodes are in three data centres" }
+
 # Override the default commands for the server's flavour. Words are split at blanks outside quotes; no shell is involved.
 # One that names {host} itself, such as "docker start {host}", runs here and not through host_command.
 #[clusters.shop-prod.service]

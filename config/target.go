@@ -45,6 +45,8 @@ type Target struct {
 	// Manager is who starts and stops the servers; "" leaves that to detection.
 	Manager model.ManagerKind `json:",omitempty"`
 
+	Limits model.Limits // rules that are lowered or silenced
+
 	Commands  []Command // user-defined key bindings
 	OnFinding []string  // argv that check --watch runs for findings, or nil
 
@@ -239,7 +241,7 @@ func (r *resolver) optionFiles() (*fileReader, error) {
 // fill sets the fields that cannot fail.
 func (r *resolver) fill() {
 	t, m := r.target, r.merged
-	t.Production = r.cluster.Production
+	t.Production, t.Limits = r.cluster.Production, r.cluster.limits()
 	t.ReadOnly, _ = m.flag("read-only")
 	t.Commands, t.OnFinding = r.doc.config.Commands, r.doc.config.OnFinding
 	t.Privacy, _ = m.flag("privacy")

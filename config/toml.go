@@ -61,6 +61,8 @@ type clusterConfig struct {
 	Recording       *string           `toml:"recording"`
 	HistoryURL      *string           `toml:"history_url"`
 	Explain         explainAccount    `toml:"explain"`
+
+	Rules map[string]ruleLimit `toml:"rules"`
 }
 
 // explainAccount is the account used to EXPLAIN statement texts; see explain.go.

@@ -69,7 +69,7 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 		f := &out.Findings[i]
 		f.Acknowledged = time.Time{}
 		for j := range acks {
-			if acks[j].Covers(s, f) && acks[j].Until.After(f.Acknowledged) {
+			if !f.Silenced() && acks[j].Covers(s, f) && acks[j].Until.After(f.Acknowledged) {
 				f.Acknowledged = acks[j].Until
 			}
 		}
@@ -85,9 +85,11 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	return &out
 }
 
-// headlineRank sorts acknowledged findings after open ones and before standing ones.
+// headlineRank sorts acknowledged findings after open ones and before standing ones. Silenced ones come last.
 func headlineRank(f *model.Finding) int {
 	switch {
+	case f.Silenced():
+		return 3
 	case !f.Acknowledged.IsZero():
 		return 1
 	case f.Kind == model.KindStanding:

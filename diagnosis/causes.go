@@ -11,11 +11,17 @@ import (
 func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
 		sameSubject := other.About == "" || x.About == "" || other.About == x.About
-		if other.confirmed && other.Cluster == x.Cluster && sameSubject && slices.Contains(d.rule(other.Rule).Covers, x.Rule) {
+		if sameSubject && slices.Contains(d.rule(other.Rule).Covers, x.Rule) && d.mayReplace(other, x.Cluster, d.withSymptoms(x).Level) {
 			return true
 		}
 	}
 	return d.explained(x)
+}
+
+// mayReplace reports whether a finding could stand for one of that cluster and level. If config.toml keeps it below the
+// level it cannot, or silencing a cause would silence what clients suffer from it.
+func (d *Diagnosis) mayReplace(by *trackedFinding, cluster string, level model.Level) bool {
+	return by.confirmed && by.Cluster == cluster && d.limits.Allow(&by.Finding, level)
 }
 
 // explained reports whether x is a symptom that has a cause on each of its nodes.
@@ -29,7 +35,7 @@ func (d *Diagnosis) explained(x *trackedFinding) bool {
 
 // explains reports whether a finding is a cause of a symptom on one node.
 func (d *Diagnosis) explains(cause, symptom *trackedFinding, node string) bool {
-	if !cause.confirmed || cause.Cluster != symptom.Cluster {
+	if !d.mayReplace(cause, symptom.Cluster, symptom.Level) {
 		return false
 	}
 	causes := &d.rule(symptom.Rule).Causes

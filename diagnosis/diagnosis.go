@@ -24,6 +24,7 @@ import (
 // is not safe for concurrent use.
 type Diagnosis struct {
 	rules      []rule.Rule
+	limits     model.Limits
 	past       *rule.Past
 	linkedPast map[string]*rule.Past // by cluster name
 	seen       map[model.FindingID]*trackedFinding
@@ -124,6 +125,7 @@ func (d *Diagnosis) runRules(v *rule.View, found map[model.FindingID]bool) {
 			if v.LinkedCluster != "" {
 				f.Cluster, f.Title, f.Recover = v.LinkedCluster, v.LinkedCluster+": "+f.Title, false
 			}
+			d.limits.Apply(&f)
 			found[f.ID()] = true
 			d.track(r, f, v.At)
 		}
@@ -162,7 +164,7 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	if !x.confirmed && x.shown >= max(r.Confirm, 1) {
 		x.confirmed = true
 	}
-	if x.confirmed && !x.announced && !d.covered(x) {
+	if x.confirmed && !x.announced && !f.Silenced() && !d.covered(x) {
 		x.announced = true
 		d.emit(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes, Rule: f.Rule})
 	}
@@ -207,7 +209,7 @@ func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool
 
 func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 
-// confirmed returns the findings to report, sorted by level, kind, rule priority and age. Standing ones come last
+// confirmed returns the findings to report, sorted by level, kind, rule priority and age. Standing and silenced ones come last
 // whatever their level, because the first finding decides the headline.
 func (d *Diagnosis) confirmed() []model.Finding {
 	var out []model.Finding
@@ -279,7 +281,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 	return atLeastTheState(s, model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix})
 }
 
-// countByLevel counts standing findings: "1 warning and 2 notices".
+// countByLevel counts standing and silenced findings: "1 warning and 2 notices".
 func countByLevel(all []model.Finding) string {
 	warnings := 0
 	for i := range all {
@@ -291,8 +293,11 @@ func countByLevel(all []model.Finding) string {
 	if warnings > 0 {
 		parts = append(parts, phrase.Count(warnings, "warning"))
 	}
-	if notices := len(all) - warnings; notices > 0 {
+	if notices := len(heard(all)) - warnings; notices > 0 {
 		parts = append(parts, phrase.Count(notices, "notice"))
+	}
+	if silenced := len(all) - len(heard(all)); silenced > 0 {
+		parts = append(parts, fmt.Sprintf("%d silenced", silenced))
 	}
 	return phrase.And(parts)
 }

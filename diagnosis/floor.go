@@ -43,7 +43,7 @@ func outOfService(s *model.Snapshot, n *model.Node) bool {
 // A joiner opens its SQL port only after that.
 func AwaitsData(s *model.Snapshot, n *model.Node) bool {
 	saysSo := func(f model.Finding) bool {
-		return f.Level == model.LevelNotice && (f.Rule == "transfer" || f.Rule == "silent") && (f.About == n.ID || f.About == n.Name)
+		return f.OwnLevel() == model.LevelNotice && (f.Rule == "transfer" || f.Rule == "silent") && (f.About == n.ID || f.About == n.Name)
 	}
 	receives := slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
 	return n.Link != model.LinkStale && (receives || n.Listed && slices.ContainsFunc(s.Findings, saysSo))

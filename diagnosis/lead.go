@@ -21,6 +21,7 @@ func (l Lead) Text() string { return l.Finding.Title + l.Suffix }
 
 // LeadOf returns the verdict for a snapshot's sorted findings. Finding is nil if none of them makes the headline.
 func LeadOf(all []model.Finding) Lead {
+	all = heard(all)
 	acked := 0
 	for i := range all {
 		if !all[i].Acknowledged.IsZero() {

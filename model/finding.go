@@ -28,6 +28,8 @@ type Finding struct {
 	Timed   bool      `json:"timed,omitempty"` // the title includes a duration
 	// Acknowledged is when its acknowledgement on this machine expires; zero if there is none.
 	Acknowledged time.Time `json:"acknowledged_until,omitzero"`
+	// Lowered is set if config.toml lowers or silences its rule. Level is then the lower one: LevelOK if it is silenced.
+	Lowered *Lowering `json:"lowered,omitempty"`
 	// Marks are the parts of Texts that come from clients and servers. Whoever changes a text must set it to nil.
 	Marks []Mark `json:"marks,omitzero"`
 }

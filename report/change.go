@@ -45,6 +45,7 @@ func (r *Report) Compare(with *Report) {
 		})
 	}
 	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)
+	r.limits.ApplyAll(r.Checked.Findings)
 	r.compareFindings(with)
 }
 
@@ -53,7 +54,7 @@ func (r *Report) compareFindings(with *Report) {
 	before := map[string]model.Level{}
 	old := slices.Concat(with.Findings, with.Checked.Findings)
 	for i := range old {
-		before[Key(&old[i])] = old[i].Level
+		before[Key(&old[i])] = old[i].OwnLevel()
 	}
 	c := r.Since
 	now := map[string]bool{}
@@ -64,7 +65,7 @@ func (r *Report) compareFindings(with *Report) {
 		switch level, known := before[key]; {
 		case !known:
 			c.New = append(c.New, key)
-		case all[i].Level > level:
+		case all[i].OwnLevel() > level:
 			c.Worse = append(c.Worse, key)
 		}
 	}

@@ -29,6 +29,23 @@ type Item struct {
 
 var kinds = slices.Concat(check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), changeKinds)
 
+// heading returns the title, with the reason if the finding is lowered.
+func (i *Item) heading() string {
+	if i.Lowered == nil {
+		return i.Title
+	}
+	return i.Title + " (" + i.WhyLowered() + ")"
+}
+
+// CheckIDs returns the IDs of all checks.
+func CheckIDs() []string {
+	ids := make([]string, len(kinds))
+	for i := range kinds {
+		ids[i] = kinds[i].ID
+	}
+	return ids
+}
+
 // NameOf returns the heading of a check, or "" for a diagnosis rule.
 func NameOf(id string) string {
 	if i := slices.IndexFunc(kinds, func(k check.Kind) bool { return k.ID == id }); i >= 0 {

@@ -73,7 +73,7 @@ func htmlEvidence(e model.Evidence) g.Node {
 }
 
 func htmlFinding(f Item) g.Node {
-	return folded(f.Level, f.Mark, f.Title,
+	return folded(f.Level, f.Mark, f.heading(),
 		h.Ul(g.Map(f.Evidence, func(e model.Evidence) g.Node { return h.Li(htmlEvidence(e)) })), h.P(g.Text(f.Why)), h.Ol(items(f.Do)))
 }
 
@@ -93,7 +93,7 @@ func (r *Report) htmlChecks() g.Node {
 
 func htmlItems(label string, items []Item) g.Node {
 	rows := g.Map(items, func(f Item) g.Node {
-		return h.Tr(h.Td(level(f.Level, f.Mark)), textCell(f.Title),
+		return h.Tr(h.Td(findingLevel(f.Level, f.Mark)), textCell(f.heading()),
 			h.Td(g.Map(f.Evidence, func(e model.Evidence) g.Node { return h.Div(htmlEvidence(e)) })),
 			h.Td(g.Text(strings.Join(f.Do, " ")), g.If(f.SQL != "", g.Group{h.Br(), literal(f.SQL)}), aside(f.Cost)))
 	})

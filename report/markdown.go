@@ -36,7 +36,8 @@ func (r *Report) Markdown(out io.Writer) error {
 		fmt.Fprintf(&b, "\n### %s (%d)\n\n%s\n\n| level | what | proof | to do | statement | cost |\n|---|---|---|---|---|---|\n", g.Name, len(g.Items), g.Why)
 		shown, rest := g.Fold()
 		for _, item := range shown {
-			row(&b, strings.TrimSpace(item.Level.String()+" "+item.Mark), item.Title, evidenceText(&item.Finding), strings.Join(item.Do, " "), code(item.SQL), item.Cost)
+			row(&b, strings.TrimSpace(item.LevelName()+" "+item.Mark), item.heading(), evidenceText(&item.Finding),
+				strings.Join(item.Do, " "), code(item.SQL), item.Cost)
 		}
 		markdownRest(&b, rest)
 	}
@@ -93,7 +94,7 @@ func markdownRest(b *strings.Builder, rest []Item) {
 }
 
 func (i *Item) markdown(b *strings.Builder, heading string) {
-	fmt.Fprintf(b, "\n%s %s: %s\n\n", heading, strings.TrimSpace(i.Level.String()+" "+i.Mark), cell(i.Title))
+	fmt.Fprintf(b, "\n%s %s: %s\n\n", heading, strings.TrimSpace(i.LevelName()+" "+i.Mark), cell(i.heading()))
 	for _, e := range i.Evidence {
 		fmt.Fprintf(b, "- %s\n", cell(strings.TrimSpace(e.Node+" "+e.Variable)+": "+e.Value))
 	}

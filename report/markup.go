@@ -55,7 +55,16 @@ func level(l model.Level, mark string) g.Node {
 	return g.Group{h.Class(l.String()), g.Text(l.String()), g.If(mark != "", g.Text(", "+mark))}
 }
 
-// folded renders a collapsible section. Only notices start collapsed.
+// findingLevel is level for findings, of which only silenced ones have none.
+func findingLevel(l model.Level, mark string) g.Node {
+	if l == model.LevelOK {
+		return dim("silenced")
+	}
+	return level(l, mark)
+}
+
+// folded renders a collapsible section. Warnings and worse start open.
 func folded(l model.Level, mark, title string, content ...g.Node) g.Node {
-	return h.Details(g.If(l != model.LevelNotice, g.Attr("open")), h.Summary(h.Strong(level(l, mark)), g.Text(" "), h.H3(g.Text(title))), g.Group(content))
+	return h.Details(g.If(l > model.LevelNotice, g.Attr("open")),
+		h.Summary(h.Strong(findingLevel(l, mark)), g.Text(" "), h.H3(g.Text(title))), g.Group(content))
 }

@@ -63,8 +63,10 @@ func (w weights) rank(g *Group) {
 	slices.SortStableFunc(g.Items, func(a, b Item) int { return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(b.Weight, a.Weight)) })
 }
 
-// CanWait reports whether a group has only notices about empty tables.
-func (g *Group) CanWait() bool { return g.Level <= model.LevelNotice && g.Weight == 0 }
+// CanWait reports whether a group is silenced, or has only notices about empty tables.
+func (g *Group) CanWait() bool {
+	return g.Level == model.LevelOK || (g.Level == model.LevelNotice && g.Weight == 0)
+}
 
 // Pressing reports whether a finding of the diagnosis belongs among the things to do first.
 func Pressing(f *model.Finding) bool { return f.Level >= model.LevelWarning && f.Acknowledged.IsZero() }

@@ -33,6 +33,8 @@ type Report struct {
 	Since    *Change         `json:"since,omitempty"`
 	// Edition rises when a check stops reporting something, so that a comparison does not take that for a repair.
 	Edition int `json:"edition,omitempty"`
+
+	limits model.Limits
 }
 
 // Node is a server in the report.
@@ -130,6 +132,12 @@ func Of(s *model.Snapshot) *Report {
 	return r
 }
 
+// Limit lowers or silences what was checked, and what a comparison adds to it.
+func (r *Report) Limit(limits model.Limits) {
+	r.limits = limits
+	limits.ApplyAll(r.Checked.Findings)
+}
+
 // Worst returns the highest level of any finding.
 func (r *Report) Worst() model.Level {
 	worst := r.Headline.Level
@@ -176,6 +184,9 @@ func (r *Report) Summary() string {
 	}
 	text := phrase.Count(r.Checked.Tables, "table") + " in " + phrase.Count(r.Checked.Schemas, "schema") + ": "
 	text += fmt.Sprintf("%d critical, %s, %s", counts[model.LevelCritical], phrase.Count(counts[model.LevelWarning], "warning"), phrase.Count(counts[model.LevelNotice], "notice"))
+	if n := counts[model.LevelOK]; n > 0 {
+		text += fmt.Sprintf(", %d silenced", n)
+	}
 	if n := len(r.Checked.Gaps); n > 0 {
 		text += "; " + phrase.Number(n, "thing was", "things were") + " not checked"
 	}

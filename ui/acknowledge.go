@@ -53,6 +53,10 @@ func (s *shell) whyNoAck() string {
 
 // toggleAck acknowledges a finding, or removes the acknowledgement.
 func (s *shell) toggleAck(f *model.Finding) tea.Cmd {
+	if f.Silenced() {
+		s.Notify("nothing to acknowledge: config.toml silences this finding")
+		return nil
+	}
 	acks, snap, about := s.Opt.Acks, s.raw, *f
 	said := "acknowledged for " + ackSpan(f) + ": " + s.Redact(f.Title)
 	if !f.Acknowledged.IsZero() {

@@ -211,7 +211,11 @@ func (s *shell) ticket(f *model.Finding, over time.Time, uncertain bool) string 
 		state = "no longer seen since"
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "**%s: %s** (%s, since %s, %s %s)\n\n", f.Level, s.Redact(f.Title), cmp.Or(s.Snap.Cluster, s.Opt.Cluster), f.Since.Local().Format(form), state, at.Local().Format(form))
+	fmt.Fprintf(&b, "**%s: %s** (%s, since %s, %s %s)\n\n", f.LevelName(), s.Redact(f.Title), cmp.Or(s.Snap.Cluster, s.Opt.Cluster),
+		f.Since.Local().Format(form), state, at.Local().Format(form))
+	if f.Lowered != nil {
+		fmt.Fprintf(&b, "- %s\n", f.WhyLowered())
+	}
 	for _, e := range f.Evidence {
 		fmt.Fprintf(&b, "- %s: %s\n", strings.TrimSpace(e.Node+" "+e.Variable), s.Redact(e.Value))
 	}
@@ -230,7 +234,10 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 	}
 	var detail []string
 	for level, n := range slices.Backward(count[:]) {
-		if n > 0 {
+		switch {
+		case n > 0 && level == int(model.LevelOK):
+			detail = append(detail, fmt.Sprintf("%d silenced", n))
+		case n > 0:
 			detail = append(detail, fmt.Sprintf("%d %s", n, model.Level(level)))
 		}
 	}
@@ -249,7 +256,8 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 
 func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width int) string {
 	l := e.Line(width)
-	st, age := e.St.Level(f.Level), cmp.Or(ackedUntil(f), "for "+e.Ago(f.Since))
+	symbol, st := e.Severity(f)
+	age := cmp.Or(ackedUntil(f), console.LoweredWord(f), "for "+e.Ago(f.Since))
 	if chosen {
 		l.Over = e.St.Selection
 		if !m.over.IsZero() {
@@ -260,7 +268,7 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 		}
 	}
 	room := width - draw.Cells(age) - 2
-	l.Fill("", " ", 1).Put(st, e.G.Level[min(int(f.Level), 3)]).Fill("", " ", 1)
+	l.Fill("", " ", 1).Put(st, symbol).Fill("", " ", 1)
 	title := e.Redact(f.Title)
 	l.Spans(e.St.Text, title, e.Spans(title), room-l.At-1)
 	return l.Fill("", " ", room+1-l.At).Put(e.St.Dim, age).Done("")
@@ -269,7 +277,11 @@ func (m *explainMode) row(e *console.Env, f *model.Finding, chosen bool, width i
 // text renders the explanation of the selected finding.
 func (m *explainMode) text(width int, spaced bool) []string {
 	e, f := &m.of.Env, &m.chosen
-	st, word := e.St.Level(f.Level), levelWords[min(int(f.Level), 3)]
+	symbol, st := e.Severity(f)
+	word := levelWords[min(int(f.Level), 3)]
+	if f.Silenced() {
+		word = "SILENCED"
+	}
 	since := "since " + f.Since.Local().Format("15:04:05")
 	if ago := e.Ago(f.Since); ago != "" {
 		since += ", for " + ago
@@ -278,7 +290,6 @@ func (m *explainMode) text(width int, spaced bool) []string {
 		since += ", " + until
 	}
 	note, noteStyle := since, e.St.Dim
-	symbol := e.G.Level[min(int(f.Level), 3)]
 	switch {
 	case m.uncertain(e.Snap):
 		word, note = "UNCERTAIN", "not seen since "+m.over.Local().Format("15:04:05")+", but it may last"
@@ -287,6 +298,9 @@ func (m *explainMode) text(width int, spaced bool) []string {
 		symbol, word, st = e.G.Level[model.LevelOK], "OVER", e.St.Ok
 	}
 	p := e.FindingPage(width, spaced).Add(e.Rule(width, word, "", note, noteStyle)).Item(e.Mark(st, symbol), st, f.Title)
+	if f.Lowered != nil {
+		p.Verbatim(e.Line(3).To(3), e.St.Notice, f.WhyLowered())
+	}
 	if m.replaced != "" {
 		p.Note(e.St.Dim, "  took over from: "+e.Redact(m.replaced))
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // HealthCheck is an on-demand check of schemas, servers or rows in the Health pane. It is read-only and takes seconds
@@ -34,4 +35,23 @@ type HealthRun struct {
 	Failed string
 	Stop   context.CancelFunc // nil unless running
 	Reads  atomic.Value       // progress text, a string
+}
+
+// Severity returns the symbol and the style of a finding. A silenced one must not look like good news.
+func (e *Env) Severity(f *model.Finding) (string, draw.Style) {
+	if f.Silenced() {
+		return e.G.Dot, e.St.Dim
+	}
+	return e.G.Level[min(f.Level, model.LevelCritical)], e.St.Level(f.Level)
+}
+
+// LoweredWord says in a word what config.toml does to a finding, or returns "".
+func LoweredWord(f *model.Finding) string {
+	switch {
+	case f.Lowered == nil:
+		return ""
+	case f.Silenced():
+		return "silenced"
+	}
+	return "lowered"
 }

@@ -53,7 +53,7 @@ func NewHealth(e *console.Env) console.Pane {
 			return table.RowKey{Node: r.source + " " + r.Cluster + " " + report.Key(&r.Finding)}
 		},
 		Text: func(r *healthRow) string {
-			return r.Level.String() + " " + r.source + " " + report.NameOf(r.Rule) + " " + e.Redact(r.Title)
+			return r.LevelName() + " " + r.source + " " + report.NameOf(r.Rule) + " " + e.Redact(r.Title)
 		},
 		Hide: p.folded,
 		Columns: []table.Column[healthRow]{
@@ -68,7 +68,7 @@ func NewHealth(e *console.Env) console.Pane {
 			},
 			{
 				Title: " ", About: "severity: " + levelLegend(e), Min: 1, Max: 1,
-				Cell: func(r *healthRow) (string, draw.Style) { return e.G.Level[min(int(r.Level), 3)], e.St.Level(r.Level) },
+				Cell: func(r *healthRow) (string, draw.Style) { return e.Severity(&r.Finding) },
 			},
 			{
 				Title: "finding", About: "the selected one is explained below", Min: 40,
@@ -277,6 +277,9 @@ func (p *health) preview(width, height int) []string {
 		}
 	}
 	put(e.St.Text, e.Redact(f.Title)+". "+e.Redact(f.Why))
+	if f.Lowered != nil {
+		put(e.St.Notice, f.WhyLowered())
+	}
 	for _, do := range f.Do {
 		put(e.St.Accent, e.G.Dot+" "+e.Redact(do))
 	}

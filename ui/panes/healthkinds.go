@@ -47,6 +47,9 @@ func (p *health) folded(r *healthRow) bool { return r.follows && !p.open(r) }
 // title puts the number of folded findings first, where a narrow screen does not cut it off.
 func (p *health) title(r *healthRow) string {
 	title := p.e.Redact(r.Title)
+	if r.Lowered != nil {
+		title = "(" + console.LoweredWord(&r.Finding) + ") " + title
+	}
 	switch {
 	case r.more > 0 && !p.open(r):
 		return fmt.Sprintf("[+%d] %s", r.more, title)

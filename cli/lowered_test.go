@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/report"
+)
+
+func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
+	limits := model.Limits{"durability": {Reason: "three|sites"}, "no-primary-key": {Reason: "old tables"}}
+	s := &model.Snapshot{Findings: []model.Finding{{Rule: "durability", Level: model.LevelWarning, Title: "db1 can lose commits"}}}
+	limits.ApplyAll(s.Findings)
+	for format, reason := range map[string]string{"text": "three|sites", "json": "three|sites", "nagios": "three/sites"} {
+		var out strings.Builder
+		if err := checkFormats[format](&app{streams: streams{out: &out}}, verdict{}, s); err != nil || !strings.Contains(out.String(), reason) {
+			t.Errorf("%s: %v, %s", format, err, &out)
+		}
+	}
+
+	hook := findingHook{argv: []string{"notify"}, queue: make(chan findingEvent, 1)}
+	if hook.compare(s, "shop"); len(hook.queue) > 0 {
+		t.Errorf("on_finding gets %+v", <-hook.queue)
+	}
+
+	r := report.Of(s)
+	r.Checked.Findings = []model.Finding{{Rule: "no-primary-key", Level: model.LevelCritical}}
+	if r.Limit(limits); r.Worst() != model.LevelOK || len(r.First()) > 0 {
+		t.Errorf("the report is %v, with %+v", r.Worst(), r.First())
+	}
+	for format, write := range reportFormats {
+		var out strings.Builder
+		if err := write(r, &out); err != nil || !strings.Contains(out.String(), "sites") || !strings.Contains(out.String(), "old tables") {
+			t.Errorf("report as %s: %v, %s", format, err, &out)
+		}
+	}
+}

@@ -1,0 +1,34 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Limited has d lower or silence rules, and returns it.
+func (d *Diagnosis) Limited(limits model.Limits) *Diagnosis {
+	d.limits = limits
+	return d
+}
+
+// WhyFixed says why a rule can be neither lowered nor silenced, or returns "".
+func WhyFixed(id string) string {
+	switch id {
+	case "split-brain", "founded-alone", "lone-founder", "founded-anew", "unreplicated", "source-returned":
+		return "it reports a split brain, in which every further write may be lost"
+	case "apart", "nameless", "evicted", "rows-differ", "definition-differs":
+		return "it reports that the nodes may hold different data"
+	case "nobody-serves", "nobody-answers", "no-primary", "no-writes":
+		return "it reports that the whole cluster may be out of service"
+	}
+	return ""
+}
+
+// heard returns a snapshot's sorted findings without the silenced ones, which come last.
+func heard(all []model.Finding) []model.Finding {
+	if i := slices.IndexFunc(all, func(f model.Finding) bool { return f.Silenced() }); i >= 0 {
+		return all[:i]
+	}
+	return all
+}
