@@ -167,7 +167,7 @@ func (p *poller) connect(ctx context.Context, spare *ask.SparePort, patience tim
 	defer cancel()
 	s, err := ask.Open(ctx, cfg)
 	if err != nil {
-		return nil, err
+		return nil, spare.Explain(p.address, err)
 	}
 	spare.Number = s.Server.SparePort.Or(0)
 	return s, nil

@@ -23,6 +23,7 @@ func Dial(ctx context.Context, driver func(address string) (*mysql.Config, error
 		if err == nil {
 			return s, nil
 		}
+		err = way.Explain(address, err)
 		if way.Use || way.Number <= 0 || KindOf(err) != model.FailFull {
 			return nil, err
 		}
@@ -106,6 +107,19 @@ func ServerError(err error) (code uint16, text string, ok bool) {
 type SparePort struct {
 	Number int64
 	Use    bool
+	full   error // what the regular port said last
+}
+
+// Explain returns the error to report for a failed connection. MySQL has an admin_port even if it does not listen there,
+// or only on another address; a refusal there must not make a full server look dead.
+func (p *SparePort) Explain(address string, err error) error {
+	switch {
+	case p.Address(address) == address:
+		p.full = err
+	case KindOf(p.full) == model.FailFull && KindOf(err) == model.FailRefused:
+		return p.full
+	}
+	return err
 }
 
 // Address returns the address to dial.
