@@ -162,6 +162,10 @@ func changeSource(c *Case) []string {
 	}
 	host, port, _ := net.SplitHostPort(to.Address)
 	change := "CHANGE REPLICATION SOURCE TO SOURCE_HOST = " + actions.Quoted(host) + ", SOURCE_PORT = " + port + " FOR CHANNEL " + actions.Quoted(l.Connection)
+	if mySQLBefore(c.node, saysSource) {
+		change = "CHANGE MASTER TO MASTER_HOST = " + actions.Quoted(host) + ", MASTER_PORT = " + port +
+			" FOR CHANNEL " + actions.Quoted(l.Connection)
+	}
 	if c.node.Sample.Server.Flavour == model.FlavourMariaDB {
 		change = "CHANGE MASTER TO"
 		if l.Connection != "" {

@@ -76,6 +76,9 @@ func skipStatements(c *Case) []string {
 	if id := gtid.Single(l.FailedGTID); id != "" {
 		return []string{"SET gtid_next = '" + id + "'", "BEGIN", "COMMIT", "SET gtid_next = 'AUTOMATIC'", start}
 	}
+	if mySQLBefore(c.node, saysCounter) {
+		return []string{"SET GLOBAL sql_slave_skip_counter = 1", start}
+	}
 	return []string{"SET GLOBAL sql_replica_skip_counter = 1", start}
 }
 
