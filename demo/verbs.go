@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/demo/shell"
 )
 
 // Verb is what an Action does.
@@ -15,6 +16,7 @@ type Verb string
 // The actions on a simulated cluster.
 const (
 	Crash      Verb = "crash"       // kill -9: connections are reset, the group has to find out
+	Reboot     Verb = "reboot"      // a power failure: the server is killed, and its host boots at once
 	Stop       Verb = "stop"        // a clean shutdown: the group re-forms at once
 	Launch     Verb = "launch"      // start a stopped node; it joins by IST or SST
 	Wipe       Verb = "wipe"        // empty a stopped node's data directory: the next start needs an SST
@@ -103,6 +105,7 @@ var verbs = map[Verb]verb{
 			n.RestartAt = e.Now + group.RestartPause
 		}
 	}},
+	Reboot: {do: func(_ *group.Engine, n *group.Node, _ Action) { shell.Reboot(n) }},
 	Stop:   {when: running, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Quit(false) }},
 	Launch: {when: stopped, do: func(_ *group.Engine, n *group.Node, _ Action) { n.Start() }},
 	Wipe:   {when: stopped, do: func(_ *group.Engine, n *group.Node, _ Action) { n.EmptyData() }},

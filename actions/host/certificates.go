@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"crypto/x509"
+	"path"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/grouptls"
@@ -13,6 +14,9 @@ const certificateBlock = "-----BEGIN.CERTIFICATE-----[^-]+-----END.CERTIFICATE--
 
 // ReadCertificates returns the certificates in a file on a host. Nothing else in the file leaves the host.
 func ReadCertificates(ctx context.Context, w Transport, name string, facts Facts, file string) Part[[]*x509.Certificate] {
+	if file != "" && !path.IsAbs(file) && facts.DataDir != "" { // the server works in its data directory
+		file = path.Join(facts.DataDir, file)
+	}
 	if cleanPath(file) == "" {
 		return unknown[[]*x509.Certificate]("its path is not absolute")
 	}

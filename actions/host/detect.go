@@ -49,11 +49,13 @@ func (s *Service) readUnits(text string) {
 			key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 			is[key] = value
 		}
+		active := is["ActiveState"] != "inactive" && is["ActiveState"] != "failed"
 		switch unit := strings.TrimSuffix(is["Id"], ".service"); {
 		case is["Id"] == bootstrapUnit:
-			s.Bootstrapped = s.Flavour == model.FlavourPXC && is["ActiveState"] != "inactive" && is["ActiveState"] != "failed"
+			s.Bootstrapped = s.Flavour == model.FlavourPXC && active
+			s.scriptOnly = s.Flavour == model.FlavourPXC && is["LoadState"] == "not-found"
 		case is["LoadState"] == "loaded" && s.Unit == "" && slices.Contains(units[s.Flavour], unit):
-			s.Unit = unit
+			s.Unit, s.unitActive = unit, active
 		}
 		s.Stopping = s.Stopping || is["ActiveState"] == "deactivating"
 	}

@@ -26,7 +26,7 @@ var effectiveNames = []string{
 	// The server looks at these only when it really starts.
 	"basedir", "default_storage_engine", "default_time_zone", "default_tmp_storage_engine",
 	"init_file", "innodb_data_home_dir", "innodb_log_group_home_dir", "log_bin", "log_bin_index",
-	"pid_file", "socket", "ssl", "ssl_ca", "ssl_cert", "ssl_key", "tmpdir",
+	"pid_file", "socket", "ssl", "ssl_ca", "ssl_cert", "ssl_key", "tmpdir", "pxc_encrypt_cluster_traffic",
 }
 
 // noDataDir is a data directory that cannot exist. Given the real one, --help would open the Aria log, which a running
@@ -43,10 +43,10 @@ var printers = map[model.Flavour][][]string{
 	model.FlavourMySQL:   mysqlPrinters,
 }
 
-var mysqlPrinters = [][]string{{"mysqld", "{defaults}", "{arguments}", noDataDir, "--verbose", "--help"}}
+var mysqlPrinters = [][]string{{"mysqld", "{defaults}", "{arguments}", noDataDir, noProvider, "--verbose", "--help"}}
 
 // mysqlCheck lets MySQL 8 check more than --help does.
-var mysqlCheck = []string{"mysqld", "{defaults}", "{arguments}", "--validate-config"}
+var mysqlCheck = []string{"mysqld", "{defaults}", "{arguments}", noProvider, "--validate-config"}
 
 // ReadEffective asks the server binary for its options, without starting it or touching the data directory.
 func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) Part[Effective] {
@@ -66,13 +66,13 @@ func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) P
 			return unknownErr[Effective](err)
 		}
 		e := Effective{Source: Line(argv)}
-		e.Values, e.Unclear = resolveOptions(parseEffective(string(out.Stdout)), facts.Flavour)
+		e.Values, e.Unclear = resolveOptions(r.printedOptions(string(out.Stdout)), facts.Flavour)
 		if err != nil {
 			e.Faults = faults(string(out.Stderr))
 		} else {
 			e.Faults = lateFaults(string(out.Stderr))
 		}
-		if e.Faults == nil && facts.Flavour != model.FlavourMariaDB {
+		if e.Faults == nil && strings.Contains(string(out.Stdout), "validate-config") { // 5.7 would start before it rejects that
 			e.Faults = r.validate()
 		}
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {

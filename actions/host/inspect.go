@@ -60,6 +60,8 @@ type State struct {
 	Unit    Part[Unit]           `json:"unit"`    // what the service manager passes to the server
 	// Bootstraps is why a normal start would bootstrap a new cluster; "" if it would not.
 	Bootstraps Part[string] `json:"founds"`
+	// StartDelay is for how long the unit goes on refusing to start a server without a seqno; see StartRefused.
+	StartDelay Part[time.Duration] `json:"start_delay_ns,omitzero"`
 }
 
 // DataDir is the server's data directory.
@@ -120,6 +122,7 @@ func (r *reader) inspect() (*State, error) {
 	}
 	all.Wait()
 	s.Failed = r.failure(s)
+	s.StartDelay = r.startDelay(s)
 	s.Took = time.Since(begin)
 	return s, r.fatalErr()
 }

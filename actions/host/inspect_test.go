@@ -275,6 +275,8 @@ func TestOptionsAreReadFromBothPrinters(t *testing.T) {
 func TestAPositionIsRecoveredByTheFirstProgramThatExists(t *testing.T) {
 	const uuid = "6d0a2a1e-e792-11f1-a0f5-824a4f6df442"
 	const none = `"ps "*) echo 1 S init;; "my_print"*) exit 1;; `
+	const onlyScript = `mysqld*) echo "sudo: a password is required" >&2; exit 1;; ` +
+		`"mysql-systemd galera-recovery") echo --wsrep_start_position=` + uuid + `:7;;`
 	for name, c := range map[string]struct {
 		facts  Facts
 		script string
@@ -283,7 +285,7 @@ func TestAPositionIsRecoveredByTheFirstProgramThatExists(t *testing.T) {
 	}{
 		"the script":        {Facts{Flavour: model.FlavourMariaDB}, none + `"galera_recovery") echo --wsrep_start_position=` + uuid + `:9;;`, 9, ""},
 		"the server":        {Facts{Flavour: model.FlavourMariaDB, User: "my"}, none + `galera_recovery*) exit 127;; "mariadbd --user=my --wsrep-recover --disable-log-error") echo "WSREP: Recovered position: ` + uuid + `:8" >&2;;`, 8, ""},
-		"PXC":               {Facts{Flavour: model.FlavourPXC}, none + `"mysql-systemd galera-recovery") echo --wsrep_start_position=` + uuid + `:7;;`, 7, ""},
+		"PXC, sudo":         {Facts{Flavour: model.FlavourPXC}, none + onlyScript, 7, ""},
 		"PXC, its own file": {Facts{Flavour: model.FlavourPXC, DefaultsFile: "/x.cnf"}, none + `"mysqld --defaults-file=/x.cnf --user=mysql --wsrep-recover --log-error-verbosity=3 --disable-log-error") echo "[WSREP] Recovered position: ` + uuid + `:6";;`, 6, ""},
 		"never to eval":     {Facts{Flavour: model.FlavourMariaDB, DefaultsFile: "/x;reboot"}, none + `galera_recovery*) exit 9;; "mariadbd --defaults-file=/x;reboot"*) echo "Recovered position: ` + uuid + `:5";;`, 5, ""},
 		"without wsrep_on":  {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery) echo;;`, -1, "without wsrep_on"},

@@ -29,8 +29,9 @@ var recoveries = map[model.Flavour][]recovery{
 		{argv: []string{"mariadbd", "{defaults}", "--user={user}", "--wsrep-recover", "--disable-log-error"}, files: true},
 	},
 	model.FlavourPXC: {
-		{argv: []string{"mysql-systemd", "galera-recovery"}},
 		mysqlRecovery,
+		// The script hides the server's errors, and only repeats a seqno that grastate.dat has.
+		{argv: []string{"mysql-systemd", "galera-recovery"}},
 	},
 	model.FlavourMySQL: {mysqlRecovery},
 }
@@ -79,7 +80,7 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 	var last error = &Error{Host: name, Kind: NoTransport, Text: "the server type is not known"}
 	for _, argv := range recoverArgs(facts) {
 		out, err := w.Run(ctx, name, Command{Argv: argv, Timeout: recoverTimeout, OnLine: line})
-		if kindOf(err) == Missing {
+		if kindOf(err) == Missing || facts.Flavour == model.FlavourPXC && refusedToRun(err) {
 			last = err
 			continue
 		}
@@ -101,6 +102,12 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 		return p, nil
 	}
 	return none, last
+}
+
+// refusedToRun reports whether a command was not admitted, as by sudoers that name another one.
+func refusedToRun(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Kind == Denied && !e.Begun
 }
 
 // corruptionError returns the line in which the server reports corrupt data, or "".

@@ -86,6 +86,9 @@ type Service struct {
 	// Custom holds configured commands that replace the defaults. One that contains {host} runs locally, bypassing the
 	// transport.
 	Custom map[Operation][]string
+
+	scriptOnly bool // PXC without a bootstrap unit; see scriptArgv
+	unitActive bool
 }
 
 // Steps returns the commands of an operation, in order.
@@ -93,7 +96,7 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	if own := s.Custom[op]; len(own) > 0 {
 		return []Step{{Command: Command{Argv: own, Timeout: timeouts[op]}, Local: slices.ContainsFunc(own, hasHost)}}, nil
 	}
-	if op == Restart && (len(s.Custom[Stop]) > 0 || len(s.Custom[Start]) > 0) {
+	if op == Restart && (len(s.Custom[Stop]) > 0 || len(s.Custom[Start]) > 0 || s.scriptOnly && !s.unitActive) {
 		return s.stopAndStart()
 	}
 	words, unit := s.defaultArgv(op), s.unit()
@@ -131,6 +134,9 @@ func (s *Service) fill(op Operation, words []string, unit string) []Step {
 
 // defaultArgv returns an operation's default command, or nil.
 func (s *Service) defaultArgv(op Operation) []string {
+	if argv, bypasses := s.scriptArgv(op); bypasses {
+		return argv
+	}
 	switch {
 	case op == Bootstrap:
 		return bootstrapCommands[s.Flavour][s.Init]

@@ -202,6 +202,9 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 	for _, line := range is["ExecStart"] {
 		_, line, _ = strings.Cut(line, "argv[]=")
 		line, _, _ = strings.Cut(line, " ; ignore_errors=")
+		if r.facts.Flavour == model.FlavourPXC && line == pxcInitScript+" start" {
+			continue
+		}
 		at := serverWord.FindStringIndex(line)
 		if at == nil {
 			u.Script, _, _ = strings.Cut(line, " ")

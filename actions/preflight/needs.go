@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Around is what a join depends on beyond the node's own files.
@@ -78,7 +79,9 @@ func (c *analysis) checkNeeds(v *Verdict) (_ *Verdict, notAsked []string) {
 		return v, nil
 	}
 	var found []lack
-	for _, l := range slices.Concat(c.protocolLacks(), c.cloneLacks(), c.addressLacks(), c.tlsLacks(), c.ownTransferLacks(), c.donorLacks()) {
+	for _, l := range slices.Concat(
+		c.protocolLacks(), c.cloneLacks(), c.addressLacks(), c.tlsLacks(), c.ownTransferLacks(), c.donorLacks(), c.unitLacks(),
+	) {
 		switch {
 		case v.Kind == Bootstrap && !l.atStart:
 		case l.weight == unchecked && (!l.sstOnly || v.Kind != JoinIST):
@@ -110,6 +113,22 @@ func overruled(v *Verdict, found []lack) *Verdict {
 		out.Do = append(out.Do, "Also, "+l.text+". "+l.do)
 	}
 	return out
+}
+
+// unitLacks checks that the unit is ready to start the server. A bootstrap by hand has another unit.
+func (c *analysis) unitLacks() []lack {
+	if why := c.State.StartDelay.Unknown; why != "" {
+		return []lack{notChecked("whether its unit refuses a start so soon after a boot", why)}
+	}
+	left := c.State.StartRefused()
+	if left == 0 {
+		return nil
+	}
+	return []lack{{
+		reason: "after-boot", weight: fatal, atStart: !c.Bootstrapping,
+		text: "its unit refuses to start a server without a seqno in grastate.dat in the first five minutes after a boot",
+		do:   "Start it in " + phrase.Span(left) + ". Do not bootstrap it or edit grastate.dat to get past that.",
+	}}
 }
 
 // protocolLacks compares the installed library with the group's.

@@ -3,6 +3,7 @@ package preflight
 import (
 	"cmp"
 	"crypto/x509"
+	"path"
 	"slices"
 	"time"
 
@@ -16,15 +17,26 @@ func (f *Facts) CertificateFiles() (certificate, authorities string) {
 	if on, known := model.ParseBool(f.setting("socket.ssl")); known && !on {
 		return "", ""
 	}
+	if values := f.Options.Value.Values; model.ParseFlag(values["pxc_encrypt_cluster_traffic"]) == model.On {
+		return f.inDataDir(cmp.Or(values["ssl_cert"], "server-cert.pem")), f.inDataDir(cmp.Or(values["ssl_ca"], "ca.pem"))
+	}
 	certificate = f.setting("socket.ssl_cert")
 	return certificate, cmp.Or(f.setting("socket.ssl_ca"), certificate)
+}
+
+// inDataDir resolves a file's name as the server does.
+func (f *Facts) inDataDir(file string) string {
+	if path.IsAbs(file) {
+		return file
+	}
+	return path.Join(f.State.DataDir.Value.Path, file)
 }
 
 func (c *analysis) tlsLacks() []lack {
 	file, _ := c.CertificateFiles()
 	out := c.expiredMembers()
-	if file == "" && c.Around.Build.Flavour == model.FlavourPXC {
-		return append(out, notChecked("TLS in the group", "what pxc_encrypt_cluster_traffic sets up is not read"))
+	if file == "" && c.Around.Build.Flavour == model.FlavourPXC && c.option("pxc_encrypt_cluster_traffic") == "" {
+		return append(out, notChecked("TLS in the group", "pxc_encrypt_cluster_traffic is not known"))
 	}
 	if file != "" {
 		out = append(c.ownCertificateLacks(file), out...)
@@ -142,7 +154,10 @@ func acceptsBoth(n *model.Node) bool {
 
 // trustLack checks both directions: each side verifies the other's certificate.
 func (c *analysis) trustLack(g *Greeting) *lack {
-	const do = "Give all members certificates of one authority, or put every authority into socket.ssl_ca on all of them."
+	do := "Give all members certificates of one authority, or put every authority into socket.ssl_ca on all of them."
+	if c.Around.Build.Flavour == model.FlavourPXC {
+		do += " PXC makes a new authority on each node: copy ca.pem, server-cert.pem and server-key.pem from a member."
+	}
 	trusted, own := c.Around.Authorities.Value, c.ownChain()
 	if valid := grouptls.Validity(slices.Concat(g.Chain, trusted)); valid.ExpiredAt(c.Around.At) {
 		return new(c.expiredOn(g.Address, valid))

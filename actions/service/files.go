@@ -61,7 +61,8 @@ var fileRows = []*hostRow{
 	{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} come back by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
-		checks: forceSSTChecks, tasks: []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
+		checks: append(slices.Clone(forceSSTChecks), recreatesEngineFiles),
+		tasks:  []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 	},
 	{

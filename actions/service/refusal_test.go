@@ -140,6 +140,7 @@ var hostRefusals = []struct {
 		m.state(1).Options.Value.Values["wsrep_provider_options"] = "gcache.dir=/etc"
 	}, "gcache-unknown: gcache.dir"},
 	{ForceSSTAnew, func(*machines) {}, "server-answers"},
+	{ForceSSTAnew, func(m *machines) { down(m); m.readings[0].Flavour = model.FlavourPXC }, "needs-empty-directory"},
 	{ForceSSTWithCopy, func(m *machines) { down(m); m.state(1).Data.Value.ParentDisk.Free = 1 << 30 }, "no-room-for-copy"},
 	{ClearLeftovers, down, "no-leftovers"},
 	{ClearLeftovers, func(m *machines) {

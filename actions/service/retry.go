@@ -56,7 +56,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 	switch {
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
-	case cause == errorlog.CauseNotLast, a.Interrupted() && a.Why.Donor == "":
+	case cause == errorlog.CauseNotLast, cause == errorlog.CauseAfterBoot, a.Interrupted() && a.Why.Donor == "":
 		return true
 	case row.id == Bootstrap || row.id == MarkAndBootstrap:
 		known := errorlog.CauseByID(cause)

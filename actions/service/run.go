@@ -82,7 +82,10 @@ func pollHost(ctx context.Context, r *actions.Run, subject *hostSubject) {
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
-	c, err := reinspect(ctx, r, subject, row.allHosts)
+	c, err := awaitUnit(ctx, r, subject, step)
+	if errors.Is(err, context.Canceled) {
+		return actions.Outcome{Stage: actions.Stopped, Text: "not run: cancelled while it waited"}
+	}
 	if err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: "not run: " + err.Error()}
 	}

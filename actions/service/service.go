@@ -47,6 +47,7 @@ type task struct {
 	// cancellable marks a long task that cancelling interrupts.
 	cancellable bool
 	starts      bool // it starts the server
+	joins       bool // it is the ordinary start of a stopped server
 }
 
 // hostRows lists every operation in menu order.

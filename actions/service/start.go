@@ -24,7 +24,7 @@ func certificatesValid(c *hostCase) actions.Check { return nodes.CertificatesVal
 // startTask starts the server and watches it join.
 var startTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.commands(host.Start) },
-	run:   runOperation(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true,
+	run:   runOperation(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
 }
 
 // serviceRows start and stop the server.
@@ -225,7 +225,7 @@ func canBeServed(c *hostCase) actions.Check {
 
 func joinEffects(c *hostCase) []string {
 	f := c.forecast()
-	out := []string{"when it starts: " + f.Describe(c.Snapshot)}
+	out := append([]string{"when it starts: " + f.Describe(c.Snapshot)}, delayEffects(c)...)
 	if f.Kind == galera.ProspectSST {
 		out = append(out, "all its data is replaced by a copy of the donor's",
 			"its donor falls behind or takes no writes meanwhile, depending on the SST method")

@@ -42,7 +42,7 @@ const maxListings = 100
 // Answer runs one statement. The caller holds the cluster's lock.
 func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	s.Node.Count.Questions++
-	if s.Node.Engine.Profile.PXCSince(80400) && hasRemovedWords(sql) {
+	if lacksWords(s.Node.Engine.Profile, sql) {
 		return nil, protocol.Errorf(protocol.ErrSyntax, "You have an error in your SQL syntax near '%s'", clip(sql, 80))
 	}
 	if l := s.listings[sql]; l != nil && l.err == nil {
@@ -210,8 +210,14 @@ func (s *Session) kill(words []string) error {
 // errSessionOnly is ER_LOCAL_VARIABLE.
 const errSessionOnly = 1228
 
-// hasRemovedWords reports whether a statement is one of those that MySQL 8.4 has renamed.
-func hasRemovedWords(sql string) bool {
-	removed := []string{"SHOW SLAVE ", "SHOW MASTER ", "START SLAVE", "STOP SLAVE", "RESET SLAVE", "RESET MASTER", "CHANGE MASTER "}
-	return slices.ContainsFunc(removed, func(words string) bool { return strings.HasPrefix(sql, words) })
+// lacksWords reports whether a statement of replication has words that PXC has dropped, or did not have yet.
+func lacksWords(f *group.Profile, sql string) bool {
+	var unknown []string
+	switch {
+	case f.PXCSince(80400):
+		unknown = []string{"SHOW SLAVE ", "SHOW MASTER ", "START SLAVE", "STOP SLAVE", "RESET SLAVE", "RESET MASTER", "CHANGE MASTER "}
+	case f.PXCBefore(80022):
+		unknown = []string{"SHOW REPLICA", "START REPLICA", "STOP REPLICA", "RESET REPLICA"}
+	}
+	return slices.ContainsFunc(unknown, func(words string) bool { return strings.HasPrefix(sql, words) })
 }

@@ -107,6 +107,7 @@ func init() {
 		"disks":                 {columns: diskColumns, rows: func(s *Session) []any { return disks(s.Node) }},
 
 		"show all slaves status": {columns: linkColumns(strings.NewReplacer("Source", "Master", "Replica", "Slave")), rows: links},
+		"show slave status":      {columns: linkColumns(strings.NewReplacer("Source", "Master", "Replica", "Slave")), rows: links},
 		"show replica status":    {columns: linkColumns(strings.NewReplacer()), rows: links},
 		"show slave hosts":       {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},
 		"show replicas":          {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},

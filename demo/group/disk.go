@@ -87,6 +87,9 @@ type Grastate struct {
 	Safe  bool
 }
 
+// HasSeqno reports whether the server has left its position there.
+func (g Grastate) HasSeqno() bool { return g.seqno != -1 }
+
 // WriteGrastate writes grastate.dat.
 func (d *disk) WriteGrastate(g Grastate) {
 	safe := 0

@@ -21,6 +21,9 @@ const (
 
 // Machine is the load of a node's host. It follows the node's work; a scenario adds trouble by setting the first fields.
 type Machine struct {
+	BootedAt time.Duration // 0: long before the simulation began
+	Journal  string        // what the server's unit has said of a start that it refused
+
 	DiskLatency time.Duration // of a request; 0: normal, and longer as Flow.Speed falls
 	ServerCores float64       // that the server burns besides its normal work
 	OtherCores  float64       // that other processes burn

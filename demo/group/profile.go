@@ -16,6 +16,7 @@ const (
 type Profile struct {
 	Flavour  model.Flavour
 	Version  string // @@version
+	release  model.Release
 	Greeting string // in the handshake
 	Comment  string
 	Provider string // wsrep_provider_version
@@ -46,7 +47,7 @@ var Profiles = map[model.Flavour]*Profile{
 	// performance_schema is ON here, unlike MariaDB's default, so that the demo
 	// has digests to show.
 	MariaDB: {
-		Flavour: MariaDB, Version: "10.11.19-MariaDB-log", Greeting: "5.5.5-10.11.19-MariaDB-log",
+		Flavour: MariaDB, Version: "10.11.19-MariaDB-log", release: 101119, Greeting: "5.5.5-10.11.19-MariaDB-log",
 		Comment: "mariadb.org binary distribution",
 		banner:  "MariaDB 10.11.19-MariaDB-log source revision 053f9bcb5b147bf00edb99e1310bae9125b7f125", Program: "/usr/sbin/mariadbd",
 		Provider: "26.4.23(r9d3a2e1)", fcLimit: 16, appliers: 4,
@@ -61,7 +62,7 @@ var Profiles = map[model.Flavour]*Profile{
 		applierCommits: "Waiting for certification", rollbackerIdle: "wsrep aborter idle",
 	},
 	PXC: {
-		Flavour: PXC, Version: "8.0.42-33.1", Greeting: "8.0.42-33.1",
+		Flavour: PXC, Version: "8.0.42-33.1", release: 80042, Greeting: "8.0.42-33.1",
 		Comment: "Percona XtraDB Cluster (GPL), Release rel33, Revision 6673f8e, WSREP version 26.1.4.3",
 		banner:  "/usr/sbin/mysqld (mysqld 8.0.42-33.1)", Program: "/usr/sbin/mysqld",
 		Provider: "4.22(e5dd7cd)", fcLimit: 100, appliers: 4,
@@ -84,19 +85,18 @@ func ProfileOf(flavour model.Flavour, release model.Release) *Profile {
 		return Profiles[flavour]
 	}
 	f := *Profiles[flavour]
-	renumber := strings.NewReplacer(f.release().String(), release.String())
+	renumber := strings.NewReplacer(f.release.String(), release.String())
+	f.release = release
 	f.Version, f.Greeting, f.banner = renumber.Replace(f.Version), renumber.Replace(f.Greeting), renumber.Replace(f.banner)
 	return &f
 }
 
-func (f *Profile) release() model.Release { return model.ParseRelease(f.Version) }
-
 // PXCBefore reports whether the profile is of PXC, and older than a release.
 func (f *Profile) PXCBefore(release model.Release) bool {
-	return f.Flavour == PXC && f.release() < release
+	return f.Flavour == PXC && f.release < release
 }
 
 // PXCSince reports whether the profile is of PXC, and no older than a release.
 func (f *Profile) PXCSince(release model.Release) bool {
-	return f.Flavour == PXC && f.release() >= release
+	return f.Flavour == PXC && f.release >= release
 }

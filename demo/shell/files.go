@@ -23,6 +23,8 @@ func fileAt(n *group.Node, name string) (group.File, bool) {
 	case name == n.Log.Path && !n.Arbitrator:
 		text := n.Log.Text()
 		return group.File{Text: text, Size: int64(len(text))}, true
+	case name == "/proc/uptime":
+		return group.File{Text: kernelFile(n, name)}, true
 	case name == "/proc/meminfo":
 		return group.File{Text: "MemTotal:       65830412 kB\n"}, true
 	case strings.HasPrefix(name, "/proc/"):

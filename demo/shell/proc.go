@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -18,6 +19,11 @@ const (
 	ticks      = 100 // of the kernel's clock, in a second
 	serverUnit = "/system.slice/database.service"
 )
+
+// sinceBoot returns a host's uptime at a time of the simulation.
+func sinceBoot(n *group.Node, at time.Duration) time.Duration {
+	return at - cmp.Or(n.Machine.BootedAt, -bootAge)
+}
 
 // patterns holds the few expressions that are searched for again and again.
 var patterns sync.Map
@@ -50,7 +56,7 @@ func searchKernel(sh *Shell, pattern string, names []string) (int, Pending) {
 
 // kernelFile returns a file of /proc or /sys, or "" if there is none.
 func kernelFile(n *group.Node, name string) string {
-	m, up := &n.Machine, (bootAge + n.Engine.Now).Seconds()
+	m, up := &n.Machine, sinceBoot(n, n.Engine.Now).Seconds()
 	if own, ok := strings.CutPrefix(name, "/proc/"+strconv.Itoa(n.PID())+"/"); ok {
 		return processFile(n, own)
 	}
@@ -99,7 +105,7 @@ func processFile(n *group.Node, name string) string {
 		return "0::" + serverUnit + "\n"
 	case "stat":
 		return fmt.Sprintf("%d (%s) S 1 1 1 0 -1 4194560 0 0 %.0f 0 %.0f %.0f 0 0 20 0 60 0 %.0f\n",
-			n.PID(), program, m.MajorFaults, 0.8*m.ServerBusy*ticks, 0.2*m.ServerBusy*ticks, (bootAge+n.Started).Seconds()*ticks)
+			n.PID(), program, m.MajorFaults, 0.8*m.ServerBusy*ticks, 0.2*m.ServerBusy*ticks, sinceBoot(n, n.Started).Seconds()*ticks)
 	case "status":
 		resident, swapped := n.Resident()
 		return fmt.Sprintf("VmRSS:\t%d kB\nVmSwap:\t%d kB\nCpus_allowed_list:\t0-%d\n", resident>>10, swapped>>10, group.Cores-1)

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -18,7 +19,7 @@ var hostPrograms = map[string]struct {
 }{
 	"systemctl": {"", runSystemctl}, "galera_new_cluster": {group.MariaDB, runNewCluster},
 	"galera_recovery": {group.MariaDB, runGaleraRecovery}, "mariadbd": {group.MariaDB, runServer}, "mysqld": {group.PXC, runServer},
-	"mysql-systemd": {group.PXC, runMysqlSystemd}, "my_print_defaults": {"", runPrintDefaults},
+	"mysql-systemd": {group.PXC, runMysqlSystemd}, "service": {group.PXC, runInitScript}, "my_print_defaults": {"", runPrintDefaults},
 	"ps": {"", runPS}, "kill": {"", runKill}, "journalctl": {"", runJournal},
 	"cat": {"", runCat}, "tail": {"", runTail}, "ls": {"", runLS}, "df": {"", runDF}, "du": {"", runDU},
 	"rm": {"", runRM}, "cp": {"", runCP}, "mv": {"", runMV}, "sed": {"", runSed}, "mkdir": {"", runMkdir},
@@ -61,8 +62,10 @@ func runServer(sh *Shell, args []string) (int, Pending) {
 		return sh.print(n.Engine.Profile.Program + " would have been started with the following arguments:\n" + defaults(n, " ") + "\n"), nil
 	case slices.Contains(args, "--version"):
 		return sh.print(fmt.Sprintf("%s  Ver %s for debian-linux-gnu on x86_64 (%s)\n", n.Engine.Profile.Program, n.Engine.Profile.Version, n.Engine.Profile.Comment)), nil
+	case loadsProvider(n, args):
+		return sh.fail(exitFailure, n.Engine.Profile.LogLine(n.Engine.Clock(), "ERROR", "WSREP: Failed to load provider")), nil
 	case slices.Contains(args, "--help"):
-		return sh.print(optionTable(n)), nil
+		return sh.print(optionTable(n, args)), nil
 	case slices.Contains(args, "--validate-config"):
 		return 0, nil
 	case slices.Contains(args, "--wsrep-recover") || slices.Contains(args, "--wsrep_recover"):
@@ -72,23 +75,19 @@ func runServer(sh *Shell, args []string) (int, Pending) {
 }
 
 // optionTable returns the table at the end of --help --verbose.
-func optionTable(n *group.Node) string {
+func optionTable(n *group.Node, args []string) string {
 	var b strings.Builder
 	b.WriteString("Variables (--variable-name=value)\n" + strings.Repeat("-", 50) + " " + strings.Repeat("-", 30) + "\n")
 	for _, o := range n.OptionList() {
+		if o[0] == "wsrep_provider" && slices.Contains(args, noProvider) {
+			o[1] = "none"
+		}
 		fmt.Fprintf(&b, "%-50s %s\n", strings.ReplaceAll(o[0], "_", "-"), o[1])
 	}
 	return b.String() + "\n"
 }
 
 func runGaleraRecovery(sh *Shell, _ []string) (int, Pending) {
-	return sh.recoverPosition(startPosition, &sh.Out)
-}
-
-func runMysqlSystemd(sh *Shell, args []string) (int, Pending) {
-	if !slices.Equal(args, []string{"galera-recovery"}) {
-		return sh.fail(exitUsage, "mysql-systemd: unknown argument"), nil
-	}
 	return sh.recoverPosition(startPosition, &sh.Out)
 }
 
@@ -213,7 +212,7 @@ func runJournal(sh *Shell, args []string) (int, Pending) {
 	if slices.Contains(args, "-k") {
 		return sh.print("-- No entries --\n"), nil
 	}
-	return sh.print(lastLines(sh.Node.Log.Text(), lineCount(args))), nil
+	return sh.print(lastLines(cmp.Or(sh.Node.Machine.Journal, sh.Node.Log.Text()), lineCount(args))), nil
 }
 
 // lineCount returns the argument of -n, or 10.

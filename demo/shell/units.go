@@ -27,7 +27,7 @@ func unitsOf(n *group.Node) []string {
 
 // unitState returns the unit's ActiveState.
 func unitState(n *group.Node, unit string) string {
-	if ours := !n.BootUnit; ours != (unit != bootUnit) {
+	if ours := !n.BootUnit; ours != (unit != bootUnit) { // also if the init script of 5.7 has bootstrapped it
 		return "inactive"
 	}
 	switch {
@@ -46,7 +46,7 @@ func unitState(n *group.Node, unit string) string {
 // unit resolves an alias, and reports whether the unit exists.
 func unit(n *group.Node, name string) (own string, known bool) {
 	name = strings.TrimSuffix(name, ".service")
-	if name == bootUnit && n.Engine.Profile.Flavour == group.PXC && !n.Arbitrator {
+	if name == bootUnit && n.Engine.Profile.PXCSince(80000) && !n.Arbitrator {
 		return bootUnit, true
 	}
 	names := unitsOf(n)
@@ -135,11 +135,14 @@ func (sh *Shell) showUnits(units, options []string) int {
 			if n.Engine.Profile.Flavour != group.PXC && !n.Arbitrator {
 				is["EnvironmentFiles"] = "/run/mariadb-wsrep-new-cluster (ignore_errors=yes)"
 			}
+			if own != bootUnit && n.Engine.Profile.PXCSince(80000) {
+				is["ExecStartPre"] = "{ path=/usr/bin/mysql-systemd ; argv[]=/usr/bin/mysql-systemd check-grastate ; ignore_errors=no }"
+			}
 		} else {
 			own = strings.TrimSuffix(name, ".service")
 		}
 		is["Id"] = own + ".service"
-		for _, property := range []string{"ExecStart", "Environment", "EnvironmentFiles", "User", "Id", "LoadState", "ActiveState"} {
+		for _, property := range strings.Fields("ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState") {
 			if value, has := is[property]; has && (wanted == nil || slices.Contains(wanted, property)) {
 				sh.print(property + "=" + value + "\n")
 			}
@@ -154,6 +157,8 @@ func execStart(n *group.Node) string {
 	switch {
 	case n.Arbitrator:
 		program = "/usr/bin/garb-systemd start"
+	case n.Engine.Profile.PXCBefore(80000):
+		program = "/etc/init.d/mysql start"
 	case n.Engine.Profile.Flavour == group.PXC:
 		program = "/usr/sbin/mysqld $_WSREP_START_POSITION"
 	}
@@ -165,6 +170,9 @@ func execStart(n *group.Node) string {
 func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pending) {
 	n := sh.Node
 	if n.Life == group.LifeStopped {
+		if unit != bootUnit && refusesAfterBoot(n) {
+			return sh.jobFailed(unit), nil
+		}
 		if why := preStartError(n); why != "" {
 			n.Failed, n.BootUnit = true, unit == bootUnit
 			n.Log.Errorf("%s", why)

@@ -58,7 +58,7 @@ var causes = []Cause{
 		Traces: anywhere("failed startup probe", "failed liveness probe", "Startup probe failed", "Liveness probe failed"),
 	},
 	{
-		ID: "after-boot", Meaning: "its unit refuses to start it just after a boot, with seqno -1",
+		ID: CauseAfterBoot, Meaning: "its unit refuses to start it just after a boot, with seqno -1",
 		Cure:   "Start it again five minutes after the boot, or recover the cluster if no Primary Component is left.",
 		Traces: anywhere("grastate.dat is missing after reboot", "Node has been rebooted"),
 	},
@@ -401,7 +401,7 @@ var causes = []Cause{
 		Traces: inErrors(
 			"is in the future", "orrupt", "Missing FILE_CHECKPOINT", "Missing MLOG_CHECKPOINT", "Invalid log header", "No valid checkpoint",
 			"Data Dictionary initialization failed", "ria recovery failed", "./ib_logfile0 was not found",
-			"Space id and page no stored in the page",
+			"Space id and page no stored in the page", "Space ID in fsp header is", "Invalid redo log header",
 		),
 	},
 
@@ -454,3 +454,6 @@ var causes = []Cause{
 		Cure: "Start it when the work on it is done.",
 	},
 }
+
+// CauseAfterBoot is a refusal that ends by itself.
+const CauseAfterBoot = "after-boot"

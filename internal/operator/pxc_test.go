@@ -1,15 +1,20 @@
 package operator
 
 import (
+	"context"
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -68,5 +73,97 @@ func TestTheAppliersOfPXCAreSeenWhileTheyWaitForALock(t *testing.T) {
 		c.Thread("a blocked applier", func(t *threads.Thread) bool {
 			return t.Node.Name == "db2" && threads.WaitsForLock(t.Process) && threads.Applies(t.Node.Sample, t.Process)
 		})
+	})
+}
+
+// rebooting is a testbed whose hosts lose power where servers are killed.
+type rebooting struct{ *simulated }
+
+func (a rebooting) Do(ctx context.Context, d Operation, node string) {
+	if d == Kill {
+		_ = a.Cluster.Do(demo.Action{Do: demo.Reboot, Node: node})
+		return
+	}
+	a.simulated.Do(ctx, d, node)
+}
+
+func TestPXCIsRecoveredRightAfterAPowerFailure(t *testing.T) {
+	for _, release := range []model.Release{50744, 80042, 80407} {
+		for _, down := range [][]string{threeNodes, {"db2"}} {
+			synctest.Test(t, func(t *testing.T) {
+				i := Incident{Seed: 1, Faults: []Fault{{Kind: "kill", Nodes: down, Gap: 900 * time.Millisecond, Pause: 10 * time.Second}}}
+				a := simulateWith(t, &i, demo.Options{Flavour: model.FlavourPXC, Release: release})
+				r := Play(t.Context(), rebooting{a}, i)
+				_ = a.Close()
+				time.Sleep(time.Hour) // let abandoned steps finish
+				if len(r.Failures) > 0 {
+					t.Errorf("%s, %v: %s\n%s", release, down, strings.Join(r.Failures, "\n"), r.Transcript)
+				}
+			})
+		}
+	}
+}
+
+func TestItIsKnownWhenTheUnitOfPXCStartsACrashedServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := simulateAs(t, &Incident{Seed: 1}, model.FlavourPXC)
+		defer func() { _ = a.Close() }()
+		time.Sleep(time.Second)
+		happen(t, a.Cluster, demo.Action{Do: demo.Reboot, Node: "db2"})
+		for _, refused := range []bool{true, false} {
+			state, err := host.Inspect(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC})
+			actiontest.Must(t, err)
+			if left := state.StartRefused(); (left > 0) != refused || state.Failed.Value.Cause != errorlog.CauseAfterBoot {
+				t.Errorf("refused for %v, failed by %+v", left, state.Failed)
+			}
+			time.Sleep(state.StartRefused())
+		}
+	})
+}
+
+func TestTheOptionsOfPXCAreReadWithoutStartingGalera(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := simulateAs(t, &Incident{Seed: 1}, model.FlavourPXC)
+		defer func() { _ = a.Close() }()
+		e := host.ReadEffective(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC})
+		if !e.Known() || e.Value.Faults != nil || len(e.Value.Unclear) > 0 || !strings.HasSuffix(e.Value.Values["wsrep_provider"], ".so") {
+			t.Errorf("%+v", e)
+		}
+	})
+}
+
+func TestCorruptDataIsRecognisedOnPXC(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := simulateAs(t, &Incident{Seed: 1}, model.FlavourPXC)
+		defer func() { _ = a.Close() }()
+		for _, line := range []string{"systemctl stop mysql", "rm -f /var/lib/mysql-db2/grastate.dat", "systemctl start --no-block mysql"} {
+			a.run(t.Context(), "db2", line)
+		}
+		time.Sleep(4 * time.Second) // into the SST
+		happen(t, a.Cluster, demo.Action{Do: demo.Crash, Node: "db2"})
+		_, err := host.Recover(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC}, nil)
+		if e, ok := errors.AsType[*host.Error](err); !ok || e.Kind != host.Broken {
+			t.Error(err)
+		}
+	})
+}
+
+func TestAServerThatTheScriptOfPXC57HasBootstrappedIsStoppedByIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := simulateWith(t, &Incident{Seed: 1}, demo.Options{Flavour: model.FlavourPXC, Release: 50744})
+		defer func() { _ = a.Close() }()
+		way, facts := a.site.Hosts.Transport, host.Facts{Flavour: model.FlavourPXC}
+		happen(t, a.Cluster, demo.Action{Do: demo.Stop, Node: "db2"}, demo.Action{Do: demo.Stop, Node: "db3"})
+		for _, op := range []host.Operation{host.Stop, host.Bootstrap, host.Stop} {
+			time.Sleep(5 * time.Second)
+			service, err := host.Detect(t.Context(), way, "db1", facts.Flavour, nil)
+			actiontest.Must(t, err)
+			_, err = service.Do(t.Context(), way, "db1", op, facts, nil)
+			actiontest.Must(t, err)
+			state, err := host.Inspect(t.Context(), way, "db1", facts)
+			if err != nil || state.Server.Value.Running != (op == host.Bootstrap) || !state.Bootstraps.Known() {
+				t.Fatalf("after %s: %v, %+v, %+v", op, err, state.Server, state.Bootstraps)
+			}
+		}
 	})
 }

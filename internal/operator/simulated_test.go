@@ -28,13 +28,18 @@ var threeNodes = []string{"db1", "db2", "db3"}
 func simulate(t *testing.T, i *Incident) *simulated { return simulateAs(t, i, model.FlavourMariaDB) }
 
 func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
+	return simulateWith(t, i, demo.Options{Flavour: flavour})
+}
+
+// simulateWith takes the flavour and the release from server.
+func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	// galeratop syncs every state file, which is free on tmpfs.
 	if _, err := os.Stat("/dev/shm"); err == nil {
 		t.Setenv("TMPDIR", "/dev/shm")
 	}
 	sim, err := demo.Start(t.Context(), demo.Options{
-		Flavour: flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
-		NodeName: i.Traits.NodeName,
+		Flavour: server.Flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
+		NodeName: i.Traits.NodeName, Release: server.Release,
 	})
 	if err != nil {
 		t.Fatal(err)

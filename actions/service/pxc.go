@@ -1,0 +1,67 @@
+package service
+
+import (
+	"context"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// startDelay returns how long the plan's ordinary start has to wait for the unit.
+func (c *hostCase) startDelay() time.Duration {
+	r := c.reading()
+	switch {
+	case r.Service != nil && len(r.Service.Custom[host.Start]) > 0 && host.StartedUnit(r.Service.Custom) == "":
+		return 0 // it does not go through the unit
+	case c.subject.row.replaces:
+		return c.state().StartDelay.Value
+	}
+	return c.state().StartRefused()
+}
+
+func delayText(left time.Duration) string {
+	return "its host has just been booted, and the unit refuses a server without a seqno for another " + phrase.Span(left)
+}
+
+func delayEffects(c *hostCase) []string {
+	if left := c.startDelay(); left > 0 {
+		return []string{delayText(left) + ": the start waits for that, and everything is checked again"}
+	}
+	return nil
+}
+
+// delayPoll is the longest pause between two inspections of a host whose unit refuses.
+const delayPoll = 20 * time.Second
+
+// awaitUnit inspects the hosts for a task, and goes on doing so until the unit would not refuse it.
+func awaitUnit(ctx context.Context, r *actions.Run, subject *hostSubject, step int) (*hostCase, error) {
+	for {
+		c, err := reinspect(ctx, r, subject, subject.row.allHosts)
+		if err != nil || !subject.row.tasks[step].joins || c.startDelay() == 0 {
+			return c, err
+		}
+		r.Publish(actions.Progress{Step: step, Stage: actions.Running, Text: "waiting: " + delayText(c.startDelay())})
+		select {
+		case <-time.After(min(c.startDelay(), delayPoll)):
+		case <-r.Stopping():
+			return nil, context.Canceled
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// recreatesEngineFiles requires a server that starts without InnoDB's system files. MySQL 8 makes them only when a data
+// directory is initialised, and PXC's unit starts no server whose position it cannot recover.
+func recreatesEngineFiles(c *hostCase) actions.Check {
+	const text = "its server starts without the system files of InnoDB"
+	r := c.reading()
+	if r.Flavour != model.FlavourPXC || r.Installed.Release != 0 && r.Installed.Release < 80000 {
+		return actions.Require(true, text, "it is "+r.Flavour.Name())
+	}
+	return actions.Require(false, text, "PXC 8 does not: move all but the *.pem files out of its data directory, and start it").
+		RefusedAs("needs-empty-directory")
+}
