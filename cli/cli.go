@@ -44,6 +44,8 @@ type app struct {
 	streams
 	err  error
 	dial func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
+
+	cleanups []func() // run when the command has ended
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
@@ -58,6 +60,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 		fang.WithVersion(ownVersion()),
 		fang.WithErrorHandler(func(io.Writer, fang.Styles, error) {}),
 		fang.WithNotifySignal(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP))
+	for _, cleanup := range a.cleanups {
+		cleanup()
+	}
 	// Only command line syntax errors arrive here. A command's own error is stored in the app to bypass fang, which
 	// queries the terminal for its colours before printing an error.
 	if err != nil {

@@ -40,8 +40,17 @@ func hostsOf(t *config.Target) actions.Hosts {
 	}
 }
 
-// configuredManager returns the hook for manager in config.toml, or nil if that is not set.
+// configuredManager returns the hook for what Kubernetes or config.toml says of the manager, or nil if there is neither.
 func configuredManager(t *config.Target) func(context.Context, *model.Node) *model.Manager {
+	if t.PodManager != nil {
+		return func(_ context.Context, n *model.Node) *model.Manager {
+			m := t.PodManager(t.HostOf(n.Address))
+			if t.Manager != "" && t.Manager != m.Kind {
+				m.Kind, m.Evidence, m.Suspended = t.Manager, "config.toml says so", false
+			}
+			return m
+		}
+	}
 	if t.Manager == "" {
 		return nil
 	}

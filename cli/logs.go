@@ -76,7 +76,7 @@ func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err 
 		wish.Redact = privacy.NewRedactor().LogLine
 	}
 	find := a.logsOfFiles
-	if namesCluster(&f) {
+	if f.Kube != "" || namesCluster(&f) {
 		find = a.logsOfCluster
 	}
 	sources, err := find(ctx, f, o.zones, &wish)

@@ -49,7 +49,7 @@ func (a *app) preflight() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f.connect, func(ctx context.Context) error {
-		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket"} {
+		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket", "kube"} {
 			f.explicit = f.explicit || c.Flags().Changed(name)
 		}
 		f.explicit = f.explicit || len(f.connect.Args) > 0

@@ -40,6 +40,9 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 		}
 		t.SetPassword(password)
 	}
+	if err := a.openKube(ctx, t); err != nil {
+		return nil, err
+	}
 	return t, nil
 }
 
@@ -93,6 +96,9 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
 		Roster: roster.Default(), Apart: apart.Default(), Limits: t.Limits,
+	}
+	if t.Pods != nil {
+		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
 	}
 	if hosts.Known() {
 		o.Log, o.Size = hosts.Log, hosts.Size

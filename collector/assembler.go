@@ -61,6 +61,7 @@ type assembler struct {
 	began          time.Time
 	partingsFailed bool // an error of the record of diverged data has been reported
 
+	pods model.Pods
 	logs logReader
 	ssts sstTracker
 
@@ -183,6 +184,7 @@ func (a *assembler) beginTick() {
 	a.tick++
 	a.c.options.Apart.Refresh()
 	a.drainAccepted()
+	a.followPods(time.Now())
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
 	for _, n := range a.nodes {

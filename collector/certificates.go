@@ -78,7 +78,7 @@ func (c *Collector) certificateOf(ctx context.Context, n *model.Node) *model.Cer
 	endpoints := galera.GroupEndpoints(n)
 	local := galera.IsLoopback(n.Address) || filepath.IsAbs(n.Address)
 	for _, endpoint := range endpoints {
-		if chain == nil && (local || !galera.IsLoopback(endpoint)) {
+		if chain == nil && n.Pod == nil && (local || !galera.IsLoopback(endpoint)) {
 			chain, _ = grouptls.Presented(ctx, endpoint)
 		}
 	}

@@ -31,6 +31,8 @@ type Options struct {
 	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	// Limits are the rules to lower or silence.
 	Limits model.Limits
+	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.
+	Pods func() model.Pods
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.

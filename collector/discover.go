@@ -104,6 +104,9 @@ func (a *assembler) addMember(address string) *node {
 	if address == "" || strings.HasPrefix(address, "/") {
 		return nil // a server must not point us at local sockets
 	}
+	if a.inKubernetes() {
+		return a.podAt(address)
+	}
 	complete := withPort(address)
 	i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.hasAddress(address) || n.hasAddress(complete) })
 	if i >= 0 {
@@ -117,6 +120,9 @@ func (a *assembler) addMember(address string) *node {
 // merged into one node. An address that used to reach a different server is a load balancer, so its node switches to
 // the server's own address.
 func (a *assembler) duplicate(n *node, s *model.Sample) bool {
+	if n.pod != nil {
+		return false // a forward leads to its pod only, whose server looks new at each new address
+	}
 	moved := n.sample != nil && n.sample.Server.UUID != s.Server.UUID
 	if moved {
 		n.elsewhere++
@@ -145,6 +151,9 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 // leaveBalancer switches a node behind a load balancer to its own address, provided that another node is reachable that
 // way.
 func (a *assembler) leaveBalancer(n *node) {
+	if n.pod != nil {
+		return // it was made anew between two statements
+	}
 	n.elsewhere++
 	own := n.ownAddress()
 	if own == "" || withPort(own) == n.address {
@@ -180,8 +189,11 @@ func (a *assembler) readdress(n *node, address string) bool {
 
 // snapshot assembles and diagnoses the latest state of all nodes.
 func (a *assembler) snapshot(now time.Time) *model.Snapshot {
-	a.nodes.nameUnsampled()
+	if !a.inKubernetes() {
+		a.nodes.nameUnsampled()
+	}
 	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster, Looking: a.discovering || a.pendingProbes > 0}
+	s.Looking = s.Looking || a.pods.Looking
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}

@@ -49,6 +49,9 @@ func (a *assembler) followLeads(now time.Time) {
 	if a.discovering {
 		return
 	}
+	if a.inKubernetes() {
+		return
+	}
 	a.followReplicas()
 	known := map[model.Peer]bool{} // in a large cluster all nodes name the same peers
 	for _, by := range views {

@@ -15,10 +15,11 @@ import (
 // node is the assembler's state for one server.
 type node struct {
 	id         string
-	address    string // dialled
-	name       string // from other sources; used until it answers
-	nameShared bool   // other members had the same name
-	group      string // group host:port, as other nodes list it
+	address    string     // dialled
+	name       string     // from other sources; used until it answers
+	nameShared bool       // other members had the same name
+	group      string     // group host:port, as other nodes list it
+	pod        *model.Pod // nil outside Kubernetes
 	seed       bool
 	expected   bool
 	untrusted  bool      // not polled; see trust.go
@@ -156,6 +157,7 @@ func (n *node) view(now time.Time) *model.Node {
 		ID: n.id, Name: strings.TrimSuffix(n.address, ":3306"), Address: n.address, Expected: n.expected, Seed: n.seed,
 		Link: n.link, Since: n.since, Failure: n.failure, Rates: n.rates, Restart: n.restart,
 		Aliases: slices.Clone(n.aliases), Elsewhere: n.elsewhere, Named: n.named, Member: n.member, Origin: n.origin, FedBy: n.fedBy,
+		Pod: n.pod,
 	}
 	if n.name != "" {
 		v.Name = n.name

@@ -14,6 +14,9 @@ const maxSources = 20
 // followSources adds the servers that a node replicates from. Like its wsrep_cluster_address, they are trusted because
 // its administrator configured them.
 func (a *assembler) followSources(n *node) {
+	if a.inKubernetes() {
+		return
+	}
 	sources := n.sources()
 	for i := range sources {
 		l := &sources[i]

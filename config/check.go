@@ -50,7 +50,12 @@ func Check(env Env, named string) (*Report, error) {
 // summary describes the target in one line.
 func (t *Target) summary() string {
 	parts := []string{strings.Join(t.Seeds, " "), "user " + t.User, "ssl " + t.SSLMode}
+	if t.Kube != nil {
+		parts[0] = "the pods of " + t.Kube.String()
+	}
 	switch from := t.Origin("password"); {
+	case t.Kube != nil && from == "":
+		parts[1] = "account from their secret"
 	case t.ask:
 		parts = append(parts, "password prompt")
 	case from == "":
@@ -67,7 +72,7 @@ func (t *Target) summary() string {
 	for _, mark := range []struct {
 		on   bool
 		word string
-	}{{t.Production, "production"}, {t.ReadOnly, "read-only"}, {t.HostCommand == nil, "SQL only"}} {
+	}{{t.Production, "production"}, {t.ReadOnly, "read-only"}, {t.HostCommand == nil && t.Kube == nil, "SQL only"}} {
 		if mark.on {
 			parts = append(parts, mark.word)
 		}

@@ -24,6 +24,9 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if err := checkPassword(where("password_command"), c.Password, c.PasswordCommand); err != nil {
 		return err
 	}
+	if err := d.checkKube(name, c); err != nil {
+		return err
+	}
 	if err := d.checkExplain(name, &c.Explain); err != nil {
 		return err
 	}

@@ -21,6 +21,9 @@ type Flags struct {
 	Socket        string
 	Protocol      string // TCP or SOCKET
 
+	Kube    string // NAMESPACE/NAME
+	Context string // of kubectl
+
 	DefaultsFile      string // read only this option file
 	DefaultsExtraFile string // read this one too, before ~/.my.cnf
 	NoDefaults        bool   // read no option file; the login path file is still read, as the mysql client does
@@ -88,7 +91,7 @@ func (f *Flags) choose(d *document) (cluster string, hosts []string, err error) 
 		}
 	}
 	hosts = append(hosts, f.Args...)
-	if len(names) == 1 && len(hosts) == 0 && f.Socket == "" && f.LoginPath == "" {
+	if len(names) == 1 && len(hosts) == 0 && f.Socket == "" && f.LoginPath == "" && f.Kube == "" {
 		return names[0], nil, nil
 	}
 	return "", hosts, nil

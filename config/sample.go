@@ -101,6 +101,9 @@ read_only = false
 # Option file of the server, if not the usual ones, and the user that it runs as, if not mysql.
 #defaults_file = "/etc/mysql/shop.cnf"
 #user = "mysql"
+
+# A cluster in Kubernetes needs no addresses and no account, only kube = "NAMESPACE/NAME" in its section: the name of its
+# MariaDB, PerconaXtraDBCluster or StatefulSet. context = "prod" chooses another context of kubectl than the current one.
 `
 
 // WriteSample writes Sample to a file readable only by its owner, creating parent directories. It never overwrites.

@@ -24,6 +24,11 @@ type Target struct {
 	Expected   []string          // members that must be there, as "host:port"
 	AddressMap map[string]string // address that a server announces -> address to dial; Driver applies it
 
+	// Kube is set if the cluster is in Kubernetes. Seeds then mean nothing until OpenKube, which also sets the two functions.
+	Kube       *Kube                           `json:",omitempty"`
+	Pods       func() model.Pods               `json:"-"`
+	PodManager func(pod string) *model.Manager `json:"-"`
+
 	Production bool // every confirmation one level stricter
 	ReadOnly   bool // no action may be offered
 	Privacy    bool // hide literals of statements, users and hosts
@@ -154,6 +159,9 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 	if name != "" {
 		r.cluster = d.config.Clusters[name]
 	}
+	if err := r.readKube(hosts); err != nil {
+		return nil, err
+	}
 	if err := r.readLayers(); err != nil {
 		return nil, err
 	}
@@ -193,8 +201,14 @@ func (r *resolver) readLayers() error {
 		return err
 	}
 	r.target.Warnings = slices.Concat(warnings, files.warnings)
+	environment := envLayer(r.env)
+	if r.target.Kube != nil {
+		if err := r.keepNamedLayers(&loginLayer, &fileLayer, &environment); err != nil {
+			return err
+		}
+	}
 	r.layers = []layer{
-		r.flags.layer(), r.doc.clusterLayer(r.name, r.env), r.doc.topLayer(), loginLayer, fileLayer, envLayer(r.env),
+		r.flags.layer(), r.doc.clusterLayer(r.name, r.env), r.doc.topLayer(), loginLayer, fileLayer, environment,
 	}
 	r.merged = merge(r.layers...)
 	return nil

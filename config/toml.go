@@ -37,6 +37,8 @@ type fileConfig struct {
 type clusterConfig struct {
 	Seeds           []string          `toml:"seeds"`
 	Nodes           []string          `toml:"nodes"`
+	Kube            *string           `toml:"kube"`
+	Context         *string           `toml:"context"`
 	DefaultsFile    *string           `toml:"defaults_file"`
 	GroupSuffix     *string           `toml:"defaults_group_suffix"`
 	LoginPath       *string           `toml:"login_path"`

@@ -16,6 +16,23 @@ type Pod struct {
 	// zero if there is none, or if it passes during an SST.
 	Probe      Probe         `json:"probe,omitempty"`
 	ProbeLimit time.Duration `json:"probe_limit_ns,omitempty"`
+	// ForcedBootstrap names a setting of the resource or the chart that makes this pod bootstrap, whatever its position.
+	ForcedBootstrap string `json:"forced_bootstrap,omitempty"`
+}
+
+// Pods is what Kubernetes says of a cluster at one moment. Its parts are never changed.
+type Pods struct {
+	Members []PodMember // those that exist, and those that should
+	Looking bool        // some of their facts are still being read
+	Stale   string      // why they may be out of date; "" if they are current
+	Notes   []string    // what cannot be known and why, one line each; it only grows
+}
+
+// PodMember is a pod as a node.
+type PodMember struct {
+	Address string   // POD:PORT
+	IPs     []string // its own, which change whenever it is made anew
+	Pod     *Pod
 }
 
 // Probe is a kind of check by the kubelet.

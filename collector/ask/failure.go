@@ -37,8 +37,19 @@ var codeKinds = []struct {
 // Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	reason := model.Printable(cmp.Or(wrongPort(address, kind, err), failureText(kind, err)), 300)
+	reason := model.Printable(cmp.Or(dialersReason(err), wrongPort(address, kind, err), failureText(kind, err)), 300)
 	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isHung(err)}
+}
+
+// dialersReason returns why a dialer that knows more than the network could not connect, or "".
+func dialersReason(err error) string {
+	if e, ok := errors.AsType[interface {
+		error
+		Reason() string
+	}](err); ok {
+		return e.Reason()
+	}
+	return ""
 }
 
 // KindOf classifies a connection or query error.
