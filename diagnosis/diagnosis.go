@@ -85,7 +85,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 		d.runRules(v, found)
 	}
 	d.clearMissing(found, s)
-	s.Findings, s.Marked = d.confirmed(), true
+	s.Findings, s.Marked = d.confirmed(s), true
 	s.Suspected, s.Pending = d.suspected(views)
 	s.Pending = s.Pending || s.Flow.Pending()
 	s.Wanted = wanted(views)
@@ -211,11 +211,11 @@ func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }
 
 // confirmed returns the findings to report, sorted by level, kind, rule priority and age. Standing and silenced ones come last
 // whatever their level, because the first finding decides the headline.
-func (d *Diagnosis) confirmed() []model.Finding {
+func (d *Diagnosis) confirmed(s *model.Snapshot) []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
 		if x.confirmed && !d.covered(x) {
-			out = append(out, mark.Finding(d.withSymptoms(x)))
+			out = append(out, mark.Finding(throughManager(d.withSymptoms(x), s)))
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {

@@ -44,6 +44,8 @@ type Manager struct {
 	// a unit or a container. Member is its name for the node: a Pacemaker node or a pod. Each is "" if unknown.
 	Resource string `json:"resource,omitempty"`
 	Member   string `json:"member,omitempty"`
+	// Primitive is Pacemaker's resource of the galera agent, which may be inside Resource; "" for any other agent.
+	Primitive string `json:"primitive,omitempty"`
 	// Namespace and Context say where Resource is in Kubernetes.
 	Namespace string `json:"namespace,omitempty"`
 	Context   string `json:"context,omitempty"`

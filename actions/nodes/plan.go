@@ -132,6 +132,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	case !row.appliesTo(c.node):
 		p.Reject(actions.NewRefusal("unsupported", c.node.Name+" does not support this"))
 	}
+	warnings := c.addManager(p)
 	c.addChecks(p)
 	if old == nil {
 		subject.targets, subject.peers = c.targets(), c.peerNames()
@@ -146,6 +147,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	if row.effects != nil && c.node.Sample != nil {
 		p.Effects = row.effects(c.Case)
 	}
+	p.Effects = append(p.Effects, warnings...)
 	p.Undo = c.undoText(subject)
 	p.Split()
 	return p

@@ -41,8 +41,9 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 
 // rereadCase returns the case with fresh samples of the node and of those that receive statements, or of all nodes.
 func rereadCase(ctx context.Context, r *actions.Run, subject *nodeSubject) (*rowCase, error) {
+	managers := readManagers(ctx, r, subject) // first, so that the samples are the newest
 	now := *r.Runner.Latest()
-	now.Nodes = slices.Clone(now.Nodes)
+	now.Nodes = actions.WithManagers(now.Nodes, managers)
 	failed := make([]error, len(now.Nodes))
 	var all sync.WaitGroup
 	for i, n := range now.Nodes {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -18,6 +19,9 @@ func (c *analysis) evidence() []model.Evidence {
 		out = append(out, own("wsrep_cluster_address", cmp.Or(c.option("wsrep_cluster_address"), "not set")))
 	}
 	out = append(out, own("server", c.describeProcess()), own("grastate.dat", c.describeGrastate()))
+	if playbook.Applies(c.Manager) {
+		out = append(out, own("manager", c.Manager.Kind.Name()+": "+c.Manager.Evidence))
+	}
 	if g := c.State.Grastate.Value; g != nil && g.Note != "" {
 		out = append(out, own("odd in grastate.dat", g.Note))
 	}

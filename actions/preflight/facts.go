@@ -35,6 +35,8 @@ type Facts struct {
 	NotQueried string
 	Self       string // the ID of the node in Snapshot; "" if it is not there
 
+	Manager *model.Manager // nil if unknown
+
 	Around *Around // nil if it was not gathered
 
 	// Bootstrapping means the node is being started as the first, as by galera_new_cluster.

@@ -37,7 +37,7 @@ func Decide(f *Facts) *Verdict {
 			break
 		}
 	}
-	v, notAsked := c.checkNeeds(v)
+	v, notAsked := c.checkNeeds(c.besideManager(v))
 	v.Code = cmp.Or(v.Code, codeOf(v.Kind))
 	if v.Code == CodeConsent && c.agreed(v.Kind) {
 		v.Code = CodeSafe

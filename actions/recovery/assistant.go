@@ -121,6 +121,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 // readHosts refreshes host readings. A recovered position stays valid as long as nothing was written on the host.
 func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
 	fresh := a.Hosts.InspectAll(ctx, nodes, a.now)
+	a.readOutputs(ctx, nodes, fresh)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.store(fresh)

@@ -210,18 +210,24 @@ func severalHistories(w *world) *conflict {
 	for _, c := range w.candidates() {
 		add(c.UUID, c.node)
 	}
-	if len(order) < 2 {
+	sides := make([][]*node, len(order))
+	for i, uuid := range order {
+		sides[i] = of[uuid]
+	}
+	return historyConflict(sides)
+}
+
+// historyConflict returns the conflict between the nodes of several histories; nil if there is only one.
+func historyConflict(sides [][]*node) *conflict {
+	if len(sides) < 2 {
 		return nil
 	}
-	c := &conflict{
-		code: "several-histories", title: "Whose history is kept? The nodes belong to different ones",
-		means:  "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, and only you can say which one is the cluster.",
+	return &conflict{
+		code: "several-histories", title: "Whose history is kept? The nodes belong to different ones", sides: sides,
+		means: "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, " +
+			"and only you can say which one is the cluster.",
 		advice: "find out which history holds your data: check the error logs, and when each history began",
 	}
-	for _, uuid := range order {
-		c.sides = append(c.sides, of[uuid])
-	}
-	return c
 }
 
 // leftBehind returns the conflict between the only Primary Component and outside nodes whose data is not part of its

@@ -12,14 +12,20 @@ const flushVariable = "innodb_flush_log_at_trx_commit"
 
 // lostBy describes what a bootstrap from the node gives up.
 func (ms members) lostBy(best candidate) []string {
-	var out []string
-	for _, n := range ms {
-		if n.dead {
-			out = append(out, fmt.Sprintf("whatever %s committed beyond seqno %d, an unknown amount: it was declared lost, and comes back by SST only", n.Name, best.Seqno))
-		}
-	}
+	out := ms.lostByDeclared(best.Seqno)
 	if text := ms.lostByCrash(best); text != "" {
 		out = append(out, text)
+	}
+	return out
+}
+
+// lostByDeclared describes what is given up with the nodes that were declared lost.
+func (ms members) lostByDeclared(seqno int64) (out []string) {
+	const lost = "whatever %s committed beyond seqno %d, an unknown amount: it was declared lost, and comes back by SST only"
+	for _, n := range ms {
+		if n.dead {
+			out = append(out, fmt.Sprintf(lost, n.Name, seqno))
+		}
 	}
 	return out
 }

@@ -145,7 +145,7 @@ func newWorld(e *Evidence) *world {
 		w.Snapshot = &model.Snapshot{}
 	}
 	w.Snapshot = w.Members()
-	for _, n := range w.Nodes {
+	for _, n := range actions.WithManagers(w.Nodes, w.freshReading) {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))
 		}
@@ -158,15 +158,21 @@ func newWorld(e *Evidence) *world {
 	return w
 }
 
+// freshReading returns the reading of a node's host if decisions may rely on it, and else nil.
+func (w *world) freshReading(id string) *actions.Reading {
+	if r := w.Readings[id]; r != nil && w.At.Sub(r.At) <= readingTTL && !w.Node(id).Since.After(r.At) {
+		return r
+	}
+	return nil
+}
+
 // classify determines the state of a node.
 func (w *world) classify(n *model.Node) *node {
 	out := &node{Node: n, deadWords: nodes.DeadWords(n.Name), ignoredStop: w.Choices.IgnoredStop[n.ID]}
-	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o != n && o.Name == n.Name }) {
+	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
 		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
 	}
-	if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= readingTTL && !n.Since.After(r.At) {
-		out.reading = r
-	}
+	out.reading = withRecord(w.freshReading(n.ID), n.Manager)
 	if out.state = out.unreachableState(); n.Up() {
 		out.state = reachableState(n)
 	}

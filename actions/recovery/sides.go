@@ -34,7 +34,7 @@ type conflict struct {
 
 // openConflict returns the conflict that awaits a decision, or nil.
 func (w *world) openConflict() *conflict {
-	looks := []func(*world) *conflict{splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft}
+	looks := []func(*world) *conflict{splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories}
 	switch len(w.primaries) {
 	case 0:
 	case 1:
@@ -171,6 +171,9 @@ func (n *node) lastPosition() host.Position {
 		if p := n.reading.Position(); p.Exact() {
 			return p
 		}
+	}
+	if p, ok := n.noted(); ok {
+		return p
 	}
 	at := apart.PositionOf(n.Node)
 	return host.Position{UUID: at.History, Seqno: at.Seqno}

@@ -25,6 +25,7 @@ var Situations = []Situation{
 	{"founded-alone", "A node was started as a cluster of its own", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{"reading", "The error logs of the hosts are being read", awaitLogs},
+	{"election", "No Primary Component, and a manager decides who starts first", election},
 	{"nameless", "A group without a history: nobody compared its members' data", nameless},
 	{"parted", "A split brain has left different data behind", differentData},
 	{"contested", "The group went on without the writes of others", contestedGroup},
@@ -51,6 +52,7 @@ func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
 	for i := range Situations {
 		if m := Situations[i].next(w); m != nil {
+			m = w.throughManager(m)
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
 			m.Then = w.ahead(m)
 			if m.Instead != nil {

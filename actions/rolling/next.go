@@ -166,6 +166,9 @@ func (t *progress) move() Move {
 	if len(t.left) == 0 {
 		return t.whenQuiet(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
 	}
+	if m, refused := t.besideManager(); refused {
+		return m
+	}
 	if t.order.Upgrade && len(t.Hosts.Custom[host.Upgrade]) == 0 {
 		return Move{Kind: Refused, Code: "no-upgrade-command", Node: t.left[0], Why: "no upgrade command is configured: set upgrade under the cluster's service in config.toml"}
 	}

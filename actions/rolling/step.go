@@ -3,6 +3,7 @@ package rolling
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -44,13 +45,16 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	out := &steps.Move{
 		Code: m.Code, Node: o.idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover,
 	}
+	if m.Code == actions.CodeManaged {
+		a.guide(out, s, &o)
+	}
 	switch {
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false
 	case m.Kind == Refused && !a.begun:
 		out.Kind = steps.Refused
 	case m.Kind == Refused:
-		out.Kind, out.Means = steps.Refused, "It cannot go on. Aborting leaves the servers as they are."
+		out.Kind, out.Means = steps.Refused, strings.TrimSpace(out.Means+" It cannot go on. Aborting leaves the servers as they are.")
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"

@@ -109,6 +109,9 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 	if from > 0 && from < len(c.subject.row.tasks) {
 		checks = c.subject.row.tasks[from].checks
 	}
+	if !c.addManager(p) {
+		return false
+	}
 	found := hostRead(c)
 	p.Add(found)
 	if found.Verdict != actions.Met {

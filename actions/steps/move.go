@@ -35,7 +35,7 @@ type Move struct {
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
 	// every node outside it.
 	GivesUp []string
-	// ByHand lists commands for the user to run when there is no host access. The move watches for their effect.
+	// ByHand lists commands for the user to run: there is no host access, or they are those of the servers' manager.
 	ByHand []ManualCommand
 
 	Question *Question // for Ask, and for Refused if a typed phrase can override it
@@ -102,6 +102,8 @@ type ManualCommand struct {
 	Node string // name
 	Line string // what to type on its host
 	Why  string
+	// Optional marks a command that is not part of the way out. Such commands come last.
+	Optional bool
 }
 
 // Need is the type of a question.

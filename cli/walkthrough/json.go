@@ -35,6 +35,8 @@ type handJSON struct {
 	Node string `json:"node"`
 	Line string `json:"line"`
 	Why  string `json:"why,omitempty"`
+	// Optional marks a command that is not part of the way out.
+	Optional bool `json:"optional,omitempty"`
 }
 
 type questionJSON struct {

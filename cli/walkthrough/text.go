@@ -45,7 +45,11 @@ func textOf(m *steps.Move) string {
 		p.part("  LOST", text)
 	}
 	for _, c := range m.ByHand {
-		p.part("  by hand", "on "+c.Node+":")
+		label := "  by hand"
+		if c.Optional {
+			label = "  if needed"
+		}
+		p.part(label, "on "+c.Node+":")
 		p.line("             " + model.Printable(c.Line, 500))
 		p.part("", c.Why)
 	}

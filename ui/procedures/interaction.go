@@ -153,12 +153,7 @@ func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	if len(m.ByHand) > 0 {
 		c := m.ByHand[w.marked%len(m.ByHand)]
 		t.prompt, t.passive = "y: copy the command for "+c.Node+". Its effect is detected automatically", false
-		t.hints = append(t.hints, console.Key("y", "copy"))
-		t.keys["y"] = (*Walkthrough).copy
-		if len(m.ByHand) > 1 {
-			t.hints = append(t.hints, console.Key("Tab", "next command"))
-			t.keys["tab"], t.keys["shift+tab"] = (*Walkthrough).nextCommand, (*Walkthrough).previousCommand
-		}
+		t.addCopyKeys(m)
 	}
 	if m.Instead != nil {
 		t.prompt += ". If nothing happens, i: " + m.Instead.Title
@@ -168,6 +163,16 @@ func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	return t
 }
 
+// addCopyKeys lets the user choose among the commands of a step, and copy one.
+func (t *interaction) addCopyKeys(m *steps.Move) {
+	t.hints = append(t.hints, console.Key("y", "copy"))
+	t.keys["y"] = (*Walkthrough).copy
+	if len(m.ByHand) > 1 {
+		t.hints = append(t.hints, console.Key("Tab", "next command"))
+		t.keys["tab"], t.keys["shift+tab"] = (*Walkthrough).nextCommand, (*Walkthrough).previousCommand
+	}
+}
+
 // forRefusal handles a refused step, which a typed override may unblock.
 func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	switch {
@@ -175,6 +180,10 @@ func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 		return forReadOnly()
 	case m.Question != nil:
 		return forTypedAnswer(m.Question)
+	case len(m.ByHand) > 0:
+		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "look again", (*Walkthrough).recheck)
+		t.addCopyKeys(m)
+		return t
 	}
 	return byEnter("Nothing can be done from here now. Enter looks again", "look again", (*Walkthrough).recheck)
 }

@@ -138,10 +138,13 @@ func perSecond(r model.Real) string {
 
 // byHand adds the commands to run by hand; y copies the marked one.
 func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.ManualCommand) {
-	if len(commands) > 0 {
-		p.Heading("By hand, in this order")
-	}
 	for i, c := range commands {
+		switch {
+		case i == 0 && !c.Optional:
+			p.Heading("By hand, in this order")
+		case c.Optional && (i == 0 || !commands[i-1].Optional):
+			p.Heading("Only if needed")
+		}
 		mark := " "
 		if i == w.marked%len(commands) {
 			w.markedLine, mark = p.Height(), e.G.To

@@ -2,6 +2,7 @@
 package pacemaker
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,11 +14,16 @@ type Status struct {
 	maintenance bool     // of the whole cluster
 	parked      []string // nodes in maintenance
 	resources   []resource
+	attributes  map[attribute]string
 }
+
+// attribute identifies an attribute of a node.
+type attribute struct{ node, name string }
 
 // resource is an instance of a primitive.
 type resource struct {
 	name, agent string // in a bundle, name is the bundle's: only that stops its containers from being managed too
+	primitive   string
 	leftAlone   bool
 }
 
@@ -43,6 +49,7 @@ func Parse(text string) (s Status, ok bool) {
 		case "resource":
 			s.resources = append(s.resources, t.resource(bundle))
 		case "/resources", "resources/":
+			s.attributes = attributesIn(text)
 			return s, true
 		}
 	}
@@ -60,6 +67,9 @@ func (s Status) Manager(member string) *model.Manager {
 	m := &model.Manager{
 		Kind: model.ManagerPacemaker, Resource: first.name, Member: member,
 		Evidence: "crm_mon lists " + first.name + " (" + first.agent + ")",
+	}
+	if strings.HasSuffix(first.agent, ":galera") {
+		m.Primitive, m.Record = first.primitive, s.record(member, first.primitive)
 	}
 	// Which of several resources is this server's cannot be told, so all of them count.
 	managed := slices.ContainsFunc(s.resources, func(r resource) bool {
@@ -105,10 +115,10 @@ func (t tag) is(name string) bool { return t.value(name) == "true" }
 
 func (t tag) resource(bundle string) resource {
 	name, _, _ := strings.Cut(t.value("id"), ":") // instances of a unique clone are numbered
-	if bundle != "" {
-		name = bundle
-	}
 	// A failed stop also makes a resource unmanaged, until its node is fenced. An operation that has begun runs to its end.
 	busy := t.value("pending") != "" && t.value("pending") != "Monitoring"
-	return resource{name: name, agent: t.value("resource_agent"), leftAlone: t.value("managed") == "false" && !t.is("blocked") && !busy}
+	return resource{
+		name: cmp.Or(bundle, name), primitive: name, agent: t.value("resource_agent"),
+		leftAlone: t.value("managed") == "false" && !t.is("blocked") && !busy,
+	}
 }

@@ -67,7 +67,8 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	me := identity{flavour: facts.Flavour, listener: preflight.Listener(values), sqlPort: cmp.Or(values["port"], "3306"), names: o.Names}
 	o.peers(ctx, f, &me)
 	o.around(ctx, f, facts, installed.Release)
-	if o.Recover {
+	o.manager(ctx, f)
+	if o.Recover && f.NotRecovered == "" {
 		o.recover(ctx, f, facts)
 	}
 	return f

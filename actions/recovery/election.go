@@ -1,0 +1,317 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+// The codes of an election.
+const (
+	codeUndecided = "election-undecided" // a position is unknown
+	codeWrong     = "election-wrong"     // the manager takes a node that lacks writes
+	codeHeldUp    = "election-held-up"   // it takes none by itself
+	codeRight     = "election-right"     // it takes the right one
+)
+
+// election handles a cluster without a Primary Component whose manager brings it back. It compares, and runs nothing.
+func election(w *world) *steps.Move {
+	if len(w.primaries) > 0 || !slices.ContainsFunc(w.members, (*node).leftToManager) {
+		return nil
+	}
+	return w.compareForManager()
+}
+
+// leftToManager reports whether not even the node's position may be recovered, nor its server made Primary.
+func (n *node) leftToManager() bool {
+	return n.Manager.InCharge() || playbook.OwnsFiles(n.Manager) && n.state != nonPrimary
+}
+
+// standing is a node in an election.
+type standing struct {
+	*node
+	host.Position
+	known bool
+}
+
+func (w *world) standingOf(n *node) standing {
+	s := standing{node: n}
+	switch {
+	case n.state == nonPrimary && n.Status().RecvQueue.Or(0) == 0 && strings.Trim(n.Status().ClusterStateUUID, "0-") != "":
+		s.Position = host.Position{UUID: n.Status().ClusterStateUUID, Seqno: n.Status().LastCommitted.Or(-1)}
+	case n.state == isStopped:
+		s.Position = n.reading.Position()
+	default:
+		s.Position, _ = n.noted()
+	}
+	s.known = s.Exact()
+	return s
+}
+
+// ballot is an election as it stands.
+type ballot struct {
+	*world
+	manager  *node      // one whose manager speaks for all
+	running  []standing // those whose data may be kept, the most advanced first
+	unknown  []*node    // may be ahead of these
+	everyone []standing
+}
+
+func (w *world) newBallot() *ballot {
+	b := &ballot{world: w}
+	for _, n := range w.members {
+		if playbook.Applies(n.Manager) && (b.manager == nil || b.manager.Manager.Member == "") {
+			b.manager = n
+		}
+		s := w.standingOf(n)
+		b.everyone = append(b.everyone, s)
+		switch {
+		case n.dead, slices.Contains(w.Choices.Losers, n.ID), n.state == isStopped && w.positionOf(n).none != "":
+		case s.known:
+			b.running = append(b.running, s)
+		default:
+			b.unknown = append(b.unknown, n)
+		}
+	}
+	slices.SortStableFunc(b.running, func(x, y standing) int {
+		return cmp.Or(cmp.Compare(y.Seqno, x.Seqno), bit(y.record().Chosen)-bit(x.record().Chosen), bit(y.reported())-bit(x.reported()))
+	})
+	return b
+}
+
+// record returns what the node's manager has noted of it; zero if nothing.
+func (n *node) record() model.ManagerRecord {
+	if n.Manager == nil || n.Manager.Record == nil {
+		return model.ManagerRecord{}
+	}
+	return *n.Manager.Record
+}
+
+func (n *node) reported() bool { return n.record().Seqno.Known }
+
+// notedHistories returns the conflict between managed nodes of different histories, also if their files cannot be read.
+func notedHistories(w *world) *conflict {
+	if !slices.ContainsFunc(w.members, (*node).leftToManager) {
+		return nil
+	}
+	var order []string
+	var sides [][]*node
+	for _, s := range w.newBallot().running {
+		if !slices.Contains(order, s.UUID) {
+			order, sides = append(order, s.UUID), append(sides, nil)
+		}
+		i := slices.Index(order, s.UUID)
+		sides[i] = append(sides[i], s.node)
+	}
+	return historyConflict(sides)
+}
+
+// picks returns the nodes among which the manager takes one: it has chosen it, or will by its own rules. It is empty while that
+// depends on something unknown.
+func (b *ballot) picks() []*node {
+	those := func(ok func(standing) bool) (out []*node) {
+		for _, s := range b.everyone {
+			if ok(s) {
+				out = append(out, s.node)
+			}
+		}
+		return out
+	}
+	if chosen := those(func(s standing) bool { return s.record().Chosen }); chosen != nil || !playbook.Elects(b.manager.Manager) {
+		return chosen
+	}
+	if safe := those(func(s standing) bool { return s.record().Safe }); safe != nil {
+		return safe
+	}
+	seqno := func(s standing) int64 { return s.record().Seqno.Or(s.Seqno) }
+	if those(func(s standing) bool { return !s.known && !s.reported() }) != nil {
+		return nil
+	}
+	highest := seqno(slices.MaxFunc(b.everyone, func(x, y standing) int { return cmp.Compare(seqno(x), seqno(y)) }))
+	return those(func(s standing) bool { return seqno(s) == highest })
+}
+
+// awaited returns the nodes whose position the manager still waits for.
+func (b *ballot) awaited() []*node {
+	if slices.ContainsFunc(b.members, func(n *node) bool { return n.record().Chosen || n.record().Safe }) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(b.members), (*node).reported)
+}
+
+// wrongPicks returns those of picks that lack writes of the most advanced node, or whose writes were given up.
+func (b *ballot) wrongPicks() []*node {
+	return slices.DeleteFunc(b.picks(), func(n *node) bool {
+		return slices.Contains(b.unknown, n) ||
+			slices.ContainsFunc(b.running, func(s standing) bool { return s.node == n && s.Seqno == b.running[0].Seqno })
+	})
+}
+
+// compareForManager says which node is right, what the manager is about to do, and how it is told otherwise.
+func (w *world) compareForManager() *steps.Move {
+	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
+		return w.askRead(list, crashMeans)
+	}
+	b := w.newBallot()
+	var m *steps.Move
+	switch c := w.openConflict(); {
+	case c != nil:
+		m = b.askHistory(c)
+	case len(b.unknown) > 0 || len(b.running) == 0:
+		m = b.undecided()
+	default:
+		m = b.decided()
+	}
+	m.Found = append(m.Found, w.managerRows(w.members)...)
+	m.Offer(playbook.Look, b.manager.Node)
+	if !b.manager.Manager.Suspended {
+		m.Offer(playbook.Suspend, b.manager.Node)
+	}
+	m.Offer(playbook.Resume, b.manager.Node)
+	return m
+}
+
+func (b *ballot) who() string { return b.manager.Manager.Kind.Name() }
+
+func (b *ballot) refusal(code, title string) *steps.Move {
+	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Found: b.rows(b.members), Means: playbook.Election(b.manager.Manager)}
+}
+
+// askHistory asks whose data is kept, and has the manager suspended first: it would answer that by seqno.
+func (b *ballot) askHistory(c *conflict) *steps.Move {
+	m := b.askSide(c)
+	m.Means += " " + playbook.Election(b.manager.Manager)
+	m.Will = []string{c.advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown"}
+	if picks := b.picks(); picks != nil {
+		m.Will = slices.Insert(m.Will, 0, "left alone, "+b.who()+" takes "+either(picks)+", which may be the wrong one")
+	}
+	if b.manager.Manager.InCharge() && playbook.Elects(b.manager.Manager) {
+		m.Tell(playbook.Suspend, b.manager.Node)
+	}
+	return m
+}
+
+func either(nodes []*node) string {
+	if len(nodes) == 1 {
+		return nodes[0].Name
+	}
+	return "one of " + names(nodes)
+}
+
+// undecided says why the right node cannot be told.
+func (b *ballot) undecided() *steps.Move {
+	if len(b.unknown) == 0 {
+		return b.refusal(codeUndecided, "No node has a position, so none can start first")
+	}
+	m := b.refusal(codeUndecided, "Cannot tell which node is right: the position of "+names(b.unknown)+" is unknown")
+	m.Means += " No position is recovered from here: that runs a server on the data, as " + b.who() + " may at the same time."
+	if len(b.running) > 0 {
+		m.Will = append(m.Will, fmt.Sprintf("of the others, %s is the most advanced, at seqno %d", b.running[0].Name, b.running[0].Seqno))
+	}
+	if wrong := b.wrongPicks(); len(wrong) > 0 {
+		m.Code, m.Lost = codeWrong, []string{"writes, unless it is suspended now: " + b.who() + " takes " + either(wrong) + ", which lacks some"}
+		m.Tell(playbook.Suspend, b.manager.Node)
+		return m
+	}
+	m.Will = append(m.Will, "once every position is known, the nodes are compared here")
+	for _, n := range b.unknown {
+		if playbook.Applies(n.Manager) && !n.Up() && n.state != unresponsive {
+			m.Tell(playbook.Start, n.Node)
+		}
+	}
+	lost := slices.IndexFunc(b.unknown, func(n *node) bool { return n.state == unread || n.state == unreadable || n.state == isStopped })
+	if lost >= 0 && len(b.running) > 0 {
+		n := b.unknown[lost]
+		m.Question = b.askDead(n, nil, "", "writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
+		m.Question.Answers = []string{n.deadWords}
+		m.Will = append(m.Will, "or, if you know that "+n.Name+" is stopped for good, and its writes may be lost, type: "+n.deadWords)
+	}
+	return m
+}
+
+// decided names the right node.
+func (b *ballot) decided() *steps.Move {
+	best, wrong, awaited := b.running[0], b.wrongPicks(), b.awaited()
+	right := fmt.Sprintf("%s is the right node, at seqno %d", best.Name, best.Seqno)
+	m := b.refusal(codeHeldUp, right)
+	m.Node, m.Lost, m.GivesUp = best.ID, b.lostByDeclared(best.Seqno), b.deadIDs()
+	elects := playbook.Elects(b.manager.Manager)
+	switch {
+	case len(wrong) > 0:
+		m.Code, m.Title = codeWrong, "WRONG NODE: "+b.who()+" takes "+either(wrong)+"; "+right
+		m.Lost = append(m.Lost, "if it goes on, the writes that only "+best.Name+" has")
+	case len(b.inState(nonPrimary, isJoining, outside, unresponsive)) > 0:
+		m.Code, m.Title = codeRight, right+"; servers still run, so leave it to "+b.who()
+		m.Will = []string{"if the network between them comes back first, they regroup by themselves"}
+		if elects {
+			m.Will = append(m.Will, "to make the running servers Primary instead, suspend "+b.who()+"; the recovery here then offers that")
+		}
+		return m
+	case len(b.picks()) > 0 && (len(awaited) == 0 || b.findsByItself()):
+		m.Code, m.Title = codeRight, right+", and "+b.who()+" takes "+either(b.picks())
+		m.Will = []string{"nothing is lost by its choice: let it go on"}
+		b.resume(m)
+		return m
+	case elects:
+		m.Title += ", but " + b.who() + " waits for " + names(awaited)
+	}
+	return b.force(m, best.node, wrong)
+}
+
+// findsByItself reports whether the manager gets the positions that it lacks without help: mariadb-operator runs jobs for that.
+func (b *ballot) findsByItself() bool { return b.manager.Manager.Kind == model.ManagerMariaDBOperator }
+
+func (b *ballot) resume(m *steps.Move) {
+	if b.manager.Manager.Suspended {
+		m.Tell(playbook.Resume, b.manager.Node)
+	}
+}
+
+// force adds the commands that make the manager bootstrap the right node, and no other beside it.
+func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
+	manager := b.manager.Manager
+	switch mustReport := manager.Kind == model.ManagerPacemaker || manager.Kind == model.ManagerPerconaOperator; {
+	case playbook.Commands(playbook.Force, best.Node) == nil:
+		m.Will = []string{"suspend " + b.who() + ", and set start and bootstrap under service in config.toml: the recovery here then goes on"}
+		return m
+	case mustReport && !best.reported():
+		m.Will = []string{best.Name + " must report to " + b.who() + " first: no other node may be bootstrapped"}
+		if len(wrong) > 0 {
+			m.Tell(playbook.Suspend, b.manager.Node)
+		}
+		m.Tell(playbook.Start, best.Node)
+		return m
+	case manager.Kind == model.ManagerPacemaker:
+		if ask := crashUnknownMembers(b.world); ask != nil {
+			return ask
+		}
+		// A banned node takes its attributes with it. Without all of them, the agent elects nobody else.
+		m.Tell(playbook.Hold, modelNodes(wrong)...)
+	case manager.Kind == model.ManagerPerconaOperator && manager.InCharge():
+		m.Tell(playbook.Suspend, b.manager.Node) // or it signals a second pod
+	}
+	m.Tell(playbook.Force, best.Node)
+	m.Tell(playbook.Unforce, best.Node)
+	if manager.Kind == model.ManagerPerconaOperator || manager.Suspended && manager.Kind != model.ManagerBitnami {
+		m.Tell(playbook.Resume, b.manager.Node)
+	}
+	m.Will = []string{
+		"run each command once, and start nothing else until " + best.Name + " is Primary",
+		"the recovery here then shows what is left to do",
+	}
+	return m
+}
+
+func modelNodes(nodes []*node) []*model.Node {
+	out := make([]*model.Node, len(nodes))
+	for i, n := range nodes {
+		out[i] = n.Node
+	}
+	return out
+}

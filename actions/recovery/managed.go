@@ -1,0 +1,172 @@
+package recovery
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+// throughManager turns a step that only a node's manager may take into that manager's commands. The situations know nothing
+// of managers: they say what is due, and this says who does it.
+func (w *world) throughManager(m *steps.Move) *steps.Move {
+	if m.Kind == steps.Done {
+		w.remind(m)
+		return m
+	}
+	if m.Instead != nil {
+		if n, task, ok := w.managersTask(m.Instead); ok {
+			m.Instead, m.Found = nil, append(m.Found, w.managerRows([]*node{n})...)
+			m.Offer(playbook.Look, n.Node)
+			m.Offer(task, n.Node)
+		}
+	}
+	n, task, ok := w.managersTask(m)
+	switch {
+	case !ok:
+		return m
+	case len(w.primaries) == 0:
+		return w.compareForManager()
+	}
+	return w.handOver(m, n, task)
+}
+
+// managersTask returns what a step comes to, and for which node, if it has to be left to the manager.
+func (w *world) managersTask(m *steps.Move) (n *node, task playbook.Task, ok bool) {
+	order, ok := w.orderOf(m)
+	if n = w.find(order.Node); !ok || n == nil {
+		return nil, 0, false
+	}
+	switch task = service.TaskOf(order.Action); {
+	case order.Action == opReconnect:
+		task = playbook.Restart
+	case order.Action == service.RecoverPosition:
+		task = playbook.Start
+	case task == playbook.Hold || task == playbook.Restart:
+		task = playbook.Restart
+		if slices.Contains(w.losers(), n.ID) || w.divergence(n) != "" {
+			task = playbook.Hold
+		}
+	}
+	return n, task, true
+}
+
+// orderOf returns the order that a step has, prepares or describes, if a manager refuses it.
+func (w *world) orderOf(m *steps.Move) (o steps.Order, refused bool) {
+	if m.Plan != nil {
+		return *m.Order, m.Plan.RefusalCode() == actions.CodeManaged
+	}
+	ids := []string{m.Node}
+	if q := m.Question; q != nil {
+		ids = q.Nodes
+		o.Action = map[steps.Need]string{steps.NeedPosition: service.RecoverPosition, steps.NeedCopy: service.ForceSST}[q.Need]
+	} else {
+		o.Action = map[string]string{
+			"bootstrap-by-hand": service.Bootstrap, "start-by-hand": service.Start, "stop-by-hand": service.Stop, "sst-by-hand": service.ForceSST,
+		}[m.Code]
+	}
+	if m.Node == "" && len(m.ByHand) > 0 {
+		// The first command says whose server it is. A bootstrap concerns the managers of all.
+		at := slices.IndexFunc(w.members, func(n *node) bool { return n.Name == m.ByHand[0].Node })
+		ids = []string{w.members[max(at, 0)].ID}
+	}
+	for i := 0; i < len(ids) && o.Action != "" && !refused; i++ {
+		c, ok := service.ManagerCheck(o.Action, ids[i], modelNodes(w.members), w.Hosts)
+		o.Node, refused = ids[i], ok && c.Verdict != actions.Met
+	}
+	return o, refused
+}
+
+// handOver refuses a step in a cluster that has a Primary Component, and gives the manager's commands for it.
+func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move {
+	who, about := n.Manager.Kind.Name(), []*node{n}
+	out := &steps.Move{
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, w.managerRows(about)),
+		Means: "Nothing is started, stopped or changed beside " + who + ": it would take that for a failure, or do the same at once.",
+		Will:  []string{"the recovery here goes on once that has taken effect"},
+	}
+	if len(out.Found) == 1 {
+		out.Found = slices.Concat(w.rows(about), out.Found)
+	}
+	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
+		// All at once: one that is left might become the donor of another.
+		about = slices.DeleteFunc(w.withIDs(append(w.losers(), n.ID)), func(o *node) bool { return !playbook.Applies(o.Manager) })
+	}
+	if playbook.Commands(task, n.Node) == nil {
+		task = playbook.Rebuild // a pod cannot be kept stopped
+	}
+	if n.Manager.Suspended && !playbook.OwnsFiles(n.Manager) {
+		out.Means = who + " is suspended, but does not run the server as a service: only it knows how to start and stop it."
+		out.Tell(playbook.Resume, n.Node)
+	}
+	switch task {
+	case playbook.Start:
+		out.Title = "Have " + who + " start " + n.Name
+		out.Tell(task, n.Node)
+		out.Offer(playbook.Release, n.Node)
+	case playbook.Restart:
+		out.Title = "Have " + who + " restart " + n.Name
+		out.Tell(task, n.Node)
+	case playbook.Hold:
+		out.Title, out.Lost = "Have "+who+" stop "+names(about)+", whose writes are given up", []string{"nothing yet: the data stays where it is"}
+		out.Tell(task, modelNodes(about)...)
+	default:
+		out.Title, out.GivesUp, out.Means = "Have "+who+" bring "+names(about)+" back by SST", ids(about), copyMeans+" "+out.Means
+		for _, o := range about {
+			out.Lost = append(out.Lost, w.uniqueWrites(o))
+		}
+		out.Tell(task, modelNodes(about)...)
+		fillDataDir(out, n)
+	}
+	out.Offer(playbook.Look, n.Node)
+	return out
+}
+
+func fillDataDir(m *steps.Move, n *node) {
+	dir, _ := n.Running("datadir")
+	if n.reading != nil && n.reading.State != nil && n.reading.State.DataDir.Known() {
+		dir = n.reading.State.DataDir.Value.Path
+	}
+	for i := 0; i < len(m.ByHand) && strings.HasPrefix(dir, "/") && dir == model.Printable(dir, 300); i++ {
+		m.ByHand[i].Line = strings.Replace(m.ByHand[i].Line, "cd "+playbook.DataDir, host.Line([]string{"cd", dir}), 1)
+	}
+}
+
+// remind adds to the last step that a suspended manager should get control back.
+func (w *world) remind(m *steps.Move) {
+	if i := slices.IndexFunc(w.members, func(n *node) bool { return playbook.Applies(n.Manager) && n.Manager.Suspended }); i >= 0 {
+		m.Title += "; " + w.members[i].Manager.Kind.Name() + " is still suspended"
+		m.Tell(playbook.Resume, w.members[i].Node)
+	}
+}
+
+// managerRows returns what the nodes' managers say of them.
+func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
+	for _, n := range nodes {
+		if !playbook.Applies(n.Manager) {
+			continue
+		}
+		r, text := n.record(), "has noted no position"
+		if at, ok := n.noted(); ok {
+			text = "its position is " + at.String()
+		} else if r.Seqno.Known {
+			text = "has noted seqno " + strconv.FormatInt(r.Seqno.V, 10)
+		} else if n.Manager.Member == "" || len(w.primaries) > 0 {
+			text = n.Manager.Evidence
+		}
+		if r.Safe {
+			text += ", safe to bootstrap"
+		}
+		if r.Chosen {
+			text += ", chosen to start first"
+		}
+		out = append(out, row(n.Name, n.Manager.Kind.Name(), text))
+	}
+	return out
+}

@@ -1,0 +1,61 @@
+package rolling
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+// managed returns the members, with their managers as of the latest readings.
+func (v *View) managed(s *model.Snapshot) *model.Snapshot {
+	with := *s.Members()
+	with.Nodes = actions.WithManagers(with.Nodes, func(id string) *actions.Reading {
+		if i := slices.IndexFunc(v.Readings, func(r *actions.Reading) bool { return r.Node == id }); i >= 0 {
+			return v.Readings[i]
+		}
+		return nil
+	})
+	return &with
+}
+
+// besideManager refuses before any node is drained if a manager would keep one of them from being stopped or started.
+func (t *progress) besideManager() (m Move, refused bool) {
+	all := t.managed(t.Snapshot).Nodes
+	for _, n := range all {
+		for _, id := range []string{service.Stop, service.Start} {
+			if c, ok := service.ManagerCheck(id, n.ID, all, t.Hosts); ok && c.Verdict != actions.Met {
+				why := n.Manager.Kind.Name() + " manages " + n.Name + ": restart the servers through it"
+				return Move{Kind: Refused, Code: actions.CodeManaged, Why: why}, true
+			}
+		}
+	}
+	return Move{}, false
+}
+
+// guide adds the manager's own commands for restarting the nodes in turn.
+func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
+	m.Means = "It would take a stopped server for a failure, and start it in its own way."
+	m.Will = []string{"before each node, wait until all are Synced: galeratop check then exits with 0"}
+	if o.Upgrade {
+		m.Will = append(m.Will, "to upgrade: replace the packages while a server is stopped; in Kubernetes, change the image instead")
+	}
+	s = a.view.managed(s)
+	for _, member := range o.Nodes {
+		n := member.in(s)
+		if n == nil || !playbook.Applies(n.Manager) {
+			continue
+		}
+		if len(m.ByHand) == 0 && n.Manager.Suspended && !playbook.OwnsFiles(n.Manager) {
+			m.Means = "It is suspended, but the servers are not run as services: only it knows how to start them."
+			m.Tell(playbook.Resume, n)
+		}
+		if len(m.ByHand) == 0 && n.Manager.Kind == model.ManagerBitnami {
+			m.Tell(playbook.Look, n) // a forced bootstrap that was left set makes a restart a split brain
+		}
+		m.Tell(playbook.Restart, n)
+	}
+}

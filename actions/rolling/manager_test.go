@@ -1,0 +1,38 @@
+package rolling
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestNoNodeIsDrainedIfAManagerKeepsAnyFromBeingRestarted(t *testing.T) {
+	own := map[host.Operation][]string{host.Stop: {"stop-it"}, host.Start: {"start-it"}}
+	for _, c := range []struct {
+		manager model.Manager
+		custom  map[host.Operation][]string
+		refused bool
+	}{
+		{model.Manager{Kind: model.ManagerSystemd}, nil, false},
+		{model.Manager{Kind: model.ManagerPacemaker}, own, true},
+		{model.Manager{Kind: model.ManagerPacemaker, Suspended: true}, nil, true},
+		{model.Manager{Kind: model.ManagerPacemaker, Suspended: true}, own, false},
+		{model.Manager{Kind: model.ManagerMariaDBOperator, Suspended: true}, own, true},
+	} {
+		for node := range 3 {
+			f := newFixture()
+			f.Readings[node].Manager, f.Hosts.Custom = &c.manager, c.custom
+			galera.Complete(f.Snapshot)
+			p, err := Draft(f.order)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if m := Next(f.View, p); (m.Kind == Refused && m.Code == actions.CodeManaged) != c.refused {
+				t.Errorf("%+v on node %d: %+v", c, node+1, m)
+			}
+		}
+	}
+}

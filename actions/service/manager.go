@@ -1,0 +1,64 @@
+package service
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+// managedWay is how an operation relates to a manager.
+type managedWay struct {
+	task    playbook.Task  // what the manager is asked for instead
+	command host.Operation // the command of the service that it runs, if any
+}
+
+// managedWays lacks the operations that only touch files.
+var managedWays = map[string]managedWay{
+	Start: {playbook.Start, host.Start}, Stop: {playbook.Hold, host.Stop}, Kill: {playbook.Restart, host.Kill},
+	Restart: {playbook.Restart, host.Restart}, Upgrade: {task: playbook.Hold},
+	ForceSST: {playbook.Rebuild, host.Start}, ForceSSTWithCopy: {playbook.Rebuild, host.Start}, ForceSSTAnew: {playbook.Rebuild, host.Start},
+	Bootstrap: {playbook.Force, host.Bootstrap}, MarkAndBootstrap: {playbook.Force, host.Bootstrap}, MarkSafe: {task: playbook.Force},
+	ClearLeftovers: {task: playbook.Rebuild},
+}
+
+// TaskOf returns what a manager is asked for in place of an operation.
+func TaskOf(id string) playbook.Task { return managedWays[id].task }
+
+// ManagerCheck returns whether the managers let an operation run; ok is false if there is none that could object. nodes
+// are from actions.WithManagers. Whatever leads to a bootstrap concerns the managers of all nodes.
+func ManagerCheck(id, node string, nodes []*model.Node, hosts *actions.Hosts) (c actions.Check, ok bool) {
+	way := managedWays[id]
+	if way.task != playbook.Force {
+		nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *model.Node) bool { return n.ID != node })
+	}
+	return actions.ManagerCheck(nodes, way.task, func(m *model.Manager) string {
+		switch {
+		case m.InCharge():
+			return "it may start, stop or bootstrap the server at any moment"
+		case playbook.OwnsFiles(m):
+			return "it is suspended, but Kubernetes still restarts the server"
+		case way.command != "" && !configured(hosts, way.command):
+			return "it is suspended, but does not run the server as a service, and no " + string(way.command) + " command is configured"
+		}
+		return ""
+	})
+}
+
+func configured(hosts *actions.Hosts, op host.Operation) bool {
+	if op == host.Restart && configured(hosts, host.Stop) && configured(hosts, host.Start) {
+		return true
+	}
+	return hosts != nil && len(hosts.Custom[op]) > 0
+}
+
+// addManager adds that precondition, and reports whether the others are worth checking.
+func (c *hostCase) addManager(p *actions.Plan) bool {
+	found, ok := ManagerCheck(c.subject.row.id, c.node.ID, actions.WithManagers(c.Nodes, c.subject.Reading), c.hosts)
+	if ok {
+		p.Add(found)
+	}
+	return !ok || found.Verdict == actions.Met
+}

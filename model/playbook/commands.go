@@ -1,0 +1,141 @@
+package playbook
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Task is something that people ask of a manager.
+type Task int
+
+// The tasks. Not every manager can do each.
+const (
+	Look    Task = iota // show what it is doing
+	Start               // have a stopped server started
+	Restart             // have a server stopped and started
+	Hold                // have a server stopped, and kept so
+	Release             // end that
+	Rebuild             // have a node come back by SST
+	Force               // have a node bootstrapped
+	Unforce             // take back what Force has left behind
+	Suspend             // have it leave the servers alone
+	Resume              // give control back
+	wake                // run it again on a host where it does not
+)
+
+// Command is a line for someone to type.
+type Command struct{ Where, Line, Why string }
+
+// DataDir stands for the data directory in a line: only the host of a stopped server tells where that is.
+const DataDir = "DATADIR"
+
+// template is a command with placeholders. It is given once for each node, unless that would only repeat it.
+type template struct {
+	task      Task
+	line, why string
+}
+
+// Commands returns how the nodes' manager is asked to do a task; nil if it has no way to. The nodes share one manager.
+// A name that is unknown, or that a shell or a program could misread, is left as a word in capitals.
+func Commands(task Task, nodes ...*model.Node) []Command {
+	if len(nodes) == 0 || nodes[0].Manager == nil {
+		return nil
+	}
+	if m := nodes[0].Manager; task == Start && m.Kind == model.ManagerPacemaker && m.Member == "" {
+		task = wake // it has not even told its name for the node
+	}
+	var out []Command
+	for _, t := range templatesOf(nodes[0].Manager) {
+		for i := 0; t.task == task && i < len(nodes); i++ {
+			fill := placeholders(nodes[i], nodes)
+			c := Command{Where: nodes[i].Name, Line: fill.Replace(t.line), Why: fill.Replace(t.why)}
+			if inPods(nodes[i].Manager.Kind) {
+				c.Where = "this machine"
+			}
+			if !slices.ContainsFunc(out, func(o Command) bool { return o.Line == c.Line }) {
+				out = append(out, c)
+			}
+		}
+	}
+	return out
+}
+
+// Line returns the commands of a task for one node, to be quoted in a sentence.
+func Line(task Task, n *model.Node) string {
+	var lines []string
+	for _, c := range Commands(task, n) {
+		lines = append(lines, c.Line)
+	}
+	return strings.Join(lines, "; ")
+}
+
+func templatesOf(m *model.Manager) []template {
+	switch m.Kind {
+	case model.ManagerPacemaker:
+		if !Elects(m) {
+			return pacemaker
+		}
+		return slices.Concat(pacemaker, galeraAgent)
+	case model.ManagerMariaDBOperator:
+		return slices.Concat(mariadbOperator, pods)
+	case model.ManagerPerconaOperator:
+		return slices.Concat(perconaOperator, pods)
+	case model.ManagerBitnami:
+		return slices.Concat(bitnami, pods)
+	}
+	return nil
+}
+
+// volumePrefixes are what the name of the claim for a pod's data directory begins with.
+var volumePrefixes = map[model.ManagerKind]string{
+	model.ManagerMariaDBOperator: "storage-", model.ManagerPerconaOperator: "datadir-", model.ManagerBitnami: "data-",
+}
+
+func placeholders(n *model.Node, all []*model.Node) *strings.Replacer {
+	m := n.Manager
+	var members, volumes []string
+	for _, o := range all {
+		members, volumes = append(members, member(o.Manager)), append(volumes, volumePrefixes[m.Kind]+member(o.Manager))
+	}
+	kubectl, helm := "kubectl", "helm"
+	if m.Context != "" {
+		kubectl, helm = kubectl+" --context="+quoted(m.Context), helm+" --kube-context="+quoted(m.Context)
+	}
+	namespace, resource := " -n "+name(m.Namespace, "NAMESPACE"), name(m.Resource, "RESOURCE")
+	return strings.NewReplacer(
+		"{node}", n.Name, "{member}", member(m), "{members}", strings.Join(members, " "), "{volumes}", strings.Join(volumes, " "),
+		"{kubectl}", kubectl+namespace, "{helm}", helm+namespace,
+		"{resource}", resource, "{primitive}", name(m.Primitive, "RESOURCE"), "{release}", strings.TrimSuffix(resource, "-mariadb-galera"),
+		"{ordinal}", name(m.Member[strings.LastIndex(m.Member, "-")+1:], "NUMBER"),
+	)
+}
+
+func member(m *model.Manager) string {
+	if inPods(m.Kind) {
+		return name(m.Member, "POD")
+	}
+	return name(m.Member, "NODE")
+}
+
+// name returns text if it is safe as an argument, and inside JSON in single quotes.
+func name(text, otherwise string) string {
+	if strings.HasPrefix(text, "-") || !madeOf(text, "-._") {
+		return otherwise
+	}
+	return text
+}
+
+// quoted returns text as one word for a POSIX shell.
+func quoted(text string) string {
+	if madeOf(text, "-._/:@") {
+		return text
+	}
+	return "'" + strings.ReplaceAll(model.Printable(text, 300), "'", `'\''`) + "'"
+}
+
+// madeOf reports whether text has only ASCII letters, digits and the given signs, and is not empty.
+func madeOf(text, signs string) bool {
+	return text != "" && strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"+signs) == ""
+}

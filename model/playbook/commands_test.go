@@ -1,0 +1,47 @@
+package playbook
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+func eachCommand(m model.Manager, do func(Command)) {
+	n := &model.Node{Name: "db1", Manager: &m}
+	for _, m.Kind = range model.ManagerKinds {
+		for task := Look; task <= wake; task++ {
+			for _, c := range Commands(task, n) {
+				do(c)
+			}
+		}
+	}
+}
+
+func TestKnownNamesAreFilledIn(t *testing.T) {
+	known := model.Manager{Resource: "db", Primitive: "galera", Member: "db-0", Namespace: "shop", Context: "prod"}
+	eachCommand(known, func(c Command) {
+		for _, open := range []string{"RESOURCE", "NODE", "POD", "NAMESPACE", "NUMBER", "{node", "{member", "{kubectl"} {
+			if strings.Contains(c.Line, open) || strings.Contains(c.Why, "{") {
+				t.Errorf("%s is left in %+v", open, c)
+			}
+		}
+	})
+}
+
+func TestNamesThatAShellOrAProgramCouldMisreadAreLeftOut(t *testing.T) {
+	for _, odd := range []string{"odd name", "odd'", `odd"`, "odd;", "--odd", "$odd", "a\nodd"} {
+		eachCommand(model.Manager{Resource: odd, Primitive: odd, Member: odd + "-", Namespace: odd}, func(c Command) {
+			if strings.Contains(c.Line, "odd") {
+				t.Errorf("%q: %s", odd, c.Line)
+			}
+		})
+	}
+}
+
+func TestAContextIsQuoted(t *testing.T) {
+	n := &model.Node{Manager: &model.Manager{Kind: model.ManagerPerconaOperator, Member: "db-pxc-0", Namespace: "shop", Context: "Ann's lab"}}
+	if got, want := Line(Restart, n), `kubectl --context='Ann'\''s lab' -n shop delete pod db-pxc-0`; got != want {
+		t.Errorf("%s\nwant %s", got, want)
+	}
+}
