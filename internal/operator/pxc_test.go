@@ -108,7 +108,8 @@ func TestItIsKnownWhenTheUnitOfPXCStartsACrashedServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := simulateAs(t, &Incident{Seed: 1}, model.FlavourPXC)
 		defer func() { _ = a.Close() }()
-		time.Sleep(time.Second)
+		happen(t, a.Cluster, demo.Action{Do: demo.Crash, Node: "db2"})
+		time.Sleep(10 * time.Second) // the journal has only seconds, and must follow the error log
 		happen(t, a.Cluster, demo.Action{Do: demo.Reboot, Node: "db2"})
 		for _, refused := range []bool{true, false} {
 			state, err := host.Inspect(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC})
