@@ -37,6 +37,7 @@ type assembler struct {
 	nodes         nodes
 	known         map[string]*node // room for the index that discover makes
 	diagnosis     *diagnosis.Diagnosis
+	dataSize      dataSize
 	interval      time.Duration
 	tick          uint64
 	settling      *time.Timer

@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/errorlog"
@@ -85,10 +86,32 @@ func (r *logReader) fillOutages(s *model.Snapshot) {
 		}
 	}
 	for _, n := range s.Nodes {
-		if l := r.nodes[n.ID]; l != nil && l.host != nil && l.examined && n.Absent() && !s.IsReplica(n) {
-			o := l.host.Outage(n.OwnName(), hosts, n.Member, s.At)
+		for _, o := range cmp.Or(r.nodes[n.ID], &logState{}).outages(s, n, hosts) {
 			o.Node = n.ID
 			s.Outages = append(s.Outages, o)
 		}
 	}
+}
+
+// restartShown is how long the restart of a container is reported. The events of a pod last as long.
+const restartShown = time.Hour
+
+// outages returns why a node is absent or, failing that, why its container was restarted.
+func (l *logState) outages(s *model.Snapshot, n *model.Node, hosts map[string]*errorlog.Host) (all []model.Outage) {
+	absent := n.Absent() && !s.IsReplica(n)
+	var examined *errorlog.Host
+	if l.examined {
+		examined = l.host
+	}
+	switch {
+	case absent && n.Pod != nil:
+		all = append(all, examined.PodOutage(n.OwnName(), n.Pod, hosts, n.Member, s.At))
+	case absent && examined != nil:
+		all = append(all, examined.Outage(n.OwnName(), hosts, n.Member, s.At))
+	}
+	restarted := n.Pod != nil && n.Pod.LastEnd != nil && s.At.Sub(n.Pod.LastEnd.At) < restartShown
+	if restarted && !n.Connecting() && (all == nil || !all[0].Explained()) {
+		all = append(all, l.host.Restart(n.OwnName(), n.Pod, hosts))
+	}
+	return all
 }

@@ -20,6 +20,7 @@ type Outage struct {
 	File    string    `json:"file,omitempty"`
 	At      time.Time `json:"at,omitzero"`
 	Line    string    `json:"line,omitempty"`
+	Probe   Probe     `json:"probe,omitempty"` // that killed its container
 	// Failures counts the starts in a row that failed.
 	Failures int      `json:"failures,omitempty"`
 	Unread   []string `json:"unread,omitempty"` // what could not be read, and why
@@ -33,6 +34,17 @@ const (
 	CauseSpace   = "space"
 	CauseStopped = "stopped"
 	CauseAlone   = "alone"
+
+	CauseOOM             = "oom-kill"
+	CauseUnresolved      = "unresolved"
+	CauseEntrypoint      = "entrypoint"
+	CauseProbe           = "probe"
+	CauseProbeSST        = "probe-sst"
+	CauseProbeNonPrimary = "probe-non-primary"
+	CausePodDeleted      = "pod-deleted"
+	CauseUnschedulable   = "pod-unschedulable"
+	CausePodWaits        = "pod-waits"
+	CauseExited          = "exited"
 )
 
 // OutageState says what has become of a node's server.
@@ -46,15 +58,22 @@ const (
 	OutageRetrying OutageState = "retrying" // it is starting again, and has not got further than the start that failed
 	OutageStuck    OutageState = "stuck"    // it runs, but something keeps it from joining
 	OutageRunning  OutageState = "running"  // it runs, and no log has a complaint
+	// OutageRestarted is over: a new container runs in its pod, and this is why the last one ended.
+	OutageRestarted OutageState = "restarted"
 )
 
 // Explained reports whether there is a cause, or at least an error to quote. o may be nil.
 func (o *Outage) Explained() bool { return o != nil && (o.Cause != "" || o.Line != "") }
 
 // OutageOf returns nil if the node serves, or its host was not read.
-func (s *Snapshot) OutageOf(id string) *Outage {
+func (s *Snapshot) OutageOf(id string) *Outage { return s.outage(id, false) }
+
+// RestartOf returns nil unless the node's container has been restarted lately, and no outage says why.
+func (s *Snapshot) RestartOf(id string) *Outage { return s.outage(id, true) }
+
+func (s *Snapshot) outage(id string, over bool) *Outage {
 	all := s.Whole().Outages
-	if i := slices.IndexFunc(all, func(o Outage) bool { return o.Node == id }); i >= 0 {
+	if i := slices.IndexFunc(all, func(o Outage) bool { return o.Node == id && over == (o.State == OutageRestarted) }); i >= 0 {
 		return &all[i]
 	}
 	return nil
@@ -81,3 +100,9 @@ type FullDisk struct {
 
 // LogQuote stands before a line of a log at the end of a sentence. Privacy mode masks what follows it as such a line.
 const LogQuote = "logged: "
+
+// CrashLoops reports whether the kubelet waits before it starts a container again that keeps ending.
+func (p *Pod) CrashLoops() bool { return p.Waiting == "CrashLoopBackOff" }
+
+// Lived returns how long the container ran.
+func (e *PodEnd) Lived() time.Duration { return e.At.Sub(e.Started) }

@@ -32,6 +32,8 @@ type Snapshot struct {
 	// Outages say why nodes are down or do not join. They need host access, and so do FullDisks.
 	Outages   []Outage   `json:"outages,omitempty"`
 	FullDisks []FullDisk `json:"full_disks,omitempty"`
+	// DataSize is that of one member's tablespaces. It is read only where a probe limits how long an SST may take.
+	DataSize Num `json:"data_bytes,omitzero"`
 	// Untraced lists the nodes for which no error log with their view history is available.
 	Untraced []string  `json:"-"`
 	Founded  *Founding `json:"founded,omitempty"` // set after a recent bootstrap that lost other nodes' writes

@@ -194,7 +194,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	}
 	if explainOutage(v, n, f) {
 		f.Why = "The cluster runs on without it."
-		f.Do = append(f.Do, "Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover.")
+		f.Do = append(f.Do, startAdvice(n))
 	}
 	warnIfDiverged(v, n, f)
 	if n.Sample == nil && !n.Expected {

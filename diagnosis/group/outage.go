@@ -54,11 +54,11 @@ func noRoom(v *rule.View, n *model.Node) *model.Finding {
 
 var outageVerbs = map[model.OutageState]string{
 	model.OutageEnded: " is down", model.OutageFailed: " failed to start", model.OutageStuck: " cannot join",
-	model.OutageRetrying: " is starting again; the last attempt failed",
+	model.OutageRetrying: " is starting again; the last attempt failed", model.OutageRestarted: " was restarted",
 }
 
 // quotedInTitle are the causes whose line says which option, file or program is meant.
-var quotedInTitle = []string{"", model.CauseOptions, model.CauseProgram, model.CauseFiles}
+var quotedInTitle = []string{"", model.CauseOptions, model.CauseProgram, model.CauseFiles, model.CauseEntrypoint}
 
 // outageTitle says in one line why a node is absent.
 func outageTitle(n *model.Node, o *model.Outage) string {
@@ -84,10 +84,10 @@ func outageTitle(n *model.Node, o *model.Outage) string {
 	if slices.Contains(quotedInTitle, o.Cause) {
 		return title + o.Meaning + "; " + quote
 	}
-	return title + o.Meaning
+	return title + podMeaning(n, o)
 }
 
-func outageEvidence(n *model.Node, o *model.Outage) (rows []model.Evidence) {
+func outageEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evidence) {
 	at := ""
 	if !o.At.IsZero() {
 		at = o.At.Local().Format(time.DateTime) + " "
@@ -104,6 +104,7 @@ func outageEvidence(n *model.Node, o *model.Outage) (rows []model.Evidence) {
 	case o.State != model.OutageUnknown:
 		rows = append(rows, rule.Reported(n, "server process", "does not run, and no log says why"))
 	}
+	rows = append(rows, podEvidence(v, n, o)...)
 	if o.Failures > 1 {
 		rows = append(rows, rule.Reported(n, "failed starts in a row", strconv.Itoa(o.Failures)))
 	}
@@ -118,7 +119,7 @@ func outageEvidence(n *model.Node, o *model.Outage) (rows []model.Evidence) {
 func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 	o := v.OutageOf(n.ID)
 	if o != nil {
-		f.Evidence = append(outageEvidence(n, o), f.Evidence...)
+		f.Evidence = append(outageEvidence(v, n, o), f.Evidence...)
 	}
 	if !o.Explained() {
 		if n.Absent() && o == nil {
@@ -126,21 +127,21 @@ func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 		}
 		return false
 	}
-	f.Title, f.Do = outageTitle(n, o), []string{cureOf(n, o)}
-	if o.State != model.OutageEnded {
+	f.Title, f.Do = outageTitle(n, o), []string{cureOf(v, n, o)}
+	if o.State != model.OutageEnded && n.Pod == nil {
 		f.Do = append(f.Do, "Mend that before the next start of "+n.Name+": an unchanged one fails the same way, and may cost a full SST.")
 	}
 	return true
 }
 
-func cureOf(n *model.Node, o *model.Outage) string {
+func cureOf(v *rule.View, n *model.Node, o *model.Outage) string {
 	switch {
 	case o.Cause == "":
 		return "Read " + o.File + " on " + o.Witness + " from that line on: it is the first error, and the rest may only follow from it."
 	case o.Witness != n.OwnName():
 		return "About " + o.Witness + " and " + n.Name + ": " + o.Cure
 	}
-	return o.Cure
+	return cmp.Or(podCure(v, n, o), o.Cure)
 }
 
 // whereToLook names the files that host access would read.
@@ -167,11 +168,11 @@ func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
 			continue
 		}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "on its host", outageTitle(n, o)))
-		f.Evidence = append(f.Evidence, outageEvidence(n, o)...)
+		f.Evidence = append(f.Evidence, outageEvidence(v, n, o)...)
 		weight := 1
 		// These two call for a start, and which node goes first is for the recovery to say.
 		if o.Cause != model.CauseStopped && o.Cause != model.CauseAlone {
-			weight, f.Do = 2, append(f.Do, "Before you start "+n.Name+": "+cureOf(n, o))
+			weight, f.Do = 2, append(f.Do, "Before you start "+n.Name+": "+cureOf(v, n, o))
 			if o.State != model.OutageEnded {
 				weight++
 			}

@@ -64,7 +64,7 @@ const (
 	CauseAhead    = "ahead"
 	CauseOutvoted = "outvoted"
 	CauseConflict = "conflicting-primaries"
-	CauseOOM      = "oom-kill"
+	CauseOOM      = model.CauseOOM
 	CauseTimeout  = "start-timeout"
 	CauseCrashed  = "crashed"
 	CauseKilled   = "killed"

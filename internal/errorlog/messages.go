@@ -16,6 +16,10 @@ type message struct {
 // messages are in the order in which they win, if a line has the words of several.
 var messages = []message{
 	{words: " as process ", read: (*reader).started},
+	{words: "Entrypoint script for ", read: (*reader).entered},
+	{words: "** Starting MariaDB setup", read: (*reader).entered},
+	{words: `"msg":"Starting init"`, read: (*reader).entered}, // mariadb-operator's init container
+	{words: "FULL_PXC_CLUSTER_CRASH", read: (*reader).entered},
 	{words: "Recovered position", read: (*reader).recovered},
 	{words: "Loading provider ", read: (*reader).loading},
 	{words: "wsrep_load(): loading provider library", read: (*reader).loadingLibrary},

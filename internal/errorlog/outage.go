@@ -19,11 +19,7 @@ const (
 // Outage says why the node of this host is down or does not join. others are the hosts of the other nodes, by node name.
 // member is when the node was last known to be in the group, or zero: what ended before that explains nothing.
 func (h *Host) Outage(node string, others map[string]*Host, member, now time.Time) model.Outage {
-	events := map[string][]Event{}
-	for name, other := range others {
-		events[name] = other.events
-	}
-	events[node] = h.events
+	events := h.eventsWith(node, others)
 	run, state := h.attempt()
 	o := model.Outage{State: state, Unread: slices.Clone(h.Unread)}
 	var r Reason
@@ -43,17 +39,32 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if o.State == model.OutageEnded {
 		o.Donor = ""
 	}
-	witness := h
-	if other := others[r.Node]; other != nil && r.Node != node {
-		witness = other
-	}
-	o.Witness, o.File, o.At, o.Line = r.Node, cmp.Or(r.Line.File, witness.Log), r.Line.At, r.Line.Text
-	setCause(&o, r.Cause)
+	h.quote(&o, node, r, others)
 	if o.State != model.OutageRunning && r.rank() != Root && !r.is(CauseStopped) {
 		blameDisk(&o, o.Donor, others[o.Donor])
 		blameDisk(&o, node, h)
 	}
 	return o
+}
+
+// eventsWith returns the events of all hosts, by node name.
+func (h *Host) eventsWith(node string, others map[string]*Host) map[string][]Event {
+	events := map[string][]Event{}
+	for name, other := range others {
+		events[name] = other.events
+	}
+	events[node] = h.events
+	return events
+}
+
+// quote makes a reason the outage's.
+func (h *Host) quote(o *model.Outage, node string, r Reason, others map[string]*Host) {
+	witness := h
+	if other := others[r.Node]; other != nil && r.Node != node {
+		witness = other
+	}
+	o.Witness, o.File, o.At, o.Line = r.Node, cmp.Or(r.Line.File, witness.Log), r.Line.At, r.Line.Text
+	setCause(o, r.Cause)
 }
 
 func setCause(o *model.Outage, c *Cause) {

@@ -20,6 +20,7 @@ type life struct {
 	told             bool // to stop
 	saidAborting     bool
 	onlyRecovers     bool
+	scripted         bool // only an entrypoint has run
 }
 
 // Bounds of a run's clues.
@@ -82,8 +83,9 @@ func (p *reader) takeClues(age time.Duration) []Clue {
 
 func (p *reader) closeRun() {
 	r := p.run
+	idle := r == nil || r.onlyRecovers || (r.scripted && !p.endScript())
 	p.run = nil
-	if r == nil || r.onlyRecovers {
+	if idle {
 		return
 	}
 	r.Last = r.last.At
@@ -146,13 +148,14 @@ func (p *reader) started() {
 		return
 	}
 	server := &Server{Version: strings.TrimSuffix(version, ")"), UID: wordAfter(text, " server_uid ")}
+	p.leaveScript()
 	p.begin()
 	p.tell(Event{Kind: Started, Server: server})
 }
 
 // recovered reads the server's line, or that of the script which ran it with another log.
 func (p *reader) recovered() {
-	if r := p.run; r != nil && r.Whole && !r.galera && !r.ready && r.End == Unended {
+	if r := p.run; r != nil && r.Whole && !r.scripted && !r.galera && !r.ready && r.End == Unended {
 		r.onlyRecovers = true
 	}
 	last := p.current().last
@@ -163,6 +166,7 @@ func (p *reader) recovered() {
 // startUnlogged begins a run at the provider's first line. Older servers write the line about their start before they
 // open the log.
 func (p *reader) startUnlogged(again bool) {
+	p.leaveScript()
 	if r := p.run; r == nil || again || !r.Whole || r.End != Unended || r.ready || r.onlyRecovers {
 		p.begin()
 		p.tell(Event{Kind: Started, Server: &Server{}})

@@ -1,6 +1,10 @@
 package errorlog
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // causes are in the order in which they are tried on a line.
 var causes = []Cause{
@@ -53,9 +57,47 @@ var causes = []Cause{
 		),
 	},
 	{
-		ID: "probe", Rank: Likely, Meaning: "Kubernetes ended it because a probe failed",
-		Cure:   "Give the startup probe enough time for an SST: raise its failureThreshold.",
+		ID: model.CauseProbe, Rank: Likely, Meaning: "Kubernetes ended it because a probe failed",
+		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's failureThreshold; " +
+			"if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
 		Traces: anywhere("failed startup probe", "failed liveness probe", "Startup probe failed", "Liveness probe failed"),
+	},
+	{
+		ID: model.CauseProbeSST, Meaning: "a probe killed it during its state transfer",
+		Cure: "Give the startup probe enough time for an SST: raise its failureThreshold.",
+	},
+	{
+		ID: model.CauseProbeNonPrimary, Meaning: "a probe killed it because it was outside the Primary Component",
+		Cure: "A restart does not bring the quorum back. Check that the pods reach each other on port 4567, and their names resolve. " +
+			"If no Primary Component is left, run galeratop recover.",
+	},
+	{
+		ID: model.CausePodDeleted, Meaning: "its pod was deleted",
+		Cure: "Its StatefulSet makes a new one, unless it waits for another pod or is refused: kubectl describe statefulset says why.",
+	},
+	{
+		ID: model.CauseUnschedulable, Meaning: "no Kubernetes node can take its pod",
+		Cure: "kubectl describe pod says what is lacking: memory or CPU, a node that the anti-affinity allows, or its volume.",
+	},
+	{
+		ID: model.CausePodWaits, Meaning: "Kubernetes has not started its container",
+		Cure: "If that lasts, kubectl describe pod says what it waits for: the image, a volume, a secret or an init container.",
+	},
+	{
+		ID: model.CauseExited, Rank: Vague, Meaning: "its container ended, and no log says why",
+		Cure: "Read kubectl logs --previous and kubectl describe pod.",
+	},
+	{
+		ID: model.CauseEntrypoint, Rank: Likely, Meaning: "its container's entrypoint refuses the settings",
+		Cure: "Correct the environment variable or the option that the line, or the one after it, names.",
+		Traces: inErrors(
+			"environment variable is empty", "password option is not specified", "while attempting to check config", "allowed values for",
+		),
+	},
+	{
+		ID: "full-crash", Lasting: true, Meaning: "it found no Primary Component, and waits to be told to bootstrap",
+		Cure:   "Percona's operator picks a pod once all of them wait, unless autoRecovery is off. galeratop recover says which is right.",
+		Traces: anywhere("FULL_PXC_CLUSTER_CRASH"),
 	},
 	{
 		ID: CauseAfterBoot, Meaning: "its unit refuses to start it just after a boot, with seqno -1",
@@ -84,7 +126,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "sst-port-taken", Meaning: "its SST port is taken",
-		Cure: "End the socat, rsync or wsrep_sst script that an earlier attempt left behind: ss -ltnp shows it.",
+		Cure: "End the socat, rsync or wsrep_sst script that an earlier attempt left behind: ss -ltnp shows it. If there is none, " +
+			"as in a new container, remove wsrep_sst.pid from the data directory.",
 		Traces: slices.Concat(
 			beside("Address already in use", "socat[", "rsync"),
 			anywhere("has been taken by another program", "SST script still running", "daemon still running", "daemon already running"),
@@ -222,7 +265,7 @@ var causes = []Cause{
 		ID: CauseNotLast, Meaning: "it may not bootstrap: it was not the last to leave",
 		Cure: "If a Primary Component runs, start it without bootstrapping. If not, bootstrap the node with the highest position: galeratop" +
 			" recover finds it.",
-		Traces: anywhere("may not be safe to bootstrap"),
+		Traces: anywhere("may not be safe to bootstrap", "is not safe to bootstrap"),
 	},
 	{
 		ID: "cluster-name", Side: AnyMember, Meaning: "the nodes differ in wsrep_cluster_name",
@@ -289,7 +332,7 @@ var causes = []Cause{
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
-		ID: "unresolved", Rank: Vague, Meaning: "it found no member, and the name of one does not resolve",
+		ID: model.CauseUnresolved, Rank: Vague, Meaning: "it found no member, and the name of one does not resolve",
 		Cure:   "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
 		Traces: beside("://", "Failed to resolve"),
 	},
@@ -340,11 +383,13 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseOwner, Side: JoinerDonor, Meaning: "it may not read or write its files",
-		Cure: "Give the files to the server's account with chown -R. If they are its own, look for a denial by SELinux or AppArmor in the " +
-			"audit log.",
+		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. If they are its own, look for a denial by " +
+			"SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
 			inErrors("ermission denied", "rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
 			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "rm: ", "wsrep_sst_", "Can't "),
+			beside("Operation not permitted", "Failed to open file", "chown: "),
+			beside("permission denied", "Error writing Galera config"),
 		),
 	},
 	{

@@ -18,6 +18,8 @@ type unwrapper struct {
 	at     time.Time
 	times  map[string]time.Time // at, by container
 
+	prefixes map[string]int // how many words a viewer puts before a line, by the first
+
 	quoted      string // the file that an SST script is copying into the log
 	quotedLines int
 }
@@ -38,6 +40,9 @@ type wrapping struct {
 
 func (u *unwrapper) unwrap(raw string, yield func(Line) bool) bool {
 	u.number++
+	if strings.HasPrefix(raw, "←[") { // as Windows' console shows an escape
+		raw = strings.ReplaceAll(raw, "←[", "\x1b[")
+	}
 	if strings.IndexByte(raw, '\x1b') >= 0 {
 		raw = ansi.Strip(raw) // entrypoints and compose use colours
 	}
@@ -65,13 +70,14 @@ func (u *unwrapper) peel(text string, w wrapping, yield func(Line) bool) bool {
 			return u.record(r, w, yield)
 		}
 		rest, cut := cutSource(text)
+		container := containerIn(text[:len(text)-len(rest)])
+		if !cut && w.depth == 0 {
+			rest, container, cut = u.cutViewer(text)
+		}
 		if !cut {
 			break
 		}
-		if w.container == "" {
-			w.container = containerIn(text[:len(text)-len(rest)])
-		}
-		text = rest
+		w.container, text = cmp.Or(w.container, container), rest
 	}
 	return u.message(u.unstamped(text, &w), w, yield)
 }
@@ -90,6 +96,9 @@ func (u *unwrapper) unstamped(text string, w *wrapping) Line {
 		}
 	}
 	if level, message, ok := cutLevel(rest); ok {
+		return Line{Level: level, Text: message}
+	}
+	if level, message, ok := cutBitnami(text); ok {
 		return Line{Level: level, Text: message}
 	}
 	return Line{Level: levelInside(text), Text: text}

@@ -118,6 +118,9 @@ func (p *reader) tellView(v *View) {
 
 // component reads "New COMPONENT: primary = yes, bootstrap = no, my_idx = 2, memb_num = 3".
 func (p *reader) component() {
+	if r := p.current(); !r.told {
+		r.CutOff = strings.Contains(p.line.Text, "primary = no")
+	}
 	size := int(numberAfter(p.line.Text, "memb_num = "))
 	if size != len(p.group.members) {
 		p.group.members = make([]Member, min(max(size, 0), maxViewLines))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -130,6 +131,7 @@ var ruleLabels = map[string]string{
 	"statements-fail": "statements fail", "connections-cut": "cuts clients", "writes-stay": "not replicated",
 	"clients-unseen": "partly unread", "clients-pile-up": "clients wait",
 	"deadlocks": "deadlocks", "saturated": "saturated", "statement-changed": "slow statement", "memory-limit": "low on memory",
+	"pod-restarted": "restarted", "probe-too-short": "short probe", "forced-bootstrap": "bootstraps",
 	"history-list": "purge behind",
 }
 
@@ -171,7 +173,30 @@ func (e *Env) unreachable(n *model.Node) Condition {
 		// It has no SQL port while it receives an SST.
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateJoining], TransferWord("Joining", t))
 	}
-	return e.conditionOf(model.LevelCritical, e.G.Down, "no answer")
+	return e.conditionOf(model.LevelCritical, e.G.Down, cmp.Or(podWord(n.Pod), "no answer"))
+}
+
+// podWord says why no container runs in a pod, which may be nil; or returns "".
+func podWord(p *model.Pod) string {
+	switch {
+	case p == nil || !p.Started.IsZero():
+		return ""
+	case p.Gone:
+		return "pod deleted"
+	case p.CrashLoops():
+		return "crash loop"
+	case p.LastEnd != nil:
+		return "restarting"
+	}
+	return "pod pending"
+}
+
+// Restarts says how often the container of a node has been restarted, or returns "".
+func Restarts(n *model.Node) string {
+	if n.Pod == nil || n.Pod.Restarts == 0 {
+		return ""
+	}
+	return phrase.Count(n.Pod.Restarts, "restart")
 }
 
 // Absence returns why and for how long a node has been unreachable, or "".
@@ -182,6 +207,9 @@ func (e *Env) Absence(n *model.Node) string {
 	text, since := "silent", n.Since
 	if n.Failure != nil {
 		text, since = string(n.Failure.Kind), n.Failure.Since
+	}
+	if word := podWord(n.Pod); word != "" {
+		return word // its time is the pod's, not that of the connection
 	}
 	if ago := e.Ago(since); ago != "" {
 		text += " for " + ago

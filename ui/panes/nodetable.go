@@ -81,7 +81,7 @@ func downNote(e *console.Env, n *model.Node) string {
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		return "Enter asks whether it is yours " + e.G.Dot + " " + e.RedactError(n.Failure.Text)
 	}
-	parts := []string{e.Absence(n)}
+	parts := []string{e.Absence(n), console.Restarts(n)}
 	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
 		parts[0] = "takes no clients yet" // "refused" would suggest that the transfer was refused
 	}

@@ -88,6 +88,9 @@ func (c *carder) card(n *model.Node) Card {
 	} else {
 		c.describeAbsent(&card, n)
 	}
+	if restarts := console.Restarts(n); restarts != "" {
+		card.Notes = slices.Insert(card.Notes, 0, restarts)
+	}
 	for _, m := range card.Meters {
 		card.Rank = max(card.Rank, rankOf(m.Level))
 	}

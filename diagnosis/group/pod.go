@@ -1,0 +1,217 @@
+package group
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// podRules are about pods that serve. Why one does not is told by the rules for any node that is down.
+var podRules = []rule.Rule{
+	{
+		ID: "pod-restarted", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
+		Source: "the last state of the pod's container", Find: each(podRestarted),
+	},
+	{
+		ID: "probe-too-short", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 1, Clear: 1,
+		Source: "bitnami/charts 6397, mariadb-operator 1108", Find: probeTooShort,
+	},
+}
+
+// podRestarted finds a pod whose container has ended lately. A start that failed while the others were starting too is
+// part of the routine of operators and charts.
+func podRestarted(v *rule.View, n *model.Node) *model.Finding {
+	o := v.RestartOf(n.ID)
+	if o == nil || n.Pod == nil || n.Pod.LastEnd == nil {
+		return nil
+	}
+	f := &model.Finding{
+		Title: outageTitle(n, o), Since: n.Pod.LastEnd.At, Evidence: outageEvidence(v, n, o), Do: []string{cureOf(v, n, o)},
+		Why: "It runs again, but its clients lost their connections, and what ended it may do so again. This is shown for an hour.",
+	}
+	if slices.Contains([]string{model.CauseStopped, model.CauseAlone, model.CauseUnresolved}, o.Cause) {
+		f.Level, f.Do = model.LevelNotice, []string{"Nothing, unless it happens again."}
+	}
+	return f
+}
+
+// assumedPace is that of an SST that fills a gigabit link, in bytes a second. Most are slower, so that a warning is no false alarm.
+const assumedPace = 100 << 20
+
+// sstEstimate is how long an SST of the cluster's data takes, and how that is known. It is zero if the size is not.
+type sstEstimate struct {
+	takes time.Duration
+	how   string
+}
+
+func estimateSST(v *rule.View) sstEstimate {
+	size, pace, source := v.Snapshot.Whole().DataSize, float64(assumedPace), "assumed, as on an idle gigabit link"
+	for i := range v.Transfers {
+		if c := &v.Transfers[i].Copying; c.Pace.V > 0 && c.Whole.Known {
+			size, pace, source = c.Whole, c.Pace.V, "measured on the SST under way"
+		}
+	}
+	if !size.Known {
+		return sstEstimate{}
+	}
+	return sstEstimate{
+		takes: time.Duration(min(float64(size.V)/pace, model.Century.Seconds()) * float64(time.Second)),
+		how:   fmt.Sprintf("%s of data at %s a second (%s), without preparing it", phrase.Bytes(size.V), phrase.Bytes(int64(pace)), source),
+	}
+}
+
+func (e sstEstimate) evidence() model.Evidence {
+	return model.Evidence{Variable: "an SST takes at least", Value: phrase.Roughly(e.takes) + ": " + e.how}
+}
+
+// probeTooShort finds pods that would be killed before an SST has ended. Once that happens, the node's own finding says it.
+func probeTooShort(v *rule.View) []model.Finding {
+	sst := estimateSST(v)
+	var short []*model.Node
+	for _, n := range v.Nodes {
+		if o := v.OutageOf(n.ID); o != nil && o.Cause == model.CauseProbeSST {
+			return nil
+		}
+		if n.Pod != nil && n.Pod.ProbeLimit > 0 && n.Pod.ProbeLimit < sst.takes {
+			short = append(short, n)
+		}
+	}
+	if len(short) == 0 {
+		return nil
+	}
+	first := short[0]
+	return []model.Finding{{
+		Title: fmt.Sprintf("An SST would never finish: it takes %s or more, and the %s probe kills a pod after %s",
+			phrase.Roughly(sst.takes), first.Pod.Probe, phrase.Span(first.Pod.ProbeLimit)),
+		Evidence: []model.Evidence{probeEvidence(first), sst.evidence()}, Nodes: rule.IDs(short),
+		Why: "A joiner does not answer during its SST. A pod that needs one is killed halfway, starts over and occupies a donor, for ever.",
+		Do:  []string{raiseProbe(first, sst), "Do it while all pods are healthy: the change restarts them, one after the other."},
+	}}
+}
+
+func probeEvidence(n *model.Node) model.Evidence {
+	return rule.Reported(n, string(n.Pod.Probe)+" probe", "kills a server that does not answer after "+phrase.Span(n.Pod.ProbeLimit))
+}
+
+// raiseProbe names the setting and a value. A limit that is too long costs little, so it is at least an hour.
+func raiseProbe(n *model.Node, sst sstEstimate) string {
+	const period, margin = 10, 3
+	hours := int(max(margin*sst.takes.Hours(), 2*n.Pod.ProbeLimit.Hours())) + 1
+	seconds := hours * int(time.Hour.Seconds())
+	setting := fmt.Sprintf("periodSeconds: %d and failureThreshold: %d", period, seconds/period)
+	switch cmp.Or(n.Manager, &model.Manager{}).Kind {
+	case model.ManagerMariaDBOperator:
+		setting += " in spec.startupProbe of the MariaDB resource, and spec.galera.recovery.podSyncTimeout: " + strconv.Itoa(hours) + "h"
+	case model.ManagerPerconaOperator:
+		setting = "spec.pxc.livenessProbes.initialDelaySeconds: " + strconv.Itoa(seconds)
+	case model.ManagerBitnami:
+		setting = "enabled: true, " + setting + " under startupProbe in the chart's values"
+	default:
+		setting += " in a startupProbe of the StatefulSet"
+	}
+	return "Allow an SST " + phrase.Count(hours, "hour") + ": set " + setting + "."
+}
+
+// memoryNeed is what a server can come to use with its settings. Its pool is zero if they are unknown.
+type memoryNeed struct{ pool, connections, total int64 }
+
+// needOf takes the settings of a peer if the node has never answered: the pods are made from one template.
+func needOf(v *rule.View, n *model.Node) (need memoryNeed) {
+	const base = 512 << 20 // the server's code and caches, Galera, and the backup tool during an SST
+	for _, of := range append([]*model.Node{n}, v.Nodes...) {
+		number := func(name string) int64 {
+			value, _ := strconv.ParseInt(of.Setting(name), 10, 64)
+			return value
+		}
+		if need.pool = number("innodb_buffer_pool_size"); need.pool > 0 {
+			each := number("sort_buffer_size") + number("join_buffer_size") + number("read_buffer_size") + number("thread_stack")
+			need.connections = each * number("max_connections")
+			need.total = need.pool + need.pool/10 + need.connections + base
+			break
+		}
+	}
+	return need
+}
+
+func memoryCure(limit model.Num, need memoryNeed) string {
+	switch {
+	case !limit.Known:
+		return "It has no memory limit, so its Kubernetes node ran out: request as much memory for it as it uses."
+	case need.pool == 0:
+		return "Raise its memory limit of " + phrase.Bytes(limit.V) + ", or keep innodb_buffer_pool_size below two thirds of it."
+	case need.total > limit.V:
+		return fmt.Sprintf("Raise its memory limit from %s to at least %s, or lower innodb_buffer_pool_size (%s) or max_connections.",
+			phrase.Bytes(limit.V), phrase.Bytes(need.total), phrase.Bytes(need.pool))
+	}
+	return fmt.Sprintf("Its settings need about %s of its limit of %s: look for large transactions, sorts and temporary tables, or raise it.",
+		phrase.Bytes(need.total), phrase.Bytes(limit.V))
+}
+
+// podCure returns the cure with the pod's own figures, or "" if the usual one says it all.
+func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
+	switch {
+	case n.Pod == nil:
+		return ""
+	case o.Cause == model.CauseOOM:
+		return memoryCure(n.Pod.MemoryLimit, needOf(v, n))
+	case o.Cause == model.CauseProbeSST:
+		return raiseProbe(n, estimateSST(v)) + " Then delete the pod " + n.Pod.Name + ", since only a new one gets the setting."
+	}
+	return ""
+}
+
+// podMeaning returns the meaning of a cause with the pod's own figures.
+func podMeaning(n *model.Node, o *model.Outage) string {
+	switch p := n.Pod; {
+	case p == nil:
+	case o.Cause == model.CausePodWaits:
+		return o.Meaning + " (" + p.Waiting + ")"
+	case o.Cause == model.CauseOOM && p.MemoryLimit.Known:
+		return "it was OOM-killed at its limit of " + phrase.Bytes(p.MemoryLimit.V)
+	case o.Cause == model.CauseProbeSST && p.LastEnd != nil:
+		return fmt.Sprintf("its %s probe killed it during its state transfer, after %s", o.Probe, phrase.Span(p.LastEnd.Lived()))
+	}
+	return o.Meaning
+}
+
+// podEvidence returns what Kubernetes says of a node's last container.
+func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evidence) {
+	p := n.Pod
+	if p == nil || p.LastEnd == nil {
+		return nil
+	}
+	rows = append(rows, rule.Reported(n, "restarts", fmt.Sprintf("%d; the last container ended at %s, after %s",
+		p.Restarts, p.LastEnd.At.Local().Format(time.DateTime), phrase.Span(p.LastEnd.Lived()))))
+	switch {
+	case o.Probe != "" && p.LastEnd.KilledBy == "":
+		rows = append(rows, rule.Reported(n, "killed by", "probably its "+string(o.Probe)+" probe: no event says so, but its time was up"))
+	case o.Probe != "":
+		rows = append(rows, rule.Reported(n, "killed by", "its "+string(o.Probe)+" probe, says an event of the pod"))
+	}
+	if o.Probe != "" && o.Probe == p.Probe {
+		rows = append(rows, probeEvidence(n))
+	}
+	if sst := estimateSST(v); o.Cause == model.CauseProbeSST && sst.takes > p.ProbeLimit {
+		rows = append(rows, sst.evidence())
+	}
+	if need := needOf(v, n); o.Cause == model.CauseOOM && need.pool > 0 {
+		rows = append(rows, rule.Reported(n, "memory that it can need", fmt.Sprintf(
+			"%s: a buffer pool of %s and a tenth more, %s of buffers at max_connections, 512 MiB for the rest",
+			phrase.Bytes(need.total), phrase.Bytes(need.pool), phrase.Bytes(need.connections))))
+	}
+	return rows
+}
+
+// startAdvice says how a node that is down comes back.
+func startAdvice(n *model.Node) string {
+	if n.Pod != nil {
+		return "Kubernetes starts it again by itself. Do not force a bootstrap: the cluster is running."
+	}
+	return "Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."
+}
