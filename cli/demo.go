@@ -123,10 +123,14 @@ func (d *demoFlags) validate() error {
 
 func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, look *config.Target) error {
 	book, hosts := apart.New(""), demoHosts(sim)
-	c := collector.New(collector.Options{
+	o := collector.Options{
 		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Apart: book,
 		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources,
-	})
+	}
+	if sim.InPods() {
+		o.Pods = sim.Pods
+	}
+	c := collector.New(o)
 	first, stop, err := start(ctx, c, look, true)
 	if err != nil {
 		return err

@@ -45,6 +45,7 @@ type Options struct {
 type Cluster struct {
 	mu       sync.Mutex // guards everything below
 	engine   *group.Engine
+	kubelet  *kubelet // nil unless the nodes are pods
 	hosts    []*host
 	protocol protocol.Server
 	speed    float64
@@ -99,6 +100,9 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 		}
 		return fmt.Sprintf("127.0.0.1:%d", h.port)
 	})
+	if s := findScenario(o.Scenario); s != nil && s.Probe > 0 {
+		c.runInPods(s.Probe)
+	}
 	c.syncNetwork()
 	c.mu.Unlock()
 	if failed != nil {

@@ -573,6 +573,7 @@ func ExampleScenarios() {
 	// garbd-alone
 	// flapping
 	// sst
+	// probe-kills-sst
 	// desync-left
 	// slow-network
 	// backup-lock

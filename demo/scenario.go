@@ -23,6 +23,8 @@ type Scenario struct {
 	Arbitrator   bool              // requires a garbd
 	Config       map[string]string // in every my.cnf
 	SST          time.Duration     // duration of an SST; 0: default
+	// Probe puts the nodes into pods whose startup probe waits that long.
+	Probe time.Duration
 	// ResetConfID counts wsrep_cluster_conf_id from 0, as in a group recently restored from gvwstate.dat.
 	ResetConfID bool
 	Steps       []Step

@@ -7,6 +7,7 @@ var transferScenarios = []Scenario{
 		RestartAfter: 60 * second, SST: 50 * second, Config: fromDB2,
 		Steps: joining(),
 	},
+	probeKillsSST,
 	{
 		Name: "desync-left", About: "wsrep_desync was left on: a node falls behind without slowing anyone", Every: 100 * second,
 		RestartAfter: 20 * second,

@@ -32,9 +32,8 @@ func TestALimitLowersAndNeverRaises(t *testing.T) {
 	for limit, want := range map[model.Level]model.Level{
 		model.LevelOK: model.LevelOK, model.LevelNotice: model.LevelNotice, model.LevelCritical: model.LevelWarning,
 	} {
-		s := limited(Rules(), map[string]model.Level{"autoinc-lock": limit}, func(_ int, a, b, c *model.Node) {
-			allOf(func(n *model.Node) { modeltest.Set(n, "innodb_autoinc_lock_mode", "1") }, a, b, c)
-		})
+		s := limited(Rules(), map[string]model.Level{"autoinc-lock": limit, "settings-differ": model.LevelOK},
+			setting("innodb_autoinc_lock_mode", "1"))
 		f := findingOf(s, "autoinc-lock")
 		if f == nil || f.Level != want || f.OwnLevel() != model.LevelWarning || (f.Lowered != nil) != (want != model.LevelWarning) {
 			t.Fatalf("limit %v: %+v", limit, f)

@@ -41,7 +41,7 @@ func podRestarted(v *rule.View, n *model.Node) *model.Finding {
 	return f
 }
 
-// assumedPace is that of an SST that fills a gigabit link, in bytes a second. Most are slower, so that a warning is no false alarm.
+// assumedPace is that of an SST that fills a gigabit link, in bytes a second. Most are slower, so false alarms are rare.
 const assumedPace = 100 << 20
 
 // sstEstimate is how long an SST of the cluster's data takes, and how that is known. It is zero if the size is not.
@@ -67,7 +67,7 @@ func estimateSST(v *rule.View) sstEstimate {
 }
 
 func (e sstEstimate) evidence() model.Evidence {
-	return model.Evidence{Variable: "an SST takes at least", Value: phrase.Roughly(e.takes) + ": " + e.how}
+	return model.Evidence{Variable: "an SST takes about", Value: phrase.Roughly(e.takes) + ": " + e.how}
 }
 
 // probeTooShort finds pods that would be killed before an SST has ended. Once that happens, the node's own finding says it.
@@ -87,7 +87,7 @@ func probeTooShort(v *rule.View) []model.Finding {
 	}
 	first := short[0]
 	return []model.Finding{{
-		Title: fmt.Sprintf("An SST would never finish: it takes %s or more, and the %s probe kills a pod after %s",
+		Title: fmt.Sprintf("An SST may never finish: it takes about %s, and the %s probe kills a pod after %s",
 			phrase.Roughly(sst.takes), first.Pod.Probe, phrase.Span(first.Pod.ProbeLimit)),
 		Evidence: []model.Evidence{probeEvidence(first), sst.evidence()}, Nodes: rule.IDs(short),
 		Why: "A joiner does not answer during its SST. A pod that needs one is killed halfway, starts over and occupies a donor, for ever.",
@@ -186,8 +186,8 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	if p == nil || p.LastEnd == nil {
 		return nil
 	}
-	rows = append(rows, rule.Reported(n, "restarts", fmt.Sprintf("%d; the last container ended at %s, after %s",
-		p.Restarts, p.LastEnd.At.Local().Format(time.DateTime), phrase.Span(p.LastEnd.Lived()))))
+	rows = append(rows, rule.Reported(n, "restarts", fmt.Sprintf("%d; the last container ended %s ago, after %s",
+		p.Restarts, phrase.Span(max(v.At.Sub(p.LastEnd.At), 0)), phrase.Span(p.LastEnd.Lived()))))
 	switch {
 	case o.Probe != "" && p.LastEnd.KilledBy == "":
 		rows = append(rows, rule.Reported(n, "killed by", "probably its "+string(o.Probe)+" probe: no event says so, but its time was up"))

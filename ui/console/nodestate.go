@@ -131,7 +131,7 @@ var ruleLabels = map[string]string{
 	"statements-fail": "statements fail", "connections-cut": "cuts clients", "writes-stay": "not replicated",
 	"clients-unseen": "partly unread", "clients-pile-up": "clients wait",
 	"deadlocks": "deadlocks", "saturated": "saturated", "statement-changed": "slow statement", "memory-limit": "low on memory",
-	"pod-restarted": "restarted", "probe-too-short": "short probe", "forced-bootstrap": "bootstraps",
+	"pod-restarted": "restarted", "probe-too-short": "short probe",
 	"history-list": "purge behind",
 }
 
