@@ -15,7 +15,7 @@ var returns = []string{
 
 // ahead forecasts the steps after m. It decides nothing: each step is derived anew when its time comes.
 func (w *world) ahead(m *steps.Move) []string {
-	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind {
+	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind || m.Situation == electionID {
 		return nil
 	}
 	if m.Question != nil && m.Question.Need == steps.NeedSide {

@@ -12,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
+const electionID = "election"
+
 // The codes of an election.
 const (
 	codeUndecided = "election-undecided" // a position is unknown
@@ -188,10 +190,12 @@ func (b *ballot) askHistory(c *conflict) *steps.Move {
 	m := b.askSide(c)
 	m.Means += " " + playbook.Election(b.manager.Manager)
 	m.Will = []string{c.advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown"}
-	if picks := b.picks(); picks != nil {
-		m.Will = slices.Insert(m.Will, 0, "left alone, "+b.who()+" takes "+either(picks)+", which may be the wrong one")
-	}
 	if b.manager.Manager.InCharge() && playbook.Elects(b.manager.Manager) {
+		takes := "one by its seqno"
+		if picks := b.picks(); picks != nil {
+			takes = either(picks)
+		}
+		m.Title = "Suspend " + b.who() + " now, as shown below, or it takes " + takes + ". " + m.Title
 		m.Tell(playbook.Suspend, b.manager.Node)
 	}
 	return m
@@ -276,6 +280,8 @@ func (b *ballot) resume(m *steps.Move) {
 // force adds the commands that make the manager bootstrap the right node, and no other beside it.
 func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 	manager := b.manager.Manager
+	// Percona's operator would signal a second pod. mariadb-operator must not go on with its own choice meanwhile.
+	pauses := manager.Kind == model.ManagerPerconaOperator || (manager.Kind == model.ManagerMariaDBOperator && len(wrong) > 0)
 	switch mustReport := manager.Kind == model.ManagerPacemaker || manager.Kind == model.ManagerPerconaOperator; {
 	case playbook.Commands(playbook.Force, best.Node) == nil:
 		m.Will = []string{"suspend " + b.who() + ", and set start and bootstrap under service in config.toml: the recovery here then goes on"}
@@ -293,14 +299,14 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 		}
 		// A banned node takes its attributes with it. Without all of them, the agent elects nobody else.
 		m.Tell(playbook.Hold, modelNodes(wrong)...)
-	case manager.Kind == model.ManagerPerconaOperator && manager.InCharge():
-		m.Tell(playbook.Suspend, b.manager.Node) // or it signals a second pod
+	case pauses && manager.InCharge():
+		m.Tell(playbook.Suspend, b.manager.Node)
 	}
 	m.Tell(playbook.Force, best.Node)
-	m.Tell(playbook.Unforce, best.Node)
-	if manager.Kind == model.ManagerPerconaOperator || manager.Suspended && manager.Kind != model.ManagerBitnami {
+	if pauses || (manager.Suspended && manager.Kind != model.ManagerBitnami) {
 		m.Tell(playbook.Resume, b.manager.Node)
 	}
+	m.Tell(playbook.Unforce, best.Node)
 	m.Will = []string{
 		"run each command once, and start nothing else until " + best.Name + " is Primary",
 		"the recovery here then shows what is left to do",

@@ -91,9 +91,6 @@ func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move
 		Means: "Nothing is started, stopped or changed beside " + who + ": it would take that for a failure, or do the same at once.",
 		Will:  []string{"the recovery here goes on once that has taken effect"},
 	}
-	if len(out.Found) == 1 {
-		out.Found = slices.Concat(w.rows(about), out.Found)
-	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.
 		about = slices.DeleteFunc(w.withIDs(append(w.losers(), n.ID)), func(o *node) bool { return !playbook.Applies(o.Manager) })
@@ -152,13 +149,14 @@ func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
 		if !playbook.Applies(n.Manager) {
 			continue
 		}
-		r, text := n.record(), "has noted no position"
-		if at, ok := n.noted(); ok {
+		r, text := n.record(), n.Manager.Evidence
+		switch at, noted := n.noted(); {
+		case noted:
 			text = "its position is " + at.String()
-		} else if r.Seqno.Known {
+		case r.Seqno.Known:
 			text = "has noted seqno " + strconv.FormatInt(r.Seqno.V, 10)
-		} else if n.Manager.Member == "" || len(w.primaries) > 0 {
-			text = n.Manager.Evidence
+		case n.Manager.Member != "" && len(w.primaries) == 0 && playbook.Elects(n.Manager):
+			text = "has noted no position"
 		}
 		if r.Safe {
 			text += ", safe to bootstrap"
@@ -166,7 +164,9 @@ func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
 		if r.Chosen {
 			text += ", chosen to start first"
 		}
-		out = append(out, row(n.Name, n.Manager.Kind.Name(), text))
+		if text != "" {
+			out = append(out, row(n.Name, n.Manager.Kind.Name(), text))
+		}
 	}
 	return out
 }

@@ -149,7 +149,8 @@ func TestANodeThatIsMarkedSafeButBehindIsTheWrongOne(t *testing.T) {
 
 	f = crashedUnder(model.ManagerMariaDBOperator, 10, 12, 11)
 	f.node(1).Manager.Record.Chosen = true
-	f.tells(t, "election refused: election-wrong (db2)", task(playbook.Force, 2), task(playbook.Unforce, 2))
+	f.tells(t, "election refused: election-wrong (db2)",
+		task(playbook.Suspend, 1), task(playbook.Force, 2), task(playbook.Resume, 1), task(playbook.Unforce, 2))
 }
 
 func TestPerconasOperatorIsStoppedFromTakingTheHighestSeqnoOfAnotherHistory(t *testing.T) {

@@ -25,7 +25,7 @@ var Situations = []Situation{
 	{"founded-alone", "A node was started as a cluster of its own", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{"reading", "The error logs of the hosts are being read", awaitLogs},
-	{"election", "No Primary Component, and a manager decides who starts first", election},
+	{electionID, "No Primary Component, and a manager decides who starts first", election},
 	{"nameless", "A group without a history: nobody compared its members' data", nameless},
 	{"parted", "A split brain has left different data behind", differentData},
 	{"contested", "The group went on without the writes of others", contestedGroup},

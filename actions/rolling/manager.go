@@ -39,7 +39,7 @@ func (t *progress) besideManager() (m Move, refused bool) {
 // guide adds the manager's own commands for restarting the nodes in turn.
 func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
 	m.Means = "It would take a stopped server for a failure, and start it in its own way."
-	m.Will = []string{"before each node, wait until all are Synced: galeratop check then exits with 0"}
+	m.Will = []string{"before each node, wait until all are Synced; the console shows that"}
 	if o.Upgrade {
 		m.Will = append(m.Will, "to upgrade: replace the packages while a server is stopped; in Kubernetes, change the image instead")
 	}

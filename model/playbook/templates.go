@@ -63,7 +63,7 @@ var perconaOperator = []template{
 	{Look, "{kubectl} logs {member} -c pxc --tail=8", "a pod that waits after a full crash ends with LAST_LINE and its seqno"},
 	{Force, "{kubectl} exec {member} -c pxc -- sh -c 'kill -s USR1 1'", "{node} bootstraps; the others then restart and join it"},
 	{Suspend, patchPXC + `'{"spec":{"pxc":{"autoRecovery":false}}}'`, "the operator then chooses no pod; the probes still restart servers"},
-	{Resume, patchPXC + `'{"spec":{"pxc":{"autoRecovery":true}}}'`, "gives control back"},
+	{Resume, patchPXC + `'{"spec":{"pxc":{"autoRecovery":true}}}'`, "gives control back; only once a pod is Primary, if you forced one"},
 }
 
 const (

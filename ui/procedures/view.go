@@ -67,6 +67,11 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 		dialogs.Progress(e, p.Heading("What runs"), w.run, height)
 		return
 	}
+	// After a refusal, the commands are all there is to do.
+	commandsFirst := p.Wide() && m.Kind == steps.Refused
+	if commandsFirst {
+		w.byHand(e, p, m.ByHand)
+	}
 	sides(e, p, m.Sides)
 	p.Columns(func(words *console.Page) {
 		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block()).List("What will happen", e.St.Text, m.Will...)
@@ -79,7 +84,7 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 		}
 		facts.Put(e.FindingPage(facts.Width, facts.Spaced).Evidence(m.Found).Block())
 	})
-	if p.Wide() {
+	if p.Wide() && !commandsFirst {
 		w.byHand(e, p, m.ByHand) // commands get the full width
 	}
 }
