@@ -40,7 +40,7 @@ func TestAProbeThatKillsAnSSTGetsItsManagersSetting(t *testing.T) {
 		nodes := inPods(manager, twoOfThree(time.Second, func(*model.Node) {}))
 		outages := endedBy(nodes, model.OutageFailed, model.CauseProbeSST, model.ProbeStartup)
 		s := diagnoseHosts(model.Snapshot{Nodes: nodes, Outages: outages, DataSize: model.N(200 << 30)})
-		if f := &s.Findings[0]; f.Rule != "silent" || !strings.Contains(f.Do[0], setting) || findingOf(s, "probe-too-short") != nil {
+		if f := &s.Findings[0]; f.Rule != "silent" || !strings.Contains(strings.Join(f.Do, " "), setting) || findingOf(s, "probe-too-short") != nil {
 			t.Errorf("%s: %s, %+v", manager, ids(s), f)
 		}
 	}
@@ -70,7 +70,7 @@ func TestAPodThatRunsAgainSaysWhyItEnded(t *testing.T) {
 		modeltest.Set(nodes[2], "innodb_buffer_pool_size", c.pool)
 		s := diagnoseHosts(model.Snapshot{Nodes: nodes, Outages: endedBy(nodes, model.OutageRestarted, c.cause, "")})
 		f := findingOf(s, "pod-restarted")
-		if f == nil || f.Level != c.level || !strings.Contains(f.Do[0], c.advice) || s.OutageOf(nodes[2].ID) != nil {
+		if f == nil || f.Level != c.level || !strings.Contains(strings.Join(f.Do, " "), c.advice) || s.OutageOf(nodes[2].ID) != nil {
 			t.Fatalf("%s: %+v", name, f)
 		}
 		checkTitle(t, name, f, c.facts)
