@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"path"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -71,6 +72,9 @@ func (a *Acks) Toggle(s *model.Snapshot, f *model.Finding) ([]diagnosis.Ack, err
 func groupName(s *model.Snapshot) string {
 	for _, n := range s.Nodes {
 		if n.Sample != nil && n.Sample.Server.ClusterName != "" && !n.WithoutGalera() {
+			if m := n.Manager; m != nil && m.Namespace != "" { // pods have the same names in each namespace
+				return path.Join(m.Context, m.Namespace, n.Sample.Server.ClusterName)
+			}
 			return n.Sample.Server.ClusterName
 		}
 	}

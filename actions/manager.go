@@ -19,6 +19,39 @@ func (h *Hosts) ManagerOf(ctx context.Context, n *model.Node) *model.Manager {
 	})
 }
 
+// NextStart returns what the next start of a running member would do, or nil if its host cannot tell. A server that is
+// still alone is not asked: the command that bootstraps it may not have cleaned up yet.
+func (h *Hosts) NextStart(ctx context.Context, n *model.Node) *model.NextStart {
+	if !n.Up() || n.Status().ClusterSize.Or(0) < 2 || writesItsOwnOptions(n.Manager) {
+		return nil
+	}
+	name, facts := h.Of(n)
+	files, passed := host.ReadBootstraps(ctx, h.Transport.Bundled(), name, facts)
+	return nextStart(n.Manager, files, passed)
+}
+
+// writesItsOwnOptions reports whether what is on the host now has no bearing on whether the next start bootstraps.
+func writesItsOwnOptions(m *model.Manager) bool {
+	return m != nil && (m.Kind == model.ManagerMariaDBOperator || m.Kind == model.ManagerPerconaOperator || m.InCharge() && m.Primitive != "")
+}
+
+// nextStart picks the sources that count under a manager. m may be nil.
+func nextStart(m *model.Manager, files, passed host.Part[string]) *model.NextStart {
+	switch {
+	case m == nil && passed.Value != "": // whoever passed it may not do so again
+		passed = host.Part[string]{Unknown: passed.Value + ", and what starts it is unknown"}
+	case m == nil:
+	case m.Kind == model.ManagerBitnami: // the image rewrites the files
+		files = host.Part[string]{}
+	case m.Kind == model.ManagerPacemaker && (m.Primitive != "" || m.Resource == ""): // the agent makes the command line
+		passed = host.Part[string]{}
+	}
+	if why := cmp.Or(files.Value, passed.Value); why != "" {
+		return &model.NextStart{Bootstraps: why}
+	}
+	return &model.NextStart{Unknown: cmp.Or(files.Unknown, passed.Unknown)}
+}
+
 // manager asks, in this order: the configuration or Kubernetes, Pacemaker on the host, the server's settings, and what
 // starts servers on the host.
 func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, service func() *host.Service) *model.Manager {
@@ -33,7 +66,10 @@ func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, 
 	found, err := host.ReadPacemaker(ctx, way, name)
 	if err != nil && n.Manager != nil {
 		earlier := *n.Manager
-		earlier.Suspended = false // it may have been resumed since
+		earlier.Record = nil
+		if earlier.Suspended {
+			earlier.Suspended, earlier.Evidence = false, "it was suspended, and may have been resumed since: "+err.Error()
+		}
 		return &earlier
 	}
 	if m := cmp.Or(found, told, galera.RevealedManager(n)); m != nil || !way.Known() {

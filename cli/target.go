@@ -102,7 +102,7 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	}
 	if hosts.Known() {
 		o.Log, o.Size = hosts.Log, hosts.Size
-		o.Presented = hosts.Presented
+		o.Presented, o.NextStart = hosts.Presented, hosts.NextStart
 	}
 	if hosts.Known() || hosts.Manager != nil {
 		o.Manager = hosts.ManagerOf

@@ -47,6 +47,8 @@ type Options struct {
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
+	// NextStart asks a node's host what its next start would do, after each call of Manager; nil without host access.
+	NextStart func(ctx context.Context, n *model.Node) *model.NextStart
 }
 
 // Collector produces snapshots of one cluster. Create it with New and start it with Run.

@@ -11,15 +11,17 @@ import (
 
 // Who manages a server hardly ever changes, but one that recovers it can be suspended at any time.
 const (
-	managerInterval   = 10 * time.Minute
-	recovererInterval = 30 * time.Second
-	managerPause      = 5 * time.Second // between looks, however often the membership changes
-	managerTimeout    = 8 * time.Second
+	managerInterval    = 5 * time.Minute
+	recovererInterval  = 30 * time.Second
+	correctionInterval = 10 * time.Second // somebody may be waiting for a finding to go
+	managerPause       = 5 * time.Second  // between looks, however often the membership changes
+	managerTimeout     = 8 * time.Second
 )
 
 // managerState is what is known of who starts one node's server.
 type managerState struct {
 	found      *model.Manager
+	next       *model.NextStart
 	membership string    // the node's membershipKey when it was last asked about
 	asked      time.Time // zero before the first look
 	busy       bool
@@ -39,7 +41,7 @@ func (a *assembler) fillManagers(s *model.Snapshot) {
 			m = &managerState{}
 			a.managers[n.ID] = m
 		}
-		n.Manager = m.found
+		n.Manager, n.NextStart = m.found, m.next
 		s.Looking = s.Looking || m.busy && !m.answered
 		if !m.due(n, s.At) {
 			continue
@@ -50,8 +52,11 @@ func (a *assembler) fillManagers(s *model.Snapshot) {
 		a.background(func(ctx context.Context) func() {
 			ctx, cancel := context.WithTimeout(ctx, managerTimeout)
 			defer cancel()
-			found := a.c.options.Manager(ctx, &node)
-			return func() { m.found, m.busy, m.answered = found, false, true }
+			node.Manager, node.NextStart = a.c.options.Manager(ctx, &node), nil
+			if a.c.options.NextStart != nil {
+				node.NextStart = a.c.options.NextStart(ctx, &node)
+			}
+			return func() { m.found, m.next, m.busy, m.answered = node.Manager, node.NextStart, false, true }
 		})
 	}
 }
@@ -63,6 +68,8 @@ func (m *managerState) due(n *model.Node, now time.Time) bool {
 		return false
 	case m.membership != membershipKey(n):
 		wait = managerPause
+	case m.next != nil && m.next.Bootstraps != "":
+		wait = correctionInterval
 	case m.found != nil && m.found.Kind.Recovers():
 		wait = recovererInterval
 	}

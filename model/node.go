@@ -89,6 +89,8 @@ type Node struct {
 	Aborts *Aborts `json:"aborts,omitempty"`
 	// Manager is who starts and stops its server; nil if that is unknown.
 	Manager *Manager `json:"manager,omitempty"`
+	// NextStart is nil unless its host was asked.
+	NextStart *NextStart `json:"next_start,omitempty"`
 	// Pod is nil unless the node was found through Kubernetes.
 	Pod *Pod `json:"pod,omitempty"`
 }

@@ -39,6 +39,7 @@ type Server struct {
 	// ReportHost is the host name that the server registers with its sources, if any.
 	ReportHost string `json:"report_host,omitempty"`
 	SparePort  Num    `json:"spare_port"` // extra_port or admin_port; 0 when there is none
+	PIDFile    string `json:"-"`
 	// User is the account that this connection logged in with.
 	User string `json:"-"`
 	// MaxConnections is max_connections when this connection began: a full server refuses the one that reads variables.

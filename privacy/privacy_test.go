@@ -28,7 +28,7 @@ var public = []string{
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",
 	"DeadlockParty.Table", "DeadlockParty.Partition", "DeadlockParty.Index", "DeadlockParty.Mode",
-	"Manager.", "ManagerRecord.", "Pod.", "PodEnd.",
+	"Manager.", "NextStart.", "ManagerRecord.", "Pod.", "PodEnd.",
 	"Chain.Hold", "Chain.HeldAt",
 }
 

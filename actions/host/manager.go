@@ -32,14 +32,12 @@ func ReadPacemaker(ctx context.Context, w Transport, name string) (*model.Manage
 		member, _ := r.run("crm_node", "--name")
 		return status.Manager(model.Printable(strings.TrimSpace(member), lineLimit)), nil
 	}
-	if kindOf(err) == Missing {
-		return nil, nil //nolint:nilnil // not installed: any that runs is another container's
-	}
 	unread := func(sign string) (*model.Manager, error) {
 		return &model.Manager{Kind: model.ManagerPacemaker, Evidence: sign + ", and its state is unknown: " + err.Error()}, nil
 	}
 	configured := r.storedServerResource()
-	isRemoteNode := !runs("pacemakerd") // which stores no configuration
+	// A remote node stores no configuration. Where there is neither that nor crm_mon, Pacemaker is some container's.
+	isRemoteNode := !runs("pacemakerd") && kindOf(err) != Missing
 	switch {
 	case configured.Value:
 		return unread(storedCIB + " has a resource for the server")
@@ -74,4 +72,13 @@ func (r *reader) storedServerResource() Part[bool] {
 		return unknownErr[bool](err)
 	}
 	return known(true)
+}
+
+// ReadBootstraps returns why the next ordinary start would bootstrap a cluster, or "": by the option files, and by
+// anything else that is passed to the server.
+func ReadBootstraps(ctx context.Context, w Transport, name string, facts Facts) (files, passed Part[string]) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	options := r.options()
+	files = Part[string]{Value: options.Value.Bootstraps(), Unknown: options.Unknown}
+	return files, r.bootstraps(known(Options{}), r.unit(), r.dataDir(options))
 }

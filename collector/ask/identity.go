@@ -43,7 +43,7 @@ var identityOf = map[string]func(*model.Server, string){
 	"port":                        func(s *model.Server, v string) { s.Port = model.ParseNum(v); addToFingerprint(s, v) },
 	"server_uuid":                 func(s *model.Server, v string) { s.UID = v; addToFingerprint(s, v) },
 	"server_uid":                  func(s *model.Server, v string) { s.UID = v; addToFingerprint(s, v) },
-	"pid_file":                    addToFingerprint,
+	"pid_file":                    func(s *model.Server, v string) { s.PIDFile = v; addToFingerprint(s, v) },
 	"datadir":                     addToFingerprint,
 	"performance_schema":          func(s *model.Server, v string) { s.PerfSchema = model.ParseFlag(v) },
 	"wsrep_node_name":             func(s *model.Server, v string) { s.NodeName = v; addToFingerprint(s, v) },

@@ -5,17 +5,26 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/settings"
 )
 
-// Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand.
+// Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand,
+// and once for a server whose way of starting is in question.
 var Settings = &Statement{
 	Name: "settings", Subject: model.SubjectSettings,
-	Cadence: Cadence{Visible: 10 * time.Second},
+	Cadence: Cadence{Visible: 10 * time.Second, Hidden: 24 * time.Hour, When: addressOriginMatters, Prompted: reconnected},
 	Start: func(s *model.Sample) {
 		s.Slow.Settings = &model.Settings{Rows: make(map[string]model.Assignment, 800)}
 	},
 	Parts: []*Statement{values, origins, sources},
 }
+
+// addressOriginMatters reports whether it is worth knowing if wsrep_cluster_address was on the command line.
+func addressOriginMatters(s *model.Sample) bool {
+	return settings.IsBootstrapAddress(s.Server.Peers) || s.Server.HasAgentPIDFile()
+}
+
+func reconnected(s *model.Sample, last LastRead) bool { return s.Server.Connected.After(last.At) }
 
 // values reads the current values.
 var values = &Statement{

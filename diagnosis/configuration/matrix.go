@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -211,6 +212,9 @@ func (r *Row) markOdd(nodes []*model.Node, count map[string]int) {
 // compared reports whether a node's value takes part in the comparison. Galera reassigns auto-increments when a member
 // leaves.
 func compared(n *model.Node, name string) bool {
+	if name == addressName && galera.IsHarmlessFounder(n) {
+		return false
+	}
 	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 

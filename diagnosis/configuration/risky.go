@@ -9,12 +9,13 @@ import (
 // risky lists dangerous or leftover values. Values that every server has by default are not included.
 var risky = []setting{
 	{
-		rule: "empty-gcomm", names: []string{"wsrep_cluster_address"}, level: model.LevelCritical, kind: model.KindExposed, bad: wouldBootstrap,
+		rule: emptyRule, names: []string{addressName}, level: model.LevelCritical, kind: model.KindExposed, bad: wouldBootstrap,
+		judge: findNextStart,
 		title: "The next restart of {node} may bootstrap a second cluster; its wsrep_cluster_address is {value}",
 		why: "An empty address makes a starting node bootstrap a new cluster instead of joining one. It then takes its own writes, " +
 			"and the two clusters' data can never be merged again.",
 		do: []string{
-			"Do not restart {node} until this is corrected, and stop configuration management from restarting it.",
+			holdRestart,
 			"Put the full list of members in wsrep_cluster_address in the configuration file of {node}, and check the other hosts for the same mistake.",
 			"Correct the file, not the running value: on MariaDB, a node started as a bootstrap remembers that.",
 		},
@@ -99,7 +100,7 @@ var risky = []setting{
 		source: "documentation of pxc_strict_mode",
 	},
 	{
-		rule: "sst-password", names: []string{"wsrep_sst_auth"}, level: model.LevelNotice, kind: model.KindForecast, bad: func(_ *model.Node, value string) bool { return value != "" },
+		rule: "sst-password", names: []string{"wsrep_sst_auth"}, level: model.LevelNotice, kind: model.KindForecast, bad: ownSSTPassword,
 		title:  "{node} stores the state transfer password in clear text: wsrep_sst_auth is set",
 		why:    "Anyone who can read the configuration file gets an account that can copy all data.",
 		do:     []string{"Make sure that only the server's user can read the file on {node}.", "Where the SST method allows it, let the account log in over the local socket without a password. Remove the setting once a transfer has worked without it."},

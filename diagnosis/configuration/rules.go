@@ -49,6 +49,8 @@ type setting struct {
 	do     []string // same placeholders as title
 	action string   // the action that fixes it, if any
 	source string
+	// judge, if set, takes the place of the search for bad values.
+	judge func(*setting, *rule.View) []model.Finding
 }
 
 // not returns a predicate that matches any value except the given ones.
@@ -66,6 +68,12 @@ func wouldBootstrap(n *model.Node, value string) bool {
 	return settings.IsBootstrapAddress(value) && n.Status().ClusterSize.Or(0) > 1
 }
 
+// ownSSTPassword reports whether the password is set, and by somebody who could do without: operators and charts insist on it.
+func ownSSTPassword(n *model.Node, value string) bool {
+	m := n.Manager
+	return value != "" && (m == nil || !m.Kind.Recovers() || m.Kind == model.ManagerPacemaker)
+}
+
 // settingRules returns one rule per entry of risky.
 func settingRules() []rule.Rule {
 	rules := make([]rule.Rule, len(risky))
@@ -77,6 +85,9 @@ func settingRules() []rule.Rule {
 }
 
 func (s *setting) find(v *rule.View) []model.Finding {
+	if s.judge != nil {
+		return s.judge(s, v)
+	}
 	var out []model.Finding
 	for _, n := range v.Nodes {
 		if !n.Up() || n.WithoutGalera() {

@@ -12,6 +12,9 @@ func loneFounder(v *rule.View, n *model.Node) *model.Finding {
 	if len(v.Nodes) != 1 || !n.InGroup() || n.Status().ClusterSize.Or(0) != 1 || !settings.IsBootstrapAddress(n.Sample.Server.Peers) {
 		return nil
 	}
+	if n.Pod != nil {
+		return nil // Kubernetes lists all members
+	}
 	return &model.Finding{
 		Title: n.Name + " is a cluster of its own: it was started with an empty gcomm://",
 		Why: "It joined no cluster and lists no other node. If the rest of your cluster runs elsewhere, this is a split brain: " +

@@ -77,7 +77,7 @@ func (d *Doctor) Examine(ctx context.Context, s *model.Snapshot) []Node {
 	var all sync.WaitGroup
 	for i, n := range s.Nodes {
 		all.Go(func() {
-			checks := slices.Concat(d.server(ctx, n), d.host(ctx, n))
+			checks := slices.Concat(d.server(ctx, n), d.host(ctx, n), d.manager(ctx, n))
 			nodes[i] = Node{Name: model.Printable(n.Name, 256), Address: model.Printable(n.Address, 256), Checks: checks}
 		})
 	}

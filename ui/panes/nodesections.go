@@ -196,6 +196,7 @@ func serverFacts() []nodeFact {
 		measuredFact("up for", formatSeconds, 600, uptime).comparedAs(func(n inspected) model.Real {
 			return model.Real{V: min(uptime(n).V, time.Hour.Seconds()), Known: uptime(n).Known} // only a recent start is news
 		}),
+		textFact("managed by", func(n inspected) string { return n.Manager.Describe() }).followedBy(managerEvidence),
 		textFact("address", func(n inspected) string { return n.Address }),
 		textFact("also reached at", func(n inspected) string { return strings.Join(n.Aliases, ", ") }).inDetails(),
 		textFact("hostname", func(n inspected) string { return n.Sample.Server.Hostname }).
@@ -207,6 +208,13 @@ func serverFacts() []nodeFact {
 		textFact("sees", func(inspected) string { return "only its own threads: PROCESS is missing" }).
 			where(func(n inspected) bool { return !n.Sample.Server.CanSeeAll }).warns(),
 	}
+}
+
+func managerEvidence(n inspected) string {
+	if n.Manager == nil {
+		return ""
+	}
+	return ": " + n.Manager.Evidence
 }
 
 // keyVariables are the variables and provider options worth checking in an incident.
@@ -249,7 +257,7 @@ func variableFact(name string) nodeFact {
 		case !ok:
 			return ""
 		case name == "wsrep_cluster_address": // each node may list the others only
-			return strconv.FormatBool(settings.IsBootstrapAddress(value))
+			return strconv.FormatBool(settings.IsBootstrapAddress(value) && !galera.IsHarmlessFounder(n.Node))
 		default:
 			return "=" + settings.Normalize(name, value)
 		}
@@ -270,7 +278,7 @@ func afterStop(e *console.Env, n *nodeRow) string {
 	if !n.Synced() || len(e.Snap.Nodes) < 2 {
 		return ""
 	}
-	if address, _ := n.Running("wsrep_cluster_address"); address != "" && settings.IsBootstrapAddress(address) {
+	if galera.MayBootstrapAgain(n.Node) {
 		return "it may bootstrap a second cluster: check its wsrep_cluster_address first"
 	}
 	if e.Snap.Members().SolePrimary() == nil || len(e.Snap.Partings) > 0 {

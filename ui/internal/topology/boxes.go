@@ -51,7 +51,7 @@ func (d *painter) styles(g *Group) (border, title draw.Style) {
 // edgeCells is what a box's edge needs besides the words on it.
 const edgeCells = 6
 
-// frame draws a group's box. The bottom edge says how it differs from the other components.
+// frame draws a group's box. The bottom edge says how it differs from the other components, and who manages it.
 func (d *painter) frame(g *Group, inside Drawing, width int) Drawing {
 	f := draw.Frame{Width: width}
 	f.Style, f.TitleStyle = d.styles(g)
@@ -106,7 +106,7 @@ func (d *painter) differences(g *Group) (facts []string) {
 	const uuidCells = 8
 	p := g.Position
 	if p == nil {
-		return nil
+		return d.managed(g)
 	}
 	if p.History != "" {
 		facts = append(facts, "history "+p.History[:min(len(p.History), uuidCells)])
@@ -115,7 +115,17 @@ func (d *painter) differences(g *Group) (facts []string) {
 	if g.Kind == Primary {
 		facts = append(facts, draw.Rate(p.Writes)+" writes/s")
 	}
-	return facts
+	return append(facts, d.managed(g)...)
+}
+
+// managed names a manager that may start or stop the servers of a group at any moment.
+func (d *painter) managed(g *Group) []string {
+	for _, c := range g.Cards() {
+		if n := d.Snap.Node(c.ID); n != nil && n.Manager.InCharge() {
+			return []string{"managed by " + n.Manager.Kind.Name()}
+		}
+	}
+	return nil
 }
 
 // gap draws the space on the left of a group.
