@@ -267,7 +267,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 	lead := LeadOf(s.Findings)
 	if lead.Finding == nil {
 		// An unconfirmed problem is at most a warning.
-		h := headline(s)
+		h := heardState(s)
 		h.Level = min(h.Level, model.LevelWarning)
 		if len(s.Findings) > 0 {
 			h.Text += " (+" + countByLevel(s.Findings) + ")"
@@ -275,7 +275,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 		return h
 	}
 	if lead.AfterState {
-		h := headline(s)
+		h := heardState(s)
 		return model.Headline{Level: min(max(h.Level, lead.Finding.Level), model.LevelWarning), Text: h.Text + "; " + lead.Text()}
 	}
 	return atLeastTheState(s, model.Headline{Level: lead.Finding.Level, Text: lead.Text(), Suffix: lead.Suffix})

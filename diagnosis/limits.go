@@ -32,3 +32,26 @@ func heard(all []model.Finding) []model.Finding {
 	}
 	return all
 }
+
+// heardState is the state of the nodes as a verdict. A donor, a joiner or a desynced node makes it a warning only as
+// long as nothing explains that, and a silenced finding does: silencing must not make the verdict worse.
+func heardState(s *model.Snapshot) model.Headline {
+	h, silenced := headline(s), s.Findings[len(heard(s.Findings)):]
+	if h.Level != model.LevelWarning || len(silenced) == 0 {
+		return h
+	}
+	explained := false
+	for _, n := range s.Members().Nodes {
+		if n.Synced() {
+			continue
+		}
+		explained = slices.ContainsFunc(silenced, func(f model.Finding) bool { return slices.Contains(f.Nodes, n.ID) })
+		if !explained || outOfService(s, n) {
+			return h
+		}
+	}
+	if explained {
+		h.Level = model.LevelOK
+	}
+	return h
+}

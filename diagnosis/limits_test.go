@@ -87,3 +87,13 @@ func TestANodeThatIsDownIsAWarningWhateverIsSilenced(t *testing.T) {
 		}
 	}
 }
+
+func TestSilencingNeverMakesTheVerdictWorse(t *testing.T) {
+	s := limited(Rules(), map[string]model.Level{"desync-left": model.LevelOK}, func(_ int, _, b, _ *model.Node) {
+		modeltest.Donate(b)
+		modeltest.Set(b, "wsrep_desync", "ON")
+	})
+	if f := findingOf(s, "desync-left"); f == nil || !f.Silenced() || s.Headline.Level != model.LevelOK {
+		t.Errorf("%+v, %s", s.Headline, ids(s))
+	}
+}

@@ -196,7 +196,7 @@ func (m *explainMode) Footer(_ *console.Console, l *draw.Line) {
 		ack = "unacknowledge"
 	}
 	s.KeyHelp(l, console.Key("Esc", "back"), console.KeyIf(len(m.follow(&s.Env)) > 1, "Up Down", "select a finding"),
-		console.KeyIf(active && remedy != "", "a", remedy), console.KeyIf(active && s.whyNoAck() == "", "A", ack),
+		console.KeyIf(active && remedy != "", "a", remedy), console.KeyIf(active && s.whyNoAck() == "" && !m.chosen.Silenced(), "A", ack),
 		console.Key("y", "copy"), m.ScrollKey())
 }
 

@@ -143,6 +143,8 @@ func (s *shell) verdictKeys() string {
 		return ""
 	}
 	switch f := &s.Snap.Findings[0]; {
+	case f.Silenced():
+		return "" // it is not why
 	case procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "":
 		return "v why  R recover "
 	case s.WhyReadOnly() == "" && dialogs.RemedyNode(&s.Console, f) != nil:
