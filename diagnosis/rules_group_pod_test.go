@@ -62,8 +62,8 @@ func TestAPodThatRunsAgainSaysWhyItEnded(t *testing.T) {
 		cause, pool, facts, advice string
 		level                      model.Level
 	}{
-		"the pool is too large": {model.CauseOOM, "4294967296", "db3 4.0", "4.9 GiB", model.LevelWarning},
-		"the settings fit":      {model.CauseOOM, "1073741824", "db3 4.0", "1.6 GiB", model.LevelWarning},
+		"the pool is too large": {model.CauseOOM, "4294967296", "db3 4.0", "5.2 GiB", model.LevelWarning},
+		"the settings fit":      {model.CauseOOM, "1073741824", "db3 4.0", "1.9 GiB", model.LevelWarning},
 		"it started first":      {model.CauseAlone, "", "db3", "", model.LevelNotice},
 	} {
 		nodes := inPods(model.ManagerBitnami, modeltest.Healthy(0))

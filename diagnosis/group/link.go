@@ -71,7 +71,9 @@ func findDropping(v *rule.View) []model.Finding {
 const flapQuietPeriod = time.Minute
 
 func findFlapping(v *rule.View) []model.Finding {
-	inCrashLoop := func(n *model.Node) bool { return n.Pod != nil && n.Pod.LastEnd != nil && v.At.Sub(n.Pod.LastEnd.At) < dropSpan }
+	inCrashLoop := func(n *model.Node) bool {
+		return n.Pod != nil && n.Pod.LastEnd != nil && v.At.Sub(n.Pod.LastEnd.At) < dropSpan
+	}
 	if slices.ContainsFunc(v.Nodes, inCrashLoop) {
 		return nil // its own finding says why
 	}

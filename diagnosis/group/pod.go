@@ -123,15 +123,17 @@ type memoryNeed struct{ pool, connections, total int64 }
 
 // needOf takes the settings of a peer if the node has never answered: the pods are made from one template.
 func needOf(v *rule.View, n *model.Node) (need memoryNeed) {
-	const base = 512 << 20 // the server's code and caches, Galera, and the backup tool during an SST
+	const (
+		base    = 512 << 20 // the server's code and caches, Galera, and the backup tool during an SST
+		session = 3 << 20   // its stack and buffers, at their default sizes
+	)
 	for _, of := range append([]*model.Node{n}, v.Nodes...) {
 		number := func(name string) int64 {
 			value, _ := strconv.ParseInt(of.Setting(name), 10, 64)
 			return value
 		}
 		if need.pool = number("innodb_buffer_pool_size"); need.pool > 0 {
-			each := number("sort_buffer_size") + number("join_buffer_size") + number("read_buffer_size") + number("thread_stack")
-			need.connections = each * number("max_connections")
+			need.connections = session * number("max_connections")
 			need.total = need.pool + need.pool/10 + need.connections + base
 			break
 		}
@@ -202,7 +204,7 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	}
 	if need := needOf(v, n); o.Cause == model.CauseOOM && need.pool > 0 {
 		rows = append(rows, rule.Reported(n, "memory that it can need", fmt.Sprintf(
-			"%s: a buffer pool of %s and a tenth more, %s of buffers at max_connections, 512 MiB for the rest",
+			"%s: a buffer pool of %s and a tenth more, %s for max_connections at 3 MiB each, 512 MiB for the rest",
 			phrase.Bytes(need.total), phrase.Bytes(need.pool), phrase.Bytes(need.connections))))
 	}
 	return rows

@@ -68,6 +68,9 @@ func (h *Host) inPod(pod *model.Pod) *Host {
 	if stopped := pod.Started.IsZero(); stopped || in.Running == in.Gone {
 		in.Running, in.Gone = !stopped, stopped
 	}
+	if len(in.runs) > 0 {
+		in.Unread = nil // beside the log, there is nothing in a container that the pod does not tell
+	}
 	return &in
 }
 
