@@ -91,6 +91,8 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	}
 	t, err := a.target(ctx, f.connect)
 	switch {
+	case err == nil && t.Kube != nil:
+		return usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
 	case err != nil && f.explicit:
 		return err
 	case err != nil:

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/kube"
 	"github.com/galeratop/galeratop/model"
 )
@@ -88,7 +87,7 @@ func (r *resolver) readKube(hosts []string) error {
 		return err
 	}
 	k.Context = cmp.Or(r.flags.Context, deref(r.cluster.Context))
-	if host.UnknownPlaceholder([]string{k.Context}) != "" || k.Context != model.Printable(k.Context, 1000) {
+	if strings.ContainsAny(k.Context, "{}") || k.Context != model.Printable(k.Context, 1000) {
 		return &Error{Where: where, What: "its context has characters that cannot be passed to kubectl"}
 	}
 	r.target.Kube = k

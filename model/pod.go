@@ -5,7 +5,7 @@ import "time"
 // Pod is what Kubernetes says of the pod of a node, and of the server's container in it.
 type Pod struct {
 	Name     string    `json:"name"`
-	Gone     bool      `json:"gone,omitempty"`    // it was deleted, and no other has taken its place yet
+	Gone     bool      `json:"gone,omitempty"`    // it should exist, but was deleted or is not made yet
 	Started  time.Time `json:"started,omitzero"`  // of the running container; zero if none runs
 	Waiting  string    `json:"waiting,omitempty"` // why none runs, such as CrashLoopBackOff or Unschedulable
 	Restarts int       `json:"restarts,omitempty"`

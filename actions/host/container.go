@@ -49,7 +49,7 @@ func (w Transport) InContainer() bool {
 }
 
 // containerLog returns the tail of the container's output, or nil if unavailable.
-func (r *reader) containerLog() *History {
+func (r *reader) containerLog(options ...string) *History {
 	runtime, target := r.transport.container()
 	if len(target) == 0 || CheckName(r.host) != "" {
 		return nil
@@ -62,7 +62,7 @@ func (r *reader) containerLog() *History {
 		at = "" // the runtime is on this host
 	}
 	for lines := tailLines; lines > 100; lines /= 4 {
-		out, err := runtime.Run(r.ctx, at, Command{Argv: append([]string{"logs", "--tail=" + strconv.Itoa(lines)}, target...)})
+		out, err := runtime.Run(r.ctx, at, Command{Argv: slices.Concat([]string{"logs", "--tail=" + strconv.Itoa(lines)}, target, options)})
 		if err != nil {
 			return nil
 		}

@@ -18,12 +18,13 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 		}
 	}
 	t.Setenv("PATH", dir)
+	const kubectl = "-n shop logs --tail=6000 db1 -c mariadb"
 	for prefix, want := range map[string]string{
 		"docker exec {host} timeout -k 5 {limit}":      "logs --tail=6000 db1",
 		"docker exec -i -u mysql shop-{host}":          "logs --tail=6000 shop-db1",
 		"docker compose exec -T {host}":                "compose logs --tail=6000 --no-log-prefix db1",
 		"docker -H ssh://{host} exec mariadb":          "-H ssh://db1 logs --tail=6000 mariadb",
-		"kubectl -n shop exec -i {host} -c mariadb --": "-n shop logs --tail=6000 db1 -c mariadb",
+		"kubectl -n shop exec -i {host} -c mariadb --": kubectl + " --previous\nWSREP: " + kubectl,
 	} {
 		way, facts := Transport{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
 		if h, err := ReadHistory(t.Context(), way, "db1", facts); err != nil || h.Text != "WSREP: "+want+"\n" {

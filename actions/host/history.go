@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -45,14 +46,40 @@ func ReadHistory(ctx context.Context, w Transport, name string, facts Facts) (*H
 func (r *reader) readLog(read func(kind, source string) (*History, error)) (*History, error) {
 	kind, source, err := r.logSource()
 	if kind != "file" {
-		if h := r.containerLog(); h != nil && isServerLog(h.Text) {
+		if h := r.serverOutput(); h != nil {
 			return h, nil
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	return read(kind, source)
+	h, err := read(kind, source)
+	if err != nil && kind == "file" { // a container that does not run still has its output
+		if output := r.serverOutput(); output != nil {
+			return output, nil
+		}
+	}
+	return h, err
+}
+
+// serverOutput returns the container's output if it has the server's log, or else nil. Kubernetes makes a new container
+// at each restart, so why the server ended is in the output of the previous one.
+func (r *reader) serverOutput() *History {
+	h := r.containerLog()
+	runtime, _ := r.transport.container()
+	inPod := slices.ContainsFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "kubectl" || path.Base(word) == "oc" })
+	if inPod && (h == nil || !h.Truncated) {
+		previous := r.containerLog("--previous")
+		// While no container runs, both are the one that ran last.
+		if previous != nil && h != nil && previous.Text != h.Text {
+			previous.Text = strings.TrimSuffix(previous.Text, "\n") + "\n" + h.Text
+		}
+		h = cmp.Or(previous, h)
+	}
+	if h == nil || !isServerLog(h.Text) {
+		return nil
+	}
+	return h
 }
 
 // isServerLog reports whether a container's output has the server's log, and not only that of its entrypoint.

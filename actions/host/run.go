@@ -245,12 +245,15 @@ func (f *failure) classify(e *Error, code int) {
 	}
 }
 
+// kubectlsExit is what kubectl adds after a failed command's own error.
+const kubectlsExit = "command terminated with exit code"
+
 // lastLine returns the last non-empty line of stderr, or else of stdout.
 func lastLine(out *Output) string {
 	for _, text := range [][]byte{out.Stderr, out.Stdout} {
 		lines := strings.Split(string(text), "\n")
 		for _, line := range slices.Backward(lines) {
-			if line = strings.TrimSpace(line); line != "" {
+			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, kubectlsExit) {
 				return model.Printable(line, lineLimit)
 			}
 		}

@@ -72,14 +72,18 @@ func (c *Cluster) Dial(ctx context.Context, _, address string) (net.Conn, error)
 		_ = raw.Close()
 		return nil, f.closed(ctx)
 	}
-	// Silence is the server's only if the way to it is proven open. A new forward will tell.
-	inUse := f.heard.Load() > began.UnixNano()
-	if !inUse && errors.Is(ctx.Err(), context.DeadlineExceeded) && began.Sub(f.began) > freshFor {
-		f.stop()
-		_ = raw.Close()
-		return nil, &dialError{"no answer in time through the port-forward, which is started anew", ctx.Err()}
+	// Silence is the server's only if the way to it is proven open: by other connections, or by a forward that has only
+	// just started. ctx has ended, so with conn the caller fails as with any server that does not greet.
+	heard := f.heard.Load()
+	if heard > began.UnixNano() || errors.Is(ctx.Err(), context.Canceled) {
+		return conn, nil
 	}
-	return conn, nil // ctx has ended, so the caller fails as with any server that does not greet
+	f.stop()
+	if heard == 0 && began.Sub(f.began) < freshFor {
+		return conn, nil
+	}
+	_ = raw.Close()
+	return nil, &dialError{"no answer in time through the port-forward, which is started anew", ctx.Err()}
 }
 
 // await waits until the forward listens.
@@ -99,13 +103,17 @@ func (f *forward) await(ctx context.Context) error {
 	return nil
 }
 
-// closed returns why a connection ended before the greeting. kubectl tells a moment later; since 1.23 it also exits.
+// closed returns why a connection ended before the greeting. kubectl tells a moment later. It should then exit, but
+// may also go on listening with nothing behind it.
 func (f *forward) closed(ctx context.Context) error {
 	select {
 	case <-f.done:
 		return f.failure(cmp.Or(f.err, io.EOF))
 	case <-ctx.Done():
 	case <-time.After(reasonWait):
+	}
+	if f.stderr.String() != "" {
+		f.stop()
 	}
 	return f.failure(io.EOF)
 }
@@ -117,6 +125,8 @@ func (f *forward) failure(err error) error {
 		return syscall.ECONNREFUSED
 	case errors.Is(err, context.DeadlineExceeded):
 		return &dialError{"kubectl port-forward does not start in time: the API server or the pod's kubelet does not answer", err}
+	case KindOf(err) == Interrupted:
+		return io.EOF
 	case KindOf(err) != "":
 		return &dialError{reason: "no port-forward: " + err.Error()}
 	}

@@ -20,6 +20,7 @@ const (
 	Login         Kind = "login"
 	Forbidden     Kind = "forbidden"
 	Unreachable   Kind = "unreachable"
+	Interrupted   Kind = "interrupted" // by galeratop
 	Failed        Kind = "failed"
 )
 
@@ -68,7 +69,7 @@ func (k *kubectl) forbidden(verb, resource string) *Error {
 // silent is the error of a kubectl that had to be ended. A login plugin that waits for its user has often said so.
 func (k *kubectl) silent(why error, stderr string) *Error {
 	if errors.Is(why, context.Canceled) {
-		return &Error{Failed, "kubectl was interrupted"}
+		return &Error{Interrupted, "kubectl was interrupted"}
 	}
 	text := k.server() + " does not answer in time, or its login waits for you: try kubectl get pods"
 	if said := lastLine(stderr); said != "" {

@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// The pause before a forward that has ended is started again doubles between these.
+// The pause before a forward that has ended is started again grows between these.
 const (
 	firstPause = 100 * time.Millisecond
-	lastPause  = 5 * time.Second
+	lastPause  = 3 * time.Second
 )
 
 // forward is one run of kubectl port-forward.
@@ -103,6 +103,9 @@ func (c *Cluster) forwardTo(address string) (*forward, error) {
 		f.err = c.kubectl.run(stopped, f, &f.stderr, "port-forward", "--address=127.0.0.1", "pod/"+name, ":"+port)
 		f.ended = time.Now()
 		close(f.done)
+		if f.heard.Load() != 0 && ctx.Err() == nil {
+			_, _ = c.forwardTo(address) // to be ready at the next tick, which gets the error too
+		}
 	})
 	return f, nil
 }

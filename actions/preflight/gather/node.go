@@ -14,6 +14,11 @@ import (
 // Node predicts what starting or restarting a remote node would do, from a snapshot and the node's host. It changes
 // nothing and takes a few seconds.
 func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model.Node) *preflight.Verdict {
+	if n.Pod != nil { // and its peers cannot be probed from here
+		f := &preflight.Facts{}
+		f.Options.Unknown = "a pod's options are written as it starts"
+		return preflight.Decide(f)
+	}
 	name, facts := hosts.Of(n)
 	bare, _, err := net.SplitHostPort(n.Address)
 	if err != nil {

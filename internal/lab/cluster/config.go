@@ -50,6 +50,9 @@ func (n *Node) writeMariaDBConfig() error {
 		{"wsrep_sst_method", "rsync"},
 		{"wsrep_sst_receive_address", fmt.Sprintf("%s:%d", n.ip, sstPort)},
 	}
+	if c.settings.toOutput {
+		lines = slices.DeleteFunc(lines, func(s setting) bool { return s.key == "log-error" })
+	}
 	if n.plain {
 		lines = slices.DeleteFunc(lines, func(s setting) bool { return strings.HasPrefix(s.key, "wsrep_") })
 		lines = append(lines, setting{"port", strconv.Itoa(sqlPort)})

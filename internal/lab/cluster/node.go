@@ -51,9 +51,13 @@ func (c *Cluster) allocateNode(name string) *Node {
 	if c.settings.defaultPort {
 		port = standardPort
 	}
+	log := dir + "/error.log"
+	if c.settings.toOutput {
+		log = dir + "/out"
+	}
 	return &Node{
 		Name: name, Address: fmt.Sprintf("%s:%d", ip, port),
-		Socket: dir + "/sock", DataDir: dir + "/data", ErrorLog: dir + "/error.log", DefaultsFile: dir + "/my.cnf",
+		Socket: dir + "/sock", DataDir: dir + "/data", ErrorLog: log, DefaultsFile: dir + "/my.cnf",
 		cluster: c, dir: dir, ip: ip,
 	}
 }

@@ -24,6 +24,7 @@ type settings struct {
 	next     Release            // installed by Node.Upgrade
 
 	partitions  bool
+	toOutput    bool // set no log-error
 	defaultPort bool // set neither port nor wsrep_node_incoming_address
 }
 
@@ -95,6 +96,9 @@ func WithPartitions() Option { return func(s *settings) { s.partitions = true } 
 
 // WithDefaultPort leaves the port unconfigured, as after an installation. MariaDB then announces port 0 to the group.
 func WithDefaultPort() Option { return func(s *settings) { s.defaultPort = true } }
+
+// WithoutLogFile makes the servers log to their output, as in a container. Node.ErrorLog is then the file that keeps it.
+func WithoutLogFile() Option { return func(s *settings) { s.toOutput = true } }
 
 // WithLifetime bounds the cluster: after d all servers are killed. The default is 30 minutes.
 func WithLifetime(d time.Duration) Option { return func(s *settings) { s.lifetime = d } }

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -32,26 +33,16 @@ const (
 // object is a piece of JSON for the API.
 type object = map[string]any
 
-// findProgram looks on PATH, and then where internal/lab/kube.sh installs.
-func findProgram(name string) (string, error) {
-	if path, err := exec.LookPath(name); err == nil {
-		return path, nil
-	}
-	releases := os.Getenv("GALERATOP_LAB_RELEASES")
-	if releases == "" {
-		releases = "/var/cache/galeratop-lab"
-	}
-	path, err := exec.LookPath(filepath.Join(releases, "kube", "bin", name))
-	if err != nil {
-		return "", fmt.Errorf("%s is not installed; internal/lab/kube.sh installs it", name)
-	}
-	return path, nil
-}
-
+// program looks where internal/lab/kube.sh installs, since those versions fit together, and then on PATH.
 func (l *Lab) program(name string) string {
-	path, err := findProgram(name)
-	l.must(err)
-	return path
+	releases := cmp.Or(os.Getenv("GALERATOP_LAB_RELEASES"), "/var/cache/galeratop-lab")
+	for _, file := range []string{filepath.Join(releases, "kube", "bin", name), name} {
+		if path, err := exec.LookPath(file); err == nil {
+			return path
+		}
+	}
+	l.tb.Fatalf("lab: %s is not installed, and GALERATOP_LAB is set; internal/lab/kube.sh installs it", name)
+	return ""
 }
 
 func (l *Lab) file(name, text string) string {
@@ -97,7 +88,7 @@ func (l *Lab) startAPI() {
 		fmt.Sprintf("users: [{name: %s, user: {token: %s}}, {name: %s, user: {token: %s}}, {name: %s, user: {token: old}}]\ncontexts:\n",
 			Context, dba, AdminContext, l.token, ExpiredContext)+
 		fmt.Sprintf(entry, Context)+fmt.Sprintf(entry, AdminContext)+fmt.Sprintf(entry, ExpiredContext)))
-	l.tb.Setenv("PATH", os.Getenv("PATH")+string(os.PathListSeparator)+filepath.Dir(l.program("kubectl")))
+	l.tb.Setenv("PATH", filepath.Dir(l.program("kubectl"))+string(os.PathListSeparator)+os.Getenv("PATH"))
 
 	//nolint:gosec // the lab's own server, on loopback
 	l.client = &http.Client{Timeout: time.Minute, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}

@@ -47,7 +47,7 @@ func Start(tb testing.TB, shape *Shape, size int, options ...cluster.Option) *La
 	tb.Helper()
 	l := &Lab{Shape: shape, Password: rand.Text(), tb: tb, pods: map[string]*pod{}}
 	own := []cluster.Option{
-		cluster.WithDefaultPort(), cluster.WithOption("skip-log-error", "1"),
+		cluster.WithDefaultPort(), cluster.WithoutLogFile(),
 		cluster.WithProvider("evs.suspect_timeout=PT10S;evs.inactive_timeout=PT20S"), // the API server takes the CPU for a while
 	}
 	for i := range size + 1 { // one more for Scale
