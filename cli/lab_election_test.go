@@ -140,12 +140,7 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	g.until("db3", "! pgrep pacemaker")
 	g.on("db1", "mariadb -e 'INSERT INTO shop.t VALUES (1), (2), (3)'")
 	g.until("db2", `[ "$(`+countRows+`)" = 3 ]`)
-	for _, h := range g.Hosts[:2] {
-		if err := h.Crash(g.Context()); err != nil {
-			g.Fatal(err)
-		}
-	}
-	g.until("db1", `crm_resource --wait && [ "$(crm_mon -1A | grep -c last-committed)" = 2 ] && ! crm_mon -1 | grep -q ' Promoted:'`)
+	g.crashTheFirstTwo()
 	files := func() string { return g.on("db1", dataFiles) + g.on("db2", dataFiles) + g.on("db3", dataFiles) }
 	before := files()
 
@@ -159,10 +154,23 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 		g.until(name, isSynced)
 	}
 
-	g.next(exitRefused, "stopped") // its command needs systemd
+	// It may ask how db3 comes back. The command needs systemd, which the lab lacks.
+	if out, code := g.recover(recoverOptions{}, "ist", "q"); code != exitRefused || !strings.Contains(out, "systemctl start pacemaker") {
+		g.Fatalf("exit code %d:\n%s", code, out)
+	}
 	g.on("db3", "setsid -f pacemakerd >/dev/null 2>&1")
 	g.allHaveThreeRows()
 	return m
+}
+
+// crashTheFirstTwo returns once Pacemaker has their positions, and waits for that of db3.
+func (g *guided) crashTheFirstTwo() {
+	for _, h := range g.Hosts[:2] {
+		if err := h.Crash(g.Context()); err != nil {
+			g.Fatal(err)
+		}
+	}
+	g.until("db1", `crm_resource --wait && [ "$(crm_mon -1A | grep -c last-committed)" = 2 ] && ! crm_mon -1 | grep -q ' Promoted:'`)
 }
 
 func (g *guided) allHaveThreeRows() {
@@ -198,6 +206,12 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.obeyText(out)
+
+	// db3 was the last of its side, so it is marked safe; and it has the highest seqno.
+	g.crashTheFirstTwo()
+	g.obey(g.next(exitRefused, "election"))
+	g.until("db1", isSynced)
+	g.until("db2", isSynced)
 	g.obey(g.next(exitRefused, "apart"))
 	g.allHaveThreeRows()
 }

@@ -16,6 +16,7 @@ const (
 	cureNone      cure = iota
 	cureStart          // starts one
 	cureRestart        // may stop and start one
+	cureOther          // stops some, where a restart would do harm
 	cureBootstrap      // makes a Primary Component
 	cureRebuild        // replaces the data of some
 )
@@ -32,8 +33,10 @@ func cureOf(f *model.Finding) cure {
 	case "silent", "last-survivor", "no-crash-survived", "lone-founder":
 		return cureStart
 	case "disconnected", "join-fails", "donor-stuck", "joiner-stuck", "certification-hung", "zombie", "turns-away", "memory-limit",
-		"flow-control-unseen", "name-shared", "founded-anew", "flapping", "certificate-expired", "partial-log":
+		"flow-control-unseen", "name-shared", "partial-log":
 		return cureRestart
+	case "founded-anew", "flapping", "certificate-expired":
+		return cureOther
 	}
 	return cureNone
 }
@@ -48,28 +51,30 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 		f.Action = ""
 	}
 	who := n.Manager.Kind.Name()
-	switch cureOf(&f) {
-	case cureNone:
-	case cureStart:
-		if !slices.ContainsFunc(s.Nodes, (*model.Node).Absent) && f.Kind == model.KindForecast {
-			break // all are there, and the advice is about weights
-		}
-		f.Do = slices.Concat(onlyThrough(n, playbook.Start), f.Do)
-	case cureRestart:
-		f.Do = slices.Concat(onlyThrough(n, playbook.Restart), f.Do)
-	case cureBootstrap:
+	only := "Start and stop servers only through " + who + ", also in the steps below. "
+	switch c := cureOf(&f); {
+	case c == cureNone:
+	case c == cureStart && !slices.ContainsFunc(s.Nodes, (*model.Node).Absent) && f.Kind == model.KindForecast:
+		// All are there, and the advice is about weights.
+	case c == cureBootstrap:
 		f.Do = []string{
 			"Check the network between the nodes, and from here to them: servers that still run regroup by themselves.",
 			"Start, bootstrap and edit nothing by hand beside " + who + ": that makes two clusters. " + playbook.Election(n.Manager),
 			"See what it is doing: " + playbook.Line(playbook.Look, n),
 			"galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it.",
 		}
-	case cureRebuild:
+	case c == cureRebuild:
 		f.Do = []string{
 			"Decide whose data is kept. Stop the application's writes to all other nodes, and save what only those have.",
 			"They must come back BY SST ONLY, and through " + who + ". Do not just restart them: an IST keeps rows that differ.",
 			"galeratop recover compares the sides, and gives the commands for that.",
 		}
+	case c == cureOther, n.Exit != nil, s.Divergence(n.ID) != nil, c == cureStart && n.Up():
+		f.Do = slices.Concat([]string{only + "galeratop recover gives the commands."}, f.Do)
+	case c == cureStart:
+		f.Do = slices.Concat([]string{only + "To start " + n.Name + ": " + playbook.Line(playbook.Start, n)}, f.Do)
+	default:
+		f.Do = slices.Concat([]string{only + "If one restarts " + n.Name + ": " + playbook.Line(playbook.Restart, n)}, f.Do)
 	}
 	return f
 }
@@ -85,12 +90,4 @@ func managedNodeOf(f *model.Finding, s *model.Snapshot) *model.Node {
 		}
 	}
 	return nil
-}
-
-func onlyThrough(n *model.Node, task playbook.Task) []string {
-	text := "Start and stop servers only through " + n.Manager.Kind.Name() + ", also in the steps below. "
-	if !n.Up() || task == playbook.Restart {
-		return []string{text + "For " + n.Name + ": " + playbook.Line(task, n)}
-	}
-	return []string{text + "galeratop recover gives the commands."}
 }

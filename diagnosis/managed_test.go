@@ -4,10 +4,27 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
+
+func TestANodeThatWasTurnedAwayGetsNoCommandThatStartsIt(t *testing.T) {
+	n := failing("db3", model.LinkDown, model.FailRefused, time.Minute)
+	n.Manager = &model.Manager{Kind: model.ManagerPacemaker, Resource: "galera", Member: "db3"}
+	starts := func() bool {
+		f := throughManager(model.Finding{Rule: "silent", About: n.ID}, &model.Snapshot{Nodes: []*model.Node{n}})
+		return strings.Contains(f.Do[0], playbook.Line(playbook.Start, n))
+	}
+	if !starts() {
+		t.Error("a node that is merely down gets none")
+	}
+	n.Exit = &model.Exit{Reason: model.ExitReversed}
+	if starts() {
+		t.Error("it gets one")
+	}
+}
 
 func TestNoAdviceGoesBehindTheBackOfAManager(t *testing.T) {
 	mentions := func(f *model.Finding, words ...string) bool {

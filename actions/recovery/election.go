@@ -128,7 +128,7 @@ func (b *ballot) picks() []*node {
 	if chosen := those(func(s standing) bool { return s.record().Chosen }); chosen != nil || !playbook.Elects(b.manager.Manager) {
 		return chosen
 	}
-	if safe := those(func(s standing) bool { return s.record().Safe }); safe != nil {
+	if safe := those(standing.countsAsSafe); safe != nil {
 		return safe
 	}
 	seqno := func(s standing) int64 { return s.record().Seqno.Or(s.Seqno) }
@@ -137,6 +137,15 @@ func (b *ballot) picks() []*node {
 	}
 	highest := seqno(slices.MaxFunc(b.everyone, func(x, y standing) int { return cmp.Compare(seqno(x), seqno(y)) }))
 	return those(func(s standing) bool { return seqno(s) == highest })
+}
+
+// countsAsSafe reports whether the manager takes the node without comparing, now or as soon as it reads its grastate.dat.
+func (s standing) countsAsSafe() bool {
+	if s.state != isStopped || s.reported() || s.Manager == nil || s.Manager.Kind == model.ManagerPerconaOperator {
+		return s.record().Safe
+	}
+	g := s.reading.State.Grastate.Value
+	return s.record().Safe || (g != nil && g.SafeToBootstrap && g.Exact() && g.HasHistory())
 }
 
 // awaited returns the nodes whose position the manager still waits for.
@@ -249,7 +258,7 @@ func (b *ballot) decided() *steps.Move {
 	switch {
 	case len(wrong) > 0:
 		m.Code, m.Title = codeWrong, "WRONG NODE: "+b.who()+" takes "+either(wrong)+"; "+right
-		m.Lost = append(m.Lost, "if it goes on, the writes that only "+best.Name+" has")
+		m.Lost = append(m.Lost, "if it goes on, the writes of "+best.Name+" that its choice lacks")
 	case len(b.inState(nonPrimary, isJoining, outside, unresponsive)) > 0:
 		m.Code, m.Title = codeRight, right+"; servers still run, so leave it to "+b.who()
 		m.Will = []string{"if the network between them comes back first, they regroup by themselves"}
@@ -260,7 +269,7 @@ func (b *ballot) decided() *steps.Move {
 	case len(b.picks()) > 0 && (len(awaited) == 0 || b.findsByItself()):
 		m.Code, m.Title = codeRight, right+", and "+b.who()+" takes "+either(b.picks())
 		m.Will = []string{"nothing is lost by its choice: let it go on"}
-		b.resume(m)
+		b.letGoOn(m)
 		return m
 	case elects:
 		m.Title += ", but " + b.who() + " waits for " + names(awaited)
@@ -271,9 +280,13 @@ func (b *ballot) decided() *steps.Move {
 // findsByItself reports whether the manager gets the positions that it lacks without help: mariadb-operator runs jobs for that.
 func (b *ballot) findsByItself() bool { return b.manager.Manager.Kind == model.ManagerMariaDBOperator }
 
-func (b *ballot) resume(m *steps.Move) {
+func (b *ballot) letGoOn(m *steps.Move) {
 	if b.manager.Manager.Suspended {
 		m.Tell(playbook.Resume, b.manager.Node)
+	}
+	if pick := b.picks()[0]; pick.record().Chosen {
+		m.Offer(playbook.Start, pick.Node) // its start may have failed
+		m.Offer(playbook.Unforce, pick.Node)
 	}
 }
 
@@ -298,7 +311,8 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 			return ask
 		}
 		// A banned node takes its attributes with it. Without all of them, the agent elects nobody else.
-		m.Tell(playbook.Hold, modelNodes(wrong)...)
+		absent := func(n *node) bool { return n.Manager == nil || n.Manager.Member == "" }
+		m.Tell(playbook.Hold, modelNodes(slices.DeleteFunc(wrong, absent))...)
 	case pauses && manager.InCharge():
 		m.Tell(playbook.Suspend, b.manager.Node)
 	}

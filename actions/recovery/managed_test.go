@@ -1,10 +1,13 @@
 package recovery
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
@@ -147,6 +150,10 @@ func TestANodeThatIsMarkedSafeButBehindIsTheWrongOne(t *testing.T) {
 	f.node(1).Manager.Record.Safe = true
 	f.tells(t, "election refused: election-wrong (db2)", task(playbook.Hold, 1), task(playbook.Force, 2))
 
+	f = crashedUnder(model.ManagerPacemaker, -1, 12, 11)
+	f.read(1, 10).State.Grastate.Value.SafeToBootstrap = true // which it has not reported yet
+	f.tells(t, "election refused: election-wrong (db2)", task(playbook.Hold, 1), task(playbook.Force, 2))
+
 	f = crashedUnder(model.ManagerMariaDBOperator, 10, 12, 11)
 	f.node(1).Manager.Record.Chosen = true
 	f.tells(t, "election refused: election-wrong (db2)",
@@ -235,6 +242,26 @@ func TestAWaitingPodOfPerconasOperatorTellsItsPosition(t *testing.T) {
 			t.Errorf("%q: %+v, want %+v", output, got, want)
 		}
 	}
+}
+
+func TestTheOutputOfPodsIsReadWithTheirHosts(t *testing.T) {
+	f := crashedUnder(model.ManagerPerconaOperator, -1, -1, -1)
+	f.Hosts.Manager = func(_ context.Context, n *model.Node) *model.Manager { return n.Manager }
+	f.Hosts.Transport = host.Transport{
+		Prefix: []string{"kubectl", "exec", "{host}", "-c", "pxc", "--"},
+		Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
+			pod := slices.IndexFunc(argv, func(word string) bool { return strings.HasPrefix(word, "db") })
+			if !slices.Contains(argv, "logs") || pod < 0 {
+				return 1, nil
+			}
+			_, err := fmt.Fprintf(stdout, "Recovered position: %s:%[2]s\n####LAST_LINE:pod:%[2]s:####\n", history, argv[pod][2:])
+			return 0, err
+		},
+	}
+	a := &Assistant{Hosts: f.Hosts, Clock: func() time.Time { return noon }}
+	a.readHosts(t.Context(), f.Snapshot.Nodes)
+	f.Readings = a.readings
+	f.tells(t, "election refused: election-right (db3)")
 }
 
 func TestAPositionInTheOutputCountsOnlyIfTheServerHasNotBeenInAGroupSince(t *testing.T) {

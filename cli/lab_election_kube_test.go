@@ -1,0 +1,55 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/lab/kube"
+)
+
+// No operator runs here: the test writes its status, and a real API server takes the commands.
+func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat(t *testing.T) {
+	k := kube.Start(t, kube.MariaDBOperator(), 3)
+	target := []string{"--dry-run", "--kube", kube.Target, "--context", kube.AdminContext}
+	got := command(t, append([]string{"rolling"}, target...)...)
+	if !strings.Contains(got.out, "\nREFUSED") || !strings.Contains(got.out, "delete pod "+k.Pod(2)) {
+		t.Errorf("%+v", got)
+	}
+
+	at := func(seqno int) string { return fmt.Sprintf(`{"uuid":"4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77","seqno":%d}`, seqno) }
+	for i := range 3 {
+		k.Kill(i, kube.End{ExitCode: 137, Reason: "Error"})
+	}
+	k.Patch(`{"status":{"galeraRecovery":{"bootstrap":{"pod":"db-0"},` +
+		`"recovered":{"db-0":` + at(10) + `,"db-1":` + at(12) + `,"db-2":` + at(11) + `}}}}`)
+	needed := func() (lines []string) {
+		got := command(t, append([]string{"recover", "--json"}, target...)...)
+		t.Log(got.out)
+		var m walkthrough.MoveJSON
+		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitRefused || m.Situation != "election" {
+			t.Fatalf("%v, %+v", err, got)
+		}
+		for _, c := range m.ByHand {
+			if !c.Optional {
+				lines = append(lines, c.Line)
+			}
+		}
+		return lines
+	}
+	lines := needed()
+	if len(lines) != 4 || !strings.Contains(lines[1], k.Pod(1)) {
+		t.Fatalf("%q", lines)
+	}
+	for i, line := range lines {
+		if out, err := exec.CommandContext(t.Context(), "sh", "-c", line).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", line, err, out)
+		}
+		if i == len(lines)-2 && needed() != nil { // the last is for when all are Synced
+			t.Error("the operator is not seen to take the right pod")
+		}
+	}
+}
