@@ -36,7 +36,8 @@ func ranSince(before, now *Reading) string {
 		return "its grastate.dat cannot be read"
 	case !a.Log.Known() || !b.Log.Known():
 		return "its error log cannot be read"
-	case positionIn(a) != positionIn(b) || !slices.Equal(a.Log.Value.Lines, b.Log.Value.Lines):
+	case positionIn(a) != positionIn(b) || a.Server.Value.Since != b.Server.Value.Since && a.Server.Known() && b.Server.Known(),
+		!slices.Equal(a.Log.Value.Lines, b.Log.Value.Lines):
 		return "its server has been started since"
 	}
 	return ""

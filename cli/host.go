@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,7 +14,9 @@ import (
 )
 
 // wayOf returns how to run commands on the target's hosts.
-func wayOf(t *config.Target) host.Transport { return host.Transport{Prefix: t.HostCommand} }
+func wayOf(t *config.Target) host.Transport {
+	return host.Transport{Prefix: t.HostCommand, Containers: t.Containers}
+}
 
 // serviceCommands returns the configured commands that start and stop servers.
 func serviceCommands(t *config.Target) map[host.Operation][]string {
@@ -84,7 +87,7 @@ func printHostCommands(w io.Writer, t *config.Target) {
 		}
 		show("read", way, host.Command{Argv: []string{"cat", "/var/lib/mysql/grastate.dat"}})
 		for _, operation := range host.Operations {
-			steps, err := service.Steps(operation)
+			steps, err := cmp.Or(host.ContainerService(way, name, service.Custom), &service).Steps(operation)
 			if err != nil {
 				_, _ = fmt.Fprintf(w, "%s:   %-9s on %s: error: %v\n", t.Cluster, operation, name, err)
 			}

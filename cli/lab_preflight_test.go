@@ -377,7 +377,8 @@ func flightAllDown(t *preflightTest) {
 	t.expectVerdict(preflight.Bootstrap, preflight.CodeSafe, "no other member is alive, and grastate.dat has safe_to_bootstrap: 1", "--bootstrap")
 	must(t.T, t.n.Bootstrap(t.Context()))
 	must(t.T, t.n.WaitStatus(t.Context(), "wsrep_cluster_size", "1", "wsrep_cluster_status", "Primary"))
-	t.expectVerdict(preflight.Fails, preflight.CodeDown, "no other member is alive")
+	// It was started by hand, and the same command would bootstrap again.
+	t.expectVerdict(preflight.Bootstrap, preflight.CodeConsent, "--wsrep-new-cluster from the command of the running server")
 	t.n = t.c.Node(2)
 	t.expectVerdict(preflight.JoinIST, preflight.CodeSafe, "IST from db1")
 	must(t.T, t.n.Start(t.Context()))

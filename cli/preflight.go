@@ -30,6 +30,7 @@ type preflightFlags struct {
 	explicit     bool // the command line says where or how to connect
 	defaultsFile string
 	unit         string
+	container    string
 	format       string
 	recover      bool
 	bootstrap    bool
@@ -57,6 +58,7 @@ func (a *app) preflight() *cobra.Command {
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
 	c.Flags().StringVar(&f.unit, "unit", "", "systemd unit that starts the server, such as mariadb@shop (default: the one this runs in, or the package's)")
+	c.Flags().StringVar(&f.container, "container", "", "ask about this container of a cluster with runtime in config.toml, not about this host")
 	c.Flags().StringVar(&f.format, "format", "text", "text or json")
 	c.Flags().BoolVar(&f.recover, "recover-position", false, "after a crash, let the stopped server recover its position; this replays the InnoDB redo log")
 	c.Flags().BoolVar(&f.bootstrap, "bootstrap", false, "the node is to be bootstrapped")
@@ -93,7 +95,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	switch {
 	case err == nil && t.Kube != nil:
 		return usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
-	case err != nil && f.explicit:
+	case err != nil && (f.explicit || f.container != ""):
 		return err
 	case err != nil:
 		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
@@ -105,10 +107,16 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 		o.Query = memberPoller(t)
 		o.Read = hostReader(t)
 		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
+		o.ByHand = len(t.Service[string(host.Start)]) == 0
+	}
+	if f.container != "" {
+		if err := inContainer(ctx, &o, t, f.container); err != nil {
+			return err
+		}
 	}
 	facts := gather.Collect(ctx, o)
 	// A guard lets through a start that only fails, so it need not find out.
-	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && !f.guard {
+	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && !f.guard && f.container == "" {
 		facts.Trial = trial.Run(ctx, facts.Options.Value.Values, facts.State)
 	}
 	v := preflight.Decide(facts)
@@ -131,6 +139,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 // options converts the flags that describe the local node.
 func (f *preflightFlags) options() (gather.Options, error) {
 	o := gather.Options{Transport: host.Transport{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Bootstrapping: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
+	o.ByHand = true
 	if own := host.OwnUnit(); own != "" && (f.unit == "" || f.unit == own) {
 		o.Unit, o.Environ = own, os.Environ()
 	}
@@ -143,6 +152,27 @@ func (f *preflightFlags) options() (gather.Options, error) {
 	}
 	o.DefaultsFile = file
 	return o, nil
+}
+
+// inContainer turns the options to a container of the target. name is what stands for {host}.
+func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name string) error {
+	nodes := slices.Concat(t.Expected, t.Seeds)
+	own := slices.IndexFunc(nodes, func(address string) bool { return t.HostOf(address) == name || t.Containers[t.HostOf(address)] == name })
+	if own < 0 || !wayOf(t).InContainer() {
+		return usage("--container %s: config.toml has no such container or host in a cluster with runtime", model.Printable(name, 100))
+	}
+	o.Transport, o.Host, o.Environ, o.Unit = wayOf(t).Visiting(), t.HostOf(nodes[own]), nil, ""
+	c, err := host.InspectContainer(ctx, o.Transport, o.Host)
+	if err != nil {
+		return noAnswer("%w", err)
+	}
+	bare, _, _ := net.SplitHostPort(nodes[own])
+	o.Names = append([]string{bare, o.Host, c.Name, c.Hostname}, c.IPs()...)
+	o.Read = nil // its peers go by their addresses in the group, which are not their containers' names
+	o.Known = nodes
+	poll := o.Query
+	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, nodes) }
+	return nil
 }
 
 // memberPoller returns a function that polls the members with the target's account.

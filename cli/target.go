@@ -95,7 +95,7 @@ func watcherOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(), Limits: t.Limits,
+		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits,
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members

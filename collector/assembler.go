@@ -186,6 +186,7 @@ func (a *assembler) beginTick() {
 	a.c.options.Apart.Refresh()
 	a.drainAccepted()
 	a.followPods(time.Now())
+	a.followContainers()
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
 	for _, n := range a.nodes {

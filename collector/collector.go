@@ -33,6 +33,8 @@ type Options struct {
 	Limits model.Limits
 	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.
 	Pods func() model.Pods
+	// Announced is set if the expected nodes are containers. It maps the addresses that they have now to those of their nodes.
+	Announced func() map[string]string
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.

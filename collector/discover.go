@@ -108,6 +108,9 @@ func (a *assembler) addMember(address string) *node {
 		return a.podAt(address)
 	}
 	complete := withPort(address)
+	if a.nodes.byAddress(complete) == nil {
+		a.followContainers()
+	}
 	i := slices.IndexFunc(a.nodes, func(n *node) bool { return n.hasAddress(address) || n.hasAddress(complete) })
 	if i >= 0 {
 		a.nodes[i].setLead(false)
@@ -120,8 +123,8 @@ func (a *assembler) addMember(address string) *node {
 // merged into one node. An address that used to reach a different server is a load balancer, so its node switches to
 // the server's own address.
 func (a *assembler) duplicate(n *node, s *model.Sample) bool {
-	if n.pod != nil {
-		return false // a forward leads to its pod only, whose server looks new at each new address
+	if a.isPinned(n) {
+		return false
 	}
 	moved := n.sample != nil && n.sample.Server.UUID != s.Server.UUID
 	if moved {
@@ -151,7 +154,7 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 // leaveBalancer switches a node behind a load balancer to its own address, provided that another node is reachable that
 // way.
 func (a *assembler) leaveBalancer(n *node) {
-	if n.pod != nil {
+	if a.isPinned(n) {
 		return // it was made anew between two statements
 	}
 	n.elsewhere++

@@ -27,6 +27,9 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if err := d.checkKube(name, c); err != nil {
 		return err
 	}
+	if err := d.checkRuntime(name, c); err != nil {
+		return err
+	}
 	if err := d.checkExplain(name, &c.Explain); err != nil {
 		return err
 	}

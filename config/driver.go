@@ -27,7 +27,7 @@ func (t *Target) Driver(addr string) (*mysql.Config, error) {
 	if strings.HasPrefix(dial, "/") {
 		c.Net = "unix"
 	}
-	c.DialFunc = t.Dial
+	c.DialFunc = t.dialer(dial)
 	c.User, c.Passwd = t.User, t.password()
 	c.MaxAllowedPacket = maxPacket
 	c.InterpolateParams = true

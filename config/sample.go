@@ -76,6 +76,9 @@ read_only = false
 # Prefix that runs a command on a node's host: {host} is that host, and {limit} the seconds that the command may take.
 # Unset: SQL only; [] runs commands here, for a node on this host. docs/host-commands.md has examples.
 #host_command = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", "{host}", "sudo", "-n"]
+# For servers in containers: "docker" or "podman", and their names, which then replace seeds. See docs/containers.md.
+#runtime = "docker"
+#containers = ["db1", "db2", "db3"]
 # {host} of a node, if it is not the host in its address.
 #host_names = { "10.0.0.11:3306" = "db1.shop" }
 # Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.

@@ -42,6 +42,8 @@ type Target struct {
 	HostCommand []string // prefix for host commands; nil: no host access, empty: run locally
 	// HostNames maps a node's "host:port" or host to the value of {host}; see HostOf.
 	HostNames map[string]string
+	// Containers maps a host to the name of its container, where those differ from host to host.
+	Containers map[string]string
 	// Service overrides the flavour's default argv by operation: start, stop, restart, bootstrap, status, kill,
 	// upgrade.
 	Service map[string][]string
@@ -74,6 +76,7 @@ type Target struct {
 	tls       *tlsSettings
 	origins   map[string]string
 	clusters  []string
+	located   *locator // nil unless the nodes are known by the names of containers
 
 	explainUser     string
 	explainPassword secret
@@ -170,6 +173,7 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 		func() error { return r.merged.validate() },
 		func() error { r.fill(); return nil },
 		r.addresses,
+		r.containers,
 		r.encryption,
 		func() error { return r.credentials(ask) },
 		func() error { return r.explainer(ask) },
@@ -268,7 +272,7 @@ func (r *resolver) fill() {
 	if d, err := time.ParseDuration(m["refresh"].value); err == nil {
 		t.Refresh = d
 	}
-	t.HostCommand = slices.Clone(r.cluster.HostCommand)
+	t.HostCommand = r.cluster.hostCommand()
 	t.HostNames = maps.Clone(r.cluster.HostNames)
 	t.Manager = model.ManagerKind(deref(r.cluster.Manager))
 	t.Service = r.cluster.Service.words()

@@ -56,6 +56,8 @@ type clusterConfig struct {
 	Privacy         *bool             `toml:"privacy"`
 	Refresh         *string           `toml:"refresh"`
 	AddressMap      map[string]string `toml:"address_map"`
+	Runtime         *string           `toml:"runtime"`
+	Containers      []string          `toml:"containers"`
 	HostCommand     []string          `toml:"host_command"`
 	HostNames       map[string]string `toml:"host_names"`
 	Manager         *string           `toml:"manager"`

@@ -18,7 +18,7 @@ func (w Transport) Bundled() Transport {
 	if w.Through == nil && w.shells() == 1 && w.bundle == nil {
 		w.bundle = &bundle{limit: bundleTimeout}
 	}
-	return w
+	return w.Visiting()
 }
 
 // bundle gathers the commands for one host.

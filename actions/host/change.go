@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/actions/host/container"
 )
 
 // Change is a command that modifies named files of a stopped server, or copies its data.
@@ -27,6 +29,8 @@ type Change struct {
 	followsLinks bool
 	// cache is the gcache it removes, if any.
 	cache string
+	// volume is NAME:PATH of the volume that takes the copy of a container's data, if any.
+	volume string
 }
 
 const (
@@ -78,12 +82,21 @@ const (
 )
 
 // CopyPath returns where Copy puts the data.
-func (d *Data) CopyPath(stamp string) string { return d.Dir + ".galeratop-" + stamp }
+func (d *Data) CopyPath(stamp string) string {
+	if volume := d.copyVolume(stamp); volume != "" {
+		return "the new volume " + volume
+	}
+	return d.Dir + ".galeratop-" + stamp
+}
 
 // Copy copies the data to a sibling directory, preserving owners and modes.
 func (d *Data) Copy(stamp string) Change {
-	to := d.CopyPath(stamp)
-	return Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, creates: to, limit: copyTimeout, copies: true}
+	to := d.Dir + ".galeratop-" + stamp
+	c := Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, creates: to, limit: copyTimeout, copies: true}
+	if volume := d.copyVolume(stamp); volume != "" {
+		c.Argv, c.volume = slices.Insert(c.Argv, 2, "-T"), volume+":"+to
+	}
+	return c
 }
 
 // Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
@@ -120,11 +133,12 @@ func (c *Change) Line() string { return Line(c.Argv) }
 // planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
 // without Begun, nothing has changed.
 func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Facts, line func(string)) error {
-	r := &reader{ctx: ctx, transport: w, host: name, facts: facts}
-	if err := c.checkSafe(r); err != nil {
+	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	stopped, err := c.checkStopped(r)
+	if err != nil {
 		return err
 	}
-	command := Command{Argv: c.Argv, Timeout: c.limit, OnLine: line}
+	command := Command{Argv: c.Argv, Timeout: c.limit, OnLine: line, stopped: stopped, volume: c.volume}
 	if c.followsLinks {
 		command.As = facts.account()
 	}
@@ -132,6 +146,7 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 		return err
 	}
 	if c.copies {
+		r.stopped, r.volume = stopped, c.volume
 		return c.verifyCopy(r)
 	}
 	if c.marks {
@@ -155,6 +170,18 @@ func (c *Change) verifyMark(r *reader) error {
 // refuse returns the error of a failed safety check.
 func (r *reader) refuse(code, why string) error {
 	return &Error{Host: r.host, Kind: BadName, Code: code, Text: why}
+}
+
+// checkStopped is checkSafe, and returns the stopped container that the change is for; nil on a host.
+func (c *Change) checkStopped(r *reader) (*container.Container, error) {
+	if err := c.checkSafe(r); err != nil {
+		return nil, err
+	}
+	stopped, err := r.stoppedContainer()
+	if stopped != nil && c.copies && c.volume == "" && stopped.MountOf(c.creates) == nil {
+		return nil, r.refuse("data-moved", c.creates+" is in no volume: the copy would be lost")
+	}
+	return stopped, err
 }
 
 // checkSafe fails if the change must not be made, or if that cannot be checked.

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"path"
 	"slices"
 	"strconv"
@@ -48,21 +49,59 @@ func (w Transport) InContainer() bool {
 	return len(target) > 0
 }
 
-// containerLog returns the tail of the container's output, or nil if unavailable.
-func (r *reader) containerLog(options ...string) *History {
-	runtime, target := r.transport.container()
-	if len(target) == 0 || CheckName(r.host) != "" {
-		return nil
+// NamesContainers reports whether {host} stands for the name of a container or pod, which no name server need know.
+func (w Transport) NamesContainers() bool {
+	_, target := w.container()
+	return slices.ContainsFunc(target, hasHost)
+}
+
+// containerLogs runs the runtime's logs for a node's container. Podman takes options only before its name.
+func (w Transport) containerLogs(ctx context.Context, name string, before []string, options ...string) (*Output, error) {
+	if why := CheckName(name); why != "" {
+		return nil, &Error{Host: name, Kind: BadName, Text: why}
 	}
-	for i := range target {
-		target[i] = fill(target[i], r.host, DefaultTimeout)
+	runtime, target := w.container()
+	argv, at := append([]string{"logs"}, before...), name
+	for _, word := range target {
+		argv = append(argv, w.fill(word, name, DefaultTimeout))
 	}
-	at := r.host
 	if !runtime.PerHost() {
 		at = "" // the runtime is on this host
 	}
+	return runtime.Run(ctx, at, Command{Argv: append(argv, options...)})
+}
+
+// containerEnd returns about the last lines of the container's output. With --tail, podman 4 shuffles the parts of lines that
+// were not written at once, which turns a view into another one. So that only tells since when to read. Podman may go by the
+// name of docker.
+func (w Transport) containerEnd(ctx context.Context, name string, lines int, options ...string) (*Output, error) {
+	end := "--tail=" + strconv.Itoa(lines)
+	if w.engine(name) == nil {
+		return w.containerLogs(ctx, name, []string{end}, options...)
+	}
+	stamped, err := w.containerLogs(ctx, name, []string{"--timestamps", end})
+	if err != nil {
+		return nil, err
+	}
+	var first time.Time
+	for line := range strings.Lines(string(stamped.Stdout) + "\n" + string(stamped.Stderr)) {
+		if at := runtimeStamp(line); !at.IsZero() && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	if !first.IsZero() {
+		end = "--since=" + first.Add(-time.Microsecond).UTC().Format(time.RFC3339Nano)
+	}
+	return w.containerLogs(ctx, name, []string{end}, options...)
+}
+
+// containerLog returns the tail of the container's output, or nil if unavailable.
+func (r *reader) containerLog(options ...string) *History {
+	if !r.transport.InContainer() {
+		return nil
+	}
 	for lines := tailLines; lines > 100; lines /= 4 {
-		out, err := runtime.Run(r.ctx, at, Command{Argv: slices.Concat([]string{"logs", "--tail=" + strconv.Itoa(lines)}, target, options)})
+		out, err := r.transport.containerEnd(r.ctx, r.host, lines, options...)
 		if err != nil {
 			return nil
 		}

@@ -35,3 +35,45 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 		}
 	}
 }
+
+func TestTheErrorsOfRuntimesAreKnown(t *testing.T) {
+	const daemon = "Error response from daemon: "
+	for _, c := range []struct {
+		program, stdout, stderr string
+		code                    int
+		want                    Kind
+	}{
+		{"podman", "", "Error: can only create exec sessions on running containers: container state improper", 255, ContainerStopped},
+		{"ssh db podman", "", "Error: can only create exec sessions on running containers: container state improper", 255, ContainerStopped},
+		{"podman", "", `Error: no container with name or ID "db1" found: no such container`, 125, Unreachable},
+		{"docker", "", daemon + "container 0123 is not running", 1, ContainerStopped},
+		{"docker", "", daemon + "Container db1 is paused, unpause the container before exec", 1, ContainerStopped},
+		{"docker", "", "permission denied while trying to connect to the Docker daemon socket", 1, Unreachable},
+		{"docker", `OCI runtime exec failed: exec failed: exec: "ps": executable file not found in $PATH: unknown`, "", 126, Missing},
+		{"kubectl", "", `error: Internal error occurred: error executing command in container: exec: "ps": executable file not found in $PATH`, 1, Missing},
+		{"docker", "", "ps: unknown option", 1, Failed},
+	} {
+		f := failure{
+			transport: Transport{Prefix: strings.Fields(c.program + " exec {host} --")}, err: exited(c.code),
+			out: &Output{Stdout: []byte(c.stdout), Stderr: []byte(c.stderr)},
+		}
+		if err := f.explain(); kindOf(err) != c.want {
+			t.Errorf("%+v: %s", c, kindOf(err))
+		}
+	}
+}
+
+func TestTheRuntimeIsAskedOnTheHostOfTheContainer(t *testing.T) {
+	way := Transport{Prefix: strings.Fields("ssh {host} sudo -n docker exec " + ContainerMark), Containers: map[string]string{"a": "one"}}
+	steps, err := ContainerService(way, "a", nil).Steps(Start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	through, c, _ := steps[0].Route(way, "a")
+	if argv, err := through.Argv("a", c); err != nil || Line(argv) != "ssh a sudo -n docker start one" {
+		t.Errorf("%q, %v", argv, err)
+	}
+	if _, err := way.Argv("b", c); kindOf(err) != BadName || ContainerService(way, "b", nil) != nil {
+		t.Errorf("a host without a container: %v", err)
+	}
+}

@@ -19,6 +19,8 @@ type Data struct {
 	ParentDisk Disk `json:"beside"`
 	// Outside lists links to data elsewhere, which a copy would miss.
 	Outside []string `json:"outside,omitempty"`
+	// Container is the name of the node's container if the parent directory is in none of its volumes.
+	Container string `json:"container,omitempty"`
 }
 
 // Parent returns the parent directory.

@@ -6,12 +6,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Detect finds the init system and unit of the server. Configured commands remain usable even if it returns an error.
 func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
 	s := &Service{Flavour: flavour, Custom: own}
+	if c, err := (&reader{ctx: ctx, transport: w, host: name}).container(); err != nil {
+		return s, err
+	} else if c != nil {
+		s.Init, s.engine, s.paused = NoInit, w.engine(name), c.Status == container.Paused
+		return s, nil
+	}
 	argv := append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,ActiveState", bootstrapUnit}, units[flavour]...)
 	out, err := w.Run(ctx, name, Command{Argv: argv})
 	if err == nil {

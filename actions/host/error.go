@@ -42,6 +42,11 @@ type Error struct {
 // IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
 func IsUnreachable(err error) bool { return kindOf(err) == Unreachable || kindOf(err) == TimeOut }
 
+// isSuspended reports whether a container runs no commands because it is paused or about to restart, which is not stopped.
+func isSuspended(err error) bool {
+	return strings.Contains(err.Error(), " is paused") || strings.Contains(err.Error(), " is restarting")
+}
+
 func (e *Error) Error() string {
 	where := e.Host
 	if where == "" {
@@ -109,10 +114,21 @@ var reachSigns = []sign{
 
 // containerSigns are the connection errors of container runtimes, which have no exit code for them.
 var containerSigns = []sign{
-	{text: "no such container"},
+	{text: "executable file not found in", kind: Missing},
+	{text: "` not found in $path", kind: Missing}, // crun
+	{text: "no such container", hint: "check its name with ps -a; root and each user have containers of their own"},
+	{text: "permission denied while trying to connect to the docker", hint: "join the group docker, or put sudo -n into host_command"},
 	{text: "cannot connect to the docker daemon"},
+	{text: "failed to connect to the docker api"},
+	{text: "error during connect"},
+	{text: "cannot connect to podman"},
+	{text: "unable to connect to podman"},
 	{text: "is not running", kind: ContainerStopped},
+	{text: "is paused, unpause the container", kind: ContainerStopped},
+	{text: "is restarting, wait", kind: ContainerStopped},
 	{text: "cannot exec in a stopped", kind: ContainerStopped},
+	{text: "can only create exec sessions on running containers", kind: ContainerStopped},
+	{text: "can only be used on running containers", kind: ContainerStopped},
 	{text: "error from server"},
 	{text: "unable to upgrade connection"},
 	{text: "the connection to the server"},

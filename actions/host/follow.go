@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,18 +99,14 @@ func TryFollow(ctx context.Context, w Transport, name string, facts Facts) error
 // containerTail asks the runtime. That parts the container's two streams; its time stamps put them in order again.
 func containerTail(w Transport, name string) func(context.Context, int) (*Output, error) {
 	return func(ctx context.Context, lines int) (*Output, error) {
-		if why := CheckName(name); why != "" {
-			return nil, &Error{Host: name, Kind: BadName, Text: why}
+		if e := w.engine(name); e != nil && path.Base(e.program[0]) == "podman" { // it stamps each part of a line
+			out, err := w.containerEnd(ctx, name, lines)
+			if err == nil {
+				out.Stdout = append(out.Stdout, out.Stderr...)
+			}
+			return out, err
 		}
-		runtime, target := w.container()
-		argv, at := []string{"logs", "--timestamps", "--tail=" + strconv.Itoa(lines)}, name
-		for _, word := range target {
-			argv = append(argv, fill(word, name, DefaultTimeout))
-		}
-		if !runtime.PerHost() {
-			at = "" // the runtime is on this host
-		}
-		out, err := runtime.Run(ctx, at, Command{Argv: argv})
+		out, err := w.containerLogs(ctx, name, []string{"--timestamps", "--tail=" + strconv.Itoa(lines)})
 		if err != nil {
 			return nil, err
 		}

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
@@ -32,6 +34,10 @@ type Facts struct {
 	CachedData *Data
 	// Environ is this process's environment if it runs inside the unit, as in ExecStartPre; otherwise nil.
 	Environ []string
+	// ByHand means that, if there is no unit, the running server's command line is taken for that of its next start.
+	ByHand bool
+
+	contained bool // Arguments are those of a container's command
 }
 
 // State is what can be seen of a node on its host, whether its server runs or not.
@@ -62,6 +68,8 @@ type State struct {
 	Bootstraps Part[string] `json:"founds"`
 	// StartDelay is for how long the unit goes on refusing to start a server without a seqno; see StartRefused.
 	StartDelay Part[time.Duration] `json:"start_delay_ns,omitzero"`
+	// OneWay is why the node's container could not be read and started again after a stop; "" if it could, or there is none.
+	OneWay string `json:"one_way,omitempty"`
 }
 
 // DataDir is the server's data directory.
@@ -81,7 +89,7 @@ type Log struct {
 // Inspect reads a node's state from its host, without changing anything or touching the server's locks. Unreadable
 // parts are marked unknown, with the reason. It returns an error only if the host cannot be queried at all.
 func Inspect(ctx context.Context, w Transport, name string, facts Facts) (*State, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	r := reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
 	return r.inspect()
 }
 
@@ -121,6 +129,7 @@ func (r *reader) inspect() (*State, error) {
 		all.Go(part)
 	}
 	all.Wait()
+	r.checkContainer(s)
 	s.Failed = r.failure(s)
 	s.StartDelay = r.startDelay(s)
 	s.Took = time.Since(begin)
@@ -133,6 +142,9 @@ type reader struct {
 	transport Transport
 	host      string
 	facts     Facts
+	// If stopped is set, each command runs in a helper for that container, which has volume too.
+	stopped *container.Container
+	volume  string
 
 	mutex    sync.Mutex
 	fatal    error // once set, no more commands are tried
@@ -179,6 +191,7 @@ func (r *reader) exec(c Command) (string, error) {
 	if err := r.fatalErr(); err != nil {
 		return "", err
 	}
+	c.stopped, c.volume = r.stopped, r.volume
 	out, err := r.transport.Run(r.ctx, r.host, c)
 	kind := kindOf(err)
 	hangs := r.hangs(kind)
@@ -211,10 +224,19 @@ func (r *reader) options() Part[Options] {
 // printOptions returns the output and the command line of the first option reader that exists.
 func (r *reader) printOptions() (text, source string, err error) {
 	err = errors.New("the server type is not known")
+	facts, given := r.facts, ""
+	if c, _ := r.container(); c != nil { // its command is as lasting as a file, and wins
+		u := containerUnit(c)
+		own := Facts{}.WithUnit(&u)
+		facts, given = facts.WithUnit(&u), "\n"+strings.Join(own.Arguments, "\n")
+		if own.DataDir != "" {
+			given += "\n--datadir=" + own.DataDir
+		}
+	}
 	for _, argv := range optionReaders[r.facts.Flavour] {
-		argv = withDefaults(argv, &r.facts)
+		argv = withDefaults(argv, &facts)
 		if text, err = r.run(argv...); kindOf(err) != Missing {
-			return text, Line(argv), err
+			return text + given, Line(argv), err
 		}
 	}
 	return "", "", err
@@ -223,8 +245,17 @@ func (r *reader) printOptions() (text, source string, err error) {
 // defaultDataDir is the default in all packages.
 const defaultDataDir = "/var/lib/mysql"
 
-// dataDir combines the server's and the option files' datadir. If they disagree, it is unknown.
+// dataDir finds the data directory. That of a stopped container must be in a volume: a helper would see the image's.
 func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
+	dir := r.namedDataDir(options)
+	if c, _ := r.container(); c != nil && c.Status != container.Running && dir.Known() && c.MountOf(dir.Value.Path) == nil {
+		return unknown[DataDir](dir.Value.Path + " is not in a volume, and its container is " + string(c.Status))
+	}
+	return dir
+}
+
+// namedDataDir combines the server's and the option files' datadir. If they disagree, it is unknown.
+func (r *reader) namedDataDir(options Part[Options]) Part[DataDir] {
 	said, written := cleanPath(r.facts.DataDir), cleanPath(options.Value.Values["datadir"])
 	switch {
 	case said != "" && written != "" && said != written:

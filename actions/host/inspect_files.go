@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path"
@@ -62,6 +63,9 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	file := r.facts.LogError
 	if file == "" && options.Known() {
 		file = errorLogOf(options.Value.Values)
+	}
+	if c, _ := r.container(); c != nil && (file == "" || file == "stderr" || path.IsAbs(file) && c.MountOf(file) == nil) {
+		return r.containerLines()
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
@@ -133,7 +137,8 @@ func (r *reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[Dat
 	case !unit.Known():
 		return unknown[string](unit.Unknown)
 	case unit.Value.Script != "":
-		return unknown[string]("the unit " + unit.Value.Name + " starts the server with " + unit.Value.Script + ", and what that adds is unknown")
+		return unknown[string](cmp.Or(unit.Value.Command, "the unit "+unit.Value.Name) + " starts the server with " + unit.Value.Script +
+			", and what that adds is unknown")
 	}
 	return known("")
 }

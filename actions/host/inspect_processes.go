@@ -16,7 +16,12 @@ type Server struct {
 	Frozen  bool     `json:"frozen,omitempty"`  // stopped by a signal or a debugger
 	Others  []string `json:"others,omitempty"`  // PIDs of servers on other data directories
 	Scripts []string `json:"scripts,omitempty"` // PIDs of state transfer scripts, possibly another server's
+	// Since is when its container last started. In a container, each run has the same PID.
+	Since string `json:"since,omitempty"`
 }
+
+// SameRun reports whether both are one process.
+func (s *Server) SameRun(other *Server) bool { return s.PID == other.PID && s.Since == other.Since }
 
 // Arbitrator is a garbd process.
 type Arbitrator struct {
@@ -109,12 +114,21 @@ var retryPause = 300 * time.Millisecond
 // processes finds the node's server and any arbitrators. It retries for servers it cannot identify, unless they exit;
 // servers that start meanwhile are ignored.
 func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
+	if c, err := r.container(); err != nil {
+		return unknownErr[Server](err), unknownErr[[]Arbitrator](err)
+	} else if c != nil {
+		return r.containerServer(c, dir), known([]Arbitrator(nil))
+	}
+	return r.hostProcesses(dir)
+}
+
+func (r *reader) hostProcesses(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
 	list, err := r.processList()
 	for i := 1; i < processAttempts && kindOf(err) == Failed && r.pause(); i++ {
 		list, err = r.processList()
 	}
 	switch {
-	case kindOf(err) == ContainerStopped:
+	case kindOf(err) == ContainerStopped && !isSuspended(err):
 		return known(Server{}), known([]Arbitrator(nil))
 	case err != nil:
 		return unknownErr[Server](err), unknownErr[[]Arbitrator](err)
@@ -216,9 +230,9 @@ func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) 
 		if err == nil {
 			_, err = r.run("ls", "-d", path.Join(at, "mysql"))
 		}
-		if err != nil && p.frozen && len(servers) == 1 {
-			// It was frozen before changing to its data directory, so retrying will not help.
-			s.Running, s.PID, s.Frozen = true, p.pid, true
+		// It was frozen before changing to its data directory, or root in a container may not look: retrying will not help.
+		if err != nil && len(servers) == 1 && (p.frozen || p.pid == "1" || r.transport.InContainer() || r.facts.ByHand && r.insideContainer()) {
+			s.Running, s.PID, s.Frozen = true, p.pid, p.frozen
 			return known(s)
 		}
 		if err != nil {

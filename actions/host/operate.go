@@ -2,6 +2,8 @@ package host
 
 import (
 	"context"
+
+	"github.com/galeratop/galeratop/actions/host/container"
 )
 
 // StepResult is an executed command with its output.
@@ -19,9 +21,12 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		return nil, err
 	}
 	if op == Bootstrap {
-		if err := provenStopped(ctx, w, name, facts); err != nil {
+		if _, err := provenStopped(ctx, w, name, facts); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.prepare(ctx, w, name, op, facts, line); err != nil {
+		return nil, err
 	}
 	var done []StepResult
 	for _, step := range steps {
@@ -45,19 +50,19 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 			return done, err
 		}
 	}
-	return done, nil
+	return done, s.awaitServer(ctx, w, name, op, facts)
 }
 
-// provenStopped returns nil only if no server is running on the node's data.
-func provenStopped(ctx context.Context, w Transport, name string, facts Facts) error {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+// provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a host.
+func provenStopped(ctx context.Context, w Transport, name string, facts Facts) (*container.Container, error) {
+	r := reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
 	dir := r.dataDir(r.options())
 	server, _ := r.processes(dir)
 	switch {
 	case !server.Known():
-		return r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
+		return nil, r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
 	case server.Value.Running:
-		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
+		return nil, r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	}
-	return nil
+	return r.stoppedContainer()
 }

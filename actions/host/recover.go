@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -55,6 +56,13 @@ func RecoverLines(facts Facts) []string {
 func recoverArgs(facts Facts) [][]string {
 	var out [][]string
 	for _, r := range recoveries[facts.Flavour] {
+		if facts.contained { // no script passes on the container's arguments, and its helper has no network
+			if !slices.Contains(r.argv, "--wsrep-recover") {
+				continue
+			}
+			r.argv = append(slices.Insert(slices.Clone(r.argv), 2, "{arguments}"), "--skip-networking",
+				"--socket=/tmp/recovery.sock", "--pid-file=/tmp/recovery.pid") // it is the entrypoint that prepares /run
+		}
 		named := facts.DefaultsFile + facts.GroupSuffix
 		if named != "" && (!r.files || r.evaluates && !plainWord(named)) {
 			continue
@@ -74,12 +82,13 @@ func recoverArgs(facts Facts) [][]string {
 // fails unless the server is proven stopped.
 func Recover(ctx context.Context, w Transport, name string, facts Facts, line func(string)) (Position, error) {
 	none := Position{Seqno: -1}
-	if err := provenStopped(ctx, w, name, facts); err != nil {
+	stopped, err := provenStopped(ctx, w, name, facts)
+	if err != nil {
 		return none, err
 	}
 	var last error = &Error{Host: name, Kind: NoTransport, Text: "the server type is not known"}
 	for _, argv := range recoverArgs(facts) {
-		out, err := w.Run(ctx, name, Command{Argv: argv, Timeout: recoverTimeout, OnLine: line})
+		out, err := w.Run(ctx, name, Command{Argv: argv, Timeout: recoverTimeout, OnLine: line, stopped: stopped})
 		if kindOf(err) == Missing || facts.Flavour == model.FlavourPXC && refusedToRun(err) {
 			last = err
 			continue

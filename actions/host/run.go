@@ -1,6 +1,7 @@
 package host
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,6 +26,10 @@ type Command struct {
 	As string
 	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
 	OnLine func(string)
+
+	runtime bool                 // Argv is a command line of docker or podman
+	stopped *container.Container // if set, it runs in a helper for this one, even if that was started meanwhile
+	volume  string               // NAME:PATH of one more volume for the helper
 }
 
 // DefaultTimeout applies to read-only commands.
@@ -52,7 +58,15 @@ type Output struct {
 // password. On timeout or cancellation the local process gets SIGTERM, then SIGKILL five seconds later; a remote
 // process keeps running unless the prefix uses {limit}. The error is an *Error or the context's.
 func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, error) {
+	if c.stopped != nil {
+		return w.engine(name).runInHelper(ctx, c.stopped, c)
+	}
 	out, err := w.runOnce(ctx, name, c)
+	if e := w.engine(name); e != nil && kindOf(err) == ContainerStopped && !w.exact {
+		if stopped, _ := e.inspect(ctx); stopped != nil && noHelper(stopped) == "" {
+			return e.runInHelper(ctx, stopped, c)
+		}
+	}
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Denied && !e.Begun && w.OnDenied != nil {
 		w.OnDenied(c)
 	}
@@ -67,10 +81,8 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	if !w.PerHost() && !isLocalHost(ctx, name) {
 		return nil, &Error{Host: name, Kind: BadName, Text: "host_command has no {host}, so it runs commands on this host, which is a different one"}
 	}
-	if w.bundle != nil {
-		if out, ok, err := w.bundle.run(ctx, w, name, c); ok {
-			return out, err
-		}
+	if out, ok, err := w.runShared(ctx, name, c); ok {
+		return out, err
 	}
 	limit := c.timeout()
 	if w.has(limitMark) {
@@ -96,6 +108,17 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	}
 	f := failure{transport: w, host: name, command: c, out: out, err: err, timedOut: bounded.Err() != nil, killed: killed}
 	return out, f.explain()
+}
+
+// runShared runs a command together with others. ok is false if it must be run on its own.
+func (w Transport) runShared(ctx context.Context, name string, c Command) (out *Output, ok bool, err error) {
+	if w.visit != nil {
+		out, ok, err = w.visit.run(ctx, w, name, c)
+	}
+	if !ok && w.bundle != nil {
+		return w.bundle.run(ctx, w, name, c)
+	}
+	return out, ok, err
 }
 
 func newCmd(argv []string, streams *captures) *exec.Cmd {
@@ -177,6 +200,7 @@ type failure struct {
 	out              *Output
 	err              error
 	timedOut, killed bool
+	inner            bool // the exit code and the output are the command's own, not those of what leads to it
 }
 
 // Reserved exit codes: ssh uses 255, shells and container runtimes 126 and 127, timeout(1) 124.
@@ -223,18 +247,20 @@ func (f *failure) classify(e *Error, code int) {
 		}
 	}
 	reach, lost := findSign(stderr, reachSigns)
-	container, gone := findSign(stderr, containerSigns)
+	runtime, gone := findSign(stderr+f.runtimeRemark(), containerSigns)
+	viaRuntime := f.transport.program() == directProgram || f.transport.InContainer() || f.command.runtime
 	denied, refused := findSign(stderr, deniedSigns)
 	_, missing := findSign(stderr, missingSigns)
 	switch {
-	case code == exitSSH && f.transport.program() == shellProgram:
+	case gone && viaRuntime && !f.inner:
+		e.Kind, e.Begun = cmp.Or(runtime.kind, Unreachable), false
+		hint(runtime)
+	case code == exitSSH && f.transport.program() == shellProgram && !f.inner:
 		// Without a known connection error, the command may have started.
 		e.Kind, e.Begun = Unreachable, !lost
 		hint(reach)
 	case (code == exitTimeout || code == exitKilled) && f.transport.has(limitMark) && f.out.Took >= f.command.timeout():
 		e.Kind = TimeOut
-	case gone && f.transport.program() == directProgram:
-		e.Kind, e.Begun = cmp.Or(container.kind, Unreachable), false
 	case code == exitNotFound, code == exitNotRun && missing:
 		e.Kind, e.Begun = Missing, false
 	case code == exitNotRun, refused:
@@ -247,6 +273,14 @@ func (f *failure) classify(e *Error, code int) {
 
 // kubectlsExit is what kubectl adds after a failed command's own error.
 const kubectlsExit = "command terminated with exit code"
+
+// runtimeRemark returns the error that docker prints to stdout when it cannot start a program in a container.
+func (f *failure) runtimeRemark() string {
+	if !bytes.HasPrefix(f.out.Stdout, []byte("OCI runtime exec failed")) {
+		return ""
+	}
+	return string(f.out.Stdout)
+}
 
 // lastLine returns the last non-empty line of stderr, or else of stdout.
 func lastLine(out *Output) string {

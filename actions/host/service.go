@@ -89,6 +89,8 @@ type Service struct {
 
 	scriptOnly bool // PXC without a bootstrap unit; see scriptArgv
 	unitActive bool
+	engine     *engine // set if the server is the command of a container
+	paused     bool    // that container
 }
 
 // Steps returns the commands of an operation, in order.
@@ -98,6 +100,9 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	}
 	if op == Restart && (len(s.Custom[Stop]) > 0 || len(s.Custom[Start]) > 0 || s.scriptOnly && !s.unitActive) {
 		return s.stopAndStart()
+	}
+	if steps := s.runtimeSteps(op); steps != nil {
+		return steps, nil
 	}
 	words, unit := s.defaultArgv(op), s.unit()
 	if words == nil || unit == "" {
@@ -161,6 +166,8 @@ func (s *Service) stopAndStart() ([]Step, error) {
 type Step struct {
 	Command
 	Local bool // it contains {host} and runs locally
+
+	way *Transport // to the host of a container
 }
 
 func step(op Operation, argv ...string) Step {
@@ -193,7 +200,11 @@ func (s *Service) noDefaultReason() string {
 
 // Route returns the transport and command that run the step for a host.
 func (s *Step) Route(w Transport, name string) (Transport, Command, error) {
+	if s.way != nil {
+		return *s.way, s.Command, nil
+	}
 	if !s.Local {
+		w.exact = true
 		return w, s.Command, nil
 	}
 	if why := CheckName(name); why != "" {

@@ -18,6 +18,9 @@ const (
 	limitMark = "{limit}" // how long the command may take, in whole seconds
 )
 
+// ContainerMark stands for the name of a node's container in a prefix that galeratop has made itself.
+const ContainerMark = "{container}"
+
 // Placeholders lists the placeholders allowed in a prefix or service command.
 var Placeholders = []struct{ Mark, Meaning string }{
 	{hostMark, "the node's host"},
@@ -32,7 +35,12 @@ type Transport struct {
 	Through Through
 	// OnDenied, if set, is told of each command that the host would not start. Calls may be concurrent.
 	OnDenied func(Command)
-	bundle   *bundle // if nil, each command logs in separately
+	// Containers maps a host to the name of its container, which replaces ContainerMark in the prefix.
+	Containers map[string]string
+
+	bundle *bundle // if nil, each command logs in separately
+	visit  *visit  // if nil, each command enters the container separately
+	exact  bool    // no helper stands in for a stopped container
 }
 
 // Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the
@@ -101,13 +109,16 @@ func (w Transport) Argv(name string, c Command) ([]string, error) {
 			return nil, &Error{Host: name, Kind: BadName, Text: why}
 		}
 	}
+	if w.has(ContainerMark) && w.Containers[name] == "" {
+		return nil, &Error{Host: name, Kind: BadName, Text: "its container is unknown: add it to seeds and containers in config.toml"}
+	}
 	words, why := w.escape(c.Argv)
 	if why != "" {
 		return nil, &Error{Host: name, Kind: BadName, Text: why}
 	}
 	argv := make([]string, 0, len(w.Prefix)+len(words))
 	for _, word := range w.Prefix {
-		argv = append(argv, fill(word, name, c.timeout()))
+		argv = append(argv, w.fill(word, name, c.timeout()))
 	}
 	if w.makesRoot() && plainWord(c.As) {
 		argv = append(argv, "-u", c.As)
@@ -126,6 +137,10 @@ func (w Transport) makesRoot() bool {
 		}
 	}
 	return false
+}
+
+func (w Transport) fill(word, name string, limit time.Duration) string {
+	return fill(strings.ReplaceAll(word, ContainerMark, w.Containers[name]), name, limit)
 }
 
 func fill(word, name string, limit time.Duration) string {

@@ -22,6 +22,10 @@ type Unit struct {
 	Arguments []Argument `json:"arguments,omitempty"`
 	// Script is a custom start script, which may add unknown options.
 	Script string `json:"script,omitempty"`
+	// Command says whose command line the arguments are where there is no unit: "the container db1".
+	Command string `json:"command,omitempty"`
+	// Contained means that this is a container's, which cannot be changed but by creating the container anew.
+	Contained bool `json:"contained,omitempty"`
 }
 
 // Argument is an option on the server's command line.
@@ -30,6 +34,8 @@ type Argument struct {
 	From string `json:"from"` // where it is set
 	// Transient means it is set for a single start, and remains only after an interruption.
 	Transient bool `json:"passing,omitempty"`
+
+	variable string // of a container's environment that stands for it
 }
 
 // bootstraps reports whether the option bootstraps a cluster. The server also accepts unambiguous abbreviations.
@@ -39,6 +45,9 @@ func (a *Argument) bootstraps() bool {
 	return abbreviates(name, "wsrep_new_cluster", "wsrep_ne") && (on || !known) ||
 		abbreviates(name, "wsrep_cluster_address", "wsrep_cluster_a") && settings.IsBootstrapAddress(unquoted(value))
 }
+
+// cause returns what somebody has written to pass the option.
+func (a *Argument) cause() string { return cmp.Or(a.variable, a.Text) }
 
 func abbreviates(name, whole, least string) bool {
 	return strings.HasPrefix(whole, name) && strings.HasPrefix(name, least)
@@ -52,6 +61,17 @@ func (u *Unit) BootstrapArgument() *Argument {
 		}
 	}
 	return nil
+}
+
+// Cure says how to keep the next start from bootstrapping.
+func (u *Unit) Cure() string {
+	switch {
+	case u.BootstrapArgument() == nil || u.Command == "":
+		return "correct that first"
+	case u.Contained:
+		return "create its container anew, on the same volumes, without " + u.BootstrapArgument().cause()
+	}
+	return "start it without " + u.BootstrapArgument().cause() + " next time"
 }
 
 // OwnUnit returns the database unit this process runs in, as in ExecStartPre, or "".
@@ -86,6 +106,7 @@ func StartedUnit(own map[Operation][]string) string {
 
 // WithUnit adds the unit's server arguments to the facts, except those that BootstrapArgument reports.
 func (f Facts) WithUnit(u *Unit) Facts {
+	f.contained, f.Arguments = u.Contained, slices.Clip(f.Arguments)
 	for i := range u.Arguments {
 		a := &u.Arguments[i]
 		switch name, value := readOption(strings.TrimPrefix(a.Text, "--")); {
@@ -118,6 +139,15 @@ func ReadUnit(ctx context.Context, w Transport, name string, facts Facts) Part[U
 
 // unit reads the server's unit, including drop-ins and environment files.
 func (r *reader) unit() Part[Unit] {
+	if c, err := r.container(); err != nil {
+		return unknownErr[Unit](err)
+	} else if c != nil {
+		return known(containerUnit(c))
+	}
+	return r.hostUnit()
+}
+
+func (r *reader) hostUnit() Part[Unit] {
 	names := units[r.facts.Flavour]
 	if r.facts.Unit != "" {
 		names = []string{r.facts.Unit}

@@ -17,7 +17,7 @@ func (r *reader) withoutUnit() Part[Unit] {
 			return unknownErr[Unit](err)
 		}
 	}
-	var u Unit
+	u := r.runningUnit()
 	for _, v := range env {
 		u.Arguments = append(u.Arguments, v.arguments()...)
 	}

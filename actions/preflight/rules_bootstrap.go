@@ -13,6 +13,27 @@ const (
 	doNotStart        = "Do not start or restart this node, and keep configuration management from doing so."
 )
 
+// byCommand reports whether a command line that no unit makes is what bootstraps.
+func (c *analysis) byCommand() bool {
+	unit := &c.State.Unit.Value
+	return unit.Command != "" && unit.BootstrapArgument() != nil && !unit.BootstrapArgument().Transient
+}
+
+func (c *analysis) bootstrapPlace() string {
+	if c.byCommand() {
+		return "command"
+	}
+	return "option files"
+}
+
+// cure says how to make the start join.
+func (c *analysis) cure() string {
+	if unit := &c.State.Unit.Value; c.byCommand() {
+		return "For " + c.Name + " to join, " + unit.Cure() + "; wsrep_cluster_address must list the members."
+	}
+	return fmt.Sprintf(writeMembers, c.Name)
+}
+
 // refused reports whether Galera is certain to refuse the bootstrap because safe_to_bootstrap is 0.
 func (c *analysis) refused() bool {
 	why, _ := c.bootstraps()
@@ -28,7 +49,7 @@ func bootstrapRefused(c *analysis) *Verdict {
 	v := &Verdict{
 		Kind: Refused, Reason: "not-safe",
 		Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: Galera refuses to bootstrap from a node that did not leave last",
-		Do:   []string{fmt.Sprintf(writeMembers, c.Name)},
+		Do:   []string{c.cure()},
 	}
 	if byHand {
 		v.Do = []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it."}
@@ -47,7 +68,7 @@ func secondCluster(c *analysis) *Verdict {
 	v := &Verdict{
 		Kind: SecondCluster, Reason: "others-alive",
 		Text: why + ", while others are alive (" + alive + "): the node would bootstrap a second cluster and take writes there",
-		Do:   []string{doNotStart, fmt.Sprintf(writeMembers, c.Name)},
+		Do:   []string{doNotStart, c.cure()},
 	}
 	switch _, known, evidence := c.safe(); {
 	case !known:
@@ -74,7 +95,7 @@ func bootstrapPeersUnknown(c *analysis) *Verdict {
 		v.Do = append(v.Do, "Name the other members on the command line.")
 	}
 	if _, byHand := c.bootstraps(); !byHand {
-		v.Do = append(v.Do, fmt.Sprintf(writeMembers, c.Name))
+		v.Do = append(v.Do, c.cure())
 	}
 	return v
 }
@@ -155,7 +176,7 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 		// Only an address that skips the check comes here.
 		return &Verdict{
 			Kind: LosesWrites, Reason: "not-safe", Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: it did not leave last, so another node has newer data",
-			Do: []string{startMostAdvanced, fmt.Sprintf(writeMembers, c.Name)},
+			Do: []string{startMostAdvanced, c.cure()},
 		}
 	}
 	return rightBootstrap(c, why+", no other member is alive, and "+evidence, byHand)
@@ -166,7 +187,7 @@ func rightBootstrap(c *analysis, text string, byHand bool) *Verdict {
 	v := &Verdict{Kind: Bootstrap, Reason: "left-last", Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
 	if !byHand {
 		v.Code = CodeConsent
-		v.Do = append(v.Do, "Then remove this from the option files: the next restart would bootstrap again. "+fmt.Sprintf(writeMembers, c.Name))
+		v.Do = append(v.Do, "Then remove this from the "+c.bootstrapPlace()+": the next restart would bootstrap again. "+c.cure())
 	}
 	return v
 }

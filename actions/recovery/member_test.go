@@ -119,7 +119,7 @@ func TestASingleNode(t *testing.T) {
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
 		{"and ignores a stop, without systemd", oneStopped(), func(t fixture) {
-			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: map[host.Operation][]string{host.Kill: {"end-it"}}}
+			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: ownCommands}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.IgnoredStop = map[string]bool{"db3:3306": true}
 		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
@@ -130,7 +130,7 @@ func TestASingleNode(t *testing.T) {
 		{"it is frozen, where nothing would continue it", oneStopped(), func(t fixture) {
 			r := t.running(3)
 			r.State.Server.Value.Frozen = true
-			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: map[host.Operation][]string{host.Kill: {"end-it"}}}
+			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: ownCommands}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
 		{"its host cannot be read", oneStopped(), func(t fixture) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
@@ -156,3 +156,5 @@ func TestEverySituationHasAName(t *testing.T) {
 		seen[s.ID] = true
 	}
 }
+
+var ownCommands = map[host.Operation][]string{host.Kill: {"end-it"}, host.Start: {"start-it"}}

@@ -257,6 +257,9 @@ func (t *progress) takeDown() Move {
 	if started := t.runsOf(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
+	if refused := t.oneWay(); refused != nil {
+		return *refused
+	}
 	calm := t.whenQuiet(Move{Kind: Act})
 	if calm.Kind != Act {
 		return calm
@@ -285,6 +288,25 @@ func (t *progress) takeDown() Move {
 		return t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
 	}
 	return t.hostAction(service.Stop)
+}
+
+// oneWay holds the procedure up, before anything is drained, if any node that is still to be stopped might not start again.
+func (t *progress) oneWay() *Move {
+	for _, member := range t.order.Nodes {
+		n := member.in(t.Snapshot)
+		if n == nil || !n.Up() || !slices.Contains(t.left, member.Name) {
+			continue
+		}
+		o := t.hostOrder(service.Stop)
+		o.Node = n.ID
+		switch found := service.StartsAgain(t.Snapshot, o); {
+		case found.Verdict == actions.Failed:
+			return &Move{Kind: Refused, Code: found.Code, Node: member.Name, Why: member.Name + " could not be started again: " + found.Evidence}
+		case found.Verdict != actions.Met && t.Hosts.Known():
+			return new(t.wait("plan-refused", "not known whether "+member.Name+" could be started again: "+found.Evidence))
+		}
+	}
+	return nil
 }
 
 // minDowntime is the shortest time for which a restarted node is away.

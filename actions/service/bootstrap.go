@@ -21,7 +21,7 @@ var bootstrapChecks = []hostCheck{
 }
 
 var bootstrapTask = task{
-	lines: func(c *hostCase) ([]string, error) { return c.commands(host.Bootstrap) },
+	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
 	run:   runOperation(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
 	checks: slices.Concat(bootstrapChecks, []hostCheck{isSafe}),
 }

@@ -62,7 +62,7 @@ func doesNotBootstrap(c *hostCase) actions.Check {
 	case !founds.Known():
 		return actions.Unproven(text, founds.Unknown).RefusedAs("bootstrap-unknown")
 	case founds.Value != "":
-		return actions.Require(false, text, founds.Value+": correct that first").RefusedAs("would-bootstrap")
+		return actions.Require(false, text, founds.Value+": "+c.state().Unit.Value.Cure()).RefusedAs("would-bootstrap")
 	}
 	return actions.Require(true, text, "its option files and its host were checked")
 }

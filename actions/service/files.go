@@ -241,6 +241,9 @@ var recoverTask = task{
 func (c *hostCase) facts() host.Facts {
 	_, facts := c.hosts.Of(c.node)
 	facts.Flavour = c.reading().Flavour
+	if unit := &c.state().Unit.Value; unit.Contained {
+		return facts.WithUnit(unit)
+	}
 	return facts
 }
 

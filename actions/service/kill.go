@@ -15,7 +15,7 @@ import (
 var killRow = &hostRow{
 	id: Kill, name: "Kill the server", title: "Kill the server of {node}",
 	about: "kills a hung server that ignores a normal stop, like a crash", level: actions.LevelNode,
-	checks: []hostCheck{serverRuns, hangs, quorumKept},
+	checks: []hostCheck{serverRuns, hangs, quorumKept, startsAgain},
 	tasks: []task{{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
 		run:   runOperation(host.Kill), verify: wasKilled,
@@ -62,7 +62,7 @@ func wasKilled(c *hostCase) (actions.Stage, string) {
 	switch {
 	case !c.reading().At.After(c.startedAt) || !now.Known():
 		return actions.Verifying, "not known yet whether its process is gone"
-	case now.Value.Running && now.Value.PID == was:
+	case now.Value.Running && now.Value.SameRun(&c.subject.initial.State.Server.Value):
 		if why := c.failed(); why != "" {
 			return actions.Wrong, "its server is still running, as process " + was + ": " + why
 		}

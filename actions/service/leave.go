@@ -141,7 +141,8 @@ func (c *hostCase) stopPosition() string {
 // rejoined verifies that the server runs as a new process and is Synced.
 func rejoined(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.initial.State.Server.Value.PID, &c.reading().State.Server
-	if c.reading().At.After(c.startedAt) && now.Known() && now.Value.Running && now.Value.PID == was {
+	same := now.Value.SameRun(&c.subject.initial.State.Server.Value)
+	if c.reading().At.After(c.startedAt) && now.Known() && now.Value.Running && same {
 		if why := c.failed(); why != "" {
 			return actions.Wrong, "its server was not restarted, it is still process " + was + ": " + why
 		}

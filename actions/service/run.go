@@ -95,9 +95,8 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if reason := c.changedOnHost(); reason != "" {
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: "not run: " + reason}
 	}
-	name, facts := c.hosts.Of(c.node)
-	facts.Flavour = c.reading().Flavour
-	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: facts}
+	name, _ := c.hosts.Of(c.node)
+	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: c.facts()}
 	subject.begin(r.Runner.Options.Clock())
 	r.Runner.TrackReadings(subject.order.Node, subject)
 	out := w.outcome(w.runTask(ctx, &row.tasks[step]))
@@ -172,6 +171,7 @@ func (c *hostCase) changedOnHost() string {
 	}{
 		{"the data directory", was.State.DataDir.Value.Path, now.State.DataDir.Value.Path},
 		{"the server's process", was.State.Server.Value.PID, now.State.Server.Value.PID},
+		{"the last start", was.State.Server.Value.Since, now.State.Server.Value.Since},
 		{"grastate.dat", describeGrastate(was.State), describeGrastate(now.State)},
 	} {
 		if part.was != part.now {

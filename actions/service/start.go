@@ -23,7 +23,7 @@ func certificatesValid(c *hostCase) actions.Check { return nodes.CertificatesVal
 
 // startTask starts the server and watches it join.
 var startTask = task{
-	lines: func(c *hostCase) ([]string, error) { return c.commands(host.Start) },
+	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Start) },
 	run:   runOperation(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
 }
 
@@ -40,7 +40,7 @@ var serviceRows = []*hostRow{
 	{
 		id: Stop, name: "Stop through the service", title: "Stop the server of {node} through its service",
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
-		checks: leaveChecks, effects: leaveEffects,
+		checks: append(slices.Clone(leaveChecks), startsAgain), effects: leaveEffects,
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Stop) },
 			run:   runOperation(host.Stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
@@ -53,7 +53,10 @@ var serviceRows = []*hostRow{
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
-		checks: slices.Concat(leaveChecks, []hostCheck{doesNotBootstrap, noLeftovers, runningNotDiverged, donorFree, comesBackByIST, noDowngrade, serverComplete, protocolCompatible}),
+		checks: slices.Concat(leaveChecks, []hostCheck{
+			doesNotBootstrap, survivesRestart, noLeftovers, runningNotDiverged, donorFree, comesBackByIST, noDowngrade, serverComplete,
+			protocolCompatible,
+		}),
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -25,6 +26,8 @@ type Options struct {
 	Unit         string // the server's service unit; "" for the defaults
 	// Environ is this process's environment if it runs inside that unit; otherwise nil.
 	Environ []string
+	// ByHand means that nothing is configured to start the server; see host.Facts.
+	ByHand bool
 	// Names lists a remote node's host names and addresses; nil for a local node.
 	Names []string
 	// Known lists members' SQL addresses (host:port), in addition to wsrep_cluster_address.
@@ -48,7 +51,7 @@ type Options struct {
 // Collect gathers all facts.
 func Collect(ctx context.Context, o Options) *preflight.Facts {
 	f := &preflight.Facts{Bootstrapping: o.Bootstrapping, AcceptSST: o.AcceptSST, Guard: o.Guard}
-	facts := host.Facts{DefaultsFile: o.DefaultsFile, Unit: o.Unit, Environ: o.Environ}
+	facts := host.Facts{DefaultsFile: o.DefaultsFile, Unit: o.Unit, Environ: o.Environ, ByHand: o.ByHand}
 	installed, err := host.Installed(ctx, o.Transport, o.Host)
 	if err != nil {
 		f.Options.Unknown = err.Error()
@@ -143,13 +146,22 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	}
 	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
-		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.isClientAddress(ctx, seed) {
+		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.isClientAddress(ctx, seed) && !o.isContainerName(seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
 		}
 	}
 	o.probe(ctx, f.Peers)
 	o.otherPorts(ctx, f, seeds)
 	o.positions(ctx, f.Peers, me.flavour)
+}
+
+// isContainerName reports whether a node's address is only the name of its container.
+func (o *Options) isContainerName(address string) bool {
+	if o.Hosts == nil || !o.Hosts.Transport.NamesContainers() {
+		return false
+	}
+	name, _ := o.Hosts.Of(&model.Node{Address: address})
+	return strings.HasPrefix(address, name+":")
 }
 
 // seeds returns the SQL addresses known before any query, including the node's own if it is running. It also adds the
@@ -171,7 +183,7 @@ func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *identity, p
 			seeds = append(seeds, seed)
 		}
 	}
-	if f.State.Server.Known() && f.State.Server.Value.Running {
+	if f.State.Server.Known() && f.State.Server.Value.Running && !o.Transport.InContainer() {
 		seeds = append(seeds, me.clientAddress(values))
 	}
 	return seeds

@@ -1,0 +1,163 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// runtimeVerbs are the arguments of docker and podman, before the container's name. A shutdown gets as long as the packages'
+// units give it. Kill is a stop too, because no restart policy undoes that.
+var runtimeVerbs = map[Operation][]string{
+	Start: {"start"}, Stop: {"stop", "-t", "900"}, Restart: {"restart", "-t", "900"}, Kill: {"stop", "-t", "0"},
+	Status: {"container", "inspect", "--format={{.State.Status}}"},
+}
+
+// ContainerService returns the service of a node whose commands run through docker exec or podman exec, and else nil. It
+// asks nothing.
+func ContainerService(w Transport, name string, own map[Operation][]string) *Service {
+	e := w.engine(name)
+	if e == nil {
+		return nil
+	}
+	return &Service{Init: NoInit, Custom: own, engine: e}
+}
+
+// runtimeSteps returns the default steps for a container, or nil.
+func (s *Service) runtimeSteps(op Operation) []Step {
+	if s.engine == nil {
+		return nil
+	}
+	if op == Bootstrap { // see prepare
+		steps, _ := s.Steps(Start)
+		return steps
+	}
+	verbs := [][]string{runtimeVerbs[op]}
+	switch {
+	case verbs[0] == nil:
+		return nil
+	case s.paused && op != Start && op != Status: // podman stops no paused container
+		verbs = slices.Insert(verbs, 0, []string{"unpause"})
+	}
+	var steps []Step
+	for _, verb := range verbs {
+		c := Command{Argv: append(s.engine.argv(verb...), s.engine.name), Timeout: timeouts[op], runtime: true}
+		steps = append(steps, Step{Command: c, Local: s.engine.at == "", way: &s.engine.way})
+	}
+	return steps
+}
+
+// Preparations says what Do does to the files of a stopped container before the commands of an operation.
+func (s *Service) Preparations(op Operation) []string {
+	if s == nil || s.engine == nil || op != Start && op != Bootstrap {
+		return nil
+	}
+	lines := []string{"after a crash: recover its position, and write that to grastate.dat"}
+	if op == Bootstrap && len(s.Custom[Bootstrap]) == 0 {
+		lines = append(lines, "write a gvwstate.dat that lists only this node, and is removed after a minute if unused")
+	}
+	return lines
+}
+
+// prepare does what a package's unit does before a start, and an image does not.
+func (s *Service) prepare(ctx context.Context, w Transport, name string, op Operation, facts Facts, line func(string)) error {
+	if s.Preparations(op) == nil {
+		return nil
+	}
+	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	state := &State{DataDir: r.dataDir(r.options())}
+	if r.files(state); !state.Grastate.Known() {
+		return r.refuse("grastate-unknown", state.Grastate.Unknown)
+	}
+	dir := state.DataDir.Value.Path
+	if g := state.Grastate.Value; g != nil && g.HasHistory() && !g.Exact() && !slices.Contains(state.Leftovers.Value, "sst_in_progress") {
+		if err := writePosition(ctx, w, name, facts, dir, g.UUID, line); err != nil {
+			return err
+		}
+	}
+	if op != Bootstrap || len(s.Custom[Bootstrap]) > 0 {
+		return nil
+	}
+	return (&reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}).writeView(dir)
+}
+
+// writePosition puts the recovered position into grastate.dat, since the command of a container cannot be given it. Without
+// that, a crashed node would need an SST, or would bootstrap as if it had no data.
+func writePosition(ctx context.Context, w Transport, name string, facts Facts, dir, history string, line func(string)) error {
+	at, err := Recover(ctx, w, name, facts, line)
+	if err != nil || !at.Exact() || at.UUID != history {
+		return err
+	}
+	change := Change{
+		Argv: []string{"sed", "-i", "-e", "s/^seqno:.*/seqno:   " + strconv.FormatInt(at.Seqno, 10) + "/", path.Join(dir, grastateFile)},
+		dir:  dir, files: []string{grastateFile}, limit: changeTimeout,
+	}
+	return change.Apply(ctx, w, name, facts, line)
+}
+
+// viewScript writes a saved view that makes the node Primary at its next start (pc.recovery). The server replaces it at once,
+// so it bootstraps only that one time. If no server has done so after a minute, the script takes it back; it runs in a
+// detached helper, and so does that without galeratop too.
+const viewScript = `f=$1/gvwstate.dat; unused() { grep -qsx "view_id: 3 $2 1" "$f"; }
+trap 'unused "$@" && rm -f "$f"' EXIT; trap exit TERM INT HUP
+rm -f "$f"; set -C; umask 022
+printf 'my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\nmember: %s 0\n#vwend\n' "$2" "$2" "$2" >"$f" || exit
+n=0; while [ $n -lt 60 ] && unused "$@"; do sleep 1; n=$((n + 1)); done`
+
+func (r *reader) writeView(dir string) error {
+	c, err := (&Change{dir: dir}).checkStopped(r)
+	if c == nil {
+		return cmp.Or(err, r.refuse("no-container", "its container has been replaced"))
+	}
+	options, _, _ := r.printOptions()
+	provider := model.ProviderOptions(ParseFileOptions(options)["wsrep_provider_options"])
+	if on, set := model.ParseBool(provider["pc.recovery"]); set && !on {
+		return r.refuse("no-pc-recovery", "pc.recovery is off, so its container cannot be bootstrapped: turn it on, or set bootstrap in config.toml")
+	}
+	var id [16]byte
+	_, _ = rand.Read(id[:])
+	member := fmt.Sprintf("%x-%x-%x-0000-%x", id[:4], id[4:6], id[6:8], id[10:]) // the fourth part counts restarts
+	e := r.transport.engine(r.host)
+	argv := append(e.helper(c, "--detach"), "sh", "-c", viewScript, "sh", dir, member)
+	if _, err := e.way.Run(r.ctx, e.at, Command{Argv: argv, Timeout: changeTimeout, runtime: true}); err != nil {
+		return err
+	}
+	for end := time.Now().Add(DefaultTimeout); time.Now().Before(end); r.pause() {
+		if _, err = r.run("grep", "-q", member, path.Join(dir, viewFile)); kindOf(err) != Failed {
+			break
+		}
+	}
+	return err
+}
+
+// awaitServer waits until the server of a container that was just started listens, as systemctl start does.
+func (s *Service) awaitServer(ctx context.Context, w Transport, name string, op Operation, facts Facts) error {
+	starts := op == Start || op == Restart || op == Bootstrap && len(s.Custom[Bootstrap]) == 0
+	if s.engine == nil || !starts {
+		return nil
+	}
+	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	port := model.ParseNum(r.options().Value.Values["port"]).Or(3306)
+	const script = `until grep -qsE ":$1 0+:0000 0A" /proc/net/tcp /proc/net/tcp6; do sleep 1; done`
+	w.exact = true
+	_, err := w.Run(ctx, name, Command{Argv: []string{"sh", "-c", script, "sh", fmt.Sprintf("%04X", port)}, Timeout: timeouts[op]})
+	if err == nil || ctx.Err() != nil || IsUnreachable(err) {
+		return err
+	}
+	return &Error{Host: name, Kind: Failed, Command: "the server", Exit: 1, Begun: true, Text: "its container ended before it was ready"}
+}
+
+// copyVolume returns the name of the volume that a copy goes to if its place would be lost with the helper, or "".
+func (d *Data) copyVolume(stamp string) string {
+	if d.Container == "" {
+		return ""
+	}
+	return d.Container + ".galeratop-" + stamp
+}

@@ -1,0 +1,243 @@
+package host
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"io"
+	"path"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/host/container"
+)
+
+// A stopped container runs no commands. They run in a helper instead: a short-lived container of the same image with the
+// same volumes and no network.
+
+// engine is docker or podman, for one node's container.
+type engine struct {
+	way     Transport // to the host that it runs on
+	at      string    // that host; "" for this one
+	program []string  // with the options that come before a verb
+	name    string    // of the container
+}
+
+// engine returns nil unless commands run through docker exec or podman exec.
+func (w Transport) engine(name string) *engine {
+	runtime, target := w.container()
+	first := slices.IndexFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "docker" || path.Base(word) == "podman" })
+	if len(target) != 1 || first < 0 || w.Through != nil || CheckName(name) != "" {
+		return nil
+	}
+	e := &engine{way: Transport{Prefix: runtime.Prefix[:first:first], OnDenied: w.OnDenied}, name: w.fill(target[0], name, 0)}
+	for _, word := range runtime.Prefix[first:] {
+		e.program = append(e.program, w.fill(word, name, 0))
+	}
+	if e.way.PerHost() {
+		e.at = name
+	}
+	if CheckName(e.name) != "" {
+		return nil
+	}
+	return e
+}
+
+func (e *engine) argv(words ...string) []string { return slices.Concat(e.program, words) }
+
+func (e *engine) run(ctx context.Context, words ...string) ([]byte, error) {
+	out, err := e.way.Run(ctx, e.at, Command{Argv: e.argv(words...), runtime: true})
+	if err != nil {
+		return nil, err
+	}
+	return out.Stdout, nil
+}
+
+func (e *engine) inspect(ctx context.Context) (*container.Container, error) {
+	text, err := e.run(ctx, "container", "inspect", e.name)
+	if err != nil {
+		return nil, err
+	}
+	return container.Parse(text)
+}
+
+// InspectContainer asks docker or podman about a node's container.
+func InspectContainer(ctx context.Context, w Transport, name string) (*container.Container, error) {
+	e := w.engine(name)
+	if e == nil {
+		return nil, &Error{Host: name, Kind: BadName, Text: "it is not a container of docker or podman"}
+	}
+	return e.inspect(ctx)
+}
+
+// helper returns the command line that runs a command in a helper, which follows it. Of the environment it passes on only
+// what finds programs and option files: the rest may be secret.
+func (e *engine) helper(c *container.Container, options ...string) []string {
+	// Under SELinux, a private volume is open to its own container only.
+	argv := e.argv("run", "--rm", "--network=none", "--no-healthcheck", "--security-opt=label=disable", "--volumes-from="+c.ID)
+	for _, option := range [][2]string{{"--user=", c.User}, {"--hostname=", c.Hostname}, {"--userns=", c.UserMap}} {
+		if option[1] != "" {
+			argv = append(argv, option[0]+option[1])
+		}
+	}
+	for _, name := range []string{"PATH", "TZ", "MYSQL_HOME", "MARIADB_HOME", "MYSQL_GROUP_SUFFIX", "MARIADB_GROUP_SUFFIX"} {
+		if value := c.Env[name]; value != "" {
+			argv = append(argv, "--env="+name+"="+value)
+		}
+	}
+	return slices.Concat(argv, options, []string{"--entrypoint=env", c.Image})
+}
+
+// noHelper returns why no helper can stand in for a container, or "".
+func noHelper(c *container.Container) string {
+	switch {
+	case c.IsHost():
+		return "the server is not its command"
+	case c.Image == "":
+		return "it has no image"
+	case c.UserMap != "" && c.UserMap != "host":
+		return "it has a user namespace of its own"
+	}
+	return ""
+}
+
+// readerName names helpers that only read; any other may run a server.
+const readerName = "galeratop-read-"
+
+// runInHelper runs a command in a helper of its own.
+func (e *engine) runInHelper(ctx context.Context, c *container.Container, command Command) (*Output, error) {
+	var options []string
+	if command.volume != "" {
+		options = append(options, "--volume="+command.volume)
+	}
+	inner := Line(command.Argv)
+	argv := append(e.helper(c, options...), command.Argv...)
+	out, err := e.way.Run(ctx, e.at, Command{Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, runtime: true})
+	if failed, ok := err.(*Error); ok { //nolint:errorlint // it is changed, so it must not be a wrapped one
+		failed.Host, failed.Command = e.name, inner
+	}
+	return out, err
+}
+
+// visit is one look into a container. Its commands share a shell, since starting a process there costs far more than they
+// do. The shell ends when nothing has been asked for a moment, or with this process.
+type visit struct {
+	mutex     sync.Mutex
+	container *container.Container // as of the shell's start
+	shell     *Session
+	idle      *time.Timer
+	single    bool // the shell did not work
+}
+
+const visitIdle = time.Second
+
+// Visiting returns a transport on which commands in a container share a shell. Use it for one host and one context only.
+func (w Transport) Visiting() Transport {
+	if w.visit == nil && w.InContainer() {
+		w.visit = &visit{}
+	}
+	return w
+}
+
+// look returns the container, which it inspects once for each shell. The caller holds the mutex.
+func (v *visit) look(ctx context.Context, e *engine) (_ *container.Container, err error) {
+	if v.container == nil {
+		v.container, err = e.inspect(ctx)
+	}
+	return v.container, err
+}
+
+// run runs a command in the shell. ok is false if it must be run on its own.
+func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_ *Output, ok bool, _ error) {
+	e := w.engine(name)
+	if e == nil || c.OnLine != nil || c.timeout() > DefaultTimeout || w.makesRoot() {
+		return nil, false, nil
+	}
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	if v.single || v.shell == nil && v.open(ctx, w, name, e) != nil {
+		v.single = true
+		return nil, false, nil
+	}
+	v.idle.Stop()
+	out, code, err := v.shell.run(ctx, c)
+	if err != nil {
+		v.single = true
+		v.close()
+		return nil, false, nil
+	}
+	v.idle.Reset(visitIdle)
+	if code != 0 {
+		return out, true, (&failure{transport: w, host: name, command: c, out: out, err: exited(code), inner: true}).explain()
+	}
+	return out, true, nil
+}
+
+func (v *visit) open(ctx context.Context, w Transport, name string, e *engine) error {
+	c, err := v.look(ctx, e)
+	if err != nil {
+		return err
+	}
+	way, at, shell := w.forSession(), name, Command{Argv: []string{"sh"}}
+	if c.Status != container.Running && noHelper(c) == "" {
+		way, at, shell.Argv = e.way, e.at, append(e.helper(c, "--interactive", "--name="+readerName+rand.Text()[:12]), "sh")
+	}
+	argv, err := way.Argv(at, shell)
+	if err != nil {
+		return err
+	}
+	s := &Session{transport: way, name: at, mark: rand.Text()}
+	if err := s.start(context.WithoutCancel(ctx), argv, shell); err != nil {
+		return err
+	}
+	v.shell = s
+	v.idle = time.AfterFunc(visitIdle, func() {
+		v.mutex.Lock()
+		defer v.mutex.Unlock()
+		v.close()
+	})
+	return nil
+}
+
+// close gives the runtime time to remove the helper, without keeping anybody waiting.
+func (v *visit) close() {
+	s := v.shell
+	v.shell, v.container = nil, nil
+	if s == nil {
+		return
+	}
+	_ = s.in.Close()
+	go func() {
+		select {
+		case <-s.ended:
+		case <-time.After(DefaultTimeout):
+		}
+		s.Close()
+	}()
+}
+
+// run runs any command in the shell. The answer is its output, the mark, its errors, the mark, and its exit code.
+func (s *Session) run(ctx context.Context, c Command) (out *Output, code int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, c.timeout())
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { _, _ = s.in.SetDeadline(time.Now()), s.out.SetDeadline(time.Now()) })()
+	begin, mark := time.Now(), []byte("\n"+s.mark+"\n")
+	_, _ = io.WriteString(s.in, "{ e=$(env "+Line(c.Argv)+" 2>&1 >&3 </dev/null); c=$?; } 3>&1; "+
+		`printf '\n`+s.mark+`\n%s\n`+s.mark+`\n%s\n`+s.mark+`\n' "$e" $c`+"\n")
+	var parts [3][]byte
+	for i := range parts {
+		for !bytes.HasSuffix(parts[i], mark) {
+			line, err := s.lines.ReadSlice('\n')
+			if len(line) == 0 || len(parts[i]) > outputLimit {
+				return nil, 0, cmp.Or(err, io.ErrShortBuffer)
+			}
+			parts[i] = append(parts[i], line...)
+		}
+		parts[i] = bytes.TrimSuffix(parts[i], mark)
+	}
+	code, err = strconv.Atoi(string(parts[2]))
+	return &Output{Stdout: parts[0], Stderr: parts[1], Took: time.Since(begin)}, code, err
+}

@@ -1,0 +1,64 @@
+package service
+
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/model"
+)
+
+const startsAgainText = "it can be started again from here"
+
+// StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host was not read.
+func StartsAgain(s *model.Snapshot, o actions.HostOrder) actions.Check {
+	c := newHostCase(s, newSubject(s, hostRowOf(Stop), o), nil)
+	if found := hostRead(c); found.Verdict != actions.Met {
+		return actions.Unproven(startsAgainText, found.Evidence).RefusedAs(found.Code)
+	}
+	return c.wayBack(true)
+}
+
+// wayBack checks what a start needs beyond the cluster. joins adds that it would not bootstrap.
+func (c *hostCase) wayBack(joins bool) actions.Check {
+	lines, err := c.commands(host.Start)
+	switch state := c.state(); {
+	case state.OneWay != "":
+		return actions.Require(false, startsAgainText, state.OneWay).RefusedAs("one-way")
+	case err != nil && c.reading().ServiceErr != nil:
+		return actions.Unproven(startsAgainText, c.reading().ServiceErr.Error()).RefusedAs("no-start-command")
+	case err != nil:
+		return actions.Require(false, startsAgainText, err.Error()).RefusedAs("no-start-command")
+	}
+	if found := doesNotBootstrap(c); joins && found.Verdict != actions.Met {
+		found.Text = startsAgainText
+		return found
+	}
+	return actions.Require(true, startsAgainText, "by "+strings.Join(lines, "; "))
+}
+
+// startsAgain guards a stop. To keep a server stopped can be just what is wanted, so it may be overridden. What would make
+// a node bootstrap can be corrected while it is down, and must not delay the stop of one that serves nobody, or the wrong side.
+func startsAgain(c *hostCase) actions.Check {
+	serves := c.Primary() != nil && !c.onLosingSide() && !c.lastMustRestart()
+	found := c.wayBack(serves)
+	if found.Verdict != actions.Met {
+		risk := c.node.Name + " stays down until someone starts it by hand"
+		found.Waivers = []actions.Waiver{{Risk: risk, Words: "leave it stopped", Deliberate: found.Verdict == actions.Failed}}
+	}
+	return found
+}
+
+// survivesRestart requires a container that is still there to be started, unless one configured command restarts it.
+func survivesRestart(c *hostCase) actions.Check {
+	if why := c.state().OneWay; why != "" && len(c.hosts.Custom[host.Restart]) == 0 {
+		return actions.Require(false, startsAgainText, why).RefusedAs("one-way")
+	}
+	return actions.Require(true, startsAgainText, "the restart does that")
+}
+
+// startCommands returns the commands of a start, after what is done before them.
+func (c *hostCase) startCommands(op host.Operation) ([]string, error) {
+	lines, err := c.commands(op)
+	return append(c.reading().Service.Preparations(op), lines...), err
+}

@@ -1,0 +1,177 @@
+package config
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+	"syscall"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+var runtimes = []string{"docker", "podman"}
+
+// checkRuntime validates runtime and containers.
+func (d *document) checkRuntime(name string, c *clusterConfig) error {
+	where := func(key string) string { return d.where("clusters", name, key) }
+	addresses, way := c.addresses(), host.Transport{Prefix: c.HostCommand}
+	switch {
+	case c.Runtime == nil && c.Containers == nil:
+		return nil
+	case c.Runtime == nil:
+		return &Error{Where: where("containers"), What: "means nothing without runtime", Hint: `add runtime = "docker" or "podman"`}
+	case !slices.Contains(runtimes, *c.Runtime):
+		return &Error{Where: where("runtime"), What: fmt.Sprintf("%q is not a runtime", *c.Runtime), Hint: phrase.Hint(*c.Runtime, runtimes)}
+	case len(c.Containers) == 0:
+		return &Error{Where: where("runtime"), What: "needs the names of the containers", Hint: `add containers = ["db1", "db2", "db3"]`}
+	case c.Kube != nil:
+		return &Error{Where: where("runtime"), What: "cannot be combined with kube"}
+	case way.InContainer():
+		return &Error{Where: where("host_command"), What: "must lead to the containers' host if runtime is set", Hint: "remove exec from it"}
+	case way.PerHost() && len(addresses) == 0:
+		return &Error{Where: where("containers"), What: "are on other hosts", Hint: "name those in seeds"}
+	case len(addresses) > 0 && len(addresses) != len(c.Containers) && (!way.PerHost() || len(c.Containers) > 1):
+		return &Error{Where: where("containers"), What: "must have one name for each address of nodes or seeds, in their order"}
+	}
+	for i, one := range c.Containers {
+		if !container.IsName(one) {
+			return &Error{Where: where("containers"), What: fmt.Sprintf("%q is not the name of a container", one)}
+		}
+		if !way.PerHost() && slices.Contains(c.Containers[:i], one) {
+			return &Error{Where: where("containers"), What: "has " + one + " twice"}
+		}
+	}
+	return nil
+}
+
+// addresses returns those that containers belong to.
+func (c *clusterConfig) addresses() []string {
+	if len(c.Nodes) > 0 {
+		return c.Nodes
+	}
+	return c.Seeds
+}
+
+// hostCommand returns the prefix of commands for a node, which leads into its container if there is one.
+func (c *clusterConfig) hostCommand() []string {
+	if c.Runtime == nil {
+		return slices.Clone(c.HostCommand)
+	}
+	target := "{host}" // on one host, the containers' names stand for the hosts'
+	if (host.Transport{Prefix: c.HostCommand}).PerHost() {
+		target = host.ContainerMark
+		if len(c.Containers) == 1 {
+			target = c.Containers[0]
+		}
+	}
+	return append(slices.Clone(c.HostCommand), *c.Runtime, "exec", target)
+}
+
+// containers ties each node to its container.
+func (r *resolver) containers() error {
+	t, c := r.target, r.cluster
+	if c.Runtime == nil {
+		return nil
+	}
+	addresses, err := joinAll(c.Nodes, t.port)
+	if len(c.Nodes) == 0 {
+		addresses = t.Seeds
+	}
+	if len(c.addresses()) == 0 {
+		addresses, err = joinAll(c.Containers, t.port)
+		t.Seeds = addresses
+		t.located = &locator{way: host.Transport{Prefix: t.HostCommand}, nodes: addresses, announced: map[string]string{}}
+	}
+	if err != nil || len(addresses) != len(c.Containers) {
+		return err // one name for all hosts
+	}
+	t.Expected, t.Containers = addresses, map[string]string{}
+	names := map[string]string{}
+	for i, address := range addresses {
+		t.Containers[t.HostOf(address)], names[address] = c.Containers[i], c.Containers[i]
+	}
+	switch {
+	case !(host.Transport{Prefix: c.HostCommand}).PerHost():
+		maps.Copy(names, t.HostNames)
+		t.HostNames, t.Containers = names, nil
+	case len(t.Containers) < len(addresses):
+		return &Error{Where: r.doc.where("clusters", r.name, "containers"), What: "two of them are on one host", Hint: "see docs/containers.md"}
+	}
+	return nil
+}
+
+// locator finds the servers of containers that are known by name only. Their nodes' addresses are NAME:PORT.
+type locator struct {
+	way   host.Transport
+	nodes []string
+
+	mutex     sync.Mutex
+	announced map[string]string // a container's address in its network -> its node's
+}
+
+// dialer returns how to connect to an address; nil for the network.
+func (t *Target) dialer(address string) func(ctx context.Context, network, address string) (net.Conn, error) {
+	if t.located == nil || !slices.Contains(t.located.nodes, address) {
+		return t.Dial
+	}
+	return t.located.dial
+}
+
+// dial asks the runtime each time: a container may have a new address at each start, and another its old one.
+func (l *locator) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	name, port, _ := net.SplitHostPort(address)
+	c, err := host.InspectContainer(ctx, l.way, name)
+	if e, ok := errors.AsType[*host.Error](err); ok && e.Kind == host.Unreachable {
+		return nil, &containerError{reason: e.Text}
+	}
+	if err != nil {
+		return nil, &containerError{reason: err.Error(), cause: ctx.Err()}
+	}
+	l.mutex.Lock()
+	maps.DeleteFunc(l.announced, func(_, node string) bool { return node == address })
+	for _, ip := range c.IPs() {
+		l.announced[net.JoinHostPort(ip, port)] = address
+	}
+	l.mutex.Unlock()
+	switch endpoint := c.Endpoint(port); {
+	case c.Status == container.Paused:
+		return nil, &containerError{reason: "its container is paused", cause: context.DeadlineExceeded}
+	case c.Status != container.Running:
+		return nil, &containerError{reason: "its container is " + string(c.Status), cause: syscall.ECONNREFUSED}
+	case endpoint == "":
+		return nil, &containerError{reason: "its container has no address: publish its port " + port}
+	default:
+		return new(net.Dialer).DialContext(ctx, network, endpoint)
+	}
+}
+
+// Announced returns the addresses that containers were last seen at, each with that of its node. It is nil if the nodes
+// are not known by the names of containers.
+func (t *Target) Announced() func() map[string]string {
+	l := t.located
+	if l == nil {
+		return nil
+	}
+	return func() map[string]string {
+		l.mutex.Lock()
+		defer l.mutex.Unlock()
+		return maps.Clone(l.announced)
+	}
+}
+
+// containerError is why a container cannot be connected to. cause is the network's error that means the same, or nil.
+type containerError struct {
+	reason string
+	cause  error
+}
+
+func (e *containerError) Error() string  { return e.reason }
+func (e *containerError) Reason() string { return e.reason }
+func (e *containerError) Unwrap() error  { return cmp.Or[error](e.cause, syscall.EHOSTUNREACH) }

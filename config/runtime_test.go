@@ -1,0 +1,54 @@
+package config
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestARuntimeAndNamesAreEnough(t *testing.T) {
+	w := newTestEnv(t)
+	const ssh = "\nhost_command = ['ssh', '{host}']\nseeds = ['a', 'b']"
+	for text, want := range map[string]string{
+		"containers = ['x', 'y']":                         "x:3306 y:3306|docker exec {host}|y|",
+		"containers = ['x', 'y']\nseeds = ['h:1', 'h:2']": "h:1 h:2|docker exec {host}|y|",
+		"containers = ['x']" + ssh:                        "a:3306 b:3306|ssh {host} docker exec x|b|",
+		"containers = ['x', 'y']" + ssh:                   "a:3306 b:3306|ssh {host} docker exec {container}|b|y",
+	} {
+		w.config("[clusters.x]\nruntime = 'docker'\n" + text + "\n")
+		got := w.resolve(Flags{})
+		last := got.HostOf(got.Seeds[1])
+		equal(t, text, strings.Join([]string{strings.Join(got.Seeds, " "), strings.Join(got.HostCommand, " "), last, got.Containers[last]}, "|"), want)
+	}
+}
+
+func TestARuntimeIsCheckedWithTheFile(t *testing.T) {
+	w := newTestEnv(t)
+	const docker = "runtime = 'docker'\n"
+	for text, key := range map[string]string{
+		"containers = ['a']":                                            "containers",
+		"runtime = 'dokcer'\ncontainers = ['a']":                        "runtime",
+		docker:                                                          "runtime",
+		docker + "containers = ['--privileged']":                        "containers",
+		docker + "containers = ['a', 'a']":                              "containers",
+		docker + "containers = ['a', 'b']\nseeds = ['one']":             "containers",
+		docker + "containers = ['a']\nhost_command = ['ssh', '{host}']": "containers",
+		docker + "containers = ['a']\nhost_command = ['docker', 'exec', '{host}']": "host_command",
+	} {
+		w.config("[clusters.x]\n" + text + "\n")
+		w.refuses(Flags{}, "clusters.x."+key+":")
+	}
+}
+
+func TestTheExamplesForContainersAreValid(t *testing.T) {
+	text, err := os.ReadFile("../docs/containers.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, block := range strings.Split(string(text), "```toml\n")[1:] {
+		block, _, _ = strings.Cut(block, "```")
+		if _, err := parseDocument("docs", []byte(block)); err != nil {
+			t.Errorf("%v in\n%s", err, block)
+		}
+	}
+}
