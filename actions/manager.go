@@ -32,7 +32,8 @@ func (h *Hosts) NextStart(ctx context.Context, n *model.Node) *model.NextStart {
 
 // writesItsOwnOptions reports whether what is on the host now has no bearing on whether the next start bootstraps.
 func writesItsOwnOptions(m *model.Manager) bool {
-	return m != nil && (m.Kind == model.ManagerMariaDBOperator || m.Kind == model.ManagerPerconaOperator || m.InCharge() && m.Primitive != "")
+	isOperator := m != nil && (m.Kind == model.ManagerMariaDBOperator || m.Kind == model.ManagerPerconaOperator)
+	return isOperator || m.InCharge() && m.Primitive != ""
 }
 
 // nextStart picks the sources that count under a manager. m may be nil.

@@ -18,6 +18,7 @@ func (d *document) checkManager(name string, c *clusterConfig) error {
 		valid = append(valid, string(kind))
 	}
 	return &Error{
-		Where: d.where("clusters", name, "manager"), What: fmt.Sprintf("%q is not a manager", *c.Manager), Hint: phrase.Hint(*c.Manager, valid),
+		Where: d.where("clusters", name, "manager"),
+		What:  fmt.Sprintf("%q is not a manager", *c.Manager), Hint: phrase.Hint(*c.Manager, valid),
 	}
 }

@@ -41,6 +41,7 @@ func TestAnEmptyAddressIsJudgedByTheNextStart(t *testing.T) {
 		"in the file, by SQL alone":          {address: empty, origin: model.OriginFile, want: model.LevelCritical},
 		"in the file, and not restarted yet": {address: full, next: founds, want: model.LevelCritical},
 		"the file was corrected":             {address: empty, origin: model.OriginFile, next: joins, want: model.LevelNotice},
+		"passed by nobody knows whom":        {address: empty, origin: model.OriginCommand, next: joins, want: model.LevelWarning},
 		"the host does not tell":             {address: empty, origin: model.OriginFile, next: forbidden, want: model.LevelCritical},
 		"on the command line, by SQL alone":  {address: empty, origin: model.OriginCommand, want: model.LevelWarning},
 		"nothing speaks of a bootstrap":      {address: full, next: forbidden},

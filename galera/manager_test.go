@@ -14,14 +14,14 @@ func TestServersRevealTheirManagers(t *testing.T) {
 		want   model.Manager
 	}{
 		"mariadb-operator": {
-			server: model.Server{ClusterName: "mariadb-operator", Hostname: "my-db-1", Peers: "gcomm://my-db-0.my-db-internal.shop.svc.local"},
+			server: model.Server{ClusterName: "mariadb-operator", Hostname: "my-db-1", Peers: "gcomm://my-db-0.my-db-internal.shop.svc"},
 			want:   model.Manager{Kind: model.ManagerMariaDBOperator, Resource: "my-db", Member: "my-db-1", Namespace: "shop"},
 		},
 		"Percona's": {
 			server: model.Server{Flavour: model.FlavourPXC, Hostname: "c1-pxc-0", Incoming: "c1-pxc-0.c1-pxc.shop.svc.cluster.local:3306"},
 			want:   model.Manager{Kind: model.ManagerPerconaOperator, Resource: "c1", Member: "c1-pxc-0", Namespace: "shop"},
 		},
-		"a host with a name like a pod's": {server: model.Server{Flavour: model.FlavourPXC, Hostname: "c1-pxc-0", Incoming: "c1-pxc-0.shop"}},
+		"a host named like a pod": {server: model.Server{Flavour: model.FlavourPXC, Hostname: "c1-pxc-0", Incoming: "c1-pxc-0.shop"}},
 		"Bitnami's": {
 			server: model.Server{Provider: "/opt/bitnami/mariadb/lib/libgalera_smm.so", Hostname: "db-2", Peers: "gcomm://"},
 			want:   model.Manager{Kind: model.ManagerBitnami, Resource: "db", Member: "db-2"},

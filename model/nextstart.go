@@ -6,6 +6,9 @@ type NextStart struct {
 	Unknown    string `json:"unknown,omitempty"`    // why that cannot be told
 }
 
+// Joins reports whether the next start is known not to bootstrap. s may be nil.
+func (s *NextStart) Joins() bool { return s != nil && *s == NextStart{} }
+
 // Assignment returns a setting with its origin, or the zero value if that was not read since the server started.
 func (n *Node) Assignment(name string) Assignment {
 	if n.Sample == nil || n.Sample.Slow.Settings == nil || n.Sample.Slow.Settings.At.Before(n.Restart) {

@@ -58,7 +58,8 @@ var mustDiffer = map[string]string{
 // perNode lists settings that naturally differ. A trailing * matches a prefix.
 var perNode = []string{
 	"hostname", "pid_file", "datadir", "socket", "server_uid", "server_uuid", "bind_address", "port", "report_host", "report_port",
-	"general_log_file", "slow_query_log_file", "log_error", "log_bin_basename", "log_bin_index", "relay_log*", "tmpdir", "slave_load_tmpdir",
+	"general_log_file", "slow_query_log_file", "log_slow_query_file", "log_error",
+	"log_bin_basename", "log_bin_index", "relay_log*", "tmpdir", "slave_load_tmpdir",
 	"replica_load_tmpdir", "gtid_*", "wsrep_start_position", "wsrep_sst_receive_address", "wsrep_data_home_dir", "wsrep_status_file",
 	"server_id", "innodb_version", "last_*", "timestamp", "rand_seed*", "pseudo_*", "identity", "insert_id", "error_count", "warning_count",
 	"in_transaction", "core_file", "mysqlx_*socket", "admin_address", "ssl_cert", "ssl_key", "general_log", "wsrep_sst_donor", "extra_port",

@@ -15,9 +15,12 @@ const (
 
 	secondCluster = "A node that bootstraps a new cluster instead of joining takes its own writes, " +
 		"and the two clusters' data can never be merged again."
-	holdRestart = "Do not restart {node} until this is corrected, and stop configuration management from restarting it."
-	askTheHost  = "To settle it, set host_command for the cluster in config.toml, or run galeratop preflight on {node}. " +
-		`If Pacemaker or an operator starts the servers, say so in config.toml: manager = "pacemaker".`
+	holdRestart  = "Do not restart {node} until this is corrected, and stop configuration management from restarting it."
+	askTheHost   = "To settle it, set host_command, or run galeratop preflight on {node}."
+	nameManager  = `If Pacemaker starts the servers, say so in config.toml: manager = "pacemaker".`
+	findStarter  = "Find out what starts {node} before you restart it."
+	onceOrAlways = "Given once, by hand or by Pacemaker, the address is harmless. " +
+		"In a container's command or a start script, it bootstraps a second cluster at the next start."
 )
 
 // findNextStart judges what the next start of each member would do. The running address is only a hint at that.
@@ -46,7 +49,7 @@ func findNextStart(s *setting, v *rule.View) []model.Finding {
 // nextStart adapts s, which blames the option file, to what is known of a node. is says whether there is anything to report.
 func nextStart(s setting, n *model.Node) (_ setting, is bool) {
 	address, _ := n.Running(addressName)
-	origin := n.Assignment(addressName).Origin
+	origin, filesAreRight := n.Assignment(addressName).Origin, n.NextStart.Joins()
 	switch {
 	case n.Pod != nil && n.Pod.ForcedBootstrap != "":
 		return forced(s, n), true
@@ -57,18 +60,21 @@ func nextStart(s setting, n *model.Node) (_ setting, is bool) {
 		return s, false
 	case galera.ManagerSetsAddress(n):
 		return unlessForced(s, n)
-	case n.NextStart != nil && n.NextStart.Unknown == "":
+	case filesAreRight && n.Manager == nil && origin == model.OriginCommand:
+		s.level, s.title = model.LevelWarning, "{node} was given {value} on its command line; its option files are right"
+		s.why = "No manager is known, so neither is its next command line. " + onceOrAlways
+		s.do = []string{findStarter, nameManager}
+	case filesAreRight:
 		s.level, s.kind = model.LevelNotice, model.KindStanding
 		s.title = "{node} runs with {value}, but its next start would join the cluster"
 		s.why = "It was started to bootstrap this cluster. Neither its option files nor anything else on its host would do that again."
-		s.do = []string{"Nothing needs correcting: its next restart clears this. Until then, do not set wsrep_cluster_address on it at runtime."}
+		s.do = []string{"Nothing needs correcting: its next restart clears this. Until then, do not set its address at runtime."}
 	case origin == model.OriginCommand || origin == model.OriginRuntime:
 		s.level, s.title = model.LevelWarning, "{node} runs with {value}, and whether its next start would bootstrap again is unknown"
-		s.why = "The address does not come from an option file. Given once, by hand or by Pacemaker, it is harmless. " +
-			"In a container's command or a start script, it bootstraps a second cluster at the next start."
-		s.do = []string{"Find out what starts {node} before you restart it.", askTheHost}
+		s.why = "The address does not come from an option file. " + onceOrAlways
+		s.do = []string{findStarter, askTheHost, nameManager}
 	case origin == model.OriginUnknown:
-		s.do = append([]string{s.do[0], "Where the address comes from is unknown. " + askTheHost}, s.do[1:]...)
+		s.do = append([]string{s.do[0], "Its origin is unknown. " + askTheHost}, s.do[1:]...)
 	}
 	return s, true
 }
@@ -96,7 +102,7 @@ func unlessForced(s setting, n *model.Node) (_ setting, is bool) {
 		"Make sure that galera.bootstrap.forceBootstrap in the chart's values, or MARIADB_GALERA_CLUSTER_BOOTSTRAP, is no longer set.",
 		"With --kube, galeratop checks that itself.",
 	}
-	settled := n.Pod != nil || n.NextStart != nil && n.NextStart.Unknown == ""
+	settled := n.Pod != nil || n.NextStart.Joins()
 	return s, n.Manager.Kind == model.ManagerBitnami && !settled
 }
 

@@ -114,6 +114,9 @@ func connectionSection(e *console.Env, n *nodeRow) draw.Section {
 	if !n.Up() {
 		s.Facts = append(s.Facts, e.Plain("in the group's view", listedText(e, n)))
 	}
+	if m := n.Manager; m != nil {
+		s.Facts = append(s.Facts, e.Plain("managed by", m.Describe()+": "+m.Evidence))
+	}
 	if n.Sample == nil {
 		s.Facts = append(s.Facts, e.Plain("last seen", "never answered"))
 		return s

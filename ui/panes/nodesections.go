@@ -196,7 +196,7 @@ func serverFacts() []nodeFact {
 		measuredFact("up for", formatSeconds, 600, uptime).comparedAs(func(n inspected) model.Real {
 			return model.Real{V: min(uptime(n).V, time.Hour.Seconds()), Known: uptime(n).Known} // only a recent start is news
 		}),
-		textFact("managed by", func(n inspected) string { return n.Manager.Describe() }).followedBy(managerEvidence),
+		equalFact("manager", func(n inspected) string { return n.Manager.Describe() }),
 		textFact("address", func(n inspected) string { return n.Address }),
 		textFact("also reached at", func(n inspected) string { return strings.Join(n.Aliases, ", ") }).inDetails(),
 		textFact("hostname", func(n inspected) string { return n.Sample.Server.Hostname }).
@@ -208,13 +208,6 @@ func serverFacts() []nodeFact {
 		textFact("sees", func(inspected) string { return "only its own threads: PROCESS is missing" }).
 			where(func(n inspected) bool { return !n.Sample.Server.CanSeeAll }).warns(),
 	}
-}
-
-func managerEvidence(n inspected) string {
-	if n.Manager == nil {
-		return ""
-	}
-	return ": " + n.Manager.Evidence
 }
 
 // keyVariables are the variables and provider options worth checking in an incident.

@@ -26,7 +26,7 @@ const (
 	blockSize = 16
 
 	startLimit = 6 * time.Minute
-	lifetime   = time.Hour
+	lifetime   = time.Hour // of the network, should a test hang
 )
 
 //go:embed host.sh
