@@ -80,7 +80,7 @@ func (r *resolver) readKube(hosts []string) error {
 	case text == "":
 		return nil
 	case len(hosts) > 0 || r.flags.Socket != "" || r.flags.Port != 0 || r.cluster.addressKey() != "":
-		return &Error{Where: where, What: "cannot be combined with a host, a port or a socket", Hint: "the pods are found through Kubernetes"}
+		return &Error{Where: where, What: "cannot be combined with a host, a port or a socket", Hint: "Kubernetes tells them"}
 	}
 	k, err := parseKube(where, text)
 	if err != nil {

@@ -198,7 +198,8 @@ func (c *Cluster) update() {
 		c.names = append(c.names, c.set.Metadata.Name+"-"+strconv.Itoa(first+i))
 	}
 	for name, p := range pods {
-		if p.Metadata.ownedBy("StatefulSet") == c.set.Metadata.Name && IsName(name) && !slices.Contains(c.names, name) && len(c.names) < maxPods {
+		ours := p.Metadata.ownedBy("StatefulSet") == c.set.Metadata.Name && IsName(name)
+		if ours && !slices.Contains(c.names, name) && len(c.names) < maxPods {
 			c.names = append(c.names, name)
 		}
 	}

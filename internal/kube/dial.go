@@ -103,8 +103,8 @@ func (f *forward) await(ctx context.Context) error {
 	return nil
 }
 
-// closed returns why a connection ended before the greeting. kubectl tells a moment later. It should then exit, but
-// may also go on listening with nothing behind it.
+// closed returns why a connection ended before the greeting. kubectl tells a moment later. It then exits, but
+// before 1.23 it goes on listening, even if the pod is gone.
 func (f *forward) closed(ctx context.Context) error {
 	select {
 	case <-f.done:

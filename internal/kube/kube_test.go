@@ -121,7 +121,8 @@ func TestEachFailureOfKubectlIsOneLineOfItsKind(t *testing.T) {
 }
 
 func TestALoginPluginCannotPromptAndDoesNotOutliveItsTime(t *testing.T) {
-	dir := install(t, "kubectl", "#!/bin/sh\n"+`cd "${0%/*}"; read -r _ || (: </dev/tty) || echo deaf >heard; sleep 60 & echo $! >plugin; wait`)
+	dir := install(t, "kubectl", "#!/bin/sh\n"+`cd "${0%/*}"; read -r _ || (: </dev/tty) || echo deaf >heard
+sleep 60 & echo $! >plugin; wait`)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var plugin []byte
@@ -201,7 +202,7 @@ func TestAClosedPortInThePodIsARefusalAndItsForwardIsReplaced(t *testing.T) {
 }
 
 func TestAKubeletThatRefusesSaysNothingOfTheServer(t *testing.T) {
-	install(t, "forward.err", "error: error upgrading connection: error dialing backend: dial tcp 192.0.2.1:10250: connect: connection refused\n")
+	install(t, "forward.err", "error: error dialing backend: dial tcp 192.0.2.1:10250: connect: connection refused\n")
 	if _, err := open(t).Dial(t.Context(), "tcp", "db-0:3306"); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
 		t.Error(err)
 	}

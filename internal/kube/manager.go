@@ -77,7 +77,8 @@ func forcedByChart(name string, server *container) string {
 	if strings.Contains(script, variable+"=yes") && strings.Contains(script, `-eq "`+number+`"`) {
 		return "galera.bootstrap.forceBootstrap"
 	}
-	if slices.Contains([]string{"yes", "true", "1"}, strings.ToLower(server.variable(variable).Value)) && !strings.Contains(script, variable) {
+	isSet := slices.Contains([]string{"yes", "true", "1"}, strings.ToLower(server.variable(variable).Value))
+	if isSet && !strings.Contains(script, variable) {
 		return variable
 	}
 	return ""

@@ -33,7 +33,9 @@ func (w *workload) describe(p *pod) *model.Pod {
 		out.Waiting = model.Printable(whyWaiting(p, &status.State), 80)
 	}
 	if end := cmp.Or(status.State.Terminated, status.LastState.Terminated); end != nil {
-		out.LastEnd = &model.PodEnd{Started: end.StartedAt, At: end.FinishedAt, ExitCode: end.ExitCode, OOMKilled: end.Reason == "OOMKilled"}
+		out.LastEnd = &model.PodEnd{
+			Started: end.StartedAt, At: end.FinishedAt, ExitCode: end.ExitCode, OOMKilled: end.Reason == "OOMKilled",
+		}
 	}
 	return out
 }

@@ -47,7 +47,7 @@ func Start(tb testing.TB, shape *Shape, size int, options ...cluster.Option) *La
 	tb.Helper()
 	l := &Lab{Shape: shape, Password: rand.Text(), tb: tb, pods: map[string]*pod{}}
 	own := []cluster.Option{
-		cluster.WithDefaultPort(), cluster.WithoutLogFile(),
+		cluster.WithDefaultPort(), cluster.WithOption("port", "3306"), cluster.WithoutLogFile(),
 		cluster.WithProvider("evs.suspect_timeout=PT10S;evs.inactive_timeout=PT20S"), // the API server takes the CPU for a while
 	}
 	for i := range size + 1 { // one more for Scale
@@ -95,7 +95,8 @@ func (l *Lab) deploy(size int) {
 		version := l.group + "/" + l.version
 		l.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", l.definition())
 		l.must(l.eventually(func() error { return l.try(http.MethodGet, l.resources(), nil, nil) }))
-		uid := l.create(l.resources(), object{"apiVersion": version, "kind": l.kind, "metadata": object{"name": Name}, "spec": l.spec(size)})
+		resource := object{"apiVersion": version, "kind": l.kind, "metadata": object{"name": Name}, "spec": l.spec(size)}
+		uid := l.create(l.resources(), resource)
 		set["ownerReferences"] = []object{{"apiVersion": version, "kind": l.kind, "name": Name, "uid": uid}}
 	}
 	l.setUID = l.create(sets, object{"metadata": set, "spec": object{

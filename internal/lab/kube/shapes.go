@@ -52,8 +52,11 @@ func MariaDBOperator() *Shape {
 		},
 		labels: labels("mariadb"), secret: Name + "-root", key: "password",
 		server: object{
-			"ports": ports("mariadb"), "startupProbe": agent, "livenessProbe": agent, "resources": object{"limits": object{"memory": "1Gi"}},
-			"env": []object{{"name": "MARIADB_NAME", "value": Name}, fromSecret("MARIADB_ROOT_PASSWORD", Name+"-root", "password")},
+			"ports": ports("mariadb"), "startupProbe": agent, "livenessProbe": agent,
+			"resources": object{"limits": object{"memory": "1Gi"}},
+			"env": []object{
+				{"name": "MARIADB_NAME", "value": Name}, fromSecret("MARIADB_ROOT_PASSWORD", Name+"-root", "password"),
+			},
 		},
 	}
 }
