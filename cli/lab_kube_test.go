@@ -230,7 +230,7 @@ func (k *kubeTest) aProbeKills() {
 	if s, _ := k.coldCheck(); s.Nodes[1].Failure == nil || s.Nodes[1].Failure.Kind != model.FailRefused {
 		t.Errorf("a closed port reads as %+v", s.Nodes[1].Failure)
 	}
-	const lastWords = "2026-01-01  0:00:00 0 [ERROR] the last words of the first container\n"
+	lastWords := time.Now().Format(time.DateTime) + " 0 [ERROR] the last words of the first container\n"
 	log, err := os.OpenFile(node.ErrorLog, os.O_APPEND|os.O_WRONLY, 0)
 	must(t, err)
 	_, err = log.WriteString(lastWords)

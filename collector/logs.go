@@ -114,7 +114,7 @@ func (r *logReader) readIfDue(now time.Time, n *model.Node) (waiting bool) {
 
 func (r *logReader) fetch(ctx context.Context, n *model.Node) {
 	got, timeout := logResult{id: n.ID, absent: n.Absent()}, logTimeout
-	if got.absent {
+	if got.absent || n.Pod != nil { // kubectl logs in anew for each command
 		timeout = absentTimeout
 	}
 	reading, cancel := context.WithTimeout(ctx, timeout)

@@ -65,16 +65,21 @@ func (r *reader) readLog(read func(kind, source string) (*History, error)) (*His
 // serverOutput returns the container's output if it has the server's log, or else nil. Kubernetes makes a new container
 // at each restart, so why the server ended is in the output of the previous one.
 func (r *reader) serverOutput() *History {
-	h := r.containerLog()
+	var (
+		previous *History
+		reading  sync.WaitGroup
+	)
 	runtime, _ := r.transport.container()
-	inPod := slices.ContainsFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "kubectl" || path.Base(word) == "oc" })
-	if inPod && (h == nil || !h.Truncated) {
-		previous := r.containerLog("--previous")
-		// While no container runs, both are the one that ran last.
-		if previous != nil && h != nil && previous.Text != h.Text {
-			previous.Text = strings.TrimSuffix(previous.Text, "\n") + "\n" + h.Text
-		}
-		h = cmp.Or(previous, h)
+	if slices.ContainsFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "kubectl" || path.Base(word) == "oc" }) {
+		reading.Go(func() { previous = r.containerLog("--previous") })
+	}
+	h := r.containerLog()
+	reading.Wait()
+	switch {
+	case h == nil:
+		h = previous
+	case previous != nil && !h.Truncated && previous.Text != h.Text: // while no container runs, both are the last one
+		h.Text, h.Truncated = strings.TrimSuffix(previous.Text, "\n")+"\n"+h.Text, previous.Truncated
 	}
 	if h == nil || !isServerLog(h.Text) {
 		return nil
