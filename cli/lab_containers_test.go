@@ -245,10 +245,10 @@ func TestContainersAreRecoveredFromAFullCrash(t *testing.T) {
 
 func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
-	l.exec(2, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'")
+	l.exec(2, "SET GLOBAL wsrep_provider_gmcast_isolate = 1")
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.Await(l.Nodes[2], "wsrep_cluster_status", "non-Primary")
-	l.exec(2, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
+	l.exec(2, "SET GLOBAL wsrep_provider_pc_bootstrap = 1")
 	l.Await(l.Nodes[2], "wsrep_local_state_comment", "Synced")
 	l.exec(0, "INSERT INTO acks.writes VALUES (0, 1)")
 	l.exec(2, "INSERT INTO acks.writes VALUES (2, 1)")

@@ -53,6 +53,9 @@ func (a *assembler) followLeads(now time.Time) {
 		return
 	}
 	a.followReplicas()
+	if a.c.options.Announced != nil {
+		return // what containers call each other means nothing here
+	}
 	known := map[model.Peer]bool{} // in a large cluster all nodes name the same peers
 	for _, by := range views {
 		if !by.Up() {
