@@ -14,7 +14,8 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 	limits.ApplyAll(s.Findings)
 	for format, reason := range map[string]string{"text": "three|sites", "json": "three|sites", "nagios": "three/sites"} {
 		var out strings.Builder
-		if err := checkFormats[format](&app{streams: streams{out: &out}}, verdict{}, s); err != nil || !strings.Contains(out.String(), reason) {
+		err := checkFormats[format](&app{streams: streams{out: &out}}, verdict{}, s)
+		if err != nil || !strings.Contains(out.String(), reason) {
 			t.Errorf("%s: %v, %s", format, err, &out)
 		}
 	}

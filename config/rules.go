@@ -44,7 +44,8 @@ func (d *document) checkRules(cluster string, rules map[string]ruleLimit) error 
 
 func (r ruleLimit) check(id string) *Error {
 	if why := diagnosis.WhyFixed(id); why != "" {
-		return &Error{What: "cannot be lowered or silenced: " + why, Hint: "remove it here, and acknowledge the finding while you work on it"}
+		hint := "remove it here, and acknowledge the finding while you work on it"
+		return &Error{What: "cannot be lowered or silenced: " + why, Hint: hint}
 	}
 	known := report.CheckIDs()
 	for _, rule := range diagnosis.Rules() {

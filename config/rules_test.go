@@ -19,7 +19,8 @@ reason = "old tables"`))
 	}
 	limits := d.config.Clusters["shop"].limits()
 	equal(t, "check", limits["no-primary-key"], model.Limit{Level: model.LevelNotice, Reason: "old tables"})
-	if l := limits["durability"]; l.Level != model.LevelOK || !strings.HasPrefix(l.Reason, "three sites") || strings.Contains(l.Reason, "\x1b") {
+	l := limits["durability"]
+	if l.Level != model.LevelOK || !strings.HasPrefix(l.Reason, "three sites") || strings.Contains(l.Reason, "\x1b") {
 		t.Errorf("%+v", l)
 	}
 }

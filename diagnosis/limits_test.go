@@ -39,7 +39,7 @@ func TestALimitLowersAndNeverRaises(t *testing.T) {
 			t.Fatalf("limit %v: %+v", limit, f)
 		}
 		announced := slices.ContainsFunc(s.Events, func(e model.Event) bool { return e.Rule == f.Rule })
-		if silenced := limit == model.LevelOK; silenced && (s.Headline.Level != model.LevelOK || announced || LeadOf(s.Findings).Finding != nil) {
+		if f.Silenced() && (s.Headline.Level != model.LevelOK || announced || LeadOf(s.Findings).Finding != nil) {
 			t.Errorf("silenced, but %+v and %+v", s.Headline, s.Events)
 		}
 		if acked := Acknowledged(s, []Ack{NewAck(s, f, s.At)}); acked.Headline.Level > want {

@@ -40,7 +40,8 @@ func TestAProbeThatKillsAnSSTGetsItsManagersSetting(t *testing.T) {
 		nodes := inPods(manager, twoOfThree(time.Second, func(*model.Node) {}))
 		outages := endedBy(nodes, model.OutageFailed, model.CauseProbeSST, model.ProbeStartup)
 		s := diagnoseHosts(model.Snapshot{Nodes: nodes, Outages: outages, DataSize: model.N(200 << 30)})
-		if f := &s.Findings[0]; f.Rule != "silent" || !strings.Contains(strings.Join(f.Do, " "), setting) || findingOf(s, "probe-too-short") != nil {
+		f := &s.Findings[0]
+		if f.Rule != "silent" || !strings.Contains(strings.Join(f.Do, " "), setting) || findingOf(s, "probe-too-short") != nil {
 			t.Errorf("%s: %s, %+v", manager, ids(s), f)
 		}
 	}

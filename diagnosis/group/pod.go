@@ -151,7 +151,8 @@ func memoryCure(limit model.Num, need memoryNeed) string {
 		return fmt.Sprintf("Raise its memory limit from %s to at least %s, or lower innodb_buffer_pool_size (%s) or max_connections.",
 			phrase.Bytes(limit.V), phrase.Bytes(need.total), phrase.Bytes(need.pool))
 	}
-	return fmt.Sprintf("Its settings need about %s of its limit of %s: look for large transactions, sorts and temporary tables, or raise it.",
+	return fmt.Sprintf(
+		"Its settings need about %s of its limit of %s: look for large transactions, sorts and temporary tables, or raise it.",
 		phrase.Bytes(need.total), phrase.Bytes(limit.V))
 }
 

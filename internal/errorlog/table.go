@@ -58,8 +58,8 @@ var causes = []Cause{
 	},
 	{
 		ID: model.CauseProbe, Rank: Likely, Meaning: "Kubernetes ended it because a probe failed",
-		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's failureThreshold; " +
-			"if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
+		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's " +
+			"failureThreshold; if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
 		Traces: anywhere("failed startup probe", "failed liveness probe", "Startup probe failed", "Liveness probe failed"),
 	},
 	{
