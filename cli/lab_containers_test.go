@@ -245,7 +245,9 @@ func TestContainersAreRecoveredFromAFullCrash(t *testing.T) {
 
 func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
-	l.exec(2, "SET GLOBAL wsrep_provider_gmcast_isolate = 1")
+	for _, n := range l.Nodes[:2] { // until db3 is started again
+		l.Run("exec", "--privileged", "db3", "ip", "route", "add", "blackhole", n.IP)
+	}
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.Await(l.Nodes[2], "wsrep_cluster_status", "non-Primary")
 	l.exec(2, "SET GLOBAL wsrep_provider_pc_bootstrap = 1")

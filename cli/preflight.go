@@ -58,7 +58,8 @@ func (a *app) preflight() *cobra.Command {
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
 	c.Flags().StringVar(&f.unit, "unit", "", "systemd unit that starts the server, such as mariadb@shop (default: the one this runs in, or the package's)")
-	c.Flags().StringVar(&f.container, "container", "", "ask about this container of a cluster with runtime in config.toml, not about this host")
+	c.Flags().StringVar(&f.container, "container", "",
+		"ask about this container of a cluster with runtime in config.toml, not about this host")
 	c.Flags().StringVar(&f.format, "format", "text", "text or json")
 	c.Flags().BoolVar(&f.recover, "recover-position", false, "after a crash, let the stopped server recover its position; this replays the InnoDB redo log")
 	c.Flags().BoolVar(&f.bootstrap, "bootstrap", false, "the node is to be bootstrapped")

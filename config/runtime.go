@@ -102,7 +102,8 @@ func (r *resolver) containers() error {
 		maps.Copy(names, t.HostNames)
 		t.HostNames, t.Containers = names, nil
 	case len(t.Containers) < len(addresses):
-		return &Error{Where: r.doc.where("clusters", r.name, "containers"), What: "two of them are on one host", Hint: "see docs/containers.md"}
+		where := r.doc.where("clusters", r.name, "containers")
+		return &Error{Where: where, What: "two of them are on one host", Hint: "see docs/containers.md"}
 	}
 	return nil
 }

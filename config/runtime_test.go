@@ -18,7 +18,8 @@ func TestARuntimeAndNamesAreEnough(t *testing.T) {
 		w.config("[clusters.x]\nruntime = 'docker'\n" + text + "\n")
 		got := w.resolve(Flags{})
 		last := got.HostOf(got.Seeds[1])
-		equal(t, text, strings.Join([]string{strings.Join(got.Seeds, " "), strings.Join(got.HostCommand, " "), last, got.Containers[last]}, "|"), want)
+		parts := []string{strings.Join(got.Seeds, " "), strings.Join(got.HostCommand, " "), last, got.Containers[last]}
+		equal(t, text, strings.Join(parts, "|"), want)
 	}
 }
 

@@ -119,7 +119,8 @@ func (r *reader) writeView(dir string) error {
 	options, _, _ := r.printOptions()
 	provider := model.ProviderOptions(ParseFileOptions(options)["wsrep_provider_options"])
 	if on, set := model.ParseBool(provider["pc.recovery"]); set && !on {
-		return r.refuse("no-pc-recovery", "pc.recovery is off, so its container cannot be bootstrapped: turn it on, or set bootstrap in config.toml")
+		return r.refuse("no-pc-recovery",
+			"pc.recovery is off, so its container cannot be bootstrapped: turn it on, or set bootstrap in config.toml")
 	}
 	var id [16]byte
 	_, _ = rand.Read(id[:])

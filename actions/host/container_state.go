@@ -88,7 +88,9 @@ func (r *reader) otherServer(e *engine, m *container.Mount) string {
 			continue
 		}
 		table, err := e.run(r.ctx, "top", name)
-		runs := slices.ContainsFunc(strings.Fields(string(table)), func(word string) bool { return slices.Contains(serverNames, path.Base(word)) })
+		runs := slices.ContainsFunc(strings.Fields(string(table)), func(word string) bool {
+			return slices.Contains(serverNames, path.Base(word))
+		})
 		if runs || err != nil && kindOf(err) != ContainerStopped && kindOf(err) != Unreachable {
 			return "the container " + name + " has the volume of its data, and may run a server on it"
 		}

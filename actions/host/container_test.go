@@ -50,7 +50,7 @@ func TestTheErrorsOfRuntimesAreKnown(t *testing.T) {
 		{"docker", "", daemon + "Container db1 is paused, unpause the container before exec", 1, ContainerStopped},
 		{"docker", "", "permission denied while trying to connect to the Docker daemon socket", 1, Unreachable},
 		{"docker", `OCI runtime exec failed: exec failed: exec: "ps": executable file not found in $PATH: unknown`, "", 126, Missing},
-		{"kubectl", "", `error: Internal error occurred: error executing command in container: exec: "ps": executable file not found in $PATH`, 1, Missing},
+		{"kubectl", "", `error: Internal error occurred: exec: "ps": executable file not found in $PATH`, 1, Missing},
 		{"docker", "", "ps: unknown option", 1, Failed},
 	} {
 		f := failure{

@@ -231,7 +231,8 @@ func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) 
 			_, err = r.run("ls", "-d", path.Join(at, "mysql"))
 		}
 		// It was frozen before changing to its data directory, or root in a container may not look: retrying will not help.
-		if err != nil && len(servers) == 1 && (p.frozen || p.pid == "1" || r.transport.InContainer() || r.facts.ByHand && r.insideContainer()) {
+		contained := func() bool { return p.pid == "1" || r.transport.InContainer() || r.facts.ByHand && r.insideContainer() }
+		if err != nil && len(servers) == 1 && (p.frozen || contained()) {
 			s.Running, s.PID, s.Frozen = true, p.pid, p.frozen
 			return known(s)
 		}

@@ -301,7 +301,8 @@ func (t *progress) oneWay() *Move {
 		o.Node = n.ID
 		switch found := service.StartsAgain(t.Snapshot, o); {
 		case found.Verdict == actions.Failed:
-			return &Move{Kind: Refused, Code: found.Code, Node: member.Name, Why: member.Name + " could not be started again: " + found.Evidence}
+			why := member.Name + " could not be started again: " + found.Evidence
+			return &Move{Kind: Refused, Code: found.Code, Node: member.Name, Why: why}
 		case found.Verdict != actions.Met && t.Hosts.Known():
 			return new(t.wait("plan-refused", "not known whether "+member.Name+" could be started again: "+found.Evidence))
 		}

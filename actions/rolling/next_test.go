@@ -140,9 +140,15 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 		action string // of the plan
 		why    string
 	}{
-		"a later one would be gone":     {func(s *fixture) { s.Readings[0].State.OneWay = "--rm" }, Refused, "", "one-way: db1"},
-		"a later one would bootstrap":   {func(s *fixture) { s.Readings[1].State.Bootstraps.Value = "x" }, Refused, "", "would-bootstrap: db2"},
-		"nothing starts a later one":    {func(s *fixture) { s.Readings[1].Service.Init = host.NoInit }, Refused, "", "no-start-command: db2"},
+		"a later one would be gone": {func(s *fixture) { s.Readings[0].State.OneWay = "--rm" }, Refused, "", "one-way: db1"},
+		"db2 would bootstrap": {
+			func(s *fixture) { s.Readings[1].State.Bootstraps.Value = "x" },
+			Refused, "", "would-bootstrap: db2",
+		},
+		"nothing starts a later one": {
+			func(s *fixture) { s.Readings[1].Service.Init = host.NoInit },
+			Refused, "", "no-start-command: db2",
+		},
 		"the first is drained":          {func(*fixture) {}, Act, "drain", ""},
 		"without a drain it is stopped": {func(s *fixture) { s.order.Drain = 0 }, Act, service.Stop, ""},
 		"clients get time to go":        {func(s *fixture) { s.addRun("drain", "db3", "done", 4*time.Second) }, Wait, "", "draining: db3 6s"},

@@ -15,7 +15,8 @@ const docker = `[{"Id": "0123456789abcdef", "Name": "/db1", "Image": "sha256:fed
 "Networks": {"shop": {"IPAddress": "192.0.2.2"}}}}]`
 
 func TestADescriptionIsRead(t *testing.T) {
-	for status, want := range map[string]Status{"exited": Stopped, "paused": Paused, "restarting": Restarting, "stopping": Running, "": Running} {
+	wanted := map[string]Status{"exited": Stopped, "paused": Paused, "restarting": Restarting, "stopping": Running, "": Running}
+	for status, want := range wanted {
 		c, err := Parse([]byte(strings.Replace(docker, "STATUS", status, 1)))
 		if err != nil || c.Status != want || c.Name != "db1" || !c.Restarts || c.Env["A"] != "b=c" || c.IsHost() {
 			t.Fatalf("%s: %+v, %v", status, c, err)

@@ -26,7 +26,8 @@ const (
 )
 
 var statuses = map[string]Status{
-	"paused": Paused, "restarting": Restarting, "exited": Stopped, "stopped": Stopped, "created": Stopped, "configured": Stopped, "dead": Stopped,
+	"paused": Paused, "restarting": Restarting,
+	"exited": Stopped, "stopped": Stopped, "created": Stopped, "configured": Stopped, "dead": Stopped,
 }
 
 // Container is a container as its runtime describes it. Command and Env may hold passwords.

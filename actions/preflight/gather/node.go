@@ -25,8 +25,8 @@ func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model
 		bare = n.Address
 	}
 	o := Options{
-		Transport: hosts.Transport.Visiting(), Host: name, DefaultsFile: facts.DefaultsFile, Unit: facts.Unit, Names: []string{bare, name}, Dial: dialForRemote,
-		Hosts: hosts,
+		Transport: hosts.Transport.Visiting(), Host: name, DefaultsFile: facts.DefaultsFile, Unit: facts.Unit,
+		Names: []string{bare, name}, Dial: dialForRemote, Hosts: hosts,
 		Query: func(context.Context, []string) (*model.Snapshot, string) { return s, "" },
 	}
 	for _, other := range s.Nodes {
