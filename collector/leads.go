@@ -102,7 +102,9 @@ func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer
 		return
 	}
 	addresses, known := a.resolve(p.Host)
-	if !known {
+	// A name that only the hosts resolve may be that of a node whose first answer is still on its way.
+	unintroduced := func(n *node) bool { return !n.lead && n.link == model.LinkConnecting }
+	if !known || len(addresses) == 0 && slices.ContainsFunc(a.nodes, unintroduced) {
 		a.discovering = true
 		return
 	}
