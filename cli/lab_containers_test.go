@@ -209,7 +209,7 @@ func TestContainersAreRestartedInTurnUnderLoad(t *testing.T) {
 	l.Follow(l.Nodes[2])
 	l.hasAll(acknowledged)
 	for _, n := range l.Nodes {
-		if starts := strings.Count(l.Run("logs", n.Name), "ready for connections"); starts != 2 || l.gotSST(n.Name) {
+		if starts := strings.Count(l.Run("logs", n.Name), "WSREP: Loading provider"); starts != 2 || l.gotSST(n.Name) {
 			t.Errorf("%s was started %d times; SST: %v", n.Name, starts, l.gotSST(n.Name))
 		}
 	}
@@ -267,12 +267,13 @@ func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
 func TestNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 	l := startContainers(t)
 	three := l.Nodes[2]
+	refuses := func(text, cause string) bool { return strings.Contains(text, "REFUSED") && strings.Contains(text, cause) }
 	for cause, option := range map[string]string{"--rm": "--rm", "_WSREP_NEW_CLUSTER": "--env=_WSREP_NEW_CLUSTER=--wsrep-new-cluster"} {
 		l.Run("stop", "db3")
 		l.Create(three, []string{option})
 		l.Run("start", "db3")
 		l.AwaitWhole()
-		if got := command(t, "rolling", "--config", l.config, "--dry-run", "shop"); got.code == 0 || !strings.Contains(got.out, cause) {
+		if got := command(t, "rolling", "--config", l.config, "--dry-run", "shop"); !refuses(got.out, cause) {
 			t.Errorf("%s: %+v", option, got)
 		}
 	}
