@@ -267,7 +267,9 @@ func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
 func TestNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 	l := startContainers(t)
 	three := l.Nodes[2]
-	refuses := func(text, cause string) bool { return strings.Contains(text, "REFUSED") && strings.Contains(text, cause) }
+	refuses := func(text, cause string) bool {
+		return strings.Contains(text, "REFUSED") && strings.Contains(text, cause)
+	}
 	for cause, option := range map[string]string{"--rm": "--rm", "_WSREP_NEW_CLUSTER": "--env=_WSREP_NEW_CLUSTER=--wsrep-new-cluster"} {
 		l.Run("stop", "db3")
 		l.Create(three, []string{option})
