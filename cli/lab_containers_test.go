@@ -173,7 +173,7 @@ func (l *containerLab) preflight(name string) preflight.Verdict {
 }
 
 func (l *containerLab) gotSST(name string) bool {
-	return strings.Contains(l.Run("logs", name), "Proceeding with SST")
+	return strings.Contains(l.Run("logs", name), "rsync SST completed on joiner")
 }
 
 func TestContainersAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
@@ -194,7 +194,7 @@ func TestContainersAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 func TestContainersAreRestartedInTurnUnderLoad(t *testing.T) {
 	l := startContainers(t, "--restart=always")
 	// From now on, db3 gets another address at each start.
-	l.Run("stop", "db3")
+	l.Run("stop", "-t", "120", "db3")
 	l.Nodes[2].IP = ""
 	l.Create(l.Nodes[2], nil)
 	l.Run("start", "db3")
@@ -271,7 +271,7 @@ func TestNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 		return strings.Contains(text, "REFUSED") && strings.Contains(text, cause)
 	}
 	for cause, option := range map[string]string{"--rm": "--rm", "_WSREP_NEW_CLUSTER": "--env=_WSREP_NEW_CLUSTER=--wsrep-new-cluster"} {
-		l.Run("stop", "db3")
+		l.Run("stop", "-t", "120", "db3")
 		l.Create(three, []string{option})
 		l.Run("start", "db3")
 		l.AwaitWhole()
@@ -321,8 +321,10 @@ func TestPreflightReadsTheCommandOfAContainer(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	l.Run("stop", "db3", "db2")
-	l.Run("stop", "db1")
+	l.Run("stop", "-t", "120", "db3")
+	l.Run("stop", "-t", "120", "db2")
+	l.Await(l.Nodes[0], "wsrep_cluster_size", "1")
+	l.Run("stop", "-t", "120", "db1")
 	l.Create(l.Nodes[0], []string{"-v", binary + ":/usr/local/bin/galeratop:ro"}, "--wsrep-new-cluster")
 	l.Run("start", "db1")
 	l.Await(l.Nodes[0], "wsrep_local_state_comment", "Synced")
