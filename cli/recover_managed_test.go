@@ -25,9 +25,9 @@ import (
 )
 
 func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
-	t.Parallel()
 	for _, kind := range slices.DeleteFunc(slices.Clone(model.ManagerKinds), func(k model.ManagerKind) bool { return !k.Recovers() }) {
 		synctest.Test(t, func(t *testing.T) {
+			t.Setenv("XDG_STATE_HOME", t.TempDir()) // a store belongs to the bubble that first used it
 			sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Speed: 5})
 			managed := func(address string) *model.Node {
 				return &model.Node{Manager: &model.Manager{Kind: kind, Resource: "db", Primitive: "db", Member: sim.HostOf(address)}}
