@@ -79,6 +79,7 @@ linters:
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
+            - github.com/galeratop/galeratop/settings
             - github.com/galeratop/galeratop/threads
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: it derives and does not judge }

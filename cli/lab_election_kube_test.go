@@ -20,7 +20,9 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 		t.Errorf("%+v", got)
 	}
 
-	at := func(seqno int) string { return fmt.Sprintf(`{"uuid":"4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77","seqno":%d}`, seqno) }
+	at := func(seqno int) string {
+		return fmt.Sprintf(`{"uuid":"4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77","seqno":%d}`, seqno)
+	}
 	for i := range 3 {
 		k.Kill(i, kube.End{ExitCode: 137, Reason: "Error"})
 	}

@@ -66,18 +66,18 @@ func (k *kubeTest) await(what string, ok func(*model.Snapshot) bool) *model.Snap
 	}
 }
 
-func (k *kubeTest) awaitHealthy(size int) *model.Snapshot {
+func (k *kubeTest) awaitHealthy() *model.Snapshot {
 	k.t.Helper()
 	return k.await("all is well", func(s *model.Snapshot) bool {
-		return len(s.Nodes) == size && !s.Looking && s.Headline.Level <= model.LevelNotice &&
+		return len(s.Nodes) == 3 && !s.Looking && s.Headline.Level <= model.LevelNotice &&
 			!slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !n.Synced() || !n.Listed })
 	})
 }
 
 // coldCheck runs check, and returns its snapshot.
-func (k *kubeTest) coldCheck(args ...string) (*model.Snapshot, outcome) {
+func (k *kubeTest) coldCheck() (*model.Snapshot, outcome) {
 	k.t.Helper()
-	got := command(k.t, append([]string{"check", "--format=json", "--kube", kube.Target}, args...)...)
+	got := command(k.t, "check", "--format=json", "--kube", kube.Target)
 	s := &model.Snapshot{}
 	if err := json.Unmarshal([]byte(got.out), s); err != nil {
 		k.t.Fatalf("check: %v: %+v", err, got)
@@ -150,7 +150,7 @@ func TestKubernetesWithMariaDBOperator(t *testing.T) {
 		t.Errorf("the pod is %+v", p)
 	}
 	k.watch()
-	k.awaitHealthy(3)
+	k.awaitHealthy()
 	k.podsComeAndGo()
 	k.stop()
 	k.aProbeKills()
@@ -188,11 +188,11 @@ func TestKubernetesWithBitnamisChart(t *testing.T) {
 		}
 	}
 	k.watch()
-	k.awaitHealthy(3)
+	k.awaitHealthy()
 	k.Scale(4)
 	k.await("the new pod is a node", func(s *model.Snapshot) bool { return len(s.Nodes) == 4 && s.Nodes[3].Synced() })
 	k.Scale(3)
-	k.awaitHealthy(3)
+	k.awaitHealthy()
 }
 
 // podsComeAndGo breaks the forward to the last pod, and then deletes the pod.
@@ -209,12 +209,12 @@ func (k *kubeTest) podsComeAndGo() {
 	k.await("a new connection", func(s *model.Snapshot) bool {
 		return s.Nodes[2].Up() && s.Nodes[2].Sample.Server.Connected.After(broken)
 	})
-	before := k.awaitHealthy(3).Nodes[2]
+	before := k.awaitHealthy().Nodes[2]
 
 	k.Delete(2)
 	k.await("the pod is gone", func(s *model.Snapshot) bool { return s.Nodes[2].Pod.Gone && s.Nodes[2].Link == model.LinkDown })
 	k.Create(2)
-	after := k.awaitHealthy(3)
+	after := k.awaitHealthy()
 	if n := after.Nodes[2]; n.ID != before.ID || n.Sample.Server.Incoming == before.Sample.Server.Incoming {
 		t.Errorf("%s at %s came back as %s at %s", before.ID, before.Sample.Server.Incoming, n.ID, n.Sample.Server.Incoming)
 	}

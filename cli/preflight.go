@@ -92,28 +92,9 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	if err != nil {
 		return err
 	}
-	t, err := a.target(ctx, f.connect)
-	switch {
-	case err == nil && t.Kube != nil:
-		return usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
-	case err != nil && (f.explicit || f.container != ""):
+	t, err := a.aimPreflight(ctx, f, &o)
+	if err != nil {
 		return err
-	case err != nil:
-		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
-		o.Query = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
-	default:
-		if f.explicit && len(f.connect.Args) > 0 {
-			o.Known = slices.DeleteFunc(slices.Concat(t.Seeds, t.Expected), filepath.IsAbs)
-		}
-		o.Query = memberPoller(t)
-		o.Read = hostReader(t)
-		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
-		o.ByHand = len(t.Service[string(host.Start)]) == 0
-	}
-	if f.container != "" {
-		if err := inContainer(ctx, &o, t, f.container); err != nil {
-			return err
-		}
 	}
 	facts := gather.Collect(ctx, o)
 	// A guard lets through a start that only fails, so it need not find out.
@@ -135,6 +116,32 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 		return &exitError{int(v.Code), errSilent}
 	}
 	return nil
+}
+
+// aimPreflight adds to the options how members and hosts are reached. The target is nil if that is not known.
+func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Options) (*config.Target, error) {
+	t, err := a.target(ctx, f.connect)
+	switch {
+	case err == nil && t.Kube != nil:
+		return nil, usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
+	case err != nil && (f.explicit || f.container != ""):
+		return nil, err
+	case err != nil:
+		// The client also reads some of the server's option files. An error in one of them belongs in the verdict.
+		o.Query = func(context.Context, []string) (*model.Snapshot, string) { return nil, err.Error() }
+	default:
+		if f.explicit && len(f.connect.Args) > 0 {
+			o.Known = slices.DeleteFunc(slices.Concat(t.Seeds, t.Expected), filepath.IsAbs)
+		}
+		o.Query = memberPoller(t)
+		o.Read = hostReader(t)
+		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
+		o.ByHand = len(t.Service[string(host.Start)]) == 0
+	}
+	if f.container != "" {
+		return t, inContainer(ctx, o, t, f.container)
+	}
+	return t, nil
 }
 
 // options converts the flags that describe the local node.

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -21,25 +22,10 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if c.Port != nil && *c.Port == 0 {
 		return &Error{Where: where("port"), What: "0 is not a port: use a number from 1 to 65535"}
 	}
-	if err := checkPassword(where("password_command"), c.Password, c.PasswordCommand); err != nil {
-		return err
-	}
-	if err := d.checkKube(name, c); err != nil {
-		return err
-	}
-	if err := d.checkRuntime(name, c); err != nil {
-		return err
-	}
-	if err := d.checkExplain(name, &c.Explain); err != nil {
-		return err
-	}
-	if err := d.checkHost(name, c); err != nil {
-		return err
-	}
-	if err := d.checkManager(name, c); err != nil {
-		return err
-	}
-	if err := d.checkRules(name, c.Rules); err != nil {
+	if err := cmp.Or(
+		checkPassword(where("password_command"), c.Password, c.PasswordCommand), d.checkKube(name, c), d.checkRuntime(name, c),
+		d.checkExplain(name, &c.Explain), d.checkHost(name, c), d.checkManager(name, c), d.checkRules(name, c.Rules),
+	); err != nil {
 		return err
 	}
 	if c.HistoryURL != nil {

@@ -40,12 +40,16 @@ func (d *document) checkRuntime(name string, c *clusterConfig) error {
 	case len(addresses) > 0 && len(addresses) != len(c.Containers) && (!way.PerHost() || len(c.Containers) > 1):
 		return &Error{Where: where("containers"), What: "must have one name for each address of nodes or seeds, in their order"}
 	}
-	for i, one := range c.Containers {
+	return checkContainerNames(where("containers"), c.Containers, !way.PerHost())
+}
+
+func checkContainerNames(where string, names []string, oneHost bool) error {
+	for i, one := range names {
 		if !container.IsName(one) {
-			return &Error{Where: where("containers"), What: fmt.Sprintf("%q is not the name of a container", one)}
+			return &Error{Where: where, What: fmt.Sprintf("%q is not the name of a container", one)}
 		}
-		if !way.PerHost() && slices.Contains(c.Containers[:i], one) {
-			return &Error{Where: where("containers"), What: "has " + one + " twice"}
+		if oneHost && slices.Contains(names[:i], one) {
+			return &Error{Where: where, What: "has " + one + " twice"}
 		}
 	}
 	return nil

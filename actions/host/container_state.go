@@ -192,23 +192,29 @@ func (r *reader) checkContainer(s *State) {
 	if s.Data.Known() && c.MountOf(s.Data.Value.Parent()) == nil {
 		s.Data.Value.Container = c.Name
 	}
+	s.OneWay = r.whyOneWay(c, s.DataDir)
+	if s.OneWay != "" && c.Status != container.Running && s.Bootstraps.Value == "" {
+		s.Bootstraps = unknown[string](s.OneWay)
+	}
+}
+
+// whyOneWay returns why a container could not be read or started after a stop, or "".
+func (r *reader) whyOneWay(c *container.Container, dir Part[DataDir]) string {
 	file, err := r.ownOptionFile(c)
 	const unreadable = "its container cannot be read once it is stopped: "
 	switch {
 	case c.Disposable != "":
-		s.OneWay = "its container is gone once it stops: " + c.Disposable
+		return "its container is gone once it stops: " + c.Disposable
 	case noHelper(c) != "":
-		s.OneWay = unreadable + noHelper(c)
-	case s.DataDir.Known() && c.MountOf(s.DataDir.Value.Path) == nil:
-		s.OneWay = unreadable + s.DataDir.Value.Path + " is not in a volume"
+		return unreadable + noHelper(c)
+	case dir.Known() && c.MountOf(dir.Value.Path) == nil:
+		return unreadable + dir.Value.Path + " is not in a volume"
 	case err != nil:
-		s.OneWay = unreadable + err.Error()
+		return unreadable + err.Error()
 	case file != "":
-		s.OneWay = unreadable + file + " was changed inside it; mount that file instead"
+		return unreadable + file + " was changed inside it; mount that file instead"
 	}
-	if s.OneWay != "" && c.Status != container.Running && s.Bootstraps.Value == "" {
-		s.Bootstraps = unknown[string](s.OneWay)
-	}
+	return ""
 }
 
 // containerLines returns the end of the container's output.

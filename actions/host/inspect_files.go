@@ -64,7 +64,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	if file == "" && options.Known() {
 		file = errorLogOf(options.Value.Values)
 	}
-	if c, _ := r.container(); c != nil && (file == "" || file == "stderr" || path.IsAbs(file) && c.MountOf(file) == nil) {
+	if r.logsToContainer(file) {
 		return r.containerLines()
 	}
 	count := strconv.Itoa(logLines)
@@ -103,6 +103,13 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 		l.Lines = append(l.Lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
 	}
 	return known(l)
+}
+
+// logsToContainer reports whether the output of a container stands in for the error log: no file is set, or it is in no volume.
+func (r *reader) logsToContainer(file string) bool {
+	c, _ := r.container()
+	noFile := file == "" || file == "stderr"
+	return c != nil && (noFile || (path.IsAbs(file) && c.MountOf(file) == nil))
 }
 
 // absent reports whether a file is known not to be there.

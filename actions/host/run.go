@@ -248,11 +248,10 @@ func (f *failure) classify(e *Error, code int) {
 	}
 	reach, lost := findSign(stderr, reachSigns)
 	runtime, gone := findSign(stderr+f.runtimeRemark(), containerSigns)
-	viaRuntime := f.transport.program() == directProgram || f.transport.InContainer() || f.command.runtime
 	denied, refused := findSign(stderr, deniedSigns)
 	_, missing := findSign(stderr, missingSigns)
 	switch {
-	case gone && viaRuntime && !f.inner:
+	case gone && f.viaRuntime() && !f.inner:
 		e.Kind, e.Begun = cmp.Or(runtime.kind, Unreachable), false
 		hint(runtime)
 	case code == exitSSH && f.transport.program() == shellProgram && !f.inner:
@@ -269,6 +268,11 @@ func (f *failure) classify(e *Error, code int) {
 	default:
 		e.Kind = Failed
 	}
+}
+
+// viaRuntime reports whether a container runtime's errors can be among the command's.
+func (f *failure) viaRuntime() bool {
+	return f.transport.program() == directProgram || f.transport.InContainer() || f.command.runtime
 }
 
 // kubectlsExit is what kubectl adds after a failed command's own error.

@@ -34,7 +34,9 @@ type conflict struct {
 
 // openConflict returns the conflict that awaits a decision, or nil.
 func (w *world) openConflict() *conflict {
-	looks := []func(*world) *conflict{splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories}
+	looks := []func(*world) *conflict{
+		splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories,
+	}
 	switch len(w.primaries) {
 	case 0:
 	case 1:

@@ -31,6 +31,16 @@ func clause(sql, word string) (before, after string) {
 	return before, after
 }
 
+// firstTable returns the name by which a FROM clause is looked up, and whether that table holds data.
+func firstTable(f *group.Profile, from string) (name string, data bool) {
+	from, _, _ = strings.Cut(from, " ")
+	if from == "performance_schema.processlist" && f.PXCBefore(80035) { // PXC-4179
+		return clientsOnly, false
+	}
+	schema, name, _ := strings.Cut(from, ".")
+	return name, name != "" && !strings.HasSuffix(schema, "_schema")
+}
+
 // parse parses a statement. Errors are kept in the listing and returned when it runs.
 func parse(f *group.Profile, sql string) *listing {
 	l := &listing{limit: 1 << 30}
@@ -52,13 +62,8 @@ func parse(f *group.Profile, sql string) *listing {
 		schema, name, _ := strings.Cut(strings.ReplaceAll(name, "`", ""), ".")
 		from, list, where = "SHOW CREATE TABLE", "TABLE_NAME, Create Table", "TABLE_SCHEMA = '"+schema+"' AND TABLE_NAME = '"+name+"'"
 	}
-	if !strings.HasPrefix(from, "SHOW ") { // a join is looked up by its first table
-		from, _, _ = strings.Cut(from, " ")
-		schema, name, _ := strings.Cut(from, ".")
-		l.data, from = name != "" && !strings.HasSuffix(schema, "_schema"), name
-		if schema == "performance_schema" && name == "processlist" && f.PXCBefore(80035) { // PXC-4179
-			from = clientsOnly
-		}
+	if !strings.HasPrefix(from, "SHOW ") {
+		from, l.data = firstTable(f, from)
 	}
 	if m := summaryName.FindStringSubmatch(list); m != nil { // its rows come filtered and grouped
 		from, where = from+" "+m[1], ""

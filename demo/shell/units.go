@@ -142,7 +142,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 			own = strings.TrimSuffix(name, ".service")
 		}
 		is["Id"] = own + ".service"
-		for _, property := range strings.Fields("ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState") {
+		for property := range strings.FieldsSeq("ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState") {
 			if value, has := is[property]; has && (wanted == nil || slices.Contains(wanted, property)) {
 				sh.print(property + "=" + value + "\n")
 			}

@@ -85,7 +85,7 @@ func (w *workload) port() int {
 
 // selector returns the query that lists the pods.
 func (w *workload) selector() url.Values {
-	var terms []string
+	terms := make([]string, 0, len(w.set.Spec.Selector.MatchLabels))
 	for _, key := range slices.Sorted(maps.Keys(w.set.Spec.Selector.MatchLabels)) {
 		terms = append(terms, key+"="+w.set.Spec.Selector.MatchLabels[key])
 	}

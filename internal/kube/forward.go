@@ -73,6 +73,8 @@ func (f *forward) hasEnded() bool {
 
 // forwardTo returns the forward to a port of a pod, and starts one if the last has ended long enough ago. Until then it
 // returns that one, whose error stands.
+//
+//nolint:contextcheck // a forward outlives the connection that starts it
 func (c *Cluster) forwardTo(address string) (*forward, error) {
 	name, port, _ := net.SplitHostPort(address)
 	c.mu.Lock()

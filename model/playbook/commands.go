@@ -64,9 +64,10 @@ func Commands(task Task, nodes ...*model.Node) []Command {
 
 // Line returns the commands of a task for one node, to be quoted in a sentence.
 func Line(task Task, n *model.Node) string {
-	var lines []string
-	for _, c := range Commands(task, n) {
-		lines = append(lines, c.Line)
+	commands := Commands(task, n)
+	lines := make([]string, len(commands))
+	for i, c := range commands {
+		lines[i] = c.Line
 	}
 	return strings.Join(lines, "; ")
 }
@@ -95,9 +96,9 @@ var volumePrefixes = map[model.ManagerKind]string{
 
 func placeholders(n *model.Node, all []*model.Node) *strings.Replacer {
 	m := n.Manager
-	var members, volumes []string
-	for _, o := range all {
-		members, volumes = append(members, member(o.Manager)), append(volumes, volumePrefixes[m.Kind]+member(o.Manager))
+	members, volumes := make([]string, len(all)), make([]string, len(all))
+	for i, o := range all {
+		members[i], volumes[i] = member(o.Manager), volumePrefixes[m.Kind]+member(o.Manager)
 	}
 	kubectl, helm := "kubectl", "helm"
 	if m.Context != "" {

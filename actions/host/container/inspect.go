@@ -153,7 +153,8 @@ func (c *Container) IPs() []string { return c.ips }
 // Endpoint returns where the runtime's host reaches a port of the container, or "". A published port comes first: the
 // container's own address is out of reach if the runtime is rootless or in a virtual machine.
 func (c *Container) Endpoint(port string) string {
-	for _, b := range c.ports[port+"/tcp"] {
+	if published := c.ports[port+"/tcp"]; len(published) > 0 {
+		b := published[0]
 		ip, err := netip.ParseAddr(b.HostIP)
 		if err != nil || ip.IsUnspecified() {
 			return net.JoinHostPort("127.0.0.1", b.HostPort)

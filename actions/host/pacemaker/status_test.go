@@ -55,7 +55,8 @@ func TestPacemakerThatMovesAnAddressManagesNoServer(t *testing.T) {
 func FuzzOnlyAWholeListOfResourcesIsBelieved(f *testing.F) {
 	whole := printed(f, "bundle")
 	f.Add(whole)
-	f.Add(whole[:strings.Index(whole, "</bundle>")])
+	cut, _, _ := strings.Cut(whole, "</bundle>")
+	f.Add(cut)
 	f.Fuzz(func(t *testing.T, text string) {
 		status, ok := Parse(text)
 		if (ok || status.Manager("db1") != nil) && !strings.Contains(text, "/resources") && !strings.Contains(text, "resources/") {

@@ -84,7 +84,10 @@ func (n *Node) writeMariaDBConfig() error {
 	} else {
 		lines = append(lines, setting{"wsrep_provider_options", `"` + strings.Join(provider, ";") + `"`})
 	}
+	return os.WriteFile(n.DefaultsFile, []byte(optionFile(lines)), 0o644)
+}
 
+func optionFile(lines []setting) string {
 	var b strings.Builder
 	b.WriteString("[mariadbd]\n")
 	for _, s := range lines {
@@ -92,5 +95,5 @@ func (n *Node) writeMariaDBConfig() error {
 	}
 	// With certificates configured the transfer script insists on stunnel; what the lab tests is the client's TLS.
 	b.WriteString("[sst]\nssl-mode=DISABLED\n")
-	return os.WriteFile(n.DefaultsFile, []byte(b.String()), 0o644)
+	return b.String()
 }

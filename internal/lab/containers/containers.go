@@ -50,7 +50,7 @@ func Start(t *testing.T, options ...string) *Cluster {
 		t.Skip("real containers need GALERATOP_LAB=1 and root")
 	}
 	root := string(cluster.FindRelease(t, "trixie"))
-	dir, err := os.MkdirTemp("", "galeratop-pod-") // the paths of sockets in it must be short
+	dir, err := os.MkdirTemp("", "galeratop-pod-") //nolint:usetesting // the paths of sockets in it must be short
 	if err != nil {
 		t.Fatal(err)
 	}

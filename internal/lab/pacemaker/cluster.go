@@ -47,7 +47,7 @@ func Start(t testing.TB) *Cluster {
 	if os.Getenv("GALERATOP_LAB") == "" || os.Getuid() != 0 {
 		t.Skip("this needs GALERATOP_LAB=1 and root")
 	}
-	dir, err := os.MkdirTemp("", "pacemaker-lab-")
+	dir, err := os.MkdirTemp("", "pacemaker-lab-") //nolint:usetesting // the users of the hosts must be able to enter it
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,17 +45,17 @@ var resourceCommands = [][]string{
 }
 
 func (c *Cluster) files() map[string]string {
-	hosts, nodes := "127.0.0.1 localhost\n", ""
+	var hosts, nodes strings.Builder
 	for i, h := range c.Hosts {
-		hosts += h.ip + " " + h.Name + "\n"
-		nodes += fmt.Sprintf("node {\nname: %s\nnodeid: %d\nring0_addr: %s\n}\n", h.Name, i+1, h.ip)
+		fmt.Fprintln(&hosts, h.ip, h.Name)
+		fmt.Fprintf(&nodes, "node {\nname: %s\nnodeid: %d\nring0_addr: %s\n}\n", h.Name, i+1, h.ip)
 	}
 	return map[string]string{
-		"hosts": hosts, "my.cnf": serverOptions,
+		"hosts": "127.0.0.1 localhost\n" + hosts.String(), "my.cnf": serverOptions,
 		"corosync.conf": "totem {\nversion: 2\ncluster_name: lab\ntransport: udpu\ntoken: 20000\n}\n" +
 			"system {\nsched_rr: no\nmove_to_root_cgroup: no\n}\n" +
 			"logging {\nto_syslog: no\nto_logfile: yes\nlogfile: /var/log/corosync.log\n}\n" +
-			"quorum {\nprovider: corosync_votequorum\n}\nnodelist {\n" + nodes + "}\n",
+			"quorum {\nprovider: corosync_votequorum\n}\nnodelist {\n" + nodes.String() + "}\n",
 	}
 }
 
@@ -63,11 +63,11 @@ func (c *Cluster) files() map[string]string {
 func (c *Cluster) SSH() string { return filepath.Join(c.dir, "ssh") }
 
 func (c *Cluster) writeSSH(context.Context) error {
-	script := "#!/bin/sh\ncase $1 in\n"
+	var cases strings.Builder
 	for _, h := range c.Hosts {
-		script += h.Name + ") pid=" + h.PID + ";;\n"
+		fmt.Fprintf(&cases, "%s) pid=%s;;\n", h.Name, h.PID)
 	}
-	script += `*) echo "ssh: Could not resolve hostname $1" >&2; exit 255;;
+	script := "#!/bin/sh\ncase $1 in\n" + cases.String() + `*) echo "ssh: Could not resolve hostname $1" >&2; exit 255;;
 esac
 shift
 exec nsenter --all --target $pid sh -c "$*"
@@ -77,9 +77,9 @@ exec nsenter --all --target $pid sh -c "$*"
 
 // Config returns a cluster for config.toml. Without hosts, it has only SQL. Keys can be appended.
 func (c *Cluster) Config(name string, hosts bool) string {
-	var seeds, names []string
-	for _, h := range c.Hosts {
-		seeds, names = append(seeds, `"`+h.Address+`"`), append(names, `"`+h.ip+`" = "`+h.Name+`"`)
+	seeds, names := make([]string, len(c.Hosts)), make([]string, len(c.Hosts))
+	for i, h := range c.Hosts {
+		seeds[i], names[i] = `"`+h.Address+`"`, `"`+h.ip+`" = "`+h.Name+`"`
 	}
 	text := fmt.Sprintf("[clusters.%s]\nseeds = [%s]\nuser = %[3]q\npassword = %[3]q\n", name, strings.Join(seeds, ", "), Account)
 	if hosts {

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -28,7 +29,7 @@ type Host struct {
 // boot runs a script as the first process of new namespaces, and waits for its first line.
 func (h *Host) boot(script string, args ...string) error {
 	namespaces := []string{"--net", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", "--mount-proc"}
-	h.cmd = exec.Command("unshare", append(append(namespaces, "bash", "-c", script, "init"), args...)...) //nolint:noctx // see halt
+	h.cmd = exec.Command("unshare", slices.Concat(namespaces, []string{"bash", "-c", script, "init"}, args)...) //nolint:noctx // see halt
 	var complaint bytes.Buffer
 	h.cmd.Stderr = &complaint
 	input, err := h.cmd.StdinPipe()
