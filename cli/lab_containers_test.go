@@ -176,7 +176,7 @@ func (l *containerLab) gotSST(name string) bool {
 	return strings.Contains(l.Run("logs", name), "rsync SST completed on joiner")
 }
 
-func TestContainersAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
+func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 	l := startContainers(t)
 	if got := command(t, "check", "--config", l.config, "shop"); got.code != 0 {
 		t.Errorf("%+v", got)
@@ -191,7 +191,7 @@ func TestContainersAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 	}
 }
 
-func TestContainersAreRestartedInTurnUnderLoad(t *testing.T) {
+func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 	l := startContainers(t, "--restart=always")
 	// From now on, db3 gets another address at each start.
 	l.Run("stop", "-t", "120", "db3")
@@ -218,7 +218,7 @@ func TestContainersAreRestartedInTurnUnderLoad(t *testing.T) {
 	}
 }
 
-func TestContainersAreRecoveredFromAFullCrash(t *testing.T) {
+func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 	l := startContainers(t)
 	l.configure(l.byExec())
 	stop := l.load()
@@ -243,7 +243,7 @@ func TestContainersAreRecoveredFromAFullCrash(t *testing.T) {
 	}
 }
 
-func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
+func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
 	for _, n := range l.Nodes[:2] { // until db3 is started again
 		l.Run("exec", "--privileged", "db3", "ip", "route", "add", "blackhole", n.IP)
@@ -264,7 +264,7 @@ func TestContainersAreRecoveredFromASplitBrain(t *testing.T) {
 	}
 }
 
-func TestNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
+func TestInPodmanNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 	l := startContainers(t)
 	three := l.Nodes[2]
 	refuses := func(text, cause string) bool {
@@ -285,7 +285,7 @@ func TestNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 	}
 }
 
-func TestOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
+func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l := startContainers(t)
 	refused := func(what string) {
 		t.Helper()
@@ -313,7 +313,7 @@ func TestOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	}
 }
 
-func TestPreflightReadsTheCommandOfAContainer(t *testing.T) {
+func TestInPodmanPreflightReadsTheCommandOfAContainer(t *testing.T) {
 	l := startContainers(t)
 	binary := filepath.Join(t.TempDir(), "galeratop")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "..")

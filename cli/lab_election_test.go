@@ -104,7 +104,7 @@ const (
 	countRows = "mariadb -Ne 'SELECT COUNT(*) FROM shop.t'"
 )
 
-func TestUnderRealPacemakerRecoverAndRollingRefuseAndTheirCommandsWork(t *testing.T) {
+func TestUnderPacemakerRecoverAndRollingRefuseAndTheirCommandsWork(t *testing.T) {
 	c := pacemaker.Start(t)
 	g := &guided{t, c, file(t, "config.toml", c.Config("shop", true))}
 	g.on("db1", "mariadb -e 'CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY)'")

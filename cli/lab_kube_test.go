@@ -144,7 +144,7 @@ func (k *kubeTest) isHealthy(kind model.ManagerKind) *model.Snapshot {
 	}
 }
 
-func TestKubernetesWithMariaDBOperator(t *testing.T) {
+func TestInKubernetesWithMariaDBOperator(t *testing.T) {
 	k := startKube(t, kube.MariaDBOperator())
 	if p := k.isHealthy(model.ManagerMariaDBOperator).Nodes[0].Pod; p.Probe != model.ProbeStartup || p.MemoryLimit.V != 1<<30 {
 		t.Errorf("the pod is %+v", p)
@@ -157,7 +157,7 @@ func TestKubernetesWithMariaDBOperator(t *testing.T) {
 	k.theOperatorRecovers()
 }
 
-func TestKubernetesWithPerconasOperator(t *testing.T) {
+func TestInKubernetesWithPerconasOperator(t *testing.T) {
 	k := startKube(t, kube.PerconaOperator())
 	if p := k.isHealthy(model.ManagerPerconaOperator).Nodes[0].Pod; p.Probe != "" {
 		t.Errorf("a probe that spares an SST counts: %+v", p)
@@ -169,7 +169,7 @@ func TestKubernetesWithPerconasOperator(t *testing.T) {
 	k.rightsAreMissing()
 }
 
-func TestKubernetesWithBitnamisChart(t *testing.T) {
+func TestInKubernetesWithBitnamisChart(t *testing.T) {
 	k := startKube(t, kube.Bitnami(-1))
 	if p := k.isHealthy(model.ManagerBitnami).Nodes[0].Pod; p.Probe != model.ProbeLiveness || p.ProbeLimit != 150*time.Second {
 		t.Errorf("the pod is %+v", p)

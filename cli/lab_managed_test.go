@@ -42,7 +42,7 @@ func coldManagers(t *testing.T, file, name string) (managers []*model.Manager) {
 	return managers
 }
 
-func TestAHealthyClusterUnderPacemakerIsOK(t *testing.T) {
+func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
 	lab := pacemaker.Start(t)
 	file, told := filepath.Join(t.TempDir(), "config.toml"), "manager = \"pacemaker\"\n"
 	clusters := lab.Config("hosts", true) + lab.Config("sql", false) + lab.Config("told", false) + told + lab.Config("both", true) + told

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestOnRealPodsAColdCheckSaysWhyOneRestarts(t *testing.T) {
+func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 	// With no port in its options, a server that is restarted after a crash listens on none.
 	k := kube.Start(t, kube.MariaDBOperator(), 3, cluster.WithOption("port", "3306"))
 	node := k.Cluster.Node(3)
