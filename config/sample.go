@@ -76,17 +76,8 @@ read_only = false
 # Prefix that runs a command on a node's host: {host} is that host, and {limit} the seconds that the command may take.
 # Unset: SQL only; [] runs commands here, for a node on this host. docs/host-commands.md has examples.
 #host_command = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", "{host}", "sudo", "-n"]
-# For servers in containers: "docker" or "podman", and their names, which then replace seeds. See docs/containers.md.
-#runtime = "docker"
-#containers = ["db1", "db2", "db3"]
 # {host} of a node, if it is not the host in its address.
 #host_names = { "10.0.0.11:3306" = "db1.shop" }
-# Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.
-#manager = "pacemaker"
-
-# Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
-#[clusters.shop-prod.rules]
-#durability = { level = "silenced", reason = "the nodes are in three data centres" }
 
 # Override the default commands for the server's flavour. Words are split at blanks outside quotes; no shell is involved.
 # One that names {host} itself, such as "docker start {host}", runs here and not through host_command.
@@ -104,12 +95,30 @@ read_only = false
 # Option file of the server, if not the usual ones, and the user that it runs as, if not mysql.
 #defaults_file = "/etc/mysql/shop.cnf"
 #user = "mysql"
-
-# A cluster in Kubernetes needs no addresses and no account, only kube = "NAMESPACE/NAME" in its section: the name of its
-# MariaDB, PerconaXtraDBCluster or StatefulSet. context = "prod" chooses another context of kubectl than the current one.
 `
 
-// WriteSample writes Sample to a file readable only by its owner, creating parent directories. It never overwrites.
+// sampleFile is what WriteSample writes. Sample is an exported constant, so its value stays as it was released.
+const sampleFile = Sample + `
+# Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
+#[clusters.shop-prod.rules]
+#durability = { level = "silenced", reason = "the nodes are in three data centres" }
+
+# Servers in containers: "docker" or "podman", and their names in place of seeds. See docs/containers.md.
+#[clusters.shop-docker]
+#runtime = "docker"
+#containers = ["db1", "db2", "db3"]
+# Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.
+#manager = "container"
+
+# Kubernetes needs no addresses and no account: only NAMESPACE/NAME of a MariaDB, PerconaXtraDBCluster or StatefulSet.
+#[clusters.shop-k8s]
+#kube = "shop/db"
+# Another context of kubectl than the current one.
+#context = "prod"
+`
+
+// WriteSample writes a commented config.toml to a file readable only by its owner, creating parent directories.
+// It never overwrites.
 func WriteSample(path string) error {
 	if path == "" {
 		return &Error{What: "no home directory to put config.toml in", Hint: "set XDG_CONFIG_HOME"}
@@ -124,7 +133,7 @@ func WriteSample(path string) error {
 	if err != nil {
 		return &Error{What: "cannot write the sample configuration", Err: err}
 	}
-	_, err = f.WriteString(Sample)
+	_, err = f.WriteString(sampleFile)
 	if closed := f.Close(); err == nil {
 		err = closed
 	}

@@ -261,15 +261,15 @@ func TestHostCommandTellsNoneFromLocal(t *testing.T) {
 }
 
 func TestTheSampleIsValidAsItIsAndWithEverythingSwitchedOn(t *testing.T) {
-	if _, err := parseDocument("sample", []byte(Sample)); err != nil {
+	if _, err := parseDocument("sample", []byte(sampleFile)); err != nil {
 		t.Error(err)
 	}
-	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(Sample, "$1")
+	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(sampleFile, "$1")
 	d, err := parseDocument("sample", []byte(all))
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "cluster", strings.Join(d.clusterNames(), " "), "shop-prod")
+	equal(t, "cluster", strings.Join(d.clusterNames(), " "), "shop-docker shop-k8s shop-prod")
 	equal(t, "all commands", *d.config.Clusters["shop-prod"].Service.Status, "systemctl is-active mariadb")
 }
 
