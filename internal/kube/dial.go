@@ -51,7 +51,7 @@ func (c *Cluster) checkRunning(name string) error {
 // Dial connects to POD:PORT, and to nothing else. A forward accepts every connection, so Dial waits for the server's
 // first byte: only then is it known that something listens in the pod.
 func (c *Cluster) Dial(ctx context.Context, _, address string) (net.Conn, error) {
-	f, err := c.forwardTo(address)
+	f, err := c.forwardTo(ctx, address)
 	if err != nil {
 		return nil, err
 	}

@@ -73,9 +73,7 @@ func (f *forward) hasEnded() bool {
 
 // forwardTo returns the forward to a port of a pod, and starts one if the last has ended long enough ago. Until then it
 // returns that one, whose error stands.
-//
-//nolint:contextcheck // a forward outlives the connection that starts it
-func (c *Cluster) forwardTo(address string) (*forward, error) {
+func (c *Cluster) forwardTo(ctx context.Context, address string) (*forward, error) {
 	name, port, _ := net.SplitHostPort(address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -93,7 +91,7 @@ func (c *Cluster) forwardTo(address string) (*forward, error) {
 		}
 	}
 	pods, _ := c.pods.get()
-	stopped, stop := context.WithCancel(context.Background())
+	stopped, stop := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the connection that asks for it
 	f := &forward{
 		pod: name, run: c.runOf(pods[name]), began: time.Now(), pause: pause, stop: stop,
 		ready: make(chan struct{}), done: make(chan struct{}),
@@ -106,7 +104,7 @@ func (c *Cluster) forwardTo(address string) (*forward, error) {
 		f.ended = time.Now()
 		close(f.done)
 		if f.heard.Load() != 0 && ctx.Err() == nil {
-			_, _ = c.forwardTo(address) // to be ready at the next tick, which gets the error too
+			_, _ = c.forwardTo(ctx, address) // to be ready at the next tick, which gets the error too
 		}
 	})
 	return f, nil
@@ -131,7 +129,7 @@ func (c *Cluster) Connect(ctx context.Context) error {
 	members := c.Pods().Members
 	settled, started := make(chan error, len(members)), false
 	for _, m := range members {
-		if f, err := c.forwardTo(m.Address); err == nil {
+		if f, err := c.forwardTo(ctx, m.Address); err == nil {
 			started = true
 			c.spawn(func(context.Context) { settled <- f.await(ctx) })
 		}
