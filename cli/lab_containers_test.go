@@ -182,6 +182,11 @@ func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	l.Run("kill", "db2")
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // a cold start, while the group still lists it
+	got := command(t, "check", "--format=json", "--config", l.config, "shop")
+	if s, err := model.ReadSnapshot([]byte(got.out)); err != nil || len(s.Nodes) != 3 {
+		t.Errorf("%v: %+v", err, got)
+	}
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.exec(0, "INSERT INTO acks.writes VALUES (0, 0)")
 	l.recover(&person{again: 3})

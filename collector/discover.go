@@ -116,6 +116,9 @@ func (a *assembler) addMember(address string) *node {
 		a.nodes[i].setLead(false)
 		return a.nodes[i]
 	}
+	if stopped := a.unplaced(); len(stopped) > 0 {
+		return a.nodes.place(complete, stopped)
+	}
 	return a.addUntrusted(complete, "")
 }
 
