@@ -139,7 +139,7 @@ func (k *kubeTest) isHealthy(kind model.ManagerKind) *model.Snapshot {
 			return s
 		}
 		if time.Now().After(end) {
-			t.Fatalf("left behind: %.200q", left)
+			t.Fatalf("left behind: %.70q", left) // without their environment
 		}
 	}
 }

@@ -1,0 +1,8 @@
+//go:build !linux
+
+package host
+
+import "syscall"
+
+// tieToParent does nothing: only Linux tells a process that its parent has ended.
+func tieToParent(*syscall.SysProcAttr) {}
