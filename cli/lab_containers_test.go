@@ -340,7 +340,7 @@ func TestInPodmanPreflightReadsTheCommandOfAContainer(t *testing.T) {
 	l.AwaitWhole()
 	inside := l.Run("exec", "-e", "MYSQL_PWD=lab", "db1", "sh", "-c", "galeratop preflight -u lab --format json; :")
 	for where, v := range map[string]preflight.Verdict{"outside": l.preflight("db1"), "inside": l.verdict(inside)} {
-		if v.Kind != preflight.Refused || v.Reason != "not-safe" || !strings.Contains(v.Do[0], "anew") {
+		if v.Kind != preflight.Refused || !v.Harm || !strings.Contains(v.Do[0], "anew") {
 			t.Errorf("%s: %+v", where, v)
 		}
 	}

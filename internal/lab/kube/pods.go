@@ -13,6 +13,7 @@ type pod struct {
 	node    *cluster.Node
 	uid, ip string
 	running bool
+	env     []string
 	// The output of the newest container begins at from in that of the node, and the one before at before.
 	from, before int
 	started      time.Time
@@ -30,7 +31,7 @@ type End struct {
 
 func (l *Lab) createPod(i, from int) {
 	node := l.Cluster.Node(i + 1)
-	p := &pod{node: node, running: true, from: from, before: from, started: time.Now().Add(-2 * time.Second)}
+	p := &pod{node: node, env: l.environment(), running: true, from: from, before: from, started: time.Now().Add(-2 * time.Second)}
 	p.ip, _, _ = net.SplitHostPort(node.Address)
 	owner := object{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": l.Set, "uid": l.setUID}
 	p.uid = l.create(core+"/pods", object{

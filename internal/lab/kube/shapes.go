@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"fmt"
 	"maps"
 	"strconv"
 )
@@ -97,6 +98,17 @@ func Bitnami(forced int) *Shape {
 			},
 		},
 	}
+}
+
+// environment returns the variables of the server's container that have a literal value.
+func (s *Shape) environment() (out []string) {
+	variables, _ := s.server["env"].([]object)
+	for _, v := range variables {
+		if value, literal := v["value"].(string); literal {
+			out = append(out, fmt.Sprint(v["name"], "=", value))
+		}
+	}
+	return out
 }
 
 func (s *Shape) podSpec() object {

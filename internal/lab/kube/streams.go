@@ -120,7 +120,7 @@ func execute(p *pod, argv []string, streams map[string]*spdystream.Stream) objec
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "MARIADB_HOME=" + filepath.Dir(p.node.DefaultsFile)}
+	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "MARIADB_HOME=" + filepath.Dir(p.node.DefaultsFile)}, p.env...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = streams["stdout"], streams["stderr"], time.Second
 	if input := streams["stdin"]; input != nil {
 		pipe, _ := cmd.StdinPipe() // if that fails, so does Run
