@@ -96,7 +96,11 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	if w.Through != nil {
 		err = w.through(bounded, name, c.Argv, streams)
 	} else {
-		killed, err = awaitOutput(bounded, newCmd(argv, streams))
+		cmd := newCmd(argv, streams)
+		if onlyReads := c.timeout() <= DefaultTimeout; onlyReads { // whatever changes something is left to finish
+			tieToParent(cmd.SysProcAttr)
+		}
+		killed, err = awaitOutput(bounded, cmd)
 	}
 	out := &Output{Took: time.Since(begin)}
 	out.Stdout, out.Stderr, out.Truncated = streams.finish()
