@@ -144,7 +144,7 @@ func (r *reader) runningUnit() Unit {
 		return Unit{}
 	}
 	// Root in a container may not read the environment of another user's process, but gets the same.
-	contained = contained || pid == "1" || r.insideContainer()
+	contained = contained || pid == "1" || (slices.ContainsFunc(list, process.isShim) && r.insideContainer())
 	whose, environ := "the running server", "/proc/"+pid+"/environ"
 	if contained {
 		whose, environ = "its container", "/proc/self/environ"
@@ -154,6 +154,11 @@ func (r *reader) runningUnit() Unit {
 	u.Contained, u.Script = contained, ""
 	return u
 }
+
+// shims are the first process of a container whose command is the server. Under any other, it was started by hand.
+var shims = []string{"tini", "docker-init", "podman-init", "catatonit", "dumb-init"}
+
+func (p process) isShim() bool { return p.pid == "1" && slices.Contains(shims, p.name) }
 
 // insideContainer reports whether commands run in a container, by the files that docker, podman and Kubernetes put there.
 func (r *reader) insideContainer() bool {
