@@ -132,11 +132,9 @@ func (r *reader) runningUnit() Unit {
 		return Unit{}
 	}
 	list, _ := r.processList()
-	// Init scripts and Pacemaker start the server through this wrapper, and decide anew each time.
-	wrapped := slices.ContainsFunc(list, func(p process) bool { return p.pid != "1" && strings.HasSuffix(p.name, "safe") })
 	server, _ := r.processes(r.dataDir(r.options()))
 	pid := server.Value.PID
-	if pid == "" || wrapped {
+	if pid == "" || r.isWrapped(pid, list) {
 		return Unit{}
 	}
 	text, err := r.run("cat", "/proc/"+pid+"/cmdline")
@@ -153,6 +151,18 @@ func (r *reader) runningUnit() Unit {
 	u := unitOf(strings.Split(text, "\x00"), container.Environment(strings.Split(variables, "\x00")), whose)
 	u.Contained, u.Script = contained, ""
 	return u
+}
+
+// isWrapped reports whether a server may be the child of mysqld_safe. Init scripts and Pacemaker start it that way, and decide
+// anew each time.
+func (r *reader) isWrapped(pid string, list []process) bool {
+	wrappers := slices.DeleteFunc(slices.Clone(list), func(p process) bool { return p.pid == "1" || !strings.HasSuffix(p.name, "safe") })
+	if len(wrappers) == 0 {
+		return false
+	}
+	line, err := r.run("grep", "^PPid:", "/proc/"+pid+"/status")
+	parent := strings.TrimSpace(strings.TrimPrefix(line, "PPid:"))
+	return err != nil || slices.ContainsFunc(wrappers, func(p process) bool { return p.pid == parent })
 }
 
 // shims are the first process of a container whose command is the server. Under any other, it was started by hand.
