@@ -206,6 +206,11 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.obeyText(out)
+	// Pacemaker may have seen db3 non-Primary, and stopped it by itself. The commands were then those that bring it back.
+	if strings.Contains(out, "rm -f grastate.dat") {
+		g.allHaveThreeRows()
+		return
+	}
 
 	// db3 was the last of its side, so it is marked safe; and it has the highest seqno.
 	g.crashTheFirstTwo()
