@@ -26,16 +26,17 @@ func TestARuntimeAndNamesAreEnough(t *testing.T) {
 func TestARuntimeIsCheckedWithTheFile(t *testing.T) {
 	w := newTestEnv(t)
 	const docker = "runtime = 'docker'\n"
-	for text, key := range map[string]string{
-		"containers = ['a']":                                            "containers",
-		"runtime = 'dokcer'\ncontainers = ['a']":                        "runtime",
-		docker:                                                          "runtime",
-		docker + "containers = ['--privileged']":                        "containers",
-		docker + "containers = ['a', 'a']":                              "containers",
-		docker + "containers = ['a', 'b']\nseeds = ['one']":             "containers",
-		docker + "containers = ['a']\nhost_command = ['ssh', '{host}']": "containers",
-		docker + "containers = ['a']\nhost_command = ['docker', 'exec', '{host}']": "host_command",
+	for _, c := range []struct{ key, text string }{
+		{"containers", "containers = ['a']"},
+		{"runtime", "runtime = 'dokcer'\ncontainers = ['a']"},
+		{"runtime", docker},
+		{"containers", docker + "containers = ['--privileged']"},
+		{"containers", docker + "containers = ['a', 'a']"},
+		{"containers", docker + "containers = ['a', 'b']\nseeds = ['one']"},
+		{"containers", docker + "containers = ['a']\nhost_command = ['ssh', '{host}']"},
+		{"host_command", docker + "containers = ['a']\nhost_command = ['docker', 'exec', '{host}']"},
 	} {
+		text, key := c.text, c.key
 		w.config("[clusters.x]\n" + text + "\n")
 		w.refuses(Flags{}, "clusters.x."+key+":")
 	}
