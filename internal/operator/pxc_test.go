@@ -110,8 +110,10 @@ func TestItIsKnownWhenTheUnitOfPXCStartsACrashedServer(t *testing.T) {
 		defer func() { _ = a.Close() }()
 		happen(t, a.Cluster, demo.Action{Do: demo.Crash, Node: "db2"})
 		time.Sleep(10 * time.Second) // the journal has only seconds, and must follow the error log
+		synctest.Wait()
 		happen(t, a.Cluster, demo.Action{Do: demo.Reboot, Node: "db2"})
 		for _, refused := range []bool{true, false} {
+			synctest.Wait() // the simulator takes a step at the instant at which the sleep ends
 			state, err := host.Inspect(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC})
 			actiontest.Must(t, err)
 			if left := state.StartRefused(); (left > 0) != refused || state.Failed.Value.Cause != errorlog.CauseAfterBoot {
