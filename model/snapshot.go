@@ -27,6 +27,8 @@ type Snapshot struct {
 	Looking   bool       `json:"looking,omitempty"`
 	Flow      *Flow      `json:"flow,omitempty"`
 	Transfers []Transfer `json:"transfers,omitempty"`
+	// Balancers are the load balancers that config.toml lists, in its order.
+	Balancers []Balancer `json:"balancers,omitempty"`
 	// Partings are the divergences whose data still differs.
 	Partings []Parting `json:"partings,omitempty"`
 	// Outages say why nodes are down or do not join. They need host access, and so do FullDisks.

@@ -53,7 +53,7 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 		out.Nodes[i] = r.node(n, samples)
 	}
 	r.samples = samples
-	out.Outages = r.outages(s.Outages)
+	out.Outages, out.Balancers = r.outages(s.Outages), r.balancers(s.Balancers)
 	if !s.Marked {
 		r.searchOwnWords(&out)
 	}
@@ -155,13 +155,31 @@ func clusterKey(s *model.Snapshot) string {
 	return key
 }
 
+func (r *Redactor) failure(f *model.Failure) *model.Failure {
+	if f == nil {
+		return nil
+	}
+	out := *f
+	out.Text, out.Reason = r.Error(f.Text), r.Error(f.Reason)
+	return &out
+}
+
+// balancers masks the errors of balancers and of their checks, which may name an account.
+func (r *Redactor) balancers(all []model.Balancer) []model.Balancer {
+	all = slices.Clone(all)
+	for i := range all {
+		b := &all[i]
+		b.Failure, b.Backends = r.failure(b.Failure), slices.Clone(b.Backends)
+		for j := range b.Backends {
+			b.Backends[j].Why = r.Error(b.Backends[j].Why)
+		}
+	}
+	return all
+}
+
 func (r *Redactor) node(n *model.Node, samples map[*model.Sample]*model.Sample) *model.Node {
 	out := *n
-	if n.Failure != nil {
-		f := *n.Failure
-		f.Text, f.Reason = r.Error(f.Text), r.Error(f.Reason)
-		out.Failure = &f
-	}
+	out.Failure = r.failure(n.Failure)
 	if n.Exit != nil {
 		out.Exit = &model.Exit{Reason: n.Exit.Reason, Line: r.Error(n.Exit.Line)}
 	}

@@ -30,6 +30,7 @@ var public = []string{
 	"DeadlockParty.Table", "DeadlockParty.Partition", "DeadlockParty.Index", "DeadlockParty.Mode",
 	"Manager.", "NextStart.", "ManagerRecord.", "Pod.", "PodEnd.",
 	"Chain.Hold", "Chain.HeldAt",
+	"Balancer.", "Backend.Pool", "Backend.Role", "Backend.Name", "Backend.Address", "Backend.Node", "Backend.State", "Backend.Check",
 }
 
 // fillWithMarkers sets every string in v to a statement with a unique marker and records each marker's field.
