@@ -11,6 +11,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,6 +21,8 @@ type Options struct {
 	Driver  func(address string) (*mysql.Config, error)
 	Session Session
 	Hosts   Hosts // how commands get to the nodes' hosts
+	// Balancers are those that the snapshots show, matched by name.
+	Balancers []balancer.Client
 	// Audit is the log; without one every action is refused.
 	Audit *Audit
 	// Apart is the shared record of diverged data. If nil, the runner uses the snapshots and its own decisions.

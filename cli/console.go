@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/history"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui"
@@ -35,7 +36,8 @@ type consoleSetup struct {
 	driver                                              func(address string) (*mysql.Config, error) // for actions; nil for recordings
 	inspector                                           console.Inspector                           // nil for recordings
 	hosts                                               actions.Hosts
-	apart                                               *apart.Store // known data divergence
+	balancers                                           []balancer.Client // for actions
+	apart                                               *apart.Store      // known data divergence
 	past, pastMetrics                                   func(context.Context) iter.Seq[*model.Snapshot]
 	history                                             *history.Server        // may be nil
 	commands                                            []console.UserCommand  // user-defined
@@ -118,7 +120,9 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 		return "nothing can be changed from here: " + err.Error()
 	}
 	session := actions.Session{Cluster: s.cluster, Production: s.production, ReadOnly: s.readOnly}
-	o.Runner = actions.NewRunner(actions.Options{Driver: s.driver, Session: session, Hosts: s.hosts, Audit: audit, Apart: s.apart})
+	o.Runner = actions.NewRunner(actions.Options{
+		Driver: s.driver, Session: session, Hosts: s.hosts, Balancers: s.balancers, Audit: audit, Apart: s.apart,
+	})
 	o.Recovery = &recovery.Assistant{Runner: o.Runner, Hosts: &s.hosts, Session: session}
 	o.Rolling = &rolling.Assistant{Runner: o.Runner, Hosts: &s.hosts, Audit: audit, Session: session}
 	o.Bundle = s.bundleWriter(audit)

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,6 +33,7 @@ type Site struct {
 	Names     map[string]string // node names by address
 	Driver    func(address string) (*mysql.Config, error)
 	Hosts     actions.Hosts
+	Balancers []balancer.Client
 	State     string // state directory
 }
 
@@ -59,7 +61,9 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 	}
 	session := actions.Session{Cluster: "shop"}
 	c.Audit = &actions.Audit{Path: filepath.Join(s.State, "audit.jsonl")}
-	runner := actions.NewRunner(actions.Options{Driver: s.Driver, Session: session, Hosts: s.Hosts, Audit: c.Audit, Apart: book})
+	runner := actions.NewRunner(actions.Options{
+		Driver: s.Driver, Session: session, Hosts: s.Hosts, Balancers: s.Balancers, Audit: c.Audit, Apart: book,
+	})
 	runner.Observe(first)
 	c.Assistant = &recovery.Assistant{Runner: runner, Hosts: &s.Hosts, Session: session}
 	go c.follow(col)
