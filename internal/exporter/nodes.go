@@ -1,0 +1,126 @@
+package exporter
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+)
+
+func nodeFamilies() []family {
+	return []family{
+		{
+			name: "node_up", labels: []string{"node", "role"},
+			help:    "1 if the server answers galeratop. Its role is member, replica, source or linked.",
+			collect: collectReachable,
+		},
+		{
+			name: "node_sample_timestamp_seconds", labels: []string{"node"},
+			help:    "When the server last answered, as Unix time.",
+			collect: collectSampled,
+		},
+		{
+			name: "node_state", labels: []string{"node", "state"},
+			help:    "1 for the state of a member: synced, donor, joined, joining, non_primary, inconsistent or disconnected.",
+			collect: collectStates,
+		},
+		{
+			name: "node_component", labels: []string{"node"},
+			help:    "The number of the member's component, counted from 1: Primary ones first, then by size.",
+			collect: collectComponents,
+		},
+		{
+			name: "node_ist_window_writesets", labels: []string{"node"},
+			help:    "How many write-sets a Synced member may miss and still return by IST. It grows until the gcache is full.",
+			collect: perWindow(func(w galera.Window) model.Real { return model.R(float64(w.Writesets)) }),
+		},
+		{
+			name: "node_ist_window_seconds", labels: []string{"node"},
+			help: "How long those last at the write rate of the last interval. Left out while nothing is written.",
+			collect: perWindow(func(w galera.Window) model.Real {
+				return model.Real{V: w.Span.Seconds(), Known: w.Rate.Known && !w.Endless}
+			}),
+		},
+	}
+}
+
+// collectReachable leaves out a node whose first answer is still to come.
+func collectReachable(v *view, add adder) {
+	linked := v.LinkedClusters()
+	for _, n := range v.Nodes {
+		role := "member"
+		switch {
+		case n.RegisteredOnly() || n.Connecting():
+			continue
+		case linked[n.ID] != "":
+			role = "linked"
+		case v.IsReplica(n):
+			role = "replica"
+		case v.IsExternalSource(n):
+			role = "source"
+		}
+		add(truth(n.Up()), n.Name, role)
+	}
+}
+
+func collectSampled(v *view, add adder) {
+	for _, n := range v.Nodes {
+		if n.Sample != nil {
+			add(timestamp(n.Sample.At), n.Name)
+		}
+	}
+}
+
+// answering returns the members whose status is current.
+func (v *view) answering() []*model.Node {
+	if v.PlainOnly() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(v.members.Nodes), func(n *model.Node) bool { return !n.Up() || v.RolePending(n) })
+}
+
+func collectStates(v *view, add adder) {
+	states := []string{"synced", "donor", "joined", "joining", "non_primary", "inconsistent", "disconnected"}
+	for _, n := range v.answering() {
+		oneOf(add, stateOf(n), states, n.Name)
+	}
+}
+
+// stateOf combines wsrep_local_state with wsrep_cluster_status, so that no node outside a Primary Component reads as synced.
+func stateOf(n *model.Node) string {
+	switch state := n.Status().State(); {
+	case state == model.StateInconsistent:
+		return "inconsistent"
+	case !n.InGroup():
+		return "disconnected"
+	case !n.Status().InPrimary() && !n.AwaitsState():
+		return "non_primary"
+	case state == model.StateSynced:
+		return "synced"
+	case state == model.StateDonor:
+		return "donor"
+	case state == model.StateJoined:
+		return "joined"
+	}
+	return "joining"
+}
+
+func collectComponents(v *view, add adder) {
+	for i := range v.members.Components {
+		for _, id := range v.members.Components[i].Nodes {
+			add(count(i+1), v.nodeName(id))
+		}
+	}
+}
+
+// perWindow gives nothing for a cluster that is or was split: a node may change sides by SST only.
+func perWindow(value func(galera.Window) model.Real) func(*view, adder) {
+	return func(v *view, add adder) {
+		if v.members.SolePrimary() == nil || len(v.Partings) > 0 {
+			return
+		}
+		for _, w := range galera.Windows(v.members, galera.GroupRate(v.members)) {
+			add(value(w), v.nodeName(w.Node))
+		}
+	}
+}

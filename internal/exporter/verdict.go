@@ -1,0 +1,56 @@
+package exporter
+
+import (
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/model"
+)
+
+func verdictFamilies() []family {
+	return []family{
+		{
+			name: "up", always: true,
+			help:    "1 if the last snapshot is current. Otherwise only its time and an unknown verdict are exported.",
+			collect: single(func(v *view) model.Real { return truth(v.current) }),
+		},
+		{
+			name: "snapshot_timestamp_seconds", always: true,
+			help:    "When the last snapshot was made, as Unix time.",
+			collect: single(func(v *view) model.Real { return timestamp(v.At) }),
+		},
+		{
+			name: "verdict", labels: []string{"level"}, always: true,
+			help:    "1 for the level of the verdict: ok, notice, warning, critical or unknown.",
+			collect: collectVerdict,
+		},
+		{
+			name: "findings", labels: []string{"rule", "level", "node", "linked"},
+			help:    "How many findings a rule has, by level: notice, warning, critical or silenced. A series ends with its findings.",
+			collect: collectFindings,
+		},
+	}
+}
+
+func collectVerdict(v *view, add adder) {
+	level := "unknown"
+	if v.current && !diagnosis.Undecided(v.Snapshot) {
+		level = v.Headline.Level.String()
+	}
+	oneOf(add, level, []string{"ok", "notice", "warning", "critical", "unknown"})
+}
+
+// collectFindings gives no title, and of a subject only the name of a node: the rest may quote clients.
+func collectFindings(v *view, add adder) {
+	var order [][4]string
+	counts := map[[4]string]int{}
+	for i := range v.Findings {
+		f := &v.Findings[i]
+		labels := [4]string{f.Rule, f.LevelName(), v.nodeName(f.About), f.Cluster}
+		if counts[labels] == 0 {
+			order = append(order, labels)
+		}
+		counts[labels]++
+	}
+	for _, labels := range order {
+		add(count(counts[labels]), labels[:]...)
+	}
+}
