@@ -98,6 +98,9 @@ type Backend struct {
 	// Backup is true if the pool prefers other servers, and returns to them when they are healthy again.
 	Backup bool        `json:"backup,omitempty"`
 	Check  HealthCheck `json:"check,omitempty"`
+	// Sticky is true if the pool keeps sending its clients here, whichever other server is healthy.
+	Sticky     bool `json:"sticky,omitempty"`
+	Weightless bool `json:"weightless,omitempty"` // its weight is 0
 	// Connections are those that clients hold to it through this pool. Idle ones that a balancer keeps for reuse do not count.
 	Connections Num `json:"connections,omitzero"`
 }

@@ -1,0 +1,171 @@
+// Package haproxy starts a real HAProxy on loopback for a test.
+package haproxy
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/model"
+)
+
+// lifetime ends an HAProxy whose test was killed.
+const lifetime = 30 * time.Minute
+
+const preamble = `global
+  nbthread 1
+  maxconn 2000
+  stats socket %s level admin
+  stats socket %s level user
+defaults
+  mode tcp
+  timeout connect 2s
+  timeout client 1h
+  timeout server 1h
+`
+
+// HAProxy is one running instance.
+type HAProxy struct {
+	Name       string
+	Socket     string // of level admin
+	UserSocket string // of level user
+
+	tb  testing.TB
+	dir string
+}
+
+// FreeAddress returns a loopback address that nothing listens on.
+func FreeAddress(tb testing.TB) string {
+	tb.Helper()
+	l, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	defer func() { _ = l.Close() }()
+	return l.Addr().String()
+}
+
+// OneWriter returns a section "galera" that sends the clients of bind to the first address, with the others as backups. The
+// servers are called db1, db2 and so on, and their ports are checked. Each option is one more line of the section.
+func OneWriter(bind string, addresses []string, options ...string) string {
+	lines := append([]string{"listen galera", "bind " + bind, "default-server check inter 500ms rise 2 fall 2"}, options...)
+	for i, address := range addresses {
+		lines = append(lines, fmt.Sprintf("server db%d %s", i+1, address))
+		if i > 0 {
+			lines[len(lines)-1] += " backup"
+		}
+	}
+	return strings.Join(lines, "\n  ") + "\n"
+}
+
+// Start runs HAProxy with these sections after its own global and defaults, until the test ends. It needs GALERATOP_LAB.
+func Start(tb testing.TB, name, sections string) *HAProxy {
+	tb.Helper()
+	if os.Getenv("GALERATOP_LAB") == "" {
+		tb.Skip("needs a real HAProxy: set GALERATOP_LAB=1")
+	}
+	dir, err := os.MkdirTemp("", "haproxy") //nolint:usetesting // the path of a socket must be short
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(func() { _ = os.RemoveAll(dir) })
+	h := &HAProxy{Name: name, Socket: filepath.Join(dir, "admin.sock"), UserSocket: filepath.Join(dir, "user.sock"), tb: tb, dir: dir}
+	h.launch(sections)
+	return h
+}
+
+// Reload starts a new process with these sections. The old one keeps its clients.
+func (h *HAProxy) Reload(sections string) {
+	h.tb.Helper()
+	h.launch(sections, "-sf", strconv.Itoa(h.PID()))
+}
+
+func (h *HAProxy) launch(sections string, args ...string) {
+	h.tb.Helper()
+	file, before := filepath.Join(h.dir, "haproxy.cfg"), h.PID()
+	if err := os.WriteFile(file, []byte(fmt.Sprintf(preamble, h.Socket, h.UserSocket)+sections+"\n"), 0o600); err != nil {
+		h.tb.Fatal(err)
+	}
+	args = append([]string{"-s", "KILL", strconv.Itoa(int(lifetime.Seconds())), "haproxy", "-db", "-f", file}, args...)
+	cmd := exec.Command("timeout", args...) //nolint:noctx // the test's own cleanups may still need it
+	var output strings.Builder
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = &output, &output, &syscall.SysProcAttr{Setpgid: true}
+	if err := cmd.Start(); err != nil {
+		h.tb.Fatal(err)
+	}
+	ended := make(chan struct{})
+	go func() { _ = cmd.Wait(); close(ended) }()
+	h.tb.Cleanup(func() {
+		select {
+		case <-ended:
+		default:
+			_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+			<-ended
+		}
+		if h.tb.Failed() {
+			h.tb.Logf("%s said:\n%s", h.Name, &output)
+		}
+	})
+	for pid := h.PID(); pid == 0 || pid == before; pid = h.PID() {
+		select {
+		case <-ended:
+			h.tb.Fatalf("%s does not start", h.Name)
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// PID returns the process that answers on the socket, or 0.
+func (h *HAProxy) PID() int {
+	info, _ := h.ask("show info")
+	_, rest, _ := strings.Cut(info, "\nPid: ")
+	number, _, _ := strings.Cut(rest, "\n")
+	pid, _ := strconv.Atoi(number)
+	return pid
+}
+
+// Do sends a command as a person would, and returns the answer.
+func (h *HAProxy) Do(command string) string {
+	h.tb.Helper()
+	answer, err := h.ask(command)
+	if err != nil {
+		h.tb.Fatalf("%s: %s: %v", h.Name, command, err)
+	}
+	return strings.TrimSpace(answer)
+}
+
+func (h *HAProxy) ask(command string) (string, error) {
+	conn, err := new(net.Dialer).DialContext(context.Background(), "unix", h.Socket)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = conn.Close() }()
+	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
+	if _, err := io.WriteString(conn, command+"\n"); err != nil {
+		return "", err
+	}
+	answer, err := io.ReadAll(conn)
+	return string(answer), err
+}
+
+// Settings returns how galeratop reaches it.
+func (h *HAProxy) Settings() *balancer.Settings {
+	return &balancer.Settings{
+		Name: h.Name, Kind: model.BalancerHAProxy, Address: h.Socket, Password: func() string { return "" }, Dial: new(net.Dialer).DialContext,
+	}
+}
+
+// TOML returns its table in config.toml.
+func (h *HAProxy) TOML(cluster string) string {
+	return fmt.Sprintf("[[clusters.%s.balancers]]\nname = %q\nkind = \"haproxy\"\naddress = %q\n", cluster, h.Name, h.Socket)
+}
