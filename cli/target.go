@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -95,7 +96,7 @@ func watcherOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits,
+		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
@@ -108,6 +109,15 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 		o.Manager = hosts.ManagerOf
 	}
 	return o
+}
+
+// balancersOf returns new clients for the target's load balancers.
+func balancersOf(t *config.Target) []balancer.Client {
+	clients := make([]balancer.Client, len(t.Balancers))
+	for i, settings := range t.Balancers {
+		clients[i] = balancer.New(settings)
+	}
+	return clients
 }
 
 // start runs the collector until stop is called. It returns once the seeds have answered or failed; see startupError

@@ -62,6 +62,8 @@ type assembler struct {
 	began          time.Time
 	partingsFailed bool // an error of the record of diverged data has been reported
 
+	balancers []*balancerWatch
+
 	pods model.Pods
 	logs logReader
 	ssts sstTracker
@@ -111,6 +113,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 	for _, address := range c.options.Expected {
 		a.add(withPort(address)).expected = true
 	}
+	a.watchBalancers()
 	return a
 }
 
@@ -187,6 +190,7 @@ func (a *assembler) beginTick() {
 	a.drainAccepted()
 	a.followPods(time.Now())
 	a.followContainers()
+	a.pollBalancers(time.Now())
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
 	for _, n := range a.nodes {

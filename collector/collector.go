@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,6 +36,8 @@ type Options struct {
 	Pods func() model.Pods
 	// Announced is set if the expected nodes are containers. It maps the addresses that they have now to those of their nodes.
 	Announced func() map[string]string
+	// Balancers are polled beside the nodes, and closed when Run returns.
+	Balancers []balancer.Client
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
 	// Log reads the error log on a node's host; nil without host access.
@@ -122,6 +125,7 @@ func (c *Collector) Run(ctx context.Context) {
 	a.run(ctx)
 	cancel()
 	a.pollers.Wait()
+	a.closeBalancers()
 	_ = c.options.Apart.Flush(partingsFlushTimeout) // the store keeps the error for its owner
 	a.rosterWorker.wait()
 	close(c.out)

@@ -219,6 +219,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.ssts.update(s)
 	a.fillCertificates(s)
 	a.fillManagers(s)
+	a.fillBalancers(s)
 	a.fillDataSize(s)
 	a.fillPartings(s)
 	a.fillHosts(s)

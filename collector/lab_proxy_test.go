@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// balancer forwards connections to one server at a time.
-type balancer struct {
+// relay forwards connections to one server at a time.
+type relay struct {
 	net.Listener
 	to    atomic.Pointer[string]
 	mutex sync.Mutex
@@ -21,17 +21,17 @@ type balancer struct {
 	next  <-chan string // the backend for each connection; nil: always to
 }
 
-func balance(t *testing.T, to string) *balancer {
+func balance(t *testing.T, to string) *relay {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	must(t, err)
-	b := &balancer{Listener: l}
+	b := &relay{Listener: l}
 	b.to.Store(&to)
 	b.start(t)
 	return b
 }
 
-func (b *balancer) start(t *testing.T) {
+func (b *relay) start(t *testing.T) {
 	go b.serve()
 	t.Cleanup(func() {
 		_ = b.Close()
@@ -39,7 +39,7 @@ func (b *balancer) start(t *testing.T) {
 	})
 }
 
-func (b *balancer) serve() {
+func (b *relay) serve() {
 	for {
 		in, err := b.Accept()
 		if err != nil {
@@ -63,7 +63,7 @@ func (b *balancer) serve() {
 }
 
 // cut closes all connections, as a balancer does on failover.
-func (b *balancer) cut() {
+func (b *relay) cut() {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	for _, c := range b.Open {
@@ -104,7 +104,7 @@ func roundRobin(t *testing.T, to ...string) string {
 			}
 		}
 	}()
-	b := &balancer{Listener: l, next: next}
+	b := &relay{Listener: l, next: next}
 	b.to.Store(&to[0])
 	b.start(t)
 	return l.Addr().String()

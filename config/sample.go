@@ -103,6 +103,13 @@ const sampleFile = Sample + `
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }
 
+# The load balancers in front of it, a table for each: haproxy, proxysql or maxscale. See docs/balancers.md.
+#[[clusters.shop-prod.balancers]]
+#kind = "haproxy"
+#address = "/run/haproxy/admin.sock"
+# Where that socket is, if not here. host_command must lead there.
+#host = "lb1.shop"
+
 # Servers in containers: "docker" or "podman", and their names in place of seeds. See docs/containers.md.
 #[clusters.shop-docker]
 #runtime = "docker"

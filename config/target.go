@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/history"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -53,6 +54,8 @@ type Target struct {
 	Manager model.ManagerKind `json:",omitempty"`
 
 	Limits model.Limits // rules that are lowered or silenced
+
+	Balancers []*balancer.Settings `json:"-"` // in front of the cluster
 
 	Commands  []Command // user-defined key bindings
 	OnFinding []string  // argv that check --watch runs for findings, or nil
@@ -177,6 +180,7 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 		r.encryption,
 		func() error { return r.credentials(ask) },
 		func() error { return r.explainer(ask) },
+		func() error { return r.balancers(ask) },
 	} {
 		if err := step(); err != nil {
 			return nil, err

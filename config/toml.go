@@ -66,7 +66,8 @@ type clusterConfig struct {
 	HistoryURL      *string           `toml:"history_url"`
 	Explain         explainAccount    `toml:"explain"`
 
-	Rules map[string]ruleLimit `toml:"rules"`
+	Rules     map[string]ruleLimit `toml:"rules"`
+	Balancers []balancerConfig     `toml:"balancers"`
 }
 
 // explainAccount is the account used to EXPLAIN statement texts; see explain.go.
@@ -95,7 +96,8 @@ type document struct {
 	path     string // "" when there is no file
 	config   fileConfig
 	lines    map[string]int // joined key path -> line
-	readable bool           // by group or others
+	text     []byte
+	readable bool // by group or others
 }
 
 // keySep joins the parts of a key to a map key; TOML allows no such character in a key.
@@ -150,7 +152,7 @@ func parseDocument(path string, data []byte) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &document{path: path}
+	d := &document{path: path, text: data}
 	decoder := toml.NewDecoder(bytes.NewReader(data)).DisallowUnknownFields()
 	if err := decoder.Decode(&d.config); err != nil {
 		return nil, decodeError(path, data, err)
@@ -297,6 +299,9 @@ func expectedType(key []string) string {
 	}
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
+	}
+	if t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Struct {
+		return "a list of tables, each headed [[" + strings.Join(key, ".") + "]]"
 	}
 	return map[reflect.Kind]string{
 		reflect.String: "a string", reflect.Bool: "true or false", reflect.Int: "a whole number",
