@@ -21,11 +21,17 @@ It changes nothing.
 
 It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something could not be examined.`
 
-var doctorFormats = map[string]func(io.Writer, []doctor.Node) error{
-	"text": doctor.WriteText,
-	"json": func(w io.Writer, nodes []doctor.Node) error {
-		return json.NewEncoder(w).Encode(map[string][]doctor.Node{"nodes": nodes})
-	},
+// examined is the result of doctor.
+type examined struct {
+	Nodes     []doctor.Node `json:"nodes"`
+	Balancers []doctor.Node `json:"balancers,omitempty"`
+}
+
+func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers) }
+
+var doctorFormats = map[string]func(io.Writer, examined) error{
+	"text": func(w io.Writer, e examined) error { return doctor.WriteText(w, e.all()) },
+	"json": func(w io.Writer, e examined) error { return json.NewEncoder(w).Encode(e) },
 }
 
 func (a *app) doctor() *cobra.Command {
@@ -74,11 +80,11 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 	}
 	verifying := t.SSLMode == config.SSLVerifyCA || t.SSLMode == config.SSLVerifyIdentity
 	d := doctor.Doctor{Driver: t.Driver, Hosts: hostsOf(t), Verifying: verifying}
-	nodes := d.Examine(ctx, s)
+	result := examined{d.Examine(ctx, s), doctor.Balancers(s)}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return nodes, write(a.out, nodes)
+	return result.all(), write(a.out, result)
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
