@@ -92,7 +92,9 @@ func TestAHungBalancerDelaysNothingElse(t *testing.T) {
 func TestOnlyAnAddressProvesThatAPoolLeadsToTheCluster(t *testing.T) {
 	const db1, db2 = "db1.shop:3306", "10.0.0.12:3306"
 	rabbit, bare := model.Backend{Pool: "rabbit", Name: "db1", Address: "10.0.0.11:5672"}, model.Backend{Pool: "galera", Name: "db1"}
-	in := func(name, address string) model.Backend { return model.Backend{Pool: "galera", Name: name, Address: address} }
+	in := func(name, address string) model.Backend {
+		return model.Backend{Pool: "galera", Name: name, Address: address}
+	}
 	for name, c := range map[string]struct {
 		backends []model.Backend
 		writes   []string

@@ -42,15 +42,17 @@ func TestARuntimeIsCheckedWithTheFile(t *testing.T) {
 	}
 }
 
-func TestTheExamplesForContainersAreValid(t *testing.T) {
-	text, err := os.ReadFile("../docs/containers.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, block := range strings.Split(string(text), "```toml\n")[1:] {
-		block, _, _ = strings.Cut(block, "```")
-		if _, err := parseDocument("docs", []byte(block)); err != nil {
-			t.Errorf("%v in\n%s", err, block)
+func TestTheExamplesInTheDocsAreValid(t *testing.T) {
+	for _, page := range []string{"containers.md", "balancers.md"} {
+		text, err := os.ReadFile("../docs/" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, block := range strings.Split(string(text), "```toml\n")[1:] {
+			block, _, _ = strings.Cut(block, "```")
+			if _, err := parseDocument(page, []byte(block)); err != nil {
+				t.Errorf("%v in\n%s", err, block)
+			}
 		}
 	}
 }

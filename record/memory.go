@@ -70,6 +70,9 @@ func (m *Memory) Add(s *model.Snapshot, threads Threads, arrived time.Time) {
 	// every event replaces it.
 	f.snap.Events = slices.Clone(s.Events[max(0, len(s.Events)-1):])
 	f.size += findingSize * len(s.Findings)
+	for i := range s.Balancers {
+		f.size += backendSize * (1 + len(s.Balancers[i].Backends))
+	}
 	f.snap.Nodes = make([]*model.Node, len(s.Nodes))
 	kept := make(map[string]*model.Sample, len(s.Nodes))
 	for i, n := range s.Nodes {
@@ -105,6 +108,7 @@ func (m *Memory) limit() int {
 const (
 	nodeSize    = 4 << 10
 	findingSize = 2 << 10
+	backendSize = 256
 	memberSize  = 64
 	settingSize = 120 // a setting with its name
 )
