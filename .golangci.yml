@@ -211,7 +211,7 @@ linters:
             - { pkg: github.com/galeratop/galeratop, desc: the simulated group stands below all that speaks for it }
         answering:
           list-mode: lax
-          files: ["**/demo/answer/*.go", "**/demo/shell/*.go", "!$test"]
+          files: ["**/demo/answer/*.go", "**/demo/shell/*.go", "**/demo/haproxy/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/demo/group
             - github.com/galeratop/galeratop/demo/protocol

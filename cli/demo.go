@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/spf13/cobra"
@@ -67,6 +68,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	}
 	sim, err := demo.Start(ctx, demo.Options{
 		Nodes: d.nodes, Scenario: d.scenario, Flavour: model.Flavour(d.flavour), Threads: d.threads,
+		Balancing: group.Balancing{Balancers: 1},
 	})
 	if err != nil {
 		return err
@@ -122,10 +124,10 @@ func (d *demoFlags) validate() error {
 }
 
 func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, look *config.Target) error {
-	book, hosts := apart.New(""), demoHosts(sim)
+	book, hosts, balancers := apart.New(""), demoHosts(sim), sim.Balancers()
 	o := collector.Options{
 		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Apart: book,
-		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources,
+		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources, Balancers: balancers,
 	}
 	if sim.InPods() {
 		o.Pods = sim.Pods
@@ -142,7 +144,7 @@ func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, loo
 		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
 		readOnly: look.ReadOnly, privacy: look.Privacy, demo: d.scenario, inspector: inspector, driver: sim.Driver,
 		pastMetrics: func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) },
-		hosts:       hosts, apart: book,
+		hosts:       hosts, apart: book, balancers: balancers,
 		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
 	})
 }

@@ -18,7 +18,8 @@ func TestEveryScenarioHasACalmPastThatEndsAtItsStart(t *testing.T) {
 		}
 		for _, s := range past {
 			for i, address := range c.Addresses() {
-				if n := s.Node(address); n == nil || n.Rates.Replicated.V == 0 || n.Rates.Paused.V > 0 {
+				writes := i == 0 || scenario.Balancers == 0 || !scenario.OneWriter
+				if n := s.Node(address); n == nil || (n.Rates.Replicated.V > 0) != writes || n.Rates.Paused.V > 0 {
 					t.Fatalf("%s: node %d at %v: %+v", scenario.Name, i, s.At, n)
 				}
 			}

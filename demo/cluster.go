@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -36,6 +37,8 @@ type Options struct {
 	Respawn    bool          // systemd restarts killed servers after 5 s
 	NodeName   string        // wsrep_node_name of all nodes; default: each one's own
 	Ledger     bool          // record every write, for CompareRows
+	// Balancing puts HAProxy in front of the nodes: see Cluster.Balancers. A scenario may ask for more.
+	group.Balancing
 	// Portless opens no sockets: clients connect through Cluster.Dial. This lets the simulation run in a
 	// testing/synctest bubble.
 	Portless bool
@@ -47,6 +50,7 @@ type Cluster struct {
 	engine   *group.Engine
 	kubelet  *kubelet // nil unless the nodes are pods
 	hosts    []*host
+	sockets  map[net.Conn]bool // connections to the balancers
 	protocol protocol.Server
 	speed    float64
 	portless bool
@@ -63,6 +67,7 @@ func (o *Options) defaults() error {
 	if s := findScenario(o.Scenario); s != nil {
 		o.Nodes = max(o.Nodes, s.minNodes())
 		o.Arbitrator = o.Arbitrator || s.Arbitrator
+		o.Balancers, o.OneWriter, o.Pooled = max(o.Balancers, s.Balancers), o.OneWriter || s.OneWriter, o.Pooled || s.Pooled
 	}
 	o.Threads = cmp.Or(o.Threads, 40)
 	o.Flavour = cmp.Or(o.Flavour, group.MariaDB)
@@ -73,6 +78,8 @@ func (o *Options) defaults() error {
 	switch {
 	case o.Nodes < 1 || o.Nodes > 1000 || o.Threads < 0 || o.Threads > 100_000:
 		return errors.New("demo: 1 to 1000 nodes with up to 100000 threads each")
+	case o.Balancers < 0 || o.Balancers > 16:
+		return errors.New("demo: up to 16 balancers")
 	case group.Profiles[o.Flavour] == nil:
 		return fmt.Errorf("demo: unknown flavour %q", o.Flavour)
 	case o.Scenario != "" && findScenario(o.Scenario) == nil:
@@ -87,7 +94,7 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{
-		speed: o.Speed, portless: o.Portless, done: make(chan struct{}),
+		speed: o.Speed, portless: o.Portless, done: make(chan struct{}), sockets: make(map[net.Conn]bool),
 		protocol: protocol.Server{Version: group.ProfileOf(o.Flavour, o.Release).Greeting, User: User, Password: o.Password},
 	}
 	var failed error
@@ -241,6 +248,9 @@ func (c *Cluster) shut() {
 		c.closed = true
 		for _, h := range c.hosts {
 			h.close(false)
+		}
+		for conn := range c.sockets {
+			_ = conn.Close()
 		}
 	})
 }

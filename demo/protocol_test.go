@@ -601,4 +601,5 @@ func ExampleScenarios() {
 	// stuck-donor
 	// stale-sst
 	// rolling-restart
+	// two-writers
 }

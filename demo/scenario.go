@@ -28,6 +28,7 @@ type Scenario struct {
 	// ResetConfID counts wsrep_cluster_conf_id from 0, as in a group recently restored from gvwstate.dat.
 	ResetConfID bool
 	Steps       []Step
+	group.Balancing
 }
 
 // Step is a timed action, and the line that narrates it if it succeeds.
@@ -41,6 +42,7 @@ const second = time.Second
 
 var scenarios = slices.Concat(
 	loadScenarios, diskScenarios, groupScenarios, transferScenarios, lockScenarios, settingScenarios, replicationScenarios, recoveryScenarios,
+	balancerScenarios,
 )
 
 // Scenarios lists all scenarios; the first is the calm one.
@@ -70,7 +72,7 @@ func (s *Scenario) minNodes() int {
 func (o *Options) simulate(birth time.Time, address func(*group.Node) string) *group.Engine {
 	made := group.Setup{
 		Nodes: o.Nodes, Threads: o.Threads, Arbitrator: o.Arbitrator, Flavour: o.Flavour, Seed: o.Seed, Speed: o.Speed,
-		SST: o.SST, Respawn: o.Respawn, Ledger: o.Ledger, NodeName: o.NodeName, Release: o.Release,
+		SST: o.SST, Respawn: o.Respawn, Ledger: o.Ledger, NodeName: o.NodeName, Release: o.Release, Balancing: o.Balancing,
 	}
 	if s := findScenario(o.Scenario); s != nil {
 		made.SST = cmp.Or(o.SST, s.SST)

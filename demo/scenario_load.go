@@ -1,9 +1,12 @@
 package demo
 
+import "github.com/galeratop/galeratop/demo/group"
+
 // loadScenarios cover workload and disk problems in a healthy group.
 var loadScenarios = []Scenario{
 	{
 		Name: "calm", About: "a healthy shop with its daily ups and downs", Every: 120 * second, RestartAfter: 20 * second,
+		Balancing: group.Balancing{OneWriter: true},
 		Steps: []Step{
 			{40 * second, Action{Do: Load, Value: 1.6}, "a newsletter brings visitors"},
 			{80 * second, Action{Do: Load, Value: 1}, "the visitors leave"},

@@ -74,6 +74,10 @@ const (
 	WriteLocal Verb = "write local" // Value writes a second go to a MyISAM table
 	DropIndex  Verb = "drop index"  // Value clients scan a table whose index is gone, until Calm
 	Deadlock   Verb = "deadlock"    // Value transactions a second end in a deadlock
+	Reconnect  Verb = "reconnect"   // the node's clients leave it if their balancer would now send them elsewhere
+	Reload     Verb = "reload"      // the balancer Text forgets drains and maintenance
+	Mute       Verb = "mute"        // the socket of the balancer Text stops answering
+	Unmute     Verb = "unmute"      // undo Mute
 )
 
 // Action is something that happens to a simulated cluster.
@@ -185,6 +189,21 @@ var verbs = map[Verb]verb{
 	DropIndex:  {when: (*group.Node).Serving, do: func(_ *group.Engine, n *group.Node, a Action) { n.Threads.DropIndex(int(a.Value)) }},
 	Deadlock:   {when: member, do: func(_ *group.Engine, n *group.Node, a Action) { n.Mishaps.Deadlocks = a.Value }},
 	Set:        {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.SetGlobal(a.Text) }},
+	Reconnect:  {do: func(_ *group.Engine, n *group.Node, _ Action) { n.Reconnect() }},
+	Reload:     onBalancer((*group.Balancer).Reload),
+	Mute:       onBalancer(func(b *group.Balancer) { b.Mute = true }),
+	Unmute:     onBalancer(func(b *group.Balancer) { b.Mute = false }),
+}
+
+// onBalancer returns a verb for the balancer that Action.Text names.
+func onBalancer(do func(*group.Balancer)) verb {
+	return verb{anywhere: true, do: func(e *group.Engine, _ *group.Node, a Action) {
+		for _, b := range e.Proxies {
+			if b.Name == a.Text {
+				do(b)
+			}
+		}
+	}}
 }
 
 // act applies an action, or returns why it does not apply.

@@ -35,6 +35,9 @@ type Engine struct {
 	LoadFactor float64 // load multiplier, set by scenarios
 	Pace       float64 // relative load in this step
 	serving    int     // nodes that serve clients in this step
+	demand     demand  // on all of them
+	writers    int     // those of them that have clients who write
+	Proxies    []*Balancer
 	// address assigns an address to a new node.
 	address    func(n *Node) string
 	Narration  []Line
@@ -64,6 +67,7 @@ type Setup struct {
 	Config         map[string]string // extra my.cnf settings for all nodes
 	Earlier        time.Duration     // how long before the usual start the traffic begins
 	Script         func(*Engine)     // runs before each step
+	Balancing
 }
 
 // New returns a cluster that has been up for days, with all nodes Synced.
@@ -100,8 +104,12 @@ func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
 		conf = 0
 	}
 	e.install(&view{Primary: true, Conf: conf, Seqno: seqno, branch: e.newBranch(), Members: members})
+	e.startBalancers()
 	for _, n := range e.Nodes {
 		n.State, n.Life = model.StateSynced, LifeRunning
+		if !n.Arbitrator {
+			e.enlist(n)
+		}
 		n.Threads.fill()
 	}
 	return e
@@ -133,6 +141,7 @@ func (e *Engine) Step() {
 			e.serving++
 		}
 	}
+	e.balance()
 	for _, n := range e.Nodes {
 		n.runScheduled()
 	}

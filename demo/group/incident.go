@@ -107,6 +107,7 @@ func (e *Engine) Add(name string) {
 	}
 	n := e.newNode(name, len(e.Nodes))
 	n.Committed = -1
+	e.enlist(n)
 	n.Start()
 }
 
@@ -159,6 +160,9 @@ func (l *threadList) HoldPurge() {
 func (l *threadList) pin(role, user string) *Thread {
 	t := l.add(ClientOf(user))
 	t.Role, t.until = role, forever
+	if i := slices.IndexFunc(l.node.servers, (*Server).receives); i >= 0 {
+		l.node.servers[i].route(t)
+	}
 	return t
 }
 

@@ -49,5 +49,6 @@ func (n *Node) Unserved() bool {
 		blocked := t.hold != "" || t.WaitsForRow() || t.Role == roleStuck || t.Role == roleQueued
 		return t.Running && blocked && n.Engine.Now-t.Since >= long
 	}
-	return !n.Serving() || n.Mishaps != mishaps{} || n.Engine.Contention >= storm || slices.ContainsFunc(n.Threads.Clients, waits)
+	refuses, collides := !n.Serving() && n.wanted(), n.Engine.Contention >= storm && n.Engine.collide()
+	return refuses || collides || n.Mishaps != mishaps{} || slices.ContainsFunc(n.Threads.Clients, waits)
 }

@@ -53,6 +53,7 @@ type Node struct {
 	Strain   Strain
 	Assigned map[string]time.Time // when SET GLOBAL changed a variable
 	Link     *upstream            // nil: not a replica
+	servers  []*Server            // what stands for it in the balancers' pools
 
 	// Its place in the group.
 	View         *view // nil when not connected to one

@@ -15,6 +15,8 @@ type Thread struct {
 	Node      *Node
 	User      string
 	Host      string
+	Behind    string  // the client's own host:port, if Host is a balancer's
+	via       *Server // nil: it is connected directly
 	Schema    string
 	Running   bool
 	Text      string // the statement
@@ -76,6 +78,8 @@ func (t *Thread) advance(m *conditions, free bool) (gone bool) {
 		}
 	case t.Running:
 		return t.finish(m.stall)
+	case t.displaced():
+		return true
 	default:
 		t.begin(m.stall)
 	}
@@ -86,6 +90,9 @@ func (t *Thread) advance(m *conditions, free bool) (gone bool) {
 func (t *Thread) begin(stall string) {
 	c, n, e := ClientOf(t.User), t.Node, t.Node.Engine
 	tmpl := &Templates[c.Templates[e.rng.IntN(len(c.Templates))]]
+	for tmpl.writes() && t.reads() {
+		tmpl = &Templates[c.Templates[e.rng.IntN(len(c.Templates))]]
+	}
 	if tmpl.writes() && e.Pace == 0 { // nobody writes
 		t.sleep(e.rng.exp(c.pause))
 		return

@@ -19,9 +19,10 @@ type threadList struct {
 	NextQuery  uint64
 	hot        bool // a runaway statement eats the node's CPU
 	rowWaiters int  // clients in a row lock wait at the last refresh
+	demand     demand
 }
 
-// fill connects clients until there are Setup.Threads of them.
+// fill connects clients until there are Setup.Threads of them, or as many as the balancers send.
 func (l *threadList) fill() {
 	if l.node.Arbitrator {
 		return
@@ -29,8 +30,23 @@ func (l *threadList) fill() {
 	if len(l.System) == 0 {
 		l.startSystem()
 	}
-	for l.node.Serving() && len(l.Clients) < l.node.Engine.Threads {
-		l.add(l.node.Engine.pickClient())
+	n, e := l.node, l.node.Engine
+	for e.Balancers == 0 && n.Serving() && len(l.Clients) < e.Threads {
+		l.add(e.pickClient())
+	}
+	for _, s := range n.servers {
+		for s.Clients < s.Pool.clients && n.Serving() && s.receives() {
+			s.route(l.add(e.pickClient()))
+		}
+	}
+	l.demand = demand{}
+	for _, t := range l.Clients {
+		if t.Role == "" {
+			l.demand.all++
+		}
+		if t.Role == "" && !t.reads() {
+			l.demand.writing++
+		}
 	}
 }
 
@@ -70,6 +86,9 @@ func (l *threadList) startSystem() {
 // end drops all threads when the server exits.
 func (l *threadList) end() {
 	l.Clients, l.Sessions, l.System, l.lockers, l.spare = nil, nil, nil, nil, nil
+	for _, s := range l.node.servers {
+		s.Clients = 0
+	}
 }
 
 // refresh finishes and starts the statements that are due.
@@ -89,6 +108,7 @@ func (l *threadList) refresh() {
 		}
 		free := t.hold != "" && (m.stall == "" || e.rng.Float64() < m.through)
 		called := m.crowded && !t.Running && t.User == clients[0].user && e.rng.IntN(4) == 0
+		called = called || (!t.Running && t.displaced() && e.rng.IntN(3) == 0) // an idle one too leaves within seconds
 		if t.Role != "" || (t.until > e.Now && !free && !called) {
 			continue
 		}
@@ -106,6 +126,10 @@ func (l *threadList) drop(t *Thread) {
 		last := len(l.Clients) - 1
 		l.Clients[i] = l.Clients[last]
 		l.Clients = l.Clients[:last]
+	}
+	if t.via != nil {
+		t.via.Clients--
+		t.via = nil
 	}
 	l.unlock(t)
 	l.spare = append(l.spare, t)

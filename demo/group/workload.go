@@ -27,18 +27,31 @@ func (e *Engine) traffic() float64 {
 
 // share returns the node's relative share of the traffic, which grows when other nodes are out.
 func (w *workload) share() float64 {
-	n := w.node
-	if n.Engine.serving == 0 {
+	return w.part(w.node.Threads.demand.all, w.node.Engine.demand.all)
+}
+
+// writeShare is share for the statements that write.
+func (w *workload) writeShare() float64 {
+	return w.part(w.node.Threads.demand.writing, w.node.Engine.demand.writing)
+}
+
+// part returns a share that follows the clients behind balancers, and the number of nodes that serve without them.
+func (w *workload) part(clients, of int) float64 {
+	e := w.node.Engine
+	if e.Balancers == 0 {
+		clients, of = 1, e.serving
+	}
+	if of == 0 {
 		return 0
 	}
-	return float64(len(n.Engine.Nodes)) / float64(n.Engine.serving) * w.skew
+	return float64(len(e.Nodes)*min(clients, of)) / float64(of) * w.skew
 }
 
 // Rate returns how many write-sets per second the node's clients try to commit.
 func (w *workload) Rate() float64 {
 	n := w.node
 	stuck := 0.7 * float64(n.Threads.rowWaiters) / float64(max(len(n.Threads.Clients), 1))
-	return w.UsualRate() * n.Engine.Pace * w.share() * w.Noise * (1 - stuck)
+	return w.UsualRate() * n.Engine.Pace * w.writeShare() * w.Noise * (1 - stuck)
 }
 
 // UsualRate is Rate without its ups and downs.
@@ -59,7 +72,8 @@ func (w *workload) step() {
 		w.scan()
 		replaced = cartLookup()
 	}
-	stalled, factor := w.Stalled() != "", n.Engine.Pace*w.share()*w.Noise*StepTime.Seconds()
+	stalled := w.Stalled() != ""
+	reading, writing := n.Engine.Pace*w.share()*w.Noise*StepTime.Seconds(), n.Engine.Pace*w.writeShare()*w.Noise*StepTime.Seconds()
 	slower := 1 + 0.4*max(n.Engine.Pace-1, 0)
 	if n.Threads.hot {
 		slower *= 2.5
@@ -68,6 +82,10 @@ func (w *workload) step() {
 		t := &Templates[i]
 		if t.rate == 0 || i == replaced || (stalled && t.writes()) {
 			continue
+		}
+		factor := reading
+		if t.writes() {
+			factor = writing
 		}
 		calls := n.Engine.rng.poisson(t.rate * factor)
 		w.Digests[i].advance(n.Engine.Now, t, calls, slower)
@@ -146,6 +164,9 @@ func (w *workload) maxBacklog() int64 { return int64(w.node.Engine.Threads)/2 + 
 func (w *workload) conflicts(sets int64) {
 	n := w.node
 	share := n.Engine.Contention + 0.0004 + 0.00002*min(float64(n.Flow.Queue), 400)
+	if !n.Engine.collide() {
+		share = 0
+	}
 	failed := min(n.Engine.rng.poisson(float64(sets)*share), sets)
 	aborted := n.Engine.rng.poisson(float64(sets) * share * 0.7)
 	n.Count.CertFailures += failed
