@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -52,11 +53,21 @@ func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts acti
 		}
 	}
 	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
-	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit, Apart: apart.Default()})
+	balancers := balancersOf(t)
+	runner := actions.NewRunner(actions.Options{
+		Driver: t.Driver, Session: session, Hosts: hosts, Balancers: balancers, Audit: audit, Apart: apart.Default(),
+	})
 	runner.Observe(first)
 	w = walkthrough.New(a.in, a.out, runner)
 	go w.Follow(col.Snapshots())
-	return w, stop, nil
+	stopPolling := stop
+	return w, func() { stopPolling(); closeBalancers(balancers) }, nil
+}
+
+func closeBalancers(all []balancer.Client) {
+	for _, c := range all {
+		c.Close()
+	}
 }
 
 // withRefusedCode maps walkthrough.ErrRefused to its exit code.

@@ -61,10 +61,12 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	past, notice := recordedSnapshots(t, now.Add(-backfillSpan), now)
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
+	balancers := balancersOf(t)
+	defer closeBalancers(balancers)
 	return a.console(ctx, c, consoleSetup{
 		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hosts, apart: apart.Default(),
+		hosts: hosts, balancers: balancers, apart: apart.Default(),
 		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: customCommands(t),
 		past: past, notice: notice, history: t.History,
 	})

@@ -46,6 +46,7 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 	col := collector.New(collector.Options{
 		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver,
 		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book, Log: s.Hosts.Log, Size: s.Hosts.Size,
+		Balancers: s.Balancers,
 	})
 	col.Demand(model.SubjectMembers | model.SubjectVariables)
 	ctx, cancel := context.WithCancel(ctx)
