@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/model"
 )
 
 // config writes, finds and validates the configuration file.
@@ -65,6 +66,9 @@ func (a *app) checkConfig(file string) error {
 		_, _ = fmt.Fprintf(a.out, "%s: %s\n", c.Name, text)
 		if c.Target != nil {
 			printHostCommands(a.out, c.Target)
+			for _, b := range c.Target.Balancers {
+				_, _ = fmt.Fprintf(a.out, "%s: balancer %s: %s at %s\n", c.Name, b.Name, b.Kind.Name(), model.Printable(b.Place(), 300))
+			}
 		}
 		for _, w := range c.Warnings {
 			_, _ = fmt.Fprintf(a.out, "%s: warning: %s\n", c.Name, w)

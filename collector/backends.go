@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -95,4 +96,13 @@ func assign(pool []model.Backend, nodeOf func(*model.Backend) string) (assigned 
 		found = found || assigned[i].Node != ""
 	}
 	return assigned, found
+}
+
+// firstLabel returns a host's name without its domain.
+func firstLabel(host string) string {
+	if net.ParseIP(host) != nil {
+		return host
+	}
+	label, _, _ := strings.Cut(host, ".")
+	return label
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -99,14 +98,7 @@ func balancerFailure(s *balancer.Settings, err error, now time.Time) *model.Fail
 		reason = "it closed the connection without an answer"
 	}
 	reason = model.Printable(reason, 300)
-	return &model.Failure{Kind: kind, Text: placeOf(s) + ": " + reason, Reason: reason, Since: now}
-}
-
-func placeOf(s *balancer.Settings) string {
-	if s.Host != "" {
-		return s.Host + ":" + s.Address
-	}
-	return s.Address
+	return &model.Failure{Kind: kind, Text: s.Place() + ": " + reason, Reason: reason, Since: now}
 }
 
 // fillBalancers adds the balancers to a snapshot, with those of their pools that lead to its nodes.
@@ -118,7 +110,7 @@ func (a *assembler) fillBalancers(s *model.Snapshot) {
 	for _, w := range a.balancers {
 		settings := w.client.Settings()
 		b := model.Balancer{
-			Name: settings.Name, Kind: settings.Kind, Address: placeOf(settings), Link: w.link(s.At), Failure: w.failure,
+			Name: settings.Name, Kind: settings.Kind, Address: settings.Place(), Link: w.link(s.At), Failure: w.failure,
 			Asked: w.asked, ReadOnly: w.reading.ReadOnly,
 		}
 		var why string
@@ -172,13 +164,4 @@ func (a *assembler) indexForBalancers(s *model.Snapshot) *nodeIndex {
 		index.add(n)
 	}
 	return index
-}
-
-// firstLabel returns a host's name without its domain.
-func firstLabel(host string) string {
-	if net.ParseIP(host) != nil {
-		return host
-	}
-	label, _, _ := strings.Cut(host, ".")
-	return label
 }

@@ -60,6 +60,14 @@ type Settings struct {
 	Host string
 }
 
+// Place returns the address, after the host if there is one.
+func (s *Settings) Place() string {
+	if s.Host != "" {
+		return s.Host + ":" + s.Address
+	}
+	return s.Address
+}
+
 // Error is a failure that the balancer itself reported, or an answer that is not its kind's. Errors of the network are
 // passed on as they are.
 type Error struct {
