@@ -74,6 +74,9 @@ func (p *slowPoller) run(ctx context.Context) {
 			s = nil
 		}
 		needed := model.Subject(p.demand.Load() | p.wanted.Load())
+		if needed&model.SubjectLiveVariables != 0 {
+			delete(read, model.SubjectVariables)
+		}
 		for _, st := range ask.Slow {
 			now := time.Now()
 			if !st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) {

@@ -68,6 +68,8 @@ const (
 	SubjectBySchema
 	SubjectByTable
 	SubjectIndexes
+	// SubjectLiveVariables requests the variables after every sample, for a health check: they say if clients are let in.
+	SubjectLiveVariables
 )
 
 // slowFields maps each subject to its field.

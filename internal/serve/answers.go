@@ -1,0 +1,128 @@
+package serve
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/exporter"
+	"github.com/galeratop/galeratop/model"
+)
+
+// answer is the reply to one question, ready in both protocols.
+type answer struct {
+	status int
+	reason string
+	http   []byte
+	head   int // length of http without the body
+	// agent only ever says up or down. Ready would undo a person's drain, and a weight the one that a person has set.
+	agent []byte
+}
+
+// noOpinion leaves a server as it is in HAProxy's agent protocol.
+const noOpinion = "\n"
+
+func answerOf(status int, reason string) *answer {
+	a := withBody(status, reason, "text/plain; charset=utf-8", []byte(reason+"\n"))
+	switch status {
+	case http.StatusOK:
+		a.agent = []byte("up #" + reason + "\n")
+	case http.StatusServiceUnavailable:
+		a.agent = []byte("down #" + reason + "\n")
+	}
+	return a
+}
+
+func withBody(status int, reason, contentType string, body []byte) *answer {
+	head := fmt.Appendf(nil, "HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %d\r\n", status, reason, contentType, len(body))
+	head = append(head, "Cache-Control: no-store\r\nConnection: close\r\n\r\n"...)
+	return &answer{status: status, reason: reason, http: append(head, body...), head: len(head), agent: []byte(noOpinion)}
+}
+
+func passOrFail(passes bool, reason string) *answer {
+	if passes {
+		return answerOf(http.StatusOK, reason)
+	}
+	return answerOf(http.StatusServiceUnavailable, reason)
+}
+
+// table has the answers for one snapshot. It is immutable.
+type table struct {
+	names   names
+	nodes   map[string]*answer // by node ID
+	writers map[string]*answer
+	sighted bool // no node passes on a guess
+	metrics func() *answer
+}
+
+func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now time.Time) *table {
+	t := &table{names: known, nodes: map[string]*answer{}, writers: map[string]*answer{}, sighted: len(nodes) > 0}
+	for _, n := range nodes {
+		reason := reasonOf(n)
+		t.nodes[n.ID] = passOrFail(n.passes, reason)
+		switch {
+		case n == writer:
+			t.writers[n.ID] = passOrFail(true, "the writer")
+		case n.passes:
+			t.writers[n.ID] = passOrFail(false, "not the writer")
+		default:
+			t.writers[n.ID] = t.nodes[n.ID]
+		}
+		t.sighted = t.sighted && (!n.passes || n.state.rank < unseen)
+	}
+	t.metrics = sync.OnceValue(func() *answer {
+		var text bytes.Buffer
+		_ = exporter.Write(&text, s, now) // a buffer takes everything
+		return withBody(http.StatusOK, "OK", exporter.ContentType, text.Bytes())
+	})
+	return t
+}
+
+// reasonOf names only the kind of a failure, since the server's words may include the account.
+func reasonOf(n *node) string {
+	reason := n.state.words
+	if !n.seen && n.state.rank != good && n.Failure != nil && !n.refuses() {
+		reason += " (" + string(n.Failure.Kind) + ")"
+	}
+	if n.passes && n.state.rank != good {
+		reason += "; passed because no node is better"
+	}
+	return reason
+}
+
+// find answers a path. unknown is the name in it, if no node has that.
+func (t *table) find(path string) (a *answer, unknown string) {
+	kind, name, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	id := t.names.find(name)
+	switch {
+	case path == "/metrics":
+		return t.metrics(), ""
+	case path == "/health" && t.sighted:
+		return passOrFail(true, "galeratop sees the cluster"), ""
+	case path == "/health":
+		return passOrFail(false, "galeratop sees no node that could serve, and guesses"), ""
+	case name == "" || (kind != "node" && kind != "writer"):
+		return answerOf(http.StatusNotFound, "ask for /node/NAME, /writer/NAME, /health or /metrics"), ""
+	case id == "":
+		return t.unknownName(kind == "writer"), name
+	case kind == "writer":
+		return t.writers[id], ""
+	}
+	return t.nodes[id], ""
+}
+
+func (t *table) unknownName(writer bool) *answer {
+	if !t.sighted && !writer { // it is the servers that tell their names
+		return passOrFail(true, "unknown name; passed because galeratop does not see the cluster")
+	}
+	a := answerOf(http.StatusNotFound, "no single node has this name or address")
+	if t.sighted && writer {
+		a.agent = []byte("down #" + a.reason + "\n")
+	}
+	return a
+}
+
+func (a *answer) passes() bool { return a != nil && a.status == http.StatusOK }

@@ -1,0 +1,70 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// filesEvery is how often the disable files are looked for.
+const filesEvery = 500 * time.Millisecond
+
+// tendFiles reads and writes all files, away from the judge: a disk that hangs must not freeze the answers.
+func (s *Server) tendFiles(ctx context.Context) {
+	stored, err := s.Memory.Read()
+	s.complain("read", "the last writer is unknown", err)
+	s.stored <- stored
+	ticker := time.NewTicker(filesEvery)
+	defer ticker.Stop()
+	for {
+		s.readDisabled()
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		if e := s.elected.Load(); e != nil && *e != stored && s.Memory.Path != "" {
+			stored = *e
+			_, err := s.Memory.Update(func(old *Election) bool { *old = stored; return true })
+			s.complain("write", "the writer will not be remembered after a restart", err)
+		}
+	}
+}
+
+// readDisabled finds the names in FILE.NAME. FILE itself means the node with a port, if there is just one: where one process
+// answers for all nodes, a file that was meant for this host must not take them all out.
+func (s *Server) readDisabled() {
+	if s.DisableFile == "" {
+		return
+	}
+	dir, base := filepath.Dir(s.DisableFile), filepath.Base(s.DisableFile)
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.complain("disable", "disable files cannot be seen", err)
+		return
+	}
+	own := slices.DeleteFunc(slices.Clone(s.Ports), func(p Port) bool { return p.Node == "" })
+	var found []string
+	for _, e := range entries {
+		switch name, named := strings.CutPrefix(e.Name(), base+"."); {
+		case named:
+			found = append(found, name)
+		case e.Name() == base && len(own) == 1:
+			found = append(found, own[0].Node)
+		case e.Name() == base:
+			s.log.once("bare", s.DisableFile+" is ignored, since it names no node: use "+s.DisableFile+".NAME")
+		}
+	}
+	s.disabled.Store(&found)
+}
+
+func (s *Server) complain(key, consequence string, err error) {
+	if err != nil {
+		s.log.once(key, consequence+": "+err.Error())
+	}
+}
