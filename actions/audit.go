@@ -85,6 +85,7 @@ type auditPlan struct {
 	Undo       string           `json:"undo,omitempty"`
 	By         string           `json:"by,omitempty"` // the run of the watch rule that ordered it
 	GivenUp    []string         `json:"given_up,omitempty"`
+	Places     []Place          `json:"places,omitempty"`
 }
 
 // CheckJSON is the JSON form of a precondition, in the audit log and on the command line.
@@ -103,10 +104,11 @@ type auditWaiver struct {
 
 // StepJSON is the JSON form of a planned step, in the audit log and on the command line.
 type StepJSON struct {
-	Node    string `json:"node"`
-	Address string `json:"address,omitempty"` // audit log only; a server can claim any name
-	Text    string `json:"text"`
-	About   string `json:"about,omitempty"`
+	Node     string `json:"node"`
+	Address  string `json:"address,omitempty"` // audit log only; a server can claim any name
+	Text     string `json:"text"`
+	About    string `json:"about,omitempty"`
+	Balancer string `json:"balancer,omitempty"` // that it is sent to, instead of the node
 }
 
 // JSON returns the JSON forms of the plan's checks and steps. Neither slice is nil.
@@ -116,7 +118,7 @@ func (p *Plan) JSON() (checks []CheckJSON, steps []StepJSON) {
 		checks[i] = CheckJSON{Text: c.Text, Evidence: c.Evidence, Verdict: c.Verdict.String()}
 	}
 	for i, s := range p.Steps {
-		steps[i] = StepJSON{Node: s.Name, Text: s.Text, About: s.About}
+		steps[i] = StepJSON{Node: s.Name, Text: s.Text, About: s.About, Balancer: s.Balancer}
 	}
 	return checks, steps
 }
@@ -197,7 +199,7 @@ func (a *auditRun) end(result Result, took time.Duration) error {
 func auditPlanOf(p *Plan, tick uint64) *auditPlan {
 	out := &auditPlan{
 		Title: p.Title, Part: p.Part, Level: int(p.Level), Word: p.Word, Production: p.Session.Production, Tick: tick,
-		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp,
+		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp, Places: p.Places,
 	}
 	checks, steps := p.JSON()
 	for i, c := range p.Checks {

@@ -35,15 +35,17 @@ type PastRun struct {
 	Stage  string // final stage as logged; "" while running
 	Text   string
 	Came   Arrival
+	Places []Place `json:",omitempty"` // see Plan
 }
 
 // PastStep is one step of a PastRun.
 type PastStep struct {
-	Node    string // name, at that time
-	Address string // as dialled
-	Text    string // the planned statement or command
-	Stage   string // as logged; "waiting" if never started
-	Words   string
+	Node     string // name, at that time
+	Address  string // as dialled
+	Text     string // the planned statement or command
+	Stage    string // as logged; "waiting" if never started
+	Words    string
+	Balancer string `json:",omitempty"` // see Step
 }
 
 // RanOn reports whether the step was for the node with this name and address. Either may differ: another console may
@@ -81,11 +83,12 @@ func (h *History) add(line *AuditLine) {
 	}
 	if line.Event == "intent" && line.Plan != nil {
 		r := PastRun{ID: line.Run, Action: line.Action, Title: line.Plan.Title, Part: line.Plan.Part, Began: line.At, Last: line.At}
+		r.Places = line.Plan.Places
 		if c := line.Console; c != nil {
 			r.User, r.Host, r.PID = cmp.Or(c.Sudo, c.User), c.Host, c.PID
 		}
 		for _, s := range line.Plan.Steps {
-			r.Steps = append(r.Steps, PastStep{Node: s.Node, Address: s.Address, Text: s.Text, Stage: Waiting.String()})
+			r.Steps = append(r.Steps, PastStep{Node: s.Node, Address: s.Address, Text: s.Text, Stage: Waiting.String(), Balancer: s.Balancer})
 		}
 		h.Runs = append(h.Runs, r)
 		return

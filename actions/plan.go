@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -78,8 +79,19 @@ type Step struct {
 	Name  string // the node's display name
 	Text  string // exactly what is run, secrets left out
 	About string // its purpose; "" if obvious from Text
+	// Balancer names the load balancer that Text is sent to; "" if it goes to the node.
+	Balancer string
 
 	Target int // index in the plan's subject; -1 for a preparatory step
+}
+
+// Where returns the name of what the step is sent to.
+func (s *Step) Where() string { return cmp.Or(s.Balancer, s.Name) }
+
+// Place is a pool of a load balancer.
+type Place struct {
+	Balancer string `json:"balancer"`
+	Pool     string `json:"pool"`
 }
 
 // Exclusion is a selected target that the plan leaves out.
@@ -114,6 +126,8 @@ type Plan struct {
 	By string
 	// GivenUp are the names of nodes whose side of a split brain this plan gives up.
 	GivenUp []string
+	// Places are where the plan takes its node out, or returns it. Those where somebody has done so before are not among them.
+	Places []Place
 	// Refused says why the plan may not be run; "" when it may.
 	Refused string
 	// Marks has, by their text, the sentences in which all that comes from clients and servers is marked; see Split.

@@ -30,6 +30,7 @@ type Run struct {
 	restTick uint64 // tick of the snapshot that rest was built from
 	rest     *Plan  // the remaining steps, replanned
 	Arrival  Arrival
+	Note     string // ends the result's text: the state that the steps have left, however far they got
 
 	out      chan Progress
 	cancel   chan struct{}
@@ -389,6 +390,9 @@ func (r *Run) end(stopped string) {
 		result.Stage = max(result.Stage, Stopped)
 	}
 	result.Text = summary(r.Plan, steps, stopped)
+	if r.Note != "" {
+		result.Text += "; " + r.Note
+	}
 	if r.audit != nil {
 		r.Runner.noteDivergence(r.Plan, &result)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {

@@ -15,12 +15,13 @@ import (
 
 const rollingHelp = `rolling restarts the servers of a cluster one at a time, the one that takes the writes last. Each is drained, stopped and
 started through its service, with the configured upgrade command in between if --upgrade is given. A server is restarted
-only if all others are Synced with nothing left to apply, and would keep quorum without it.
+only if all others are Synced with nothing left to apply, and would keep quorum without it. It is taken out at the configured
+load balancers first, and returned when it has caught up.
 
 It starts once you type the cluster's name. Ctrl-C leaves after the current command; run the same command again to
 continue, even on another terminal: the audit log keeps the progress. --abort ends a rolling restart in progress.
 
---dry-run prints the order and the first step, and changes nothing.`
+--dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.`
 
 var errNothingToAbort = usage("there is no rolling restart to abort")
 
@@ -87,6 +88,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 		return err
 	}
 	if o.dry {
+		m.Will = append(m.Will, guide.BalancerCommands(m.Turns)...)
 		w.Show(m)
 		return nil
 	}

@@ -51,15 +51,16 @@ func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	const reads = "SELECT COUNT(*) FROM mysql.help_topic"
 	client := newLabClient(t, c.Node(2))
 	client.exec(reads)
-	s.Press(":", "drain db2", "Enter").shows("Drain db2", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "it turns clients away")
+	s.Press(":", "drain-kill db2", "Enter").shows("Drain db2", "Type db2 and Enter").Press("db2", "Enter")
+	s.shows("to notice").shows("Finished", "2 done", "it turns clients away")
 	if _, err := client.ExecContext(t.Context(), reads); err == nil {
 		t.Error("a drained node serves a client")
 	}
-	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "ALL")
+	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "ALL_KILL")
 	s.Press("Esc").shows("db2 refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
-	s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")
+	s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "2 done", "it takes clients again")
 	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "NONE")
-	client.exec(reads)
+	newLabClient(t, c.Node(2)).exec(reads)
 	s.Press("Esc", "Esc").shows("3 of 3 nodes Synced")
 }
 

@@ -51,9 +51,13 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
-		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_reject_queries = ALL", "Type db2 and Enter").Press("db2", "Enter")
-		s.shows("Finished", "1 done", "it turns clients away")
-		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "ALL")
+		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_desync = ON", "Type db2 and Enter").Press("db2", "Enter")
+		s.shows("Finished", "1 done", "it wants no clients")
+		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
+		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again").Press("Esc")
+		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
+		// So earlier releases drained a node.
+		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_reject_queries=ALL"}))
 		// The resulting finding offers the undo; the Nodes pane polls settings more often.
 		s.Press("Esc", "2").shows("refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
 		s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")

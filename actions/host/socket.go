@@ -71,8 +71,8 @@ func (c *relayedConn) Close() error {
 	return nil
 }
 
-func (c *relayedConn) LocalAddr() net.Addr  { return c.address }
-func (c *relayedConn) RemoteAddr() net.Addr { return c.address }
+func (c *relayedConn) LocalAddr() net.Addr               { return c.address }
+func (c *relayedConn) RemoteAddr() net.Addr              { return c.address }
 func (c *relayedConn) SetReadDeadline(t time.Time) error { return c.session.out.SetReadDeadline(t) }
 
 func (c *relayedConn) SetWriteDeadline(t time.Time) error { return c.session.in.SetWriteDeadline(t) }

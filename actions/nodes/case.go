@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 )
@@ -26,6 +27,9 @@ type Case struct {
 	sentAt     time.Time    // when the statement was sent; for verification
 	answeredAt time.Time    // when it was answered; likewise
 	sentTo     *model.Node  // the node it was sent to; likewise
+	// For planning an action at the load balancers: what was asked for, and what they would be told now.
+	drain *drainState
+	shift *traffic.Shift
 }
 
 // CaseOf returns a Case, so that other packages can reuse these preconditions. declared holds the waiver words typed so

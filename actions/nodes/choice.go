@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -33,7 +34,7 @@ func Choices(s *model.Snapshot, session actions.Session, node string) []actions.
 			p := planNode(s, session, &nodeSubject{row: row, node: n.ID}, nil, 0)
 			out = append(out, actions.NodeChoice{
 				ID: row.id, Name: row.name, About: row.about, Section: section.name,
-				Current: row.currentValue(n), Level: p.Level, Refused: p.Refusal(), NeedsValue: row.ask != nil,
+				Current: row.currentValue(s, n), Level: p.Level, Refused: p.Refusal(), NeedsValue: row.ask != nil,
 			})
 		}
 	}
@@ -41,7 +42,10 @@ func Choices(s *model.Snapshot, session actions.Session, node string) []actions.
 }
 
 // currentValue returns the value of the first setting that the action would change.
-func (row *nodeRow) currentValue(n *model.Node) string {
+func (row *nodeRow) currentValue(s *model.Snapshot, n *model.Node) string {
+	if row.atBalancers != nil {
+		return drainValue(s, n)
+	}
 	if n.Sample == nil {
 		return ""
 	}
@@ -56,8 +60,28 @@ func (row *nodeRow) currentValue(n *model.Node) string {
 	return ""
 }
 
+// drainValue says in a word whether the node takes clients, or what keeps them away.
+func drainValue(s *model.Snapshot, n *model.Node) string {
+	for _, l := range []setting{rejectQueries, pxcMaintMode} {
+		if value, ok := l.value(n); ok && !equal(value, l.undrained()) {
+			return value
+		}
+	}
+	desync, known := wsrepDesync.value(n)
+	switch {
+	case equal(desync, "ON"):
+		return "desynced"
+	case traffic.Whereabouts(s, n.ID) != "" && len(traffic.Senders(s, n.ID)) == 0:
+		return "out"
+	case known:
+		return "open"
+	}
+	return ""
+}
+
 // planAfresh plans the action from scratch, against the node's current settings.
 func planAfresh(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
-	return Plan(s, session, subject.node, subject.row.id, subject.value)
+	asked := drainState{order: subject.drain.order, resets: subject.drain.resets}
+	return planRow(s, session, &nodeSubject{row: subject.row, node: subject.node, value: subject.value, before: s.Node(subject.node), drain: asked})
 }

@@ -2,83 +2,187 @@ package nodes
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-var (
-	onPXC = []model.Flavour{model.FlavourPXC}
-	noPXC = []model.Flavour{model.FlavourMariaDB, model.FlavourMySQL}
-)
-
-// drainRows send clients away from a node and let them back.
+// drainRows send clients away from a node and let them back. Their statements follow the steps at the balancers, or precede
+// them for an undrain.
 var drainRows = []*nodeRow{
 	{
-		id: "drain", name: "Drain", title: "Drain {node}: send its clients elsewhere",
-		about: "turns clients away while the node stays a member and keeps up", level: actions.LevelNode, opposite: "undrain",
+		id: traffic.Drain, name: "Drain", title: "Drain {node}: send its clients elsewhere",
+		about: "has load balancers send its clients elsewhere; the node stays a member", level: actions.LevelNode, opposite: traffic.Undrain,
 		statements: []statementSpec{
-			{flavours: onPXC, setting: pxcMaintMode, to: "MAINTENANCE"},
-			{flavours: noPXC, setting: rejectQueries, to: "ALL"},
+			{setting: rejectQueries, to: "ALL", when: (*Case).rejectsAtOnce},
+			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance},
+			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync},
 		},
-		checks: []Check{Answers, drainable, AnotherServes}, effects: drainEffects,
-		unknowns:    []string{"how soon the load balancer notices, and where it sends the clients"},
-		verify:      verifyByValue,
-		checkEffect: verifyDrained,
+		atBalancers: describeDrain, verify: verifyByValue, checkEffect: verifyDrained, rereadAll: true,
 	},
 	{
-		id: "drain-kill", name: "Drain and disconnect", title: "Drain {node} and disconnect its clients",
-		about: "turns clients away and closes their connections at once", level: actions.LevelNode, opposite: "undrain",
-		statements: []statementSpec{{setting: rejectQueries, to: "ALL_KILL"}},
-		checks:     []Check{Answers, drainable, AnotherServes},
-		effects: func(c *Case) []string {
-			return []string{
-				fmt.Sprintf("all its clients are disconnected (%s now), and their open transactions are rolled back", Connections(c.node)),
-				"clients that reconnect get error 1047 for every statement that touches data",
-				"it stays a member, keeps its vote and keeps applying writes",
-			}
+		id: traffic.DrainKill, name: "Drain and disconnect", title: "Drain {node} and disconnect its clients",
+		about: "also closes their connections, and refuses those who come back", level: actions.LevelNode, opposite: traffic.Undrain,
+		statements: []statementSpec{
+			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsAtOnce},
+			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance},
+			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync},
+			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsLast, needsNoSender: true},
 		},
-		unknowns:    []string{"how long the rollbacks take", "how soon the load balancer notices, and where it sends the clients"},
-		verify:      verifyByValue,
-		checkEffect: verifyDrained,
+		atBalancers: describeDrain, verify: verifyByValue, checkEffect: verifyNoticed, rereadAll: true, verifyTimeout: 3 * traffic.DefaultWait,
 	},
 	{
-		id: "undrain", name: "Undrain", title: "Undrain {node}: let clients back",
-		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: "drain",
-		statements:  []statementSpec{{setting: rejectQueries, to: "NONE"}, {flavours: onPXC, setting: pxcMaintMode, to: "DISABLED"}},
-		checks:      []Check{Answers, settingKnown(rejectQueries), isPrimary},
-		effects:     func(c *Case) []string { return []string{c.node.Name + " accepts clients again"} },
-		verify:      verifyByValue,
-		checkEffect: func(*Case) (actions.Stage, string) { return actions.Done, "it takes clients again" },
+		id: traffic.Undrain, name: "Undrain", title: "Undrain {node}: let clients back",
+		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: traffic.Drain,
+		statements: []statementSpec{
+			{setting: rejectQueries, to: "NONE", when: resets(rejectQueries)},
+			{flavours: []model.Flavour{model.FlavourPXC}, setting: pxcMaintMode, to: "DISABLED", when: resets(pxcMaintMode)},
+			{setting: wsrepDesync, to: "OFF", when: resets(wsrepDesync)}, // last: health checks pass it from then on
+		},
+		checks:      []Check{Answers, settingKnown(rejectQueries), isPrimary, notGivenUp},
+		atBalancers: describeUndrain, verify: verifyByValue, checkEffect: verifyUndrained, verifyTimeout: 30 * time.Second,
 	},
 }
 
-// drainable requires that the node's drain setting has been read.
-func drainable(c *Case) actions.Check {
-	return settingKnown(c.drainSetting())(c)
+func (c *Case) answers() bool { return Answers(c).Verdict == actions.Met }
+
+func (c *Case) isPXC() bool {
+	return c.node.Sample != nil && c.node.Sample.Server.Flavour == model.FlavourPXC
 }
 
-// drainSetting returns the setting that turns clients away on this node.
-func (c *Case) drainSetting() setting {
-	if c.node.Sample.Server.Flavour == model.FlavourPXC {
-		return pxcMaintMode
+// rejectsAtOnce reports whether errors are better for the node's clients than staying: their writes would be lost, or hang.
+func (c *Case) rejectsAtOnce() bool { return c.drain.urgent && c.answers() }
+
+func (c *Case) rejectsLast() bool { return !c.drain.urgent && c.answers() }
+
+// signals reports whether the server has to tell balancers that cannot be told from here.
+func (c *Case) signals() bool { return c.answers() && !c.shift.Complete() }
+
+func (c *Case) signalsMaintenance() bool { return c.signals() && c.isPXC() }
+
+// signalsDesync chooses the one state that health checks notice on a server without pxc_maint_mode. It needs the group, and
+// would hang on a node that is stuck.
+func (c *Case) signalsDesync() bool {
+	stuck := c.drain.urgent && !c.drain.order.GivenUp && !c.split()
+	return c.signals() && !c.isPXC() && c.node.Status().InPrimary() && !stuck
+}
+
+func resets(l setting) func(*Case) bool {
+	return func(c *Case) bool {
+		_, known := l.value(c.node)
+		return known && (!c.drain.order.Limited || slices.Contains(c.drain.resets, l.names[0]))
 	}
-	return rejectQueries
 }
 
-func drainEffects(c *Case) []string {
-	stays := "it stays a member, keeps its vote and keeps applying writes"
-	if c.node.Sample.Server.Flavour == model.FlavourPXC {
-		return []string{"a load balancer that reads pxc_maint_mode (ProxySQL does) sends it no new clients; open connections stay usable", stays}
+// sets reports whether the action changes a setting in this case, unless it has that value already.
+func (c *rowCase) sets(l setting) bool {
+	return slices.ContainsFunc(c.row.statements, func(t statementSpec) bool { return slices.Equal(t.setting.names, l.names) && t.applies(c.Case) })
+}
+
+// describeDrain adds the preconditions and effects, which depend on what the balancers can do.
+func describeDrain(c *rowCase, p *actions.Plan) {
+	rejects, maintenance, desync := c.sets(rejectQueries), c.sets(pxcMaintMode), c.sets(wsrepDesync)
+	if rejects || maintenance || desync || !c.shift.Reaches() {
+		if p.Add(Answers(c.Case)); !c.answers() {
+			return
+		}
+		p.Add(settingKnown(rejectQueries)(c.Case))
+		if !c.drain.order.GivenUp && !c.shift.Complete() {
+			p.Add(AnotherServes(c.Case))
+		}
+	}
+	c.describeShift(p)
+	switch {
+	case maintenance:
+		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, read pxc_maint_mode and send it no new clients")
+	case desync:
+		p.Effects = append(p.Effects, "its state becomes Donor/Desynced: clustercheck, ProxySQL and MaxScale take it out, unless they allow donors",
+			"it leaves flow control and may fall behind; a balancer may close the connections of a server that fails its check")
+	}
+	if rejects {
+		p.Effects = append(p.Effects, c.rejectEffects(maintenance || desync)...)
+	} else if !c.shift.Complete() {
+		p.Effects = append(p.Effects, "a check of the port or the login notices nothing: its clients keep coming, and are served as before")
+	}
+	p.Effects = append(p.Effects, "it stays a member, keeps its vote and keeps applying writes")
+	if !c.shift.Complete() {
+		p.Unknowns = append(p.Unknowns, "how soon a load balancer that galeratop cannot change notices, and where it sends the clients")
+	}
+}
+
+func (c *rowCase) rejectEffects(signalled bool) []string {
+	if c.row.id == traffic.Drain {
+		return []string{
+			fmt.Sprintf("its clients (%s now) get error 1047 for every statement that touches data", Connections(c.node)),
+			"open transactions (" + openTransactions(c.node) + " now) can no longer COMMIT, and hold their locks until their connections end",
+		}
+	}
+	when := "then"
+	if signalled && !c.drain.urgent {
+		when = "after " + phrase.Span(traffic.DefaultWait) + " for the health checks,"
+	} else if !c.shift.Reaches() {
+		when = "at once,"
 	}
 	return []string{
-		fmt.Sprintf("its clients (%s now) get error 1047 for every statement that touches data; their connections stay open", Connections(c.node)),
-		"open transactions (" + openTransactions(c.node) + " now) can no longer COMMIT: that gets error 1047 too, and they hold their locks until their connections end",
-		stays,
+		when + " the server disconnects all its clients (" + Connections(c.node) + " now), and their open transactions are rolled back",
+		"clients that still reach it get error 1047 for every statement that touches data",
 	}
 }
+
+func describeUndrain(c *rowCase, p *actions.Plan) {
+	if !c.answers() {
+		return
+	}
+	if !c.drain.first.Begun() { // stopping half way would leave the balancers at odds
+		p.Add(fitToServe(c))
+	}
+	p.Effects = append(p.Effects, c.node.Name+" accepts clients again")
+	c.describeShift(p)
+	if c.split() {
+		p.Effects = append(p.Effects, "WARNING: there is a split brain: what clients write there is lost unless its side is kept")
+	}
+	if !c.shift.Complete() {
+		p.Unknowns = append(p.Unknowns, "whether a load balancer fails back to it and leaves clients on its backup, which makes two writers")
+	}
+}
+
+func notGivenUp(c *Case) actions.Check {
+	const text = "its data is not given up"
+	if c.GivenUp(c.node.ID) {
+		return actions.Require(false, text, "it was on the losing side of a split brain, and needs an SST first").RefusedAs("given-up")
+	}
+	return actions.Require(true, text, "no such decision is recorded")
+}
+
+// fitToServe requires that clients find a node open and up to date once the action's own statements have run.
+func fitToServe(c *rowCase) actions.Check {
+	text := c.node.Name + " is Synced and has caught up"
+	status, limit := c.node.Status(), max(traffic.MaxQuietQueue, galera.QueueLimit(c.node).V)
+	resyncs := c.sets(wsrepDesync) && isDesynced(c.Case).Verdict == actions.Met
+	queued := "it is " + StateText(c.node) + ", with " + status.RecvQueue.Text() + " write-sets to apply"
+	out := actions.Require(status.RecvQueue.Known && float64(status.RecvQueue.V) <= limit, text, queued).RefusedAs(traffic.CodeLagging)
+	if status.State() != model.StateSynced && !resyncs {
+		out = actions.Require(false, text, queued).RefusedAs("not-synced")
+	}
+	for _, l := range []setting{rejectQueries, pxcMaintMode} {
+		if value, ok := l.value(c.node); ok && !equal(value, l.undrained()) && !c.sets(l) {
+			return actions.Require(false, text, "something else has set its "+l.name(c.node)+" to "+value).RefusedAs("closed")
+		}
+	}
+	if !c.drain.order.Limited {
+		risk := "its clients read old data or wait, and a long queue blocks all writers once it is back in flow control"
+		out.Waivers = []actions.Waiver{{Risk: risk, Words: asItIs(c.node), Deliberate: true}}
+	}
+	return out
+}
+
+func asItIs(n *model.Node) string { return "return " + n.Name + " as it is" }
 
 // Connections describes how many connections a node has open.
 func Connections(n *model.Node) string {
@@ -98,5 +202,29 @@ func openTransactions(n *model.Node) string {
 }
 
 func verifyDrained(c *Case) (actions.Stage, string) {
-	return actions.Done, "it turns clients away; " + Connections(c.node) + " open, including galeratop's own"
+	open := Connections(c.node) + " open, including galeratop's own"
+	switch {
+	case actions.RejectsQueries(c.node):
+		return actions.Done, "it turns clients away; " + open
+	case !c.isPXC() && c.node.Status().State() == model.StateSynced:
+		return actions.Verifying, "wsrep_desync is ON, the state is still Synced"
+	}
+	return actions.Done, "health checks can see that it wants no clients; " + open
+}
+
+// verifyNoticed gives health checks their time before the server closes.
+func verifyNoticed(c *Case) (actions.Stage, string) {
+	if !actions.RejectsQueries(c.node) && c.At.Sub(c.sentAt) < traffic.DefaultWait {
+		return actions.Verifying, "health checks get " + phrase.Span(traffic.DefaultWait) + " to notice"
+	}
+	return verifyDrained(c)
+}
+
+func verifyUndrained(c *Case) (actions.Stage, string) {
+	s := c.node.Status()
+	// A state transfer or a backup may keep it desynced for hours.
+	if isDesynced(c).Verdict != actions.Met && s.State() != model.StateSynced && s.DesyncCount.Or(0) == 0 {
+		return actions.Verifying, fmt.Sprintf("catching up: %s, %d write-sets queued", s.State(), s.RecvQueue.Or(0))
+	}
+	return actions.Done, "it takes clients again"
 }

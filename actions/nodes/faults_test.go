@@ -39,7 +39,7 @@ func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
 		text      string
 	}{
 		{"desync", "", nil, "wsrep_desync is still OFF"},
-		{"drain", "", nil, "wsrep_reject_queries is still NONE"},
+		{"drain", "", nil, "wsrep_desync is still OFF"},
 		{"fc-limit", "64", nil, "gcs.fc_limit is still 16"},
 		{"appliers", "9", nil, "wsrep_slave_threads is still 4"},
 		{"weight", "3", nil, "pc.weight is still 1"},

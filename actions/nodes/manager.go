@@ -1,12 +1,14 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -32,7 +34,7 @@ func (c *rowCase) addManager(p *actions.Plan) (effects []string) {
 	}
 	asked := slices.DeleteFunc(actions.WithManagers(c.Nodes, reading), func(n *model.Node) bool { return !c.row.concerns(n, c.node.ID) })
 	found, ok := actions.ManagerCheck(asked, managedTasks[c.row.id], func(m *model.Manager) string {
-		if r := playbook.React(m, c.row.id); r.Refuses {
+		if r := c.reaction(m); r.Refuses {
 			return r.Text
 		}
 		return ""
@@ -40,10 +42,21 @@ func (c *rowCase) addManager(p *actions.Plan) (effects []string) {
 	if ok {
 		p.Add(found)
 	}
-	if r := playbook.React(c.node.Manager, c.row.id); r.Text != "" && !r.Refuses {
+	if r := c.reaction(c.node.Manager); r.Text != "" && !r.Refuses {
 		return []string{"under " + c.node.Manager.Kind.Name() + ", " + r.Text}
 	}
 	return nil
+}
+
+// reaction returns what a manager makes of the action. Of a drain, it sees only what the server is told.
+func (c *rowCase) reaction(m *model.Manager) (r playbook.Reaction) {
+	if c.shift == nil || c.sets(rejectQueries) {
+		r = playbook.React(m, c.row.id)
+	}
+	if c.shift != nil && c.signalsDesync() && c.row.id != traffic.Undrain && !r.Refuses {
+		return cmp.Or(playbook.React(m, "desync"), r)
+	}
+	return r
 }
 
 // managerTimeout limits the question to hosts. One that does not answer leaves what the snapshot says.

@@ -22,7 +22,7 @@ func TestWhatAmountsToAStopOrABootstrapIsRefusedBesideAManager(t *testing.T) {
 		{Kind: model.ManagerMariaDBOperator}:                  always,
 		{Kind: model.ManagerMariaDBOperator, Suspended: true}: {"reconnect"},
 		{Kind: model.ManagerPerconaOperator}:                  always,
-		{Kind: model.ManagerBitnami}:                          append([]string{"drain", "drain-kill"}, always...),
+		{Kind: model.ManagerBitnami}:                          append([]string{"drain-kill"}, always...),
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
 		w.Nodes[0].Manager = &manager

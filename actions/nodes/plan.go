@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
@@ -79,6 +80,7 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 		value = subject.targets[0].was
 	}
 	next := &nodeSubject{row: row, node: subject.node, value: value, before: s.Node(subject.node), readBack: subject.readBack}
+	next.drain = subject.reversed()
 	s = next.withReadBack(s)
 	undo := planRow(s, session, next)
 	undo.Reject(subject.changedAfterRun(s))
@@ -132,14 +134,17 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	case !row.appliesTo(c.node):
 		p.Reject(actions.NewRefusal("unsupported", c.node.Name+" does not support this"))
 	}
+	if row.atBalancers != nil {
+		c.planShift(&subject.drain)
+	}
 	warnings := c.addManager(p)
 	c.addChecks(p)
 	if old == nil {
-		subject.targets, subject.peers = c.targets(), c.peerNames()
+		subject.targets, subject.peers = c.withBalancers(c.targets()), c.peerNames()
 		p.Steps = c.steps(subject)
 	} else {
 		p.Steps = old.Steps[min(from, len(old.Steps)):]
-		p.Reject(cmp.Or(c.membershipChanged(subject), c.changed(subject, p.Steps)))
+		p.Reject(cmp.Or(c.membershipChanged(subject), c.changed(subject, p.Steps), c.shiftChanged(subject, p.Steps)))
 	}
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))
@@ -168,17 +173,17 @@ func (c *rowCase) addChecks(p *actions.Plan) {
 			return
 		}
 	}
+	if c.row.atBalancers != nil {
+		c.row.atBalancers(c, p)
+	}
 }
 
 // targets returns the statements needed, given the current settings.
 func (c *rowCase) targets() []nodeTarget {
-	if c.node.Sample == nil {
-		return nil
-	}
 	var out []nodeTarget
 	for i := range c.row.statements {
 		t := &c.row.statements[i]
-		if t.flavours != nil && !slices.Contains(t.flavours, c.node.Sample.Server.Flavour) {
+		if !t.applies(c.Case) {
 			continue
 		}
 		nodes := []*model.Node{c.node}
@@ -211,6 +216,10 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 	for i := range subject.targets {
 		t := &subject.targets[i]
 		n := c.Node(t.node)
+		if st := t.balancer; st != nil {
+			out = append(out, actions.Step{Node: n.ID, Name: n.Name, Balancer: st.Balancer, Text: st.Text, About: st.About, Target: i})
+			continue
+		}
 		if isShutdown(t) && actions.RejectsQueries(n) {
 			out = append(out, actions.Step{
 				Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
@@ -302,9 +311,12 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refus
 
 // nothingToDo explains why the plan has no steps.
 func (c *rowCase) nothingToDo() string {
+	if c.shift != nil && c.shift.Reaches() {
+		return "nothing to do: " + traffic.Whereabouts(c.Snapshot, c.node.ID)
+	}
 	for i := range c.row.statements {
 		t := &c.row.statements[i]
-		if t.sql != "" || t.isCommand {
+		if t.sql != "" || t.isCommand || !t.applies(c.Case) {
 			continue
 		}
 		if now, ok := t.setting.value(c.node); ok {
@@ -333,6 +345,9 @@ func (c *rowCase) undoText(subject *nodeSubject) string {
 		t := &subject.targets[i]
 		if n := c.Node(t.node); n != nil && t.was != "" {
 			all = append(all, t.spec.setting.set(n, t.was))
+		}
+		if st := t.balancer; st != nil && st.Undo != "" {
+			all = append(all, "at "+st.Balancer+", "+st.Undo)
 		}
 	}
 	if len(all) == 0 {

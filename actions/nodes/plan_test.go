@@ -29,10 +29,13 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 	}{
 		{"desync", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "fall behind without limit", "Resync: SET GLOBAL wsrep_desync = OFF"},
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "Desync: SET GLOBAL wsrep_desync = ON"},
-		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "(12 connections now) get error 1047", "Undrain: SET GLOBAL wsrep_reject_queries = NONE"},
-		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "error 1047", "Undrain"},
-		{"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE", "sends it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED"},
-		{"drain-kill", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL_KILL", "rolled back", "Undrain"},
+		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "served as before", "wsrep_desync = OFF"},
+		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "clustercheck", "Undrain"},
+		{"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE", "send it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED"},
+		{
+			"drain-kill", "", percona, nil, actions.LevelNode,
+			"db1: SET GLOBAL pxc_maint_mode = MAINTENANCE; db1: SET GLOBAL wsrep_reject_queries = ALL_KILL", "rolled back", "Undrain",
+		},
 		{"undrain", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelYes, "db1: SET GLOBAL wsrep_reject_queries = NONE", "accepts clients again", "Drain"},
 		{
 			"undrain", "", percona, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL", "pxc_maint_mode", "MAINTENANCE") }, actions.LevelYes,
@@ -71,7 +74,10 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		},
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.Status(1, "wsrep_local_recv_queue", "7") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "7 write-sets are queued there, below the 28", "Desync"},
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.On(1).Status.RecvQueue = model.Num{} }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "is unknown", "Desync"},
-		{"drain", "", maria, func(w actiontest.World) { w.Transaction(1, model.Transaction{Thread: 7}) }, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "open transactions (1 now) can no longer COMMIT", ""},
+		{"drain", "", maria, func(w actiontest.World) {
+			w.Transaction(1, model.Transaction{Thread: 7})
+			w.Findings = []model.Finding{{Rule: "zombie", About: "db1", Action: "drain"}}
+		}, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "open transactions (1 now) can no longer COMMIT", "Undrain"},
 		{"reconnect", "", maria, func(w actiontest.World) {
 			w.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0", "wsrep_incoming_addresses", "db1:3306",
 				"wsrep_cluster_state_uuid", "00000000-0000-0000-0000-000000000000", "wsrep_local_state_uuid", "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77", "wsrep_last_committed", "990")

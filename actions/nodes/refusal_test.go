@@ -33,7 +33,16 @@ var refusals = []struct {
 		w.Set(1, "wsrep_desync", "ON")
 		w.Status(1, "wsrep_cluster_status", "non-Primary")
 	}, "not-primary: db1 non-Primary"},
-	{"drain", "", func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, "nothing-to-do: wsrep_reject_queries db1 ALL"},
+	{"drain", "", func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, "nothing-to-do: wsrep_desync db1 ON"},
+	{"drain", "", func(w actiontest.World) { w.Silence(1) }, "unreachable: db1"},
+	{"undrain", "", func(w actiontest.World) {
+		w.Set(1, "wsrep_desync", "ON")
+		w.Status(1, "wsrep_local_state", "2", "wsrep_local_recv_queue", "5000")
+	}, "lagging: db1 5000"},
+	{"undrain", "", func(w actiontest.World) {
+		w.Set(1, "wsrep_reject_queries", "ALL")
+		w.Status(1, "wsrep_local_state", "3")
+	}, "not-synced: db1 Joined"},
 	{"drain", "", func(w actiontest.World) { w.Set(2, "wsrep_reject_queries", "ALL"); w.Silence(3) }, "last-serving"},
 	{"drain-kill", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "last-serving"},
 	{"undrain", "", func(actiontest.World) {}, "nothing-to-do: wsrep_reject_queries db1 NONE"},

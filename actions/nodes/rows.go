@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,6 +37,8 @@ type nodeRow struct {
 	undo     string
 	// undoWith returns the undo action and its value, if they depend on how far the run got.
 	undoWith func(*Case) (id, value string)
+	// atBalancers makes it an action that goes through the load balancers, and adds what depends on them to the plan.
+	atBalancers func(*rowCase, *actions.Plan)
 	// What to reread just before running, besides this node: all nodes, the members of the last Primary Component, and
 	// the start of the new source's binary log.
 	rereadAll, rereadMembers, rereadLogs bool
@@ -57,6 +60,18 @@ type statementSpec struct {
 	isCommand bool
 	// runOn returns the nodes to send the statement to, instead of the node itself.
 	runOn func(*Case) []*model.Node
+	// when limits the statement to some cases; nil means all.
+	when func(*Case) bool
+	// needsNoSender holds the statement back while a load balancer may send the node clients.
+	needsNoSender bool
+}
+
+// applies reports whether the statement is for this server and case.
+func (t *statementSpec) applies(c *Case) bool {
+	if c.node.Sample == nil || (t.flavours != nil && !slices.Contains(t.flavours, c.node.Sample.Server.Flavour)) {
+		return false
+	}
+	return t.when == nil || t.when(c)
 }
 
 // nodeSection is a group of related actions.
@@ -109,15 +124,17 @@ type nodeSubject struct {
 	readings   []*actions.Reading // recent readings of the members' hosts
 	// readBack holds nodes as they were reread after a change, because snapshots refresh settings only occasionally.
 	readBack map[string]*model.Node
+	drain    drainState
 }
 
 // nodeTarget is one statement on one node.
 type nodeTarget struct {
-	spec   *statementSpec
-	node   string // ID
-	was    string // the old value; "" for a command
-	to     string
-	script []string // the statements of a script
+	spec     *statementSpec
+	node     string // ID
+	was      string // the old value; "" for a command
+	to       string
+	script   []string      // the statements of a script
+	balancer *traffic.Step // if it goes to a load balancer instead
 }
 
 // rowCase is a Case together with the action being planned.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
 )
 
@@ -13,15 +14,12 @@ import (
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*nodeSubject)
-	c, err := rereadCase(ctx, r, subject)
-	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
+	if st.Balancer != "" {
+		return executeAtBalancer(ctx, r, step)
 	}
-	if subject.row.rereadLogs {
-		c.log = readLogStart(ctx, r, c.Case)
-	}
-	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refusal() != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refusal()}
+	c, refused := recheck(ctx, r, step)
+	if refused != nil {
+		return *refused
 	}
 	l, err := r.Link(ctx, c.Node(st.Node))
 	if err != nil {
@@ -37,6 +35,22 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		return l.Script(ctx, limit, all)
 	}
 	return l.Apply(ctx, limit, st.Text)
+}
+
+// recheck rereads the case and plans the remaining steps against it. It returns an outcome if they must not run.
+func recheck(ctx context.Context, r *actions.Run, step int) (*rowCase, *actions.Outcome) {
+	subject := r.Plan.Subject.(*nodeSubject)
+	c, err := rereadCase(ctx, r, subject)
+	if err != nil {
+		return nil, &actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
+	}
+	if subject.row.rereadLogs {
+		c.log = readLogStart(ctx, r, c.Case)
+	}
+	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refusal() != "" {
+		return nil, &actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refusal()}
+	}
+	return c, nil
 }
 
 // rereadCase returns the case with fresh samples of the node and of those that receive statements, or of all nodes.
@@ -55,6 +69,9 @@ func rereadCase(ctx context.Context, r *actions.Run, subject *nodeSubject) (*row
 		}
 	}
 	all.Wait()
+	if subject.row.atBalancers != nil {
+		now.Balancers = traffic.Reread(ctx, r.Runner, now.Balancers)
+	}
 	for i, err := range failed {
 		if err != nil && subject.needs(now.Nodes[i].ID) {
 			return nil, err
@@ -75,5 +92,5 @@ func rereadCase(ctx context.Context, r *actions.Run, subject *nodeSubject) (*row
 
 // needs reports whether a statement of the plan goes to the node.
 func (t *nodeSubject) needs(node string) bool {
-	return slices.ContainsFunc(t.targets, func(t nodeTarget) bool { return t.node == node })
+	return slices.ContainsFunc(t.targets, func(t nodeTarget) bool { return t.node == node && t.balancer == nil })
 }

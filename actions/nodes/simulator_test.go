@@ -74,11 +74,13 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 					{"fc-factor", "0.5", "gcs.fc_factor is 0.5"},
 					{"appliers", "9", "is 9, it was 4"},
 					{"weight", "3", "total weight 5"},
-					{"drain", "", "it turns clients away"},
 				} {
 					plans = append(plans, mustRun(c, "db2", a.id, a.value, a.text))
 				}
-				plans = append(plans, mustRun(c, "db3", "drain-kill", "", "it turns clients away"))
+				for _, p := range plans {
+					mustUndo(c, p)
+				}
+				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "it wants no clients"), mustRun(c, "db3", "drain-kill", "", "2 done of 2")}
 				for _, p := range plans {
 					mustUndo(c, p)
 				}

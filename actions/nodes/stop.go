@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -32,7 +33,7 @@ var stopRows = []*nodeRow{
 			if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 				out = append(out, lost)
 			}
-			return append(out, LinkEffects(c)...)
+			return slices.Concat(traffic.StopEffects(c.Snapshot, c.node.ID), out, LinkEffects(c))
 		},
 		unknowns: []string{
 			"how long the shutdown takes: a big rollback or many dirty pages slow it down",

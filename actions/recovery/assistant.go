@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
@@ -53,6 +55,10 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
 			e.Stale = "the last sample of the cluster is " + phrase.Span(age) + " old: too old to act on"
+		}
+		if audit := a.Runner.Options.Audit; audit != nil && len(s.Balancers) > 0 {
+			// Without the journal nothing can be run, and each run says so.
+			e.History, _ = audit.History(cmp.Or(a.Session.Cluster, s.Cluster))
 		}
 	}
 	return e, nil
@@ -275,6 +281,7 @@ func (a *Assistant) choose(name string) error {
 	a.choices.Keep = keep
 	for _, id := range losers { // as the question says
 		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
+		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: traffic.DrainKill}, a.now())
 	}
 	return nil
 }
@@ -285,7 +292,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	if m.Kind != steps.Act {
 		return nil, m
 	}
-	if a.Hosts.Known() {
+	if a.Hosts.Known() && !movesClients(*m.Order) { // a host that hangs must not keep clients on the wrong side
 		a.readHosts(ctx, a.dependencies(m))
 	}
 	now := a.Next()
@@ -334,6 +341,9 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	defer a.mutex.Unlock()
 	a.store(told)
 	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
+	if movesClients(*m.Order) {
+		a.choices.Tried = withEntry(a.choices.Tried, *m.Order, a.now())
+	}
 	if m.Order.Action == service.Stop {
 		a.choices.IgnoredStop = withEntry(a.choices.IgnoredStop, m.Order.Node, result.Stage == actions.NotYet)
 		a.choices.StoppedAt = withEntry(a.choices.StoppedAt, m.Order.Node, a.now())

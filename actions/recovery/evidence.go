@@ -24,7 +24,9 @@ type Evidence struct {
 	Logs map[string]*apart.Log
 	// Attempts are the starts that failed from this console, by node ID.
 	Attempts map[string]*actions.Attempt
-	Choices  Choices
+	// History is the journal; nil unless there are load balancers.
+	History *actions.History
+	Choices Choices
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
@@ -58,6 +60,8 @@ type Choices struct {
 	StoppedAt map[string]time.Time
 	// Agreed are the steps that were confirmed together with an earlier one, and when.
 	Agreed map[steps.Order]time.Time
+	// Tried are the steps at load balancers that this console has run, and when, whatever came of them.
+	Tried map[steps.Order]time.Time
 }
 
 // Declaration is something that the operator vouched for.

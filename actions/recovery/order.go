@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -17,7 +18,7 @@ const (
 )
 
 // overSQL lists the actions that need no host access.
-var overSQL = []string{opMakePrimary, opReconnect, opStopSQL}
+var overSQL = []string{opMakePrimary, opReconnect, opStopSQL, traffic.DrainKill, traffic.Undrain}
 
 // bootstraps reports whether an order starts a server as the first of a cluster.
 func bootstraps(o steps.Order) bool {
@@ -46,6 +47,9 @@ func (w *world) plan(o steps.Order) *actions.Plan {
 }
 
 func (w *world) basePlan(o steps.Order) *actions.Plan {
+	if movesClients(o) {
+		return w.planTraffic(o)
+	}
 	if slices.Contains(overSQL, o.Action) {
 		return nodes.Plan(w.Snapshot, w.Session, o.Node, o.Action, "", w.readings()...)
 	}

@@ -52,7 +52,7 @@ func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
 	for i := range Situations {
 		if m := Situations[i].next(w); m != nil {
-			m = w.throughManager(m)
+			m = w.throughBalancers(Situations[i].ID, w.throughManager(m))
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
 			m.Then = w.ahead(m)
 			if m.Instead != nil {

@@ -35,6 +35,7 @@ type Assistant struct {
 	begun     bool               // it is in the journal
 	leads     bool               // this console runs its steps
 	mended    string             // see View
+	declared  []string           // likewise
 }
 
 const (
@@ -140,6 +141,7 @@ func (a *Assistant) decide() Move {
 	v := *a.view
 	v.Snapshot, v.Now = a.Runner.Latest(), a.now()
 	v.Attempts, v.Logs, v.Mended = a.Runner.Attempts(), a.Runner.Logs(), a.mended
+	v.Declared = a.declared
 	return Next(&v, a.proc)
 }
 
@@ -225,6 +227,9 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 		return fmt.Errorf("%q is not %q: nothing was started", model.Printable(text, 80), q.Answers[0])
 	case text == Abort:
 		return a.setState(Aborted)
+	case q.Need == steps.NeedWords:
+		a.declared = append(a.declared, text)
+		return nil
 	}
 	if old := a.Runner.Stale(a.Runner.Latest()); old != "" {
 		return errors.New("nothing was started: " + old)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
@@ -41,6 +42,8 @@ type Move struct {
 	Recover bool
 	// Attempt is the failed start that has stopped the procedure, or nil. To continue is to say that its cause is mended.
 	Attempt *actions.Attempt
+	// Waiver is what the operator may declare instead of waiting, or nil.
+	Waiver *actions.Waiver
 }
 
 // Outcome is how a restarted node came back.
@@ -64,10 +67,8 @@ type View struct {
 	Attempts map[string]*actions.Attempt // the runner's
 	Logs     map[string]*apart.Log       // the runner's
 	Mended   string                      // ID of the failed start after which the operator said to continue
+	Declared []string                    // the phrases that the operator has typed about load balancers
 }
-
-// maxQuietQueue is the longest receive queue that still counts as caught up.
-const maxQuietQueue = 10
 
 // Next returns the next move of a procedure.
 func Next(v *View, p *actions.Procedure) Move {
@@ -81,6 +82,9 @@ func Next(v *View, p *actions.Procedure) Move {
 	if a := t.unmended(); a != nil && m.Kind != Finished && m.Kind != Refused {
 		m = Move{Kind: Stopped, Code: service.CodeStartFailed, Node: t.member.Name, Attempt: a}
 		m.Why = t.member.Name + " IS STOPPED, and its start failed: " + a.Cause()
+	}
+	if m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused {
+		m.Why = strings.Join(append([]string{m.Why}, traffic.StillOut(v.Snapshot, v.History, p.ID)...), "; ")
 	}
 	m.Done, m.Left = t.done, t.left
 	return m
@@ -163,6 +167,9 @@ func (t *progress) move() Move {
 	case Paused:
 		return Move{Kind: Stopped, Code: "paused", Why: "paused; " + t.remaining()}
 	}
+	if m := t.giveBack(); m != nil {
+		return *m
+	}
 	if len(t.left) == 0 {
 		return t.whenQuiet(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
 	}
@@ -175,16 +182,24 @@ func (t *progress) move() Move {
 	if t.node == nil {
 		return Move{Kind: Refused, Code: actions.CodeNodeGone, Node: t.left[0], Why: t.left[0] + " is no longer on the screen"}
 	}
-	if why := t.failure(); why != "" {
-		return Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: why}
-	}
-	if t.Others != nil && len(t.Others.Busy) > 0 {
-		return t.wait("busy", strings.Join(t.Others.Busy, "; "))
+	if m := t.heldUp(); m != nil {
+		return *m
 	}
 	if t.isDown() {
 		return t.bringUp()
 	}
 	return t.takeDown()
+}
+
+// heldUp returns the move if a step has failed, or another console is at work; else nil.
+func (t *progress) heldUp() *Move {
+	if why := t.failure(); why != "" {
+		return &Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: why}
+	}
+	if t.Others != nil && len(t.Others.Busy) > 0 {
+		return new(t.wait("busy", strings.Join(t.Others.Busy, "; ")))
+	}
+	return nil
 }
 
 // remaining describes the state in which the current node is left.
@@ -195,8 +210,8 @@ func (t *progress) remaining() string {
 	if t.isDown() {
 		return t.member.Name + " IS STOPPED and has to be started"
 	}
-	if t.node.Up() && t.drained() != nil {
-		return t.member.Name + " WAS DRAINED and turns its clients away until someone undrains it"
+	if t.node.Up() && toldServer(t.drained()) {
+		return t.member.Name + " WAS DRAINED and stays so until someone undrains it"
 	}
 	if len(t.left) == len(t.order.Nodes) {
 		return "no node has been stopped yet"
@@ -244,6 +259,8 @@ func (t *progress) bringUp() Move {
 	id := service.Start
 	if t.order.Upgrade && !t.wasUpgraded(t.member) {
 		id = service.Upgrade
+	} else if m := t.keepOut(); m != nil {
+		return *m
 	}
 	m := t.hostAction(id)
 	if m.Kind == Wait {
@@ -277,15 +294,8 @@ func (t *progress) takeDown() Move {
 	if why := t.sstRisk(); why != "" {
 		return t.wait("sst-risk", why)
 	}
-	if t.order.Drain <= 0 {
-		return t.hostAction(service.Stop)
-	}
-	drained := t.drained()
-	if drained == nil {
-		return t.act(nodes.Plan(t.Snapshot, t.Session, t.node.ID, drain, ""))
-	}
-	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
-		return t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest)))
+	if m := t.takeOut(); m != nil {
+		return *m
 	}
 	return t.hostAction(service.Stop)
 }
@@ -331,21 +341,6 @@ func isOutside(n *model.Node) bool {
 	return !n.Status().InPrimary() && n.Status().State() != model.StateJoining
 }
 
-const drain = "drain" // an action of package nodes
-
-// drained returns the run that drained the node; nil if there is none or a restart has undone it.
-func (t *progress) drained() *actions.PastRun {
-	drains := t.runsOf(t.member, drain)
-	if len(drains) == 0 {
-		return nil
-	}
-	last := &drains[len(drains)-1]
-	if last.Stage != actions.Done.String() || t.startedAfter(t.node, last.Last) {
-		return nil
-	}
-	return last
-}
-
 // whenQuiet returns m once all nodes are Synced and caught up, no state transfer is running, and the last joiner has
 // settled. Until then it waits.
 func (t *progress) whenQuiet(m Move) Move {
@@ -357,9 +352,9 @@ func (t *progress) whenQuiet(m Move) Move {
 			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is stopped")
 		case isOutside(n):
 			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
-		case !n.Synced():
+		case !n.Synced() && !t.desyncedByDrain(n):
 			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
-		case !queue.Known || queue.V > maxQuietQueue:
+		case !queue.Known || queue.V > traffic.MaxQuietQueue:
 			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
 		}
 	}

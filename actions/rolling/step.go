@@ -58,7 +58,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"
-		out.Will = slices.Concat(describeOrder(&o), linkEffects(s), []string{"first: " + m.Why})
+		out.Will = slices.Concat(describeOrder(s, &o), linkEffects(s), []string{"first: " + m.Why})
 		out.Question = a.question("restart all of them in this order", a.confirmWord(s))
 	case m.Attempt != nil:
 		out.Kind, out.Means = steps.Ask, "Unless something has changed, "+service.RetryRisk+". Why: "+m.Attempt.String()
@@ -75,9 +75,20 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Kind, out.Plan, out.Agreed = steps.Act, m.Plan, true
 		out.Order = &steps.Order{Node: out.Node, Action: m.Plan.Action}
 	default:
-		out.Kind = steps.Watch
+		out.Kind, out.Instead = steps.Watch, a.askWaiver(m)
 	}
 	return out
+}
+
+// askWaiver returns the question that ends a wait, or nil. It is only offered: most balancers come back by themselves.
+func (a *Assistant) askWaiver(m Move) *steps.Move {
+	if m.Waiver == nil {
+		return nil
+	}
+	return a.withSituation(&steps.Move{
+		Kind: steps.Ask, Code: m.Code, Title: "Override it: " + m.Waiver.Words, Means: m.Why, Lost: []string{m.Waiver.Risk},
+		Question: &steps.Question{Need: steps.NeedWords, Words: m.Waiver.Words, Answers: []string{m.Waiver.Words}, Risk: m.Waiver.Risk},
+	})
 }
 
 // confirmWord returns what must be typed to confirm: the cluster's name as its servers report it.
@@ -140,16 +151,12 @@ func mostWrites(s *model.Snapshot, m Member) bool {
 }
 
 // describeOrder lists what happens to each node.
-func describeOrder(o *Order) []string {
-	var out []string
-	if o.Drain > 0 {
-		out = append(out, "drained: it rejects new queries, and its clients get "+phrase.Span(o.Drain)+" to move to other nodes")
-	}
+func describeOrder(s *model.Snapshot, o *Order) []string {
 	does := "stopped and started using its service on its host"
 	if o.Upgrade {
 		does = "stopped, upgraded with the configured command, and started, using its service on its host"
 	}
-	return append(out, does,
+	return append(describeDrain(s, o), does,
 		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
 		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can give it IST",
 		"if a step fails, the restart stops until you tell it to go on")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
@@ -215,5 +216,5 @@ func leaveEffects(c *hostCase) []string {
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 		out = append(out, lost)
 	}
-	return append(out, nodes.LinkEffects(c.Case)...)
+	return slices.Concat(traffic.StopEffects(c.Snapshot, c.node.ID), out, nodes.LinkEffects(c.Case))
 }

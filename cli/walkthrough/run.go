@@ -226,6 +226,9 @@ func (w *Walkthrough) runAlternative(ctx context.Context, m *steps.Move) error {
 		w.Show(m)
 		return w.act(ctx, m)
 	case steps.Ask:
+		if m.Question.Need == steps.NeedWords {
+			w.Show(m) // with the risk
+		}
 		return w.ask(ctx, m)
 	}
 	w.Show(m)
@@ -249,7 +252,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		return nil
 	}
 	w.printProgress(run.Progress(), func(p actions.Progress) {
-		w.Print(fmt.Sprintf("  %s %s: %s: %s", time.Now().Format(time.TimeOnly), m.Plan.Steps[p.Step].Name, p.Stage, p.Text))
+		w.Print(fmt.Sprintf("  %s %s: %s: %s", time.Now().Format(time.TimeOnly), m.Plan.Steps[p.Step].Where(), p.Stage, p.Text))
 	})
 	result := run.Result()
 	w.Print(fmt.Sprintf("%s: %s", strings.ToUpper(result.Stage.String()), result.Text))

@@ -81,7 +81,7 @@ func (p *page) plan(plan *actions.Plan) {
 	}
 	p.part("  on", plan.Route)
 	for i, s := range plan.Steps {
-		p.part(fmt.Sprintf("  step %d", i+1), "on "+s.Name+": "+s.About)
+		p.part(fmt.Sprintf("  step %d", i+1), "on "+s.Where()+": "+s.About)
 		p.line("             " + model.Printable(s.Text, 2000))
 	}
 	for _, e := range plan.Effects {

@@ -108,7 +108,7 @@ func (m *DialogMode) checks(e *console.Env, p *console.Page) *console.Page {
 // nodeWidth returns the width of the column that names the node of each step.
 func nodeWidth(plan *actions.Plan, width int) (cells int) {
 	for i := range plan.Steps {
-		cells = max(cells, draw.Cells(plan.Steps[i].Name))
+		cells = max(cells, draw.Cells(plan.Steps[i].Where()))
 	}
 	return min(cells, width/4)
 }
@@ -126,7 +126,7 @@ func (m *DialogMode) steps(e *console.Env, p *console.Page) *console.Page {
 	node := nodeWidth(m.Plan, p.Width)
 	m.list(e, p, len(m.Plan.Steps), m.stepLimit(p.Spaced), func(i int) {
 		step := &m.Plan.Steps[i]
-		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Name, node, false), e.St.Text, step.Text)
+		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Where(), node, false), e.St.Text, step.Text)
 		if step.About != "" { // one line is enough to recognise a statement
 			p.Add(e.Line(p.Width).To(node+5).Put(e.St.Dim, e.RedactPlan(step.About)).String())
 		}
@@ -152,7 +152,7 @@ func (m *DialogMode) list(e *console.Env, p *console.Page, entries, limit int, a
 }
 
 func stepNoun(p *actions.Plan) string {
-	if p.OnHost() {
+	if p.OnHost() || len(p.Places) > 0 {
 		return "command"
 	}
 	return "statement"

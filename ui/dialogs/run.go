@@ -113,7 +113,7 @@ func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 	for _, i := range m.order() {
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
 		l := e.Line(p.Width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage+1, false)
-		p.Add(l.Field(e.St.Accent, step.Name, node, false).Fill("", " ", 2).Put(e.St.Text, step.Text).String())
+		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, step.Text).String())
 		if news.Text != "" {
 			p.Item(e.Line(stage+4), progressStyle(e, news.Stage), news.Text)
 		}

@@ -1,0 +1,223 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// The IDs of the actions that go through the balancers.
+const (
+	Drain     = "drain"
+	DrainKill = "drain-kill"
+	Undrain   = "undrain"
+)
+
+// DefaultWait is how long clients get to leave a node.
+const DefaultWait = 10 * time.Second
+
+// Order says for which node, and how.
+type Order struct {
+	Node string        // ID
+	Part string        // see actions.Plan
+	Wait time.Duration // until the clients that stay are cut; 0: DefaultWait
+	// GivenUp means that whatever is written on the node will be lost, so it goes even if it is the last.
+	GivenUp bool
+	// Limited restricts a return to Places. Otherwise it ends whatever a person has ordered.
+	Limited bool
+	Places  []actions.Place
+}
+
+// Shift is the balancers' part of one drain or undrain, as of one snapshot.
+type Shift struct {
+	Order
+	Steps []*Step
+
+	change   balancer.Change
+	snapshot *model.Snapshot
+	name     string    // of the node
+	changed  time.Time // when its run last took the node out or returned it
+}
+
+// Step is what one balancer is told.
+type Step struct {
+	Balancer    string
+	Text, About string
+	Undo        string   // "" if the step leaves nothing to undo
+	Pools       []string // in which it takes the node out, or returns it
+
+	purpose  purpose
+	backends []model.Backend
+	sent     bool
+	seen     bool // a reading has shown its effect
+}
+
+type purpose int
+
+const (
+	takeOut   purpose = iota
+	cutRest           // once the clients have had their time
+	giveBack          // the node is returned
+	cutBackup         // after a failback, the clients of another node
+)
+
+// New plans a change to a node at every balancer that can be told.
+func New(s *model.Snapshot, change balancer.Change, o Order) *Shift {
+	o.Wait = cmp.Or(o.Wait, DefaultWait)
+	sh := &Shift{Order: o, change: change, snapshot: s, name: nameOf(s, o.Node)}
+	first, then := sh.takeOut, sh.cutRest
+	if change == balancer.Return {
+		first, then = sh.giveBack, sh.cutBackups
+	}
+	// All balancers switch before any waits: as long as they disagree, two nodes take writes.
+	for _, add := range []func(*model.Balancer){first, then} {
+		for i := range s.Balancers {
+			if b := &s.Balancers[i]; sh.obstacle(b) == "" {
+				add(b)
+			}
+		}
+	}
+	return sh
+}
+
+func nameOf(s *model.Snapshot, id string) string {
+	if n := s.Node(id); n != nil {
+		return n.Name
+	}
+	return id
+}
+
+// find returns a balancer that the snapshot is known to have.
+func find(s *model.Snapshot, name string) *model.Balancer {
+	return &s.Balancers[slices.IndexFunc(s.Balancers, func(b model.Balancer) bool { return b.Name == name })]
+}
+
+// ordered reports whether somebody keeps a server out. What an agent holds may come back at any time.
+func ordered(b model.Backend) bool { return b.State.Held() && !b.Automatic }
+
+func hasClients(b model.Backend) bool { return b.Connections.Or(1) > 0 }
+
+func where(all []model.Backend, ok func(model.Backend) bool) []model.Backend {
+	return slices.DeleteFunc(slices.Clone(all), func(b model.Backend) bool { return !ok(b) })
+}
+
+func (sh *Shift) add(b *model.Balancer, st *Step, changes ...balancer.Change) {
+	if len(st.backends) > 0 {
+		st.Balancer, st.Text = b.Name, commands(b.Kind, st.backends, changes...)
+		sh.Steps = append(sh.Steps, st)
+	}
+}
+
+func commands(kind model.BalancerKind, backends []model.Backend, changes ...balancer.Change) string {
+	var all []string
+	for _, change := range changes {
+		all = append(all, balancer.Commands(kind, change, backends)...)
+	}
+	return strings.Join(all, "; ")
+}
+
+func poolsOf(backends []model.Backend) []string {
+	out := make([]string, len(backends))
+	for i := range backends {
+		out[i] = backends[i].Pool
+	}
+	return out
+}
+
+func (sh *Shift) takeOut(b *model.Balancer) {
+	open := where(b.Of(sh.Node), func(be model.Backend) bool { return !ordered(be) })
+	st := &Step{purpose: takeOut, backends: open, Pools: poolsOf(open), About: "no new clients for " + sh.name}
+	if sh.change == balancer.Cut {
+		st.backends, st.About = sh.inUse(b), st.About+", and its connections are closed"
+	}
+	if len(open) > 0 {
+		st.Undo = commands(b.Kind, open, balancer.Return)
+	}
+	sh.add(b, st, sh.change)
+}
+
+// inUse returns the node's backends, without those that somebody has emptied before.
+func (sh *Shift) inUse(b *model.Balancer) []model.Backend {
+	return where(b.Of(sh.Node), func(be model.Backend) bool { return !ordered(be) || hasClients(be) })
+}
+
+func (sh *Shift) cutRest(b *model.Balancer) {
+	if sh.change == balancer.Drain {
+		about := "only if " + sh.name + " still has clients after " + phrase.Span(sh.Wait)
+		sh.add(b, &Step{purpose: cutRest, backends: sh.inUse(b), About: about}, balancer.Cut)
+	}
+}
+
+func (sh *Shift) giveBack(b *model.Balancer) {
+	out := sh.toReturn(b)
+	sh.add(b, &Step{purpose: giveBack, backends: out, Pools: poolsOf(out), About: sh.name + " may get clients again"}, balancer.Return)
+}
+
+func (sh *Shift) toReturn(b *model.Balancer) []model.Backend {
+	if !sh.Limited {
+		return where(b.Of(sh.Node), ordered)
+	}
+	// A failed check may hide that it is held too.
+	return where(b.Of(sh.Node), func(be model.Backend) bool { return !be.State.In() && covers(sh.Places, b, be.Pool) })
+}
+
+// covers reports whether a pool is among the places. Only HAProxy has a state for each pool; the others have one for the
+// server, and their monitors move it from pool to pool.
+func covers(places []actions.Place, b *model.Balancer, pool string) bool {
+	return slices.ContainsFunc(places, func(p actions.Place) bool {
+		return p.Balancer == b.Name && (p.Pool == pool || b.Kind != model.BalancerHAProxy)
+	})
+}
+
+// cutBackups ends the two writers that a failback leaves: HAProxy sends new clients to the server that returns, and lets the
+// others stay on the backup.
+func (sh *Shift) cutBackups(b *model.Balancer) {
+	if b.Kind != model.BalancerHAProxy {
+		return
+	}
+	for _, back := range sh.toReturn(b) {
+		active := where(b.Backends, func(be model.Backend) bool { return be.Pool == back.Pool && be.State == model.BackendActive })
+		if len(active) != 1 || back.Role != model.PoolWrites || (back.Backup && !active[0].Backup) {
+			continue
+		}
+		about := "only if " + sh.name + " takes over and " + active[0].Name + " still has clients after " + phrase.Span(sh.Wait)
+		sh.add(b, &Step{purpose: cutBackup, backends: active, About: about}, balancer.Cut, balancer.Return)
+	}
+}
+
+// Reaches reports whether a balancer that can be told has the node.
+func (sh *Shift) Reaches() bool {
+	return slices.ContainsFunc(sh.snapshot.Balancers, func(b model.Balancer) bool { return sh.obstacle(&b) == "" && len(b.Of(sh.Node)) > 0 })
+}
+
+// Complete reports whether every balancer that may send the node clients can be told. If not, the server has to show that
+// it wants none.
+func (sh *Shift) Complete() bool {
+	return sh.Reaches() && !slices.ContainsFunc(sh.snapshot.Balancers, func(b model.Balancer) bool { return sh.obstacle(&b) != "" })
+}
+
+// Begun reports whether a balancer has been sent anything.
+func (sh *Shift) Begun() bool {
+	return slices.ContainsFunc(sh.Steps, func(st *Step) bool { return st.sent })
+}
+
+// Planned returns the places where the node is to be taken out or returned.
+func (sh *Shift) Planned() []actions.Place { return sh.places(false) }
+
+// Sent returns those of them that were told.
+func (sh *Shift) Sent() []actions.Place { return sh.places(true) }
+
+func (sh *Shift) places(onlySent bool) (out []actions.Place) {
+	for _, st := range sh.Steps {
+		for i := 0; i < len(st.Pools) && (st.sent || !onlySent); i++ {
+			out = append(out, actions.Place{Balancer: st.Balancer, Pool: st.Pools[i]})
+		}
+	}
+	return out
+}

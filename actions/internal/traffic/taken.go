@@ -1,0 +1,61 @@
+package traffic
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Taken returns the places where the runs of a procedure took a node out, unless a run has returned it since. They come from
+// the journal, so that another process can go on.
+func Taken(h *actions.History, part string, n *model.Node) (out []actions.Place) {
+	for i := 0; h != nil && i < len(h.Runs); i++ {
+		r := &h.Runs[i]
+		for _, place := range r.Places {
+			at := slices.IndexFunc(r.Steps, func(s actions.PastStep) bool { return s.Balancer == place.Balancer })
+			if at < 0 || !r.Steps[at].RanOn(n.Name, n.Address) {
+				continue
+			}
+			switch stage := r.Steps[at].Stage; {
+			case r.Action == Undrain && stage == actions.Done.String():
+				out = slices.DeleteFunc(out, func(p actions.Place) bool { return p == place })
+			case r.Action != Undrain && r.Part == part && mayHaveRun(r, stage) && !slices.Contains(out, place):
+				out = append(out, place)
+			}
+		}
+	}
+	return out
+}
+
+// mayHaveRun allows for a console that died between a command and its record, and for a reply that was lost.
+func mayHaveRun(r *actions.PastRun, stage string) bool {
+	if stage == actions.Waiting.String() {
+		return !r.Ended
+	}
+	return stage != actions.Stopped.String()
+}
+
+// StillOut says which nodes a procedure took out and has not returned.
+func StillOut(s *model.Snapshot, h *actions.History, part string) (out []string) {
+	for _, n := range s.Nodes {
+		taken := Taken(h, part, n)
+		var at []string
+		for i := range s.Balancers {
+			b := &s.Balancers[i]
+			out := func(p actions.Place) bool { return p.Balancer == b.Name && (!b.Up() || keepsOut(b, n.ID, p)) }
+			if slices.ContainsFunc(taken, out) {
+				at = append(at, b.Name)
+			}
+		}
+		if len(at) > 0 {
+			out = append(out, n.Name+" IS STILL OUT at "+phrase.And(at)+" until someone undrains it")
+		}
+	}
+	return out
+}
+
+func keepsOut(b *model.Balancer, node string, p actions.Place) bool {
+	return slices.ContainsFunc(b.Of(node), func(be model.Backend) bool { return !be.State.In() && covers([]actions.Place{p}, b, be.Pool) })
+}

@@ -1,0 +1,98 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/steps"
+)
+
+// part marks the drains of recoveries in the journal, so that a later one returns what an earlier one took out.
+const part = "recovery"
+
+// throughBalancers puts the steps at the load balancers ahead of m: nodes that are given up lose their clients first of all,
+// and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
+// over, and the last step says what is still out.
+func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
+	undecided := m.Question != nil && m.Question.Need == steps.NeedSide
+	if len(w.Balancers) == 0 || undecided || w.Session.ReadOnly || situation == steps.Blind {
+		return m
+	}
+	for _, n := range w.members { // first, since a side that was given up may have been kept after all
+		if back := w.giveBack(n, m); back != nil {
+			return back
+		}
+	}
+	if slices.Contains([]string{"founded-alone", "split-brain", "parted", "contested", "apart"}, situation) && m.Code != "unconfirmed" {
+		for _, n := range w.withIDs(w.losers()) {
+			if out := w.takeOut(n, m); out != nil {
+				return out
+			}
+		}
+	}
+	if out := traffic.StillOut(w.Snapshot, w.History, part); m.Kind == steps.Done && len(out) > 0 {
+		m.Means = strings.TrimSpace(strings.Join(out, "; ") + ". " + m.Means)
+	}
+	return m
+}
+
+func (w *world) takeOut(n *node, next *steps.Move) *steps.Move {
+	o := steps.Order{Node: n.ID, Action: traffic.DrainKill}
+	if w.tried(o) || !worthAsking(w.plan(o)) {
+		return nil
+	}
+	return w.act(o, steps.Move{
+		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found, Sides: next.Sides,
+		Means: "Its side is given up: whatever clients write there will be lost, and what they read is not the cluster's.",
+		Will:  []string{"its clients are disconnected at once, and go to the other nodes", "it is returned once it is Synced and has caught up"},
+	})
+}
+
+func (w *world) giveBack(n *node, next *steps.Move) *steps.Move {
+	kept := w.kept()
+	onKeptSide := len(w.primaries) == 1 || (kept != nil && slices.Contains(kept.Nodes, n.ID))
+	o := steps.Order{Node: n.ID, Action: traffic.Undrain}
+	if n.state != inPrimary || !onKeptSide || slices.Contains(w.losers(), n.ID) || w.tried(o) || len(w.taken(n)) == 0 {
+		return nil
+	}
+	m := steps.Move{
+		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up", Found: w.rows(w.members),
+		Means: "The recovery took it out at the load balancers.",
+	}
+	switch p := w.plan(o); {
+	case next.Kind == steps.Done && p.RefusalCode() == traffic.CodeLagging:
+		return &m
+	case !worthAsking(p):
+		return nil
+	}
+	m.Code, m.Title, m.Will = "", "Return "+n.Name+" to the load balancers", []string{"it gets clients again where the recovery took it out"}
+	return w.act(o, m)
+}
+
+// worthAsking reports whether a plan may run, now or after a declaration.
+func worthAsking(p *actions.Plan) bool { return p.Refusal() == "" || len(p.Waivers()) > 0 }
+
+// tried reports whether this console has run an order since the node's server last came or went.
+func (w *world) tried(o steps.Order) bool {
+	at, ok := w.Choices.Tried[o]
+	return ok && !w.find(o.Node).Since.After(at) && w.At.Sub(at) <= declarationTTL
+}
+
+func (w *world) taken(n *node) []actions.Place { return traffic.Taken(w.History, part, n.Node) }
+
+// movesClients reports whether an order is for the load balancers.
+func movesClients(o steps.Order) bool {
+	return o.Action == traffic.DrainKill || o.Action == traffic.Undrain
+}
+
+func (w *world) planTraffic(o steps.Order) *actions.Plan {
+	order := traffic.Order{Node: o.Node, GivenUp: true}
+	if o.Action == traffic.Undrain {
+		order = traffic.Order{Node: o.Node, Limited: true, Places: w.taken(w.find(o.Node))}
+	}
+	order.Part = part
+	return nodes.PlanTraffic(w.Snapshot, w.Session, o.Action, order)
+}

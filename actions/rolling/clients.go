@@ -1,0 +1,178 @@
+package rolling
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+const drain = traffic.Drain
+
+// maxDrains is how often a node is drained before the operator is told that it does not stay out.
+const maxDrains = 3
+
+// takeOut returns the move that gets the clients off the current node; nil once it may be stopped.
+func (t *progress) takeOut() *Move {
+	if t.order.Drain <= 0 {
+		return nil
+	}
+	drained, p := t.drained(), t.planTraffic(drain, traffic.Order{Node: t.node.ID})
+	due := drained == nil || len(p.Places) > 0 // a reload forgets a drain
+	if due && p.RefusalCode() != actions.CodeNothingToDo {
+		recent := slices.DeleteFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return r.Began.Before(t.procedure.At) })
+		if len(recent) >= maxDrains {
+			why := "something keeps putting it back: " + traffic.Whereabouts(t.Snapshot, t.node.ID)
+			return &Move{Kind: Stopped, Code: traffic.CodePutBack, Node: t.member.Name, Why: why}
+		}
+		return new(t.actOrAsk(p))
+	}
+	if !toldServer(drained) {
+		return nil // at balancers, the drain itself has waited
+	}
+	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
+		return new(t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest))))
+	}
+	return nil
+}
+
+// keepOut takes a stopped node out again where a balancer has forgotten it, or it would get clients before it has caught
+// up. That is tried once: nothing here may keep a server from being started.
+func (t *progress) keepOut() *Move {
+	p := t.planTraffic(drain, traffic.Order{Node: t.node.ID})
+	if t.order.Drain <= 0 || t.last.Action == drain || len(p.Places) == 0 || p.Refusal() != "" {
+		return nil
+	}
+	return new(t.act(p))
+}
+
+// giveBack returns the move that lets clients back on the node that was restarted last; nil if there is nothing to return.
+func (t *progress) giveBack() *Move {
+	if len(t.done) == 0 || (len(t.left) > 0 && len(t.runsOf(t.member, drain, service.Stop)) > 0) {
+		return nil
+	}
+	member := t.order.Nodes[slices.IndexFunc(t.order.Nodes, func(m Member) bool { return m.Name == t.done[len(t.done)-1].Node })]
+	n := member.in(t.Snapshot)
+	if n == nil || !n.Synced() {
+		return nil // that is waited for anyway
+	}
+	o := traffic.Order{Node: n.ID, Limited: true, Places: traffic.Taken(t.History, t.procedure.ID, n)}
+	p := t.planTraffic(traffic.Undrain, o)
+	if len(o.Places) == 0 || p.RefusalCode() == actions.CodeNothingToDo {
+		return nil
+	}
+	m := t.heldUp()
+	if m == nil {
+		m = new(t.actOrAsk(p))
+	}
+	m.Node = member.Name
+	return m
+}
+
+// planTraffic plans a drain or an undrain, with what the operator has declared.
+func (t *progress) planTraffic(id string, o traffic.Order) *actions.Plan {
+	o.Wait = t.order.Drain
+	p := nodes.PlanTraffic(t.Snapshot, t.Session, id, o)
+	var words []string
+	for _, w := range p.Waivers() {
+		if slices.Contains(t.Declared, w.Words) {
+			words = append(words, w.Words)
+		}
+	}
+	if len(words) > 0 {
+		if declared, err := actions.Declare(t.Snapshot, t.Session, p, words...); err == nil {
+			return declared
+		}
+	}
+	return p
+}
+
+// actOrAsk is act for a plan whose refusal the operator may override.
+func (t *progress) actOrAsk(p *actions.Plan) Move {
+	m := t.act(p)
+	if asked := p.Waivers(); m.Kind == Wait && len(asked) > 0 {
+		m.Code, m.Waiver = p.RefusalCode(), &asked[0]
+	}
+	return m
+}
+
+// drained returns the run that drained the node; nil if there is none or a restart has undone it.
+func (t *progress) drained() *actions.PastRun {
+	drains := t.runsOf(t.member, drain)
+	if len(drains) == 0 {
+		return nil
+	}
+	last := &drains[len(drains)-1]
+	if last.Stage != actions.Done.String() || t.startedAfter(t.node, last.Last) {
+		return nil
+	}
+	return last
+}
+
+// toldServer reports whether a drain, which may be nil, has changed a setting of the server.
+func toldServer(r *actions.PastRun) bool {
+	return r != nil && slices.ContainsFunc(r.Steps, func(s actions.PastStep) bool { return s.Balancer == "" })
+}
+
+// desyncedByDrain reports whether the procedure's own drain explains why a node is not Synced.
+func (t *progress) desyncedByDrain(n *model.Node) bool {
+	return n == t.node && n.Status().State() == model.StateDonor &&
+		slices.ContainsFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return toldServer(&r) })
+}
+
+// describeDrain says how the clients of each node are moved.
+func describeDrain(s *model.Snapshot, o *Order) []string {
+	wait := phrase.Span(o.Drain)
+	switch {
+	case o.Drain <= 0:
+		return []string{"not drained: its clients are disconnected, and new ones fail until health checks notice"}
+	case len(s.Balancers) == 0:
+		return []string{"drained: clustercheck, ProxySQL and MaxScale can see that, a port check cannot; its clients get " + wait + " to move"}
+	}
+	names := make([]string, len(s.Balancers))
+	for i := range s.Balancers {
+		names[i] = s.Balancers[i].Name
+	}
+	out := []string{
+		"taken out at " + phrase.And(names) + "; its clients get " + wait + " to leave, then their connections are closed",
+		"returned there once it is Synced and has caught up, unless it was out before; after a failback, clients of the backup get " +
+			wait + " too",
+	}
+	for _, n := range s.Members().Nodes {
+		for _, text := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Caveats() {
+			if !slices.Contains(out, text) {
+				out = append(out, text)
+			}
+		}
+	}
+	return out
+}
+
+// BalancerCommands lists what the load balancers would be sent for each of the nodes that are still to be restarted.
+func (a *Assistant) BalancerCommands(turns []steps.Turn) (out []string) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	s, o := a.Runner.Latest(), a.order()
+	for _, turn := range turns {
+		n := Member{turn.Name, turn.Address}.in(s)
+		if n == nil || o.Drain <= 0 || turn.State == steps.Finished || turn.State == steps.FinishedAtCost {
+			continue
+		}
+		var back []string
+		for _, st := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID, Wait: o.Drain}).Steps {
+			out = append(out, "at "+st.Balancer+", "+st.About+": "+st.Text)
+			if st.Undo != "" {
+				back = append(back, "at "+st.Balancer+", once "+n.Name+" has caught up: "+st.Undo)
+			}
+		}
+		out = append(out, back...)
+	}
+	return out
+}
