@@ -28,8 +28,10 @@ func proxySQLCaveats(change Change, backends []model.Backend) []string {
 			"there may be several writers, unhealthy ones too, or none, and reads may wait or fail.")
 	}
 	switch {
+	case change == Return && byScript(backends):
+		caveats = append(caveats, "The node is ONLINE in all its hostgroups until ProxySQL's script next chooses the writers.")
 	case change == Return:
-	case checkedBy(model.CheckScript, backends):
+	case byScript(backends):
 		caveats = append(caveats, "The script in ProxySQL's scheduler may put the node back.")
 	default:
 		caveats = append(caveats, "The node gets weight 0 in all of ProxySQL's hostgroups; its comment keeps the old weight. "+
