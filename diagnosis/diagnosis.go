@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/diagnosis/replication"
+	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/galera"
@@ -62,7 +63,7 @@ func newDiagnosis(rules []rule.Rule) *Diagnosis {
 
 // ruleTables has all rules in order of priority.
 var ruleTables = [][]rule.Rule{
-	load.StopRules, symptom.OutageRules, group.Rules, load.FlowRules, load.TransferRules, configuration.Rules,
+	load.StopRules, symptom.OutageRules, group.Rules, load.FlowRules, load.TransferRules, routing.Rules, configuration.Rules,
 	configuration.VersionRules, replication.Rules, load.Rules, symptom.DeadlockRules, symptom.Rules,
 }
 
@@ -125,6 +126,7 @@ func (d *Diagnosis) runRules(v *rule.View, found map[model.FindingID]bool) {
 			if v.LinkedCluster != "" {
 				f.Cluster, f.Title, f.Recover = v.LinkedCluster, v.LinkedCluster+": "+f.Title, false
 			}
+			routing.Inform(v, &f)
 			d.limits.Apply(&f)
 			found[f.ID()] = true
 			d.track(r, f, v.At)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -38,6 +39,9 @@ func (d *Diagnosis) emitChanges(before, now *model.Snapshot) {
 	d.episodes.follow(d, now)
 	if before == nil {
 		return
+	}
+	for _, e := range routing.Changes(before, now) {
+		d.emit(e)
 	}
 	views := make(map[groupView][]*model.Node)
 	defer func() { d.emitViews(now.At, views) }()

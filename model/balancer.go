@@ -106,6 +106,9 @@ type Backend struct {
 	Connections Num `json:"connections,omitzero"`
 }
 
+// NotTheWriter is the reason with which galeratop serve fails a healthy node in the check for the writer. It ends Backend.Why.
+const NotTheWriter = "not the writer"
+
 // PoolRole is what the clients of a pool come for.
 type PoolRole string
 

@@ -32,6 +32,7 @@ const (
 	EventTransfer EventKind = "transfer" // a state transfer ended
 	EventConfig   EventKind = "config"   // a variable changed
 	EventLink     EventKind = "link"     // a node became reachable or unreachable
+	EventBalancer EventKind = "balancer" // a load balancer took a server out or back, or chose another writer
 	EventConsole  EventKind = "console"  // this console itself
 	EventLogged   EventKind = "log"      // from the error logs, of the time before the console started
 

@@ -93,6 +93,9 @@ func (s *setting) find(v *rule.View) []model.Finding {
 		if !n.Up() || n.WithoutGalera() {
 			continue
 		}
+		if s.action == "undrain" && v.Drained(n) { // it is part of that drain, which has its own finding
+			continue
+		}
 		if name, value, is := s.badValue(n); is {
 			out = append(out, s.finding(n, name, value))
 		}

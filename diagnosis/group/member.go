@@ -75,7 +75,7 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 		Why: "Its port is still open, but it is no longer part of the cluster. Either the others voted it out, or it has more writes than the group it met, " +
 			"as after a split brain: then its data may be the copy to keep.",
 		Do: []string{
-			"Take " + n.Name + " out of the load balancer.",
+			v.TakeOut(n) + ".",
 			"Read its error log: \"Inconsistent by consensus\" is a vote, \"Reversing history\" means that the group lacks writes that " + n.Name + " has.",
 			"Until you know, keep its data and start nothing there.",
 		},

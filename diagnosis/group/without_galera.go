@@ -28,7 +28,7 @@ var plainRules = []rule.Rule{
 // unreplicated finds a member with Galera switched off, whose writes therefore stay local.
 func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 	if n.Up() && WsrepOff(n) {
-		return switchedOff(n)
+		return switchedOff(v, n)
 	}
 	if !n.Up() || !n.WithoutGalera() || v.RolePending(n) || !othersInGroup(v, n) {
 		return nil
@@ -43,7 +43,7 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 		Why: "The server answers normally, but does not replicate. Its clients read stale data, " +
 			"and every write to it makes it diverge from the cluster.",
 		Do: []string{
-			"Take " + n.Name + " out of the load balancer, or set read_only=ON there.",
+			v.TakeOut(n) + ", or set read_only=ON there.",
 			"Find and save what was written to it since it started.",
 			"Stop it, set wsrep_on=ON and wsrep_provider in its option file, remove grastate.dat, and start it so that it rejoins by SST, not IST.",
 		},
@@ -66,7 +66,7 @@ func WsrepOff(n *model.Node) bool {
 	return s.InPrimary() && !s.LocalState.Known && (model.ParseFlag(wsrep) == model.Off || !known && n.Sample.Server.WsrepOn == model.Off)
 }
 
-func switchedOff(n *model.Node) *model.Finding {
+func switchedOff(v *rule.View, n *model.Node) *model.Finding {
 	return &model.Finding{
 		Title: n.Name + " has wsrep_on=OFF: its clients' writes reach no other node",
 		Evidence: []model.Evidence{
@@ -75,7 +75,7 @@ func switchedOff(n *model.Node) *model.Finding {
 		Why: "The node is still a member and applies the others' writes, but sessions opened since it was turned off commit only locally. " +
 			"Its rows diverge, and a later write to one of them can get it voted out.",
 		Do: []string{
-			"Take " + n.Name + " out of the load balancer, then SET GLOBAL wsrep_on=ON on it and have its clients reconnect.",
+			v.TakeOut(n) + ", then SET GLOBAL wsrep_on=ON on it and have its clients reconnect.",
 			"Find out who wrote to it in the meantime, and save those rows.",
 			"If anyone did, rebuild it from another node by SST, while the others keep quorum without it.",
 		},

@@ -34,10 +34,7 @@ func conflicts(v *rule.View) []model.Finding {
 		}
 		lost += n.Rates.LostToConflicts()
 		f.Nodes = append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Reported(n, "lost to conflicts",
-			fmt.Sprintf("%.1f certification failures and %.1f brute-force aborts a second; %.1f commits succeed",
-				n.Rates.CertFailures.V, n.Rates.BFAborts.V, n.Rates.LocalCommits.V),
-		))
+		f.Evidence = append(f.Evidence, rule.Conflicts(n))
 		countWriters(n, where)
 	}
 	part := lost / (lost + commits)

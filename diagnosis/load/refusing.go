@@ -18,7 +18,7 @@ func findRejectedClients(v *rule.View) []model.Finding {
 			f = overQuota(n)
 		}
 		if f == nil {
-			f = notReady(n)
+			f = notReady(v, n)
 		}
 		if f != nil {
 			f.About, f.Nodes = n.ID, []string{n.ID}
@@ -97,7 +97,7 @@ func overQuota(n *model.Node) *model.Finding {
 }
 
 // notReady finds a member that reports Synced but rejects statements.
-func notReady(n *model.Node) *model.Finding {
+func notReady(v *rule.View, n *model.Node) *model.Finding {
 	s := n.Status()
 	if !n.Up() || !s.InPrimary() || s.State() != model.StateSynced || s.Ready != model.Off {
 		return nil
@@ -106,7 +106,7 @@ func notReady(n *model.Node) *model.Finding {
 		Title: n.Name + " refuses queries: it is Synced, but not ready",
 		Why:   "Clients get error 1047, while load balancers that check only the state consider the node healthy.",
 		Do: []string{
-			"Take " + n.Name + " out of the load balancer and read the end of its error log.",
+			v.TakeOut(n) + " and read the end of its error log.",
 			"If it stays like this, shut it down cleanly while the others keep quorum without it, and start it again.",
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "wsrep_ready", "OFF"), rule.Reported(n, "wsrep_local_state_comment", s.State().String())},

@@ -388,7 +388,7 @@ func certificationHung(v *rule.View) []model.Finding {
 			Title: fmt.Sprintf("%s hangs: %s wait for certification and its seqno is stuck", n.Name, phrase.Count(waiting, "writer")),
 			Why:   "The node neither certifies nor applies, though it reports Synced. It will not recover on its own, and its clients wait without an error.",
 			Do: []string{
-				"Take " + n.Name + " out of the load balancer, so that no more clients hang.",
+				v.TakeOut(n) + ", so that no more clients hang.",
 				"If you can, take a stack dump of the server process first: without one the cause will stay unknown.",
 				"Restart only this node, and only while the others keep quorum without it.",
 			},
@@ -421,7 +421,7 @@ func zombies(v *rule.View) []model.Finding {
 			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name, phrase.Span(stuckFor(past)), missed),
 			Why:   "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
 			Do: []string{
-				"Take " + n.Name + " out of the load balancer.",
+				v.TakeOut(n) + ".",
 				"Read its error log, then restart only this node while the others keep quorum without it.",
 			},
 			Evidence: []model.Evidence{

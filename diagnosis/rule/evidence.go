@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,12 @@ func Reported(n *model.Node, variable, value string) model.Evidence {
 // Fact returns evidence that is derived, or about a node given by name.
 func Fact(node, variable, value string) model.Evidence {
 	return model.Evidence{Node: node, Variable: variable, Value: value}
+}
+
+// Conflicts returns the evidence of what a node loses to writes on other nodes.
+func Conflicts(n *model.Node) model.Evidence {
+	const text = "%.1f certification failures and %.1f brute-force aborts a second; %.1f commits succeed"
+	return Reported(n, "lost to conflicts", fmt.Sprintf(text, n.Rates.CertFailures.V, n.Rates.BFAborts.V, n.Rates.LocalCommits.V))
 }
 
 // OrNone returns text, or "none" if it is empty.

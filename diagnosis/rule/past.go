@@ -20,6 +20,7 @@ type Past struct {
 	Writes      writes
 	Large       largeWrites
 	Usual       Usual
+	Spells      Spells
 }
 
 // NodePast is what is remembered of one node.
@@ -82,6 +83,7 @@ func (p *Past) Add(s *model.Snapshot) {
 	p.Writes.update(s)
 	p.Large.update(s)
 	p.Usual.update(p, s)
+	p.Spells.update(s)
 	p.updateDrops(s)
 }
 

@@ -65,7 +65,7 @@ var Rules = rule.Table([]rule.Rule{
 // The rules that say why no node serves, and why one does not.
 var (
 	outages  = []string{"nobody-serves", "no-primary", "primary-unknown", "no-node-open"}
-	closings = []string{"partition", "not-joined", "evicted", "disconnected", "turns-away", "rejects-queries"}
+	closings = []string{"partition", "not-joined", "evicted", "disconnected", "turns-away", "rejects-queries", "drained"}
 )
 
 // Suspicious reports whether a sample's newest counts show enough trouble to be worth reading more often.

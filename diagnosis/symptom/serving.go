@@ -67,7 +67,7 @@ func findOutage(v *rule.View) []model.Finding {
 }
 
 func findClosed(v *rule.View) []model.Finding {
-	out := v.Select(func(n *model.Node) bool { return closed(n) && !joins(n) })
+	out := v.Select(func(n *model.Node) bool { return closed(n) && !joins(n) && !v.Drained(n) })
 	if len(out) == 0 || v.Looking { // the rest of the cluster decides what this means
 		return nil
 	}

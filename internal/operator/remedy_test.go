@@ -48,7 +48,9 @@ func withoutGalera(node, logged string) []demo.Action {
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do.
-var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie"}
+var notSimulated = []string{
+	"certification-hung", "flow-control-standstill", "zombie", "misrouted", "two-writers", "no-node-left", "held-out", "drained",
+}
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("..", "..", "testdata", "findings.json"))

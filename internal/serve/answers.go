@@ -67,7 +67,7 @@ func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now ti
 		case n == writer:
 			t.writers[n.ID] = passOrFail(true, "the writer")
 		case n.passes:
-			t.writers[n.ID] = passOrFail(false, "not the writer")
+			t.writers[n.ID] = passOrFail(false, model.NotTheWriter)
 		default:
 			t.writers[n.ID] = t.nodes[n.ID]
 		}

@@ -97,6 +97,9 @@ func (e *Env) synced(n *model.Node) Condition {
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
 		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), ruleLabels[f.Rule], "in trouble"))
 	}
+	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
+		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], ruleLabels["drained"])
+	}
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }
 
@@ -133,6 +136,8 @@ var ruleLabels = map[string]string{
 	"deadlocks": "deadlocks", "saturated": "saturated", "statement-changed": "slow statement", "memory-limit": "low on memory",
 	"pod-restarted": "restarted", "probe-too-short": "short probe",
 	"history-list": "purge behind",
+	"misrouted":    "fails clients", "check-fails": "fails check", "held-out": "held out", "drained": "drained",
+	"no-node-left": "gets no clients", "two-writers": "two writers", "foreign-backend": "no member", "backend-missing": "in no pool",
 }
 
 // worstFinding returns the worst finding about this particular node, or nil.

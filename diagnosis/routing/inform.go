@@ -1,0 +1,79 @@
+package routing
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Inform adds to a finding of another rule, whose sentences are drafts, what the balancers do with the clients.
+func Inform(v *rule.View, x *model.Finding) {
+	if !hasBalancers(v) {
+		return
+	}
+	f := rule.Once(v, frontOf)
+	switch x.Rule {
+	case "split-brain", "founded-alone":
+		f.informOfSides(x)
+	case "partition", "evicted", "unreplicated", "no-member", "zombie", "certification-hung", "replica-lags", "source-stalled":
+		f.informOfClients(x)
+	case "conflicts":
+		f.informOfSpread(x)
+	case "deadlocks":
+		if v.Active("two-writers") {
+			x.Do = slices.Concat([]string{"End the two writers first: their conflicts give clients the same error 1213."}, x.Do)
+		}
+	case "silent", "disconnected", "not-serving", "turns-away", "rejects-queries", "read-only", "maintenance", "lagging", "desync-left":
+		x.Evidence = slices.Concat(x.Evidence, f.evidence(f.routesOf(x)))
+	}
+	if n := v.Node(x.About); n != nil && x.Action == "drain" && v.Drained(n) && !f.split() { // there it also stops direct clients
+		x.Action = ""
+	}
+}
+
+// routesOf returns the routes to the node that a finding is about, or else to all its nodes.
+func (f *front) routesOf(x *model.Finding) routes {
+	if f.Whole.Node(x.About) != nil {
+		return f.routes.to(x.About)
+	}
+	return f.routes.where(func(r route) bool { return slices.Contains(x.Nodes, r.Node) })
+}
+
+func (f *front) informOfSides(x *model.Finding) {
+	used := f.routes.where(func(r route) bool { return r.used() && r.inUse() })
+	if writes := used.where(route.writes); len(writes) > 0 {
+		x.Title += "; " + f.destinations(writes, "writes")
+	}
+	x.Evidence = slices.Concat(x.Evidence, f.evidence(used))
+}
+
+func (f *front) informOfClients(x *model.Finding) {
+	all := f.routesOf(x)
+	x.Evidence = slices.Concat(x.Evidence, f.evidence(all))
+	if sent := all.where(route.active).where(route.inUse); len(sent) > 0 {
+		x.Title += "; " + sent.doing("still sends", "still send") + " clients to " + phrase.Some(f.servers(sent))
+	} else if stay := all.where(route.occupied); len(stay) > 0 {
+		x.Title += "; " + phrase.Count(stay.clients(), "client") + " of " + stay.places() + " still on " + phrase.Some(f.servers(stay))
+	}
+}
+
+// informOfSpread names the pools whose clients are on several nodes that write. If none is for writes, the application
+// writes through one for reads.
+func (f *front) informOfSpread(x *model.Finding) {
+	var spread routes
+	for _, p := range f.pools {
+		if writers := p.routes.where(route.active).where(f.writing); len(writers) > 1 {
+			spread = append(spread, writers...)
+		}
+	}
+	if spread.has(route.writes) {
+		spread = spread.where(route.writes)
+	} else if len(spread) == 0 {
+		return
+	}
+	x.Title += "; pool " + spread[0].Pool + " of " + spread.places() + " spreads clients over " + phrase.Some(f.servers(spread))
+	x.Evidence = slices.Concat(x.Evidence, f.evidence(spread))
+	x.Do = slices.Concat([]string{"Send these writes through a pool with one writer: backup on HAProxy, max_writers=1 on ProxySQL."}, x.Do)
+}
