@@ -21,6 +21,10 @@ func Caveats(kind model.BalancerKind, change Change, backends []model.Backend) [
 	return nil
 }
 
+// EndsDrainWithCut reports whether a Cut must follow a Drain even if no client is left. MaxScale's monitor may choose a
+// server that is only drained as its Master, and then no server takes writes.
+func EndsDrainWithCut(kind model.BalancerKind) bool { return kind == model.BalancerMaxScale }
+
 func proxySQLCaveats(change Change, backends []model.Backend) []string {
 	caveats := []string{"Loading ProxySQL's servers to runtime also applies others' pending edits, and a ProxySQL Cluster spreads them."}
 	if checkedBy(model.CheckMonitor, backends) {

@@ -310,9 +310,10 @@ func TestProxySQLIsNotLoadedWhenThatWouldNotHelp(t *testing.T) {
 func TestAPollOfProxySQLIsTwoStatementsOnOneConnection(t *testing.T) {
 	p, _ := galeraProxy(t)
 	settings, dialled := p.Settings(), 0
+	dial := settings.Dial
 	settings.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		dialled++
-		return new(net.Dialer).DialContext(ctx, network, address)
+		return dial(ctx, network, address)
 	}
 	c := clientOf(t, settings)
 	mustRead(t, c)

@@ -78,7 +78,10 @@ func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 	}
 	x.say("waiting for its clients to leave")
 	left, failed := x.await(ctx, x.changed.Add(x.Wait), x.emptied)
-	if failed == nil && !left {
+	if b := x.balancer(x.step.Balancer); failed == nil && (!left || balancer.EndsDrainWithCut(b.Kind)) {
+		if b.Kind == model.BalancerProxySQL && b.Up() { // a server that is known to be drained is cut without loading again
+			x.step.backends = x.step.serversIn(b)
+		}
 		if failed = x.apply(ctx, x.step, balancer.Cut); failed == nil {
 			return x.awaitCut(ctx)
 		}

@@ -150,6 +150,9 @@ func (sh *Shift) inUse(b *model.Balancer) []model.Backend {
 func (sh *Shift) cutRest(b *model.Balancer) {
 	if sh.change == balancer.Drain {
 		about := "only if " + sh.name + " still has clients after " + phrase.Span(sh.Wait)
+		if balancer.EndsDrainWithCut(b.Kind) {
+			about = "when the clients of " + sh.name + " have left, or after " + phrase.Span(sh.Wait)
+		}
 		sh.add(b, &Step{purpose: cutRest, backends: sh.inUse(b), About: about}, balancer.Cut)
 	}
 }

@@ -2,13 +2,6 @@
 // and manuals describe it. Neither passes on any traffic, and their monitors know only what a test tells them of the nodes.
 package standin
 
-import (
-	"net"
-
-	"github.com/galeratop/galeratop/internal/balancer"
-	"github.com/galeratop/galeratop/model"
-)
-
 // Password is that of every account.
 const Password = "stand-in-secret"
 
@@ -19,11 +12,4 @@ type Node struct {
 	ReadOnly                                        bool
 	Queue                                           int
 	Index                                           int // wsrep_local_index; among equals, the order of the servers decides
-}
-
-func settings(kind model.BalancerKind, address, user string) *balancer.Settings {
-	return &balancer.Settings{
-		Name: string(kind), Kind: kind, Address: address, User: user,
-		Password: func() string { return Password }, Dial: new(net.Dialer).DialContext,
-	}
 }

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
@@ -48,7 +48,7 @@ type Service struct {
 
 // MaxScale is the REST API of one. Its monitor sees every change at once.
 type MaxScale struct {
-	URL    string
+	*port
 	config MaxScaleConfig
 
 	mu       sync.Mutex
@@ -70,7 +70,7 @@ func (s *scaleState) synced() bool {
 // StartMaxScale starts one.
 func StartMaxScale(tb testing.TB, config MaxScaleConfig) *MaxScale {
 	tb.Helper()
-	m := &MaxScale{config: config, servers: map[string]*scaleState{}}
+	m := &MaxScale{port: newPort(), config: config, servers: map[string]*scaleState{}}
 	for _, s := range config.Servers {
 		m.servers[s.Name] = &scaleState{}
 	}
@@ -81,7 +81,8 @@ func StartMaxScale(tb testing.TB, config MaxScaleConfig) *MaxScale {
 	routes.HandleFunc("GET /v1/users/inet/{name}", func(w http.ResponseWriter, r *http.Request) {
 		send(w, http.StatusOK, Object{"data": Object{"id": r.PathValue("name"), "attributes": Object{"account": r.PathValue("name")}}})
 	})
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := &http.Server{ReadHeaderTimeout: time.Minute}
+	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		m.requests = append(m.requests, r.Method+" "+r.RequestURI)
@@ -91,15 +92,15 @@ func StartMaxScale(tb testing.TB, config MaxScaleConfig) *MaxScale {
 			return
 		}
 		routes.ServeHTTP(w, r)
-	}))
-	tb.Cleanup(server.Close)
-	m.URL = server.URL
+	})
+	go func() { _ = server.Serve(m.port) }()
+	tb.Cleanup(func() { _ = server.Close() })
 	return m
 }
 
 // Settings returns the way to it.
 func (m *MaxScale) Settings(user string) *balancer.Settings {
-	return settings(model.BalancerMaxScale, m.URL, user)
+	return m.settings(model.BalancerMaxScale, "http://maxscale:8989", user)
 }
 
 // Set changes what the monitor finds on a server.

@@ -25,8 +25,8 @@ const (
 
 // ProxySQL is the admin port of one. Its monitor runs only when Check is called.
 type ProxySQL struct {
-	Address string
-	user    string
+	*port
+	user string
 
 	mu         sync.Mutex
 	tables     map[string]*table
@@ -84,11 +84,7 @@ func GaleraTables(addresses ...string) map[string][]Row {
 // StartProxySQL starts one that knows the given account, has loaded the tables to runtime, and has checked its servers once.
 func StartProxySQL(tb testing.TB, user string, tables map[string][]Row) *ProxySQL {
 	tb.Helper()
-	listener, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	p := &ProxySQL{Address: listener.Addr().String(), user: user, tables: map[string]*table{}, nodes: map[string]Node{}}
+	p := &ProxySQL{port: newPort(), user: user, tables: map[string]*table{}, nodes: map[string]Node{}}
 	for name, columns := range schema {
 		p.tables[name] = &table{strings.Fields(columns), cloneRows(tables[name])}
 		if strings.HasPrefix(name, "mysql_") || name == "scheduler" {
@@ -99,13 +95,13 @@ func StartProxySQL(tb testing.TB, user string, tables map[string][]Row) *ProxySQ
 	p.Check()
 	var accepting, serving sync.WaitGroup
 	accepting.Go(func() {
-		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+		for conn, err := p.Accept(); err == nil; conn, err = p.Accept() {
 			p.locked(func() { p.conns = append(p.conns, conn) })
 			serving.Go(func() { p.serve(conn) })
 		}
 	})
 	tb.Cleanup(func() {
-		_ = listener.Close()
+		_ = p.Close()
 		accepting.Wait()
 		p.HangUp()
 		serving.Wait()
@@ -129,7 +125,7 @@ func (p *ProxySQL) locked(do func()) {
 
 // Settings returns the way to it.
 func (p *ProxySQL) Settings() *balancer.Settings {
-	return settings(model.BalancerProxySQL, p.Address, p.user)
+	return p.settings(model.BalancerProxySQL, "proxysql:6032", p.user)
 }
 
 // HangUp closes the connections to the admin port.
