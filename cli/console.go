@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/bundle"
+	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/metrics"
@@ -59,6 +60,9 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			}
 			return day, nil
 		}
+	}
+	if len(s.balancers) > 0 {
+		opt.TrueClient = inspect.Balancers(s.balancers).TrueClient
 	}
 	opt.Notice = cmp.Or(s.enableActions(&opt), s.notice)
 	s.persistLayouts(&opt)

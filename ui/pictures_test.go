@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/film"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -31,14 +32,17 @@ type filmed struct {
 func shoot(t *testing.T, name, scenario string, width, height int, play func(*filmed)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Scenario: scenario, Seed: 1})
+		sim, err := demo.Start(context.Background(), demo.Options{
+			Portless: true, Scenario: scenario, Seed: 1, Balancing: group.Balancing{Balancers: 1},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = sim.Close() })
 		hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
-		s := &filmed{labScreen: onScreen(t, width, height, filepath.Join(t.TempDir(), "audit.jsonl"), sim.Addresses()[:1], sim.Driver, hosts, opt)}
+		audit := filepath.Join(t.TempDir(), "audit.jsonl")
+		s := &filmed{labScreen: onScreen(t, width, height, audit, sim.Addresses()[:1], sim.Driver, hosts, opt, sim.Balancers()...)}
 		play(s)
 		if *filmedInto == "" || name == "" || t.Failed() {
 			return
@@ -151,6 +155,7 @@ func TestPicturesShowEveryPane(t *testing.T) {
 		{"pane-7-configuration", "drift", 40 * time.Second, []string{"7", "Down"}, "pc.ignore_sb"},
 		{"pane-8-events", "partition", 50 * time.Second, []string{"8"}, "PARTITION"},
 		{"pane-9-health", "drift", 40 * time.Second, []string{"9"}, "Selected"},
+		{"balancers", "two-writers", 30 * time.Second, nil, "old clients"},
 		{"recovery", "full-crash", 50 * time.Second, []string{"R", "Enter", "", "y"}, "show the plan"},
 	} {
 		shoot(t, p.name, p.scenario, 130, 34, func(s *filmed) {

@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/balancer"
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -66,7 +67,10 @@ func onHostsAgain(t *testing.T, audit string, seeds []string, driver func(string
 }
 
 // onScreen is onHostsAgain on a terminal of some size. In a synctest bubble, opt.Output = io.Discard skips painting it.
-func onScreen(t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
+func onScreen(
+	t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts,
+	opt console.Options, balancers ...balancer.Client,
+) *labScreen {
 	t.Helper()
 	s := &labScreen{t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
 	s.out = &tap{to: s.term}
@@ -78,7 +82,7 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
 	opt.ConfirmDelay = -1 // no confirm delay
-	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book}
+	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book, Balancers: balancers}
 	if hosts.Known() {
 		look.Log, look.Size = hosts.Log, hosts.Size
 	}
@@ -97,7 +101,9 @@ func onScreen(t *testing.T, width, height int, audit string, seeds []string, dri
 	}()
 	opt.Theme = cmp.Or(opt.Theme, "dark")
 	session := actions.Session{Cluster: opt.Cluster, Production: opt.Production, ReadOnly: opt.ReadOnly}
-	opt.Runner = actions.NewRunner(actions.Options{Driver: driver, Audit: &actions.Audit{Path: s.audit}, Session: session, Hosts: hosts, Apart: book})
+	opt.Runner = actions.NewRunner(actions.Options{
+		Driver: driver, Audit: &actions.Audit{Path: s.audit}, Session: session, Hosts: hosts, Apart: book, Balancers: balancers,
+	})
 	opt.Rolling = &rolling.Assistant{Runner: opt.Runner, Hosts: &hosts, Audit: &actions.Audit{Path: s.audit}, Session: session}
 	opt.Recovery = &recovery.Assistant{Runner: opt.Runner, Hosts: &hosts, Session: session}
 	go func() {

@@ -37,6 +37,9 @@ type Options struct {
 	Audited func() []actions.PastRun
 	// Inspector examines single threads; nil without live servers, as in a recording.
 	Inspector Inspector
+	// TrueClient asks the balancers whose connection a server sees as coming from seenAs; nil without live balancers. It can
+	// take a few seconds. The client is "" if none of them knows.
+	TrueClient func(ctx context.Context, seenAs string) (client, via string, err error)
 	// Files reads option files on hosts; nil without host access.
 	Files Files
 	// FollowLog finds a node's error log on its host; nil without host access.

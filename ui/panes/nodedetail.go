@@ -30,10 +30,10 @@ func (p *nodes) detailView(n *nodeRow, width, height int) []string {
 func (p *nodes) details(n *nodeRow) []draw.Section {
 	e := p.e
 	if n.Sample == nil {
-		return []draw.Section{connectionSection(e, n)}
+		return append([]draw.Section{connectionSection(e, n)}, balancerSections(e, n.Node)...)
 	}
 	all := slices.Concat(
-		[]draw.Section{connectionSection(e, n)}, linkSections(e, n), p.factDetails(n, false),
+		[]draw.Section{connectionSection(e, n)}, balancerSections(e, n.Node), linkSections(e, n), p.factDetails(n, false),
 		[]draw.Section{p.historySection(n), transactionSection(e, n), digestSection(e, n)}, p.factDetails(n, true),
 	)
 	if !n.WithoutGalera() {
@@ -46,7 +46,7 @@ func (p *nodes) factDetails(n *nodeRow, belowGraphs bool) (out []draw.Section) {
 	for i := range p.sections {
 		s := &p.sections[i]
 		in, covered := s.inspect(p.e, n)
-		if !covered || s.belowGraphs != belowGraphs {
+		if !covered || s.columnsOnly || s.belowGraphs != belowGraphs {
 			continue
 		}
 		section := draw.Section{Title: s.title}

@@ -21,6 +21,7 @@ type factSection struct {
 	// reading returns the slow reading that the facts come from; nil if they are polled on every tick.
 	reading     func(inspected) *model.Reading
 	belowGraphs bool // in a node's details
+	columnsOnly bool // not in a node's details
 	// absent says how to get the facts if no node has any, and failure why a node has none.
 	absent  string
 	failure func(inspected) string

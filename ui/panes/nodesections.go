@@ -18,6 +18,7 @@ import (
 func factSections() []factSection {
 	return []factSection{
 		{title: "Flow control", facts: flowFacts(), covers: runsGalera},
+		standingSection(),
 		{title: "Replication", facts: replicaFacts(), covers: func(n inspected) bool { return len(n.Links()) > 0 }},
 		{title: "Work", facts: workFacts()},
 		hostSection(),

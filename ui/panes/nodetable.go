@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -19,6 +20,8 @@ type nodeRow struct {
 	*model.Node
 	cond console.Condition
 	lag  model.Num // write-sets behind the most advanced node
+
+	standing topology.Standing
 }
 
 // nodeRows builds the rows for a snapshot. Lag is measured against the highest seqno of any reachable node, or of the
@@ -42,7 +45,7 @@ func nodeRows(e *console.Env) []nodeRow {
 	}
 	rows := make([]nodeRow, len(e.Snap.Nodes))
 	for i, n := range e.Snap.Nodes {
-		rows[i] = nodeRow{Node: n, cond: e.Condition(n)}
+		rows[i] = nodeRow{Node: n, cond: e.Condition(n), standing: topology.StandingOf(e, n)}
 		if s := n.Status().LastCommitted; s.Known && !s.Undefined() && n.Up() {
 			rows[i].lag = model.N(newest[group(n)] - s.V)
 		}
@@ -179,7 +182,7 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 			columns[i].When = func() bool { return !e.Snap.PlainOnly() }
 		}
 	}
-	return slices.Insert(columns, 2, linkColumns(e)...)
+	return slices.Insert(columns, 2, slices.Concat(balancerColumns(e), linkColumns(e))...)
 }
 
 func pausedColumn(e *console.Env) table.Column[nodeRow] {

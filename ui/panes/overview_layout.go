@@ -40,13 +40,14 @@ func (o *Overview) View(width, height int) []string {
 
 // topologyHeight returns the most lines that the topology may take.
 func (o *Overview) topologyHeight(height int) int {
+	routes := min(len(o.e.Snap.Balancers), 1)
 	switch {
 	case !o.simple():
-		return max(1, height/3)
+		return max(1, height/3) + routes
 	case height >= cardsFrom:
-		return max(cardLines, height/4)
+		return max(cardLines+2*routes, height/4)
 	}
-	return 1
+	return 1 + routes
 }
 
 // simple reports whether one line can say what the topology is: all servers are in one Primary Component, and nothing is

@@ -30,7 +30,9 @@ func (t *topologyPane) detail(width, height int) []string {
 		list := slices.DeleteFunc(slices.Clone(nodeCharts), func(c *chart) bool { return c.galeraOnly && n.WithoutGalera() })
 		lines = chartRow(e, list[:max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))], []*model.Node{n}, width, rows)
 	}
-	sections := slices.Concat([]draw.Section{t.place(n), t.findings(n)}, linkSections(e, &nodeRow{Node: n, cond: e.Condition(n)}))
+	sections := slices.Concat(
+		[]draw.Section{t.place(n), t.findings(n)}, balancerSections(e, n), linkSections(e, &nodeRow{Node: n, cond: e.Condition(n)}),
+	)
 	return append(lines, e.Arrange(sections, width, height-len(lines))...)
 }
 

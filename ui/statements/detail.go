@@ -32,6 +32,9 @@ type detail struct {
 	inspectedAt time.Time
 	inspecting  bool
 
+	clientAsked bool
+	trueClient  *TrueClientMsg // nil until the balancers have answered
+
 	plan       *model.Explanation
 	planFailed string
 	planning   bool

@@ -121,6 +121,9 @@ func (d *detail) clientSection(e *console.Env) draw.Section {
 		e.Plain("user", e.User(p.User)), e.Plain("host", e.Host(p.Host)), e.Plain("database", p.DB),
 		e.Plain("command", p.Command), e.Plain("query id", draw.Count(p.QueryID)),
 	}}
+	if f := d.clientFact(e); f.Value != "" {
+		out.Facts = slices.Insert(out.Facts, 2, f)
+	}
 	if read := examined(d.node, p); read.Known || p.Sent.Known {
 		out.Facts = append(out.Facts, e.Plain("rows", "examined "+draw.Count(read)+", sent "+draw.Count(p.Sent)))
 	}

@@ -57,10 +57,10 @@ func (d *detail) Next(s *console.Console) tea.Cmd {
 	}
 	d.inspecting, d.inspectedAt = true, s.Now()
 	ctx, inspector, address, server, p := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.process
-	return func() tea.Msg {
+	return tea.Batch(d.askForClient(s), func() tea.Msg {
 		found, err := inspector.Inspect(ctx, address, &server, p)
 		return InspectedMsg{d, found, err}
-	}
+	})
 }
 
 func (d *detail) storeInspection(msg InspectedMsg) {

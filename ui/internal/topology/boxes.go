@@ -203,6 +203,7 @@ func (d *painter) cardLine(c *Card, row, depth, width int) *draw.Line {
 	case row == 0:
 		l.Over = d.emphasis(c.ID)
 		d.heading(l, c, depth)
+		d.standing(l, &c.Standing)
 	case c.inTwoColumns(depth, width):
 		d.meterPair(l, c.Meters[row-1:], depth)
 	case note < 0:

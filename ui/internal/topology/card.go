@@ -18,6 +18,7 @@ type Card struct {
 	Rank      Rank
 	Answers   bool
 	Pauses    bool // it has asked the group to pause within the last few ticks
+	Standing  Standing
 	Meters    []Meter
 	Notes     []string // below the meters
 	Folded    []string // the names of the servers that it stands for
@@ -96,6 +97,10 @@ func (c *carder) card(n *model.Node) Card {
 	}
 	if card.Pauses {
 		card.Rank = max(card.Rank, Warned)
+	}
+	card.Standing = StandingOf(c.e, n)
+	if card.Standing.Out {
+		card.Rank = max(card.Rank, Noticed)
 	}
 	if c.feeds[n.ID] || c.fed[n.ID] || c.shares[n.ID].V > 0.5 {
 		card.Rank = max(card.Rank, Marked)

@@ -59,6 +59,10 @@ func hostile(s *model.Snapshot) *model.Snapshot {
 	for _, n := range s.Nodes {
 		n.Name += "\x1b]0;x\a数据库数据库\n\x1b[2J.example"
 	}
+	for i := range s.Balancers {
+		b := &s.Balancers[i]
+		b.Name, b.Backends[0].Why = s.Nodes[0].Name, s.Nodes[0].Name
+	}
 	for i := range s.Transfers {
 		s.Transfers[i].Donor, s.Transfers[i].Why = s.Nodes[0].Name, s.Nodes[0].Name
 	}

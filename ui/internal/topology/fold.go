@@ -24,12 +24,13 @@ type likeness struct {
 	unusual  bool
 	pauses   bool
 	strained string
+	standing string
 }
 
 // like returns a card's likeness, and whether it may be folded at all.
 func (f folding) like(c *Card) (likeness, bool) {
 	unusual := c.Rank > Marked
-	key := likeness{state: c.State, unusual: unusual, pauses: c.Pauses}
+	key := likeness{state: c.State, unusual: unusual, pauses: c.Pauses, standing: c.Standing.Word}
 	if m := c.strained(); m != nil {
 		key.strained = m.Label
 	}
@@ -84,9 +85,10 @@ func (f folding) fold(cards []Card, places int) []Card {
 func merged(cards []Card, indexes []int) Card {
 	first := &cards[slices.Min(indexes)]
 	all := Card{Name: strconv.Itoa(len(indexes)) + " nodes", Condition: first.Condition, State: first.State, Pauses: first.Pauses}
-	all.Condition.Word = first.State
+	all.Condition.Word, all.Standing = first.State, Standing{Word: first.Standing.Word, St: first.Standing.St}
 	for _, i := range slices.Sorted(slices.Values(indexes)) {
 		all.Folded = append(all.Folded, cards[i].Name)
+		all.Standing.Connections = sum(all.Standing.Connections, cards[i].Standing.Connections)
 		all.Rank = max(all.Rank, cards[i].Rank)
 		for _, m := range cards[i].Meters {
 			all.add(m)

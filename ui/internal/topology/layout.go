@@ -51,18 +51,24 @@ func (p *Picture) Fit(e *console.Env, width, height int) []string {
 		return nil
 	}
 	d := newPainter(e, p, width, View{})
-	frame := frameLines(p.Groups)
+	room := d.routeRoom(height)
+	return d.routed(d.fit(height-room), room).Lines()
+}
+
+// fit draws all but the routes.
+func (d *painter) fit(height int) Drawing {
+	frame := frameLines(d.Groups)
 	// Cards give up meters for two wires; more wires get only what is spare.
 	wires := min(d.wireCount(), max(height-frame-1-usualDepth, 2), mostWires)
-	if len(p.Groups) == 0 {
-		return d.wired(Drawing{}, height).Lines()
+	if len(d.Groups) == 0 {
+		return d.wired(Drawing{}, height)
 	}
 	for _, g := range d.grids(height - frame - wires) {
-		if boxes, fits := d.shelf(p.Groups, g); fits {
-			return d.wired(boxes, min(height-boxes.Height(), mostWires)).Lines()
+		if boxes, fits := d.shelf(d.Groups, g); fits {
+			return d.wired(boxes, min(height-boxes.Height(), mostWires))
 		}
 	}
-	return d.list(height)
+	return Drawing{Block: draw.Drawn(d.list(height)...)}
 }
 
 // grids returns the layouts that are at most height lines high, the best first. Those that a large cluster changes
@@ -108,7 +114,7 @@ func (p *Picture) Whole(e *console.Env, width, height int, v View) Drawing {
 	d := newPainter(e, p, width, v)
 	var all Drawing
 	for _, g := range []grid{{depth: max(d.depth(), d.mostMeters()), between: 1}, {depth: d.depth(), between: 1}, {depth: d.depth()}, {}} {
-		if all = d.wired(d.shelves(g), 2*d.wireCount()); all.Height() <= height {
+		if all = d.routed(d.wired(d.shelves(g), 2*d.wireCount()), len(d.Routes)); all.Height() <= height {
 			break
 		}
 	}

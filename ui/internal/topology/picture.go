@@ -13,6 +13,7 @@ import (
 
 // Picture is what there is to draw. Its texts are untrusted, and already masked in privacy mode.
 type Picture struct {
+	Routes    []Route
 	Groups    []Group // from left to right
 	Transfers []model.Transfer
 	Links     []Link // the worst first
@@ -93,6 +94,7 @@ func Of(e *console.Env) *Picture {
 	if len(outside) > 0 {
 		p.Groups = append(p.Groups, Group{Kind: Outside, Segments: []Segment{{Cards: outside}}})
 	}
+	p.Routes = c.routes(p.Groups)
 	return p
 }
 

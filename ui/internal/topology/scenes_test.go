@@ -84,7 +84,10 @@ func healthy(n int) func() *model.Snapshot {
 }
 
 var scenes = map[string]func() *model.Snapshot{
-	"calm": healthy(3), "nine": healthy(9), "thirty": healthy(30),
+	"balanced": balanced, "balanced, nine": balancedNine, "balanced, many": balancedMany, "balancers disagree": disagreeing,
+	"balancer silent": silentBalancer, "balanced, failback": failback, "balanced, no node": noNodeLeft,
+	"balanced, split brain": balancedSplit,
+	"calm":                  healthy(3), "nine": healthy(9), "thirty": healthy(30),
 	"hundred in trouble": func() *model.Snapshot {
 		nodes := component(names(98), "db99")
 		pausing(nodes[56])
