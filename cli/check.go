@@ -48,18 +48,18 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	if len(s.Findings) > 0 && s.Findings[0].Kind != model.KindStanding && !s.Findings[0].Silenced() {
 		v.about = s.Findings[0].ID()
 	}
-	if i := slices.IndexFunc(s.Nodes, (*model.Node).Connecting); i >= 0 && v.code == exitOK {
-		v.code, v.text = exitUnknown, s.Nodes[i].Name+" has not answered yet; "+v.text
+	if !diagnosis.Undecided(s) {
+		return v
 	}
-	if s.Looking && v.code == exitOK {
-		v.code = exitUnknown
+	switch i := slices.IndexFunc(s.Nodes, (*model.Node).Connecting); {
+	case v.code != exitOK:
+	case i >= 0:
+		v.text = s.Nodes[i].Name + " has not answered yet; " + v.text
+	case !s.Looking && s.Pending && s.Suspected >= model.LevelWarning:
+		v.text = "signs of trouble come and go, watch it in the console; " + v.text
 	}
-	if s.Pending && s.Suspected >= model.LevelWarning && v.code == exitOK {
-		v.code, v.text = exitUnknown, "signs of trouble come and go, watch it in the console; "+v.text
-	}
-	// Unreachable means unknown, never dead.
-	if !slices.ContainsFunc(s.Nodes, (*model.Node).Up) {
-		v.code = exitUnknown
+	v.code = exitUnknown
+	if s.AllUnreachable() {
 		for _, n := range s.Nodes {
 			if n.Failure != nil {
 				v.text += "; " + n.Failure.Text
