@@ -18,6 +18,7 @@ contents:
   - { src: "${FILES}/completions/galeratop.zsh", dst: /usr/share/zsh/vendor-completions/_galeratop, expand: true, packager: deb }
   - { src: "${FILES}/completions/galeratop.zsh", dst: /usr/share/zsh/site-functions/_galeratop, expand: true, packager: rpm }
   - { src: "${FILES}/systemd/*.service", dst: /usr/lib/systemd/system/, expand: true }
+  - { src: "${FILES}/monitoring/*", dst: /usr/share/galeratop/monitoring/, expand: true }
   - { src: "${FILES}/*.md", dst: /usr/share/doc/galeratop/, expand: true }
   - { src: "${FILES}/LICENSE", dst: /usr/share/doc/galeratop/copyright, expand: true }
   - { src: "${FILES}/config.toml", dst: /usr/share/doc/galeratop/examples/config.toml, expand: true }

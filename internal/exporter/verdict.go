@@ -44,7 +44,11 @@ func collectFindings(v *view, add adder) {
 	counts := map[[4]string]int{}
 	for i := range v.Findings {
 		f := &v.Findings[i]
-		labels := [4]string{f.Rule, f.LevelName(), v.nodeName(f.About), f.Cluster}
+		node := v.nodeName(f.About)
+		if node == "" && len(f.Nodes) == 1 {
+			node = v.nodeName(f.Nodes[0])
+		}
+		labels := [4]string{f.Rule, f.LevelName(), node, f.Cluster}
 		if counts[labels] == 0 {
 			order = append(order, labels)
 		}
