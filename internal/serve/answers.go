@@ -84,7 +84,7 @@ func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now ti
 // reasonOf names only the kind of a failure, since the server's words may include the account.
 func reasonOf(n *node) string {
 	reason := n.state.words
-	if !n.seen && n.state.rank != good && n.Failure != nil && !n.refuses() {
+	if !n.seen && n.state.rank != good && n.Failure != nil {
 		reason += " (" + string(n.Failure.Kind) + ")"
 	}
 	if n.passes && n.state.rank != good {

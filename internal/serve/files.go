@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 )
@@ -16,17 +15,18 @@ const filesEvery = 500 * time.Millisecond
 
 // tendFiles reads and writes all files, away from the judge: a disk that hangs must not freeze the answers.
 func (s *Server) tendFiles(ctx context.Context) {
+	defer close(s.stored)
 	stored, err := s.Memory.Read()
 	s.complain("read", "the last writer is unknown", err)
+	s.readDisabled()
 	s.stored <- stored
 	ticker := time.NewTicker(filesEvery)
 	defer ticker.Stop()
-	for {
-		s.readDisabled()
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return
 		case <-ticker.C:
+			s.readDisabled()
 		}
 		if e := s.elected.Load(); e != nil && *e != stored && s.Memory.Path != "" {
 			stored = *e
@@ -36,7 +36,7 @@ func (s *Server) tendFiles(ctx context.Context) {
 	}
 }
 
-// readDisabled finds the names in FILE.NAME. FILE itself means the node with a port, if there is just one: where one process
+// readDisabled finds the names in FILE.NAME. FILE itself means only the own node: where one process
 // answers for all nodes, a file that was meant for this host must not take them all out.
 func (s *Server) readDisabled() {
 	if s.DisableFile == "" {
@@ -48,14 +48,13 @@ func (s *Server) readDisabled() {
 		s.complain("disable", "disable files cannot be seen", err)
 		return
 	}
-	own := slices.DeleteFunc(slices.Clone(s.Ports), func(p Port) bool { return p.Node == "" })
 	var found []string
 	for _, e := range entries {
 		switch name, named := strings.CutPrefix(e.Name(), base+"."); {
 		case named:
 			found = append(found, name)
-		case e.Name() == base && len(own) == 1:
-			found = append(found, own[0].Node)
+		case e.Name() == base && s.ownNode() != "":
+			found = append(found, s.ownNode())
 		case e.Name() == base:
 			s.log.once("bare", s.DisableFile+" is ignored, since it names no node: use "+s.DisableFile+".NAME")
 		}

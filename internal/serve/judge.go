@@ -39,9 +39,10 @@ type node struct {
 
 // past is what the judge remembers of a node.
 type past struct {
-	state  state    // in the last round
-	unfit  bool     // when it last answered
-	lostTo []string // IDs of the nodes whose side was kept when its own was not
+	state  state     // in the last round
+	seen   time.Time // when it last answered
+	unfit  bool      // at that time
+	lostTo []string  // IDs of the nodes whose side was kept when its own was not
 	lag    lag
 	writes writes
 }
@@ -60,16 +61,23 @@ type judge struct {
 type round struct {
 	*judge
 	snapshot *model.Snapshot
+	host     host
 	now      time.Time
 	nodes    []*node
 	kept     *side // the side that may have clients; nil if none is in sight
 	lost     state // of the nodes on other sides
 }
 
-// decide judges a snapshot, which may be old. The files disable the nodes with the given IDs.
-func (j *judge) decide(s *model.Snapshot, disabledIDs []string, now time.Time) (nodes []*node, writer *node) {
-	r := &round{judge: j, snapshot: s, now: now}
-	r.gather(disabledIDs)
+// host is what is known here rather than on the servers, as node IDs.
+type host struct {
+	disabled []string // by files
+	own      string   // the node that this process stands beside, if any: a closed port there is no fault of the network
+}
+
+// decide judges a snapshot, which may be old.
+func (j *judge) decide(s *model.Snapshot, h host, now time.Time) (nodes []*node, writer *node) {
+	r := &round{judge: j, snapshot: s, host: h, now: now}
+	r.gather()
 	r.chooseSide()
 	r.measureLag()
 	best := doubtful
@@ -81,26 +89,43 @@ func (j *judge) decide(s *model.Snapshot, disabledIDs []string, now time.Time) (
 		n.passes = n.state.rank == best
 		n.past.state = n.state
 		if n.seen {
-			n.past.unfit = n.state.rank > slow
+			n.past.seen, n.past.unfit = n.Sample.At, n.state.rank > slow
 		}
 	}
 	return r.nodes, r.elect()
 }
 
-func (r *round) gather(disabledIDs []string) {
+func (r *round) gather() {
 	linked, pasts := r.snapshot.LinkedClusters(), make(map[string]*past, len(r.snapshot.Nodes))
+	abroad := historiesAbroad(r.snapshot)
 	for _, server := range r.snapshot.Nodes {
-		n := &node{Node: server, past: r.pasts[server.ID], disabled: slices.Contains(disabledIDs, server.ID)}
+		n := &node{Node: server, past: r.pasts[server.ID], disabled: slices.Contains(r.host.disabled, server.ID)}
 		if n.past == nil {
 			n.past = new(past)
 		}
 		onlyLinked := n.Sample == nil && n.Member.IsZero() && (n.Origin || n.FedBy != "")
-		n.foreign = onlyLinked || n.Plain() || linked[n.ID] != ""
+		n.foreign = onlyLinked || n.Plain() || linked[n.ID] != "" || slices.Contains(abroad, n.Status().ClusterStateUUID)
 		n.seen = n.Up() && r.now.Sub(n.Sample.At) <= freshFor
 		n.givenUp = r.snapshot.GivenUp(n.ID)
 		pasts[n.ID], r.nodes = n.past, append(r.nodes, n)
 	}
 	r.pasts = pasts
+}
+
+// historiesAbroad returns the state UUIDs of clusters that were found through replication. Such a cluster may have the same
+// name as this one, and more nodes: it must not be taken for the majority.
+func historiesAbroad(s *model.Snapshot) []string {
+	var home, linked []string
+	for _, n := range s.Nodes {
+		switch history := n.Status().ClusterStateUUID; {
+		case history == "":
+		case n.Seed || n.Expected:
+			home = append(home, history)
+		case n.Origin || n.FedBy != "":
+			linked = append(linked, history)
+		}
+	}
+	return slices.DeleteFunc(linked, func(history string) bool { return home == nil || slices.Contains(home, history) })
 }
 
 func (r *round) node(id string) *node {
@@ -120,8 +145,8 @@ func (r *round) stateOf(n *node) state {
 		return r.lost
 	case n.seen:
 		return r.sampledState(n)
-	case r.kept.lists(n) && !n.refuses() && n.Sample != nil && r.now.Sub(n.Sample.At) <= graceFor:
-		return r.sampledState(n)
+	case r.kept.lists(n) && !n.refuses() && n.past.state.rank == good && r.now.Sub(n.past.seen) <= graceFor:
+		return n.past.state
 	}
 	return r.unseenState(n)
 }
@@ -160,22 +185,27 @@ func (r *round) memberState(s model.State) state {
 // unseenState ranks a node that does not answer. The balancer may well reach it, so it is barred only on others' word.
 func (r *round) unseenState(n *node) state {
 	member := r.kept.lists(n)
-	missed := !member && slices.ContainsFunc(r.nodes, func(o *node) bool { return o.seen && !o.foreign && o.InGroup() })
 	switch {
-	case n.refuses() && (missed || n.past.state == down):
+	case n.refuses() && (n.ID == r.host.own || (!member && r.isMissed(n))):
 		return down
 	case n.past.lostTo != nil && !member:
 		return notKept
 	case n.past.unfit, n.givenUp:
 		return lastUnfit
-	case n.refuses():
-		return refusing
-	case member:
+	case member && !n.refuses():
 		return vouchedFor
 	case n.NamedOnly() && !r.RequireMajority:
 		return neverKnown
 	}
 	return silent
+}
+
+// isMissed reports whether a node that is no member has been confirmed gone. A firewall or a broken tunnel refuses
+// connections too, and a non-Primary node knows nothing of those that had left it before.
+func (r *round) isMissed(n *node) bool {
+	return n.past.state == down || r.kept != nil || slices.ContainsFunc(r.nodes, func(o *node) bool {
+		return o.seen && !o.foreign && o.InGroup() && (n.Sample == nil || inView(n, o))
+	})
 }
 
 // hasDiverged reports whether a person gave the node's rows up, or more nodes of its component have other rows.

@@ -17,8 +17,7 @@ const (
 	startLimit = 4 * time.Second
 	// rejudgeAfter is how long the answers stand without a new snapshot, before they take its age into account.
 	rejudgeAfter = 1500 * time.Millisecond
-	// fileWait bounds the wait for the stored election.
-	fileWait = time.Second
+	fileWait     = time.Second
 )
 
 // Options configures a Server.
@@ -39,7 +38,7 @@ type Server struct {
 	table    atomic.Pointer[table]
 	disabled atomic.Pointer[[]string] // names
 	elected  atomic.Pointer[Election]
-	stored   chan Election
+	stored   chan Election // what the file had at the start; closed after the last write
 }
 
 // New returns a server that is idle until Run.
@@ -60,13 +59,11 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 		listeners.Wait()
 		s.crowd.dropAll()
 		handlers.Wait()
+		s.awaitFiles()
 	}()
 	go s.log.run(ctx, s.Log)
 	go s.tendFiles(ctx)
-	select {
-	case s.judge.writer = <-s.stored:
-	case <-time.After(fileWait):
-	}
+	s.judge.writer = s.awaitFiles()
 	latest := firstPicture(ctx, snapshots)
 	if latest == nil {
 		return
@@ -88,6 +85,25 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 		}
 		s.publish(latest)
 	}
+}
+
+// awaitFiles waits a moment for the files to be read at the start, or written at the end.
+func (s *Server) awaitFiles() Election {
+	select {
+	case e := <-s.stored:
+		return e
+	case <-time.After(fileWait):
+		return Election{}
+	}
+}
+
+// ownNode returns the name of the node with a port of its own, if there is exactly one: that is how clustercheck runs.
+func (s *Server) ownNode() string {
+	own := slices.DeleteFunc(slices.Clone(s.Ports), func(p Port) bool { return p.Node == "" })
+	if len(own) != 1 {
+		return ""
+	}
+	return own[0].Node
 }
 
 func forNode(p Port) string {
@@ -119,15 +135,15 @@ func firstPicture(ctx context.Context, snapshots <-chan *model.Snapshot) *model.
 
 func (s *Server) publish(snapshot *model.Snapshot) {
 	now, known := time.Now(), namesOf(snapshot.Nodes)
-	var disabledIDs []string
+	h := host{own: known.find(s.ownNode())}
 	for _, name := range *s.disabled.Load() {
 		id := known.find(name)
 		if id == "" {
 			s.log.unknownName(name)
 		}
-		disabledIDs = append(disabledIDs, id)
+		h.disabled = append(h.disabled, id)
 	}
-	nodes, writer := s.judge.decide(snapshot, disabledIDs, now)
+	nodes, writer := s.judge.decide(snapshot, h, now)
 	next := tableOf(snapshot, known, nodes, writer, now)
 	s.log.changes(nodes, s.table.Swap(next), next)
 	s.elected.Store(new(s.judge.writer))

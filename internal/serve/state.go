@@ -4,13 +4,12 @@ package serve
 type rank uint8
 
 const (
-	good       rank = iota
-	slow            // it has the cluster's data, but clients may wait or read old rows
-	differing       // its rows differ from those of the others
-	unseen          // it does not answer, and nothing speaks against it
-	portClosed      // it refuses the connection, which a firewall or a broken tunnel does too
-	doubtful        // it does not answer, and was unfit when it last did
-	barred          // it is known to be unfit, or a person has closed it
+	good      rank = iota
+	slow           // it has the cluster's data, but clients may wait or read old rows
+	differing      // its rows differ from those of the others
+	unseen         // it does not answer, and nothing speaks against it
+	doubtful       // it does not answer, and was unfit when it last did
+	barred         // it is known to be unfit, or a person has closed it
 )
 
 // state is why a node has its rank. Its words are fixed, so that an answer holds nothing that a server or client wrote.
@@ -30,7 +29,6 @@ var (
 	diverged   = state{differing, "its data has diverged in a split brain"}
 
 	silent     = state{unseen, "does not answer galeratop"}
-	refusing   = state{portClosed, "its port is closed to galeratop"}
 	lastUnfit  = state{doubtful, "does not answer galeratop, and was unfit before"}
 	neverKnown = state{doubtful, "does not answer galeratop, and is only listed in wsrep_cluster_address"}
 

@@ -1,0 +1,139 @@
+package serve
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// splitWorld has db1 apart from the others, and an instance that saw it happen.
+func splitWorld() (*world, *watcher) {
+	w := newWorld(3)
+	v := w.watch().look()
+	w.form(true, "db2", "db3")
+	w.form(true, "db1")
+	w.pass(1, v)
+	return w, v
+}
+
+func TestTheMinorityFailsEvenBeforeTheMajorityHasMissedIt(t *testing.T) {
+	w := newWorld(3)
+	warm := w.watch().look()
+	w.form(true, "db1")
+	for range 2 {
+		for _, v := range []*watcher{warm.look(), w.watch().look()} {
+			v.expect(t, "db2 db3")
+			v.expectState(t, "db1", minority)
+			expectWriter(t, "db2", v)
+		}
+		w.form(true, "db2", "db3")
+	}
+}
+
+func TestWeightsAndArbitratorsMakeTheMajority(t *testing.T) {
+	w := newWorld(3)
+	w.db("db3").weight = 3
+	w.form(true, "db1", "db2")
+	w.form(true, "db3")
+	w.watch().look().expect(t, "db3")
+
+	w = newWorld(2)
+	w.form(true, "db1")
+	w.form(true, "db2", "")
+	w.watch().look().expect(t, "db2")
+}
+
+func TestWhatASideGainsAfterTheSplitDoesNotCount(t *testing.T) {
+	w, v := splitWorld()
+	w.db("db1").weight = 10
+	v.look().expect(t, "db2 db3")
+
+	w = newWorld(3)
+	v = w.watch().look()
+	w.db("db1").running = false
+	w.form(true, "db2", "db3")
+	v.look()
+	w.db("db2").running = false
+	w.form(true, "db3")
+	v.look()
+	w.form(true, "db1", "db2") // started as a cluster of their own
+	v.look().expect(t, "db3")
+}
+
+func TestWithoutAMajorityTheClientsStayWhereTheyAre(t *testing.T) {
+	w := newWorld(4)
+	v := w.watch().look()
+	w.form(false, "db1", "db2")
+	w.form(true, "db3", "db4")
+	w.db("db3").writes = 1
+	w.pass(2, v)
+	w.form(true, "db1", "db2")
+	for _, v := range []*watcher{v.look(), w.watch().look()} {
+		v.expect(t, "db3 db4")
+		v.expectState(t, "db1", noMajority)
+	}
+}
+
+func TestAPersonChoosesASideByClosingAllOfTheOther(t *testing.T) {
+	for name, shut := range map[string]func(*watcher, string){
+		"rejecting": func(v *watcher, name string) { v.world.db(name).variables["wsrep_reject_queries"] = "ALL" },
+		"a file":    func(v *watcher, name string) { v.disabled = append(v.disabled, name) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, v := splitWorld()
+			shut(v, "db2")
+			v.look().expect(t, "db3")
+			shut(v, "db3")
+			v.look().expect(t, "db1")
+		})
+	}
+	_, v := splitWorld()
+	sides := []model.PartedSide{{Nodes: []string{"db1:3306"}}, {Nodes: []string{"db2:3306", "db3:3306"}, GivenUp: true}}
+	v.edit = func(s *model.Snapshot) { s.Partings = []model.Parting{{Sides: sides}} }
+	v.look().expect(t, "db1")
+	v.expectState(t, "db2", notChosen)
+}
+
+func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
+	w, v := splitWorld()
+	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
+	w.pass(20, v)
+	v.expect(t, "db2 db3")
+	v.broken["db1"] = model.FailTimeout
+	w.pass(20, v)
+	v.expect(t, "db2 db3")
+	clear(v.broken)
+	w.db("db2").running, w.db("db3").running = false, false
+	v.look().expect(t, "db1")
+}
+
+func TestTheBootstrappedSurvivorPassesUnlessAMajorityIsRequired(t *testing.T) {
+	w := newWorld(3)
+	lenient, strict := w.watch().look(), w.watch().look()
+	strict.RequireMajority, strict.broken = true, lenient.broken
+	strict.broken["db1"], strict.broken["db2"] = model.FailTimeout, model.FailTimeout
+	w.form(true, "db3")
+	w.pass(1, lenient, strict)
+	lenient.expect(t, "db3")
+	strict.expectState(t, "db3", outOfSight)
+	strict.disabled = []string{"db1", "db2"}
+	strict.look().expect(t, "db3")
+}
+
+func TestSamplesOfDifferentAgesAreNoSplitBrain(t *testing.T) {
+	w := newWorld(3)
+	v := w.watch().look()
+	old := v.snapshot.Nodes
+	w.form(true, "db3")
+	w.second()
+	v.edit = func(s *model.Snapshot) {
+		s.Nodes[0], s.Nodes[1] = old[0], old[1] // they have stopped, and their polls hang
+	}
+	v.look().expect(t, "db3")
+
+	old = v.snapshot.Nodes
+	w.form(true, "db1", "db2", "db3")
+	w.second()
+	v.edit = func(s *model.Snapshot) { s.Nodes[2] = old[2] }
+	v.look().expect(t, everyNode)
+}
