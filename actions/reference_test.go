@@ -33,6 +33,9 @@ func TestReferenceOfActions(t *testing.T) {
 		if onHost[id] != "" {
 			name, runs = onHost[id], "on the host"
 		}
+		if slices.Contains([]string{"drain", "drain-kill", "undrain"}, id) {
+			runs = "at the balancers, over SQL"
+		}
 		if name == "" {
 			t.Errorf("the action %s has no name", id)
 		}

@@ -26,6 +26,7 @@ type person struct {
 	side  string   // to keep
 	copy  string   // "yes" or "no"
 	again int      // how often to retry after a refusal
+	more  string   // added to config.toml
 
 	mutex    sync.Mutex
 	seen     bytes.Buffer
@@ -107,7 +108,8 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	a := &app{streams: streams{in: in, out: p, err: io.Discard}}
-	err := a.recoverTarget(ctx, labTarget(t, a, c), labHosts(c), o, &actions.Audit{Path: filepath.Join(c.Dir, "state", "audit.jsonl")})
+	audit := &actions.Audit{Path: filepath.Join(c.Dir, "state", "audit.jsonl")}
+	err := a.recoverTarget(ctx, labTargetWith(t, a, c, p.more), labHosts(c), o, audit)
 	_ = in.Close()
 	_ = types.Close()
 	close(p.answers)
@@ -118,8 +120,13 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 // labTarget is a configured cluster, as in a configuration file.
 func labTarget(t *testing.T, a *app, c *cluster.Cluster) *config.Target {
 	t.Helper()
+	return labTargetWith(t, a, c, "")
+}
+
+func labTargetWith(t *testing.T, a *app, c *cluster.Cluster, more string) *config.Target {
+	t.Helper()
 	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
-	path := file(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n")
+	path := file(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
 	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		t.Fatal(err)

@@ -278,7 +278,7 @@ func (a *Assistant) choose(name string) error {
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err
 	}
-	a.choices.Keep = keep
+	a.choices.Keep, a.choices.Tried = keep, nil
 	for _, id := range losers { // as the question says
 		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
 		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: traffic.DrainKill}, a.now())
@@ -343,6 +343,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
 	if movesClients(*m.Order) {
 		a.choices.Tried = withEntry(a.choices.Tried, *m.Order, a.now())
+		maps.DeleteFunc(a.choices.Tried, func(o steps.Order, _ time.Time) bool { return o.Node == m.Order.Node && o != *m.Order })
 	}
 	if m.Order.Action == service.Stop {
 		a.choices.IgnoredStop = withEntry(a.choices.IgnoredStop, m.Order.Node, result.Stage == actions.NotYet)

@@ -39,6 +39,9 @@ func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
 	return m
 }
 
+// StillOut says which nodes a recovery has taken out at load balancers and not returned.
+func (a *Assistant) StillOut() []string { return traffic.StillOutNow(a.Runner, part) }
+
 func (w *world) takeOut(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.DrainKill}
 	if w.tried(o) || !worthAsking(w.plan(o)) {
@@ -75,10 +78,10 @@ func (w *world) giveBack(n *node, next *steps.Move) *steps.Move {
 // worthAsking reports whether a plan may run, now or after a declaration.
 func worthAsking(p *actions.Plan) bool { return p.Refusal() == "" || len(p.Waivers()) > 0 }
 
-// tried reports whether this console has run an order since the node's server last came or went.
+// tried reports whether this console has run an order since it last stopped the node's server.
 func (w *world) tried(o steps.Order) bool {
 	at, ok := w.Choices.Tried[o]
-	return ok && !w.find(o.Node).Since.After(at) && w.At.Sub(at) <= declarationTTL
+	return ok && !w.Choices.StoppedAt[o.Node].After(at) && w.At.Sub(at) <= declarationTTL
 }
 
 func (w *world) taken(n *node) []actions.Place { return traffic.Taken(w.History, part, n.Node) }

@@ -65,7 +65,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
 	if len(w.Balancers) > 0 {
-		m.Will = slices.Insert(m.Will, 1, "the load balancers disconnect the clients of the other side at once, and send it no more")
+		m.Will = slices.Insert(m.Will, 1, "once you choose, the configured load balancers disconnect the clients of the other side")
 	}
 	if !c.fork.Known && c.lost == "" {
 		c.fork, c.since = w.forkOf(c.sides)

@@ -25,8 +25,8 @@ func (t *progress) takeOut() *Move {
 		return nil
 	}
 	drained, p := t.drained(), t.planTraffic(drain, traffic.Order{Node: t.node.ID})
-	due := drained == nil || len(p.Places) > 0 // a reload forgets a drain
-	if due && p.RefusalCode() != actions.CodeNothingToDo {
+	putBack := len(p.Places) > 0 && len(traffic.Senders(t.Snapshot, t.node.ID)) > 0 // as by a reload
+	if (drained == nil || putBack) && p.RefusalCode() != actions.CodeNothingToDo {
 		recent := slices.DeleteFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return r.Began.Before(t.procedure.At) })
 		if len(recent) >= maxDrains {
 			why := "something keeps putting it back: " + traffic.Whereabouts(t.Snapshot, t.node.ID)
@@ -46,6 +46,9 @@ func (t *progress) takeOut() *Move {
 // keepOut takes a stopped node out again where a balancer has forgotten it, or it would get clients before it has caught
 // up. That is tried once: nothing here may keep a server from being started.
 func (t *progress) keepOut() *Move {
+	if slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
+		return new(t.wait("connecting", "waiting for a first reply from the load balancers"))
+	}
 	p := t.planTraffic(drain, traffic.Order{Node: t.node.ID})
 	if t.order.Drain <= 0 || t.last.Action == drain || len(p.Places) == 0 || p.Refusal() != "" {
 		return nil
@@ -125,6 +128,16 @@ func toldServer(r *actions.PastRun) bool {
 func (t *progress) desyncedByDrain(n *model.Node) bool {
 	return n == t.node && n.Status().State() == model.StateDonor &&
 		slices.ContainsFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return toldServer(&r) })
+}
+
+// StillOut says which nodes the restart has taken out at load balancers and not returned.
+func (a *Assistant) StillOut() []string {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if !a.begun {
+		return nil
+	}
+	return traffic.StillOutNow(a.Runner, a.proc.ID)
 }
 
 // describeDrain says how the clients of each node are moved.

@@ -40,6 +40,12 @@ type Pauser interface {
 	Pause() error
 }
 
+// Drainer is a guide that takes nodes out at load balancers.
+type Drainer interface {
+	// StillOut has a sentence for each node that it has not returned.
+	StillOut() []string
+}
+
 // Run is a step in progress. *actions.Run implements it.
 type Run interface {
 	Progress() <-chan actions.Progress // closed at its end

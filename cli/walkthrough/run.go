@@ -97,7 +97,16 @@ func (w *Walkthrough) Run(ctx context.Context) error {
 			err = w.refused(ctx, m)
 		}
 		if err != nil {
+			w.printStillOut()
 			return err
+		}
+	}
+}
+
+func (w *Walkthrough) printStillOut() {
+	if g, ok := w.Guide.(steps.Drainer); ok {
+		for _, text := range g.StillOut() {
+			w.Print(model.Printable(text, 500))
 		}
 	}
 }

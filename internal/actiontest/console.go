@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/go-sql-driver/mysql"
@@ -31,11 +32,14 @@ type Console struct {
 }
 
 // OpenConsole polls the cluster of the seeds until the test ends.
-func OpenConsole(t *testing.T, seeds []string, driver func(address string) (*mysql.Config, error), session actions.Session) *Console {
+func OpenConsole(
+	t *testing.T, seeds []string, driver func(address string) (*mysql.Config, error), session actions.Session, balancers ...balancer.Client,
+) *Console {
 	t.Helper()
-	feed := collector.New(collector.Options{Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver})
+	feed := collector.New(collector.Options{Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver, Balancers: balancers})
 	feed.Demand(model.SubjectProcesses | model.SubjectTransactions | model.SubjectVariables)
 	c := &Console{T: t, Demand: feed.Demand, Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Audit: TempAudit(t)})}
+	c.Options.Balancers = slices.Clone(balancers)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go feed.Run(ctx)
@@ -139,7 +143,7 @@ func Simulated(t *testing.T, o demo.Options, session actions.Session) (*Console,
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	c := OpenConsole(t, sim.Addresses()[:1], sim.Driver, session)
+	c := OpenConsole(t, sim.Addresses()[:1], sim.Driver, session, sim.Balancers()...)
 	c.Until("three members", func(s *model.Snapshot) bool { return len(s.Nodes) == 3 && s.Nodes[2].Up() })
 	return c, sim
 }

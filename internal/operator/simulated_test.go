@@ -31,7 +31,7 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 	return simulateWith(t, i, demo.Options{Flavour: flavour})
 }
 
-// simulateWith takes the flavour and the release from server.
+// simulateWith takes the flavour, the release and the balancers from server.
 func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	// galeratop syncs every state file, which is free on tmpfs.
 	if _, err := os.Stat("/dev/shm"); err == nil {
@@ -39,7 +39,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	}
 	sim, err := demo.Start(t.Context(), demo.Options{
 		Flavour: server.Flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
-		NodeName: i.Traits.NodeName, Release: server.Release,
+		NodeName: i.Traits.NodeName, Release: server.Release, Balancing: server.Balancing,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 		Names:     map[string]string{},
 		Addresses: sim.Addresses(), State: t.TempDir(),
 		Hosts:  actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
-		Driver: sim.Driver,
+		Driver: sim.Driver, Balancers: sim.Balancers(),
 	}
 	for i, address := range sim.Addresses() {
 		a.site.Names[address] = threeNodes[i]

@@ -61,7 +61,8 @@ func (x *execution) runTakeOut(ctx context.Context) actions.Outcome {
 		return *failed
 	}
 	x.changed = time.Now()
-	held := func() bool { return x.all(func(be model.Backend) bool { return be.State.Held() }) }
+	// HAProxy's stats page does not show the drain of a server that is down.
+	held := func() bool { return x.all(func(be model.Backend) bool { return !be.State.In() }) }
 	if failed := x.expect(ctx, "does not keep it out", held); failed != nil {
 		return *failed
 	}
@@ -259,7 +260,7 @@ func (x *execution) guard(ctx context.Context) *actions.Outcome {
 		if pool := x.abandoned(b); pool != "" {
 			return x.revert(ctx, "the other servers of "+pool+" on "+b.Name+" went out meanwhile")
 		}
-		if st.seen && slices.ContainsFunc(st.serversIn(b), func(be model.Backend) bool { return !be.State.Held() }) {
+		if st.seen && slices.ContainsFunc(st.serversIn(b), func(be model.Backend) bool { return be.State.In() }) {
 			text := fmt.Sprintf("%s has put %s back after %s: an agent that says ready, a monitor, a reload or a person does that",
 				b.Name, x.name, phrase.Span(time.Since(x.changed)))
 			return &actions.Outcome{Stage: actions.Wrong, Code: CodePutBack, Text: text}

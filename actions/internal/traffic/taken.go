@@ -1,7 +1,10 @@
 package traffic
 
 import (
+	"cmp"
+	"context"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
@@ -54,6 +57,22 @@ func StillOut(s *model.Snapshot, h *actions.History, part string) (out []string)
 		}
 	}
 	return out
+}
+
+// StillOutNow is StillOut for someone who leaves: the snapshot may be older than the last command.
+func StillOutNow(r *actions.Runner, part string) []string {
+	s := r.Latest()
+	if s == nil || len(s.Balancers) == 0 || r.Options.Audit == nil {
+		return nil
+	}
+	h, err := r.Options.Audit.History(cmp.Or(r.Options.Session.Cluster, s.Cluster))
+	if err != nil {
+		return []string{"what is still out at the load balancers is not known: " + err.Error()}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	s.Balancers = Reread(ctx, r, s.Balancers)
+	return StillOut(s, h, part)
 }
 
 func keepsOut(b *model.Balancer, node string, p actions.Place) bool {
