@@ -100,7 +100,7 @@ type Backend struct {
 	Check  HealthCheck `json:"check,omitempty"`
 	// Sticky is true if the pool keeps sending its clients here, whichever other server is healthy.
 	Sticky     bool `json:"sticky,omitempty"`
-	Weightless bool `json:"weightless,omitempty"` // its weight is 0
+	Weightless bool `json:"weightless,omitempty"` // its weight is 0, and not by galeratop's drain
 	Master     bool `json:"master,omitempty"`     // MaxScale's monitor has given it that role, in which it cannot be drained
 	// Connections are those that clients hold to it through this pool. Idle ones that a balancer keeps for reuse do not count.
 	Connections Num `json:"connections,omitzero"`

@@ -139,3 +139,29 @@ func TestANodeThatIsDrainedAtMaxScaleCannotBecomeItsMaster(t *testing.T) {
 		awaitWriter(c, "db2")
 	})
 }
+
+func TestAHostgroupInWhichANodeWasOfflineBeforeItsDrainKeepsItSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var proxy *standin.ProxySQL
+		c := behind(t, func(addresses []string) *balancer.Settings {
+			spare := standin.Server(1, addresses[1], 1)
+			spare["status"] = "OFFLINE_SOFT"
+			proxy = standin.StartProxySQL(t, standin.RemoteAdmin, map[string][]standin.Row{
+				"mysql_servers": {
+					standin.Server(1, addresses[0], 1), spare, standin.Server(2, addresses[1], 1), standin.Server(2, addresses[2], 1),
+				},
+				"mysql_replication_hostgroups": {{"writer_hostgroup": "1", "reader_hostgroup": "2"}},
+			})
+			return proxy.Settings()
+		}, func() {})
+		runOn(c, "db2", "drain", "")
+		awaitWriter(c, "db1")
+		back := traffic.Order{Node: c.NodeID("db2"), Limited: true, Places: []actions.Place{{Balancer: "proxysql", Pool: "2"}}}
+		result, _ := c.RunPlan(nodes.PlanTraffic(c.Latest(), actions.Session{}, traffic.Undrain, back))
+		awaitWriter(c, "db1")
+		again := nodes.PlanTraffic(c.Latest(), actions.Session{}, traffic.Undrain, back)
+		if result.Stage != actions.Done || again.RefusalCode() != actions.CodeNothingToDo {
+			t.Errorf("%+v\n%s", result, actiontest.PlanText(again))
+		}
+	})
+}

@@ -52,7 +52,7 @@ func (c *proxyChange) add(change Change, address string, backends []model.Backen
 		rows += inPools(backends)
 	}
 	c.servers = append(c.servers, rows)
-	drained := !slices.ContainsFunc(backends, func(b model.Backend) bool { return !b.Weightless && (!scripted || !b.State.Held()) })
+	drained := !slices.ContainsFunc(backends, func(b model.Backend) bool { return !b.State.Held() || b.Automatic })
 	switch {
 	case change == Return:
 		c.putBack(server, backends)
@@ -72,22 +72,22 @@ func (c *proxyChange) update(set, where string) {
 	c.updates = append(c.updates, "UPDATE mysql_servers SET "+set+" WHERE "+where)
 }
 
-// putBack changes the status only where that is what holds the server. Rows that were offline before a drain stay so.
+// putBack restores the weights, and changes the status only of rows that no drain has marked: one that was offline before
+// the drain stays so.
 func (c *proxyChange) putBack(server string, backends []model.Backend) {
-	weightless := slices.ContainsFunc(backends, func(b model.Backend) bool { return b.Weightless })
 	offline := slices.DeleteFunc(slices.Clone(backends), func(b model.Backend) bool {
-		return b.Check != model.CheckScript && (!b.State.Held() || b.Automatic || b.Weightless)
+		if b.Check == model.CheckMonitor { // it ends OFFLINE_SOFT by itself
+			return b.State != model.BackendMaintenance
+		}
+		return b.Check != model.CheckScript && !b.State.Held()
 	})
-	if weightless || !byScript(backends) {
-		const restore = "weight = CAST(substr(comment, %d) AS INTEGER), comment = substr(comment, instr(comment, ': ') + 2)"
-		c.update(fmt.Sprintf(restore, len(drainMark)+1), server+" AND weight = 0 AND comment LIKE '"+drainMark+"%'")
+	if unmarked := server + " AND instr(comment, '" + drainMark + "') = 0"; checkedBy(model.CheckMonitor, offline) {
+		c.update("status = 'ONLINE'", unmarked) // the monitor moves rows, so the hostgroup in memory may be another
+	} else if len(offline) > 0 {
+		c.update("status = 'ONLINE'", unmarked+inPools(offline))
 	}
-	switch {
-	case checkedBy(model.CheckMonitor, offline): // the monitor moves rows, so the hostgroup in memory may be another
-		c.update("status = 'ONLINE'", server)
-	case len(offline) > 0:
-		c.update("status = 'ONLINE'", server+inPools(offline))
-	}
+	const restore = "weight = CAST(substr(comment, %d) AS INTEGER), comment = substr(comment, instr(comment, ': ') + 2)"
+	c.update(fmt.Sprintf(restore, len(drainMark)+1), server+" AND weight = 0 AND comment LIKE '"+drainMark+"%'")
 }
 
 // byScript reports whether the scheduler, not the Galera monitor, looks after the server.

@@ -89,21 +89,21 @@ func (v *proxyView) serversOf(groups ...int64) []string {
 func (v *proxyView) backend(key proxyKey, g *galeraGroups) (b model.Backend, listed bool) {
 	row := v.rows[key]
 	b = model.Backend{Name: key.address, Address: key.address, Connections: model.N(row.used), Check: v.checkOf(g)}
-	b.Weightless = row.live() && v.weight(key) == 0
 	switch {
 	case !row.live() && slices.Contains(v.removed, key):
 		b.State, b.Why = model.BackendMaintenance, offlineHard
 	case !row.live():
 		b.State, b.Why = model.BackendDown, "no longer in the hostgroup"
 		return b, row.used > 0
-	case b.Weightless:
-		b.State, b.Why = model.BackendDraining, "weight 0"
+	case v.weight(key) == 0:
+		b.State, b.Why, b.Weightless = model.BackendDraining, "weight 0", !slices.Contains(v.drained, key.address)
 	case g != nil && key.group == g.offline:
 		v.explainOffline(&b, g)
 	case row.status == offlineSoft && b.Check == model.CheckScript && v.isOnlineElsewhere(key):
 		b.State = model.BackendStandby // how the scripts park their spare writers
 	case row.status == offlineSoft:
 		b.State, b.Why = model.BackendDraining, offlineSoft
+		b.Automatic = b.Check == model.CheckMonitor // its next check decides, so nobody may rely on this
 	case row.status == online:
 		b.State = model.BackendActive
 	default:

@@ -42,6 +42,7 @@ type proxySetup struct {
 	read      time.Time
 	galera    []galeraGroups
 	weights   map[proxyKey]int64       // under anyGroup, that of the server's last row
+	drained   []string                 // the addresses whose weights galeratop has taken
 	removed   []proxyKey               // OFFLINE_HARD in mysql_servers; the runtime tables drop such rows
 	roles     map[int64]model.PoolRole // of the hostgroups that a user, a rule or replication leads to
 	scripted  bool                     // the scheduler runs something
@@ -87,7 +88,7 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 			"writer_hostgroup, backup_writer_hostgroup, reader_hostgroup, offline_hostgroup, active, writer_is_also_reader, " +
 				"max_writers, max_transactions_behind", "runtime_mysql_galera_hostgroups", s.addGalera,
 		},
-		{"hostgroup_id, hostname, port, weight", "runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addWeight},
+		{"hostgroup_id, hostname, port, weight, comment", "runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addWeight},
 		{
 			"hostgroup_id, hostname, port", "mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'",
 			func(r ask.Row) { s.removed = append(s.removed, proxyKeyOf(r)) },
@@ -114,6 +115,9 @@ const anyGroup = -1
 func (s *proxySetup) addWeight(r ask.Row) {
 	key, weight := proxyKeyOf(r), r.Num(3).Or(1)
 	s.weights[key], s.weights[proxyKey{anyGroup, key.address}] = weight, weight
+	if weight == 0 && strings.HasPrefix(r.Raw(4), drainMark) {
+		s.drained = append(s.drained, key.address)
+	}
 }
 
 // weight also knows a row that the monitor has moved since the setup was read: its weight went with it.

@@ -239,6 +239,7 @@ func TestADrainOutlastsTheMonitorThatUndoesOfflineSoft(t *testing.T) {
 	const usual = "10 writes: db1 active, db2 standby backup, db3 standby backup"
 
 	p.Admin(t, "UPDATE mysql_servers SET status = 'OFFLINE_SOFT' WHERE hostname = 'db1'", "LOAD MYSQL SERVERS TO RUNTIME")
+	wantPools(t, c, "10 writes: db1 draining automatic, db2 active backup, db3 active backup")
 	p.Check()
 	wantPools(t, c, usual, "12 reads: db1 active, db2 active, db3 active")
 	p.Admin(t, "UPDATE mysql_servers SET status = 'ONLINE'")
@@ -252,8 +253,8 @@ func TestADrainOutlastsTheMonitorThatUndoesOfflineSoft(t *testing.T) {
 		p.Check()
 		wantPools(t, c, "10 writes: db1 draining backup 1, db2 active, db3 standby backup", "12 reads: db1 draining, db2 active, db3 active")
 	}
-	if server, _ := p.Begin(10, "app:2"); server != db2 {
-		t.Errorf("a new client gets %q", server)
+	if server, _ := p.Begin(10, "app:2"); server != db2 || backendsAt(t, c, db1)[0].Weightless {
+		t.Errorf("a new client gets %q, or the drain is taken for a person's weight", server)
 	}
 
 	p.Statements()
@@ -296,6 +297,9 @@ func TestProxySQLIsNotLoadedWhenThatWouldNotHelp(t *testing.T) {
 		"UPDATE mysql_servers SET hostname = 'db9' WHERE hostname = 'db1'")
 	wantFailure(t, c.Apply(t.Context(), balancer.Drain, backendsAt(t, c, db1)), model.FailOther, "mysql_servers")
 	wantFailure(t, c.Apply(t.Context(), balancer.Return, backendsAt(t, c, db3)), model.FailOther, "weight 0")
+	if b := backendsAt(t, c, db3)[0]; !b.Weightless {
+		t.Errorf("%+v", b)
+	}
 	p.Admin(t, "PROXYSQL READONLY")
 	wantFailure(t, c.Apply(t.Context(), balancer.Drain, backendsAt(t, c, db2)), model.FailAccess, "READWRITE")
 	if slices.Contains(p.Statements(), "LOAD MYSQL SERVERS TO RUNTIME") || mustRead(t, c).ReadOnly == "" {

@@ -193,7 +193,7 @@ func (x *execution) all(ok func(model.Backend) bool) bool {
 func (st *Step) serversIn(b *model.Balancer) []model.Backend {
 	return where(b.Backends, func(be model.Backend) bool {
 		return slices.ContainsFunc(st.backends, func(own model.Backend) bool {
-			return own.Name == be.Name && (own.Pool == be.Pool || b.Kind != model.BalancerHAProxy)
+			return own.Name == be.Name && (own.Pool == be.Pool || hasOneState(b, be))
 		})
 	})
 }

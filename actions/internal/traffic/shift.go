@@ -167,15 +167,19 @@ func (sh *Shift) toReturn(b *model.Balancer) []model.Backend {
 		return where(b.Of(sh.Node), ordered)
 	}
 	// A failed check may hide that it is held too.
-	return where(b.Of(sh.Node), func(be model.Backend) bool { return !be.State.In() && covers(sh.Places, b, be.Pool) })
+	return where(b.Of(sh.Node), func(be model.Backend) bool { return !be.State.In() && covers(sh.Places, b, be) })
 }
 
-// covers reports whether a pool is among the places. Only HAProxy has a state for each pool; the others have one for the
-// server, and their monitors move it from pool to pool.
-func covers(places []actions.Place, b *model.Balancer, pool string) bool {
+// covers reports whether a backend is among the places.
+func covers(places []actions.Place, b *model.Balancer, be model.Backend) bool {
 	return slices.ContainsFunc(places, func(p actions.Place) bool {
-		return p.Balancer == b.Name && (p.Pool == pool || b.Kind != model.BalancerHAProxy)
+		return p.Balancer == b.Name && (p.Pool == be.Pool || hasOneState(b, be))
 	})
+}
+
+// hasOneState reports whether a server has one state for all pools, between which a monitor may move it.
+func hasOneState(b *model.Balancer, be model.Backend) bool {
+	return b.Kind == model.BalancerMaxScale || (b.Kind == model.BalancerProxySQL && be.Check == model.CheckMonitor)
 }
 
 // cutBackups ends the two writers that a failback leaves: HAProxy sends new clients to the server that returns, and lets the

@@ -76,5 +76,5 @@ func StillOutNow(r *actions.Runner, part string) []string {
 }
 
 func keepsOut(b *model.Balancer, node string, p actions.Place) bool {
-	return slices.ContainsFunc(b.Of(node), func(be model.Backend) bool { return !be.State.In() && covers([]actions.Place{p}, b, be.Pool) })
+	return slices.ContainsFunc(b.Of(node), func(be model.Backend) bool { return !be.State.In() && covers([]actions.Place{p}, b, be) })
 }

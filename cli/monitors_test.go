@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/lab/standin"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
+	sim := simulate(t, demo.Options{Threads: 4, Seed: 1})
+	at := sim.Addresses()
+	proxy := standin.StartProxySQL(t, standin.RemoteAdmin, standin.GaleraTables(at...))
+	scale := standin.StartMaxScale(t, standin.MaxScaleConfig{
+		Servers:  []standin.MaxScaleServer{{Name: "a", Address: at[0]}, {Name: "b", Address: at[1]}, {Name: "c", Address: at[2]}},
+		Services: []standin.Service{{Name: "Split", Router: "readwritesplit"}},
+	})
+	proxy.Begin(10, "app:1")
+	for _, name := range []string{"a", "b", "c"} {
+		scale.Connect(name, 5)
+	}
+	const balancer = "[[clusters.shop.balancers]]\nkind = %q\naddress = %q\nuser = %q\npassword = %q\n"
+	config := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\n", at[0])+
+		fmt.Sprintf(balancer, "proxysql", proxy.Listen(t), standin.RemoteAdmin, standin.Password)+
+		fmt.Sprintf(balancer, "maxscale", scale.Listen(t), standin.Basic, standin.Password))
+
+	args := []string{"check", "--config", config, "--format", "json", "-u", sim.User(), "--password=" + sim.Password(), "shop"}
+	got := commandWithDialer(t, sim.Dial, args...)
+	var s model.Snapshot
+	if err := json.Unmarshal([]byte(got.out), &s); err != nil || len(s.Balancers) != 2 || strings.Contains(got.out+got.err, standin.Password) {
+		t.Fatalf("%v: %+v", err, got)
+	}
+	for _, b := range s.Balancers {
+		writers := b.Receivers(model.PoolWrites)
+		if !b.Up() || len(writers) != 1 || s.Node(writers[0]).Address != at[0] || (b.ReadOnly != "") != (b.Kind == model.BalancerMaxScale) {
+			t.Errorf("%+v", b)
+		}
+	}
+	if got.code != 0 || len(s.Findings) > 0 {
+		t.Errorf("spare writers and Slaves are no fault: exit %d, %+v", got.code, s.Findings)
+	}
+}
