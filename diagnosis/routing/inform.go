@@ -17,7 +17,8 @@ func Inform(v *rule.View, x *model.Finding) {
 	switch x.Rule {
 	case "split-brain", "founded-alone":
 		f.informOfSides(x)
-	case "partition", "evicted", "unreplicated", "no-member", "zombie", "certification-hung", "replica-lags", "source-stalled":
+	case "partition", "evicted", "unreplicated", "no-member", "zombie", "certification-hung", "read-lock", "lagging",
+		"replica-lags", "source-stalled":
 		f.informOfClients(x)
 	case "conflicts":
 		f.informOfSpread(x)
@@ -25,7 +26,7 @@ func Inform(v *rule.View, x *model.Finding) {
 		if v.Active("two-writers") {
 			x.Do = slices.Concat([]string{"End the two writers first: their conflicts give clients the same error 1213."}, x.Do)
 		}
-	case "silent", "disconnected", "not-serving", "turns-away", "rejects-queries", "read-only", "maintenance", "lagging", "desync-left":
+	case "silent", "disconnected", "not-serving", "turns-away", "rejects-queries", "read-only", "maintenance", "desync-left":
 		x.Evidence = slices.Concat(x.Evidence, f.evidence(f.routesOf(x)))
 	}
 	if n := v.Node(x.About); n != nil && x.Action == "drain" && v.Drained(n) && !f.split() { // there it also stops direct clients
