@@ -113,7 +113,9 @@ func (l *frontLab) failback() {
 	l.lb[0].Do("set server galera/db1 state ready")
 	l.clients(0, "db1")
 	s := l.expect("two-writers", model.LevelWarning, "lb1", "db1", "db2")
-	cuts := func(f model.Finding) bool { return f.Kind == model.KindFault && f.Action == "drain-kill" && s.Node(f.Nodes[0]).Name == "db2" }
+	cuts := func(f model.Finding) bool {
+		return f.Kind == model.KindFault && f.Action == "drain-kill" && s.Node(f.Nodes[0]).Name == "db2"
+	}
 	if !slices.ContainsFunc(s.Findings, cuts) {
 		l.Errorf("%+v", s.Findings)
 	}

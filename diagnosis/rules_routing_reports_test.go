@@ -13,16 +13,18 @@ func TestReportedOutagesAtBalancersAreNamed(t *testing.T) {
 	const held = "db1 draining, db2 draining, db3 draining"
 	for _, c := range []routingCase{
 		{
-			name: "percona-clustercheck#29, wrong account", balancers: both(byScript("lb1", allDown)),
-			want: "critical no-node-left", facts: "lb1 db1 db2 db3 503",
+			name: "percona-clustercheck#29, wrong account", balancers: both(byScript("lb1", allDown)), nodes: counting(1, wrongPassword),
+			want: "critical no-node-left, warning logins-refused", facts: "lb1 db1 db2 db3 503",
 		},
 		{
-			name: "proxysql#1883, all in the offline hostgroup", balancers: both(proxySQL("db1 down, db2 down, db3 down", "db1 down, db2 down, db3 down")),
-			want: "critical no-node-left", facts: "proxysql db1 db2 db3",
+			name:      "proxysql#1883, all in the offline hostgroup",
+			balancers: both(proxySQL("db1 down, db2 down, db3 down", "db1 down, db2 down, db3 down")),
+			want:      "critical no-node-left", facts: "proxysql db1 db2 db3",
 		},
 		{
-			name: "proxysql#3618, no spare is promoted", balancers: both(proxySQL("db1 down, db2 standby, db3 standby", "db2 active 3, db3 active 3")),
-			nodes: db1Hangs, want: "critical no-node-left, warning silent, warning no-crash-survived", facts: "proxysql db2 db3 db1",
+			name:      "proxysql#3618, no spare is promoted",
+			balancers: both(proxySQL("db1 down, db2 standby, db3 standby", "db2 active 3, db3 active 3")),
+			nodes:     db1Hangs, want: "critical no-node-left, warning silent, warning no-crash-survived", facts: "proxysql db2 db3 db1",
 		},
 		{
 			name: "proxysql#1051, all stay OFFLINE_SOFT", balancers: both(proxySQL(held, held)),
@@ -37,9 +39,10 @@ func TestReportedOutagesAtBalancersAreNamed(t *testing.T) {
 			want: "critical no-node-left, notice silent, notice transfer", facts: "proxysql db1 donor db2 db3",
 		},
 		{
-			name: "proxysql-tools#27, both readers desynced", balancers: both(proxySQL("db1 active 9", "db2 draining automatic, db3 draining automatic")),
-			nodes: func(_ int, _, b, c *model.Node) { allOf(desynced(0), b, c) },
-			want:  "warning no-node-left, notice desync-left, notice desync-left", facts: "reads proxysql db2 db3 desynced",
+			name:      "proxysql-tools#27, both readers desynced",
+			balancers: both(proxySQL("db1 active 9", "db2 draining automatic, db3 draining automatic")),
+			nodes:     func(_ int, _, b, c *model.Node) { allOf(desynced(0), b, c) },
+			want:      "warning no-node-left, notice desync-left, notice desync-left", facts: "reads proxysql db2 db3 desynced",
 		},
 		{
 			name: "atmosphere#545, no connection left for the check", balancers: both(byScript("lb1", allDown)),
@@ -50,8 +53,14 @@ func TestReportedOutagesAtBalancersAreNamed(t *testing.T) {
 			facts: "lb1 db1 db2 db3 connections",
 		},
 		{
-			name: "proxysql#2950, shunned for good after maintenance", balancers: both(proxySQL("db1 down, db2 active 9, db3 standby", "db3 active 3")),
-			want: "warning check-fails", facts: "db1 proxysql",
+			name:      "proxysql-admin-tool#37, the only writer stays OFFLINE_SOFT",
+			balancers: both(proxySQL("db1 draining", "db2 active 3, db3 active 3")),
+			want:      "critical no-node-left, notice drained", facts: "proxysql db1", action: "undrain",
+		},
+		{
+			name:      "proxysql#2950, shunned for good after maintenance",
+			balancers: both(proxySQL("db1 down, db2 active 9, db3 standby", "db3 active 3")),
+			want:      "warning check-fails", facts: "db1 proxysql",
 		},
 		{
 			name: "proxysql#2232, a mistyped address", balancers: both(proxySQL("db1 active 9, db2 standby, typo down", "")),
@@ -79,12 +88,15 @@ func TestReportedMisroutingIsNamed(t *testing.T) {
 			want:  "critical misrouted, warning disconnected, warning no-crash-survived", facts: "lb1 db1 Disconnected", action: "drain",
 		},
 		{
-			name: "astapor#450, connections stay on a dead node", balancers: both(byScript("lb1", "db1 down 30, db2 active backup 9, db3 standby backup")),
-			nodes: db1Hangs, want: "warning misrouted, warning silent, warning no-crash-survived", facts: "30 lb1 db1", action: "drain-kill",
+			name:      "astapor#450, connections stay on a dead node",
+			balancers: both(byScript("lb1", "db1 down 30, db2 active backup 9, db3 standby backup")),
+			nodes:     db1Hangs, want: "warning misrouted, warning silent, warning no-crash-survived", facts: "30 lb1 db1",
+			action: "drain-kill",
 		},
 		{
-			name: "proxysql#3241, connections stay on the spare", balancers: both(proxySQL("db1 active 4, db2 standby 16, db3 standby", "")),
-			want: "warning two-writers", facts: "proxysql db1 db2", action: "drain-kill",
+			name:      "proxysql#3241, connections stay on the spare",
+			balancers: both(proxySQL("db1 active 4, db2 standby 16, db3 standby", "")),
+			want:      "warning two-writers", facts: "proxysql db1 db2", action: "drain-kill",
 		},
 		{
 			name:      "crowbar-openstack#2023, marked down but alive",
@@ -93,8 +105,10 @@ func TestReportedMisroutingIsNamed(t *testing.T) {
 		},
 		{
 			name: "astapor#518, stick tables differ", nodes: conflicting,
-			balancers: both(byScript("lb1", "db1 active 20, db2 active, db3 active"), byScript("lb2", "db1 active, db2 active 9, db3 active")),
-			want:      "warning two-writers", facts: "lb1 db1 lb2 db2 20",
+			balancers: both(
+				byScript("lb1", "db1 active 20, db2 active, db3 active"), byScript("lb2", "db1 active, db2 active 9, db3 active"),
+			),
+			want: "warning two-writers", facts: "lb1 db1 lb2 db2 20",
 		},
 		{
 			name: "icingadb#442, round robin", balancers: both(byPort("lb1", spread)), nodes: conflicting,
@@ -107,13 +121,14 @@ func TestReportedMisroutingIsNamed(t *testing.T) {
 
 func TestReportedSetupsAreNoFinding(t *testing.T) {
 	sharded := proxySQL("db1 active 9, db2 standby, db3 standby", "")
-	sharded.Backends = append(sharded.Backends, poolOf("11", model.PoolWrites, model.CheckMonitor, "db2 active 9, db3 standby, db1 standby")...)
+	shard := poolOf("11", model.PoolWrites, model.CheckMonitor, "db2 active 9, db3 standby, db1 standby")
+	sharded.Backends = append(sharded.Backends, shard...)
 	second := sharded
 	second.Name = "second"
 	for _, c := range []routingCase{
 		{
 			name:      "proxysql#974, a scheduler keeps spares OFFLINE_SOFT",
-			balancers: both(proxySQL("db1 active 9, db2 draining, db3 draining", "db1 draining, db2 active 3, db3 active 3")),
+			balancers: both(proxySQL("db1 active 9, db2 standby, db3 standby", "db1 draining, db2 active 3, db3 active 3")),
 		},
 		{name: "proxysql#2028, a writer for each schema", balancers: both(sharded, second)},
 	} {

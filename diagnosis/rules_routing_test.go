@@ -52,18 +52,17 @@ func byPort(name, servers string) model.Balancer { return haproxy(name, model.Ch
 
 func byScript(name, servers string) model.Balancer { return haproxy(name, model.CheckScript, servers) }
 
-// monitoring returns a ProxySQL or a MaxScale; readers may be "".
-func monitoring(kind model.BalancerKind, writers, readers string) model.Balancer {
-	b := model.Balancer{Name: string(kind), Kind: kind, Address: "lb:6032", Link: model.LinkUp, Asked: modeltest.HealthyStart}
+// proxySQL returns a balancer with a hostgroup for writers, and one for readers unless that is "".
+func proxySQL(writers, readers string) model.Balancer {
+	b := model.Balancer{
+		Name: "proxysql", Kind: model.BalancerProxySQL, Address: "lb:6032", Link: model.LinkUp,
+		Asked: modeltest.HealthyStart,
+	}
 	b.Backends = poolOf("10", model.PoolWrites, model.CheckMonitor, writers)
 	if readers != "" {
 		b.Backends = append(b.Backends, poolOf("20", model.PoolReads, model.CheckMonitor, readers)...)
 	}
 	return b
-}
-
-func proxySQL(writers, readers string) model.Balancer {
-	return monitoring(model.BalancerProxySQL, writers, readers)
 }
 
 func unread(b model.Balancer) model.Balancer {
@@ -201,20 +200,27 @@ func TestClientsOnANodeThatCannotServeThemAreNamed(t *testing.T) {
 			want: "critical misrouted, warning rejects-queries", facts: "lb1 db1 port", action: "drain",
 		},
 		{
-			name: "rejects, at the passive peer only", balancers: both(byScript("lb1", db2Writes), byPort("lb2", db1Waits)), nodes: db1Rejects,
-			want: "warning rejects-queries, notice misrouted", facts: "db1", action: "undrain",
+			name: "rejects, at the passive peer only", balancers: both(byScript("lb1", db2Writes), byPort("lb2", db1Waits)),
+			nodes: db1Rejects,
+			want:  "warning rejects-queries, notice misrouted", facts: "db1", action: "undrain",
 		},
 		{
-			name: "rejects, and no other is in", balancers: both(byPort("lb1", "db1 active 20, db2 maintenance, db3 maintenance")), nodes: db1Rejects,
-			want: "critical misrouted, warning rejects-queries, notice drained, notice drained", facts: "lb1 db1",
+			name: "rejects, and no other is in", balancers: both(byPort("lb1", "db1 active 20, db2 maintenance, db3 maintenance")),
+			nodes: db1Rejects,
+			want:  "critical misrouted, warning rejects-queries, notice drained, notice drained", facts: "lb1 db1",
 		},
 		{
 			name: "cut off", balancers: both(byPort("lb1", db1Writes)), nodes: db1Alone(model.NonPrimary),
 			want: "critical partition, critical misrouted, warning no-crash-survived", facts: "db1 lb1 db1",
 		},
 		{
-			name: "not ready", balancers: both(byScript("lb1", db1Writes)), nodes: onDB1(func(n *model.Node) { n.Sample.Status.Ready = model.Off }),
-			want: "critical misrouted, warning turns-away", facts: "lb1 db1 ready", action: "drain",
+			name: "all cut off", balancers: both(byPort("lb1", spread)), want: "critical no-primary", facts: "db1 db2 db3",
+			nodes: func(_ int, a, b, c *model.Node) { regroup(model.NonPrimary, a, b, c) },
+		},
+		{
+			name: "not ready", balancers: both(byScript("lb1", db1Writes)),
+			nodes: onDB1(func(n *model.Node) { n.Sample.Status.Ready = model.Off }),
+			want:  "critical misrouted, warning turns-away", facts: "lb1 db1 ready", action: "drain",
 		},
 		{
 			name: "read-only writer", balancers: both(byScript("lb1", db1Writes)), nodes: db1Has("read_only", "ON"),
@@ -299,7 +305,10 @@ func TestHealthyNodesThatAreOutAreNamed(t *testing.T) {
 func TestTwoWritersAreNamedWithTheirConflicts(t *testing.T) {
 	const otherOrder = "db2 active 9, db1 standby backup, db3 standby backup"
 	for _, c := range []routingCase{
-		{name: "failback", balancers: both(byPort("lb1", failback)), want: "warning two-writers", facts: "lb1 db1 db2", action: "drain-kill"},
+		{
+			name: "failback", balancers: both(byPort("lb1", failback)), want: "warning two-writers", facts: "lb1 db1 db2",
+			action: "drain-kill",
+		},
 		{
 			name: "failback, conflicts", balancers: both(byPort("lb1", failback)), nodes: conflicting,
 			want: "warning two-writers", facts: "lb1 db1 db2 20", action: "drain-kill",
@@ -309,10 +318,14 @@ func TestTwoWritersAreNamedWithTheirConflicts(t *testing.T) {
 			want: "warning two-writers", facts: "lb1 db1 lb2 db2 20",
 		},
 		{
-			name: "drain with conflicts", balancers: both(byPort("lb1", "db1 draining 4, db2 active backup 16, db3 standby backup")), nodes: conflicting,
+			name:      "drain with conflicts",
+			balancers: both(byPort("lb1", "db1 draining 4, db2 active backup 16, db3 standby backup")), nodes: conflicting,
 			want: "warning two-writers, notice held-out", facts: "lb1 db2 db1 20", action: "drain-kill",
 		},
-		{name: "spread", balancers: both(byPort("lb1", spread)), nodes: conflicting, want: "warning conflicts", facts: "20 galera lb1 db1 db2 db3"},
+		{
+			name: "spread", balancers: both(byPort("lb1", spread)), nodes: conflicting, want: "warning conflicts",
+			facts: "20 galera lb1 db1 db2 db3",
+		},
 	} {
 		c.check(t)
 	}
@@ -320,14 +333,20 @@ func TestTwoWritersAreNamedWithTheirConflicts(t *testing.T) {
 
 func TestBalancersAndMembersThatDoNotMatchAreNamed(t *testing.T) {
 	for _, c := range []routingCase{
-		{name: "new member", balancers: both(byPort("lb1", "db1 active 20, db2 standby backup")), want: "notice backend-missing", facts: "db3 lb1"},
+		{
+			name: "new member", balancers: both(byPort("lb1", "db1 active 20, db2 standby backup")), want: "notice backend-missing",
+			facts: "db3 lb1",
+		},
 		{name: "stranger", balancers: both(byPort("lb1", spread+", old active 7")), want: "warning foreign-backend", facts: "lb1 old"},
 		{name: "leftover", balancers: both(byPort("lb1", spread+", old down")), want: "notice foreign-backend", facts: "lb1 old"},
 		{
 			name: "replica", balancers: both(byPort("lb1", spread+", db4 active 7")), replica: true,
 			want: "warning foreign-backend", facts: "lb1 db4 replica",
 		},
-		{name: "its last reading", balancers: both(unread(byScript("lb1", allDown))), want: "warning balancer-unread", facts: "lb1 listens"},
+		{
+			name: "its last reading", balancers: both(unread(byScript("lb1", allDown))), want: "warning balancer-unread",
+			facts: "lb1 listens",
+		},
 	} {
 		c.check(t)
 	}
@@ -344,15 +363,14 @@ func TestOrdinarySetupsOfBalancersAreNoFinding(t *testing.T) {
 		{name: "a check that passes only the writer", balancers: both(elected)},
 		{name: "one writer", balancers: both(byScript("lb1", db1Writes), byScript("lb2", db1Writes))},
 		{name: "spread writes", balancers: both(byScript("lb1", spread))},
-		{name: "a passive peer", balancers: both(byPort("lb1", db1Writes), byPort("lb2", "db2 active, db1 standby backup, db3 standby backup"))},
+		{
+			name:      "a passive peer",
+			balancers: both(byPort("lb1", db1Writes), byPort("lb2", "db2 active, db1 standby backup, db3 standby backup")),
+		},
 		{name: "spare writers", balancers: both(proxySQL("db1 active 9, db2 standby, db3 standby", "db2 active 3, db3 active 3"))},
 		{
-			name:      "sessions on all servers",
-			balancers: both(monitoring(model.BalancerMaxScale, "db1 active 9, db2 standby 9, db3 standby 9", "db2 active 9, db3 active 9")),
-		},
-		{
 			name: "reads without the writer, with a replica", replica: true,
-			balancers: both(haproxy("lb1", model.CheckScript, db1Writes, reads(model.PoolReads, "db1 down, db2 active 4, db4 active 4")...)),
+			balancers: both(haproxy("lb1", model.CheckScript, db1Writes, reads(model.PoolReads, "db1 down, db2 active, db4 active")...)),
 		},
 		{
 			name: "a pool for reads that does not say so", replica: true,
@@ -366,8 +384,14 @@ func TestOrdinarySetupsOfBalancersAreNoFinding(t *testing.T) {
 			name: "idle connections on the backup", balancers: both(byPort("lb1", failback)),
 			nodes: func(_ int, _, b, _ *model.Node) { b.Rates.LocalCommits = model.R(0) },
 		},
-		{name: "a donor that is out", balancers: both(byScript("lb1", db2Writes)), nodes: onDB1(desynced(9000)), want: "notice desync-left", action: "resync"},
-		{name: "a donor that keeps up", balancers: both(byPort("lb1", db1Writes)), nodes: onDB1(desynced(20)), want: "notice desync-left", action: "resync"},
+		{
+			name: "a donor that is out", balancers: both(byScript("lb1", db2Writes)), nodes: onDB1(desynced(9000)),
+			want: "notice desync-left", action: "resync",
+		},
+		{
+			name: "a donor that keeps up", balancers: both(byPort("lb1", db1Writes)), nodes: onDB1(desynced(20)),
+			want: "notice desync-left", action: "resync",
+		},
 	} {
 		c.check(t)
 	}

@@ -13,8 +13,8 @@ import (
 func findEmptyPools(f *front) []model.Finding {
 	var empty routes
 	for _, p := range f.pools {
-		// A pool of one server beside others is a door to that node, and closes with it.
-		door := len(p.routes) == 1 && f.routes.at(p.balancer).has(route.active)
+		// A pool of one server beside the writer's is a door to that node, and closes with it.
+		door := len(p.routes) == 1 && f.routes.at(p.balancer).where(route.writes).has(route.active)
 		if !p.routes.has(route.active) && !door {
 			empty = append(empty, p.routes...)
 		}
@@ -59,8 +59,8 @@ var absences = []struct{ one, many, do string }{
 	absentByCheck: {"is healthy but fails the check", "are healthy but fail the check", ""},
 	absentAsDonor: {
 		"is a donor or desynced, which the check refuses", "are donors or desynced, which the check refuses",
-		"If the SST method does not block the donor, let the check pass donors: AVAILABLE_WHEN_DONOR=1 for clustercheck, " +
-			"available_when_donor for MaxScale. Do not stop a transfer that runs.",
+		"Resync a node that is desynced by hand. Let a transfer run: unless it blocks the donor, have the check pass donors, " +
+			"with AVAILABLE_WHEN_DONOR=1 for clustercheck or available_when_donor for MaxScale.",
 	},
 	absentAsFull: {
 		"has no connection left", "have no connections left", "Free connections, or raise max_connections: the check needs one too.",
@@ -83,7 +83,7 @@ func (f *front) absenceOf(r route) absence {
 		return absentAsSpare
 	case n == nil:
 		return absentUnknown
-	case f.healthy(n):
+	case f.healthy(n, r.writes()):
 		return absentByCheck
 	case rule.Full(n):
 		return absentAsFull
@@ -107,6 +107,9 @@ func (f *front) explainEmpty(x *model.Finding, empty routes) {
 		reason := phrase.Some(names) + " " + phrase.Agree(len(names), words.one, words.many)
 		if absence(why) == absentByCheck {
 			reason += out.quoteWhy()
+			if f.Active("logins-refused") {
+				reason += "; logins are refused, perhaps the check's"
+			}
 		}
 		reasons, x.Do = append(reasons, reason), append(x.Do, cmp.Or(words.do, failingCheckAdvice(out[0])))
 	}

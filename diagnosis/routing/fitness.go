@@ -107,13 +107,14 @@ func (f *front) farBehind(n *model.Node) bool {
 }
 
 // healthy reports whether nothing about a member is a reason for a balancer to leave it out.
-func (f *front) healthy(n *model.Node) bool {
+func (f *front) healthy(n *model.Node, writers bool) bool {
 	mode := n.Setting("pxc_maint_mode")
 	inService := mode == "" || strings.EqualFold(mode, "DISABLED")
-	return f.mayReturn(n) && inService && !rule.Full(n) && f.ailmentOf(n, true).harm == harmNone
+	return f.mayReturn(n) && inService && !rule.Full(n) && f.ailmentOf(n, writers).harm == harmNone
 }
 
 // mayReturn reports whether a member could be given clients again without harm. In a split brain only a person can tell.
 func (f *front) mayReturn(n *model.Node) bool {
-	return n.Synced() && f.SolePrimary() != nil && f.Divergence(n.ID) == nil && !f.farBehind(n)
+	feigned := f.Active("zombie") || f.Active("certification-hung") // a node says Synced and is not
+	return n.Synced() && !feigned && f.SolePrimary() != nil && f.Divergence(n.ID) == nil && !f.farBehind(n)
 }

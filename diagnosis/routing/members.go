@@ -60,7 +60,7 @@ func findMissingBackends(f *front) (out []model.Finding) {
 			Title:    n.Name + " is a member, but " + places + phrase.Agree(len(names), " does", " do") + " not know it",
 			Evidence: append([]model.Evidence{rule.Reported(n, "address", n.Address)}, f.evidence(f.routes.to(n.ID))...),
 			Why:      "It gets no clients from there, and cannot take over when the others fail.",
-			Do:       []string{"Add " + n.Name + " to the pools of " + places + ", unless it is kept free on purpose, for backups or reports."},
+			Do:       []string{"Add " + n.Name + " to the pools of " + places + ", unless it is kept free for backups or reports."},
 		}
 		// Then it was meant to be there.
 		dead := f.routes.to("").where(func(r route) bool { return r.failing() && slices.Contains(names, r.pool.balancer.Name) })
@@ -102,7 +102,7 @@ func (f *front) foreign(name string, rs routes) model.Finding {
 	x := model.Finding{
 		About: name, Nodes: rs.nodes(), Evidence: f.evidence(rs),
 		Why: "What clients write there does not reach this cluster, and what they read may be old or somebody else's.",
-		Do:  []string{"Find out what answers at that address. If it is a member under another address, use the one that the member announces."},
+		Do:  []string{"Find out what answers there. If it is a member, give the balancer the address that the member announces."},
 	}
 	if n != nil {
 		what, x.Do = "no member", []string{readsAdvice(rs[0])}

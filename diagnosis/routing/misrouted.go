@@ -109,7 +109,7 @@ func (f *front) misrouted(n *model.Node, a ailment, used routes) model.Finding {
 		x.Do = append(x.Do, closeAdvice(used, "on-marked-down shutdown-sessions")...)
 	default:
 		x.Title, x.Kind = sent.places()+" would send "+clients+" to "+node, model.KindExposed
-		x.Why = "That balancer has no clients now. Once it takes over: " + x.Why
+		x.Why += " That begins when this balancer takes over: it has no clients now."
 	}
 	if len(sent) > 0 {
 		if spot, known := blindSpots[sent[0].Check]; known {

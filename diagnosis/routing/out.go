@@ -13,15 +13,18 @@ import (
 func findFailingChecks(f *front) (out []model.Finding) {
 	for _, n := range f.Nodes {
 		failing := f.routes.to(n.ID).where(func(r route) bool { return r.failing() && !f.passedOver(r) })
-		if len(failing) == 0 || !f.healthy(n) {
+		if len(failing) == 0 || !f.healthy(n, failing.has(route.writes)) {
 			continue
 		}
 		level := model.LevelWarning
 		if n.Status().Uptime.Known && time.Duration(n.Status().Uptime.V)*time.Second < rule.RestartGrace {
 			level = model.LevelNotice // some checks must pass many times in a row
 		}
-		spell := rule.Spell{What: "check-fails", About: n.ID}
-		if !f.settingsHold(spell, n, level) || !f.lasts(spell, noticeTime, level) {
+		spell, suspicion := rule.Spell{What: "check-fails", About: n.ID}, level
+		if f.Active("no-node-left") {
+			suspicion = model.LevelOK // that says it all, so nobody should wait for this
+		}
+		if !f.settingsHold(spell, n, suspicion) || !f.lasts(spell, noticeTime, suspicion) {
 			continue
 		}
 		out = append(out, model.Finding{
@@ -78,8 +81,10 @@ func findDrained(f *front) (out []model.Finding) {
 func findHeldOut(f *front) (out []model.Finding) {
 	for _, n := range f.Nodes {
 		all := f.routes.to(n.ID)
-		// The schedulers of ProxySQL give nodes their roles with the same order as a person.
-		scheduled := func(r route) bool { return r.pool.balancer.Kind == model.BalancerProxySQL && f.passedOver(r) }
+		// The schedulers of ProxySQL keep the writer from reads with the same order as a person.
+		scheduled := func(r route) bool {
+			return r.pool.balancer.Kind == model.BalancerProxySQL && !r.writes() && f.passedOver(r)
+		}
 		held := all.where(func(r route) bool { return r.ordered() && !scheduled(r) })
 		if len(held) == 0 || !n.Up() || f.Drained(n) {
 			continue
@@ -112,9 +117,10 @@ func (f *front) heldOut(n *model.Node, held routes) model.Finding {
 		state = "in maintenance"
 	}
 	x := model.Finding{
-		About: n.ID, Nodes: []string{n.ID}, Since: since, Title: n.Name + " is " + state + " on " + held.places(), Evidence: f.evidence(held),
-		Why: "It gets no new clients there however healthy it is, and cannot take over when another node fails.",
-		Do:  []string{"Ask whether somebody is working on it."},
+		About: n.ID, Nodes: []string{n.ID}, Since: since, Title: n.Name + " is " + state + " on " + held.places(),
+		Evidence: f.evidence(held),
+		Why:      "It gets no new clients there however healthy it is, and cannot take over when another node fails.",
+		Do:       []string{"Ask whether somebody is working on it."},
 	}
 	if !f.mayReturn(n) {
 		x.Do = append(x.Do, "Leave it out until it is Synced in the one cluster, with the same data, and has caught up.")

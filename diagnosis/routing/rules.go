@@ -13,11 +13,11 @@ var Rules = rule.Table([]rule.Rule{
 		ID: "no-node-left", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 1,
 		Source: "percona-clustercheck#29; proxysql#1883, #3618", Find: behind(findEmptyPools),
 		Covers: []string{"check-fails", "held-out"},
-		Causes: rule.Causes{Group: []string{"nobody-serves", "no-primary", "primary-unknown", "no-node-open"}},
+		Causes: outages,
 	},
 	{
 		ID: "misrouted", Level: model.LevelCritical, Kind: model.KindFault, Clear: 3,
-		Source: "rancher-catalog#95; proxysql#974, #1605", Find: behind(findMisrouted),
+		Source: "rancher-catalog#95; proxysql#974, #1605", Find: behind(findMisrouted), Causes: outages,
 	},
 	{
 		// It stays as long as the conflicts do that it stands for.
@@ -49,6 +49,9 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "a node that was added to the cluster, but not to its balancers", Find: behind(findMissingBackends),
 	},
 })
+
+// outages are why no node can serve, wherever the balancers send clients.
+var outages = rule.Causes{Group: []string{"nobody-serves", "no-primary", "primary-unknown", "no-node-open"}}
 
 // How long a balancer may disagree with a node. With their defaults, HAProxy takes up to 6 s to notice a change, and ProxySQL 5 s.
 const (

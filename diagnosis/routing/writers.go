@@ -45,8 +45,8 @@ func findTwoWriters(f *front) []model.Finding {
 	}
 	x := model.Finding{
 		Nodes: writers.nodes(), Evidence: f.evidence(writers),
-		Why: "When both change the same row, one transaction is rolled back with a deadlock error, and a client may not read what another " +
-			"has just written. An application that relies on a single writer does not expect either.",
+		Why: "When both change the same row, one transaction is rolled back with a deadlock error, and a client may not read what " +
+			"another has just written. An application that relies on a single writer does not expect either.",
 	}
 	lost := f.addConflicts(&x)
 	// Clients of a drained writer are on their way out.
@@ -75,13 +75,8 @@ func (f *front) rivals(a, b route) bool {
 	onlyPool := func(p *pool) bool {
 		return !f.routes.at(p.balancer).has(func(r route) bool { return r.pool != p && r.pool.singleWriter() })
 	}
-	switch {
-	case a.Node == b.Node:
-		return false
-	case a.pool == b.pool: // a session of MaxScale is connected to all servers
-		return a.pool.balancer.Kind != model.BalancerMaxScale
-	}
-	return a.pool.balancer != b.pool.balancer && (a.Pool == b.Pool || (onlyPool(a.pool) && onlyPool(b.pool)))
+	counterparts := a.pool.balancer != b.pool.balancer && onlyPool(a.pool) && onlyPool(b.pool)
+	return a.Node != b.Node && (a.Pool == b.Pool || counterparts)
 }
 
 func (f *front) describeLeftBehind(x *model.Finding, left routes) {

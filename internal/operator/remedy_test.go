@@ -14,6 +14,8 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -21,6 +23,8 @@ import (
 // trouble provokes a finding that offers an action.
 type trouble struct {
 	flavour model.Flavour
+	front   group.Balancing
+	held    []string // nodes that somebody has drained at the first balancer
 	happens []demo.Action
 	ends    bool // the action resolves the finding, rather than being a first step
 }
@@ -35,6 +39,18 @@ var troubles = map[string]trouble{
 	"idle-transaction": {happens: []demo.Action{{Do: demo.LockRows, Node: "db2"}}, ends: true},
 	"history-list":     {happens: []demo.Action{{Do: demo.HoldPurge, Node: "db2"}}, ends: true},
 	"source-returned":  {happens: slices.Concat(withoutGalera("db1", "0-1-7"), withoutGalera("db2", "0-1-7,0-2-9")), ends: true},
+
+	"misrouted": {
+		front: oneWriter(2), happens: []demo.Action{{Do: demo.Set, Node: "db1", Text: "wsrep_reject_queries=ALL"}}, ends: true,
+	},
+	"two-writers":  {front: oneWriter(2), happens: []demo.Action{{Do: demo.Stop, Node: "db1"}, {Do: demo.Launch, Node: "db1"}}},
+	"no-node-left": {front: oneWriter(1), held: threeNodes, ends: true},
+	"held-out":     {front: oneWriter(2), held: []string{"db3"}, ends: true},
+	"drained":      {front: group.Balancing{Balancers: 1}, held: []string{"db3"}, ends: true},
+}
+
+func oneWriter(balancers int) group.Balancing {
+	return group.Balancing{Balancers: balancers, OneWriter: true, Pooled: true}
 }
 
 // withoutGalera restarts a node as a standalone server with the given gtid_binlog_state.
@@ -48,9 +64,7 @@ func withoutGalera(node, logged string) []demo.Action {
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do.
-var notSimulated = []string{
-	"certification-hung", "flow-control-standstill", "zombie", "misrouted", "two-writers", "no-node-left", "held-out", "drained",
-}
+var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie"}
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join("..", "..", "testdata", "findings.json"))
@@ -76,7 +90,7 @@ func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 
 // applyRemedy runs a finding's action and checks the effect on the cluster.
 func applyRemedy(t *testing.T, rule string, what *trouble) {
-	a := simulateAs(t, &Incident{Seed: 1}, what.flavour)
+	a := simulateWith(t, &Incident{Seed: 1}, demo.Options{Flavour: what.flavour, Balancing: what.front})
 	defer func() { _ = a.Close() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
@@ -87,6 +101,13 @@ func applyRemedy(t *testing.T, rule string, what *trouble) {
 	defer c.stop()
 	c.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks)
 	sleep(ctx, 5*time.Second)
+	for _, name := range what.held {
+		backends := slices.Clone(c.Runner.Latest().Balancers[0].Backends)
+		backends = slices.DeleteFunc(backends, func(b model.Backend) bool { return b.Name != name })
+		if err := a.site.Balancers[0].Apply(ctx, balancer.Drain, backends); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for _, act := range what.happens {
 		for err := a.Cluster.Do(act); err != nil; err = a.Cluster.Do(act) { // a server that starts is not ready at once
 			if sleep(ctx, time.Second); ctx.Err() != nil {
