@@ -17,6 +17,7 @@ import (
 // protocol. Every connection gets one answer.
 const (
 	maxConnections = 512
+	leastStay      = 250 * time.Millisecond
 	maxLine        = 1 << 10
 	maxRequest     = 16 << 10
 	requestTimeout = 2 * time.Second
@@ -32,13 +33,16 @@ type crowd struct {
 	conns list.List
 }
 
+type guest struct {
+	net.Conn
+	came time.Time
+}
+
 func (c *crowd) enter(conn net.Conn) (leave func()) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if c.conns.Len() >= maxConnections {
-		c.dropOldest()
+	place := c.admit(conn)
+	for ; place == nil; place = c.admit(conn) {
+		time.Sleep(time.Millisecond)
 	}
-	place := c.conns.PushBack(conn)
 	return func() {
 		_ = conn.Close()
 		c.mutex.Lock()
@@ -47,7 +51,20 @@ func (c *crowd) enter(conn net.Conn) (leave func()) {
 	}
 }
 
-func (c *crowd) dropOldest() { _ = c.conns.Remove(c.conns.Front()).(net.Conn).Close() }
+// admit returns nil while all places are held by newcomers: on a busy host, a burst may not have had its turn yet.
+func (c *crowd) admit(conn net.Conn) *list.Element {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.conns.Len() >= maxConnections {
+		if time.Since(c.conns.Front().Value.(guest).came) < leastStay {
+			return nil
+		}
+		c.dropOldest()
+	}
+	return c.conns.PushBack(guest{conn, time.Now()})
+}
+
+func (c *crowd) dropOldest() { _ = c.conns.Remove(c.conns.Front()).(guest).Close() }
 
 func (c *crowd) dropAll() {
 	c.mutex.Lock()
