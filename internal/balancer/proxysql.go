@@ -112,7 +112,7 @@ func statementError(text string) error {
 	switch {
 	case !fromAdmin:
 		return refusal("this is not ProxySQL's admin port (6032): it says " + text)
-	case strings.HasPrefix(reason, "no such table: runtime_"):
+	case reason == "no such table: runtime_checksums_values": // the first that is read
 		return &Error{Kind: model.FailAccess, Text: "a stats account cannot read ProxySQL's hostgroups: " + addAdminAccount}
 	case strings.Contains(reason, "readonly database"):
 		return &Error{Kind: model.FailAccess, Text: adminReadOnly}
