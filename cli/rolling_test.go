@@ -14,8 +14,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/demo/group"
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
@@ -71,6 +73,9 @@ func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o 
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, lb := range sim.Balancers() {
+		target.Balancers = append(target.Balancers, lb.Settings())
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	err = a.rollTarget(ctx, target, demoHosts(sim), o, audit)
@@ -102,6 +107,26 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		abort.abort = true
 		if _, err := runRollingRestart(t, sim, audit, abort); !errors.Is(err, errNothingToAbort) {
 			t.Error(err)
+		}
+	})
+}
+
+func TestARollingRestartShowsTheBalancersCommandsAndWhatItLeavesOut(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // two bubbles cannot share the record of diverged data
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 2, Balancing: group.Balancing{Balancers: 2, OneWriter: true, Pooled: true}})
+		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
+		text, err := runRollingRestart(t, sim, audit, rollingOptions{drain: time.Hour, dry: true})
+		words := strings.Join(strings.Fields(text), " ")
+		for _, command := range []string{"writes/db1 state drain", "shutdown sessions server reads/db2", "writes/db3 state ready"} {
+			if err != nil || strings.Count(words, command) != 2 {
+				t.Fatalf("%q is not there for both balancers: %v\n%s", command, err, text)
+			}
+		}
+		// The clients never leave, so it is interrupted while it waits for them.
+		text, err = runRollingRestart(t, sim, audit, rollingOptions{drain: time.Hour}, "shop")
+		if !errors.Is(err, walkthrough.ErrLeft) || !strings.Contains(text, "IS STILL OUT at lb1 and lb2") {
+			t.Errorf("%v\n%s", err, text)
 		}
 	})
 }

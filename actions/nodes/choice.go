@@ -83,5 +83,7 @@ func drainValue(s *model.Snapshot, n *model.Node) string {
 func planAfresh(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	subject := p.Subject.(*nodeSubject)
 	asked := drainState{order: subject.drain.order, resets: subject.drain.resets}
-	return planRow(s, session, &nodeSubject{row: subject.row, node: subject.node, value: subject.value, before: s.Node(subject.node), drain: asked})
+	return planRow(s, session, &nodeSubject{
+		row: subject.row, node: subject.node, value: subject.value, before: s.Node(subject.node), drain: asked,
+	})
 }

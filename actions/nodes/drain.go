@@ -82,7 +82,9 @@ func resets(l setting) func(*Case) bool {
 
 // sets reports whether the action changes a setting in this case, unless it has that value already.
 func (c *rowCase) sets(l setting) bool {
-	return slices.ContainsFunc(c.row.statements, func(t statementSpec) bool { return slices.Equal(t.setting.names, l.names) && t.applies(c.Case) })
+	return slices.ContainsFunc(c.row.statements, func(t statementSpec) bool {
+		return slices.Equal(t.setting.names, l.names) && t.applies(c.Case)
+	})
 }
 
 // describeDrain adds the preconditions and effects, which depend on what the balancers can do.
@@ -102,7 +104,8 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 	case maintenance:
 		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, read pxc_maint_mode and send it no new clients")
 	case desync:
-		p.Effects = append(p.Effects, "its state becomes Donor/Desynced: clustercheck, ProxySQL and MaxScale take it out, unless they allow donors",
+		p.Effects = append(p.Effects,
+			"its state becomes Donor/Desynced: clustercheck, ProxySQL and MaxScale take it out, unless they allow donors",
 			"it leaves flow control and may fall behind; a balancer may close the connections of a server that fails its check")
 	}
 	if rejects {

@@ -31,7 +31,10 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "Desync: SET GLOBAL wsrep_desync = ON"},
 		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "served as before", "wsrep_desync = OFF"},
 		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "clustercheck", "Undrain"},
-		{"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE", "send it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED"},
+		{
+			"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE",
+			"send it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED",
+		},
 		{
 			"drain-kill", "", percona, nil, actions.LevelNode,
 			"db1: SET GLOBAL pxc_maint_mode = MAINTENANCE; db1: SET GLOBAL wsrep_reject_queries = ALL_KILL", "rolled back", "Undrain",

@@ -341,10 +341,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	defer a.mutex.Unlock()
 	a.store(told)
 	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
-	if movesClients(*m.Order) {
-		a.choices.Tried = withEntry(a.choices.Tried, *m.Order, a.now())
-		maps.DeleteFunc(a.choices.Tried, func(o steps.Order, _ time.Time) bool { return o.Node == m.Order.Node && o != *m.Order })
-	}
+	a.noteTried(*m.Order)
 	if m.Order.Action == service.Stop {
 		a.choices.IgnoredStop = withEntry(a.choices.IgnoredStop, m.Order.Node, result.Stage == actions.NotYet)
 		a.choices.StoppedAt = withEntry(a.choices.StoppedAt, m.Order.Node, a.now())

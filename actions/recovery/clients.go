@@ -1,8 +1,10 @@
 package recovery
 
 import (
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
@@ -82,6 +84,14 @@ func worthAsking(p *actions.Plan) bool { return p.Refusal() == "" || len(p.Waive
 func (w *world) tried(o steps.Order) bool {
 	at, ok := w.Choices.Tried[o]
 	return ok && !w.Choices.StoppedAt[o.Node].After(at) && w.At.Sub(at) <= declarationTTL
+}
+
+// noteTried remembers a node's last step at the balancers.
+func (a *Assistant) noteTried(o steps.Order) {
+	if movesClients(o) {
+		a.choices.Tried = withEntry(a.choices.Tried, o, a.now())
+		maps.DeleteFunc(a.choices.Tried, func(other steps.Order, _ time.Time) bool { return other.Node == o.Node && other != o })
+	}
 }
 
 func (w *world) taken(n *node) []actions.Place { return traffic.Taken(w.History, part, n.Node) }
