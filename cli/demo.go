@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/spf13/cobra"
@@ -68,7 +67,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	}
 	sim, err := demo.Start(ctx, demo.Options{
 		Nodes: d.nodes, Scenario: d.scenario, Flavour: model.Flavour(d.flavour), Threads: d.threads,
-		Balancing: group.Balancing{Balancers: 1},
+		Balancing: demo.OneBalancer(),
 	})
 	if err != nil {
 		return err

@@ -14,6 +14,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+// OneBalancer is what galeratop demo has in front of its nodes. It allows donors, or else it would cut the clients whose
+// waits the scenarios with a desynced node are about.
+func OneBalancer() group.Balancing { return group.Balancing{Balancers: 1, AllowDonors: true} }
+
 // Balancers returns a new client for each simulated HAProxy, named lb1, lb2 and so on. They open no sockets.
 func (c *Cluster) Balancers() []balancer.Client {
 	c.mu.Lock()

@@ -95,17 +95,34 @@ func TestPooledClientsStayOnTheBackupUntilTheyAreCut(t *testing.T) {
 
 func TestHealthChecksFollowTheNodesAsClustercheckDoes(t *testing.T) {
 	withBalancer(t, demo.Options{}, func(b *balanced) {
-		b.happens(demo.Action{Do: demo.Desync, Node: "db1"})
+		b.happens(demo.Action{Do: demo.Desync, Node: "db3"})
+		b.after(3*time.Second, "active 12, active 12, down 0")
+	})
+	withBalancer(t, demo.Options{Balancing: demo.OneBalancer()}, func(b *balanced) {
+		b.happens(demo.Action{Do: demo.Partition, Nodes: []string{"db1"}})
+		b.happens(demo.Action{Do: demo.Desync, Node: "db3"})
 		b.happens(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_reject_queries=ALL_KILL"})
 		b.after(15*time.Second, "down 0, active 0, active 12")
 		if s := b.pool()[0]; !strings.Contains(s.Why, "503") || s.Check != model.CheckScript || s.Address != b.Addresses()[0] {
-			b.t.Errorf("the desynced node: %+v", s)
+			b.t.Errorf("the non-Primary node: %+v", s)
 		}
 		b.apply(balancer.Drain, 0)
-		b.happens(demo.Action{Do: demo.Resync, Node: "db1"})
+		b.happens(demo.Action{Do: demo.Heal})
 		b.after(0, "draining 0, active 0, active 12")
 		b.apply(balancer.Return, 0)
-		b.after(5*time.Second, "active 12, active 0, active 12")
+		b.after(20*time.Second, "active 12, active 0, active 12")
+	})
+}
+
+func TestTheScenarioOfTwoWritersHasTwoAndEndsByItself(t *testing.T) {
+	withBalancer(t, demo.Options{Scenario: "two-writers"}, func(b *balanced) {
+		b.Advance(30 * time.Second)
+		if pool := b.pool(); pool[0].Connections.V == 0 || pool[1].Connections.V == 0 || pool[2].Connections.V > 0 || !b.Unserved() {
+			b.t.Errorf("after the failback: %+v", pool)
+		}
+		if b.after(105*time.Second, "active 6, standby 0, standby 0"); b.Unserved() {
+			b.t.Error("the conflicts go on")
+		}
 	})
 }
 

@@ -68,6 +68,7 @@ func (o *Options) defaults() error {
 		o.Nodes = max(o.Nodes, s.minNodes())
 		o.Arbitrator = o.Arbitrator || s.Arbitrator
 		o.Balancers, o.OneWriter, o.Pooled = max(o.Balancers, s.Balancers), o.OneWriter || s.OneWriter, o.Pooled || s.Pooled
+		o.AllowDonors = o.AllowDonors || s.AllowDonors
 	}
 	o.Threads = cmp.Or(o.Threads, 40)
 	o.Flavour = cmp.Or(o.Flavour, group.MariaDB)

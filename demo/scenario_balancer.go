@@ -6,8 +6,8 @@ import "github.com/galeratop/galeratop/demo/group"
 var balancerScenarios = []Scenario{
 	{
 		Name: "two-writers", About: "after a failback, pooled connections stay on the backup: two nodes write the same rows",
-		Every: 150 * second, RestartAfter: 20 * second, Balancing: group.Balancing{Balancers: 2, OneWriter: true, Pooled: true},
-		Config: map[string]string{"wsrep_sst_donor": "db3,"}, // a donor fails its check, which would make a third writer
+		Every: 150 * second, RestartAfter: 20 * second,
+		Balancing: group.Balancing{Balancers: 2, OneWriter: true, Pooled: true, AllowDonors: true},
 		Steps: []Step{
 			{5 * second, Action{Do: Contend, Value: 0.12}, "a flash sale: its hot rows do no harm while one node takes all writes"},
 			{6 * second, Action{Do: Stop, Node: "db1"}, "db1: is restarted; the balancers turn to their backup, db2"},

@@ -4,10 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/diagnosis/routing"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -57,6 +62,34 @@ func TestRewindingShowsTheRoutesOfThatTime(t *testing.T) {
 	watch(t, behindHAProxy(5), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(6).Line("lb2").Has("no answer")
 		s.Press("[", "[", "[").Lacks("no answer").Has("lb1 lb2")
+	})
+}
+
+func TestTheDemosBalancerLeavesTheHeadlineToTheScenario(t *testing.T) {
+	t.Parallel()
+	for _, scenario := range []string{"calm", "crash", "hang", "partition", "sst", "backup-lock", "metadata-lock", "split-brain"} {
+		options := demo.Options{Scenario: scenario, Seed: actiontest.Seed(t), Threads: 4, Balancing: demo.OneBalancer()}
+		read, led := 0, []string(nil)
+		played(t, options, 70*time.Second, func(_ *demo.Cluster, s *model.Snapshot) {
+			if s.Balancers[0].Up() {
+				read++
+			}
+			if len(s.Findings) > 0 && slices.ContainsFunc(routing.Rules, func(r rule.Rule) bool { return r.ID == s.Findings[0].Rule }) {
+				led = append(led, s.Findings[0].Title)
+			}
+		})
+		const clearing = 3 // snapshots for which a finding may outlive its cause
+		if read < 60 || len(led) > clearing {
+			t.Errorf("%s: the balancer is in %d snapshots, and leads with %q", scenario, read, led)
+		}
+	}
+}
+
+func TestTwoWritersAreNamedAndEndedFromTheFirstScreen(t *testing.T) {
+	shoot(t, "", "two-writers", 80, 24, func(s *filmed) {
+		s.showsWithin(time.Minute, "Two writers", "old clients ▶ db2").Press("v", "a")
+		s.shows("Type db2").Press("db2", "Enter").showsWithin(time.Minute, "Finished").Press("Esc", "Esc")
+		s.showsWithin(time.Minute, "NOTICE", "writes ▶ db1 · reads ▶ db1 db3")
 	})
 }
 

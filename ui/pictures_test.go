@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/film"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -33,7 +32,7 @@ func shoot(t *testing.T, name, scenario string, width, height int, play func(*fi
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{
-			Portless: true, Scenario: scenario, Seed: 1, Balancing: group.Balancing{Balancers: 1},
+			Portless: true, Scenario: scenario, Seed: 1, Balancing: demo.OneBalancer(),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -155,7 +154,6 @@ func TestPicturesShowEveryPane(t *testing.T) {
 		{"pane-7-configuration", "drift", 40 * time.Second, []string{"7", "Down"}, "pc.ignore_sb"},
 		{"pane-8-events", "partition", 50 * time.Second, []string{"8"}, "PARTITION"},
 		{"pane-9-health", "drift", 40 * time.Second, []string{"9"}, "Selected"},
-		{"balancers", "two-writers", 30 * time.Second, nil, "old clients"},
 		{"recovery", "full-crash", 50 * time.Second, []string{"R", "Enter", "", "y"}, "show the plan"},
 	} {
 		shoot(t, p.name, p.scenario, 130, 34, func(s *filmed) {
@@ -170,4 +168,8 @@ func TestPicturesShowEveryPane(t *testing.T) {
 			s.sees(p.shows).keep(0, "")
 		})
 	}
+	shoot(t, "balancers", "two-writers", 160, 34, func(s *filmed) {
+		time.Sleep(50 * time.Second)
+		s.sees("old clients").keep(0, "")
+	})
 }

@@ -29,7 +29,9 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 		}
 		defer func() { _ = sim.Close() }()
 		noSuchHost := func(context.Context, string, string) ([]netip.Addr, error) { return nil, os.ErrNotExist }
-		feed := collector.New(collector.Options{Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: noSuchHost})
+		feed := collector.New(collector.Options{
+			Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: noSuchHost, Balancers: sim.Balancers(),
+		})
 		go feed.Run(ctx)
 		for snap := range feed.Snapshots() {
 			if ctx.Err() == nil {

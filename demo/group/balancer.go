@@ -17,6 +17,8 @@ type Balancing struct {
 	// Pooled clients keep their connections until those are cut. Others reconnect between transactions, and so leave a
 	// node that gets no new clients.
 	Pooled bool
+	// AllowDonors is clustercheck's available_when_donor: donors and desynced nodes pass the check.
+	AllowDonors bool
 }
 
 // Balancer is a simulated HAProxy.
@@ -105,12 +107,13 @@ func (e *Engine) enlist(n *Node) {
 
 // clustercheck passes a Synced node. It is blind to a split brain, to rejected queries and to queues.
 func (n *Node) clustercheck() Check {
+	available := n.State == model.StateSynced || (n.State == model.StateDonor && n.Engine.AllowDonors)
 	switch {
 	case n.SQLUnreachable:
 		return CheckUnanswered
 	case n.Hung:
 		return CheckHangs
-	case !n.Listening() || !n.Primary() || n.State != model.StateSynced:
+	case !n.Listening() || !n.Primary() || !available:
 		return CheckNotSynced
 	}
 	return CheckPassed
@@ -147,6 +150,9 @@ func (s *Server) check() {
 	}
 	if s.Up() != was {
 		s.Changed = s.Node.Engine.Now
+	}
+	if was && !s.Up() { // on-marked-down shutdown-sessions
+		s.Cut()
 	}
 }
 

@@ -17,7 +17,8 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "misrouted", Level: model.LevelCritical, Kind: model.KindFault, Clear: 3,
-		Source: "rancher-catalog#95; proxysql#974, #1605", Find: behind(findMisrouted), Causes: outages,
+		Source: "rancher-catalog#95; proxysql#974, #1605", Find: behind(findMisrouted),
+		Causes: rule.Causes{Group: outages.Group, Local: []string{"ddl-stall"}}, // ending that also ends the node's lag
 	},
 	{
 		// It stays as long as the conflicts do that it stands for.

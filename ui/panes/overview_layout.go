@@ -9,12 +9,14 @@ import (
 
 // Heights, in lines.
 const (
-	cardsFrom   = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
-	cardLines   = 6
-	queryLines  = 5 // the least for the lists of statements: headings and three rows
-	listLines   = 9 // charts leave them at least this
-	shortLines  = 3 // the least in which groups of short statements are worth listing
-	maxNodeRows = manyNodes + 1
+	cardsFrom    = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
+	cardLines    = 6
+	routeLines   = 3 // above the cards: writes, reads and one kind of trouble
+	summaryLines = 2 // the most for the balancers' routes on a low screen
+	queryLines   = 5 // the least for the lists of statements: headings and three rows
+	listLines    = 9 // charts leave them at least this
+	shortLines   = 3 // the least in which groups of short statements are worth listing
+	maxNodeRows  = manyNodes + 1
 )
 
 // View renders the topology, charts, nodes, running statements and events. The charts give way when the topology grows,
@@ -40,14 +42,14 @@ func (o *Overview) View(width, height int) []string {
 
 // topologyHeight returns the most lines that the topology may take.
 func (o *Overview) topologyHeight(height int) int {
-	routes := min(len(o.e.Snap.Balancers), 1)
+	balanced := min(len(o.e.Snap.Balancers), 1)
 	switch {
 	case !o.simple():
-		return max(1, height/3) + routes
+		return max(1, height/3) + balanced*summaryLines
 	case height >= cardsFrom:
-		return max(cardLines+2*routes, height/4)
+		return max(cardLines+balanced*routeLines, height/4)
 	}
-	return 1 + routes
+	return 1 + balanced*summaryLines
 }
 
 // simple reports whether one line can say what the topology is: all servers are in one Primary Component, and nothing is

@@ -50,9 +50,7 @@ func (p *Picture) Fit(e *console.Env, width, height int) []string {
 	if height <= 0 || width <= 0 || len(p.Groups)+len(p.Links) == 0 {
 		return nil
 	}
-	d := newPainter(e, p, width, View{})
-	room := d.routeRoom(height)
-	return d.routed(d.fit(height-room), room).Lines()
+	return newPainter(e, p, width, View{}).fitRouted(height)
 }
 
 // fit draws all but the routes.
@@ -114,7 +112,7 @@ func (p *Picture) Whole(e *console.Env, width, height int, v View) Drawing {
 	d := newPainter(e, p, width, v)
 	var all Drawing
 	for _, g := range []grid{{depth: max(d.depth(), d.mostMeters()), between: 1}, {depth: d.depth(), between: 1}, {depth: d.depth()}, {}} {
-		if all = d.routed(d.wired(d.shelves(g), 2*d.wireCount()), len(d.Routes)); all.Height() <= height {
+		if all = d.routed(d.wired(d.shelves(g), 2*d.wireCount())); all.Height() <= height {
 			break
 		}
 	}

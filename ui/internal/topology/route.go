@@ -114,33 +114,43 @@ func (c *carder) extend(r *Route, b *model.Backend) {
 	}
 }
 
-// judge raises the level of routes that end nowhere or at a node that fails its clients, and of writes that take different
-// routes or reach both sides of a split brain.
+// judge raises the level of routes that end nowhere, at a node that fails its clients or on both sides of a split brain, and
+// of writes that take different routes.
 func (c *carder) judge(routes []Route, groups []Group) {
-	writeRoutes, written := 0, map[string]bool{}
+	var written []Target
+	writeRoutes := 0
 	for _, r := range routes {
 		if r.Kind == Writes {
 			writeRoutes++
 		}
-		for _, to := range r.To {
-			written[to.ID] = written[to.ID] || r.Kind != Reads
-		}
-	}
-	sides := 0
-	for _, g := range groups {
-		if g.Split && slices.ContainsFunc(g.Component.Nodes, func(id string) bool { return written[id] }) {
-			sides++
+		if r.Kind != Reads {
+			written = append(written, r.To...)
 		}
 	}
 	for i := range routes {
-		switch r := &routes[i]; {
+		r, reached := &routes[i], written
+		if r.Kind == Reads {
+			reached = r.To
+		}
+		switch {
 		case r.Kind == Silent:
-		case len(r.To) == 0, slices.ContainsFunc(r.To, c.fails), r.Kind != Reads && sides > 1:
+		case len(r.To) == 0, slices.ContainsFunc(r.To, c.fails), sides(groups, reached) > 1:
 			r.Level = model.LevelCritical
 		case r.Kind == Writes && writeRoutes > 1:
 			r.Level = model.LevelWarning
 		}
 	}
+}
+
+// sides counts the Primary Components of a split brain that have one of the targets.
+func sides(groups []Group, targets []Target) (n int) {
+	for _, g := range groups {
+		member := func(to Target) bool { return slices.Contains(g.Component.Nodes, to.ID) }
+		if g.Split && g.Kind == Primary && slices.ContainsFunc(targets, member) {
+			n++
+		}
+	}
+	return n
 }
 
 // fails reports whether clients get nothing but errors there.

@@ -10,16 +10,17 @@ import (
 // mostRoutes is how many routes Fit draws in a line each.
 const mostRoutes = 5
 
-// routeRoom returns how many of height lines go to the routes: one each if cards and wires keep theirs, or one for all.
-func (d *painter) routeRoom(height int) int {
+// fitRouted draws the picture in at most height lines. The routes get one each if cards and wires keep theirs.
+func (d *painter) fitRouted(height int) []string {
 	boxes := frameLines(d.Groups) + 1 + usualDepth + min(d.wireCount(), 2)
 	switch {
 	case len(d.Routes) == 0 || height < 2:
-		return 0
+		return d.fit(height).Lines()
 	case len(d.Routes) > min(height-boxes, mostRoutes):
-		return 1
+		summary := d.routeSummary(height - 1)
+		return append(summary, d.fit(height-len(summary)).Lines()...)
 	}
-	return len(d.Routes)
+	return d.routed(d.fit(height - len(d.Routes))).Lines()
 }
 
 // pen has the strokes of a route. Writes are heavy.
@@ -87,13 +88,10 @@ func (s *Spot) topmost(spots []Spot) bool {
 // wordsBefore returns the cells for words on the left of a drop.
 func wordsBefore(column int) int { return column - 3 }
 
-// routed draws the routes above a drawing, in a line each or else all in one.
-func (d *painter) routed(below Drawing, room int) Drawing {
-	if room == 0 {
+// routed draws the routes above a drawing, in a line each.
+func (d *painter) routed(below Drawing) Drawing {
+	if len(d.Routes) == 0 {
 		return below
-	}
-	if room < len(d.Routes) {
-		return stacked(Drawing{Block: draw.Drawn(d.routeSummary())}, below)
 	}
 	var lines []string
 	var buses []bus
@@ -106,7 +104,7 @@ func (d *painter) routed(below Drawing, room int) Drawing {
 			lines = append(lines, words.put(d.Line(d.width).To(1)).String())
 		}
 	}
-	boxes, how := below.Lines(), inFull
+	how := inFull
 	for _, b := range buses {
 		for how < least && d.routeWords(b.Route, how).width() > wordsBefore(first) {
 			how++
@@ -114,12 +112,23 @@ func (d *painter) routed(below Drawing, room int) Drawing {
 	}
 	for i, b := range buses {
 		lines = append(lines, d.busLine(&b, buses[:i], d.routeWords(b.Route, how).put(d.Line(wordsBefore(first)+1).To(1))))
+	}
+	return stacked(Drawing{Block: draw.Drawn(lines...)}, d.withArrows(below, buses))
+}
+
+// withArrows ends the drops on the boxes' top edge. If a title is in the way of one, none gets an arrow: its card would seem
+// to be left out.
+func (d *painter) withArrows(boxes Drawing, buses []bus) Drawing {
+	lines := slices.Clone(boxes.Lines())
+	for _, b := range buses {
 		for _, x := range b.drops {
-			boxes[0] = d.plug(boxes[0], x, d.routeStyle(b.Route), d.G.Descending)
+			if !draw.HasAt(boxes.Lines()[0], x, d.G.Box[4]) {
+				return boxes
+			}
+			lines[0] = d.write(lines[0], x, text{{d.routeStyle(b.Route), d.G.Descending}})
 		}
 	}
-	below.Block = draw.Drawn(boxes...)
-	return stacked(Drawing{Block: draw.Drawn(lines...)}, below)
+	return Drawing{draw.Drawn(lines...), boxes.Spots}
 }
 
 // busLine draws a route from its words to its drops. Those of the earlier ones pass in front of it.

@@ -95,6 +95,10 @@ func TestRoutesSayWhereClientsGoAndHowBadThatIs(t *testing.T) {
 		"a failback":     {failback(), []string{writes, route(Lingering, warn, "lb1lb2", "db2"), reads}},
 		"no node":        {noNodeLeft(), []string{route(Writes, crit, "lb1"), route(Reads, crit, "lb1")}},
 		"both Primaries": {balancedSplit(), []string{route(Writes, crit, "lb1", "db1"), route(Writes, crit, "lb2", "db3")}},
+		"reads on both sides": {
+			behind(balancedSplit(), haproxy("lb1", "ass", "aaa")),
+			[]string{route(Writes, ok, "lb1", "db1"), route(Reads, crit, "lb1", "db1", "db2", "db3")},
+		},
 		"old clients that do not write": {
 			changed(failback(), func(s *model.Snapshot) { s.Nodes[1].Rates.Replicated = model.R(0) }), []string{writes, reads},
 		},
@@ -126,6 +130,21 @@ func TestRoutesSayWhereClientsGoAndHowBadThatIs(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestALowScreenNamesEveryBalancerAndEveryNodeThatTakesWrites(t *testing.T) {
+	s := failback()
+	s.Balancers = append(s.Balancers, haproxy("lb3", "xxa", ""), silentBalancer().Balancers[1])
+	for i := range s.Balancers {
+		s.Balancers[i].Name = fmt.Sprint("proxy-", i)
+	}
+	e := envOf(s)
+	lines := Of(e).Fit(e, 80, 3)
+	for _, name := range []string{"proxy-0", "proxy-1", "proxy-2", "proxy-3", "db1", "db2", "db3"} {
+		if len(lines) != 3 || !strings.Contains(lines[0]+lines[1], name) {
+			t.Fatalf("no %s in\n%s", name, strings.Join(lines, "\n"))
 		}
 	}
 }

@@ -120,21 +120,34 @@ func fitting(width int, say func(detail) text) (t text) {
 	return t
 }
 
-// routeSummary says all routes in one line, the worst first. Reads that are in order give way before names do.
-func (d *painter) routeSummary() string {
+// routeSummary says all routes in one line, the worst first. Reads that are in order give way before names do, and what is
+// left takes a second line rather than be cut.
+func (d *painter) routeSummary(mostLines int) []string {
 	routes := slices.Clone(d.Routes)
 	slices.SortStableFunc(routes, func(a, b Route) int { return cmp.Compare(b.Level, a.Level) })
-	urgent := slices.DeleteFunc(slices.Clone(routes), func(r Route) bool { return r.Kind == Reads && r.Level == model.LevelOK })
-	if len(urgent) == 0 {
-		urgent = routes
+	first := d.row(routes)
+	if first.width() < d.width || mostLines < 2 || len(routes) < 2 {
+		return []string{d.withReasons(first.put(d.Line(d.width).To(1))).String()}
 	}
-	t := fitting(d.width-1, func(how detail) text {
-		if all := d.inRow(routes, how); all.width() < d.width || how == inFull {
+	n := len(routes) - 1
+	for n > 1 && d.inRow(routes[:n], byNames).width() >= d.width {
+		n--
+	}
+	return []string{
+		d.row(routes[:n]).put(d.Line(d.width).To(1)).String(),
+		d.withReasons(d.row(routes[n:]).put(d.Line(d.width).To(1))).String(),
+	}
+}
+
+// row returns the longest form of some routes that fits a line, or else the shortest.
+func (d *painter) row(routes []Route) text {
+	urgent := slices.DeleteFunc(slices.Clone(routes), func(r Route) bool { return r.Kind == Reads && r.Level == model.LevelOK })
+	return fitting(d.width-1, func(how detail) text {
+		if all := d.inRow(routes, how); all.width() < d.width || how == inFull || len(urgent) == 0 {
 			return all
 		}
 		return d.inRow(urgent, how)
 	})
-	return d.withReasons(t.put(d.Line(d.width).To(1))).String()
 }
 
 // withReasons fills the rest of a line with why nodes are out that answer, since there may be no cards to say it.

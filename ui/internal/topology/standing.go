@@ -122,12 +122,12 @@ func (d *painter) gist(why string, cells int) string {
 
 // standing writes a standing at the right end of a line, in the longest form that fits.
 func (d *painter) standing(l *draw.Line, s *Standing) {
-	const shortestWhy = 12
+	const shortestWhy, shortestWord = 12, 9
 	room := l.Left() - 1 - draw.Cells(s.Word) - countCells
 	switch {
-	case s.Word == "" || room < -countCells:
+	case s.Word == "" || l.Left() <= min(draw.Cells(s.Word), shortestWord):
 	case room < 0:
-		l.Field(s.St, s.Word, l.Left(), true)
+		l.Fill("", " ", 1).Field(s.St, s.Word, l.Left(), true)
 	default:
 		why := ""
 		if s.Why != "" && room >= shortestWhy {
