@@ -425,6 +425,18 @@ func TestABalancerHasSomeSecondsToNotice(t *testing.T) {
 	}
 }
 
+func TestAFailoverAndItsFailbackAreNotTwoWriters(t *testing.T) {
+	d, second := NewDiagnosis(), 0
+	for _, servers := range []string{db1Writes, db2Writes, db1Writes, db1Writes, db1Writes} {
+		c := routingCase{balancers: both(byScript("lb1", servers))}
+		c.after(d, second, second+4)
+		second += 4
+	}
+	if i := slices.IndexFunc(d.events, func(e model.Event) bool { return e.Kind == model.EventFinding }); i >= 0 {
+		t.Error(d.events[i].Text)
+	}
+}
+
 func TestSettingsFromBeforeAnUndrainRaiseNoAlarm(t *testing.T) {
 	c := routingCase{balancers: both(byPort("lb1", db1Writes)), nodes: func(second int, a, b, c *model.Node) {
 		db1Rejects(second, a, b, c)
@@ -433,6 +445,17 @@ func TestSettingsFromBeforeAnUndrainRaiseNoAlarm(t *testing.T) {
 	s := c.after(NewDiagnosis(), 0, 10)
 	if findingOf(s, "misrouted") != nil || !s.Pending || s.Wanted[s.Nodes[0].ID]&model.SubjectVariables == 0 {
 		t.Errorf("%s, pending %v, wanted %v", ids(s), s.Pending, s.Wanted)
+	}
+}
+
+func TestAPoolForReadsIsBlamedOnlyForConflictsThatNoOtherExplains(t *testing.T) {
+	for writers, blamed := range map[string]bool{db1Writes: true, failback: false} {
+		reads := poolOf("ro", model.PoolReads, model.CheckScript, spread)
+		c := routingCase{balancers: both(haproxy("lb1", model.CheckScript, writers, reads...)), nodes: conflicting}
+		f := findingOf(c.after(Without("two-writers"), 0, 8), "conflicts")
+		if f == nil || strings.Contains(f.Title, "lb1") != blamed {
+			t.Errorf("%s: %+v", writers, f)
+		}
 	}
 }
 

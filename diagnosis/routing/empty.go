@@ -107,9 +107,6 @@ func (f *front) explainEmpty(x *model.Finding, empty routes) {
 		reason := phrase.Some(names) + " " + phrase.Agree(len(names), words.one, words.many)
 		if absence(why) == absentByCheck {
 			reason += out.quoteWhy()
-			if f.Active("logins-refused") {
-				reason += "; logins are refused, perhaps the check's"
-			}
 		}
 		reasons, x.Do = append(reasons, reason), append(x.Do, cmp.Or(words.do, failingCheckAdvice(out[0])))
 	}

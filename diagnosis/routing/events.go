@@ -9,67 +9,102 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// change is what has happened at one place. Its sentence is head, the places, and tail.
+type change struct {
+	level            model.Level
+	head, tail, node string
+}
+
+// changes collects where each change has happened: most do at all balancers and in all pools at once.
+type changes struct {
+	order  []change
+	places map[change][]string
+}
+
+func (c *changes) add(what change, place string) {
+	if what.head == "" {
+		return
+	}
+	if c.places == nil {
+		c.places = map[change][]string{}
+	}
+	if c.places[what] == nil {
+		c.order = append(c.order, what)
+	}
+	c.places[what] = append(c.places[what], place)
+}
+
 // Changes returns an event, whose text is a draft, for each change at the balancers between two snapshots.
 func Changes(before, now *model.Snapshot) (out []model.Event) {
+	var all changes
 	for i := range min(len(before.Balancers), len(now.Balancers)) {
 		old, b := &before.Balancers[i], &now.Balancers[i]
-		add := func(level model.Level, text string, nodes ...string) {
-			out = append(out, model.Event{
-				At: now.At, Kind: model.EventBalancer, Level: level, Text: b.Name + " " + text, Nodes: rule.KnownIDs(nodes...),
-			})
-		}
-		switch {
-		case old.Up() && !b.Up():
-			add(model.LevelWarning, "does not answer")
-		case b.Up() && !old.Up() && old.Link != model.LinkConnecting:
-			add(model.LevelOK, "answers")
-		}
+		all.add(linkChange(old, b), b.Name)
 		if !b.Up() || old.Asked.IsZero() {
 			continue
 		}
 		for k := range b.Backends {
-			if level, text := backendChange(now, old, &b.Backends[k]); text != "" {
-				add(level, text, b.Backends[k].Node)
+			if what := backendChange(now, old, &b.Backends[k]); what.head != "" {
+				all.add(what, b.Name+"/"+b.Backends[k].Pool)
 			}
 		}
-		if level, text := writerChange(now, old, b); text != "" {
-			add(level, text, b.Receivers(model.PoolWrites)...)
-		}
+		all.add(writerChange(now, old, b), b.Name)
+	}
+	for _, c := range all.order {
+		out = append(out, model.Event{
+			At: now.At, Kind: model.EventBalancer, Level: c.level, Nodes: rule.KnownIDs(c.node),
+			Text: c.head + " " + phrase.And(all.places[c]) + c.tail,
+		})
 	}
 	return out
 }
 
-// backendChange describes how a backend differs from the last reading, or returns "". A move between active and standby is
-// told as a change of the writer.
-func backendChange(s *model.Snapshot, old *model.Balancer, b *model.Backend) (model.Level, string) {
-	i := slices.IndexFunc(old.Backends, func(x model.Backend) bool { return x.Pool == b.Pool && x.Name == b.Name })
-	if i < 0 || old.Backends[i].State == b.State || (old.Backends[i].State.In() && b.State.In()) {
-		return model.LevelOK, ""
+func linkChange(old, b *model.Balancer) change {
+	switch {
+	case old.Up() && !b.Up():
+		return change{level: model.LevelWarning, head: "no answer from"}
+	case b.Up() && !old.Up() && old.Link != model.LinkConnecting:
+		return change{head: "an answer again from"}
 	}
-	text := "has " + serverName(s, b) + " as " + string(b.State) + " in pool " + b.Pool + ", was " + string(old.Backends[i].State)
-	if b.State.In() {
-		return model.LevelOK, text
-	}
-	if b.Why != "" {
-		text += ": " + mark.Message(b.Why)
-	}
-	return model.LevelNotice, text
+	return change{}
 }
 
-// writerChange describes a change of the server that gets new writers, or returns "". Where writes are spread, the backends'
-// own events tell.
-func writerChange(s *model.Snapshot, old, b *model.Balancer) (model.Level, string) {
-	was, is := writersOf(old), writersOf(b)
-	names := func(rs routes) []string { return serverNames(s, rs) }
-	// By the balancer's own names, because a backend may be matched to its node only later.
-	same := slices.EqualFunc(was, is, func(x, y route) bool { return x.Name == y.Name })
-	switch {
-	case same || (len(names(was)) > 1 && len(names(is)) > 1):
-		return model.LevelOK, ""
-	case len(is) == 0:
-		return model.LevelWarning, "has no node for writes, had " + phrase.Some(names(was))
+// backendChange describes how a backend differs from the last reading. A move between active and standby is told as a
+// change of the writer.
+func backendChange(s *model.Snapshot, old *model.Balancer, b *model.Backend) change {
+	i := slices.IndexFunc(old.Backends, func(x model.Backend) bool { return x.Pool == b.Pool && x.Name == b.Name })
+	if i < 0 || old.Backends[i].State == b.State || (old.Backends[i].State.In() && b.State.In()) {
+		return change{}
 	}
-	return model.LevelNotice, "sends writes to " + phrase.Some(names(is)) + ", was " + rule.OrNone(phrase.Some(names(was)))
+	if b.State.In() {
+		return change{head: serverName(s, b) + " is back at", node: b.Node}
+	}
+	c := change{level: model.LevelNotice, head: serverName(s, b) + " is " + string(b.State) + " at", node: b.Node}
+	if b.State == model.BackendMaintenance {
+		c.head = serverName(s, b) + " is in maintenance at"
+	}
+	if b.Why != "" {
+		c.tail = ": " + mark.Message(b.Why)
+	}
+	return c
+}
+
+// writerChange describes a change of the server that gets new writers. Where writes are spread, the backends' own events tell.
+func writerChange(s *model.Snapshot, old, b *model.Balancer) change {
+	was, is := writersOf(old), writersOf(b)
+	// By the balancer's own names, because a backend may be matched to its node only later.
+	if slices.EqualFunc(was, is, func(x, y route) bool { return x.Name == y.Name }) {
+		return change{}
+	}
+	former, present := serverNames(s, was), serverNames(s, is)
+	tail := ", was " + rule.OrNone(phrase.Some(former))
+	switch {
+	case len(present) == 0:
+		return change{level: model.LevelWarning, head: "no node gets writes at", tail: tail}
+	case len(former) > 1 && len(present) > 1:
+		return change{}
+	}
+	return change{level: model.LevelNotice, head: "writes go to " + phrase.Some(present) + " at", tail: tail, node: is[0].Node}
 }
 
 func writersOf(b *model.Balancer) (out routes) {

@@ -22,6 +22,10 @@ func Inform(v *rule.View, x *model.Finding) {
 		f.informOfClients(x)
 	case "conflicts":
 		f.informOfSpread(x)
+	case "logins-refused":
+		if failing := f.routesOf(x).where(route.failing); len(failing) > 0 {
+			x.Do = slices.Concat([]string{"The check of " + failing.places() + " fails there too: try its account first."}, x.Do)
+		}
 	case "deadlocks":
 		if v.Active("two-writers") {
 			x.Do = slices.Concat([]string{"End the two writers first: their conflicts give clients the same error 1213."}, x.Do)
@@ -60,8 +64,8 @@ func (f *front) informOfClients(x *model.Finding) {
 	}
 }
 
-// informOfSpread names the pools whose clients are on several nodes that write. If none is for writes, the application
-// writes through one for reads.
+// informOfSpread names the pools whose clients are on several nodes that write. If the pools for writes lead to only
+// one of those, the application writes through one for reads.
 func (f *front) informOfSpread(x *model.Finding) {
 	var spread routes
 	for _, p := range f.pools {
@@ -69,9 +73,10 @@ func (f *front) informOfSpread(x *model.Finding) {
 			spread = append(spread, writers...)
 		}
 	}
-	if spread.has(route.writes) {
+	if len(f.routes.where(route.writes).where(f.writing).nodes()) > 1 {
 		spread = spread.where(route.writes)
-	} else if len(spread) == 0 {
+	}
+	if len(spread) == 0 {
 		return
 	}
 	x.Title += "; pool " + spread[0].Pool + " of " + spread.places() + " spreads clients over " + phrase.Some(f.servers(spread))

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	handoverTime = 5 * time.Second // the old writer may finish its transactions
+	handoverTime = 6 * time.Second // the old writer may finish its transactions
 	stickyCrowd  = 4               // clients that are not all on one of several servers by chance
 )
 
@@ -51,7 +51,10 @@ func findTwoWriters(f *front) []model.Finding {
 	lost := f.addConflicts(&x)
 	// Clients of a drained writer are on their way out.
 	leaving := len(writers.where(func(r route) bool { return !r.ordered() }).nodes()) < 2
-	if (leaving && lost == "") || !f.lasts(rule.Spell{What: "two-writers"}, handoverTime, model.LevelWarning) {
+	// Each change of the writer has its own time: a failover and its failback may follow each other within seconds.
+	chosen := f.routes.where(func(r route) bool { return r.active() && r.writes() }).nodes()
+	spell := rule.Spell{What: "two-writers", About: strings.Join(chosen, " ")}
+	if (leaving && lost == "") || !f.lasts(spell, handoverTime, model.LevelWarning) {
 		return nil
 	}
 	if left := writers.where(func(r route) bool { return !r.active() && r.pool.routes.has(f.writesActively) }); len(left) > 0 {
