@@ -140,7 +140,11 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	judged := func() bool {
 		b := x.balancer(x.step.Balancer)
 		down := func(be model.Backend) bool { return be.Pool == backup.Pool && be.State == model.BackendDown }
-		return b.Up() && !slices.ContainsFunc(b.Of(x.Node), down)
+		// Where a check names the writer, as serve does, the node stays down in that role, and returns only as a spare.
+		spare := func(be model.Backend) bool {
+			return be.Pool == backup.Pool && be.Backup && be.State.In() && be.Check == model.CheckScript
+		}
+		return b.Up() && (!slices.ContainsFunc(b.Of(x.Node), down) || slices.ContainsFunc(b.Of(x.Node), spare))
 	}
 	x.say("waiting for the clients of " + backup.Name + " to leave")
 	rose, failed := x.await(ctx, x.changed.Add(riseTime), judged)
