@@ -95,15 +95,15 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	await(t, "clients", "db1", writers.nodes)
 
 	serve.wires[0].cut.Store(true)
-	await(t, "cut off from db1, the nodes", "db2 db3", p.up("nodes"))
+	await(t, "cut off from db1, the nodes", "db2 db3", p.up("readers"))
 	holds(t, "cut off from the writer, cut connections", "0", 10*time.Second, writers.cuts)
 	serve.wires[0].cut.Store(false)
-	await(t, "the nodes", all, p.up("nodes"))
+	await(t, "the nodes", all, p.up("readers"))
 
 	for _, w := range serve.wires {
 		w.cut.Store(true)
 	}
-	holds(t, "cut off from all, the nodes", all, 10*time.Second, p.up("nodes"))
+	holds(t, "cut off from all, the nodes", all, 10*time.Second, p.up("readers"))
 	await(t, "cut off from all, /health", "", p.up("galeratop"))
 	for _, w := range serve.wires {
 		w.cut.Store(false)
@@ -112,14 +112,14 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	serve.kill()
 	serve.password = "wrong"
 	serve.start()
-	holds(t, "with a wrong password, the nodes", all, 3*time.Second, p.up("nodes"))
+	holds(t, "with a wrong password, the nodes", all, 3*time.Second, p.up("readers"))
 	await(t, "with a wrong password, the nodes by HTTP", all, p.up("checked"))
 	serve.kill()
 	serve.password = "mon"
 	serve.start()
 
 	set(t, "wsrep_reject_queries=ALL", c.Node(3))
-	await(t, "the nodes", "db1 db2", p.up("nodes"))
+	await(t, "the nodes", "db1 db2", p.up("readers"))
 	serve.kill()
 	set(t, "wsrep_reject_queries=NONE", c.Node(3))
 	await(t, "with serve killed, the nodes by HTTP", "", p.up("checked"))
@@ -145,7 +145,7 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 	set(t, "wsrep_reject_queries=ALL", c.Node(1))
 	await(t, "clients after the failover", "db2, db2", written)
 	set(t, "wsrep_reject_queries=NONE", c.Node(1))
-	await(t, "the nodes", all, viaA.up("nodes"))
+	await(t, "the nodes", all, viaA.up("readers"))
 	holds(t, "after the return, the writers", "db2, db2", 7*time.Second, both)
 	late := startInstance(t, c)
 	holds(t, "the writer of an instance started later", "db2", time.Second, late.writer)
@@ -161,7 +161,7 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 	c.Node(2).Crash()
 	await(t, "clients after the crash", "db1, db1", written)
 	must(t, c.Node(2).Start(t.Context()))
-	await(t, "the nodes", all, viaA.up("nodes"))
+	await(t, "the nodes", all, viaA.up("readers"))
 	holds(t, "after the return, the writers", "db1, db1", 7*time.Second, both)
 
 	// Only one of them fails over, and each has clients.
@@ -180,12 +180,12 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 	await(t, "the writer", "db1", p.up("writer"))
 	writers := startClients(t, p.writes, 2)
 	statuses := func() string {
-		status := p.field("nodes", "status") // HAProxy ascribes every drain to the agent, if there is one
+		status := p.field("readers", "status") // HAProxy ascribes every drain to the agent, if there is one
 		return strings.ReplaceAll(status["db2"]+" "+status["db3"], " (agent)", "")
 	}
 
-	p.Do("set server nodes/db2 state drain")
-	p.Do("set server nodes/db3 state maint")
+	p.Do("set server readers/db2 state drain")
+	p.Do("set server readers/db3 state maint")
 	holds(t, "drain and maint", "DRAIN MAINT", 2*time.Second, statuses)
 	set(t, "wsrep_reject_queries=ALL", c.Node(2), c.Node(3))
 	await(t, "the nodes by HTTP", "db1", p.up("checked"))
@@ -199,20 +199,20 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 	await(t, "the node's own port", "db3", p.up("classic"))
 	await(t, "after the agent said down and up", "DRAIN MAINT", statuses)
 	holds(t, "after the agent said down and up", "DRAIN MAINT", 2*time.Second, statuses)
-	p.Do("set server nodes/db2 state ready; set server nodes/db3 state ready")
-	await(t, "the nodes", all, p.up("nodes"))
+	p.Do("set server readers/db2 state ready; set server readers/db3 state ready")
+	await(t, "the nodes", all, p.up("readers"))
 
 	backup, err := c.Node(3).DB().Conn(t.Context())
 	must(t, err)
 	_, err = backup.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
 	must(t, err)
-	await(t, "with db3 behind, the nodes", "db1 db2", p.up("nodes"))
+	await(t, "with db3 behind, the nodes", "db1 db2", p.up("readers"))
 	_, err = backup.ExecContext(t.Context(), "UNLOCK TABLES")
 	must(t, err)
 	must(t, backup.Close())
-	await(t, "after it caught up, the nodes", all, p.up("nodes"))
+	await(t, "after it caught up, the nodes", all, p.up("readers"))
 
-	p.Do("set server writer/db1 state maint; set server nodes/db1 state maint")
+	p.Do("set server writer/db1 state maint; set server readers/db1 state maint")
 	await(t, "with the writer in maintenance, clients", "db2", writers.nodes)
 	await(t, "the writer follows the clients", "db2", p.up("writer"))
 
