@@ -65,10 +65,11 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if err != nil {
 		return err
 	}
-	sim, err := demo.Start(ctx, demo.Options{
-		Nodes: d.nodes, Scenario: d.scenario, Flavour: model.Flavour(d.flavour), Threads: d.threads,
-		Balancing: demo.OneBalancer(),
-	})
+	o := demo.Options{Nodes: d.nodes, Scenario: d.scenario, Flavour: model.Flavour(d.flavour), Threads: d.threads}
+	if !d.serve { // other processes could not reach it
+		o.Balancing = demo.OneBalancer()
+	}
+	sim, err := demo.Start(ctx, o)
 	if err != nil {
 		return err
 	}

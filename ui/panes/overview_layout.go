@@ -45,7 +45,7 @@ func (o *Overview) topologyHeight(height int) int {
 	balanced := min(len(o.e.Snap.Balancers), 1)
 	switch {
 	case !o.simple():
-		return max(1, height/3) + balanced*summaryLines
+		return max(1, height/3) + balanced // a second line of routes is taken from the cards
 	case height >= cardsFrom:
 		return max(cardLines+balanced*routeLines, height/4)
 	}
