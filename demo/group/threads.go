@@ -107,8 +107,7 @@ func (l *threadList) refresh() {
 			l.rowWaiters++
 		}
 		free := t.hold != "" && (m.stall == "" || e.rng.Float64() < m.through)
-		called := m.crowded && !t.Running && t.User == clients[0].user && e.rng.IntN(4) == 0
-		called = called || (!t.Running && t.displaced() && e.rng.IntN(3) == 0) // an idle one too leaves within seconds
+		called := !t.Running && t.wakesEarly(m.crowded)
 		if t.Role != "" || (t.until > e.Now && !free && !called) {
 			continue
 		}
@@ -117,6 +116,12 @@ func (l *threadList) refresh() {
 			i--
 		}
 	}
+}
+
+// wakesEarly reports whether an idle client is called on: by a crowded application, or to leave for another node.
+func (t *Thread) wakesEarly(crowded bool) bool {
+	rng := t.Node.Engine.rng
+	return (crowded && t.User == clients[0].user && rng.IntN(4) == 0) || (t.displaced() && rng.IntN(3) == 0)
 }
 
 // drop ends a client's connection.
