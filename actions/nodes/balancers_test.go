@@ -216,6 +216,24 @@ func TestADrainIsTakenBackIfTheOtherNodesGoInTheSameInstant(t *testing.T) {
 	})
 }
 
+func TestWithoutBalancersADrainIsTakenBackToo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
+		p := ready(c, "db1", "drain", "")
+		tap := intercept(c, func(sql string) fault {
+			for _, name := range []string{"db2", "db3"} {
+				if sql == p.Steps[0].Text {
+					_ = sim.Do(demo.Action{Do: demo.Desync, Node: name})
+				}
+			}
+			return delivered
+		})
+		if result, _ := c.RunPlan(p); result.Code != "last-serving" || !strings.HasSuffix(tap.statements(), "wsrep_desync = OFF") {
+			t.Errorf("%+v after %q", result, tap.statements())
+		}
+	})
+}
+
 func TestTheBalancersAreReadAgainJustBeforeADrain(t *testing.T) {
 	for code, names := range map[string][]string{traffic.CodeLast: {"db2", "db3"}, actions.CodeChangedByOther: {"db1"}} {
 		behindSimulated(t, func(t *testing.T, c balancedConsole) {

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -21,8 +22,8 @@ var drainRows = []*nodeRow{
 		about: "has load balancers send its clients elsewhere; the node stays a member", level: actions.LevelNode, opposite: traffic.Undrain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "ALL", when: (*Case).rejectsAtOnce},
-			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance},
-			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync},
+			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance, isSignal: true},
+			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync, isSignal: true},
 		},
 		atBalancers: describeDrain, verify: verifyByValue, checkEffect: verifyDrained, rereadAll: true,
 	},
@@ -31,8 +32,8 @@ var drainRows = []*nodeRow{
 		about: "also closes their connections, and refuses those who come back", level: actions.LevelNode, opposite: traffic.Undrain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsAtOnce},
-			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance},
-			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync},
+			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance, isSignal: true},
+			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync, isSignal: true},
 			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsLast, needsNoSender: true},
 		},
 		atBalancers: describeDrain, verify: verifyByValue, checkEffect: verifyNoticed, rereadAll: true, verifyTimeout: 3 * traffic.DefaultWait,
@@ -136,6 +137,22 @@ func (c *rowCase) rejectEffects(signalled bool) []string {
 		when + " the server disconnects all its clients (" + Connections(c.node) + " now), and their open transactions are rolled back",
 		"clients that still reach it get error 1047 for every statement that touches data",
 	}
+}
+
+// keepLastNode takes a signal back if no other node is left. Of two people who drain in the same instant, at least one sees
+// the other's change afterwards.
+func keepLastNode(ctx context.Context, r *actions.Run, l *actions.Link, t *nodeTarget, sent actions.Outcome) actions.Outcome {
+	c, err := rereadCase(ctx, r, r.Plan.Subject.(*nodeSubject))
+	if err != nil || l.Session == nil {
+		return sent // the verification says so
+	}
+	rest := AnotherServes(c.Case)
+	if rest.Verdict == actions.Met {
+		return sent
+	}
+	back := l.Apply(ctx, actions.ApplyTimeout, t.spec.setting.set(c.node, t.was))
+	text := "meanwhile " + rest.Evidence + ", so it is taken back: " + back.Text
+	return actions.Outcome{Stage: actions.Wrong, Code: rest.Code, Text: text, Ran: append(sent.Ran, back.Ran...)}
 }
 
 func describeUndrain(c *rowCase, p *actions.Plan) {

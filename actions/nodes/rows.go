@@ -64,6 +64,8 @@ type statementSpec struct {
 	when func(*Case) bool
 	// needsNoSender holds the statement back while a load balancer may send the node clients.
 	needsNoSender bool
+	// isSignal marks the setting that makes health checks take the node out.
+	isSignal bool
 }
 
 // applies reports whether the statement is for this server and case.

@@ -34,7 +34,11 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if all := subject.targets[st.Target].script; len(all) > 0 {
 		return l.Script(ctx, limit, all)
 	}
-	return l.Apply(ctx, limit, st.Text)
+	out := l.Apply(ctx, limit, st.Text)
+	if t := &subject.targets[st.Target]; t.spec.isSignal && out.Stage == actions.Verifying && !subject.drain.urgent {
+		return keepLastNode(ctx, r, l, t, out)
+	}
+	return out
 }
 
 // recheck rereads the case and plans the remaining steps against it. It returns an outcome if they must not run.
