@@ -459,6 +459,15 @@ func TestAPoolForReadsIsBlamedOnlyForConflictsThatNoOtherExplains(t *testing.T) 
 	}
 }
 
+func TestNoAdviceReturnsANodeThatWouldHarmItsClients(t *testing.T) {
+	for name, nodes := range map[string]change{"split brain": db1Alone(model.Primary), "far behind": onDB1(desynced(9000))} {
+		c := routingCase{balancers: both(byScript("lb1", "db1 maintenance long, db2 active backup 20, db3 standby backup")), nodes: nodes}
+		if f := findingOf(c.after(NewDiagnosis(), 0, 5), "drained"); f == nil || f.Action != "" || f.Level != model.LevelNotice {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}
+
 func TestSilencedTwoWritersDoNotHideTheirConflicts(t *testing.T) {
 	c := routingCase{balancers: both(byPort("lb1", failback)), nodes: conflicting}
 	s := c.after(NewDiagnosis().Limited(model.Limits{"two-writers": {Reason: "intended"}}), 0, 12)

@@ -38,27 +38,37 @@ const (
 
 // ailmentOf returns the worst reason to keep clients from a member. A read-only node has one only for writers.
 func (f *front) ailmentOf(n *model.Node, writers bool) ailment {
-	s, setting := n.Status(), func(name string) string { value, _ := n.Running(name); return value }
-	galera := n.Up() && !n.WithoutGalera()
-	switch rejects := setting("wsrep_reject_queries"); {
+	if a := refusalOf(n); a.harm != harmNone {
+		return a
+	}
+	switch s := n.Status(); {
 	case f.gone(n):
 		return ailment{harmGone, "does not answer and is no longer a member", rule.Reported(n, "connection", string(n.Link))}
-	case galera && !s.InPrimary() && !n.AwaitsState():
-		return ailment{harmClosed, "is " + s.ClusterStatus, rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus)}
-	case galera && s.Ready == model.Off:
-		return ailment{harmClosed, "is not ready", rule.Reported(n, "wsrep_ready", "OFF")}
-	case galera && rejects != "" && !strings.EqualFold(rejects, "NONE"):
-		return ailment{harmRejects, "rejects queries", rule.Reported(n, "wsrep_reject_queries", rejects)}
 	case f.splitOff(n):
 		return ailment{harmSplit, "is on one side of a split brain", rule.Reported(n, "wsrep_incoming_addresses", s.IncomingAddrs)}
 	case writers && readOnly(n):
 		return ailment{harmReadOnly, "is read-only", rule.Reported(n, "read_only", "ON")}
-	case galera && f.farBehind(n):
+	case n.Up() && f.farBehind(n):
 		what := "is " + phrase.Int(s.RecvQueue.V) + " write-sets behind"
 		if s.State() == model.StateDonor {
 			what = "is desynced and " + phrase.Int(s.RecvQueue.V) + " write-sets behind"
 		}
 		return ailment{harmStale, what, rule.Reported(n, "wsrep_local_recv_queue", s.RecvQueue.Text())}
+	}
+	return ailment{}
+}
+
+// refusalOf returns why a node answers every query with an error.
+func refusalOf(n *model.Node) ailment {
+	rejects, _ := n.Running("wsrep_reject_queries")
+	switch s := n.Status(); {
+	case !n.Up() || n.WithoutGalera():
+	case !s.InPrimary() && !n.AwaitsState():
+		return ailment{harmClosed, "is " + s.ClusterStatus, rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus)}
+	case s.Ready == model.Off:
+		return ailment{harmClosed, "is not ready", rule.Reported(n, "wsrep_ready", "OFF")}
+	case rejects != "" && !strings.EqualFold(rejects, "NONE"):
+		return ailment{harmRejects, "rejects queries", rule.Reported(n, "wsrep_reject_queries", rejects)}
 	}
 	return ailment{}
 }

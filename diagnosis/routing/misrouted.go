@@ -51,7 +51,8 @@ func (f *front) unnoticed(n *model.Node, a ailment, used routes) bool {
 func misroutedLevel(a ailment, used routes) model.Level {
 	// A pool that spreads its clients may be for reading without saying so.
 	soleWriter := func(r route) bool { return r.active() && len(r.pool.routes.where(route.active)) == 1 }
-	switch used = used.where(route.inUse); {
+	used = used.where(route.inUse)
+	switch {
 	case len(used) == 0:
 		return model.LevelNotice
 	case a.harm == harmSplit:
