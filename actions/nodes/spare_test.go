@@ -20,7 +20,8 @@ func (w writerElsewhere) Read(ctx context.Context) (balancer.Reading, error) {
 	for i, b := range reading.Backends {
 		if b.Pool == "writes" && b.Name == "db1" && !b.State.Held() {
 			reading.Backends[i].State = model.BackendDown
-			b.Name, b.Backup, b.State, b.Check, b.Connections = "spare1", true, model.BackendStandby, model.CheckScript, model.N(0)
+			// The spare keeps the name, so that it is known to be the same node.
+			b.Backup, b.State, b.Check, b.Connections = true, model.BackendStandby, model.CheckScript, model.N(0)
 			reading.Backends = append(reading.Backends, b)
 			break
 		}
