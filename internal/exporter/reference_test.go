@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/internal/promise"
 )
 
 var update = flag.Bool("update", false, "write the manual's list of metrics anew")
@@ -105,4 +106,15 @@ func TestAlertsAndPanelsNameOnlyWhatExists(t *testing.T) {
 
 func isNoRule(id string) bool {
 	return !slices.ContainsFunc(diagnosis.Rules(), func(r rule.Rule) bool { return r.ID == id })
+}
+
+func TestPromisedMetrics(t *testing.T) {
+	var today []string
+	for _, f := range families() {
+		today = append(today, f.fullName())
+		for _, label := range f.labels {
+			today = append(today, f.fullName()+" "+label)
+		}
+	}
+	promise.Keep(t, "../../testdata/promises/metrics.txt", today)
 }
