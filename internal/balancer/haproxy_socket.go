@@ -200,16 +200,21 @@ func (s *session) answer() (string, error) {
 }
 
 // clientIn finds, in a dump of sessions, the client of the one whose connection to its server comes from seenAs.
-func clientIn(dump, seenAs string) (client string) {
+func clientIn(dump, seenAs string) string {
+	var client string
+	var found []string
 	for line := range strings.Lines(dump) {
 		switch {
 		case strings.HasPrefix(line, "0x"):
 			client = valueIn(line, " source=")
 		case strings.HasPrefix(line, "  backend=") && valueIn(line, " addr=") == seenAs && seenAs != "":
-			return model.Printable(client, maxName)
+			found = append(found, client)
 		}
 	}
-	return ""
+	if len(found) != 1 { // one port may lead to several servers
+		return ""
+	}
+	return model.Printable(found[0], maxName)
 }
 
 // valueIn returns what follows a key in a line, up to the next blank or comma.

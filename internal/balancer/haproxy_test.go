@@ -92,6 +92,13 @@ func TestANameCannotAddACommandForHAProxy(t *testing.T) {
 	}
 }
 
+func TestAPortThatLeadsToTwoServersNamesNoClient(t *testing.T) {
+	session := func(client string) string { return "0x1: source=" + client + "\n  backend=p (id=3) addr=lb:1\n" }
+	if one, two := clientIn(session("a:1"), "lb:1"), clientIn(session("a:1")+session("b:1"), "lb:1"); one != "a:1" || two != "" {
+		t.Errorf("%q of one session, %q of two", one, two)
+	}
+}
+
 func FuzzHAProxy(f *testing.F) {
 	f.Add("p,a,2,DOWN,1,0,tcp,,L7STS,503,h:1,p/a\n", "# be_name srv_id srv_addr srv_port\np 1 h 1\n")
 	f.Fuzz(func(t *testing.T, rows, other string) {
