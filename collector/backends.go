@@ -80,12 +80,31 @@ func (x *nodeIndex) match(all []model.Backend, s *balancer.Settings) (backends [
 	}
 	switch {
 	case slices.ContainsFunc(backends, func(b model.Backend) bool { return b.Node != "" }):
+		if s.Kind == model.BalancerHAProxy && !s.NamesPools() {
+			guessReaders(backends)
+		}
 		return backends, ""
 	case len(candidates) > 0:
 		return nil, model.Printable("no address in its pools is a node's; by their servers' names they may be "+
 			strings.Join(candidates, ", "), 200) + ": name the right ones under writes and reads in config.toml"
 	}
 	return nil, "none of its pools has a node of this cluster: is it this cluster's balancer?"
+}
+
+// guessReaders takes a pool of equals beside one with backups for what it usually is: the reads beside a single writer.
+func guessReaders(backends []model.Backend) {
+	backup := func(b model.Backend) bool { return b.Backup && b.Role == model.PoolWrites }
+	if !slices.ContainsFunc(backends, backup) {
+		return
+	}
+	for _, pool := range (&model.Balancer{Backends: backends}).Pools() {
+		if slices.ContainsFunc(pool, backup) {
+			continue
+		}
+		for i := range pool {
+			pool[i].Role = model.PoolReads
+		}
+	}
 }
 
 // assign returns a copy of a pool with its nodes, and whether it has any.

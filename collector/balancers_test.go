@@ -125,3 +125,20 @@ func TestOnlyAnAddressProvesThatAPoolLeadsToTheCluster(t *testing.T) {
 		})
 	}
 }
+
+func TestAPoolOfEqualsBesideOneWithBackupsIsForReadsUnlessItIsNamed(t *testing.T) {
+	backends := []model.Backend{
+		{Pool: "one", Role: model.PoolWrites, Address: "10.0.0.11:3306", Backup: true},
+		{Pool: "all", Role: model.PoolWrites, Address: "10.0.0.11:3306"},
+	}
+	for want, writes := range map[model.PoolRole][]string{model.PoolReads: nil, model.PoolWrites: {"one", "all"}} {
+		synctest.Test(t, func(t *testing.T) {
+			settings := balancer.Settings{Kind: model.BalancerHAProxy, Writes: writes}
+			after, stop := watchBehind(t, &fakeBalancer{backends: backends, settings: settings})
+			defer stop()
+			if got := after(10 * time.Second).Balancers[0].Backends; got[0].Role != model.PoolWrites || got[1].Role != want {
+				t.Errorf("with writes = %q: %+v", writes, got)
+			}
+		})
+	}
+}

@@ -373,8 +373,8 @@ func TestOrdinarySetupsOfBalancersAreNoFinding(t *testing.T) {
 			balancers: both(haproxy("lb1", model.CheckScript, db1Writes, reads(model.PoolReads, "db1 down, db2 active, db4 active")...)),
 		},
 		{
-			name: "a pool for reads that does not say so", replica: true,
-			balancers: both(haproxy("lb1", model.CheckScript, db1Writes, reads(model.PoolWrites, "db2 active, db4 active 4")...)),
+			name: "a pool for reads with a replica and without the writer", replica: true,
+			balancers: both(haproxy("lb1", model.CheckScript, db1Writes, reads(model.PoolReads, "db2 active, db4 active 4")...)),
 		},
 		{
 			name:      "a writer for each application",

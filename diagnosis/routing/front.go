@@ -21,7 +21,7 @@ type front struct {
 // pool is one pool of one balancer.
 type pool struct {
 	balancer *model.Balancer
-	writes   bool // false if it is for reading, or looks so
+	writes   bool
 	routes   routes
 	// passive is true if its balancer has no clients while another has, like the peer that does not hold the virtual address.
 	passive bool
@@ -54,21 +54,13 @@ func frontOf(v *rule.View) *front {
 
 func poolsOf(b *model.Balancer) (out []*pool) {
 	for _, backends := range b.Pools() {
-		p := &pool{balancer: b, writes: forWrites(b, backends)}
+		p := &pool{balancer: b, writes: backends[0].Role == model.PoolWrites}
 		for i := range backends {
 			p.routes = append(p.routes, route{&backends[i], p})
 		}
 		out = append(out, p)
 	}
 	return out
-}
-
-// forWrites reports whether a pool is for writes. HAProxy cannot tell, but a pool of equals beside one with backups is
-// the usual way to spread reads beside a single writer.
-func forWrites(b *model.Balancer, backends []model.Backend) bool {
-	backup := func(x model.Backend) bool { return x.Backup && x.Role == model.PoolWrites }
-	guessed := b.Kind == model.BalancerHAProxy && !slices.ContainsFunc(backends, backup) && slices.ContainsFunc(b.Backends, backup)
-	return backends[0].Role == model.PoolWrites && !guessed
 }
 
 // lasts reports whether a condition has held for some time. Until then, a one-shot command waits for it.
