@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -54,12 +55,14 @@ type table struct {
 	names   names
 	nodes   map[string]*answer // by node ID
 	writers map[string]*answer
-	sighted bool // no node passes on a guess
+	// sighted is false if nodes pass on a guess and no Primary Component is in sight. One that is kept out must count as in
+	// sight, or a balancer's last resort would send the clients there.
+	sighted bool
 	metrics func() *answer
 }
 
 func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now time.Time) *table {
-	t := &table{names: known, nodes: map[string]*answer{}, writers: map[string]*answer{}, sighted: len(nodes) > 0}
+	t := &table{names: known, nodes: map[string]*answer{}, writers: map[string]*answer{}}
 	for _, n := range nodes {
 		reason := reasonOf(n)
 		t.nodes[n.ID] = passOrFail(n.passes, reason)
@@ -71,8 +74,9 @@ func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now ti
 		default:
 			t.writers[n.ID] = t.nodes[n.ID]
 		}
-		t.sighted = t.sighted && (!n.passes || n.state.rank < unseen)
 	}
+	guessed := slices.ContainsFunc(nodes, func(n *node) bool { return n.passes && n.state.rank >= unseen })
+	t.sighted = len(nodes) > 0 && (!guessed || slices.ContainsFunc(nodes, func(n *node) bool { return n.side != nil }))
 	t.metrics = sync.OnceValue(func() *answer {
 		var text bytes.Buffer
 		_ = exporter.Write(&text, s, now) // a buffer takes everything
@@ -103,7 +107,7 @@ func (t *table) find(path string) (a *answer, unknown string) {
 	case path == "/health" && t.sighted:
 		return passOrFail(true, "galeratop sees the cluster"), ""
 	case path == "/health":
-		return passOrFail(false, "galeratop sees no node that could serve, and guesses"), ""
+		return passOrFail(false, "galeratop sees no Primary Component, and guesses"), ""
 	case name == "" || (kind != "node" && kind != "writer"):
 		return answerOf(http.StatusNotFound, "ask for /node/NAME, /writer/NAME, /health or /metrics"), ""
 	case id == "":

@@ -129,7 +129,8 @@ func startInstance(t *testing.T, c *cluster.Cluster, flags ...string) *instance 
 		w := startWire(t, address)
 		i.wires, routes = append(i.wires, w), append(routes, fmt.Sprintf("%q = %q", address, w.address))
 	}
-	config := fmt.Sprintf("[clusters.lab]\nseeds = [%q]\nuser = \"mon\"\naddress_map = { %s }\n", c.Node(1).Address, strings.Join(routes, ", "))
+	const form = "[clusters.lab]\nseeds = [%q]\nuser = \"mon\"\naddress_map = { %s }\n"
+	config := fmt.Sprintf(form, c.Node(1).Address, strings.Join(routes, ", "))
 	must(t, os.WriteFile(filepath.Join(i.home, "config.toml"), []byte(config), 0o600))
 	t.Cleanup(func() {
 		i.kill()

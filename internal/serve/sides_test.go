@@ -99,6 +99,9 @@ func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
 	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
 	w.pass(20, v)
 	v.expect(t, "db2 db3")
+	if !tableOf(v.snapshot, nil, v.nodes, v.chosen, w.now).sighted {
+		t.Error("/health fails, so a balancer's last resort would use the minority")
+	}
 	v.broken["db1"] = model.FailTimeout
 	w.pass(20, v)
 	v.expect(t, "db2 db3")
