@@ -210,8 +210,8 @@ func startFrontLab(t *testing.T) *frontLab {
 	for i, name := range []string{"lb1", "lb2"} {
 		l.bind[i] = haproxy.FreeAddress(t)
 		l.lb[i] = haproxy.Start(t, name, l.pool(i, byPort, "db1"))
-		text += l.lb[i].TOML("shop")
 	}
+	text += l.lb[0].TOML("shop") + l.lb[1].TOML("shop")
 	l.config = filepath.Join(t.TempDir(), "config.toml")
 	must(t, os.WriteFile(l.config, []byte(text), 0o600))
 	return l
@@ -240,15 +240,16 @@ func (l *frontLab) pool(lb int, script bool, servers ...string) string {
 	if script {
 		text += "  option httpchk\n"
 	}
-	for _, server := range servers {
+	lines := make([]string, len(servers))
+	for at, server := range servers {
 		name, options, _ := strings.Cut(server, " ")
 		i := slices.IndexFunc(l.cluster.Nodes(), func(n *cluster.Node) bool { return n.Name == name })
 		if script {
 			options += " addr 127.0.0.1 port " + l.checks[i]
 		}
-		text += "  server " + name + " " + l.cluster.Node(i+1).Address + " " + options + "\n"
+		lines[at] = "  server " + name + " " + l.cluster.Node(i+1).Address + " " + options + "\n"
 	}
-	return text
+	return text + strings.Join(lines, "")
 }
 
 // balance starts both balancers afresh, for this stage.

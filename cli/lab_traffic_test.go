@@ -173,7 +173,7 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	o := rollingOptions{drain: 5 * time.Second, settle: 3 * time.Second}
-	if err := a.rollTarget(ctx, labTargetWith(t, a, c, more), labHosts(c), o, actiontest.TempAudit(t)); err != nil {
+	if err := a.rollTarget(ctx, labTarget(t, a, c, more), labHosts(c), o, actiontest.TempAudit(t)); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

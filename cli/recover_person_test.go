@@ -109,7 +109,7 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 	defer cancel()
 	a := &app{streams: streams{in: in, out: p, err: io.Discard}}
 	audit := &actions.Audit{Path: filepath.Join(c.Dir, "state", "audit.jsonl")}
-	err := a.recoverTarget(ctx, labTargetWith(t, a, c, p.more), labHosts(c), o, audit)
+	err := a.recoverTarget(ctx, labTarget(t, a, c, p.more), labHosts(c), o, audit)
 	_ = in.Close()
 	_ = types.Close()
 	close(p.answers)
@@ -118,12 +118,7 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 }
 
 // labTarget is a configured cluster, as in a configuration file.
-func labTarget(t *testing.T, a *app, c *cluster.Cluster) *config.Target {
-	t.Helper()
-	return labTargetWith(t, a, c, "")
-}
-
-func labTargetWith(t *testing.T, a *app, c *cluster.Cluster, more string) *config.Target {
+func labTarget(t *testing.T, a *app, c *cluster.Cluster, more string) *config.Target {
 	t.Helper()
 	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
 	path := file(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)

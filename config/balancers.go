@@ -85,10 +85,18 @@ func (b *balancerConfig) check(where string) error {
 	if err != nil {
 		return &Error{Where: where, What: "address " + err.Error()}
 	}
-	isSocket, hasPassword := b.kind() == model.BalancerHAProxy && !isURL(address), b.Password != nil || b.PasswordCommand != nil
 	switch {
 	case b.Name != model.Printable(b.Name, 40):
 		return &Error{Where: where, What: "name must be at most 40 printable characters"}
+	case slices.ContainsFunc(b.Writes, func(pool string) bool { return slices.Contains(b.Reads, pool) }):
+		return &Error{Where: where, What: "names a pool in both writes and reads", Hint: "one that takes writes belongs in writes only"}
+	}
+	return b.checkLogin(where, address)
+}
+
+func (b *balancerConfig) checkLogin(where, address string) error {
+	isSocket, hasPassword := b.kind() == model.BalancerHAProxy && !isURL(address), b.Password != nil || b.PasswordCommand != nil
+	switch {
 	case isSocket && (b.User != "" || b.SSLMode != "" || b.SSLCA != ""):
 		return &Error{Where: where, What: "HAProxy's socket has neither accounts nor TLS", Hint: "for its stats page, give a URL as the address"}
 	case b.User == "" && (hasPassword || b.kind() != model.BalancerHAProxy):
@@ -97,8 +105,6 @@ func (b *balancerConfig) check(where string) error {
 		return &Error{Where: where, What: fmt.Sprintf("ssl_mode = %q", b.SSLMode), Hint: phrase.Hint(strings.ToUpper(b.SSLMode), sslModes)}
 	case strings.HasPrefix(address, "http://") && (b.SSLMode != "" || b.SSLCA != ""):
 		return &Error{Where: where, What: "has TLS settings, but an address that is not encrypted", Hint: "begin it with https://"}
-	case slices.ContainsFunc(b.Writes, func(pool string) bool { return slices.Contains(b.Reads, pool) }):
-		return &Error{Where: where, What: "names a pool in both writes and reads", Hint: "one that takes writes belongs in writes only"}
 	}
 	return nil
 }

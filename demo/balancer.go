@@ -22,7 +22,7 @@ func OneBalancer() group.Balancing { return group.Balancing{Balancers: 1, AllowD
 func (c *Cluster) Balancers() []balancer.Client {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var clients []balancer.Client
+	clients := make([]balancer.Client, 0, len(c.engine.Proxies))
 	for _, b := range c.engine.Proxies {
 		s := &balancer.Settings{
 			Name: b.Name, Kind: model.BalancerHAProxy, Address: b.IP + ":9999", Password: func() string { return "" },

@@ -63,7 +63,8 @@ const (
 // up from Rise on.
 const (
 	checkEvery = time.Second
-	Rise, Fall = 2, 2
+	Rise       = 2
+	Fall       = 2
 	FullHealth = Rise + Fall - 1
 )
 

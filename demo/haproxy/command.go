@@ -1,22 +1,22 @@
 package haproxy
 
 import (
+	"bytes"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/galeratop/galeratop/demo/group"
 )
 
 // Answer runs a line of commands, and ends the output of each with an empty line.
-func Answer(w io.Writer, b *group.Balancer, line string) {
+func Answer(w *bytes.Buffer, b *group.Balancer, line string) {
 	for command := range strings.SplitSeq(line, ";") {
 		run(w, b, strings.Fields(command))
 		fmt.Fprintln(w)
 	}
 }
 
-func run(w io.Writer, b *group.Balancer, words []string) {
+func run(w *bytes.Buffer, b *group.Balancer, words []string) {
 	command := strings.Join(words, " ") + " "
 	is := func(prefix string) bool { return strings.HasPrefix(command, prefix+" ") }
 	switch {
@@ -39,7 +39,7 @@ func run(w io.Writer, b *group.Balancer, words []string) {
 }
 
 // onServer finds BACKEND/SERVER.
-func onServer(w io.Writer, b *group.Balancer, path string, do func(*group.Server)) {
+func onServer(w *bytes.Buffer, b *group.Balancer, path string, do func(*group.Server)) {
 	pool, name, _ := strings.Cut(path, "/")
 	missing := "No such backend."
 	for _, p := range b.Pools {
@@ -57,7 +57,7 @@ func onServer(w io.Writer, b *group.Balancer, path string, do func(*group.Server
 	fmt.Fprintln(w, missing)
 }
 
-func setState(w io.Writer, s *group.Server, o group.Order) {
+func setState(w *bytes.Buffer, s *group.Server, o group.Order) {
 	if o != group.OrderReady && o != group.OrderDrain && o != group.OrderMaint {
 		fmt.Fprintln(w, "'set server <srv> state' expects 'ready', 'drain' and 'maint'.")
 		return

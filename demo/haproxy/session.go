@@ -1,14 +1,14 @@
 package haproxy
 
 import (
+	"bytes"
 	"fmt"
-	"io"
 
 	"github.com/galeratop/galeratop/demo/group"
 )
 
 // sessions lists the clients, each with both ends of both its connections.
-func sessions(w io.Writer, b *group.Balancer) {
+func sessions(w *bytes.Buffer, b *group.Balancer) {
 	for i, p := range b.Pools {
 		for j, s := range p.Servers {
 			now := s.Node.Engine.Clock().Format("02/Jan/2006:15:04:05.000000")

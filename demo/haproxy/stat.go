@@ -1,8 +1,8 @@
 package haproxy
 
 import (
+	"bytes"
 	"fmt"
-	"io"
 	"net"
 
 	"github.com/galeratop/galeratop/demo/group"
@@ -20,7 +20,7 @@ var results = [...]result{
 
 // stat lists the servers. Readers must find the columns by name, so those that the simulation has no values for are left
 // out.
-func stat(w io.Writer, b *group.Balancer) {
+func stat(w *bytes.Buffer, b *group.Balancer) {
 	fmt.Fprintln(w, "# pxname,svname,scur,status,weight,act,bck,lastchg,iid,sid,type,check_status,check_code,last_chk,last_agt,"+
 		"agent_status,check_desc,addr,mode,")
 	for i, p := range b.Pools {
@@ -59,7 +59,7 @@ func status(s *group.Server) string {
 	return up
 }
 
-func serversState(w io.Writer, b *group.Balancer) {
+func serversState(w *bytes.Buffer, b *group.Balancer) {
 	const running, checked = 2, 6
 	adminStates := map[group.Order]int{group.OrderMaint: 1, group.OrderDrain: 8}
 	fmt.Fprintln(w, "1\n# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight "+

@@ -167,11 +167,7 @@ func FuzzMaxScale(f *testing.F) {
 		`"relationships":{"servers":{"data":[{"id":"a\u001b"}]},"monitors":{"data":[{"id":"m"}]}}}]}`)
 	f.Fuzz(func(t *testing.T, body string) {
 		reading, err := answering(t, http.StatusOK, body).Read(t.Context())
-		text := fmt.Sprint(err)
-		for _, b := range reading.Backends {
-			text += b.Pool + b.Name + b.Address + b.Why
-		}
-		if model.Printable(text, 0) != text {
+		if text := fmt.Sprint(reading.Backends, err); model.Printable(text, 0) != text {
 			t.Errorf("%q", text)
 		}
 	})

@@ -127,7 +127,9 @@ func TestARollingRestartReturnsOnlyWhatItTookOut(t *testing.T) {
 	behindBalancers(t, func(t *testing.T, f *fronted) {
 		actiontest.Must(t, f.Balancers()[1].Apply(f.ctx, balancer.Cut, []model.Backend{{Pool: "writes", Name: "db3"}}))
 		f.roll(func(action, node string) {
-			if held := f.held(); action != "undrain" && !(strings.Contains(held, "lb1/"+node) && strings.Contains(held, "lb2/"+node)) {
+			held := f.held()
+			outAtBoth := strings.Contains(held, "lb1/"+node) && strings.Contains(held, "lb2/"+node)
+			if action != "undrain" && !outAtBoth {
 				t.Errorf("after %q, out are only %q", f.did, held)
 			}
 			if action == service.Stop && node == "db2" {

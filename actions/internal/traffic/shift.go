@@ -115,7 +115,7 @@ func (sh *Shift) add(b *model.Balancer, st *Step, changes ...balancer.Change) {
 }
 
 func commands(kind model.BalancerKind, backends []model.Backend, changes ...balancer.Change) string {
-	var all []string
+	all := make([]string, 0, len(changes))
 	for _, change := range changes {
 		all = append(all, balancer.Commands(kind, change, backends)...)
 	}

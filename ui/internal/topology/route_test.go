@@ -119,14 +119,14 @@ func TestRoutesSayWhereClientsGoAndHowBadThatIs(t *testing.T) {
 	} {
 		var got []string
 		for _, r := range Of(envOf(c.snap)).Routes {
-			from, to := "", []string(nil)
+			var from, to []string
 			for _, b := range r.From {
-				from += b.Name
+				from = append(from, b.Name)
 			}
 			for _, target := range r.To {
 				to = append(to, target.Name)
 			}
-			got = append(got, route(r.Kind, r.Level, from, to...))
+			got = append(got, route(r.Kind, r.Level, strings.Join(from, ""), to...))
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

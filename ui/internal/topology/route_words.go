@@ -54,7 +54,7 @@ func (d *painter) routeStyle(r *Route) draw.Style {
 
 // origin names the balancers of a route.
 func (d *painter) origin(r *Route, how detail) text {
-	var names, programs []string
+	names, programs := make([]string, 0, len(r.From)), []string(nil)
 	for _, b := range r.From {
 		names = append(names, b.Name)
 		if !slices.Contains(programs, b.Kind.Name()) {
