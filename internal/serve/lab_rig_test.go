@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -151,7 +152,7 @@ func (i *instance) start() {
 	i.process.Env = []string{"GALERATOP_TEST_RUN=1", "HOME=" + i.home, "MYSQL_PWD=" + i.password}
 	i.process.Stdout, i.process.Stderr = log, log
 	must(i.t, i.process.Start())
-	await(i.t, "serve has started", "true", func() string { return fmt.Sprint(i.status("/health") != 0) })
+	await(i.t, "serve has started", "true", func() string { return strconv.FormatBool(i.status("/health") != 0) })
 }
 
 func (i *instance) kill() {
@@ -295,5 +296,5 @@ func (c *clients) nodes() string {
 func (c *clients) cuts() string {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return fmt.Sprint(c.breaks)
+	return strconv.Itoa(c.breaks)
 }
