@@ -68,7 +68,10 @@ linters:
         derived:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
-          allow: [github.com/galeratop/galeratop/model, github.com/galeratop/galeratop/phrase]
+          allow:
+            - github.com/galeratop/galeratop/internal/lazy
+            - github.com/galeratop/galeratop/model
+            - github.com/galeratop/galeratop/phrase
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: it looks at the model and nothing else }
             - { pkg: os, desc: the collector reads servers }
@@ -117,6 +120,7 @@ linters:
           list-mode: lax
           files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
             - github.com/galeratop/galeratop/sqltext

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
-	"regexp"
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,7 +49,7 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 		}
 		return
 	}
-	if !hostName.MatchString(r.Host) || isServerLocal(r.Host, by.address) || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
+	if !hostName().MatchString(r.Host) || isServerLocal(r.Host, by.address) || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
 		return
 	}
 	if n := a.addReplica(address, by.id); n != nil {
@@ -74,7 +74,7 @@ func (a *assembler) addReplica(address, fedBy string) *node {
 }
 
 // hostName matches a plausible host name or IP address.
-var hostName = regexp.MustCompile(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
+var hostName = lazy.Regexp(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
 
 // replica returns the node that matches a registration, or nil.
 func (ns nodes) replica(r *model.Registered) *node {

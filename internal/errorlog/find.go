@@ -1,9 +1,10 @@
 package errorlog
 
 import (
-	"regexp"
 	"strings"
 	"sync"
+
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // finder looks for all messages and traces in one pass over a line, by their first four bytes. Looking for each in turn
@@ -114,7 +115,7 @@ func Filter() string {
 
 // quoteERE quotes with brackets, since greps and awks disagree about backslashes.
 func quoteERE(words string) string {
-	return specialInERE.ReplaceAllString(words, "[$0]")
+	return specialInERE().ReplaceAllString(words, "[$0]")
 }
 
-var specialInERE = regexp.MustCompile(`[.*+?(){}|$[]`)
+var specialInERE = lazy.Regexp(`[.*+?(){}|$[]`)
