@@ -210,6 +210,7 @@ linters:
           files: ["**/demo/group/*.go", "**/demo/protocol/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/demo/protocol
+            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: the simulated group stands below all that speaks for it }
@@ -219,6 +220,7 @@ linters:
           allow:
             - github.com/galeratop/galeratop/demo/group
             - github.com/galeratop/galeratop/demo/protocol
+            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: a simulator that shares code with what asks it proves nothing }

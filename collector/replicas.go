@@ -49,7 +49,8 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 		}
 		return
 	}
-	if !hostName().MatchString(r.Host) || isServerLocal(r.Host, by.address) || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
+	unreachable := !hostName().MatchString(r.Host) || isServerLocal(r.Host, by.address)
+	if unreachable || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
 		return
 	}
 	if n := a.addReplica(address, by.id); n != nil {

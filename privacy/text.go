@@ -9,7 +9,8 @@ import (
 )
 
 // statementStart matches the start of a statement embedded in a sentence.
-var statementStart = lazy.Regexp(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|alter\s|create\s|drop\s|call\s|` +
+var statementStart = lazy.Regexp(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|` +
+	`alter\s|create\s|drop\s|call\s|` +
 	`with\s+\S+\s+as|load\s+data|set\s+@?\S+\s*=|execute\s|prepare\s|grant\s|revoke\s|kill\s+(?:query\s|connection\s)?\d|do\s+\S+\(|values\s*\(|xa\s|handler\s|explain\s|get_lock\()|/\*`)
 
 // quotedAccount matches 'user'@'host' in server messages, even for accounts not seen before.
@@ -20,11 +21,13 @@ var threadStart = lazy.Regexp(`\bthread \d+ of (.*?), \w+ `)
 
 // ddlSummary matches a sentence that gives a schema change's verb, table and author. It has a user name but no
 // literals, and real SQL never has this form.
-var ddlSummary = lazy.Regexp("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
+var ddlSummary = lazy.Regexp("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|" +
+	"ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
 
 // rowError matches a server message that may quote row values, up to its first quote. Values are not escaped there,
 // so no later quote can be trusted to end them.
-var rowError = lazy.Regexp(`\b(?:(?:Could not execute|Error executing|failed executing|caused different errors)\b.*?|Error|Duplicate entry|value:|Query:) ?\B'`)
+var rowError = lazy.Regexp(`\b(?:(?:Could not execute|Error executing|failed executing|caused different errors)\b.*?|Error|` +
+	`Duplicate entry|value:|Query:) ?\B'`)
 
 // cutRowError masks such a message from its first quote on.
 func cutRowError(text string) string {

@@ -9,7 +9,8 @@ import (
 )
 
 // sizes are the settings in bytes. Others that end in _size count threads, entries or rows.
-var sizes = lazy.Regexp(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_packet_size|gcs\.recv_q_hard_limit|(max_|slave_max_|replica_max_)allowed_packet|` +
+var sizes = lazy.Regexp(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_packet_size|gcs\.recv_q_hard_limit|(max_|slave_max_|` +
+	`replica_max_)allowed_packet|` +
 	`wsrep_max_ws_size|tmp_table_size|tmp_memory_table_size|max_heap_table_size|max_binlog_size|max_relay_log_size|relay_log_space_limit|` +
 	`query_cache_size|query_cache_limit|binlog_(stmt_)?cache_size|max_binlog_(stmt_)?cache_size|max_session_mem_used|` +
 	`.+_(buffer|buffer_pool|chunk|file|block|page|write_ahead)_size|.+_pagecache_buffer_size|innodb_redo_log_capacity|temptable_max_ram)$`)

@@ -1,9 +1,8 @@
 package draw
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Copied statements end up in a mysql client, which has commands of its own: \! and
@@ -15,12 +14,12 @@ const fileCommands = `(system|source|tee|pager|edit|connect|ssl_session_data_pri
 
 // clientCommands matches them where the client would run them: at the start or after a delimiter. The delimiter itself
 // can be changed anywhere.
-var clientCommands = lazy.Regexp(`(?is)(?:^|;)(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*` + fileCommands + `|\b(delimiter)\s|(\\r)[ \t]+\S`)
+var clientCommands = regexp.MustCompile(`(?is)(?:^|;)(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*` + fileCommands + `|\b(delimiter)\s|(\\r)[ \t]+\S`)
 
 // After a delimiter or a command, any line may start another command.
 var (
-	statementEnd = lazy.Regexp(`(?is);|^(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*(?:help|use)\b`)
-	lineCommand  = lazy.Regexp(`(?im)^\s*` + fileCommands)
+	statementEnd = regexp.MustCompile(`(?is);|^(?:\s|/\*.*?\*/|(?:--|#)[^\n]*\n)*(?:help|use)\b`)
+	lineCommand  = regexp.MustCompile(`(?im)^\s*` + fileCommands)
 )
 
 // sqlEscapes are the characters that have a meaning after a backslash in SQL. Any other stands for itself.
@@ -44,9 +43,9 @@ func Pasteable(text string) (same, command string) {
 		escaped = r == '\\' && !escaped
 	}
 	same = b.String()
-	m := clientCommands().FindStringSubmatch(same)
-	if m == nil && statementEnd().MatchString(same) {
-		m = lineCommand().FindStringSubmatch(same)
+	m := clientCommands.FindStringSubmatch(same)
+	if m == nil && statementEnd.MatchString(same) {
+		m = lineCommand.FindStringSubmatch(same)
 	}
 	if m != nil {
 		command = strings.ToLower(strings.Join(m[1:], ""))
