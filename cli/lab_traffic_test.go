@@ -44,6 +44,14 @@ func sysbenchAt(ctx context.Context, address string, args ...string) *exec.Cmd {
 	}, args...)...)
 }
 
+func prepareSysbench(t *testing.T, c *cluster.Cluster) {
+	t.Helper()
+	mustExec(t, c.Node(1), "CREATE DATABASE sbtest")
+	if out, err := sysbenchAt(t.Context(), c.Node(1).Address, "oltp_read_write", "prepare").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}
+
 // transactions counts how the transactions of sysbench end: "ok", "connect", or the number of an error.
 type transactions struct {
 	stop   func()
@@ -180,10 +188,7 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 
 func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
 	c := patientCluster(t)
-	mustExec(t, c.Node(1), "CREATE DATABASE sbtest")
-	if out, err := sysbenchAt(t.Context(), c.Node(1).Address, "oltp_read_write", "prepare").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	prepareSysbench(t, c)
 	roll := func(t *testing.T, f *front, more string) {
 		t.Helper()
 		load := startTransactions(t, f.binds...)

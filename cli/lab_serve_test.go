@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/lab/haproxy"
+)
+
+// startServedFront starts two HAProxy as docs/serve.md has them, each with a serve of its own.
+func startServedFront(t *testing.T, c *cluster.Cluster) *front {
+	t.Helper()
+	page, err := os.ReadFile("../docs/serve.md")
+	must(t, err)
+	_, sections, _ := strings.Cut(string(page), "```haproxy\n")
+	sections, _, _ = strings.Cut(sections, "```")
+	ctx, cancel := context.WithCancel(t.Context())
+	var serving sync.WaitGroup
+	t.Cleanup(func() { cancel(); serving.Wait() })
+	f := &front{}
+	for _, name := range []string{"lb1", "lb2"} {
+		path := file(t, "config.toml", fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
+		o := serveOptions{listen: haproxy.FreeAddress(t)}
+		o.ReadOnly = true
+		a := &app{streams: streams{out: io.Discard, err: io.Discard}}
+		serving.Go(func() {
+			if err := a.runServe(ctx, config.Flags{ConfigFile: path, Args: []string{name}, NoDefaults: true}, o); err != nil {
+				t.Error(err)
+			}
+		})
+		bind := haproxy.FreeAddress(t)
+		_, port, _ := net.SplitHostPort(o.listen)
+		here := strings.NewReplacer("127.0.0.1:3306", bind, "127.0.0.1:3307", haproxy.FreeAddress(t), "9567", port,
+			"10.0.0.11:3306", c.Node(1).Address, "10.0.0.12:3306", c.Node(2).Address, "10.0.0.13:3306", c.Node(3).Address)
+		f.binds, f.proxies = append(f.binds, bind), append(f.proxies, haproxy.Start(t, name, here.Replace(sections)))
+	}
+	return f
+}
+
+func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
+	c := patientCluster(t)
+	mustExec(t, c.Node(1), "CREATE USER haproxy@'%'")
+	prepareSysbench(t, c)
+	f := startServedFront(t, c)
+	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", c.Node(1).Address)+f.toml())
+	calm := func() {
+		t.Helper()
+		got := command(t, "check", "--config", path, "shop")
+		t.Log(got.out)
+		if got.code != exitOK {
+			t.Error("a false alarm")
+		}
+	}
+	calm()
+	load := startTransactions(t, f.binds...)
+	calm()
+	rollLab(t, c, f.toml())
+	load.awaitMore(t)
+	calm()
+	load.stop()
+	results := load.results()
+	t.Logf("transactions: %v", results)
+	const perChange, changes = 6, 3 // a change of the writer cuts the clients that are in a transaction
+	failed := -results["ok"]
+	for _, count := range results {
+		failed += count
+	}
+	if failed > perChange*changes || results["1047"] > 0 {
+		t.Error("more have failed than the changes of the writer explain")
+	}
+}
