@@ -76,7 +76,7 @@ func serverName(n *model.Node, name string) string {
 // current returns the most recently read value on a node.
 func (t *settingSubject) current(n *model.Node) (a model.Assignment, ok bool) {
 	a, at, ok := settings.AssignmentOf(n, t.name)
-	if r, known := t.readBack[n.ID]; known && ok && r.at.After(at) {
+	if r, known := t.readBack[n.ID]; known && ok && !at.After(r.at) {
 		a.Value = r.value
 	}
 	return a, ok
