@@ -3,6 +3,7 @@ package statefiletest
 
 import (
 	"os"
+	"path/filepath"
 	"sync"
 	"syscall"
 	"testing"
@@ -19,7 +20,9 @@ func Hang(tb testing.TB, path string) {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() {
-		_ = os.Remove(path)
+		// Whoever was held up goes on now, and must not write into a directory that is being removed.
+		_ = os.RemoveAll(filepath.Dir(path))
+		_ = os.WriteFile(filepath.Dir(path), nil, 0o600)
 		_ = pipe.Close()
 	})
 }
