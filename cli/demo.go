@@ -126,7 +126,7 @@ func (d *demoFlags) validate() error {
 func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, look *config.Target) error {
 	book, hosts, balancers := apart.New(""), demoHosts(sim), sim.Balancers()
 	o := collector.Options{
-		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Apart: book,
+		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost, Apart: book,
 		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources, Balancers: balancers,
 	}
 	if sim.InPods() {

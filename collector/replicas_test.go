@@ -257,7 +257,9 @@ func TestReplicasOfAClusterAreFoundAndRemembered(t *testing.T) {
 			must(t, err)
 			t.Cleanup(func() { _ = c.Close() })
 			file := roster.File{Path: filepath.Join(t.TempDir(), "members.json")}
-			w := watch(t, Options{Seeds: c.Addresses()[:1], Roster: file, Interval: 200 * time.Millisecond, Driver: c.Driver})
+			w := watch(t, Options{
+				Seeds: c.Addresses()[:1], Roster: file, Interval: 200 * time.Millisecond, Driver: c.Driver, Resolve: demo.NoSuchHost,
+			})
 			w.within(20, "a replica that is not accepted", func(s *model.Snapshot) bool {
 				return len(s.Nodes) == 2 && s.IsReplica(s.Nodes[1]) && s.Nodes[1].Address == "report-db:3306" && s.Nodes[1].Failure != nil && s.Nodes[1].Failure.Kind == model.FailNotAccepted
 			})
@@ -321,7 +323,8 @@ func TestTheSimulatorShowsLagAndErrantWrites(t *testing.T) {
 			for _, a := range play.actions {
 				must(t, c.Do(a))
 			}
-			watch(t, Options{Seeds: c.Addresses(), Interval: time.Second, Driver: c.Driver}).within(90, rule, func(s *model.Snapshot) bool {
+			w := watch(t, Options{Seeds: c.Addresses(), Interval: time.Second, Driver: c.Driver, Resolve: demo.NoSuchHost})
+			w.within(90, rule, func(s *model.Snapshot) bool {
 				return slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule })
 			})
 		})

@@ -3,6 +3,7 @@ package demo
 import (
 	"context"
 	"net"
+	"net/netip"
 	"syscall"
 
 	"github.com/go-sql-driver/mysql"
@@ -41,13 +42,18 @@ type pipeConn struct {
 
 func (c pipeConn) RemoteAddr() net.Addr { return c.from }
 
+// NoSuchHost is the resolver for a simulated cluster, whose made-up names no name server should be asked for.
+func NoSuchHost(_ context.Context, _, host string) ([]netip.Addr, error) {
+	return nil, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true}
+}
+
 // Driver returns the driver configuration for the node at an address.
 func (c *Cluster) Driver(address string) (*mysql.Config, error) {
 	cfg := mysql.NewConfig()
 	cfg.Net, cfg.Addr, cfg.User, cfg.Passwd = "tcp", address, c.User(), c.Password()
 	cfg.MaxAllowedPacket = 1 << 24
-	cfg.Logger = &mysql.NopLogger{} // the default logger would write over the console
-	if c.portless {
+	cfg.Logger = &mysql.NopLogger{}                                       // the default logger would write over the console
+	if _, err := netip.ParseAddrPort(address); c.portless || err != nil { // a name is that of a server that scenarios make up
 		cfg.DialFunc = c.Dial
 	}
 	return cfg, nil

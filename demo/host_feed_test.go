@@ -15,7 +15,7 @@ func (s *site) watch() <-chan *model.Snapshot {
 	s.t.Helper()
 	c := collector.New(collector.Options{
 		Seeds: s.Addresses()[:1], Interval: 100 * time.Millisecond,
-		Driver: s.Driver,
+		Driver: s.Driver, Resolve: NoSuchHost,
 	})
 	ctx, cancel := context.WithCancel(s.t.Context())
 	done := make(chan struct{})

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"io"
 	"maps"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -77,8 +76,7 @@ func playScenario(t *testing.T, name string, seed uint64) (all []*model.Snapshot
 		}
 		defer func() { _ = sim.Close() }()
 		hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
-		noSuchHost := func(context.Context, string, string) ([]netip.Addr, error) { return nil, os.ErrNotExist }
-		c := collector.New(collector.Options{Seeds: sim.Addresses(), Driver: sim.Driver, Log: hosts.Log, Resolve: noSuchHost})
+		c := collector.New(collector.Options{Seeds: sim.Addresses(), Driver: sim.Driver, Log: hosts.Log, Resolve: demo.NoSuchHost})
 		go c.Run(ctx)
 		for s := range c.Snapshots() {
 			all = append(all, s)

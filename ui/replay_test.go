@@ -103,7 +103,7 @@ func TestTheConsoleGoesBackToWhatWasRecordedBeforeItsStart(t *testing.T) {
 // collected runs a collector for span and returns its snapshots.
 func collected(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), span time.Duration) (out []*model.Snapshot) {
 	t.Helper()
-	c := collector.New(collector.Options{Seeds: seeds, Interval: time.Second, Driver: driver})
+	c := collector.New(collector.Options{Seeds: seeds, Interval: time.Second, Driver: driver, Resolve: demo.NoSuchHost})
 	c.Demand(^model.Subject(0))
 	ctx, stop := context.WithTimeout(t.Context(), span)
 	defer stop()

@@ -21,6 +21,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/balancer"
 	lab "github.com/galeratop/galeratop/internal/lab/cluster"
@@ -82,7 +83,9 @@ func onScreen(
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
 	opt.ConfirmDelay = -1 // no confirm delay
-	look := collector.Options{Seeds: seeds, Interval: opt.Interval, Driver: driver, Apart: book, Balancers: balancers}
+	look := collector.Options{
+		Seeds: seeds, Interval: opt.Interval, Driver: driver, Resolve: demo.NoSuchHost, Apart: book, Balancers: balancers,
+	}
 	if hosts.Known() {
 		look.Log, look.Size = hosts.Log, hosts.Size
 	}

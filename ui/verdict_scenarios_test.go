@@ -2,8 +2,6 @@ package ui
 
 import (
 	"context"
-	"net/netip"
-	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -28,9 +26,8 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 			t.Fatal(err)
 		}
 		defer func() { _ = sim.Close() }()
-		noSuchHost := func(context.Context, string, string) ([]netip.Addr, error) { return nil, os.ErrNotExist }
 		feed := collector.New(collector.Options{
-			Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: noSuchHost, Balancers: sim.Balancers(),
+			Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 		})
 		go feed.Run(ctx)
 		for snap := range feed.Snapshots() {

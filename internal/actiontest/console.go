@@ -36,7 +36,9 @@ func OpenConsole(
 	t *testing.T, seeds []string, driver func(address string) (*mysql.Config, error), session actions.Session, balancers ...balancer.Client,
 ) *Console {
 	t.Helper()
-	feed := collector.New(collector.Options{Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver, Balancers: balancers})
+	feed := collector.New(collector.Options{
+		Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver, Resolve: demo.NoSuchHost, Balancers: balancers,
+	})
 	feed.Demand(model.SubjectProcesses | model.SubjectTransactions | model.SubjectVariables)
 	c := &Console{T: t, Demand: feed.Demand, Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Audit: TempAudit(t)})}
 	c.Options.Balancers = slices.Clone(balancers)

@@ -2,8 +2,6 @@ package exporter
 
 import (
 	"context"
-	"errors"
-	"net/netip"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -47,7 +45,7 @@ func watchUntil(t *testing.T, scenario string, want scraped) {
 	}
 	col := collector.New(collector.Options{
 		Cluster: "shop", Seeds: sim.Addresses(), Interval: time.Second, Driver: sim.Driver, Balancers: sim.Balancers(),
-		Resolve: func(context.Context, string, string) ([]netip.Addr, error) { return nil, errors.ErrUnsupported },
+		Resolve: demo.NoSuchHost,
 	})
 	var running sync.WaitGroup
 	running.Go(func() { col.Run(ctx) })

@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"path/filepath"
 	"time"
 
@@ -32,6 +33,7 @@ type Site struct {
 	Addresses []string          // host:port of all nodes
 	Names     map[string]string // node names by address
 	Driver    func(address string) (*mysql.Config, error)
+	Resolve   func(ctx context.Context, network, host string) ([]netip.Addr, error) // nil: the system's resolver
 	Hosts     actions.Hosts
 	Balancers []balancer.Client
 	State     string // state directory
@@ -44,7 +46,7 @@ const startTimeout = 10 * time.Second
 func Open(ctx context.Context, s *Site) (*Console, error) {
 	book := apart.New(filepath.Join(s.State, "apart.json"))
 	col := collector.New(collector.Options{
-		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver,
+		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver, Resolve: s.Resolve,
 		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book, Log: s.Hosts.Log, Size: s.Hosts.Size,
 		Balancers: s.Balancers,
 	})

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net/netip"
-	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -94,8 +92,7 @@ func watchScenario(t *testing.T, options demo.Options, mishap demo.Action) (mome
 			_ = c.Do(mishap) // its node may be down
 		}
 	}).Stop()
-	noSuchHost := func(context.Context, string, string) ([]netip.Addr, error) { return nil, os.ErrNotExist }
-	col := collector.New(collector.Options{Seeds: c.Addresses(), Driver: c.Driver, Resolve: noSuchHost})
+	col := collector.New(collector.Options{Seeds: c.Addresses(), Driver: c.Driver, Resolve: demo.NoSuchHost})
 	go col.Run(ctx)
 	served := time.Now()
 	for s := range col.Snapshots() {

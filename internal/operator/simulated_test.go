@@ -50,7 +50,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 		Names:     map[string]string{},
 		Addresses: sim.Addresses(), State: t.TempDir(),
 		Hosts:  actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
-		Driver: sim.Driver, Balancers: sim.Balancers(),
+		Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 	}
 	for i, address := range sim.Addresses() {
 		a.site.Names[address] = threeNodes[i]
