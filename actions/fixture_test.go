@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// These helpers mirror internal/actiontest, which would be an import cycle here.
+// These helpers mirror internal/testkit/actiontest, which would be an import cycle here.
 
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/statefile/statefiletest"
+	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
 )
 

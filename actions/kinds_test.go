@@ -8,7 +8,7 @@ import (
 	_ "github.com/galeratop/galeratop/actions/nodes"
 	_ "github.com/galeratop/galeratop/actions/service"
 	_ "github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 func TestMain(m *testing.M) { actiontest.Main(m) }

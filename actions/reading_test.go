@@ -3,7 +3,7 @@ package actions_test
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 // An old transfer's directory may remain next to newer data, which must not be called incomplete and replaced without

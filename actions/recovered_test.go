@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {

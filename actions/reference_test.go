@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	_ "github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
 
 var update = flag.Bool("update", false, "write the list of actions in the manual anew")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/statefile/statefiletest"
+	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 )
 
 // watchSplit shows the store a split brain with the calls that must never wait.

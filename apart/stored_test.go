@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/promise"
 	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/testkit/promise"
 )
 
 func TestAnOldRecordOfASplitBrainOpensWhole(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/lab/containers"
+	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/model"
 )
 

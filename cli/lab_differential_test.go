@@ -20,7 +20,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/doctor"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // nodeFiles is what a start reads. The texts may hold {donor}, {self}, {dir} and {data}.

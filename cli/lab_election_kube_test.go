@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/internal/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 )
 
 // No operator runs here: the test writes its status, and a real API server takes the commands.

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/lab/pacemaker"
+	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 )
 
 // guided is someone at a cluster under Pacemaker who types what galeratop prints.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // expectBlocked fails unless preflight --guard blocks the start.

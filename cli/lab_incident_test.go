@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/certtest"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // needsTest is a cluster of two with TLS in the group. The vote of db1 outweighs that of a db2 that aborts.

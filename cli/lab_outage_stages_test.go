@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 func TestAColdCheckSaysWhyAServerEnded(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )

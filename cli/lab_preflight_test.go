@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // preflightTest asks preflight about a node of the lab, and then starts that node for real.

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
 // startServedFront starts two HAProxy as docs/serve.md has them, each with a serve of its own.

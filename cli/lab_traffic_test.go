@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/actiontest"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
 // reconnecting runs each transaction of oltp_read_write on a connection of its own, and prints how it ended. sysbench 1.0 has

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual lets a side that wrote on its own come back by IST: then every node

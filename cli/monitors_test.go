@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/model"
 )
 

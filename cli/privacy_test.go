@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 // literal marks a client's statement.

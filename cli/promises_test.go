@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/promise"
+	"github.com/galeratop/galeratop/internal/testkit/promise"
 	"github.com/galeratop/galeratop/internal/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 )

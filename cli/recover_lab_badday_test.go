@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {

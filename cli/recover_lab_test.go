@@ -20,7 +20,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // acknowledged is a set of clients that record every commit a server acknowledged.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
 
 func TestReferenceOfCommandsAndFlags(t *testing.T) {

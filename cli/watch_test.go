@@ -20,7 +20,7 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 

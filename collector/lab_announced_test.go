@@ -10,8 +10,8 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/statefile/statefiletest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // A joiner's gcache starts where it joined. However little it holds, it keeps growing until it wraps around.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

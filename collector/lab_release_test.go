@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 )

@@ -3,7 +3,7 @@ package config
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/promise"
+	"github.com/galeratop/galeratop/internal/testkit/promise"
 )
 
 func TestPromisedKeys(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	onhost "github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo/group"
-	servers "github.com/galeratop/galeratop/internal/lab/cluster"
+	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/demo/answer"
 	"github.com/galeratop/galeratop/demo/group"
-	servers "github.com/galeratop/galeratop/internal/lab/cluster"
+	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )

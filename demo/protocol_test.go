@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
-	servers "github.com/galeratop/galeratop/internal/lab/cluster"
+	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 	"go.uber.org/goleak"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/docpage"
 	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
 
 func TestReferenceOfCauses(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/themes"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 

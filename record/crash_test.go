@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 )
 
 // TestWritingProcess is a helper process that appends to a recording until it is killed or the disk is full.

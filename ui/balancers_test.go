@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )

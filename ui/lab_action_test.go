@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	lab "github.com/galeratop/galeratop/internal/lab/cluster"
+	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 func labSetting(t *testing.T, n *lab.Node, name string) string {

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/ui/console"
 
-	lab "github.com/galeratop/galeratop/internal/lab/cluster"
+	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // TestLinksOfMySQLServersAreMendedKeyByKey begins when a replica has stopped already, on a small terminal.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/actiontest"
-	lab "github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

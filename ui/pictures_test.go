@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/film"
+	"github.com/galeratop/galeratop/internal/testkit/film"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )

@@ -13,8 +13,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/actiontest"
-	lab "github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"

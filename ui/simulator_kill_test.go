@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

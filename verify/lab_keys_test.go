@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // awkward is a table with the columns a and v, and a change to it that must be found.

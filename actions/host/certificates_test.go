@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/certtest"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
 )
 
 func TestAKeyInACertificateFileStaysOnItsHost(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/actiontest"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )

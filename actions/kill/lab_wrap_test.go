@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // wrapThreadIDs moves each server's thread ID counter near its end every two seconds, if possible.

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/actiontest"
 	"github.com/galeratop/galeratop/internal/balancer"
-	"github.com/galeratop/galeratop/internal/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
 

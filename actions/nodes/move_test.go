@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/gtid"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/go-sql-driver/mysql"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/certtest"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/certtest"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/model"
 )
 

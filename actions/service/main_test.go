@@ -3,7 +3,7 @@ package service
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 func TestMain(m *testing.M) { actiontest.Main(m) }

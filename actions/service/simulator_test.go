@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 // Services are operated on simulated hosts as on real ones.

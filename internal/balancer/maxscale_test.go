@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/balancer"
-	"github.com/galeratop/galeratop/internal/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
 

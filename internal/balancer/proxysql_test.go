@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/balancer"
-	"github.com/galeratop/galeratop/internal/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
 func must(t *testing.T, err error) {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/docpage"
-	"github.com/galeratop/galeratop/internal/promise"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/promise"
 )
 
 var update = flag.Bool("update", false, "write the manual's list of metrics anew")

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/certtest"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
 )
 
 // serve answers one connection on loopback.

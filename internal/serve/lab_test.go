@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lab/cluster"
-	"github.com/galeratop/galeratop/internal/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
 const all = "db1 db2 db3"

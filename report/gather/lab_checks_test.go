@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/actiontest"
-	"github.com/galeratop/galeratop/internal/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/schema"
 	"github.com/galeratop/galeratop/report/servers"
