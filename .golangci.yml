@@ -48,7 +48,7 @@ linters:
     nolintlint:
       require-explanation: true
       require-specific: true
-    # Imports run one way: cli -> ui -> actions -> collector -> apart -> diagnosis -> galera -> threads -> model.
+    # Imports run one way: cli -> ui -> actions -> collector -> apart -> diagnosis -> internal/judge -> galera -> threads -> model.
     depguard:
       rules:
         phrase:
@@ -87,6 +87,17 @@ linters:
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: it derives and does not judge }
             - { pkg: os, desc: the collector reads servers }
+        judge:
+          list-mode: lax
+          files: ["**/internal/judge/*.go", "!$test"]
+          allow:
+            - github.com/galeratop/galeratop/galera
+            - github.com/galeratop/galeratop/model
+            - github.com/galeratop/galeratop/phrase
+          deny:
+            - { pkg: github.com/galeratop/galeratop, desc: all who decide stand above it }
+            - { pkg: os, desc: it is a function of snapshots }
+            - { pkg: net, desc: it is a function of snapshots }
         diagnosis:
           list-mode: lax
           files: ["**/diagnosis/**.go", "!$test"]
@@ -94,6 +105,7 @@ linters:
             - github.com/galeratop/galeratop/diagnosis/
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/gtid
+            - github.com/galeratop/galeratop/internal/judge
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
             - github.com/galeratop/galeratop/settings

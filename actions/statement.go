@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,8 +27,7 @@ const DirtyReads = "SET SESSION wsrep_dirty_reads = ON"
 
 // RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func RejectsQueries(n *model.Node) bool {
-	value, ok := n.Running("wsrep_reject_queries")
-	return n.Status().Ready == model.Off || ok && !strings.EqualFold(value, "NONE")
+	return n.Status().Ready == model.Off || (n.Up() && judge.Rejects(n))
 }
 
 // Quoted returns a string literal that is safe in any sql_mode. The value must not contain a backslash.

@@ -54,7 +54,7 @@ func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.N
 
 // primaryHistory returns the state UUID of the only Primary Component, or "".
 func primaryHistory(s *model.Snapshot) string {
-	if c := solePrimary(s); c != nil {
+	if c := s.SolePrimary(); c != nil {
 		for _, id := range c.Nodes {
 			if n := s.Node(id); n.Up() && n.Status().InPrimary() {
 				return historyOf(n)

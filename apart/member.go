@@ -17,6 +17,8 @@ type member struct {
 	History string `json:"history,omitempty"`
 	Side    int    `json:"side"`
 	GivenUp bool   `json:"given_up,omitempty"`
+	// Kept is set on the members of the side that is kept, once that has been concluded.
+	Kept model.KeptBy `json:"kept,omitempty"`
 	// Settled, if set, is the reason why the node no longer takes part in the parting.
 	Settled string    `json:"settled,omitempty"`
 	At      time.Time `json:"settled_at,omitzero"`

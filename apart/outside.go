@@ -27,7 +27,7 @@ func (m primaryTimes) update(s *model.Snapshot) {
 
 // addOutsiders records nodes whose last Primary Component ran alongside the group.
 func (r *record) addOutsiders(s *model.Snapshot, inside primaryTimes) bool {
-	group, changed := solePrimary(s), false
+	group, changed := s.SolePrimary(), false
 	if group == nil {
 		return false
 	}

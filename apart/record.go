@@ -30,7 +30,11 @@ func (p *parting) separates(s *model.Snapshot, a, b string) bool {
 func (r *record) add(s *model.Snapshot, next parting) {
 	r.Partings = slices.DeleteFunc(r.Partings, func(old parting) bool {
 		view := old.resolve(s)
-		return view != nil && coveredBy(s, view, &next)
+		superseded := view != nil && coveredBy(s, view, &next)
+		if superseded {
+			next.inherit(s, view)
+		}
+		return superseded
 	})
 	r.Partings = append(r.Partings, next)
 }
@@ -169,9 +173,9 @@ func (r *record) applySST(s *model.Snapshot, id, donor string, at time.Time) boo
 			p.Members = append(p.Members, memberOf(s.Node(id), from.Side))
 			m = &p.Members[len(p.Members)-1]
 		case from == nil:
-			m.Side, m.GivenUp = p.guessSide(s, id), false
+			m.Side, m.GivenUp, m.Kept = p.guessSide(s, id), false, ""
 		default:
-			m.Side, m.GivenUp, m.History = from.Side, from.GivenUp, from.History
+			m.Side, m.GivenUp, m.Kept, m.History = from.Side, from.GivenUp, from.Kept, from.History
 		}
 		m.At, m.Guessed, changed = at, from == nil, true
 	}

@@ -1,6 +1,7 @@
 package apart
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -41,6 +43,7 @@ type parting struct {
 	Known   model.PartingProof `json:"known"`
 	Proof   []model.Evidence   `json:"proof"`
 	Members []member           `json:"members"`
+	Ongoing bool               `json:"ongoing,omitempty"`
 }
 
 // New returns the store backed by a file. With an empty path it is kept in memory only.
@@ -110,11 +113,12 @@ func (p *parting) resolve(s *model.Snapshot) *model.Parting {
 		}
 		side.Nodes = append(side.Nodes, n.ID)
 		side.GivenUp = side.GivenUp || m.GivenUp
+		side.Kept = cmp.Or(side.Kept, m.Kept)
 	}
 	if len(order) < 2 {
 		return nil
 	}
-	out := &model.Parting{Since: p.Since, Fork: p.Fork, Known: p.Known, Proof: p.Proof}
+	out := &model.Parting{Since: p.Since, Fork: p.Fork, Known: p.Known, Proof: p.Proof, Ongoing: p.Ongoing}
 	for _, i := range order {
 		out.Sides = append(out.Sides, *sides[i])
 	}
@@ -136,6 +140,15 @@ func (b *Store) Observe(s *model.Snapshot) {
 	if i := slices.IndexFunc(s.Findings, split); i >= 0 {
 		b.note(func(r *record) bool { return r.addSplit(s, s.Findings[i].Since) })
 	}
+	b.note(func(r *record) bool { return r.conclude(s, judge.Policy{}) })
+}
+
+// Disabled records which side is kept if a person has chosen it by disabling nodes in a way that no server shows. It never
+// waits.
+func (b *Store) Disabled(s *model.Snapshot, ids []string) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	b.note(func(r *record) bool { return r.conclude(s, judge.Policy{Disabled: ids}) })
 }
 
 // AddLog records what a node's error log shows, alone and compared with the other nodes' logs. It never waits.

@@ -43,24 +43,10 @@ func Why(s *model.Snapshot, id string, at Position) string {
 	return PositionMismatch(s, id, at)
 }
 
-// solePrimary returns the Primary Component if there is exactly one, else nil.
-func solePrimary(s *model.Snapshot) *model.Component {
-	var found *model.Component
-	for i := range s.Components {
-		if c := &s.Components[i]; c.Primary {
-			if found != nil {
-				return nil
-			}
-			found = c
-		}
-	}
-	return found
-}
-
 // disjointMembers returns the names of the Primary Component's members if the node was last seen Primary without any of
 // them.
 func disjointMembers(s *model.Snapshot, n *model.Node) []string {
-	group := solePrimary(s)
+	group := s.SolePrimary()
 	members, _ := n.Status().Members()
 	if group == nil || slices.Contains(group.Nodes, n.ID) || !n.Status().InPrimary() || len(members) == 0 {
 		return nil
@@ -80,7 +66,7 @@ func disjointMembers(s *model.Snapshot, n *model.Node) []string {
 
 // PositionMismatch explains why a position cannot be part of the group's history, or returns "" if it can.
 func PositionMismatch(s *model.Snapshot, id string, at Position) string {
-	group := solePrimary(s)
+	group := s.SolePrimary()
 	if group == nil || slices.Contains(group.Nodes, id) {
 		return ""
 	}

@@ -10,7 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/serve"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -51,7 +53,7 @@ func (a *app) serve() *cobra.Command {
 	fs.StringSliceVar(&o.nodePorts, "node-port", nil, "answer for one node on a port of its own, like clustercheck: NAME=[HOST:]PORT")
 	fs.BoolVar(&o.Donors, "available-when-donor", false, "pass donors and desynced nodes")
 	fs.BoolVar(&o.ReadOnly, "available-when-readonly", true, "pass nodes with read_only; =false fails them")
-	fs.DurationVar(&o.MaxLag, "max-lag", 10*time.Second, "fail a node that is further behind the others; 0 for no limit")
+	fs.DurationVar(&o.MaxLag, "max-lag", judge.MaxLag, "fail a node that is further behind the others; 0 for no limit")
 	fs.BoolVar(&o.RequireMajority, "require-majority", false, "fail a Primary Component that the unreachable members outweigh")
 	fs.StringVar(&o.DisableFile, "disable-file", "/var/tmp/clustercheck.disabled", "fail a node while this file exists with .NAME appended")
 	return c
@@ -69,7 +71,7 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	if err != nil {
 		return usage("%v", err)
 	}
-	o.Log, o.Memory.Path = a.out, writerFile(t)
+	o.Log, o.Memory.Path, o.Apart = a.out, writerFile(t), apart.Default()
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
 	col := collectorOf(t, hostsOf(t))
 	col.Demand(model.SubjectLiveVariables)

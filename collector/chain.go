@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -98,8 +99,8 @@ func (w *chainWalk) relays(n *model.Node, l *model.Source) bool {
 	if from == nil || !from.Up() {
 		return l.Running() || !replication.TookOver(w.Snapshot, n, l)
 	}
-	standbyOfRing := from.WithoutGalera() && model.ParseFlag(from.Setting("read_only")) == model.On &&
-		model.ParseFlag(n.Setting("read_only")) == model.Off && slices.Contains(galera.Upstream(w.Snapshot, from), n)
+	standbyOfRing := from.WithoutGalera() && judge.ReadOnly(from) == model.On &&
+		judge.ReadOnly(n) == model.Off && slices.Contains(galera.Upstream(w.Snapshot, from), n)
 	return !standbyOfRing
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -26,6 +27,7 @@ import (
 type Diagnosis struct {
 	rules      []rule.Rule
 	limits     model.Limits
+	judged     judge.Memory
 	past       *rule.Past
 	linkedPast map[string]*rule.Past // by cluster name
 	seen       map[model.FindingID]*trackedFinding
@@ -72,6 +74,7 @@ func Rules() []rule.Rule { return slices.Concat(ruleTables...) }
 
 // Next adds findings, headline and events to s, which must be complete but not yet published.
 func (d *Diagnosis) Next(s *model.Snapshot) {
+	d.judged.Note(s)
 	d.past.Add(s)
 	d.outlook.next()
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })

@@ -45,7 +45,7 @@ func TestDivergedDataStaysCriticalWhateverTheNodesSay(t *testing.T) {
 	}{
 		"merged, and all is green": {whole, "db1+db2 db3"},
 		"the minority is down":     {[]*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), down("db3")}, "db3 db1+db2"},
-		"the majority is down":     {[]*model.Node{down("db1"), down("db2"), modeltest.Synced("db3", "db3")}, "db1+db2 db3"},
+		"the majority is down":     {[]*model.Node{down("db1"), down("db2"), modeltest.Synced("db3", "db3")}, "db3 db1+db2"},
 		"all are down":             {[]*model.Node{down("db1"), down("db2"), down("db3")}, "db1+db2 db3"},
 	} {
 		s := diagnoseDiverged(model.PartingLogged, sides, c.nodes...)

@@ -184,6 +184,7 @@ func desynced(queue int64) func(*model.Node) {
 		modeltest.Donate(n)
 		modeltest.Set(n, "wsrep_desync", "ON")
 		n.Sample.Status.DesyncCount, n.Sample.Status.RecvQueue = model.N(1), model.N(queue)
+		n.Sample.Status.LastCommitted.V -= queue
 	}
 }
 
@@ -232,7 +233,7 @@ func TestClientsOnANodeThatCannotServeThemAreNamed(t *testing.T) {
 		},
 		{
 			name: "far behind", balancers: both(byPort("lb1", db1Writes)), nodes: onDB1(desynced(9000)),
-			want: "warning misrouted, notice desync-left", facts: "lb1 db1 9000", action: "drain",
+			want: "warning misrouted, notice desync-left", facts: "lb1 db1", action: "drain",
 		},
 		{
 			name: "split brain", nodes: db1Alone(model.Primary),
@@ -357,8 +358,7 @@ func TestOrdinarySetupsOfBalancersAreNoFinding(t *testing.T) {
 		return poolOf("ro", role, model.CheckScript, servers)
 	}
 	elected := byScript("lb1", "db1 active 20, db2 down, db3 down")
-	elected.Backends[1].Why += ": " + model.NotTheWriter
-	elected.Backends[2].Why += ": " + model.NotTheWriter
+	elected.Backends[1].Spare, elected.Backends[2].Spare = true, true
 	for _, c := range []routingCase{
 		{name: "a check that passes only the writer", balancers: both(elected)},
 		{name: "one writer", balancers: both(byScript("lb1", db1Writes), byScript("lb2", db1Writes))},

@@ -102,6 +102,11 @@ type Backend struct {
 	Sticky     bool `json:"sticky,omitempty"`
 	Weightless bool `json:"weightless,omitempty"` // its weight is 0, and not by galeratop's drain
 	Master     bool `json:"master,omitempty"`     // MaxScale's monitor has given it that role, in which it cannot be drained
+	// AsksServe is true if its check is galeratop serve, and Spare if that fails it only because another node is the writer.
+	AsksServe bool `json:"asks_serve,omitempty"`
+	Spare     bool `json:"spare,omitempty"`
+	// Reserve is true if its pool is a last resort, which gets no clients now. None of its servers is active.
+	Reserve bool `json:"reserve,omitempty"`
 	// Connections are those that clients hold to it through this pool. Idle ones that a balancer keeps for reuse do not count.
 	Connections Num `json:"connections,omitzero"`
 }

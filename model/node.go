@@ -75,6 +75,10 @@ type Node struct {
 	Rates   Rates         `json:"rates"`             // of the last interval
 	Restart time.Time     `json:"restart"`           // when a counter reset was last seen; zero if never
 	Aliases []string      `json:"aliases,omitempty"` // other addresses that reach the same server
+	// Behind is the age of the oldest write-set that another member has and it lacks, in whole seconds.
+	Behind time.Duration `json:"behind_ns,omitempty"`
+	// Wrote is when the group last received its write-sets. It is set only for a member that does not answer.
+	Wrote time.Time `json:"wrote,omitzero"`
 	// Elsewhere counts how often another server answered at the address: a load
 	// balancer.
 	Elsewhere int `json:"elsewhere,omitempty"`

@@ -16,6 +16,8 @@ type Parting struct {
 	Sides []PartedSide `json:"sides"` // at least two
 	Known PartingProof `json:"known"`
 	Proof []Evidence   `json:"proof"`
+	// Ongoing is true from when the sides were seen Primary apart until that is known to have ended.
+	Ongoing bool `json:"ongoing,omitempty"`
 }
 
 // PartedSide is a group of nodes that continued together.
@@ -23,7 +25,19 @@ type PartedSide struct {
 	Nodes []string `json:"nodes"` // IDs
 	// GivenUp is true if the operator chose another side: these nodes may rejoin only by SST.
 	GivenUp bool `json:"given_up,omitempty"`
+	// Kept is set on the side whose data counts, once that has been concluded.
+	Kept KeptBy `json:"kept,omitempty"`
 }
+
+// KeptBy is why one side of a split brain is kept.
+type KeptBy string
+
+// The grounds, strongest first.
+const (
+	KeptByChoice   KeptBy = "choice"   // a person gave up or closed the other sides
+	KeptByMajority KeptBy = "majority" // of the last common view, by weight
+	KeptByDefault  KeptBy = "default"  // no side has a majority: the heaviest, or the one with the clients
+)
 
 // PartingProof is the kind of evidence for a parting.
 type PartingProof string

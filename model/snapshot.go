@@ -31,6 +31,9 @@ type Snapshot struct {
 	Balancers []Balancer `json:"balancers,omitempty"`
 	// Partings are the divergences whose data still differs.
 	Partings []Parting `json:"partings,omitempty"`
+	// Split is the sides that are Primary at once, from the first sample that shows them: long before a finding has
+	// confirmed it, and possibly in error. It is not recorded.
+	Split *Parting `json:"-"`
 	// Outages say why nodes are down or do not join. They need host access, and so do FullDisks.
 	Outages   []Outage   `json:"outages,omitempty"`
 	FullDisks []FullDisk `json:"full_disks,omitempty"`

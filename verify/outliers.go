@@ -3,6 +3,7 @@ package verify
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,12 +31,12 @@ func (r *run) outliers() []string {
 	return slices.Compact(out)
 }
 
-// majority returns the index of the side with over half the votes, or -1. Replicas and nodes whose data was given up do
-// not vote.
+// majority returns the index of the side with over half the votes, or -1. Replicas do not vote, nor do nodes whose
+// side of a split brain is not kept.
 func (r *run) majority(sides []Side) int {
-	votes, all := make([]int, len(sides)), 0
+	votes, all, ruling := make([]int, len(sides)), 0, judge.Of(r.first)
 	for _, s := range r.servers {
-		if r.replica(s) || slices.ContainsFunc(r.first.Partings, func(p model.Parting) bool { return p.GaveUp(s.node.ID) }) {
+		if r.replica(s) || ruling.HasDiverged(s.node.ID) {
 			continue
 		}
 		for i := range sides {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -166,7 +167,6 @@ func (p *throttle) adapt(s *model.Snapshot) {
 const (
 	busyThreads = 32   // running at once
 	pausedShare = 0.01 // of the time, by flow control
-	queueLong   = 20   // queued write-sets
 	lateSeconds = 2    // replica lag
 )
 
@@ -177,14 +177,12 @@ func underLoad(n *model.Node) bool {
 	for i := range links {
 		late = late || links[i].Lag().Or(0) > lateSeconds
 	}
-	return late || s.ThreadsRunning.Or(0) > busyThreads || n.Rates.Paused.V > pausedShare || max(s.RecvQueue.Or(0), s.SendQueue.Or(0)) > queueLong
+	queued := judge.QueueLag(max(s.RecvQueue.V, s.SendQueue.V)) > judge.CaughtUp
+	return late || queued || s.ThreadsRunning.Or(0) > busyThreads || n.Rates.Paused.V > pausedShare
 }
 
-// A server this far behind is not read at all.
-const (
-	maxRecvQueue  = 200
-	maxLagSeconds = 10
-)
+// maxLagSeconds is how far a replica may be behind and still be read.
+const maxLagSeconds = int64(judge.MaxLag / time.Second)
 
 // whyNotComparable returns why a server's rows cannot be compared now, or "".
 func whyNotComparable(n *model.Node) string {
@@ -193,7 +191,7 @@ func whyNotComparable(n *model.Node) string {
 		return "it does not answer"
 	case !n.WithoutGalera() && !n.Synced():
 		return "it is not synced"
-	case !n.WithoutGalera() && n.Status().RecvQueue.Or(0) > maxRecvQueue:
+	case !n.WithoutGalera() && judge.LagOf(n) >= judge.Lagging:
 		return "it has a long queue of write-sets to apply"
 	case !n.WithoutGalera():
 		return ""

@@ -74,7 +74,7 @@ func (c *rowCase) isUrgent() bool {
 }
 
 func (c *rowCase) describeShift(p *actions.Plan) {
-	for _, check := range c.shift.Checks(takesClients) {
+	for _, check := range c.shift.Checks() {
 		p.Add(check)
 	}
 	p.Part, p.Places = c.drain.order.Part, c.drain.first.Planned()

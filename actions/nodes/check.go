@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -137,24 +139,27 @@ func NotDonor(c *Case) actions.Check {
 // UnknownNode stands in for the name of a node that is not monitored.
 const UnknownNode = "a node not visible here"
 
-// takesClients reports whether a node serves clients now.
-func takesClients(n *model.Node) bool {
-	for _, l := range []setting{rejectQueries, pxcMaintMode} {
-		if value, ok := l.value(n); ok && !equal(value, l.undrained()) {
-			return false
+// AnotherServes requires that the clients have another node once this one is gone: readers and writers, and those of each
+// pool of the balancers.
+func AnotherServes(c *Case) actions.Check {
+	member := anotherMemberServes(c)
+	for _, pools := range traffic.PoolsKeepANode(c.Snapshot, c.node.ID) {
+		if member.Verdict == actions.Met && pools.Verdict != actions.Met {
+			pools.Text = member.Text
+			return pools
 		}
 	}
-	return n.Synced()
+	return member
 }
 
-// AnotherServes requires another node that can take the clients.
-func AnotherServes(c *Case) actions.Check {
-	rest := c.Others(takesClients)
+func anotherMemberServes(c *Case) actions.Check {
 	const text = "another node can take the clients"
-	if len(rest) == 0 {
-		return actions.Require(false, text, "no other node that answers is Synced and accepts clients").RefusedAs("last-serving")
+	next := judge.Of(c.Snapshot).Without(c.node.ID)
+	if len(next.To) == 0 {
+		evidence := strings.TrimSuffix("no other node can take "+string(next.Role)+": "+next.Why(), ": ")
+		return traffic.LastNode(text, evidence, c.node.Name, next).RefusedAs("last-serving")
 	}
-	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" Synced and open to clients")
+	return actions.Require(true, text, actions.Names(next.To)+" "+phrase.Agree(len(next.To), "is", "are")+" Synced and open to "+string(next.Role))
 }
 
 // anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -97,7 +97,7 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 		}
 		p.Add(settingKnown(rejectQueries)(c.Case))
 		if !c.drain.order.GivenUp && !c.shift.Complete() {
-			p.Add(AnotherServes(c.Case))
+			p.Add(anotherMemberServes(c.Case))
 		}
 	}
 	c.describeShift(p)
@@ -146,8 +146,8 @@ func keepLastNode(ctx context.Context, r *actions.Run, l *actions.Link, t *nodeT
 	if err != nil || l.Session == nil {
 		return sent // the verification says so
 	}
-	rest := AnotherServes(c.Case)
-	if rest.Verdict == actions.Met {
+	rest := anotherMemberServes(c.Case)
+	if rest.Verdict == actions.Met || (c.split() && slices.Contains(r.Plan.Declared, traffic.LosingSide(c.node.Name).Words)) {
 		return sent
 	}
 	back := l.Apply(ctx, actions.ApplyTimeout, t.spec.setting.set(c.node, t.was))
@@ -182,24 +182,41 @@ func notGivenUp(c *Case) actions.Check {
 
 // fitToServe requires that clients find a node open and up to date once the action's own statements have run.
 func fitToServe(c *rowCase) actions.Check {
-	text := c.node.Name + " is Synced and has caught up"
-	status, limit := c.node.Status(), max(traffic.MaxQuietQueue, galera.QueueLimit(c.node).V)
-	resyncs := c.sets(wsrepDesync) && isDesynced(c.Case).Verdict == actions.Met
-	queued := "it is " + StateText(c.node) + ", with " + status.RecvQueue.Text() + " write-sets to apply"
-	out := actions.Require(status.RecvQueue.Known && float64(status.RecvQueue.V) <= limit, text, queued).RefusedAs(traffic.CodeLagging)
-	if status.State() != model.StateSynced && !resyncs {
-		out = actions.Require(false, text, queued).RefusedAs("not-synced")
-	}
+	text, status := c.node.Name+" is Synced and has caught up", c.node.Status()
 	for _, l := range []setting{rejectQueries, pxcMaintMode} {
 		if value, ok := l.value(c.node); ok && !equal(value, l.undrained()) && !c.sets(l) {
 			return actions.Require(false, text, "something else has set its "+l.name(c.node)+" to "+value).RefusedAs("closed")
 		}
 	}
+	evidence := "it is " + StateText(c.node) + ", with " + status.RecvQueue.Text() + " write-sets to apply"
+	risk := "its clients read old data or wait, and a long queue blocks all writers once it is back in flow control"
+	code, why := "not-synced", judge.Reopened(c.Snapshot, c.node.ID)
+	switch {
+	case why == judge.Diverged, why.WrongSide():
+		text, evidence, code = c.node.Name+" has the data that is kept", why.String(), "diverged"
+		risk = "its clients miss rows of the side that is kept, and what they write there may be lost"
+	case why == judge.Stale:
+		code = traffic.CodeLagging
+	case why != judge.Synced && (why != judge.AllowedDonor || !c.sets(wsrepDesync)):
+	case c.refusesItsWriters():
+		text, evidence, code = c.node.Name+" takes the writes that it would get", "it is read-only", "node-read-only"
+		risk = "the writes that a balancer sends there fail with error 1290"
+	default:
+		return actions.Require(true, text, evidence)
+	}
+	out := actions.Require(false, text, evidence).RefusedAs(code)
 	if !c.drain.order.Limited {
-		risk := "its clients read old data or wait, and a long queue blocks all writers once it is back in flow control"
 		out.Waivers = []actions.Waiver{{Risk: risk, Words: asItIs(c.node), Deliberate: true}}
 	}
 	return out
+}
+
+// refusesItsWriters reports whether an undrain would move writers from a node that takes writes to one that does not. A
+// procedure only restores what was.
+func (c *rowCase) refusesItsWriters() bool {
+	ruling := judge.Of(c.Snapshot)
+	writable := c.Others(func(n *model.Node) bool { return ruling.Reason(n.ID, model.PoolWrites) == judge.Synced })
+	return !c.drain.order.Limited && judge.ReadOnly(c.node) == model.On && len(writable) > 0 && c.shift.SendsWrites()
 }
 
 func asItIs(n *model.Node) string { return "return " + n.Name + " as it is" }

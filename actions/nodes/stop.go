@@ -102,10 +102,7 @@ func OthersSynced(c *Case) actions.Check {
 func oneSide(c *Case) actions.Check {
 	out := OnePrimary(c)
 	if c.split() {
-		out.Waivers = []actions.Waiver{{
-			Risk:  "what was written only on the side of " + c.node.Name + " is lost when it comes back by SST, and lost for good if that is the side to keep",
-			Words: c.node.Name + " is on the losing side",
-		}}
+		out.Waivers = []actions.Waiver{traffic.LosingSide(c.node.Name)}
 	}
 	return out
 }

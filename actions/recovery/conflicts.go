@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -15,6 +16,7 @@ const compareFirst = "compare what each side has before you choose: waiting chan
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func concurrentPrimaries(w *world) *conflict {
 	c := &conflict{code: "concurrent-primaries", title: "Which side is kept?", means: splitMeans, advice: "stop application writes to the side that you will give up, now, at the load balancer"}
+	c.kept, c.keptBy = judge.Of(w.Snapshot).Kept()
 	for _, p := range w.primaries {
 		c.sides = append(c.sides, w.membersOf(p))
 	}
@@ -36,6 +38,8 @@ func pastSplit(w *world) *conflict {
 		return nil
 	}
 	c := &conflict{code: "past-split", title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, advice: compareFirst}
+	kept, by := judge.Of(w.Snapshot).KeptSide(p)
+	c.kept, c.keptBy = p.Sides[kept].Nodes, by
 	for _, s := range p.Sides {
 		all := w.withIDs(s.Nodes)
 		side, hollow := slices.DeleteFunc(slices.Clone(all), (*node).isEmpty), slices.DeleteFunc(all, func(n *node) bool { return !n.isEmpty() })

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -29,6 +30,9 @@ type conflict struct {
 	fork   model.Num
 	since  time.Time
 	advice string // what to do before choosing
+	// kept has the nodes that the judge keeps until the operator has chosen, if it knows of the conflict.
+	kept   []string
+	keptBy model.KeptBy
 	lost   string // what a discarded side loses; "" to derive it from seqnos
 }
 
@@ -83,6 +87,12 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		}
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
+	isKept := func(id string) bool { return slices.Contains(c.kept, id) }
+	if i := slices.IndexFunc(m.Sides, func(s steps.Side) bool { return slices.ContainsFunc(s.Nodes, isKept) }); i >= 0 {
+		kept := m.Sides[i]
+		m.Sides = slices.Insert(slices.Delete(m.Sides, i, i+1), 0, kept)
+		m.Means += " For now the data of " + kept.Names + " is kept: " + judge.Because(c.keptBy) + "."
+	}
 	return m
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,13 +20,19 @@ func bootstrappedAlone(w *world) *steps.Move {
 		return nil
 	}
 	n := w.find(f.About)
-	if n == nil || n.state != inPrimary {
+	if n == nil || n.state != inPrimary || w.isKept(n.ID) {
 		return nil
 	}
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(),
 		Means: f.Title + ". The next steps stop that node. It comes back by SST only, and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
 	})
+}
+
+// isKept reports whether the judge keeps the node's side of several that are Primary. A finding may be a moment older.
+func (w *world) isKept(id string) bool {
+	kept, _ := judge.Of(w.Snapshot).Kept()
+	return slices.Contains(kept, id)
 }
 
 // splitBrain handles several Primary Components.
@@ -168,7 +175,7 @@ func (n *node) lastView() []string {
 // losers returns the IDs of nodes that were given up by choice, or have diverged from the current Primary Component.
 func (w *world) losers() []string {
 	out := slices.Clone(w.Choices.Losers)
-	if f := w.finding("founded-alone", ""); f != nil && w.Choices.Keep == "" && len(w.primaries) > 1 {
+	if f := w.finding("founded-alone", ""); f != nil && w.Choices.Keep == "" && len(w.primaries) > 1 && !w.isKept(f.About) {
 		out = append(out, f.About)
 	}
 	for _, n := range w.members {

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -354,7 +355,7 @@ func (t *progress) whenQuiet(m Move) Move {
 			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
 		case !n.Synced() && !t.desyncedByDrain(n):
 			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
-		case !queue.Known || queue.V > traffic.MaxQuietQueue:
+		case judge.LagOf(n) > judge.CaughtUp:
 			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
 		}
 	}

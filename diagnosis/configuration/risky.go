@@ -3,6 +3,7 @@ package configuration
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,8 +80,9 @@ var risky = []setting{
 		source: "documentation of default_storage_engine",
 	},
 	{
-		rule: "read-only", names: []string{"super_read_only", "read_only"}, level: model.LevelNotice, kind: model.KindFault, bad: on,
-		title:  "{node} refuses writes from clients: {name} is ON",
+		rule: "read-only", names: []string{"super_read_only", "read_only"}, level: model.LevelNotice, kind: model.KindFault,
+		bad:    func(n *model.Node, value string) bool { return judge.ReadOnly(n) == model.On && !off(n, value) },
+		title:  "{node} refuses writes from clients: {name} is {value}",
 		why:    "The node applies the group's writes, but its own clients cannot write.",
 		do:     []string{"Ask whether this is intended: a read-only node, a test, or a leftover from a failover.", "If not, set {name} to OFF on {node}."},
 		source: "documentation of super_read_only",

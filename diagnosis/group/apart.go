@@ -54,34 +54,44 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 			outside = append(outside, nodes...)
 		}
 	}
-	f := model.Finding{About: p.Sides[len(p.Sides)-1].Nodes[0], Nodes: all, Evidence: slices.Clone(p.Proof)}
-	f.Since = p.Since
+	at, by := rule.Ruling(v).KeptSide(p)
+	kept := p.Sides[at].Nodes
+	lost := slices.DeleteFunc(slices.Clone(all), func(id string) bool { return slices.Contains(kept, id) })
+	f := model.Finding{About: lost[0], Nodes: all, Evidence: slices.Clone(p.Proof), Since: p.Since}
 	for _, n := range v.NodesOf(all) {
 		if n.Up() {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus+", "+n.Status().State().String()))
 		}
 	}
-	choose := "Decide whose writes to keep. Neither node count nor seqno answers that: compare the data on each side."
-	save := "Save what only the other side has, with a dump or a copy of its data directory, before it is overwritten."
-	rebuild := "Rebuild each node of the other side by SST: stop it, move its grastate.dat, gvwstate.dat and galera.cache away, and start it. A normal start gives it IST, which keeps its rows."
+	choose := keptSentence(v, kept, by) + " Compare the data on each side, and confirm or change that in galeratop recover."
+	losers := sideLabel(v, lost)
+	if by == model.KeptByDefault { // a guess names nobody for rebuilding
+		losers = "the side that you give up"
+	}
+	save := "Save what is only on " + losers + ", with a dump or a copy of the data directory, before it is overwritten."
+	rebuild := "Then stop " + losers + ", move grastate.dat, gvwstate.dat and galera.cache away there, and start one node " +
+		"at a time, for an SST from the side that is kept. A normal start gives it IST, which keeps its rows."
 	switch {
 	case serving > 1:
 		f.Title = "DIFFERENT DATA: " + strings.Join(sides, " and ") + " diverged, but are one cluster again"
 		f.Why = "Galera compared only their seqnos, let them rejoin and reports Synced. Rows written on each side " +
 			"are still missing or different on the other, and a write-set that touches such a row can get a node expelled."
 		f.Do = []string{
-			"Send clients to the nodes of one side only: take the others out of the load balancer.",
+			"Send clients to " + sideLabel(v, kept) + " only: take " + sideLabel(v, lost) + " out of the load balancer.",
 			"Run galeratop verify: it shows which rows differ. If none do, it can end this warning.", choose, save, rebuild,
 		}
 	case serving == 1:
-		f.Title = sideLabel(v, outside) + " diverged from " + sideLabel(v, inside) + ": a normal start would mix their data"
+		f.Title = sideLabel(v, lost) + " diverged from " + sideLabel(v, kept) + ": a normal start would mix their data"
 		f.Why = "Both sides share one history and continued from the same seqno. A node of the other side may therefore get IST: it then keeps its own rows and reports Synced. " +
 			"That " + sideLabel(v, inside) + " " + phrase.Agree(len(inside), "is", "are") + " Primary now does not make " + phrase.Agree(len(inside), "its", "their") + " writes the right ones to keep."
 		f.Do = []string{"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
+		if slices.Contains(outside, kept[0]) { // nobody could give the others the data that is kept
+			f.Do[3] = "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary before any node gets a new copy."
+		}
 	default:
 		f.Title = strings.Join(sides, " and ") + " diverged: only one side's writes can be kept"
 		f.Why = "They share one history and continued from the same seqno, so their positions cannot be compared: the highest seqno is not the newest data."
-		f.Do = []string{choose, save, "Bootstrap from a node of the side to keep.", rebuild}
+		f.Do = []string{choose, "Bootstrap from a node of the side to keep.", save, rebuild}
 	}
 	if p.Known == model.PartingDeclared {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -96,19 +97,15 @@ func compare(sides []side) (what splitKind, founder *side) {
 	if allDistinct(sides) {
 		return distinctClusters, nil
 	}
+	components := make([]*model.Component, len(sides))
 	for i := range sides {
-		if sides[i].bootstrapped() {
-			if founder != nil {
-				return splitBrain, nil // no way to tell which is the real cluster
-			}
-			founder = &sides[i]
-		}
+		components[i] = sides[i].Component
 	}
-	// A group restored from its last view counts from 0, so after a partition every side may be at conf_id 1.
-	if founder == nil || slices.ContainsFunc(sides, func(s side) bool { return s.Component != founder.Component && s.ConfID.Or(0) <= founder.ConfID.V }) {
+	at := slices.Index(components, judge.Founder(components))
+	if at < 0 {
 		return splitBrain, nil
 	}
-	return loneBootstrap, founder
+	return loneBootstrap, &sides[at]
 }
 
 // allDistinct reports whether no two sides were ever one cluster.
@@ -154,17 +151,27 @@ func listsMemberOf(a, b *side) (found, known bool) {
 	return found, known
 }
 
-// bootstrapped reports whether the side is a single server that was started as a new cluster, so that its conf_id
-// counts from 1. A node that was cut off and made Primary continues the group's count, however often it was restarted
-// before. One that restored its last view counts from 0.
-func (s *side) bootstrapped() bool {
-	return len(s.nodes) == 1 && s.Size.Or(0)-int64(s.Arbitrators) == 1 && s.ConfID.Known && !s.ConfID.Undefined() &&
-		s.ConfID.V >= 1 && s.ConfID.V <= 1+int64(s.Arbitrators)
+// isKept reports whether a side, which may be nil, is the one to keep. A founder is only if a person has chosen it.
+func isKept(v *rule.View, s *side) bool {
+	kept, _ := rule.Ruling(v).Kept()
+	return s != nil && slices.Contains(kept, s.nodes[0].ID)
+}
+
+func keptAdvice(v *rule.View) string {
+	kept, by := rule.Ruling(v).Kept()
+	if kept == nil {
+		return ""
+	}
+	return keptSentence(v, kept, by) + " "
+}
+
+func keptSentence(v *rule.View, kept []string, by model.KeptBy) string {
+	return "For now the data of " + sideLabel(v, kept) + " is kept: " + judge.Because(by) + "."
 }
 
 func findSplitBrain(v *rule.View) []model.Finding {
 	sides := sides(v)
-	if what, _ := compare(sides); what != splitBrain {
+	if what, founder := compare(sides); what != splitBrain && !isKept(v, founder) {
 		return nil
 	}
 	why := "Each side accepts writes that the others never see, and the data diverges further every second. " +
@@ -176,7 +183,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 		Title: "SPLIT BRAIN: " + joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + " accept writes as " + phrase.Cardinal(len(sides)) + " separate clusters",
 		Why:   why, Evidence: sideEvidence(sides), Nodes: sideNodes(sides),
 		Do: []string{
-			"Choose the side to keep: the one whose writes you cannot lose. Each side's writes per second and seqno help you decide.",
+			keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. Each side's writes per second and seqno help you decide.",
 			"Stop application writes to every other side now, at the load balancer or with wsrep_reject_queries=ALL on its nodes.",
 			"Save what only the losing side has, with a dump or a copy of its data, before you stop it for good.",
 			"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to keep, and remove grastate.dat, gvwstate.dat and galera.cache on each.",
@@ -189,7 +196,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 func findFoundedAlone(v *rule.View) []model.Finding {
 	sides := sides(v)
 	what, founder := compare(sides)
-	if what != loneBootstrap {
+	if what != loneBootstrap || isKept(v, founder) {
 		return nil
 	}
 	n := founder.nodes[0]

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -51,7 +52,7 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 	if n.Replicates() == model.Unknown {
 		f.Do = slices.Insert(f.Do, 0, "First make sure that it is not an asynchronous replica: "+replicaStatusSQL(n)+" on it must be empty, which could not be checked from here. Leave a replica as it is.")
 	}
-	if model.ParseFlag(n.Setting("read_only")) == model.On {
+	if judge.ReadOnly(n) == model.On {
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
 		f.Title = n.Name + " runs without Galera, read-only: it falls behind the cluster"
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -317,9 +318,6 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	return []model.Finding{out}
 }
 
-// lagQueue is the receive queue below which a node is not called lagging.
-const lagQueue = 50
-
 // lagging finds nodes that fall behind without flow control, because their limit is high or they have just rejoined. A
 // desynced node lags on purpose.
 func lagging(v *rule.View) []model.Finding {
@@ -368,7 +366,7 @@ func lagged(points []galera.QueuePoint) bool {
 	}
 	points = points[len(points)-samples:]
 	for _, p := range points {
-		if p.Queue < lagQueue {
+		if judge.QueueLag(p.Queue) < judge.Lagging {
 			return false
 		}
 	}

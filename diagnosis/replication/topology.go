@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -65,7 +66,7 @@ func extraGTIDs(n, other *model.Node) string {
 
 func returnedSourceFinding(v *rule.View, old, heir *model.Node) *model.Finding {
 	lost, newer := extraGTIDs(old, heir), extraGTIDs(heir, old)
-	writable := model.ParseFlag(old.Setting("read_only")) == model.Off
+	writable := judge.ReadOnly(old) == model.Off
 	if newer == "" || lost == "" && !writable { // a server without new writes may just be a copy
 		return nil
 	}
@@ -107,7 +108,7 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 		return nil
 	}
 	writers := slices.DeleteFunc(galera.Upstream(v.Whole, l.from), func(n *model.Node) bool {
-		return !n.Up() || model.ParseFlag(n.Setting("read_only")) != model.Off || !slices.Contains(galera.Upstream(v.Whole, n), l.replica)
+		return !n.Up() || judge.ReadOnly(n) != model.Off || !slices.Contains(galera.Upstream(v.Whole, n), l.replica)
 	})
 	slices.SortFunc(writers, func(a, b *model.Node) int { return cmp.Compare(a.ID, b.ID) })
 	if len(writers) < 2 || writers[0] != l.replica {

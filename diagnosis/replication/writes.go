@@ -7,14 +7,14 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 // writableReplica finds replicas that take writes of their own.
 func writableReplica(v *rule.View, l *link) *model.Finding {
-	value, ok := l.replica.Variable("read_only")
-	if !ok || l.intoCluster() || model.ParseFlag(value) != model.Off || l.Source != &l.replica.Links()[0] {
+	if l.intoCluster() || judge.ReadOnly(l.replica) != model.Off || l.Source != &l.replica.Links()[0] {
 		return nil
 	}
 	if fed := v.Whole.Replicas(l.replica); len(fed) > 0 && (!l.Running() || l.from == nil || l.feedsBack(v) || !writableUpstream(v.Whole, l.from, fed...)) {
@@ -25,7 +25,7 @@ func writableReplica(v *rule.View, l *link) *model.Finding {
 		Why:   "A write there never reaches its source, and the next change to the same row from " + l.name + " stops replication.",
 		Do:    l.fillNames([]string{"Set read_only=ON on {replica}, in its option file too.", "If clients are meant to write there, nothing is wrong."}),
 		Evidence: []model.Evidence{
-			rule.Reported(l.replica, "read_only", value),
+			rule.Reported(l.replica, "read_only", l.replica.Setting("read_only")),
 		},
 	}
 }
@@ -59,7 +59,7 @@ func partialLog(v *rule.View) []model.Finding {
 func writableUpstream(s *model.Snapshot, source *model.Node, but ...*model.Node) bool {
 	return slices.ContainsFunc(galera.Upstream(s, source), func(n *model.Node) bool {
 		same := func(o *model.Node) bool { return o == n || !o.WithoutGalera() && !n.WithoutGalera() }
-		return model.ParseFlag(n.Setting("read_only")) == model.Off && !slices.ContainsFunc(but, same)
+		return judge.ReadOnly(n) == model.Off && !slices.ContainsFunc(but, same)
 	})
 }
 

@@ -15,7 +15,7 @@ func findEmptyPools(f *front) []model.Finding {
 	for _, p := range f.pools {
 		// A pool of one server beside the writer's is a door to that node, and closes with it.
 		door := len(p.routes) == 1 && f.routes.at(p.balancer).where(route.writes).has(route.active)
-		if !p.routes.has(route.active) && !door {
+		if !p.routes.has(route.active) && !door && !p.routes[0].Reserve {
 			empty = append(empty, p.routes...)
 		}
 	}
@@ -83,7 +83,7 @@ func (f *front) absenceOf(r route) absence {
 		return absentAsSpare
 	case n == nil:
 		return absentUnknown
-	case f.healthy(n, r.writes()):
+	case f.healthy(n, r.Role):
 		return absentByCheck
 	case rule.Full(n):
 		return absentAsFull

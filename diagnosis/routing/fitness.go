@@ -1,11 +1,8 @@
 package routing
 
 import (
-	"slices"
-	"strings"
-	"time"
-
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,7 +15,8 @@ const (
 	harmGone          // it does not answer, and has left the group
 	harmClosed        // non-Primary or not ready
 	harmRejects       // wsrep_reject_queries
-	harmSplit         // its side of a split brain is not the larger one
+	harmSplit         // its side of a split brain is not kept
+	harmDiverged      // likewise, and it has joined the others with its own rows
 	harmReadOnly      // only writers suffer
 	harmStale
 )
@@ -30,52 +28,44 @@ type ailment struct {
 	evidence model.Evidence
 }
 
-// A node is far behind with a queue of farQueue write-sets that also takes the group farTime to write.
-const (
-	farQueue = 100
-	farTime  = 3 * time.Second
-)
-
-// ailmentOf returns the worst reason to keep clients from a member. A read-only node has one only for writers.
-func (f *front) ailmentOf(n *model.Node, writers bool) ailment {
-	if a := refusalOf(n); a.harm != harmNone {
-		return a
-	}
-	switch s := n.Status(); {
+// ailmentOf returns why the judge keeps the clients of a role from a member. A donor is no harm to them, and a node in
+// maintenance serves those who come.
+func (f *front) ailmentOf(n *model.Node, role model.PoolRole) ailment {
+	s, why := n.Status(), f.ruling.Reason(n.ID, role)
+	refusal, refuses := judge.Refusal(n)
+	switch {
+	case f.ruling.Passes(n.ID, role):
+		return ailment{}
 	case f.gone(n):
 		return ailment{harmGone, "does not answer and is no longer a member", rule.Reported(n, "connection", string(n.Link))}
-	case f.splitOff(n):
-		return ailment{harmSplit, "is on one side of a split brain", rule.Reported(n, "wsrep_incoming_addresses", s.IncomingAddrs)}
-	case writers && readOnly(n):
-		return ailment{harmReadOnly, "is read-only", rule.Reported(n, "read_only", "ON")}
-	case n.Up() && f.farBehind(n):
-		what := "is " + phrase.Int(s.RecvQueue.V) + " write-sets behind"
+	case !n.Up() || n.WithoutGalera():
+		return ailment{}
+	case refuses:
+		return refusalOf(n, refusal)
+	case why.WrongSide() && f.split():
+		return ailment{harmSplit, "is on the side that is not kept", rule.Reported(n, "wsrep_incoming_addresses", s.IncomingAddrs)}
+	case !why.WrongSide() && f.ruling.HasDiverged(n.ID):
+		return ailment{harmDiverged, "has different data", rule.Reported(n, "split brain", "its side is not kept")}
+	case why == judge.ReadsOnly:
+		return ailment{harmReadOnly, "is read-only", rule.Reported(n, "read_only", n.Setting("read_only"))}
+	case why == judge.Stale:
+		what := "is " + phrase.Span(n.Behind) + " behind"
 		if s.State() == model.StateDonor {
-			what = "is desynced and " + phrase.Int(s.RecvQueue.V) + " write-sets behind"
+			what = "is desynced and " + phrase.Span(n.Behind) + " behind"
 		}
 		return ailment{harmStale, what, rule.Reported(n, "wsrep_local_recv_queue", s.RecvQueue.Text())}
 	}
 	return ailment{}
 }
 
-// refusalOf returns why a node answers every query with an error.
-func refusalOf(n *model.Node) ailment {
-	rejects, _ := n.Running("wsrep_reject_queries")
-	switch s := n.Status(); {
-	case !n.Up() || n.WithoutGalera():
-	case !s.InPrimary() && !n.AwaitsState():
-		return ailment{harmClosed, "is " + s.ClusterStatus, rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus)}
-	case s.Ready == model.Off:
-		return ailment{harmClosed, "is not ready", rule.Reported(n, "wsrep_ready", "OFF")}
-	case rejects != "" && !strings.EqualFold(rejects, "NONE"):
-		return ailment{harmRejects, "rejects queries", rule.Reported(n, "wsrep_reject_queries", rejects)}
+func refusalOf(n *model.Node, why judge.Reason) ailment {
+	switch status := n.Status().ClusterStatus; why {
+	case judge.NonPrimary:
+		return ailment{harmClosed, "is " + status, rule.Reported(n, "wsrep_cluster_status", status)}
+	case judge.Rejecting:
+		return ailment{harmRejects, "rejects queries", rule.Reported(n, "wsrep_reject_queries", n.Setting("wsrep_reject_queries"))}
 	}
-	return ailment{}
-}
-
-func readOnly(n *model.Node) bool {
-	value, _ := n.Running("read_only")
-	return model.ParseFlag(value) == model.On
+	return ailment{harmClosed, "is not ready", rule.Reported(n, "wsrep_ready", "OFF")}
 }
 
 // gone reports whether the group has lost a node too. That galeratop alone cannot reach it proves nothing.
@@ -85,46 +75,16 @@ func (f *front) gone(n *model.Node) bool {
 
 func (f *front) split() bool { return f.Active("split-brain") || f.Active("founded-alone") }
 
-// splitOff reports whether a node is on a smaller side of a split brain, or on one of two equal sides that both get clients.
-func (f *front) splitOff(n *model.Node) bool {
-	own := slices.IndexFunc(f.Components, func(c model.Component) bool { return c.Primary && slices.Contains(c.Nodes, n.ID) })
-	if own < 0 || f.SolePrimary() != nil || !f.split() {
-		return false
-	}
-	size := f.Components[own].Size.V
-	for i := range f.Components {
-		other := &f.Components[i]
-		reached := f.routes.has(func(r route) bool { return r.used() && r.inUse() && slices.Contains(other.Nodes, r.Node) })
-		if i != own && other.Primary && (other.Size.V > size || (other.Size.V == size && reached)) {
-			return true
-		}
-	}
-	return false
-}
-
-func (f *front) farBehind(n *model.Node) bool {
-	queue := n.Status().RecvQueue.V
-	if queue < farQueue {
-		return false
-	}
-	pace := 0.0
-	for _, other := range f.Nodes {
-		if other.Up() {
-			pace = max(pace, other.Rates.Committed.V)
-		}
-	}
-	return float64(queue) >= pace*farTime.Seconds()
-}
+// feigned reports whether some node says Synced and is not.
+func (f *front) feigned() bool { return f.Active("zombie") || f.Active("certification-hung") }
 
 // healthy reports whether nothing about a member is a reason for a balancer to leave it out.
-func (f *front) healthy(n *model.Node, writers bool) bool {
-	mode := n.Setting("pxc_maint_mode")
-	inService := mode == "" || strings.EqualFold(mode, "DISABLED")
-	return f.mayReturn(n) && inService && !rule.Full(n) && f.ailmentOf(n, writers).harm == harmNone
+func (f *front) healthy(n *model.Node, role model.PoolRole) bool {
+	fit := n.Up() && f.ruling.Reason(n.ID, role) == judge.Synced && judge.LagOf(n) < judge.Lagging
+	return fit && !f.feigned() && !rule.Full(n)
 }
 
-// mayReturn reports whether a member could be given clients again without harm. In a split brain only a person can tell.
+// mayReturn reports whether a member could be given clients again without harm.
 func (f *front) mayReturn(n *model.Node) bool {
-	feigned := f.Active("zombie") || f.Active("certification-hung") // a node says Synced and is not
-	return n.Synced() && !feigned && f.SolePrimary() != nil && f.Divergence(n.ID) == nil && !f.farBehind(n)
+	return !f.feigned() && judge.Reopened(f.Whole, n.ID) == judge.Synced
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -14,6 +15,7 @@ import (
 // front is what the balancers that can be read do with clients.
 type front struct {
 	*rule.View
+	ruling *judge.Ruling
 	pools  []*pool
 	routes routes
 }
@@ -21,6 +23,7 @@ type front struct {
 // pool is one pool of one balancer.
 type pool struct {
 	balancer *model.Balancer
+	backends []model.Backend
 	writes   bool
 	routes   routes
 	// passive is true if its balancer has no clients while another has, like the peer that does not hold the virtual address.
@@ -36,7 +39,7 @@ type route struct {
 type routes []route
 
 func frontOf(v *rule.View) *front {
-	f := &front{View: v}
+	f := &front{View: v, ruling: rule.Ruling(v)}
 	for i := range v.Balancers {
 		b := &v.Balancers[i]
 		if !b.Up() {
@@ -54,7 +57,7 @@ func frontOf(v *rule.View) *front {
 
 func poolsOf(b *model.Balancer) (out []*pool) {
 	for _, backends := range b.Pools() {
-		p := &pool{balancer: b, writes: backends[0].Role == model.PoolWrites}
+		p := &pool{balancer: b, backends: backends, writes: backends[0].Role == model.PoolWrites}
 		for i := range backends {
 			p.routes = append(p.routes, route{&backends[i], p})
 		}
@@ -90,6 +93,14 @@ func (r route) used() bool     { return r.active() || r.occupied() }
 func (r route) in() bool       { return r.State.In() }
 func (r route) inUse() bool    { return !r.pool.passive }
 func (r route) writes() bool   { return r.pool.writes }
+
+// role returns what the most demanding clients of the routes come for.
+func (rs routes) role() model.PoolRole {
+	if rs.has(route.writes) {
+		return model.PoolWrites
+	}
+	return model.PoolReads
+}
 
 // ordered reports whether a person has taken the server out.
 func (r route) ordered() bool { return r.State.Held() && !r.Automatic }

@@ -4,12 +4,14 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 // Inform adds to a finding of another rule, whose sentences are drafts, what the balancers do with the clients.
 func Inform(v *rule.View, x *model.Finding) {
+	withdrawRefused(v, x)
 	if !hasBalancers(v) {
 		return
 	}
@@ -35,6 +37,27 @@ func Inform(v *rule.View, x *model.Finding) {
 	}
 	if n := v.Node(x.About); n != nil && x.Action == "drain" && v.Drained(n) && !f.split() { // there it also stops direct clients
 		x.Action = ""
+	}
+}
+
+// withdrawRefused takes an action off a finding if the judge would refuse it.
+func withdrawRefused(v *rule.View, x *model.Finding) {
+	n := v.Node(x.About)
+	if n == nil && len(x.Nodes) > 0 {
+		n = v.Node(x.Nodes[0])
+	}
+	if n == nil || !n.Up() {
+		return
+	}
+	switch x.Action {
+	case "undrain":
+		if why := judge.Reopened(v.Snapshot, n.ID); why.Rank > judge.Good {
+			x.Action, x.Do = "", slices.Concat([]string{"Give " + n.Name + " no clients yet: " + why.String() + "."}, x.Do)
+		}
+	case "drain", "drain-kill":
+		if len(rule.Ruling(v).Without(n.ID).To) == 0 {
+			x.Action = ""
+		}
 	}
 }
 

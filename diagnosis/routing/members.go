@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -94,7 +95,7 @@ func findForeignBackends(f *front) (out []model.Finding) {
 
 // migratesFrom reports whether a server outside is still the only writer, and feeds the cluster.
 func (f *front) migratesFrom(n *model.Node, p *pool) bool {
-	return f.Whole.Feeds(n) && !readOnly(n) && len(p.routes.where(route.active)) == 1
+	return f.Whole.Feeds(n) && judge.ReadOnly(n) != model.On && len(p.routes.where(route.active)) == 1
 }
 
 func (f *front) foreign(name string, rs routes) model.Finding {

@@ -15,9 +15,9 @@ func findMisrouted(f *front) (out []model.Finding) {
 		if len(used) == 0 {
 			continue
 		}
-		a := f.ailmentOf(n, used.has(route.writes) && f.anyWritable())
-		if a.harm == harmReadOnly {
-			used = used.where(route.writes)
+		a := f.ailmentOf(n, model.PoolReads)
+		if writes := used.where(route.writes); len(writes) > 0 && a.harm == harmNone && f.anyWritable() {
+			a, used = f.ailmentOf(n, model.PoolWrites), writes
 		}
 		if a.harm != harmNone && f.unnoticed(n, a, used) {
 			out = append(out, f.misrouted(n, a, used))
@@ -28,7 +28,7 @@ func findMisrouted(f *front) (out []model.Finding) {
 
 // anyWritable reports whether there is a better place for writes. If not, the cluster is a standby, or no-node-writable tells.
 func (f *front) anyWritable() bool {
-	return slices.ContainsFunc(f.Nodes, func(n *model.Node) bool { return n.Up() && !readOnly(n) })
+	return slices.ContainsFunc(f.Nodes, func(n *model.Node) bool { return n.Up() && f.ruling.Passes(n.ID, model.PoolWrites) })
 }
 
 // unnoticed reports whether the balancers have had their time to notice an ailment.
@@ -55,7 +55,7 @@ func misroutedLevel(a ailment, used routes) model.Level {
 	switch {
 	case len(used) == 0:
 		return model.LevelNotice
-	case a.harm == harmSplit:
+	case a.harm == harmSplit, a.harm == harmDiverged:
 		return model.LevelCritical
 	case a.harm == harmStale, !used.has(route.active), a.harm == harmReadOnly && !used.has(soleWriter):
 		return model.LevelWarning
@@ -86,6 +86,7 @@ var consequences = map[harm]string{
 	harmClosed:   "Its clients get error 1047 for every query.",
 	harmRejects:  "Its clients get error 1047 for every query.",
 	harmSplit:    "What they write there never reaches the other side.",
+	harmDiverged: "They miss the rows of the side that is kept, and a write to such a row can get a node expelled.",
 	harmReadOnly: "Their writes fail with error 1290.",
 	harmStale:    "They read old data, and their writes wait or lose in conflicts.",
 }
@@ -112,7 +113,10 @@ func (f *front) misrouted(n *model.Node, a ailment, used routes) model.Finding {
 		x.Title, x.Kind = sent.places()+" would send "+clients+" to "+node, model.KindExposed
 		x.Why += " That begins when this balancer takes over: it has no clients now."
 	}
-	if len(sent) > 0 {
+	if len(sent) > 0 && sent[0].AsksServe {
+		x.Why += " Its check is galeratop serve, which passes the node: it may have stopped, or have other limits or another user."
+		x.Do = append(x.Do, "Read the log of galeratop serve, and see that it runs.")
+	} else if len(sent) > 0 {
 		if spot, known := blindSpots[sent[0].Check]; known {
 			x.Title, x.Why = x.Title+"; "+spot.short, x.Why+" "+spot.long
 		}
@@ -144,13 +148,12 @@ func (f *front) addRemedy(x *model.Finding, n *model.Node, a ailment, used route
 	}
 }
 
-// othersCanServe reports whether each pool that uses a node has another that is in, and fit for its clients.
+// othersCanServe reports whether each pool that uses a node has another for its clients.
 func (f *front) othersCanServe(n *model.Node) bool {
-	spare := func(r route) bool {
-		other := f.Node(r.Node)
-		return r.in() && other != nil && other != n && other.Up() && f.ailmentOf(other, r.writes()).harm == harmNone
-	}
-	return !f.routes.to(n.ID).has(func(r route) bool { return r.in() && !r.pool.routes.has(spare) })
+	return !f.routes.to(n.ID).has(func(r route) bool {
+		next, _ := f.ruling.WithoutIn(r.pool.backends, n.ID)
+		return r.in() && !r.Reserve && len(next.To) == 0
+	})
 }
 
 func readsAdvice(r route) string {

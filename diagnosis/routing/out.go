@@ -1,7 +1,6 @@
 package routing
 
 import (
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -13,7 +12,7 @@ import (
 func findFailingChecks(f *front) (out []model.Finding) {
 	for _, n := range f.Nodes {
 		failing := f.routes.to(n.ID).where(func(r route) bool { return r.failing() && !f.passedOver(r) })
-		if len(failing) == 0 || !f.healthy(n, failing.has(route.writes)) {
+		if len(failing) == 0 || !f.healthy(n, failing.role()) {
 			continue
 		}
 		level := model.LevelWarning
@@ -41,11 +40,14 @@ func findFailingChecks(f *front) (out []model.Finding) {
 // passedOver reports whether a server is out of a pool because of its role, like the writer in a pool for reads. Then the
 // pool has another, and the check says so or the same balancer uses this one elsewhere.
 func (f *front) passedOver(r route) bool {
-	spare := strings.HasSuffix(r.Why, model.NotTheWriter) || f.routes.to(r.Node).at(r.pool.balancer).has(route.active)
+	spare := r.Spare || f.routes.to(r.Node).at(r.pool.balancer).has(route.active)
 	return spare && r.pool.routes.has(route.active)
 }
 
 func failingCheckAdvice(r route) string {
+	if r.AsksServe {
+		return "Read the log of galeratop serve, which is that check: it gives the reason. Look for a disable file too."
+	}
 	switch r.Check {
 	case model.CheckScript:
 		return "Run the check by hand, from the balancer's host: clustercheck says \"not synced\" also if its account cannot log in. " +

@@ -3,9 +3,20 @@ package rule
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
+
+// Ruling returns the judge's ruling on the view's cluster.
+func Ruling(v *View) *judge.Ruling { return Once(v, rulingOf) }
+
+func rulingOf(v *View) *judge.Ruling {
+	if v.LinkedCluster != "" || v.Whole == nil {
+		return judge.Of(v.Snapshot)
+	}
+	return judge.Of(v.Whole) // a pool for reads may have replicas
+}
 
 // Using returns the names of the balancers that are willing to send a node clients, or still have some there. known is false
 // if there is none that has the node, or one cannot be read.
@@ -19,7 +30,7 @@ func (v *View) Using(n *model.Node) (names []string, known bool) {
 		}
 		backends := b.Of(n.ID)
 		known = known || len(backends) > 0
-		if slices.ContainsFunc(backends, func(x model.Backend) bool { return x.State.In() || x.Connections.V > 0 }) {
+		if slices.ContainsFunc(backends, func(x model.Backend) bool { return (x.State.In() && !x.Reserve) || x.Connections.V > 0 }) {
 			names = append(names, b.Name)
 		}
 	}

@@ -3,8 +3,8 @@ package rule
 import (
 	"fmt"
 	"strconv"
-	"strings"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -62,10 +62,8 @@ func KnownIDs(ids ...string) []string {
 
 // Drain returns the name of the drain action, or "" if the node is already drained.
 func Drain(n *model.Node) string {
-	for name, open := range map[string]string{"wsrep_reject_queries": "NONE", "pxc_maint_mode": "DISABLED"} {
-		if value := n.Setting(name); value != "" && !strings.EqualFold(value, open) {
-			return ""
-		}
+	if judge.Closed(n) {
+		return ""
 	}
 	return "drain"
 }

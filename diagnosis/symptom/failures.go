@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -82,7 +83,7 @@ func deniedWrites(s *model.Sample, c *model.Counts) int64 {
 	return max(min(c.Of[model.CountDenied]-refused(s, c), idle), 0)
 }
 
-func readOnly(s *model.Sample) bool { return model.ParseFlag(variable(s, "read_only")) == model.On }
+func readOnly(s *model.Sample) bool { return judge.ReadOnly(&model.Node{Sample: s}) == model.On }
 
 // preparesNoMore reports whether a node is at its limit of prepared statements. It does not count those that it refuses.
 func preparesNoMore(n *model.Node) bool {

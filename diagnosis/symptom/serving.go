@@ -3,25 +3,20 @@ package symptom
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-func rejects(s *model.Sample) bool {
-	value := variable(s, "wsrep_reject_queries")
-	return value != "" && !strings.EqualFold(value, "NONE")
-}
+func rejects(s *model.Sample) bool { return judge.Rejects(&model.Node{Sample: s}) }
 
 // closed reports whether a Galera node answers, but refuses its clients' statements.
 func closed(n *model.Node) bool {
-	if !n.Up() || n.WithoutGalera() {
-		return false
-	}
-	return !n.Status().InPrimary() || n.Status().Ready == model.Off || rejects(n.Sample)
+	_, refuses := judge.Refusal(n)
+	return refuses && n.Up() && !n.WithoutGalera()
 }
 
 func serves(n *model.Node) bool { return n.Up() && !n.WithoutGalera() && !closed(n) }
@@ -37,7 +32,7 @@ func closedEvidence(nodes []*model.Node) (out []model.Evidence) {
 		s := n.Status()
 		text := s.ClusterStatus + ", " + cmp.Or(s.StateComment, s.State().String()) + ", wsrep_ready " + s.Ready.String()
 		if rejects(n.Sample) {
-			text += ", wsrep_reject_queries " + n.Setting("wsrep_reject_queries")
+			text += ", rejects queries (wsrep_reject_queries)"
 		}
 		out = append(out, rule.Reported(n, "wsrep_cluster_status", text))
 	}

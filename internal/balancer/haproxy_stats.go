@@ -21,6 +21,7 @@ type haproxyPool struct {
 	name    string
 	servers []haproxyServer
 	inOrder bool   // balance first: a server gets clients only if those before it cannot
+	idle    bool   // it has no client, and has had no new one for idleAfter
 	stuckTo string // ID of the server that its stick table sends all clients to
 }
 
@@ -83,7 +84,9 @@ func parseStats(text string, s *Settings) ([]*haproxyPool, error) {
 func (p *haproxyPool) add(row statsRow, role model.PoolRole, now time.Time) {
 	const backendRow, serverRow = "1", "2"
 	if row.get("type") == backendRow {
+		last := model.ParseNum(row.get("lastsess")) // seconds; -1: never
 		p.inOrder = row.get("algo") == "first"
+		p.idle = row.get("scur") == "0" && last.Known && (last.V < 0 || last.V >= int64(idleAfter.Seconds()))
 	}
 	if row.get("type") != serverRow {
 		return
@@ -93,6 +96,7 @@ func (p *haproxyPool) add(row statsRow, role model.PoolRole, now time.Time) {
 		Check: checkOf(row), Connections: model.ParseNum(row.get("scur")), Weightless: row.get("weight") == "0",
 	}
 	b.State, b.Why = stateOf(row)
+	readServeTag(&b, row)
 	if age := model.ParseNum(row.get("lastchg")); age.Known && age.V >= 0 && age.V < 1<<31 {
 		b.Since = now.Add(-time.Duration(age.V) * time.Second).Truncate(time.Second)
 	}
@@ -188,10 +192,14 @@ func backendsOf(pools []*haproxyPool) []model.Backend {
 	}
 	var all []model.Backend
 	for _, p := range pools {
-		p.activate()
+		reserve := p.isReserve(pools)
+		if !reserve {
+			p.activate()
+		}
 		for _, s := range p.servers {
+			s.Reserve = reserve
 			if by := checked[s.tracked]; by != nil {
-				s.Check, s.Why = by.Check, cmp.Or(s.Why, by.Why)
+				s.Check, s.AsksServe, s.Why = by.Check, by.AsksServe, cmp.Or(s.Why, by.Why)
 			}
 			if emptySlot := s.Address == "" && s.State == model.BackendDown && s.Check == ""; !emptySlot || !p.hasAddresses() {
 				all = append(all, s.Backend) // a server-template has slots for servers that do not exist
@@ -200,6 +208,24 @@ func backendsOf(pools []*haproxyPool) []model.Backend {
 	}
 	return all
 }
+
+// idleAfter is how long a pool has to be without a new client to count as unused.
+const idleAfter = 30 * time.Second
+
+// isReserve reports whether the pool is a last resort. HAProxy does not show its rules, so that is one which nobody uses,
+// whose check knows nothing of Galera, and beside which a pool of the same role has a check that does.
+func (p *haproxyPool) isReserve(all []*haproxyPool) bool {
+	if !p.idle || len(p.servers) == 0 || slices.ContainsFunc(p.servers, haproxyServer.checksGalera) {
+		return false
+	}
+	return slices.ContainsFunc(all, func(o *haproxyPool) bool {
+		return slices.ContainsFunc(o.servers, func(s haproxyServer) bool {
+			return s.Role == p.servers[0].Role && s.checksGalera() && (s.AsksServe || s.State.In())
+		})
+	})
+}
+
+func (s haproxyServer) checksGalera() bool { return s.Check == model.CheckScript }
 
 func (p *haproxyPool) hasAddresses() bool {
 	return slices.ContainsFunc(p.servers, func(s haproxyServer) bool { return s.Address != "" })

@@ -117,3 +117,22 @@ func FuzzHAProxy(f *testing.F) {
 		}
 	})
 }
+
+func TestALastResortThatNobodyUsesHasNoActiveServer(t *testing.T) {
+	const (
+		columns = "# pxname,svname,type,status,weight,check_status,agent_status,last_agt,scur,lastsess,\n"
+		writer  = "w,a,2,DOWN (agent),1,L7OK,L7STS,not the writer " + SpareTag + "\nw,b,2,UP,1,L7OK,L7OK,up (the writer " + ServeTag + ")\n"
+	)
+	for last, want := range map[string]model.BackendState{
+		"0,-1": model.BackendStandby, "0,600": model.BackendStandby, "0,2": model.BackendActive, "3,600": model.BackendActive,
+	} {
+		pools, _ := parseStats(columns+writer+"last,a,2,UP,1,L7OK\nlast,BACKEND,1,UP,1,,,,"+last, &Settings{})
+		got := backendsOf(pools)
+		if got[2].State != want || got[2].Reserve != (want == model.BackendStandby) || got[2].AsksServe {
+			t.Errorf("clients and seconds since the last %s: %+v", last, got[2])
+		}
+		if !got[0].Spare || got[1].Spare || !got[1].AsksServe || strings.Contains(got[0].Why, SpareTag) {
+			t.Errorf("the answers of serve: %+v", got[:2])
+		}
+	}
+}

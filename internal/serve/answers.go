@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
+	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/internal/exporter"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,13 +27,18 @@ type answer struct {
 // noOpinion leaves a server as it is in HAProxy's agent protocol.
 const noOpinion = "\n"
 
-func answerOf(status int, reason string) *answer {
-	a := withBody(status, reason, "text/plain; charset=utf-8", []byte(reason+"\n"))
+func answerOf(status int, reason string) *answer { return tagged(status, reason, balancer.ServeTag) }
+
+// tagged ends what HAProxy keeps of an answer with a tag, by which a console that reads HAProxy knows who has answered.
+func tagged(status int, reason, tag string) *answer {
+	shown := reason + " " + tag
+	a := withBody(status, shown, "text/plain; charset=utf-8", []byte(reason+"\n"))
+	a.reason = reason
 	switch status {
 	case http.StatusOK:
-		a.agent = []byte("up #" + reason + "\n")
+		a.agent = []byte("up #" + shown + "\n")
 	case http.StatusServiceUnavailable:
-		a.agent = []byte("down #" + reason + "\n")
+		a.agent = []byte("down #" + shown + "\n")
 	}
 	return a
 }
@@ -61,25 +67,25 @@ type table struct {
 	metrics func() *answer
 }
 
-func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now time.Time) *table {
+func tableOf(s *model.Snapshot, known names, r *round) *table {
 	t := &table{names: known, nodes: map[string]*answer{}, writers: map[string]*answer{}}
-	for _, n := range nodes {
+	for _, n := range r.nodes {
 		reason := reasonOf(n)
 		t.nodes[n.ID] = passOrFail(n.passes, reason)
 		switch {
-		case n == writer:
+		case n == r.chosen:
 			t.writers[n.ID] = passOrFail(true, "the writer")
 		case n.passes:
-			t.writers[n.ID] = passOrFail(false, model.NotTheWriter)
+			t.writers[n.ID] = tagged(http.StatusServiceUnavailable, model.NotTheWriter, balancer.SpareTag)
 		default:
 			t.writers[n.ID] = t.nodes[n.ID]
 		}
 	}
-	guessed := slices.ContainsFunc(nodes, func(n *node) bool { return n.passes && n.state.rank >= unseen })
-	t.sighted = len(nodes) > 0 && (!guessed || slices.ContainsFunc(nodes, func(n *node) bool { return n.side != nil }))
+	guessed := slices.ContainsFunc(r.nodes, func(n *node) bool { return n.passes && n.state.Rank >= judge.Unseen })
+	t.sighted = len(r.nodes) > 0 && (!guessed || r.ruling.SeesPrimary())
 	t.metrics = sync.OnceValue(func() *answer {
 		var text bytes.Buffer
-		_ = exporter.Write(&text, s, now) // a buffer takes everything
+		_ = exporter.Write(&text, s, r.now) // a buffer takes everything
 		return withBody(http.StatusOK, "OK", exporter.ContentType, text.Bytes())
 	})
 	return t
@@ -87,11 +93,11 @@ func tableOf(s *model.Snapshot, known names, nodes []*node, writer *node, now ti
 
 // reasonOf names only the kind of a failure, since the server's words may include the account.
 func reasonOf(n *node) string {
-	reason := n.state.words
-	if !n.seen && n.state.rank != good && n.Failure != nil {
+	reason := n.state.String()
+	if !n.seen && n.state.Rank != judge.Good && n.Failure != nil {
 		reason += " (" + string(n.Failure.Kind) + ")"
 	}
-	if n.passes && n.state.rank != good {
+	if n.passes && n.state.Rank != judge.Good {
 		reason += "; passed because no node is better"
 	}
 	return reason

@@ -13,7 +13,7 @@ import (
 // filesEvery is how often the disable files are looked for.
 const filesEvery = 500 * time.Millisecond
 
-// tendFiles reads and writes all files, away from the judge: a disk that hangs must not freeze the answers.
+// tendFiles reads and writes all files, away from the checker: a disk that hangs must not freeze the answers.
 func (s *Server) tendFiles(ctx context.Context) {
 	defer close(s.stored)
 	stored, err := s.Memory.Read()
@@ -22,9 +22,10 @@ func (s *Server) tendFiles(ctx context.Context) {
 	s.stored <- stored
 	ticker := time.NewTicker(filesEvery)
 	defer ticker.Stop()
-	for ctx.Err() == nil {
+	for last := false; !last; {
 		select {
 		case <-ctx.Done():
+			last = true
 		case <-ticker.C:
 			s.readDisabled()
 		}

@@ -15,6 +15,7 @@ func namesOf(nodes []*model.Node) names {
 	all := names{}
 	for _, kind := range []func(*model.Node) []string{
 		func(n *model.Node) []string { return []string{n.Name} },
+		memberName,
 		func(n *model.Node) []string { return append(n.Addresses(), n.ID) },
 		(*model.Node).Hosts,
 		shortHosts,
@@ -37,6 +38,14 @@ func namesOf(nodes []*model.Node) names {
 		}
 	}
 	return all
+}
+
+// memberName finds a node that has come back at another address: it shares its name with the entry for the old one.
+func memberName(n *model.Node) []string {
+	if n.SharedName == "" || (!n.Listed && !n.Up()) {
+		return nil
+	}
+	return []string{n.SharedName}
 }
 
 func shortHosts(n *model.Node) []string {

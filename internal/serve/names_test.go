@@ -3,6 +3,7 @@ package serve
 import (
 	"testing"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,5 +23,17 @@ func TestNodesAreFoundByWhatPeopleWriteInABalancer(t *testing.T) {
 		if got := known.find(name); got != id {
 			t.Errorf("%q is node %q, want %q", name, got, id)
 		}
+	}
+}
+
+func TestANodeKeepsItsNameAtANewAddress(t *testing.T) {
+	old, moved := modeltest.Synced("db1"), modeltest.Synced("db1")
+	moved.ID, moved.Address, moved.Sample.Server.Incoming = "new", "10.0.0.9:3306", "10.0.0.9:3306"
+	modeltest.Down(old)
+	s := &model.Snapshot{Nodes: []*model.Node{old, moved}}
+	old.Address, old.Sample.Server.Incoming = "10.0.0.1:3306", "10.0.0.1:3306"
+	galera.Complete(s)
+	if got := namesOf(s.Nodes).find("db1"); got != moved.ID {
+		t.Errorf("db1 is %q", got)
 	}
 }

@@ -65,7 +65,7 @@ func eachHistory(t *testing.T, run func(r *rand.Rand, w *world, fail func(string
 
 func checkOneWriter(v *watcher, fail func(string, *watcher)) {
 	writers := 0
-	for _, a := range tableOf(v.snapshot, nil, v.nodes, v.chosen, v.world.now).writers {
+	for _, a := range tableOf(v.snapshot, nil, v.last).writers {
 		if a.passes() {
 			writers++
 		}
@@ -85,8 +85,7 @@ func TestWhateverHappensAWorkingClusterIsNeverAllOutAndHasOneWriter(t *testing.T
 			case 3, 4:
 				v.broken[pick(r, w.names()...)] = pick(r, "", "", model.FailTimeout, model.FailAccess, model.FailFull)
 			case 5:
-				v.judge = judge{Policy: v.Policy, writer: v.writer} // a restart
-				clear(v.samples)
+				v.restart()
 			}
 			w.pass(1, v)
 			checkOneWriter(v, fail)
@@ -139,7 +138,9 @@ func TestInstancesThatSeeTheSameHaveTheSameWriterAndALaterOneJoinsThem(t *testin
 			s.writes, s.frozen, s.seqno = 0, false, 1e6
 		}
 		w.pass(20, first)
-		later := w.watch().look()
+		later := w.watch()
+		later.store = first.store
+		later.look()
 		if first.chosen == nil {
 			return
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -26,13 +27,14 @@ type Options struct {
 	Ports       []Port
 	DisableFile string                   // "" for none
 	Memory      statefile.File[Election] // the zero value stores nothing
+	Apart       *apart.Store             // is told which side a person has chosen by disable files; may be nil
 	Log         io.Writer
 }
 
 // Server answers on its ports.
 type Server struct {
 	Options
-	judge    judge
+	checker  checker
 	log      *logger
 	crowd    crowd
 	table    atomic.Pointer[table]
@@ -43,7 +45,7 @@ type Server struct {
 
 // New returns a server that is idle until Run.
 func New(o Options) *Server {
-	s := &Server{Options: o, judge: judge{Policy: o.Policy}, log: newLogger(), stored: make(chan Election, 1)}
+	s := &Server{Options: o, checker: checker{Policy: o.Policy}, log: newLogger(), stored: make(chan Election, 1)}
 	s.disabled.Store(new([]string))
 	return s
 }
@@ -63,7 +65,7 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 	}()
 	go s.log.run(ctx, s.Log)
 	go s.tendFiles(ctx)
-	s.judge.writer = s.awaitFiles()
+	s.checker.writer = s.awaitFiles()
 	latest := firstPicture(ctx, snapshots)
 	if latest == nil {
 		return
@@ -143,10 +145,13 @@ func (s *Server) publish(snapshot *model.Snapshot) {
 		}
 		h.disabled = append(h.disabled, id)
 	}
-	nodes, writer := s.judge.decide(snapshot, h, now)
-	next := tableOf(snapshot, known, nodes, writer, now)
-	s.log.changes(nodes, s.table.Swap(next), next)
-	s.elected.Store(new(s.judge.writer))
+	r := s.checker.decide(snapshot, h, now)
+	next := tableOf(snapshot, known, r)
+	s.log.changes(r.nodes, s.table.Swap(next), next)
+	if len(h.disabled) > 0 && s.Apart != nil {
+		s.Apart.Disabled(snapshot, h.disabled)
+	}
+	s.elected.Store(new(s.checker.writer))
 }
 
 func (s *Server) find(path string) *answer {

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -125,7 +127,7 @@ func TestEachKindOfQuestionGetsItsAnswer(t *testing.T) {
 	}{
 		{0, get("/node/db2"), "HTTP/1.1 200 "},
 		{0, get("/node/db2%3A3306?x=1"), "HTTP/1.1 200 "},
-		{0, "OPTIONS /node/db3 HTTP/1.0\r\n\r\n", "HTTP/1.1 503 " + rejecting.words + "\r\n"},
+		{0, "OPTIONS /node/db3 HTTP/1.0\r\n\r\n", "HTTP/1.1 503 " + judge.Rejecting.String() + " " + balancer.ServeTag + "\r\n"},
 		{0, get("/writer/db1"), "HTTP/1.1 200 "},
 		{0, get("/writer/db2"), "HTTP/1.1 503 "},
 		{0, get("/health"), "HTTP/1.1 200 "},
@@ -218,7 +220,7 @@ func TestDisableFilesTakeANodeOutAndTheWriterOutlastsARestart(t *testing.T) {
 	}
 	touch("disabled")
 	r := run(t, w.watch(), dir, "db1=0")
-	r.await(1, "", "HTTP/1.1 503 "+disabled.words)
+	r.await(1, "", "HTTP/1.1 503 "+judge.Disabled.String())
 	r.await(0, "/writer/db2\n", "up")
 	r.stop()
 

@@ -1,8 +1,10 @@
 package serve
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -23,7 +25,7 @@ func TestTheMinorityFailsEvenBeforeTheMajorityHasMissedIt(t *testing.T) {
 	for range 2 {
 		for _, v := range []*watcher{warm.look(), w.watch().look()} {
 			v.expect(t, "db2 db3")
-			v.expectState(t, "db1", minority)
+			v.expectState(t, "db1", judge.Minority)
 			expectWriter(t, "db2", v)
 		}
 		w.form(true, "db2", "db3")
@@ -70,7 +72,7 @@ func TestWithoutAMajorityTheClientsStayWhereTheyAre(t *testing.T) {
 	w.form(true, "db1", "db2")
 	for _, v := range []*watcher{v.look(), w.watch().look()} {
 		v.expect(t, "db3 db4")
-		v.expectState(t, "db1", noMajority)
+		v.expectState(t, "db1", judge.NoMajority)
 	}
 }
 
@@ -91,7 +93,7 @@ func TestAPersonChoosesASideByClosingAllOfTheOther(t *testing.T) {
 	sides := []model.PartedSide{{Nodes: []string{"db1:3306"}}, {Nodes: []string{"db2:3306", "db3:3306"}, GivenUp: true}}
 	v.edit = func(s *model.Snapshot) { s.Partings = []model.Parting{{Sides: sides}} }
 	v.look().expect(t, "db1")
-	v.expectState(t, "db2", notChosen)
+	v.expectState(t, "db2", judge.NotChosen)
 }
 
 func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
@@ -99,7 +101,7 @@ func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
 	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
 	w.pass(20, v)
 	v.expect(t, "db2 db3")
-	if !tableOf(v.snapshot, nil, v.nodes, v.chosen, w.now).sighted {
+	if !tableOf(v.snapshot, nil, v.last).sighted {
 		t.Error("/health fails, so a balancer's last resort would use the minority")
 	}
 	v.broken["db1"] = model.FailTimeout
@@ -118,7 +120,7 @@ func TestTheBootstrappedSurvivorPassesUnlessAMajorityIsRequired(t *testing.T) {
 	w.form(true, "db3")
 	w.pass(1, lenient, strict)
 	lenient.expect(t, "db3")
-	strict.expectState(t, "db3", outOfSight)
+	strict.expectState(t, "db3", judge.OutOfSight)
 	strict.disabled = []string{"db1", "db2"}
 	strict.look().expect(t, "db3")
 }
@@ -139,4 +141,61 @@ func TestSamplesOfDifferentAgesAreNoSplitBrain(t *testing.T) {
 	w.second()
 	v.edit = func(s *model.Snapshot) { s.Nodes[2] = old[2] }
 	v.look().expect(t, everyNode)
+}
+
+func TestAfterARestartTheMinorityStaysOutWhileTheMajorityIsOutOfSight(t *testing.T) {
+	w, v := splitWorld()
+	w.pass(4, v)
+	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
+	v.restart()
+	v.look().expectState(t, "db1", judge.OutOfSight)
+
+	v.disabled = []string{"db2", "db3"}
+	w.pass(2, v)
+	v.disabled = nil
+	clear(v.broken)
+	v.restart()
+	v.look().expect(t, "db1") // the choice outlasts its files
+}
+
+func TestOnceTheSidesHaveMergedTheLossOfTheKeptNodeStopsNobody(t *testing.T) {
+	w, v := splitWorld()
+	w.pass(4, v)
+	w.form(true, w.names()...)
+	w.pass(4, v)
+	v.expect(t, "db2 db3")
+	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
+	w.form(true, "db1")
+	v.restart()
+	v.look().expect(t, "db1")
+}
+
+func TestAHeavyNodeThatWasStartedAsAClusterOfItsOwnIsNotKept(t *testing.T) {
+	w := newWorld(3)
+	w.db("db1").weight = 3
+	w.form(true, w.names()...)
+	warm := w.watch().look()
+	w.form(true, "db2", "db3")
+	w.form(true, "db1")
+	w.db("db1").viewID = 1
+	warm.look().expect(t, "db2 db3")
+	w.watch().look().expect(t, "db2 db3")
+}
+
+func TestAddressesThatNeverWereMembersAreNoMajority(t *testing.T) {
+	listed := func(s *model.Snapshot) {
+		for _, n := range s.Nodes {
+			n.Named = true
+		}
+	}
+	for members, want := range map[string]judge.Reason{"db1 db2": judge.Synced, "db1": judge.OutOfSight} {
+		w := newWorld(5)
+		w.form(true, strings.Fields(members)...)
+		v := w.watch()
+		v.RequireMajority, v.edit = true, listed
+		for _, name := range w.names()[len(strings.Fields(members)):] {
+			v.broken[name] = model.FailTimeout
+		}
+		v.look().expectState(t, "db1", want) // a lone server that is all we ever saw may be anything
+	}
 }

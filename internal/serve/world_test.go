@@ -8,7 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -111,6 +114,11 @@ func (w *world) sample(s *server) *model.Node {
 	for name, value := range s.variables {
 		modeltest.Set(n, name, value)
 	}
+	n.Sample.Slow.Variables.At = w.now
+	n.Sample.Status.RecvQueue = model.N(0)
+	for _, o := range w.together(s) {
+		n.Sample.Status.RecvQueue.V = max(n.Sample.Status.RecvQueue.V, o.seqno-s.seqno)
+	}
 	n.Sample.At, n.Sample.Status.Uptime = w.now, model.N(int64(w.now.Sub(s.started).Seconds()))
 	n.Rates = model.Rates{Interval: time.Second, Replicated: model.R(float64(s.writes)), Committed: model.R(float64(w.groupWrites(s)))}
 	return n
@@ -118,21 +126,25 @@ func (w *world) sample(s *server) *model.Node {
 
 // watcher is one instance of serve.
 type watcher struct {
-	judge
-	world    *world
-	broken   map[string]model.FailureKind // its links, by node name
-	disabled []string                     // names
-	own      string                       // ID
-	edit     func(*model.Snapshot)
-	samples  map[string]*model.Sample
-	snapshot *model.Snapshot
-	nodes    []*node
-	chosen   *node
+	checker
+	store     *apart.Store // outlasts a restart
+	diagnosis *diagnosis.Diagnosis
+	world     *world
+	broken    map[string]model.FailureKind // its links, by node name
+	disabled  []string                     // names
+	own       string                       // ID
+	edit      func(*model.Snapshot)
+	samples   map[string]*model.Sample
+	snapshot  *model.Snapshot
+	last      *round
+	nodes     []*node
+	chosen    *node
 }
 
 func (w *world) watch() *watcher {
 	return &watcher{
-		judge: judge{Policy: Policy{ReadOnly: true, MaxLag: 10 * time.Second}}, world: w, edit: func(*model.Snapshot) {},
+		checker: checker{Policy: Policy{ReadOnly: true, MaxLag: judge.MaxLag}}, store: apart.New(""),
+		diagnosis: diagnosis.NewDiagnosis(), world: w, edit: func(*model.Snapshot) {},
 		broken: map[string]model.FailureKind{}, samples: map[string]*model.Sample{},
 	}
 }
@@ -154,8 +166,18 @@ func (v *watcher) look() *watcher {
 		v.samples[s.name], v.snapshot.Nodes = n.Sample, append(v.snapshot.Nodes, n)
 	}
 	galera.Complete(v.snapshot)
+	modeltest.MarkListed(v.snapshot)
+	v.store.FillKnown(v.snapshot)
 	v.edit(v.snapshot)
+	v.diagnosis.Next(v.snapshot)
+	v.store.Observe(v.snapshot)
 	return v.rejudge()
+}
+
+// restart forgets all that is not stored.
+func (v *watcher) restart() {
+	v.checker, v.diagnosis = checker{Policy: v.Policy, writer: v.writer}, diagnosis.NewDiagnosis()
+	clear(v.samples)
 }
 
 func (v *watcher) rejudge() *watcher {
@@ -163,7 +185,9 @@ func (v *watcher) rejudge() *watcher {
 	for _, name := range v.disabled {
 		h.disabled = append(h.disabled, name+":3306")
 	}
-	v.nodes, v.chosen = v.decide(v.snapshot, h, v.world.now)
+	v.last = v.decide(v.snapshot, h, v.world.now)
+	v.nodes, v.chosen = v.last.nodes, v.last.chosen
+	v.store.Disabled(v.snapshot, h.disabled)
 	return v
 }
 
@@ -193,10 +217,10 @@ func (v *watcher) expect(t *testing.T, passing string) {
 	}
 }
 
-func (v *watcher) expectState(t *testing.T, name string, want state) {
+func (v *watcher) expectState(t *testing.T, name string, want judge.Reason) {
 	t.Helper()
 	if v.nodes[slices.Index(v.world.names(), name)].state != want {
-		t.Fatalf("want %s to be %q: %s", name, want.words, v)
+		t.Fatalf("want %s to be %q: %s", name, want, v)
 	}
 }
 

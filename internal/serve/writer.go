@@ -5,14 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Instances do not talk to each other. They agree on the writer because they go by what all of them see: where the writes
 // arrive, and which server has run longest.
 const (
-	// busyRate is the least number of write-sets a second that shows clients. A heartbeat table stays below it.
-	busyRate = 1.5
 	// followAfter is how long writes have to arrive elsewhere before the writer follows them.
 	followAfter = 5 * time.Second
 	// unseenWriterFor is how long a member that does not answer stays the writer without a sign of writes.
@@ -28,31 +27,22 @@ type Election struct {
 	Former  string    `json:"former,omitempty"` // the writer before
 }
 
-// writes is what was seen of the write-sets that originate on a node.
-type writes struct {
-	since time.Time // it has been busy in every sample; zero if it is not
-	alive time.Time // it last answered, or sent a write-set
-}
-
-// bySeniority puts the server first that has run longest. One that was restarted thus comes last.
-func bySeniority(a, b *node) int {
-	return cmp.Or(cmp.Compare(b.uptime(), a.uptime()), phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
-}
+func bySeniority(a, b *node) int { return judge.BySeniority(a.Node, b.Node) }
 
 // elect returns the writer, which is nil only if no node passes.
 func (r *round) elect() *node {
-	r.measureWrites()
 	fit := r.candidates()
 	if len(fit) == 0 {
 		return nil
 	}
 	var busy []*node
 	for _, n := range r.nodes {
-		w := &n.past.writes
-		switch {
-		case !slices.Contains(fit, n):
-			w.since = time.Time{}
-		case !w.since.IsZero() && (!r.elected || r.now.Sub(w.since) >= followAfter):
+		if !slices.Contains(fit, n) || !r.isBusy(n) {
+			n.past.busySince = time.Time{}
+			continue
+		}
+		n.past.busySince = cmp.Or(n.past.busySince, r.now)
+		if !r.elected || r.now.Sub(n.past.busySince) >= followAfter {
 			busy = append(busy, n)
 		}
 	}
@@ -61,7 +51,7 @@ func (r *round) elect() *node {
 	if w.ID != r.writer.Writer {
 		r.writer = Election{Writer: w.ID, Former: r.writer.Writer}
 		for _, n := range r.nodes {
-			n.past.writes.since = time.Time{} // the balancers need a moment to follow
+			n.past.busySince = time.Time{} // the balancers need a moment to follow
 		}
 	}
 	if w.seen && !r.writer.sameStart(w) {
@@ -94,16 +84,16 @@ func (e *Election) sameStart(n *node) bool { return startOf(n).Sub(e.Started).Ab
 
 // candidates returns the nodes that are fittest to be the writer, by seniority.
 func (r *round) candidates() []*node {
-	rankOf := func(n *node) rank {
+	rankOf := func(n *node) judge.Rank {
 		switch {
-		case n.state == vouchedFor && !n.readOnly() && r.mayStillWrite(n):
-			return good // other instances may see it, and would not follow
-		case n.readOnly():
-			return max(n.state.rank, doubtful)
+		case r.ruling.Reason(n.ID, model.PoolWrites) == judge.ReadsOnly:
+			return max(n.state.Rank, judge.Doubtful)
+		case n.state == judge.VouchedFor && n.ID == r.writer.Writer && n.Sample != nil && r.now.Sub(n.Sample.At) < unseenWriterFor:
+			return judge.Good // other instances may see it, and would not follow
 		}
-		return n.state.rank
+		return n.state.Rank
 	}
-	best := doubtful
+	best := judge.Doubtful
 	for _, n := range r.nodes {
 		best = min(best, rankOf(n))
 	}
@@ -112,47 +102,10 @@ func (r *round) candidates() []*node {
 	return fit
 }
 
-// mayStillWrite reports whether clients seem to reach a member that does not answer.
-func (r *round) mayStillWrite(n *node) bool {
-	w := &n.past.writes
-	return !w.since.IsZero() || (n.ID == r.writer.Writer && r.now.Sub(w.alive) < unseenWriterFor)
-}
-
-// measureWrites notes who is busy. The seqnos that no node in sight accounts for are from the member that is not.
-func (r *round) measureWrites() {
-	var hidden []*node
-	var all, explained float64
-	for _, n := range r.nodes {
-		switch {
-		case !r.kept.lists(n):
-			n.past.writes.since = time.Time{}
-		case n.seen:
-			n.past.writes.note(n.Rates.Replicated.V, r.now)
-			n.past.writes.alive = r.now
-			all, explained = max(all, n.Rates.Committed.V), explained+n.Rates.Replicated.V
-		default:
-			hidden = append(hidden, n)
-		}
+// isBusy reports whether clients write on the node in this very sample.
+func (r *round) isBusy(n *node) bool {
+	if !n.seen {
+		return !n.Wrote.IsZero() && r.now.Sub(n.Wrote) < rejudgeAfter
 	}
-	// The nodes are sampled at slightly different times, so a small remainder means nothing.
-	rest := all - 1.25*explained
-	for _, n := range hidden {
-		if rest > 0 {
-			n.past.writes.alive = r.now
-		}
-		if len(hidden) == 1 {
-			n.past.writes.note(rest, r.now)
-		} else {
-			n.past.writes.since = time.Time{}
-		}
-	}
-}
-
-func (w *writes) note(rate float64, now time.Time) {
-	switch {
-	case rate < busyRate:
-		w.since = time.Time{}
-	case w.since.IsZero():
-		w.since = now
-	}
+	return n.Rates.Replicated.V >= judge.BusyRate
 }

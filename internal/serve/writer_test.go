@@ -69,3 +69,19 @@ func TestAWriterOutOfSightStaysWhileItsWritesArrive(t *testing.T) {
 	w.pass(11, v)
 	expectWriter(t, "db2", v)
 }
+
+func TestHoweverItIsOutOfSightAMemberThatWritesPasses(t *testing.T) {
+	for _, kind := range []model.FailureKind{model.FailTimeout, model.FailRefused, model.FailAccess, model.FailTLS} {
+		w := newWorld(3)
+		w.db("db1").writes = 20
+		v := w.watch().look()
+		v.broken["db1"] = kind
+		for range 30 {
+			w.pass(1, v)
+			v.expect(t, everyNode)
+			expectWriter(t, "db1", v)
+		}
+		w.form(true, "db2", "db3")
+		v.look().expect(t, "db2 db3")
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -93,6 +94,9 @@ func (e *Env) synced(n *model.Node) Condition {
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "split-brain" && slices.Contains(f.Nodes, n.ID) }) {
 		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "split brain")
+	}
+	if len(e.Snap.Partings) > 0 && judge.Of(e.Snap).HasDiverged(n.ID) {
+		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], ruleLabels["apart"])
 	}
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
 		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), ruleLabels[f.Rule], "in trouble"))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,9 +19,6 @@ const (
 	CodeFailed   = "balancer-failed"
 	CodeLagging  = "lagging"
 )
-
-// MaxQuietQueue is the longest receive queue that still counts as caught up.
-const MaxQuietQueue = 10
 
 // obstacle says why a balancer cannot be told what the shift needs of it, or returns "".
 func (sh *Shift) obstacle(b *model.Balancer) string {
@@ -44,20 +42,20 @@ func (sh *Shift) obstacle(b *model.Balancer) string {
 
 func unknown(b model.Backend) bool { return b.Node == "" && b.State.In() }
 
-// Checks returns the preconditions at the balancers. serves says whether a node takes clients.
-func (sh *Shift) Checks(serves func(*model.Node) bool) (out []actions.Check) {
+// Checks returns the preconditions at the balancers.
+func (sh *Shift) Checks() (out []actions.Check) {
 	for i := range sh.snapshot.Balancers {
 		b := &sh.snapshot.Balancers[i]
 		if sh.Limited && !slices.ContainsFunc(sh.Places, func(p actions.Place) bool { return p.Balancer == b.Name }) {
 			continue
 		}
-		out = append(out, sh.checkBalancer(b, serves))
+		out = append(out, sh.checkBalancer(b))
 	}
 	return out
 }
 
 // checkBalancer requires that a balancer can be told, and that each of its pools keeps a node.
-func (sh *Shift) checkBalancer(b *model.Balancer, serves func(*model.Node) bool) actions.Check {
+func (sh *Shift) checkBalancer(b *model.Balancer) actions.Check {
 	text := b.Name + " can be changed"
 	c := actions.Require(true, text, "it answers")
 	if why := sh.obstacle(b); why != "" {
@@ -68,25 +66,35 @@ func (sh *Shift) checkBalancer(b *model.Balancer, serves func(*model.Node) bool)
 		c = actions.Unproven(text, why).RefusedAs(CodeUnusable)
 		c.Waivers = []actions.Waiver{{Risk: risk, Words: "go on without " + b.Name}}
 	} else if sh.change != balancer.Return && !sh.GivenUp {
-		c = sh.checkPools(b, serves)
+		c = sh.checkPools(b)
 	}
 	c.ID.Name = "balancer " + b.Name
 	return c
 }
 
-func (sh *Shift) checkPools(b *model.Balancer, serves func(*model.Node) bool) actions.Check {
-	text := b.Name + " keeps a node for its clients"
+// PoolsKeepANode requires that no pool of a balancer that answers is left without a node when one closes.
+func PoolsKeepANode(s *model.Snapshot, node string) (out []actions.Check) {
+	sh := &Shift{Order: Order{Node: node}, snapshot: s, name: nameOf(s, node)}
+	for i := range s.Balancers {
+		if b := &s.Balancers[i]; b.Up() {
+			out = append(out, sh.checkPools(b))
+		}
+	}
+	return out
+}
+
+func (sh *Shift) checkPools(b *model.Balancer) actions.Check {
+	text, ruling := b.Name+" keeps a node for its clients", judge.Of(sh.snapshot)
 	var kept, lonely []string
 	for _, pool := range b.Pools() {
-		next := where(successors(pool, sh.Node), func(be model.Backend) bool { return sh.canServe(be, serves) })
-		switch {
-		case !sh.needed(pool, serves):
-		case len(next) > 0:
-			kept = append(kept, pool[0].Pool+" has "+sh.names(next))
+		switch next, needed := ruling.WithoutIn(pool, sh.Node); {
+		case !needed:
+		case len(next.To) > 0:
+			kept = append(kept, pool[0].Pool+" has "+actions.Names(next.To))
 		case len(pool) == 1:
 			lonely = append(lonely, pool[0].Pool)
 		default:
-			return actions.Require(false, text, sh.whyLast(pool)).RefusedAs(CodeLast)
+			return LastNode(text, sh.whyLast(pool, next), sh.name, next).RefusedAs(CodeLast)
 		}
 	}
 	if len(lonely) > 0 { // such a pool would rule out all maintenance
@@ -101,49 +109,40 @@ func (sh *Shift) checkPools(b *model.Balancer, serves func(*model.Node) bool) ac
 	return actions.Require(true, text, strings.Join(kept, "; "))
 }
 
-// needed reports whether a pool may lose something with the node. One that cannot be reached from here may serve all the same.
-func (sh *Shift) needed(pool []model.Backend, serves func(*model.Node) bool) bool {
-	n := sh.snapshot.Node(sh.Node)
-	useless := n != nil && n.Up() && (!n.Status().InPrimary() || actions.RejectsQueries(n)) && !serves(n)
-	return !useless && slices.ContainsFunc(pool, func(be model.Backend) bool { return be.Node == sh.Node && be.State.In() })
-}
-
-// successors returns the servers that a pool would use without a node: the active ones, or else the first in reserve.
-func successors(pool []model.Backend, node string) []model.Backend {
-	in := where(pool, func(be model.Backend) bool { return be.Node != node && be.State.In() })
-	if active := where(in, func(be model.Backend) bool { return be.State == model.BackendActive }); len(active) > 0 {
-		return active
-	}
-	return in[:min(1, len(in))]
-}
-
-// canServe reports whether a server is of use to its pool, whatever the balancer's check says.
-func (sh *Shift) canServe(be model.Backend, serves func(*model.Node) bool) bool {
-	n := sh.snapshot.Node(be.Node)
-	if n == nil || !n.Up() || sh.snapshot.GivenUp(n.ID) {
-		return false
-	}
-	if be.Role == model.PoolReads {
-		return serves(n) || sh.snapshot.IsReplica(n)
-	}
-	readOnly, _ := model.ParseBool(n.Setting("read_only"))
-	return serves(n) && !readOnly
-}
-
-func (sh *Shift) whyLast(pool []model.Backend) string {
-	if next := successors(pool, sh.Node); len(next) > 0 {
-		return pool[0].Pool + " would be left with " + sh.names(next) + ", not known to be Synced and open to its clients"
+func (sh *Shift) whyLast(pool []model.Backend, next judge.Handover) string {
+	switch rest := judge.Successors(pool, sh.Node); {
+	case len(next.Unfit) > 0:
+		return pool[0].Pool + " would be left with " + next.Why()
+	case len(rest) > 0:
+		return pool[0].Pool + " would be left with " + rest[0].Name + ", which is no known node"
 	}
 	return "all other servers of " + pool[0].Pool + " are out"
 }
 
-func (sh *Shift) names(backends []model.Backend) string {
-	out := make([]string, len(backends))
-	for i := range backends {
-		out[i] = backends[i].Name
-		if n := sh.snapshot.Node(backends[i].Node); n != nil {
-			out[i] = n.Name
-		}
+// LastNode refuses to take the clients off a node that nobody can stand in for. In a split brain a person may: closing the
+// side that is kept is how another one is chosen.
+func LastNode(text, evidence, name string, next judge.Handover) actions.Check {
+	c := actions.Require(false, text, evidence)
+	if slices.ContainsFunc(next.Unfit, func(u judge.Unfit) bool { return u.Why.WrongSide() }) {
+		c.Waivers = []actions.Waiver{LosingSide(name)}
 	}
-	return phrase.And(out)
+	return c
+}
+
+// LosingSide is a person's word that a node's side of a split brain is not the one to keep.
+func LosingSide(name string) actions.Waiver {
+	return actions.Waiver{
+		Risk:  "what was written only on the side of " + name + " is lost when it comes back by SST, and lost for good if that is the side to keep",
+		Words: name + " is on the losing side",
+	}
+}
+
+// SendsWrites reports whether the shift returns the node to a pool for writes whose check does not know of read_only.
+func (sh *Shift) SendsWrites() bool {
+	return slices.ContainsFunc(sh.Steps, func(st *Step) bool {
+		return st.purpose == giveBack && slices.ContainsFunc(st.backends, func(be model.Backend) bool {
+			blind := !be.AsksServe && be.Check != model.CheckMonitor
+			return be.Role == model.PoolWrites && blind && !be.Backup && !be.Reserve
+		})
+	})
 }

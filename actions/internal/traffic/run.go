@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -282,7 +283,7 @@ func (x *execution) abandoned(now *model.Balancer) string {
 		served := slices.ContainsFunc(now.Backends, func(be model.Backend) bool { return be.Pool == name && be.State.In() })
 		// The monitors of other balancers take a moment to move a server into an empty pool.
 		settled := now.Kind == model.BalancerHAProxy || time.Since(x.changed) >= holdTime
-		if used && len(successors(pool, x.Node)) > 0 && !served && settled {
+		if used && len(judge.Successors(pool, x.Node)) > 0 && !served && settled {
 			return name
 		}
 	}
@@ -324,6 +325,4 @@ func AwaitCatchUp(ctx context.Context, r *actions.Run, n *model.Node) *actions.O
 }
 
 // CaughtUp reports whether a node is Synced and has next to nothing to apply.
-func CaughtUp(n *model.Node) bool {
-	return n.Synced() && n.Status().RecvQueue.Or(MaxQuietQueue+1) <= MaxQuietQueue
-}
+func CaughtUp(n *model.Node) bool { return n.Synced() && judge.LagOf(n) == judge.CaughtUp }

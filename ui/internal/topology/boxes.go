@@ -68,7 +68,11 @@ func (d *painter) frame(g *Group, inside Drawing, width int) Drawing {
 	if note := d.paused(g); note != "" && draw.Cells(f.Title)+draw.Cells(note)+edgeCells+4 <= width {
 		lines[0] = d.onEdge(lines[0], width, d.St.Warn, note)
 	}
-	for facts := d.differences(g); len(facts) > 0; facts = facts[:len(facts)-1] {
+	facts := d.differences(g)
+	if g.Kept {
+		facts = slices.Insert(facts, 0, "kept")
+	}
+	for ; len(facts) > 0; facts = facts[:len(facts)-1] {
 		if note := d.dotted(facts...); draw.Cells(note) <= width-edgeCells {
 			lines[len(lines)-1] = d.onEdge(lines[len(lines)-1], width, d.St.Text, note)
 			break

@@ -3,7 +3,9 @@ package topology
 import (
 	"slices"
 	"strconv"
+	"sync"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -58,12 +60,14 @@ type carder struct {
 	nodes                   map[string]*model.Node
 	inComponent, feeds, fed map[string]bool
 	shares                  map[string]model.Real // of the writes of the node's cluster
+	ruling                  func() *judge.Ruling  // only for balancers and split brains
 }
 
 func newCarder(e *console.Env, p *Picture) *carder {
 	c := &carder{
 		e: e, nodes: map[string]*model.Node{}, shares: writeShares(e),
 		inComponent: map[string]bool{}, feeds: map[string]bool{}, fed: map[string]bool{},
+		ruling: sync.OnceValue(func() *judge.Ruling { return judge.Of(e.Snap) }),
 	}
 	for _, n := range e.Snap.Nodes {
 		c.nodes[n.ID] = n

@@ -42,6 +42,8 @@ type Group struct {
 	Cut bool
 	// Split is true if its cluster has several Primary Components. Then none of them is healthy.
 	Split bool
+	// Kept is true for the one of them whose data is kept.
+	Kept bool
 	// Position is set if its cluster has other components to compare it with.
 	Position *Position
 }
@@ -94,7 +96,7 @@ func Of(e *console.Env) *Picture {
 	if len(outside) > 0 {
 		p.Groups = append(p.Groups, Group{Kind: Outside, Segments: []Segment{{Cards: outside}}})
 	}
-	p.Routes = c.routes(p.Groups)
+	p.Routes = c.routes()
 	return p
 }
 
@@ -128,6 +130,10 @@ func (c *carder) components() []Group {
 		g := &groups[i]
 		g.Cut = i > 0 && groups[i-1].Cluster == g.Cluster
 		g.Split = primaries[g.Cluster] > 1
+		if g.Split && !slices.ContainsFunc(c.e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "two-clusters" }) {
+			kept, _ := c.ruling().Kept()
+			g.Kept = slices.Contains(kept, g.Component.Nodes[0])
+		}
 		if count[g.Cluster] > 1 {
 			g.Position = c.position(g.Component)
 		}

@@ -3,8 +3,8 @@ package topology
 import (
 	"cmp"
 	"slices"
-	"strings"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -36,7 +36,7 @@ type Target struct {
 }
 
 // routes returns the routes of all balancers, with those that are equal as one.
-func (c *carder) routes(groups []Group) (all []Route) {
+func (c *carder) routes() (all []Route) {
 	for i := range c.e.Snap.Balancers {
 		for _, r := range c.routesOf(&c.e.Snap.Balancers[i]) {
 			same := slices.IndexFunc(all, func(o Route) bool { return o.Kind == r.Kind && o.Kind != Silent && slices.Equal(o.To, r.To) })
@@ -49,7 +49,7 @@ func (c *carder) routes(groups []Group) (all []Route) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Route) int { return cmp.Compare(a.Kind, b.Kind) })
-	c.judge(all, groups)
+	c.setLevels(all)
 	return all
 }
 
@@ -114,27 +114,24 @@ func (c *carder) extend(r *Route, b *model.Backend) {
 	}
 }
 
-// judge raises the level of routes that end nowhere, at a node that fails its clients or on both sides of a split brain, and
-// of writes that take different routes.
-func (c *carder) judge(routes []Route, groups []Group) {
-	var written []Target
+// setLevels raises the level of routes that end nowhere or at a node that fails its clients, and of writes that take
+// different routes.
+func (c *carder) setLevels(routes []Route) {
 	writeRoutes := 0
 	for _, r := range routes {
 		if r.Kind == Writes {
 			writeRoutes++
 		}
-		if r.Kind != Reads {
-			written = append(written, r.To...)
-		}
 	}
 	for i := range routes {
-		r, reached := &routes[i], written
-		if r.Kind == Reads {
-			reached = r.To
+		r, role := &routes[i], model.PoolWrites
+		if r.Kind == Reads || len(r.To) > 1 { // a pool that spreads its clients may be for reading without saying so
+			role = model.PoolReads
 		}
+		fails := func(to Target) bool { return c.fails(to.ID, role) }
 		switch {
 		case r.Kind == Silent:
-		case len(r.To) == 0, slices.ContainsFunc(r.To, c.fails), sides(groups, reached) > 1:
+		case len(r.To) == 0, slices.ContainsFunc(r.To, fails):
 			r.Level = model.LevelCritical
 		case r.Kind == Writes && writeRoutes > 1:
 			r.Level = model.LevelWarning
@@ -142,27 +139,16 @@ func (c *carder) judge(routes []Route, groups []Group) {
 	}
 }
 
-// sides counts the Primary Components of a split brain that have one of the targets.
-func sides(groups []Group, targets []Target) (n int) {
-	for _, g := range groups {
-		member := func(to Target) bool { return slices.Contains(g.Component.Nodes, to.ID) }
-		if g.Split && g.Kind == Primary && slices.ContainsFunc(targets, member) {
-			n++
-		}
-	}
-	return n
-}
-
-// fails reports whether clients get nothing but errors there.
-func (c *carder) fails(to Target) bool {
-	n := c.nodes[to.ID]
-	if n == nil || n.WithoutGalera() {
+// fails reports whether clients get errors there, or the wrong data.
+func (c *carder) fails(id string, role model.PoolRole) bool {
+	switch why := c.ruling().Reason(id, role); why {
+	case judge.Foreign, judge.Maintenance:
 		return false
+	case judge.Diverged:
+		return !c.ruling().Passes(id, role)
+	case judge.ReadsOnly: // unless the cluster is a standby
+		return slices.ContainsFunc(c.e.Snap.Nodes, func(n *model.Node) bool { return c.ruling().Passes(n.ID, role) })
+	default:
+		return why.Rank == judge.Barred
 	}
-	if !n.Up() {
-		return !n.Listed && n.Failure != nil && n.Failure.Kind == model.FailRefused
-	}
-	s := n.Status()
-	rejects, _ := n.Running("wsrep_reject_queries")
-	return s.Ready == model.Off || strings.EqualFold(s.ClusterStatus, model.NonPrimary) || strings.HasPrefix(rejects, "ALL")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -166,6 +167,7 @@ func (d *painter) transfer(t *model.Transfer) wire {
 
 func (d *painter) parting(p *model.Parting) wire {
 	sides := make([]string, len(p.Sides))
+	kept, _ := judge.Of(d.Snap).KeptSide(p)
 	for i, side := range p.Sides {
 		names := slices.Clone(side.Nodes)
 		for j, id := range names {
@@ -173,8 +175,11 @@ func (d *painter) parting(p *model.Parting) wire {
 				names[j] = n.Name
 			}
 		}
-		if sides[i] = phrase.Some(names); side.GivenUp {
+		sides[i] = phrase.Some(names)
+		if side.GivenUp {
 			sides[i] += " (given up)"
+		} else if i == kept {
+			sides[i] += " (kept)"
 		}
 	}
 	w := wire{from: loose, to: loose, label: text{

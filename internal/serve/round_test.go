@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -13,18 +14,18 @@ func TestAnUnfitNodeFailsAndSomeStillPassAsTheLastOne(t *testing.T) {
 	set := func(name, value string) func(*server) { return func(s *server) { s.variables[name] = value } }
 	for _, c := range []struct {
 		change func(*server)
-		want   state
+		want   judge.Reason
 		asLast string
 	}{
-		{func(s *server) { s.state = model.StateDonor }, donor, "db3"},
-		{func(s *server) { s.state = model.StateJoined }, catchingUp, "db3"},
-		{func(s *server) { s.state = model.StateJoining }, notReady, ""},
-		{func(s *server) { s.primary = false }, nonPrimary, ""},
-		{set("wsrep_reject_queries", "ALL_KILL"), rejecting, ""},
-		{set("pxc_maint_mode", "SHUTDOWN"), maintenance, ""},
-		{set("read_only", "ON"), readOnly, ""},
+		{func(s *server) { s.state = model.StateDonor }, judge.Donor, "db3"},
+		{func(s *server) { s.state = model.StateJoined }, judge.CatchingUp, "db3"},
+		{func(s *server) { s.state = model.StateJoining }, judge.NotReady, ""},
+		{func(s *server) { s.primary = false }, judge.NonPrimary, ""},
+		{set("wsrep_reject_queries", "ALL_KILL"), judge.Rejecting, ""},
+		{set("pxc_maint_mode", "SHUTDOWN"), judge.Maintenance, ""},
+		{set("read_only", "ON"), judge.ReadsOnly, ""},
 	} {
-		t.Run(c.want.words, func(t *testing.T) {
+		t.Run(c.want.String(), func(t *testing.T) {
 			w := newWorld(3)
 			c.change(w.db("db3"))
 			v := w.watch()
@@ -53,7 +54,7 @@ func TestANodeFarBehindReturnsOnlyOnceItKeepsUp(t *testing.T) {
 	w.pass(9, v)
 	v.expect(t, everyNode)
 	w.pass(4, v)
-	v.expectState(t, "db3", behind)
+	v.expectState(t, "db3", judge.Stale)
 	slowOne.frozen, slowOne.seqno = false, w.db("db1").seqno-800
 	for range 40 {
 		w.pass(1, v)
@@ -101,7 +102,7 @@ func TestWithoutSamplesTheNodesThatWereFitPass(t *testing.T) {
 			}
 			v.rejudge().expect(t, "db2 db3")
 			expectWriter(t, "db2", v)
-			if tableOf(v.snapshot, nil, v.nodes, v.chosen, w.now).sighted {
+			if tableOf(v.snapshot, nil, v.last).sighted {
 				t.Error("/health passes")
 			}
 			cold.look().expect(t, everyNode)
@@ -120,7 +121,7 @@ func TestBesideItsNodeAClosedPortIsEnough(t *testing.T) {
 	w := newWorld(3)
 	v := w.watch()
 	v.own, v.broken["db2"], v.broken["db3"], w.db("db1").running = "db1:3306", model.FailAccess, model.FailAccess, false
-	v.look().expectState(t, "db1", down)
+	v.look().expectState(t, "db1", judge.Down)
 }
 
 func TestALargerClusterOfTheSameNameThatFeedsThisOneIsNoMajority(t *testing.T) {
@@ -131,7 +132,7 @@ func TestALargerClusterOfTheSameNameThatFeedsThisOneIsNoMajority(t *testing.T) {
 	v := w.watch()
 	v.edit = func(s *model.Snapshot) { s.Nodes[0].Seed, s.Nodes[1].Origin = true, true }
 	v.look().expect(t, "db1")
-	v.expectState(t, "db3", foreign)
+	v.expectState(t, "db3", judge.Foreign)
 }
 
 func TestANodeThatRejoinedWithOtherRowsStaysOut(t *testing.T) {

@@ -1,0 +1,65 @@
+package nodes
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestAPlanAsksWhoServesAfterItsStep(t *testing.T) {
+	type world = actiontest.World
+	const maintenance, active = model.BackendMaintenance, model.BackendActive
+	readOnly := func(value string, nodes ...int) func(world) {
+		return func(w world) {
+			for _, n := range nodes {
+				w.Set(n, "read_only", value)
+			}
+		}
+	}
+	diverged := func(name string, others ...string) func(world) {
+		return func(w world) {
+			w.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{name}}, {Nodes: others}}}}
+		}
+	}
+	drained := func(change func(world)) func(world) {
+		return func(w world) {
+			states(w, 1, maintenance, active)
+			change(w)
+		}
+	}
+	for name, c := range map[string]struct {
+		id        string
+		balancers bool
+		change    func(world)
+		code      string
+	}{
+		"the only writable node is stopped": {"stop", false, readOnly("ON", 2, 3), "last-serving"},
+		"or closed":                         {"drain-kill", false, readOnly("NO_LOCK", 2, 3), "last-serving"},
+		"another one takes writes":          {"stop", false, readOnly("ON", 2), ""},
+		"a standby cluster loses no writes": {"stop", false, readOnly("ON", 1, 2, 3), ""},
+		"nor behind a balancer":             {"drain", true, readOnly("ON", 1, 2, 3), ""},
+		"the next writer is read-only":      {"drain", true, readOnly("NO_LOCK_NO_ADMIN", 2), traffic.CodeLast},
+		"it has other rows":                 {"drain", true, diverged("db2", "db1", "db3"), traffic.CodeLast},
+		"it is far behind":                  {"drain", true, func(w world) { w.Nodes[1].Behind = 2 * judge.MaxLag }, traffic.CodeLast},
+		"it is a little behind":             {"drain", true, func(w world) { w.Nodes[1].Behind = judge.MaxLag / 2 }, ""},
+		"the others are out of the pool":    {"stop", true, func(w world) { states(w, 2, active, maintenance, maintenance) }, traffic.CodeLast},
+		"the return has to wait": {
+			"undrain", true, drained(func(w world) { w.Status(1, "wsrep_local_recv_queue", "20") }), traffic.CodeLagging,
+		},
+		"a node with other rows stays out": {"undrain", true, drained(diverged("db1", "db2", "db3")), "diverged"},
+		"so does a read-only writer":       {"undrain", true, drained(readOnly("ON", 1)), "node-read-only"},
+	} {
+		w := behindTwo()
+		if !c.balancers {
+			w.Balancers = nil
+		}
+		c.change(w)
+		if p := planned(w, actions.Session{}, c.id, ""); p.RefusalCode() != c.code {
+			t.Errorf("%s: refused as %q, want %q: %s", name, p.RefusalCode(), c.code, p.Refusal())
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package judge
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Handover is who has the clients of a node after it has lost them.
+type Handover struct {
+	Role  model.PoolRole // what they need
+	To    []*model.Node  // none: they lose their service
+	Unfit []Unfit        // the other nodes in question
+}
+
+// Unfit is a node that cannot take over.
+type Unfit struct {
+	*model.Node
+	Why Reason
+}
+
+// Why names the unfit nodes with their reasons.
+func (h Handover) Why() string {
+	all := make([]string, len(h.Unfit))
+	for i, u := range h.Unfit {
+		all[i] = u.Name + " (" + u.Why.String() + ")"
+	}
+	return phrase.Some(all)
+}
+
+// Without returns the handover among all members.
+func (r *Ruling) Without(id string) Handover {
+	var others []*node
+	for _, n := range r.nodes {
+		if n.ID != id && !n.foreign && !n.Defunct() {
+			others = append(others, n)
+		}
+	}
+	return r.handover(id, model.PoolWrites, others)
+}
+
+// WithoutIn returns the handover in one pool of a balancer, whatever its check says. needed is false if the pool loses
+// nothing with the node. One that cannot be reached from here may serve all the same.
+func (r *Ruling) WithoutIn(pool []model.Backend, id string) (h Handover, needed bool) {
+	var next []*node
+	for _, b := range Successors(pool, id) {
+		if n := r.node(b.Node); n != nil {
+			next = append(next, n)
+		}
+	}
+	needed = slices.ContainsFunc(pool, func(b model.Backend) bool { return b.Node == id && b.State.In() && !b.Reserve })
+	if n := r.node(id); n != nil && n.seen && !n.foreign {
+		_, refuses := Refusal(n.Node)
+		needed = needed && !refuses
+	}
+	return r.handover(id, pool[0].Role, next), needed
+}
+
+// Successors returns the servers that a pool would use without a node: the active ones, or else the first in reserve.
+func Successors(pool []model.Backend, id string) []model.Backend {
+	in := slices.DeleteFunc(slices.Clone(pool), func(b model.Backend) bool { return b.Node == id || !b.State.In() })
+	active := slices.DeleteFunc(slices.Clone(in), func(b model.Backend) bool { return b.State != model.BackendActive })
+	if len(active) > 0 {
+		return active
+	}
+	return in[:min(1, len(in))]
+}
+
+func (r *Ruling) handover(id string, role model.PoolRole, others []*node) Handover {
+	from := r.node(id)
+	if from != nil && ReadOnly(from.Node) == model.On {
+		role = model.PoolReads // as in a standby cluster: no write is lost
+	}
+	h := Handover{Role: role}
+	for _, n := range others {
+		why := n.reason(role)
+		if !n.seen || n.Sample.Slow.Variables == nil {
+			why = Silent // it may be read-only, or closed
+		}
+		replica := role == model.PoolReads && n.seen && r.snapshot.Whole().IsReplica(n.Node)
+		noWorse := why == Diverged && r.HasDiverged(id) && !r.snapshot.GivenUp(n.ID) && n.Synced()
+		if why == Synced || replica || noWorse {
+			h.To = append(h.To, n.Node)
+		} else {
+			h.Unfit = append(h.Unfit, Unfit{n.Node, why})
+		}
+	}
+	return h
+}
+
+// Reopened returns how fit a node is for clients once its settings let them in, and a desync by hand has ended. Short of
+// CaughtUp it is Stale: back in flow control, its queue would block all writers.
+func Reopened(s *model.Snapshot, id string) Reason {
+	n := s.Node(id)
+	if n == nil || !n.Up() {
+		return Silent
+	}
+	resyncs := model.ParseFlag(setting(n, "wsrep_desync")) == model.On
+	why := Policy{Opened: id, Donors: resyncs}.Of(s).Reason(id, model.PoolReads)
+	if why.Rank == Good && LagOf(n) > CaughtUp {
+		return Stale
+	}
+	return why
+}
