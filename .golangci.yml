@@ -69,7 +69,6 @@ linters:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
           allow:
-            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
           deny:
@@ -132,7 +131,6 @@ linters:
           list-mode: lax
           files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "!$test"]
           allow:
-            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
             - github.com/galeratop/galeratop/sqltext
@@ -222,7 +220,6 @@ linters:
           files: ["**/demo/group/*.go", "**/demo/protocol/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/demo/protocol
-            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: the simulated group stands below all that speaks for it }
@@ -232,7 +229,6 @@ linters:
           allow:
             - github.com/galeratop/galeratop/demo/group
             - github.com/galeratop/galeratop/demo/protocol
-            - github.com/galeratop/galeratop/internal/lazy
             - github.com/galeratop/galeratop/model
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: a simulator that shares code with what asks it proves nothing }

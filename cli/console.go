@@ -22,7 +22,6 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/balancer"
-	"github.com/galeratop/galeratop/internal/resident"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui"
@@ -73,7 +72,6 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			return gather.Node(ctx, &s.hosts, snap, n)
 		}
 	}
-	resident.Trim() // flags, option files and the first logins are done with
 	return ui.Run(ctx, feed, opt)
 }
 

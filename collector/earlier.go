@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -173,7 +173,7 @@ func mergeShared(all []loggedEvent) (merged []model.Event) {
 	return merged
 }
 
-var seqnoWords = lazy.Regexp(` at seqno \d+`)
+var seqnoWords = regexp.MustCompile(` at seqno \d+`)
 
 // foldSeries keeps the first and the last event of each series, such as those of a server that restarts in a loop.
 func foldSeries(events []model.Event) []model.Event {
@@ -189,7 +189,7 @@ func foldSeries(events []model.Event) []model.Event {
 		}
 	}
 	for i := range events {
-		words := seqnoWords().ReplaceAllString(events[i].Text, "")
+		words := seqnoWords.ReplaceAllString(events[i].Text, "")
 		if series := open[words]; len(series) > 0 && events[i].At.Sub(events[series[len(series)-1]].At) > seriesGap {
 			fold(series)
 			delete(open, words)

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
+	"regexp"
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,7 +49,7 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 		}
 		return
 	}
-	unreachable := !hostName().MatchString(r.Host) || isServerLocal(r.Host, by.address)
+	unreachable := !hostName.MatchString(r.Host) || isServerLocal(r.Host, by.address)
 	if unreachable || slices.Contains(a.ignored, address) || a.isGone(address, "") || a.resolvesToNode(r) {
 		return
 	}
@@ -75,7 +75,7 @@ func (a *assembler) addReplica(address, fedBy string) *node {
 }
 
 // hostName matches a plausible host name or IP address.
-var hostName = lazy.Regexp(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
+var hostName = regexp.MustCompile(`^[0-9A-Za-z_:][0-9A-Za-z_.:-]*$`)
 
 // replica returns the node that matches a registration, or nil.
 func (ns nodes) replica(r *model.Registered) *node {

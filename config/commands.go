@@ -3,13 +3,13 @@ package config
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2/unstable"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -29,7 +29,7 @@ var placeholders = map[string][]string{
 	"thread":  {"{cluster}", "{node}", "{host}", "{address}", "{thread}", "{user}", "{db}", "{query}"},
 }
 
-var placeholderPattern = lazy.Regexp(`\{[a-z_]*\}`)
+var placeholderPattern = regexp.MustCompile(`\{[a-z_]*\}`)
 
 // checkCommands validates and normalises [[commands]]; data is the file's content.
 func (d *document) checkCommands(data []byte) error {
@@ -76,7 +76,7 @@ func (d *document) whereCommand(data []byte, i int) string {
 // unknownPlaceholder returns the first placeholder that is not valid, or "".
 func unknownPlaceholder(words, valid []string) string {
 	for _, word := range words {
-		for _, mark := range placeholderPattern().FindAllString(word, -1) {
+		for _, mark := range placeholderPattern.FindAllString(word, -1) {
 			if !slices.Contains(valid, mark) {
 				return mark
 			}

@@ -4,16 +4,15 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf16"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 const byteOrderMark = "\ufeff"
 
-var lineEnd = lazy.Regexp(`\r*\n|\r`)
+var lineEnd = regexp.MustCompile(`\r*\n|\r`)
 
 // plainText undoes what editors do to a file: UTF-16, a byte order mark, and CR or CRLF as line ends.
 func plainText(path string, data []byte) ([]byte, error) {
@@ -26,7 +25,7 @@ func plainText(path string, data []byte) ([]byte, error) {
 	if bytes.IndexByte(data, 0) >= 0 {
 		return nil, &Error{Where: path, What: "has NUL bytes: it is UTF-16 without a byte order mark, or no text", Hint: "save it as UTF-8"}
 	}
-	return lineEnd().ReplaceAll(bytes.TrimPrefix(data, []byte(byteOrderMark)), []byte("\n")), nil
+	return lineEnd.ReplaceAll(bytes.TrimPrefix(data, []byte(byteOrderMark)), []byte("\n")), nil
 }
 
 func fromUTF16(data []byte, order binary.ByteOrder) []byte {

@@ -1,17 +1,17 @@
 package privacy
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
 // messageStart matches where a server's words may begin in the text of an action.
-var messageStart = lazy.Regexp(`\b[Ee]rror \d{4}|\b[Uu]ser:? |` + model.LogQuote + "|\\B['\"`]")
+var messageStart = regexp.MustCompile(`\b[Ee]rror \d{4}|\b[Uu]ser:? |` + model.LogQuote + "|\\B['\"`]")
 
 // clientName matches user@host.
-var clientName = lazy.Regexp(`([^\s@(]+)@([^\s@,;()]*[^\s@,;().:])`)
+var clientName = regexp.MustCompile(`([^\s@(]+)@([^\s@,;()]*[^\s@,;().:])`)
 
 // Action redacts a sentence of a plan, a refusal or an outcome. Of a remembered one it masks the marked parts. Any other
 // may have passed on an error from anywhere: from where a server's words may begin, it is masked as a message. Before
@@ -20,11 +20,11 @@ func (r *Redactor) Action(text string) string {
 	if r.Marks(text) != nil {
 		return r.Sentence(text)
 	}
-	text = clientName().ReplaceAllStringFunc(r.replaceLongNames(cutRowError(text)), r.client)
+	text = clientName.ReplaceAllStringFunc(r.replaceLongNames(cutRowError(text)), r.client)
 	at := len(text)
 	if speaker, _, _ := strings.Cut(text, ": "); r.users[speaker] != "" {
 		at = 0
-	} else if found := messageStart().FindStringIndex(text); found != nil {
+	} else if found := messageStart.FindStringIndex(text); found != nil {
 		at = found[0]
 	}
 	return replaceWords(text[:at], r.replaceUnlessPlain) + r.Error(text[at:])

@@ -1,37 +1,37 @@
 package privacy
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
 // statementStart matches the start of a statement embedded in a sentence.
-var statementStart = lazy.Regexp(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|` +
+var statementStart = regexp.MustCompile(`(?i)\b(?:select\s|insert\s|replace\s+(?:into\s)?|update\s+\S+\s+(?:\S+\s+)?set\s|delete\s|` +
 	`alter\s|create\s|drop\s|call\s|` +
 	`with\s+\S+\s+as|load\s+data|set\s+@?\S+\s*=|execute\s|prepare\s|grant\s|revoke\s|kill\s+(?:query\s|connection\s)?\d|do\s+\S+\(|values\s*\(|xa\s|handler\s|explain\s|get_lock\()|/\*`)
 
 // quotedAccount matches 'user'@'host' in server messages, even for accounts not seen before.
-var quotedAccount = lazy.Regexp("['`][^'`]*['`]@['`][^'`]*['`]")
+var quotedAccount = regexp.MustCompile("['`][^'`]*['`]@['`][^'`]*['`]")
 
 // threadStart matches the start of a thread description and captures the account. The statement follows the next colon.
-var threadStart = lazy.Regexp(`\bthread \d+ of (.*?), \w+ `)
+var threadStart = regexp.MustCompile(`\bthread \d+ of (.*?), \w+ `)
 
 // ddlSummary matches a sentence that gives a schema change's verb, table and author. It has a user name but no
 // literals, and real SQL never has this form.
-var ddlSummary = lazy.Regexp("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|" +
+var ddlSummary = regexp.MustCompile("^([^'\"`]*\\b)((?:ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|" +
 	"ANALYZE) [A-Z ]+ [^\\s'\"`]+)( by [^'\"`]+ on [^'\"`]*)$")
 
 // rowError matches a server message that may quote row values, up to its first quote. Values are not escaped there,
 // so no later quote can be trusted to end them.
-var rowError = lazy.Regexp(`\b(?:(?:Could not execute|Error executing|failed executing|caused different errors)\b.*?|Error|` +
+var rowError = regexp.MustCompile(`\b(?:(?:Could not execute|Error executing|failed executing|caused different errors)\b.*?|Error|` +
 	`Duplicate entry|value:|Query:) ?\B'`)
 
 // cutRowError masks such a message from its first quote on.
 func cutRowError(text string) string {
-	if found := rowError().FindStringIndex(text); found != nil {
+	if found := rowError.FindStringIndex(text); found != nil {
 		return text[:found[1]-1] + "?"
 	}
 	return text
@@ -46,7 +46,7 @@ func (r *Redactor) unmarked(text string) string {
 	out, ok := r.texts[text]
 	if !ok {
 		before, line, quotes := strings.Cut(cutRowError(text), model.LogQuote)
-		if quotes && !statementStart().MatchString(before) && !threadStart().MatchString(before) { // in a statement, the words are a literal
+		if quotes && !statementStart.MatchString(before) && !threadStart.MatchString(before) { // in a statement, the words are a literal
 			out = r.sentence(before) + model.LogQuote + r.LogLine(line)
 		} else {
 			out = r.sentence(cutRowError(text))
@@ -57,27 +57,27 @@ func (r *Redactor) unmarked(text string) string {
 }
 
 // refusedLogins matches the title of that finding, and captures an account and a host that no recording has elsewhere.
-var refusedLogins = lazy.Regexp(`Logins are refused on .*?(?:, account (.+?))?(?:, from (\S+))?(?: \(.*\))?$`)
+var refusedLogins = regexp.MustCompile(`Logins are refused on .*?(?:, account (.+?))?(?:, from (\S+))?(?: \(.*\))?$`)
 
 func (r *Redactor) sentence(text string) string {
-	if who := refusedLogins().FindStringSubmatch(text); who != nil {
+	if who := refusedLogins.FindStringSubmatch(text); who != nil {
 		r.User(who[1])
 		r.Host(who[2])
 	}
-	if parts := ddlSummary().FindStringSubmatch(text); parts != nil {
+	if parts := ddlSummary.FindStringSubmatch(text); parts != nil {
 		return r.replaceNames(parts[1]) + parts[2] + r.replaceNames(parts[3])
 	}
 	at := len(text)
-	if found := threadStart().FindStringSubmatchIndex(text); found != nil {
+	if found := threadStart.FindStringSubmatchIndex(text); found != nil {
 		r.User(text[found[2]:found[3]])
 		if colon := strings.Index(text[found[1]:], ": "); colon >= 0 {
 			at = found[1] + colon + 2
 		}
 	}
-	if found := statementStart().FindStringIndex(text[:at]); found != nil {
+	if found := statementStart.FindStringIndex(text[:at]); found != nil {
 		at = found[0]
 	}
-	return r.replaceNames(quotedAccount().ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
+	return r.replaceNames(quotedAccount.ReplaceAllString(text[:at], "?@?")) + r.masked(text[at:])
 }
 
 // masked masks a statement's literals but keeps node addresses, because advice can look like SQL: set read_only=ON on
@@ -101,7 +101,7 @@ func (r *Redactor) masked(text string) string {
 // maskStatements masks statements in prose that names no client.
 func (r *Redactor) maskStatements(text string) string {
 	text = cutRowError(text)
-	if found := statementStart().FindStringIndex(text); found != nil && strings.ContainsAny(text[found[0]:], "'\"0123456789") {
+	if found := statementStart.FindStringIndex(text); found != nil && strings.ContainsAny(text[found[0]:], "'\"0123456789") {
 		return text[:found[0]] + sqltext.MaskLiterals(text[found[0]:])
 	}
 	return text
@@ -156,7 +156,7 @@ func (r *Redactor) replaceWord(word string) string {
 	return word
 }
 
-var opensQuote = lazy.Regexp("\\B['\"`]")
+var opensQuote = regexp.MustCompile("\\B['\"`]")
 
 // LogLine redacts an error log message. Logs nest quotes without escaping them, so everything from the first quote to
 // the last is masked; to the end, if the last may have been cut off.
@@ -175,7 +175,7 @@ func (r *Redactor) LogLine(text string) string {
 		}
 	}
 	switch {
-	case to > 0 && !sqltext.HasCut(text[to:]) && !opensQuote().MatchString(text[to+1:]):
+	case to > 0 && !sqltext.HasCut(text[to:]) && !opensQuote.MatchString(text[to+1:]):
 		text = text[:from] + "?" + text[to+1:]
 	case from >= 0:
 		text = text[:from] + "?"

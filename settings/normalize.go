@@ -2,12 +2,11 @@ package settings
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Equivalent reports whether two values mean the same to a server: PT5S is 5 s, 64M is 67108864, ON is 1, and lists of
@@ -73,11 +72,11 @@ func orderedList(value string) string {
 
 func number(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
 
-var periodForm = lazy.Regexp(`^P(?:(\d+(?:\.\d+)?)D)?(?:T(?:(\d+(?:\.\d+)?)H)?(?:(\d+(?:\.\d+)?)M)?(?:(\d+(?:\.\d+)?)S)?)?$`)
+var periodForm = regexp.MustCompile(`^P(?:(\d+(?:\.\d+)?)D)?(?:T(?:(\d+(?:\.\d+)?)H)?(?:(\d+(?:\.\d+)?)M)?(?:(\d+(?:\.\d+)?)S)?)?$`)
 
 // ParsePeriod reads a duration as the provider writes it: PT5S, PT0.5S, P1DT2H.
 func ParsePeriod(text string) (d time.Duration, ok bool) {
-	parts := periodForm().FindStringSubmatch(strings.ToUpper(text))
+	parts := periodForm.FindStringSubmatch(strings.ToUpper(text))
 	if parts == nil || strings.Join(parts[1:], "") == "" {
 		return 0, false
 	}

@@ -1,15 +1,14 @@
 package settings
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // sizes are the settings in bytes. Others that end in _size count threads, entries or rows.
-var sizes = lazy.Regexp(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_packet_size|gcs\.recv_q_hard_limit|(max_|slave_max_|` +
+var sizes = regexp.MustCompile(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_packet_size|gcs\.recv_q_hard_limit|(max_|slave_max_|` +
 	`replica_max_)allowed_packet|` +
 	`wsrep_max_ws_size|tmp_table_size|tmp_memory_table_size|max_heap_table_size|max_binlog_size|max_relay_log_size|relay_log_space_limit|` +
 	`query_cache_size|query_cache_limit|binlog_(stmt_)?cache_size|max_binlog_(stmt_)?cache_size|max_session_mem_used|` +
@@ -23,7 +22,7 @@ func FormatSize(name, value string) string {
 	if err == nil && (n+1)%(1<<20) == 0 {
 		n, less = n+1, "-1"
 	}
-	if err != nil || n < 1<<10 || n%(1<<10) != 0 || !sizes().MatchString(strings.ToLower(name)) {
+	if err != nil || n < 1<<10 || n%(1<<10) != 0 || !sizes.MatchString(strings.ToLower(name)) {
 		return value
 	}
 	for _, next := range []string{"K", "M", "G", "T"} {

@@ -1,10 +1,9 @@
 package settings
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Snippets holds the config lines that persist a setting across restarts. They are only displayed, since configuration
@@ -78,12 +77,12 @@ func OptionFileValue(value string) string {
 	return `"` + strings.ReplaceAll(text, `"`, `\"`) + `"`
 }
 
-var yamlNumber = lazy.Regexp(`^-?(0|[1-9][0-9]{0,17})$`)
+var yamlNumber = regexp.MustCompile(`^-?(0|[1-9][0-9]{0,17})$`)
 
 // YAMLValue formats a value for YAML. Only integers stay unquoted, since a bare ON, 1.10 or 0777 would change meaning.
 func YAMLValue(value string) string {
 	switch {
-	case yamlNumber().MatchString(value) && value != "-0":
+	case yamlNumber.MatchString(value) && value != "-0":
 		return value
 	case strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f || r > 0x7e && !strconv.IsPrint(r) }):
 		return strconv.Quote(value)

@@ -1,9 +1,8 @@
 package sqltext
 
 import (
+	"regexp"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // hidden replaces a secret.
@@ -11,7 +10,7 @@ const hidden = "********"
 
 // secretText matches the text just before a secret. It covers the statements that servers hide from their own logs
 // (MySQL manual, "Passwords and Logging"), plus similarly named columns and keys, and credentials in URLs.
-var secretText = lazy.Regexp(`(?is)` + strings.Join([]string{
+var secretText = regexp.MustCompile(`(?is)` + strings.Join([]string{
 	// CREATE USER, ALTER USER, GRANT
 	`\bidentified` + gap + `(?:by|via|with|as|using)\b`,
 	// SET PASSWORD FOR ..., whatever follows
@@ -67,7 +66,7 @@ func HideSecrets(sql string) string {
 		return sql
 	}
 	for from := 0; from < len(sql); {
-		at := secretText().FindStringIndex(sql[from:])
+		at := secretText.FindStringIndex(sql[from:])
 		if at == nil {
 			return sql
 		}

@@ -2,10 +2,10 @@ package threads
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -196,7 +196,7 @@ func modeOf(query string) string {
 }
 
 // tableNames matches a table name after FROM, JOIN and the like.
-var tableNames = lazy.Regexp("(?i)\\b(?:from|join|update|into|tables?)\\s+(?:(?:if|not|exists|ignore|low_priority|quick)\\s+)*" +
+var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into|tables?)\\s+(?:(?:if|not|exists|ignore|low_priority|quick)\\s+)*" +
 	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
 // Tables returns the tables named in a thread's possibly truncated statement, in order, as schema.table.
@@ -205,7 +205,7 @@ func Tables(p *model.Process) []string {
 	if table := ddlTable(p); table != "" {
 		out = append(out, table)
 	}
-	for _, m := range tableNames().FindAllStringSubmatch(p.Query, 8) {
+	for _, m := range tableNames.FindAllStringSubmatch(p.Query, 8) {
 		name := qualified(p.DB, m[1], m[2])
 		if !slices.Contains(out, name) {
 			out = append(out, name)

@@ -2,11 +2,11 @@ package threads
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -114,14 +114,14 @@ func (c *SchemaChange) add(at Place, blocked bool) {
 }
 
 // changedObject matches the verb, object type and name of a DDL statement.
-var changedObject = lazy.Regexp("(?is)^(ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE)\\s+" +
+var changedObject = regexp.MustCompile("(?is)^(ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE)\\s+" +
 	"(?:(?:OR\\s+REPLACE|ONLINE|OFFLINE|IGNORE|LOCAL|NO_WRITE_TO_BINLOG|UNIQUE|FULLTEXT|SPATIAL|DEFINER\\s*=\\s*\\S+|SQL\\s+SECURITY\\s+\\w+)\\s+)*" +
 	"(TABLES?|INDEX|VIEW|DATABASE|SCHEMA|TRIGGER|PROCEDURE|FUNCTION|EVENT|SEQUENCE|USER|ROLE)?\\s*" +
 	"(?:IF\\s+(?:NOT\\s+)?EXISTS\\s+)?" +
 	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
 // indexedTable matches the table of CREATE INDEX and DROP INDEX.
-var indexedTable = lazy.Regexp("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
+var indexedTable = regexp.MustCompile("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
 
 // DescribeDDL shortens a schema change to its verb and object.
 func DescribeDDL(p *model.Process) string {
@@ -143,7 +143,7 @@ func ddlTable(p *model.Process) string {
 // parseDDL splits a schema change into ALTER, TABLE and shop.orders. Parts that it cannot read are empty.
 func parseDDL(p *model.Process) (verb, kind, object string) {
 	query := uncommented(unwrapVersioned(uncommented(p.Query)))
-	m := changedObject().FindStringSubmatch(query)
+	m := changedObject.FindStringSubmatch(query)
 	if m == nil {
 		return "", "", ""
 	}
@@ -151,7 +151,7 @@ func parseDDL(p *model.Process) (verb, kind, object string) {
 	if kind != "INDEX" {
 		return verb, kind, qualified(p.DB, m[3], m[4])
 	}
-	on := indexedTable().FindStringSubmatch(query)
+	on := indexedTable.FindStringSubmatch(query)
 	if on == nil {
 		return verb, kind, ""
 	}

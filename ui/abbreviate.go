@@ -1,10 +1,10 @@
 package ui
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -15,12 +15,12 @@ const (
 )
 
 // hostName matches a fully qualified name with an optional port. It needs three labels, so that schema.table stays.
-var hostName = lazy.Regexp(`\b([A-Za-z][\w-]*)(?:\.[\w-]+){2,}(?::\d+)?`)
+var hostName = regexp.MustCompile(`\b([A-Za-z][\w-]*)(?:\.[\w-]+){2,}(?::\d+)?`)
 
 // abbreviate shortens server names in a text that exceeds width. If dropping what nodes share is not enough, all domains go.
 func abbreviate(e *console.Env, text string, width int) string {
 	if text = abbreviateNodes(e, text, width); draw.Wider(text, width) {
-		return hostName().ReplaceAllString(text, "${1}"+e.G.Ellipsis)
+		return hostName.ReplaceAllString(text, "${1}"+e.G.Ellipsis)
 	}
 	return text
 }

@@ -3,11 +3,10 @@ package host
 import (
 	"context"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Data describes the data directory for copying it or changing its files.
@@ -103,7 +102,7 @@ func DataSize(ctx context.Context, w Transport, name string, facts Facts) Part[i
 }
 
 // dirForm matches the paths allowed in commands that change files.
-var dirForm = lazy.Regexp(`^(/[A-Za-z0-9_+@][A-Za-z0-9._+@-]*){2,}$`)
+var dirForm = regexp.MustCompile(`^(/[A-Za-z0-9_+@][A-Za-z0-9._+@-]*){2,}$`)
 
 // systemDirs are never a data directory, whatever an option says.
 var systemDirs = []string{
@@ -114,7 +113,7 @@ var systemDirs = []string{
 // unsafeDir returns why nothing may be changed in dir, or "".
 func unsafeDir(dir string) string {
 	switch {
-	case !dirForm().MatchString(dir) || path.Clean(dir) != dir:
+	case !dirForm.MatchString(dir) || path.Clean(dir) != dir:
 		return quote(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"
 	case slices.Contains(systemDirs, dir):
 		return dir + " belongs to the system: nothing is changed there"

@@ -3,10 +3,10 @@ package host
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,7 +26,7 @@ func (s *State) CachePath(reported string) Part[string] {
 	}
 	file := s.cacheIn(written)
 	switch {
-	case !dirForm().MatchString(file) || unsafeDir(path.Dir(file)) != "":
+	case !dirForm.MatchString(file) || unsafeDir(path.Dir(file)) != "":
 		return unknown[string]("gcache.name and gcache.dir give no plain path")
 	case said["gcache.name"] != "" && s.cacheIn(said) != file:
 		return unknown[string]("the server last said " + s.cacheIn(said) + ", its option files say " + file)
@@ -72,7 +72,7 @@ func (d *Data) RemoveViewAndCache(cache Part[string]) Change {
 }
 
 // cacheHeader matches the start of a gcache file.
-var cacheHeader = lazy.Regexp(`^Version: \d+\nGID: `)
+var cacheHeader = regexp.MustCompile(`^Version: \d+\nGID: `)
 
 // checkCache fails if gcache.name points to some other file, as it may after a slip in an option file.
 func (c *Change) checkCache(r *reader) error {
@@ -83,7 +83,7 @@ func (c *Change) checkCache(r *reader) error {
 	switch {
 	case err != nil && !r.absent(c.cache):
 		return err
-	case err == nil && !cacheHeader().MatchString(header):
+	case err == nil && !cacheHeader.MatchString(header):
 		return r.refuse("not-a-gcache", c.cache+" does not look like a gcache: check gcache.name")
 	}
 	return nil

@@ -3,10 +3,10 @@ package host
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -93,7 +93,7 @@ func (r *grastateReader) set(key, value string) string {
 	switch key {
 	case uuidKey:
 		r.state.UUID = strings.ToLower(value[:min(len(value), len(noHistory))])
-		if !uuidForm().MatchString(r.state.UUID) {
+		if !uuidForm.MatchString(r.state.UUID) {
 			r.state.UUID = noHistory
 		}
 		return r.state.UUID
@@ -111,10 +111,10 @@ func (r *grastateReader) set(key, value string) string {
 	return "0"
 }
 
-var numberStart = lazy.Regexp(`^[+-]?[0-9]+`)
+var numberStart = regexp.MustCompile(`^[+-]?[0-9]+`)
 
 // leadingNumber reads a word as a C++ stream does: as far as it is a number, 0 if it is none, the limit if it is too large.
 func leadingNumber(word string) int64 {
-	n, _ := strconv.ParseInt(numberStart().FindString(word), 10, 64)
+	n, _ := strconv.ParseInt(numberStart.FindString(word), 10, 64)
 	return n
 }

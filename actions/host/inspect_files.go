@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -151,7 +151,7 @@ func (r *reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[Dat
 }
 
 // persistedForm matches the bootstrap options in mysqld-auto.cnf.
-var persistedForm = lazy.Regexp(`"(wsrep_cluster_address|wsrep_new_cluster)"\s*:\s*\{[^{}]*"Value"\s*:\s*"([^"]*)"`)
+var persistedForm = regexp.MustCompile(`"(wsrep_cluster_address|wsrep_new_cluster)"\s*:\s*\{[^{}]*"Value"\s*:\s*"([^"]*)"`)
 
 // persisted checks MySQL 8's SET PERSIST file. It overrides the option files, and --help does not show it without the
 // data directory.
@@ -171,7 +171,7 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 	if err != nil {
 		return unknownErr[string](err)
 	}
-	for _, found := range persistedForm().FindAllStringSubmatch(text, -1) {
+	for _, found := range persistedForm.FindAllStringSubmatch(text, -1) {
 		a := Argument{Text: "--" + found[1] + "=" + found[2]}
 		if a.bootstraps() {
 			return known("SET PERSIST has set " + found[1] + " to " + model.Printable(found[2], lineLimit) + " (" + file + ")")

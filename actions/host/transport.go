@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // The placeholders of a prefix.
@@ -84,11 +83,11 @@ func (w Transport) Check() string {
 }
 
 // markForm matches placeholders, but not other programs' templates such as {{.State.Status}}.
-var markForm = lazy.Regexp(`\{[A-Za-z_-]+\}`)
+var markForm = regexp.MustCompile(`\{[A-Za-z_-]+\}`)
 
 // UnknownPlaceholder returns the first undefined placeholder in words, or "".
 func UnknownPlaceholder(words []string) string {
-	for _, mark := range markForm().FindAllString(strings.Join(words, " "), -1) {
+	for _, mark := range markForm.FindAllString(strings.Join(words, " "), -1) {
 		if !slices.ContainsFunc(Placeholders, func(p struct{ Mark, Meaning string }) bool { return p.Mark == mark }) {
 			return mark
 		}

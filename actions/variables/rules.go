@@ -52,7 +52,7 @@ func secret(name string) bool {
 // forbidden returns why a setting is never changed here, or nil.
 func forbidden(name string) *actions.Refusal {
 	switch {
-	case !settingName().MatchString(name):
+	case !settingName.MatchString(name):
 		return actions.NewRefusal("bad-name", "a setting's name has only letters, digits, underscores and dots: "+model.Printable(name, 60)+" is not one")
 	case dedicatedActions[name] != "":
 		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+dedicatedActions[name]+", under a")

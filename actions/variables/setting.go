@@ -1,11 +1,11 @@
 package variables
 
 import (
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -50,7 +50,7 @@ type settingReading struct {
 }
 
 // settingName matches valid names. Nothing else ever reaches a statement.
-var settingName = lazy.Regexp(`^[a-z0-9_]+(\.[a-z0-9_]+)*$`)
+var settingName = regexp.MustCompile(`^[a-z0-9_]+(\.[a-z0-9_]+)*$`)
 
 // canonical normalises a name: the plugin variable wsrep_provider_gcs_fc_limit becomes the option gcs.fc_limit.
 func canonical(name string) string {

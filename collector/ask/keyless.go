@@ -3,11 +3,11 @@ package ask
 import (
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -143,7 +143,7 @@ func (s *Session) lacksKey(ctx context.Context, sample *model.Sample, table stri
 }
 
 // plainTable matches a schema.table that needs no escaping.
-var plainTable = lazy.Regexp(`^([\w$-]+)\.([\w$-]+)$`)
+var plainTable = regexp.MustCompile(`^([\w$-]+)\.([\w$-]+)$`)
 
 // fileName spells a plain name as InnoDB's dictionary does.
 var fileName = strings.NewReplacer("$", "@0024", "-", "@002d")
@@ -151,7 +151,7 @@ var fileName = strings.NewReplacer("$", "@0024", "-", "@002d")
 // keysOf returns the ways to count the unique keys of a table; none for a name that is not plain. The first needs a
 // privilege on the table. The second needs only PROCESS, but reads InnoDB's whole dictionary.
 func keysOf(table string) []*Statement {
-	name := plainTable().FindStringSubmatch(table)
+	name := plainTable.FindStringSubmatch(table)
 	if name == nil {
 		return nil
 	}

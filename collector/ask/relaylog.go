@@ -3,10 +3,10 @@ package ask
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -17,12 +17,12 @@ const (
 )
 
 // quotable matches names that are safe to quote in every SQL mode.
-var quotable = lazy.Regexp(`^[^'\\%]*$`)
+var quotable = regexp.MustCompile(`^[^'\\%]*$`)
 
 // FailedStatements reads the transaction that a link stopped at from the relay log. It returns nothing if that cannot
 // be identified.
 func (s *Session) FailedStatements(ctx context.Context, l *model.Source) ([]string, error) {
-	if l.RelayFile == "" || !quotable().MatchString(l.RelayFile+l.Connection) {
+	if l.RelayFile == "" || !quotable.MatchString(l.RelayFile+l.Connection) {
 		return nil, nil
 	}
 	where := fmt.Sprintf("EVENTS IN '%s' FROM %d LIMIT %d", l.RelayFile, l.RelayPos.V, relayEvents)
@@ -47,12 +47,12 @@ func (s *Session) FailedStatements(ctx context.Context, l *model.Source) ([]stri
 
 type relayEvent struct{ kind, info, end string }
 
-var endPosition = lazy.Regexp(`end_log_pos (\d+)`)
+var endPosition = regexp.MustCompile(`end_log_pos (\d+)`)
 
 // failedAmong describes the transaction at the position in the link's error, which with parallel appliers need not be
 // the first. An error without a position already quotes its statement.
 func failedAmong(all []relayEvent, l *model.Source) (does []string) {
-	named := endPosition().FindStringSubmatch(l.SQLError.Text)
+	named := endPosition.FindStringSubmatch(l.SQLError.Text)
 	first := slices.IndexFunc(all, func(e relayEvent) bool { return named != nil && e.end == named[1] })
 	if first < 0 {
 		return nil

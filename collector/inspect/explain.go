@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -243,14 +243,14 @@ func (x *Explainer) readPlan(ctx context.Context, sql string) error {
 }
 
 // planText matches a JSON string.
-var planText = lazy.Regexp(`"(?:[^"\\]|\\.)*"`)
+var planText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // RedactPlan removes secrets from a JSON plan, which repeats the statement's conditions. Some servers do not escape
 // quotes, so the rest of the line after a secret is dropped too.
 func RedactPlan(plan string) string {
 	lines := strings.Split(plan, "\n")
 	for i, line := range lines {
-		for _, at := range planText().FindAllStringIndex(line, -1) {
+		for _, at := range planText.FindAllStringIndex(line, -1) {
 			text := line[at[0]+1 : at[1]-1]
 			if hidden := sqltext.HideSecrets(text); hidden != text {
 				lines[i] = line[:at[0]+1] + hidden + `"`
@@ -308,14 +308,14 @@ func (x *Explainer) explainFailure(err error) string {
 	return "EXPLAIN failed"
 }
 
-var deniedTable = lazy.Regexp("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")
+var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")
 
 // missingGrant returns the privilege that EXPLAIN lacked, or "". It needs the same ones as the statement itself.
 func missingGrant(err error, db string) string {
 	if !ask.IsServerError(err, append([]uint16{errViewDenied}, ask.Denied...)...) {
 		return ""
 	}
-	m := deniedTable().FindStringSubmatch(message(err))
+	m := deniedTable.FindStringSubmatch(message(err))
 	switch {
 	case m != nil && m[4] != "":
 		return model.Printable(fmt.Sprintf("%s ON %s.%s", strings.ToUpper(m[1]), m[2], m[4]), 200)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -28,12 +27,12 @@ func excessGrant(ctx context.Context, s *ask.Session) (string, error) {
 	return sqltext.HideSecrets(found), err
 }
 
-var grantForm = lazy.Regexp("^GRANT (.+) ON (?:TABLE )?(?:(\\*)|`((?:[^`]|``)*)`)\\.\\S+ TO ")
+var grantForm = regexp.MustCompile("^GRANT (.+) ON (?:TABLE )?(?:(\\*)|`((?:[^`]|``)*)`)\\.\\S+ TO ")
 
 // IsDataOnlyGrant reports whether a line of SHOW GRANTS allows only data access to specific databases. Roles never
 // qualify, since their privileges may change.
 func IsDataOnlyGrant(grant string) bool {
-	m := grantForm().FindStringSubmatch(grant)
+	m := grantForm.FindStringSubmatch(grant)
 	if m == nil || strings.Contains(grant, " WITH GRANT OPTION") {
 		return false
 	}

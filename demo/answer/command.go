@@ -48,7 +48,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 	if l := s.listings[sql]; l != nil && l.err == nil {
 		return l.answer(s)
 	}
-	if m := explainForm().FindStringSubmatch(sql); m != nil {
+	if m := explainForm.FindStringSubmatch(sql); m != nil {
 		return s.plan(m[1], m[2], m[3])
 	}
 	if strings.Contains(sql, " FROM `") && s.Node.ServesData(s.dirtyReads) {

@@ -2,18 +2,18 @@ package answer
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // explainForm is SHOW EXPLAIN [FORMAT=JSON] FOR n, EXPLAIN [FORMAT=JSON] FOR CONNECTION n and
 // EXPLAIN [FORMAT=JSON] statement.
-var explainForm = lazy.Regexp(`(?s)^(?:SHOW )?EXPLAIN (?:FORMAT=(\w+) )?(?:FOR (?:CONNECTION )?(\d+)|(.+))$`)
+var explainForm = regexp.MustCompile(`(?s)^(?:SHOW )?EXPLAIN (?:FORMAT=(\w+) )?(?:FOR (?:CONNECTION )?(\d+)|(.+))$`)
 
 // plan explains the statement of a running thread, or the given text.
 func (s *Session) plan(format, number, text string) (*protocol.Result, error) {
@@ -76,11 +76,11 @@ func (s *Session) checkExplainable(text string) error {
 	return protocol.Errorf(protocol.ErrReadOnlyTrx, "Cannot execute statement in a READ ONLY transaction")
 }
 
-var tableNames = lazy.Regexp("(?i)\\b(?:from|join|update|into)\\s+([\\w.`]+)")
+var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into)\\s+([\\w.`]+)")
 
 // tablesOf returns the tables that a statement names, in order.
 func tablesOf(text string) (out []string) {
-	for _, m := range tableNames().FindAllStringSubmatch(text, -1) {
+	for _, m := range tableNames.FindAllStringSubmatch(text, -1) {
 		out = append(out, strings.ReplaceAll(m[1], "`", ""))
 	}
 	return out

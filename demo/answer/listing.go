@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // listing is a parsed SELECT or SHOW. Only what galeratop needs is supported: an expression is looked up by its alias,
@@ -66,7 +65,7 @@ func parse(f *group.Profile, sql string) *listing {
 	if !strings.HasPrefix(from, "SHOW ") {
 		from, l.data = firstTable(f, from)
 	}
-	if m := summaryName().FindStringSubmatch(list); m != nil { // its rows come filtered and grouped
+	if m := summaryName.FindStringSubmatch(list); m != nil { // its rows come filtered and grouped
 		from, where = from+" "+m[1], ""
 	}
 	if l.table = tables[strings.ToLower(from)]; l.table == nil {
@@ -113,9 +112,9 @@ func splitList(list string) (out []string) {
 }
 
 var (
-	summaryName = lazy.Regexp(` AS (by_\w+|who),`)
-	plainName   = lazy.Regexp(`^(?:\w+\.)?(\w+)$`)
-	literal     = lazy.Regexp(`^(?:'([^']*)'|(\d+)|NULL)$`)
+	summaryName = regexp.MustCompile(` AS (by_\w+|who),`)
+	plainName   = regexp.MustCompile(`^(?:\w+\.)?(\w+)$`)
+	literal     = regexp.MustCompile(`^(?:'([^']*)'|(\d+)|NULL)$`)
 )
 
 // item resolves an item of the select list: a variable, a literal, a column, or an expression known by its alias.
@@ -124,7 +123,7 @@ func (l *listing) item(f *group.Profile, text string) column {
 	if at := strings.LastIndex(text, " AS "); at >= 0 { // a CAST has one of its own
 		expression, name = text[:at], text[at+len(" AS "):]
 	}
-	if m := plainName().FindStringSubmatch(expression); m != nil && name == expression {
+	if m := plainName.FindStringSubmatch(expression); m != nil && name == expression {
 		expression, name = m[1], m[1]
 	}
 	if variable, ok := strings.CutPrefix(expression, "@@"); ok {
@@ -135,7 +134,7 @@ func (l *listing) item(f *group.Profile, text string) column {
 		}
 		return column{name, func(s *Session, _ any) value { return textValue(v.Value(s.Node)) }}
 	}
-	if m := literal().FindStringSubmatch(expression); m != nil {
+	if m := literal.FindStringSubmatch(expression); m != nil {
 		return column{name, func(*Session, any) value { return value{m[1] + m[2], m[0] != "NULL"} }}
 	}
 	c := l.table.column(expression)
@@ -145,7 +144,7 @@ func (l *listing) item(f *group.Profile, text string) column {
 	switch {
 	case c != nil:
 		return column{name, c.get}
-	case !plainName().MatchString(expression):
+	case !plainName.MatchString(expression):
 		l.err = unsupported(text)
 	default:
 		l.err = protocol.Errorf(protocol.ErrBadColumn, "Unknown column '%s' in 'field list'", name)
@@ -164,7 +163,7 @@ type term struct {
 	moves  bool // on a value that changes, even in a fixed table
 }
 
-var termForm = lazy.Regexp(`^(?:\w+\.)?(\w+) (=|<>|IN|NOT IN|LIKE) (.+)$`)
+var termForm = regexp.MustCompile(`^(?:\w+\.)?(\w+) (=|<>|IN|NOT IN|LIKE) (.+)$`)
 
 func (l *listing) parseWhere(where string) {
 	if where == "" {
@@ -187,7 +186,7 @@ func (l *listing) parseTerm(text string) term {
 	if c := l.table.column(name); known && c != nil {
 		return term{of: c.get, any: true}
 	}
-	m := termForm().FindStringSubmatch(text)
+	m := termForm.FindStringSubmatch(text)
 	if m == nil {
 		l.err = unsupported(text)
 		return term{}

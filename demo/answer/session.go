@@ -1,13 +1,13 @@
 package answer
 
 import (
+	"regexp"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Session is a real connection to a simulated server. It implements protocol.Handler, and its commands run in the
@@ -100,11 +100,11 @@ func (s *Session) sleep(sql string, d time.Duration) (*protocol.Result, error) {
 	return &protocol.Result{Columns: [][]byte{protocol.Column("SLEEP")}, Rows: [][]byte{protocol.AppendText(nil, "0")}}, nil
 }
 
-var sleepQuery = lazy.Regexp(`^SELECT SLEEP\(([0-9.]+)\)$`)
+var sleepQuery = regexp.MustCompile(`^SELECT SLEEP\(([0-9.]+)\)$`)
 
 // parseSleep returns the duration of SELECT SLEEP(n), the only statement that takes time.
 func parseSleep(sql string) (time.Duration, bool) {
-	m := sleepQuery().FindStringSubmatch(sql)
+	m := sleepQuery.FindStringSubmatch(sql)
 	if m == nil {
 		return 0, false
 	}

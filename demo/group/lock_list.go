@@ -1,10 +1,9 @@
 package group
 
 import (
+	"regexp"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Kinds of locked objects.
@@ -115,11 +114,11 @@ func (t *Thread) lockMode() string {
 	return "SHARED_WRITE"
 }
 
-var tableOf = lazy.Regexp(`(?:FROM|INTO|UPDATE|TABLE) (?:(\w+)\.)?` + "`?" + `(\w+)`)
+var tableOf = regexp.MustCompile(`(?:FROM|INTO|UPDATE|TABLE) (?:(\w+)\.)?` + "`?" + `(\w+)`)
 
 // table returns the first table of the running statement.
 func (t *Thread) table() (schema, table string) {
-	m := tableOf().FindStringSubmatch(t.Text)
+	m := tableOf.FindStringSubmatch(t.Text)
 	switch {
 	case m == nil:
 		return "", ""

@@ -2,12 +2,12 @@ package group
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/demo/protocol"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -83,7 +83,7 @@ func (o *providerOption) accepts(value string) bool {
 	return err == nil && v >= o.least && v <= o.most
 }
 
-var uuidPattern = lazy.Regexp(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // evict implements evs.evict. The instance is evicted at once, even if healthy, and all members list it; it shows
 // Disconnected and keeps its port open. An empty value clears the list, on this node only.
@@ -92,7 +92,7 @@ func evict(n *Node, value string) error {
 	case value == "":
 		n.EvictList = nil
 		return nil
-	case !uuidPattern().MatchString(value):
+	case !uuidPattern.MatchString(value):
 		return badOption()
 	case n.View == nil:
 		return nil

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 func (sh *Shell) missing(who, name string) int {
@@ -279,7 +278,7 @@ func runMV(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
-var substitution = lazy.Regexp(`^s([/|#])(.*)([/|#])(.*)([/|#])g?$`)
+var substitution = regexp.MustCompile(`^s([/|#])(.*)([/|#])(.*)([/|#])g?$`)
 
 // runSed supports -i with one substitution.
 func runSed(sh *Shell, args []string) (int, Pending) {
@@ -287,7 +286,7 @@ func runSed(sh *Shell, args []string) (int, Pending) {
 	if len(words) != 2 || !slices.ContainsFunc(options, func(o string) bool { return strings.HasPrefix(o, "-") && strings.Contains(o, "i") }) {
 		return sh.fail(exitUsage, "sed: the simulated host knows only -i with one substitution and one file"), nil
 	}
-	m := substitution().FindStringSubmatch(words[0])
+	m := substitution.FindStringSubmatch(words[0])
 	if m == nil {
 		return sh.fail(exitUsage, "sed: -e expression #1, char 1: unknown command"), nil
 	}

@@ -1,10 +1,9 @@
 package errorlog
 
 import (
+	"regexp"
 	"strings"
 	"sync"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // finder looks for all messages and traces in one pass over a line, by their first four bytes. Looking for each in turn
@@ -115,7 +114,7 @@ func Filter() string {
 
 // quoteERE quotes with brackets, since greps and awks disagree about backslashes.
 func quoteERE(words string) string {
-	return specialInERE().ReplaceAllString(words, "[$0]")
+	return specialInERE.ReplaceAllString(words, "[$0]")
 }
 
-var specialInERE = lazy.Regexp(`[.*+?(){}|$[]`)
+var specialInERE = regexp.MustCompile(`[.*+?(){}|$[]`)

@@ -3,11 +3,11 @@ package errorlog
 import (
 	"io"
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -158,9 +158,9 @@ func hideSecrets(text string) string {
 		return sqltext.HideSecrets(text)
 	}
 	const colon = "\x00" // printable text has none
-	text = noSecret().ReplaceAllStringFunc(text, func(part string) string { return strings.ReplaceAll(part, ":", colon) })
+	text = noSecret.ReplaceAllStringFunc(text, func(part string) string { return strings.ReplaceAll(part, ":", colon) })
 	return strings.ReplaceAll(sqltext.HideSecrets(text), colon, ":")
 }
 
 // noSecret matches what only looks like a secret: the addresses of the group with their ports, and a refused login.
-var noSecret = lazy.Regexp(`\b(?:tcp|ssl|udp|gcomm)://[^\s@?]*(?:\s|$)|\(using password: (?:YES|NO)\)`)
+var noSecret = regexp.MustCompile(`\b(?:tcp|ssl|udp|gcomm)://[^\s@?]*(?:\s|$)|\(using password: (?:YES|NO)\)`)

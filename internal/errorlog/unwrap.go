@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // unwrapper takes lines out of what carried them. Wrappers nest: a collector's JSON in a pod's log with timestamps.
@@ -169,7 +168,7 @@ func (u *unwrapper) quote(text string) string {
 }
 
 // senderForm matches what syslog and the journal put after their time: the host and the program.
-var senderForm = lazy.Regexp(`^[\w.-]+ (kernel|[\w.@/()-]+\[\d+\]|mysqld|mariadbd|-?wsrep-sst-\w+|-innobackupex-\w+):( |$)`)
+var senderForm = regexp.MustCompile(`^[\w.-]+ (kernel|[\w.@/()-]+\[\d+\]|mysqld|mariadbd|-?wsrep-sst-\w+|-innobackupex-\w+):( |$)`)
 
 // cutSender removes what follows the time of a wrapper.
 func cutSender(text string) string {
@@ -182,7 +181,7 @@ func cutSender(text string) string {
 	if _, rest, _ := strings.Cut(text, " "); !strings.HasSuffix(firstWord(rest), ":") {
 		return text
 	}
-	return text[len(senderForm().FindString(text)):]
+	return text[len(senderForm.FindString(text)):]
 }
 
 func firstWord(text string) string {

@@ -2,11 +2,11 @@ package timeline
 
 import (
 	"cmp"
+	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -117,14 +117,14 @@ func (s *study) tellEnd(entry *Entry, run *errorlog.Run) {
 }
 
 // survivable matches errors that end no server, and so explain no failure, but that a post-mortem has to know of.
-var survivable = lazy.Regexp(`(Slave|Replica) (SQL|I/O)|is marked as crashed|Event Scheduler|mysql_upgrade|mariadb-upgrade`)
+var survivable = regexp.MustCompile(`(Slave|Replica) (SQL|I/O)|is marked as crashed|Event Scheduler|mysql_upgrade|mariadb-upgrade`)
 
 // matters leaves out errors that only follow from others, and what a bystander logs of a transfer if the donor's own log
 // is there.
 func (s *study) matters(n *node, e *event) bool {
 	switch {
 	case e.Kind == errorlog.Trouble:
-		return errorlog.Explains(&e.Event) || e.Level == errorlog.Error && survivable().MatchString(e.Text)
+		return errorlog.Explains(&e.Event) || e.Level == errorlog.Error && survivable.MatchString(e.Text)
 	case e.Transfer == nil, n.logged == e.Transfer.Donor.Name:
 		return true
 	}

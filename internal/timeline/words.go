@@ -3,11 +3,11 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -84,10 +84,10 @@ func (t *Teller) Quote(l *errorlog.Line) string {
 	return "(hidden: a line without a time may be part of a row or a statement)"
 }
 
-var signalForm = lazy.Regexp(`got signal (\d+)|status=(\d+)`)
+var signalForm = regexp.MustCompile(`got signal (\d+)|status=(\d+)`)
 
 func signalIn(text string) string {
-	if m := signalForm().FindStringSubmatch(text); m != nil {
+	if m := signalForm.FindStringSubmatch(text); m != nil {
 		return " with signal " + m[1] + m[2]
 	}
 	return ""

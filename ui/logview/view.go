@@ -2,11 +2,11 @@ package logview
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -21,7 +21,7 @@ const (
 var levelTags = map[errorlog.Level]string{errorlog.Warning: "[Warning] ", errorlog.Error: "[ERROR] "}
 
 // ofAView matches the lines of a view that say who its members are, and lines without words.
-var ofAView = lazy.Regexp(`^[ ={}]*$|^View:$|^ +(?:id: ` + uuid + `:-?\d+|status: (?:non-)?primary|own_index: -?\d+|` +
+var ofAView = regexp.MustCompile(`^[ ={}]*$|^View:$|^ +(?:id: ` + uuid + `:-?\d+|status: (?:non-)?primary|own_index: -?\d+|` +
 	`members\(\d+\):|final: (?:yes|no)|protocol_version: -?\d+|\d+: ` + uuid + `, [\w.-]+)$`)
 
 const uuid = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
@@ -29,7 +29,7 @@ const uuid = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
 // shownText masks a line in privacy mode. One that continues another may be any part of a row or a statement.
 func shownText(e *console.Env, l *line) string {
 	switch {
-	case !e.Privacy || l.remark || ofAView().MatchString(l.Text):
+	case !e.Privacy || l.remark || ofAView.MatchString(l.Text):
 		return l.Text
 	case !l.Stamped && l.Level == errorlog.Plain:
 		return "(hidden: it may contain data)"

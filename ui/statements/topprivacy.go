@@ -1,15 +1,15 @@
 package statements
 
 import (
+	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
 // accountName matches an account in a normalised statement, where it has no quotes. It also matches user variables,
 // which look the same.
-var accountName = lazy.Regexp(`\S*\s*@\s*[^@\s]\S*`)
+var accountName = regexp.MustCompile(`\S*\s*@\s*[^@\s]\S*`)
 
 // DigestText returns a normalised statement, with account names masked in privacy mode.
 func DigestText(e *console.Env, form string) string {
@@ -20,7 +20,7 @@ func DigestText(e *console.Env, form string) string {
 	if len(words) > 2 && (words[0] == "grant" || words[0] == "revoke" || namesAccounts(words[1]) || namesAccounts(words[2])) {
 		return words[0] + " " + words[1] + " ?"
 	}
-	return e.Query(accountName().ReplaceAllString(form, "?"))
+	return e.Query(accountName.ReplaceAllString(form, "?"))
 }
 
 // namesAccounts reports whether bare account names can follow word, as in CREATE USER, SET DEFAULT ROLE and SET

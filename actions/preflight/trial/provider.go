@@ -7,12 +7,12 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -126,7 +126,7 @@ func (t *trial) rehearse(ctx context.Context, options []Option) (complaint strin
 	return strings.ReplaceAll(complaint, dir, "DATADIR"), err
 }
 
-var sourcePlace = lazy.Regexp(`^\S+\.[ch](pp)?:\w+\(\):\d+: `)
+var sourcePlace = regexp.MustCompile(`^\S+\.[ch](pp)?:\w+\(\):\d+: `)
 
 // readOutcome reads the server's log up to the opened group, or to its end. The complaint is the first error.
 func readOutcome(log *bufio.Scanner) (complaint string, err error) {
@@ -135,7 +135,7 @@ func readOutcome(log *bufio.Scanner) (complaint string, err error) {
 			return "", nil
 		}
 		if _, said, ok := strings.Cut(log.Text(), "[ERROR] "); ok && complaint == "" {
-			complaint = model.Printable(sourcePlace().ReplaceAllString(strings.TrimPrefix(said, "WSREP: "), ""), 300)
+			complaint = model.Printable(sourcePlace.ReplaceAllString(strings.TrimPrefix(said, "WSREP: "), ""), 300)
 		}
 	}
 	if complaint == "" {
@@ -148,7 +148,7 @@ func readOutcome(log *bufio.Scanner) (complaint string, err error) {
 var outward = []string{"base_dir", "base_host", "gcache.dir", "gcache.name", "gmcast.group", "gmcast.mcast_addr", "gmcast.peer_addr"}
 
 // validSize is what Galera takes for an integer (gu_str2ll).
-var validSize = lazy.Regexp(`^\+?(0[xX][0-9a-fA-F]+|[0-9]+)[kKmMgGtT]?$`)
+var validSize = regexp.MustCompile(`^\+?(0[xX][0-9a-fA-F]+|[0-9]+)[kKmMgGtT]?$`)
 
 // confine keeps a rehearsal small, in its directory and on the loopback address. What is malformed stays so.
 func (t *trial) confine(options []Option) []Option {
@@ -157,7 +157,7 @@ func (t *trial) confine(options []Option) []Option {
 	for _, o := range options {
 		how, isPath := providerPaths[o.Name]
 		switch {
-		case slices.Contains(outward, o.Name), o.Name == "gcache.size" && validSize().MatchString(o.Value):
+		case slices.Contains(outward, o.Name), o.Name == "gcache.size" && validSize.MatchString(o.Value):
 			continue
 		case o.Name == "gmcast.listen_addr":
 			o.Value = onLoopback(o.Value)
@@ -169,11 +169,11 @@ func (t *trial) confine(options []Option) []Option {
 	return out
 }
 
-var listenForm = lazy.Regexp(`^(\w+://)?(?:\[[^\]]*\]|[^:/?]*)(?::([^/?]*))?`)
+var listenForm = regexp.MustCompile(`^(\w+://)?(?:\[[^\]]*\]|[^:/?]*)(?::([^/?]*))?`)
 
 // onLoopback moves gmcast.listen_addr to a free port of the loopback address. It keeps the scheme, and a port that is none.
 func onLoopback(address string) string {
-	parts := listenForm().FindStringSubmatch(address) // everything in it is optional
+	parts := listenForm.FindStringSubmatch(address) // everything in it is optional
 	scheme, port := parts[1], parts[2]
 	if _, err := strconv.ParseUint(port, 10, 16); err == nil || port == "" || strings.Contains(port, ":") {
 		port = "0"

@@ -44,7 +44,7 @@ type bench struct {
 }
 
 func main() {
-	seconds := flag.Int("seconds", 30, "length of a measurement")
+	seconds := flag.Int("seconds", 60, "length of a measurement")
 	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, verify")
 	load := flag.String("load", "shop", "what keeps the nodes busy: shop, or sysbench where it is installed")
 	before := flag.String("before", "", "another galeratop to measure beside this one, in first, console and many")

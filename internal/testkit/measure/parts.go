@@ -46,23 +46,18 @@ func firstFrame(ctx context.Context, b *bench) error {
 
 // console measures the console's output, CPU and memory.
 func console(ctx context.Context, b *bench) error {
-	for _, binary := range b.binaries() {
-		if err := uncache(ctx, binary); err != nil {
-			return err
-		}
-	}
 	u, err := b.consoles(ctx, "3 of 3 nodes", b.seed()...)
 	if err != nil {
 		return err
 	}
 	compared("bytes to the terminal a second", u.kbPerSecond, 1.5, "KB")
 	compared("CPU of the console, of a core", u.cpuPercent, 1, "%")
-	compared("peak RSS", u.peakMB, 32, "MB")
+	compared("private memory (RssAnon)", u.privateMB, 16, "MB")
 	return nil
 }
 
 // usages holds the usage of each binary.
-type usages struct{ kbPerSecond, cpuPercent, peakMB []float64 }
+type usages struct{ kbPerSecond, cpuPercent, privateMB []float64 }
 
 // consoles runs the consoles of all binaries at the same time, so that they meet the same cluster and the same noise.
 // Each starts half a second after the one before, or they would compete for the machine on every tick.
@@ -97,7 +92,7 @@ func (b *bench) consoles(ctx context.Context, await string, args ...string) (all
 	for _, u := range used {
 		all.kbPerSecond = append(all.kbPerSecond, u.bytesPerSecond/1000)
 		all.cpuPercent = append(all.cpuPercent, u.cpuPercent)
-		all.peakMB = append(all.peakMB, u.peakMB)
+		all.privateMB = append(all.privateMB, u.privateMB)
 	}
 	return all, errors.Join(errs...)
 }
@@ -249,7 +244,7 @@ func many(ctx context.Context, b *bench) error {
 		return err
 	}
 	compared("100 nodes: CPU of the console, of a core", u.cpuPercent, 10, "%")
-	compared("100 nodes: peak RSS, with the past", u.peakMB, 100+record.Limit>>20, "MB")
+	compared("100 nodes: private memory, with the past", u.privateMB, 100+record.Limit>>20, "MB")
 	compared("100 nodes: bytes to the terminal a second", u.kbPerSecond, 0, "KB")
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/creack/pty"
@@ -87,34 +86,23 @@ func ticks(pid int) (int64, error) {
 	return user + system, err
 }
 
-// uncache drops a binary from the page cache. Most of the RSS is the mapped binary, and Linux maps over a MB more of one
-// that the linker has just written than of the same one read from disk.
-func uncache(ctx context.Context, binary string) error {
-	syscall.Sync() // pages that are not written yet would stay
-	dd := exec.CommandContext(ctx, "dd", "if="+binary, "iflag=nocache", "count=0")
-	if out, err := dd.CombinedOutput(); err != nil {
-		return fmt.Errorf("drop %s from the page cache: %w: %s", binary, err, out)
-	}
-	return nil
-}
-
-// peakMB returns a process's peak RSS in MB.
-func peakMB(pid int) (float64, error) {
+// privateMB returns a process's private memory in MB. That leaves out the mapped binary, which is page cache.
+func privateMB(pid int) (float64, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
 	}
-	_, rest, ok := strings.Cut(string(status), "VmHWM:")
+	_, rest, ok := strings.Cut(string(status), "RssAnon:")
 	if !ok {
-		return 0, fmt.Errorf("/proc/%d/status has no VmHWM", pid)
+		return 0, fmt.Errorf("/proc/%d/status has no RssAnon", pid)
 	}
 	kb, err := strconv.ParseFloat(strings.Fields(rest)[0], 64)
 	return kb / 1024, err
 }
 
-// usage is what a running program costs over some seconds.
+// usage is what a running program costs over some seconds. Its memory is that at their end.
 type usage struct {
-	bytesPerSecond, cpuPercent, peakMB float64
+	bytesPerSecond, cpuPercent, privateMB float64
 }
 
 func (t *terminal) usage(ctx context.Context, seconds int) (usage, error) {
@@ -134,10 +122,10 @@ func (t *terminal) usage(ctx context.Context, seconds int) (usage, error) {
 	if err != nil {
 		return usage{}, err
 	}
-	peak, err := peakMB(pid)
+	private, err := privateMB(pid)
 	return usage{
 		bytesPerSecond: float64(t.bytes.Load()-bytes) / span,
 		cpuPercent:     float64(after-before) / span, // a tick is a hundredth of a second
-		peakMB:         peak,
+		privateMB:      private,
 	}, err
 }
