@@ -10,8 +10,6 @@ import (
 const (
 	// usualPercent is by how much the heap may grow between two collections.
 	usualPercent = 50
-	// A heap below smallHeap is collected in a few milliseconds, so it can be kept tighter.
-	smallHeap, smallPercent = 12 << 20, 30
 	// leastPercent bounds how often the collector runs, whatever the heap holds.
 	leastPercent = 10
 	// leastScanned stands for the fixed cost of a collection, so that a modest heap keeps the usual pace.
@@ -22,8 +20,8 @@ const (
 // the work of a collection depends only on the part that holds pointers. The console's past is mostly compressed bytes:
 // room for garbage in proportion to those would buy nothing. Unlike a memory limit, this gives a larger cluster more room.
 func Pace() {
-	debug.SetGCPercent(smallPercent)
-	afterCollection(adjust, smallPercent)
+	debug.SetGCPercent(usualPercent)
+	afterCollection(adjust, usualPercent)
 }
 
 // adjust runs just after a collection, when the scanned bytes include no garbage yet.
@@ -43,9 +41,6 @@ func afterCollection(do func(int), with int) { runtime.AddCleanup(new(*int), do,
 
 // percent returns the growth, as a share of the live bytes, that is the usual share of the scanned ones.
 func percent(live, scanned uint64) int {
-	if live < smallHeap {
-		return smallPercent
-	}
 	share := float64(max(scanned, leastScanned)) / float64(max(live, 1))
 	return max(int(usualPercent*min(share, 1)), leastPercent)
 }

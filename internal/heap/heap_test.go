@@ -13,8 +13,7 @@ func TestOnlyWhatIsScannedEarnsRoomForGarbage(t *testing.T) {
 		live, scanned uint64 // MB
 		want          int
 	}{
-		{"nothing yet", 0, 0, 30},
-		{"a small heap", 5, 1, 30},
+		{"nothing yet", 0, 0, 50},
 		{"a modest heap", 20, 4, 50},
 		{"a large cluster", 800, 800, 50},
 		{"stacks count as scanned, not as live", 40, 60, 50},
@@ -43,5 +42,5 @@ func TestThePaceFollowsTheHeap(t *testing.T) {
 	past := make([]byte, 300<<20)
 	await(leastPercent)
 	runtime.KeepAlive(past)
-	await(smallPercent)
+	await(usualPercent)
 }
